@@ -154,7 +154,8 @@ enum trace_kind { TRACE_LIST(TRACE_ENUM) TRACE_KIND_COUNT };
  *                  last_index (0 if unknown); extra: duration in microseconds of real time (0 if
  *                  simulated)
  *   ON_DISK        what the disk really holds. A bug can make this differ from STORED, which is
- *                  what the peer believes. Users' nodes do not emit this event
+ *                  what the peer believes. Users' nodes do not emit this event. extra: 1 if a
+ *                  simulated disk has just completed a write without a sync
  *   PROMISED       precedes votes and acknowledgments. It shows what must be on the sender's disk:
  *                  the vote, and the log up to index a. It is omitted if nothing new was promised
  *   BECAME_CANDIDATE  waited_ns: how long it has waited for a leader (0 if the election was

@@ -49,7 +49,7 @@ void machine_schedule_turn(struct machine *machine, uint64_t at_ns)
 
 /* Report the disk's actual contents. The peer cannot be trusted to, because a bug may alter its
  * writes. */
-static void report_disk(struct machine *machine)
+static void report_disk(struct machine *machine, bool is_unsynced)
 {
     struct world *world = machine->world;
     const struct disk_contents *disk = &world->oracle.disks[machine->id];
@@ -57,13 +57,14 @@ static void report_disk(struct machine *machine)
     world_publish_event(world, &(struct trace_event){ .kind = TRACE_ON_DISK,
                                                       .self = (uint8_t)machine->id,
                                                       .other = (uint8_t)disk->voted_for,
+                                                      .extra = is_unsynced,
                                                       .term = disk->term });
 }
 
 static void write_now(struct machine *machine, const struct disk_save *save)
 {
     oracle_write(&machine->world->oracle, machine->id, save);
-    if (save->has_term_and_vote) report_disk(machine);
+    if (save->has_term_and_vote || save->skip_sync) report_disk(machine, save->skip_sync);
 }
 
 /* ---- crashes ---- */
@@ -420,5 +421,5 @@ void machine_start(struct machine *machine)
     machine->write_done_ns = TIME_NEVER;
     machine->wake_ns = world->now_ns;
     publish_events(machine, machine->peer.update.trace_count);
-    report_disk(machine);
+    report_disk(machine, false);
 }

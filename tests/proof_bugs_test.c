@@ -17,6 +17,13 @@ static const struct story_row {
       { "Cause: peer 3 installs a snapshot up to entry 2", "deletes entry 3",
         "its log lacks the committed entry 3" },
       "It has entry 3" },
+    { "ack-before-sync",
+      { "Cause: peer 3 sends RequestVote before its write is synced", "fdatasync" },
+      "Cause: peer 3 commits" },
+    { "truncation-not-synced",
+      { "Cause: peer 1 sends a reply to AppendEntries before its write is synced",
+        "Fault: power-cut 1. Peer 1 loses the writes", "peer 1 wins term 3", "x=2 is lost" },
+      "does not show" },
 };
 
 static void explanation_names_the_cause(void **state)

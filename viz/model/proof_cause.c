@@ -7,6 +7,7 @@
 #include "viz/model/entries.h"
 #include "viz/model/explanation.h"
 #include "viz/model/proof_cause_internal.h"
+#include "viz/model/proof_reasons.h"
 #include "viz/model/summary.h"
 
 #include <stdlib.h>
@@ -205,6 +206,20 @@ static const struct raft_rule *check_restart(const struct suspect *now)
 
 /* ---- acknowledgments ---- */
 
+static const struct raft_rule *check_sync(const struct suspect *now)
+{
+    struct message_event sent;
+    struct trace_event write;
+    if (!message_event_decode(now->event, &sent) ||
+        (sent.kind != MESSAGE_VOTE_REQUEST && !sent.granted) ||
+        suspect_find_last(now, TRACE_ON_DISK, sent.from, 0, &write) == 0 || write.extra == 0 ||
+        write.time_ns != sent.time_ns)
+        return NULL;
+    out_add(now->out, "peer %u sends %s before its write is synced", sent.from,
+            proof_message_name(&sent));
+    return &raft_rules[MUST_SYNC_FIRST];
+}
+
 static const struct raft_rule *check_ack(const struct suspect *now)
 {
     struct message_event ack;
@@ -320,6 +335,7 @@ static const struct raft_rule *check(const struct suspect *now, bool is_last)
     case TRACE_VOTE_COUNTED: return check_count(now);
     case TRACE_BECAME_LEADER: return check_win(now);
     case TRACE_STARTED: return check_restart(now);
+    case TRACE_SENT: return check_sync(now);
     case TRACE_RECEIVED: return check_ack(now);
     case TRACE_CONFLICTING: return is_last ? check_read(now) : NULL; /* the wrong answer */
     default: return NULL;

@@ -393,6 +393,9 @@ static void explain_stop(const struct moment *now)
         if (!now->state->peer[id].process.alive || now->state->peer[id].process.paused)
             stopped |= peer_bit(id);
     uint32_t running = now->state->peers - peer_count(stopped);
+    if (now->event->kind == TRACE_KILLED && now->event->is_power_cut &&
+        now->walk->proof->ignored == failure_find("PR"))
+        out_add(now->out, " Peer %u loses the writes that it has not synced.", now->event->other);
     if (peer_count(stopped) > 1) {
         out_add(now->out, " ");
         summary_name_peers(now->out, stopped);

@@ -195,6 +195,11 @@ const struct raft_rule raft_rules[MUST_COUNT] = {
         "a follower that has the snapshot's last entry deletes its log only up to that entry. It "
         "keeps the later entries, because it may have acknowledged them (section 7, Figure 13).",
     },
+    [MUST_SYNC_FIRST] = {
+        "the write is on stable storage first (Figure 2).",
+        "a peer syncs each change of its term, vote or log, for example with fdatasync, before it "
+        "sends a message that relies on the change. A power cut then cannot undo it (Figure 2).",
+    },
 };
 
 static const char *find_general_remedy(const char *violation)

@@ -317,6 +317,19 @@ static void find_ignored_rule(const struct recording *recording, uint64_t end, s
     }
 }
 
+/* Add the messages that may have broken the ignored rule. Its mark follows them by 1 ns. */
+static void search_ignored_rule(struct search *search, const struct proof *proof)
+{
+    struct trace_event mark, event;
+    uint64_t at = proof->ignored_at;
+    if (proof->ignored == NULL || !recording_event(search->recording, at, &mark)) return;
+    while (at > 0 && recording_event(search->recording, --at, &event) &&
+           event.time_ns + 1 >= mark.time_ns) {
+        if (event.kind == TRACE_ON_DISK && event.extra != 0)
+            search_add_last(search, at, proof->ignored_at, TRACE_SENT, event.self, 0);
+    }
+}
+
 /* Fill `proof` for the failure that `text` describes. Return false if its event is missing. */
 static bool find_proof(const struct recording *recording, const char *text, struct proof *proof)
 {
@@ -329,6 +342,7 @@ static bool find_proof(const struct recording *recording, const char *text, stru
     else if (is_rule(&search, FAILURE_CHECK)) search_failed_check(&search);
     else search_violation(&search, text);
     find_ignored_rule(recording, search.end, proof);
+    search_ignored_rule(&search, proof);
     proof->end = search.end;
     proof->index = search.index[0];
     make_rows(proof, &search);

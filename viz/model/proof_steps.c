@@ -294,6 +294,7 @@ static enum weight weigh(const struct story *story, uint32_t row)
         return next == NULL && proof->index != 0 ? FILLER : MAIN;
     case TRACE_KILLED:
     case TRACE_DIED:
+        if (event->kind == TRACE_KILLED && event->is_power_cut) return MAIN;
         return next != NULL && next->kind == TRACE_STARTED && next->self == event->other ? FILLER
                                                                                          : MAIN;
     case TRACE_BECAME_LEADER: return row == 0 ? DETAIL : MAIN;
