@@ -24,6 +24,10 @@ static const struct story_row {
       { "Cause: peer 1 sends a reply to AppendEntries before its write is synced",
         "Fault: power-cut 1. Peer 1 loses the writes", "peer 1 wins term 3", "x=2 is lost" },
       "does not show" },
+    { "ack-before-install",
+      { "Fault: fail-disk eio on 3.", "sends a snapshot to 3",
+        "Cause: peer 3 acknowledges a snapshot up to entry 2" },
+      "Fault: fail-disk off" },
 };
 
 static void explanation_names_the_cause(void **state)

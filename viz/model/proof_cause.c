@@ -220,13 +220,24 @@ static const struct raft_rule *check_sync(const struct suspect *now)
     return &raft_rules[MUST_SYNC_FIRST];
 }
 
+static const struct raft_rule *check_snapshot_ack(const struct suspect *now,
+                                                  const struct message_event *ack)
+{
+    const struct status_page *page = &now->state->peer[ack->from].page;
+    if (!page->knows_disk) return NULL; /* a user's node may report its snapshot late */
+    if (!has_failed(now, "MI") || page->last_index >= ack->prev_index) return NULL;
+    out_add(now->out, "peer %u acknowledges a snapshot up to entry %llu, but has not stored it",
+            ack->from, U(ack->prev_index));
+    return &raft_rules[MUST_INSTALL_FIRST];
+}
+
 static const struct raft_rule *check_ack(const struct suspect *now)
 {
     struct message_event ack;
     uint64_t index = now->proof->index;
-    if (!message_event_decode(now->event, &ack) || ack.kind != MESSAGE_APPEND_REPLY ||
-        !ack.granted || message_event_last_index(&ack) < index)
-        return NULL;
+    if (!message_event_decode(now->event, &ack) || !ack.granted) return NULL;
+    if (ack.kind == MESSAGE_SNAPSHOT_REPLY) return check_snapshot_ack(now, &ack);
+    if (ack.kind != MESSAGE_APPEND_REPLY || message_event_last_index(&ack) < index) return NULL;
     /* if the leader commits at once, the checker reports the commit instead of the matchIndex */
     if (!has_failed(now, "MI") && !has_failed(now, "CQ")) return NULL;
     uint64_t theirs = state_term_at(now->state, ack.from, index),

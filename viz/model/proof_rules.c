@@ -200,6 +200,11 @@ const struct raft_rule raft_rules[MUST_COUNT] = {
         "a peer syncs each change of its term, vote or log, for example with fdatasync, before it "
         "sends a message that relies on the change. A power cut then cannot undo it (Figure 2).",
     },
+    [MUST_INSTALL_FIRST] = {
+        "a follower stores a snapshot first (Figure 13).",
+        "a follower acknowledges a snapshot only after it has stored all of it. If the write "
+        "fails, the leader sends the snapshot again (section 7, Figure 13).",
+    },
 };
 
 static const char *find_general_remedy(const char *violation)

@@ -263,12 +263,13 @@ static void make_rows(struct proof *proof, const struct search *search)
     model_free(model);
 }
 
-/* Add the last command that made a disk fail. A peer that ignores the error does not report it. */
-static void search_disk_fault(struct search *search)
+/* Add the last command before position `at` that made a disk fail. A peer that ignores the error
+ * does not report it. */
+static void search_disk_fault(struct search *search, uint64_t at)
 {
     struct trace_event event;
     char text[128];
-    for (uint64_t at = search->end; at > 0 && recording_event(search->recording, --at, &event);) {
+    while (at > 0 && recording_event(search->recording, --at, &event)) {
         if (event.kind != TRACE_INJECTED) continue;
         trace_event_text(&event, text, sizeof(text));
         if (!text_begins_with_word(text, "fail-disk")) continue;
@@ -302,7 +303,7 @@ static void search_violation(struct search *search, const char *text)
     read_numbers(text, " decreased from ", search->index);
     search_recording(search);
     if (is_rule(search, "LZ")) search_open_faults(search);
-    if (strstr(text, " has stored it only ") != NULL) search_disk_fault(search);
+    if (strstr(text, " has stored it only ") != NULL) search_disk_fault(search, search->end);
     if (strstr(text, " match_index ") != NULL) search_match_index(search, text);
 }
 
@@ -321,12 +322,19 @@ static void find_ignored_rule(const struct recording *recording, uint64_t end, s
 static void search_ignored_rule(struct search *search, const struct proof *proof)
 {
     struct trace_event mark, event;
+    struct message_event reply;
     uint64_t at = proof->ignored_at;
     if (proof->ignored == NULL || !recording_event(search->recording, at, &mark)) return;
     while (at > 0 && recording_event(search->recording, --at, &event) &&
            event.time_ns + 1 >= mark.time_ns) {
         if (event.kind == TRACE_ON_DISK && event.extra != 0)
             search_add_last(search, at, proof->ignored_at, TRACE_SENT, event.self, 0);
+        if (proof->ignored == failure_find("MI") && event.kind == TRACE_RECEIVED &&
+            message_event_decode(&event, &reply) && reply.kind == MESSAGE_SNAPSHOT_REPLY) {
+            search_add(search, at);
+            search_add_last(search, 0, at, TRACE_SNAPSHOT_SENDING, reply.to, reply.from);
+            search_disk_fault(search, at);
+        }
     }
 }
 

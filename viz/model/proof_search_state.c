@@ -122,7 +122,8 @@ static bool explains_plan(struct later_events *later, const struct trace_event *
         if (event->term <= later->write_term) return false;
         later->write_term = event->term;
         return true;
-    case TRACE_INJECTED:
+    case TRACE_INJECTED: /* a command such as `fail-disk off` ends a fault */
+        return is_first && strstr(trace_event_command(event, command), " off") == NULL;
     case TRACE_COMMITTED: return is_first;
     case TRACE_BECAME_CANDIDATE:
     case TRACE_VOTE_REJECTED_VOTED:
