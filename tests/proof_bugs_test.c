@@ -28,6 +28,10 @@ static const struct story_row {
       { "Fault: fail-disk eio on 3.", "sends a snapshot to 3",
         "Cause: peer 3 acknowledges a snapshot up to entry 2" },
       "Fault: fail-disk off" },
+    { "votes-for-a-follower",
+      { "Peer 1 is a follower", "Cause: peer 1 is a follower of leader 2, but counts peer 2's vote",
+        "only a candidate" },
+      "a candidate ignores" },
 };
 
 static void explanation_names_the_cause(void **state)

@@ -148,6 +148,12 @@ static const struct raft_rule *check_count(const struct suspect *now)
 {
     const struct trace_event *count = now->event;
     struct message_event reply;
+    const struct status_page *page = &now->state->peer[count->self].page;
+    if (page->role == FOLLOWER && page->leader != 0 && page->term == count->term) {
+        out_add(now->out, "peer %u is a follower of leader %llu, but counts peer %u's vote",
+                count->self, U(page->leader), count->other);
+        return &raft_rules[MUST_BE_CANDIDATE];
+    }
     if (counted_vote_find(now->recording, now->position, &reply) == 0 || reply.term >= count->term)
         return NULL;
     out_add(now->out,

@@ -279,8 +279,11 @@ static bool explain_vote_reply(const struct moment *now, const struct message_ev
 {
     uint64_t term = now->state->peer[reply->to].page.term;
     if (reply->term >= term) return false;
-    out_add(now->out, " Peer %u is already in term %llu, so it must ignore this reply.", reply->to,
-            U(term));
+    if (now->state->peer[reply->to].page.role == FOLLOWER)
+        out_add(now->out, " Peer %u is a follower now, so it must ignore this reply.", reply->to);
+    else
+        out_add(now->out, " Peer %u is already in term %llu, so it must ignore this reply.",
+                reply->to, U(term));
     return true;
 }
 

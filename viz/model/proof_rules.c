@@ -205,6 +205,11 @@ const struct raft_rule raft_rules[MUST_COUNT] = {
         "a follower acknowledges a snapshot only after it has stored all of it. If the write "
         "fails, the leader sends the snapshot again (section 7, Figure 13).",
     },
+    [MUST_BE_CANDIDATE] = {
+        "only a candidate counts votes (section 5.2).",
+        "a candidate that hears from the leader of its term becomes a follower, and ignores all "
+        "votes that arrive later. It then cannot become a second leader (section 5.2).",
+    },
 };
 
 static const char *find_general_remedy(const char *violation)
