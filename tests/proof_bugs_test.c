@@ -32,6 +32,10 @@ static const struct story_row {
       { "Peer 1 is a follower", "Cause: peer 1 is a follower of leader 2, but counts peer 2's vote",
         "only a candidate" },
       "a candidate ignores" },
+    { "old-snapshot-installed",
+      { "Fault: delay 1s", "Peer 3 receives InstallSnapshot",
+        "Cause: peer 3 installs a snapshot up to entry 1, but already has one up to 2" },
+      "does not show" },
 };
 
 static void explanation_names_the_cause(void **state)

@@ -237,6 +237,15 @@ static const struct raft_rule *check_request(const struct suspect *now)
     return &raft_rules[MUST_SEND_SNAPSHOT];
 }
 
+static const struct raft_rule *blame_old_snapshot(const struct suspect *now, uint32_t self,
+                                                  uint64_t index, uint64_t own_index)
+{
+    out_add(now->out,
+            "peer %u installs a snapshot up to entry %llu, but already has one up to %llu", self,
+            U(index), U(own_index));
+    return &raft_rules[MUST_SKIP_OLD_SNAPSHOT];
+}
+
 static const struct raft_rule *check_installation(const struct suspect *now)
 {
     const struct trace_event *event = now->event;
@@ -252,10 +261,7 @@ static const struct raft_rule *check_installation(const struct suspect *now)
     if (at <= suspect_find_last(now, TRACE_STARTED, event->self, 0, &start) ||
         earlier.snapshot_index < event->snapshot_index)
         return NULL;
-    out_add(now->out,
-            "peer %u installs a snapshot up to entry %llu, but already has one up to %llu",
-            event->self, U(event->snapshot_index), U(earlier.snapshot_index));
-    return &raft_rules[MUST_SKIP_OLD_SNAPSHOT];
+    return blame_old_snapshot(now, event->self, event->snapshot_index, earlier.snapshot_index);
 }
 
 /* Check that a peer whose timer has run out did not ignore the leader's snapshot. */
@@ -297,7 +303,7 @@ const struct raft_rule *suspect_check_log(const struct suspect *now)
 /* ---- failed checks ---- */
 
 /* A peer that stops reports no events for its last turn. What remains is the condition that has
- * failed (node/core/raft.c and log.c), and the last message. */
+ * failed (in node/), and the last message. */
 const struct raft_rule *suspect_check_stop(const struct suspect *now)
 {
     const char *text = recording_get_header(now->recording)->violation;
@@ -323,6 +329,11 @@ const struct raft_rule *suspect_check_stop(const struct suspect *now)
                 self, U(last.prev_index + 1));
         return &raft_rules[MUST_SKIP_COVERED];
     }
+    if (strstr(text, "index <= peer->snapshot.last.index") != NULL &&
+        suspect_find_last(now, TRACE_SNAPSHOT_TAKEN, self, 0, &event) != 0 &&
+        find_snapshot(now, self, 0, &last) != 0 && last.time_ns > event.time_ns &&
+        last.prev_index < event.snapshot_index)
+        return blame_old_snapshot(now, self, last.prev_index, event.snapshot_index);
     /* without a message, only the installation of a snapshot can shorten the log */
     if (strstr(text, "commit_index <= log->last_index") != NULL && !has_message &&
         find_snapshot(now, self, 0, &last) != 0) {

@@ -221,6 +221,25 @@ static bool add_handled_message(struct search *search, uint32_t self)
     return true;
 }
 
+/* A peer installs a snapshot some turns after it arrives. Add the last chunk that peer `self` has
+ * received since position `from`. Return false if there is none, or if it is already installed. */
+static bool add_pending_snapshot(struct search *search, uint64_t from, uint32_t self)
+{
+    struct trace_event event;
+    struct message_event chunk;
+    for (uint64_t at = search->end;
+         at > from && recording_event(search->recording, --at, &event);) {
+        if (event.self != self) continue;
+        if (event.kind == TRACE_SNAPSHOT_INSTALLED) break;
+        if (event.kind != TRACE_RECEIVED || !message_event_decode(&event, &chunk) ||
+            chunk.kind != MESSAGE_SNAPSHOT_REQUEST || chunk.count == 0)
+            continue;
+        search_add(search, at);
+        return true;
+    }
+    return false;
+}
+
 static bool begins_role(uint32_t kind)
 {
     return kind == TRACE_STARTED || kind == TRACE_LEADER_KNOWN || kind == TRACE_BECAME_CANDIDATE ||
@@ -246,7 +265,7 @@ void search_failed_check(struct search *search)
     for (size_t i = 0; i < COUNT(changes); i++)
         search_add_last(search, since, search->end, changes[i], self, 0);
     search_add_last(search, since, search->end, TRACE_SNAPSHOT_SENDING, 0, self);
-    if (!add_handled_message(search, self))
+    if (!add_handled_message(search, self) && !add_pending_snapshot(search, since, self))
         search_add_last(search, since, search->end, TRACE_SENT, self, 0);
     search_open_faults(search);
 }
