@@ -119,10 +119,11 @@ const struct bug bugs[] = {
       WITH_HOOKS("node/peer.c peer_turn", "write_later,receive_after_write", .write = write_later,
                  .receive = receive_after_write) },
     { BUG_PERSISTENCE, 47, 'b', "ack-before-sync", "replies are sent before fdatasync", "PR LC",
-      "ack-before-sync.plan", WITH_WRITE("node/storage/journal.c buffer_write", write_unsynced) },
+      "ack-before-sync.plan", WITH_WRITE("node/storage/journal.c buffer_write", write_unsynced),
+      .is_sim_only = true },
     { BUG_PERSISTENCE, 50, 0, "truncation-not-synced",
       "deleted entries come back after a power cut", "PR LM", "truncation-not-synced.plan",
-      WITH_WRITE("node/storage/journal.c buffer_write", truncate_unsynced) },
+      WITH_WRITE("node/storage/journal.c buffer_write", truncate_unsynced), .is_sim_only = true },
 
     { BUG_SNAPSHOTS, 49, 0, "ack-before-install",
       "a follower acknowledges a snapshot before it is stored", "MI PR", "ack-before-install.plan",

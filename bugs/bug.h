@@ -41,6 +41,7 @@ struct bug {
     struct rules rules;
     struct turn_rules turn_rules;
     struct wrong_hooks hooks;
+    bool is_sim_only; /* the bug needs a disk that loses data in a power cut */
 };
 extern const struct bug bugs[];
 extern const size_t bug_count;

@@ -31,7 +31,9 @@ void plan_files_explain_pass(const char *path, const struct shared_options *opti
     if (options->bug != NULL)
         tap_comment(tap, "the bug %s was on, but broke no rule in this run", options->bug->name);
     if (options->bug != NULL && is_real)
-        tap_comment(tap, "real runs vary; sim is deterministic: ringside sim --bug %s %s",
+        tap_comment(tap, "%s: ringside sim --bug %s %s",
+                    options->bug->is_sim_only ? "only sim can show this bug"
+                                              : "real runs vary; sim is deterministic",
                     options->bug->name, path);
     if (options->bug != NULL || options->node != NULL) return;
     for (size_t i = 0; i < bug_count; i++)

@@ -1,5 +1,6 @@
 /* tests/proof_bugs_test.c - `ringside bugs NAME --play` names the real cause of a failure. */
 #include "tests/harness/group.h"
+#include "tests/harness/sandbox.h"
 #include "tests/harness/stories.h"
 #include "viz/model/proof_steps.h"
 
@@ -52,8 +53,20 @@ static void explanation_names_the_cause(void **state)
     if (strstr(text, row->wrong) != NULL) fail_msg("'%s' in:\n%s", row->wrong, text);
 }
 
+static void run_says_if_only_sim_shows_a_bug(void **state)
+{
+    UNUSED(state);
+    const char *plan = sandbox_file("a.plan", "cluster 3 seed 1\nwait leader\n");
+    const char *text = RUN("run", "--bug", "ack-before-sync", plan).out;
+    assert_contains(text, "only sim can show this bug");
+    assert_null(strstr(text, "real runs vary"));
+    assert_contains(RUN("run", "--bug", "truncation-not-synced", plan).out, "only sim can show");
+}
+
 int main(void)
 {
+    const struct CMUnitTest fixed[] = { IN_SANDBOX(run_says_if_only_sim_shows_a_bug) };
     GROUP_ROWS(story_rows, bug, explanation_names_the_cause);
+    GROUP_TESTS(fixed); /* last, because TMPDIR still names the deleted sandbox afterwards */
     return group_run("proof_bugs");
 }
