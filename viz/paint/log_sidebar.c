@@ -257,7 +257,7 @@ static void paint_short_legend(const struct area *row, const struct grid *grid,
                                const struct model *model)
 {
     const uint32_t both = 1u << UNCOMMITTED | 1u << VOLATILE;
-    if ((grid->seen & both) == both) put_text(row, 0, 0, INK_TITLE, "[on disk] (in memory)");
+    if ((grid->seen & both) == both) put_text(row, 0, 0, INK_TITLE, "[ ] ( ) uncommitted");
     else if ((grid->seen & 1u << UNCOMMITTED) != 0)
         put_text(row, 0, 0, INK_TITLE, "[ ] awaiting commit");
     else if ((grid->seen & 1u << VOLATILE) != 0) put_text(row, 0, 0, INK_TITLE, "( ) not on disk");
