@@ -272,7 +272,7 @@ function drawPicture(state, columns, isNarrow) {
     state.isFailure && !state.violation ? make("b", { class: "failed" }, "PLAN FAILED") : "");
   const sentences = (state.headline ? [state.headline] : state.summary.slice(0, 2))
     .flatMap((sentence, i) => [i ? " " : "", make("span", {}, sentence.replace(/(?<=\d) (?=\d)/g, "\u00a0"))]);
-  return [make("div", { class: "headline" }, make("p", {}, ...sentences), badges),
+  return [make("div", { class: state.headline ? "headline" : "headline summary" }, make("p", {}, ...sentences), badges),
     make("div", { class: state.peers.length > RING.peers ? "figure tall" : "figure" }, hasRing ? drawRing(state, ring, isNarrow) : "",
       state.hidesLogs ? "" : drawLogs(state, minimum, isNarrow)),
     state.repair ? drawDialog(state.repair.lines) : "", state.hidesLogs ? "" : drawLegend(state.peers[0], state.repair, hasRing && state.peers.some(peer => peer.faulty))];
