@@ -51,10 +51,12 @@ static enum cut cut_of(const struct cluster_state *state, uint32_t id)
 uint32_t summary_partition(const struct cluster_state *state, peer_set groups[PEER_MAX])
 {
     uint32_t count = 0;
+    peer_set connected[PEER_MAX + 1] = { 0 };
+    for (uint32_t id = 1; id <= state->peers; id++) connected[id] = connected_peers(state, id);
     for (uint32_t id = 1; id <= state->peers; id++) {
-        peer_set group = connected_peers(state, id);
+        peer_set group = connected[id];
         for (uint32_t other = 1; other <= state->peers; other++)
-            if (peer_in(group, other) ? connected_peers(state, other) != group
+            if (peer_in(group, other) ? connected[other] != group
                                       : !state->link[id][other].rule.cut)
                 return 0;
         if ((uint32_t)__builtin_ctzll(group) == id) groups[count++] = group;
