@@ -7,6 +7,7 @@
 #include "tests/harness/cmocka.h"
 #include "tests/harness/run_text.h"
 #include "tests/harness/sandbox.h"
+#include "viz/model/advice.h"
 #include "viz/model/apply_event.h"
 #include "viz/model/numbers.h"
 
@@ -236,21 +237,21 @@ static void recommended_timeouts_are_shown(void **state)
     UNUSED(state);
     char text[256];
     cluster.election_min_ns = 150 * NS_PER_MS;
-    assert_true(numbers_advice(&numbers, &cluster, text, sizeof(text)));
+    assert_true(advice_write(&numbers, &cluster, text, sizeof(text)));
     assert_non_null(strstr(text, "timing is unknown"));
     send(10, TRACE_RECEIVED, 8);
-    assert_true(numbers_advice(&numbers, &cluster, text, sizeof(text)));
+    assert_true(advice_write(&numbers, &cluster, text, sizeof(text)));
     assert_non_null(strstr(text, "timing is safe"));
     send(30, TRACE_RECEIVED, 10);
     send(50, TRACE_RECEIVED, 30);
     send(70, TRACE_RECEIVED, 50);
-    assert_false(numbers_advice(&numbers, &cluster, text, sizeof(text)));
+    assert_false(advice_write(&numbers, &cluster, text, sizeof(text)));
     assert_non_null(strstr(text, "messages take 20.0 ms"));
     cluster.election_min_ns = NS_PER_S;
-    assert_true(numbers_advice(&numbers, &cluster, text, sizeof(text)));
+    assert_true(advice_write(&numbers, &cluster, text, sizeof(text)));
     struct trace_event stored = { 80 * NS_PER_MS, TRACE_STORED, 1, 0, 200000, 1, 0, 0, 0, 0 };
     numbers_event(&numbers, &stored, &cluster);
-    assert_false(numbers_advice(&numbers, &cluster, text, sizeof(text)));
+    assert_false(advice_write(&numbers, &cluster, text, sizeof(text)));
     assert_non_null(strstr(text, "disk writes take 200.0 ms"));
 }
 
@@ -262,12 +263,12 @@ static void advice_is_stable_while_a_link_is_faulty(void **state)
     cluster.link[1][2].rule = (struct link_rule){ .loss_ppm = PPM * 2 / 5,
                                                   .delay_min_ns = 100 * NS_PER_MS,
                                                   .delay_max_ns = 200 * NS_PER_MS };
-    assert_false(numbers_advice(&numbers, &cluster, first, sizeof(first)));
+    assert_false(advice_write(&numbers, &cluster, first, sizeof(first)));
     assert_string_equal(first, "200 ms delay on link 1 > 2; the election timeout (--preset) should "
                                "be 10 round trips: 2000 ms, not 1500");
     for (uint64_t i = 0; i < 100; i++) {
         send(1000 + i, TRACE_RECEIVED, 900);
-        assert_false(numbers_advice(&numbers, &cluster, text, sizeof(text)));
+        assert_false(advice_write(&numbers, &cluster, text, sizeof(text)));
         assert_string_equal(text, first);
     }
     assert_int_equal(numbers.delayed.count, 100);
@@ -294,7 +295,7 @@ static void loss_is_a_warning(void **state)
     cluster.election_min_ns = 1500 * NS_PER_MS;
     cluster.link[1][2].rule.loss_ppm = PPM / 4;
     send(10, TRACE_RECEIVED, 8);
-    assert_false(numbers_advice(&numbers, &cluster, text, sizeof(text)));
+    assert_false(advice_write(&numbers, &cluster, text, sizeof(text)));
     assert_string_equal(text, "25% loss on link 1 > 2 can slow commits and cause elections");
 }
 
@@ -513,7 +514,7 @@ static void random_events_cause_no_crash(void **state)
     }
     char text[64];
     cluster.election_min_ns = 1;
-    numbers_advice(&numbers, &cluster, text, sizeof(text));
+    advice_write(&numbers, &cluster, text, sizeof(text));
     assert_true(text[0] != '\0');
 }
 

@@ -216,6 +216,18 @@ static void explain_links(const char *line, char *reply, size_t size)
     if (effect != NULL) snprintf(reply, size, "%s", effect);
 }
 
+/* `heal` repairs only links. Name the first peer that still has a fault of its disk or clock. */
+static void add_remaining_fault(const struct cluster_state *cluster, char *reply, size_t size)
+{
+    struct out out = { reply, size, strlen(reply) };
+    for (uint32_t id = 1; id <= cluster->peers; id++) {
+        const char *fault = state_peer_fault(&cluster->peer[id]);
+        if (fault == NULL) continue;
+        out_add(&out, " Peer %u still has a %s; change that in F10.", id, fault);
+        return;
+    }
+}
+
 void commands_show_replies(struct view *view, const struct model *model,
                            const struct viz_options *options)
 {
@@ -232,6 +244,8 @@ void commands_show_replies(struct view *view, const struct model *model,
         }
         if (done && text_begins_with_word(reply, "clock") && shows_write(view)) continue;
         if (done) explain_links(view->last_command, reply, sizeof(reply));
+        if (done && strcmp(view->last_command, "heal") == 0)
+            add_remaining_fault(&model->cluster, reply, sizeof(reply));
         enum message_topic topic = ABOUT_OTHER;
         if (done) topic = explain_echo(model->cluster.peers, reply, sizeof(reply));
         /* any key clears the message, so an empty one means that the user has moved on */

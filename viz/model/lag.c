@@ -13,6 +13,18 @@ struct lag {
     bool is_old;               /* a peer has won an election or deleted entries since then */
 };
 
+/* Return true if peer `id` has a slow disk, or if a majority gets entries sooner. Under load,
+ * it then lacks some entries all the time, although it gets each one soon. */
+static bool is_slowed(const struct cluster_state *now, uint32_t id)
+{
+    const struct model_link *links = now->link[now->leader];
+    uint32_t faster = 0;
+    for (uint32_t other = 1; other <= now->peers; other++)
+        faster +=
+            other != now->leader && links[other].rule.delay_max_ns < links[id].rule.delay_max_ns;
+    return now->peer[id].control_page.slow_disk_ns > 0 || faster >= now->peers / 2;
+}
+
 /* Return true if peer `id` is stuck, and fill `lag`. A peer that has never heard from the leader
  * does not count, because the explanation of the election covers it. */
 static bool find_lag(const struct recording *recording, const struct cluster_state *now,
@@ -35,7 +47,8 @@ static bool find_lag(const struct recording *recording, const struct cluster_sta
         lag->commit_at = at;
         lag->is_old = has_news;
     }
-    return lag->commit_at != 0 && lag->commit.time_ns + now->election_min_ns / 2 <= now->time_ns;
+    bool is_overdue = lag->commit.time_ns + now->election_min_ns / 2 <= now->time_ns;
+    return lag->commit_at != 0 && (is_overdue || is_slowed(now, id));
 }
 
 /* ---- causes ---- */
@@ -83,8 +96,10 @@ static void describe_slowdown(struct out *out, const struct lag *lag)
 {
     describe_link(out, lag, lag->leader, lag->peer);
     describe_link(out, lag, lag->peer, lag->leader);
-    if (lag->now->peer[lag->peer].control_page.slow_disk_ns > 0)
-        out_add(out, "Peer %u has a slow disk. ", lag->peer);
+    uint64_t added_ns = lag->now->peer[lag->peer].control_page.slow_disk_ns;
+    if (added_ns > 0)
+        out_add(out, "Peer %u has a slow disk, which adds %g ms to each write. ", lag->peer,
+                (double)added_ns / NS_PER_MS);
     if (out->length == 0) out_add(out, "No fault holds peer %u back now. ", lag->peer);
     out_add(out, "A log cannot have gaps, so all later entries wait for entry %llu.",
             U(lag->index));

@@ -7,10 +7,11 @@
 
 #include "viz/model/explanation.h"
 
-/* If a peer has followed the current leader, but has lacked a committed entry for half an election
- * timeout, replace `steps` with the reason. Of several such peers, choose `preferred`, or else the
- * one that is furthest behind. Only `preferred` counts if an election or a deletion of entries came
- * later. `preferred` may be 0. Return false if there is no such peer. */
+/* If a peer has followed the current leader, but lacks a committed entry, replace `steps` with the
+ * reason. The entry must be half an election timeout old, unless the peer has a slow disk or link.
+ * Of several such peers, choose `preferred`, or else the one that is furthest behind. Only
+ * `preferred` counts if an election or a deletion of entries came later. `preferred` may be 0.
+ * Return false if there is no such peer. */
 bool lag_explain(const struct recording *recording, uint32_t preferred, struct explanation *steps);
 
 #endif

@@ -10,8 +10,6 @@
 #include <stdlib.h>
 #include <string.h>
 
-/* The broadcast time should be an order of magnitude below the election timeout [R §5.6]. */
-enum { SAFE_FACTOR = 10 };
 /* Commands that change links form a series if they are at most this far apart. */
 enum { SERIES_CELLS = 10 * NUMBER_CELLS_PER_S };
 
@@ -387,6 +385,7 @@ void numbers_event(struct numbers *numbers, const struct trace_event *event,
             memset(numbers->delivery_buckets[event->other][event->to], 0,
                    sizeof(numbers->delivery_buckets[0][0]));
         break;
+    case TRACE_SLOW_DISK: numbers->disk.count = numbers->delivery.count = 0; break;
     case TRACE_LINKS_CHANGED: change_links(numbers, event); break;
     case TRACE_APPEND_REJECTED_TERM:
     case TRACE_APPEND_REJECTED_SHORT:
@@ -520,79 +519,4 @@ struct link_effect numbers_effect(const struct numbers *numbers, uint64_t load_c
 bool numbers_show_early_timeouts(const struct numbers *numbers)
 {
     return numbers->change.early_timeouts > 0 || numbers->election_rounds > 1;
-}
-
-/* The largest value of a fault, and the links that have it. */
-struct worst_link {
-    uint64_t value;
-    uint32_t links, from, to; /* number of links with this value, and the first of them */
-};
-
-static void add_link(struct worst_link *worst, uint64_t value, uint32_t from, uint32_t to)
-{
-    if (value > worst->value) *worst = (struct worst_link){ value, 0, from, to };
-    worst->links += value == worst->value;
-}
-
-static void out_links(struct out *out, const struct worst_link *worst)
-{
-    if (worst->links > 1) out_add(out, " on %u links", worst->links);
-    else out_add(out, " on link %u > %u", worst->from, worst->to);
-}
-
-static uint64_t delay_of(const struct cluster_state *cluster, uint32_t from, uint32_t to)
-{
-    const struct link_rule *rule = &cluster->link[from][to].rule;
-    return rule->cut ? 0 : MIN_OF(link_rule_max_delay_ns(rule), TIME_NEVER / 4);
-}
-
-/* Judge a delayed link by its rule instead of by samples, so that the verdict changes only if the
- * faults do. */
-static bool describe_timing(struct out *out, const struct numbers *numbers,
-                            const struct cluster_state *cluster, const struct worst_link *slowest)
-{
-    double timeout_ms = (double)cluster->election_min_ns / 1e6;
-    double one_way_ms = (double)latencies_percentile(&numbers->delivery, 99) / 1e3;
-    double disk_ms = (double)latencies_percentile(&numbers->disk, 99) / 1e3;
-    double delay_ms = (double)slowest->value / 1e6, round_trip_ms = 2 * one_way_ms;
-    if (timeout_ms == 0 || (numbers->delivery.count == 0 && slowest->value == 0)) {
-        out_add(out, "no message has arrived yet, so the timing is unknown");
-        return true;
-    }
-    double both_delays_ms = delay_ms + (double)delay_of(cluster, slowest->to, slowest->from) / 1e6;
-    double needed_ms = MAX_OF(MAX_OF(round_trip_ms, both_delays_ms), disk_ms) * SAFE_FACTOR;
-    bool is_safe = needed_ms <= timeout_ms;
-    out_add(out, "%s", is_safe ? "timing is safe: " : "");
-    bool is_disk = disk_ms > MAX_OF(round_trip_ms, both_delays_ms); /* votes wait for the disk */
-    if (!is_safe && is_disk) out_add(out, "disk writes take %.1f ms (p99)", disk_ms);
-    else if (both_delays_ms > (is_safe ? 0 : round_trip_ms)) {
-        out_add(out, is_safe ? "delays reach %g ms" : "%g ms delay", delay_ms);
-        out_links(out, slowest);
-    } else out_add(out, "messages take %.1f ms (p99)", one_way_ms);
-    if (is_safe) out_add(out, ", timeouts start at %.0f ms", timeout_ms);
-    else
-        out_add(out, "; the election timeout (--preset) should be %d %s: %.0f ms, not %.0f",
-                SAFE_FACTOR, is_disk ? "writes" : "round trips", needed_ms, timeout_ms);
-    return is_safe;
-}
-
-bool numbers_advice(const struct numbers *numbers, const struct cluster_state *cluster, char *text,
-                    size_t size)
-{
-    struct out out = { .text = text, .size = size };
-    struct worst_link slowest = { 0 }, lossiest = { 0 };
-    for (uint32_t from = 1; from <= cluster->peers; from++)
-        for (uint32_t to = 1; to <= cluster->peers; to++) {
-            const struct link_rule *rule = &cluster->link[from][to].rule;
-            if (from == to || rule->cut) continue;
-            add_link(&slowest, delay_of(cluster, from, to), from, to);
-            add_link(&lossiest, rule->loss_ppm, from, to);
-        }
-    if (!describe_timing(&out, numbers, cluster, &slowest)) return false;
-    if (lossiest.value == 0) return true;
-    out.length = 0; /* "safe" would contradict the warning about loss */
-    out_add(&out, "%g%% loss", (double)lossiest.value * 100 / PPM);
-    out_links(&out, &lossiest);
-    out_add(&out, " can slow commits and cause elections");
-    return false;
 }

@@ -125,10 +125,6 @@ struct link_effect {
  * nothing across a change of the load. `load_changed_ns` is the time of the last one, or 0 if it is
  * unknown, as in a recording. */
 struct link_effect numbers_effect(const struct numbers *numbers, uint64_t load_changed_ns);
-/* Compare latencies and the delays of links with election timeouts, and write the result to `text`
- * as one short line. Return false if the timing is not safe or links drop messages. */
-bool numbers_advice(const struct numbers *numbers, const struct cluster_state *cluster, char *text,
-                    size_t size);
 /* Return true if a peer has timed out under a working leader since the links changed, or if the
  * current election has taken several terms. */
 bool numbers_show_early_timeouts(const struct numbers *numbers);

@@ -71,6 +71,20 @@ void state_derive(struct cluster_state *state)
     }
 }
 
+int64_t state_skew_ppm(const struct model_peer *peer)
+{
+    uint64_t rate_ppm = peer->control_page.skew_ppm;
+    if (rate_ppm == 0) return 0; /* the control page was never written */
+    return (int64_t)MIN_OF(rate_ppm, TIME_NEVER / 4) - (int64_t)PPM;
+}
+
+const char *state_peer_fault(const struct model_peer *peer)
+{
+    int64_t skew_ppm = state_skew_ppm(peer);
+    if (peer->control_page.slow_disk_ns > 0) return "slow disk";
+    return skew_ppm > 0 ? "fast clock" : skew_ppm < 0 ? "slow clock" : NULL;
+}
+
 bool state_is_faultless(const struct cluster_state *state)
 {
     for (uint32_t from = 1; from <= state->peers; from++)

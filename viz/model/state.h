@@ -63,6 +63,10 @@ void state_derive(struct cluster_state *state);
 bool state_is_outdated(const struct cluster_state *state, uint32_t id);
 /* Return the label of a cause, such as "ring full". */
 const char *loss_cause_name(enum loss_cause cause);
+/* Return by how much a peer's clock is too fast, or a negative number if it is too slow. */
+int64_t state_skew_ppm(const struct model_peer *peer);
+/* Return "slow disk", "fast clock" or "slow clock" if the peer has such a fault, or else NULL. */
+const char *state_peer_fault(const struct model_peer *peer);
 /* Return true if no link has a fault. */
 bool state_is_faultless(const struct cluster_state *state);
 /* Return true if a real peer sends this message to a dead one. No event reports its loss, because

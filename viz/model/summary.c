@@ -429,7 +429,7 @@ static peer_set find_stuck(const struct cluster_state *state)
 void summary_write(const struct cluster_state *state, struct summary *summary)
 {
     peer_set dead = 0, paused = 0, failing = 0, cut = 0, stale = 0;
-    peer_set working = 0, slow = 0;
+    peer_set working = 0, slow = 0, skewed = 0;
     uint32_t waiting = 0;
     char still_leads[48];
     for (uint32_t id = 1; id <= state->peers; id++) {
@@ -442,6 +442,7 @@ void summary_write(const struct cluster_state *state, struct summary *summary)
         if (stopped && id != state->leader) paused |= peer_bit(id);
         if (fails) failing |= peer_bit(id);
         else if (alive && peer->control_page.slow_disk_ns > 0) slow |= peer_bit(id);
+        if (alive && state_skew_ppm(peer) != 0) skewed |= peer_bit(id);
         if (id == state->leader) continue;
         if (has_role(state, id, LEADER)) stale |= peer_bit(id);
         else if (alive && !can_reach_majority(state, id)) cut |= peer_bit(id);
@@ -463,4 +464,5 @@ void summary_write(const struct cluster_state *state, struct summary *summary)
     describe(summary, find_stuck(state), "is behind, and its replies cannot reach the leader",
              "are behind, and their replies cannot reach the leader");
     describe_faulty_links(summary, state);
+    describe(summary, skewed, "has clock skew", "have clock skew");
 }

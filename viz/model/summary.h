@@ -8,7 +8,7 @@
 #include "base/text.h"
 #include "viz/model/state.h"
 
-enum { SUMMARY_SENTENCES = 12, SUMMARY_BYTES = 80 };
+enum { SUMMARY_SENTENCES = 13, SUMMARY_BYTES = 80 };
 struct summary {
     uint32_t count; /* at least 1 */
     char sentence[SUMMARY_SENTENCES][SUMMARY_BYTES];

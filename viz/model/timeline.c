@@ -37,6 +37,7 @@ enum timeline_mark timeline_mark_of(uint32_t kind)
     case TRACE_PAUSED: return TIMELINE_PAUSE;
     case TRACE_RESTARTED:
     case TRACE_RESUMED: return TIMELINE_RESTART;
+    case TRACE_SLOW_DISK: return TIMELINE_DISK;
     case TRACE_RULE: return TIMELINE_LINKS;
     case TRACE_BECAME_CANDIDATE: return TIMELINE_ELECTION;
     default: return TIMELINE_NO_MARK;
@@ -58,14 +59,25 @@ void timeline_add_faults(struct timeline_faults *faults, const struct timeline_f
     faults->count += later->count - MIN_OF(later->count, named);
 }
 
+/* Return the verb of an event that concerns one peer, or "" if the event is no such fault. */
+static const char *verb_of(const struct trace_event *event)
+{
+    switch (event->kind) {
+    case TRACE_KILLED: return event->is_power_cut ? "power-cut" : "kill";
+    case TRACE_DIED: return "crash";
+    case TRACE_PAUSED: return "pause";
+    case TRACE_RESUMED: return "resume";
+    case TRACE_RESTARTED: return "restart";
+    case TRACE_TIMEOUT_FORCED: return "timeout";
+    case TRACE_SLOW_DISK: return event->a > 0 ? "slow-disk" : "normal disk";
+    case TRACE_SKEWED: return event->a != PPM ? "skew" : "no skew";
+    default: return "";
+    }
+}
+
 /* Return the fault that an event stands for. Its verb is empty if there is none. */
 static struct timeline_fault fault_of(const struct trace_event *event)
 {
-    static const char *const verbs[TRACE_KIND_COUNT] = {
-        [TRACE_KILLED] = "kill",       [TRACE_DIED] = "crash",
-        [TRACE_PAUSED] = "pause",      [TRACE_RESUMED] = "resume",
-        [TRACE_RESTARTED] = "restart", [TRACE_TIMEOUT_FORCED] = "timeout"
-    };
     struct timeline_fault fault = { 0 };
     uint32_t peer = event->kind == TRACE_TIMEOUT_FORCED ? event->self : event->other;
     if (peer >= 1 && peer <= PEER_MAX) fault.peers = peer_bit(peer);
@@ -76,10 +88,9 @@ static struct timeline_fault fault_of(const struct trace_event *event)
         bool is_whole = strlen(text) < sizeof(fault.verb) && fault.peers == 0;
         if (!is_whole) text[strcspn(text, " ")] = '\0';
         snprintf(fault.verb, sizeof(fault.verb), "%.*s", (int)sizeof(fault.verb) - 1, text);
-    } else if (event->kind == TRACE_KILLED && event->is_power_cut)
-        snprintf(fault.verb, sizeof(fault.verb), "power-cut");
-    else if (event->kind < TRACE_KIND_COUNT && verbs[event->kind] != NULL)
-        snprintf(fault.verb, sizeof(fault.verb), "%s", verbs[event->kind]);
+    } else if (text_begins_with_word(text, "fail-disk"))
+        snprintf(fault.verb, sizeof(fault.verb), strstr(text, " off") ? "disk works" : "fail-disk");
+    else snprintf(fault.verb, sizeof(fault.verb), "%s", verb_of(event));
     return fault;
 }
 

@@ -67,6 +67,20 @@ static void paint_cuts(const struct area *area, int y, const struct cluster_stat
         put_text(area, y, VALUE, INK_DEAD, "%u one-way links; F4 shows them", count);
 }
 
+/* Name the peers that have a fault which the sliders don't show, because they are not selected. */
+static void paint_other_peers(const struct area *area, int y, const struct model *model,
+                              const struct view *view)
+{
+    for (enum slider slider = 0; slider < SLIDER_COUNT; slider++) {
+        char list[256];
+        peer_set peers = slider_other_peers(slider, model, view);
+        if (peers == 0) continue;
+        feed_list_peers(&(struct out){ list, sizeof(list), 0 }, peers);
+        put_text(area, y++, TITLE, INK_FAULT, "not selected: %s on peer%s %s", slider_title(slider),
+                 peer_count(peers) > 1 ? "s" : "", list);
+    }
+}
+
 void paint_faults(const struct area *area, const struct model *model, const struct view *view)
 {
     char target[128];
@@ -77,4 +91,5 @@ void paint_faults(const struct area *area, const struct model *model, const stru
     for (unsigned i = 0; i < SLIDER_COUNT; i++)
         paint_slider(area, (int)i, (enum slider)i, model, view);
     paint_cuts(area, SLIDER_COUNT, &model->cluster);
+    paint_other_peers(area, SLIDER_COUNT + 2, model, view);
 }

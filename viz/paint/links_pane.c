@@ -115,6 +115,12 @@ static enum ink recent_loss(const struct model *model, uint32_t from, uint32_t t
     return recent.lost > 0 ? INK_FAULT : INK_QUIET;
 }
 
+/* Messages wait in the ring while their receiver writes. */
+static bool has_slow_disk(const struct model *model, uint32_t id)
+{
+    return model->cluster.peer[id].control_page.slow_disk_ns > 0;
+}
+
 static void paint_table_row(const struct area *area, int y, const struct model *model,
                             const struct link_rule *own, uint32_t from, uint32_t to)
 {
@@ -131,6 +137,7 @@ static void paint_table_row(const struct area *area, int y, const struct model *
         row_add(&row, link->rule.cut ? INK_DEAD : INK_FAULT, "%s  ", text);
     if (!receiver->alive) row_add(&row, INK_DEAD, "%u is dead", to);
     else if (receiver->paused) row_add(&row, INK_PAUSED, "%u is paused", to);
+    else if (has_slow_disk(model, to)) row_add(&row, INK_FAULT, "%u: slow disk", to);
     if (receiver->paused && link->queued_bytes > 0)
         row_add(&row, INK_PAUSED, ", %s bytes unread", text_short(link->queued_bytes, sent));
     put_hit(area, y, 0, 1, area->columns, (struct hit){ HIT_LINK, from, to });
@@ -284,8 +291,10 @@ static void paint_link_details(const struct area *area, int y, const struct mode
     char rule[128], count[32];
     int x = put_text(area, y, 1, INK_SELECTED, "link %u > %u", from, to);
     text_rule(&link->rule, rule, sizeof(rule));
-    put_text(area, y++, x + 2, link->rule.cut ? INK_DEAD : INK_FAULT, "%s",
-             rule[0] != '\0' ? rule : "no faults");
+    x = put_text(area, y, x + 2, link->rule.cut ? INK_DEAD : INK_FAULT, "%s",
+                 rule[0] != '\0' ? rule : "no faults");
+    if (has_slow_disk(model, to)) put_if_fits(area, y, x, INK_FAULT, "; %u has a slow disk", to);
+    y++;
     x = 1;
     for (size_t i = 0; i < COUNT(counters); i++) {
         enum { ALWAYS = 3 }; /* later counters are shown only if they are not 0 */

@@ -2,6 +2,7 @@
  * and advice on timeouts. */
 #include "viz/paint/paint.h"
 
+#include "viz/model/advice.h"
 #include "viz/model/numbers.h"
 
 #include <string.h>
@@ -204,7 +205,7 @@ void paint_numbers(const struct area *area, const struct model *model, const str
     const struct numbers *numbers = &model->numbers;
     char advice[160];
     struct link_effect effect = numbers_effect(numbers, model->cluster.page.load_changed_ns);
-    bool is_warning = !numbers_advice(numbers, &model->cluster, advice, sizeof(advice)) &&
+    bool is_warning = !advice_write(numbers, &model->cluster, advice, sizeof(advice)) &&
                       numbers_show_early_timeouts(numbers);
     /* The graphs leave room for the effect and the advice, so they keep their size when a fault
      * begins. */

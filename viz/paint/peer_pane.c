@@ -148,16 +148,20 @@ static void paint_state_machine(struct rows *rows, const struct model *model, ui
         put_glyph(rows->area, rows->y, rows->x + 1, INK_QUIET, GLYPH_MORE_RIGHT);
 }
 
-static void paint_disk(struct rows *rows, const struct status_page *page)
+static void paint_disk(struct rows *rows, const struct model_peer *peer)
 {
+    const struct status_page *page = &peer->page;
+    uint64_t added_ns = peer->control_page.slow_disk_ns;
     char writes[32];
     row_begin(rows, "disk");
     if (page->disk_errno != 0)
         row_add(rows, INK_BAD, "fails: errno %" PRIu64 ", ", page->disk_errno);
     row_add(rows, INK_PLAIN, "%s write%s", text_count(page->disk_writes, writes),
             page->disk_writes == 1 ? "" : "s");
-    if (page->disk_ns > 0) /* simulated disks take no time */
-        row_add(rows, INK_PLAIN, " of %.2f ms",
+    if (added_ns > 0)
+        row_add(rows, INK_FAULT, ", now %g ms slower", (double)added_ns / (double)NS_PER_MS);
+    else if (page->disk_ns > 0) /* simulated disks take no time */
+        row_add(rows, INK_PLAIN, ", %.2f ms on average",
                 (double)page->disk_ns / (double)page->disk_writes / (double)NS_PER_MS);
 }
 
@@ -306,7 +310,7 @@ void paint_peer(const struct area *area, const struct model *model, const struct
     paint_state_machine(&rows, model, id);
     if (!is_page(&rows)) paint_problems(&rows, model, id);
     rows.y += is_page(&rows);
-    if (model->output[id].path[0] == '\0') paint_disk(&rows, &model->cluster.peer[id].page);
+    if (model->output[id].path[0] == '\0') paint_disk(&rows, &model->cluster.peer[id]);
     paint_clients(&rows, model, &model->cluster.peer[id].page);
     paint_process(&rows, model, id);
     rows.y += gap;

@@ -87,12 +87,10 @@ static int64_t link_value(enum slider slider, const struct link_rule *rule)
     }
 }
 
-static int64_t peer_value(enum slider slider, const struct control_page *control_page)
+static int64_t peer_value(enum slider slider, const struct model_peer *peer)
 {
-    if (slider == SLIDER_SLOW_DISK)
-        return (int64_t)MIN_OF(control_page->slow_disk_ns, TIME_NEVER / 4);
-    if (control_page->skew_ppm == 0) return 0; /* 0 means that the control page was never written */
-    return (int64_t)MIN_OF(control_page->skew_ppm, TIME_NEVER / 4) - (int64_t)PPM;
+    if (slider == SLIDER_SKEW) return state_skew_ppm(peer);
+    return (int64_t)MIN_OF(peer->control_page.slow_disk_ns, TIME_NEVER / 4);
 }
 
 static uint64_t distance(int64_t a, int64_t b)
@@ -125,8 +123,7 @@ static struct largest_fault find_largest(enum slider slider, const struct model 
     struct largest_fault largest = { 0 };
     for (uint32_t from = 1; from <= model->cluster.peers; from++) {
         if (!sliders[slider].is_on_links && peer_in(view_targets(view), from))
-            add_target(&largest, peer_value(slider, &model->cluster.peer[from].control_page), from,
-                       0);
+            add_target(&largest, peer_value(slider, &model->cluster.peer[from]), from, 0);
         for (uint32_t to = 1; sliders[slider].is_on_links && to <= model->cluster.peers; to++)
             if (from != to && is_target_link(view, from, to))
                 add_target(&largest, link_value(slider, &model->cluster.link[from][to].rule), from,
@@ -149,6 +146,14 @@ bool slider_scope(enum slider slider, const struct model *model, const struct vi
     else if (largest.to != 0) snprintf(text, 32, "only %u > %u", largest.from, largest.to);
     else snprintf(text, 32, "only peer %u", largest.from);
     return is_partial(&largest);
+}
+
+peer_set slider_other_peers(enum slider slider, const struct model *model, const struct view *view)
+{
+    peer_set peers = 0;
+    for (uint32_t id = 1; id <= model->cluster.peers && !sliders[slider].is_on_links; id++)
+        if (peer_value(slider, &model->cluster.peer[id]) != 0) peers |= peer_bit(id);
+    return peers & ~view_targets(view);
 }
 
 void slider_current_text(enum slider slider, const struct model *model, const struct view *view,

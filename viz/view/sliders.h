@@ -49,5 +49,7 @@ void sliders_move(struct view *view, const struct model *model, int rows);
 /* Increase or decrease the selected fault by one step. */
 void sliders_change(struct view *view, const struct model *model, bool more);
 void sliders_set(struct view *view, uint32_t slider, uint32_t step);
+/* Return the peers that have this slider's fault, but are not among its targets. */
+peer_set slider_other_peers(enum slider slider, const struct model *model, const struct view *view);
 
 #endif

@@ -1,0 +1,101 @@
+/* tests/viz_peer_faults_test.c - each pane shows the faults of disks and clocks, and does not blame
+ * the network for them. */
+#include "tests/harness/frames.h"
+#include "tests/harness/group.h"
+#include "tests/harness/stories.h"
+#include "viz/view/past.h"
+
+#include <stdlib.h>
+#include <string.h>
+#include <wchar.h>
+
+#define LOAD "load put 100/s\nwait 2s\n"
+#define SLOW "at 1s slow-disk 40ms on 3\n" LOAD
+#define FAST_AGAIN SLOW "slow-disk 0ms on 3\nwait 2s\n"
+
+static const struct fault_row {
+    const char *name, *faults, *keys;
+    const char *phrases[4];
+} fault_rows[] = {
+    { "card and timeline", SLOW, "", { "peer 3", " slow disk  ", "slow-disk 3" } },
+    { "end on the timeline", FAST_AGAIN, "", { "normal disk 3" } },
+    { "fast clock",
+      "at 1s skew +10% on 2\nwait 1s\n",
+      "",
+      { "Peer 2 has clock skew.", "fast clock", "skew 2" } },
+    { "slow clock", "at 1s skew -10% on 2\nwait 1s\n", "", { "slow clock" } },
+    { "failed disk",
+      "at 1s fail-disk eio on 2\nwait 1s\nfail-disk off\nwait 1s\n",
+      "",
+      { "\n 00:00", "fail-disk", "disk works" } },
+    { "links", SLOW, "\xf4", { "1 > 3", "3: slow disk" } },
+    { "peer", SLOW, "3\xf6", { "writes, now 40 ms slower" } },
+    { "faults", SLOW, "1\xfa", { "not selected: slow disk on peer 3" } },
+    { "advice for a follower",
+      SLOW,
+      "\xf8",
+      { "disk change", "peer 3's disk adds 40 ms to each write; the other peers are a majority" } },
+    { "advice for the leader",
+      "at 1s slow-disk 40ms on 1\n" LOAD,
+      "\xf8",
+      { "peer 1's disk", "slows commits" } },
+    { "advice for a majority",
+      "at 1s slow-disk 40ms on 2 3 4\n" LOAD,
+      "\xf8",
+      { "3 slow disks add up to 40 ms", "slows commits" } },
+    { "advice if others are dead", SLOW "kill 4 5\nwait 1s\n", "\xf8", { "slows commits" } },
+    { "advice if others are cut off",
+      SLOW "partition 4 5 | rest\nwait 1s\n",
+      "\xf8",
+      { "slows commits" } },
+    { "advice after the fault", FAST_AGAIN, "\xf8", { "timing is safe" } },
+};
+
+static struct replay open_at_end(const char *faults)
+{
+    struct replay replay = replay_open(record_faults(faults));
+    recording_show(replay.recording, recording_end(replay.recording) - 1, replay.model);
+    past_replay_timeline(replay.recording, &replay.model->timeline);
+    return replay;
+}
+
+static void fault_is_shown(void **state)
+{
+    const struct fault_row *row = *state;
+    struct replay replay = open_at_end(row->faults);
+    type_keys(replay.view, replay.model, row->keys);
+    char *text = frame_text(replay.model, replay.view, 120, 40);
+    assert_phrases(text, row->phrases);
+    free(text);
+    replay_close(&replay);
+}
+
+static bool reply_to_heal(void *context, bool *done, char *reply, size_t size)
+{
+    UNUSED(context);
+    *done = true;
+    snprintf(reply, size, "no link healed");
+    return true;
+}
+
+static void heal_names_the_fault_that_remains(void **state)
+{
+    UNUSED(state);
+    struct replay replay = open_at_end(SLOW);
+    strcpy(replay.view->last_command, "heal");
+    replay.view->replies_pending = 1;
+    commands_show_replies(replay.view, replay.model,
+                          &(struct viz_options){ .receive = reply_to_heal });
+    assert_non_null(wcsstr(replay.view->message, L"work. Peer 3 still has a slow disk"));
+    replay_close(&replay);
+}
+
+int main(void)
+{
+    GROUP_ROWS(fault_rows, name, fault_is_shown);
+    GROUP_TEST(heal_names_the_fault_that_remains);
+    frames_open();
+    int failed = group_run("faults of peers");
+    frames_close();
+    return failed;
+}

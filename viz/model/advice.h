@@ -1,0 +1,14 @@
+/* viz/model/advice.h - says whether links and disks are fast enough for the election timeouts.
+ * Owns   the rule [R §5.6] and the wording.
+ * Leaves measuring to viz/model/numbers.h. */
+#ifndef VIZ_MODEL_ADVICE_H
+#define VIZ_MODEL_ADVICE_H
+
+#include "viz/model/numbers.h"
+
+/* Write the advice to `text` as one short line. Return false if the timing is not safe, a disk is
+ * too slow, or links drop messages. */
+bool advice_write(const struct numbers *numbers, const struct cluster_state *cluster, char *text,
+                  size_t size);
+
+#endif
