@@ -53,7 +53,7 @@ static void timeline_is_as_long_as_its_recording(void **state)
     enum { TIMES = 7 }; /* width of the time label at each end of the timeline */
     char *frame = frame_text(model, view, 240 + 2 * TIMES, 24), *row = frame;
     for (int line = 0; line < 21; line++) row = strchr(row, '\n') + 1;
-    assert_int_equal(strncmp(row, " 00:00  term 7 --", 17), 0);
+    assert_int_equal(strncmp(row, " 0.100  term 7 --", 17), 0);
     row += TIMES;
     assert_in_range(strchr(row, '^') - row, 59, 61);
     free(frame);

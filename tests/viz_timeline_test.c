@@ -177,6 +177,35 @@ static void end_time_does_not_depend_on_the_position(void **state)
     free(model);
 }
 
+static void end_time_is_rounded_down_like_the_header(void **state)
+{
+    UNUSED(state);
+    struct model *model = scene_steady();
+    struct view *view = new_view(model, true);
+    model->timeline.count = 1;
+    model->cluster.time_ns = 12900 * NS_PER_MS;
+    assert_shown(model, view, 1, " 00:12\n");
+    free(view);
+    free(model);
+}
+
+static void unsafe_mark_is_at_the_rule_that_the_run_ignored(void **state)
+{
+    UNUSED(state);
+    struct model *model = scene_steady();
+    struct view *view = new_view(model, true);
+    model->timeline.count = COLUMNS;
+    for (uint64_t i = 0; i < COLUMNS; i++)
+        model->timeline.cells[i] =
+            (struct timeline_cell){ .term = 1, .has_leader = true, .position = 10 * i };
+    model->timeline.cells[COLUMNS - 1].failure = TIMELINE_UNSAFE;
+    model->proof.ignored = failure_find("ES");
+    model->proof.ignored_at = 125;
+    assert_shown(model, view, 1, " term 1 ----! unsafe -");
+    free(view);
+    free(model);
+}
+
 static void cursor_does_not_cover_a_label(void **state)
 {
     UNUSED(state);
@@ -290,6 +319,8 @@ int main(void)
     GROUP_TEST(cell_of_a_win_has_a_leader);
     GROUP_TEST(every_leader_is_visible);
     GROUP_TEST(end_time_does_not_depend_on_the_position);
+    GROUP_TEST(end_time_is_rounded_down_like_the_header);
+    GROUP_TEST(unsafe_mark_is_at_the_rule_that_the_run_ignored);
     GROUP_TEST(cursor_does_not_cover_a_label);
     GROUP_TEST(cursor_follows_events_while_the_clock_stands_still);
     GROUP_TEST(recording_keeps_the_wait_for_a_leader_to_scale);

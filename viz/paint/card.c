@@ -109,7 +109,8 @@ static void paint_large_number(const struct card *card, const struct area *block
     int width = put_blocks(&nowhere, 0, 0, ink, font, number) - 1;
     put_blocks(block, (2 * block->rows - font_half_rows(font) + 1) / 2,
                MAX_OF((block->columns - width) / 2, 0), ink, font, number);
-    struct area text = area_part(block, block->rows / 2, 1, 1, block->columns - 2);
+    /* in the middle row, a symbol would look like a message at the end of a wire */
+    struct area text = area_part(block, 0, 1, 1, block->columns - 2);
     paint_symbols(card, &text, ink);
 }
 

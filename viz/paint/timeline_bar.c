@@ -127,6 +127,16 @@ static void separate_terms(struct columns *columns)
     }
 }
 
+/* If the run continued past a broken rule, it has been unsafe since then, as the header says. */
+static void mark_ignored_rule(struct columns *columns)
+{
+    const struct proof *proof = &columns->model->proof;
+    int x = columns->count - 1;
+    if (proof->ignored == NULL || x < 0) return;
+    while (x > 0 && columns->cell[x].position > proof->ignored_at) x--;
+    columns->cell[x].failure = TIMELINE_UNSAFE;
+}
+
 /* ---- the band ---- */
 
 static enum ink ink_of_column(const struct columns *columns, int x)
@@ -281,11 +291,11 @@ static void paint_marks(const struct columns *columns)
     label_faults(columns, x + 1, columns->count, x >= 0 ? x + FAILURE : 0, area->columns - 1);
 }
 
-/* Draw a time as "00:02". If the timeline is short, draw it as "0.027". */
+/* Draw a time as "00:02", rounded down as in the header, or as "0.027" on a short timeline. */
 static void put_time(const struct area *area, int x, uint64_t time_ns, bool is_short)
 {
     char text[32];
-    text_time(is_short ? time_ns : time_ns + NS_PER_S / 2, text);
+    text_time(time_ns, text);
     if (is_short) put_text(area, 0, x, INK_TITLE, "%.3f", (double)time_ns / NS_PER_S);
     else put_text(area, 0, x, INK_TITLE, "%.*s", (int)strcspn(text, "."), text);
 }
@@ -308,6 +318,7 @@ void paint_timeline(const struct area *area, const struct model *model, const st
     /* a label may extend below the end time */
     columns.area = area_part(area, 0, left, MIN_OF(area->rows, 2), area->columns - left);
     fit(&columns, (uint64_t)room, view->replay);
+    mark_ignored_rule(&columns);
     for (int x = 0; x < columns.count; x++) {
         const struct timeline_cell *cell = &columns.cell[x];
         put_hit(&columns.area, 0, x, 2, 1, (struct hit){ HIT_MOMENT, cell->position, 0 });
@@ -323,12 +334,13 @@ void paint_timeline(const struct area *area, const struct model *model, const st
     paint_band(&columns);
     paint_marks(&columns);
     uint64_t end_ns = MAX_OF(model->timeline.end_ns, model->cluster.time_ns);
+    bool is_short = end_ns < (view->replay ? 9 : 2) * NS_PER_S;
     if (events > 0) put_text(area, 0, 1, INK_TITLE, "%s", start);
-    else put_time(area, 1, columns.cell[0].begin_ns, end_ns < 2 * NS_PER_S);
+    else put_time(area, 1, columns.cell[0].begin_ns, is_short);
     bool is_covered = area->rows == 1 && columns.failure + FAILURE > columns.count + 1;
     if (is_covered) return;
     if (events > 0)
         put_text(area, 0, left + columns.count + 1, INK_TITLE, "%" PRIu64,
                  recording_end(model->recording) - 1);
-    else put_time(area, left + columns.count + 1, end_ns, end_ns < 2 * NS_PER_S);
+    else put_time(area, left + columns.count + 1, end_ns, is_short);
 }
