@@ -198,6 +198,14 @@ static err_t check_terminal(const struct learn *learn)
                    U(MAX_OF(learn->number, 1)));
 }
 
+static err_t check_exports(const struct export_options *exports)
+{
+    /* the shared error message would suggest --lanes, which lessons do not have */
+    if (export_option_name(exports) == NULL && (exports->from_ns != 0 || exports->to_ns != 0))
+        return err_set(ERR_INPUT, "--from and --to require --html or --cast");
+    return export_options_check(exports);
+}
+
 static int run_guided(struct learn *learn)
 {
     struct shown_parts shown = { 0 };
@@ -256,6 +264,8 @@ int learn_main(int argc, char **argv)
                         &learn.dashboard.name),
         html_option_row(&learn.exports),
         cast_option_row(&learn.exports),
+        from_option_row(&learn.exports),
+        to_option_row(&learn.exports),
         { .table = display.row },
         { .table = live.row },
         { 0 },
@@ -265,6 +275,7 @@ int learn_main(int argc, char **argv)
     if (first < argc &&
         number_parse("lesson", argv[first], 1, lesson_count, &learn.number) != ERR_OK)
         return subcommand_fail("learn");
+    if (check_exports(&learn.exports) != ERR_OK) return subcommand_fail("learn");
     if (list_only) return list_lessons();
     if (learn.dashboard.name == NULL) learn.dashboard.name = find_free_name(name, sizeof(name));
     bool runs_tests = learn.is_headless && export_option_name(&learn.exports) == NULL;

@@ -77,6 +77,18 @@ struct option_row cast_option_row(struct export_options *exports)
                                 .output = &exports->cast };
 }
 
+struct option_row from_option_row(struct export_options *exports)
+{
+    return (struct option_row){ "from", 0, "TIME", "start the exported files at TIME",
+                                .time_ns = &exports->from_ns };
+}
+
+struct option_row to_option_row(struct export_options *exports)
+{
+    return (struct option_row){ "to", 0, "TIME", "end the exported files at TIME",
+                                .time_ns = &exports->to_ns };
+}
+
 struct option_rows export_option_rows(struct export_options *exports)
 {
     return (struct option_rows){ {
@@ -89,8 +101,8 @@ struct option_rows export_option_rows(struct export_options *exports)
           "format of --lanes: " CHART_FORMATS
           " (default: depends on FILE's suffix: .svg, .shiviz or .json; otherwise text)",
           .text = &exports->format },
-        { "from", 0, "TIME", "start the exported files at TIME", .time_ns = &exports->from_ns },
-        { "to", 0, "TIME", "end the exported files at TIME", .time_ns = &exports->to_ns },
+        from_option_row(exports),
+        to_option_row(exports),
     } };
 }
 

@@ -28,6 +28,8 @@ const char *single_plan_option(const struct shared_options *options);
 struct option_row node_option_row(const char **node);
 struct option_row html_option_row(struct export_options *exports);
 struct option_row cast_option_row(struct export_options *exports);
+struct option_row from_option_row(struct export_options *exports);
+struct option_row to_option_row(struct export_options *exports);
 /* Return the options that export a run to files for other programs. Call export_options_check after
  * parsing. */
 struct option_rows export_option_rows(struct export_options *exports);

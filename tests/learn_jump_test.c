@@ -1,7 +1,9 @@
 /* tests/learn_jump_test.c - the reader jumps to another lesson, or improvises. */
+#include <stdlib.h>
 #include <string.h>
 #include <unistd.h>
 
+#include "tests/harness/files.h"
 #include "tests/harness/group.h"
 #include "tests/harness/terminal.h"
 
@@ -161,6 +163,22 @@ static void speeding_up_does_not_overshoot_the_next_page(void **state)
     assert_int_equal(terminal_close(&terminal), 0);
 }
 
+static void export_has_only_the_pages_of_its_time_range(void **state)
+{
+    UNUSED(state);
+    assert_contains(RUN("learn", "9", "--to", "1s").err,
+                    "--from and --to require --html or --cast");
+    /* pages 1 to 3 appear within 30 ms, and page 4 six seconds later */
+    struct output output =
+        RUN("learn", "9", "--headless", "--cast", sandbox_path("9.cast"), "--from=5s", "--to=6s");
+    if (output.code != 0) fail_msg("%s", output.err);
+    char *cast = file_read_text(sandbox_path("9.cast"));
+    assert_null(strstr(cast, "skipped"));
+    assert_non_null(strstr(cast, "adopts"));
+    assert_null(strstr(cast, "meanwhile"));
+    free(cast);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -170,6 +188,7 @@ int main(void)
         IN_SANDBOX(command_on_an_earlier_page_runs_there),
         IN_SANDBOX(replay_elects_the_same_leader),
         IN_SANDBOX(speeding_up_does_not_overshoot_the_next_page),
+        IN_SANDBOX(export_has_only_the_pages_of_its_time_range),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

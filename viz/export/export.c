@@ -82,7 +82,11 @@ err_t export_write(const struct export_options *options, struct recording *const
     err_t err = ERR_OK;
     if (export_option_name(options) == NULL) return ERR_OK;
     recording_event(recordings[0], recording_first(recordings[0]), &first);
-    recording_event(recordings[0], recording_end(recordings[0]) - 1, &last);
+    for (size_t i = 0; i < count; i++) {
+        struct trace_event end = { 0 };
+        recording_event(recordings[i], recording_end(recordings[i]) - 1, &end);
+        if (end.time_ns > last.time_ns) last = end;
+    }
     if (selection.from_ns > last.time_ns || selection.to_ns < first.time_ns)
         return err_set(ERR_INPUT,
                        "--from and --to are outside the run, which lasted from %.3fs to %.3fs",

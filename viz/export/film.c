@@ -197,6 +197,16 @@ static void paint_pages(struct film *film, uint64_t before)
     }
 }
 
+/* Skip the lesson's pages that another page has replaced by `from_ns`. */
+static void skip_pages(struct film *film, uint64_t from_ns)
+{
+    uint64_t position;
+    const struct lesson_page *next;
+    while ((next = recording_page(film->recording, film->pages + 1, &position)) != NULL &&
+           next->time_ns < from_ns)
+        film->pages++;
+}
+
 static void paint_all(struct film *film, const struct selection *selection)
 {
     struct trace_event event, last = { 0 };
@@ -260,6 +270,7 @@ err_t film_paint(struct recording *recording, struct selection *selection, bool 
     film.frame.model = film.model;
     film.frame.view = film.view;
     film.view->strip.is_hidden = !with_lesson_text;
+    skip_pages(&film, selection->from_ns);
     paint_all(&film, selection);
     model_free(film.model);
     free(film.view);
