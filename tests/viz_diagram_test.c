@@ -479,6 +479,7 @@ static void leader_shows_its_votes_for_a_while(void **state)
     model->cluster.peer[2].page.last_index = 1;
     assert_shows(model, " 1 2 3      ", true);
     assert_shows(model, "│ ● ● ○     elected", true);
+    model->cluster.peer[3].page.voted_for = PEER_NONE;
     assert_shows(model, "● vote  ○ no vote", true);
     model->cluster.time_ns += 5 * NS_PER_S;
     assert_shows(model, "●", false);

@@ -98,12 +98,25 @@ static void each_vote_request_has_a_label(void **state)
     replay_close(&replay);
 }
 
+static void legend_does_not_deny_a_vote_in_flight(void **state)
+{
+    UNUSED(state);
+    struct replay replay = replay_open(record_seed(1, "wait 1s\n"));
+    assert_true(playback_explain(replay.view, replay.recording));
+    while (replay.view->playback.step + 1 < replay.view->playback.explanation.count)
+        playback_turn_step(replay.view, false);
+    assert_int_equal(count_in_picture(&replay, 80, 24, "vote not received"), 1);
+    assert_int_equal(count_in_picture(&replay, 120, 40, "vote not received"), 1);
+    replay_close(&replay);
+}
+
 int main(void)
 {
     GROUP_TEST(first_step_names_the_peer_with_the_least_time_left);
     GROUP_TEST(refused_arrows_are_explained);
     GROUP_TEST(logs_name_the_lost_entry_in_the_last_step);
     GROUP_TEST(each_vote_request_has_a_label);
+    GROUP_TEST(legend_does_not_deny_a_vote_in_flight);
     frames_open();
     int failed = group_run("explanation pictures");
     frames_close();

@@ -100,13 +100,26 @@ static void join_wires_to_boxes(const struct diagram *diagram)
                 router_put_ends(diagram->router, &diagram->wire[a][b]);
 }
 
+/* Return true if a peer has voted for peer `id`, but the vote is in flight or lost. */
+static bool has_unreceived_vote(const struct cluster_state *cluster, uint32_t id)
+{
+    const struct model_peer *peer = &cluster->peer[id];
+    for (uint32_t voter = 1; voter <= cluster->peers; voter++) {
+        const struct status_page *page = &cluster->peer[voter].page;
+        if (page->term == peer->page.term && page->voted_for == id &&
+            !peer_in(state_votes(peer), voter))
+            return true;
+    }
+    return false;
+}
+
 /* Explain the votes that candidates and leaders show, from column `x` of the last row. Return the
  * next column. */
 static int paint_vote_legend(const struct area *area, int x, const struct model *model,
                              const struct view *view)
 {
     const struct cluster_state *cluster = &model->cluster;
-    bool yes = false, no = false, open = false, is_running = false;
+    bool yes = false, no = false, open = false, is_running = false, is_unreceived = false;
     int y = area->rows - 1;
     for (uint32_t id = 1; id <= cluster->peers; id++) {
         const struct model_peer *peer = &cluster->peer[id];
@@ -116,12 +129,13 @@ static int paint_vote_legend(const struct area *area, int x, const struct model 
         is_running = is_running || peer->page.role == CANDIDATE;
         no = no || state_rejections(peer) != 0;
         open = open || is_missing;
+        is_unreceived = is_unreceived || has_unreceived_vote(cluster, id);
     }
     if (yes) x = put_symbol(area, y, x, INK_GOOD, GLYPH_VOTE_YES, "vote");
     if (no) x = put_symbol(area, y, x, INK_DEAD, GLYPH_VOTE_NO, "refused");
     /* after an election, "no reply" would seem to describe the present */
-    if (open)
-        x = put_symbol(area, y, x, INK_QUIET, GLYPH_VOTE_OPEN, is_running ? "no reply" : "no vote");
+    const char *meaning = is_running ? "no reply" : is_unreceived ? "vote not received" : "no vote";
+    if (open) x = put_symbol(area, y, x, INK_QUIET, GLYPH_VOTE_OPEN, meaning);
     return x;
 }
 
