@@ -3,6 +3,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "base/preset.h"
 #include "ctl/lessons.h"
 #include "tests/harness/cmocka.h"
 #include "tests/harness/frames.h"
@@ -288,6 +289,9 @@ static void leader_counts_replies_instead_of_votes_after_a_command(void **state)
         assert_null(strstr(frame, "●"));
         free(frame);
     }
+    view->big_type = false;
+    leader->followers[2].match_index = leader->followers[5].match_index = 0;
+    assert_true(shows(model, view, " no ok yet"));
     free(view);
     free(model->texts);
     free(model);
@@ -325,6 +329,20 @@ static void headline_belongs_to_one_page(void **state)
     assert_string_equal(page.headline, "");
 }
 
+static void legend_omits_heartbeats_if_the_preset_has_none(void **state)
+{
+    UNUSED(state);
+    struct model *model = scene_led_by(1, 5);
+    state_derive(&model->cluster);
+    struct view *view = new_view(model, false);
+    view->pane = PANE_CLUSTER;
+    assert_true(shows(model, view, "▶ heartbeat"));
+    model->cluster.election_min_ns = preset_find("hand")->election_min_ns;
+    assert_false(shows(model, view, "▶ heartbeat"));
+    free(view);
+    free(model);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -341,6 +359,7 @@ int main(void)
         cmocka_unit_test(leader_counts_replies_instead_of_votes_after_a_command),
         cmocka_unit_test(lesson_offers_to_heal_only_faults_that_the_reader_controls),
         cmocka_unit_test(headline_belongs_to_one_page),
+        cmocka_unit_test(legend_omits_heartbeats_if_the_preset_has_none),
     };
     frames_open();
     int failed = cmocka_run_group_tests(tests, NULL, NULL);

@@ -143,7 +143,9 @@ static json_t *peer_json(const struct model *model, const struct view *view, uin
         json_object_set_new(json, "commitIndex", json_integer((json_int_t)peer->page.commit_index));
     uint32_t known = strip_is_active(view) ? entries_known_copies(model, id) : 0;
     if (known > 0)
-        json_object_set_new(json, "ok", json_sprintf("%u of %u ok", known, cluster->peers));
+        json_object_set_new(json, "ok",
+                            known == 1 ? json_string("no ok yet")
+                                       : json_sprintf("%u of %u ok", known, cluster->peers));
     if (peer->page.last_index < first && first > 1)
         json_object_set_new(json, "endsAt", json_integer((json_int_t)peer->page.last_index));
     if (shows_only_logs(model, view)) add_details(json, model, id, first);

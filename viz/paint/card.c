@@ -208,7 +208,8 @@ static bool paint_replies(const struct card *card, const struct area *body, int 
 {
     uint32_t known = entries_known_copies(card->model, card->id);
     if (known == 0 || !card->is_still || !strip_is_active(card->view)) return false;
-    put_if_fits(body, y, x, INK_STRONG, "%u of %u ok", known, card->model->cluster.peers);
+    if (known == 1) put_if_fits(body, y, x, INK_STRONG, "no ok yet");
+    else put_if_fits(body, y, x, INK_STRONG, "%u of %u ok", known, card->model->cluster.peers);
     return true;
 }
 

@@ -1,5 +1,6 @@
 /* viz/paint/cluster_pane.c - the cluster pane: peers as cards, active or faulty links as wires,
  * and messages as arrows that move along them. Important messages have a label. */
+#include "base/preset.h"
 #include "viz/paint/diagram.h"
 #include "viz/view/sides.h"
 
@@ -147,11 +148,18 @@ static bool marks_changes(const struct diagram *diagram)
     return rows != 0 && diagram->placement.card[1].rows > SMALL_CARD_ROWS && !diagram->area->is_big;
 }
 
+/* Return true if a leader keeps sending messages. The preset `hand` has no heartbeats. */
+static bool has_steady_traffic(const struct diagram *diagram)
+{
+    const struct cluster_state *cluster = &diagram->model->cluster;
+    if (diagram->is_still || cluster->leader == 0 || cluster->peers == 1) return false;
+    return diagram->is_busy || cluster->election_min_ns < PRESET_HOUR_MS * NS_PER_MS;
+}
+
 /* Explain the visible marks in the last row of `area`, and name the faults that most links have. */
 static void paint_legend(const struct diagram *diagram, const struct area *area)
 {
     bool cut = false, lost = false, faulty = false, marked = false, held = false, copy = false;
-    bool has_heartbeats = diagram->model->cluster.leader != 0 && diagram->model->cluster.peers > 1;
     char faults[128] = "", text[sizeof(diagram->label[0].long_text)] = "";
     int x = 1, y = area->rows - 1;
     for (uint32_t i = 0; i < diagram->messages; i++) {
@@ -178,7 +186,7 @@ static void paint_legend(const struct diagram *diagram, const struct area *area)
         enum glyph glyph;
         const char *meaning;
     } marks[] = {
-        { !diagram->is_still && has_heartbeats, INK_LEADER, GLYPH_MESSAGE,
+        { has_steady_traffic(diagram), INK_LEADER, GLYPH_MESSAGE,
           diagram->is_busy ? "entries" : "heartbeat" },
         { cut || lost, INK_BAD, GLYPH_LINK_CUT,
           !lost ? "cut link"
