@@ -343,6 +343,20 @@ static void legend_omits_heartbeats_if_the_preset_has_none(void **state)
     free(model);
 }
 
+static void title_says_that_the_lesson_is_running(void **state)
+{
+    UNUSED(state);
+    struct model *model = scene_steady();
+    struct view *view = new_view(model, false);
+    add_page(view, model, "Look.");
+    assert_false(shows(model, view, "  running "));
+    model->lesson.state = LESSON_RUNS;
+    strip_update(view, model);
+    assert_true(shows(model, view, "  running "));
+    free(view);
+    free(model);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -360,6 +374,7 @@ int main(void)
         cmocka_unit_test(lesson_offers_to_heal_only_faults_that_the_reader_controls),
         cmocka_unit_test(headline_belongs_to_one_page),
         cmocka_unit_test(legend_omits_heartbeats_if_the_preset_has_none),
+        cmocka_unit_test(title_says_that_the_lesson_is_running),
     };
     frames_open();
     int failed = cmocka_run_group_tests(tests, NULL, NULL);

@@ -75,8 +75,12 @@ static void paint_title(const struct area *area, const struct view *view)
         return;
     }
     if (!strip_is_active(view)) return;
-    put_text(area, 0, x + 1, INK_BAR_QUIET, area->columns < WIDE ? "%u/%u" : " page %u of %u",
-             (unsigned)page->page, (unsigned)page->pages);
+    x = put_text(area, 0, x + 1, INK_BAR_QUIET, area->columns < WIDE ? "%u/%u" : " page %u of %u",
+                 (unsigned)page->page, (unsigned)page->pages);
+    /* the page's text stays, although the cluster has moved on */
+    if (strip->lesson.state == LESSON_RUNS && !forward &&
+        x + (int)strlen("  running") < area->columns - keys)
+        put_text(area, 0, x + 2, INK_BAR_WARN, "running");
     x = area->columns - keys;
     x = put_key(area, x, enter, word, (struct hit){ HIT_KEY, 'n', 0 });
     if (has_previous)
