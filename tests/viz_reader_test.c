@@ -241,6 +241,27 @@ static void dump_works_without_a_terminal(void **state)
     region_close(options.region);
 }
 
+static void leaderless_time_starts_at_the_step_down(void **state)
+{
+    UNUSED(state);
+    struct region *region = new_region(3, "gap");
+    struct status_page page = { .role = LEADER, .term = 1, .published_ns = NS_PER_S };
+    struct process_page process = { .pid = 1234, .alive = 1, .starts = 1 };
+    latch_write(region_status_page(region, 1), &page, STATUS_PAGE_WORDS);
+    latch_write(region_process_page(region, 1), &process, PROCESS_PAGE_WORDS);
+    clock_start(region_clock(region), NS_PER_S, PPM);
+    struct reader *reader = reader_new(region);
+    reader_read(reader, 2 * NS_PER_S);
+    page.role = FOLLOWER;
+    latch_write(region_status_page(region, 1), &page, STATUS_PAGE_WORDS);
+    struct trace_event event = { 1300 * NS_PER_MS, TRACE_STEPPED_DOWN, .self = 1, .term = 2 };
+    trace_write(region_trace(region, 1), &event);
+    reader_read(reader, 3 * NS_PER_S);
+    assert_int_equal(reader->model->cluster.leaderless_ns, 700 * NS_PER_MS);
+    reader_free(reader);
+    region_close(region);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = { cmocka_unit_test(frame_shows_the_content_of_a_region),
@@ -248,6 +269,7 @@ int main(void)
                                         cmocka_unit_test(too_many_messages_are_omitted),
                                         cmocka_unit_test(full_load_is_busy_but_not_overloaded),
                                         cmocka_unit_test(repeated_reports_of_a_turn_are_omitted),
+                                        cmocka_unit_test(leaderless_time_starts_at_the_step_down),
                                         cmocka_unit_test(held_messages_are_sorted) };
     const struct CMUnitTest last[] = { cmocka_unit_test(dump_works_without_a_terminal) };
     frames_open();
