@@ -100,9 +100,9 @@ static void candidate_shows_its_votes_above_its_timer(void **state)
     struct view *view = new_view(model, false);
     find_in_frame(model, view, " 1 2 3 4 5   has 1 ");
     assert_int_equal(find_in_frame(model, view, "│ ━").y,
-                     find_in_frame(model, view, "● ○ ○ ○ ○ 2 short").y + 1);
+                     find_in_frame(model, view, "● ○ ○ ○ ○ needs 3").y + 1);
     view->big_type = true;
-    find_in_frame(model, view, " has 1, 2 short");
+    find_in_frame(model, view, " has 1, needs 3");
     free(view);
     free(model);
 }

@@ -225,7 +225,7 @@ static bool has_room_after_votes(const struct card *card, int width, int length)
     return vote_pitch(card, width) * ((int)card->model->cluster.peers - 1) + 1 + length < width;
 }
 
-/* Draw the votes from column x. If there is room, say how many are missing, or that they sufficed.
+/* Draw the votes from column x. If there is room, say how many are needed, or that they sufficed.
  * Return false if there are no votes to show. */
 static bool paint_votes(const struct card *card, const struct area *body, int y, int x)
 {
@@ -239,7 +239,7 @@ static bool paint_votes(const struct card *card, const struct area *body, int y,
         return false;
     put_votes(body, y, x, width, card->model, card->id, pitch);
     uint32_t votes = peer_count(state_votes(peer)), needed = cluster->peers / 2 + 1;
-    int length = votes < needed ? snprintf(count, sizeof(count), "%u short", needed - votes)
+    int length = votes < needed ? snprintf(count, sizeof(count), "needs %u", needed)
                                 : snprintf(count, sizeof(count), "elected");
     if (has_room_after_votes(card, width, length))
         put_text(body, y, body->columns - length, INK_PLAIN, "%s", count);
@@ -254,7 +254,11 @@ static void paint_voters(const struct card *card, const struct area *body, int y
     int peers = (int)card->model->cluster.peers;
     for (int i = 0; i < peers && peers <= 9 && vote_pitch(card, body->columns) == 2; i++)
         put_text(body, y, 2 * i, INK_QUIET, "%d", i + 1);
-    int width = snprintf(count, sizeof(count), "has %u", peer_count(state_votes(peer)));
+    uint32_t votes = peer_count(state_votes(peer));
+    /* without a gap, the count would look like another voter's number */
+    int width = 2 * peers + (int)strlen("2 votes") < body->columns
+                    ? snprintf(count, sizeof(count), "%u vote%s", votes, votes == 1 ? "" : "s")
+                    : snprintf(count, sizeof(count), "has %u", votes);
     if (peer->page.role == CANDIDATE && 2 * peers + width < body->columns)
         put_text(body, y, body->columns - width, INK_PLAIN, "%s", count);
 }
@@ -349,14 +353,18 @@ static void paint_big_role(const struct card *card, const struct area *body)
     put_text(&row, 0, PADDING - 1, ink, " %s ", role);
 }
 
-/* Count a candidate's votes in row y, unless paint_votes has room to say how many are missing. */
+/* Count a candidate's votes in row y, unless paint_votes has room to say how many are needed. */
 static void paint_vote_count(const struct card *card, const struct area *body, int y)
 {
     const struct model_peer *peer = &card->model->cluster.peer[card->id];
     uint32_t votes = peer_count(state_votes(peer)), needed = card->model->cluster.peers / 2 + 1;
     struct area row = area_part(body, y, -1, 1, body->columns + 1 + PADDING);
-    if (votes < needed && !has_room_after_votes(card, body->columns, (int)strlen("1 short")))
-        put_if_fits(&row, 0, 0, INK_PLAIN, " has %u, %u short", votes, needed - votes);
+    if (votes >= needed || has_room_after_votes(card, body->columns, (int)strlen("needs 3")))
+        return;
+    if (row.columns >= (int)strlen(" 2 votes, needs 3"))
+        put_if_fits(&row, 0, 0, INK_PLAIN, " %u vote%s, needs %u", votes, votes == 1 ? "" : "s",
+                    needed);
+    else put_if_fits(&row, 0, 0, INK_PLAIN, " has %u, needs %u", votes, needed);
 }
 
 /* Draw the role, the term, the votes or the label, and the timer. Each has the same row on all
