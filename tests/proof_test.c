@@ -297,8 +297,8 @@ static void steps_explain_a_violation_and_its_harm(void **state)
             "must not count this copy",
             "Cause: leader 1 of term 4 commits entry 1 (\"apple\") of term 2",
             "Figure 8). The commit rule is broken.\nRisk: entry 1 is on 2 of 3 peers, but peer 2 ",
-            "could still win and overwrite it. Peers 1 and 3 would vote for peer 2: 2's last term",
-            ", 3, beats 2. To see the harm, run \"ringside play a-harm.rec\".", NULL });
+            "could still win and overwrite it. Peers 1 and 3 would vote for peer 2: its log ends ",
+            "in a later term (3 > 2). To see the harm, run \"ringside play a-harm.rec\".", NULL });
     assert_steps(
         harm,
         (const char *[]){

@@ -124,7 +124,8 @@ static void describe_rival(struct out *out, const struct cluster_state *state, u
             "Risk: entry %llu is on %u of %u peers, but peer %u could still win and overwrite it. ",
             U(index), copies, state->peers, rival);
     out_add(out, "%s would vote for peer %u: ", names, rival);
-    if (term > newest) out_add(out, "%u's last term, %llu, beats %llu.", rival, U(term), U(newest));
+    if (term > newest)
+        out_add(out, "its log ends in a later term (%llu > %llu).", U(term), U(newest));
     else out_add(out, "%u's log is at least as up to date.", rival);
 }
 
