@@ -49,6 +49,9 @@ static bool check_page(const struct model *model, struct view *view)
     assert_true(strlen(page->web_text) + 1 < sizeof(page->web_text));
     if (page->headline[0] == '\0' || strlen(page->headline) + 1 == sizeof(page->headline))
         fail_msg("the headline is missing or too long: %s", page->text);
+    const char *citation = strstr(page->text, "[Raft ");
+    if (citation != NULL && strstr(citation, " section ") == NULL)
+        fail_msg("a bare number could be a figure: %s", citation);
     if (choices == 0) return false;
     assert_true(choices >= 2 && page->right_choice != 0);
     if (strcasestr(page->headline, page->choices[page->right_choice - 1]) != NULL)
