@@ -288,6 +288,29 @@ static void short_isolation_also_deposes_the_leader(void **state)
     }
 }
 
+static void candidate_that_sees_a_higher_term_has_a_line(void **state)
+{
+    UNUSED(state);
+    static const struct trace_event events[] = {
+        { 1, TRACE_TERM_SEEN, .self = 1, .other = 2, .term = 4, .a = 1 },
+        { 1, TRACE_STEPPED_DOWN, .self = 1, .other = 2, .term = 4, .a = 1 },
+        { 1, TRACE_BECAME_FOLLOWER, .self = 1, .other = 2, .term = 4 },
+        { 2, TRACE_TERM_SEEN, .self = 3, .other = 2, .term = 4, .a = 3 },
+        { 2, TRACE_BECAME_FOLLOWER, .self = 3, .other = 2, .term = 4 },
+        { 3, TRACE_BECAME_FOLLOWER, .self = 5, .other = 2, .term = 4 }, /* it has lost term 4 */
+    };
+    struct model *model = scene_steady();
+    struct view *view = new_view(model, true);
+    view->pane = PANE_CLUSTER;
+    model->feed.count = 0;
+    for (size_t i = 0; i < COUNT(events); i++) feed_add(&model->feed, &events[i]);
+    assert_pane(model, view,
+                "peer 1 steps down: peer 2 has term 4\n"
+                "         peer 3 steps down as candidate: sees term 4\n\n");
+    free(view);
+    free(model);
+}
+
 int main(void)
 {
     GROUP_TEST(side_pane_shows_episodes_without_details);
@@ -302,6 +325,7 @@ int main(void)
     GROUP_TEST(summary_of_a_load_ignores_old_commits);
     GROUP_TEST(merged_lines_have_a_range_and_a_duration);
     GROUP_TEST(deletion_lists_only_the_commands_of_the_user);
+    GROUP_TEST(candidate_that_sees_a_higher_term_has_a_line);
     frames_open();
     int failed = group_run("events");
     frames_close();

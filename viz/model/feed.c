@@ -183,13 +183,25 @@ static void make_room(struct feed *feed)
     memmove(feed->lines, feed->lines + EVICT_LINES, feed->count * sizeof(feed->lines[0]));
 }
 
+/* Return true if the peer of a BECAME_FOLLOWER event was a candidate in an earlier term. */
+static bool was_outdated_candidate(const struct feed *feed, const struct trace_event *event)
+{
+    bool is_new_term = false;
+    for (const struct feed_line *line = feed->lines; line < feed->lines + feed->count; line++) {
+        if (line->event.term != event->term || !peer_in(line->peers, event->self)) continue;
+        if (line->event.kind == TRACE_STEPPED_DOWN) return false;
+        is_new_term |= line->event.kind == TRACE_TERM_SEEN;
+    }
+    return is_new_term;
+}
+
 /* Return true if an event adds nothing to the other events and the table of peers: a candidate's
  * vote for itself, a vote that arrives after the election, the arrival of a rejection, or a peer
- * that becomes a follower because it has seen a new term or leader. */
-static bool is_redundant(const struct trace_event *event)
+ * that becomes a follower and has a STEPPED_DOWN or LEADER_KNOWN event for that. */
+static bool is_redundant(const struct feed *feed, const struct trace_event *event)
 {
     return event->kind == TRACE_VOTE_LATE || event->kind == TRACE_VOTE_REJECTION_RECEIVED ||
-           event->kind == TRACE_BECAME_FOLLOWER ||
+           (event->kind == TRACE_BECAME_FOLLOWER && !was_outdated_candidate(feed, event)) ||
            (event->kind == TRACE_VOTE_COUNTED && event->other == event->self);
 }
 
@@ -361,7 +373,8 @@ void feed_add(struct feed *feed, const struct trace_event *event)
 {
     /* ignore invalid events, because shared memory is untrusted */
     if (event->self > PEER_MAX || event->other > PEER_MAX) return;
-    if (trace_is_hidden(event->kind) || trace_confirms_kill(event) || is_redundant(event)) return;
+    if (trace_is_hidden(event->kind) || trace_confirms_kill(event) || is_redundant(feed, event))
+        return;
     if (is_pause_for_violation(feed, event) || fold_repair(feed, event)) return;
     struct feed_line *step = find_step(feed, event), *line = find_line(feed, event);
     if (step != NULL) {
@@ -381,6 +394,7 @@ void feed_add(struct feed *feed, const struct trace_event *event)
                                            .peers = peer_bit(event->self),
                                            .others = peer_bit(event->other),
                                            .count = 1,
+                                           .ends_candidacy = event->kind == TRACE_BECAME_FOLLOWER,
                                            .first_ns = event->time_ns,
                                            .first_index = first_index_of(feed, event) });
 }

@@ -30,8 +30,9 @@ struct feed_line {
     bool has_variations; /* the events differ in their numbers, which only `event` has kept */
     /* a plan step that injected or cleared a fault; `others` are the affected peers */
     bool is_fault_step;
-    bool is_split_vote; /* no candidate can win; `peers` are the candidates */
-    uint32_t repairs;   /* if not 0, the line stands for this many repairs of a follower's log */
+    bool is_split_vote;  /* no candidate can win; `peers` are the candidates */
+    bool ends_candidacy; /* `peers` were candidates, and have seen a higher term */
+    uint32_t repairs;    /* if not 0, the line stands for this many repairs of a follower's log */
     uint32_t own_ms[PEER_MAX + 1]; /* for each of `peers`, the time of its newest event, or 0 */
 };
 struct feed {

@@ -166,6 +166,15 @@ static void put_split_vote(struct out *out, uint64_t term, uint32_t peers)
             peers / 2 + 1, peers);
 }
 
+static void put_ended_candidacy(struct out *out, const struct feed_line *line)
+{
+    out->length = 0;
+    out_add(out, "%s term %llu",
+            peer_count(line->peers) > 1 ? "step down as candidates: see"
+                                        : "steps down as candidate: sees",
+            U(line->event.term));
+}
+
 static void put_repairs(struct out *out, const struct feed_line *line)
 {
     out->length = 0;
@@ -196,6 +205,7 @@ void sentence_make(struct sentence *sentence, const struct feed_line *line,
     if (line->is_fault_step || event->kind == TRACE_LINKS_CHANGED)
         add_affected(&out, line->others & ~peer_bit(0));
     if (line->is_split_vote) put_split_vote(&out, event->term, model->cluster.peers);
+    if (line->ends_candidacy) put_ended_candidacy(&out, line);
     if (line->repairs > 0) put_repairs(&out, line);
     uint32_t reports = peer_count(line->peers) * peer_count(line->others);
     name_others(&out, line->others);
