@@ -110,6 +110,20 @@ static void legend_does_not_deny_a_vote_in_flight(void **state)
     replay_close(&replay);
 }
 
+static void first_step_explains_the_election_that_prepares_a_tie(void **state)
+{
+    UNUSED(state);
+    /* with two peers, V also needs an earlier election to make the leader step down */
+    struct replay replay = replay_open(
+        record_faults("at 1s delay 10ms on all\ntimeout 2\nwait 15ms\ntimeout all\nwait 50ms\n"));
+    assert_true(playback_explain(replay.view, replay.recording));
+    assert_true(count_in_picture(&replay, 80, 24, "candidate") > 0);
+    assert_phrases(replay.view->playback.explanation.step[0].text,
+                   (const char *[]){ "peer 2 a candidate in term 2", "time out early.",
+                                     "Votes from term 2 do not count in term 3.", NULL });
+    replay_close(&replay);
+}
+
 int main(void)
 {
     GROUP_TEST(first_step_names_the_peer_with_the_least_time_left);
@@ -117,6 +131,7 @@ int main(void)
     GROUP_TEST(logs_name_the_lost_entry_in_the_last_step);
     GROUP_TEST(each_vote_request_has_a_label);
     GROUP_TEST(legend_does_not_deny_a_vote_in_flight);
+    GROUP_TEST(first_step_explains_the_election_that_prepares_a_tie);
     frames_open();
     int failed = group_run("explanation pictures");
     frames_close();

@@ -283,6 +283,21 @@ static bool is_planned(const struct recording *recording, uint64_t position, uin
     return false;
 }
 
+/* If the last candidacy before `position` was forced and is still undecided, return its peer.
+ * Otherwise, return 0. Such a candidacy can prepare a split vote (viz/model/tie.h). */
+static uint32_t find_forced_candidate(const struct recording *recording, uint64_t position,
+                                      const struct cluster_state *state)
+{
+    struct trace_event event;
+    uint64_t split_term, at = recording_find(recording, position, true, STOP_ELECTION);
+    if (state->leader != 0 || summary_split_vote(state, &split_term) != 0) return 0;
+    if (!recording_event(recording, at, &event) || event.kind != TRACE_BECAME_CANDIDATE ||
+        event.waited_ns != 0 || event.self > state->peers)
+        return 0;
+    const struct model_peer *peer = &state->peer[event.self];
+    return peer->process.alive && peer->page.role == CANDIDATE ? event.self : 0;
+}
+
 /* If a command caused the candidacy at `position`, add the moment before it. */
 static void add_command(struct explanation *steps, const struct recording *recording,
                         uint64_t position, struct model *model)
@@ -301,9 +316,19 @@ static void add_command(struct explanation *steps, const struct recording *recor
     if (leader != 0)
         out_add(&out, "Peer %u leads term %llu. ", leader,
                 U(model->cluster.peer[leader].page.term));
+    uint32_t candidate = find_forced_candidate(recording, position, &model->cluster);
+    uint64_t old_term = model->cluster.peer[candidate].page.term;
+    if (candidate != 0)
+        out_add(&out,
+                "An earlier forced timeout has made peer %u a candidate in term %llu, and it has "
+                "not won yet. ",
+                candidate, U(old_term));
     out_add(&out, is_planned(recording, position, event.time_ns) ? "The plan makes " : "You make ");
     election_name_peers(&out, find_forced(recording, position, first.term));
     out_add(&out, " time out early.");
+    if (candidate != 0 && old_term < first.term)
+        out_add(&out, " Votes from term %llu do not count in term %llu.", U(old_term),
+                U(first.term));
 }
 
 /* Add the moment of the last timer reset before the first candidacy, or the last fault or the old
