@@ -5,6 +5,7 @@
 #include "tests/harness/frames.h"
 #include "tests/harness/group.h"
 #include "tests/harness/scenes.h"
+#include "tests/harness/stories.h"
 
 static const struct size_row {
     const char *name;
@@ -25,7 +26,7 @@ static int position_of(const char *frame, const char *text)
 
 static void keys_stay_in_place(const struct size_row *size)
 {
-    static const char *const keys[] = { "? help", "w write", "v explain", ": command",
+    static const char *const keys[] = { "? help", "w write", "v explain", "  : c",
                                         "space ", "q quit",  "K kill",    "V split vote" };
     struct model *model = scene_steady();
     state_derive(&model->cluster);
@@ -95,8 +96,46 @@ static void nothing_moves(void **state)
     explanation_does_not_move_the_diagram(*state);
 }
 
+static const struct hint_row {
+    const char *name, *keys;
+    int columns, rows;
+    const char *hints[8];
+} hint_rows[] = {
+    { "narrow cluster pane lists w and S",
+      "",
+      80,
+      24,
+      { "w write", "P partition", "v explain", ": cmd", "space ", "S step" } },
+    { "wide cluster pane lists w and S",
+      "",
+      120,
+      40,
+      { "w write", ": command", "look back", "S step", "-+ speed", "b big" } },
+    { "narrow pending pane lists S and w", "\xf5", 80, 24, { "S step", "deliver", "w write" } },
+    { "wide pending pane lists S and w", "\xf5", 120, 40, { "S step", "deliver", "w write" } },
+    { "narrow events pane lists f and w", "\xf2", 80, 24, { "f detail", "w write" } },
+    { "narrow lanes list f and w", "\xf7", 80, 24, { "f detail", "w write" } },
+    { "wide lanes list w, f and S", "\xf7", 120, 40, { "w write", "f detail", "S step" } },
+};
+
+static void bottom_line_lists_the_keys(void **state)
+{
+    const struct hint_row *row = *state;
+    struct model *model = scene_steady();
+    model->cluster.clock.rate_ppm = PPM / 10;
+    state_derive(&model->cluster);
+    struct view *view = new_view(model, false);
+    type_keys(view, model, row->keys);
+    char *frame = frame_text(model, view, row->columns, row->rows);
+    assert_phrases(strstr(frame, "? help"), row->hints);
+    free(frame);
+    free(view);
+    free(model);
+}
+
 int main(void)
 {
+    GROUP_ROWS(hint_rows, name, bottom_line_lists_the_keys);
     GROUP_ROWS(size_rows, name, nothing_moves);
     frames_open();
     int failed = group_run("bottom");

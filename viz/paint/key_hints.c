@@ -13,6 +13,7 @@
 
 enum { GAP = 2 };            /* spaces between two keys */
 enum { QUIT_COLUMNS = 9 };   /* the end of the last row is reserved for the key q */
+enum { TIGHT_COLUMNS = 82 }; /* narrower screens cannot show both ": command" and "S step" */
 enum { WIDE_COLUMNS = 150 }; /* wider screens have room for all keys */
 
 /* A row that is filled from left to right. Keys that don't fit are omitted. */
@@ -68,6 +69,15 @@ static void add_pair(struct key_bar *bar, enum view_key back, enum view_key forw
         put_hit(area, 0, x, 1, bar->x - x, key_hit(keys[i]));
     }
     bar->x = put_text(area, 0, bar->x, INK_BAR_QUIET, " %s", label) + GAP;
+}
+
+/* Add only the left arrow, because no event follows the present. */
+static void add_look_back(struct key_bar *bar)
+{
+    int x = bar->x;
+    bool is_ascii = bar->area->theme->ascii;
+    add_hint(bar, is_ascii ? "left" : " ", "look back", key_hit(VIEW_EVENT_BACK));
+    if (!is_ascii && bar->x > x) put_char(bar->area, 0, x, bar->key_ink, L'←');
 }
 
 /* Return true if a verb can affect one of the peers or the links. */
@@ -126,6 +136,18 @@ static bool is_isolated(const struct key_bar *bar)
     return cluster->peers > 1;
 }
 
+/* Return the label of a key. Two labels have a short form, which makes room for the key S. */
+static const char *label_of(const struct key_bar *bar, enum view_key key)
+{
+    int columns = bar->area->columns + QUIT_COLUMNS;
+    enum pane pane = bar->view->pane;
+    if (key == VIEW_MANUAL && bar->model->cluster.page.holding) return "resume";
+    if (key == VIEW_MANUAL && pane != PANE_PENDING && columns < WIDE_COLUMNS) return "step";
+    bool is_home = pane == PANE_CLUSTER && !strip_is_active(bar->view);
+    if (key == VIEW_PROMPT && is_home && columns < TIGHT_COLUMNS) return "cmd";
+    return key_rows[key].word;
+}
+
 /* Add each of the given keys, unless it is already listed. H replaces I for an isolated peer. */
 static void add_keys(struct key_bar *bar, const char *keys)
 {
@@ -136,9 +158,7 @@ static void add_keys(struct key_bar *bar, const char *keys)
         bar->is_listed[key] = true;
         for (unsigned v = 0; v < VERB_COUNT; v++)
             if (verb_rows[v].key == key) add_verb(bar, (enum verb)v);
-        if (!key_find(false, (wint_t)key, &found)) continue;
-        bool ends_step_mode = found == VIEW_MANUAL && bar->model->cluster.page.holding;
-        add_view_key(bar, found, ends_step_mode ? "resume" : key_rows[found].word);
+        if (key_find(false, (wint_t)key, &found)) add_view_key(bar, found, label_of(bar, found));
     }
 }
 
@@ -340,7 +360,8 @@ void paint_keys(const struct layout *layout, const struct model *model, const st
     if (!has_peer_keys) add_peer_keys(&bar);
     add_common_keys(&bar, is_wide && has_peer_keys && view->pane != PANE_PENDING);
     add_pane_keys(&bar);
-    if (is_wide && !strip_is_active(view)) add_pair(&bar, VIEW_EVENT_BACK, VIEW_EVENT, "look back");
+    if (is_wide && !strip_is_active(view)) add_look_back(&bar);
+    if (!strip_is_active(view)) add_keys(&bar, "S");
     if (layout->bottom.columns >= WIDE_COLUMNS) add_keys(&bar, "SR");
     if (is_wide) add_right_keys(&bar, true);
 }

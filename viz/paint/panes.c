@@ -34,7 +34,7 @@ const struct pane_row pane_rows[PANE_COUNT] = {
                        .needs_events = true,
                        .paint = paint_pending,
                        .move_selection = pending_move,
-                       .hints = "\r.DUwCh" },
+                       .hints = "S\r.DUwCh" },
     [PANE_PEER] = { .function_key = 6,
                     .subtitle = "details of the selected peer",
                     .columns = 88,
