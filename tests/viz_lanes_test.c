@@ -252,12 +252,12 @@ static void round_trips_get_half_of_a_stopped_or_old_pane(void **state)
     model->cluster.time_ns = NS_PER_S;
     assert_int_equal(count_round_trips(model), 3);
     model->cluster.time_ns = 20 * NS_PER_S;
-    assert_int_equal(count_round_trips(model), 6);
+    assert_int_equal(count_round_trips(model), 5);
     model->cluster.time_ns = NS_PER_S;
     model->commits_per_s = 0;
     model->cluster.clock.rate_ppm = 0;
     model->cluster.page.load_on = 1;
-    assert_int_equal(count_round_trips(model), 6);
+    assert_int_equal(count_round_trips(model), 5);
     free(model);
 }
 

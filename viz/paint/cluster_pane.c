@@ -218,9 +218,12 @@ static void paint_legend(const struct diagram *diagram, const struct area *area)
         x = put_if_fits(area, y, x, INK_TITLE, "showing only peer %u's requests  ", diagram->focus);
     if (text[0] != '\0') x = put_text(area, y, x, INK_FAULT, "%s  ", text);
     x = paint_vote_legend(area, x, diagram->model, diagram->view);
+    if (diagram->area->drawn[GLYPH_DASHED_RULE] || diagram->area->drawn[GLYPH_DASHED_DIVIDER])
+        x = put_symbol(area, y, x, INK_QUIET, GLYPH_DASHED_RULE, "unreachable");
     if (marks_changes(diagram)) x = put_symbol(area, y, x, INK_STRONG, GLYPH_CHANGED, "changed");
-    if (diagram->placement.card[1].rows > 1)
-        put_symbol(area, y, x, INK_TIMER, GLYPH_TIMER, "election timer");
+    if (diagram->placement.card[1].rows > 1 &&
+        put_symbol(area, y, x, INK_TIMER, GLYPH_TIMER, "election timer") == x)
+        put_symbol(area, y, x, INK_TIMER, GLYPH_TIMER, "timer");
 }
 
 /* Return the part of the pane that is left for the diagram, without the margin and the legend. */
@@ -240,6 +243,8 @@ bool cluster_has_wires(const struct area *area, const struct model *model)
 void paint_cluster(const struct area *area, const struct model *model, const struct view *view)
 {
     struct area inside = inside_of(area);
+    bool drawn[GLYPH_COUNT] = { false };
+    inside.drawn = drawn;
     struct diagram diagram = { .area = &inside, .model = model, .view = view };
     if (!placement_choose(&model->cluster, &inside, &diagram.placement)) {
         paint_card_rows(area, model, view);

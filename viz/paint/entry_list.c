@@ -11,8 +11,9 @@
 enum { INDEX = 1, INDEX_WIDTH = 7, TERM = 10, COMMAND = 16, COMMAND_MAX = 48, GAP = 2 };
 /* in clusters with more peers, show the size of a set instead of its members */
 enum { DIGITS_MAX = 9 };
-enum { ITEMS_MIN = 24 }; /* screen columns needed for the list of keys and values */
-enum { NARROW = 78 };    /* below this width, only two peer sets are shown */
+enum { ITEMS_MIN = 24 };  /* screen columns needed for the list of keys and values */
+enum { LEGEND_ROWS = 7 }; /* a shorter list has no row for a legend */
+enum { NARROW = 78 };     /* below this width, only two peer sets are shown */
 
 /* The columns on the right. Each shows a set of peers, such as those that have stored the entry. */
 static const struct {
@@ -180,7 +181,10 @@ void paint_entries(const struct area *area, const struct model *model, const str
                     entries_at(model, last + 1, found) > 0;
          i++)
         last++;
-    struct area list = area_part(area, 1, 0, area->rows - 1, area->columns);
+    bool has_legend = area->rows >= LEGEND_ROWS && model->cluster.peers <= DIGITS_MAX;
+    struct area list = area_part(area, 1, 0, area->rows - 1 - has_legend, area->columns);
+    bool drawn[GLYPH_COUNT] = { false };
+    list.drawn = drawn;
     if (index == 0) {
         put_text(area, 0, 1, INK_QUIET, "no log entries to show");
         return;
@@ -191,4 +195,7 @@ void paint_entries(const struct area *area, const struct model *model, const str
     /* go back to the first visible entry */
     while (y > 0 && index > 1) y -= rows_of(model, --index);
     while (y < list.rows && index <= last) y = paint_index(&list, y, index++, model, view);
+    if (has_legend && drawn[GLYPH_DOT])
+        put_symbol(area, area->rows - 1, sets_column(area, model) + GAP, INK_QUIET, GLYPH_DOT,
+                   "not on this peer");
 }

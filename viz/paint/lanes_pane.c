@@ -10,7 +10,7 @@
 enum { TIME_WIDTH = 11, ROOMY_SENTENCE = 48, LANE_MIN = 2, LANE_ROOMY = 10 };
 enum { FULL_SENTENCE = 66, LANE_WIDEST = 24 }; /* only a full sentence lets lanes exceed roomy */
 enum { GLOSSARY_ROWS = 18 /* a lower pane has no glossary */ };
-enum { BOTH_LEGENDS_ROWS = 28 };
+enum { LEGEND_ROWS = 10 /* a lower pane has no row for a legend */ };
 enum { LOAD_PER_S = 10, OLD_STORY_S = 10 };
 
 /* The range of visible lanes, and their width. If not all lanes fit, the lanes around the selected
@@ -381,18 +381,30 @@ static void fit_rows(struct shown_rows *shown, const struct area *area, const st
     }
 }
 
-/* Explain the lanes at the right end of row y, so that the samples don't seem to extend them. */
-static void paint_role_legend(const struct area *area, int y)
+/* Explain the visible marks and lanes at the right end of `row`, so that the samples don't seem to
+ * extend the lanes. */
+static void paint_legend(const struct area *row, const struct shown_rows *shown)
 {
-    int x = area->columns - (int)strlen("| follower  | candidate  | leader  | stale leader ");
-    x = put_symbol(area, y, MAX_OF(x, 1), INK_QUIET, GLYPH_LANE, "follower");
-    x = put_symbol(area, y, x, INK_CANDIDATE, GLYPH_LANE_CANDIDATE, "candidate");
-    x = put_symbol(area, y, x, INK_LEADER, GLYPH_LANE_LEADER, "leader");
-    put_symbol(area, y, x, INK_STALE_LEADER, GLYPH_LANE_LEADER, "stale leader");
+    static const struct symbol symbols[] = {
+        { GLYPH_TIMELINE_ELECTION, INK_CANDIDATE, "election" },
+        { GLYPH_TIMELINE_RESTART, INK_PLAIN, "start" },
+        { GLYPH_TIMELINE_KILL, INK_FAULT, "death" },
+        { GLYPH_TIMELINE_PAUSE, INK_FAULT, "pause" },
+        { GLYPH_TIMELINE_UNSAFE, INK_BAD, "violation" },
+        { GLYPH_LANE_PAUSED, INK_PAUSED, "paused" },
+        { GLYPH_LANE, INK_QUIET, "follower" },
+        { GLYPH_LANE_CANDIDATE, INK_CANDIDATE, "candidate" },
+        { GLYPH_LANE_LEADER, INK_LEADER, "leader" },
+        { GLYPH_LANE_LEADER, INK_STALE_LEADER, "stale leader" }, /* must be last */
+    };
+    peer_set stale = 0;
+    for (int i = 0; i < shown->count; i++) stale |= shown->at[i].row.stale;
+    size_t count = COUNT(symbols) - (stale == 0);
+    int width = put_drawn_symbols(row, -1, 0, symbols, count); /* row -1 is clipped */
+    put_drawn_symbols(row, 0, MAX_OF(row->columns + 1 - width, 1), symbols, count);
 }
 
-/* If there is room, explain the names of messages in the last row, or in a failed run the lanes.
- * A tall pane explains both. Return the other rows. */
+/* If there is room, explain the names of messages in the last row. Return the other rows. */
 static struct area paint_glossary(const struct area *area, const struct model *model,
                                   const struct view *view)
 {
@@ -402,15 +414,14 @@ static struct area paint_glossary(const struct area *area, const struct model *m
                                             { "probe", "looks for the last matching entry" } };
     bool has_user_nodes = model_has_user_nodes(model); /* they name their own messages */
     bool has_proof = model->proof.count > 0;
-    if (area->rows < GLOSSARY_ROWS || view->pane != PANE_LANES || has_user_nodes) return *area;
-    int rows = !has_proof && area->rows >= BOTH_LEGENDS_ROWS ? 2 : 1;
-    if (has_proof || rows == 2) paint_role_legend(area, area->rows - rows);
-    for (int i = 0, x = 1, y = area->rows - 1; i < (int)COUNT(words) && !has_proof; i++) {
+    if (area->rows < GLOSSARY_ROWS || view->pane != PANE_LANES || has_user_nodes || has_proof)
+        return *area;
+    for (int i = 0, x = 1, y = area->rows - 1; i < (int)COUNT(words); i++) {
         if (x + (int)(strlen(words[i][0]) + strlen(words[i][1])) >= area->columns) break;
         x = put_text(area, y, x, INK_PLAIN, "%s ", words[i][0]);
         x = put_text(area, y, x, INK_QUIET, "%s", words[i][1]) + 3;
     }
-    return area_part(area, 0, 0, area->rows - rows, area->columns);
+    return area_part(area, 0, 0, area->rows - 1, area->columns);
 }
 
 /* Say how far back the filter has searched, and which keys go further. */
@@ -430,7 +441,14 @@ static void paint_no_match(const struct area *area, const struct space_time *dia
 
 void paint_space_time(const struct area *pane, const struct model *model, const struct view *view)
 {
-    const struct area rest = paint_glossary(pane, model, view), *area = &rest;
+    bool drawn[GLYPH_COUNT] = { false };
+    struct area rest = paint_glossary(pane, model, view), *area = &rest;
+    /* in a low pane, a proof or a lesson needs every row */
+    bool is_tight = model->proof.count > 0 || strip_is_active(view);
+    bool has_legend = pane->rows >= (is_tight ? GLOSSARY_ROWS : LEGEND_ROWS);
+    rest.drawn = drawn;
+    rest.rows -= has_legend;
+    struct area legend = area_part(area, area->rows, 0, has_legend, area->columns);
     struct shown_rows shown;
     struct visible_lanes lanes = visible_lanes(area, model, view);
     char time[32];
@@ -457,6 +475,7 @@ void paint_space_time(const struct area *pane, const struct model *model, const 
                  : shown.is_sample ? " the latest entries and acks; f shows all events "
                                    : " routine events are hidden above this line; f shows all ");
     }
+    paint_legend(&legend, &shown);
     if (shown.count == 0 && model->space_time.rows > 0 && view->filter[0] != L'\0')
         paint_no_match(area, &model->space_time);
     else if (shown.count == 0)

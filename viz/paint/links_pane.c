@@ -144,9 +144,9 @@ static void paint_table_row(const struct area *area, int y, const struct model *
 }
 
 /* List the links from row `y` on: faulty ones, active ones, and idle ones that have lost messages.
- * If they don't fit, the last row counts the rest. Return the first free row. */
-static int paint_table(const struct area *area, int y, const struct model *model,
-                       const struct link_rule *shared, bool can_zoom)
+ * If they don't fit, the last row counts the rest. */
+static void paint_table(const struct area *area, int y, const struct model *model,
+                        const struct link_rule *shared, bool can_zoom)
 {
     uint32_t peers = model->cluster.peers;
     int count = 0, omitted = 0, faulty = 0;
@@ -168,11 +168,10 @@ static int paint_table(const struct area *area, int y, const struct model *model
                     faulty += !link_rule_is_faultless(&own);
                 }
             }
-    if (omitted == 0) return y;
+    if (omitted == 0) return;
     int x = put_text(area, y, 2, INK_QUIET, "%d more links", omitted);
     if (faulty > 0) x = put_text(area, y, x, INK_QUIET, ", %d with faults", faulty);
     if (can_zoom) put_text(area, y, x, INK_QUIET, " (z zoom)");
-    return y + 1;
 }
 
 /* Draw a link as one glyph, for clusters with many peers. */
@@ -293,8 +292,10 @@ static void paint_link_details(const struct area *area, int y, const struct mode
     text_rule(&link->rule, rule, sizeof(rule));
     x = put_text(area, y, x + 2, link->rule.cut ? INK_DEAD : INK_FAULT, "%s",
                  rule[0] != '\0' ? rule : "no faults");
-    if (has_slow_disk(model, to)) put_if_fits(area, y, x, INK_FAULT, "; %u has a slow disk", to);
-    y++;
+    if (has_slow_disk(model, to))
+        x = put_if_fits(area, y, x, INK_FAULT, "; %u has a slow disk", to);
+    x = put_symbol(area, y, x + 4, INK_SELECTED, GLYPH_SELECTED, "sender");
+    put_symbol(area, y++, x, INK_SELECTED, GLYPH_OTHER, "receiver");
     x = 1;
     for (size_t i = 0; i < COUNT(counters); i++) {
         enum { ALWAYS = 3 }; /* later counters are shown only if they are not 0 */
@@ -322,8 +323,25 @@ static int paint_shared_faults(const struct area *area, int y, const struct link
     return y + 1;
 }
 
-void paint_links(const struct area *area, const struct model *model, const struct view *view)
+/* Explain the symbols of a matrix whose cells are `width` columns wide. */
+static void paint_legend(const struct area *area, int y, int width)
 {
+    const struct symbol symbols[] = {
+        { GLYPH_LINK_FINE, INK_QUIET, width < CELL_DETAILED ? "no faults" : "idle" },
+        { GLYPH_LINK_CUT, INK_DEAD, "cut" },
+        { GLYPH_LINK_FAULTY, INK_FAULT, "faulty" },
+        { GLYPH_LINK_BUSY, INK_WARN, "waiting" },
+        { GLYPH_SELECTED, INK_SELECTED, "selected" },
+    };
+    int x = put_drawn_symbols(area, y, LABEL, symbols, COUNT(symbols));
+    if (width >= CELL_DETAILED) put_if_fits(area, y, x, INK_TITLE, "/s messages sent");
+}
+
+void paint_links(const struct area *pane, const struct model *model, const struct view *view)
+{
+    bool drawn[GLYPH_COUNT] = { false };
+    struct area tracked = *pane, *area = &tracked;
+    tracked.drawn = drawn;
     int peers = (int)model->cluster.peers;
     int room = area->rows - 1 - (area->rows <= peers); /* the last row counts omitted peers */
     int width = MIN_OF((area->columns - LABEL) / peers, CELL_WIDEST);
@@ -358,7 +376,8 @@ void paint_links(const struct area *area, const struct model *model, const struc
     }
     int y = paint_shared_faults(area, peers + 1, &shared);
     if (chosen) {
-        paint_link_details(area, peers + 2, model, view->selected, view->link_to);
+        if (y == peers + 1 || area->rows > y + DETAILS_ROWS) paint_legend(area, y++, width);
+        paint_link_details(area, y, model, view->selected, view->link_to);
         return;
     }
     bool can_zoom = view->pane == PANE_LINKS && !view->zoom;
@@ -366,8 +385,6 @@ void paint_links(const struct area *area, const struct model *model, const struc
         put_text(area, room + 1, 1, INK_QUIET, "%d more peers (j and k scroll)", peers - room);
     if (room <= y) return;
     y = paint_warning(area, y, model);
-    const char *legend = width < CELL_DETAILED ? "no faults" : "idle  /s messages sent";
-    int legend_x = MIN_OF(area->columns, TABLE_COLUMNS) - 3 - (int)strlen(legend);
-    if (paint_table(area, y + (area->rows - y > 4), model, &shared, can_zoom) < area->rows)
-        put_symbol(area, area->rows - 1, legend_x, INK_QUIET, GLYPH_LINK_FINE, legend);
+    if (area->rows - y > 3) paint_legend(area, y++, width);
+    paint_table(area, y, model, &shared, can_zoom);
 }

@@ -125,6 +125,13 @@ static int put_legend_item(const struct area *area, int y, int x, enum content c
     return put_text(area, y, x + 1, INK_TITLE, "%s", contents[content].meaning);
 }
 
+int put_log_symbols(const struct area *area, int y, int x)
+{
+    static const struct symbol symbols[] = { { GLYPH_OLDER, INK_QUIET, "older" },
+                                             { GLYPH_DOT, INK_QUIET, "no entry" } };
+    return put_drawn_symbols(area, y, x, symbols, COUNT(symbols));
+}
+
 int grid_paint_legend(const struct area *area, const struct grid *grid)
 {
     uint32_t seen = legend_items(grid) & ~(1u << OLDER);
@@ -291,14 +298,16 @@ static int lagging_width(const struct slot *slot, int gap, uint64_t lag)
 }
 
 /* Draw a peer's part of each term, and the number of its uncommitted entries. */
-static void paint_bands(const struct area *area, int y, const struct grid *grid,
+static void paint_bands(const struct area *area, int y, struct grid *grid,
                         const struct model *model, uint32_t id, bool has_conflict)
 {
     const struct status_page *page = &model->cluster.peer[id].page;
     const struct slot *oldest = &grid->slot[grid->count - 1];
     uint64_t lag = lag_of(model, id);
-    if (oldest->first > 1 && page->last_index > 0)
+    if (oldest->first > 1 && page->last_index > 0) {
         put_glyph(area, y, oldest->x - OLDER_MARK_COLUMNS, INK_QUIET, GLYPH_OLDER);
+        grid->seen |= 1u << OLDER;
+    }
     for (uint32_t i = 0; i < grid->count; i++) {
         const struct slot *slot = &grid->slot[i];
         bool is_committed = page->commit_index >= slot->first;

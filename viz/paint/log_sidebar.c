@@ -194,13 +194,14 @@ static void paint_values(const struct area *area, int y, const struct model *mod
     else put_text(area, y, x, INK_QUIET, "%s key%s", more, keys > 1 ? "s" : "");
 }
 
-/* Draw the legend on the lower edge of the box. */
-static void paint_edge_legend(const struct area *box, const struct grid *grid)
+/* Draw the legend on the lower edge of the box. If `grid` is NULL, omit the kinds of cells. */
+static void paint_edge_legend(const struct area *box, const struct grid *grid, bool *drawn)
 {
     struct area edge = area_part(box, box->rows - 1, 1, 1, box->columns - 2);
     struct area legend = area_part(&edge, 0, 1, 1, edge.columns - 2);
     put_fill(&edge, 0, 0, edge.columns, INK_PLAIN, L' ');
-    int end = grid_paint_legend(&legend, grid) + 2;
+    legend.drawn = drawn;
+    int end = put_log_symbols(&legend, 0, grid != NULL ? grid_paint_legend(&legend, grid) + 2 : 0);
     put_fill(&edge, 0, end, edge.columns - end, INK_FAINT, glyph_char(box->theme, GLYPH_RULE));
 }
 
@@ -293,6 +294,8 @@ void paint_log_sidebar(const struct area *box, const struct model *model, const 
     int pitch = choose_pitch(box, is_wide, has_commands, cluster->peers, view);
     struct area logs =
         area_part(&inside, 0, 0, inside.rows, inside.columns - has_commit * (COMMIT_COLUMNS - 1));
+    bool drawn[GLYPH_COUNT] = { false };
+    logs.drawn = drawn;
     struct grid grid = { .is_tall = pitch >= TALL_PITCH && (view->big_type || !has_commands),
                          .has_two_rows = has_commands && pitch > 1 };
     int x = grid.has_two_rows ? choose_command_grid(&grid, &logs, is_wide, model, view)
@@ -316,13 +319,12 @@ void paint_log_sidebar(const struct area *box, const struct model *model, const 
             has_lost = paint_lost_entry(&logs, y + 2, &grid, model, view, id);
         if (has_commit) paint_commit_index(&inside, y, model, id);
     }
+    paint_edge_legend(box, is_wide && cluster->log_end > 0 ? &grid : NULL, drawn);
     if (cluster->log_end == 0 || (has_lost && !is_wide)) return; /* the label has the last row */
     y = MIN_OF(sidebar_rows(cluster->peers, pitch) - 3, inside.rows - 1);
     struct area legend = area_part(&inside, y, 1, inside.rows - y, inside.columns - 1);
-    if (is_wide) {
-        paint_values(&inside, y, model);
-        paint_edge_legend(box, &grid);
-    } else if (legend.rows > 1 || !grid.has_two_rows) grid_paint_legend(&legend, &grid);
+    if (is_wide) paint_values(&inside, y, model);
+    else if (legend.rows > 1 || !grid.has_two_rows) grid_paint_legend(&legend, &grid);
     else if (y > pitch * (int)cluster->peers - (pitch > 2))
         paint_short_legend(&legend, &grid, model);
 }

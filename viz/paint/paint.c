@@ -50,6 +50,8 @@ int put_char(const struct area *area, int y, int x, enum ink ink, wchar_t charac
 
 int put_glyph(const struct area *area, int y, int x, enum ink ink, enum glyph glyph)
 {
+    if (area->drawn != NULL && y >= 0 && y < area->rows && x >= 0 && x < area->columns)
+        area->drawn[glyph] = true;
     return put_char(area, y, x, ink, glyph_char(area->theme, glyph));
 }
 
@@ -96,6 +98,15 @@ int put_symbol(const struct area *area, int y, int x, enum ink ink, enum glyph g
 {
     if (x + 2 + (int)strlen(meaning) > area->columns) return x;
     return put_text(area, y, put_glyph(area, y, x, ink, glyph), INK_TITLE, " %s  ", meaning);
+}
+
+int put_drawn_symbols(const struct area *area, int y, int x, const struct symbol *symbols,
+                      size_t count)
+{
+    for (const struct symbol *symbol = symbols; symbol < symbols + count; symbol++)
+        if (area->drawn[symbol->glyph])
+            x = put_symbol(area, y, x, symbol->ink, symbol->glyph, symbol->meaning);
+    return x;
 }
 
 struct area put_box(const struct area *area, enum ink ink)

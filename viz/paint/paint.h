@@ -50,6 +50,7 @@ struct area {
     int y, x, rows, columns;
     bool is_big;  /* big type: text is bold, messages are heavy, and labels are filled */
     bool is_card; /* text without a background of its own gets the fill of a card */
+    bool *drawn;  /* put_glyph sets drawn[glyph], for the legend; may be NULL */
 };
 enum { SIDE_PANES = 4 };
 enum { BORDERS = 2 };         /* rows or columns that a box takes up */
@@ -109,6 +110,17 @@ void put_legend(const struct area *area, int y, const char *legend);
 /* Draw a symbol and its meaning, if both fit. Return the column for the next symbol. */
 int put_symbol(const struct area *area, int y, int x, enum ink ink, enum glyph glyph,
                const char *meaning);
+/* An item of a legend. */
+struct symbol {
+    enum glyph glyph;
+    enum ink ink;
+    const char *meaning;
+};
+/* Explain those symbols that area->drawn contains. Return the column for the next symbol. */
+int put_drawn_symbols(const struct area *area, int y, int x, const struct symbol *symbols,
+                      size_t count);
+/* Do the same for the marks of older and missing log entries. */
+int put_log_symbols(const struct area *area, int y, int x);
 /* Draw a box along the edges of an area. Return the area inside it. */
 struct area put_box(const struct area *area, enum ink ink);
 /* Draw a title on the top edge of a box, and a subtitle if it fits. `subtitle` may be NULL. */
@@ -266,7 +278,7 @@ int cluster_columns(uint32_t peers);
 /* Return true if a cluster pane in this area has room for wires between the peers. */
 bool cluster_has_wires(const struct area *area, const struct model *model);
 void paint_cluster(const struct area *area, const struct model *model, const struct view *view);
-void paint_links(const struct area *area, const struct model *model, const struct view *view);
+void paint_links(const struct area *pane, const struct model *model, const struct view *view);
 void paint_space_time(const struct area *pane, const struct model *model, const struct view *view);
 enum { GRAPH_MIN_ROWS = 7 };
 /* Draw as many graphs as fit, and return the number of rows that they use. */
@@ -284,7 +296,7 @@ void paint_peer(const struct area *area, const struct model *model, const struct
  * more. */
 void paint_wide_logs(const struct area *area, const struct model *model, const struct view *view);
 /* Draw a card and large cells for each peer, in big type. The area needs as many rows. */
-void paint_big_logs(const struct area *area, const struct model *model, const struct view *view);
+void paint_big_logs(const struct area *pane, const struct model *model, const struct view *view);
 /* Draw the newest entries of each log in a narrow area, next to a lesson's cluster diagram. */
 void paint_side_logs(const struct area *area, const struct model *model, const struct view *view);
 /* Draw help in place of the pane: what the parts of the screen show, and what to try. */

@@ -365,8 +365,11 @@ static void paint_older(const struct area *row, const struct cells *cells, uint6
         put_text(row, row->rows / 2, cells->left, INK_WARN, "ends at %" PRIu64, last_index);
 }
 
-void paint_big_logs(const struct area *area, const struct model *model, const struct view *view)
+void paint_big_logs(const struct area *pane, const struct model *model, const struct view *view)
 {
+    bool drawn[GLYPH_COUNT] = { false };
+    struct area tracked = *pane, *area = &tracked;
+    tracked.drawn = drawn;
     const struct cluster_state *cluster = &model->cluster;
     int left = LOG_CARD_COLUMNS + 3;
     int count = (int)MAX_OF(MIN_OF(cluster->log_end, (uint64_t)area->columns), 2);
@@ -402,7 +405,8 @@ void paint_big_logs(const struct area *area, const struct model *model, const st
         shows_noop = shows_noop || entries_has_noop(model, index);
     int x = put_text(area, area->rows - 1, 1, INK_QUIET,
                      "cells show the term and the command   [ ] awaiting commit");
-    put_if_fits(area, area->rows - 1, x + 2, INK_QUIET, "%s",
+    x = put_log_symbols(area, area->rows - 1, x + 2);
+    put_if_fits(area, area->rows - 1, x, INK_QUIET, "%s",
                 wide_cell_noop_note(model, view, shows_noop));
 }
 
