@@ -362,9 +362,38 @@ static void big_lesson_hides_empty_logs(void **state)
     free(model);
 }
 
+static void shortened_command_ends_with_an_ellipsis(void **state)
+{
+    UNUSED(state);
+    static const struct {
+        const char *command, *keys, *shown;
+        bool ascii;
+    } rows[] = {
+        { "put n 12345678901234567890", "b\xf9", "1234567890123456…", false },
+        { "put n 12345678901234567890", "", "1234567>", true },
+        { "append key abcdefghijk", "", "append…", false },
+    };
+    for (size_t i = 0; i < COUNT(rows); i++) {
+        struct model *model = scene_five_entries();
+        struct view *view = new_view(model, rows[i].ascii);
+        struct preview_entry entry = { .index = 5, .term = 5 };
+        snprintf(entry.text, sizeof(entry.text), "%s", rows[i].command);
+        memset(model->texts, 0, sizeof(*model->texts));
+        entries_add(model->texts, 1, &entry);
+        type_keys(view, model, rows[i].keys);
+        char *frame = frame_text(model, view, 120, 40);
+        if (strstr(frame, rows[i].shown) == NULL) fail_msg("no '%s' in:\n%s", rows[i].shown, frame);
+        free(frame);
+        free(view);
+        free(model->texts);
+        free(model);
+    }
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
+        cmocka_unit_test(shortened_command_ends_with_an_ellipsis),
         cmocka_unit_test(deleting_peer_has_its_old_log_without_newer_entries),
         cmocka_unit_test(isolated_peer_has_the_same_card_and_offers_heal),
         cmocka_unit_test(visible_noop_is_defined),

@@ -19,10 +19,23 @@ struct area wide_cell_of(const struct area *row, const struct cells *cells, uint
                      cells->width - 1);
 }
 
+/* Draw a text from column x. If it does not fit, end it with an ellipsis. */
+static void put_clipped(const struct area *cell, int y, int x, enum ink ink, const char *text)
+{
+    int length = (int)strlen(text), room = cell->columns - x;
+    if (length <= room) {
+        put_text(cell, y, x, ink, "%s", text);
+        return;
+    }
+    length = MAX_OF(room - 1, 0);
+    if (length > 0 && text[length - 1] == ' ') length--;
+    put_glyph(cell, y, put_text(cell, y, x, ink, "%.*s", length, text), ink, GLYPH_MORE_RIGHT);
+}
+
 void wide_cell_center(const struct area *cell, enum ink ink, const char *text)
 {
-    put_text(cell, cell->rows / 2, MAX_OF(cell->columns + 1 - (int)strlen(text), 0) / 2, ink, "%s",
-             text);
+    put_clipped(cell, cell->rows / 2, MAX_OF(cell->columns + 1 - (int)strlen(text), 0) / 2, ink,
+                text);
 }
 
 void wide_cell_fill(const struct area *cell, enum ink ink, const char *text)
@@ -71,29 +84,27 @@ static const char *spell_command(const char *command, char text[static COMMAND_S
     return text;
 }
 
-/* Drop the first word of a command, or the key of a long write. Return NULL if there is none. */
-static const char *drop_word(const char *command)
+/* Return the value of a long write, or NULL for any other command. */
+static const char *drop_key(const char *command)
 {
-    const char *end = strpbrk(command, strlen(command) > COMMAND_LENGTH ? " =" : " ");
-    return end != NULL ? end + 1 : NULL;
+    const char *end = command + strcspn(command, " =");
+    return *end == '=' && strlen(command) > COMMAND_LENGTH ? end + 1 : NULL;
 }
 
 /* Shorten "color=red" to "red" if necessary. Return NULL if not even that fits. */
 static const char *fit_command(const char *command, int columns)
 {
-    while (command != NULL && (int)strlen(command) > columns) command = drop_word(command);
-    return command;
+    if (command != NULL && (int)strlen(command) > columns) command = drop_key(command);
+    return command != NULL && (int)strlen(command) <= columns ? command : NULL;
 }
 
-/* Write a command that should fit in `columns`. A long write keeps its value, and other long
- * commands keep their first word. */
+/* Write a command. If a write does not fit in `columns`, keep only its value. */
 static void shorten_command(const char *command, int columns, char text[static COMMAND_SIZE])
 {
     int length = (int)strlen(spell_command(command, text));
     const char *equals = strncmp(command, "put ", 4) == 0 ? strchr(text, '=') : NULL;
     if (equals != NULL && length > MAX_OF(COMMAND_LENGTH, columns))
         memmove(text, equals + 1, strlen(equals));
-    else if (length > columns) text[strcspn(text, " ")] = '\0';
 }
 
 void wide_cell_put_command(const struct area *row, enum ink ink, const char *command)
@@ -101,10 +112,9 @@ void wide_cell_put_command(const struct area *row, enum ink ink, const char *com
     char text[COMMAND_SIZE];
     if (command == NULL) return;
     shorten_command(command, row->columns - (row->is_big ? 2 : 0), text);
-    if (row->is_big && (int)strlen(text) > row->columns) return; /* big type never cuts a word */
-    put_text(row, 0, (int)strlen(text) < row->columns, ink, "%s", text);
-    if ((int)strlen(text) > row->columns && !row->theme->ascii)
-        put_glyph(row, 0, row->columns - 1, ink, GLYPH_MORE_RIGHT);
+    /* in big type, a part of the first word is not worth showing */
+    if (row->is_big && (int)strcspn(text, " ") > row->columns) return;
+    put_clipped(row, 0, (int)strlen(text) < row->columns, ink, text);
 }
 
 /* Draw the brackets around an uncommitted entry with block digits. */
@@ -128,7 +138,7 @@ static bool paint_block_entry(const struct area *cell, uint64_t term, const char
     char digits[24];
     int length = snprintf(digits, sizeof(digits), "%" PRIu64, term), y = cell->rows / 2;
     const char *word = fit_command(command, cell->columns - (is_filled ? 0 : 2));
-    while (word != NULL && drop_word(word) != NULL) word = drop_word(word);
+    if (word != NULL && drop_key(command) != NULL) word = drop_key(command);
     /* all cells leave room for a short word, so that their digits have the same size */
     int margins = word != NULL ? 3 + MAX_OF((int)strlen(word), WORD_COLUMNS) : 2;
     bool is_large = cell->rows >= LARGE_CELL_ROWS && cell->columns > 7 * length + margins;
@@ -237,7 +247,7 @@ static void paint_labeled_entry(const struct area *cell, const struct model *mod
     if (is_doomed) {
         int x = MAX_OF((top.columns - (int)strlen(text) + 1) / 2, 2);
         put_glyph(&top, 0, x - 2, ink, GLYPH_DELETED);
-        put_text(&top, 0, x, ink, "%s", text);
+        put_clipped(&top, 0, x, ink, text);
     }
     if (has_old && cell->rows > 1) wide_cell_put_overwritten(&old, model, id, index, "");
 }

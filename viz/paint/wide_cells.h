@@ -27,7 +27,7 @@ void wide_cell_center(const struct area *cell, enum ink ink, const char *text);
  * number of rows is for block digits, which need all of the last row. */
 void wide_cell_fill(const struct area *cell, enum ink ink, const char *text);
 /* Center a short form of a command in a row: "put a 1" becomes "a=1", "put color red" becomes
- * "red", and other long commands keep their first word. The command may be NULL. */
+ * "red", and a text that is still too long ends with an ellipsis. The command may be NULL. */
 void wide_cell_put_command(const struct area *row, enum ink ink, const char *command);
 /* If a peer has recently deleted an entry at an index, fill a row with a red label such as
  * "was color=red". The label starts with `prefix`. */
