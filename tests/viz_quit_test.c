@@ -14,6 +14,7 @@ static const struct quit_row {
     { "a dashboard that only watches ends at once", "kill 2", "q", false, true },
     { "a changed cluster survives one q", "kill 2", "q", true, false },
     { "a second q confirms", "kill 2", "qq", true, true },
+    { "y also confirms", "kill 2", "qy", true, true },
     { "the typed command does not ask", "kill 2", ":quit\n", true, true },
     { "any other key cancels", "kill 2", "q2q", true, false },
     { "the q that closes the help does not count", "kill 2", "?qq", true, false },

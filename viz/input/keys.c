@@ -258,7 +258,8 @@ static void handle_key(struct view *view, const struct model *model, bool is_fun
     bool had_error = view->message[0] != L'\0' && view->message_is_error &&
                      view->playback.explanation.count == 0;
     /* the question expires with its message */
-    view->quit |= view->asks_to_quit && view->message[0] != L'\0' && !is_function_key && key == 'q';
+    view->quit |= view->asks_to_quit && view->message[0] != L'\0' && !is_function_key &&
+                  (key == 'q' || key == 'y');
     view->asks_to_quit = false;
     view->message[0] = L'\0';
     if (view->quit) return;
