@@ -247,6 +247,18 @@ static void chrome_trace_is_valid(void **state)
 
 /* ---- SVG ---- */
 
+static void svg_has_separate_colors_for_warnings_and_candidates(void **state)
+{
+    UNUSED(state);
+    char *text = chart_text("a.svg");
+    const char *schemes[] = { text, strstr(text, "prefers-color-scheme:dark") };
+    for (size_t i = 0; i < COUNT(schemes); i++)
+        assert_memory_not_equal(strchr(strstr(schemes[i], "text.warn"), '#'),
+                                strchr(strstr(schemes[i], "text.candidate"), '#'),
+                                strlen("#rrggbb"));
+    free(text);
+}
+
 /* SVG diagrams are well-formed: elements are closed in reverse order, and special characters in
  * text are escaped. */
 static void svg_is_well_formed(void **state)
@@ -441,6 +453,7 @@ int main(void)
         cmocka_unit_test(vector_clocks_are_causal),
         cmocka_unit_test(shiviz_hosts_count_their_events),
         cmocka_unit_test(chrome_trace_is_valid),
+        cmocka_unit_test(svg_has_separate_colors_for_warnings_and_candidates),
         cmocka_unit_test(svg_is_well_formed),
         cmocka_unit_test(chart_can_show_a_time_range),
         cmocka_unit_test(drawing_of_a_long_run_is_short),
