@@ -25,6 +25,7 @@ static const struct filter_row {
     { "a link has one direction", LANES "1 > 2\n", "1 > 2 heartbeat", "2 > 1" },
     { "a link is found in a broadcast", LANES "1>3\n", "1 > 2-5 at once", "1 > 2 " },
     { "a link shows its lost messages", LANES "1 > 4\n", "the link is cut", "1 > 3 " },
+    { "the lanes offer the selected link", "1o" LANES "\n", "1 > 2 heartbeat", "2 > 1" },
 };
 
 static void filter_selects_rows(void **state)
@@ -41,8 +42,22 @@ static void filter_selects_rows(void **state)
     replay_close(&replay);
 }
 
+static void filtered_lanes_mark_where_routine_rows_end(void **state)
+{
+    UNUSED(state);
+    struct replay replay = replay_open(record_faults("wait 10s\n"));
+    recording_show(replay.recording, recording_end(replay.recording) - 1, replay.model);
+    type_keys(replay.view, replay.model, "1o" LANES "\n");
+    char *frame = frame_text(replay.model, replay.view, 140, 60);
+    assert_phrases(frame, (const char *[]){ "2 votes for 1", "older routine events",
+                                            "1 > 2 heartbeat", "/ only 1 > 2", NULL });
+    free(frame);
+    replay_close(&replay);
+}
+
 int main(void)
 {
+    GROUP_TEST(filtered_lanes_mark_where_routine_rows_end);
     GROUP_ROWS(filter_rows, name, filter_selects_rows);
     frames_open();
     int failed = group_run("filter");

@@ -111,7 +111,7 @@ static void differing_values_are_marked_as_approximate(void **state)
 
 static const struct screen screens[] = {
     { "sliders-80x24", scene_faults, 80, 24, false, "3\xfa" },
-    { "sliders-link-80x24-ascii", scene_isolated, 80, 24, true, "5o\xfa" },
+    { "sliders-link-80x24-ascii", scene_isolated, 80, 24, true, "5O\xfa" },
     { "sliders-group-120x40", scene_faults, 120, 40, false, "3m5m\xfa" },
     { "sliders-zoom-160x50", scene_steady, 160, 50, false, "3m5m\xfaz" },
     { "sliders-many-200x60-ascii", scene_many, 200, 60, true, "\xfa" },

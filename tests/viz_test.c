@@ -59,7 +59,7 @@ static const struct screen screens[] = {
     { "numbers-80x24", scene_messages_in_flight, 80, 24, false, "\xf8" },
     { "numbers-120x40", scene_faults, 120, 40, false, "\xf8" },
     { "numbers-160x50-ascii", scene_faults, 160, 50, true, "\xf8z" },
-    { "link-120x40", scene_isolated, 120, 40, false, "5o\xf4" },
+    { "link-120x40", scene_isolated, 120, 40, false, "5O\xf4" },
     { "manual-zoom-80x24", scene_manual, 80, 24, false, "\xf5z" },
     { "lanes-80x24", scene_messages_in_flight, 80, 24, false, "\xf7" },
     { "lanes-zoom-120x40-ascii", scene_messages_in_flight, 120, 40, true, "\xf7z" },

@@ -54,13 +54,29 @@ static void toggle_load(struct view *view, const struct model *model)
              model->cluster.page.load_on ? "off" : "50/s");
 }
 
-/* Select the next or previous link of the selected peer. After the last link, clear the link
- * selection. */
+/* Select the next or previous link of the selected peer. The first link leads to the leader,
+ * because the others are usually idle. After the last link, clear the link selection. */
 static void select_link(struct view *view, const struct model *model, bool back)
 {
-    uint32_t step = back ? model->cluster.peers : 1;
-    do view->link_to = (view->link_to + step) % (model->cluster.peers + 1);
-    while (view->link_to == view->selected);
+    uint32_t peers = model->cluster.peers, leader = model->cluster.leader;
+    uint32_t first = leader != 0 && leader != view->selected ? leader : 1;
+    /* the links have the places 1 .. peers, and place 0 selects none */
+    uint32_t place = view->link_to == 0 ? 0 : (view->link_to + peers - first) % peers + 1;
+    do {
+        place = (place + (back ? peers : 1)) % (peers + 1);
+        view->link_to = place == 0 ? 0 : (first + place - 2) % peers + 1;
+    } while (view->link_to == view->selected);
+}
+
+/* Open the prompt for a filter. In the lanes, it starts with the selected link. */
+static void open_filter(struct view *view)
+{
+    char link[32] = "";
+    view_show_pane(view, view->pane == PANE_LANES ? PANE_LANES : PANE_EVENTS);
+    if (view->pane == PANE_LANES && view->link_to != 0)
+        snprintf(link, sizeof(link), "%u > %u ", view->selected, view->link_to);
+    swprintf(view->filter, COUNT(view->filter), L"%s", link);
+    prompt_open(&view->prompt, L'/', link);
 }
 
 static void toggle_detail(struct view *view, const struct model *model)
@@ -117,11 +133,7 @@ static void view_key(struct view *view, const struct model *model, enum view_key
         view->help_top = 0;
         break;
     case VIEW_PROMPT: prompt_open(&view->prompt, L':', ""); break;
-    case VIEW_FILTER:
-        view_show_pane(view, view->pane == PANE_LANES ? PANE_LANES : PANE_EVENTS);
-        view->filter[0] = L'\0';
-        prompt_open(&view->prompt, L'/', "");
-        break;
+    case VIEW_FILTER: open_filter(view); break;
     case VIEW_DOWN: move_by(view, model, 1); break;
     case VIEW_UP: move_by(view, model, -1); break;
     case VIEW_PAGE_DOWN: move_by(view, model, PAGE); break;

@@ -137,7 +137,7 @@ static bool is_isolated(const struct key_bar *bar)
 }
 
 /* Return the label of a key. Two labels have a short form, which makes room for the key S. */
-static const char *label_of(const struct key_bar *bar, enum view_key key)
+static const char *label_of(const struct key_bar *bar, enum view_key key, char text[static 32])
 {
     int columns = bar->area->columns + QUIT_COLUMNS;
     enum pane pane = bar->view->pane;
@@ -145,7 +145,10 @@ static const char *label_of(const struct key_bar *bar, enum view_key key)
     if (key == VIEW_MANUAL && pane != PANE_PENDING && columns < WIDE_COLUMNS) return "step";
     bool is_home = pane == PANE_CLUSTER && !strip_is_active(bar->view);
     if (key == VIEW_PROMPT && is_home && columns < TIGHT_COLUMNS) return "cmd";
-    return key_rows[key].word;
+    if (key != VIEW_FILTER || pane != PANE_LANES || bar->view->link_to == 0)
+        return key_rows[key].word;
+    snprintf(text, 32, "only %u > %u", bar->view->selected, bar->view->link_to);
+    return text;
 }
 
 /* Add each of the given keys, unless it is already listed. H replaces I for an isolated peer. */
@@ -154,11 +157,13 @@ static void add_keys(struct key_bar *bar, const char *keys)
     for (; *keys != '\0'; keys++) {
         int key = *keys == 'I' && is_isolated(bar) ? 'H' : *keys;
         enum view_key found;
+        char text[32];
         if (bar->is_listed[key]) continue;
         bar->is_listed[key] = true;
         for (unsigned v = 0; v < VERB_COUNT; v++)
             if (verb_rows[v].key == key) add_verb(bar, (enum verb)v);
-        if (key_find(false, (wint_t)key, &found)) add_view_key(bar, found, label_of(bar, found));
+        if (key_find(false, (wint_t)key, &found))
+            add_view_key(bar, found, label_of(bar, found, text));
     }
 }
 

@@ -197,6 +197,7 @@ struct shown_rows {
     int count;
     int fresh;  /* if older rows omit routine events, the number of newest rows that don't; or 0 */
     int recent; /* number of consecutive rows; the others are older proof */
+    int searched;   /* if a filter reaches the rows without routine events, the newer rows; or -1 */
     bool is_sample; /* the newest rows omit routine events too, except for some round trips */
 };
 
@@ -338,6 +339,7 @@ static void choose_rows(struct shown_rows *shown, const struct model *model,
     bool is_sampled[AGES] = { false };
     int older = 0;
     shown->count = 0;
+    shown->searched = -1;
     shown->fresh = is_limited && skip == 0 ? routine_share(model, view, rows) : 0;
     uint64_t sample_end =
         folds_rejections ? space_time_round_trips(diagram, (shown->fresh + 1) / 2, is_sampled) : 0;
@@ -345,6 +347,11 @@ static void choose_rows(struct shown_rows *shown, const struct model *model,
     is_sampled[0] |= model->cluster.clock.rate_ppm == 0; /* the result of a single step */
     rows -= shown->fresh > 0;                            /* for the line between the two parts */
     for (uint64_t age = 0; age < ages && space_time_row_at(diagram, age) != NULL; age++) {
+        if (age == SPACE_TIME_ROWS && view->filter[0] != L'\0' && skip == 0 &&
+            shown->count < rows) {
+            shown->searched = shown->count;
+            rows--; /* for the line that marks this place */
+        }
         if (!take_row(&next, model, age, drawn) || is_hidden(row, model, view, false)) continue;
         if (!proof_contains(&model->proof, &row->event, row->peers) && fold_loss(shown, row))
             continue;
@@ -374,7 +381,8 @@ static void fit_rows(struct shown_rows *shown, const struct area *area, const st
     char text[SENTENCE_MAX];
     for (int rows = area->rows - 1, excess;; rows = MAX_OF(rows - MAX_OF(excess / 3, 1), 1)) {
         choose_rows(shown, model, view, rows);
-        excess = (shown->count > shown->recent || shown->fresh > 0) - (area->rows - 1);
+        excess = (shown->count > shown->recent || shown->fresh > 0 || shown->searched >= 0) -
+                 (area->rows - 1);
         for (int i = 0; i < shown->count; i++)
             excess += lane_text(&shown->at[i], model, view, text_room, text);
         if (excess <= 0 || shown->count <= 1) return;
@@ -439,6 +447,12 @@ static void paint_no_match(const struct area *area, const struct space_time *dia
     put_text(area, 3, 1, INK_QUIET, "to search earlier, go back with < (election) or { (fault)");
 }
 
+static void paint_divider(const struct area *area, int y, const char *text)
+{
+    put_fill(area, y, 1, area->columns - 2, INK_FAINT, glyph_char(area->theme, GLYPH_RULE));
+    put_text(area, y, TIME_WIDTH, INK_QUIET, "%s", text);
+}
+
 void paint_space_time(const struct area *pane, const struct model *model, const struct view *view)
 {
     bool drawn[GLYPH_COUNT] = { false };
@@ -455,6 +469,8 @@ void paint_space_time(const struct area *pane, const struct model *model, const 
     int y = 1;
     paint_lane_titles(area, model, view, &lanes);
     fit_rows(&shown, area, model, view, area->columns - text_column(&lanes));
+    const char *limit = " older routine events are not searched; < and { go back ";
+    if (shown.count > 0 && shown.searched == shown.count) paint_divider(area, y++, limit);
     for (int i = shown.count - 1; i >= 0; i--) {
         const struct space_time_row *row = &shown.at[i].row;
         bool is_first = i + 1 == shown.count || i + 1 == shown.recent;
@@ -468,12 +484,13 @@ void paint_space_time(const struct area *pane, const struct model *model, const 
         else if (us != above_us && view->past && !view->playback.on) /* else it would flicker */
             put_text(area, y, 1, INK_QUIET, "%+6d us", (int)(us % 1000));
         y += paint_row(area, y, model, view, &shown.at[i], &lanes);
+        if (i == shown.searched) paint_divider(area, y++, limit);
         if (i != shown.recent && (i != shown.fresh || i == 0)) continue;
-        put_fill(area, y, 1, area->columns - 2, INK_FAINT, glyph_char(area->theme, GLYPH_RULE));
-        put_text(area, y++, TIME_WIDTH, INK_QUIET,
-                 i == shown.recent ? " only the proof is shown above this line "
-                 : shown.is_sample ? " the latest entries and acks; f shows all events "
-                                   : " routine events are hidden above this line; f shows all ");
+        paint_divider(area, y++,
+                      i == shown.recent ? " only the proof is shown above this line "
+                      : shown.is_sample
+                          ? " the latest entries and acks; f shows all events "
+                          : " routine events are hidden above this line; f shows all ");
     }
     paint_legend(&legend, &shown);
     if (shown.count == 0 && model->space_time.rows > 0 && view->filter[0] != L'\0')
