@@ -123,7 +123,7 @@ static void faults_on_all_links_of_a_peer_become_one_label(void **state)
     struct model *model = scene_led_by(2, 5);
     for (uint32_t id = 1; id <= 4; id++) model->cluster.link[5][id].rule.cut = true;
     assert_shows(model, " cannot send ", true);
-    assert_shows(model, "5>", false);
+    assert_shows(model, "5>1", false);
     for (uint32_t id = 2; id <= 5; id++) model->cluster.link[id][1].rule.loss_ppm = PPM / 4;
     assert_shows(model, " in: drop 25% ", true);
     assert_shows(model, ">1 drop", false);

@@ -399,8 +399,21 @@ static void one_way_cut_does_not_block_the_other_direction(void **state)
     replay_close(&replay);
 }
 
+static void one_way_cut_of_a_labeled_peer_names_its_direction(void **state)
+{
+    UNUSED(state);
+    struct replay replay = replay_open(record_faults("at 1s cut rest > 5\nwait 1ms\n"));
+    recording_show(replay.recording, recording_end(replay.recording) - 1, replay.model);
+    char *text = frame_text(replay.model, replay.view, 120, 40);
+    assert_non_null(strstr(text, " cannot receive "));
+    assert_non_null(strstr(text, "1>5 cut"));
+    free(text);
+    replay_close(&replay);
+}
+
 int main(void)
 {
+    GROUP_TEST(one_way_cut_of_a_labeled_peer_names_its_direction);
     GROUP_ROWS(fault_rows, name, fault_is_shown_at_every_size);
     GROUP_TEST(active_links_come_first_and_the_rest_are_counted);
     GROUP_TEST(small_panes_count_the_rows_that_they_omit);

@@ -350,7 +350,7 @@ static void paint_link_fault(const struct diagram *diagram, uint32_t from, uint3
     if (!is_label) {
         if (diagram_reserve(diagram, p, 1))
             put_glyph(diagram->area, p.y, p.x, ink, rule->cut ? GLYPH_LINK_CUT : GLYPH_LINK_FAULTY);
-    } else if (!is_labeled(diagram, from, to) && !(is_both && rule->cut)) {
+    } else if (!(is_both && rule->cut)) {
         struct link_rule own =
             diagram->all_share_rule ? shared_faults_remove(*rule, diagram->common_rule) : *rule;
         text_rule(&own, faults, sizeof(faults));
