@@ -241,36 +241,46 @@ static void dump_works_without_a_terminal(void **state)
     region_close(options.region);
 }
 
-static void leaderless_time_starts_at_the_step_down(void **state)
+/* The reader attaches after the leader is gone. The recording has several keyframes since then. */
+static void leaderless_time_is_the_same_for_late_readers_and_replays(void **state)
 {
     UNUSED(state);
+    const struct trace_event events[] = {
+        { 0, TRACE_STARTED, .self = 1 },
+        { 200 * NS_PER_MS, TRACE_BECAME_LEADER, .self = 1, .term = 1 },
+        { 1300 * NS_PER_MS, TRACE_BECAME_FOLLOWER, .self = 1, .term = 2 },
+    };
+    const struct trace_event later = { 2 * NS_PER_S, TRACE_TIMER_RESET, .self = 1, .term = 2 };
     struct region *region = new_region(3, "gap");
-    struct status_page page = { .role = LEADER, .term = 1, .published_ns = NS_PER_S };
-    struct process_page process = { .pid = 1234, .alive = 1, .starts = 1 };
-    latch_write(region_status_page(region, 1), &page, STATUS_PAGE_WORDS);
-    latch_write(region_process_page(region, 1), &process, PROCESS_PAGE_WORDS);
+    struct recording_header header = recording_header_of(region);
+    struct recording *recording = recording_new(&header, 0, 0);
     clock_start(region_clock(region), NS_PER_S, PPM);
+    for (size_t i = 0; i < COUNT(events); i++) trace_write(region_trace(region, 1), &events[i]);
     struct reader *reader = reader_new(region);
-    reader_read(reader, 2 * NS_PER_S);
-    page.role = FOLLOWER;
-    latch_write(region_status_page(region, 1), &page, STATUS_PAGE_WORDS);
-    struct trace_event event = { 1300 * NS_PER_MS, TRACE_STEPPED_DOWN, .self = 1, .term = 2 };
-    trace_write(region_trace(region, 1), &event);
+    reader->model->recording = recording;
     reader_read(reader, 3 * NS_PER_S);
     assert_int_equal(reader->model->cluster.leaderless_ns, 700 * NS_PER_MS);
+    for (int i = 0; i < 100000; i++) recording_add(recording, &later, 0);
+    struct model *past = recording_model(recording);
+    recording_show(recording, recording_end(recording) - 1, past);
+    assert_int_equal(past->cluster.leaderless_ns, 700 * NS_PER_MS);
+    model_free(past);
     reader_free(reader);
+    recording_free(recording);
     region_close(region);
 }
 
 int main(void)
 {
-    const struct CMUnitTest tests[] = { cmocka_unit_test(frame_shows_the_content_of_a_region),
-                                        cmocka_unit_test(many_events_do_not_hide_rare_ones),
-                                        cmocka_unit_test(too_many_messages_are_omitted),
-                                        cmocka_unit_test(full_load_is_busy_but_not_overloaded),
-                                        cmocka_unit_test(repeated_reports_of_a_turn_are_omitted),
-                                        cmocka_unit_test(leaderless_time_starts_at_the_step_down),
-                                        cmocka_unit_test(held_messages_are_sorted) };
+    const struct CMUnitTest tests[] = {
+        cmocka_unit_test(frame_shows_the_content_of_a_region),
+        cmocka_unit_test(many_events_do_not_hide_rare_ones),
+        cmocka_unit_test(too_many_messages_are_omitted),
+        cmocka_unit_test(full_load_is_busy_but_not_overloaded),
+        cmocka_unit_test(repeated_reports_of_a_turn_are_omitted),
+        cmocka_unit_test(leaderless_time_is_the_same_for_late_readers_and_replays),
+        cmocka_unit_test(held_messages_are_sorted)
+    };
     const struct CMUnitTest last[] = { cmocka_unit_test(dump_works_without_a_terminal) };
     frames_open();
     int failed = cmocka_run_group_tests_name("regions", tests, NULL, NULL);

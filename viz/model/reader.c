@@ -250,17 +250,15 @@ static void read_cluster_pages(struct reader *reader)
         model->lesson = lesson;
 }
 
-/* If `old_leader` has stepped down since the previous read, count from that event. On a fast
- * clock, the previous read is noticeably earlier. */
-static void update_leaderless_time(struct model *model, uint32_t old_leader)
+/* Count from the event that ended the last leadership, so that the time does not depend on when
+ * the dashboard attached or drew its frames. */
+static void update_leaderless_time(struct model *model)
 {
     struct cluster_state *cluster = &model->cluster;
     if (cluster->leader != 0) cluster->last_leader_ns = cluster->time_ns;
-    for (uint32_t i = 0; i < model->feed.count && cluster->leader == 0; i++) {
-        const struct feed_line *line = &model->feed.lines[i];
-        if (line->event.kind == TRACE_STEPPED_DOWN && peer_in(line->peers, old_leader))
-            cluster->last_leader_ns = MAX_OF(cluster->last_leader_ns, line->event.time_ns);
-    }
+    else if (model->recording != NULL)
+        cluster->last_leader_ns =
+            MAX_OF(cluster->last_leader_ns, recording_end_state(model->recording)->last_leader_ns);
     cluster->leaderless_ns = cluster->time_ns - MIN_OF(cluster->last_leader_ns, cluster->time_ns);
 }
 
@@ -268,7 +266,6 @@ void reader_read(struct reader *reader, uint64_t now_ns)
 {
     struct model *model = reader->model;
     struct cluster_state *cluster = &model->cluster;
-    uint32_t old_leader = cluster->leader;
     model->now_ns = now_ns;
     read_cluster_pages(reader);
     model->highlights_changes = model->highlights_changes && cluster->clock.rate_ppm == 0;
@@ -287,7 +284,7 @@ void reader_read(struct reader *reader, uint64_t now_ns)
     /* Messages that were lost before the first read are too old to be animated. */
     model->view_ns = reader->read_ns == 0 ? 0 : now_ns;
     read_events(reader);
-    update_leaderless_time(model, old_leader);
+    update_leaderless_time(model);
     led_terms_freeze(&cluster->led_terms); /* the next frame shows their colors */
     if (model->recording != NULL) recording_add_page(model->recording, &model->lesson);
     model->view_ns = now_ns;

@@ -294,6 +294,7 @@ void recording_add(struct recording *recording, const struct trace_event *event,
     recording->end++;
     scan_event(recording, event);
     apply_event(&recording->end_state, event, 0);
+    state_track_leader(&recording->end_state, event);
 }
 
 const struct cluster_state *recording_end_state(const struct recording *recording)
@@ -315,6 +316,7 @@ void recording_resume(struct recording *recording, const struct cluster_state *n
     memcpy(state->link, now->link, sizeof(state->link));
     state->in_flight = now->in_flight;
     state->clock = now->clock;
+    state_derive(state);
     begin_block(recording, real_ns);
     recording->blocks[recording->count - 1]->keyframe->gap = 1;
 }
@@ -343,6 +345,7 @@ void recording_insert(struct recording *recording, const struct trace_event *eve
         if (at == 0 || block->keyframe->gap) {
             if (at > 0) block->keyframe->violations |= recording->end_state.page.violations;
             keyframe_restore(block->keyframe, &recording->end_state);
+            state_derive(&recording->end_state);
             append_block(recording, block->keyframe, block->real_ns);
         } else free(block->keyframe);
         for (uint32_t i = 0; i < block->count; i++) {
@@ -523,17 +526,12 @@ static void apply_next(const struct recording *recording, struct model *model)
     /* give each event its own animation time, so that drawing code can find the message that the
      * current event sends or ends */
     model->view_ns = MAX_OF(model->view_ns + 1, event->time_ns);
-    bool had_leader = model->cluster.leader != 0;
     apply_event(&model->cluster, event, model->view_ns);
     space_time_event(&model->space_time, &model->cluster, event, model->position);
     numbers_event(&model->numbers, event, &model->cluster);
     if (!trace_is_message(event->kind)) feed_add(&model->feed, event);
     model_detect_split_vote(model, event, &model->cluster);
-    enum topic topic = trace_topic(event->kind);
-    if (topic == TOPIC_LEAD || topic == TOPIC_TERM || topic == TOPIC_FAULT)
-        state_derive(&model->cluster);
-    if (had_leader || model->cluster.leader != 0)
-        model->cluster.last_leader_ns = model->cluster.time_ns;
+    state_track_leader(&model->cluster, event);
     model->position++;
 }
 

@@ -71,6 +71,14 @@ void state_derive(struct cluster_state *state)
     }
 }
 
+void state_track_leader(struct cluster_state *state, const struct trace_event *event)
+{
+    bool had_leader = state->leader != 0;
+    enum topic topic = trace_topic(event->kind);
+    if (topic == TOPIC_LEAD || topic == TOPIC_TERM || topic == TOPIC_FAULT) state_derive(state);
+    if (had_leader || state->leader != 0) state->last_leader_ns = state->time_ns;
+}
+
 int64_t state_skew_ppm(const struct model_peer *peer)
 {
     uint64_t rate_ppm = peer->control_page.skew_ppm;

@@ -58,6 +58,8 @@ struct cluster_state {
 
 /* Update leader, term, commit_index, log_end and led_terms from the peers' pages. */
 void state_derive(struct cluster_state *state);
+/* Update `leader` and `last_leader_ns`. Call it after applying each event. */
+void state_track_leader(struct cluster_state *state, const struct trace_event *event);
 /* Return true if a majority of the peers, dead or alive, is in a newer term than `id`. If this peer
  * leads, it can no longer commit entries [R §5.1]. */
 bool state_is_outdated(const struct cluster_state *state, uint32_t id);
