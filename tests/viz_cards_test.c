@@ -56,7 +56,7 @@ static void cards_mark_what_a_step_changed(void **state)
     free(model);
 }
 
-static void large_screen_lists_the_steps_so_far(void **state)
+static void large_screen_lists_the_steps_around_the_current_one(void **state)
 {
     UNUSED(state);
     struct model *model = scene_led_by(2, 5);
@@ -70,9 +70,8 @@ static void large_screen_lists_the_steps_so_far(void **state)
     assert_int_equal(find_in_frame(model, view, "▌ 2  Second.").y,
                      find_in_frame(model, view, " 1  First.").y + 2);
     assert_int_equal(find_in_frame(model, view, "  leader ╮").y, leader.y);
-    char *frame = frame_text(model, view, 120, 40);
-    assert_null(strstr(frame, "Third."));
-    free(frame);
+    assert_int_equal(find_in_frame(model, view, "│  3  Third.").y,
+                     find_in_frame(model, view, " 1  First.").y + 4);
     free(view);
     free(model);
 }
@@ -230,7 +229,7 @@ int main(void)
         cmocka_unit_test(single_peer_needs_no_keys_to_select_it),
         cmocka_unit_test(leader_shows_its_exact_commit_index),
         cmocka_unit_test(cards_mark_what_a_step_changed),
-        cmocka_unit_test(large_screen_lists_the_steps_so_far),
+        cmocka_unit_test(large_screen_lists_the_steps_around_the_current_one),
         cmocka_unit_test(partition_key_leaves_a_running_majority),
         cmocka_unit_test(candidate_shows_its_votes_above_its_timer),
     };

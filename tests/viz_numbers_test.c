@@ -375,11 +375,11 @@ static void effect_names_only_what_changed(void **state)
     assert_effect("since drop 30% on 1 > 2:", "no clear effect", false);
     add_event(8000, 2, TRACE_APPEND_REJECTED_SHORT, 1, 1, 9, 8);
     numbers.cells[numbers.cell - 1].lag = 25;
-    assert_effect("since drop 30% on 1 > 2:", "entries behind 0 -> 25, 1 rejection", false);
+    assert_effect("since drop 30% on 1 > 2:", "entries behind 0 -> 25, 1 rejected append", false);
     add_event(8000, 1, TRACE_PROPOSED, 0, 1, 999, 999); /* this entry is never committed */
     send(14000, TRACE_SENT, 0);
     assert_effect("since drop 30% on 1 > 2:",
-                  "commits 50/s -> 0/s, clients wait for answers, 1 rejection", true);
+                  "commits 50/s -> 0/s, clients wait for answers, 1 rejected append", true);
 }
 
 static void faults_in_quick_succession_share_one_comparison(void **state)

@@ -35,6 +35,7 @@ static const struct fault_row {
       SLOW,
       "\xf8",
       { "disk change", "peer 3's disk adds 40 ms to each write; the other peers are a majority" } },
+    { "delayed messages", "at 1s heal\n" SLOW, "\xf8", { "delayed by faults" } },
     { "advice for the leader",
       "at 1s slow-disk 40ms on 1\n" LOAD,
       "\xf8",
@@ -70,6 +71,25 @@ static void fault_is_shown(void **state)
     replay_close(&replay);
 }
 
+static void slowest_disk_is_measured(void **state)
+{
+    UNUSED(state);
+    struct replay replay = open_at_end("wait 1s\n");
+    struct model *model = replay.model;
+    for (uint32_t i = 1; i <= 1000; i++) {
+        bool is_slow = i % 200 == 0;
+        struct trace_event stored = { NS_PER_S, TRACE_STORED, .self = is_slow ? 3 : 1,
+                                      .extra = is_slow ? 500000 : 100 };
+        numbers_event(&model->numbers, &stored, &model->cluster);
+        if (i == 200) assert_int_equal(numbers_slowest_disk(&model->numbers), 0); /* one stall */
+    }
+    type_keys(replay.view, model, "\xf8");
+    char *text = frame_text(model, replay.view, 120, 40);
+    assert_phrases(text, (const char *[]){ "disk sync, peer 3     500 ms", NULL });
+    free(text);
+    replay_close(&replay);
+}
+
 static bool reply_to_heal(void *context, bool *done, char *reply, size_t size)
 {
     UNUSED(context);
@@ -93,6 +113,7 @@ static void heal_names_the_fault_that_remains(void **state)
 int main(void)
 {
     GROUP_ROWS(fault_rows, name, fault_is_shown);
+    GROUP_TEST(slowest_disk_is_measured);
     GROUP_TEST(heal_names_the_fault_that_remains);
     frames_open();
     int failed = group_run("faults of peers");

@@ -47,6 +47,8 @@ static void go_to_event(struct view *view, const struct model *model, bool back,
     if (back)
         view_show_message(view, false, "there is no earlier event of this kind in the recording");
     else if (view->past) past_show(view, model->recording, UINT64_MAX);
+    else if (view->pane == PANE_FAULTS)
+        view_show_message(view, true, "That key moves through time. ( and ) move the slider.");
 }
 
 static void change_speed(struct view *view, bool faster)

@@ -110,7 +110,6 @@ bool advice_write(const struct numbers *numbers, const struct cluster_state *clu
             add_link(&lossiest, rule->loss_ppm, from, to);
         }
     struct slow_disks disks = find_slow_disks(cluster);
-    /* messages wait while their receiver writes, so the samples would blame the network */
     if (disks.longest_ms > (double)slowest.value / 1e6) {
         describe_slow_disks(&out, &disks);
         return false;

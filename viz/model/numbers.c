@@ -334,6 +334,9 @@ static void count_message(struct numbers *numbers, const struct message_event *m
 {
     struct number_cell *cell = cell_now(numbers);
     const struct link_rule *rule = &state->link[message->from][message->to].rule;
+    bool is_delayed = link_rule_max_delay_ns(rule) > 0 ||
+                      state->peer[message->from].control_page.slow_disk_ns > 0 ||
+                      state->peer[message->to].control_page.slow_disk_ns > 0;
     uint64_t latency_ns = message->time_ns - MIN_OF(message->detail, message->time_ns);
     switch (message->event) {
     case TRACE_SENT:
@@ -342,8 +345,7 @@ static void count_message(struct numbers *numbers, const struct message_event *m
         traffic_now(numbers, message)->sent++;
         return;
     case TRACE_RECEIVED:
-        add_sample(link_rule_max_delay_ns(rule) > 0 ? &numbers->delayed : &numbers->delivery,
-                   latency_ns);
+        add_sample(is_delayed ? &numbers->delayed : &numbers->delivery, latency_ns);
         numbers->delivery_buckets[message->from][message->to][bucket_of(latency_ns)]++;
         return;
     case TRACE_HELD: return;
@@ -385,7 +387,9 @@ void numbers_event(struct numbers *numbers, const struct trace_event *event,
             memset(numbers->delivery_buckets[event->other][event->to], 0,
                    sizeof(numbers->delivery_buckets[0][0]));
         break;
-    case TRACE_SLOW_DISK: numbers->disk.count = numbers->delivery.count = 0; break;
+    case TRACE_SLOW_DISK:
+        numbers->disk.count = numbers->peer_disk[event->other].count = numbers->delayed.count = 0;
+        break;
     case TRACE_LINKS_CHANGED: change_links(numbers, event); break;
     case TRACE_APPEND_REJECTED_TERM:
     case TRACE_APPEND_REJECTED_SHORT:
@@ -399,7 +403,9 @@ void numbers_event(struct numbers *numbers, const struct trace_event *event,
         measure_lag(numbers, after);
         break;
     case TRACE_STORED:
-        if (event->extra > 0) add_sample(&numbers->disk, (uint64_t)event->extra * 1000);
+        if (event->extra == 0) break;
+        add_sample(&numbers->disk, event->extra * NS_PER_US);
+        add_sample(&numbers->peer_disk[event->self], event->extra * NS_PER_US);
         break;
     default: break;
     }
@@ -423,6 +429,20 @@ struct link_traffic numbers_recent_traffic(const struct numbers *numbers, uint32
         sum.lost += recent->link[from][to].lost;
     }
     return sum;
+}
+
+uint32_t numbers_slowest_disk(const struct numbers *numbers)
+{
+    enum { FACTOR = 4, NOISE_US = 1000, WRITES_MIN = 3 };
+    uint64_t limit_us = FACTOR * (uint64_t)latencies_percentile(&numbers->disk, 50) + NOISE_US;
+    uint32_t slowest = 0;
+    for (uint32_t id = 1; id <= PEER_MAX; id++) {
+        uint32_t median_us = latencies_percentile(&numbers->peer_disk[id], 50);
+        if (numbers->peer_disk[id].count < WRITES_MIN || median_us <= limit_us) continue;
+        limit_us = median_us;
+        slowest = id;
+    }
+    return slowest;
 }
 
 static void out_us(struct out *out, uint32_t us)
@@ -509,7 +529,7 @@ struct link_effect numbers_effect(const struct numbers *numbers, uint64_t load_c
                              ? !before->was_idle
                              : load_changed_ns <= before->first_cell * NUMBER_CELL_NS;
     if (is_comparable) effect.is_harmful = out_comparison(&out, numbers, cells);
-    out_count(&out, before->rejections, "rejection");
+    out_count(&out, before->rejections, "rejected append");
     out_count(&out, numbers->elections - before->elections, "new leader");
     if (out.length == 0 && !is_comparable) return (struct link_effect){ 0 };
     if (out.length == 0) out_add(&out, "no clear effect");

@@ -37,8 +37,9 @@ struct numbers {
     bool begun;
     uint64_t first_ns, last_ns; /* time of the first and last event */
     struct latencies commit, disk, election, call;
-    /* Messages on links without and with a delay. If both were in one set, its percentiles would
-     * jump with the share of the traffic that the delayed links carry. */
+    struct latencies peer_disk[PEER_MAX + 1];
+    /* Messages that no fault delays, and those that a link or a slow disk delays. If both were in
+     * one set, its percentiles would jump with the share of the delayed ones. */
     struct latencies delivery, delayed;
     /* Number of elections won, total terms they took, and the most terms any one election took. */
     uint64_t elections, rounds, max_rounds;
@@ -113,6 +114,9 @@ uint64_t numbers_commits_per_s(const struct numbers *numbers);
 /* Return the traffic of a link in about the last RECENT_S seconds before `now_ns`. */
 struct link_traffic numbers_recent_traffic(const struct numbers *numbers, uint32_t from,
                                            uint32_t to, uint64_t now_ns);
+/* Return the peer whose disk writes take far longer than most writes, or 0. A slow disk finishes
+ * few writes, so it barely affects the percentiles of `disk`. */
+uint32_t numbers_slowest_disk(const struct numbers *numbers);
 /* Return a percentile of the samples, or 0 if there are none. */
 uint32_t latencies_percentile(const struct latencies *times, uint32_t percent);
 

@@ -240,7 +240,8 @@ static bool paint_votes(const struct card *card, const struct area *body, int y,
     put_votes(body, y, x, width, card->model, card->id, pitch);
     uint32_t votes = peer_count(state_votes(peer)), needed = cluster->peers / 2 + 1;
     int length = votes < needed ? snprintf(count, sizeof(count), "needs %u", needed)
-                                : snprintf(count, sizeof(count), "elected");
+                                : snprintf(count, sizeof(count),
+                                           peer->page.role == LEADER ? "elected" : "enough");
     if (has_room_after_votes(card, width, length))
         put_text(body, y, body->columns - length, INK_PLAIN, "%s", count);
     return true;

@@ -123,17 +123,19 @@ void paint_explanation_list(const struct area *box, const struct model *model,
     for (spare -= y;
          first > 0 && sentence_rows(steps[first - 1].text, (size_t)text.columns) < spare; first--)
         spare -= sentence_rows(steps[first - 1].text, (size_t)text.columns) + 1;
-    for (uint32_t i = first; i <= playback->step; i++) {
+    bool is_summary = playback->step == 0 && playback->explanation.has_summary;
+    for (uint32_t i = first; i < (is_summary ? 1 : playback->explanation.count); i++) {
         bool is_current = i == playback->step;
         int rows = sentence_rows(steps[i].text, (size_t)text.columns);
         uint32_t number = i + 1 - playback->explanation.has_summary;
-        enum ink ink = is_current ? INK_STRONG : INK_PLAIN;
+        /* later steps fill the remaining rows, so that the reader sees where the steps lead */
+        if (i > playback->step && y + rows > inside.rows) break;
+        enum ink ink = is_current ? INK_STRONG : i < playback->step ? INK_PLAIN : INK_QUIET;
         if (number > 0) put_text(&inside, y, 2, steps[i].is_cause ? INK_BAD : ink, "%u", number);
         paint_text(&text, y, ink, steps[i].text);
         for (int row = 0; row < rows && is_current; row++)
             put_glyph(&inside, y + row, 0, accent, GLYPH_PROOF);
         y += rows + 1;
     }
-    if (playback->step == 0 && playback->explanation.has_summary)
-        paint_overview(&text, y, model, &playback->explanation);
+    if (is_summary) paint_overview(&text, y, model, &playback->explanation);
 }

@@ -194,7 +194,10 @@ static uint32_t paint_time_axis(const struct area *axis, const struct graph *gra
         int length = (int)strcspn(text_time(i * NUMBER_CELL_NS, time), ".");
         enum timeline_mark mark =
             i <= numbers->cell ? numbers->cells[i % NUMBER_CELLS].mark : TIMELINE_NO_MARK;
-        if (mark != TIMELINE_NO_MARK) {
+        /* a slider changes a fault several times in a row, and "dd" would look like a word */
+        bool is_repeated = mark == TIMELINE_DISK && i > graph->first &&
+                           numbers->cells[(i - 1) % NUMBER_CELLS].mark == mark;
+        if (mark != TIMELINE_NO_MARK && !is_repeated) {
             put_timeline_mark(axis, 1, x, mark);
             marks |= 1U << mark;
         }

@@ -290,8 +290,8 @@ static void paint_link_details(const struct area *area, int y, const struct mode
     char rule[128], count[32];
     int x = put_text(area, y, 1, INK_SELECTED, "link %u > %u", from, to);
     text_rule(&link->rule, rule, sizeof(rule));
-    x = put_text(area, y, x + 2, link->rule.cut ? INK_DEAD : INK_FAULT, "%s",
-                 rule[0] != '\0' ? rule : "no faults");
+    if (rule[0] == '\0') x = put_text(area, y, x + 2, INK_QUIET, "no faults");
+    else x = put_text(area, y, x + 2, link->rule.cut ? INK_DEAD : INK_FAULT, "%s", rule);
     if (has_slow_disk(model, to))
         x = put_if_fits(area, y, x, INK_FAULT, "; %u has a slow disk", to);
     x = put_symbol(area, y, x + 4, INK_SELECTED, GLYPH_SELECTED, "sender");
@@ -376,7 +376,9 @@ void paint_links(const struct area *pane, const struct model *model, const struc
     }
     int y = paint_shared_faults(area, peers + 1, &shared);
     if (chosen) {
+        drawn[GLYPH_SELECTED] = false; /* the details explain it */
         if (y == peers + 1 || area->rows > y + DETAILS_ROWS) paint_legend(area, y++, width);
+        y += area->rows > y + 2 * DETAILS_ROWS;
         paint_link_details(area, y, model, view->selected, view->link_to);
         return;
     }
@@ -386,5 +388,6 @@ void paint_links(const struct area *pane, const struct model *model, const struc
     if (room <= y) return;
     y = paint_warning(area, y, model);
     if (area->rows - y > 3) paint_legend(area, y++, width);
+    y += area->rows - y > 2 * peers; /* a gap, if all of the leader's links still fit */
     paint_table(area, y, model, &shared, can_zoom);
 }

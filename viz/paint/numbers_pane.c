@@ -44,9 +44,12 @@ static void paint_times(struct rows *rows, const struct model *model)
     if (numbers_know_clients(&model->numbers)) paint_time(rows, "call to answer", &numbers->call);
     paint_time(rows, "append to commit", &numbers->commit);
     paint_time(rows, "candidate to leader", &numbers->election);
-    paint_time(rows, "write to disk sync", &numbers->disk);
+    uint32_t slowest = numbers_slowest_disk(numbers);
+    snprintf(title, sizeof(title), "disk sync, peer %u", slowest);
+    if (slowest != 0) paint_time(rows, title, &numbers->peer_disk[slowest]);
+    else paint_time(rows, "write to disk sync", &numbers->disk);
     paint_time(rows, "send to receive", &numbers->delivery);
-    if (numbers->delayed.count > 0) paint_time(rows, "  on delayed links", &numbers->delayed);
+    if (numbers->delayed.count > 0) paint_time(rows, "  delayed by faults", &numbers->delayed);
 }
 
 static void paint_total(struct rows *rows, const char *name, const char *value)
