@@ -325,9 +325,9 @@ static void steps_say_why_each_event_matters(void **state)
     } rows[] = {
         { "vote-forgotten", { "Cause: peer 3 votes for peer 2 in term 2, but has already voted" } },
         { "stale-vote-reply",
-          { "\nFault: delay 500ms on 2 > 1. In term 3, peer 2 sends a reply to RequestVote",
+          { "\nFault: delay 500ms on 2 > 1. In term 3, peer 2 will send a reply to RequestVote",
             "already in term 4, so it must ignore this reply",
-            "Cause: peer 1 counts peer 2's vote from term 3", "But peer 1 has already won" } },
+            "Cause: peer 1 is in term 4, but counts peer 2's", "But peer 1 has already won" } },
         { "half-is-enough", { "Cause: peer 2 becomes leader of term 1 with only 2 of 4 votes" } },
         { "longer-log-wins",
           { "Cause: peer 3 votes for peer 1, whose log is longer but older", "last terms first",
@@ -477,9 +477,9 @@ static void cause_names_the_vote_that_has_arrived(void **state)
     RUN("sim", "--bug", "stale-vote-reply", "--record", path,
         sandbox_file("a.plan", "cluster 3 seed 4 preset fast\n"
                                "at 4.1s delay 899ms..1.627s on all > 1\nat 5.879s\n"));
-    assert_steps(
-        path, (const char *[]){
-                  "counts peer 2's vote from term 2 in term 9, after a delay of 1553 ms", NULL });
+    assert_steps(path,
+                 (const char *[]){
+                     "in term 9, but counts peer 2's vote from term 2, which took 1553 ms", NULL });
     const char *text = RUN("play", path, "--lanes", "-").out;
     assert_contains(text, "▌2 votes for 1 in term 2");
     assert_contains(text, "▌2 > 1 vote, term 2, 1553");

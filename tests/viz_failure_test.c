@@ -11,16 +11,21 @@
 #include "viz/view/past.h"
 #include "viz/view/playback.h"
 
-/* Open the Figure 8 run, which continues to the harm, at its summary, as `ringside play` does. */
-static struct replay open_figure_8(void)
+/* Open the run of a bug, which continues to the harm, at its summary, as `ringside play` does. */
+static struct replay open_bug(const char *name)
 {
-    struct replay replay = replay_open(record_bug("commit-by-counting"));
+    struct replay replay = replay_open(record_bug(name));
     past_replay_timeline(replay.recording, &replay.model->timeline);
     proof_of_recording(replay.recording, &replay.model->proof);
     assert_true(playback_explain(replay.view, replay.recording));
     view_show_pane(replay.view, PANE_CLUSTER);
     playback_show(replay.view, replay.model);
     return replay;
+}
+
+static struct replay open_figure_8(void)
+{
+    return open_bug("commit-by-counting");
 }
 
 static void assert_frame(const struct replay *replay, const char *const *phrases)
@@ -66,7 +71,7 @@ static void summary_states_the_rule_and_how_to_continue(void **state)
     UNUSED(state);
     struct replay replay = open_figure_8();
     assert_frame(&replay, (const char *[]){ "In short: ", "The commit rule: a leader ",
-                                            "The mistake is in step ", NULL });
+                                            "The picture shows the mistake", NULL });
     replay_close(&replay);
 }
 
@@ -163,8 +168,21 @@ static void lanes_show_microseconds_and_explain_the_roles(void **state)
     replay_close(&replay);
 }
 
+static void stale_vote_is_marked_once_it_is_counted(void **state)
+{
+    UNUSED(state);
+    struct replay replay = open_bug("stale-vote-reply");
+    assert_frame(&replay, (const char *[]){ "candidate", " ! ", "enough", "! invalid vote", NULL });
+    show_before_cause(&replay, 1);
+    char *frame = frame_text(replay.model, replay.view, 160, 50);
+    assert_null(strstr(frame, "invalid vote"));
+    free(frame);
+    replay_close(&replay);
+}
+
 int main(void)
 {
+    GROUP_TEST(stale_vote_is_marked_once_it_is_counted);
     GROUP_TEST(steps_keep_their_own_times_after_a_summary);
     GROUP_TEST(header_and_timeline_count_events);
     GROUP_TEST(summary_states_the_rule_and_how_to_continue);

@@ -10,7 +10,9 @@
 #include <unistd.h>
 #include <utmp.h>
 
+#include "tests/harness/frames.h"
 #include "tests/harness/group.h"
+#include "viz/terminal_input.h"
 #include "viz/terminal_restore.h"
 #include "viz/viz.h"
 
@@ -439,6 +441,21 @@ static void missing_terminal_is_refused(void **state)
     fclose(nowhere);
 }
 
+static void resize_does_not_swallow_esc(void **state)
+{
+    UNUSED(state);
+    struct terminal_input input = { 0 };
+    wint_t key;
+    frames_open();
+    nodelay(stdscr, true);
+    ungetch(KEY_RESIZE);
+    ungetch('\033');
+    assert_int_equal(terminal_read_key(&input, &key), KEY_CODE_YES);
+    assert_int_equal(terminal_read_key(&input, &key), OK);
+    assert_int_equal(key, '\033');
+    frames_close();
+}
+
 int main(void)
 {
     const struct CMUnitTest others[] = {
@@ -449,6 +466,7 @@ int main(void)
         cmocka_unit_test(explicit_scheme_needs_no_query),
         cmocka_unit_test(mouse_selects_items),
         cmocka_unit_test(missing_terminal_is_refused),
+        cmocka_unit_test(resize_does_not_swallow_esc),
     };
     GROUP_ROWS(end_rows, name, terminal_is_restored);
     GROUP_ROWS(sequence_rows, name, escape_sequence_is_recognized);

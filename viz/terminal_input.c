@@ -97,7 +97,8 @@ int terminal_read_key(struct terminal_input *input, wint_t *key)
         if (kind == OK && *key == ESC) {
             if (begin_sequence(input)) return OK;
         } else if (kind != OK) {
-            if (input->length == 0) input->in_sequence = false; /* Alt and a function key */
+            /* Alt and a function key; a resize must not swallow the Esc key before it */
+            if (input->length == 0 && *key != KEY_RESIZE) input->in_sequence = false;
             return kind;
         } else if (!input->in_sequence || !add_character(input, *key)) return OK;
     }

@@ -157,8 +157,8 @@ static const struct raft_rule *check_count(const struct suspect *now)
     if (counted_vote_find(now->recording, now->position, &reply) == 0 || reply.term >= count->term)
         return NULL;
     out_add(now->out,
-            "peer %u counts peer %u's vote from term %llu in term %llu, after a delay of %llu ms",
-            count->self, count->other, U(reply.term), U(count->term),
+            "peer %u is in term %llu, but counts peer %u's vote from term %llu, which took %llu ms",
+            count->self, U(count->term), count->other, U(reply.term),
             U((reply.time_ns - MIN_OF(reply.detail, reply.time_ns)) / NS_PER_MS));
     return &raft_rules[MUST_IGNORE_OLD_VOTES];
 }

@@ -110,7 +110,7 @@ uint64_t proof_explain_late(struct out *out, const struct recording *recording, 
     out_add(out, "Fault: ");
     name_fault(out, recording, command);
     if (out->text[out->length - 1] != '.') out_add(out, "."); /* a long command ends in "..." */
-    out_add(out, " In term %llu, peer %u sends %s to peer %u. It will arrive ", U(message.term),
+    out_add(out, " In term %llu, peer %u will send %s to peer %u. It will arrive ", U(message.term),
             message.from, proof_message_name(&message), message.to);
     if (effect == DUPLICATED) out_add(out, "twice.");
     else if (effect == OVERTAKEN) out_add(out, "after a newer one.");

@@ -238,6 +238,9 @@ static bool paint_votes(const struct card *card, const struct area *body, int y,
         (peers > width && peer->page.role == LEADER))
         return false;
     put_votes(body, y, x, width, card->model, card->id, pitch);
+    int invalid = (int)highlight_invalid_voter(card->view, card->model, card->id);
+    if (invalid != 0 && peers <= width)
+        put_glyph(body, y, x + pitch * (invalid - 1), INK_BAD, GLYPH_VOTE_INVALID);
     uint32_t votes = peer_count(state_votes(peer)), needed = cluster->peers / 2 + 1;
     int length = votes < needed ? snprintf(count, sizeof(count), "needs %u", needed)
                                 : snprintf(count, sizeof(count),

@@ -127,6 +127,8 @@ static int paint_vote_legend(const struct area *area, int x, const struct model 
         if (!card_shows_votes(model, view, id)) continue;
         bool is_missing = peer_count(state_votes(peer) | state_rejections(peer)) < cluster->peers;
         yes = true;
+        if (highlight_invalid_voter(view, model, id) != 0)
+            x = put_symbol(area, y, x, INK_BAD, GLYPH_VOTE_INVALID, "invalid vote");
         is_running = is_running || peer->page.role == CANDIDATE;
         no = no || state_rejections(peer) != 0;
         open = open || is_missing;

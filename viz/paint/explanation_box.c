@@ -101,9 +101,9 @@ static void paint_overview(const struct area *area, int y, const struct model *m
     }
     uint32_t cause = explanation_find_cause(explanation);
     snprintf(text, sizeof(text),
-             "Press the right arrow key for step 1 of %u. The mistake is in step %u. Press y to "
-             "see the messages that led to it.",
-             explanation->count - 1, cause);
+             "The picture shows the mistake, which is step %u. Press y to see the messages that "
+             "led to it, or the right arrow key for step 1 of %u.",
+             cause, explanation->count - 1);
     paint_section(area, y, "How to continue", text);
 }
 

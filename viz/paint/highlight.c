@@ -26,6 +26,19 @@ bool highlight_is_about_copies(const struct view *view, uint64_t index)
     return index != 0 && index == highlight_index(view) && current_step(view)->win_at == 0;
 }
 
+uint32_t highlight_invalid_voter(const struct view *view, const struct model *model, uint32_t id)
+{
+    const struct explanation *explanation = &view->playback.explanation;
+    struct trace_event cause;
+    if (explanation->count == 0 || !explanation->has_summary || model->recording == NULL) return 0;
+    uint64_t position = explanation->step[explanation_find_cause(explanation)].position;
+    if (model->position <= position || !recording_event(model->recording, position, &cause))
+        return 0;
+    bool is_counted = cause.kind == TRACE_VOTE_COUNTED && cause.self == id &&
+                      cause.term == model->cluster.peer[id].page.term;
+    return is_counted && cause.other <= model->cluster.peers ? cause.other : 0;
+}
+
 void highlight_box(const struct area *box, enum ink ink)
 {
     const wchar_t *line = box->theme->ascii ? L"=#####" : L"━┃┏┓┗┛";

@@ -100,6 +100,7 @@ _Static_assert(INK_EDGE < 64, "terminals with 8 colors have only 64 color pairs"
     X(MARKED, L'◆', L'*', "a marked peer")                                                         \
     X(CHANGED, L'*', L'*', "peers: changed by the last event or command")                          \
     X(VOTE_YES, L'●', L'#', "votes: granted")                                                      \
+    X(VOTE_INVALID, L'!', L'!', "a vote that the candidate must not count")                        \
     X(VOTE_NO, L'✕', L'x', "votes: refused")                                                       \
     X(VOTE_OPEN, L'○', L'.', "votes: no reply")                                                    \
     X(TIMER, L'━', L'=', "time left until the election timeout")                                   \
