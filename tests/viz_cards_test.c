@@ -217,6 +217,23 @@ static void single_peer_needs_no_keys_to_select_it(void **state)
     free(model);
 }
 
+static void legend_omits_timers_and_votes_that_are_not_drawn(void **state)
+{
+    UNUSED(state);
+    for (uint32_t peers = 1; peers <= 9; peers += 8) {
+        struct model *model = scene_led_by(1, peers);
+        model->cluster.peer[9].page.role = CANDIDATE;
+        model->cluster.peer[9].page.votes = peer_bit(9);
+        state_derive(&model->cluster);
+        struct view *view = new_view(model, false);
+        char *frame = frame_text(model, view, 80, 24);
+        assert_null(strstr(frame, peers == 1 ? "election timer" : "● vote"));
+        free(frame);
+        free(view);
+        free(model);
+    }
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -228,6 +245,7 @@ int main(void)
         cmocka_unit_test(isolated_leader_counts_only_the_copies_of_a_new_entry),
         cmocka_unit_test(single_peer_needs_no_keys_to_select_it),
         cmocka_unit_test(leader_shows_its_exact_commit_index),
+        cmocka_unit_test(legend_omits_timers_and_votes_that_are_not_drawn),
         cmocka_unit_test(cards_mark_what_a_step_changed),
         cmocka_unit_test(large_screen_lists_the_steps_around_the_current_one),
         cmocka_unit_test(partition_key_leaves_a_running_majority),

@@ -1,5 +1,5 @@
-/* tests/viz_peer_faults_test.c - each pane shows the faults of disks and clocks, and does not blame
- * the network for them. */
+/* tests/viz_peer_faults_test.c - each pane shows the faults of disks, clocks and processes, and
+ * does not blame the network for them. */
 #include "tests/harness/frames.h"
 #include "tests/harness/group.h"
 #include "tests/harness/stories.h"
@@ -49,6 +49,35 @@ static const struct fault_row {
       SLOW "partition 4 5 | rest\nwait 1s\n",
       "\xf8",
       { "slows commits" } },
+    { "advice after a pause",
+      "at 1s heal\npause 3\nwait 2s\nresume 3\nwait 1s\n",
+      "\xf8",
+      { "timing is safe" } },
+    { "advice after a delay",
+      "at 1s delay 1s on 3\nwait 2s\nheal\nwait 2s\n",
+      "\xf8",
+      { "timing is safe" } },
+    { "advice for a fast clock",
+      "at 1s skew +900% on 3\nwait 2s\n",
+      "\xf8",
+      { "clock change", "peer 3's clock is fast, so its timeouts start at 15 ms, not 150" } },
+    { "advice for a slow clock",
+      "at 1s skew -90% on 1\nwait 2s\n",
+      "\xf8",
+      { "peer 1's clock is slow" } },
+    { "advice for a small skew", "at 1s skew +5% on 3\nwait 2s\n", "\xf8", { "timing is safe" } },
+    { "graphs mark a failed disk",
+      "at 1s fail-disk eio on 2\nwait 2s\n",
+      "\xf8",
+      { "disk change" } },
+    { "timeline after a short pause of the leader",
+      "at 1s pause 1\nwait 50ms\nresume 1\nwait 2s\n",
+      "",
+      { "\n 00:00", "---- 00:03" } },
+    { "timeline of an outdated leader",
+      "at 1s partition 1 2 | 3 4 | 5\nwait 3s\n",
+      "",
+      { "No leader", "\n 00:00", " no leader ..." } },
     { "advice after the fault", FAST_AGAIN, "\xf8", { "timing is safe" } },
 };
 

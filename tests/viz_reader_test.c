@@ -270,6 +270,30 @@ static void leaderless_time_is_the_same_for_late_readers_and_replays(void **stat
     region_close(region);
 }
 
+static void late_reader_has_a_commit_rate_and_marks_unknown_calls(void **state)
+{
+    UNUSED(state);
+    struct region *region = new_region(3, "late");
+    struct cluster_page page = { .load_on = 1, .load.samples = 100 };
+    latch_write(region_cluster_page(region), &page, CLUSTER_PAGE_WORDS);
+    clock_start(region_clock(region), NS_PER_S, PPM);
+    for (uint64_t i = 1; i <= 100; i++) {
+        struct trace_event commit = { i * 20 * NS_PER_MS, TRACE_COMMITTED, .self = 1, .index = i };
+        trace_write(region_trace(region, 1), &commit);
+    }
+    struct reader *reader = reader_new(region);
+    reader_read(reader, 3 * NS_PER_S);
+    assert_float_equal(reader->model->commits_per_s, 50, 0.001);
+    struct view *view = new_view(reader->model, true);
+    view_show_pane(view, PANE_NUMBERS);
+    char *frame = frame_text(reader->model, view, 120, 40);
+    assert_non_null(strstr(frame, "incomplete before 00:02"));
+    free(frame);
+    free(view);
+    reader_free(reader);
+    region_close(region);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -279,6 +303,7 @@ int main(void)
         cmocka_unit_test(full_load_is_busy_but_not_overloaded),
         cmocka_unit_test(repeated_reports_of_a_turn_are_omitted),
         cmocka_unit_test(leaderless_time_is_the_same_for_late_readers_and_replays),
+        cmocka_unit_test(late_reader_has_a_commit_rate_and_marks_unknown_calls),
         cmocka_unit_test(held_messages_are_sorted)
     };
     const struct CMUnitTest last[] = { cmocka_unit_test(dump_works_without_a_terminal) };

@@ -67,6 +67,22 @@ static void describe_slow_disks(struct out *out, const struct slow_disks *disks)
     else out_add(out, "the other peers are a majority");
 }
 
+/* Describe the first clock that is far too fast or slow. Return false if there is none. */
+static bool describe_skew(struct out *out, const struct cluster_state *cluster)
+{
+    double timeout_ms = (double)cluster->election_min_ns / 1e6;
+    for (uint32_t id = 1; id <= cluster->peers; id++) {
+        double rate = 1 + (double)state_skew_ppm(&cluster->peer[id]) / PPM;
+        if (!cluster->peer[id].process.alive || MAX_OF(rate, 1 / rate) < 1.5) continue;
+        if (rate > 1)
+            out_add(out, "peer %u's clock is fast, so its timeouts start at %.0f ms, not %.0f", id,
+                    timeout_ms / rate, timeout_ms);
+        else out_add(out, "peer %u's clock is slow, so its heartbeats are late if it leads", id);
+        return true;
+    }
+    return false;
+}
+
 /* Judge a delayed link by its rule instead of by samples, so that the verdict changes only if the
  * faults do. */
 static bool describe_timing(struct out *out, const struct numbers *numbers,
@@ -115,8 +131,9 @@ bool advice_write(const struct numbers *numbers, const struct cluster_state *clu
         return false;
     }
     if (!describe_timing(&out, numbers, cluster, &slowest)) return false;
+    out.length = 0; /* a warning replaces "safe" */
+    if (describe_skew(&out, cluster)) return false;
     if (lossiest.value == 0) return true;
-    out.length = 0; /* "safe" would contradict the warning about loss */
     out_add(&out, "%g%% loss", (double)lossiest.value * 100 / PPM);
     out_links(&out, &lossiest);
     out_add(&out, " can slow commits and cause elections");

@@ -7,7 +7,7 @@
 #include "viz/model/numbers.h"
 
 /* Write the advice to `text` as one short line. Return false if the timing is not safe, a disk is
- * too slow, or links drop messages. */
+ * too slow, a clock is far off, or links drop messages. */
 bool advice_write(const struct numbers *numbers, const struct cluster_state *cluster, char *text,
                   size_t size);
 

@@ -129,6 +129,7 @@ static void become_leader(struct model_peer *peer, const struct trace_event *eve
 {
     struct status_page *page = &peer->page;
     page->role = LEADER;
+    page->term = event->term;
     page->leader = event->self;
     page->timer_deadline_ns = TIME_NEVER;
     for (uint32_t id = 1; id <= peers; id++)

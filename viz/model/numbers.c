@@ -145,10 +145,11 @@ static void start_election(struct numbers *numbers, const struct trace_event *ev
 }
 
 /* Mark faults and elections. Omit the elections that an isolated peer keeps starting. */
-static void mark_cell(struct numbers *numbers, uint32_t kind)
+static void mark_cell(struct numbers *numbers, const struct trace_event *event)
 {
+    uint32_t kind = event->kind;
     enum timeline_mark mark =
-        kind == TRACE_BECAME_LEADER ? TIMELINE_ELECTION : timeline_mark_of(kind);
+        kind == TRACE_BECAME_LEADER ? TIMELINE_ELECTION : timeline_mark_of(event);
     if (kind == TRACE_BECAME_CANDIDATE && numbers->leader_gaps.has_leader) return;
     cell_now(numbers)->mark = MAX_OF(cell_now(numbers)->mark, mark);
 }
@@ -345,7 +346,9 @@ static void count_message(struct numbers *numbers, const struct message_event *m
         traffic_now(numbers, message)->sent++;
         return;
     case TRACE_RECEIVED:
-        add_sample(is_delayed ? &numbers->delayed : &numbers->delivery, latency_ns);
+        if (message->detail >= numbers->changed_ns[message->to] &&
+            !state->peer[message->to].process.paused)
+            add_sample(is_delayed ? &numbers->delayed : &numbers->delivery, latency_ns);
         numbers->delivery_buckets[message->from][message->to][bucket_of(latency_ns)]++;
         return;
     case TRACE_HELD: return;
@@ -377,17 +380,20 @@ void numbers_event(struct numbers *numbers, const struct trace_event *event,
         count_message(numbers, &message, after);
         return;
     }
-    mark_cell(numbers, event->kind);
+    mark_cell(numbers, event);
     switch (event->kind) {
     case TRACE_BECAME_LEADER: count_election(numbers, event); break;
     case TRACE_BECAME_CANDIDATE: start_election(numbers, event); break;
     case TRACE_RULE: /* old samples would hide the effect of the new rule */
         numbers->delayed.count = 0;
-        if (event->to <= PEER_MAX)
-            memset(numbers->delivery_buckets[event->other][event->to], 0,
-                   sizeof(numbers->delivery_buckets[0][0]));
+        if (event->to > PEER_MAX) break;
+        numbers->changed_ns[event->to] = event->time_ns;
+        memset(numbers->delivery_buckets[event->other][event->to], 0,
+               sizeof(numbers->delivery_buckets[0][0]));
         break;
+    case TRACE_RESUMED: numbers->changed_ns[event->other] = event->time_ns; break;
     case TRACE_SLOW_DISK:
+        numbers->changed_ns[event->other] = event->time_ns;
         numbers->disk.count = numbers->peer_disk[event->other].count = numbers->delayed.count = 0;
         break;
     case TRACE_LINKS_CHANGED: change_links(numbers, event); break;

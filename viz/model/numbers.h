@@ -41,6 +41,9 @@ struct numbers {
     /* Messages that no fault delays, and those that a link or a slow disk delays. If both were in
      * one set, its percentiles would jump with the share of the delayed ones. */
     struct latencies delivery, delayed;
+    /* When each peer was last resumed, or a fault of its disk or links changed. Messages from
+     * before that time say nothing about the present, so they are in neither set. */
+    uint64_t changed_ns[PEER_MAX + 1];
     /* Number of elections won, total terms they took, and the most terms any one election took. */
     uint64_t elections, rounds, max_rounds;
     uint64_t sent[MESSAGE_NODE + 1]; /* number of messages of each kind */
@@ -67,6 +70,8 @@ struct numbers {
         uint64_t time_ns;
         uint32_t operation;
     } open_call[NUMBER_CALLS];
+    /* when a dashboard attached whose load had already run, or 0; earlier calls are unknown */
+    uint64_t attached_ns;
     /* The newest series of commands that changed links, and the numbers just before it. */
     struct link_change {
         uint32_t commands;

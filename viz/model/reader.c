@@ -262,10 +262,20 @@ static void update_leaderless_time(struct model *model)
     cluster->leaderless_ns = cluster->time_ns - MIN_OF(cluster->last_leader_ns, cluster->time_ns);
 }
 
+/* Handle the first read of a cluster whose load has already run. One read cannot measure a rate, so
+ * take the rate from the events. */
+static void join_load(struct model *model)
+{
+    model->numbers.attached_ns = model->cluster.time_ns;
+    model->commits_per_s = (double)numbers_commits_per_s(&model->numbers) *
+                           (double)model->cluster.clock.rate_ppm / PPM;
+}
+
 void reader_read(struct reader *reader, uint64_t now_ns)
 {
     struct model *model = reader->model;
     struct cluster_state *cluster = &model->cluster;
+    bool is_first = reader->read_ns == 0;
     model->now_ns = now_ns;
     read_cluster_pages(reader);
     model->highlights_changes = model->highlights_changes && cluster->clock.rate_ppm == 0;
@@ -274,15 +284,11 @@ void reader_read(struct reader *reader, uint64_t now_ns)
     if (model->texts != NULL) entries_read(model->texts, reader->region, cluster->peers);
     state_derive(cluster);
     uint64_t position = model->recording != NULL ? recording_end(model->recording) : 0;
-    struct timeline_cell cell = { .begin_ns = cluster->time_ns,
-                                  .term = cluster->leader != 0
-                                              ? cluster->peer[cluster->leader].page.term
-                                              : cluster->term,
-                                  .position = position,
-                                  .has_leader = cluster->leader != 0 };
+    struct timeline_cell cell = { .begin_ns = cluster->time_ns, .position = position };
+    timeline_set_leader(&cell, cluster);
     timeline_step(&model->timeline, now_ns, cluster->clock.rate_ppm == 0, &cell);
     /* Messages that were lost before the first read are too old to be animated. */
-    model->view_ns = reader->read_ns == 0 ? 0 : now_ns;
+    model->view_ns = is_first ? 0 : now_ns;
     read_events(reader);
     update_leaderless_time(model);
     led_terms_freeze(&cluster->led_terms); /* the next frame shows their colors */
@@ -292,4 +298,5 @@ void reader_read(struct reader *reader, uint64_t now_ns)
     /* start again after a stop, so that the rate neither decays nor includes the stopped time */
     if (cluster->clock.rate_ppm == 0) reader->commits.count = 0;
     model->commits_per_s = rate_of(&reader->commits, now_ns, cluster->commit_index);
+    if (is_first && cluster->page.load.samples > 0) join_load(model);
 }

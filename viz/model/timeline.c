@@ -27,9 +27,23 @@ void timeline_step(struct timeline *timeline, uint64_t now_ns, bool stopped,
     while (timeline->count < wanted) timeline->cells[timeline->count++ % TIMELINE_CELLS] = *now;
 }
 
-enum timeline_mark timeline_mark_of(uint32_t kind)
+void timeline_set_leader(struct timeline_cell *cell, const struct cluster_state *state)
 {
-    switch (kind) {
+    const struct model_peer *leader = &state->peer[state->leader];
+    cell->has_leader = state->leader != 0 && !leader->process.paused;
+    cell->term = cell->has_leader ? leader->page.term : state->term;
+}
+
+static bool is_fail_disk(const struct trace_event *event)
+{
+    char text[TRACE_COMMAND_MAX + 1] = "";
+    if (event->kind == TRACE_INJECTED) trace_event_text(event, text, sizeof(text));
+    return text_begins_with_word(text, "fail-disk");
+}
+
+enum timeline_mark timeline_mark_of(const struct trace_event *event)
+{
+    switch (event->kind) {
     case TRACE_UNSAFE: return TIMELINE_UNSAFE;
     case TRACE_PLAN_FAILED: return TIMELINE_PLAN_FAILED;
     case TRACE_KILLED:
@@ -40,7 +54,8 @@ enum timeline_mark timeline_mark_of(uint32_t kind)
     case TRACE_SLOW_DISK: return TIMELINE_DISK;
     case TRACE_RULE: return TIMELINE_LINKS;
     case TRACE_BECAME_CANDIDATE: return TIMELINE_ELECTION;
-    default: return TIMELINE_NO_MARK;
+    case TRACE_SKEWED: return TIMELINE_CLOCK;
+    default: return is_fail_disk(event) ? TIMELINE_DISK : TIMELINE_NO_MARK;
     }
 }
 
@@ -88,7 +103,7 @@ static struct timeline_fault fault_of(const struct trace_event *event)
         bool is_whole = strlen(text) < sizeof(fault.verb) && fault.peers == 0;
         if (!is_whole) text[strcspn(text, " ")] = '\0';
         snprintf(fault.verb, sizeof(fault.verb), "%.*s", (int)sizeof(fault.verb) - 1, text);
-    } else if (text_begins_with_word(text, "fail-disk"))
+    } else if (is_fail_disk(event))
         snprintf(fault.verb, sizeof(fault.verb), strstr(text, " off") ? "disk works" : "fail-disk");
     else snprintf(fault.verb, sizeof(fault.verb), "%s", verb_of(event));
     return fault;
@@ -129,7 +144,7 @@ void timeline_event(struct timeline *timeline, const struct trace_event *event)
                       (event->kind == TRACE_PAUSED && cell->failure == TIMELINE_UNSAFE);
     if (event->kind == TRACE_RULE || event->kind == TRACE_LINKS_CHANGED)
         timeline->has_new_rule = event->kind == TRACE_RULE;
-    enum timeline_mark mark = timeline_mark_of(event->kind);
+    enum timeline_mark mark = timeline_mark_of(event);
     if (mark >= TIMELINE_PLAN_FAILED) cell->failure = MAX_OF(cell->failure, mark);
     if (fault.verb[0] != '\0' && !is_omitted)
         timeline_add_faults(&cell->faults, &(struct timeline_faults){ 1, { fault } });

@@ -9,6 +9,7 @@
 
 #include "base/raft_types.h"
 #include "base/trace_event.h"
+#include "viz/model/state.h"
 
 #define TIMELINE_CELLS 512
 #define TIMELINE_CELL_NS (500 * NS_PER_MS)
@@ -18,6 +19,7 @@ enum timeline_mark {
     TIMELINE_NO_MARK,
     TIMELINE_ELECTION,
     TIMELINE_RESTART,
+    TIMELINE_CLOCK,
     TIMELINE_DISK,
     TIMELINE_LINKS,
     TIMELINE_PAUSE,
@@ -62,7 +64,9 @@ struct timeline {
 /* Advance to real time `now_ns`. Call it once per frame. New cells are copies of `now`. */
 void timeline_step(struct timeline *timeline, uint64_t now_ns, bool stopped,
                    const struct timeline_cell *now);
-enum timeline_mark timeline_mark_of(uint32_t kind);
+/* Set a cell's `term` and `has_leader`. A paused leader does not count. */
+void timeline_set_leader(struct timeline_cell *cell, const struct cluster_state *state);
+enum timeline_mark timeline_mark_of(const struct trace_event *event);
 /* If the event is a win, a fault or a failure, add it to the newest cell. */
 void timeline_event(struct timeline *timeline, const struct trace_event *event);
 /* Say whether the timeouts that a command has forced in the current election split the vote. */

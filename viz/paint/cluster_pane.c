@@ -219,11 +219,12 @@ static void paint_legend(const struct diagram *diagram, const struct area *area)
     if (diagram_shows_focus(diagram) && !held)
         x = put_if_fits(area, y, x, INK_TITLE, "showing only peer %u's requests  ", diagram->focus);
     if (text[0] != '\0') x = put_text(area, y, x, INK_FAULT, "%s  ", text);
-    x = paint_vote_legend(area, x, diagram->model, diagram->view);
+    if (diagram->area->drawn[GLYPH_VOTE_YES])
+        x = paint_vote_legend(area, x, diagram->model, diagram->view);
     if (diagram->area->drawn[GLYPH_DASHED_RULE] || diagram->area->drawn[GLYPH_DASHED_DIVIDER])
         x = put_symbol(area, y, x, INK_QUIET, GLYPH_DASHED_RULE, "unreachable");
     if (marks_changes(diagram)) x = put_symbol(area, y, x, INK_STRONG, GLYPH_CHANGED, "changed");
-    if (diagram->placement.card[1].rows > 1 &&
+    if ((diagram->area->drawn[GLYPH_TIMER] || diagram->area->drawn[GLYPH_TIMER_GONE]) &&
         put_symbol(area, y, x, INK_TIMER, GLYPH_TIMER, "election timer") == x)
         put_symbol(area, y, x, INK_TIMER, GLYPH_TIMER, "timer");
 }

@@ -195,7 +195,7 @@ static uint32_t paint_time_axis(const struct area *axis, const struct graph *gra
         enum timeline_mark mark =
             i <= numbers->cell ? numbers->cells[i % NUMBER_CELLS].mark : TIMELINE_NO_MARK;
         /* a slider changes a fault several times in a row, and "dd" would look like a word */
-        bool is_repeated = mark == TIMELINE_DISK && i > graph->first &&
+        bool is_repeated = (mark == TIMELINE_DISK || mark == TIMELINE_CLOCK) && i > graph->first &&
                            numbers->cells[(i - 1) % NUMBER_CELLS].mark == mark;
         if (mark != TIMELINE_NO_MARK && !is_repeated) {
             put_timeline_mark(axis, 1, x, mark);
@@ -255,6 +255,11 @@ int paint_graphs(const struct area *area, const struct model *model, const struc
     struct area axis = area_part(area, y, LEFT, 2, graph.columns);
     struct area legend = area_part(area, y + 2, 0, 1, area->columns);
     put_text(area, y, 0, INK_QUIET, "%s: log scale", title_of(graph.numbers, LATENCY));
+    if (graph.numbers->attached_ns > graph.first * NUMBER_CELL_NS) {
+        char time[32];
+        int length = (int)strcspn(text_time(graph.numbers->attached_ns, time), ".");
+        put_text(area, y + 1, 0, INK_WARN, "incomplete before %.*s", length, time);
+    }
     paint_legend(&legend, &model->cluster, paint_time_axis(&axis, &graph));
     return y + 3;
 }

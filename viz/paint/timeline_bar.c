@@ -18,6 +18,7 @@ static const struct {
 } marks[] = {
     [TIMELINE_NO_MARK] = { INK_PLAIN, GLYPH_TIMELINE_LED, "" },
     [TIMELINE_ELECTION] = { INK_CANDIDATE, GLYPH_TIMELINE_ELECTION, "election" },
+    [TIMELINE_CLOCK] = { INK_FAULT, GLYPH_TIMELINE_CLOCK, "clock change" },
     [TIMELINE_DISK] = { INK_FAULT, GLYPH_TIMELINE_DISK, "disk change" },
     [TIMELINE_LINKS] = { INK_FAULT, GLYPH_TIMELINE_LINKS, "link change" },
     [TIMELINE_RESTART] = { INK_GOOD, GLYPH_TIMELINE_RESTART, "restart" },
@@ -296,7 +297,7 @@ static void put_time(const struct area *area, int x, uint64_t time_ns, bool is_s
 {
     char text[32];
     text_time(time_ns, text);
-    if (is_short) put_text(area, 0, x, INK_TITLE, "%.3f", (double)time_ns / NS_PER_S);
+    if (is_short) put_text(area, 0, x, INK_TITLE, "%s", text + strlen("00:0"));
     else put_text(area, 0, x, INK_TITLE, "%.*s", (int)strcspn(text, "."), text);
 }
 

@@ -2,6 +2,7 @@
 #include "viz/view/past.h"
 
 #include "base/text.h"
+#include "viz/model/apply_event.h"
 #include "viz/view/speed.h"
 
 #include <ctype.h>
@@ -65,28 +66,6 @@ uint64_t past_initial_position(const struct recording *recording)
     return found < end ? found : end - (end > recording_first(recording));
 }
 
-/* The current leader and term, according to the events so far. */
-struct leadership {
-    uint64_t term, newest_term; /* `term`: the leader's term, or the newest if no leader */
-    uint32_t leader;            /* 0: none */
-};
-
-static void track_leader(struct leadership *leadership, const struct trace_event *event)
-{
-    bool has_stopped =
-        event->kind == TRACE_KILLED || event->kind == TRACE_DIED || event->kind == TRACE_PAUSED;
-    if (event->kind == TRACE_BECAME_LEADER) {
-        leadership->leader = event->self;
-        leadership->term = event->term;
-    }
-    if (has_stopped && event->other == leadership->leader) leadership->leader = 0;
-    if (event->kind == TRACE_STEPPED_DOWN && event->self == leadership->leader)
-        leadership->leader = 0;
-    if (event->self != 0 && event->kind != TRACE_RULE)
-        leadership->newest_term = MAX_OF(leadership->newest_term, event->term);
-    if (leadership->leader == 0) leadership->term = leadership->newest_term;
-}
-
 /* Divide the recording into cells of equal duration, or with equal numbers of events. */
 static void fill_timeline(const struct recording *recording, uint64_t shortest_ns, bool by_events,
                           struct timeline *timeline)
@@ -94,9 +73,15 @@ static void fill_timeline(const struct recording *recording, uint64_t shortest_n
     enum { CELLS = 240 }; /* maximum width of the timeline on a wide screen, in cells */
     uint64_t first = recording_first(recording), end = recording_end(recording);
     struct trace_event oldest = { 0 }, newest = { 0 }, event;
-    struct leadership leadership = { 0 };
     memset(timeline, 0, sizeof(*timeline));
     if (first == end) return;
+    struct model *model = recording_model(recording);
+    recording_show(recording, first, model);
+    for (uint32_t id = 1; id <= model->cluster.peers; id++) {
+        struct model_peer *peer = &model->cluster.peer[id];
+        /* a dashboard that attaches later may have missed the peer's start */
+        if (peer->process.starts == 0) peer->process.alive = peer->published = true;
+    }
     recording_event(recording, first, &oldest);
     recording_event(recording, end - 1, &newest);
     timeline->end_ns = newest.time_ns;
@@ -107,19 +92,19 @@ static void fill_timeline(const struct recording *recording, uint64_t shortest_n
          position++) {
         uint64_t at_ns = MIN_OF(event.time_ns - MIN_OF(oldest.time_ns, event.time_ns), total_ns);
         uint64_t last = by_events ? (position - first) * CELLS / (end - first) : at_ns / cell_ns;
-        for (; timeline->count <= last; timeline->count++)
-            timeline->cells[timeline->count] =
-                (struct timeline_cell){ .begin_ns = oldest.time_ns + timeline->count * cell_ns,
-                                        .term = leadership.term,
-                                        .position = position,
-                                        .has_leader = leadership.leader != 0 };
+        for (; timeline->count <= last; timeline->count++) {
+            struct timeline_cell *cell = &timeline->cells[timeline->count];
+            cell->begin_ns = oldest.time_ns + timeline->count * cell_ns;
+            cell->position = position;
+            timeline_set_leader(cell, &model->cluster);
+        }
         if (trace_is_message(event.kind) || trace_is_operation(event.kind)) continue;
-        track_leader(&leadership, &event);
-        struct timeline_cell *cell = &timeline->cells[timeline->count - 1];
-        cell->term = leadership.term;
-        cell->has_leader = leadership.leader != 0;
+        if (position > first) apply_event(&model->cluster, &event, 0);
+        state_track_leader(&model->cluster, &event);
+        timeline_set_leader(&timeline->cells[timeline->count - 1], &model->cluster);
         timeline_event(timeline, &event);
     }
+    model_free(model);
 }
 
 void past_timeline(const struct recording *recording, uint64_t shortest_ns,
