@@ -1,4 +1,5 @@
 /* tests/viz_cards_test.c - the screen at 120x40, where the peers are cards. */
+#include <errno.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -202,6 +203,10 @@ static void isolated_leader_counts_only_the_copies_of_a_new_entry(void **state)
     assert_int_equal(find_in_frame(model, view, " 2 entries ").y, label + 1);
     model->cluster.peer[2].page.last_index = 3;
     state_derive(&model->cluster);
+    assert_int_equal(find_in_frame(model, view, " entry 3 on 1 of 5 ").y, label + 1);
+    /* a copy that a follower cannot store does not count */
+    model->cluster.peer[3].page.last_index = 3;
+    model->cluster.peer[3].page.disk_errno = EIO;
     assert_int_equal(find_in_frame(model, view, " entry 3 on 1 of 5 ").y, label + 1);
     free(view);
     free(model);

@@ -432,7 +432,13 @@ static void write_waits_for_a_failed_disk(void **state)
     model->cluster.peer[2].page.disk_errno = EIO;
     model->now_ns += NS_PER_S;
     writes_update(&writes, model);
-    assert_string_equal(writes.write[0].status, "waiting for a disk: entry 16 is on 3 of 5 peers");
+    assert_string_equal(writes.write[0].status,
+                        "waiting for a disk: entry 16 is on 2 of 5 peers, but needs 3");
+    model->cluster.peer[3].control_page.slow_disk_ns = NS_PER_S;
+    writes_update(&writes, model);
+    assert_string_equal(writes.write[0].status,
+                        "waiting for a disk: entry 16 is on 1 of 5 peers, but needs 3");
+    model->cluster.peer[3].page.durable_index = 16;
     model->cluster.peer[2].process.alive = false;
     writes_update(&writes, model);
     assert_string_equal(writes.write[0].status,

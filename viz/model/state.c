@@ -93,6 +93,20 @@ const char *state_peer_fault(const struct model_peer *peer)
     return skew_ppm > 0 ? "fast clock" : skew_ppm < 0 ? "slow clock" : NULL;
 }
 
+bool state_is_entry_stalled(const struct model_peer *peer, uint64_t index)
+{
+    return peer->page.durable_index < index &&
+           (peer->page.disk_errno != 0 || peer->control_page.slow_disk_ns > 0);
+}
+
+bool state_is_vote_stalled(const struct model_peer *peer)
+{
+    const struct status_page *page = &peer->page;
+    bool is_unstored =
+        page->knows_disk && (page->disk_term != page->term || page->disk_vote != page->voted_for);
+    return page->disk_errno != 0 || (is_unstored && peer->control_page.slow_disk_ns > 0);
+}
+
 bool state_is_faultless(const struct cluster_state *state)
 {
     for (uint32_t from = 1; from <= state->peers; from++)

@@ -69,6 +69,10 @@ const char *loss_cause_name(enum loss_cause cause);
 int64_t state_skew_ppm(const struct model_peer *peer);
 /* Return "slow disk", "fast clock" or "slow clock" if the peer has such a fault, or else NULL. */
 const char *state_peer_fault(const struct model_peer *peer);
+/* Return true if a peer has a failed or slow disk, and has not stored the entry at `index`. */
+bool state_is_entry_stalled(const struct model_peer *peer, uint64_t index);
+/* Return true if a failed or slow disk keeps a peer from sending its vote or its vote requests. */
+bool state_is_vote_stalled(const struct model_peer *peer);
 /* Return true if no link has a fault. */
 bool state_is_faultless(const struct cluster_state *state);
 /* Return true if a real peer sends this message to a dead one. No event reports its loss, because

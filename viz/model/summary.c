@@ -406,7 +406,9 @@ static void describe_election(struct summary *summary, const struct cluster_stat
     describe_leader(summary, state, working, waiting);
     snprintf(one, sizeof(one), "asks for votes in term %llu", U(term));
     snprintf(several, sizeof(several), "ask for votes in term %llu", U(term));
-    describe(summary, candidates, one, several);
+    for (uint32_t id = 1; id <= state->peers; id++)
+        if (state_is_vote_stalled(&state->peer[id])) candidates &= ~peer_bit(id);
+    describe(summary, candidates & working, one, several);
 }
 
 /* Return the followers that are far behind and cannot reply. They keep receiving the leader's

@@ -98,14 +98,17 @@ static bool has_entry(const struct cluster_state *cluster, uint32_t peer, const 
     return state_entry(cluster, peer, write->index, &term) == ENTRY_PRESENT && term == write->term;
 }
 
-static uint32_t count_copies(const struct cluster_state *cluster, const struct write *write)
+/* Return the number of copies. Add those that wait for a faulty disk to *stalled instead. */
+static uint32_t count_copies(const struct cluster_state *cluster, const struct write *write,
+                             uint32_t *stalled)
 {
     uint32_t copies = 0;
     for (uint32_t id = 1; id <= cluster->peers; id++) {
         const struct model_peer *peer = &cluster->peer[id];
         /* a dead peer has lost the entries that were only in its memory */
-        if (peer->process.alive || peer->page.durable_index >= write->index)
-            copies += has_entry(cluster, id, write);
+        if (!peer->process.alive && peer->page.durable_index < write->index) continue;
+        if (state_is_entry_stalled(peer, write->index)) *stalled += has_entry(cluster, id, write);
+        else copies += has_entry(cluster, id, write);
     }
     return copies;
 }
@@ -160,11 +163,12 @@ static void describe_waiting(struct write *write, const struct model *model)
 {
     const struct cluster_state *cluster = &model->cluster;
     struct out out = { write->status, sizeof(write->status), 0 };
-    uint32_t copies = count_copies(cluster, write), needed = cluster->peers / 2 + 1;
-    bool is_disk_needed =
-        cluster->peers == 1 || cluster->peer[cluster->leader].page.disk_errno != 0;
+    uint32_t stalled = 0;
+    uint32_t copies = count_copies(cluster, write, &stalled), needed = cluster->peers / 2 + 1;
+    bool is_disk_needed = copies < needed || cluster->peers == 1 ||
+                          cluster->peer[cluster->leader].page.disk_errno != 0;
     const char *reason = "";
-    if (copies >= needed)
+    if (copies + stalled >= needed)
         reason = cluster->leader == 0 ? " for a leader"
                  : is_disk_needed     ? " for a disk"
                                       : " for replies";

@@ -187,8 +187,9 @@ static bool paint_replicas(const struct card *card, const struct area *body, int
     if (!peer->process.alive || peer->page.role != LEADER || last == 0 || card->is_busy)
         return false;
     for (uint32_t id = 1; id <= cluster->peers; id++)
-        count += state_term_at(cluster, id, last) == peer->page.last_term;
-    if (count == 0) return false; /* the entry is in a snapshot */
+        count += state_term_at(cluster, id, last) == peer->page.last_term &&
+                 !state_is_entry_stalled(&cluster->peer[id], last);
+    if (count == 0) return false; /* the entry is in a snapshot, or on no disk */
     bool is_pending = last > peer->page.commit_index;
     /* an old entry on all peers would seem to contradict a label such as "minority" */
     if (!is_pending && card->label[0] != '\0') return false;
