@@ -111,8 +111,21 @@ static struct group *find_group(struct groups *groups, const struct trace_event 
             return group;
     if (!may_add) return NULL;
     if (groups->count < COUNT(groups->group)) groups->count++;
-    groups->group[groups->count - 1] = (struct group){ .event = *event };
+    groups->group[groups->count - 1] = (struct group){ .event = *event, .first_term = event->term };
     return &groups->group[groups->count - 1];
+}
+
+/* Extend the groups whose vote a peer has failed to store, so that their steps show the error. */
+static void add_disk_error(struct groups *groups, const struct trace_event *event,
+                           uint64_t position)
+{
+    for (struct group *group = groups->group; group < groups->group + groups->count; group++) {
+        uint32_t kind = group->event.kind;
+        bool is_own_vote = (kind == TRACE_BECAME_CANDIDATE || kind == TRACE_VOTE_GRANTED) &&
+                           peer_in(group->peers, event->self);
+        if (group->event.term == event->term && (is_own_vote || kind == OUTCOME))
+            group->position = position;
+    }
 }
 
 static void add_event(struct groups *groups, const struct trace_event *event, uint64_t position)
@@ -126,6 +139,7 @@ static void add_event(struct groups *groups, const struct trace_event *event, ui
     uint64_t term = is_vote_message ? message.term : event->term;
     /* terms can overlap, but the steps must not jump back and forth between them */
     if (term < groups->term || (groups->won_term != 0 && term > groups->won_term)) return;
+    if (event->kind == TRACE_DISK_FAILED) add_disk_error(groups, event, position);
     if (is_candidacy) groups->term = term;
     if (is_candidacy || event->kind == TRACE_BECAME_LEADER || event->kind == TRACE_STEPPED_DOWN ||
         election_is_answer(event->kind)) {
@@ -214,7 +228,23 @@ static void merge_failed_terms(struct groups *groups)
     groups->count = count;
 }
 
-/* Count why the candidates of several terms have not received enough votes. */
+/* If peers have stopped since the last vote of an undecided election, move its outcome
+ * to the end of the recording. */
+static void update_last_outcome(struct groups *groups, const struct recording *recording,
+                                struct model *model)
+{
+    if (groups->count == 0) return;
+    struct group *last = &groups->group[groups->count - 1];
+    if (last->event.kind != OUTCOME) return;
+    recording_show(recording, last->position, model);
+    if (!election_is_split(last, &model->cluster) &&
+        (election_stopped_peers(recording_end_state(recording)) &
+         ~election_stopped_peers(&model->cluster)) != 0)
+        last->position = recording_end(recording) - 1;
+}
+
+/* Count why the candidates have not received enough votes. For several terms, also add the
+ * candidates that add_event has skipped because a higher term had begun. */
 static void count_missing_votes(struct group *outcome, const struct recording *recording,
                                 const struct extent *extent)
 {
@@ -227,6 +257,8 @@ static void count_missing_votes(struct group *outcome, const struct recording *r
                         : event.kind == TRACE_VOTE_REJECTED_TERM ? event.stale_term
                                                                  : event.term;
         if (term < outcome->first_term || term > outcome->event.term) continue;
+        if (event.kind == TRACE_BECAME_CANDIDATE && outcome->terms > 1 && at <= outcome->position)
+            outcome->peers |= explanation_peer(event.self) & ~extent->bystanders;
         if (!is_message)
             outcome->refusals += election_is_answer(event.kind) &&
                                  event.kind != TRACE_VOTE_GRANTED &&
@@ -359,16 +391,18 @@ static void add_race(struct explanation *steps, const struct recording *recordin
     recording_show(recording, extent->first - 1, model);
     if (first.self <= model->cluster.peers &&
         model->cluster.peer[first.self].page.role == CANDIDATE) {
-        uint64_t term = model->cluster.peer[first.self].page.term;
+        uint64_t term = model->cluster.peer[first.self].page.term, newest = model->cluster.term;
         recording_show(recording, recording_find_time(recording, time_ns), model);
         if (summary_cut_off(&model->cluster, first.self) != NULL)
             out_add(&out, "Peer %u was cut off when it asked for votes in term %llu.", first.self,
                     U(term));
         else out_add(&out, "Peer %u has not won term %llu.", first.self, U(term));
-        out_add(&out, " Its timer runs out first, so it tries again.");
+        out_add(&out, " It tries again when its timer runs out.");
+        if (newest > term)
+            out_add(&out, " It has not learned that term %llu has already begun.", U(newest));
         return;
     }
-    election_explain_race(&out, &model->cluster, extent->old_leader, first.self);
+    election_explain_race(&out, recording, extent->first, &model->cluster, extent->old_leader);
 }
 
 static void put_title(struct explanation *steps, const struct groups *groups, uint64_t split_term)
@@ -403,10 +437,11 @@ static void add_steps(struct explanation *steps, const struct recording *recordi
     qsort(groups.group, groups.count, sizeof(groups.group[0]), compare_groups);
     uint64_t split_term = condense(&groups, recording, model);
     merge_failed_terms(&groups);
+    update_last_outcome(&groups, recording, model);
     add_race(steps, recording, extent, model);
     for (uint32_t i = 0; i < groups.count; i++) {
         struct group *group = &groups.group[i];
-        if (group->terms > 1) count_missing_votes(group, recording, extent);
+        if (group->event.kind == OUTCOME) count_missing_votes(group, recording, extent);
         uint64_t limit = i + 1 < groups.count ? group[1].position : group->position;
         uint64_t at = skip_effects(recording, group->position, limit);
         struct explanation_step step = { .position = at, .peers = group->peers };

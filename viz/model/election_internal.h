@@ -1,5 +1,5 @@
 /* viz/model/election_internal.h - what election.c, which groups the events of an election, shares
- * with election_text.c, which describes each group. */
+ * with election_text.c, which describes each group, and election_timer.c. */
 #ifndef VIZ_MODEL_ELECTION_INTERNAL_H
 #define VIZ_MODEL_ELECTION_INTERNAL_H
 
@@ -37,9 +37,14 @@ bool election_is_split(const struct group *group, const struct cluster_state *st
 
 /* Write "peer 2" or "peers 1, 2 and 4". */
 void election_name_peers(struct out *out, peer_set peers);
-/* Say why `first` hears no heartbeat from the old `leader`, which may be 0, and times out. */
-void election_explain_race(struct out *out, const struct cluster_state *state, uint32_t leader,
-                           uint32_t first);
+/* Return true if the election timeouts differ from each other. */
+bool election_has_random_timers(const struct cluster_state *state);
+/* Return the peers that are dead, are paused or cannot write to their disks. */
+peer_set election_stopped_peers(const struct cluster_state *state);
+/* Say why a peer times out at `position`. `state` is the cluster just before that event, and
+ * `leader` is the old leader, or 0. */
+void election_explain_race(struct out *out, const struct recording *recording, uint64_t position,
+                           const struct cluster_state *state, uint32_t leader);
 /* Name the stale leaders that are not in `*named` yet, and add them. */
 void election_explain_stale_leaders(struct out *out, const struct cluster_state *state,
                                     peer_set *named);

@@ -20,26 +20,110 @@ void election_name_peers(struct out *out, peer_set peers)
     out_add(out, "%c%s", tolower((unsigned char)names[0]), names + 1);
 }
 
-static bool has_random_timers(const struct cluster_state *state)
+bool election_has_random_timers(const struct cluster_state *state)
 {
     return state->election_min_ns < state->election_max_ns &&
            strcmp(state->bug, "same-timeout") != 0;
 }
 
-void election_explain_race(struct out *out, const struct cluster_state *state, uint32_t leader,
-                           uint32_t first)
+/* ---- faults ---- */
+
+enum obstacle {
+    OBSTACLE_FAILED_DISK,
+    OBSTACLE_SLOW_DISK,
+    OBSTACLE_PAUSED,
+    OBSTACLE_DEAD,
+    OBSTACLE_NONE
+};
+static const char *const obstacle_texts[OBSTACLE_NONE][2] = {
+    /* for one peer, and for several */
+    [OBSTACLE_FAILED_DISK] = { "cannot write to its disk.", "cannot write to their disks." },
+    [OBSTACLE_SLOW_DISK] = { "is waiting for its slow disk.", "are waiting for their slow disks." },
+    [OBSTACLE_PAUSED] = { "is paused.", "are paused." },
+    [OBSTACLE_DEAD] = { "is dead.", "are dead." },
+};
+
+static enum obstacle obstacle_of(const struct model_peer *peer)
 {
-    const struct model_peer *old = &state->peer[leader];
-    if (leader == 0 || leader == first) out_add(out, "No heartbeat reaches peer %u.", first);
-    else if (!old->process.alive || old->process.paused)
-        out_add(out, "Leader %u is %s, so its heartbeats have stopped.", leader,
-                old->process.alive ? "paused" : "dead");
-    else if (old->page.role != LEADER)
-        out_add(out, "Peer %u no longer leads, so its heartbeats have stopped.", leader);
-    else out_add(out, "The heartbeats of leader %u do not reach peer %u.", leader, first);
-    if (has_random_timers(state))
-        out_add(out, " Each timer has a random length, and peer %u's runs out first.", first);
-    else out_add(out, " Peer %u's timer runs out first.", first);
+    if (!peer->process.alive) return peer->process.starts > 0 ? OBSTACLE_DEAD : OBSTACLE_NONE;
+    if (peer->page.disk_errno != 0) return OBSTACLE_FAILED_DISK;
+    if (peer->process.paused) return OBSTACLE_PAUSED;
+    return state_is_vote_stalled(peer) ? OBSTACLE_SLOW_DISK : OBSTACLE_NONE;
+}
+
+static peer_set peers_with(const struct cluster_state *state, enum obstacle obstacle)
+{
+    peer_set peers = 0;
+    for (uint32_t id = 1; id <= state->peers; id++)
+        if (obstacle_of(&state->peer[id]) == obstacle) peers |= peer_bit(id);
+    return peers;
+}
+
+peer_set election_stopped_peers(const struct cluster_state *state)
+{
+    return peers_with(state, OBSTACLE_DEAD) | peers_with(state, OBSTACLE_PAUSED) |
+           peers_with(state, OBSTACLE_FAILED_DISK);
+}
+
+static peer_set stalled_peers(const struct cluster_state *state)
+{
+    return peers_with(state, OBSTACLE_FAILED_DISK) | peers_with(state, OBSTACLE_SLOW_DISK);
+}
+
+/* Write a sentence such as " Peer 3 is paused." for each obstacle that some of `peers` have. */
+static void put_obstacles(struct out *out, const struct cluster_state *state, peer_set peers)
+{
+    for (enum obstacle obstacle = 0; obstacle < OBSTACLE_NONE; obstacle++) {
+        peer_set subject = peers & peers_with(state, obstacle);
+        if (subject == 0) continue;
+        out_add(out, " ");
+        put_subject(out, subject, obstacle_texts[obstacle][0], obstacle_texts[obstacle][1]);
+    }
+}
+
+/* Name the delays if a candidate's timer can run out before a majority has replied. */
+static void put_delays(struct out *out, const struct cluster_state *state, peer_set candidates)
+{
+    peer_set stopped = election_stopped_peers(state);
+    for (uint32_t id = 1; id <= state->peers; id++) {
+        uint64_t link_ns = 0, disk_ns = 0, own_ns = state->peer[id].control_page.slow_disk_ns;
+        uint32_t timely = 1;
+        if (!peer_in(candidates & ~stopped, id)) continue;
+        for (uint32_t voter = 1; voter <= state->peers; voter++) {
+            uint64_t request_ns = state->link[id][voter].rule.delay_max_ns;
+            uint64_t reply_ns = state->link[voter][id].rule.delay_max_ns;
+            uint64_t write_ns = state->peer[voter].control_page.slow_disk_ns;
+            if (voter == id || peer_in(stopped, voter)) continue;
+            if (own_ns + request_ns + write_ns + reply_ns < state->election_min_ns) {
+                timely++;
+                continue;
+            }
+            link_ns = MAX_OF(link_ns, request_ns > reply_ns ? request_ns : reply_ns);
+            disk_ns = MAX_OF(disk_ns, own_ns > write_ns ? own_ns : write_ns);
+        }
+        if (2 * timely > state->peers || link_ns + disk_ns == 0) continue;
+        out_add(out, " %s by up to %g ms, so a candidate can time out before its votes arrive.",
+                link_ns >= disk_ns ? "Links delay messages" : "Slow disks delay writes",
+                (double)MAX_OF(link_ns, disk_ns) / NS_PER_MS);
+        return;
+    }
+}
+
+/* ---- groups ---- */
+
+static void explain_candidacy(struct out *out, const struct group *group,
+                              const struct cluster_state *state)
+{
+    peer_set stalled = group->peers & stalled_peers(state);
+    put_subject(out, group->peers, "times out. It", "time out. Each");
+    out_add(out, " becomes a candidate in term %llu", U(group->event.term));
+    if (stalled == 0) {
+        out_add(out, ", votes for itself and asks the others for their votes (RequestVote).");
+        return;
+    }
+    out_add(out, " and votes for itself.");
+    put_obstacles(out, state, stalled);
+    out_add(out, " A candidate must store its vote before it sends requests.");
 }
 
 static void put_voters(struct out *out, peer_set voters, bool *is_first)
@@ -90,19 +174,22 @@ static void explain_outcome(struct out *out, const struct group *group,
                             const struct cluster_state *state)
 {
     uint32_t needed = state->peers / 2 + 1;
+    peer_set stopped = election_stopped_peers(state);
+    bool has_majority = state->peers - peer_count(stopped) >= needed;
     bool are_cut_off = true;
     for (uint32_t id = 1; id <= state->peers; id++)
         are_cut_off &= !peer_in(group->peers, id) || summary_cut_off(state, id) != NULL;
     if (group->terms > 1) {
-        put_subject(out, group->peers, "loses", "lose");
-        out_add(out, " %u elections in terms %llu-%llu: no candidate gets the %u votes needed",
-                group->terms, U(group->first_term), U(group->event.term), needed);
+        put_subject(out, group->peers, "starts", "start");
+        out_add(out, " elections in terms %llu-%llu, but no candidate gets the %u votes needed",
+                U(group->first_term), U(group->event.term), needed);
     } else if (election_is_split(group, state)) {
         out_add(out,
                 "The vote is split: a peer has one vote per term, and no candidate gets %u votes.",
                 needed);
         put_votes(out, state, group->event.term);
-        if (has_random_timers(state))
+        if (!has_majority) out_add(out, " Too few peers are working for any candidate to win.");
+        else if (election_has_random_timers(state))
             out_add(out, " The new timers are random, so one will probably be first next time.");
         return;
     } else {
@@ -112,8 +199,11 @@ static void explain_outcome(struct out *out, const struct group *group,
     }
     if (are_cut_off) out_add(out, ", because cut links block the votes");
     out_add(out, ".");
+    put_obstacles(out, state, has_majority ? stopped & group->peers : stopped);
+    if (has_majority && !are_cut_off) put_delays(out, state, group->peers);
     put_missing_votes(out, group);
-    out_add(out, " A candidate that does not win tries again at its next timeout.");
+    if ((group->peers & stopped) == 0)
+        out_add(out, " A candidate that does not win tries again at its next timeout.");
 }
 
 /* Name the candidates that the first peer refuses. The others may refuse different ones. */
@@ -224,6 +314,10 @@ static void put_advantage(struct out *out, const struct groups *groups,
         out_add(out, " ");
         put_subject(out, behind, "also tried, but its log was", "also tried, but their logs were");
         out_add(out, " behind.");
+    } else if (rivals != 0 && (rivals & ~stalled_peers(state)) == 0) {
+        out_add(out, " ");
+        put_subject(out, rivals, "also tried, but has not stored its vote.",
+                    "also tried, but have not stored their votes.");
     } else if (rivals != 0 && !is_unfair)
         out_add(out, " It won because its request reached its voters first.");
     else if (rivals == 0 && state->peers > 1)
@@ -245,6 +339,18 @@ static void explain_win(struct out *out, const struct groups *groups, const stru
             win->extra == 1 ? "appends a noop (an empty entry) and " : "");
 }
 
+/* Return true if a vote may already be lost, or was never sent because its voter has died. */
+static bool may_lose_votes(const struct cluster_state *state, peer_set voters, uint32_t candidate)
+{
+    for (uint32_t id = 1; id <= state->peers; id++) {
+        const struct link_rule *rule = &state->link[id][candidate].rule;
+        bool is_lossy = rule->cut || rule->loss_ppm > 0 || rule->corrupt_ppm > 0 ||
+                        rule->unreliable != UNRELIABLE_OFF;
+        if (peer_in(voters, id) && (is_lossy || !state->peer[id].process.alive)) return true;
+    }
+    return false;
+}
+
 /* Explain why the candidate's card does not show the group's votes yet. */
 static void put_open_votes(struct out *out, const struct group *group,
                            const struct cluster_state *state)
@@ -254,6 +360,18 @@ static void put_open_votes(struct out *out, const struct group *group,
     const struct model_peer *candidate = &state->peer[id];
     peer_set open = group->peers & ~state_votes(candidate);
     if (open == 0 || candidate->page.term != group->event.term) return;
+    if ((open & stalled_peers(state)) != 0) {
+        put_obstacles(out, state, open & stalled_peers(state));
+        out_add(out, " A vote is sent only after it is stored.");
+        return;
+    }
+    if (may_lose_votes(state, open, id)) {
+        out_add(out, " Peer %u has not received %s.", id,
+                peer_count(group->peers) == 1 ? "the vote"
+                : open == group->peers        ? "these votes"
+                                              : "all of these votes");
+        return;
+    }
     out_add(out, peer_count(open) == 1 ? " %s vote is on its way." : " %s votes are on their way.",
             open == group->peers    ? "The"
             : peer_count(open) == 1 ? "One"
@@ -266,13 +384,7 @@ void election_explain_group(struct out *out, const struct groups *groups, const 
     const struct trace_event *event = &group->event;
     bool is_single = peer_count(group->peers) == 1;
     switch (event->kind) {
-    case TRACE_BECAME_CANDIDATE:
-        put_subject(out, group->peers, "times out. It", "time out. Each");
-        out_add(out,
-                " becomes a candidate in term %llu, votes for itself and asks the others for "
-                "their votes (RequestVote).",
-                U(event->term));
-        break;
+    case TRACE_BECAME_CANDIDATE: explain_candidacy(out, group, state); break;
     case TRACE_VOTE_GRANTED:
         put_subject(out, group->peers, "votes", "vote");
         out_add(out, " for %u", event->other);
