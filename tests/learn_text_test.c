@@ -151,7 +151,7 @@ static void one_press_continues_with_or_without_a_prediction(void **state)
         struct model *model = scene_steady();
         struct view *view = new_view(model, false);
         add_page(view, model, "How many? | one | *two");
-        assert_true(shows(model, view, "Up/Down to choose:"));
+        assert_true(shows(model, view, "Arrow keys choose:"));
         assert_true(shows(model, view, "Enter shows answer"));
         for (const char *key = rows[i]; *key != '\0'; key++)
             keys_handle(view, model, false, (wint_t)*key);
@@ -161,14 +161,14 @@ static void one_press_continues_with_or_without_a_prediction(void **state)
     }
 }
 
-static void left_and_right_turn_pages_with_or_without_a_prediction(void **state)
+static void left_and_right_turn_pages_without_an_open_question(void **state)
 {
     UNUSED(state);
     for (int has_choices = 0; has_choices < 2; has_choices++) {
         struct model *model = scene_steady();
         struct view *view = new_view(model, false);
         add_page(view, model, has_choices ? "How many? | one | *two" : "Look.");
-        add_page(view, model, has_choices ? "And now? | one | *two" : "Look again.");
+        add_page(view, model, "Look again.");
         char *frame = frame_text(model, view, 160, 50);
         assert_non_null(strstr(frame, "←→ page"));
         assert_true(shows(model, view, "← back"));
@@ -195,7 +195,7 @@ static void prediction_does_not_offer_the_arrows_in_another_pane(void **state)
     struct model *model = scene_steady();
     struct view *view = new_view(model, false);
     add_page(view, model, "How many? | one | *two");
-    assert_true(shows(model, view, "Up/Down to choose:"));
+    assert_true(shows(model, view, "Arrow keys choose:"));
     keys_handle(view, model, true, KEY_F(7));
     assert_true(shows(model, view, " a to choose:"));
     free(view);
@@ -360,6 +360,30 @@ static void title_says_that_the_lesson_is_running(void **state)
     free(model);
 }
 
+static void left_and_right_choose_until_the_answer_is_revealed(void **state)
+{
+    UNUSED(state);
+    struct model *model = scene_steady();
+    struct view *view = new_view(model, false);
+    add_page(view, model, "Look.");
+    add_page(view, model, "How many? | one | *two");
+    static const struct {
+        wint_t key;
+        const char *text;
+    } steps[] = { { KEY_RIGHT, "● one" },     { KEY_RIGHT, "● two" }, { KEY_RIGHT, "● one" },
+                  { KEY_RIGHT, "PgUp back" }, { KEY_PPAGE, "Look." }, { KEY_RIGHT, "● two" },
+                  { KEY_LEFT, "● one" },      { KEY_LEFT, "Look." },  { KEY_RIGHT, "←→ choose" } };
+    for (size_t i = 0; i < COUNT(steps); i++) {
+        keys_handle(view, model, true, steps[i].key);
+        assert_string_equal(view->outgoing, "");
+        assert_true(shows(model, view, steps[i].text));
+    }
+    keys_handle(view, model, true, KEY_NPAGE);
+    assert_string_equal(view->outgoing, "next");
+    free(view);
+    free(model);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -367,7 +391,7 @@ int main(void)
         cmocka_unit_test(next_page_reveals_the_answer),
         cmocka_unit_test(big_type_does_not_invert_the_text),
         cmocka_unit_test(one_press_continues_with_or_without_a_prediction),
-        cmocka_unit_test(left_and_right_turn_pages_with_or_without_a_prediction),
+        cmocka_unit_test(left_and_right_turn_pages_without_an_open_question),
         cmocka_unit_test(prediction_does_not_offer_the_arrows_in_another_pane),
         cmocka_unit_test(arrows_choose_and_a_replay_keeps_the_choice),
         cmocka_unit_test(only_the_opening_page_offers_the_other_lessons),
@@ -378,6 +402,7 @@ int main(void)
         cmocka_unit_test(headline_belongs_to_one_page),
         cmocka_unit_test(legend_omits_heartbeats_if_the_preset_has_none),
         cmocka_unit_test(title_says_that_the_lesson_is_running),
+        cmocka_unit_test(left_and_right_choose_until_the_answer_is_revealed),
     };
     frames_open();
     int failed = cmocka_run_group_tests(tests, NULL, NULL);

@@ -45,17 +45,20 @@ static int put_key(const struct area *area, int x, const wchar_t *name, const ch
     return end + 2;
 }
 
-/* Return the keys that choose an answer. Outside of the page's own pane, the arrows keep their
+/* Name the keys that choose an answer. Outside of the page's own pane, the arrows keep their
  * usual meaning. */
 static const char *choice_keys(const struct view *view)
 {
-    return strip_uses_arrows(view) ? "Up/Down" : "a";
+    if (strip_right_chooses(view)) return "Arrow keys choose";
+    return strip_uses_arrows(view) ? "Up/Down to choose" : "a to choose";
 }
 
 /* Draw the lesson's title on the left, and the keys on the right. */
 static void paint_title(const struct area *area, const struct view *view)
 {
-    const wchar_t *back_key = area->theme->ascii ? L"Left" : L"←";
+    const wchar_t *back_key = strip_left_chooses(view) ? L"PgUp"
+                              : area->theme->ascii     ? L"Left"
+                                                       : L"←";
     const struct lesson_strip *strip = &view->strip;
     const struct lesson_page *page =
         strip_is_active(view) ? &strip_shown(strip)->page : &strip->lesson;
@@ -84,7 +87,7 @@ static void paint_title(const struct area *area, const struct view *view)
     x = area->columns - keys;
     x = put_key(area, x, enter, word, (struct hit){ HIT_KEY, 'n', 0 });
     if (has_previous)
-        put_key(area, x, back_key, "back", (struct hit){ HIT_FUNCTION_KEY, KEY_LEFT, 0 });
+        put_key(area, x, back_key, "back", (struct hit){ HIT_FUNCTION_KEY, KEY_PPAGE, 0 });
     else if (!view->big_type) put_key(area, x, L"b", "big type", key_hit(VIEW_BIG_TYPE));
 }
 
@@ -93,7 +96,7 @@ static void paint_choices(const struct area *area, int y, const struct view *vie
 {
     const struct strip_page *shown = strip_shown(&view->strip);
     int left = margin_of(view, area->columns);
-    int x = put_text(area, y, left - 1, INK_KEY, " %s to choose:", choice_keys(view));
+    int x = put_text(area, y, left - 1, INK_KEY, " %s:", choice_keys(view));
     put_hit(area, y, left, 1, x - left, (struct hit){ HIT_KEY, 'a', 0 });
     for (uint32_t choice = 1; choice <= strip_choice_count(view); choice++) {
         bool is_chosen = choice == shown->choice;
