@@ -11,6 +11,7 @@
 #include "tests/harness/scenes.h"
 #include "viz/input/keys.h"
 #include "viz/model/entries.h"
+#include "viz/model/recording.h"
 #include "viz/paint/paint.h"
 #include "viz/view/lesson_strip.h"
 
@@ -384,6 +385,29 @@ static void left_and_right_choose_until_the_answer_is_revealed(void **state)
     free(model);
 }
 
+static void earlier_page_keeps_the_keys_of_the_lesson(void **state)
+{
+    UNUSED(state);
+    struct model *model = scene_steady();
+    struct view *view = new_view(model, false);
+    struct recording *recording = model->recording =
+        recording_new(&(struct recording_header){ .peers = 5 }, 0, 0);
+    for (int page = 0; page < 2; page++) {
+        for (int i = 0; i < 2; i++)
+            recording_add(recording, &(struct trace_event){ .kind = TRACE_STARTED, .self = 1 }, 0);
+        add_page(view, model, "Look.");
+    }
+    keys_handle(view, model, true, KEY_LEFT);
+    assert_true(view->past);
+    assert_true(shows(model, view, "←→ page"));
+    assert_false(shows(model, view, "end live"));
+    view->at--; /* the reader steps through the recording */
+    assert_true(shows(model, view, "end live"));
+    recording_free(recording);
+    free(view);
+    free(model);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -403,6 +427,7 @@ int main(void)
         cmocka_unit_test(legend_omits_heartbeats_if_the_preset_has_none),
         cmocka_unit_test(title_says_that_the_lesson_is_running),
         cmocka_unit_test(left_and_right_choose_until_the_answer_is_revealed),
+        cmocka_unit_test(earlier_page_keeps_the_keys_of_the_lesson),
     };
     frames_open();
     int failed = cmocka_run_group_tests(tests, NULL, NULL);

@@ -220,6 +220,7 @@ static void add_common_keys(struct key_bar *bar, bool has_room)
     else if (has_room)
         add_hint(bar, "H", verb_rows[VERB_HEAL].word, (struct hit){ HIT_KEY, 'H', 0 });
     add_keys(bar, "v:");
+    if (strip_is_on_earlier_page(bar->view)) return; /* Space would play the recording */
     x = bar->x;
     add_view_key(bar, VIEW_CLOCK, cluster->clock.rate_ppm == 0 ? "run" : "freeze");
     end_slot(bar, x, "space freeze");
@@ -341,7 +342,7 @@ static void add_playback_keys(struct key_bar *bar)
 void paint_keys(const struct layout *layout, const struct model *model, const struct view *view)
 {
     struct key_bar bar = { .model = model, .view = view };
-    bool is_playback = view->past && model->recording != NULL;
+    bool is_playback = view->past && model->recording != NULL && !strip_is_on_earlier_page(view);
     bool has_boxes = !view->help || view->help_top == 0;
     bool has_peer_keys = !is_playback && has_boxes && paint_edge_keys(layout, model, view);
     if (view->prompt.open) return;

@@ -84,6 +84,12 @@ const struct strip_page *strip_shown(const struct lesson_strip *strip)
     return &strip->pages[strip->count - 1 - strip->back];
 }
 
+bool strip_is_on_earlier_page(const struct view *view)
+{
+    return view->strip.back > 0 && view->at == strip_shown(&view->strip)->position &&
+           !view->playback.on && view->playback.explanation.count == 0;
+}
+
 const char *strip_peer_label(const struct view *view, uint32_t id, char label[4])
 {
     const struct lesson_page *page =

@@ -18,6 +18,8 @@ bool strip_is_returning(const struct view *view);
 bool strip_is_preparing(const struct view *view);
 /* Return the page that is shown. The strip must be active. */
 const struct strip_page *strip_shown(const struct lesson_strip *strip);
+/* Return true if the reader has paged back, and has not moved through the recording from there. */
+bool strip_is_on_earlier_page(const struct view *view);
 /* Return a peer's label in the lesson's figure, such as "(a)", or "" if it has none. */
 const char *strip_peer_label(const struct view *view, uint32_t id, char label[4]);
 /* Return the follower whose log repair the lesson explains, or 0. */
