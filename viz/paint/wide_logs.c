@@ -84,7 +84,7 @@ static void paint_marks(const struct area *row, const struct cells *cells,
     struct area match = wide_cell_of(row, cells, follower->match_index);
     struct area next = wide_cell_of(row, cells, follower->next_index);
     if (next.columns == 4) next = area_part(row, 0, next.x - row->x, 1, 5); /* use the gap */
-    wide_cell_fill(&match, INK_BADGE, match.columns > 6 ? "o match" : "o");
+    wide_cell_fill(&match, INK_BADGE, match.columns > 6 ? "o=match" : "o");
     wide_cell_fill(&next, INK_CAPTION,
                    next.columns > 11  ? "^ nextIndex"
                    : next.columns > 5 ? "^ next"
