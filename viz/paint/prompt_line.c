@@ -49,7 +49,7 @@ static bool paint_side_hint(const struct area *row, const struct model *model,
         side_describe(&out, &model->cluster, view->prompt.side);
         /* the second write switches sides automatically, and Tab would switch back */
         bool is_first = side_switches_next(view, &model->cluster);
-        key = is_first ? "next w:" : "Tab";
+        key = is_first ? "Tab or next w:" : "Tab:";
         label = "other side";
     } else {
         prompt_line(&view->prompt, line, sizeof(line));
