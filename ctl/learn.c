@@ -240,6 +240,7 @@ int learn_main(int argc, char **argv)
         "so a presentation clicker works. The comma and period keys step through single events. "
         "If a page asks for a prediction, the arrow keys choose "
         "an answer, and Enter or PageDown reveals the right one. "
+        "The a key switches between an exercise and its answer. "
         ":lesson N jumps to lesson N, and :page N to page N. "
         "All other dashboard keys work as usual, also on an earlier page. "
         "If you change the cluster, Enter undoes your changes and returns to your "

@@ -103,9 +103,12 @@ void lesson_set_text(struct lesson_page *page, const char *text)
     const char *body = copy_field(page->headline, sizeof(page->headline), text, " :: ");
     if (body != NULL) text = body;
     else page->headline[0] = '\0';
-    const char *web_text = copy_field(page->text, sizeof(page->text), text, " || ");
+    char terminal_text[sizeof(page->text)];
+    const char *web_text = copy_field(terminal_text, sizeof(terminal_text), text, " || ");
     snprintf(page->web_text, sizeof(page->web_text), "%s", web_text != NULL ? web_text : "");
-    if (web_text != NULL) return;
+    const char *solution = copy_field(page->text, sizeof(page->text), terminal_text, " => ");
+    snprintf(page->solution, sizeof(page->solution), "%s", solution != NULL ? solution : "");
+    if (web_text != NULL || solution != NULL) return;
     text = copy_field(page->text, sizeof(page->text), text, " | ");
     for (uint32_t i = 0; i < LESSON_CHOICES && text != NULL; i++) {
         if (*text == '*') page->right_choice = i + 1;

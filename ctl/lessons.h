@@ -35,8 +35,9 @@ uint32_t lesson_count_pages(uint32_t number);
 /* Parse the part's plan. On ERR_INPUT, err_context() gives the line number. */
 err_t lesson_parse(const struct lesson_part *part, struct plan *plan);
 /* Store the text of a `say` statement in a page. The text may end with the choices of a prediction,
- * of which a star marks the right one: "Who wins? | peer 1 | *no candidate". Or a text for
- * web pages may follow, after " || ". A headline may come first, before " :: ". */
+ * of which a star marks the right one: "Who wins? | peer 1 | *no candidate". Or the answer to an
+ * exercise may follow after " => ", and then a text for web pages after " || ".
+ * A headline may come first, before " :: ". */
 void lesson_set_text(struct lesson_page *page, const char *text);
 
 #endif

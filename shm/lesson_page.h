@@ -38,7 +38,8 @@ struct lesson_page {
     /* If the text needs a terminal, web pages show this text instead. It may end with a question
      * and its answer, which is hidden at first. */
     char web_text[512];
-    char headline[56]; /* the point of the page, which web pages show above the picture */
+    char solution[384]; /* the answer to the exercise in `text`, or "" */
+    char headline[56];  /* the point of the page, which web pages show above the picture */
 };
 #define LESSON_PAGE_WORDS (sizeof(struct lesson_page) / sizeof(uint64_t))
 _Static_assert(sizeof(struct lesson_page) % sizeof(uint64_t) == 0,

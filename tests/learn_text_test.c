@@ -82,6 +82,11 @@ static uint32_t check_part(const struct lesson_part *part)
     assert_true(model->lesson.page >= 3);
     assert_int_equal(plan.steps[plan.count - 1].kind, STEP_SAY);
     assert_int_equal(strip_choice_count(view), 0); /* no page could reveal the answer */
+    if (model->lesson.web_text[0] != '\0') {       /* the page is an exercise */
+        type_keys(view, model, "a");
+        if (!shows(model, view, "a exercise") || strip_rows(view, COLUMNS) > STRIP_ROWS)
+            fail_msg("the answer is missing or too long: %s", part->file);
+    }
     plan_free(&plan);
     free(view);
     free(model);
@@ -408,6 +413,30 @@ static void earlier_page_keeps_the_keys_of_the_lesson(void **state)
     free(model);
 }
 
+static void key_toggles_between_an_exercise_and_its_answer(void **state)
+{
+    UNUSED(state);
+    struct model *model = scene_steady();
+    struct view *view = new_view(model, false);
+    add_page(view, model, "Try it. Who wins? => Peer 9 wins. || Web text.");
+    assert_string_equal(model->lesson.web_text, "Web text.");
+    for (int presses = 0; presses < 3; presses++) {
+        bool is_revealed = presses == 1;
+        assert_int_equal(shows(model, view, "Peer 9 wins."), is_revealed);
+        assert_int_equal(shows(model, view, "Who wins?"), !is_revealed);
+        assert_true(shows(model, view, is_revealed ? "a exercise" : "a answer"));
+        type_keys(view, model, "a");
+    }
+    add_page(view, model, "Look.");
+    assert_true(shows(model, view, "Look."));
+    assert_false(shows(model, view, "a answer"));
+    view->is_film = true;
+    add_page(view, model, "Who wins? => Peer 9 wins.");
+    assert_false(shows(model, view, "a answer"));
+    free(view);
+    free(model);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -428,6 +457,7 @@ int main(void)
         cmocka_unit_test(title_says_that_the_lesson_is_running),
         cmocka_unit_test(left_and_right_choose_until_the_answer_is_revealed),
         cmocka_unit_test(earlier_page_keeps_the_keys_of_the_lesson),
+        cmocka_unit_test(key_toggles_between_an_exercise_and_its_answer),
     };
     frames_open();
     int failed = cmocka_run_group_tests(tests, NULL, NULL);

@@ -209,7 +209,7 @@ static void handle_typed_label(struct view *view, const struct model *model)
     else view_key(view, model, key);
 }
 
-/* Handle the keys that turn the pages of a lesson or make a prediction, and return false for all
+/* Handle the keys that turn the pages of a lesson or answer a question, and return false for all
  * other keys. Presentation clickers send PageDown and PageUp. */
 static bool handle_lesson_key(struct view *view, const struct model *model, bool is_function_key,
                               wint_t key)
@@ -219,6 +219,10 @@ static bool handle_lesson_key(struct view *view, const struct model *model, bool
     bool is_back =
         is_function_key ? key == KEY_BACKSPACE || key == KEY_PPAGE : key == 0x7f || key == '\b';
     if (!strip_is_active(view)) return false;
+    if (!is_function_key && key == 'a' && strip_has_solution(view)) {
+        strip_toggle_solution(&view->strip);
+        return true;
+    }
     uint32_t choices = strip_choice_count(view);
     uint32_t choice = strip_shown(&view->strip)->choice;
     bool is_previous = key == KEY_UP || (key == KEY_LEFT && strip_left_chooses(view));

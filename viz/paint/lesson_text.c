@@ -10,8 +10,9 @@ enum { WIDE = 120, TITLE_MAX = 26, STRIP_ROWS = 7, CAPTION_COLUMNS = 104 };
 static const char *shown_text(const struct view *view)
 {
     if (strip_is_returning(view)) return "The lesson is replaying its earlier steps.";
-    return strip_is_active(view) ? strip_shown(&view->strip)->page.text
-                                 : "Preparing the next page.";
+    if (!strip_is_active(view)) return "Preparing the next page.";
+    const struct strip_page *shown = strip_shown(&view->strip);
+    return shown->shows_solution ? shown->page.solution : shown->page.text;
 }
 
 /* Return the number of empty columns on each side of the text. In big type, a wide screen has short
@@ -86,7 +87,10 @@ static void paint_title(const struct area *area, const struct view *view)
         put_text(area, 0, x + 2, INK_BAR_WARN, "running");
     x = area->columns - keys;
     x = put_key(area, x, enter, word, (struct hit){ HIT_KEY, 'n', 0 });
-    if (has_previous)
+    if (strip_has_solution(view))
+        put_key(area, x, L"a", strip_shown(strip)->shows_solution ? "exercise" : "answer",
+                (struct hit){ HIT_KEY, 'a', 0 });
+    else if (has_previous)
         put_key(area, x, back_key, "back", (struct hit){ HIT_FUNCTION_KEY, KEY_PPAGE, 0 });
     else if (!view->big_type) put_key(area, x, L"b", "big type", key_hit(VIEW_BIG_TYPE));
 }

@@ -42,6 +42,7 @@ static void sanitize(struct lesson_page *page)
     text_sanitize(page->enter, sizeof(page->enter));
     text_sanitize(page->label, sizeof(page->label));
     text_sanitize(page->text, sizeof(page->text));
+    text_sanitize(page->solution, sizeof(page->solution));
     for (uint32_t i = 0; i < LESSON_CHOICES; i++)
         text_sanitize(page->choices[i], sizeof(page->choices[i]));
     if (page->right_choice > LESSON_CHOICES) page->right_choice = 0;
@@ -67,7 +68,7 @@ static void add_page(struct lesson_strip *strip, const struct lesson_page *page,
     }
     const uint8_t *saved = saved_choice(strip, page);
     strip->pages[strip->count] =
-        (struct strip_page){ *page, recording, position, saved != NULL ? *saved : 0 };
+        (struct strip_page){ *page, recording, position, saved != NULL ? *saved : 0, false };
     sanitize(&strip->pages[strip->count++].page);
 }
 
@@ -176,6 +177,21 @@ const struct strip_page *strip_answered(const struct view *view)
     const struct strip_page *shown = strip_shown(strip), *before = shown - 1;
     bool is_next = shown->page.page == before->page.page + 1 && !shown->page.is_on_hold;
     return is_next && before->page.right_choice != 0 ? before : NULL;
+}
+
+/* ---- exercises ---- */
+
+bool strip_has_solution(const struct view *view)
+{
+    if (!strip_is_active(view) || strip_is_returning(view) || view->is_film) return false;
+    return strip_shown(&view->strip)->page.solution[0] != '\0' &&
+           view->playback.explanation.count == 0;
+}
+
+void strip_toggle_solution(struct lesson_strip *strip)
+{
+    struct strip_page *shown = &strip->pages[strip->count - 1 - strip->back];
+    shown->shows_solution = !shown->shows_solution;
 }
 
 /* ---- moving between pages ---- */

@@ -36,6 +36,10 @@ bool strip_right_chooses(const struct view *view);
 bool strip_left_chooses(const struct view *view);
 /* Return the page whose question the shown page answers, or NULL. */
 const struct strip_page *strip_answered(const struct view *view);
+/* Return true if an exercise is on the screen, and the reader can reveal its answer. */
+bool strip_has_solution(const struct view *view);
+/* Switch between the exercise and its answer. The strip must be active. */
+void strip_toggle_solution(struct lesson_strip *strip);
 /* Show the next page, or let the lesson continue. */
 void strip_forward(struct view *view, const struct model *model);
 /* If an earlier page is shown, save the outgoing command, and replace it with a request to replay

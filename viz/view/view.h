@@ -41,6 +41,7 @@ struct strip_page {
     const struct recording *recording; /* recording of this page's lesson part, or NULL */
     uint64_t position;                 /* last recorded event when the page appeared */
     uint32_t choice;                   /* the reader's prediction, from 1; 0: none */
+    bool shows_solution;               /* the exercise's answer replaces the text */
 };
 struct lesson_strip {
     struct lesson_page lesson; /* the current page, with sanitized strings */
