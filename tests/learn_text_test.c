@@ -167,7 +167,7 @@ static void one_press_continues_with_or_without_a_prediction(void **state)
     }
 }
 
-static void left_and_right_turn_pages_without_an_open_question(void **state)
+static void left_and_right_turn_pages_after_a_prediction(void **state)
 {
     UNUSED(state);
     for (int has_choices = 0; has_choices < 2; has_choices++) {
@@ -437,6 +437,22 @@ static void key_toggles_between_an_exercise_and_its_answer(void **state)
     free(model);
 }
 
+static void match_index_label_does_not_look_like_no_match(void **state)
+{
+    UNUSED(state);
+    struct model *model = scene_figure_7();
+    model->cluster.peer[1].page.followers[7].match_index = 3;
+    model->lesson = (struct lesson_page){ .state = LESSON_WAITS, .say_count = 1, .pane = PANE_LOG };
+    state_derive(&model->cluster);
+    struct view *view = new_view(model, false);
+    strip_update(view, model);
+    char *frame = frame_text(model, view, 120, 40);
+    assert_non_null(strstr(frame, "o=match"));
+    free(frame);
+    free(view);
+    free(model);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -444,7 +460,7 @@ int main(void)
         cmocka_unit_test(next_page_reveals_the_answer),
         cmocka_unit_test(big_type_does_not_invert_the_text),
         cmocka_unit_test(one_press_continues_with_or_without_a_prediction),
-        cmocka_unit_test(left_and_right_turn_pages_without_an_open_question),
+        cmocka_unit_test(left_and_right_turn_pages_after_a_prediction),
         cmocka_unit_test(prediction_does_not_offer_the_arrows_in_another_pane),
         cmocka_unit_test(arrows_choose_and_a_replay_keeps_the_choice),
         cmocka_unit_test(only_the_opening_page_offers_the_other_lessons),
@@ -458,6 +474,7 @@ int main(void)
         cmocka_unit_test(left_and_right_choose_until_the_answer_is_revealed),
         cmocka_unit_test(earlier_page_keeps_the_keys_of_the_lesson),
         cmocka_unit_test(key_toggles_between_an_exercise_and_its_answer),
+        cmocka_unit_test(match_index_label_does_not_look_like_no_match),
     };
     frames_open();
     int failed = cmocka_run_group_tests(tests, NULL, NULL);

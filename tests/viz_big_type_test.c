@@ -54,22 +54,6 @@ static void next_index_has_a_labeled_mark(void **state)
     free(model);
 }
 
-static void match_index_label_does_not_look_like_no_match(void **state)
-{
-    UNUSED(state);
-    struct model *model = scene_figure_7();
-    model->cluster.peer[1].page.followers[7].match_index = 3;
-    model->lesson = (struct lesson_page){ .state = LESSON_WAITS, .say_count = 1, .pane = PANE_LOG };
-    state_derive(&model->cluster);
-    struct view *view = new_view(model, false);
-    strip_update(view, model);
-    char *frame = frame_text(model, view, 120, 40);
-    assert_non_null(strstr(frame, "o=match"));
-    free(frame);
-    free(view);
-    free(model);
-}
-
 static void colors_depend_on_the_watched_peer(void **state)
 {
     UNUSED(state);
@@ -575,7 +559,6 @@ int main(void)
         cmocka_unit_test(figure_7_has_wide_cells_and_letters_on_a_small_screen),
         cmocka_unit_test(lesson_has_an_empty_row_below_the_header_and_shows_the_logs),
         cmocka_unit_test(next_index_has_a_labeled_mark),
-        cmocka_unit_test(match_index_label_does_not_look_like_no_match),
         cmocka_unit_test(colors_depend_on_the_watched_peer),
         cmocka_unit_test(short_figure_shows_roles_votes_and_overwritten_entries),
         cmocka_unit_test(repair_shows_the_rejection_and_the_next_probe),
