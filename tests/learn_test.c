@@ -451,7 +451,10 @@ static void a_reader_can_finish_a_lesson(void **state)
     await_text(&terminal, "7/15");
     await_text(&terminal, "UNSAFE: early commit");
     assert_true(shows_page(&terminal, "waits", 1, "with the correct rule"));
+    terminal.length = 0; /* it may still contain page 8 */
     type(&terminal, "\r");
+    await_text(&terminal, "8/15");
+    terminal.length = 0; /* it may also contain a late redraw of page 7 */
     await_text(&terminal, "8/15");
     assert_null(strstr(terminal.output, "UNSAFE"));
     json_decref(terminal_ask(&terminal, "next back\n")); /* restart the first part */
