@@ -104,7 +104,7 @@ static void shorten_command(const char *command, int columns, char text[static C
     int length = (int)strlen(spell_command(command, text));
     const char *equals = strncmp(command, "put ", 4) == 0 ? strchr(text, '=') : NULL;
     if (equals != NULL && length > MAX_OF(COMMAND_LENGTH, columns))
-        memmove(text, equals + 1, strlen(equals));
+        memmove(text, equals + 1, strlen(equals + 1) + 1);
 }
 
 void wide_cell_put_command(const struct area *row, enum ink ink, const char *command)
