@@ -78,7 +78,7 @@ static bool handle_playback_key(struct view *view, const struct model *model, en
 
 static void explain(struct view *view, const struct recording *recording)
 {
-    if (recording != NULL && !view->replay && election_is_due(recording)) {
+    if (recording != NULL && !view->past && election_is_due(recording)) {
         view_show_message(view, true,
                           "The next election has not begun yet. Press v again when it is over.");
         view->message_topic = ABOUT_DUE_ELECTION;

@@ -585,3 +585,16 @@ void recording_advance(struct model *model, uint64_t time_ns, uint64_t rate_ppm)
     model->play_ppm = rate_ppm;
     model->highlights_changes = false;
 }
+
+struct recording *recording_until(const struct recording *recording, uint64_t end)
+{
+    struct recording *part = xrealloc(NULL, sizeof(*part));
+    *part = *recording;
+    if (end >= recording->end) return part;
+    struct model *model = recording_model(recording);
+    recording_show(recording, end - 1, model);
+    part->end = end;
+    part->end_state = model->cluster;
+    model_free(model);
+    return part;
+}

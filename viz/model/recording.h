@@ -108,6 +108,9 @@ void recording_header_init_state(const struct recording_header *header,
 struct model *model_new(const struct recording_header *header);
 /* Create an empty model of the recorded cluster; free it with model_free. */
 struct model *recording_model(const struct recording *recording);
+/* Return the recording as it was before the event at `end`, which must not be the first one. The
+ * result shares the recording's memory: don't change either, and release the result with free. */
+struct recording *recording_until(const struct recording *recording, uint64_t end);
 /* Make `model` show the cluster just after an event. */
 void recording_show(const struct recording *recording, uint64_t position, struct model *model);
 /* Advance the model to cluster time `time_ns`, which must precede the next event. Only timers and

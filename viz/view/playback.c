@@ -2,6 +2,7 @@
 #include "viz/view/playback.h"
 
 #include "viz/model/election.h"
+#include "viz/model/episode.h"
 #include "viz/model/lag.h"
 #include "viz/model/lost_entry.h"
 #include "viz/model/proof_steps.h"
@@ -9,6 +10,7 @@
 #include "viz/view/speed.h"
 
 #include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
 
 /* Playback interval for events that were recorded while the clock was stopped. */
@@ -99,16 +101,30 @@ static void remove_known_steps(struct explanation *explanation, uint64_t positio
     snprintf(explanation->title, sizeof(explanation->title), "What happens next: the harm");
 }
 
+/* Explain the newest election, lost write or lagging follower of the episode that is shown. */
+static bool explain_episode(const struct view *view, const struct recording *recording,
+                            struct explanation *explanation)
+{
+    struct recording *part =
+        view->past ? recording_until(recording, episode_end(recording, view->at)) : NULL;
+    if (part != NULL) recording = part;
+    bool has_election = election_explain(recording, explanation);
+    bool has_loss = lost_entry_explain(recording, explanation);
+    bool has_lag = lag_explain(recording, view->has_selected ? view->selected : 0, explanation);
+    free(part);
+    return has_election || has_loss || has_lag;
+}
+
 bool playback_explain(struct view *view, const struct recording *recording)
 {
     struct explanation explanation = { 0 };
-    if (!proof_explain(recording, &explanation)) {
-        bool has_election = election_explain(recording, &explanation);
-        bool has_loss = lost_entry_explain(recording, &explanation);
-        bool has_lag =
-            lag_explain(recording, view->has_selected ? view->selected : 0, &explanation);
-        if (!has_election && !has_loss && !has_lag) return false;
+    if (view->playback.explanation.count > 0) {
+        view->playback.on = false;
+        playback_show_step(view, 0);
+        return true;
     }
+    if (!proof_explain(recording, &explanation) && !explain_episode(view, recording, &explanation))
+        return false;
     if (view->harm == HARM_OFFERED) offer_harm_key(&explanation);
     if (view->harm == HARM_SHOWN)
         snprintf(explanation.title, sizeof(explanation.title), "Second recording: the harm");

@@ -16,8 +16,8 @@
 
 /* Start or stop playback. At the end of a recording, start from the beginning. */
 void playback_toggle(struct view *view, const struct model *past);
-/* Explain the failure, or else the last election, lost write or lagging follower (PY4). Return
- * false if there is none. */
+/* Explain the failure, or else the election, lost write or lagging follower at the moment that is
+ * shown (PY4). Restart an explanation that is already open. Return false if there is none. */
 bool playback_explain(struct view *view, const struct recording *recording);
 /* Go to a step of the explanation, counted from 0. */
 void playback_show_step(struct view *view, uint32_t number);
