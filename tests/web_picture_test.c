@@ -401,6 +401,34 @@ static void headlines_fit_a_phone(void **state)
                     "");
 }
 
+/* Simulate a plan, and save its web page as run.html. */
+static void export_plan(const char *text)
+{
+    file_write_text(sandbox_path("run.plan"), text);
+    assert_int_equal(RUN("sim", sandbox_path("run.plan"), "--html", sandbox_path("run.html")).code,
+                     0);
+}
+
+static void late_candidate_has_its_own_row(void **state)
+{
+    UNUSED(state);
+    if (browser == NULL) skip();
+    export_plan("cluster 3 preset hand\nisolate 1\ntimeout 1\nwait 5s\ntimeout 2\nwait leader\n");
+    assert_page_has("run.html",
+                    "listEvents().filter(row => /candidate/.test(row.text))"
+                    ".map(row => Math.round(frames[row.frame].time) + ' ' + row.text.slice(0, 9))",
+                    "0 peer 1 is,5 peer 2 is");
+}
+
+static void page_says_what_it_leaves_out(void **state)
+{
+    UNUSED(state);
+    if (browser == NULL) skip();
+    export_plan("cluster 3\nload put 200/s\nwait leader\nwait 3s\n");
+    assert_page_has("run.html", "byId('omitted').textContent",
+                    "This page leaves out heartbeats and replication messages.");
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -424,6 +452,8 @@ int main(void)
         cmocka_unit_test(plan_decides_whether_slides_show_the_commit_index),
         cmocka_unit_test(log_repair_compares_its_shortcut_with_figure_2),
         cmocka_unit_test(headlines_fit_a_phone),
+        cmocka_unit_test(late_candidate_has_its_own_row),
+        cmocka_unit_test(page_says_what_it_leaves_out),
     };
     return cmocka_run_group_tests(tests, open_browser, close_browser);
 }

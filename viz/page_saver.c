@@ -26,6 +26,9 @@ static void write_page(const char *path, struct recording *recording, int fd)
     close_range(3, ~0u, 0);
     err_t err = web_page_write(path, &recording, 1, &selection);
     if (err != ERR_OK) dprintf(STDOUT_FILENO, "%s", err_context());
+    else if (selection.to_ns == TIME_NEVER && selection.detail < DETAIL_ENTRIES)
+        dprintf(STDOUT_FILENO, "saved %s without replication messages (too many); R saves all",
+                path);
     else if (selection.to_ns == TIME_NEVER)
         dprintf(STDOUT_FILENO, "saved %s; open it in a browser", path);
     else

@@ -76,14 +76,15 @@ static void draw_text(struct chart *chart, const struct space_time_row *row, uin
                           row->is_probe);
     text_shorten(text, TEXT_CHARACTERS);
     unsigned long long y = row_y(number) + 4;
+    char time[32];
     if (proof_contains(&chart->proof, &row->event, row->peers))
         fprintf(chart->lines,
                 "<g fill=\"#c0392b\"><title>proof of the failure</title>"
                 "<rect y=\"%llu\" width=\"4\" height=\"%d\"/>"
                 "<rect y=\"%llu\" width=\"100%%\" height=\"%d\" opacity=\".12\"/></g>\n",
                 y - 4 - ROW / 2, ROW, y - 4 - ROW / 2, ROW);
-    fprintf(chart->body, "<text class=\"t\" x=\"8\" y=\"%llu\">%.6f</text>", y,
-            (double)row->first_ns / 1e9);
+    fprintf(chart->body, "<text class=\"t\" x=\"8\" y=\"%llu\">%s%03llu</text>", y,
+            text_brief_time(row->first_ns, time), U(row->first_ns / NS_PER_US % 1000));
     fprintf(chart->body, "<text class=\"%s\" x=\"%d\" y=\"%llu\">", class_of(space_time_ink(row)),
             lane_x(chart, chart->state.peers + 1) - 20, y);
     put_escaped(chart->body, text);

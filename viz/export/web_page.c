@@ -40,7 +40,8 @@ struct page {
     uint32_t styles;
     struct style style[STYLES_MAX];
     char *row[FILM_ROWS]; /* the rows of the previous frame, to find out which rows have changed */
-    uint32_t topics;      /* one bit for each row of `topics` that a frame has shown */
+    const struct selection *selection;
+    uint32_t topics; /* one bit for each row of `topics` that a frame has shown */
 };
 
 /* What the title of a run can mention, from ordinary to remarkable. A frame shows a topic if it has
@@ -340,6 +341,15 @@ static void put_ignored_rule(FILE *file, const struct recording *recording)
     }
 }
 
+static void put_omitted(FILE *file, const struct selection *selection)
+{
+    if (selection->detail == DETAIL_ALL) return;
+    fprintf(file,
+            "<b id=omitted>This page leaves out %s.</b> To see them, export a shorter part of the "
+            "run with --from and --to.",
+            selection_omitted(selection));
+}
+
 /* Write text of several lines. Unlike put_escaped, keep the line breaks. */
 static void put_lines(FILE *file, const char *text)
 {
@@ -363,6 +373,7 @@ static void put_part(FILE *file, const char *name, const struct page *page, cons
     else if (strncmp(name, "failure", 7) == 0) put_failure(file, header->violation);
     else if (strncmp(name, "explanation", 11) == 0) put_explanation(file, page->first);
     else if (strncmp(name, "operations", 10) == 0) web_operations_write(file, page->first);
+    else if (strncmp(name, "omitted", 7) == 0) put_omitted(file, page->selection);
     else if (strncmp(name, "ignored", 7) == 0) put_ignored_rule(file, page->first);
     else if (strncmp(name, "reproducer", 6) == 0)
         put_lines(file, recording_reproducer(page->first));
@@ -398,7 +409,7 @@ static err_t add_recordings(struct page *page, struct recording *const *recordin
 err_t web_page_write(const char *path, struct recording *const *recordings, size_t count,
                      struct selection *selection)
 {
-    struct page page = { .first = recordings[0] };
+    struct page page = { .first = recordings[0], .selection = selection };
     char *text = NULL;
     size_t size = 0;
     FILE *file;

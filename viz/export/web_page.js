@@ -566,7 +566,7 @@ function describeElection({ frame, term, peers, isForced }, splits) {
   return { frame: splits.get(term) ?? frame, kind: "e", text: text + (isForced ? " (forced timeout)" : "") };
 }
 
-/* Return the rows of the table of contents of a run. The candidates of a term share a row with the commands that made them
+/* Return the rows of the table of contents of a run. Simultaneous candidates share a row with the commands that made them
  * time out, and a lost write has one row for all peers that delete it. */
 function listEvents() {
   const rows = [], splits = new Map();
@@ -581,9 +581,11 @@ function listEvents() {
     if (kind !== "e" || !term) { rows.push({ frame, kind, text, time, isTimeout }); continue; }
     let isForced = false;
     while (rows.at(-1)?.isTimeout && time - rows.at(-1).time < 0.1) isForced = !!rows.pop();
-    const row = rows.findLast(row => row.term === term) ?? rows[rows.push({ frame, term, peers: new Set() }) - 1];
+    const earlier = rows.filter(row => row.term === term);
+    const row = earlier.find(row => splits.has(term) || time - row.time < 0.1) ?? rows[rows.push({ frame, term, time, peers: new Set() }) - 1];
     row.isForced ||= isForced;
-    peers.forEach((peer, i) => peer.term === term && /candidate|leader/.test(peer.role) && row.peers.add(i + 1));
+    peers.forEach((peer, i) => peer.term === term && /candidate|leader/.test(peer.role) &&
+      !earlier.some(row => row.peers.has(i + 1)) && row.peers.add(i + 1));
   }
   return rows.map(row => row.peers?.size ? describeElection(row, splits) : { kind: "e", text: brief(frames[row.frame].caption), ...row })
     .sort((a, b) => a.frame - b.frame);
