@@ -139,10 +139,15 @@ static err_t load(void *state, const struct command *command, bool *changed)
     struct supervisor *supervisor = state;
     *changed = command->load.ops != 0 || supervisor->cluster->page.load_on != 0;
     if (*changed) supervisor->cluster->page.load_changed_ns = cluster_now_ns(supervisor->cluster);
+    supervisor->cluster->page.load_per_s = command->load.per_second;
     cluster_publish_page(supervisor->cluster);
     /* trace first, because the clients start to call before load_start returns */
     struct trace_event event = { .kind = TRACE_INJECTED };
-    trace_event_set_command(&event, command->load.ops != 0 ? "load on" : "load off");
+    char text[32];
+    if (command->load.ops != 0 && command->load.per_second != 0)
+        snprintf(text, sizeof(text), "load %u/s", command->load.per_second);
+    else snprintf(text, sizeof(text), command->load.ops != 0 ? "load on" : "load off");
+    trace_event_set_command(&event, text);
     if (*changed) trace(supervisor, &event);
     if (command->load.ops == 0) {
         if (supervisor->load != NULL) load_finish(supervisor->load);

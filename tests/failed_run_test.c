@@ -108,7 +108,7 @@ static void recording_marks_the_start_and_end_of_the_load(void **state)
         sandbox_file("a.plan", "cluster 1 preset fast\nwait leader\nload 50/s\nwait 1s\nload off\n"
                                "wait 1s\n"));
     const char *frame = RUN("play", path, "--dump", "cluster", "--size", "120x40").out;
-    assert_contains(frame, "╰ load on");
+    assert_contains(frame, "╰ load 50/s");
     assert_contains(frame, "load off ╯");
 }
 

@@ -264,8 +264,13 @@ static void advice_is_stable_while_a_link_is_faulty(void **state)
                                                   .delay_min_ns = 100 * NS_PER_MS,
                                                   .delay_max_ns = 200 * NS_PER_MS };
     assert_false(advice_write(&numbers, &cluster, first, sizeof(first)));
-    assert_string_equal(first, "200 ms delay on link 1 > 2; the election timeout (--preset) should "
-                               "be 10 round trips: 2000 ms, not 1500");
+    assert_string_equal(first, "200 ms delay on link 1 > 2; a round trip should take at most 150 "
+                               "ms, a tenth of the election timeout");
+    cluster.election_min_ns = 150 * NS_PER_MS; /* now another preset would help */
+    cluster.link[1][2].rule.delay_max_ns = 100 * NS_PER_MS;
+    assert_false(advice_write(&numbers, &cluster, first, sizeof(first)));
+    assert_string_equal(first, "100 ms delay on link 1 > 2; the election timeout (--preset) should "
+                               "be 10 round trips: 1000 ms, not 150");
     for (uint64_t i = 0; i < 100; i++) {
         send(1000 + i, TRACE_RECEIVED, 900);
         assert_false(advice_write(&numbers, &cluster, text, sizeof(text)));

@@ -1,6 +1,7 @@
 /* viz/model/advice.c - finds the slowest link and disk, and compares them with the timeouts. */
 #include "viz/model/advice.h"
 
+#include "base/preset.h"
 #include "base/text.h"
 
 /* The broadcast time should be an order of magnitude below the election timeout [R §5.6]. */
@@ -107,6 +108,9 @@ static bool describe_timing(struct out *out, const struct numbers *numbers,
         out_links(out, slowest);
     } else out_add(out, "messages take %.1f ms (p99)", one_way_ms);
     if (is_safe) out_add(out, ", timeouts start at %.0f ms", timeout_ms);
+    else if (needed_ms > (double)preset_find("watch")->election_min_ns / 1e6) /* the longest */
+        out_add(out, "; a %s should take at most %g ms, a tenth of the election timeout",
+                is_disk ? "write" : "round trip", timeout_ms / SAFE_FACTOR);
     else
         out_add(out, "; the election timeout (--preset) should be %d %s: %.0f ms, not %.0f",
                 SAFE_FACTOR, is_disk ? "writes" : "round trips", needed_ms, timeout_ms);

@@ -49,6 +49,14 @@ bool feed_is_load(const char *command)
            strspn(value + 1, "0123456789") >= NUMBER_DIGITS;
 }
 
+bool feed_is_load_start(const struct trace_event *event)
+{
+    char text[TRACE_COMMAND_MAX + 1];
+    return event->kind == TRACE_INJECTED &&
+           text_begins_with_word(trace_event_command(event, text), "load") &&
+           strcmp(text, "load off") != 0;
+}
+
 static bool has_equal_values(const struct trace_event *x, const struct trace_event *y)
 {
     return x->term == y->term && x->a == y->a && x->b == y->b && x->c == y->c && x->d == y->d;
@@ -165,6 +173,14 @@ static void restore_order(struct feed *feed, struct feed_line *line)
     *line = moved;
 }
 
+void feed_extend_back(struct feed_line *range, const struct feed_line *older)
+{
+    if (range->count == 0) *range = *older;
+    else range->count += older->count;
+    range->first_ns = MIN_OF(range->first_ns, older->first_ns);
+    range->first_index = MIN_OF(range->first_index, older->first_index);
+}
+
 /* Delete old lines to make room. Frequent events and candidacies are deleted first, so that they
  * don't push out rarer events (FD3). Candidacies can be frequent, because an isolated peer keeps
  * starting elections. */
@@ -172,10 +188,16 @@ static void make_room(struct feed *feed)
 {
     enum { EVICT_LINES = FEED_LINES / 4 };
     uint32_t kept = 0;
+    struct feed_line commits = { 0 }; /* deleted commits, which the next commit line takes over */
     for (uint32_t i = 0; i < feed->count; i++) {
-        uint32_t kind = feed->lines[i].event.kind;
+        struct feed_line *line = &feed->lines[i];
+        uint32_t kind = line->event.kind;
         bool is_rare = !feed_is_frequent(kind) && kind != TRACE_BECAME_CANDIDATE;
-        if (i >= feed->count - EVICT_LINES || is_rare) feed->lines[kept++] = feed->lines[i];
+        bool is_kept = i >= feed->count - EVICT_LINES || is_rare;
+        if (kind == TRACE_COMMITTED && commits.count > 0) feed_extend_back(line, &commits);
+        if (kind == TRACE_COMMITTED && !is_kept) commits = *line;
+        else if (kind == TRACE_COMMITTED || feed_is_milestone(kind)) commits.count = 0;
+        if (is_kept) feed->lines[kept++] = *line;
     }
     feed->count = kept;
     if (kept <= FEED_LINES - EVICT_LINES) return;
@@ -247,8 +269,7 @@ static struct feed_line *find_step(struct feed *feed, const struct trace_event *
     char text[128];
     if (verb == NULL && event->kind != TRACE_LINKS_CHANGED && event->kind != TRACE_INJECTED)
         return NULL;
-    if (event->kind == TRACE_INJECTED && strcmp(trace_event_command(event, text), "load on") == 0)
-        verb = "load"; /* the step also has the load's options */
+    if (feed_is_load_start(event)) verb = "load"; /* the step also has the load's options */
     for (uint32_t i = feed->count; i > 0; i--) {
         struct feed_line *line = &feed->lines[i - 1];
         if (line->event.time_ns + MERGE_WINDOW_NS < event->time_ns) return NULL;

@@ -55,6 +55,8 @@ const struct trace_event *feed_find_deposition(const struct feed *feed,
                                                const struct trace_event *won);
 /* Return the peer that began the term of a step-down. Another peer may have passed the term on. */
 uint32_t feed_deposer(const struct feed *feed, const struct trace_event *step_down);
+/* Extend a range of routine events to the start of an older line. The range may be zeroed. */
+void feed_extend_back(struct feed_line *range, const struct feed_line *older);
 /* Return the time of a peer's own event in a line that several peers may share. */
 uint64_t feed_own_time(const struct feed_line *line, uint32_t peer);
 /* Return true if this kind of event is normal replication, which may occur thousands of times per
@@ -70,6 +72,8 @@ bool feed_is_milestone(uint32_t kind);
 bool feed_is_problem(uint32_t kind);
 /* Return true if a command looks like one of a load's, such as "get k3" or "put k3 c1-7;". */
 bool feed_is_load(const char *command);
+/* Return true if the event is a command that starts a load or changes its rate. */
+bool feed_is_load_start(const struct trace_event *event);
 
 /* Describe an event that `peers` have reported, without the details that matter only in a trace.
  * Commands appear as a user would type them. */

@@ -4,6 +4,7 @@
 #include "base/text.h"
 #include "base/trace_text.h"
 #include "fault/plan/expect.h"
+#include "viz/model/feed.h"
 #include "viz/model/state.h"
 
 #include <stdio.h>
@@ -215,6 +216,7 @@ static void commit(struct numbers *numbers, const struct trace_event *event)
     if (numbers->committed > 0 && event->index - numbers->committed < UINT32_MAX / 2)
         cell_now(numbers)->commits += (uint32_t)(event->index - numbers->committed);
     numbers->committed = event->index;
+    numbers->committed_ns = event->time_ns;
 }
 
 /* Return the commits per second in the last `cells` complete cells. */
@@ -242,6 +244,20 @@ static uint32_t largest_lag(const struct numbers *numbers, uint64_t cells)
     return lag;
 }
 
+/* Return true if a command only sets another value of the same fault, as a slider does. */
+static bool replaces(const struct trace_event *event, const struct trace_event *earlier)
+{
+    char verb[2][16] = { "" }, rest[2][TRACE_COMMAND_MAX + 1] = { "" }, text[TRACE_COMMAND_MAX + 1];
+    for (int i = 0; i < 2; i++) {
+        const char *command = trace_event_command(i == 0 ? event : earlier, text);
+        int end = 0;
+        sscanf(command, "%15s %*s on %n", verb[i], &end);
+        if (end == 0) return false;
+        snprintf(rest[i], sizeof(rest[i]), "%s", command + end);
+    }
+    return strcmp(verb[0], verb[1]) == 0 && strcmp(rest[0], rest[1]) == 0;
+}
+
 /* Add a command to the series, or start a new series. `heal` is always a series of its own. Restart
  * the samples, because old ones would hide the effect of the command. */
 static void change_links(struct numbers *numbers, const struct trace_event *event)
@@ -262,6 +278,9 @@ static void change_links(struct numbers *numbers, const struct trace_event *even
                                         .first_cell = first_cell,
                                         .was_idle = was_idle };
     if (is_first) change->commands = 0;
+    else
+        change->commands -=
+            replaces(event, &change->command[MIN_OF(change->commands, CHANGE_COMMANDS) - 1]);
     change->command[MIN_OF(change->commands, CHANGE_COMMANDS - 1)] = *event;
     change->commands++;
     change->cell = numbers->cell;
@@ -278,9 +297,11 @@ static void remove_call(struct numbers *numbers, uint32_t at)
 
 static void add_call(struct numbers *numbers, const struct trace_event *event)
 {
+    char command[TRACE_COMMAND_MAX + 1];
     if (numbers->open_calls == NUMBER_CALLS) remove_call(numbers, 0);
     numbers->open_call[numbers->open_calls++] = (struct open_call){ event->time_ns, event->extra };
     numbers->calls++;
+    numbers->has_load_calls |= feed_is_load(trace_event_command(event, command));
 }
 
 static void add_answer(struct numbers *numbers, const struct trace_event *event)
@@ -400,6 +421,7 @@ void numbers_event(struct numbers *numbers, const struct trace_event *event,
     case TRACE_APPEND_REJECTED_TERM:
     case TRACE_APPEND_REJECTED_SHORT:
     case TRACE_APPEND_REJECTED_PREV: numbers->change.rejections++; break;
+    case TRACE_INJECTED: numbers->has_load |= feed_is_load_start(event); break;
     case TRACE_CALLED: add_call(numbers, event); break;
     case TRACE_ANSWERED:
     case TRACE_CONFLICTING: add_answer(numbers, event); break;
@@ -422,6 +444,18 @@ void numbers_event(struct numbers *numbers, const struct trace_event *event,
 uint64_t numbers_commits_per_s(const struct numbers *numbers)
 {
     return (uint64_t)numbers_last_cell(numbers)->commits * NUMBER_CELLS_PER_S;
+}
+
+uint64_t numbers_stall_ns(const struct numbers *numbers, const struct cluster_state *state)
+{
+    const struct status_page *leader = &state->peer[state->leader].page;
+    for (uint32_t i = 0; i < numbers->proposals && state->leader != 0; i++) {
+        const struct proposal *oldest = &numbers->proposal[i];
+        if (oldest->term != leader->term || oldest->last <= leader->commit_index) continue;
+        return state->time_ns -
+               MIN_OF(MAX_OF(oldest->time_ns, numbers->committed_ns), state->time_ns);
+    }
+    return 0;
 }
 
 struct link_traffic numbers_recent_traffic(const struct numbers *numbers, uint32_t from,

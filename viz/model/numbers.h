@@ -65,7 +65,8 @@ struct numbers {
      * counted as answers. */
     uint64_t calls, answers, errors;
     uint64_t load_samples; /* number of samples that a live load had published at the last read */
-    uint32_t open_calls;   /* the newest calls without an answer, oldest first */
+    bool has_load, has_load_calls; /* a load has started; its calls are among the events */
+    uint32_t open_calls;           /* the newest calls without an answer, oldest first */
     struct open_call {
         uint64_t time_ns;
         uint32_t operation;
@@ -85,7 +86,7 @@ struct numbers {
          * although there was a leader. */
         uint64_t rejections, early_timeouts;
     } change;
-    uint64_t committed; /* the highest committed index */
+    uint64_t committed, committed_ns; /* the highest committed index, and when it was reached */
     /* Histogram of message latencies for each link, since its faults last changed. The upper bound
      * is 64 us for the first bucket and doubles with each bucket after that. */
     uint32_t delivery_buckets[PEER_MAX + 1][PEER_MAX + 1][NUMBER_BUCKETS];
@@ -101,10 +102,15 @@ void numbers_event(struct numbers *numbers, const struct trace_event *event,
                    const struct cluster_state *after);
 /* Add what the clients of a live load have measured since the last call. They trace no events. */
 void numbers_add_load(struct numbers *numbers, const struct cluster_state *state);
+/* Return true if a load has run, but nothing is known about its calls. */
+static inline bool numbers_lack_load(const struct numbers *numbers)
+{
+    return numbers->has_load && !numbers->has_load_calls && numbers->load_samples == 0;
+}
 /* Return true if clients have reported how long they wait. */
 static inline bool numbers_know_clients(const struct numbers *numbers)
 {
-    return numbers->calls > 0 || numbers->load_samples > 0;
+    return (numbers->calls > 0 && !numbers_lack_load(numbers)) || numbers->load_samples > 0;
 }
 void numbers_clear(struct numbers *numbers);
 /* Return the newest cell that is complete. */
@@ -114,6 +120,8 @@ static inline const struct number_cell *numbers_last_cell(const struct numbers *
 }
 /* Return the largest state_behind of a running peer. */
 uint64_t numbers_lag(const struct cluster_state *state);
+/* Return how long the leader has had uncommitted entries without committing any, or 0. */
+uint64_t numbers_stall_ns(const struct numbers *numbers, const struct cluster_state *state);
 /* Return the commits per second of cluster time, in the last complete cell. */
 uint64_t numbers_commits_per_s(const struct numbers *numbers);
 /* Return the traffic of a link in about the last RECENT_S seconds before `now_ns`. */

@@ -65,6 +65,9 @@ void timeline_add_faults(struct timeline_faults *faults, const struct timeline_f
     for (uint32_t i = 0; i < MIN_OF(later->count, named); i++) {
         const struct timeline_fault *fault = &later->named[i];
         struct timeline_fault *last = &faults->named[(faults->count - 1) % named];
+        if (faults->count > 0 && faults->count <= named && (last->peers | fault->peers) == 0 &&
+            strcmp(last->verb, fault->verb) == 0)
+            continue; /* the steps of a slider have the same label */
         if (faults->count <= named && last->peers != 0 && fault->peers != 0 &&
             (last->peers & fault->peers) == 0 && strcmp(last->verb, fault->verb) == 0 &&
             !fault->is_split_vote)

@@ -183,7 +183,7 @@ static bool paint_replicas(const struct card *card, const struct area *body, int
     const struct cluster_state *cluster = &card->model->cluster;
     const struct model_peer *peer = &cluster->peer[card->id];
     uint64_t last = peer->page.last_index;
-    uint32_t count = 0;
+    uint32_t count = 0, known = entries_known_copies(card->model, card->id);
     if (!peer->process.alive || peer->page.role != LEADER || last == 0 || card->is_busy)
         return false;
     for (uint32_t id = 1; id <= cluster->peers; id++)
@@ -198,7 +198,10 @@ static bool paint_replicas(const struct card *card, const struct area *body, int
         snprintf(text, sizeof(text), "entry %" PRIu64 " on %u of %u", last, count, cluster->peers);
     if (has_two_rows) {
         put_text(body, y - 1, 0, ink, "entry %" PRIu64 " is on", last);
-        put_text(body, y, 0, ink, "%u of %u peers", count, cluster->peers);
+        /* a majority alone would suggest that the entry is committed */
+        if (is_pending && 2 * count > cluster->peers && known != 0 && 2 * known <= cluster->peers)
+            put_text(body, y, 0, ink, "%u peers, unacked", count);
+        else put_text(body, y, 0, ink, "%u of %u peers", count, cluster->peers);
     } else if (width <= body->columns) put_text(body, y, 0, ink, "%s", text);
     return has_two_rows || width <= body->columns;
 }

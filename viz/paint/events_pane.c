@@ -35,20 +35,28 @@ static void add_progress(struct progress *progress, uint64_t index, peer_set pee
     if (index == progress->index) progress->peers |= peers;
 }
 
-/* Extend a range of routine events to the start of an older line. */
-static void extend_back(struct feed_line *range, const struct feed_line *older)
+/* Return true if this kind of event may be hidden to make room for others. Client writes and the
+ * leader's commits stay visible because they explain the entries in the logs; the feed combines
+ * many of them into one line. */
+static bool can_be_hidden(uint32_t kind)
 {
-    if (range->count == 0) *range = *older;
-    else range->count += older->count;
-    range->first_ns = MIN_OF(range->first_ns, older->first_ns);
-    range->first_index = MIN_OF(range->first_index, older->first_index);
+    return feed_is_frequent(kind) && kind != TRACE_PROPOSED && kind != TRACE_COMMITTED;
+}
+
+/* Return true if a line only describes a minor step of an election or of replication. */
+static bool is_detail(const struct feed_line *line)
+{
+    uint32_t kind = line->event.kind;
+    return can_be_hidden(kind) || kind == TRACE_TERM_SEEN || kind == TRACE_VOTE_COUNTED ||
+           kind == TRACE_LEADER_KNOWN || kind == TRACE_BACKED_OFF ||
+           kind == TRACE_APPEND_REJECTED_TERM || kind == TRACE_APPEND_REJECTED_SHORT;
 }
 
 /* Combine the routine events of a busy cluster into one sentence. They are at the end of `lines`.
  * Return the number of combined lines, or 0 if there are so few events that each can be shown.
- * With `skips_lost`, lost messages do not split the range. */
+ * With `skips_details`, lost messages and log repairs do not split the range. */
 static uint32_t combine_routine(struct sentence *sentence, const struct feed_line *lines,
-                                uint32_t count, const struct entry_texts *texts, bool skips_lost)
+                                uint32_t count, const struct entry_texts *texts, bool skips_details)
 {
     struct out out = { sentence->text, sizeof(sentence->text), 0 };
     struct trace_event proposed = { 0 };
@@ -59,10 +67,11 @@ static uint32_t combine_routine(struct sentence *sentence, const struct feed_lin
     uint32_t combined = 0;
     for (; combined < count; combined++) {
         const struct feed_line *line = &lines[count - 1 - combined];
-        if (skips_lost && combined > 0 && trace_topic(line->event.kind) == TOPIC_DROP) continue;
+        if (skips_details && combined > 0 && is_detail(line) && !feed_is_routine(line->event.kind))
+            continue;
         if (!feed_is_routine(line->event.kind)) break;
         if (line->event.kind == TRACE_PROPOSED) proposed = line->event;
-        if (line->event.kind == TRACE_COMMITTED) extend_back(&commits, line);
+        if (line->event.kind == TRACE_COMMITTED) feed_extend_back(&commits, line);
         events += line->count;
         /* the sentence has the time of the newest line, so an old index would be misleading */
         if (line->event.time_ns + NS_PER_S < lines[count - 1].event.time_ns) continue;
@@ -107,28 +116,11 @@ static bool matches_filter(const struct sentence *sentence, const struct feed_li
     return filter_matches(filter, &(struct filtered_row){ all, kind, line->peers, line->others });
 }
 
-/* Return true if this kind of event may be hidden to make room for others. Client writes and the
- * leader's commits stay visible because they explain the entries in the logs; the feed combines
- * many of them into one line. */
-static bool can_be_hidden(uint32_t kind)
-{
-    return feed_is_frequent(kind) && kind != TRACE_PROPOSED && kind != TRACE_COMMITTED;
-}
-
 /* Return true if the pane shows only faults, elections, writes, commits and conflicts.
  * It does so next to another pane. If it is selected, it also lists the details. */
 static bool is_summary(const struct view *view)
 {
     return view->pane != PANE_EVENTS && view->filter[0] == L'\0';
-}
-
-/* Return true if a line only describes a minor step of an election or of replication. */
-static bool is_detail(const struct feed_line *line)
-{
-    uint32_t kind = line->event.kind;
-    return can_be_hidden(kind) || kind == TRACE_TERM_SEEN || kind == TRACE_VOTE_COUNTED ||
-           kind == TRACE_LEADER_KNOWN || kind == TRACE_BACKED_OFF ||
-           kind == TRACE_APPEND_REJECTED_TERM || kind == TRACE_APPEND_REJECTED_SHORT;
 }
 
 /* Return true if a line is hidden even if there is room. The header already shows the clock. */
@@ -294,7 +286,7 @@ static void collect_events(struct event_list *list, const struct area *area,
                     room_for_minor(model, view, area->rows) == area->rows;
     /* a user who goes from event to event must see the newest one */
     bool is_stepping = view->past ? !view->playback.on : model->cluster.page.holding != 0;
-    bool skips_lost = is_summary(view) && model->proof.count == 0;
+    bool skips_details = is_summary(view) && model->proof.count == 0;
     uint32_t skip = view->scroll_offset, combined;
     int kind_rows[TRACE_KIND_COUNT + 1] = { 0 }; /* number of rows used by each kind of event */
     list->count = list->rows = list->minor_rows = 0;
@@ -312,7 +304,7 @@ static void collect_events(struct event_list *list, const struct area *area,
         if (!filtered && *same_kind >= room_for_kind(view, line->event.kind, area->rows)) continue;
         uint32_t routine =
             filtered ? 0
-                     : combine_routine(sentence, model->feed.lines, i, model->texts, skips_lost);
+                     : combine_routine(sentence, model->feed.lines, i, model->texts, skips_details);
         bool is_quiet = minor && (is_detail(line) || is_part_of_split(line, &model->feed)),
              is_current = is_stepping && i == model->feed.count;
         combined = MAX_OF(routine, 1);

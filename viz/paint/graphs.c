@@ -112,7 +112,7 @@ static double position_of(enum series series, uint64_t value, uint64_t top)
     return log(fmax((double)value / LOG_BOTTOM_US, 1)) / log((double)top / LOG_BOTTOM_US);
 }
 
-/* Draw the values as a solid edge above a shaded area, on a faint baseline. A value above 0 is
+/* Draw the values as bars on a faint baseline. A value above 0 is
  * always visible. */
 static void paint_values(const struct area *plot, const struct graph *graph, uint64_t top)
 {
@@ -125,8 +125,7 @@ static void paint_values(const struct area *plot, const struct graph *graph, uin
         int height = MAX_OF((int)lround(position_of(graph->series, value, top) * full), value > 0);
         for (int y = plot->rows - 1; height > 0; y--, height -= EIGHTHS)
             put_char(plot, y, x, series_rows[graph->series].ink,
-                     height > EIGHTHS && !plot->theme->ascii ? L'░'
-                                                             : blocks[MIN_OF(height, EIGHTHS) - 1]);
+                     blocks[MIN_OF(height, EIGHTHS) - 1]);
     }
 }
 

@@ -14,7 +14,7 @@ struct header_field {
     enum ink ink;
     char text[SUMMARY_BYTES];
 };
-enum { FIELDS_MAX = SUMMARY_SENTENCES + 8, FIELD_GAP = 3, RANK_MAX = 12 };
+enum { FIELDS_MAX = SUMMARY_SENTENCES + 9, FIELD_GAP = 3, LAST_SENTENCE_RANK = 9, RANK_MAX = 12 };
 struct header {
     /* number of fields; the first `sentences` fields are on the left, and all others on the
      * right */
@@ -53,6 +53,16 @@ static void add_summary(struct header *header, const struct cluster_state *clust
     header->sentences = summary.count;
 }
 
+/* Add a sentence if the leader seems healthy, but its entries have been waiting for a while. */
+static void add_stall(struct header *header, const struct model *model)
+{
+    enum { STALL_S = 2 };
+    uint64_t seconds = numbers_stall_ns(&model->numbers, &model->cluster) / NS_PER_S;
+    if (seconds < STALL_S) return;
+    add(header, LAST_SENTENCE_RANK, INK_BAR_WARN, "No commit for %llu s.", U(seconds));
+    header->sentences++;
+}
+
 /* Add the speed of the clock, or of playback. */
 static void add_speed(struct header *header, const struct model *model, const struct view *view)
 {
@@ -74,7 +84,9 @@ static void add_load(struct header *header, const struct model *model)
 {
     char text[32];
     bool is_on = model->cluster.page.load_on != 0;
-    if (is_on) add(header, 3, INK_BAR, "load on");
+    uint64_t per_s = model->cluster.page.load_per_s;
+    if (is_on && per_s > 0) add(header, 3, INK_BAR, "load %s/s", text_count(per_s, text));
+    else if (is_on) add(header, 3, INK_BAR, "load on");
     if (!model_is_stopped(model) && (is_on || model->commits_per_s >= 2))
         add(header, 11, INK_BAR_QUIET, "%s commits/s",
             text_count((uint64_t)(model->commits_per_s + 0.5), text));
@@ -133,7 +145,6 @@ static int width_up_to(const struct header *header, int rank)
 static void add_time(struct header *header, const struct model *model, const struct view *view,
                      int columns)
 {
-    enum { LAST_SENTENCE_RANK = 9 };
     char text[64];
     text_time(model->cluster.time_ns, text);
     if (model->timeline.events > 0)
@@ -176,6 +187,7 @@ void paint_header(const struct area *area, const struct model *model, const stru
     put_fill(area, 0, 0, area->columns, INK_BAR, L' ');
     add_summary(&header, &model->cluster);
     bool in_lesson = view->strip.count > 0;
+    if (!in_lesson) add_stall(&header, model);
     if (strcmp(model->cluster.name, "main") != 0 && !in_lesson)
         add(&header, 12, INK_BAR_QUIET, "%.*s", 40, model->cluster.name);
     if (model->cluster.bug[0] != '\0') add(&header, 2, INK_BAR_WARN, "bug %s", model->cluster.bug);

@@ -25,12 +25,15 @@ uint64_t grid_focus(const struct model *model, const struct view *view)
     return model->proof.index <= model->cluster.log_end ? model->proof.index : 0;
 }
 
-/* Return true if entries arrive too fast to be followed. */
+/* Return true if entries arrive too fast to be followed. A fast load counts even while faults slow
+ * it down, so that the logs keep their layout. */
 bool log_is_under_load(const struct model *model, const struct view *view)
 {
     bool is_moving = view->past ? view->playback.on && view->playback.rate_ppm >= PPM
                                 : model->cluster.clock.rate_ppm >= PPM;
-    return is_moving && model->commits_per_s >= LOAD_PER_S;
+    const struct cluster_page *page = &model->cluster.page;
+    bool has_fast_load = page->load_on && (page->load_per_s == 0 || page->load_per_s >= LOAD_PER_S);
+    return is_moving && (has_fast_load || model->commits_per_s >= LOAD_PER_S);
 }
 
 bool grid_wants_bands(const struct model *model, const struct view *view)

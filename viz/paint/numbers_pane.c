@@ -96,8 +96,12 @@ static void paint_totals(struct rows *rows, const struct model *model, const str
     if (numbers_know_clients(numbers))
         paint_total(rows, "calls that failed",
                     text_short(numbers->errors + model->cluster.page.load.failures, text));
+    else if (numbers_lack_load(numbers) && model->past)
+        paint_total(rows, "calls that failed", "unknown");
+    /* a live load does not trace its calls */
+    bool omits_load = numbers->has_load && !numbers->has_load_calls;
     if (numbers->calls > 0)
-        paint_total(rows, "unanswered calls",
+        paint_total(rows, omits_load ? "your waiting calls" : "unanswered calls",
                     text_short(numbers->calls - MIN_OF(numbers->answers, numbers->calls), text));
     uint64_t lost = 0;
     for (uint32_t i = 0; i < numbers->open_calls; i++)

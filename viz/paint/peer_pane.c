@@ -208,11 +208,12 @@ static void paint_own_events(struct rows *rows, const struct model *model, uint3
     const struct feed *feed = &model->feed;
     uint32_t first = feed->count;
     const char *label = "events";
+    char time[32];
+    int time_width = (int)strlen(text_brief_time(model->cluster.time_ns, time));
     for (int room = MAX_OF(rows->area->rows - rows->y - 1, 1); first > 0 && room > 0;)
         room -= is_own_event(&feed->lines[--first], id);
     for (uint32_t i = first; i < feed->count; i++) {
         struct sentence sentence;
-        char time[32];
         if (!is_own_event(&feed->lines[i], id)) continue;
         struct feed_line own = feed->lines[i];
         own.count /= peer_count(own.peers);
@@ -220,7 +221,8 @@ static void paint_own_events(struct rows *rows, const struct model *model, uint3
         sentence_make(&sentence, &own, model);
         row_begin(rows, label);
         label = "";
-        row_add(rows, INK_QUIET, "%s  ", text_brief_time(feed_own_time(&own, id), time));
+        row_add(rows, INK_QUIET, "%*s  ", time_width,
+                text_brief_time(feed_own_time(&own, id), time));
         size_t width = (size_t)MAX_OF(rows->area->columns - rows->x - 1, 1);
         sentence_abbreviate(&sentence, width);
         sentence_shorten_text(sentence.text, sentence.kind, width);

@@ -1,0 +1,100 @@
+/* tests/viz_load_test.c - the dashboard describes a load, and says what it does not know. */
+#include <stdlib.h>
+#include <string.h>
+
+#include "base/trace_text.h"
+#include "tests/harness/frames.h"
+#include "tests/harness/group.h"
+#include "tests/harness/sandbox.h"
+#include "tests/harness/stories.h"
+#include "viz/view/past.h"
+#include "viz/view/playback.h"
+
+#define LOAD "at 500ms load put 200/s\n"
+#define SLIDER "drop 1% on all\nwait 100ms\ndrop 2% on all\nwait 100ms\ndrop 5% on all\n"
+
+static const struct frame_row {
+    const char *name, *faults, *keys;
+    const char *phrase, *wrong; /* the last frame must contain `phrase`, but not `wrong` */
+} frame_rows[] = {
+    { "the header reports a stall", "at 1s cut 2 3 4 > 1\npropose x\nwait 3500ms\n", "",
+      "No commit for 3 s.", "of 5 peers" },
+    { "an idle cluster has no stall", "at 1s propose x\nwait 5s\n", "", "5 of 5 peers",
+      "No commit" },
+    { "a leader waits for acknowledgments",
+      "at 1s drop 100% on 2 3 4 5 > 1\npropose x\nwait 100ms\n", "", "5 peers, unacked",
+      "No commit" },
+    { "log repairs do not split the commits", LOAD "at 1s drop 20% on 1 > 2\nwait 20s\n", "",
+      " in 20.0 s", "from clients" },
+    { "a slider counts as one change", LOAD "at 12s " SLIDER "wait 3s\n", "\xf8",
+      "since drop 5% on all:", "drop, drop" },
+};
+
+static char *last_frame(struct replay *replay, const char *keys)
+{
+    past_show(replay->view, replay->recording, recording_end(replay->recording) - 1);
+    past_timeline(replay->recording, NS_PER_S, &replay->model->timeline);
+    playback_show(replay->view, replay->model);
+    /* like a live dashboard, the feed has seen every event */
+    struct trace_event event;
+    replay->model->feed.count = 0;
+    for (uint64_t at = 0; recording_event(replay->recording, at, &event); at++)
+        if (!trace_is_message(event.kind)) feed_add(&replay->model->feed, &event);
+    type_keys(replay->view, replay->model, keys);
+    return frame_text(replay->model, replay->view, 160, 50);
+}
+
+static void frame_has_phrase(void **state)
+{
+    const struct frame_row *row = *state;
+    struct replay replay = replay_open(record_faults(row->faults));
+    char *text = last_frame(&replay, row->keys);
+    assert_contains(text, row->phrase);
+    if (strstr(text, row->wrong) != NULL) fail_msg("'%s' in:\n%s", row->wrong, text);
+    free(text);
+    replay_close(&replay);
+}
+
+/* A live load traces its start, but not its calls. */
+static void failures_of_an_unrecorded_load_are_unknown(void **state)
+{
+    UNUSED(state);
+    static const struct {
+        uint16_t kind;
+        const char *command;
+    } events[] = { { TRACE_CALLED, "put x 1" }, { TRACE_INJECTED, "load 50/s" } };
+    struct replay replay = replay_open(record_faults("wait 1s\n"));
+    for (size_t i = 0; i < COUNT(events); i++) {
+        struct trace_event event = { .time_ns = 2 * NS_PER_S, .kind = events[i].kind };
+        trace_event_set_command(&event, events[i].command);
+        recording_add(replay.recording, &event, event.time_ns);
+    }
+    char *text = last_frame(&replay, "\xf8");
+    assert_phrases(text, (const char *[]){ "slowest commit", "calls that failed", "unknown",
+                                           "your waiting calls", NULL });
+    free(text);
+    replay_close(&replay);
+}
+
+static void stalled_load_keeps_the_layout_of_the_logs(void **state)
+{
+    UNUSED(state);
+    struct replay replay = replay_open(record_faults("wait 1s\n"));
+    struct cluster_page *page = &replay.model->cluster.page;
+    *page = (struct cluster_page){ .load_on = 1, .load_per_s = 200 };
+    assert_true(log_is_under_load(replay.model, replay.view));
+    page->load_per_s = 1;
+    assert_false(log_is_under_load(replay.model, replay.view));
+    replay_close(&replay);
+}
+
+int main(void)
+{
+    frames_open();
+    GROUP_ROWS(frame_rows, name, frame_has_phrase);
+    GROUP_TEST(failures_of_an_unrecorded_load_are_unknown);
+    GROUP_TEST(stalled_load_keeps_the_layout_of_the_logs);
+    int failures = group_run("load");
+    frames_close();
+    return failures;
+}
