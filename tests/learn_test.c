@@ -180,6 +180,7 @@ static void read_log(const char *frame, uint32_t id, char log[COLUMNS])
     if (line == NULL) return;
     while (line[-1] != '\n') line--;
     size_t column = strcspn(line, "0123456789") - 2; /* the first cell may begin with a bracket */
+    if (strstr(line, "index 1 ") != NULL) column -= strlen("index ");
     do line = strchr(line + 1, '\n');
     while (line != NULL && (line[1] == '\n' || memmem(line, 6, label, 2) == NULL));
     if (line++ == NULL) return;
@@ -446,20 +447,20 @@ static void a_reader_can_finish_a_lesson(void **state)
     leave_page(&terminal, "\r", "over", 7); /* Enter starts the second part */
     await_page(&terminal, "waits", 1, "with the correct rule");
     /* Backspace shows the last page of the first part, and the cluster as it was then */
-    await_text(&terminal, "8/15");
+    await_text(&terminal, "8/16");
     type(&terminal, "\x7f");
-    await_text(&terminal, "7/15");
+    await_text(&terminal, "7/16");
     await_text(&terminal, "UNSAFE: early commit");
     assert_true(shows_page(&terminal, "waits", 1, "with the correct rule"));
     terminal.length = 0; /* it may still contain page 8 */
     type(&terminal, "\r");
-    await_text(&terminal, "8/15");
+    await_text(&terminal, "8/16");
     terminal.length = 0; /* it may also contain a late redraw of page 7 */
-    await_text(&terminal, "8/15");
+    await_text(&terminal, "8/16");
     assert_null(strstr(terminal.output, "UNSAFE"));
     json_decref(terminal_ask(&terminal, "next back\n")); /* restart the first part */
     await_page(&terminal, "waits", 1, "it is a bug");
-    await_text(&terminal, "1/15");
+    await_text(&terminal, "1/16");
     terminal.length = 0;
     type(&terminal, "q");
     assert_int_equal(terminal_close(&terminal), 0);

@@ -160,7 +160,7 @@ static void repair_shows_the_rejection_and_the_next_probe(void **state)
         char *frame = frame_text(model, view, 80, 24);
         assert_non_null(strstr(frame, "only the leader and peer 7"));
         assert_non_null(strstr(
-            frame, "7 to 1  no, I have term 3 from entry 7   1 to 7  is entry 6 of term 5?"));
+            frame, "peer 7:  no, I have term 3 from entry 7   peer 1:  is entry 6 of term 5?"));
         assert_non_null(strstr(frame, "  term 5? "));
         assert_null(strchr(frame, '[')); /* Figure 7 does not show commits */
         free(frame);

@@ -281,9 +281,9 @@ static void short_isolation_also_deposes_the_leader(void **state)
         assert_int_equal(sentence_latest_deposition(&model->feed) != NULL, is_healed);
         struct sentence sentence;
         sentence_make(&sentence, sentence_latest_line(&model->feed), model);
-        assert_string_equal(strchr(sentence.text, ':'),
-                            is_healed ? ": won with 3 votes; its higher term deposed leader 1"
-                                      : ": first to get the 3 votes needed");
+        assert_string_equal(strchr(sentence.text, ':'), is_healed
+                                                            ? ": its higher term deposed leader 1"
+                                                            : ": first to get the 3 votes needed");
         free(model);
     }
 }

@@ -465,7 +465,7 @@ static void latest_event_offers_the_explanation(void **state)
     model->cluster.time_ns = 4 * NS_PER_S;
     struct view *view = new_view(model, true);
     char *text = frame_text(model, view, 80, 24);
-    assert_non_null(strstr(text, "leader of term 14: 3 votes; 5's term deposed leader 1"));
+    assert_non_null(strstr(text, "leader of term 14: 5's higher term deposed leader 1"));
     assert_non_null(strstr(text, " v explain why leader 1 stepped down"));
     free(text);
     model->cluster.time_ns = 20 * NS_PER_S;

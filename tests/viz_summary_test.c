@@ -256,7 +256,7 @@ static const struct summary_row {
     { "a leader that was replaced", old_leader_cut_off,
       "Peer 4 leads term 5. Peer 2 thinks it leads term 4.", 2, "stale leader" },
     { "a leader that was replaced by a peer that has died", new_leader_dead,
-      "No leader has a majority. Peer 4 is dead. Peer 2 thinks it leads.", 2, "stale leader" },
+      "Term 5 has no leader. Peer 4 is dead. Peer 2 thinks it leads.", 2, "stale leader" },
     { "a leader that was replaced, but all peers in the newer term are dead",
       all_peers_in_new_term_dead,
       "No leader: only 2 of 5 peers are working. Peers 3, 4 and 5 are dead. Peer 2 thinks it "
@@ -265,7 +265,8 @@ static const struct summary_row {
     { "a leader with a majority, and a peer in a newer term", follower_in_new_term,
       "Peer 2 leads term 4.", 2, "leader" },
     { "a partition", partition,
-      "Peer 4 leads term 5. Partition: 1 2 | 3 4 5. Peer 2 thinks it leads.", 2, "stale leader" },
+      "Peer 4 leads term 5. Peer 2 thinks it leads term 4. Partition: 1 2 | 3 4 5.", 2,
+      "stale leader" },
     { "a paused leader", leader_paused, "Peer 2 leads term 4, but is paused.", 2, "paused leader" },
     { "a candidate while the leader is paused", candidate_for_paused_leader,
       "Peer 2 leads term 4, but is paused. Peer 3 asks for votes in term 5.", 3, "candidate" },

@@ -213,7 +213,8 @@ static void describe_leader(struct summary *summary, const struct cluster_state 
         out_add(&out, "No leader: only %u of %u peers are working.", peer_count(working),
                 state->peers);
     else if (split) out_add(&out, "No leader: no majority can communicate.");
-    else if (summary_leaders(state) != 0) out_add(&out, "No leader has a majority.");
+    else if (summary_leaders(state) != 0)
+        out_add(&out, "Term %" PRIu64 " has no leader.", state->term);
     else if (state->term == 0) out_add(&out, "There is no leader yet.");
     else if (state->leaderless_ns < NS_PER_S / 20) out_add(&out, "There is no leader.");
     else out_add(&out, "No leader for %.1f s.", (double)state->leaderless_ns / (double)NS_PER_S);
@@ -452,7 +453,6 @@ void summary_write(const struct cluster_state *state, struct summary *summary)
     summary->count = 0;
     describe_election(summary, state, working, waiting);
     describe(summary, dead, "is dead", "are dead");
-    if (!describe_partition(summary, state)) describe_cut_off(summary, state, cut);
     stale &= ~summary_rival_leaders(state);
     uint32_t first = stale != 0 ? (uint32_t)__builtin_ctzll(stale) : 0;
     uint64_t term = state->peer[first].page.term;
@@ -460,6 +460,8 @@ void summary_write(const struct cluster_state *state, struct summary *summary)
         snprintf(still_leads, sizeof(still_leads), "thinks it leads");
     else snprintf(still_leads, sizeof(still_leads), "thinks it leads term %" PRIu64, term);
     describe(summary, stale, still_leads, "think they lead");
+    /* the diagram already shows a partition, so a second leader gets the room first */
+    if (!describe_partition(summary, state)) describe_cut_off(summary, state, cut);
     describe(summary, failing, "cannot write to its disk", "cannot write to their disks");
     describe(summary, paused, "is paused", "are paused");
     describe(summary, slow, "has a slow disk", "have slow disks");

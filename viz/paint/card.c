@@ -291,13 +291,28 @@ static bool paint_last_timer(const struct card *card, const struct area *body)
     return true;
 }
 
+/* Draw a candidate's votes in row y, each after its voter's number. Return false if they don't
+ * fit. */
+static bool paint_numbered_votes(const struct card *card, const struct area *body, int y)
+{
+    enum { PITCH = 3 };
+    int peers = (int)card->model->cluster.peers;
+    if (PITCH * peers - 1 > body->columns || !card_shows_votes(card->model, card->view, card->id))
+        return false;
+    struct area row = area_part(body, y, -1, 1, body->columns + 2); /* interrupt an outline */
+    for (int i = 0; i < peers; i++) put_text(&row, 0, PITCH * i, INK_QUIET, " %d  ", i + 1);
+    put_votes(body, y, 1, body->columns, card->model, card->id, PITCH);
+    int invalid = (int)highlight_invalid_voter(card->view, card->model, card->id);
+    if (invalid != 0) put_glyph(body, y, 1 + PITCH * (invalid - 1), INK_BAD, GLYPH_VOTE_INVALID);
+    return true;
+}
+
 static void paint_small_body(const struct card *card, const struct area *body)
 {
     int x = paint_term(card, body, 1) + 1;
-    /* in big type, a candidate's timer stays in the same row as the other timers */
-    if (body->is_big && card->label[0] == '\0' &&
-        card->model->cluster.peer[card->id].page.role == CANDIDATE &&
-        paint_votes(card, body, 2, 0)) {
+    /* if possible, a candidate's timer stays in the same row as the other timers */
+    if (card->label[0] == '\0' && card->model->cluster.peer[card->id].page.role == CANDIDATE &&
+        (body->is_big ? paint_votes(card, body, 2, 0) : paint_numbered_votes(card, body, 2))) {
         paint_timer(card, body, 1, x);
         return;
     }
@@ -369,7 +384,7 @@ static void paint_vote_count(const struct card *card, const struct area *body, i
     struct area row = area_part(body, y, -1, 1, body->columns + 1 + PADDING);
     if (votes >= needed || has_room_after_votes(card, body->columns, (int)strlen("needs 3")))
         return;
-    if (row.columns >= (int)strlen(" 2 votes, needs 3"))
+    if (row.columns > (int)strlen(" 2 votes, needs 3"))
         put_if_fits(&row, 0, 0, INK_PLAIN, " %u vote%s, needs %u", votes, votes == 1 ? "" : "s",
                     needed);
     else put_if_fits(&row, 0, 0, INK_PLAIN, " has %u, needs %u", votes, needed);

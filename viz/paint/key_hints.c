@@ -339,6 +339,19 @@ static void add_playback_keys(struct key_bar *bar)
     add_keys(bar, "fz/");
 }
 
+/* Big type hides the tabs, so name the key that switches between the diagram and the logs. */
+static void add_big_type_keys(struct key_bar *bar)
+{
+    const struct view *view = bar->view;
+    bool can_switch = !strip_is_active(view) && view->playback.explanation.count == 0;
+    add_view_key(bar, VIEW_BIG_TYPE, can_switch ? "small" : "small type");
+    if (!can_switch) return;
+    enum pane other = view->pane == PANE_LOG ? PANE_CLUSTER : PANE_LOG;
+    char key[8];
+    snprintf(key, sizeof(key), "F%u", pane_rows[other].function_key);
+    add_hint(bar, key, other == PANE_LOG ? "logs" : "peers", (struct hit){ HIT_PANE, other, 0 });
+}
+
 void paint_keys(const struct layout *layout, const struct model *model, const struct view *view)
 {
     struct key_bar bar = { .model = model, .view = view };
@@ -354,7 +367,7 @@ void paint_keys(const struct layout *layout, const struct model *model, const st
     row.columns -= QUIT_COLUMNS;
     bar.x = 1;
     add_keys(&bar, "?");
-    if (view->big_type) add_view_key(&bar, VIEW_BIG_TYPE, "small type");
+    if (view->big_type) add_big_type_keys(&bar);
     if (is_playback) {
         add_playback_keys(&bar);
         if (is_wide) add_right_keys(&bar, false);

@@ -42,6 +42,7 @@ struct grid {
     bool is_tall;                /* half blocks extend cells into the rows above and below */
     bool has_two_rows;           /* a cell has a second row, for its command */
     bool names_terms;            /* a cell says "term 4" or "t4" instead of "4" */
+    bool marks_indexes;          /* indexes read "#1", because the peers have only numbers */
     bool has_bands;              /* each column shows a whole term */
     bool is_mixed;               /* the column for the oldest entries spans several terms */
     uint32_t seen;               /* one bit for each value of enum content that has been drawn */
@@ -66,8 +67,9 @@ void grid_choose_columns(struct grid *grid, const struct area *area, const struc
                          const struct view *view, int x, uint64_t end, uint64_t newest);
 /* Return true if an index is in the column for the oldest entries. */
 bool grid_is_collapsed(const struct grid *grid, uint64_t index);
-/* Return the number of columns from the left edge of a cell to the end of the index above it. */
-int grid_index_end(const struct grid *grid, uint64_t index);
+/* Draw an index in row 0, above the cell that begins at column x. */
+void grid_put_index(const struct area *area, int x, enum ink ink, const struct grid *grid,
+                    uint64_t index);
 /* Draw the index of each column in the first row. */
 void grid_paint_indexes(const struct area *area, const struct grid *grid, const struct model *model,
                         const struct view *view);

@@ -178,11 +178,13 @@ static int paint_legend(const struct layout *layout, int x, uint32_t seen, enum 
     return begin;
 }
 
-int grid_index_end(const struct grid *grid, uint64_t index)
+void grid_put_index(const struct area *area, int x, enum ink ink, const struct grid *grid,
+                    uint64_t index)
 {
     int width = grid->entry_width - grid->gap, digits = grid_digits(index);
-    if (grid->names_terms) return MIN_OF(1 + digits, width);
-    return MAX_OF(width / 2 + 1, MIN_OF(digits, width - 1));
+    if (grid->marks_indexes) put_text(area, 0, x + 1, ink, "#%" PRIu64, index);
+    else if (grid->names_terms) put_number(area, 0, x, ink, MIN_OF(1 + digits, width), index);
+    else put_number(area, 0, x, ink, MAX_OF(width / 2 + 1, MIN_OF(digits, width - 1)), index);
 }
 
 /* Draw the range of each term, such as "1..709". If it is too long, omit its first index. */
@@ -212,8 +214,7 @@ void grid_paint_indexes(const struct area *area, const struct grid *grid, const 
             put_fill(area, 0, slot->x, slot->width - grid->gap, ink, L' ');
         }
         if (slot->width < grid->entry_width) continue; /* the oldest entries */
-        if (slot->first == slot->last)
-            put_number(area, 0, slot->x, ink, grid_index_end(grid, slot->last), slot->last);
+        if (slot->first == slot->last) grid_put_index(area, slot->x, ink, grid, slot->last);
         else put_text(area, 0, slot->x, ink, "%" PRIu64 "..%" PRIu64, slot->first, slot->last);
     }
 }

@@ -70,11 +70,11 @@
     X(TERM_5, 176, -1, 90, -1, 0, COLOR_CYAN, -1, 0, 0)                                            \
     X(COMMITTED_0, 16, 110, 16, 110, A_BOLD, COLOR_WHITE, COLOR_BLUE, 0, A_REVERSE)                \
     X(COMMITTED_1, 16, 175, 16, 218, A_BOLD, COLOR_BLACK, COLOR_WHITE, 0, A_REVERSE)               \
-    X(COMMITTED_2, 16, 66, 16, 66, A_BOLD, COLOR_BLACK, COLOR_CYAN, 0, A_REVERSE)                  \
+    X(COMMITTED_2, 16, 66, 16, 159, A_BOLD, COLOR_BLACK, COLOR_CYAN, 0, A_REVERSE)                 \
     X(COMMITTED_3, 231, 61, 231, 61, A_BOLD, COLOR_WHITE, COLOR_BLUE, 0, A_REVERSE)                \
     X(COMMITTED_4, 16, 144, 16, 187, A_BOLD, COLOR_BLACK, COLOR_WHITE, 0, A_REVERSE)               \
     X(COMMITTED_5, 231, 96, 231, 96, A_BOLD, COLOR_BLACK, COLOR_CYAN, 0, A_REVERSE)                \
-    X(COMMITTED_6, 16, 195, 16, 159, A_BOLD, COLOR_BLACK, COLOR_WHITE, 0, A_REVERSE)               \
+    X(COMMITTED_6, 16, 195, 16, 66, A_BOLD, COLOR_BLACK, COLOR_WHITE, 0, A_REVERSE)                \
     X(COMMITTED_7, 231, 23, 231, 23, A_BOLD, COLOR_WHITE, COLOR_BLUE, 0, A_REVERSE)                \
     X(PENDING_0, 110, 236, 25, 254, A_BOLD, COLOR_BLUE, -1, A_BOLD, 0)                             \
     X(PENDING_1, 175, 236, 125, 254, A_BOLD, -1, -1, 0, 0)                                         \

@@ -135,7 +135,6 @@ static void explain_election(struct out *out, const struct feed *feed,
     out->length = (size_t)(end + 2 - out->text);
     if (step_down != NULL) {
         uint32_t deposer = feed_deposer(feed, step_down);
-        out_add(out, "won with %llu votes; ", U(event->votes));
         if (deposer == event->self) out_add(out, "its");
         else out_add(out, "%u's", deposer);
         out_add(out, " higher term deposed leader %u", step_down->self);
@@ -294,7 +293,6 @@ void sentence_abbreviate(struct sentence *sentence, size_t width)
     } rows[] = { { "vote request from", "candidate", false },
                  { "vote requests from", "candidates", false },
                  { "already voted for", "voted for", false },
-                 { ": won with ", ": ", false },
                  { "higher term deposed", "term deposed", false },
                  { ": conflict with leader", ": conflict", true },
                  { ": conflict", "", true },

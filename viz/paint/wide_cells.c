@@ -213,6 +213,7 @@ static void paint_entry(const struct area *cell, const struct cells *cells,
         wide_cell_fill(cell, ink, alone);
         wide_cell_center(&above, ink, text);
     } else if (is_filled) wide_cell_fill(cell, ink, text);
+    else if (cell->rows == 1) wide_cell_fill(cell, ink_of_pending(model, term), text);
     else if (outline > 0 && beside == NULL && alone != NULL) {
         struct area edge = area_part(cell, 0, 0, 1, cell->columns);
         put_hollow(cell, ink, alone);

@@ -57,17 +57,19 @@ static void paint_log(const struct area *row, const struct cells *cells, const s
 /* Choose the newest indexes that fit, and draw them in row y, unless y is negative. */
 static void paint_indexes(const struct area *area, int y, struct cells *cells, uint64_t log_end)
 {
-    char text[24];
+    char text[32];
     struct area titles = area_part(area, y, 0, y >= 0, area->columns);
     uint64_t count = (uint64_t)(MAX_OF(area->columns - cells->left, 0) / cells->width);
     cells->first = log_end > count ? log_end - count + 1 : 1;
     if (cells->named != 0 && cells->named <= cells->first)
         cells->first = MAX_OF(cells->named - 1, 1);
-    put_text(&titles, 0, MAX_OF(cells->left - LEFT + 1, 0), INK_TITLE, "index");
+    /* above a column of terms, the word "index" would seem to be that column's title */
+    bool is_wordy = cells->left == LEFT + STATE_COLUMNS && cells->width > (int)strlen("index 1");
+    if (!is_wordy) put_text(&titles, 0, MAX_OF(cells->left - LEFT + 1, 0), INK_TITLE, "index");
     if (log_end == 0) put_text(&titles, 0, cells->left + 1, INK_QUIET, "(no entries)");
     for (uint64_t index = cells->first; index <= log_end; index++) {
         struct area cell = wide_cell_of(&titles, cells, index);
-        snprintf(text, sizeof(text), "%" PRIu64, index);
+        snprintf(text, sizeof(text), "%s%" PRIu64, is_wordy ? "index " : "", index);
         if ((int)strlen(text) > cell.columns)
             put_number(&cell, 0, 0, INK_STRONG, cell.columns, index);
         else if (index == cells->named) wide_cell_fill(&cell, INK_BADGE, text);
@@ -106,7 +108,7 @@ static void paint_repair(const struct area *row, const struct area *marks,
     for (uint32_t i = 0, x = 1; i < repair.count; i++) {
         const struct repair_line *line = &repair.line[i];
         int end = put_text(row, 0, (int)x, line->is_rejection ? INK_BADGE_DEAD : INK_CAPTION,
-                           " %u to %u ", line->from, line->to);
+                           " peer %u: ", line->from);
         x = (uint32_t)put_text(row, 0, end, line->is_rejection ? INK_BAD : INK_STRONG, " %s  ",
                                line->text);
     }
