@@ -167,6 +167,21 @@ static void one_press_continues_with_or_without_a_prediction(void **state)
     }
 }
 
+/* A second Enter would skip the answer if it arrived at that moment. */
+static void running_lesson_does_not_ask_again(void **state)
+{
+    UNUSED(state);
+    struct model *model = scene_steady();
+    struct view *view = new_view(model, false);
+    add_page(view, model, "How many? | one | *two");
+    model->lesson.state = LESSON_RUNS;
+    strip_update(view, model);
+    assert_true(shows(model, view, "Your prediction:"));
+    assert_false(shows(model, view, "shows answer"));
+    free(view);
+    free(model);
+}
+
 static void left_and_right_turn_pages_after_a_prediction(void **state)
 {
     UNUSED(state);
@@ -461,6 +476,7 @@ int main(void)
         cmocka_unit_test(big_type_does_not_invert_the_text),
         cmocka_unit_test(one_press_continues_with_or_without_a_prediction),
         cmocka_unit_test(left_and_right_turn_pages_after_a_prediction),
+        cmocka_unit_test(running_lesson_does_not_ask_again),
         cmocka_unit_test(prediction_does_not_offer_the_arrows_in_another_pane),
         cmocka_unit_test(arrows_choose_and_a_replay_keeps_the_choice),
         cmocka_unit_test(only_the_opening_page_offers_the_other_lessons),

@@ -340,7 +340,7 @@ static void many_candidates_show_the_messages_of_one(void **state)
     model = scene_led_by(1, 3);
     for (uint32_t id = 1; id <= 3; id++) model->cluster.peer[id].page.role = CANDIDATE;
     send_vote_request(model, 1);
-    assert_shows(model, "'s requests", false);
+    assert_shows(model, "only peer 1's requests", true); /* six labels would be unreadable */
     free(model);
 }
 

@@ -202,7 +202,7 @@ static const struct fault_row {
     { "the sliders say which links the keys change",
       delay_one_link,
       "\xfa",
-      { "keys ( and ) change loss on all links", "" } },
+      { "keys ( and ) change drop rate on all links", "" } },
     { "the matrix shows a range of delays", delay_by_a_range, "\xf4", { " 100-200ms", "" } },
     { "graphs show the current value and a scale",
       commit_steadily,

@@ -26,6 +26,8 @@ static const struct frame_row {
       "No commit" },
     { "log repairs do not split the commits", LOAD "at 1s drop 20% on 1 > 2\nwait 20s\n", "",
       " in 20.0 s", "from clients" },
+    { "a delay discards the old latencies", "at 1s heal\nwait 1s\ndelay 50ms\nwait 1s\n", "\xf8",
+      "send to receive            -", "since 00" },
     { "a slider counts as one change", LOAD "at 12s " SLIDER "wait 3s\n", "\xf8",
       "since drop 5% on all:", "drop, drop" },
 };
@@ -71,7 +73,7 @@ static void failures_of_an_unrecorded_load_are_unknown(void **state)
     }
     char *text = last_frame(&replay, "\xf8");
     assert_phrases(text, (const char *[]){ "slowest commit", "calls that failed", "unknown",
-                                           "your waiting calls", NULL });
+                                           "yours, unanswered", NULL });
     free(text);
     replay_close(&replay);
 }
@@ -88,12 +90,29 @@ static void stalled_load_keeps_the_layout_of_the_logs(void **state)
     replay_close(&replay);
 }
 
+static void recording_without_its_start_says_so(void **state)
+{
+    UNUSED(state);
+    struct recording *whole = record_faults(LOAD "wait 5s\n");
+    struct replay replay = replay_open(recording_new(recording_get_header(whole), 1, 0));
+    struct trace_event event;
+    for (uint64_t at = 0; recording_event(whole, at, &event); at++)
+        recording_add(replay.recording, &event, event.time_ns);
+    char *text = last_frame(&replay, "\xf8");
+    assert_phrases(text,
+                   (const char *[]){ "since 00:0", "elections won", "sent in whole run", NULL });
+    free(text);
+    recording_free(whole);
+    replay_close(&replay);
+}
+
 int main(void)
 {
     frames_open();
     GROUP_ROWS(frame_rows, name, frame_has_phrase);
     GROUP_TEST(failures_of_an_unrecorded_load_are_unknown);
     GROUP_TEST(stalled_load_keeps_the_layout_of_the_logs);
+    GROUP_TEST(recording_without_its_start_says_so);
     int failures = group_run("load");
     frames_close();
     return failures;

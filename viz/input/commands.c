@@ -34,8 +34,13 @@ static void save(struct view *view, const struct model *model, const char *line)
     } else if (recording_save(model->recording, path) != ERR_OK)
         view_show_message(view, false, err_context());
     else {
-        snprintf(text, sizeof(text),
-                 "saved; open it with: ringside play %s (:save run.html writes a web page)", path);
+        if (recording_first(model->recording) > 0)
+            snprintf(text, sizeof(text),
+                     "saved only the last part of the run; open it with: ringside play %s", path);
+        else
+            snprintf(text, sizeof(text),
+                     "saved; open it with: ringside play %s (:save run.html writes a web page)",
+                     path);
         view_show_message(view, true, text);
         snprintf(view->saved, sizeof(view->saved), "%s", path);
     }
@@ -138,7 +143,7 @@ void commands_track_election(struct view *view, const struct model *model)
         view_show_message(view, true, split);
         view->message_topic = ABOUT_SPLIT_VOTE;
     }
-    /* v always explains the newest election */
+    /* in the live view, v explains only the newest election */
     if (is_replaced && (topic == ABOUT_TIMEOUT || topic == ABOUT_SPLIT_VOTE))
         view->message[0] = L'\0';
     if (topic == ABOUT_DUE_ELECTION && model->recording != NULL &&

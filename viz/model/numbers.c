@@ -408,6 +408,8 @@ void numbers_event(struct numbers *numbers, const struct trace_event *event,
     case TRACE_RULE: /* old samples would hide the effect of the new rule */
         numbers->delayed.count = 0;
         if (event->to > PEER_MAX) break;
+        if (link_rule_max_delay_ns(&after->link[event->other][event->to].rule) > 0)
+            numbers->delivery.count = 0;
         numbers->changed_ns[event->to] = event->time_ns;
         memset(numbers->delivery_buckets[event->other][event->to], 0,
                sizeof(numbers->delivery_buckets[0][0]));

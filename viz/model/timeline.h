@@ -71,7 +71,8 @@ enum timeline_mark timeline_mark_of(const struct trace_event *event);
 void timeline_event(struct timeline *timeline, const struct trace_event *event);
 /* Say whether the timeouts that a command has forced in the current election split the vote. */
 void timeline_set_split_vote(struct timeline *timeline, bool is_split);
-/* Add later faults to `faults` (TL2). "kill 1" and "kill 3" become one fault, and so do "drop" and "drop". */
+/* Add later faults to `faults` (TL2). "kill 1" and "kill 3" become one fault, and so do repeated
+ * commands on links. */
 void timeline_add_faults(struct timeline_faults *faults, const struct timeline_faults *later);
 
 #endif

@@ -231,7 +231,7 @@ void diagram_add_wires(struct diagram *diagram, uint32_t a, peer_set others)
 
 /* If too many peers are active, return the one whose requests are shown: the candidate that the
  * current step explains, or the selected peer, or else the first candidate. Return 0 to
- * show all requests. All are shown if there are few wires (three peers, or a partition), and at a
+ * show all requests. All are shown in a partition, which has few wires, and at a
  * recorded event, which may concern any peer. */
 static uint32_t find_focus(const struct diagram *diagram)
 {
@@ -248,7 +248,7 @@ static uint32_t find_focus(const struct diagram *diagram)
         if (model->cluster.peer[id].page.role == CANDIDATE && (focus == 0 || id == wanted))
             focus = id;
     }
-    if (active <= ACTIVE_MAX || model->cluster.peers <= 3 || diagram->placement.sides > 1) return 0;
+    if (active <= ACTIVE_MAX || diagram->placement.sides > 1) return 0;
     return model->past && model->play_ppm == 0 && focus != candidate ? 0 : focus;
 }
 
@@ -291,7 +291,8 @@ void diagram_add_links(struct diagram *diagram)
         add_wires_of(diagram, cluster->leader);
     for (uint32_t id = 1; id <= cluster->peers; id++) {
         bool has_focus = diagram->focus == id && diagram_shows_focus(diagram);
-        if (is_active(diagram, id) && (diagram->focus == 0 || has_focus)) add_wires_of(diagram, id);
+        bool has_room = diagram->focus == 0 || cluster->peers <= 3; /* three wires never cross */
+        if (is_active(diagram, id) && (has_room || has_focus)) add_wires_of(diagram, id);
         if (diagram->focus != 0 && shown_vote(diagram, id) != 0)
             diagram_add_wires(diagram, id, peer_bit(shown_vote(diagram, id)));
     }

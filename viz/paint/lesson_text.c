@@ -54,6 +54,13 @@ static const char *choice_keys(const struct view *view)
     return strip_uses_arrows(view) ? "Up/Down to choose" : "a to choose";
 }
 
+/* Return true if the page asks for a prediction, and the lesson is not on its way to the answer. */
+static bool wants_prediction(const struct view *view)
+{
+    return strip_choice_count(view) > 0 &&
+           (view->strip.back > 0 || view->strip.lesson.state != LESSON_RUNS);
+}
+
 /* Draw the lesson's title on the left, and the keys on the right. */
 static void paint_title(const struct area *area, const struct view *view)
 {
@@ -66,9 +73,9 @@ static void paint_title(const struct area *area, const struct view *view)
     bool forward = strip->back > 0 || view->past,
          has_previous = strip->back + 1 < strip->count || page->page > 1;
     const wchar_t *enter = strip_uses_enter(view) ? L"Enter" : L"n";
-    const char *word = forward                         ? "forward"
-                       : strip_choice_count(view) == 0 ? strip->lesson.enter
-                                                       : "shows answer";
+    const char *word = forward                   ? "forward"
+                       : !wants_prediction(view) ? strip->lesson.enter
+                                                 : "shows answer";
     int keys = (int)(wcslen(enter) + strlen(word) + strlen("   b big type "));
     put_fill(area, 0, 0, area->columns, INK_BAR, L' ');
     int x = put_text(area, 0, 1, INK_BAR_STRONG, "lesson %u: %.*s", (unsigned)page->number,
@@ -100,7 +107,8 @@ static void paint_choices(const struct area *area, int y, const struct view *vie
 {
     const struct strip_page *shown = strip_shown(&view->strip);
     int left = margin_of(view, area->columns);
-    int x = put_text(area, y, left - 1, INK_KEY, " %s:", choice_keys(view));
+    int x = put_text(area, y, left - 1, INK_KEY,
+                     " %s:", wants_prediction(view) ? choice_keys(view) : "Your prediction");
     put_hit(area, y, left, 1, x - left, (struct hit){ HIT_KEY, 'a', 0 });
     for (uint32_t choice = 1; choice <= strip_choice_count(view); choice++) {
         bool is_chosen = choice == shown->choice;
@@ -129,17 +137,18 @@ static void paint_answer(const struct area *area, const struct view *view)
     const char *answer = previous->page.choices[previous->page.right_choice - 1];
     char sentence[sizeof(previous->page.text)];
     int x = margin_of(view, area->columns);
+    bool is_wrong = previous->choice != 0 && previous->choice != previous->page.right_choice;
+    const char *chosen = is_wrong ? previous->page.choices[previous->choice - 1] : "";
+    size_t length = strlen(" Not quite.  Answer: .") + strlen(answer) +
+                    (is_wrong ? strlen(" You chose: .") + strlen(chosen) : 0);
     copy_last_sentence(sentence, previous->page.text);
-    if (x + (int)(strlen(sentence) + strlen(" Not quite.  Answer: .") + strlen(answer)) <
-        area->columns)
+    if (x + (int)(strlen(sentence) + length) < area->columns)
         x = put_text(area, 1, x, INK_QUIET, "%s ", sentence);
     if (previous->choice == previous->page.right_choice)
         x = put_text(area, 1, x, INK_GOOD, "Right!") + 2;
     else if (previous->choice != 0) x = put_text(area, 1, x, INK_WARN, "Not quite.") + 2;
     x = put_text(area, 1, x, INK_STRONG, "Answer: %s. ", answer);
-    if (previous->choice != 0 && previous->choice != previous->page.right_choice)
-        put_if_fits(area, 1, x, INK_QUIET, "You chose: %s.",
-                    previous->page.choices[previous->choice - 1]);
+    if (is_wrong) put_if_fits(area, 1, x, INK_QUIET, "You chose: %s.", chosen);
 }
 
 /* Return true if the reader sees the first page of the first lesson in a terminal. */

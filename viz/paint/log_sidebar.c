@@ -255,7 +255,7 @@ static bool shows_noop(const struct grid *grid, const struct model *model)
 
 /* Explain the most important symbol in a narrow box, whose legend has only one row. */
 static void paint_short_legend(const struct area *row, const struct grid *grid,
-                               const struct model *model)
+                               const struct model *model, const struct view *view)
 {
     const uint32_t both = 1u << UNCOMMITTED | 1u << VOLATILE;
     if ((grid->seen & both) == both) put_text(row, 0, 0, INK_TITLE, "[ ] ( ) uncommitted");
@@ -263,6 +263,8 @@ static void paint_short_legend(const struct area *row, const struct grid *grid,
         put_text(row, 0, 0, INK_TITLE, "[ ] awaiting commit");
     else if ((grid->seen & 1u << VOLATILE) != 0) put_text(row, 0, 0, INK_TITLE, "( ) not on disk");
     else if (shows_noop(grid, model)) put_if_fits(row, 0, 0, INK_TITLE, "noop: empty entry");
+    else if (wide_cell_noop_note(model, view, false)[0] != '\0')
+        put_if_fits(row, 0, 0, INK_TITLE, "noops are off");
 }
 
 /* Draw the title. If there is room, say what a noop is at the right end of the upper edge. */
@@ -327,5 +329,5 @@ void paint_log_sidebar(const struct area *box, const struct model *model, const 
     if (is_wide) paint_values(&inside, y, model);
     else if (legend.rows > 1 || !grid.has_two_rows) grid_paint_legend(&legend, &grid);
     else if (y > pitch * (int)cluster->peers - (pitch > 2))
-        paint_short_legend(&legend, &grid, model);
+        paint_short_legend(&legend, &grid, model, view);
 }

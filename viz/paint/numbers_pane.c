@@ -4,6 +4,7 @@
 
 #include "viz/model/advice.h"
 #include "viz/model/numbers.h"
+#include "viz/model/recording.h"
 
 #include <string.h>
 
@@ -92,7 +93,13 @@ static void paint_totals(struct rows *rows, const struct model *model, const str
     uint32_t gap_us = (uint32_t)MIN_OF(gaps->longest_ns / NS_PER_US, UINT32_MAX);
     struct model_link all = sum_of_links(&model->cluster);
     char text[32];
-    put_text(rows->area, ++rows->y, 1, INK_STRONG, "whole run");
+    /* only the counters of messages include the part that a recording has dropped */
+    bool is_partial =
+        model->past && model->recording != NULL && recording_first(model->recording) > 0;
+    if (is_partial)
+        put_text(rows->area, ++rows->y, 1, INK_STRONG, "since %s",
+                 text_time(numbers->first_ns, text));
+    else put_text(rows->area, ++rows->y, 1, INK_STRONG, "whole run");
     if (numbers_know_clients(numbers))
         paint_total(rows, "calls that failed",
                     text_short(numbers->errors + model->cluster.page.load.failures, text));
@@ -101,7 +108,7 @@ static void paint_totals(struct rows *rows, const struct model *model, const str
     /* a live load does not trace its calls */
     bool omits_load = numbers->has_load && !numbers->has_load_calls;
     if (numbers->calls > 0)
-        paint_total(rows, omits_load ? "your waiting calls" : "unanswered calls",
+        paint_total(rows, omits_load ? "yours, unanswered" : "unanswered calls",
                     text_short(numbers->calls - MIN_OF(numbers->answers, numbers->calls), text));
     uint64_t lost = 0;
     for (uint32_t i = 0; i < numbers->open_calls; i++)
@@ -117,7 +124,8 @@ static void paint_totals(struct rows *rows, const struct model *model, const str
     if (gap_us > 0)
         put_if_fits(rows->area, rows->y, rows->x, INK_QUIET, "%.1f%% of the run had no leader",
                     100 * (double)gaps->total_ns / total_ns);
-    paint_total(rows, "messages sent", text_short(all.sent, text));
+    paint_total(rows, is_partial ? "sent in whole run" : "messages sent",
+                text_short(all.sent, text));
     const uint64_t *sent = numbers->sent; /* each RPC counts with its replies */
     paint_part(rows, "RequestVote", sent[MESSAGE_VOTE_REQUEST] + sent[MESSAGE_VOTE_REPLY]);
     paint_part(rows, "AppendEntries", sent[MESSAGE_APPEND_REQUEST] + sent[MESSAGE_APPEND_REPLY]);
@@ -125,7 +133,8 @@ static void paint_totals(struct rows *rows, const struct model *model, const str
                sent[MESSAGE_SNAPSHOT_REQUEST] + sent[MESSAGE_SNAPSHOT_REPLY]);
     paint_part(rows, "TimeoutNow", sent[MESSAGE_TIMEOUT_NOW]);
     paint_part(rows, "other", sent[MESSAGE_NODE]);
-    paint_total(rows, "messages lost", text_short(all.dropped, text));
+    paint_total(rows, is_partial ? "lost in whole run" : "messages lost",
+                text_short(all.dropped, text));
     for (enum loss_cause cause = 0; cause < LOSS_CAUSES; cause++)
         paint_part(rows, loss_cause_name(cause), all.lost[cause]);
     if (numbers->skipped > 0)

@@ -12,7 +12,7 @@
 
 /* Each row gives a slider's name, verb and title, whether it acts on links, and its values. */
 #define SLIDER_LIST(X)                                                                             \
-    X(LOSS, "drop", "loss", true, PERCENTS)                                                        \
+    X(LOSS, "drop", "drop rate", true, PERCENTS)                                                   \
     X(DELAY, "delay", "delay", true, TIMES)                                                        \
     X(DUP, "dup", "duplicate", true, PERCENTS)                                                     \
     X(REORDER, "reorder", "reorder", true, PERCENTS)                                               \
