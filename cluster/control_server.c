@@ -8,6 +8,7 @@
 #include "cluster/output_buffer.h"
 
 #include <errno.h>
+#include <fcntl.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/resource.h>
@@ -256,14 +257,23 @@ static void close_connection(struct control_server *server, struct connection *c
     *connection = (struct connection){ .fd = -1 };
 }
 
-/* Return true if enough descriptors are left for the cluster (CS7). The kernel assigns the lowest
- * free number, so only the numbers above `fd` are free. */
-static bool has_spare_descriptors(const struct control_server *server, int fd)
+/* Return true if another connection would leave enough descriptors for the cluster (CS7). The
+ * kernel assigns the lowest free number, so only the numbers above `fd` are free. */
+static bool has_spare_descriptors(const struct control_server *server)
 {
+    int fd = fcntl(server->socket.listen_fd, F_DUPFD_CLOEXEC, 0);
+    if (fd < 0) return false;
+    close(fd);
     struct rlimit limit;
     const struct cluster_config *cluster = &server->supervisor->config.cluster;
     uint32_t reserved = cluster->peers + cluster->clients + SPARE_DESCRIPTORS;
     return getrlimit(RLIMIT_NOFILE, &limit) != 0 || (rlim_t)fd + reserved < limit.rlim_cur;
+}
+
+static bool is_full(const struct control_server *server)
+{
+    return server->connection_count == CONTROL_CONNECTIONS_MAX ||
+           (server->connection_count > 0 && !has_spare_descriptors(server));
 }
 
 static void refuse_connection(const struct control_server *server, int fd)
@@ -278,27 +288,38 @@ static void refuse_connection(const struct control_server *server, int fd)
     close(fd);
 }
 
-/* Accept a connection. Return false if none was waiting. */
-static bool accept_connection(struct control_server *server)
+/* Return the descriptor of the next waiting connection, or -1 if there is none. */
+static int accept_connection(struct control_server *server)
 {
     int fd = accept4(server->socket.listen_fd, NULL, NULL, SOCK_CLOEXEC | SOCK_NONBLOCK);
-    if (fd < 0) {
-        /* if the process is out of descriptors, back off, because poll() would keep reporting the
-         * listening socket as ready */
-        if (errno != EAGAIN) server->accept_after_ns = real_now_ns() + ACCEPT_RETRY_NS;
-        return false;
-    }
+    /* if the process is out of descriptors, back off, because poll() would keep reporting the
+     * listening socket as ready */
+    if (fd < 0 && errno != EAGAIN) server->accept_after_ns = real_now_ns() + ACCEPT_RETRY_NS;
+    return fd;
+}
+
+static void add_connection(struct control_server *server, int fd)
+{
     struct connection *connection = server->connections;
-    while (connection < server->connections + CONTROL_CONNECTIONS_MAX && connection->fd >= 0)
-        connection++;
-    if (server->connection_count == CONTROL_CONNECTIONS_MAX ||
-        (server->connection_count > 0 && !has_spare_descriptors(server, fd))) {
-        refuse_connection(server, fd);
-        return true;
-    }
+    while (connection->fd >= 0) connection++;
     *connection = (struct connection){ .fd = fd };
     server->connection_count++;
-    return true;
+}
+
+/* Refuse only the first waiting connection. The others may have arrived after poll(), from a client
+ * that had just closed connections to make room. They wait for the next poll(). */
+static void accept_connections(struct control_server *server)
+{
+    if (is_full(server)) {
+        int fd = accept_connection(server);
+        if (fd >= 0) refuse_connection(server, fd);
+        return;
+    }
+    for (int i = 0; i < ACCEPTS_MAX && !is_full(server); i++) {
+        int fd = accept_connection(server);
+        if (fd < 0) return;
+        add_connection(server, fd);
+    }
 }
 
 err_t control_server_open(struct supervisor *supervisor, const char *name,
@@ -403,8 +424,7 @@ void control_server_poll(struct control_server *server, const struct pollfd *fds
     }
     free_discarded(server, false);
     /* accept new connections last, so that they can use the slots that were just freed */
-    bool more = count > 0 && fds[0].revents != 0;
-    for (int i = 0; i < ACCEPTS_MAX && more; i++) more = accept_connection(server);
+    if (count > 0 && fds[0].revents != 0) accept_connections(server);
 }
 
 bool control_server_is_busy(const struct control_server *server)

@@ -1,5 +1,6 @@
 /* tests/control_limits_test.c - clients of the control socket that never stop sending, never read
  * replies, or use up all connections. They must not affect other clients or the cluster. */
+#include "cluster/control_server.h"
 #include "tests/harness/cmocka.h"
 #include "tests/harness/control.h"
 
@@ -272,9 +273,51 @@ static void idle_connections_do_not_block_new_ones(void **unused)
     assert_int_equal(open_idle(crowd + IDLE, CROWD - IDLE), CROWD - IDLE);
     status_says(1, "ringside status: too many connections: 512 open; close some\n");
     for (int i = 0; i < CROWD; i++) control_close(&crowd[i]);
-    WAIT_UNTIL(control_open(&crowd[0], cluster.name));
-    control_close(&crowd[0]);
     ringside_check_and_stop(&cluster);
+}
+
+static nfds_t poll_server(struct control_server *server, struct pollfd *fds)
+{
+    nfds_t count = control_server_fds(server, fds, CROWD);
+    assert_true(poll(fds, count, 0) >= 0);
+    return count;
+}
+
+/* Return true if the server has closed the connection. */
+static bool is_refused(const struct control *client)
+{
+    struct pollfd state = { .fd = client->fd };
+    return poll(&state, 1, 0) > 0;
+}
+
+/* A client closes some connections and opens a new one while the server is between poll() and
+ * accept(). The server runs in this process, so that the test controls the order. */
+static void closed_connections_make_room_at_once(void **unused)
+{
+    UNUSED(unused);
+    static struct supervisor supervisor;
+    static struct control crowd[CROWD];
+    struct pollfd fds[CROWD];
+    struct control_server *server;
+    struct control late;
+    assert_int_equal(control_server_open(&supervisor, "crowded", &server), ERR_OK);
+    int open = 0;
+    do {
+        assert_true(control_open(&crowd[open++], "crowded"));
+        control_server_poll(server, fds, poll_server(server, fds));
+    } while (!is_refused(&crowd[open - 1]));
+    assert_true(control_open(&crowd[open++], "crowded"));
+    nfds_t count = poll_server(server, fds);
+    /* close() would also free descriptors for the server, because it shares this process */
+    for (int i = 0; i < open; i++) assert_int_equal(shutdown(crowd[i].fd, SHUT_RDWR), 0);
+    assert_true(control_open(&late, "crowded"));
+    control_server_poll(server, fds, count);
+    control_server_poll(server, fds, poll_server(server, fds));
+    bool refused = is_refused(&late);
+    for (int i = 0; i < open; i++) control_close(&crowd[i]);
+    control_close(&late);
+    control_server_close(server);
+    assert_false(refused);
 }
 
 /* Idle clients use all file descriptors except those that the cluster needs to restart peers. */
@@ -333,6 +376,7 @@ int main(int argc, char **argv)
         TEST(excess_requests_are_queued),
         TEST(stream_of_requests_does_not_delay_other_clients),
         TEST(idle_connections_do_not_block_new_ones),
+        IN_SANDBOX(closed_connections_make_room_at_once),
         TEST(cluster_reserves_file_descriptors),
         TEST(failed_accept_causes_no_busy_loop),
     };
