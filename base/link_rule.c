@@ -8,6 +8,11 @@ bool link_rule_is_faultless(const struct link_rule *rule)
            rule->unreliable == UNRELIABLE_OFF;
 }
 
+bool link_rule_loses_messages(const struct link_rule *rule)
+{
+    return rule->loss_ppm > 0 || rule->corrupt_ppm > 0 || rule->unreliable != UNRELIABLE_OFF;
+}
+
 bool link_rule_is_valid(const struct link_rule *rule)
 {
     return rule->cut <= 1 && rule->loss_ppm <= PPM && rule->dup_ppm <= PPM &&

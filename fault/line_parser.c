@@ -316,12 +316,25 @@ static size_t edit_distance(const char *a, size_t a_length, const char *b, size_
     return row[b_length];
 }
 
+/* Return true if the current word is what other tools call `word`. */
+static bool is_synonym(const struct line_parser *line, const char *word)
+{
+    static const char *const synonyms[][2] = {
+        { "crash", "kill" }, { "duplicate", "dup" }, { "latency", "delay" },
+        { "loss", "drop" },         { "split", "partition" },
+    };
+    for (size_t i = 0; i < COUNT(synonyms); i++)
+        if (is_word(line, synonyms[i][0]) && strcmp(word, synonyms[i][1]) == 0) return true;
+    return false;
+}
+
 static const char *nearest_word(const struct line_parser *line, const char *const *words,
                                 size_t count)
 {
     const char *best = NULL;
     size_t best_distance = 3;
     for (size_t i = 0; line->kind == WORD_BARE && i < count; i++) {
+        if (is_synonym(line, words[i])) return words[i];
         size_t distance = edit_distance(line->word, line->length, words[i], strlen(words[i]));
         if (distance >= best_distance || distance + 1 >= strlen(words[i])) continue;
         best_distance = distance;

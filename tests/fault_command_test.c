@@ -376,6 +376,8 @@ static const struct bad_row {
     { "", 1, VERB_EXPECTED FOUND_END },
     { "  # nothing", 3, VERB_EXPECTED FOUND_END },
     { "kil 1", 1, VERB_EXPECTED ", found 'kil'; did you mean 'kill'?" },
+    { "loss 5%", 1, VERB_EXPECTED ", found 'loss'; did you mean 'drop'?" },
+    { "crash 1", 1, VERB_EXPECTED ", found 'crash'; did you mean 'kill'?" },
     { "Restrat all", 1, VERB_EXPECTED ", found 'Restrat'; did you mean 'restart'?" },
     { "\"kill\" 1", 1, VERB_EXPECTED ", found \"kill\"" },
     { "explode", 1, VERB_EXPECTED ", found 'explode'" },

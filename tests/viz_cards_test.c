@@ -102,7 +102,7 @@ static void candidate_shows_its_votes_above_its_timer(void **state)
     assert_int_equal(find_in_frame(model, view, "│ ━").y,
                      find_in_frame(model, view, "● ○ ○ ○ ○ needs 3").y + 1);
     view->big_type = true;
-    find_in_frame(model, view, " has 1, needs 3");
+    find_in_frame(model, view, " needs 2 more");
     free(view);
     free(model);
 }

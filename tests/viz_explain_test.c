@@ -505,6 +505,7 @@ static void replies_describe_the_effect(void **state)
         { ":heal\n", "12 one-way links healed", L"All links work again." },
         { ":heal 1 > 2\n", "1 link healed, 3 cut now", L"1 link healed, 3 cut now" },
         { ":partition 1 2 | rest\n", "12 one-way links cut", L"cut links lose every message" },
+        { ":drop 5%\n", "20 one-way links changed", L"Now in effect: drop 5%." },
         { ":timeout 1\n", "timeout 1", L"Peer 1 started an election." },
     };
     struct model *model = scene_steady();

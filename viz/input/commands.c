@@ -214,11 +214,11 @@ static void explain_links(const char *line, char *reply, size_t size)
         effect =
             strstr(reply, "no link") != NULL ? "All links already work." : "All links work again.";
     else if (strstr(reply, " one-way links healed") != NULL) effect = "Those links work again.";
-    else if (strstr(reply, " one-way links changed") != NULL)
-        effect = "The links have the new setting.";
     else if (strstr(reply, " one-way links cut") != NULL)
         effect = "The cut links lose every message. H heals them.";
     if (effect != NULL) snprintf(reply, size, "%s", effect);
+    else if (strstr(reply, " one-way links changed") != NULL)
+        snprintf(reply, size, "Now in effect: %.80s. H heals the links.", line);
 }
 
 /* `heal` repairs only links. Name the first peer that still has a fault of its disk or clock. */

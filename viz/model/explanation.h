@@ -1,8 +1,8 @@
 /* viz/model/explanation.h - a few moments of a recording, each with a text that explains it.
  * Owns   struct explanation, and the order of its steps.
  * Leaves the choice of moments and their texts to viz/model/election.h, viz/model/lost_entry.h,
- *        viz/model/lag.h and viz/model/proof_steps.h, and playing the steps to
- *        viz/view/playback.h. */
+ *        viz/model/stuck_entry.h, viz/model/lag.h and viz/model/proof_steps.h, and playing the
+ *        steps to viz/view/playback.h. */
 #ifndef VIZ_MODEL_EXPLANATION_H
 #define VIZ_MODEL_EXPLANATION_H
 

@@ -53,11 +53,6 @@ static bool find_lag(const struct recording *recording, const struct cluster_sta
 
 /* ---- causes ---- */
 
-static bool loses_messages(const struct link_rule *rule)
-{
-    return rule->loss_ppm > 0 || rule->corrupt_ppm > 0 || rule->unreliable != UNRELIABLE_OFF;
-}
-
 /* Describe a fault that stops replication completely. Return false if there is none. */
 static bool describe_blockage(struct out *out, const struct lag *lag)
 {
@@ -84,7 +79,7 @@ static void describe_link(struct out *out, const struct lag *lag, uint32_t from,
 {
     const struct link_rule *rule = &lag->now->link[from][to].rule;
     const char *what = from == lag->leader ? "entries" : "replies";
-    if (loses_messages(rule)) out_add(out, "Link %u > %u loses %s. ", from, to, what);
+    if (link_rule_loses_messages(rule)) out_add(out, "Link %u > %u loses %s. ", from, to, what);
     else if (rule->delay_max_ns > 0)
         out_add(out, "Link %u > %u delays %s by up to %g ms. ", from, to, what,
                 (double)rule->delay_max_ns / NS_PER_MS);

@@ -265,15 +265,17 @@ static void describe_cut_off(struct summary *summary, const struct cluster_state
         describe(summary, by_cut[cut], cut_texts[cut][0], cut_texts[cut][1]);
 }
 
-/* If a rule has exactly one fault and that is a rate, write it as in "30% loss" and return true. */
+/* If a rule has exactly one rate, and at most a delay besides, write it as in "30% loss" or "30%
+ * loss and delays" and return true. */
 static bool name_rate(struct out *out, const struct link_rule *rule)
 {
     static const char *const names[] = { "loss", "duplication", "corruption", "reordering" };
     const uint32_t ppm[] = { rule->loss_ppm, rule->dup_ppm, rule->corrupt_ppm, rule->reorder_ppm };
     uint32_t sum = ppm[0] + ppm[1] + ppm[2] + ppm[3];
     for (size_t i = 0; i < COUNT(ppm); i++) {
-        if (ppm[i] != sum || rule->delay_max_ns != 0 || rule->unreliable != 0) continue;
+        if (sum == 0 || ppm[i] != sum || rule->unreliable != 0) continue;
         out_add(out, "%g%% %s", 100.0 * sum / PPM, names[i]);
+        if (rule->delay_max_ns != 0) out_add(out, " and delays");
         return true;
     }
     return false;

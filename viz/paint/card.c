@@ -387,7 +387,7 @@ static void paint_vote_count(const struct card *card, const struct area *body, i
     if (row.columns > (int)strlen(" 2 votes, needs 3"))
         put_if_fits(&row, 0, 0, INK_PLAIN, " %u vote%s, needs %u", votes, votes == 1 ? "" : "s",
                     needed);
-    else put_if_fits(&row, 0, 0, INK_PLAIN, " has %u, needs %u", votes, needed);
+    else put_if_fits(&row, 0, 0, INK_PLAIN, " needs %u more", needed - votes);
 }
 
 /* Draw the role, the term, the votes or the label, and the timer. Each has the same row on all

@@ -149,7 +149,7 @@ void paint_help_overview(const struct layout *layout, const struct model *model,
             { "w", "Write: type \"x 1\". In a partition, the next w switches sides." },
             { "g I", "Isolate the leader. Soon there are two leaders. H heals the links." },
             { "V", split },
-            { "v", "Explain the last election, lost write or failure. Esc returns." },
+            { "v", "Explain an election, a lost or stuck write, or a failure. Esc returns." },
         },
         {
             { "space", "Play the recording, or pause it. + and - change the speed." },

@@ -120,7 +120,7 @@ static void paint_totals(struct rows *rows, const struct model *model, const str
     if (numbers->max_rounds > 1)
         put_if_fits(rows->area, rows->y, rows->x, INK_QUIET, "the longest took %llu terms",
                     U(numbers->max_rounds));
-    paint_total(rows, "longest leaderless", gap_us > 0 ? text_us(gap_us, text) : "-");
+    paint_total(rows, "longest outage", gap_us > 0 ? text_us(gap_us, text) : "-");
     if (gap_us > 0)
         put_if_fits(rows->area, rows->y, rows->x, INK_QUIET, "%.1f%% of the run had no leader",
                     100 * (double)gaps->total_ns / total_ns);

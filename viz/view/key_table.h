@@ -47,7 +47,7 @@
     X(ELECTION_BACK, "<", "<", NULL, NULL, "go back to the previous election")                     \
     X(ELECTION, ">", ">", NULL, NULL, "go to the next election")                                   \
     X(EXPLAIN, "v", "v", "explain", NULL,                                                          \
-      "explain a failure, the last election, a lost write or a follower that is behind")           \
+      "explain a failure, the last election, a lost or stuck write, or a lagging follower")        \
     X(CAUSE, "y", "y", NULL, NULL,                                                                 \
       "show the cause of a failure in the lanes, or return to the diagram")                        \
     X(HARM, "n", "n", NULL, NULL, NULL) /* only in a recording, see key_help */                    \

@@ -6,6 +6,7 @@
 #include "viz/model/lag.h"
 #include "viz/model/lost_entry.h"
 #include "viz/model/proof_steps.h"
+#include "viz/model/stuck_entry.h"
 #include "viz/view/past.h"
 #include "viz/view/speed.h"
 
@@ -101,7 +102,8 @@ static void remove_known_steps(struct explanation *explanation, uint64_t positio
     snprintf(explanation->title, sizeof(explanation->title), "What happens next: the harm");
 }
 
-/* Explain the newest election, lost write or lagging follower of the episode that is shown. */
+/* Explain the newest election, lost write, stuck entry or lagging follower of the episode that is
+ * shown. */
 static bool explain_episode(const struct view *view, const struct recording *recording,
                             struct explanation *explanation)
 {
@@ -110,9 +112,10 @@ static bool explain_episode(const struct view *view, const struct recording *rec
     if (part != NULL) recording = part;
     bool has_election = election_explain(recording, explanation);
     bool has_loss = lost_entry_explain(recording, explanation);
-    bool has_lag = lag_explain(recording, view->has_selected ? view->selected : 0, explanation);
+    bool is_behind = stuck_entry_explain(recording, explanation) ||
+                     lag_explain(recording, view->has_selected ? view->selected : 0, explanation);
     free(part);
-    return has_election || has_loss || has_lag;
+    return has_election || has_loss || is_behind;
 }
 
 bool playback_explain(struct view *view, const struct recording *recording)

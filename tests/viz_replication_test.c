@@ -1,4 +1,4 @@
-/* tests/viz_lag_test.c - `v` explains why a follower is behind. */
+/* tests/viz_replication_test.c - `v` explains why a follower is behind or an entry is stuck. */
 #include "tests/harness/frames.h"
 #include "tests/harness/group.h"
 #include "tests/harness/stories.h"
@@ -6,7 +6,7 @@
 #define WRITE "propose x on 1\nwait 90ms\n"
 #define STUCK_THEN_ELECTION "at 1s kill 3\n" WRITE "restart 3\ncut 3 > rest\ntimeout 2\nwait 1s\n"
 
-static const struct lag_row {
+static const struct row {
     const char *name, *faults, *keys;
     const char *phrases[7];
 } lag_rows[] = {
@@ -79,9 +79,61 @@ static const struct lag_row {
       { "How peer 1 won" } },
 };
 
-static void lag_is_explained(void **state)
+#define LONG_WRITE "propose x on 1\nwait 200ms\n"
+#define NEW_LEADER "at 1s partition 1 2 | 3 4 5\ntimeout 3\nwait 100ms\n"
+
+static const struct row stuck_rows[] = {
+    { "no majority is alive",
+      "at 1s kill 3 4 5\n" WRITE,
+      "v",
+      { "Why peer 1 cannot commit entry 2", "appends entry 2 (\"x\")", "(3 of 5)",
+        "on 2 of 5 disks. Peers 3, 4 and 5 are dead.", "The outcome is open" } },
+    { "each peer has its own cause",
+      "at 1s kill 3\npause 4\nfail-disk eio on 5\n" WRITE,
+      "v",
+      { "Peer 3 is dead. Peer 4 is paused. Peer 5 cannot write to its disk." } },
+    { "replies cannot arrive",
+      "at 1s cut rest > 1\n" WRITE,
+      "v",
+      { "on 5 of 5 disks, but the leader is still waiting", "cannot reply to peer 1." } },
+    { "all disks are slow",
+      "at 1s slow-disk 2s on 2 3 4 5\n" LONG_WRITE,
+      "v",
+      { "on 1 of 5 disks", "have slow disks" } },
+    { "replies are slow",
+      "at 1s delay 2s on 2 3 4 5 > 1\n" LONG_WRITE,
+      "v",
+      { "have slow links to peer 1." } },
+    { "replies are dropped",
+      "at 1s drop 100% on 2 3 4 5 > 1\n" LONG_WRITE,
+      "v",
+      { "have lossy links to peer 1." } },
+    { "a slow entry is not stuck at once",
+      "at 1s delay 2s on 2 3 4 5 > 1\n" WRITE,
+      "v",
+      { "How peer 1 won" } },
+    { "a stuck entry comes before a follower that is behind",
+      "at 1s load put 200/s\nkill 3\nwait 1s\nkill 4 5\nwait 1s\n",
+      "3v",
+      { "Why peer 1 cannot commit entry ", "are dead" } },
+    { "a write to a stale leader",
+      NEW_LEADER WRITE "propose y on 3\nwait 20ms\n",
+      "v",
+      { "Why peer 1 cannot commit entry 2", "Peers 3, 4 and 5 are cut off from peer 1.",
+        "Peer 3 leads the newer term 2 and lacks the entry" } },
+    { "an election after the write comes first",
+      "at 1s isolate 1\n" WRITE "wait 1s\n",
+      "v",
+      { "How peer ", "won term" } },
+    { "an entry that was committed after all",
+      "at 1s kill 3 4 5\n" WRITE "restart all\nwait 100ms\n",
+      "v",
+      { "How peer 1 won" } },
+};
+
+static void is_explained(void **state)
 {
-    const struct lag_row *row = *state;
+    const struct row *row = *state;
     struct replay replay = replay_open(record_faults(row->faults));
     const struct explanation *steps = &replay.view->playback.explanation;
     char text[EXPLANATION_STEPS * EXPLANATION_TEXT];
@@ -95,6 +147,7 @@ static void lag_is_explained(void **state)
 
 int main(void)
 {
-    GROUP_ROWS(lag_rows, name, lag_is_explained);
-    return group_run("lag");
+    GROUP_ROWS(lag_rows, name, is_explained);
+    GROUP_ROWS(stuck_rows, name, is_explained);
+    return group_run("replication");
 }

@@ -1,0 +1,180 @@
+/* viz/model/stuck_entry.c - finds a leader's oldest uncommitted entry, and sorts the peers that
+ * have not confirmed it by their faults. */
+#include "viz/model/stuck_entry.h"
+
+#include "viz/model/summary.h"
+
+#include <stdio.h>
+
+/* What keeps a peer from confirming an entry. The causes before LOSSY stop it completely. */
+enum cause { DEAD, PAUSED, FAILED_DISK, CUT_OFF, UNHEARD, LOSSY, DELAYED, SLOW_DISK, CAUSES };
+static const struct {
+    const char *one, *several;
+    bool names_leader; /* the leader's name follows the text */
+} cause_texts[CAUSES] = {
+    [DEAD] = { "is dead", "are dead", false },
+    [PAUSED] = { "is paused", "are paused", false },
+    [FAILED_DISK] = { "cannot write to its disk", "cannot write to their disks", false },
+    [CUT_OFF] = { "is cut off from", "are cut off from", true },
+    [UNHEARD] = { "cannot reply to", "cannot reply to", true },
+    [LOSSY] = { "has a lossy link to", "have lossy links to", true },
+    [DELAYED] = { "has a slow link to", "have slow links to", true },
+    [SLOW_DISK] = { "has a slow disk", "have slow disks", false },
+};
+
+struct stuck_entry {
+    const struct cluster_state *now; /* the cluster at the end of the recording */
+    uint32_t leader;
+    uint64_t index, term;
+    uint64_t appended_at;      /* the position of the event that appended the entry */
+    peer_set copies;           /* the peers that have the entry on disk */
+    peer_set hindered[CAUSES]; /* the peers that have not confirmed it, by cause */
+};
+
+/* Return the most severe fault between `leader` and peer `id`, or CAUSES if there is none. */
+static enum cause find_cause(const struct cluster_state *now, uint32_t leader, uint32_t id)
+{
+    const struct model_peer *peer = &now->peer[id];
+    const struct link_rule *out = &now->link[leader][id].rule, *back = &now->link[id][leader].rule;
+    if (!peer->process.alive) return DEAD;
+    if (peer->process.paused) return PAUSED;
+    if (peer->page.disk_errno != 0) return FAILED_DISK;
+    if (out->cut) return CUT_OFF;
+    if (back->cut) return UNHEARD;
+    if (link_rule_loses_messages(out) || link_rule_loses_messages(back)) return LOSSY;
+    /* of a delay and a slow disk, name the one that takes longer */
+    uint64_t delay_ns = link_rule_max_delay_ns(out) + link_rule_max_delay_ns(back);
+    if (peer->control_page.slow_disk_ns > delay_ns) return SLOW_DISK;
+    return delay_ns > 0 ? DELAYED : CAUSES;
+}
+
+/* Fill `copies` and `hindered`. Return true if a majority can still confirm the entry. */
+static bool sort_peers(struct stuck_entry *entry)
+{
+    const struct cluster_state *now = entry->now;
+    const struct status_page *leader = &now->peer[entry->leader].page;
+    uint32_t able = now->peers;
+    for (uint32_t id = 1; id <= now->peers; id++) {
+        bool has_copy = state_term_at(now, id, entry->index) == entry->term &&
+                        now->peer[id].page.durable_index >= entry->index;
+        if (has_copy) entry->copies |= peer_bit(id);
+        if (id == entry->leader ? has_copy : leader->followers[id].match_index >= entry->index)
+            continue;
+        enum cause cause = find_cause(now, entry->leader, id);
+        if (cause != CAUSES) entry->hindered[cause] |= peer_bit(id);
+        able -= cause < LOSSY;
+    }
+    return 2 * able > now->peers;
+}
+
+/* Return true if `leader` has a stuck entry that it appended after `after`, and fill `entry`. */
+static bool find_entry(const struct recording *recording, const struct cluster_state *now,
+                       uint32_t leader, uint64_t after, struct stuck_entry *entry)
+{
+    const struct status_page *page = &now->peer[leader].page;
+    struct trace_event event;
+    uint64_t appended_ns = 0;
+    *entry = (struct stuck_entry){ now, leader, .term = page->term };
+    if (page->last_index <= page->commit_index) return false;
+    for (uint64_t at = recording_end(recording);
+         at > 0 && recording_event(recording, --at, &event);) {
+        if (event.kind != TRACE_PROPOSED || event.self != leader) continue;
+        if (event.term != page->term || event.index <= page->commit_index) break;
+        entry->index = MAX_OF(event.first_index, page->commit_index + 1);
+        entry->appended_at = at;
+        appended_ns = event.time_ns;
+    }
+    if (entry->appended_at <= after) return false;
+    return !sort_peers(entry) || appended_ns + now->election_min_ns <= now->time_ns;
+}
+
+/* ---- steps ---- */
+
+static void describe_append(struct out *out, const struct recording *recording,
+                            const struct stuck_entry *entry)
+{
+    uint32_t peers = entry->now->peers;
+    out_add(out, "Leader %u appends entry %llu", entry->leader, U(entry->index));
+    explanation_value(out, recording, entry->leader, entry->index, entry->term);
+    out_add(out,
+            ". It may commit the entry only when it knows that a majority (%u of %u) has it on "
+            "disk (section 5.3).",
+            peers / 2 + 1, peers);
+}
+
+static void describe_causes(struct out *out, const struct stuck_entry *entry)
+{
+    uint32_t copies = peer_count(entry->copies), peers = entry->now->peers;
+    peer_set hindered = 0;
+    out_add(out, "The entry is on %u of %u disks%s.", copies, peers,
+            2 * copies > peers ? ", but the leader is still waiting" : "");
+    for (enum cause cause = 0; cause < CAUSES; cause++) {
+        if (entry->hindered[cause] == 0) continue;
+        hindered |= entry->hindered[cause];
+        out_add(out, " ");
+        summary_name_peers(out, entry->hindered[cause]);
+        bool is_single = peer_count(entry->hindered[cause]) == 1;
+        out_add(out, " %s", is_single ? cause_texts[cause].one : cause_texts[cause].several);
+        if (cause_texts[cause].names_leader) out_add(out, " peer %u", entry->leader);
+        out_add(out, ".");
+    }
+    if (hindered == 0) out_add(out, " No fault holds it back now.");
+}
+
+static void describe_outlook(struct out *out, const struct stuck_entry *entry)
+{
+    const struct cluster_state *now = entry->now;
+    uint64_t new_term = now->peer[now->leader].page.term;
+    if (now->leader == 0 || new_term <= entry->term)
+        out_add(out,
+                "Leader %u keeps trying, and all later entries wait. The outcome is open: the "
+                "entry can still be committed, but a new leader without it may replace it.",
+                entry->leader);
+    else if (state_term_at(now, now->leader, entry->index) == entry->term)
+        out_add(out, "Peer %u leads the newer term %llu and has the entry, so it can commit it.",
+                now->leader, U(new_term));
+    else
+        out_add(out,
+                "Peer %u leads the newer term %llu and lacks the entry. When peer %u hears from "
+                "it, peer %u will step down, and the new leader will replace the entry.",
+                now->leader, U(new_term), entry->leader, entry->leader);
+}
+
+static void add_steps(struct explanation *steps, const struct recording *recording,
+                      const struct stuck_entry *entry)
+{
+    struct explanation_step step = { .position = entry->appended_at,
+                                     .index = entry->index,
+                                     .peers = peer_bit(entry->leader) };
+    *steps = (struct explanation){ 0 };
+    snprintf(steps->title, sizeof(steps->title), "Why peer %u cannot commit entry %llu",
+             entry->leader, U(entry->index));
+    struct out out = explanation_add_step(steps, recording, step);
+    describe_append(&out, recording, entry);
+    step.position = recording_end(recording) - 1;
+    step.peers |= entry->copies;
+    out = explanation_add_step(steps, recording, step);
+    describe_causes(&out, entry);
+    step.peers = peer_bit(entry->leader) | explanation_peer(entry->now->leader);
+    out = explanation_add_step(steps, recording, step);
+    describe_outlook(&out, entry);
+    explanation_define_value(steps);
+    explanation_shorten(steps);
+}
+
+bool stuck_entry_explain(const struct recording *recording, struct explanation *steps)
+{
+    if (recording_end(recording) == recording_first(recording)) return false;
+    uint64_t after = steps->count > 0 ? steps->step[steps->count - 1].position : 0;
+    struct model *model = recording_model(recording);
+    struct stuck_entry chosen = { 0 }, entry;
+    recording_show(recording, recording_end(recording) - 1, model);
+    peer_set leaders = summary_leaders(&model->cluster);
+    for (uint32_t id = 1; id <= model->cluster.peers; id++)
+        if (peer_in(leaders, id) &&
+            find_entry(recording, &model->cluster, id, MAX_OF(after, chosen.appended_at), &entry))
+            chosen = entry;
+    if (chosen.leader != 0) add_steps(steps, recording, &chosen);
+    model_free(model);
+    return chosen.leader != 0;
+}

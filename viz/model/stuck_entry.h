@@ -1,0 +1,16 @@
+/* viz/model/stuck_entry.h - why a leader cannot commit an entry, as a few steps with explanations.
+ * Owns   the choice of the leader and the entry, and the text of each step.
+ * Leaves followers that lack committed entries to viz/model/lag.h, and playing the steps to
+ *        viz/view/playback.h. */
+#ifndef VIZ_MODEL_STUCK_ENTRY_H
+#define VIZ_MODEL_STUCK_ENTRY_H
+
+#include "viz/model/explanation.h"
+
+/* If a running leader's oldest uncommitted entry is stuck, and the leader appended it after the
+ * last of `steps`, replace the steps with the reason. Otherwise, return false. An entry is stuck if
+ * it has waited for the shortest election timeout, or if no majority can confirm it. Of several
+ * such entries, choose the newest. */
+bool stuck_entry_explain(const struct recording *recording, struct explanation *steps);
+
+#endif
