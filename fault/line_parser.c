@@ -320,8 +320,8 @@ static size_t edit_distance(const char *a, size_t a_length, const char *b, size_
 static bool is_synonym(const struct line_parser *line, const char *word)
 {
     static const char *const synonyms[][2] = {
-        { "crash", "kill" }, { "duplicate", "dup" }, { "latency", "delay" },
-        { "loss", "drop" },         { "split", "partition" },
+        { "crash", "kill" }, { "duplicate", "dup" },   { "latency", "delay" },
+        { "loss", "drop" },  { "split", "partition" },
     };
     for (size_t i = 0; i < COUNT(synonyms); i++)
         if (is_word(line, synonyms[i][0]) && strcmp(word, synonyms[i][1]) == 0) return true;
