@@ -13,6 +13,11 @@ bool link_rule_loses_messages(const struct link_rule *rule)
     return rule->loss_ppm > 0 || rule->corrupt_ppm > 0 || rule->unreliable != UNRELIABLE_OFF;
 }
 
+bool link_rule_blocks(const struct link_rule *rule)
+{
+    return rule->cut || rule->loss_ppm == PPM;
+}
+
 bool link_rule_is_valid(const struct link_rule *rule)
 {
     return rule->cut <= 1 && rule->loss_ppm <= PPM && rule->dup_ppm <= PPM &&

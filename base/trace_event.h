@@ -95,10 +95,10 @@ enum topic topic_find(const char *name);
     X(SNAPSHOT_SENDING, SNAPSHOT,                                                                  \
       "sends a snapshot to {other}: it needs entry {a}, but the log starts at {b}")                \
     X(SNAPSHOT_RECEIVED, SNAPSHOT, "has received {a}% of a snapshot from {other}")                 \
-    X(SNAPSHOT_FAILED, SNAPSHOT, "cannot write a snapshot (errno {a}); will retry")                \
+    X(SNAPSHOT_FAILED, SNAPSHOT, "cannot write a snapshot ({a.errno}); will retry")                \
     X(SNAPSHOT_INSTALLED, SNAPSHOT,                                                                \
       "installs a snapshot up to entry {a} (term {b}, hash {c.hex})")                              \
-    X(DISK_FAILED, DISK, "cannot write to disk (errno {a}); pauses until a write succeeds")        \
+    X(DISK_FAILED, DISK, "cannot write to disk ({a.errno}); will wait until a write succeeds")     \
     X(DISK_RESUMED, DISK, "writes to disk again after {a.ms} ms")                                  \
     X(LOADED, DISK, "loads {entries} of term {c} from disk")                                       \
     X(WRITING, DISK,                                                                               \

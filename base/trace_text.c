@@ -126,6 +126,7 @@ static bool out_number_placeholder(struct out *out, const struct trace_event *ev
         const struct failure_kind *kind = failure_find(rule);
         out_add(out, "%s (rule %s: %s)", kind->title, kind->name, kind->text);
     } else if (strcmp(unit, ".ms") == 0) out_add(out, "%.1f", (double)value / 1e6);
+    else if (strcmp(unit, ".errno") == 0) out_add(out, "%s", errno_name(value));
     else if (strcmp(unit, ".x") == 0) out_add(out, "%gx", (double)value / PPM);
     else if (strcmp(unit, ".skew") == 0) out_add(out, "%+g%%", ((double)value / PPM - 1) * 100);
     else if (strcmp(unit, ".hex") == 0) out_add(out, "%08llx", U(value & UINT32_MAX));
@@ -133,6 +134,12 @@ static bool out_number_placeholder(struct out *out, const struct trace_event *ev
         out_add(out, "%llu vote%s", U(value), value == 1 ? "" : "s");
     else out_add(out, "%llu", U(value));
     return true;
+}
+
+const char *errno_name(uint64_t error)
+{
+    const char *name = strerrorname_np((int)MIN_OF(error, 4096));
+    return name != NULL ? name : "an error";
 }
 
 const char *node_problem_text(unsigned problem)

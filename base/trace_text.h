@@ -30,5 +30,7 @@ struct trace_event plan_failed_event(uint32_t line, const char *failure);
 struct trace_event ignored_rule_event(const char *rule, uint64_t time_ns);
 /* If `event` is from ignored_rule_event, return its rule. Otherwise, return NULL. */
 const struct failure_kind *trace_ignored_rule(const struct trace_event *event);
+/* Return the name of an errno value, such as "EIO", or "an error" if it has none. */
+const char *errno_name(uint64_t error);
 
 #endif

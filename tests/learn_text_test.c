@@ -309,7 +309,7 @@ static void leader_counts_replies_instead_of_votes_after_a_command(void **state)
     for (int i = 0; i < 3; i++) {
         view->big_type = i == 2;
         char *frame = frame_text(model, view, i > 0 ? 120 : COLUMNS, i > 0 ? 40 : ROWS);
-        assert_non_null(strstr(frame, " 3 of 5 ok"));
+        assert_non_null(strstr(frame, i == 0 ? " ok 3 of 5" : " 3 of 5 ok"));
         assert_null(strstr(frame, "●"));
         free(frame);
     }
@@ -351,6 +351,20 @@ static void headline_belongs_to_one_page(void **state)
     assert_string_equal(page.text, "How many?");
     lesson_set_text(&page, "The lesson is on hold.");
     assert_string_equal(page.headline, "");
+}
+
+static void only_a_wide_screen_shows_the_headline(void **state)
+{
+    UNUSED(state);
+    struct model *model = scene_steady();
+    struct view *view = new_view(model, false);
+    add_page(view, model, "Peers vote once :: Look.");
+    assert_false(shows(model, view, "Peers vote once"));
+    char *frame = frame_text(model, view, 120, 40);
+    assert_non_null(strstr(frame, "\n Peers vote once\n Look.\n"));
+    free(frame);
+    free(view);
+    free(model);
 }
 
 static void legend_omits_heartbeats_if_the_preset_has_none(void **state)
@@ -485,6 +499,7 @@ int main(void)
         cmocka_unit_test(leader_counts_replies_instead_of_votes_after_a_command),
         cmocka_unit_test(lesson_offers_to_heal_only_faults_that_the_reader_controls),
         cmocka_unit_test(headline_belongs_to_one_page),
+        cmocka_unit_test(only_a_wide_screen_shows_the_headline),
         cmocka_unit_test(legend_omits_heartbeats_if_the_preset_has_none),
         cmocka_unit_test(title_says_that_the_lesson_is_running),
         cmocka_unit_test(left_and_right_choose_until_the_answer_is_revealed),

@@ -9,7 +9,7 @@
 #include "tests/harness/sandbox.h"
 #include "viz/model/advice.h"
 #include "viz/model/apply_event.h"
-#include "viz/model/numbers.h"
+#include "viz/model/fault_effect.h"
 
 static struct numbers numbers; /* this struct is too large for the stack */
 static struct cluster_state cluster;
@@ -323,7 +323,7 @@ static void run_load(uint64_t from_ms, uint64_t to_ms, uint64_t every_ms, uint64
 
 static void assert_effect(const char *cause, const char *changes, bool is_harmful)
 {
-    struct link_effect effect = numbers_effect(&numbers, 0);
+    struct fault_effect effect = fault_effect_describe(&numbers, 0);
     assert_string_equal(effect.cause, cause);
     assert_string_equal(effect.changes, changes);
     assert_int_equal(effect.is_harmful, is_harmful);
@@ -349,12 +349,13 @@ static void effect_is_not_measured_across_a_change_of_load(void **state)
     run_load(4000, 20000, 5, 2);
     assert_effect("", "", false);
     /* a live cluster knows when its load has changed, so a pause in the commits is no new load */
-    assert_string_equal(numbers_effect(&numbers, 1).cause, "since drop 40% on 4 > 2:");
+    assert_string_equal(fault_effect_describe(&numbers, 1).cause, "since drop 40% on 4 > 2:");
     change_links(20000, "drop 50% on 4 > 2");
     run_load(20000, 24000, 20, 2);
-    assert_string_equal(numbers_effect(&numbers, 3 * NS_PER_S).changes, "commits 200/s -> 50/s");
-    assert_string_equal(numbers_effect(&numbers, 19 * NS_PER_S).cause, "");
-    assert_string_equal(numbers_effect(&numbers, 21 * NS_PER_S).cause, "");
+    assert_string_equal(fault_effect_describe(&numbers, 3 * NS_PER_S).changes,
+                        "commits 200/s -> 50/s");
+    assert_string_equal(fault_effect_describe(&numbers, 19 * NS_PER_S).cause, "");
+    assert_string_equal(fault_effect_describe(&numbers, 21 * NS_PER_S).cause, "");
 }
 
 static void conflicting_entries_count_as_lag(void **state)
@@ -400,7 +401,7 @@ static void faults_in_quick_succession_share_one_comparison(void **state)
     change_links(12000, "dup 5% on 2");
     change_links(12000, "dup 9% on 3");
     run_load(12000, 16000, 500, 400);
-    assert_string_equal(numbers_effect(&numbers, 0).cause,
+    assert_string_equal(fault_effect_describe(&numbers, 0).cause,
                         "since drop 30%, delay 200ms on leader, 1 more and dup 9% on 3:");
     change_links(16000, "heal");
     run_load(16000, 20000, 10, 5);
@@ -408,10 +409,10 @@ static void faults_in_quick_succession_share_one_comparison(void **state)
                   false);
     change_links(20000, "dup 5% on 2");
     run_load(20000, 32000, 10, 5);
-    assert_string_equal(numbers_effect(&numbers, 0).cause, "since dup 5% on 2:");
+    assert_string_equal(fault_effect_describe(&numbers, 0).cause, "since dup 5% on 2:");
     change_links(32000, "dup 9% on 3");
     run_load(32000, 34000, 10, 5);
-    assert_string_equal(numbers_effect(&numbers, 0).cause, "since dup 9% on 3:");
+    assert_string_equal(fault_effect_describe(&numbers, 0).cause, "since dup 9% on 3:");
 }
 
 static void only_a_timeout_under_a_working_leader_is_early(void **state)

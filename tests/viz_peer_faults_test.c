@@ -3,6 +3,7 @@
 #include "tests/harness/frames.h"
 #include "tests/harness/group.h"
 #include "tests/harness/stories.h"
+#include "viz/paint/paint.h"
 #include "viz/view/past.h"
 
 #include <stdlib.h>
@@ -31,6 +32,30 @@ static const struct fault_row {
     { "links", SLOW, "\xf4", { "1 > 3", "3: slow disk" } },
     { "peer", SLOW, "3\xf6", { "writes, now 40 ms slower" } },
     { "faults", SLOW, "1\xfa", { "not selected: slow disk on peer 3" } },
+    { "faults name a failed disk",
+      "at 1s fail-disk eio on 2 3\n" LOAD,
+      "\xfa",
+      { "failed disk on peers 2,3" } },
+    { "faults name the worst link",
+      "at 1s drop 5% on all\ndrop 100% on 5 > 4\nwait 10ms\n",
+      "\xfa",
+      { "~100%", "worst on 5 > 4" } },
+    { "events name the error",
+      "at 1s fail-disk eio on 2 3\n" LOAD,
+      "\xf2",
+      { "cannot write to disk (EIO)" } },
+    { "effect of slow disks",
+      "load put 100/s\nat 12s slow-disk 300ms on 2 3 4\nwait 3s\n",
+      "\xf8",
+      { "since slow-disk 300ms on 2 3 4:", "commits 100/s -> " } },
+    { "effect of failed disks after a link fault",
+      "load put 100/s\nat 12s dup 5% on all\nwait 3s\nfail-disk eio on 2 3 4\nwait 3s\n",
+      "\xf8",
+      { "since dup 5% on all and fail-disk eio on 2 3 4:", "-> 0/s" } },
+    { "the leader names the entry that blocks the others",
+      "at 1s kill 3 4 5\npropose x on 1\npropose y on 1\nwait 4s\n",
+      "",
+      { "entry 2 ", "2 of 5" } },
     { "advice for a follower",
       SLOW,
       "\xf8",
@@ -119,6 +144,15 @@ static void slowest_disk_is_measured(void **state)
     replay_close(&replay);
 }
 
+static void failed_disk_has_the_color_of_a_dead_peer(void **state)
+{
+    UNUSED(state);
+    struct replay replay = open_at_end("at 1s fail-disk eio on 2\n" LOAD);
+    assert_int_equal(badge_ink(replay.model, 2), INK_BADGE_DEAD);
+    assert_int_equal(badge_ink(replay.model, 3), INK_BADGE);
+    replay_close(&replay);
+}
+
 static bool reply_to_heal(void *context, bool *done, char *reply, size_t size)
 {
     UNUSED(context);
@@ -130,12 +164,12 @@ static bool reply_to_heal(void *context, bool *done, char *reply, size_t size)
 static void heal_names_the_fault_that_remains(void **state)
 {
     UNUSED(state);
-    struct replay replay = open_at_end(SLOW);
+    struct replay replay = open_at_end("at 1s fail-disk eio on 2\n" SLOW);
     strcpy(replay.view->last_command, "heal");
     replay.view->replies_pending = 1;
     commands_show_replies(replay.view, replay.model,
                           &(struct viz_options){ .receive = reply_to_heal });
-    assert_non_null(wcsstr(replay.view->message, L"work. Peer 3 still has a slow disk"));
+    assert_non_null(wcsstr(replay.view->message, L"work. Peers 2 and 3 still have disk faults"));
     replay_close(&replay);
 }
 
@@ -143,6 +177,7 @@ int main(void)
 {
     GROUP_ROWS(fault_rows, name, fault_is_shown);
     GROUP_TEST(slowest_disk_is_measured);
+    GROUP_TEST(failed_disk_has_the_color_of_a_dead_peer);
     GROUP_TEST(heal_names_the_fault_that_remains);
     frames_open();
     int failed = group_run("faults of peers");

@@ -2,6 +2,9 @@
 #include "tests/harness/frames.h"
 #include "tests/harness/group.h"
 #include "tests/harness/stories.h"
+#include "viz/view/playback.h"
+
+#include <stdlib.h>
 
 #define WRITE "propose x on 1\nwait 90ms\n"
 #define STUCK_THEN_ELECTION "at 1s kill 3\n" WRITE "restart 3\ncut 3 > rest\ntimeout 2\nwait 1s\n"
@@ -35,6 +38,10 @@ static const struct row {
       "at 1s delay 30ms on 3\nload put 2000/s\nwait 1s\n",
       "v",
       { "Why peer 3", "delays entries by up to 30 ms" } },
+    { "every majority has a slow disk",
+      "at 1s kill 5\nslow-disk 20ms on 3 4\n" WRITE WRITE,
+      "v",
+      { "Why peer 5", "so clients wait too" } },
     { "an isolated follower",
       "at 1s isolate 3\n" WRITE "wait 1s\n",
       "v",
@@ -100,12 +107,24 @@ static const struct row stuck_rows[] = {
       "at 1s slow-disk 2s on 2 3 4 5\n" LONG_WRITE,
       "v",
       { "on 1 of 5 disks", "have slow disks" } },
+    { "commits wait for slightly slow disks",
+      "at 1s slow-disk 120ms on 3 4 5\n" WRITE,
+      "v",
+      { "Why peer 1 is slow to commit entry ", "have slow disks", "each commit waits" } },
+    { "slow disks do not hide a later election",
+      "at 1s slow-disk 50ms on 3 4 5\nkill 1\ntimeout 2\nwait 300ms\npropose x on 2\nwait 20ms\n",
+      "v",
+      { "won term" } },
     { "replies are slow",
       "at 1s delay 2s on 2 3 4 5 > 1\n" LONG_WRITE,
       "v",
       { "have slow links to peer 1." } },
     { "replies are dropped",
       "at 1s drop 100% on 2 3 4 5 > 1\n" LONG_WRITE,
+      "v",
+      { "cannot reply to peer 1." } },
+    { "most replies are dropped",
+      "at 1s drop 99% on 2 3 4 5 > 1\n" LONG_WRITE,
       "v",
       { "have lossy links to peer 1." } },
     { "a slow entry is not stuck at once",
@@ -125,6 +144,10 @@ static const struct row stuck_rows[] = {
       "at 1s isolate 1\n" WRITE "wait 1s\n",
       "v",
       { "How peer ", "won term" } },
+    { "candidates with old logs have not split the vote",
+      "at 1s kill 4 5\n" WRITE "restart 4 5\ncut 1 > 4 5\ntimeout 4 5\nwait 50ms\n",
+      "v",
+      { "Why no candidate won term 2" } },
     { "an entry that was committed after all",
       "at 1s kill 3 4 5\n" WRITE "restart all\nwait 100ms\n",
       "v",
@@ -145,9 +168,26 @@ static void is_explained(void **state)
     replay_close(&replay);
 }
 
+static void enter_shows_the_next_step_and_the_header_keeps_a_stale_leader(void **state)
+{
+    UNUSED(state);
+    struct replay replay = replay_open(record_faults(NEW_LEADER WRITE));
+    type_keys(replay.view, replay.model, "v\r");
+    assert_int_equal(replay.view->playback.step, 1);
+    playback_show(replay.view, replay.model);
+    char *text = frame_text(replay.model, replay.view, 80, 24);
+    assert_phrases(text, (const char *[]){ "Peer 1 thinks it leads term 1.", "EXPLAIN", NULL });
+    free(text);
+    replay_close(&replay);
+}
+
 int main(void)
 {
     GROUP_ROWS(lag_rows, name, is_explained);
     GROUP_ROWS(stuck_rows, name, is_explained);
-    return group_run("replication");
+    GROUP_TEST(enter_shows_the_next_step_and_the_header_keeps_a_stale_leader);
+    frames_open();
+    int failed = group_run("replication");
+    frames_close();
+    return failed;
 }

@@ -206,6 +206,22 @@ static void page_describes_a_lost_write_and_a_split_vote(void **state)
     assert_page_has("story.html", "byId('numbers').firstChild.textContent", "Why \"red\" was lost");
 }
 
+static void page_explains_a_stall(void **state)
+{
+    UNUSED(state);
+    if (browser == NULL) skip();
+    write_page(
+        "cluster 5 seed 1\ntimeout 1\nwait leader 1\nwait 100ms\nslow-disk 1ms on 2\nkill 3 4\n"
+        "drop 100% on 5 > 1\npropose x on 1\nwait 3s\n",
+        "stall.html");
+    assert_page_has("stall.html",
+                    "show(frames.length - 1) ?? ['.headline p', '.pill.fault', '#offer']"
+                    ".map(part => document.querySelector(part).textContent.trim()).join('|') + "
+                    "'|' + document.querySelectorAll('.ring .cut').length",
+                    "Peer 1 leads term 1. No commit for 2 s.|slow disk|"
+                    "Explain why peer 1 cannot commit entry 2|1");
+}
+
 /* Two steps of this explanation share a frame. */
 static void each_step_is_a_large_caption_that_does_not_scroll(void **state)
 {
@@ -434,6 +450,7 @@ int main(void)
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(peers_are_large_on_a_desktop),
         cmocka_unit_test(page_describes_a_lost_write_and_a_split_vote),
+        cmocka_unit_test(page_explains_a_stall),
         cmocka_unit_test(each_step_is_a_large_caption_that_does_not_scroll),
         cmocka_unit_test(partition_has_regions_instead_of_cut_links),
         cmocka_unit_test(every_peer_starts_with_a_name_and_a_timer),

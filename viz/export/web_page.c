@@ -20,6 +20,7 @@
 #include "viz/export/web_state.h"
 #include "viz/model/lost_entry.h"
 #include "viz/model/proof_steps.h"
+#include "viz/model/stuck_entry.h"
 #include "viz/model/summary.h"
 
 #include <stdlib.h>
@@ -300,13 +301,16 @@ static void put_failure(FILE *file, const char *violation)
     fputs("</p>", file);
 }
 
-/* Write the title and the steps that explain a failure, or else the last lost write, with the
- * event, peers, index and message of each step. */
+/* Write the title and the steps that explain a failure, or else a stuck entry or the last lost
+ * write, with the event, peers, index and message of each step. */
 static void put_explanation(FILE *file, const struct recording *recording)
 {
     struct explanation steps = { 0 };
     bool has_failed = recording_get_header(recording)->violation[0] != '\0';
-    if (!proof_explain(recording, &steps) && !has_failed) lost_entry_explain(recording, &steps);
+    if (!proof_explain(recording, &steps) && !has_failed) {
+        lost_entry_explain(recording, &steps);
+        stuck_entry_explain(recording, &steps);
+    }
     fputs("<h2>", file);
     put_escaped(file, steps.title);
     fputs("</h2><ol>", file);

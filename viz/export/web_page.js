@@ -234,6 +234,7 @@ function addExplanation() {
   /* a run that did not fail only offers its explanation */
   byId("explanation").hidden = byId("numbers").hidden = isLoss;
   byId("offer").hidden = !isLoss;
+  byId("offer").textContent = byId("explanation").firstElementChild.textContent.replace(/^Why/, "Explain why");
   byId("plan").open = false;
   addCaptions();
   byId("keys").insertAdjacentHTML("beforeend", " &ensp;<kbd>↑</kbd> <kbd>↓</kbd> explain");

@@ -55,7 +55,8 @@ function drawPeer(peer, id, [x, y], scale, isLesson) {
       label(left, 2, peer.role.length > 13 ? "start long" : "start", peer.role)];
   return make("g", { class: roleClass(peer.role), transform: `translate(${x} ${y}) scale(${scale})` }, box(CARD.width, CARD.height, 10), ...words,
     hasVotes ? label(left, 19, "start long", "votes") : peer.ok ? label(left, 20, "start", peer.ok) : "",
-    hasVotes ? drawVotes(peer.votes) : peer.timer === undefined ? "" : drawTimer(peer.timer));
+    hasVotes ? drawVotes(peer.votes) : peer.timer === undefined ? "" : drawTimer(peer.timer),
+    peer.fault ? pill(0, CARD.height / 2 + 6, "fault", peer.fault) : "");
 }
 
 const sideName = (group, count) => 2 * group.length > count ? "majority" : "minority";

@@ -124,7 +124,7 @@ static json_t *peer_json(const struct model *model, const struct view *view, uin
         struct link_rule rule = cluster->link[id][to].rule;
         rule.delay_min_ns = rule.delay_max_ns = 0; /* a slow link is drawn like any other */
         if (to != id && !link_rule_is_faultless(&rule))
-            json_array_append_new(rule.cut ? cut : faulty, json_integer(to));
+            json_array_append_new(link_rule_blocks(&rule) ? cut : faulty, json_integer(to));
     }
     json_t *json = json_pack("{s:s,s:s,s:I,s:o,s:i,s:o}", "role", summary_peer(cluster, id),
                              "label", strip_peer_label(view, id, label), "term",
@@ -132,6 +132,8 @@ static json_t *peer_json(const struct model *model, const struct view *view, uin
                              "commit", column_of(peer->page.commit_index, first), "cut", cut);
     if (json_array_size(faulty) > 0) json_object_set(json, "faulty", faulty);
     json_decref(faulty);
+    if (peer->process.alive && state_peer_fault(peer) != NULL)
+        json_object_set_new(json, "fault", json_string(state_peer_fault(peer)));
     if (state_timer_left_ppm(cluster, id, &left_ppm) && !peer->process.paused)
         json_object_set_new(json, "timer", json_integer(left_ppm / (PPM / TIMER_STEPS)));
     if (peer->page.role != FOLLOWER && peer->page.votes != 0)
@@ -233,6 +235,9 @@ void web_state_write(FILE *file, const struct model *model, const struct view *v
     summary_write(cluster, &summary);
     for (uint32_t i = 0; i < summary.count; i++)
         json_array_append_new(sentences, json_string(summary.sentence[i]));
+    uint64_t stall_s = numbers_stall_s(&model->numbers, cluster);
+    if (stall_s > 0 && !strip_is_active(view))
+        json_array_insert_new(sentences, 1, json_sprintf("No commit for %llu s.", U(stall_s)));
     for (uint32_t id = 1; id <= cluster->peers; id++)
         json_array_append_new(peers, peer_json(model, view, id, first));
     const struct failure_kind *broken = model_broken_rule(model);

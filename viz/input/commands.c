@@ -221,16 +221,26 @@ static void explain_links(const char *line, char *reply, size_t size)
         snprintf(reply, size, "Now in effect: %.80s. H heals the links.", line);
 }
 
-/* `heal` repairs only links. Name the first peer that still has a fault of its disk or clock. */
-static void add_remaining_fault(const struct cluster_state *cluster, char *reply, size_t size)
+/* `heal` repairs only links. Name the peers that still have a fault of their disk or clock. */
+static void add_remaining_faults(const struct cluster_state *cluster, char *reply, size_t size)
 {
     struct out out = { reply, size, strlen(reply) };
+    peer_set disks = 0, clocks = 0;
     for (uint32_t id = 1; id <= cluster->peers; id++) {
-        const char *fault = state_peer_fault(&cluster->peer[id]);
-        if (fault == NULL) continue;
-        out_add(&out, " Peer %u still has a %s; change that in F10.", id, fault);
-        return;
+        const struct model_peer *peer = &cluster->peer[id];
+        if (state_has_failed_disk(peer) || peer->control_page.slow_disk_ns > 0)
+            disks |= peer_bit(id);
+        if (state_skew_ppm(peer) != 0) clocks |= peer_bit(id);
     }
+    if ((disks | clocks) == 0) return;
+    out_add(&out, " ");
+    summary_name_peers(&out, disks | clocks);
+    out_add(&out,
+            peer_count(disks | clocks) == 1 ? " still has a %s fault; see F10."
+                                            : " still have %s faults; see F10.",
+            clocks == 0  ? "disk"
+            : disks == 0 ? "clock"
+                         : "disk or clock");
 }
 
 void commands_show_replies(struct view *view, const struct model *model,
@@ -250,7 +260,7 @@ void commands_show_replies(struct view *view, const struct model *model,
         if (done && text_begins_with_word(reply, "clock") && shows_write(view)) continue;
         if (done) explain_links(view->last_command, reply, sizeof(reply));
         if (done && strcmp(view->last_command, "heal") == 0)
-            add_remaining_fault(&model->cluster, reply, sizeof(reply));
+            add_remaining_faults(&model->cluster, reply, sizeof(reply));
         enum message_topic topic = ABOUT_OTHER;
         if (done) topic = explain_echo(model->cluster.peers, reply, sizeof(reply));
         /* any key clears the message, so an empty one means that the user has moved on */

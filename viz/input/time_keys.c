@@ -69,6 +69,7 @@ static bool handle_playback_key(struct view *view, const struct model *model, en
     case VIEW_CLOCK: playback_toggle(view, model); return true;
     case VIEW_EVENT_BACK:
     case VIEW_EVENT: return playback_turn_step(view, key == VIEW_EVENT_BACK);
+    case VIEW_DELIVER: return playback_turn_step(view, false);
     case VIEW_STEP: go_to_event(view, model, false, STOP_ANY); return true;
     case VIEW_FASTER:
     case VIEW_SLOWER: change_speed(view, key == VIEW_FASTER); return true;

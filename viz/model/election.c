@@ -409,9 +409,14 @@ static void put_title(struct explanation *steps, const struct groups *groups, ui
 {
     struct out out = { steps->title, sizeof(steps->title), 0 };
     const struct trace_event *win = NULL;
-    for (uint32_t i = 0; i < groups->count; i++)
-        if (groups->group[i].event.kind == TRACE_BECAME_LEADER) win = &groups->group[i].event;
-    if (split_term != 0) out_add(&out, "Why the vote in term %llu split", U(split_term));
+    bool has_old_log = false;
+    for (uint32_t i = 0; i < groups->count; i++) {
+        const struct trace_event *event = &groups->group[i].event;
+        if (event->kind == TRACE_BECAME_LEADER) win = event;
+        has_old_log |= event->kind == TRACE_VOTE_REJECTED_LOG && event->term == split_term;
+    }
+    if (has_old_log) out_add(&out, "Why no candidate won term %llu", U(split_term));
+    else if (split_term != 0) out_add(&out, "Why the vote in term %llu split", U(split_term));
     else if (win != NULL) out_add(&out, "How peer %u won term %llu", win->self, U(win->term));
     else out_add(&out, "Why no candidate has won yet");
 }

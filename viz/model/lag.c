@@ -102,14 +102,29 @@ static void describe_slowdown(struct out *out, const struct lag *lag)
 
 /* ---- steps ---- */
 
+/* Return true if a majority can store entries without a slow disk. */
+static bool has_fast_majority(const struct cluster_state *now)
+{
+    uint32_t fast = 0;
+    for (uint32_t id = 1; id <= now->peers; id++) {
+        const struct model_peer *peer = &now->peer[id];
+        fast += peer->process.alive && !peer->process.paused && peer->page.disk_errno == 0 &&
+                peer->control_page.slow_disk_ns == 0 &&
+                !link_rule_blocks(&now->link[now->leader][id].rule);
+    }
+    return 2 * fast > now->peers;
+}
+
 static void describe_commit(struct out *out, const struct recording *recording,
                             const struct lag *lag)
 {
     out_add(out, "Leader %u has committed entry %llu", lag->commit.self, U(lag->index));
     explanation_value(out, recording, lag->leader, lag->index,
                       state_term_at(lag->now, lag->leader, lag->index));
-    out_add(out, " without peer %u. A majority is enough, so clients do not wait for this peer.",
-            lag->peer);
+    out_add(out, " without peer %u. ", lag->peer);
+    out_add(out, has_fast_majority(lag->now)
+                     ? "A majority is enough, so clients do not wait for this peer."
+                     : "Too few peers are free of faults to form a majority, so clients wait too.");
 }
 
 static void describe_outlook(struct out *out, const struct lag *lag)

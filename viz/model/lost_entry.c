@@ -102,8 +102,10 @@ static void explain_step_down(struct loss *loss, const struct trace_event *event
 {
     struct out out = begin_step(loss, position, explanation_peer(event->self), 0);
     if (state_is_faultless(&loss->model->cluster)) out_add(&out, "All links work now. ");
-    out_add(&out, "Leader %u of term %llu sees the higher term %llu, so it steps down.",
-            event->self, U(event->old_term), U(event->term));
+    out_add(&out, "Leader %u of term %llu sees the higher term %llu", event->self,
+            U(event->old_term), U(event->term));
+    if (event->other != PEER_NONE) out_add(&out, " in a message from peer %u", event->other);
+    out_add(&out, ", so it steps down.");
 }
 
 /* Return true if a majority is running and can exchange messages with `leader`. */

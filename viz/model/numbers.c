@@ -11,7 +11,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-/* Commands that change links form a series if they are at most this far apart. */
+/* Commands that change links or disks form a series if they are at most this far apart. */
 enum { SERIES_CELLS = 10 * NUMBER_CELLS_PER_S };
 
 /* ---- samples ---- */
@@ -193,7 +193,7 @@ static void measure_lag(struct numbers *numbers, const struct cluster_state *sta
     struct number_cell *cell = cell_now(numbers);
     uint64_t lag = numbers_lag(state);
     cell->lag = (uint32_t)MIN_OF(MAX_OF(lag, cell->lag), UINT32_MAX);
-    struct link_change *change = &numbers->change; /* after `heal`, lag grows until the repair */
+    struct fault_change *change = &numbers->change; /* after `heal`, lag grows until the repair */
     if (numbers->cell <= change->cell + 1 && is_heal(&change->command[0]))
         change->lag = MAX_OF(change->lag, cell->lag);
 }
@@ -219,8 +219,7 @@ static void commit(struct numbers *numbers, const struct trace_event *event)
     numbers->committed_ns = event->time_ns;
 }
 
-/* Return the commits per second in the last `cells` complete cells. */
-static uint64_t commit_rate(const struct numbers *numbers, uint64_t cells)
+uint64_t numbers_commit_rate(const struct numbers *numbers, uint64_t cells)
 {
     uint64_t commits = 0;
     for (uint64_t i = 1; i <= cells; i++)
@@ -228,15 +227,13 @@ static uint64_t commit_rate(const struct numbers *numbers, uint64_t cells)
     return (commits * NUMBER_CELLS_PER_S + cells / 2) / MAX_OF(cells, 1);
 }
 
-/* Return the number of complete cells since the links changed, but at most those of 5 s. */
-static uint64_t cells_since_change(const struct numbers *numbers)
+uint64_t numbers_cells_since_change(const struct numbers *numbers)
 {
     uint64_t cells = numbers->cell - MIN_OF(numbers->change.cell + 1, numbers->cell);
     return MIN_OF(cells, 5 * NUMBER_CELLS_PER_S);
 }
 
-/* Return the largest lag in the last `cells` complete cells. */
-static uint32_t largest_lag(const struct numbers *numbers, uint64_t cells)
+uint32_t numbers_largest_lag(const struct numbers *numbers, uint64_t cells)
 {
     uint32_t lag = 0;
     for (uint64_t i = 1; i <= cells; i++)
@@ -260,10 +257,10 @@ static bool replaces(const struct trace_event *event, const struct trace_event *
 
 /* Add a command to the series, or start a new series. `heal` is always a series of its own. Restart
  * the samples, because old ones would hide the effect of the command. */
-static void change_links(struct numbers *numbers, const struct trace_event *event)
+static void add_fault_command(struct numbers *numbers, const struct trace_event *event)
 {
-    struct link_change *change = &numbers->change;
-    uint64_t cells = MIN_OF(cells_since_change(numbers), RECENT_CELLS);
+    struct fault_change *change = &numbers->change;
+    uint64_t cells = MIN_OF(numbers_cells_since_change(numbers), RECENT_CELLS);
     bool is_first = change->commands == 0 || numbers->cell > change->cell + SERIES_CELLS ||
                     is_heal(event) || is_heal(&change->command[0]);
     uint64_t first_cell = numbers->cell - cells;
@@ -271,12 +268,12 @@ static void change_links(struct numbers *numbers, const struct trace_event *even
                     numbers->cells[(first_cell - 1) % NUMBER_CELLS].commits == 0;
     /* without a complete cell since the last command, the earlier numbers are the best there are */
     if (is_first && (cells > 0 || change->commands == 0))
-        *change = (struct link_change){ .commits_per_s = commit_rate(numbers, cells),
-                                        .elections = numbers->elections,
-                                        .p99_us = latencies_percentile(&numbers->commit, 99),
-                                        .lag = largest_lag(numbers, cells),
-                                        .first_cell = first_cell,
-                                        .was_idle = was_idle };
+        *change = (struct fault_change){ .commits_per_s = numbers_commit_rate(numbers, cells),
+                                         .elections = numbers->elections,
+                                         .p99_us = latencies_percentile(&numbers->commit, 99),
+                                         .lag = numbers_largest_lag(numbers, cells),
+                                         .first_cell = first_cell,
+                                         .was_idle = was_idle };
     if (is_first) change->commands = 0;
     else
         change->commands -=
@@ -285,6 +282,25 @@ static void change_links(struct numbers *numbers, const struct trace_event *even
     change->commands++;
     change->cell = numbers->cell;
     numbers->commit.count = numbers->call.count = 0;
+}
+
+/* A slow-disk command has one event for each peer. Turn them back into one command. */
+static void add_slow_disk(struct numbers *numbers, const struct trace_event *event)
+{
+    struct fault_change *change = &numbers->change;
+    struct trace_event command = { .kind = TRACE_INJECTED };
+    char text[64], earlier[TRACE_COMMAND_MAX + 1] = "";
+    struct out out = { text, sizeof(text), 0 };
+    out_add(&out, "slow-disk ");
+    out_time(&out, event->a);
+    out_add(&out, " on");
+    struct trace_event *last =
+        &change->command[MIN_OF(MAX_OF(change->commands, 1), CHANGE_COMMANDS) - 1];
+    bool is_same = change->cell + 1 >= numbers->cell &&
+                   strncmp(trace_event_command(last, earlier), text, out.length) == 0;
+    out_add(&out, "%s %u", is_same ? earlier + out.length : "", event->other);
+    trace_event_set_command(is_same ? last : &command, text);
+    if (!is_same) add_fault_command(numbers, &command);
 }
 
 /* ---- clients ---- */
@@ -418,12 +434,16 @@ void numbers_event(struct numbers *numbers, const struct trace_event *event,
     case TRACE_SLOW_DISK:
         numbers->changed_ns[event->other] = event->time_ns;
         numbers->disk.count = numbers->peer_disk[event->other].count = numbers->delayed.count = 0;
+        add_slow_disk(numbers, event);
         break;
-    case TRACE_LINKS_CHANGED: change_links(numbers, event); break;
+    case TRACE_LINKS_CHANGED: add_fault_command(numbers, event); break;
     case TRACE_APPEND_REJECTED_TERM:
     case TRACE_APPEND_REJECTED_SHORT:
     case TRACE_APPEND_REJECTED_PREV: numbers->change.rejections++; break;
-    case TRACE_INJECTED: numbers->has_load |= feed_is_load_start(event); break;
+    case TRACE_INJECTED:
+        numbers->has_load |= feed_is_load_start(event);
+        if (timeline_is_fail_disk(event)) add_fault_command(numbers, event);
+        break;
     case TRACE_CALLED: add_call(numbers, event); break;
     case TRACE_ANSWERED:
     case TRACE_CONFLICTING: add_answer(numbers, event); break;
@@ -448,14 +468,16 @@ uint64_t numbers_commits_per_s(const struct numbers *numbers)
     return (uint64_t)numbers_last_cell(numbers)->commits * NUMBER_CELLS_PER_S;
 }
 
-uint64_t numbers_stall_ns(const struct numbers *numbers, const struct cluster_state *state)
+uint64_t numbers_stall_s(const struct numbers *numbers, const struct cluster_state *state)
 {
+    enum { STALL_MIN_S = 2 };
     const struct status_page *leader = &state->peer[state->leader].page;
     for (uint32_t i = 0; i < numbers->proposals && state->leader != 0; i++) {
         const struct proposal *oldest = &numbers->proposal[i];
         if (oldest->term != leader->term || oldest->last <= leader->commit_index) continue;
-        return state->time_ns -
-               MIN_OF(MAX_OF(oldest->time_ns, numbers->committed_ns), state->time_ns);
+        uint64_t since_ns = MIN_OF(MAX_OF(oldest->time_ns, numbers->committed_ns), state->time_ns);
+        uint64_t seconds = (state->time_ns - since_ns) / NS_PER_S;
+        return seconds >= STALL_MIN_S ? seconds : 0;
     }
     return 0;
 }
@@ -485,97 +507,6 @@ uint32_t numbers_slowest_disk(const struct numbers *numbers)
         slowest = id;
     }
     return slowest;
-}
-
-static void out_us(struct out *out, uint32_t us)
-{
-    if (us < 1000000) out_add(out, us < 10000 ? "%.1f ms" : "%.0f ms", (double)us / 1e3);
-    else out_add(out, "%.1f s", (double)us / 1e6);
-}
-
-/* Name the commands of a series. Consecutive commands with the same target name it only once. */
-static void out_commands(struct out *out, const struct link_change *change)
-{
-    uint32_t count = MIN_OF(change->commands, CHANGE_COMMANDS);
-    char text[CHANGE_COMMANDS + 1][TRACE_COMMAND_MAX + 1] = { "" };
-    for (uint32_t i = 0; i < count; i++)
-        trace_event_text(&change->command[i], text[i], sizeof(text[i]));
-    for (uint32_t i = 0; i < count; i++) {
-        char *target = strstr(text[i], " on "), *next = strstr(text[i + 1], " on ");
-        if (target != NULL && next != NULL && strcmp(target, next) == 0 &&
-            change->command[i].other == change->command[i + 1].other)
-            *target = '\0';
-        if (i + 1 == count && change->commands > count)
-            out_add(out, ", %u more", change->commands - count);
-        out_add(out, "%s%s", i == 0 ? "" : i + 1 < count ? ", " : " and ", text[i]);
-    }
-}
-
-/* Return true if `a` is more than twice `b`, and the difference is more than `noise`. */
-static bool far_exceeds(uint64_t a, uint64_t b, uint64_t noise)
-{
-    return a > 2 * b && a > b + noise;
-}
-
-static struct out *next_item(struct out *out)
-{
-    if (out->length > 0) out_add(out, ", ");
-    return out;
-}
-
-static void out_count(struct out *out, uint64_t count, const char *noun)
-{
-    if (count > 0) out_add(next_item(out), "%llu %s%s", U(count), noun, count > 1 ? "s" : "");
-}
-
-/* Compare commits and lag with those before the links changed. Return true if they are worse. */
-static bool out_comparison(struct out *out, const struct numbers *numbers, uint64_t cells)
-{
-    enum { NOISE_US = 10000, NOISE_LAG = 3 };
-    const struct link_change *before = &numbers->change;
-    uint64_t rate = commit_rate(numbers, cells);
-    uint32_t p99_us = latencies_percentile(&numbers->commit, 99);
-    uint32_t lag = largest_lag(numbers, MIN_OF(cells, RECENT_CELLS));
-    bool is_rarer = rate * 5 < before->commits_per_s * 4;
-    bool is_slower = before->p99_us > 0 && far_exceeds(p99_us, before->p99_us, NOISE_US);
-    if (is_rarer || rate * 4 > before->commits_per_s * 5)
-        out_add(out, "commits %llu/s -> %llu/s", U(before->commits_per_s), U(rate));
-    if (is_rarer && rate == 0 && numbers->proposals > 0) out_add(out, ", clients wait for answers");
-    if (is_slower || (p99_us > 0 && far_exceeds(before->p99_us, p99_us, NOISE_US))) {
-        out_add(next_item(out), "p99 commit latency ");
-        out_us(out, before->p99_us);
-        out_add(out, " -> ");
-        out_us(out, p99_us);
-    }
-    if (far_exceeds(lag, before->lag, NOISE_LAG) || far_exceeds(before->lag, lag, NOISE_LAG))
-        out_add(next_item(out), "entries behind %u -> %u", before->lag, lag);
-    return is_rarer || is_slower;
-}
-
-struct link_effect numbers_effect(const struct numbers *numbers, uint64_t load_changed_ns)
-{
-    const struct link_change *before = &numbers->change;
-    struct link_effect effect = { 0 };
-    struct out cause = { .text = effect.cause, .size = sizeof(effect.cause) };
-    struct out out = { .text = effect.changes, .size = sizeof(effect.changes) };
-    uint64_t cells = cells_since_change(numbers), rate = commit_rate(numbers, cells);
-    bool is_idle = numbers->leader_gaps.has_leader && numbers->proposals == 0 &&
-                   commit_rate(numbers, RECENT_CELLS) == 0;
-    if (before->commands == 0 || cells < NUMBER_CELLS_PER_S || is_idle ||
-        MAX_OF(rate, before->commits_per_s) < 2)
-        return effect;
-    out_add(&cause, "since ");
-    out_commands(&cause, before);
-    out_add(&cause, ":");
-    bool is_comparable = load_changed_ns == 0
-                             ? !before->was_idle
-                             : load_changed_ns <= before->first_cell * NUMBER_CELL_NS;
-    if (is_comparable) effect.is_harmful = out_comparison(&out, numbers, cells);
-    out_count(&out, before->rejections, "rejected append");
-    out_count(&out, numbers->elections - before->elections, "new leader");
-    if (out.length == 0 && !is_comparable) return (struct link_effect){ 0 };
-    if (out.length == 0) out_add(&out, "no clear effect");
-    return effect;
 }
 
 bool numbers_show_early_timeouts(const struct numbers *numbers)

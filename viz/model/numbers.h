@@ -73,15 +73,15 @@ struct numbers {
     } open_call[NUMBER_CALLS];
     /* when a dashboard attached whose load had already run, or 0; earlier calls are unknown */
     uint64_t attached_ns;
-    /* The newest series of commands that changed links, and the numbers just before it. */
-    struct link_change {
+    /* The newest series of commands that changed links or disks, and the numbers before it. */
+    struct fault_change {
         uint32_t commands;
         struct trace_event command[CHANGE_COMMANDS]; /* the first commands, and the newest one */
         uint64_t cell;                               /* the cell of the newest command */
         uint64_t commits_per_s, elections;
         uint32_t p99_us, lag;
         uint64_t first_cell; /* the first cell that these numbers cover */
-        bool was_idle; /* nothing was committed before that cell, although no link had changed */
+        bool was_idle; /* nothing was committed before that cell, although no fault had changed */
         /* Counted since the first command: rejected append requests, and elections that started
          * although there was a leader. */
         uint64_t rejections, early_timeouts;
@@ -120,10 +120,17 @@ static inline const struct number_cell *numbers_last_cell(const struct numbers *
 }
 /* Return the largest state_behind of a running peer. */
 uint64_t numbers_lag(const struct cluster_state *state);
-/* Return how long the leader has had uncommitted entries without committing any, or 0. */
-uint64_t numbers_stall_ns(const struct numbers *numbers, const struct cluster_state *state);
+/* Return for how many seconds the leader has had uncommitted entries without committing any. Return
+ * 0 if that is less than 2 s. */
+uint64_t numbers_stall_s(const struct numbers *numbers, const struct cluster_state *state);
 /* Return the commits per second of cluster time, in the last complete cell. */
 uint64_t numbers_commits_per_s(const struct numbers *numbers);
+/* Return the commits per second in the last `cells` complete cells. */
+uint64_t numbers_commit_rate(const struct numbers *numbers, uint64_t cells);
+/* Return the largest lag in the last `cells` complete cells. */
+uint32_t numbers_largest_lag(const struct numbers *numbers, uint64_t cells);
+/* Return the number of complete cells since the faults changed, but at most those of 5 s. */
+uint64_t numbers_cells_since_change(const struct numbers *numbers);
 /* Return the traffic of a link in about the last RECENT_S seconds before `now_ns`. */
 struct link_traffic numbers_recent_traffic(const struct numbers *numbers, uint32_t from,
                                            uint32_t to, uint64_t now_ns);
@@ -133,16 +140,7 @@ uint32_t numbers_slowest_disk(const struct numbers *numbers);
 /* Return a percentile of the samples, or 0 if there are none. */
 uint32_t latencies_percentile(const struct latencies *times, uint32_t percent);
 
-struct link_effect {
-    char cause[160];   /* "since drop 30% on 2:", or "" if there is nothing to report */
-    char changes[160]; /* "commits 100/s -> 12/s, 1 new leader" */
-    bool is_harmful;   /* commits have become much rarer or slower */
-};
-/* Describe what has changed since the newest series of commands that changed links. Compare
- * nothing across a change of the load. `load_changed_ns` is the time of the last one, or 0 if it is
- * unknown, as in a recording. */
-struct link_effect numbers_effect(const struct numbers *numbers, uint64_t load_changed_ns);
-/* Return true if a peer has timed out under a working leader since the links changed, or if the
+/* Return true if a peer has timed out under a working leader since the faults changed, or if the
  * current election has taken several terms. */
 bool numbers_show_early_timeouts(const struct numbers *numbers);
 

@@ -93,6 +93,11 @@ const char *state_peer_fault(const struct model_peer *peer)
     return skew_ppm > 0 ? "fast clock" : skew_ppm < 0 ? "slow clock" : NULL;
 }
 
+bool state_has_failed_disk(const struct model_peer *peer)
+{
+    return peer->process.alive && (peer->page.disk_errno != 0 || peer->control_page.fail_disk != 0);
+}
+
 bool state_is_entry_stalled(const struct model_peer *peer, uint64_t index)
 {
     return peer->page.durable_index < index &&

@@ -69,6 +69,8 @@ const char *loss_cause_name(enum loss_cause cause);
 int64_t state_skew_ppm(const struct model_peer *peer);
 /* Return "slow disk", "fast clock" or "slow clock" if the peer has such a fault, or else NULL. */
 const char *state_peer_fault(const struct model_peer *peer);
+/* Return true if a running peer's last disk write has failed, or if its next one will. */
+bool state_has_failed_disk(const struct model_peer *peer);
 /* Return true if a peer has a failed or slow disk, and has not stored the entry at `index`. */
 bool state_is_entry_stalled(const struct model_peer *peer, uint64_t index);
 /* Return true if a failed or slow disk keeps a peer from sending its vote or its vote requests. */

@@ -26,8 +26,9 @@ struct stuck_entry {
     const struct cluster_state *now; /* the cluster at the end of the recording */
     uint32_t leader;
     uint64_t index, term;
-    uint64_t appended_at;      /* the position of the event that appended the entry */
-    peer_set copies;           /* the peers that have the entry on disk */
+    uint64_t appended_at; /* the position of the event that appended the entry */
+    bool is_only_slow;    /* a majority will confirm the entry, but needs a slow disk for that */
+    peer_set copies;      /* the peers that have the entry on disk */
     peer_set hindered[CAUSES]; /* the peers that have not confirmed it, by cause */
 };
 
@@ -39,8 +40,8 @@ static enum cause find_cause(const struct cluster_state *now, uint32_t leader, u
     if (!peer->process.alive) return DEAD;
     if (peer->process.paused) return PAUSED;
     if (peer->page.disk_errno != 0) return FAILED_DISK;
-    if (out->cut) return CUT_OFF;
-    if (back->cut) return UNHEARD;
+    if (link_rule_blocks(out)) return CUT_OFF;
+    if (link_rule_blocks(back)) return UNHEARD;
     if (link_rule_loses_messages(out) || link_rule_loses_messages(back)) return LOSSY;
     /* of a delay and a slow disk, name the one that takes longer */
     uint64_t delay_ns = link_rule_max_delay_ns(out) + link_rule_max_delay_ns(back);
@@ -48,8 +49,8 @@ static enum cause find_cause(const struct cluster_state *now, uint32_t leader, u
     return delay_ns > 0 ? DELAYED : CAUSES;
 }
 
-/* Fill `copies` and `hindered`. Return true if a majority can still confirm the entry. */
-static bool sort_peers(struct stuck_entry *entry)
+/* Fill `copies` and `hindered`. Return the number of peers that can still confirm the entry. */
+static uint32_t sort_peers(struct stuck_entry *entry)
 {
     const struct cluster_state *now = entry->now;
     const struct status_page *leader = &now->peer[entry->leader].page;
@@ -64,7 +65,16 @@ static bool sort_peers(struct stuck_entry *entry)
         if (cause != CAUSES) entry->hindered[cause] |= peer_bit(id);
         able -= cause < LOSSY;
     }
-    return 2 * able > now->peers;
+    return able;
+}
+
+static bool has_slow_disk_command(const struct recording *recording, uint64_t after)
+{
+    struct trace_event event;
+    for (uint64_t at = recording_end(recording);
+         at > after && recording_event(recording, --at, &event);)
+        if (event.kind == TRACE_SLOW_DISK && event.a > 0) return true;
+    return false;
 }
 
 /* Return true if `leader` has a stuck entry that it appended after `after`, and fill `entry`. */
@@ -85,7 +95,11 @@ static bool find_entry(const struct recording *recording, const struct cluster_s
         appended_ns = event.time_ns;
     }
     if (entry->appended_at <= after) return false;
-    return !sort_peers(entry) || appended_ns + now->election_min_ns <= now->time_ns;
+    uint32_t able = sort_peers(entry), fast = able - peer_count(entry->hindered[SLOW_DISK]);
+    if (2 * able <= now->peers || appended_ns + now->election_min_ns <= now->time_ns) return true;
+    /* under load, some entry is always waiting, so slow disks must not hide a later election */
+    entry->is_only_slow = 2 * fast <= now->peers && has_slow_disk_command(recording, after);
+    return entry->is_only_slow;
 }
 
 /* ---- steps ---- */
@@ -125,7 +139,10 @@ static void describe_outlook(struct out *out, const struct stuck_entry *entry)
 {
     const struct cluster_state *now = entry->now;
     uint64_t new_term = now->peer[now->leader].page.term;
-    if (now->leader == 0 || new_term <= entry->term)
+    if (entry->is_only_slow && new_term <= entry->term)
+        out_add(out, "Every majority includes a slow disk, and a follower replies only after its "
+                     "write. So each commit waits for such a write, and the clients wait too.");
+    else if (now->leader == 0 || new_term <= entry->term)
         out_add(out,
                 "Leader %u keeps trying, and all later entries wait. The outcome is open: the "
                 "entry can still be committed, but a new leader without it may replace it.",
@@ -147,8 +164,8 @@ static void add_steps(struct explanation *steps, const struct recording *recordi
                                      .index = entry->index,
                                      .peers = peer_bit(entry->leader) };
     *steps = (struct explanation){ 0 };
-    snprintf(steps->title, sizeof(steps->title), "Why peer %u cannot commit entry %llu",
-             entry->leader, U(entry->index));
+    snprintf(steps->title, sizeof(steps->title), "Why peer %u %s commit entry %llu", entry->leader,
+             entry->is_only_slow ? "is slow to" : "cannot", U(entry->index));
     struct out out = explanation_add_step(steps, recording, step);
     describe_append(&out, recording, entry);
     step.position = recording_end(recording) - 1;

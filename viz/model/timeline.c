@@ -34,7 +34,7 @@ void timeline_set_leader(struct timeline_cell *cell, const struct cluster_state 
     cell->term = cell->has_leader ? leader->page.term : state->term;
 }
 
-static bool is_fail_disk(const struct trace_event *event)
+bool timeline_is_fail_disk(const struct trace_event *event)
 {
     char text[TRACE_COMMAND_MAX + 1] = "";
     if (event->kind == TRACE_INJECTED) trace_event_text(event, text, sizeof(text));
@@ -55,7 +55,7 @@ enum timeline_mark timeline_mark_of(const struct trace_event *event)
     case TRACE_RULE: return TIMELINE_LINKS;
     case TRACE_BECAME_CANDIDATE: return TIMELINE_ELECTION;
     case TRACE_SKEWED: return TIMELINE_CLOCK;
-    default: return is_fail_disk(event) ? TIMELINE_DISK : TIMELINE_NO_MARK;
+    default: return timeline_is_fail_disk(event) ? TIMELINE_DISK : TIMELINE_NO_MARK;
     }
 }
 
@@ -106,7 +106,7 @@ static struct timeline_fault fault_of(const struct trace_event *event)
         bool is_whole = strlen(text) < sizeof(fault.verb) && fault.peers == 0;
         if (!is_whole) text[strcspn(text, " ")] = '\0';
         snprintf(fault.verb, sizeof(fault.verb), "%.*s", (int)sizeof(fault.verb) - 1, text);
-    } else if (is_fail_disk(event))
+    } else if (timeline_is_fail_disk(event))
         snprintf(fault.verb, sizeof(fault.verb), strstr(text, " off") ? "disk works" : "fail-disk");
     else snprintf(fault.verb, sizeof(fault.verb), "%s", verb_of(event));
     return fault;

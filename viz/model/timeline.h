@@ -74,5 +74,7 @@ void timeline_set_split_vote(struct timeline *timeline, bool is_split);
 /* Add later faults to `faults` (TL2). "kill 1" and "kill 3" become one fault, and so do repeated
  * commands on links. */
 void timeline_add_faults(struct timeline_faults *faults, const struct timeline_faults *later);
+/* Return true if the event is a fail-disk command. */
+bool timeline_is_fail_disk(const struct trace_event *event);
 
 #endif

@@ -158,6 +158,7 @@ static bool paint_timer(const struct card *card, const struct area *body, int y,
     const struct model_peer *peer = &card->model->cluster.peer[card->id];
     uint32_t left_ppm;
     if (!peer->process.alive || peer->process.paused || peer->page.role == LEADER ||
+        peer->page.disk_errno != 0 ||
         !state_timer_left_ppm(&card->model->cluster, card->id, &left_ppm))
         return false;
     put_timer(body, y, x, body->columns - x,
@@ -174,30 +175,31 @@ static void paint_time_left(const struct card *card, const struct area *body, in
     if (left_ms < HELD_MS) put_text(body, y, 0, term_ink(card), "%" PRIu64 " ms left", left_ms);
 }
 
-/* Say how many logs contain a leader's last entry. The text ends in row y.
- * Return false if it does not fit, or would change too quickly to be read. */
+/* Say how many logs contain a leader's first uncommitted entry, or else its last one. The text ends
+ * in row y. Return false if it does not fit, or would change too quickly to be read. */
 static bool paint_replicas(const struct card *card, const struct area *body, int y,
                            bool has_two_rows)
 {
     char text[64];
     const struct cluster_state *cluster = &card->model->cluster;
     const struct model_peer *peer = &cluster->peer[card->id];
-    uint64_t last = peer->page.last_index;
+    uint64_t index = MIN_OF(peer->page.commit_index + 1, peer->page.last_index);
+    uint64_t term = state_term_at(cluster, card->id, index);
     uint32_t count = 0, known = entries_known_copies(card->model, card->id);
-    if (!peer->process.alive || peer->page.role != LEADER || last == 0 || card->is_busy)
+    if (!peer->process.alive || peer->page.role != LEADER || term == 0 || card->is_busy)
         return false;
     for (uint32_t id = 1; id <= cluster->peers; id++)
-        count += state_term_at(cluster, id, last) == peer->page.last_term &&
-                 !state_is_entry_stalled(&cluster->peer[id], last);
-    if (count == 0) return false; /* the entry is in a snapshot, or on no disk */
-    bool is_pending = last > peer->page.commit_index;
+        count += state_term_at(cluster, id, index) == term &&
+                 !state_is_entry_stalled(&cluster->peer[id], index);
+    if (count == 0) return false; /* the entry is on no disk */
+    bool is_pending = index > peer->page.commit_index;
     /* an old entry on all peers would seem to contradict a label such as "minority" */
     if (!is_pending && card->label[0] != '\0') return false;
     enum ink ink = is_pending ? INK_WARN : INK_QUIET;
     int width =
-        snprintf(text, sizeof(text), "entry %" PRIu64 " on %u of %u", last, count, cluster->peers);
+        snprintf(text, sizeof(text), "entry %" PRIu64 " on %u of %u", index, count, cluster->peers);
     if (has_two_rows) {
-        put_text(body, y - 1, 0, ink, "entry %" PRIu64 " is on", last);
+        put_text(body, y - 1, 0, ink, "entry %" PRIu64 " is on", index);
         /* a majority alone would suggest that the entry is committed */
         if (is_pending && 2 * count > cluster->peers && known != 0 && 2 * known <= cluster->peers)
             put_text(body, y, 0, ink, "%u peers, unacked", count);
@@ -213,7 +215,9 @@ static bool paint_replies(const struct card *card, const struct area *body, int 
     uint32_t known = entries_known_copies(card->model, card->id);
     if (known == 0 || !card->is_still || !strip_is_active(card->view)) return false;
     if (known == 1) put_if_fits(body, y, x, INK_STRONG, "no ok yet");
-    else put_if_fits(body, y, x, INK_STRONG, "%u of %u ok", known, card->model->cluster.peers);
+    else /* after the term, the count would run into its number */
+        put_if_fits(body, y, x, INK_STRONG, x > 0 ? "ok %u of %u" : "%u of %u ok", known,
+                    card->model->cluster.peers);
     return true;
 }
 
@@ -249,7 +253,8 @@ static bool paint_votes(const struct card *card, const struct area *body, int y,
     int length = votes < needed ? snprintf(count, sizeof(count), "needs %u", needed)
                                 : snprintf(count, sizeof(count),
                                            peer->page.role == LEADER ? "elected" : "enough");
-    if (has_room_after_votes(card, width, length))
+    bool has_own_row = votes < needed && body->is_big && body->rows > SMALL_CARD_ROWS;
+    if (!has_own_row && has_room_after_votes(card, width, length))
         put_text(body, y, body->columns - length, INK_PLAIN, "%s", count);
     return true;
 }
@@ -376,18 +381,13 @@ static void paint_big_role(const struct card *card, const struct area *body)
     put_text(&row, 0, PADDING - 1, ink, " %s ", role);
 }
 
-/* Count a candidate's votes in row y, unless paint_votes has room to say how many are needed. */
+/* Say in row y how many votes a candidate still needs. */
 static void paint_vote_count(const struct card *card, const struct area *body, int y)
 {
     const struct model_peer *peer = &card->model->cluster.peer[card->id];
     uint32_t votes = peer_count(state_votes(peer)), needed = card->model->cluster.peers / 2 + 1;
     struct area row = area_part(body, y, -1, 1, body->columns + 1 + PADDING);
-    if (votes >= needed || has_room_after_votes(card, body->columns, (int)strlen("needs 3")))
-        return;
-    if (row.columns > (int)strlen(" 2 votes, needs 3"))
-        put_if_fits(&row, 0, 0, INK_PLAIN, " %u vote%s, needs %u", votes, votes == 1 ? "" : "s",
-                    needed);
-    else put_if_fits(&row, 0, 0, INK_PLAIN, " needs %u more", needed - votes);
+    if (votes < needed) put_if_fits(&row, 0, 0, INK_PLAIN, " needs %u more", needed - votes);
 }
 
 /* Draw the role, the term, the votes or the label, and the timer. Each has the same row on all

@@ -67,6 +67,20 @@ static void paint_cuts(const struct area *area, int y, const struct cluster_stat
         put_text(area, y, VALUE, INK_DEAD, "%u one-way links; F4 shows them", count);
 }
 
+/* Name the peers whose disk fails, because no slider shows that. Return the next row. */
+static int paint_failed_disks(const struct area *area, int y, const struct cluster_state *cluster)
+{
+    char list[256];
+    peer_set peers = 0;
+    for (uint32_t id = 1; id <= cluster->peers; id++)
+        if (state_has_failed_disk(&cluster->peer[id])) peers |= peer_bit(id);
+    if (peers == 0) return y;
+    feed_list_peers(&(struct out){ list, sizeof(list), 0 }, peers);
+    put_text(area, y, TITLE, INK_DEAD, "failed disk on peer%s %s; :fail-disk off ends it",
+             peer_count(peers) > 1 ? "s" : "", list);
+    return y + 1;
+}
+
 /* Name the peers that have a fault which the sliders don't show, because they are not selected. */
 static void paint_other_peers(const struct area *area, int y, const struct model *model,
                               const struct view *view)
@@ -91,5 +105,6 @@ void paint_faults(const struct area *area, const struct model *model, const stru
     for (unsigned i = 0; i < SLIDER_COUNT; i++)
         paint_slider(area, (int)i, (enum slider)i, model, view);
     paint_cuts(area, SLIDER_COUNT, &model->cluster);
-    paint_other_peers(area, SLIDER_COUNT + 2, model, view);
+    int y = paint_failed_disks(area, SLIDER_COUNT + 2, &model->cluster);
+    paint_other_peers(area, y, model, view);
 }

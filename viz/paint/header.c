@@ -56,9 +56,8 @@ static void add_summary(struct header *header, const struct cluster_state *clust
 /* Add a sentence if the leader seems healthy, but its entries have been waiting for a while. */
 static void add_stall(struct header *header, const struct model *model)
 {
-    enum { STALL_S = 2 };
-    uint64_t seconds = numbers_stall_ns(&model->numbers, &model->cluster) / NS_PER_S;
-    if (seconds < STALL_S) return;
+    uint64_t seconds = numbers_stall_s(&model->numbers, &model->cluster);
+    if (seconds == 0) return;
     add(header, LAST_SENTENCE_RANK, INK_BAR_WARN, "No commit for %llu s.", U(seconds));
     header->sentences++;
 }
@@ -141,7 +140,7 @@ static int width_up_to(const struct header *header, int rank)
 }
 
 /* Add the time, or the number of the event if the timeline counts events. A live cluster omits the
- * milliseconds if a sentence needs the room. */
+ * milliseconds if a sentence needs the room. An explanation omits them only if that is enough. */
 static void add_time(struct header *header, const struct model *model, const struct view *view,
                      int columns)
 {
@@ -150,10 +149,12 @@ static void add_time(struct header *header, const struct model *model, const str
     if (model->timeline.events > 0)
         snprintf(text, sizeof(text), "event %llu of %llu", U(view->at),
                  U(recording_end(model->recording) - 1));
-    if (!view->past &&
-        width_up_to(header, LAST_SENTENCE_RANK) + (int)strlen(text) + FIELD_GAP > columns)
-        text[strcspn(text, ".")] = '\0';
-    add(header, !view->past ? 4 : view->playback.explanation.count > 0, INK_BAR_QUIET, "%s", text);
+    bool is_explaining = view->playback.explanation.count > 0;
+    int room = columns - width_up_to(header, view->past ? 4 : LAST_SENTENCE_RANK) - FIELD_GAP;
+    int whole = (int)strcspn(text, ".");
+    if ((int)strlen(text) > room && (!view->past || (is_explaining && whole <= room)))
+        text[whole] = '\0';
+    add(header, !view->past ? 4 : is_explaining, INK_BAR_QUIET, "%s", text);
 }
 
 /* Keep as many fields as fit, lowest rank first. Return the width of the fields on the right. */

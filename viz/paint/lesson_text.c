@@ -22,6 +22,15 @@ static int margin_of(const struct view *view, int columns)
     return view->big_type && columns >= WIDE ? (columns - CAPTION_COLUMNS) / 2 : 1;
 }
 
+/* Return the headline above the text, or "". A narrow screen has no row to spare, and the answer to
+ * a prediction takes the place of the headline. */
+static const char *headline_of(const struct view *view, int columns)
+{
+    bool is_shown = columns >= WIDE && strip_is_active(view) && !strip_is_returning(view) &&
+                    strip_answered(view) == NULL;
+    return is_shown ? strip_shown(&view->strip)->page.headline : "";
+}
+
 int strip_rows(const struct view *view, int columns)
 {
     if (view->strip.lesson.state == LESSON_NONE || view->strip.is_hidden) return 0;
@@ -32,9 +41,11 @@ int strip_rows(const struct view *view, int columns)
     int rows = 1, length, margin = margin_of(view, columns);
     for (; *text != '\0' && rows < STRIP_ROWS; rows++)
         text_wrap_next(&text, (size_t)(columns - 2 * margin), &length);
-    /* choices and answers have a row of their own; in a caption, they use an empty one */
-    if (margin == 1) rows += (strip_choice_count(view) > 0) + (strip_answered(view) != NULL);
-    return MAX_OF(rows, columns < WIDE ? 5 : 4) + 2 * (margin > 1);
+    /* choices, answers and headlines each need a row; in a caption, they use an empty one */
+    if (margin == 1)
+        rows += (strip_choice_count(view) > 0) +
+                (strip_answered(view) != NULL || headline_of(view, columns)[0] != '\0');
+    return margin > 1 ? MAX_OF(rows, 4) + 2 : MAX_OF(rows, 5);
 }
 
 static int put_key(const struct area *area, int x, const wchar_t *name, const char *word,
@@ -168,7 +179,9 @@ static void paint_text(const struct area *area, const struct view *view)
     for (int y = 1; y < area->rows; y++) put_fill(area, y, 0, area->columns, INK_PLAIN, L' ');
     if (strip_answered(view) != NULL) paint_answer(area, view);
     if (strip_choice_count(view) > 0) paint_choices(area, area->rows - 1, view);
-    int y = 1 + (margin > 1 || strip_answered(view) != NULL);
+    const char *headline = headline_of(view, area->columns);
+    put_text(area, 1, margin, INK_STRONG, "%s", headline);
+    int y = 1 + (margin > 1 || strip_answered(view) != NULL || headline[0] != '\0');
     for (int length; *text != '\0'; y++) {
         const char *row = text_wrap_next(&text, (size_t)(area->columns - 2 * margin), &length);
         for (int i = 0, x = margin; i < length; i++)

@@ -3,7 +3,7 @@
 #include "viz/paint/paint.h"
 
 #include "viz/model/advice.h"
-#include "viz/model/numbers.h"
+#include "viz/model/fault_effect.h"
 #include "viz/model/recording.h"
 
 #include <string.h>
@@ -120,7 +120,7 @@ static void paint_totals(struct rows *rows, const struct model *model, const str
     if (numbers->max_rounds > 1)
         put_if_fits(rows->area, rows->y, rows->x, INK_QUIET, "the longest took %llu terms",
                     U(numbers->max_rounds));
-    paint_total(rows, "longest outage", gap_us > 0 ? text_us(gap_us, text) : "-");
+    paint_total(rows, "longest leader gap", gap_us > 0 ? text_us(gap_us, text) : "-");
     if (gap_us > 0)
         put_if_fits(rows->area, rows->y, rows->x, INK_QUIET, "%.1f%% of the run had no leader",
                     100 * (double)gaps->total_ns / total_ns);
@@ -196,7 +196,7 @@ static void paint_latency(const struct area *area, int y, const struct model *mo
 }
 
 /* Draw the commands and their effects. Rows break between effects. Return the next row. */
-static int paint_effect(const struct area *area, int y, const struct link_effect *effect)
+static int paint_effect(const struct area *area, int y, const struct fault_effect *effect)
 {
     if (effect->cause[0] == '\0') return y;
     int top = y, x = 2 + (int)strlen(effect->cause);
@@ -220,7 +220,8 @@ void paint_numbers(const struct area *area, const struct model *model, const str
 {
     const struct numbers *numbers = &model->numbers;
     char advice[160];
-    struct link_effect effect = numbers_effect(numbers, model->cluster.page.load_changed_ns);
+    struct fault_effect effect =
+        fault_effect_describe(numbers, model->cluster.page.load_changed_ns);
     bool is_warning = !advice_write(numbers, &model->cluster, advice, sizeof(advice)) &&
                       numbers_show_early_timeouts(numbers);
     /* The graphs leave room for the effect and the advice, so they keep their size when a fault

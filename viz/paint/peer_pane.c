@@ -1,11 +1,11 @@
 /* viz/paint/peer_pane.c - the peer pane: the state, followers, log, disk, links and events of one
  * peer. */
-#include "base/trace_text.h"
 #include "viz/model/entries.h"
 #include "viz/model/shared_faults.h"
 #include "viz/paint/sentence.h"
 
 #include "base/text.h"
+#include "base/trace_text.h"
 
 #include <inttypes.h>
 #include <string.h>
@@ -155,7 +155,7 @@ static void paint_disk(struct rows *rows, const struct model_peer *peer)
     char writes[32];
     row_begin(rows, "disk");
     if (page->disk_errno != 0)
-        row_add(rows, INK_BAD, "fails: errno %" PRIu64 ", ", page->disk_errno);
+        row_add(rows, INK_BAD, "fails with %s, ", errno_name(page->disk_errno));
     row_add(rows, INK_PLAIN, "%s write%s", text_count(page->disk_writes, writes),
             page->disk_writes == 1 ? "" : "s");
     if (added_ns > 0)

@@ -3,6 +3,7 @@
 #include "viz/paint/paint.h"
 
 #include "base/text.h"
+#include "base/trace_text.h"
 #include "fault/command.h"
 
 #include <inttypes.h>
@@ -71,6 +72,7 @@ enum ink peer_ink(const struct model *model, uint32_t peer)
 {
     const struct model_peer *p = &model->cluster.peer[peer];
     if (!p->process.alive) return p->process.starts > 0 ? INK_DEAD : INK_QUIET;
+    if (p->page.disk_errno != 0) return INK_DEAD;
     if (p->process.paused) return INK_PAUSED;
     if (p->page.role == CANDIDATE) return INK_CANDIDATE;
     if (p->page.role != LEADER) return INK_PLAIN;
@@ -239,8 +241,7 @@ static const char *text_age(uint64_t age_ns, char text[32])
 static const char *text_disk(const struct status_page *page, char text[32])
 {
     if (page->disk_errno != 0) {
-        const char *name = strerrorname_np((int)MIN_OF(page->disk_errno, 4096));
-        snprintf(text, 32, "%s", name != NULL ? name : "failed");
+        snprintf(text, 32, "%s", errno_name(page->disk_errno));
     } else if (page->disk_writes > 0 && page->disk_ns > 0) {
         snprintf(text, 32, "%.2fms",
                  (double)page->disk_ns / (double)page->disk_writes / (double)NS_PER_MS);

@@ -41,6 +41,7 @@ static void sanitize(struct lesson_page *page)
     text_sanitize(page->title, sizeof(page->title));
     text_sanitize(page->enter, sizeof(page->enter));
     text_sanitize(page->label, sizeof(page->label));
+    text_sanitize(page->headline, sizeof(page->headline));
     text_sanitize(page->text, sizeof(page->text));
     text_sanitize(page->solution, sizeof(page->solution));
     for (uint32_t i = 0; i < LESSON_CHOICES; i++)

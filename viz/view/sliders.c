@@ -103,18 +103,17 @@ struct largest_fault {
     int64_t value;
     uint32_t targets, faulty; /* number of targets, and of those that have the fault */
     bool faults_differ;       /* the faulty targets have different values */
-    uint32_t from, to;        /* the last faulty target; `to` is 0 for a peer */
+    uint32_t from, to;        /* the target with that fault; `to` is 0 for a peer */
 };
 
 static void add_target(struct largest_fault *largest, int64_t value, uint32_t from, uint32_t to)
 {
     largest->targets++;
-    if (value != 0) {
-        largest->faults_differ |= largest->faulty++ > 0 && value != largest->value;
-        largest->from = from;
-        largest->to = to;
-    }
-    if (distance(value, 0) > distance(largest->value, 0)) largest->value = value;
+    if (value != 0) largest->faults_differ |= largest->faulty++ > 0 && value != largest->value;
+    if (distance(value, 0) <= distance(largest->value, 0)) return;
+    largest->value = value;
+    largest->from = from;
+    largest->to = to;
 }
 
 static struct largest_fault find_largest(enum slider slider, const struct model *model,
@@ -141,11 +140,12 @@ bool slider_scope(enum slider slider, const struct model *model, const struct vi
                   char text[32])
 {
     struct largest_fault largest = find_largest(slider, model, view);
-    if (largest.faulty != 1)
+    const char *word = largest.faults_differ ? "worst on" : "only";
+    if (largest.faulty != 1 && !largest.faults_differ)
         snprintf(text, 32, "only %u %s", largest.faulty, largest.to != 0 ? "links" : "peers");
-    else if (largest.to != 0) snprintf(text, 32, "only %u > %u", largest.from, largest.to);
-    else snprintf(text, 32, "only peer %u", largest.from);
-    return is_partial(&largest);
+    else if (largest.to != 0) snprintf(text, 32, "%s %u > %u", word, largest.from, largest.to);
+    else snprintf(text, 32, "%s peer %u", word, largest.from);
+    return is_partial(&largest) || largest.faults_differ;
 }
 
 peer_set slider_other_peers(enum slider slider, const struct model *model, const struct view *view)

@@ -36,7 +36,7 @@ uint32_t slider_step(enum slider slider, const struct model *model, const struct
 void slider_current_text(enum slider slider, const struct model *model, const struct view *view,
                          char text[32]);
 /* If only some of the targets have the fault, describe them ("only 4 > 1", "only 3 links") and
- * return true. */
+ * return true. If their values differ, name the worst one ("worst on 5 > 4") and return true. */
 bool slider_scope(enum slider slider, const struct model *model, const struct view *view,
                   char text[32]);
 /* Return the step at which the fault is off. */
