@@ -353,15 +353,20 @@ static void headline_belongs_to_one_page(void **state)
     assert_string_equal(page.headline, "");
 }
 
-static void only_a_wide_screen_shows_the_headline(void **state)
+static void narrow_screen_shows_the_headline_only_in_a_free_row(void **state)
 {
     UNUSED(state);
     struct model *model = scene_steady();
     struct view *view = new_view(model, false);
-    add_page(view, model, "Peers vote once :: Look.");
+    char text[320] = "Peers vote once :: Look.";
+    add_page(view, model, "The first page.");
+    add_page(view, model, text);
+    assert_true(shows(model, view, "\n Peers vote once\n Look.\n"));
+    for (int i = 0; i < 45; i++) strcat(text, " Look.");
+    add_page(view, model, text);
     assert_false(shows(model, view, "Peers vote once"));
     char *frame = frame_text(model, view, 120, 40);
-    assert_non_null(strstr(frame, "\n Peers vote once\n Look.\n"));
+    assert_non_null(strstr(frame, "\n Peers vote once\n Look. Look."));
     free(frame);
     free(view);
     free(model);
@@ -405,9 +410,9 @@ static void left_and_right_choose_until_the_answer_is_revealed(void **state)
     static const struct {
         wint_t key;
         const char *text;
-    } steps[] = { { KEY_RIGHT, "● one" },     { KEY_RIGHT, "● two" }, { KEY_RIGHT, "● one" },
+    } steps[] = { { KEY_LEFT, "● one" },      { KEY_RIGHT, "● two" }, { KEY_RIGHT, "● one" },
                   { KEY_RIGHT, "PgUp back" }, { KEY_PPAGE, "Look." }, { KEY_RIGHT, "● two" },
-                  { KEY_LEFT, "● one" },      { KEY_LEFT, "Look." },  { KEY_RIGHT, "←→ choose" } };
+                  { KEY_LEFT, "● one" },      { KEY_LEFT, "● two" },  { KEY_LEFT, "←→ choose" } };
     for (size_t i = 0; i < COUNT(steps); i++) {
         keys_handle(view, model, true, steps[i].key);
         assert_string_equal(view->outgoing, "");
@@ -499,7 +504,7 @@ int main(void)
         cmocka_unit_test(leader_counts_replies_instead_of_votes_after_a_command),
         cmocka_unit_test(lesson_offers_to_heal_only_faults_that_the_reader_controls),
         cmocka_unit_test(headline_belongs_to_one_page),
-        cmocka_unit_test(only_a_wide_screen_shows_the_headline),
+        cmocka_unit_test(narrow_screen_shows_the_headline_only_in_a_free_row),
         cmocka_unit_test(legend_omits_heartbeats_if_the_preset_has_none),
         cmocka_unit_test(title_says_that_the_lesson_is_running),
         cmocka_unit_test(left_and_right_choose_until_the_answer_is_revealed),

@@ -31,11 +31,11 @@ static const struct fault_row {
       { "\n 00:00", "fail-disk", "disk works" } },
     { "links", SLOW, "\xf4", { "1 > 3", "3: slow disk" } },
     { "peer", SLOW, "3\xf6", { "writes, now 40 ms slower" } },
-    { "faults", SLOW, "1\xfa", { "not selected: slow disk on peer 3" } },
+    { "faults", SLOW, "1\xfa", { "slow disk  0s", "but on 3" } },
     { "faults name a failed disk",
       "at 1s fail-disk eio on 2 3\n" LOAD,
       "\xfa",
-      { "failed disk on peers 2,3" } },
+      { "fail-disk  peers 2,3" } },
     { "faults name the worst link",
       "at 1s drop 5% on all\ndrop 100% on 5 > 4\nwait 10ms\n",
       "\xfa",
@@ -56,6 +56,10 @@ static const struct fault_row {
       "at 1s kill 3 4 5\npropose x on 1\npropose y on 1\nwait 4s\n",
       "",
       { "entry 2 ", "2 of 5" } },
+    { "advice during a stall",
+      "at 1s fail-disk eio on 3 4 5\npropose x on 1\nwait 3s\n",
+      "\xf8",
+      { "nothing commits; v explains why" } },
     { "advice for a follower",
       SLOW,
       "\xf8",
@@ -122,6 +126,10 @@ static void fault_is_shown(void **state)
     char *text = frame_text(replay.model, replay.view, 120, 40);
     assert_phrases(text, row->phrases);
     free(text);
+    /* on a large screen, the faults pane is only as tall as it asks to be */
+    text = frame_text(replay.model, replay.view, 160, 50);
+    if (replay.view->pane == PANE_FAULTS) assert_phrases(text, row->phrases);
+    free(text);
     replay_close(&replay);
 }
 
@@ -153,6 +161,21 @@ static void failed_disk_has_the_color_of_a_dead_peer(void **state)
     replay_close(&replay);
 }
 
+static void slow_disks_of_one_command_share_a_line(void **state)
+{
+    UNUSED(state);
+    struct replay replay = open_at_end("wait 1s\n");
+    for (uint8_t id = 2; id <= 5; id++)
+        feed_add(&replay.model->feed,
+                 &(struct trace_event){ NS_PER_S, TRACE_SLOW_DISK, .other = id,
+                                        .a = (id < 5 ? 300 : 20) * NS_PER_MS });
+    char *text = frame_text(replay.model, replay.view, 120, 40);
+    assert_phrases(text,
+                   (const char *[]){ "slow-disk 300ms on 2 3 4", "slow-disk 20ms on 5", NULL });
+    free(text);
+    replay_close(&replay);
+}
+
 static bool reply_to_heal(void *context, bool *done, char *reply, size_t size)
 {
     UNUSED(context);
@@ -178,6 +201,7 @@ int main(void)
     GROUP_ROWS(fault_rows, name, fault_is_shown);
     GROUP_TEST(slowest_disk_is_measured);
     GROUP_TEST(failed_disk_has_the_color_of_a_dead_peer);
+    GROUP_TEST(slow_disks_of_one_command_share_a_line);
     GROUP_TEST(heal_names_the_fault_that_remains);
     frames_open();
     int failed = group_run("faults of peers");

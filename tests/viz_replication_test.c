@@ -2,6 +2,7 @@
 #include "tests/harness/frames.h"
 #include "tests/harness/group.h"
 #include "tests/harness/stories.h"
+#include "viz/model/election.h"
 #include "viz/view/playback.h"
 
 #include <stdlib.h>
@@ -130,6 +131,14 @@ static const struct row stuck_rows[] = {
     { "a slow entry is not stuck at once",
       "at 1s delay 2s on 2 3 4 5 > 1\n" WRITE,
       "v",
+      { "Why peer 1 is slow to commit entry 2", "have slow links to peer 1." } },
+    { "the leader has a slow disk",
+      "at 1s slow-disk 120ms on 1\n" WRITE,
+      "v",
+      { "Why peer 1 is slow", "Peer 1 has a slow disk.", "waits for the leader's slow disk" } },
+    { "a minority of slow links does not slow commits",
+      "at 1s delay 50ms on 4 5\npropose x on 1\nwait 1500us\n",
+      "v",
       { "How peer 1 won" } },
     { "a stuck entry comes before a follower that is behind",
       "at 1s load put 200/s\nkill 3\nwait 1s\nkill 4 5\nwait 1s\n",
@@ -181,11 +190,23 @@ static void enter_shows_the_next_step_and_the_header_keeps_a_stale_leader(void *
     replay_close(&replay);
 }
 
+static void election_names_a_blocked_call(void **state)
+{
+    UNUSED(state);
+    struct recording *recording = record_bug("sync-rpc");
+    struct explanation steps = { 0 };
+    assert_true(election_explain(recording, &steps));
+    assert_phrases(steps.step[steps.count - 1].text,
+                   (const char *[]){ "paused", "wait for that reply", NULL });
+    recording_free(recording);
+}
+
 int main(void)
 {
     GROUP_ROWS(lag_rows, name, is_explained);
     GROUP_ROWS(stuck_rows, name, is_explained);
     GROUP_TEST(enter_shows_the_next_step_and_the_header_keeps_a_stale_leader);
+    GROUP_TEST(election_names_a_blocked_call);
     frames_open();
     int failed = group_run("replication");
     frames_close();

@@ -225,11 +225,14 @@ static bool handle_lesson_key(struct view *view, const struct model *model, bool
     }
     uint32_t choices = strip_choice_count(view);
     uint32_t choice = strip_shown(&view->strip)->choice;
-    bool is_previous = key == KEY_UP || (key == KEY_LEFT && strip_left_chooses(view));
-    bool is_following = key == KEY_DOWN || (key == KEY_RIGHT && strip_right_chooses(view));
+    bool is_previous = key == KEY_UP || (key == KEY_LEFT && strip_awaits_choice(view));
+    bool is_following = key == KEY_DOWN || (key == KEY_RIGHT && strip_awaits_choice(view));
     bool is_arrow = is_function_key && (is_previous || is_following) && strip_uses_arrows(view);
     if (choices > 0 && (is_arrow || (!is_function_key && key == 'a'))) {
-        if (is_previous) strip_choose(view, choice > 1 ? choice - 1 : choices);
+        if (is_previous)
+            strip_choose(view, choice > 1                       ? choice - 1
+                               : choice == 0 && key == KEY_LEFT ? 1
+                                                                : choices);
         else strip_choose(view, choice % choices + 1);
         return true;
     }

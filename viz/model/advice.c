@@ -136,6 +136,10 @@ bool advice_write(const struct numbers *numbers, const struct cluster_state *clu
     }
     if (!describe_timing(&out, numbers, cluster, &slowest)) return false;
     out.length = 0; /* a warning replaces "safe" */
+    if (numbers_stall_s(numbers, cluster) > 0) {
+        out_add(&out, "messages are fast enough, but nothing commits; v explains why");
+        return false;
+    }
     if (describe_skew(&out, cluster)) return false;
     if (lossiest.value == 0) return true;
     out_add(&out, "%g%% loss", (double)lossiest.value * 100 / PPM);

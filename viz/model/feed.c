@@ -104,6 +104,14 @@ static bool must_follow(const struct feed_line *line, const struct trace_event *
            (feed_is_routine(line->event.kind) && !feed_is_frequent(event->kind));
 }
 
+/* Return true if one slow-disk command has caused both the line and the event. */
+static bool is_same_slow_disk(const struct feed_line *line, const struct trace_event *event)
+{
+    return event->kind == TRACE_SLOW_DISK && line->event.kind == TRACE_SLOW_DISK &&
+           line->event.a == event->a && line->others < peer_bit(event->other) &&
+           event->time_ns <= line->event.time_ns + 10 * NS_PER_MS;
+}
+
 /* Return the line into which the event can be merged, or NULL. A line that precedes a fault or a
  * leader change accepts only exact repetitions, and vote rejections from the same election. */
 static struct feed_line *find_line(struct feed *feed, const struct trace_event *event)
@@ -112,6 +120,7 @@ static struct feed_line *find_line(struct feed *feed, const struct trace_event *
     bool after_milestone = false, after_own = false;
     for (uint32_t i = feed->count; i > stop; i--) {
         struct feed_line *line = &feed->lines[i - 1];
+        if (is_same_slow_disk(line, event)) return line;
         if (is_repetition(line, event))
             return after_own && !peer_in(line->peers, event->self) ? NULL : line;
         after_own = after_own || must_follow(line, event);

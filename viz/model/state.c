@@ -243,7 +243,9 @@ bool state_timer_left_ppm(const struct cluster_state *state, uint32_t peer, uint
     /* a timer can take longer than election_max_ns if the peer's clock is slow */
     for (uint32_t id = 1; id <= state->peers; id++)
         longest = MAX_OF(longest, timer_length(&state->peer[id]));
-    if (timer_length(&state->peer[peer]) == 0) return false;
+    /* a peer whose disk has failed waits for it, and does not time out */
+    if (timer_length(&state->peer[peer]) == 0 || state->peer[peer].page.disk_errno != 0)
+        return false;
     *left_ppm = (uint32_t)((double)state_timer_left_ns(state, peer) / (double)longest * PPM);
     return true;
 }

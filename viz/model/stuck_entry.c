@@ -26,11 +26,17 @@ struct stuck_entry {
     const struct cluster_state *now; /* the cluster at the end of the recording */
     uint32_t leader;
     uint64_t index, term;
-    uint64_t appended_at; /* the position of the event that appended the entry */
-    bool is_only_slow;    /* a majority will confirm the entry, but needs a slow disk for that */
-    peer_set copies;      /* the peers that have the entry on disk */
+    uint64_t appended_at;      /* the position of the event that appended the entry */
+    bool is_only_slow;         /* a majority will confirm the entry, but faults delay it */
+    peer_set copies;           /* the peers that have the entry on disk */
     peer_set hindered[CAUSES]; /* the peers that have not confirmed it, by cause */
 };
+
+static uint64_t round_trip_ns(const struct cluster_state *now, uint32_t a, uint32_t b)
+{
+    return link_rule_max_delay_ns(&now->link[a][b].rule) +
+           link_rule_max_delay_ns(&now->link[b][a].rule);
+}
 
 /* Return the most severe fault between `leader` and peer `id`, or CAUSES if there is none. */
 static enum cause find_cause(const struct cluster_state *now, uint32_t leader, uint32_t id)
@@ -44,7 +50,7 @@ static enum cause find_cause(const struct cluster_state *now, uint32_t leader, u
     if (link_rule_blocks(back)) return UNHEARD;
     if (link_rule_loses_messages(out) || link_rule_loses_messages(back)) return LOSSY;
     /* of a delay and a slow disk, name the one that takes longer */
-    uint64_t delay_ns = link_rule_max_delay_ns(out) + link_rule_max_delay_ns(back);
+    uint64_t delay_ns = round_trip_ns(now, leader, id);
     if (peer->control_page.slow_disk_ns > delay_ns) return SLOW_DISK;
     return delay_ns > 0 ? DELAYED : CAUSES;
 }
@@ -68,12 +74,33 @@ static uint32_t sort_peers(struct stuck_entry *entry)
     return able;
 }
 
-static bool has_slow_disk_command(const struct recording *recording, uint64_t after)
+static bool has_slow_disk(const struct cluster_state *now, uint32_t id)
+{
+    return now->peer[id].control_page.slow_disk_ns > 0;
+}
+
+/* Return true if no fault noticeably delays a majority that includes the leader. */
+static bool has_fast_majority(const struct cluster_state *now, uint32_t leader)
+{
+    enum { SHORT_DELAYS_PER_TIMEOUT = 20 };
+    uint32_t fast = 1;
+    for (uint32_t id = 1; id <= now->peers; id++) {
+        if (id == leader) continue;
+        enum cause cause = find_cause(now, leader, id);
+        fast += cause == CAUSES ||
+                (cause == DELAYED &&
+                 round_trip_ns(now, leader, id) <= now->election_min_ns / SHORT_DELAYS_PER_TIMEOUT);
+    }
+    return !has_slow_disk(now, leader) && 2 * fast > now->peers;
+}
+
+/* Return true if a command has changed links or disks after the position `after`. */
+static bool has_new_fault(const struct recording *recording, uint64_t after)
 {
     struct trace_event event;
     for (uint64_t at = recording_end(recording);
          at > after && recording_event(recording, --at, &event);)
-        if (event.kind == TRACE_SLOW_DISK && event.a > 0) return true;
+        if (event.kind == TRACE_SLOW_DISK || event.kind == TRACE_LINKS_CHANGED) return true;
     return false;
 }
 
@@ -95,10 +122,11 @@ static bool find_entry(const struct recording *recording, const struct cluster_s
         appended_ns = event.time_ns;
     }
     if (entry->appended_at <= after) return false;
-    uint32_t able = sort_peers(entry), fast = able - peer_count(entry->hindered[SLOW_DISK]);
+    uint32_t able = sort_peers(entry);
     if (2 * able <= now->peers || appended_ns + now->election_min_ns <= now->time_ns) return true;
-    /* under load, some entry is always waiting, so slow disks must not hide a later election */
-    entry->is_only_slow = 2 * fast <= now->peers && has_slow_disk_command(recording, after);
+    /* under load, some entry is always waiting, so old faults must not hide a later election */
+    entry->is_only_slow = !has_fast_majority(now, leader) && has_new_fault(recording, after);
+    if (has_slow_disk(now, leader)) entry->hindered[SLOW_DISK] |= peer_bit(leader);
     return entry->is_only_slow;
 }
 
@@ -139,9 +167,13 @@ static void describe_outlook(struct out *out, const struct stuck_entry *entry)
 {
     const struct cluster_state *now = entry->now;
     uint64_t new_term = now->peer[now->leader].page.term;
-    if (entry->is_only_slow && new_term <= entry->term)
-        out_add(out, "Every majority includes a slow disk, and a follower replies only after its "
-                     "write. So each commit waits for such a write, and the clients wait too.");
+    if (entry->is_only_slow && has_slow_disk(now, entry->leader))
+        out_add(out, "A peer handles no messages while it writes. So each commit waits for the "
+                     "leader's slow disk, and the clients wait too.");
+    else if (entry->is_only_slow && new_term <= entry->term)
+        out_add(out,
+                "Too few peers are free of faults to form a majority. So each commit waits for "
+                "a late reply or a repeated request, and the clients wait too.");
     else if (now->leader == 0 || new_term <= entry->term)
         out_add(out,
                 "Leader %u keeps trying, and all later entries wait. The outcome is open: the "

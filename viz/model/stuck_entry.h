@@ -10,8 +10,8 @@
 /* If a running leader's oldest uncommitted entry is stuck, and the leader appended it after the
  * last of `steps`, replace the steps with the reason. Otherwise, return false. An entry is stuck if
  * it has waited for the shortest election timeout, or if no majority can confirm it. It also counts
- * if disks were slowed after `steps`, and every majority needs a slow disk. Of several such
- * entries, choose the newest. */
+ * if links or disks have changed after `steps`, and faults slow every majority down. Of several
+ * such entries, choose the newest. */
 bool stuck_entry_explain(const struct recording *recording, struct explanation *steps);
 
 #endif

@@ -158,7 +158,6 @@ static bool paint_timer(const struct card *card, const struct area *body, int y,
     const struct model_peer *peer = &card->model->cluster.peer[card->id];
     uint32_t left_ppm;
     if (!peer->process.alive || peer->process.paused || peer->page.role == LEADER ||
-        peer->page.disk_errno != 0 ||
         !state_timer_left_ppm(&card->model->cluster, card->id, &left_ppm))
         return false;
     put_timer(body, y, x, body->columns - x,

@@ -193,7 +193,7 @@ static bool is_active(const struct diagram *diagram, uint32_t id)
 {
     const struct model_peer *peer = &diagram->model->cluster.peer[id];
     return peer->published && peer->process.alive && !peer->process.paused &&
-           peer->page.role != FOLLOWER;
+           peer->page.disk_errno == 0 && peer->page.role != FOLLOWER;
 }
 
 /* Return true if messages can travel between two peers, in at least one direction. */
@@ -305,9 +305,24 @@ void diagram_add_links(struct diagram *diagram)
         }
 }
 
+/* Return true if a still picture shows a message in the working direction of a one-way cut. */
+static bool has_passing_message(const struct diagram *diagram, uint32_t a, uint32_t b)
+{
+    if (!diagram->is_still || diagram_rule(diagram, a, b)->cut == diagram_rule(diagram, b, a)->cut)
+        return false;
+    for (uint32_t i = 0; i < diagram->messages; i++) {
+        const struct message_event *sent = &diagram->message[i].transit->sent;
+        if ((peer_bit(sent->from) | peer_bit(sent->to)) == (peer_bit(a) | peer_bit(b)) &&
+            !diagram_rule(diagram, sent->from, sent->to)->cut)
+            return true;
+    }
+    return false;
+}
+
 static enum ink wire_ink(const struct diagram *diagram, uint32_t a, uint32_t b)
 {
     if (is_selected(diagram, a, b)) return INK_SELECTED;
+    if (has_passing_message(diagram, a, b)) return INK_QUIET; /* red would say that it gets lost */
     if (diagram_rule(diagram, a, b)->cut || diagram_rule(diagram, b, a)->cut) return INK_DEAD;
     if (diagram_is_faulty(diagram, a, b) || diagram_is_faulty(diagram, b, a)) return INK_FAULT;
     if (!is_usable(diagram, a, b)) return INK_FAINT;

@@ -226,6 +226,7 @@ static bool needs_label(const struct diagram *diagram, const struct drawn_messag
     /* messages to dead peers get no label */
     if (!diagram->model->cluster.peer[sent->to].process.alive) return false;
     if (diagram->is_still) return true;
+    if (diagram->model->cluster.peer[sent->to].page.disk_errno != 0) return false; /* never read */
     if (message->is_stream || (diagram->is_busy && sent->kind == MESSAGE_APPEND_REQUEST))
         return false;
     return !message->is_lost && !is_heartbeat(sent) && !is_acknowledgment(sent);

@@ -41,7 +41,14 @@ static void paint_slider(const struct area *area, int y, enum slider slider,
     put_text(area, y, VALUE, ink, "%s", value);
     paint_bar(area, y, slider, at);
     slider_target(slider, view, target, sizeof(target));
-    if (slider_scope(slider, model, view, value)) put_text(area, y, TARGET, INK_FAULT, "%s", value);
+    peer_set others = slider_other_peers(slider, model, view);
+    if (others != 0) { /* the slider shows only the selected peers */
+        char list[256];
+        feed_list_peers(&(struct out){ list, sizeof(list), 0 }, others);
+        put_text(area, y, TARGET, INK_FAULT, "%s %s", ink == INK_FAULT ? "also on" : "but on",
+                 list);
+    } else if (slider_scope(slider, model, view, value))
+        put_text(area, y, TARGET, INK_FAULT, "%s", value);
     else put_text(area, y, TARGET, INK_QUIET, "%s", target);
 }
 
@@ -67,44 +74,31 @@ static void paint_cuts(const struct area *area, int y, const struct cluster_stat
         put_text(area, y, VALUE, INK_DEAD, "%u one-way links; F4 shows them", count);
 }
 
-/* Name the peers whose disk fails, because no slider shows that. Return the next row. */
-static int paint_failed_disks(const struct area *area, int y, const struct cluster_state *cluster)
+static void paint_failed_disks(const struct area *area, int y, const struct cluster_state *cluster)
 {
     char list[256];
     peer_set peers = 0;
     for (uint32_t id = 1; id <= cluster->peers; id++)
         if (state_has_failed_disk(&cluster->peer[id])) peers |= peer_bit(id);
-    if (peers == 0) return y;
-    feed_list_peers(&(struct out){ list, sizeof(list), 0 }, peers);
-    put_text(area, y, TITLE, INK_DEAD, "failed disk on peer%s %s; :fail-disk off ends it",
-             peer_count(peers) > 1 ? "s" : "", list);
-    return y + 1;
-}
-
-/* Name the peers that have a fault which the sliders don't show, because they are not selected. */
-static void paint_other_peers(const struct area *area, int y, const struct model *model,
-                              const struct view *view)
-{
-    for (enum slider slider = 0; slider < SLIDER_COUNT; slider++) {
-        char list[256];
-        peer_set peers = slider_other_peers(slider, model, view);
-        if (peers == 0) continue;
-        feed_list_peers(&(struct out){ list, sizeof(list), 0 }, peers);
-        put_text(area, y++, TITLE, INK_FAULT, "not selected: %s on peer%s %s", slider_title(slider),
-                 peer_count(peers) > 1 ? "s" : "", list);
+    put_text(area, y, TITLE, INK_PLAIN, "fail-disk");
+    if (peers == 0) {
+        put_text(area, y, VALUE, INK_QUIET, "none");
+        return;
     }
+    feed_list_peers(&(struct out){ list, sizeof(list), 0 }, peers);
+    int x = put_text(area, y, VALUE, INK_DEAD, "peer%s %s", peer_count(peers) > 1 ? "s" : "", list);
+    put_if_fits(area, y, x + 2, INK_QUIET, ":fail-disk off ends it");
 }
 
 void paint_faults(const struct area *area, const struct model *model, const struct view *view)
 {
     char target[128];
     slider_target((enum slider)view->slider, view, target, sizeof(target));
-    int x = put_text(area, SLIDER_COUNT + 1, TITLE, INK_QUIET, "keys ( and ) change %s on ",
+    int x = put_text(area, SLIDER_COUNT + 2, TITLE, INK_QUIET, "keys ( and ) change %s on ",
                      slider_title((enum slider)view->slider));
-    put_text(area, SLIDER_COUNT + 1, x, INK_STRONG, "%s", target);
+    put_text(area, SLIDER_COUNT + 2, x, INK_STRONG, "%s", target);
     for (unsigned i = 0; i < SLIDER_COUNT; i++)
         paint_slider(area, (int)i, (enum slider)i, model, view);
     paint_cuts(area, SLIDER_COUNT, &model->cluster);
-    int y = paint_failed_disks(area, SLIDER_COUNT + 2, &model->cluster);
-    paint_other_peers(area, y, model, view);
+    paint_failed_disks(area, SLIDER_COUNT + 1, &model->cluster);
 }

@@ -146,7 +146,7 @@ void paint_help_overview(const struct layout *layout, const struct model *model,
     } tips[2][TIPS] = {
         {
             { "g K", "Kill the leader. The others elect a new one. r restarts the dead peer." },
-            { "w", "Write: type \"x 1\". In a partition, Tab switches sides." },
+            { "w", "Write: type \"x 1\". In a partition, the next w picks the other leader." },
             { "g I", "Isolate the leader. Soon there are two leaders. H heals the links." },
             { "V", split },
             { "v", "Explain an election, a lost or stuck write, or a failure. Esc returns." },

@@ -5,7 +5,7 @@
 
 #include <string.h>
 
-enum { WIDE = 120, TITLE_MAX = 26, STRIP_ROWS = 7, CAPTION_COLUMNS = 104 };
+enum { WIDE = 120, TITLE_MAX = 26, MIN_ROWS = 5, STRIP_ROWS = 7, CAPTION_COLUMNS = 104 };
 
 static const char *shown_text(const struct view *view)
 {
@@ -22,30 +22,46 @@ static int margin_of(const struct view *view, int columns)
     return view->big_type && columns >= WIDE ? (columns - CAPTION_COLUMNS) / 2 : 1;
 }
 
-/* Return the headline above the text, or "". A narrow screen has no row to spare, and the answer to
- * a prediction takes the place of the headline. */
+static int text_rows(const struct view *view, int columns)
+{
+    int rows = 0, length;
+    for (const char *text = shown_text(view); *text != '\0'; rows++)
+        text_wrap_next(&text, (size_t)(columns - 2 * margin_of(view, columns)), &length);
+    return rows;
+}
+
+/* Return true if the reader sees the first page of the first lesson in a terminal. */
+static bool is_opening_page(const struct view *view)
+{
+    if (!strip_is_active(view) || strip_is_returning(view) || view->is_film) return false;
+    const struct lesson_page *page = &strip_shown(&view->strip)->page;
+    return page->number == 1 && page->page == 1;
+}
+
+/* Return the headline above the text, or "". A narrow screen shows it only if a row is free. The
+ * answer to a prediction takes the place of the headline. */
 static const char *headline_of(const struct view *view, int columns)
 {
-    bool is_shown = columns >= WIDE && strip_is_active(view) && !strip_is_returning(view) &&
-                    strip_answered(view) == NULL;
-    return is_shown ? strip_shown(&view->strip)->page.headline : "";
+    if (!strip_is_active(view) || strip_is_returning(view) || strip_answered(view) != NULL)
+        return "";
+    int rows = 2 + text_rows(view, columns) + (strip_choice_count(view) > 0);
+    return columns >= WIDE || rows + is_opening_page(view) <= MIN_ROWS
+               ? strip_shown(&view->strip)->page.headline
+               : "";
 }
 
 int strip_rows(const struct view *view, int columns)
 {
     if (view->strip.lesson.state == LESSON_NONE || view->strip.is_hidden) return 0;
     if (view->playback.explanation.count > 0) return 0; /* its steps replace the lesson's text */
-    const char *text = shown_text(view);
     /* if possible, use the same height for all pages, so that the rest of the screen does not
      * move */
-    int rows = 1, length, margin = margin_of(view, columns);
-    for (; *text != '\0' && rows < STRIP_ROWS; rows++)
-        text_wrap_next(&text, (size_t)(columns - 2 * margin), &length);
+    int rows = MIN_OF(1 + text_rows(view, columns), STRIP_ROWS), margin = margin_of(view, columns);
     /* choices, answers and headlines each need a row; in a caption, they use an empty one */
     if (margin == 1)
         rows += (strip_choice_count(view) > 0) +
                 (strip_answered(view) != NULL || headline_of(view, columns)[0] != '\0');
-    return margin > 1 ? MAX_OF(rows, 4) + 2 : MAX_OF(rows, 5);
+    return margin > 1 ? MAX_OF(rows, 4) + 2 : MAX_OF(rows, MIN_ROWS);
 }
 
 static int put_key(const struct area *area, int x, const wchar_t *name, const char *word,
@@ -61,7 +77,7 @@ static int put_key(const struct area *area, int x, const wchar_t *name, const ch
  * usual meaning. */
 static const char *choice_keys(const struct view *view)
 {
-    if (strip_right_chooses(view)) return "Arrow keys choose";
+    if (strip_awaits_choice(view)) return "Arrow keys choose";
     return strip_uses_arrows(view) ? "Up/Down to choose" : "a to choose";
 }
 
@@ -75,9 +91,9 @@ static bool wants_prediction(const struct view *view)
 /* Draw the lesson's title on the left, and the keys on the right. */
 static void paint_title(const struct area *area, const struct view *view)
 {
-    const wchar_t *back_key = strip_left_chooses(view) ? L"PgUp"
-                              : area->theme->ascii     ? L"Left"
-                                                       : L"←";
+    const wchar_t *back_key = strip_awaits_choice(view) ? L"PgUp"
+                              : area->theme->ascii      ? L"Left"
+                                                        : L"←";
     const struct lesson_strip *strip = &view->strip;
     const struct lesson_page *page =
         strip_is_active(view) ? &strip_shown(strip)->page : &strip->lesson;
@@ -160,14 +176,6 @@ static void paint_answer(const struct area *area, const struct view *view)
     else if (previous->choice != 0) x = put_text(area, 1, x, INK_WARN, "Not quite.") + 2;
     x = put_text(area, 1, x, INK_STRONG, "Answer: %s. ", answer);
     if (is_wrong) put_if_fits(area, 1, x, INK_QUIET, "You chose: %s.", chosen);
-}
-
-/* Return true if the reader sees the first page of the first lesson in a terminal. */
-static bool is_opening_page(const struct view *view)
-{
-    if (!strip_is_active(view) || strip_is_returning(view) || view->is_film) return false;
-    const struct lesson_page *page = &strip_shown(&view->strip)->page;
-    return page->number == 1 && page->page == 1;
 }
 
 /* Draw the text. Text in `backquotes` is a key or appears on the screen, and is highlighted. */

@@ -62,7 +62,7 @@ const struct pane_row pane_rows[PANE_COUNT] = {
     [PANE_FAULTS] = { .function_key = 10,
                       .subtitle = "how strong each fault is",
                       .columns = 59,
-                      .rows = SLIDER_COUNT + 2,
+                      .rows = SLIDER_COUNT + 3,
                       .paint = paint_faults,
                       .move_selection = sliders_move,
                       .hints = "()om" },

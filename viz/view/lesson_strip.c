@@ -160,15 +160,10 @@ bool strip_uses_arrows(const struct view *view)
            view->playback.explanation.count == 0;
 }
 
-bool strip_right_chooses(const struct view *view)
+bool strip_awaits_choice(const struct view *view)
 {
     return strip_uses_arrows(view) && view->strip.back == 0 && !view->past &&
            is_waiting(&view->strip);
-}
-
-bool strip_left_chooses(const struct view *view)
-{
-    return strip_right_chooses(view) && strip_shown(&view->strip)->choice > 1;
 }
 
 const struct strip_page *strip_answered(const struct view *view)

@@ -30,10 +30,8 @@ uint32_t strip_choice_count(const struct view *view);
 void strip_choose(struct view *view, uint32_t choice);
 /* Return true if Up and Down choose a prediction instead of moving the selection. */
 bool strip_uses_arrows(const struct view *view);
-/* Return true if Right chooses a prediction, because turning the page would reveal the answer. */
-bool strip_right_chooses(const struct view *view);
-/* Return true if Left chooses a prediction. If no choice is further left, it turns the page. */
-bool strip_left_chooses(const struct view *view);
+/* Return true if Left and Right choose a prediction. The next page would reveal the answer. */
+bool strip_awaits_choice(const struct view *view);
 /* Return the page whose question the shown page answers, or NULL. */
 const struct strip_page *strip_answered(const struct view *view);
 /* Return true if an exercise is on the screen, and the reader can reveal its answer. */
