@@ -440,6 +440,10 @@ static void earlier_page_keeps_the_keys_of_the_lesson(void **state)
     assert_true(view->past);
     assert_true(shows(model, view, "←→ page"));
     assert_false(shows(model, view, "end live"));
+    view->playback.explanation.count = 1; /* closing an explanation returns to this page */
+    keys_handle(view, model, false, 033);
+    assert_int_equal(view->playback.explanation.count, 0);
+    assert_true(strip_is_on_earlier_page(view));
     view->at--; /* the reader steps through the recording */
     assert_true(shows(model, view, "end live"));
     recording_free(recording);

@@ -100,7 +100,7 @@ static void candidate_shows_its_votes_above_its_timer(void **state)
     struct view *view = new_view(model, false);
     find_in_frame(model, view, " 1 2 3 4 5   has 1 ");
     assert_int_equal(find_in_frame(model, view, "│ ━").y,
-                     find_in_frame(model, view, "● ○ ○ ○ ○ needs 3").y + 1);
+                     find_in_frame(model, view, "● ○ ○ ○ ○ 2 to go").y + 1);
     view->big_type = true;
     find_in_frame(model, view, " needs 2 more");
     free(view);

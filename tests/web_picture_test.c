@@ -222,6 +222,24 @@ static void page_explains_a_stall(void **state)
                     "Explain why peer 1 cannot commit entry 2|1");
 }
 
+static void part_of_a_run_explains_its_own_stall(void **state)
+{
+    UNUSED(state);
+    if (browser == NULL) skip();
+    write_page("cluster 3 seed 1\ntimeout 1\nat 1s slow-disk 1ms on 1 2\nkill 2 3\npropose x on 1\n"
+               "wait 2s\nrestart all\nwait 1s\n",
+               "whole.html");
+    assert_int_equal(
+        RUN("play", sandbox_path("run.rec"), "--html", sandbox_path("part.html"), "--to", "2s")
+            .code,
+        0);
+    assert_page_has("whole.html",
+                    "byId('offer').hidden + ' ' + byId('chapters').innerText.match(/slow-disk.*/g)",
+                    "true slow-disk 1ms on 1 2");
+    assert_page_has("part.html", "byId('offer').textContent",
+                    "Explain why peer 1 cannot commit entry 2");
+}
+
 /* Two steps of this explanation share a frame. */
 static void each_step_is_a_large_caption_that_does_not_scroll(void **state)
 {
@@ -451,6 +469,7 @@ int main(void)
         cmocka_unit_test(peers_are_large_on_a_desktop),
         cmocka_unit_test(page_describes_a_lost_write_and_a_split_vote),
         cmocka_unit_test(page_explains_a_stall),
+        cmocka_unit_test(part_of_a_run_explains_its_own_stall),
         cmocka_unit_test(each_step_is_a_large_caption_that_does_not_scroll),
         cmocka_unit_test(partition_has_regions_instead_of_cut_links),
         cmocka_unit_test(every_peer_starts_with_a_name_and_a_timer),

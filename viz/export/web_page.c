@@ -302,14 +302,17 @@ static void put_failure(FILE *file, const char *violation)
 }
 
 /* Write the title and the steps that explain a failure, or else a stuck entry or the last lost
- * write, with the event, peers, index and message of each step. */
-static void put_explanation(FILE *file, const struct recording *recording)
+ * write at `to_ns`, with the event, peers, index and message of each step. */
+static void put_explanation(FILE *file, const struct recording *recording, uint64_t to_ns)
 {
     struct explanation steps = { 0 };
     bool has_failed = recording_get_header(recording)->violation[0] != '\0';
     if (!proof_explain(recording, &steps) && !has_failed) {
-        lost_entry_explain(recording, &steps);
-        stuck_entry_explain(recording, &steps);
+        struct recording *shown =
+            recording_until(recording, recording_find_time(recording, to_ns) + 1);
+        lost_entry_explain(shown, &steps);
+        stuck_entry_explain(shown, &steps);
+        free(shown);
     }
     fputs("<h2>", file);
     put_escaped(file, steps.title);
@@ -375,7 +378,8 @@ static void put_part(FILE *file, const char *name, const struct page *page, cons
     else if (strncmp(name, "about", 5) == 0) put_summary(file, page->first);
     else if (strncmp(name, "verdict", 7) == 0) put_verdict(file, page->first);
     else if (strncmp(name, "failure", 7) == 0) put_failure(file, header->violation);
-    else if (strncmp(name, "explanation", 11) == 0) put_explanation(file, page->first);
+    else if (strncmp(name, "explanation", 11) == 0)
+        put_explanation(file, page->first, page->selection->to_ns);
     else if (strncmp(name, "operations", 10) == 0) web_operations_write(file, page->first);
     else if (strncmp(name, "omitted", 7) == 0) put_omitted(file, page->selection);
     else if (strncmp(name, "ignored", 7) == 0) put_ignored_rule(file, page->first);

@@ -104,7 +104,8 @@ static void toggle_detail(struct view *view, const struct model *model)
 static void clear_view(struct view *view, const struct model *model)
 {
     if (view->playback.explanation.count > 0) {
-        past_show(view, model->recording, view->replay ? view->at : UINT64_MAX);
+        if (view->strip.back > 0) strip_restore_page(view);
+        else past_show(view, model->recording, view->replay ? view->at : UINT64_MAX);
         return;
     }
     view->zoom = view->big_type = false;

@@ -53,7 +53,10 @@ static bool out_comparison(struct out *out, const struct numbers *numbers, uint6
     enum { NOISE_US = 10000, NOISE_LAG = 3 };
     const struct fault_change *before = &numbers->change;
     uint64_t rate = numbers_commit_rate(numbers, cells);
-    uint32_t p99_us = latencies_percentile(&numbers->commit, 99);
+    /* without commits, the last few samples would suggest a low latency */
+    uint32_t p99_us = numbers_commit_rate(numbers, MIN_OF(cells, RECENT_CELLS)) > 0
+                          ? latencies_percentile(&numbers->commit, 99)
+                          : 0;
     uint32_t lag = numbers_largest_lag(numbers, MIN_OF(cells, RECENT_CELLS));
     bool is_rarer = rate * 5 < before->commits_per_s * 4;
     bool is_slower = before->p99_us > 0 && far_exceeds(p99_us, before->p99_us, NOISE_US);

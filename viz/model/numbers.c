@@ -181,11 +181,14 @@ uint64_t numbers_lag(const struct cluster_state *state)
     return lag;
 }
 
+/* Return true if a command ends faults of links or disks. */
 static bool is_heal(const struct trace_event *event)
 {
     char command[TRACE_COMMAND_MAX + 1];
     trace_event_text(event, command, sizeof(command));
-    return strncmp(command, "heal", strlen("heal")) == 0;
+    return text_begins_with_word(command, "heal") ||
+           text_begins_with_word(command, "slow-disk 0s") ||
+           text_begins_with_word(command, "fail-disk off");
 }
 
 static void measure_lag(struct numbers *numbers, const struct cluster_state *state)
@@ -255,8 +258,8 @@ static bool replaces(const struct trace_event *event, const struct trace_event *
     return strcmp(verb[0], verb[1]) == 0 && strcmp(rest[0], rest[1]) == 0;
 }
 
-/* Add a command to the series, or start a new series. `heal` is always a series of its own. Restart
- * the samples, because old ones would hide the effect of the command. */
+/* Add a command to the series, or start a new series. A repair is always a series of its own.
+ * Restart the samples, because old ones would hide the effect of the command. */
 static void add_fault_command(struct numbers *numbers, const struct trace_event *event)
 {
     struct fault_change *change = &numbers->change;
@@ -406,7 +409,10 @@ void numbers_event(struct numbers *numbers, const struct trace_event *event,
     bool first = !numbers->begun;
     uint64_t cell = numbers->cell;
     advance_time(numbers, event->time_ns);
-    if (numbers->cell != cell) measure_lag(numbers, after);
+    if (numbers->cell != cell) {
+        measure_lag(numbers, after);
+        add_wait(numbers, numbers_stall_s(numbers, after) * NS_PER_S);
+    }
     if (event->kind == TRACE_BECAME_CANDIDATE && numbers->leader_gaps.has_leader)
         numbers->change.early_timeouts++;
     if (first || concerns_leader(event)) update_leader(numbers, after);

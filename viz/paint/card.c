@@ -232,7 +232,7 @@ static bool has_room_after_votes(const struct card *card, int width, int length)
     return vote_pitch(card, width) * ((int)card->model->cluster.peers - 1) + 1 + length < width;
 }
 
-/* Draw the votes from column x. If there is room, say how many are needed, or that they sufficed.
+/* Draw the votes from column x. If there is room, say how many are missing, or that they sufficed.
  * Return false if there are no votes to show. */
 static bool paint_votes(const struct card *card, const struct area *body, int y, int x)
 {
@@ -249,7 +249,7 @@ static bool paint_votes(const struct card *card, const struct area *body, int y,
     if (invalid != 0 && peers <= width)
         put_glyph(body, y, x + pitch * (invalid - 1), INK_BAD, GLYPH_VOTE_INVALID);
     uint32_t votes = peer_count(state_votes(peer)), needed = cluster->peers / 2 + 1;
-    int length = votes < needed ? snprintf(count, sizeof(count), "needs %u", needed)
+    int length = votes < needed ? snprintf(count, sizeof(count), "%u to go", needed - votes)
                                 : snprintf(count, sizeof(count),
                                            peer->page.role == LEADER ? "elected" : "enough");
     bool has_own_row = votes < needed && body->is_big && body->rows > SMALL_CARD_ROWS;

@@ -39,9 +39,8 @@ static void paint_times(struct rows *rows, const struct model *model)
 {
     const struct numbers *numbers = &model->numbers;
     char title[32];
-    snprintf(title, sizeof(title), "last %d samples", NUMBER_SAMPLES);
-    put_text(rows->area, ++rows->y, 1, INK_STRONG, "%-*s%*s%*s%*s", TIME_LABEL - 1, title, VALUE,
-             "median", VALUE, "p99", VALUE, "longest");
+    put_text(rows->area, ++rows->y, 1, INK_STRONG, "%-*s%*s%*s%*s", TIME_LABEL - 1,
+             "recent samples", VALUE, "median", VALUE, "p99", VALUE, "longest");
     if (numbers_know_clients(&model->numbers)) paint_time(rows, "call to answer", &numbers->call);
     paint_time(rows, "append to commit", &numbers->commit);
     paint_time(rows, "candidate to leader", &numbers->election);

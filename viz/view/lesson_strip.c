@@ -202,6 +202,11 @@ static void show_page(struct view *view, uint32_t back)
     open_pane(view);
 }
 
+void strip_restore_page(struct view *view)
+{
+    show_page(view, view->strip.back);
+}
+
 bool strip_uses_enter(const struct view *view)
 {
     return view->pane != PANE_PENDING || view->past;

@@ -48,6 +48,8 @@ void strip_resume_command(struct view *view);
 /* Show the previous page, and the cluster as it was then. If this dashboard has no recording of
  * that page, ask the lesson to replay it. */
 void strip_back(struct view *view);
+/* Show the moment of the page that the reader has turned back to. */
+void strip_restore_page(struct view *view);
 /* Return true if Enter continues the lesson. In the pending pane, it delivers a message instead. */
 bool strip_uses_enter(const struct view *view);
 /* Return true if the next command belongs to the lesson, not to the user. */
