@@ -111,7 +111,7 @@ static void command_on_an_earlier_page_runs_there(void **state)
     assert_int_equal(json_number(status_peer(status, 1), "last_index"), 0);
     json_decref(status);
     json_decref(terminal_ask(&terminal, "next\n"));
-    WAIT_UNTIL(is_on_page(&terminal, "waits", "all logs are empty"));
+    WAIT_UNTIL(is_on_page(&terminal, "waits", "No peer has any log entries"));
     json_decref(terminal_ask(&terminal, "down\n"));
     assert_int_equal(terminal_close(&terminal), 0);
 }
