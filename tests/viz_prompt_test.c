@@ -198,6 +198,29 @@ static void link_fault_applies_to_the_selected_link(void **state)
     free(model);
 }
 
+static void write_can_be_typed_as_the_logs_show_it(void **state)
+{
+    static const char *const rows[][2] = {
+        { ":put x=1\r", "put x 1" },
+        { ":put x=1 on 2\r", "put x 1 on 2" },
+        { "wx=1\r", "put x 1" },
+        { ":put x=a=b\r", "put x a=b" },
+        { ":put a=b c\r", "put a=b c" },
+        { ":put x a=b\r", "put x a=b" },
+        { ":put x=\r", "" },
+        { ":put =1\r", "" },
+    };
+    UNUSED(state);
+    struct model *model = scene_steady();
+    for (size_t i = 0; i < COUNT(rows); i++) {
+        struct view *view = new_view(model, false);
+        type_keys(view, model, rows[i][0]);
+        assert_string_equal(view->outgoing, rows[i][1]);
+        free(view);
+    }
+    free(model);
+}
+
 static void rejected_line_keeps_its_characters(void **state)
 {
     UNUSED(state);
@@ -248,6 +271,7 @@ static void echo_is_replaced_with_the_effect(void **state)
 int main(void)
 {
     GROUP_TEST(link_fault_applies_to_the_selected_link);
+    GROUP_TEST(write_can_be_typed_as_the_logs_show_it);
     GROUP_TEST(rejected_line_keeps_its_characters);
     GROUP_ROWS(prompt_cases, name, prompt_shows_the_expected_hint);
     GROUP_TEST(second_write_goes_to_the_other_side);
