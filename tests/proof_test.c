@@ -302,7 +302,7 @@ static void steps_explain_a_violation_and_its_harm(void **state)
     assert_steps(
         harm,
         (const char *[]){
-            "Harm: the committed write \"apple\" is lost. This is Figure 8 of the Raft paper.",
+            "Later, the committed write \"apple\" is lost. This is Figure 8 of the Raft paper.",
             "must not count this copy", "(section 5.4.2, Figure 8). The commit rule is broken.",
             "lacks the committed entry 1 (\"apple\") of term 2. ", "Peer 3 voted for it",
             "\nPeer 3 deletes entry 1",
@@ -399,7 +399,7 @@ static void long_story_opens_with_its_summary_and_merges_steps(void **state)
     UNUSED(state);
     assert_steps(
         harm_of("longer-log-wins"),
-        (const char *[]){ "In short: peer 3 votes for peer 1", "Harm: the peers disagree",
+        (const char *[]){ "In short: peer 3 votes for peer 1", "Later, the peers disagree",
                           "\nCause: ", "Raft requires that", "Peer 2 makes the same mistake",
                           "term 6 (terms 4-5 had no winner)", "Leader Completeness is broken",
                           "but an entry of term 3 (a noop) is already committed there", NULL });

@@ -168,6 +168,18 @@ static void lanes_show_microseconds_and_explain_the_roles(void **state)
     replay_close(&replay);
 }
 
+static void peer_that_restarts_without_its_vote_is_marked(void **state)
+{
+    UNUSED(state);
+    struct replay replay = open_bug("vote-not-stored");
+    assert_frame(&replay, (const char *[]){ " lost data ", NULL });
+    show_before_cause(&replay, 1);
+    char *frame = frame_text(replay.model, replay.view, 160, 50);
+    assert_null(strstr(frame, "lost data"));
+    free(frame);
+    replay_close(&replay);
+}
+
 static void stale_vote_is_marked_once_it_is_counted(void **state)
 {
     UNUSED(state);
@@ -183,6 +195,7 @@ static void stale_vote_is_marked_once_it_is_counted(void **state)
 int main(void)
 {
     GROUP_TEST(stale_vote_is_marked_once_it_is_counted);
+    GROUP_TEST(peer_that_restarts_without_its_vote_is_marked);
     GROUP_TEST(steps_keep_their_own_times_after_a_summary);
     GROUP_TEST(header_and_timeline_count_events);
     GROUP_TEST(summary_states_the_rule_and_how_to_continue);

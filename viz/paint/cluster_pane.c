@@ -87,6 +87,10 @@ static void paint_cards(const struct diagram *diagram)
                              .is_busy = diagram->is_busy,
                              .label = label->text,
                              .label_ink = label->ink };
+        if (highlight_is_bad_restart(diagram->view, diagram->model, id)) {
+            card.label = " lost data ";
+            card.label_ink = INK_BAD;
+        }
         struct point p = place_label(diagram, id);
         card_paint(&card, &place);
         if (at.rows == 1) put_text(diagram->area, p.y, p.x, label->ink, "%s", label->text);

@@ -26,14 +26,30 @@ bool highlight_is_about_copies(const struct view *view, uint64_t index)
     return index != 0 && index == highlight_index(view) && current_step(view)->win_at == 0;
 }
 
-uint32_t highlight_invalid_voter(const struct view *view, const struct model *model, uint32_t id)
+/* Find the mistake that caused a failure. Return the number of events that have been shown since
+ * then, including the mistake. Return 0 if there is none, or if it has not been shown yet. */
+static uint64_t find_mistake(const struct view *view, const struct model *model,
+                             struct trace_event *cause)
 {
     const struct explanation *explanation = &view->playback.explanation;
-    struct trace_event cause;
     if (explanation->count == 0 || !explanation->has_summary || model->recording == NULL) return 0;
     uint64_t position = explanation->step[explanation_find_cause(explanation)].position;
-    if (model->position <= position || !recording_event(model->recording, position, &cause))
+    if (model->position <= position || !recording_event(model->recording, position, cause))
         return 0;
+    return model->position - position;
+}
+
+bool highlight_is_bad_restart(const struct view *view, const struct model *model, uint32_t id)
+{
+    struct trace_event cause;
+    return find_mistake(view, model, &cause) == 1 && cause.kind == TRACE_STARTED &&
+           cause.self == id;
+}
+
+uint32_t highlight_invalid_voter(const struct view *view, const struct model *model, uint32_t id)
+{
+    struct trace_event cause;
+    if (find_mistake(view, model, &cause) == 0) return 0;
     bool is_counted = cause.kind == TRACE_VOTE_COUNTED && cause.self == id &&
                       cause.term == model->cluster.peer[id].page.term;
     return is_counted && cause.other <= model->cluster.peers ? cause.other : 0;
