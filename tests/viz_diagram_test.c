@@ -306,7 +306,7 @@ static void small_screen_lists_the_logs_next_to_the_diagram(void **state)
     struct model *model = scene_led_by(2, 5);
     model->cluster.peer[4].process.alive = 0;
     assert_shows(model, " peer 4 ─┴── dead ", true);
-    assert_shows(model, "│ 4   term 1 ", true);
+    assert_shows(model, "│ 4   t1 ", true);
     assert_shows(model, "1-5 select  g leader", true);
     assert_shows(model, "voted for", false);
     free(model);

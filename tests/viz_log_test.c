@@ -348,7 +348,7 @@ static void entries_after_the_last_column_have_a_mark(void **state)
     UNUSED(state);
     struct model *model = scene_with_long_logs(900);
     model->proof.index = 500;
-    assert_small_screen_has(model, "term 4       >   |\n");
+    assert_small_screen_has(model, "t4           >   |\n");
     free(model);
 }
 

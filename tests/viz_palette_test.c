@@ -130,12 +130,12 @@ static void all_terms_have_different_colors(void **state)
                 assert_true(hue_distance(text_color(ink_of_term(&model, term), is_light),
                                          text_color(ink_of_term(&model, later), is_light)) >
                             (later == term + 1 ? 55 : 25));
-                assert_true(are_distinct(fill, other, 55));
-                if (later == term + 1) assert_true(hue_distance(fill, other) > 55);
+                assert_true(hue_distance(fill, other) > (later == term + 1 ? 55 : 25));
             }
 }
 
-/* The fills are muted but not gray. A fill with a hue near orange or yellow is almost gray. */
+/* The fills are muted but not gray, and all have black text. A fill with a hue near orange or
+ * yellow is almost gray. */
 static void fills_are_calm(void **state)
 {
     UNUSED(state);
@@ -145,6 +145,7 @@ static void fills_are_calm(void **state)
             unsigned rgb = color_rgb(fill, 0);
             int red = (int)(rgb >> 16), green = rgb >> 8 & 0xff, blue = rgb & 0xff;
             bool is_warm = hue_distance(fill, text_color(INK_STALE_LEADER, is_light)) <= 55;
+            assert_int_equal(color_rgb(text_color(ink_of_committed(&model, term), is_light), 1), 0);
             assert_in_range(abs(red - green) + abs(green - blue) + abs(blue - red), 80,
                             is_warm ? 80 : 160);
         }

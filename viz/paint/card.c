@@ -123,10 +123,16 @@ static enum ink term_ink(const struct card *card)
     return ink_of_term(card->model, peer->page.term);
 }
 
+/* A term that has no leader has no color yet, but it is what the user must notice. */
+static enum ink term_label_ink(const struct card *card)
+{
+    return term_ink(card) == INK_TIMER ? INK_STRONG : term_ink(card);
+}
+
 /* Return the column after the term. */
 static int paint_term(const struct card *card, const struct area *body, int y)
 {
-    return put_text(body, y, 0, term_ink(card), "term %" PRIu64,
+    return put_text(body, y, 0, term_label_ink(card), "term %" PRIu64,
                     card->model->cluster.peer[card->id].page.term);
 }
 
@@ -354,7 +360,7 @@ static void paint_body(const struct card *card, const struct area *body)
                       GLYPH_CHANGED);
 }
 
-/* Draw the term in the middle of `rows` rows from row y. Block digits need a very tall card. They
+/* Draw the term in the middle of `rows` rows from row y. Block digits need three rows. They
  * are at its right end, or they would form one number with the peer's. */
 static void paint_big_term(const struct card *card, const struct area *body, int y, int rows)
 {
@@ -362,12 +368,13 @@ static void paint_big_term(const struct card *card, const struct area *body, int
     struct area nowhere = area_part(body, 0, 0, 0, 0);
     snprintf(digits, sizeof(digits), "%" PRIu64, card->model->cluster.peer[card->id].page.term);
     int x = body->columns + 1 - put_blocks(&nowhere, 0, 0, INK_PLAIN, FONT_SMALL, digits);
-    if (rows <= 3 || body->theme->ascii || x < (int)strlen("term ")) {
+    if (rows < 3 || body->theme->ascii || x < (int)strlen("term ")) {
         paint_term(card, body, y + rows / 2);
         return;
     }
-    put_text(body, y + rows / 2, x - (int)strlen("term "), term_ink(card), "term");
-    put_blocks(body, 2 * (y + rows / 2 - 1), x, term_ink(card), FONT_SMALL, digits);
+    put_text(body, y + rows / 2, x - (int)strlen("term "), term_label_ink(card), "term");
+    put_blocks(body, 2 * (y + rows / 2 - 1) + (rows == 3), x, term_label_ink(card), FONT_SMALL,
+               digits);
 }
 
 /* Draw the role in the first row, in the color of the peer's number. */

@@ -45,7 +45,7 @@ static int explain_screen(const struct layout *layout, const struct area *area, 
           has_table ? "One row per peer. If a follower's timer runs out, it asks for votes."
                     : "The peers. If a follower's timer runs out, it asks for votes." },
         { logs, logs->columns - (has_table ? CALLOUT_COLUMNS : corner),
-          "Each peer's log. Each cell is an entry, labeled with its term." },
+          "Each peer's log. A column is an entry. Its color is its term: t2 is term 2." },
         { has_list ? &layout->events : &layout->latest,
           has_list ? layout->events.columns - corner : -CALLOUT_COLUMNS,
           has_list ? "What happened, newest last. The events tab lists earlier events."

@@ -73,10 +73,6 @@ void grid_put_index(const struct area *area, int x, enum ink ink, const struct g
 /* Draw the index of each column in the first row. */
 void grid_paint_indexes(const struct area *area, const struct grid *grid, const struct model *model,
                         const struct view *view);
-/* Fill a row with a term. A word or a letter keeps users from mistaking it for an index:
- * " term 4 ", "[term 4]", "(term 4)", or "[t4]" if the row is short. */
-void grid_put_term(const struct area *row, enum content content, const struct model *model,
-                   uint64_t term);
 /* Draw a peer's log in row y. */
 void grid_paint_row(const struct area *area, int y, struct grid *grid, const struct model *model,
                     const struct view *view, uint32_t id);

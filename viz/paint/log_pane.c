@@ -76,13 +76,18 @@ static void put_cell(const struct area *area, int y, int x, int width, enum cont
     }
 }
 
-void grid_put_term(const struct area *row, enum content content, const struct model *model,
-                   uint64_t term)
+/* Fill a row with a term. A word or a letter keeps users from mistaking it for an index:
+ * " term 4 ", "[term 4]", "(term 4)", or "[t4]". A grid whose cells are too narrow for the word
+ * uses the letter even where it joins them. */
+static void put_term(const struct area *row, const struct grid *grid, enum content content,
+                     const struct model *model, uint64_t term)
 {
     enum ink ink = ink_of_cell(content, model, term);
     const char *around = content == UNCOMMITTED ? "[]" : content == VOLATILE ? "()" : "  ";
     int spare = row->columns - grid_digits(term) - 2;
-    const char *word = spare >= (int)strlen("term ") ? "term " : "t";
+    int cell_spare = grid->entry_width - grid->gap - grid_digits(model->cluster.term) - 2;
+    bool has_word = MIN_OF(spare, grid->names_terms ? cell_spare : spare) >= (int)strlen("term ");
+    const char *word = has_word ? "term " : "t";
     /* the cross of a deleted entry needs a space after it */
     int x = content == DOOMED || (content != COMMITTED && spare > (int)strlen(word));
     put_fill(row, 0, 0, row->columns, ink, L' ');
@@ -272,7 +277,7 @@ static void paint_cells(const struct area *area, int y, struct grid *grid,
         if (is_bare) put_glyph(area, y, slot->x + MAX_OF(width, 0) / 2, INK_QUIET, GLYPH_OLDER);
         else if (grid->names_terms && content <= DOOMED) {
             struct area row = area_part(area, y, slot->x, 1, width);
-            grid_put_term(&row, content, model, term);
+            put_term(&row, grid, content, model, term);
         } else put_cell(area, y, slot->x, width, content, model, term);
         if (content <= VOLATILE || (width > 1 && !is_bare))
             put_edges(area, y, slot->x, width, grid, content, model, term);
@@ -323,7 +328,7 @@ static void paint_bands(const struct area *area, int y, struct grid *grid,
         if ((i == 0 && has_conflict) || content != COMMITTED)
             width = MIN_OF(width, grid_digits(term) + 3);
         struct area band = area_part(area, y, slot->x, 1, width);
-        if (term != 0) grid_put_term(&band, content, model, term);
+        if (term != 0) put_term(&band, grid, content, model, term);
         else put_cell(area, y, slot->x, width, content, model, term);
     }
     char count[32];
@@ -457,7 +462,7 @@ void grid_join_terms(const struct area *area, int y, const struct grid *grid,
         int width = newest->x + newest->width - grid->gap - oldest->x;
         struct area band = area_part(area, y, oldest->x, 1, width);
         if (term == 0) continue;
-        grid_put_term(&band, COMMITTED, model, term);
+        put_term(&band, grid, COMMITTED, model, term);
         if (grid->is_tall && area->theme->scheme == VIZ_256 && !area->theme->ascii)
             put_fill(area, y - 1, oldest->x, width, ink_of_edge(ink_of_committed(model, term)),
                      glyph_char(area->theme, GLYPH_LOWER_HALF));

@@ -18,9 +18,9 @@
  * background and attributes; and the attributes without colors. -1 is the terminal's default color.
  * Green means success, yellow an election, peach or maroon a warning, red a failure and violet a
  * fault. Orange is only for stale leaders.
- * Terms cycle through muted shades of blue, rose,
- * teal, indigo, sand and plum. The hues of neighbors are far apart, and any two fills differ in
- * hue or in lightness. */
+ * Terms cycle through muted shades of blue, rose, teal, indigo, sand and plum. The hues of
+ * neighbors are far apart. All six fills are light, so that no term looks more important than
+ * another. Only Figure 7 uses the two fills that follow them. */
 #define INK_LIST(X)                                                                                \
     X(PLAIN, -1, -1, -1, -1, 0, -1, -1, 0, 0)                                                      \
     X(STRONG, -1, -1, -1, -1, A_BOLD, -1, -1, A_BOLD, A_BOLD)                                      \
@@ -68,12 +68,12 @@
     X(TERM_3, 147, -1, 61, -1, 0, COLOR_BLUE, -1, A_BOLD, 0)                                       \
     X(TERM_4, 187, -1, 58, -1, 0, -1, -1, 0, 0)                                                    \
     X(TERM_5, 176, -1, 90, -1, 0, COLOR_CYAN, -1, 0, 0)                                            \
-    X(COMMITTED_0, 16, 110, 16, 110, A_BOLD, COLOR_WHITE, COLOR_BLUE, 0, A_REVERSE)                \
+    X(COMMITTED_0, 16, 110, 16, 153, A_BOLD, COLOR_WHITE, COLOR_BLUE, 0, A_REVERSE)                \
     X(COMMITTED_1, 16, 175, 16, 218, A_BOLD, COLOR_BLACK, COLOR_WHITE, 0, A_REVERSE)               \
-    X(COMMITTED_2, 16, 66, 16, 159, A_BOLD, COLOR_BLACK, COLOR_CYAN, 0, A_REVERSE)                 \
-    X(COMMITTED_3, 231, 61, 231, 61, A_BOLD, COLOR_WHITE, COLOR_BLUE, 0, A_REVERSE)                \
+    X(COMMITTED_2, 16, 73, 16, 116, A_BOLD, COLOR_BLACK, COLOR_CYAN, 0, A_REVERSE)                 \
+    X(COMMITTED_3, 16, 104, 16, 147, A_BOLD, COLOR_WHITE, COLOR_BLUE, 0, A_REVERSE)                \
     X(COMMITTED_4, 16, 144, 16, 187, A_BOLD, COLOR_BLACK, COLOR_WHITE, 0, A_REVERSE)               \
-    X(COMMITTED_5, 231, 96, 231, 96, A_BOLD, COLOR_BLACK, COLOR_CYAN, 0, A_REVERSE)                \
+    X(COMMITTED_5, 16, 182, 16, 176, A_BOLD, COLOR_BLACK, COLOR_CYAN, 0, A_REVERSE)                \
     X(COMMITTED_6, 16, 195, 16, 66, A_BOLD, COLOR_BLACK, COLOR_WHITE, 0, A_REVERSE)                \
     X(COMMITTED_7, 231, 23, 231, 23, A_BOLD, COLOR_WHITE, COLOR_BLUE, 0, A_REVERSE)                \
     X(PENDING_0, 110, 236, 25, 254, A_BOLD, COLOR_BLUE, -1, A_BOLD, 0)                             \
