@@ -35,11 +35,13 @@ enum topic topic_find(const char *name);
  * trace_event_text() fills:
  *   {self} {other} {term} {a} {b} {c} {d}  the event's fields; also {extra}
  *   {a.ms}                                 nanoseconds, shown as milliseconds
+ *   {a.time}                               nanoseconds, shown as in a command: "30ms"
  *   {a.x}                                  a rate in parts per million, shown as a factor
  *   {a.skew}                               a clock rate, shown as a deviation in percent
  *   {a.hex}                                a hash
  *   {a.votes}                              "1 vote" or "2 votes"
  *   {a.invariant}                          an invariant
+ *   {others}                               the peers that trace_others() returns: "2 3 4"
  *   {entries}, {clients}                   "entry 3", "a client" or "entries 3..5", "clients"
  *   {timeout}                              " after waiting 170 ms for a leader" (c), or "" if the
  *                                          election was requested. A retry has "a majority"
@@ -119,7 +121,7 @@ enum topic topic_find(const char *name);
     X(LINKS_CHANGED, FAULT, "{command}")                                                           \
     X(INJECTED, FAULT, "{command}")                                                                \
     X(CLOCK_RATE, FAULT, "sets the cluster clock to {a.x}")                                        \
-    X(SLOW_DISK, FAULT, "slow-disk {a.ms}ms on {other}")                                           \
+    X(SLOW_DISK, FAULT, "slow-disk {a.time} on {others}")                                          \
     X(SKEWED, FAULT, "skew {a.skew} on {other}")                                                   \
     X(UNSAFE, FAULT, "UNSAFE: {a.invariant}")                                                      \
     X(PLAN_STEP, PLAN, "line {extra}: {command}")                                                  \
@@ -172,6 +174,8 @@ enum trace_kind { TRACE_LIST(TRACE_ENUM) TRACE_KIND_COUNT };
  *                  Users' nodes report TRUNCATED instead
  *   COMMITTED      holders: peers that are known to have the entry; index_term: its term
  *   LINKS_CHANGED  other: the peer that `leader` or another word stands for, or 0
+ *   SLOW_DISK      disks: the peers that the command affects. Older recordings have one event for
+ *                  each peer, which is in `other`
  *   DIED           signal_number: 0 if the peer exited, and b is its exit code. by_command: 1 if a
  *                  command killed it with this signal
  *   UNSAFE         answer_ns: the time of the wrong answer if the rule is LZ, or 0 if unknown.
@@ -237,6 +241,7 @@ struct trace_event {
         uint64_t delay_min_ns;         /* for RULE events */
         uint64_t answer_ns;            /* for UNSAFE events */
         uint64_t by_command;           /* for DIED events */
+        uint64_t disks;                /* for SLOW_DISK events */
     };
     union {
         uint64_t c;
@@ -272,5 +277,16 @@ bool trace_is_operation(uint32_t kind);
 bool trace_is_hidden(uint32_t kind);
 /* Return true if the event merely confirms that a peer killed by a command has died. */
 bool trace_confirms_kill(const struct trace_event *event);
+/* Return `other` as a set, or all the peers of a SLOW_DISK event. Bit 0 stands for no peer. */
+static inline peer_set trace_others(const struct trace_event *event)
+{
+    if (event->kind == TRACE_SLOW_DISK && event->disks != 0) return event->disks;
+    return peer_bit(event->other <= PEER_MAX ? event->other : 0);
+}
+/* Return how much an event adds to the counter of its kind: 1, or the number of slow disks. */
+static inline uint32_t trace_weight(const struct trace_event *event)
+{
+    return event->kind == TRACE_SLOW_DISK ? peer_count(event->disks) : 1;
+}
 
 #endif

@@ -55,6 +55,8 @@ static bool out_text_placeholder(struct out *out, const struct trace_event *even
     } else if (strcmp(name, "entries") == 0) {
         out_add(out, "%s %llu", is_single ? "entry" : "entries", U(event->a));
         if (!is_single) out_add(out, "..%llu", U(event->b));
+    } else if (strcmp(name, "others") == 0) {
+        out_peers(out, trace_others(event));
     } else if (strcmp(name, "timeout") == 0) {
         if (event->c > 0)
             out_add(out, " after waiting %.0f ms for a %s", (double)event->c / 1e6,
@@ -126,6 +128,7 @@ static bool out_number_placeholder(struct out *out, const struct trace_event *ev
         const struct failure_kind *kind = failure_find(rule);
         out_add(out, "%s (rule %s: %s)", kind->title, kind->name, kind->text);
     } else if (strcmp(unit, ".ms") == 0) out_add(out, "%.1f", (double)value / 1e6);
+    else if (strcmp(unit, ".time") == 0) out_time(out, value);
     else if (strcmp(unit, ".errno") == 0) out_add(out, "%s", errno_name(value));
     else if (strcmp(unit, ".x") == 0) out_add(out, "%gx", (double)value / PPM);
     else if (strcmp(unit, ".skew") == 0) out_add(out, "%+g%%", ((double)value / PPM - 1) * 100);

@@ -84,7 +84,7 @@ static void handle_event(struct trace_monitor *monitor, const struct trace_event
 {
     struct violation violation;
     report_missed_events(monitor, event->self);
-    monitor->counts[event->kind]++;
+    monitor->counts[event->kind] += trace_weight(event);
     monitor->cluster->page.checked++;
     trace_columns_update(&monitor->columns, event);
     write_event(monitor, event);

@@ -31,7 +31,7 @@ struct trace_monitor *trace_monitor_open(struct cluster *cluster,
 /* Handle all events since the last call. Publish cluster->page if it has changed. */
 void trace_monitor_poll(struct trace_monitor *monitor);
 void trace_monitor_close(struct trace_monitor *monitor);
-/* Return how many events of this kind have been seen. */
+/* Return how many events of this kind have been seen, each with its trace_weight(). */
 uint64_t trace_monitor_count(const struct trace_monitor *monitor, enum trace_kind kind);
 /* Print a binary trace file as text, one event per line. `peers` is the size of the cluster. */
 void trace_monitor_print(FILE *trace, uint32_t peers, FILE *file);

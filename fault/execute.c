@@ -74,7 +74,6 @@ static err_t execute_on_peer(const struct execute_target *target, const struct c
             return err_set(ERR_INPUT, "the entry is larger than 1 MiB");
         return driver->send(state, MESSAGE_START_REQUEST, peer, command->value);
     case VERB_SLOW_DISK:
-        trace(target, TRACE_SLOW_DISK, peer, command->time_ns, 0);
         *changed = driver->set_fault(state, FAULT_SLOW_DISK, peer, command->time_ns);
         return ERR_OK;
     case VERB_FAIL_DISK:
@@ -95,7 +94,10 @@ static void trace_peer_fault(const struct execute_target *target, const struct c
 {
     struct command injected = *command;
     bool has_own_event = command->verb != VERB_FAIL_DISK && command->kill_point == KILL_NOWHERE;
-    if (has_own_event || effect->peers == 0) return;
+    if (effect->peers == 0) return;
+    if (command->verb == VERB_SLOW_DISK)
+        trace(target, TRACE_SLOW_DISK, 0, command->time_ns, effect->peers);
+    if (has_own_event) return;
     if (err != ERR_OK) injected.group[0] = (struct selector){ .peers = effect->peers };
     trace_injected(target, &injected);
 }

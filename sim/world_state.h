@@ -53,7 +53,7 @@ struct world {
 static inline void world_publish_event(struct world *world, struct trace_event *event)
 {
     event->time_ns = world->now_ns;
-    count_events(world->counts, event->kind, 1);
+    count_events(world->counts, event->kind, trace_weight(event));
     if (world->observer.each_event != NULL)
         world->observer.each_event(world->observer.context, event);
 }

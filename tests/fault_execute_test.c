@@ -7,7 +7,7 @@
 
 /* A cluster in which peer 2 is dead and no message is held. */
 struct cluster {
-    char injected[64]; /* the last fault in the trace, or "" */
+    char injected[64]; /* the fault in the trace, or "" */
 };
 
 static void view(void *state, struct cluster_view *view)
@@ -19,7 +19,7 @@ static void view(void *state, struct cluster_view *view)
 static void trace(void *state, struct trace_event *event)
 {
     struct cluster *cluster = state;
-    assert_int_equal(event->kind, TRACE_INJECTED);
+    assert_string_equal(cluster->injected, ""); /* a command has only one event */
     trace_event_text(event, cluster->injected, sizeof(cluster->injected));
 }
 
@@ -55,6 +55,9 @@ static const struct row {
     { "kill 2 before-write", ERR_DOWN, "" },
     { "kill 1 off", ERR_OK, "kill 1 off" },
     { "kill candidate before-write", ERR_OK, "" },
+    { "slow-disk 30ms on 1 3", ERR_OK, "slow-disk 30ms on 1 3" },
+    { "slow-disk 0", ERR_OK, "slow-disk 0s on 1 2 3" },
+    { "slow-disk 30ms on candidate", ERR_OK, "" },
     { "drop 1 > 3 message 1", ERR_OK, "drop 1 > 3 message 1" },
     { "drop 1 > 3 message 2", ERR_INPUT, "" },
 };

@@ -19,6 +19,14 @@ static const struct fault_row {
     const char *phrases[4];
 } fault_rows[] = {
     { "card and timeline", SLOW, "", { "peer 3", " slow disk  ", "slow-disk 3" } },
+    { "several disks on the timeline",
+      "at 1s slow-disk 40ms on 2 4\n" LOAD,
+      "",
+      { "\n 00:00", "slow-disk 2 4" } },
+    { "events name the chosen disks",
+      "at 1s slow-disk 4ms on leader\nwait 1s\n",
+      "\xf2",
+      { "slow-disk 4ms on leader (peer 1)" } },
     { "end on the timeline", FAST_AGAIN, "", { "normal disk 3" } },
     { "fast clock",
       "at 1s skew +10% on 2\nwait 1s\n",
@@ -170,17 +178,20 @@ static void failed_disk_has_the_color_of_a_dead_peer(void **state)
     replay_close(&replay);
 }
 
-static void slow_disks_of_one_command_share_a_line(void **state)
+/* Older recordings have one event for each slow disk. */
+static void slow_disk_event_names_a_set_or_one_peer(void **state)
 {
     UNUSED(state);
     struct replay replay = open_at_end("wait 1s\n");
-    for (uint8_t id = 2; id <= 5; id++)
-        feed_add(&replay.model->feed,
-                 &(struct trace_event){ NS_PER_S, TRACE_SLOW_DISK, .other = id,
-                                        .a = (id < 5 ? 300 : 20) * NS_PER_MS });
+    const struct trace_event events[] = {
+        { NS_PER_S, TRACE_SLOW_DISK, .a = 300 * NS_PER_MS, .disks = peer_bit(2) | peer_bit(4) },
+        { NS_PER_S, TRACE_SLOW_DISK, .a = 20 * NS_PER_MS, .other = 5 },
+    };
+    for (size_t i = 0; i < COUNT(events); i++) recording_add(replay.recording, &events[i], 0);
+    recording_show(replay.recording, recording_end(replay.recording) - 1, replay.model);
     char *text = frame_text(replay.model, replay.view, 120, 40);
-    assert_phrases(text,
-                   (const char *[]){ "slow-disk 300ms on 2 3 4", "slow-disk 20ms on 5", NULL });
+    assert_phrases(text, (const char *[]){ "Peers 2, 4 and 5 have slow disks",
+                                           "slow-disk 300ms on 2 4", "slow-disk 20ms on 5", NULL });
     free(text);
     replay_close(&replay);
 }
@@ -210,7 +221,7 @@ int main(void)
     GROUP_ROWS(fault_rows, name, fault_is_shown);
     GROUP_TEST(slowest_disk_is_measured);
     GROUP_TEST(failed_disk_has_the_color_of_a_dead_peer);
-    GROUP_TEST(slow_disks_of_one_command_share_a_line);
+    GROUP_TEST(slow_disk_event_names_a_set_or_one_peer);
     GROUP_TEST(heal_names_the_fault_that_remains);
     frames_open();
     int failed = group_run("faults of peers");

@@ -117,6 +117,15 @@ static void draw_message(struct chart *chart, const struct message_event *messag
                 y - 4);
 }
 
+/* Mark the newest row on the lanes of `peers`. */
+static void draw_dots(struct chart *chart, peer_set peers, unsigned long long y)
+{
+    for (uint32_t id = 1; id <= chart->state.peers; id++)
+        if (peer_in(peers, id))
+            fprintf(chart->body, "<circle class=\"e %s\" cx=\"%d\" cy=\"%llu\" r=\"4\"/>\n",
+                    class_of(space_time_ink(chart_row(chart, 0))), lane_x(chart, id), y);
+}
+
 static void event(struct chart *chart, const struct trace_event *event, bool new_row)
 {
     struct message_event message;
@@ -135,9 +144,7 @@ static void event(struct chart *chart, const struct trace_event *event, bool new
     else if (trace_is_operation(event->kind) && peer != 0)
         fprintf(chart->body, "<path class=\"m %s\" d=\"M%d %lluH%d\" marker-end=\"url(#a)\"/>\n",
                 class_of(space_time_ink(chart_row(chart, 0))), lane_x(chart, peer), y, LEFT);
-    else if (peer != 0)
-        fprintf(chart->body, "<circle class=\"e %s\" cx=\"%d\" cy=\"%llu\" r=\"4\"/>\n",
-                class_of(space_time_ink(chart_row(chart, 0))), lane_x(chart, peer), y);
+    else draw_dots(chart, event->self != 0 ? peer_bit(event->self) : trace_others(event), y);
 }
 
 /* ---- header ---- */

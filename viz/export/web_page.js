@@ -579,12 +579,6 @@ function listEvents() {
     const { mark: kind, caption, state, time } = frames[frame], { candidateTerm: term, isForced: isTimeout, peers } = JSON.parse(state);
     const text = kind === "l" ? caption.replace(/^.*? a lost/, "lost") : brief(caption);
     if (kind === "l" && rows.findLast(row => row.kind === "w" || row.text === text)?.kind === "l") continue;
-    /* one slow-disk command has an event for each peer */
-    const command = text.match(/^slow-disk \S+ on /)?.[0], last = rows.at(-1);
-    if (command && last?.text?.startsWith(command) && time - last.time < 0.01) {
-      Object.assign(last, { frame, text: `${last.text} ${text.slice(command.length)}` });
-      continue;
-    }
     if (kind !== "e" || !term) { rows.push({ frame, kind, text, time, isTimeout }); continue; }
     let isForced = false;
     while (rows.at(-1)?.isTimeout && time - rows.at(-1).time < 0.1) isForced = !!rows.pop();

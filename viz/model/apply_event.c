@@ -266,7 +266,11 @@ static void apply_supervisor_event(struct cluster_state *state, const struct tra
     case TRACE_PAUSED: other->process.paused = 1; break;
     case TRACE_RESUMED: other->process.paused = 0; break;
     case TRACE_RESTARTED: other->process.pid = event->a; break;
-    case TRACE_SLOW_DISK: other->control_page.slow_disk_ns = event->a; break;
+    case TRACE_SLOW_DISK:
+        for (uint32_t id = 1; id <= state->peers; id++)
+            if (peer_in(trace_others(event), id))
+                state->peer[id].control_page.slow_disk_ns = event->a;
+        break;
     case TRACE_SKEWED: other->control_page.skew_ppm = event->a; break;
     case TRACE_CLOCK_RATE: state->clock.rate_ppm = event->a; break;
     case TRACE_UNSAFE: state->page.violations++; break;

@@ -16,7 +16,7 @@ static void out_us(struct out *out, uint32_t us)
 static void out_commands(struct out *out, const struct fault_change *change)
 {
     uint32_t count = MIN_OF(change->commands, CHANGE_COMMANDS);
-    char text[CHANGE_COMMANDS + 1][TRACE_COMMAND_MAX + 1] = { "" };
+    char text[CHANGE_COMMANDS + 1][256] = { "" }; /* room for the numbers of all peers */
     for (uint32_t i = 0; i < count; i++)
         trace_event_text(&change->command[i], text[i], sizeof(text[i]));
     for (uint32_t i = 0; i < count; i++) {

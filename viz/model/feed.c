@@ -104,14 +104,6 @@ static bool must_follow(const struct feed_line *line, const struct trace_event *
            (feed_is_routine(line->event.kind) && !feed_is_frequent(event->kind));
 }
 
-/* Return true if one slow-disk command has caused both the line and the event. */
-static bool is_same_slow_disk(const struct feed_line *line, const struct trace_event *event)
-{
-    return event->kind == TRACE_SLOW_DISK && line->event.kind == TRACE_SLOW_DISK &&
-           line->event.a == event->a && line->others < peer_bit(event->other) &&
-           event->time_ns <= line->event.time_ns + 10 * NS_PER_MS;
-}
-
 /* Return the line into which the event can be merged, or NULL. A line that precedes a fault or a
  * leader change accepts only exact repetitions, and vote rejections from the same election. */
 static struct feed_line *find_line(struct feed *feed, const struct trace_event *event)
@@ -120,7 +112,6 @@ static struct feed_line *find_line(struct feed *feed, const struct trace_event *
     bool after_milestone = false, after_own = false;
     for (uint32_t i = feed->count; i > stop; i--) {
         struct feed_line *line = &feed->lines[i - 1];
-        if (is_same_slow_disk(line, event)) return line;
         if (is_repetition(line, event))
             return after_own && !peer_in(line->peers, event->self) ? NULL : line;
         after_own = after_own || must_follow(line, event);
@@ -413,7 +404,7 @@ void feed_add(struct feed *feed, const struct trace_event *event)
         if (event->kind == TRACE_LINKS_CHANGED && !has_equal_values(&step->event, event))
             trace_event_set_command(&step->event, text);
         step->is_fault_step = true;
-        step->others |= peer_bit(event->other);
+        step->others |= trace_others(event);
         return;
     }
     if (line != NULL) {
@@ -422,7 +413,7 @@ void feed_add(struct feed *feed, const struct trace_event *event)
     }
     insert_line(feed, &(struct feed_line){ .event = *event,
                                            .peers = peer_bit(event->self),
-                                           .others = peer_bit(event->other),
+                                           .others = trace_others(event),
                                            .count = 1,
                                            .ends_candidacy = event->kind == TRACE_BECAME_FOLLOWER,
                                            .first_ns = event->time_ns,
@@ -470,11 +461,6 @@ static void describe(struct out *out, const struct trace_event *event)
     case TRACE_PAUSED:
     case TRACE_RESUMED:
     case TRACE_RESTARTED: out_add(out, "%s%u", typed_verb(event), event->other); break;
-    case TRACE_SLOW_DISK:
-        out_add(out, "%s", typed_verb(event));
-        out_time(out, event->a);
-        out_add(out, " on %u", event->other);
-        break;
     case TRACE_CLOCK_RATE:
         if (event->a == 0) out_add(out, "stop the clock");
         else out_add(out, "run the clock at %gx", (double)event->a / PPM);

@@ -249,11 +249,11 @@ static bool replaces(const struct trace_event *event, const struct trace_event *
 {
     char verb[2][16] = { "" }, rest[2][TRACE_COMMAND_MAX + 1] = { "" }, text[TRACE_COMMAND_MAX + 1];
     for (int i = 0; i < 2; i++) {
-        const char *command = trace_event_command(i == 0 ? event : earlier, text);
         int end = 0;
-        sscanf(command, "%15s %*s on %n", verb[i], &end);
+        trace_event_text(i == 0 ? event : earlier, text, sizeof(text));
+        sscanf(text, "%15s %*s on %n", verb[i], &end);
         if (end == 0) return false;
-        snprintf(rest[i], sizeof(rest[i]), "%s", command + end);
+        snprintf(rest[i], sizeof(rest[i]), "%s", text + end);
     }
     return strcmp(verb[0], verb[1]) == 0 && strcmp(rest[0], rest[1]) == 0;
 }
@@ -287,23 +287,15 @@ static void add_fault_command(struct numbers *numbers, const struct trace_event 
     numbers->commit.count = numbers->call.count = 0;
 }
 
-/* A slow-disk command has one event for each peer. Turn them back into one command. */
-static void add_slow_disk(struct numbers *numbers, const struct trace_event *event)
+/* Restart the samples that a slow-disk command affects. */
+static void restart_disks(struct numbers *numbers, const struct trace_event *event)
 {
-    struct fault_change *change = &numbers->change;
-    struct trace_event command = { .kind = TRACE_INJECTED };
-    char text[64], earlier[TRACE_COMMAND_MAX + 1] = "";
-    struct out out = { text, sizeof(text), 0 };
-    out_add(&out, "slow-disk ");
-    out_time(&out, event->a);
-    out_add(&out, " on");
-    struct trace_event *last =
-        &change->command[MIN_OF(MAX_OF(change->commands, 1), CHANGE_COMMANDS) - 1];
-    bool is_same = change->cell + 1 >= numbers->cell &&
-                   strncmp(trace_event_command(last, earlier), text, out.length) == 0;
-    out_add(&out, "%s %u", is_same ? earlier + out.length : "", event->other);
-    trace_event_set_command(is_same ? last : &command, text);
-    if (!is_same) add_fault_command(numbers, &command);
+    numbers->disk.count = numbers->delayed.count = 0;
+    for (uint32_t id = 1; id <= PEER_MAX; id++) {
+        if (!peer_in(trace_others(event), id)) continue;
+        numbers->changed_ns[id] = event->time_ns;
+        numbers->peer_disk[id].count = 0;
+    }
 }
 
 /* ---- clients ---- */
@@ -438,9 +430,8 @@ void numbers_event(struct numbers *numbers, const struct trace_event *event,
         break;
     case TRACE_RESUMED: numbers->changed_ns[event->other] = event->time_ns; break;
     case TRACE_SLOW_DISK:
-        numbers->changed_ns[event->other] = event->time_ns;
-        numbers->disk.count = numbers->peer_disk[event->other].count = numbers->delayed.count = 0;
-        add_slow_disk(numbers, event);
+        restart_disks(numbers, event);
+        add_fault_command(numbers, event);
         break;
     case TRACE_LINKS_CHANGED: add_fault_command(numbers, event); break;
     case TRACE_APPEND_REJECTED_TERM:

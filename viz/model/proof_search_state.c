@@ -91,13 +91,13 @@ static bool explains_plan(struct later_events *later, const struct trace_event *
     if (event->kind >= TRACE_KIND_COUNT || event->self > PEER_MAX || event->other > PEER_MAX)
         return false;
     if (trace_ignored_rule(event) != NULL) return true;
-    peer_set peer = peer_bit(event->self != 0 ? event->self : event->other);
+    peer_set peer = event->self != 0 ? peer_bit(event->self) : trace_others(event);
     char command[TRACE_COMMAND_MAX + 1];
     if (event->kind == TRACE_INJECTED &&
         text_begins_with_word(trace_event_command(event, command), "load"))
         return false; /* a load is not a fault */
     bool is_first = later->kind[event->kind] == 0;
-    bool is_first_of_peer = (later->kind[event->kind] & peer) == 0;
+    bool is_first_of_peer = (peer & ~later->kind[event->kind]) != 0;
     later->kind[event->kind] |= peer;
     switch (event->kind) {
     case TRACE_KILLED:

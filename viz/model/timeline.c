@@ -97,8 +97,8 @@ static const char *verb_of(const struct trace_event *event)
 static struct timeline_fault fault_of(const struct trace_event *event)
 {
     struct timeline_fault fault = { 0 };
-    uint32_t peer = event->kind == TRACE_TIMEOUT_FORCED ? event->self : event->other;
-    if (peer >= 1 && peer <= PEER_MAX) fault.peers = peer_bit(peer);
+    bool is_own = event->kind == TRACE_TIMEOUT_FORCED && event->self <= PEER_MAX;
+    fault.peers = (is_own ? peer_bit(event->self) : trace_others(event)) & ~peer_bit(0);
     char text[128] = "";
     if (event->kind == TRACE_LINKS_CHANGED || event->kind == TRACE_INJECTED)
         trace_event_text(event, text, sizeof(text));

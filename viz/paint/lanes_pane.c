@@ -91,8 +91,7 @@ static bool is_under_load(const struct model *model)
 static bool matches_filter(const struct space_time_row *row, const wchar_t *filter)
 {
     char text[256];
-    struct filtered_row filtered = { text, row->event.kind, row->peers,
-                                     peer_bit(row->event.other) };
+    struct filtered_row filtered = { text, row->event.kind, row->peers, trace_others(&row->event) };
     space_time_screen_text(row, text, sizeof(text));
     if (row->event.kind == TRACE_SENT) {
         filtered.reporters = peer_bit(row->event.self);

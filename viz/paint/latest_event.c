@@ -81,7 +81,7 @@ static const struct feed_line *shown_line(const struct model *model, const struc
     if (view->past && !view->playback.on && view->playback.time_ns == 0 &&
         recording_event(model->recording, view->at, &recorded->event)) {
         if (recorded->event.self <= PEER_MAX) recorded->peers = peer_bit(recorded->event.self);
-        if (recorded->event.other <= PEER_MAX) recorded->others = peer_bit(recorded->event.other);
+        recorded->others = trace_others(&recorded->event);
         line = recorded;
     }
     return line;

@@ -203,10 +203,6 @@ void sentence_make(struct sentence *sentence, const struct feed_line *line,
     if (!is_range) feed_describe(&out, event, line->peers);
     if (line->is_fault_step || event->kind == TRACE_LINKS_CHANGED)
         add_affected(&out, line->others & ~peer_bit(0));
-    if (event->kind == TRACE_SLOW_DISK && peer_count(line->others) > 1) {
-        out.length = (size_t)(strrchr(out.text, ' ') + 1 - out.text); /* replace the one peer */
-        out_peers(&out, line->others);
-    }
     if (line->is_split_vote) put_split_vote(&out, event->term, model->cluster.peers);
     if (line->ends_candidacy) put_ended_candidacy(&out, line);
     if (line->repairs > 0) put_repairs(&out, line);

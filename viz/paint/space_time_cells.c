@@ -97,7 +97,7 @@ void space_time_cells(const struct space_time_row *row, uint32_t peers, int widt
         return;
     }
     peer_set marked = row->peers & ~peer_bit(0);
-    if (row->event.self == 0 && row->event.other != 0) marked = peer_bit(row->event.other);
+    if (row->event.self == 0) marked |= trace_others(&row->event);
     for (uint32_t id = 1; id <= peers; id++)
         if (peer_in(marked, id))
             cells[lane_column(id, width)] = (struct lane_cell){ mark_of(row->event.kind), ink };
