@@ -87,44 +87,57 @@ static err_t execute_on_peer(const struct execute_target *target, const struct c
     }
 }
 
-/* Trace a command that the cluster does not trace itself. If it failed after some peers had
- * been changed, name only those peers. */
+/* Trace a command that the cluster does not trace itself. If it will stop at a dead peer, name only
+ * the peers before that one. */
 static void trace_peer_fault(const struct execute_target *target, const struct command *command,
-                             const struct command_effect *effect, err_t err)
+                             peer_set peers, bool is_partial)
 {
     struct command injected = *command;
-    bool has_own_event = command->verb != VERB_FAIL_DISK && command->kill_point == KILL_NOWHERE;
-    if (effect->peers == 0) return;
-    if (command->verb == VERB_SLOW_DISK)
-        trace(target, TRACE_SLOW_DISK, 0, command->time_ns, effect->peers);
-    if (has_own_event) return;
-    if (err != ERR_OK) injected.group[0] = (struct selector){ .peers = effect->peers };
-    trace_injected(target, &injected);
+    if (peers == 0) return;
+    if (is_partial) injected.group[0] = (struct selector){ .peers = peers };
+    if (command->verb == VERB_SLOW_DISK) trace(target, TRACE_SLOW_DISK, 0, command->time_ns, peers);
+    else if (command->verb == VERB_FAIL_DISK || command->kill_point != KILL_NOWHERE)
+        trace_injected(target, &injected);
+}
+
+/* Return the peers that a command acts on. If it needs live peers but names a dead one, return only
+ * the peers before that one, and set `*dead` to it. */
+static peer_set choose_peers(const struct execute_target *target, const struct command *command,
+                             const struct cluster_view *view, uint32_t *dead)
+{
+    const struct selector *group = &command->group[0];
+    peer_set selected = selector_resolve(group, view, 0, target->rng), chosen = 0;
+    for (uint32_t peer = 1; peer <= view->peers && *dead == PEER_NONE; peer++) {
+        bool named = peer_in(group->peers, peer);
+        if (!peer_in(selected, peer)) continue;
+        if (!named && !is_affected(target, command->verb, view, peer)) continue;
+        if (!peer_in(view->alive, peer) && needs_live_peer(command->verb)) *dead = peer;
+        else chosen |= peer_bit(peer);
+    }
+    return chosen;
 }
 
 static err_t execute_on_peers(const struct execute_target *target, const struct command *command,
                               struct command_effect *effect)
 {
     struct cluster_view view;
-    const struct selector *group = &command->group[0];
+    uint32_t dead = PEER_NONE;
     target->driver->view(target->state, &view);
-    peer_set peers = selector_resolve(group, &view, 0, target->rng);
-    err_t err = ERR_OK;
+    peer_set peers = choose_peers(target, command, &view, &dead);
+    /* trace first, because a peer may report the effect at once */
+    trace_peer_fault(target, command, peers, dead != PEER_NONE);
     for (uint32_t peer = 1; peer <= view.peers; peer++) {
-        bool named = peer_in(group->peers, peer), changed = true;
+        bool changed = true;
         if (!peer_in(peers, peer)) continue;
-        if (!named && !is_affected(target, command->verb, &view, peer)) continue;
-        if (!peer_in(view.alive, peer) && needs_live_peer(command->verb))
-            err = err_set(ERR_DOWN, "peer %u is %sdead", peer,
-                          command->verb == VERB_KILL ? "already " : "");
-        else err = execute_on_peer(target, command, peer, &changed);
-        if (err != ERR_OK) break;
+        err_t err = execute_on_peer(target, command, peer, &changed);
+        if (err != ERR_OK) return err;
         effect->peers |= peer_bit(peer);
+        effect->leaders |= peer_bit(peer) & view.leaders;
         if (!changed) effect->unchanged |= peer_bit(peer);
     }
-    effect->leaders = effect->peers & view.leaders;
-    trace_peer_fault(target, command, effect, err);
-    return err;
+    if (dead == PEER_NONE) return ERR_OK;
+    return err_set(ERR_DOWN, "peer %u is %sdead", dead,
+                   command->verb == VERB_KILL ? "already " : "");
 }
 
 /* ---- links and messages ---- */
@@ -205,9 +218,9 @@ static err_t execute_on_links(const struct execute_target *target, const struct 
     for (uint32_t from = 1; from <= view.peers; from++)
         for (uint32_t to = 1; to <= view.peers; to++)
             effect->cut += target->links->rule[from][to].cut != 0;
-    target->driver->publish_links(target->state);
     link_table_events(&before, target->links, view.peers, target->driver->trace, target->state);
     trace_links(target, command, &resolved, effect->chosen);
+    target->driver->publish_links(target->state); /* last, so that effects follow their cause */
     return ERR_OK;
 }
 

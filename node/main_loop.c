@@ -46,17 +46,20 @@ static uint64_t peer_time(const struct main_loop *loop, uint64_t cluster_ns)
     return clock_time_at(&loop->skew, cluster_ns);
 }
 
-static void read_control_page(struct main_loop *loop, uint64_t cluster_ns)
+/* Return true if the page has changed since the last call. */
+static bool read_control_page(struct main_loop *loop, uint64_t cluster_ns)
 {
     const struct latch *latch = region_control_page(loop->region, loop->config->self);
-    if (latch_version(latch) == loop->control_page_version) return;
+    if (latch_version(latch) == loop->control_page_version) return false;
     struct control_page control_page;
-    if (!latch_read(latch, &control_page, CONTROL_PAGE_WORDS, &loop->control_page_version)) return;
+    if (!latch_read(latch, &control_page, CONTROL_PAGE_WORDS, &loop->control_page_version))
+        return false;
     uint64_t rate = control_page.skew_ppm == 0 ? PPM : control_page.skew_ppm;
     if (rate != loop->skew.rate_ppm && rate <= CLOCK_RATE_MAX)
         loop->skew = (struct clock_state){ peer_time(loop, cluster_ns), cluster_ns, rate, 0 };
     loop->control_page = control_page;
     loop->disk_errno = (int)control_page.fail_disk;
+    return true;
 }
 
 /* ---- publishing ---- */
@@ -276,8 +279,10 @@ int main_loop_run(const struct main_loop_config *config)
     struct rng rng = { config->random };
     for (;;) {
         ring_net_listen(loop->net);
-        uint64_t now_ns = loop->turn_ns = clock_now(&loop->clock, real_now_ns());
-        read_control_page(loop, now_ns);
+        uint64_t now_ns;
+        /* the turn's events must not have an earlier time than a command that affects them */
+        do now_ns = loop->turn_ns = clock_now(&loop->clock, real_now_ns());
+        while (read_control_page(loop, now_ns));
         ring_net_begin_turn(loop->net, now_ns);
         ring_net_execute_commands(loop->net, &loop->control_page, !loop->has_run_commands);
         loop->has_run_commands = true;

@@ -1,4 +1,5 @@
-/* tests/fault_execute_test.c - the trace contains exactly the faults that were injected. */
+/* tests/fault_execute_test.c - the trace contains exactly the faults that were injected, and
+ * has each one before it takes effect. */
 #include "base/trace_text.h"
 #include "fault/execute.h"
 #include "tests/harness/group.h"
@@ -19,17 +20,26 @@ static void view(void *state, struct cluster_view *view)
 static void trace(void *state, struct trace_event *event)
 {
     struct cluster *cluster = state;
+    if (event->kind == TRACE_RULE) return;
     assert_string_equal(cluster->injected, ""); /* a command has only one event */
     trace_event_text(event, cluster->injected, sizeof(cluster->injected));
 }
 
 static bool set_fault(void *state, enum peer_fault fault, uint32_t peer, uint64_t value)
 {
-    UNUSED(state);
+    const struct cluster *cluster = state;
+    /* a peer may report the effect at once, so the cause must already be in the trace */
+    assert_string_not_equal(cluster->injected, "");
     UNUSED(fault);
     UNUSED(peer);
     UNUSED(value);
     return true;
+}
+
+static void publish_links(void *state)
+{
+    const struct cluster *cluster = state;
+    assert_string_not_equal(cluster->injected, "");
 }
 
 static bool hold(void *state, bool on)
@@ -58,6 +68,8 @@ static const struct row {
     { "slow-disk 30ms on 1 3", ERR_OK, "slow-disk 30ms on 1 3" },
     { "slow-disk 0", ERR_OK, "slow-disk 0s on 1 2 3" },
     { "slow-disk 30ms on candidate", ERR_OK, "" },
+    { "fail-disk eio on 1 3", ERR_OK, "fail-disk eio on 1 3" },
+    { "cut 1 > 3", ERR_OK, "cut 1 > 3" },
     { "drop 1 > 3 message 1", ERR_OK, "drop 1 > 3 message 1" },
     { "drop 1 > 3 message 2", ERR_INPUT, "" },
 };
@@ -67,13 +79,17 @@ static void trace_contains_what_was_injected(void **state)
     static const struct cluster_driver driver = { .view = view,
                                                   .trace = trace,
                                                   .set_fault = set_fault,
+                                                  .publish_links = publish_links,
                                                   .hold = hold,
                                                   .decide_message = decide_message };
     const struct row *row = *state;
     struct cluster cluster = { 0 };
+    struct link_table links = { 0 };
     struct rng rng;
     rng_seed(&rng, 1, 0, 0);
-    struct execute_target target = { .driver = &driver, .state = &cluster, .rng = &rng };
+    struct execute_target target = {
+        .driver = &driver, .state = &cluster, .links = &links, .rng = &rng
+    };
     struct command command;
     struct command_effect effect;
     struct parse_error error;
