@@ -235,9 +235,10 @@ void web_state_write(FILE *file, const struct model *model, const struct view *v
     summary_write(cluster, &summary);
     for (uint32_t i = 0; i < summary.count; i++)
         json_array_append_new(sentences, json_string(summary.sentence[i]));
-    uint64_t stall_s = numbers_stall_s(&model->numbers, cluster);
-    if (stall_s > 0 && !strip_is_active(view))
-        json_array_insert_new(sentences, 1, json_sprintf("No commit for %llu s.", U(stall_s)));
+    char stall[64];
+    struct out out = { stall, sizeof(stall), 0 };
+    if (!strip_is_active(view) && numbers_describe_stall(&out, &model->numbers, cluster))
+        json_array_insert_new(sentences, 1, json_string(stall));
     for (uint32_t id = 1; id <= cluster->peers; id++)
         json_array_append_new(peers, peer_json(model, view, id, first));
     const struct failure_kind *broken = model_broken_rule(model);

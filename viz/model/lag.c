@@ -2,6 +2,8 @@
  * follower from catching up. */
 #include "viz/model/lag.h"
 
+#include "viz/model/stuck_entry.h"
+
 #include <stdio.h>
 
 struct lag {
@@ -102,19 +104,6 @@ static void describe_slowdown(struct out *out, const struct lag *lag)
 
 /* ---- steps ---- */
 
-/* Return true if a majority can store entries without a slow disk. */
-static bool has_fast_majority(const struct cluster_state *now)
-{
-    uint32_t fast = 0;
-    for (uint32_t id = 1; id <= now->peers; id++) {
-        const struct model_peer *peer = &now->peer[id];
-        fast += peer->process.alive && !peer->process.paused && peer->page.disk_errno == 0 &&
-                peer->control_page.slow_disk_ns == 0 &&
-                !link_rule_blocks(&now->link[now->leader][id].rule);
-    }
-    return 2 * fast > now->peers;
-}
-
 static void describe_commit(struct out *out, const struct recording *recording,
                             const struct lag *lag)
 {
@@ -122,9 +111,9 @@ static void describe_commit(struct out *out, const struct recording *recording,
     explanation_value(out, recording, lag->leader, lag->index,
                       state_term_at(lag->now, lag->leader, lag->index));
     out_add(out, " without peer %u. ", lag->peer);
-    out_add(out, has_fast_majority(lag->now)
+    out_add(out, stuck_entry_has_fast_majority(lag->now, lag->leader)
                      ? "A majority is enough, so clients do not wait for this peer."
-                     : "Too few peers are free of faults to form a majority, so clients wait too.");
+                     : "The leader has no majority that is free of faults, so clients wait too.");
 }
 
 static void describe_outlook(struct out *out, const struct lag *lag)

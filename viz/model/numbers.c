@@ -182,7 +182,7 @@ uint64_t numbers_lag(const struct cluster_state *state)
 }
 
 /* Return true if a command ends faults of links or disks. */
-static bool is_heal(const struct trace_event *event)
+static bool ends_faults(const struct trace_event *event)
 {
     char command[TRACE_COMMAND_MAX + 1];
     trace_event_text(event, command, sizeof(command));
@@ -196,8 +196,8 @@ static void measure_lag(struct numbers *numbers, const struct cluster_state *sta
     struct number_cell *cell = cell_now(numbers);
     uint64_t lag = numbers_lag(state);
     cell->lag = (uint32_t)MIN_OF(MAX_OF(lag, cell->lag), UINT32_MAX);
-    struct fault_change *change = &numbers->change; /* after `heal`, lag grows until the repair */
-    if (numbers->cell <= change->cell + 1 && is_heal(&change->command[0]))
+    struct fault_change *change = &numbers->change; /* after a fault, lag grows until logs match */
+    if (numbers->cell <= change->cell + 1 && ends_faults(&change->command[0]))
         change->lag = MAX_OF(change->lag, cell->lag);
 }
 
@@ -265,9 +265,9 @@ static void add_fault_command(struct numbers *numbers, const struct trace_event 
     struct fault_change *change = &numbers->change;
     uint64_t cells = MIN_OF(numbers_cells_since_change(numbers), RECENT_CELLS);
     bool is_first = change->commands == 0 || numbers->cell > change->cell + SERIES_CELLS ||
-                    is_heal(event) || is_heal(&change->command[0]);
+                    ends_faults(event) || ends_faults(&change->command[0]);
     uint64_t first_cell = numbers->cell - cells;
-    bool was_idle = (change->commands == 0 || is_heal(&change->command[0])) &&
+    bool was_idle = (change->commands == 0 || ends_faults(&change->command[0])) &&
                     numbers->cells[(first_cell - 1) % NUMBER_CELLS].commits == 0;
     /* without a complete cell since the last command, the earlier numbers are the best there are */
     if (is_first && (cells > 0 || change->commands == 0))
@@ -477,6 +477,14 @@ uint64_t numbers_stall_s(const struct numbers *numbers, const struct cluster_sta
         return seconds >= STALL_MIN_S ? seconds : 0;
     }
     return 0;
+}
+
+bool numbers_describe_stall(struct out *out, const struct numbers *numbers,
+                            const struct cluster_state *state)
+{
+    uint64_t seconds = numbers_stall_s(numbers, state);
+    if (seconds > 0) out_add(out, "No commit for %llu s.", U(seconds));
+    return seconds > 0;
 }
 
 struct link_traffic numbers_recent_traffic(const struct numbers *numbers, uint32_t from,

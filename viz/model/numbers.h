@@ -8,6 +8,7 @@
 #define VIZ_MODEL_NUMBERS_H
 
 #include "base/message_event.h"
+#include "base/text.h"
 #include "fault/plan/leader_gaps.h"
 #include "viz/model/state.h"
 #include "viz/model/timeline.h"
@@ -123,6 +124,9 @@ uint64_t numbers_lag(const struct cluster_state *state);
 /* Return for how many seconds the leader has had uncommitted entries without committing any. Return
  * 0 if that is less than 2 s. */
 uint64_t numbers_stall_s(const struct numbers *numbers, const struct cluster_state *state);
+/* Write a sentence such as "No commit for 3 s." Return false if numbers_stall_s is 0. */
+bool numbers_describe_stall(struct out *out, const struct numbers *numbers,
+                            const struct cluster_state *state);
 /* Return the commits per second of cluster time, in the last complete cell. */
 uint64_t numbers_commits_per_s(const struct numbers *numbers);
 /* Return the commits per second in the last `cells` complete cells. */

@@ -79,8 +79,7 @@ static bool has_slow_disk(const struct cluster_state *now, uint32_t id)
     return now->peer[id].control_page.slow_disk_ns > 0;
 }
 
-/* Return true if no fault noticeably delays a majority that includes the leader. */
-static bool has_fast_majority(const struct cluster_state *now, uint32_t leader)
+bool stuck_entry_has_fast_majority(const struct cluster_state *now, uint32_t leader)
 {
     enum { SHORT_DELAYS_PER_TIMEOUT = 20 };
     uint32_t fast = 1;
@@ -125,7 +124,8 @@ static bool find_entry(const struct recording *recording, const struct cluster_s
     uint32_t able = sort_peers(entry);
     if (2 * able <= now->peers || appended_ns + now->election_min_ns <= now->time_ns) return true;
     /* under load, some entry is always waiting, so old faults must not hide a later election */
-    entry->is_only_slow = !has_fast_majority(now, leader) && has_new_fault(recording, after);
+    entry->is_only_slow =
+        !stuck_entry_has_fast_majority(now, leader) && has_new_fault(recording, after);
     if (has_slow_disk(now, leader)) entry->hindered[SLOW_DISK] |= peer_bit(leader);
     return entry->is_only_slow;
 }

@@ -13,5 +13,7 @@
  * if links or disks have changed after `steps`, and faults slow every majority down. Of several
  * such entries, choose the newest. */
 bool stuck_entry_explain(const struct recording *recording, struct explanation *steps);
+/* Return true if no fault noticeably delays a majority that includes the leader. */
+bool stuck_entry_has_fast_majority(const struct cluster_state *now, uint32_t leader);
 
 #endif

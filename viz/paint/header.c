@@ -56,9 +56,10 @@ static void add_summary(struct header *header, const struct cluster_state *clust
 /* Add a sentence if the leader seems healthy, but its entries have been waiting for a while. */
 static void add_stall(struct header *header, const struct model *model)
 {
-    uint64_t seconds = numbers_stall_s(&model->numbers, &model->cluster);
-    if (seconds == 0) return;
-    add(header, LAST_SENTENCE_RANK, INK_BAR_WARN, "No commit for %llu s.", U(seconds));
+    char text[64];
+    struct out out = { text, sizeof(text), 0 };
+    if (!numbers_describe_stall(&out, &model->numbers, &model->cluster)) return;
+    add(header, LAST_SENTENCE_RANK, INK_BAR_WARN, "%s", text);
     header->sentences++;
 }
 
