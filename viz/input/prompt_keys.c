@@ -176,9 +176,9 @@ static void add_percent_signs(char *line, size_t size, uint32_t peers)
     }
 }
 
-/* A link fault names its links last, after "on". If `line` is like "drop 4 40%" or "drop 40% 4",
+/* A fault names its links or peers last, after "on". If `line` is like "drop 4 40%" or "drop 40% 4",
  * write the correct line to `fixed` and return true. */
-static bool reorder_link_fault(const char *line, uint32_t peers, char fixed[LINE_MAX_BYTES])
+static bool reorder_fault(const char *line, uint32_t peers, char fixed[LINE_MAX_BYTES])
 {
     const char *first = strchr(line, ' '), *last = strrchr(line, ' ');
     struct parse_error error;
@@ -225,8 +225,11 @@ void prompt_keys_check(struct view *view, const struct model *model, uint32_t si
     char *line = view->outgoing, fixed[LINE_MAX_BYTES];
     const struct verb_row *verb = prompt_verb(&view->prompt);
     if (line[0] == '\0' || view->replay) return;
-    bool is_fixable = verb != NULL && verb_is_link_fault((enum verb)(verb - verb_rows)) &&
-                      reorder_link_fault(line, model->cluster.peers, fixed);
+    bool is_link_fault = verb != NULL && verb_is_link_fault((enum verb)(verb - verb_rows));
+    bool is_peer_fault = verb == &verb_rows[VERB_SLOW_DISK] || verb == &verb_rows[VERB_FAIL_DISK] ||
+                         verb == &verb_rows[VERB_SKEW];
+    bool is_fixable =
+        (is_link_fault || is_peer_fault) && reorder_fault(line, model->cluster.peers, fixed);
     add_percent_signs(line, sizeof(view->outgoing), model->cluster.peers);
     if (parses(line, model->cluster.peers, &error)) {
         hold_write(view, model, side);
@@ -236,7 +239,9 @@ void prompt_keys_check(struct view *view, const struct model *model, uint32_t si
     if (error.column <= strspn(line, " ") + 1) return;
     if (is_fixable)
         prompt_keys_reopen(view, fixed, (uint32_t)strlen(fixed),
-                           "links come last, after 'on'; Enter runs the corrected line");
+                           is_link_fault
+                               ? "links come last, after 'on'; Enter runs the corrected line"
+                               : "peers come last, after 'on'; Enter runs the corrected line");
     else prompt_keys_reopen(view, line, error.column, error.text);
     line[0] = '\0';
 }
