@@ -340,6 +340,17 @@ static void effect_of_a_link_fault_is_measured(void **state)
     assert_int_equal(latencies_percentile(&numbers.commit, 50), 200000);
 }
 
+static void fault_just_after_a_heal_does_not_get_credit_for_the_recovery(void **state)
+{
+    UNUSED(state);
+    change_links(0, "drop 40% on all");
+    run_load(0, 4000, 250, 200);
+    change_links(4000, "heal");
+    change_links(4300, "delay 1ms on 5");
+    run_load(4300, 8001, 20, 10);
+    assert_string_equal(fault_effect_describe(&numbers, 0).cause, "since heal and delay 1ms on 5:");
+}
+
 static void effect_is_not_measured_across_a_change_of_load(void **state)
 {
     UNUSED(state);
@@ -541,6 +552,7 @@ int main(void)
         cmocka_unit_test_setup(conflicting_entries_count_as_lag, begin),
         cmocka_unit_test_setup(loss_is_a_warning, begin),
         cmocka_unit_test_setup(effect_of_a_link_fault_is_measured, begin),
+        cmocka_unit_test_setup(fault_just_after_a_heal_does_not_get_credit_for_the_recovery, begin),
         cmocka_unit_test_setup(effect_is_not_measured_across_a_change_of_load, begin),
         cmocka_unit_test_setup(effect_names_only_what_changed, begin),
         cmocka_unit_test_setup(faults_in_quick_succession_share_one_comparison, begin),

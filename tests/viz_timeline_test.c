@@ -42,7 +42,7 @@ static const struct bar_row {
     { "close kills share a verb", "4", "x x ", 2, " 00:12\n       | kill 1 3\n" },
     { "the newest label stands before its tick", "4",
       "                                                                 /", 2,
-      "\n                                                              partition /\n" },
+      "\n                                                  partition 1 2 | 3 4 5 /\n" },
     { "a fault stays in place before a failure", "4", "                 x  ! ", 2,
       "\n                 kill 3 /  ! unsafe\n" },
     { "a failure moves a tick, but not into a label", "4", "x        h! ", 2,
@@ -306,7 +306,22 @@ static void faults_in_one_cell_are_all_named(void **state)
     model->timeline = (struct timeline){ .count = 1 };
     for (const char *symbol = "hx+/"; *symbol != '\0'; symbol++)
         add_events(&model->timeline, *symbol);
-    assert_shown(model, view, 2, "\n       | heal, kill 1, restart 1, partition\n");
+    assert_shown(model, view, 2, "\n       | heal, kill 1, restart 1, partition 1 2 | 3 4 5\n");
+    free(view);
+    free(model);
+}
+
+static void fault_on_the_leader_names_its_amount_and_the_peer(void **state)
+{
+    UNUSED(state);
+    struct model *model = scene_steady();
+    struct view *view = new_view(model, true);
+    struct trace_event event = { .kind = TRACE_LINKS_CHANGED, .other = 5 };
+    model->timeline = (struct timeline){ .count = 1 };
+    trace_event_set_command(&event, "delay 100ms on leader");
+    timeline_event(&model->timeline, &(struct trace_event){ .kind = TRACE_RULE });
+    timeline_event(&model->timeline, &event);
+    assert_shown(model, view, 2, "| delay 100ms on 5\n");
     free(view);
     free(model);
 }
@@ -326,6 +341,7 @@ int main(void)
     GROUP_TEST(recording_keeps_the_wait_for_a_leader_to_scale);
     GROUP_TEST(forced_timeouts_split_the_vote_unless_a_peer_wins);
     GROUP_TEST(faults_in_one_cell_are_all_named);
+    GROUP_TEST(fault_on_the_leader_names_its_amount_and_the_peer);
     GROUP_TEST(split_vote_is_labeled_before_the_next_timeout);
     frames_open();
     int failed = group_run("timeline");

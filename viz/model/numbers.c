@@ -264,8 +264,10 @@ static void add_fault_command(struct numbers *numbers, const struct trace_event 
 {
     struct fault_change *change = &numbers->change;
     uint64_t cells = MIN_OF(numbers_cells_since_change(numbers), RECENT_CELLS);
+    /* just after a repair, the numbers still show the old faults, so name the repair too */
+    bool has_recovered = ends_faults(&change->command[0]) && cells >= NUMBER_CELLS_PER_S;
     bool is_first = change->commands == 0 || numbers->cell > change->cell + SERIES_CELLS ||
-                    ends_faults(event) || ends_faults(&change->command[0]);
+                    ends_faults(event) || has_recovered;
     uint64_t first_cell = numbers->cell - cells;
     bool was_idle = (change->commands == 0 || ends_faults(&change->command[0])) &&
                     numbers->cells[(first_cell - 1) % NUMBER_CELLS].commits == 0;

@@ -103,7 +103,10 @@ static struct timeline_fault fault_of(const struct trace_event *event)
     if (event->kind == TRACE_LINKS_CHANGED || event->kind == TRACE_INJECTED)
         trace_event_text(event, text, sizeof(text));
     if (event->kind == TRACE_LINKS_CHANGED || text_begins_with_word(text, "load")) {
-        bool is_whole = strlen(text) < sizeof(fault.verb) && fault.peers == 0;
+        /* the label ends with the peer's number, and "delay 5" would look like a time */
+        char *on = fault.peers != 0 ? strstr(text, " on ") : NULL;
+        if (on != NULL) on[strlen(" on")] = '\0';
+        bool is_whole = strlen(text) < sizeof(fault.verb) && (fault.peers == 0 || on != NULL);
         if (!is_whole) text[strcspn(text, " ")] = '\0';
         snprintf(fault.verb, sizeof(fault.verb), "%.*s", (int)sizeof(fault.verb) - 1, text);
     } else if (timeline_is_fail_disk(event))

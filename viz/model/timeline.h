@@ -29,7 +29,7 @@ enum timeline_mark {
 };
 /* A command, such as "kill 1 3". */
 struct timeline_fault {
-    char verb[12];      /* or a whole command on links, if it fits */
+    char verb[24];      /* or a whole command on links, if it fits */
     peer_set peers;     /* 0 if the label names no peers */
     bool is_split_vote; /* these forced timeouts have split the vote */
 };
