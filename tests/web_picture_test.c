@@ -220,6 +220,8 @@ static void page_explains_a_stall(void **state)
                     "'|' + document.querySelectorAll('.ring .cut').length",
                     "Peer 1 leads term 1. No commit for 2 s.|slow disk|"
                     "Explain why peer 1 cannot commit entry 2|1");
+    assert_page_has("stall.html", "document.title.split(': ')[1]",
+                    "lost messages, a slow disk and a crash · Ringside");
 }
 
 static void part_of_a_run_explains_its_own_stall(void **state)

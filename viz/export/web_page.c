@@ -52,6 +52,8 @@ static const struct {
     const char *word, *name;
 } topics[] = {
     { FILM_ELECTION, "", "an election" },          { FILM_WRITE, "", "a write" },
+    { FILM_FAULT, "delay", "delayed messages" },   { FILM_FAULT, "drop", "lost messages" },
+    { FILM_FAULT, "slow-disk", "a slow disk" },    { FILM_FAULT, "fail-disk", "a failed disk" },
     { FILM_FAULT, "pause", "a paused peer" },      { FILM_FAULT, "kill", "a crash" },
     { FILM_FAULT, "isolate", "an isolated peer" }, { FILM_FAULT, "partition", "a partition" },
     { FILM_NO_MARK, NULL, "a split vote" },        { FILM_LOST_WRITE, "", "a lost write" },
