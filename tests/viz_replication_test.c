@@ -198,14 +198,22 @@ static void enter_shows_the_next_step_and_the_header_keeps_a_stale_leader(void *
     replay_close(&replay);
 }
 
+/* The events must be enough, so the recording does not name the bug. */
 static void election_names_a_blocked_call(void **state)
 {
     UNUSED(state);
-    struct recording *recording = record_bug("sync-rpc");
+    struct recording *named = record_bug("sync-rpc");
+    struct recording_header header = *recording_get_header(named);
+    header.bug[0] = '\0';
+    struct recording *recording = recording_new(&header, 0, 0);
+    struct trace_event event;
+    for (uint64_t at = 0; recording_event(named, at, &event); at++)
+        recording_add(recording, &event, event.time_ns);
+    recording_free(named);
     struct explanation steps = { 0 };
     assert_true(election_explain(recording, &steps));
     assert_phrases(steps.step[steps.count - 1].text,
-                   (const char *[]){ "paused", "wait for that reply", NULL });
+                   (const char *[]){ "Peer 1 is paused.", "for that reply", NULL });
     recording_free(recording);
 }
 

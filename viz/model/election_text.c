@@ -200,10 +200,12 @@ static void explain_outcome(struct out *out, const struct group *group,
     if (are_cut_off) out_add(out, ", because cut links block the votes");
     out_add(out, ".");
     put_obstacles(out, state, has_majority ? stopped & group->peers : stopped);
-    if (has_majority && (stopped & ~group->peers) != 0 && strcmp(state->bug, "sync-rpc") == 0) {
-        put_obstacles(out, state, stopped & ~group->peers);
-        out_add(out,
-                " The bug makes a candidate wait for that reply before it asks the next peer.");
+    if (has_majority && group->blocked != 0) {
+        put_obstacles(out, state, group->awaited & ~group->peers);
+        out_add(out, " ");
+        put_subject(out, group->blocked, "waits for that reply before it asks",
+                    "wait for that reply before they ask");
+        out_add(out, " the next peer.");
         return;
     }
     if (has_majority && !are_cut_off) put_delays(out, state, group->peers);
