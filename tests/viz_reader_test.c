@@ -97,9 +97,9 @@ static void many_events_do_not_hide_rare_ones(void **state)
     region_close(region);
 }
 
-/* When the dashboard's reader starts, it returns all earlier events. Later, if there are too many
- * events, it skips and counts message events, but never skips other events. An option makes it
- * return all messages. */
+/* When the dashboard's reader starts, it returns all earlier events. Later, if it finds too many
+ * events twice in a row, it skips and counts message events, but never skips other events. An
+ * option makes it return all messages. */
 static void too_many_messages_are_omitted(void **state)
 {
     enum { MANY = 20000 };
@@ -107,9 +107,9 @@ static void too_many_messages_are_omitted(void **state)
     struct region *region = new_region(2, "flood");
     struct reader *reader = reader_new(region);
     struct model *model = reader->model;
-    for (uint64_t round = 0, now_ns = NS_PER_S; round < 4; round++, now_ns += 10 * NS_PER_MS) {
+    for (uint64_t round = 0, now_ns = NS_PER_S; round < 5; round++, now_ns += 10 * NS_PER_MS) {
         uint64_t sent = model->numbers.sent[MESSAGE_VOTE_REQUEST];
-        for (uint64_t i = 0; i < (round == 3 ? 100 : MANY); i++) {
+        for (uint64_t i = 0; i < (round == 4 ? 100 : MANY); i++) {
             struct message_event message_event = { .time_ns = round * MANY + i,
                                                    .event = TRACE_SENT,
                                                    .from = 1,
@@ -124,12 +124,12 @@ static void too_many_messages_are_omitted(void **state)
             round * MANY, TRACE_BECAME_LEADER, 1, 0, 0, round + 1, 0, 0, 0, 0
         };
         trace_write(region_trace(region, 1), &led);
-        reader->record_only = round == 2;
+        reader->record_only = round == 3;
         reader_read(reader, now_ns);
         assert_int_equal(model->numbers.elections, round + 1);
-        assert_int_equal(model->numbers.skipped, round == 0 ? 0 : MANY);
-        assert_int_equal(model->numbers.sent[MESSAGE_VOTE_REQUEST] - sent, round == 1   ? 0
-                                                                           : round == 3 ? 100
+        assert_int_equal(model->numbers.skipped, round < 2 ? 0 : MANY);
+        assert_int_equal(model->numbers.sent[MESSAGE_VOTE_REQUEST] - sent, round == 2   ? 0
+                                                                           : round == 4 ? 100
                                                                                         : MANY);
     }
     reader_free(reader);
@@ -162,6 +162,34 @@ static void full_load_is_busy_but_not_overloaded(void **state)
     }
     reader_free(reader);
     region_close(region);
+}
+
+/* The dashboard is stopped for ten seconds, during a read or between two reads. In the first case,
+ * the events seem to have arrived within one frame. */
+static void stalled_reader_skips_nothing(void **state)
+{
+    static const uint64_t passed_ns[] = { 50 * NS_PER_MS, 10 * NS_PER_S };
+    UNUSED(state);
+    for (size_t i = 0; i < COUNT(passed_ns); i++) {
+        struct region *region = new_region(2, "stalled");
+        struct reader *reader = reader_new(region);
+        struct message_event sent = { .event = TRACE_SENT, .from = 1, .to = 2 };
+        sent.kind = MESSAGE_APPEND_REQUEST;
+        reader_read(reader, NS_PER_S);
+        while (sent.sequence < 7500) {
+            struct trace_event event;
+            sent.time_ns = ++sent.sequence;
+            message_event_encode(&sent, &event);
+            trace_write(region_message_trace(region, 1), &event);
+            event =
+                (struct trace_event){ sent.time_ns, TRACE_COMMITTED, 1, .index = sent.sequence };
+            trace_write(region_trace(region, 1), &event);
+        }
+        reader_read(reader, NS_PER_S + passed_ns[i]);
+        assert_int_equal(reader->model->skipped, 0);
+        reader_free(reader);
+        region_close(region);
+    }
 }
 
 /* A peer that applies many entries at once publishes its state after every 64 of them. A recording
@@ -301,6 +329,7 @@ int main(void)
         cmocka_unit_test(many_events_do_not_hide_rare_ones),
         cmocka_unit_test(too_many_messages_are_omitted),
         cmocka_unit_test(full_load_is_busy_but_not_overloaded),
+        cmocka_unit_test(stalled_reader_skips_nothing),
         cmocka_unit_test(repeated_reports_of_a_turn_are_omitted),
         cmocka_unit_test(leaderless_time_is_the_same_for_late_readers_and_replays),
         cmocka_unit_test(late_reader_has_a_commit_rate_and_marks_unknown_calls),

@@ -186,8 +186,14 @@ static void read_events(struct reader *reader)
     struct trace_merge *merge = &reader->trace_merge;
     struct trace_event event;
     uint64_t missed = trace_merge_missed(merge);
-    reader->is_busy = is_above_rate(reader, BUSY_RATE, reader->is_busy);
-    reader->is_overloaded = is_above_rate(reader, OVERLOAD_RATE, reader->is_overloaded);
+    bool was_busy = reader->is_busy;
+    reader->is_busy = is_above_rate(reader, BUSY_RATE, was_busy);
+    /* One read cannot prove a high rate (RD4). If this process was stopped after it took the time,
+     * the events of several seconds seem to have arrived within one frame. */
+    bool is_under_load = was_busy && reader->is_busy;
+    bool limits_routine = is_under_load || reader->read_ns == 0;
+    reader->is_overloaded =
+        is_under_load && is_above_rate(reader, OVERLOAD_RATE, reader->is_overloaded);
     if (reader->is_overloaded) skip_messages(reader);
     uint64_t waiting = trace_merge_available(merge);
     reader->read_ns = model->now_ns;
@@ -200,7 +206,8 @@ static void read_events(struct reader *reader)
         }
         if (model->recording != NULL) recording_add(model->recording, &event, model->now_ns);
         /* under load, show only the newest routine events (RD3) */
-        bool skip = feed_is_routine(event.kind) && waiting > taken + ROUTINE_PER_READ;
+        bool skip =
+            limits_routine && feed_is_routine(event.kind) && waiting > taken + ROUTINE_PER_READ;
         count_event(model, &event);
         model->skipped += skip;
         if (!skip && !reader->record_only) show_event(model, &event);

@@ -4,7 +4,8 @@
  *        because peers can write anything.
  * Always (RD1) the reader never writes to the region
  *        (RD2) a page that changes while it is read keeps its previous value in the model
- *        (RD3) the cost of a read is bounded: under load, routine events are counted, not added. */
+ *        (RD3) the cost of a read is bounded: under load, routine events are counted, not added
+ *        (RD4) a reader that was stopped for a moment catches up, unless the cluster is busy. */
 #ifndef VIZ_MODEL_READER_H
 #define VIZ_MODEL_READER_H
 
