@@ -78,6 +78,28 @@ static void failures_of_an_unrecorded_load_are_unknown(void **state)
     replay_close(&replay);
 }
 
+/* On lossy links, the leader may append entries for over a second without committing any. */
+static void commits_before_a_stall_stay_in_the_list(void **state)
+{
+    UNUSED(state);
+    struct replay replay = replay_open(record_faults("at 1s drop 1% on all\n"));
+    for (uint64_t index = 2; index <= 300; index++) {
+        struct trace_event event = { NS_PER_S + index * 20 * NS_PER_MS,
+                                     TRACE_PROPOSED,
+                                     .self = 1,
+                                     .term = 1,
+                                     .first_index = index,
+                                     .last_index = index };
+        recording_add(replay.recording, &event, event.time_ns);
+        event.kind = TRACE_COMMITTED;
+        if (index <= 200) recording_add(replay.recording, &event, event.time_ns);
+    }
+    char *text = last_frame(&replay, "");
+    assert_phrases(text, (const char *[]){ "commits 2..200", "appends 2..300", NULL });
+    free(text);
+    replay_close(&replay);
+}
+
 static void stalled_load_keeps_the_layout_of_the_logs(void **state)
 {
     UNUSED(state);
@@ -111,6 +133,7 @@ int main(void)
     frames_open();
     GROUP_ROWS(frame_rows, name, frame_has_phrase);
     GROUP_TEST(failures_of_an_unrecorded_load_are_unknown);
+    GROUP_TEST(commits_before_a_stall_stay_in_the_list);
     GROUP_TEST(stalled_load_keeps_the_layout_of_the_logs);
     GROUP_TEST(recording_without_its_start_says_so);
     int failures = group_run("load");

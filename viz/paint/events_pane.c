@@ -70,11 +70,14 @@ static uint32_t combine_routine(struct sentence *sentence, const struct feed_lin
         if (skips_details && combined > 0 && is_detail(line) && !feed_is_routine(line->event.kind))
             continue;
         if (!feed_is_routine(line->event.kind)) break;
+        /* the sentence has the time of the newest line, so an old index would be misleading */
+        bool is_old = line->event.time_ns + NS_PER_S < lines[count - 1].event.time_ns;
+        /* the commits before a stall get their own sentence */
+        if (is_old && line->event.kind == TRACE_COMMITTED && committed.peers == 0) break;
         if (line->event.kind == TRACE_PROPOSED) proposed = line->event;
         if (line->event.kind == TRACE_COMMITTED) feed_extend_back(&commits, line);
         events += line->count;
-        /* the sentence has the time of the newest line, so an old index would be misleading */
-        if (line->event.time_ns + NS_PER_S < lines[count - 1].event.time_ns) continue;
+        if (is_old) continue;
         /* a follower only learns of commits, so it must not look like a second leader */
         if (line->event.kind == TRACE_COMMITTED)
             add_progress(&committed, line->event.index, line->peers);
@@ -98,7 +101,7 @@ static uint32_t combine_routine(struct sentence *sentence, const struct feed_lin
         entries_list_proposed(texts, &proposed, commands, sizeof(commands)))
         out_add(&out, ": %s", commands);
     sentence->time_ns = lines[count - 1].event.time_ns;
-    sentence->kind = lines[count - 1].event.kind;
+    sentence->kind = committed.peers != 0 ? TRACE_COMMITTED : lines[count - 1].event.kind;
     sentence->ink = INK_QUIET;
     sentence->is_proof = false;
     return combined;
@@ -308,8 +311,9 @@ static void collect_events(struct event_list *list, const struct area *area,
         bool is_quiet = minor && (is_detail(line) || is_part_of_split(line, &model->feed)),
              is_current = is_stepping && i == model->feed.count;
         combined = MAX_OF(routine, 1);
-        /* under load, keep only the newest of several consecutive summary lines */
-        bool is_minor_step = routine > 0 ? list->count > 0 && feed_is_routine(sentence[-1].kind)
+        /* under load, keep only the newest of consecutive summary lines, but omit no commits */
+        bool is_minor_step = routine > 0 ? list->count > 0 && feed_is_routine(sentence[-1].kind) &&
+                                               sentence->kind != TRACE_COMMITTED
                                          : is_quiet && !is_current;
         if (is_minor_step && is_summary(view)) continue;
         if (routine == 0) sentence_make(sentence, line, model);
