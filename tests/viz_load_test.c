@@ -28,6 +28,13 @@ static const struct frame_row {
       " in 20.0 s", "from clients" },
     { "a delay discards the old latencies", "at 1s heal\nwait 1s\ndelay 50ms\nwait 1s\n", "\xf8",
       "send to receive            -", "since 00" },
+    { "a stall has no commit latency",
+      LOAD "at 12s delay 50ms on all\nwait 1s\ndrop 100% on 2 3 4 5 > 1\nwait 4s\n", "\xf8",
+      "-> 0/s", "p99 commit latency" },
+    { "the header names loss and delays", "at 1s drop 30% on all\nwait 10ms\n", "",
+      "30% loss and delays on all links.", "faulty" },
+    { "the header names loss alone", "at 1s heal\ndrop 30% on all\nwait 10ms\n", "",
+      "30% loss on all links.", "and delays" },
     { "a slider counts as one change", LOAD "at 12s " SLIDER "wait 3s\n", "\xf8",
       "since drop 5% on all:", "drop, drop" },
 };

@@ -6,6 +6,7 @@
 #include "viz/paint/paint.h"
 #include "viz/view/past.h"
 
+#include <errno.h>
 #include <stdlib.h>
 #include <string.h>
 #include <wchar.h>
@@ -178,6 +179,32 @@ static void failed_disk_has_the_color_of_a_dead_peer(void **state)
     replay_close(&replay);
 }
 
+/* A peer that waits for its disk does not time out. */
+static void failed_disk_hides_the_timer(void **state)
+{
+    UNUSED(state);
+    struct replay replay = open_at_end("at 1s fail-disk eio on 2\npropose x on 1\nwait 20ms\n");
+    uint32_t left_ppm;
+    assert_false(state_timer_left_ppm(&replay.model->cluster, 2, &left_ppm));
+    assert_true(state_timer_left_ppm(&replay.model->cluster, 3, &left_ppm));
+    replay_close(&replay);
+}
+
+static void failed_disk_hides_the_wires_of_a_leader(void **state)
+{
+    UNUSED(state);
+    struct replay replay = open_at_end("at 1s heal\n");
+    const char *wire = "-+ 1 2 3 4 5"; /* it meets the leader's card next to the voters */
+    char *text = frame_text(replay.model, replay.view, 120, 40);
+    assert_non_null(strstr(text, wire));
+    free(text);
+    replay.model->cluster.peer[1].page.disk_errno = EIO;
+    text = frame_text(replay.model, replay.view, 120, 40);
+    assert_phrases(text, (const char *[]){ "peer 1 disk error", "  | 1 2 3 4 5", NULL });
+    free(text);
+    replay_close(&replay);
+}
+
 /* Older recordings have one event for each slow disk. */
 static void slow_disk_event_names_a_set_or_one_peer(void **state)
 {
@@ -221,6 +248,8 @@ int main(void)
     GROUP_ROWS(fault_rows, name, fault_is_shown);
     GROUP_TEST(slowest_disk_is_measured);
     GROUP_TEST(failed_disk_has_the_color_of_a_dead_peer);
+    GROUP_TEST(failed_disk_hides_the_timer);
+    GROUP_TEST(failed_disk_hides_the_wires_of_a_leader);
     GROUP_TEST(slow_disk_event_names_a_set_or_one_peer);
     GROUP_TEST(heal_names_the_fault_that_remains);
     frames_open();
