@@ -463,7 +463,7 @@ static void legend_names_lost_messages_and_cut_links(void **state)
     model->view_ns = NS_PER_S;
     end_message(model, TRACE_LOST_LOSS, false, 300);
     assert_shows(model, "✕ lost", true);
-    model->cluster.link[2][1].rule.cut = true;
+    model->cluster.link[2][1].rule.cut = model->cluster.link[1][2].rule.cut = true;
     assert_shows(model, "✕ cut or lost", true);
     model->cluster.in_flight.ended_count = 0;
     assert_shows(model, "✕ cut link", true);

@@ -162,10 +162,20 @@ static bool has_steady_traffic(const struct diagram *diagram)
     return diagram->is_busy || cluster->election_min_ns < PRESET_HOUR_MS * NS_PER_MS;
 }
 
+static int paint_one_way_legend(const struct area *area, int x)
+{
+    int y = area->rows - 1,
+        end = put_symbol(area, y, x + 1, INK_BAD, GLYPH_LINK_CUT, "one-way cut");
+    if (end == x + 1) return x;
+    put_char(area, y, x, INK_BAD, area->theme->ascii ? L'>' : L'→');
+    return end;
+}
+
 /* Explain the visible marks in the last row of `area`, and name the faults that most links have. */
 static void paint_legend(const struct diagram *diagram, const struct area *area)
 {
     bool cut = false, lost = false, faulty = false, marked = false, held = false, copy = false;
+    bool one_way = false;
     char faults[128] = "", text[sizeof(diagram->label[0].long_text)] = "";
     int x = 1, y = area->rows - 1;
     for (uint32_t i = 0; i < diagram->messages; i++) {
@@ -180,7 +190,9 @@ static void paint_legend(const struct diagram *diagram, const struct area *area)
                 continue;
             bool is_cut = diagram_rule(diagram, from, to)->cut;
             bool is_marked = diagram_is_marked(diagram, from, to);
-            cut = cut || (is_cut && is_marked);
+            bool is_mutual = diagram_rule(diagram, to, from)->cut;
+            cut = cut || (is_cut && is_marked && is_mutual);
+            one_way = one_way || (is_cut && is_marked && !is_mutual);
             faulty = faulty || !is_cut;
             marked = marked || (!is_cut && is_marked);
         }
@@ -217,6 +229,7 @@ static void paint_legend(const struct diagram *diagram, const struct area *area)
             snprintf(text, sizeof(text), "%s", diagram->label[id].long_text);
     int room = MAX_OF(area->columns - (text[0] == '\0' ? 0 : (int)strlen(text) + 2), 0);
     struct area symbols = area_part(area, 0, 0, area->rows, room);
+    if (one_way && !cut) x = paint_one_way_legend(&symbols, x);
     for (size_t i = 0; i < COUNT(marks); i++)
         if (marks[i].is_drawn)
             x = put_symbol(&symbols, y, x, marks[i].ink, marks[i].glyph, marks[i].meaning);

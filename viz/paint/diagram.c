@@ -85,7 +85,7 @@ static int step_near(int step, int i)
     return step + (i % 2 == 0 ? i / 2 : -i / 2 - 1);
 }
 
-static bool is_own_step(const struct diagram *diagram, const struct route *wire, int step)
+bool diagram_is_own_step(const struct diagram *diagram, const struct route *wire, int step)
 {
     return step >= 1 && step <= route_length(wire) &&
            *wires_at(diagram, route_cell(wire, step)) == 1;
@@ -95,7 +95,7 @@ struct point diagram_clear_cell(const struct diagram *diagram, const struct rout
                                 const char *text)
 {
     for (int i = 0; i < 2 * route_length(wire); i++) {
-        if (!is_own_step(diagram, wire, step_near(step, i))) continue;
+        if (!diagram_is_own_step(diagram, wire, step_near(step, i))) continue;
         struct point cell = route_cell(wire, step_near(step, i)), place;
         if (find_place(diagram, cell, (int)strlen(text) + 2, false, &place)) return cell;
     }
@@ -174,6 +174,6 @@ int diagram_own_step_at(const struct diagram *diagram, const struct route *wire,
 {
     int wanted = route_step_at(wire, progress);
     for (int i = 0; i < 2 * route_length(wire); i++)
-        if (is_own_step(diagram, wire, step_near(wanted, i))) return step_near(wanted, i);
+        if (diagram_is_own_step(diagram, wire, step_near(wanted, i))) return step_near(wanted, i);
     return wanted;
 }

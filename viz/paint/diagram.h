@@ -68,6 +68,8 @@ void diagram_find_room(const struct diagram *diagram, const char *text, struct p
  * there is no room. */
 bool diagram_reserve_at_box(const struct diagram *diagram, struct rectangle box, int width,
                             struct point *place);
+/* Return true if `step` is a cell of `wire` that belongs to no other wire. */
+bool diagram_is_own_step(const struct diagram *diagram, const struct route *wire, int step);
 /* Return the step closest to `progress` whose cell belongs to no other wire. */
 int diagram_own_step_at(const struct diagram *diagram, const struct route *wire, double progress);
 

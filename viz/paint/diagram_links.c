@@ -283,6 +283,20 @@ static uint32_t shown_vote(const struct diagram *diagram, uint32_t id)
     return chosen->role == CANDIDATE && chosen->term == page->term ? (uint32_t)page->voted_for : 0;
 }
 
+/* The label "cannot send" or "cannot receive" does not replace the wires of a peer's one-way cuts,
+ * because their arrows show the direction. */
+static void add_one_way_cuts(struct diagram *diagram, uint32_t id)
+{
+    const struct cluster_state *cluster = &diagram->model->cluster;
+    const struct peer_label *label = &diagram->label[id];
+    const struct link_rule *rule = label->outgoing != NULL ? label->outgoing : label->incoming;
+    peer_set others = 0;
+    if (rule == NULL || !rule->cut) return;
+    for (uint32_t other = 1; other <= cluster->peers; other++)
+        if (is_usable(diagram, id, other)) others |= peer_bit(other);
+    diagram_add_wires(diagram, id, others);
+}
+
 void diagram_add_links(struct diagram *diagram)
 {
     const struct cluster_state *cluster = &diagram->model->cluster;
@@ -296,6 +310,7 @@ void diagram_add_links(struct diagram *diagram)
         if (diagram->focus != 0 && shown_vote(diagram, id) != 0)
             diagram_add_wires(diagram, id, peer_bit(shown_vote(diagram, id)));
     }
+    for (uint32_t id = 1; id <= cluster->peers; id++) add_one_way_cuts(diagram, id);
     for (uint32_t a = 1; a <= cluster->peers; a++)
         for (uint32_t b = 1; b <= cluster->peers; b++) {
             bool is_implied = crosses_wall(diagram, a, b) || is_labeled(diagram, a, b) ||
@@ -347,8 +362,33 @@ static void paint_wires(const struct diagram *diagram, bool usable)
         }
 }
 
+/* Return the step of a one-way cut's mark: the last one, up to `wanted`, that has a straight piece
+ * of wire for both the mark and its arrow. */
+static int find_cut_step(const struct diagram *diagram, const struct route *wire, int wanted)
+{
+    for (int step = wanted; step > 1; step--)
+        if (route_arms(wire, step) == route_arms(wire, step - 1) &&
+            diagram_is_own_step(diagram, wire, step) &&
+            diagram_is_own_step(diagram, wire, step - 1))
+            return step;
+    return wanted;
+}
+
+/* Draw an arrow that runs into the mark at `step`. It is thin, unlike the arrow of a message.
+ * Return false if there is no room. */
+static bool paint_cut_arrow(const struct diagram *diagram, const struct route *wire, int step)
+{
+    struct point p = route_cell(wire, step - 1), mark = route_cell(wire, step);
+    const wchar_t *arrows = diagram->area->theme->ascii ? L"<>^v" : L"←→↑↓";
+    if (step == 1 || !diagram_reserve(diagram, p, 1)) return false;
+    put_char(diagram->area, p.y, p.x, INK_BAD,
+             arrows[mark.y == p.y ? mark.x > p.x : 2 + (mark.y > p.y)]);
+    return true;
+}
+
 /* Mark a faulty link, or label it. If the other direction differs, the mark is near the receiver,
- * and the label names the direction. */
+ * and the label names the direction. A one-way cut also gets an arrow, which is enough if the label
+ * of a peer describes the cut. */
 static void paint_link_fault(const struct diagram *diagram, uint32_t from, uint32_t to,
                              bool is_label)
 {
@@ -357,6 +397,7 @@ static void paint_link_fault(const struct diagram *diagram, uint32_t from, uint3
     const struct route *wire = &diagram->wire[from][to];
     bool is_both = have_same_faults(rule, back);
     int step = diagram_own_step_at(diagram, wire, is_both ? 0.5 : 0.72);
+    if (rule->cut && !is_both) step = find_cut_step(diagram, wire, step);
     struct point p = route_cell(wire, step);
     enum ink ink = rule->cut ? INK_BAD : INK_FAULT;
     char faults[128] = "", text[sizeof(faults) + LABEL_MAX];
@@ -367,6 +408,8 @@ static void paint_link_fault(const struct diagram *diagram, uint32_t from, uint3
         if (diagram_reserve(diagram, p, 1))
             put_glyph(diagram->area, p.y, p.x, ink, rule->cut ? GLYPH_LINK_CUT : GLYPH_LINK_FAULTY);
     } else if (!(is_both && rule->cut)) {
+        if (rule->cut && paint_cut_arrow(diagram, wire, step) && is_labeled(diagram, from, to))
+            return;
         struct link_rule own =
             diagram->all_share_rule ? shared_faults_remove(*rule, diagram->common_rule) : *rule;
         text_rule(&own, faults, sizeof(faults));
