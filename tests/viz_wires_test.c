@@ -127,12 +127,32 @@ static void one_way_cut_is_gray_while_a_message_passes(void **state)
     free(model);
 }
 
+/* As in lesson 3, candidate 2 waits for peer 1, and has not asked peer 3. */
+static void blocked_candidate_has_a_wire_only_to_the_peer_that_it_calls(void **state)
+{
+    UNUSED(state);
+    for (int has_bug = 0; has_bug < 2; has_bug++) {
+        struct model *model = stopped_cluster(2, 3);
+        model->cluster.peer[1].process.paused = true;
+        model->cluster.peer[2].page.role = CANDIDATE;
+        model->cluster.peer[2].page.term++;
+        model->cluster.peer[2].page.votes = peer_bit(2);
+        if (has_bug) strcpy(model->cluster.bug, "sync-rpc");
+        send_message(model, 2, 1, MESSAGE_VOTE_REQUEST);
+        draw(model, sizes[0]);
+        assert_count(L"vote?", 1);
+        assert_count(L"  ────────────────────  ", !has_bug);
+        free(model);
+    }
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(arrow_points_in_the_direction_that_is_cut),
         cmocka_unit_test(peer_that_cannot_receive_or_send_shows_all_its_cuts),
         cmocka_unit_test(one_way_cut_is_gray_while_a_message_passes),
+        cmocka_unit_test(blocked_candidate_has_a_wire_only_to_the_peer_that_it_calls),
     };
     frames_open();
     int failed = cmocka_run_group_tests(tests, NULL, NULL);
