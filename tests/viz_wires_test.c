@@ -62,14 +62,14 @@ static struct model *stopped_cluster(uint32_t leader, uint32_t peers)
     return model;
 }
 
-/* Add a message that has completed 30% of its way. */
+/* Add a message that has completed half of its way. */
 static void send_message(struct model *model, uint8_t from, uint8_t to, uint8_t kind)
 {
     struct in_flight *in_flight = &model->cluster.in_flight;
     uint64_t now_ns = model->cluster.time_ns;
     in_flight->transit[in_flight->count++] = (struct transit){
-        .sent = { .time_ns = now_ns - 3 * NS_PER_MS, .from = from, .to = to, .kind = kind },
-        .deliver_at_ns = now_ns + 7 * NS_PER_MS,
+        .sent = { .time_ns = now_ns - 5 * NS_PER_MS, .from = from, .to = to, .kind = kind },
+        .deliver_at_ns = now_ns + 5 * NS_PER_MS,
     };
 }
 
@@ -146,6 +146,31 @@ static void blocked_candidate_has_a_wire_only_to_the_peer_that_it_calls(void **s
     }
 }
 
+static int count_wire_cells(void)
+{
+    int count = 0;
+    for (const wchar_t *c = picture.text; *c != L'\0'; c++)
+        count += wcschr(L"─│╭╮╰╯━┃┏┓┗┛◀▶▲▼", *c) != NULL;
+    return count;
+}
+
+/* As on page 5 of lesson 1, some heartbeats have no room for a label. */
+static void labels_of_a_broadcast_cover_no_wire(void **state)
+{
+    UNUSED(state);
+    for (size_t i = 0; i < COUNT(sizes); i++) {
+        struct model *model = stopped_cluster(2, 5);
+        draw(model, sizes[i]);
+        int cells = count_wire_cells();
+        for (uint8_t to = 1; to <= 5; to++)
+            if (to != 2) send_message(model, 2, to, MESSAGE_APPEND_REQUEST);
+        draw(model, sizes[i]);
+        assert_int_equal(count_wire_cells(), cells);
+        assert_non_null(wcsstr(picture.text, L"heartbeat"));
+        free(model);
+    }
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -153,6 +178,7 @@ int main(void)
         cmocka_unit_test(peer_that_cannot_receive_or_send_shows_all_its_cuts),
         cmocka_unit_test(one_way_cut_is_gray_while_a_message_passes),
         cmocka_unit_test(blocked_candidate_has_a_wire_only_to_the_peer_that_it_calls),
+        cmocka_unit_test(labels_of_a_broadcast_cover_no_wire),
     };
     frames_open();
     int failed = cmocka_run_group_tests(tests, NULL, NULL);

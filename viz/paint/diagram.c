@@ -91,13 +91,19 @@ bool diagram_is_own_step(const struct diagram *diagram, const struct route *wire
            *wires_at(diagram, route_cell(wire, step)) == 1;
 }
 
+bool diagram_has_clear_place(const struct diagram *diagram, struct point at, const char *text)
+{
+    struct point place;
+    return find_place(diagram, at, (int)strlen(text) + 2, false, &place);
+}
+
 struct point diagram_clear_cell(const struct diagram *diagram, const struct route *wire, int step,
                                 const char *text)
 {
     for (int i = 0; i < 2 * route_length(wire); i++) {
         if (!diagram_is_own_step(diagram, wire, step_near(step, i))) continue;
-        struct point cell = route_cell(wire, step_near(step, i)), place;
-        if (find_place(diagram, cell, (int)strlen(text) + 2, false, &place)) return cell;
+        struct point cell = route_cell(wire, step_near(step, i));
+        if (diagram_has_clear_place(diagram, cell, text)) return cell;
     }
     return route_cell(wire, step);
 }

@@ -58,6 +58,8 @@ enum ink diagram_label_ink(const struct diagram *diagram, enum ink ink);
  * words, or the whole label. */
 void diagram_paint_label(const struct diagram *diagram, struct point at, enum ink ink, char *text,
                          uint32_t from, uint32_t to);
+/* Return true if there is room for the label `text` next to a cell, clear of all wires. */
+bool diagram_has_clear_place(const struct diagram *diagram, struct point at, const char *text);
 /* Find a cell of `wire` that has room for the label `text` next to it, clear of all wires. Return
  * the one closest to `step`, or the cell at `step` if there is none. */
 struct point diagram_clear_cell(const struct diagram *diagram, const struct route *wire, int step,
@@ -128,7 +130,8 @@ void diagram_paint_tails(const struct diagram *diagram);
  * behind labels. Stationary ones line up behind each other. */
 void diagram_paint_arrowheads(struct diagram *diagram, bool still);
 /* Label only the most important message on each link. While messages move, draw no more labels
- * than one broadcast needs. If most links carry a message, shorten the labels to one word. */
+ * than one broadcast needs. If most links carry a message, shorten the labels to one word. In a
+ * still picture, omit a label that would cover a wire only to repeat its sender's other label. */
 void diagram_paint_message_labels(const struct diagram *diagram);
 
 #endif

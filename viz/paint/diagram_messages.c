@@ -193,21 +193,58 @@ void diagram_paint_arrowheads(struct diagram *diagram, bool still)
     }
 }
 
-static void paint_message_label(const struct diagram *diagram, const struct drawn_message *message,
-                                bool several, bool is_crowded)
+struct message_label {
+    const struct drawn_message *message;
+    char text[LABEL_MAX];
+    bool is_drawn;
+};
+
+static struct message_label label_of(const struct diagram *diagram,
+                                     const struct drawn_message *message, bool several,
+                                     bool is_crowded)
 {
+    struct message_label label = { .message = message };
+    transit_text(message->transit, several, label.text);
+    if (space_time_is_probe(&diagram->model->space_time, &message->transit->sent))
+        snprintf(label.text, sizeof(label.text), "probe");
+    if (is_crowded) label.text[strcspn(label.text, " ")] = '\0';
+    return label;
+}
+
+static void paint_message_label(const struct diagram *diagram, struct message_label *label)
+{
+    const struct drawn_message *message = label->message;
     const struct transit *transit = message->transit;
     bool moves = !diagram->is_still && transit->deliver_at_ns != TIME_NEVER;
     int step = moves ? diagram_own_step_at(diagram, &message->wire, LABEL_PROGRESS) : message->step;
-    char text[LABEL_MAX];
-    transit_text(transit, several, text);
-    if (space_time_is_probe(&diagram->model->space_time, &transit->sent))
-        snprintf(text, sizeof(text), "probe");
-    if (is_crowded) text[strcspn(text, " ")] = '\0';
-    struct point at = moves ? diagram_clear_cell(diagram, &message->wire, step, text)
+    struct point at = moves ? diagram_clear_cell(diagram, &message->wire, step, label->text)
                             : route_cell(&message->wire, step);
-    diagram_paint_label(diagram, at, message_ink(diagram, message), text, transit->sent.from,
+    diagram_paint_label(diagram, at, message_ink(diagram, message), label->text, transit->sent.from,
                         transit->sent.to);
+    label->is_drawn = true;
+}
+
+/* Draw the labels that cover no wire first. Then draw the others, unless they only repeat a label
+ * of the same sender. Held messages and the messages of an explanation always get their labels,
+ * because the user has to tell them apart. */
+static void paint_labels(const struct diagram *diagram, struct message_label *labels, size_t count)
+{
+    bool may_omit = diagram->is_still && diagram->view->playback.explanation.count == 0;
+    for (struct message_label *label = labels; label < labels + count; label++) {
+        const struct drawn_message *message = label->message;
+        struct point at = route_cell(&message->wire, message->step);
+        if (!may_omit || message->transit->deliver_at_ns == TIME_NEVER ||
+            diagram_has_clear_place(diagram, at, label->text))
+            paint_message_label(diagram, label);
+    }
+    for (struct message_label *label = labels; label < labels + count; label++) {
+        bool is_needed = !label->is_drawn;
+        for (const struct message_label *other = labels; other < labels + count; other++)
+            if (other->is_drawn && strcmp(other->text, label->text) == 0 &&
+                other->message->transit->sent.from == label->message->transit->sent.from)
+                is_needed = false;
+        if (is_needed) paint_message_label(diagram, label);
+    }
 }
 
 /* Rank messages by importance: votes and entries first, then heartbeats, then
@@ -251,8 +288,9 @@ void diagram_paint_message_labels(const struct diagram *diagram)
     }
     const struct message_event *previous = NULL;
     bool is_crowded = used > 2 * diagram->model->cluster.peers;
-    uint32_t left = diagram->is_still ? UINT32_MAX : diagram->model->cluster.peers - 1;
-    for (size_t i = 0; i < COUNT(links) * COUNT(links[0]) && left > 0; i++) {
+    struct message_label labels[COUNT(links) * COUNT(links[0])];
+    size_t count = 0, limit = diagram->is_still ? COUNT(labels) : diagram->model->cluster.peers - 1;
+    for (size_t i = 0; i < COUNT(labels) && count < limit; i++) {
         link = &links[i / COUNT(links)][i % COUNT(links)];
         if (link->count == 0 || !needs_label(diagram, link->message)) continue;
         /* one label is enough for a broadcast that has only just left its sender */
@@ -263,9 +301,9 @@ void diagram_paint_message_labels(const struct diagram *diagram)
                 continue;
             previous = sent;
         }
-        paint_message_label(diagram, link->message, link->count > 1, is_crowded);
-        left--;
+        labels[count++] = label_of(diagram, link->message, link->count > 1, is_crowded);
     }
+    paint_labels(diagram, labels, count);
 }
 
 /* Draw a tail behind a message. The tails of votes and entries are heavy, so that they stand out.
