@@ -140,6 +140,27 @@ static void answer_has_its_context_and_the_deleted_entries(void **state)
                     "true");
 }
 
+/* Page 3 of lesson 10 has the most labels. On page 4, a read waits in the stale leader's log. */
+static void labels_cover_no_card_and_the_stale_read_is_visible(void **state)
+{
+    UNUSED(state);
+    static const char count_covered[] =
+        "drawScreen() ?? ['.pill', '.role'].map(part => [...document.querySelectorAll("
+        "`.ring ${part} > rect`)].map(shape => shape.getBoundingClientRect()))"
+        ".reduce((pills, cards) => (pills.length > 1) + ' ' + cards.filter(a => pills.some(b => "
+        "a.left < b.right && b.left < a.right && a.top < b.bottom && b.top < a.bottom)).length)";
+    if (browser == NULL) skip();
+    assert_int_equal(RUN("learn", "10", "--headless", "--html", sandbox_path("10.html")).code, 0);
+    assert_page_has("10.html#page=3", count_covered, "true 0");
+    browser_set_screen(browser, &(struct browser_screen){ 1280, 720, false, false });
+    char *covered = browser_evaluate(browser, count_covered);
+    assert_string_equal(covered, "true 0");
+    free(covered);
+    assert_page_has("10.html#page=4",
+                    "[...document.querySelectorAll('.log')].slice(0, 2).map(l => l.textContent)",
+                    "1t1noopt1x=1[t1]late[t1]get x,2t1noopt1x=1t2noopt2x=2");
+}
+
 static const char story[] = "cluster 5 seed 7 preset watch\ntimeout 1\nwait 1s\n"
                             "partition 1 2 | 3 4 5\npropose red on 1\nwait 100ms\n"
                             "timeout 3\nwait 1s\n"
@@ -483,6 +504,7 @@ int main(void)
         cmocka_unit_test(slides_have_large_terms_and_commands),
         cmocka_unit_test(lesson_about_elections_hides_the_logs),
         cmocka_unit_test(answer_has_its_context_and_the_deleted_entries),
+        cmocka_unit_test(labels_cover_no_card_and_the_stale_read_is_visible),
         cmocka_unit_test(explanation_draws_the_message_of_its_step),
         cmocka_unit_test(figure_7_has_a_color_for_each_term),
         cmocka_unit_test(headline_states_the_point_of_a_slide),

@@ -98,10 +98,30 @@ function linkOf(from, to, count, ring, shift) {
   return { point, shape, line: style => make("path", { class: style, d: `M${point(0)}L${point(1)}` }) };
 }
 
+/* Return the labels of the arrows. A label is on its arrow or next to it, and covers no card, no arrowhead and no other
+ * arrow. If it has no such place, it is left out if it only repeats a label of the same sender. Labels never overlap. */
+function drawLabels(arrows, cards) {
+  const labels = [], PARTS = [0.45, 0.55, 0.35, 0.65, 0.25, 0.75, 0.15, 0.85];
+  const overlap = (a, b) => Math.abs(a.x - b.x) < a.dx + b.dx && Math.abs(a.y - b.y) < a.dy + b.dy;
+  const around = ([x, y], dx, dy, shift = 0) => ({ x: x + shift, y, dx, dy });
+  const dotsOf = ({ link }) => [...Array(21).keys()].map(i => around(link.point(i / 20), 2, 2));
+  const place = (arrow, obstacles) => {
+    const half = 8 + 4 * arrow.text.length, taken = [...labels, ...obstacles];
+    const spot = [0, half - 8, 8 - half].flatMap(shift => PARTS.map(part => around(arrow.link.point(part), half, 12, shift)))
+      .find(spot => !taken.some(other => overlap(spot, other)));
+    if (spot) labels.push({ ...arrow, ...spot });
+  };
+  for (const arrow of arrows)
+    place(arrow, [...cards, around(arrow.link.point(1), 8, 8), ...arrows.filter(other => other !== arrow).flatMap(dotsOf)]);
+  for (const obstacles of [cards, []]) for (const arrow of arrows)
+    if (!labels.some(other => other.from === arrow.from && other.text === arrow.text)) place(arrow, obstacles);
+  return labels.map(({ x, y, style, text }) => pill(x, y, style, text));
+}
+
 /* A link is faint unless it carries a message, is cut or is faulty. Each direction shows only its newest message.
  * If a step of an explanation is about a message, only that message is shown. A partition has regions instead of cut links. */
 function drawRing({ peers, messages, named, groups, isLesson }, shape, isNarrow) {
-  const count = peers.length, lines = [], marks = [], labels = [], ring = { card: count > 6 ? 0.75 : 1, ...shape, seats: seatsOf(groups, count) };
+  const count = peers.length, lines = [], marks = [], arrows = [], ring = { card: count > 6 ? 0.75 : 1, ...shape, seats: seatsOf(groups, count) };
   const margin = shape === FLAT_RING && groups.length === 0 && isNarrow && !isLesson ? 0 : SIDE_NAME;
   const newest = new Map((named?.message ? [named.message] : messages).map(([from, to, text]) => [`${from} ${to}`, text]));
   const isCut = (from, to) => peers[from - 1].cut.includes(to), isUsed = (from, to) => isCut(from, to) || newest.has(`${from} ${to}`);
@@ -116,19 +136,18 @@ function drawRing({ peers, messages, named, groups, isLesson }, shape, isNarrow)
     } else if (text) {
       const style = /^(no|refused)$/.test(text) ? "message rejection" : /^(vote\?|yes)$/.test(text) ? "message vote" : "message";
       lines.push(make("g", { class: style }, link.line("link"), link.shape(1, "", "M3 0l-13 6.5v-13z")));
-      const [x, y] = link.point(isShared ? 0.6 : 0.45), half = 7 + 4 * text.length;
-      /* a label that would cover another one is left out; the arrow's color still shows its kind */
-      if (labels.some(other => Math.abs(other.x - x) < other.half + half && Math.abs(other.y - y) < 22)) continue;
-      labels.push({ x, y, half });
-      marks.push(pill(x, y, style, text));
+      arrows.push({ from, link, style, text });
     } else if (from < to && !isCut(from, to) && !isUsed(to, from) && ![from, to].some(id => peers[id - 1].role === "dead"))
       lines.unshift(link.line(isFaulty(from, to) || isFaulty(to, from) ? "idle faulty" : "idle"));
   }
   const sides = [...groups].sort((a, b) => b.length - a.length).map(group => drawSide(group, count, ring));
   const outlines = peers.flatMap((_, i) => named?.peers.includes(i + 1) ?
     at(...placeOf(i + 1, count, ring), "named", box(ring.card * CARD.width + 9, ring.card * CARD.height + 9, 16)) : []);
+  const cards = peers.map((_, i) => placeOf(i + 1, count, ring))
+    .map(([x, y]) => ({ x, y, dx: ring.card * CARD.width / 2, dy: ring.card * CARD.height / 2 }));
   return drawing("ring", "Peers and messages", ring.width, ring.height + 2 * margin, at(0, margin, "", ...sides,
-    ...lines, ...peers.map((peer, i) => drawPeer(peer, i + 1, placeOf(i + 1, count, ring), ring.card, isLesson)), ...outlines, ...marks));
+    ...lines, ...peers.map((peer, i) => drawPeer(peer, i + 1, placeOf(i + 1, count, ring), ring.card, isLesson)), ...outlines, ...marks,
+    ...drawLabels(arrows, cards)));
 }
 
 /* ---- logs ---- */
