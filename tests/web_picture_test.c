@@ -161,6 +161,19 @@ static void labels_cover_no_card_and_the_stale_read_is_visible(void **state)
                     "1t1noopt1x=1[t1]late[t1]get x,2t1noopt1x=1t2noopt2x=2");
 }
 
+/* On page 3 of lesson 9, the votes for peer 5 are lost, so only the voters can show them. */
+static void followers_show_their_votes_during_an_election(void **state)
+{
+    UNUSED(state);
+    if (browser == NULL) skip();
+    assert_int_equal(RUN("learn", "9", "--headless", "--html", sandbox_path("9.html")).code, 0);
+    assert_page_has(
+        "9.html",
+        "marks('p').slice(0, 3).map(page => show(page) ?? [...document.querySelectorAll("
+        "'.ring .role:has(.timer) .ballot')].map(vote => vote.textContent)).join('|')",
+        "||voted for 5,voted for 5,voted for 5,voted for 5");
+}
+
 static const char story[] = "cluster 5 seed 7 preset watch\ntimeout 1\nwait 1s\n"
                             "partition 1 2 | 3 4 5\npropose red on 1\nwait 100ms\n"
                             "timeout 3\nwait 1s\n"
@@ -505,6 +518,7 @@ int main(void)
         cmocka_unit_test(lesson_about_elections_hides_the_logs),
         cmocka_unit_test(answer_has_its_context_and_the_deleted_entries),
         cmocka_unit_test(labels_cover_no_card_and_the_stale_read_is_visible),
+        cmocka_unit_test(followers_show_their_votes_during_an_election),
         cmocka_unit_test(explanation_draws_the_message_of_its_step),
         cmocka_unit_test(figure_7_has_a_color_for_each_term),
         cmocka_unit_test(headline_states_the_point_of_a_slide),

@@ -37,9 +37,9 @@ function placeOf(id, count, ring) {
 const drawVotes = votes => at(-12, 20, "votes", ...[...votes].map((vote, i) => at(Math.min(12, 70 / votes.length) * i, 0, vote === "y" ? "yes" : "",
   vote === "n" ? make("path", { d: "M-3.5-3.5l7 7m0-7l-7 7" }) : make("circle", { r: 3.6 }))));
 
-function drawTimer(steps) {
+function drawTimer(steps, y) {
   const width = CARD.width - 2 * PADDING, bar = (style, width) => make("rect", { class: style, width, height: 4, rx: 2 });
-  return at(-width / 2, 18, "timer", bar("gone", width), bar("", width * steps / TIMER_STEPS));
+  return at(-width / 2, y, "timer", bar("gone", width), bar("", width * steps / TIMER_STEPS));
 }
 
 /* A leader shows its votes only until its first client entry. After that, they would look like acknowledgments. */
@@ -55,7 +55,8 @@ function drawPeer(peer, id, [x, y], scale, isLesson) {
       label(left, 2, peer.role.length > 13 ? "start long" : "start", peer.role)];
   return make("g", { class: roleClass(peer.role), transform: `translate(${x} ${y}) scale(${scale})` }, box(CARD.width, CARD.height, 10), ...words,
     hasVotes ? label(left, 19, "start long", "votes") : peer.ok ? label(left, 20, "start", peer.ok) : "",
-    hasVotes ? drawVotes(peer.votes) : peer.timer === undefined ? "" : drawTimer(peer.timer),
+    hasVotes ? drawVotes(peer.votes) : peer.timer === undefined ? "" : drawTimer(peer.timer, peer.chosen ? 24.5 : 18),
+    peer.chosen ? label(left, 16, "ballot start", `voted for ${peer.chosen}`) : "",
     peer.fault ? pill(0, CARD.height / 2 + 6, "fault", peer.fault) : "");
 }
 

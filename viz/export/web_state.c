@@ -138,6 +138,8 @@ static json_t *peer_json(const struct model *model, const struct view *view, uin
         json_object_set_new(json, "timer", json_integer(left_ppm / (PPM / TIMER_STEPS)));
     if (peer->page.role != FOLLOWER && peer->page.votes != 0)
         json_object_set_new(json, "votes", votes_json(peer, cluster->peers));
+    if (peer->process.alive && state_chosen_candidate(cluster, id) != 0)
+        json_object_set_new(json, "chosen", json_integer(state_chosen_candidate(cluster, id)));
     if (peer->page.role == LEADER && entries_has_client_entry(model, id))
         json_object_set_new(json, "hasClientEntry", json_true());
     /* a card has little room, so it shows the commit index only if the plan asks for it */

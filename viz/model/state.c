@@ -229,6 +229,14 @@ static uint64_t timer_length(const struct model_peer *peer)
     return is_running ? end - start : 0;
 }
 
+uint32_t state_chosen_candidate(const struct cluster_state *state, uint32_t id)
+{
+    const struct status_page *page = &state->peer[id].page;
+    if (page->role != FOLLOWER || page->voted_for == 0 || page->voted_for > state->peers) return 0;
+    const struct status_page *chosen = &state->peer[page->voted_for].page;
+    return chosen->role == CANDIDATE && chosen->term == page->term ? (uint32_t)page->voted_for : 0;
+}
+
 uint64_t state_timer_left_ns(const struct cluster_state *state, uint32_t peer)
 {
     const struct status_page *page = &state->peer[peer].page;

@@ -106,6 +106,8 @@ uint64_t state_conflict(const struct cluster_state *state);
  * term. */
 peer_set state_votes(const struct model_peer *peer);
 peer_set state_rejections(const struct model_peer *peer);
+/* Return the candidate that follower `id` has voted for in the current term, or 0. */
+uint32_t state_chosen_candidate(const struct cluster_state *state, uint32_t id);
 /* Return the remaining time of a peer's election timer, or 0 if none is running, as on leaders and
  * dead peers. */
 uint64_t state_timer_left_ns(const struct cluster_state *state, uint32_t peer);

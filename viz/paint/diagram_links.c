@@ -277,15 +277,9 @@ static void add_wires_of(struct diagram *diagram, uint32_t id)
     if (!diagram_is_isolated(diagram, id)) diagram_add_wires(diagram, id, others);
 }
 
-/* Return the candidate that follower `id` has voted for in the current term, or 0. */
 static uint32_t shown_vote(const struct diagram *diagram, uint32_t id)
 {
-    const struct cluster_state *cluster = &diagram->model->cluster;
-    const struct status_page *page = &cluster->peer[id].page;
-    if (page->role != FOLLOWER || page->voted_for == 0 || page->voted_for > cluster->peers)
-        return 0;
-    const struct status_page *chosen = &cluster->peer[page->voted_for].page;
-    return chosen->role == CANDIDATE && chosen->term == page->term ? (uint32_t)page->voted_for : 0;
+    return state_chosen_candidate(&diagram->model->cluster, id);
 }
 
 /* The label "cannot send" or "cannot receive" does not replace the wires of a peer's one-way cuts,
