@@ -75,8 +75,11 @@ static uint32_t check_part(const struct lesson_part *part)
     for (size_t i = 0; i < plan.count; i++) {
         if (plan.steps[i].kind != STEP_SAY) continue;
         add_page(view, model, plan.steps[i].value);
+        if (i + 1 == plan.count) view->strip.lesson.state = LESSON_OVER; /* shows the timeline */
         if (strip_answered(view) != NULL && !shows(model, view, "? Answer: "))
             fail_msg("the question is too long to repeat: %s", strip_answered(view)->page.text);
+        if (strip_answered(view) != NULL && !shows(model, view, model->lesson.headline))
+            fail_msg("an answer hides the headline: %s", model->lesson.headline);
         predictions += check_page(model, view);
     }
     assert_true(model->lesson.page >= 3);
@@ -372,6 +375,31 @@ static void narrow_screen_shows_the_headline_only_in_a_free_row(void **state)
     free(model);
 }
 
+static void answer_keeps_the_headline_unless_a_message_needs_the_row(void **state)
+{
+    UNUSED(state);
+    struct model *model = scene_steady();
+    struct view *view = new_view(model, false);
+    char text[320] = "Peers vote once ::";
+    for (int i = 0; i < 35; i++) strcat(text, " Look.");
+    add_page(view, model, "How many? | one | *two");
+    add_page(view, model, strcat(text, " The end."));
+    for (int i = 0; i < 3; i++) {
+        view->big_type = i == 2;
+        char *frame = frame_text(model, view, i > 0 ? 120 : COLUMNS, i > 0 ? 40 : ROWS);
+        assert_non_null(strstr(frame, "Answer: two."));
+        assert_non_null(strstr(frame, " Peers vote once\n"));
+        assert_non_null(strstr(frame, "end.\n"));
+        free(frame);
+    }
+    view->big_type = false;
+    view_show_message(view, false, "a message");
+    assert_false(shows(model, view, "Peers vote once"));
+    assert_true(shows(model, view, "end.\n"));
+    free(view);
+    free(model);
+}
+
 static void legend_omits_heartbeats_if_the_preset_has_none(void **state)
 {
     UNUSED(state);
@@ -509,6 +537,7 @@ int main(void)
         cmocka_unit_test(lesson_offers_to_heal_only_faults_that_the_reader_controls),
         cmocka_unit_test(headline_belongs_to_one_page),
         cmocka_unit_test(narrow_screen_shows_the_headline_only_in_a_free_row),
+        cmocka_unit_test(answer_keeps_the_headline_unless_a_message_needs_the_row),
         cmocka_unit_test(legend_omits_heartbeats_if_the_preset_has_none),
         cmocka_unit_test(title_says_that_the_lesson_is_running),
         cmocka_unit_test(left_and_right_choose_until_the_answer_is_revealed),

@@ -166,6 +166,10 @@ static int place_bottom(struct layout *layout, const struct area *all, uint32_t 
     layout->status = area_part(all, y - 1, 0, is_busy, columns);
     layout->timeline = area_part(all, y - rows, 0, rows - (is_busy || !is_shared), columns);
     layout->strip = area_part(all, y - rows - strip, 0, strip, columns);
+    /* an answer needs one more row, so its page borrows one from the hidden timeline */
+    if (strip > 0 && strip_answered(view) != NULL && strip_hides_timeline(view) &&
+        !view->prompt.open)
+        layout->strip.rows += layout->timeline.rows > 0;
     /* the graphs and the logs of more than five peers have no row to spare */
     bool has_gap = all->rows >= AIRY_ROWS && !is_shared && !view->big_type &&
                    (all->rows >= TALL_CELL_ROWS || (peers <= 5 && view->pane != PANE_NUMBERS));

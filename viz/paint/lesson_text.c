@@ -38,8 +38,8 @@ static bool is_opening_page(const struct view *view)
     return page->number == 1 && page->page == 1;
 }
 
-/* Return the headline above the text, or "". A narrow screen shows it only if a row is free. The
- * answer to a prediction takes the place of the headline. */
+/* Return the headline above the text, or "". A narrow screen shows it only if a row is free. A page
+ * with the answer to a prediction reserves no row for it; see paint_heading. */
 static const char *headline_of(const struct view *view, int columns)
 {
     if (!strip_is_active(view) || strip_is_returning(view) || strip_answered(view) != NULL)
@@ -178,6 +178,24 @@ static void paint_answer(const struct area *area, const struct view *view)
     if (is_wrong) put_if_fits(area, 1, x, INK_QUIET, "You chose: %s.", chosen);
 }
 
+/* Draw the rows above the text, and return the first row of the text. The headline follows the
+ * answer to a prediction if a row is free. */
+static int paint_heading(const struct area *area, const struct view *view)
+{
+    int margin = margin_of(view, area->columns);
+    if (strip_answered(view) == NULL) {
+        const char *headline = headline_of(view, area->columns);
+        put_text(area, 1, margin, INK_STRONG, "%s", headline);
+        return 1 + (margin > 1 || headline[0] != '\0');
+    }
+    const char *headline = strip_shown(&view->strip)->page.headline;
+    int rows = 3 + text_rows(view, area->columns) + (strip_choice_count(view) > 0);
+    paint_answer(area, view);
+    if (headline[0] == '\0' || rows > area->rows) return 2;
+    put_text(area, 2, margin, INK_STRONG, "%s", headline);
+    return 3;
+}
+
 /* Draw the text. Text in `backquotes` is a key or appears on the screen, and is highlighted. */
 static void paint_text(const struct area *area, const struct view *view)
 {
@@ -185,11 +203,8 @@ static void paint_text(const struct area *area, const struct view *view)
     enum ink ink = INK_PLAIN;
     int margin = margin_of(view, area->columns);
     for (int y = 1; y < area->rows; y++) put_fill(area, y, 0, area->columns, INK_PLAIN, L' ');
-    if (strip_answered(view) != NULL) paint_answer(area, view);
     if (strip_choice_count(view) > 0) paint_choices(area, area->rows - 1, view);
-    const char *headline = headline_of(view, area->columns);
-    put_text(area, 1, margin, INK_STRONG, "%s", headline);
-    int y = 1 + (margin > 1 || strip_answered(view) != NULL || headline[0] != '\0');
+    int y = paint_heading(area, view);
     for (int length; *text != '\0'; y++) {
         const char *row = text_wrap_next(&text, (size_t)(area->columns - 2 * margin), &length);
         for (int i = 0, x = margin; i < length; i++)

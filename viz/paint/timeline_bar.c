@@ -3,6 +3,7 @@
 #include "viz/paint/paint.h"
 
 #include "base/trace_text.h"
+#include "viz/view/lesson_strip.h"
 
 #include <inttypes.h>
 #include <stdio.h>
@@ -309,12 +310,7 @@ void paint_timeline(const struct area *area, const struct model *model, const st
     const int left = (events > 0 ? width : TIME) + 2;
     struct columns columns = { .model = model, .current = -1, .failure = -1 };
     int room = MIN_OF(area->columns - left - (TIME + 2), TIMELINE_CELLS);
-    const struct lesson_strip *strip = &view->strip;
-    if (model->timeline.count == 0 || area->rows == 0) return;
-    /* Hide the timeline during a lesson, where it would distract, unless the reader is exploring
-     * the cluster. */
-    bool explores = strip->back == 0 && (view->past || strip->lesson.state == LESSON_OVER);
-    if (strip->lesson.state != LESSON_NONE && !explores) return;
+    if (model->timeline.count == 0 || area->rows == 0 || strip_hides_timeline(view)) return;
     put_fill(area, 0, 0, area->columns, INK_PLAIN, L' ');
     /* a label may extend below the end time */
     columns.area = area_part(area, 0, left, MIN_OF(area->rows, 2), area->columns - left);

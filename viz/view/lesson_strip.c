@@ -28,6 +28,13 @@ bool strip_is_preparing(const struct view *view)
     return !strip_is_active(view) || strip_is_returning(view);
 }
 
+bool strip_hides_timeline(const struct view *view)
+{
+    const struct lesson_strip *strip = &view->strip;
+    bool explores = strip->back == 0 && (view->past || strip->lesson.state == LESSON_OVER);
+    return strip->lesson.state != LESSON_NONE && !explores;
+}
+
 /* Return true if the lesson is waiting for the user. */
 static bool is_waiting(const struct lesson_strip *strip)
 {

@@ -16,6 +16,9 @@ bool strip_is_active(const struct view *view);
 bool strip_is_returning(const struct view *view);
 /* Return true while the lesson builds the state for a page. The cluster is hidden then. */
 bool strip_is_preparing(const struct view *view);
+/* Return true during a lesson, where the timeline would distract, unless the reader is exploring
+ * the cluster. */
+bool strip_hides_timeline(const struct view *view);
 /* Return the page that is shown. The strip must be active. */
 const struct strip_page *strip_shown(const struct lesson_strip *strip);
 /* Return true if the reader has paged back, and has not moved through the recording from there. */
