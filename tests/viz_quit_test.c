@@ -31,6 +31,7 @@ static void q_asks_before_it_destroys_work(void **state)
     type_keys(view, model, row->keys);
     assert_int_equal(view->quit, row->quits);
     if (!row->quits) assert_non_null(wcsstr(view->message, L"Press q again"));
+    if (!row->quits) assert_int_equal(view->message_until_ns, TIME_NEVER);
     free(view);
     free(model);
 }

@@ -118,10 +118,11 @@ static void clear_view(struct view *view, const struct model *model)
 static void quit(struct view *view)
 {
     view->quit = !view->ends_cluster || view->last_command[0] == '\0';
-    if (!view->quit)
-        view_show_message(view, true,
-                          "Stop the cluster? Press q again to quit, or R to save the run first.");
-    view->asks_to_quit = !view->quit;
+    if (view->quit) return;
+    view_show_message(view, true,
+                      "Stop the cluster? Press q again to quit, or R to save the run first.");
+    view->message_until_ns = TIME_NEVER; /* the question stays until the next key */
+    view->asks_to_quit = true;
 }
 
 static void view_key(struct view *view, const struct model *model, enum view_key key)
@@ -278,7 +279,6 @@ static void handle_key(struct view *view, const struct model *model, bool is_fun
     }
     bool had_error = view->message[0] != L'\0' && view->message_is_error &&
                      view->playback.explanation.count == 0;
-    /* the question expires with its message */
     view->quit |= view->asks_to_quit && view->message[0] != L'\0' && !is_function_key &&
                   (key == 'q' || key == 'y');
     view->asks_to_quit = false;
