@@ -170,6 +170,10 @@ static void all_lost_writes_are_named(void **state)
                        (const char *[]){ "Leader 1 appends entries 2..", " (k", "=c",
                                          " more) in term 1", "Peer 2 also deletes entries 2..",
                                          NULL });
+    assert_explanation("at 1s fail-disk eio on 1\npropose a on 1\nwait 20ms\npropose b on 1\n"
+                       "wait 1s\nfail-disk off\nwait 1s\n",
+                       (const char *[]){ "so it sends no heartbeats", "already in a later term",
+                                         "\nLeader 1 of term 1 sees", NULL });
     /* two partitions leave two stale leaders */
     assert_explanation(
         "at 1s isolate 1\npropose a on 1\ntimeout 2\nwait 100ms\npartition 1 | 2 | rest\n"

@@ -81,6 +81,8 @@ static void explain_writes(struct loss *loss, const struct trace_event *event, u
     out_add(&out, " in term %llu. ", U(loss->term));
     if (summary_cut_off(&loss->model->cluster, event->self) != NULL)
         out_add(&out, "It cannot commit %s, because it is cut off from the majority.", them);
+    else if (state_is_outdated(&loss->model->cluster, event->self))
+        out_add(&out, "It cannot commit %s, because a majority is already in a later term.", them);
     else out_add(&out, "To commit %s, it needs copies on a majority of the peers.", them);
 }
 
@@ -93,15 +95,29 @@ static void explain_win(struct loss *loss, const struct trace_event *event, uint
     uint32_t old = peer_count(stale) == 1 ? (uint32_t)__builtin_ctzll(stale) : 0;
     if (old != 0 && summary_cut_off(&loss->model->cluster, old) != NULL)
         out_add(&out, "Leader %u is cut off from the majority. ", old);
+    else if (old != 0 && loss->model->cluster.peer[old].page.disk_errno != 0)
+        out_add(&out, "Leader %u's disk has failed, so it sends no heartbeats. ", old);
     out_add(&out, "Peer %u wins term %llu.", event->self, U(event->term));
     if (old != 0)
         out_add(&out, " Peer %u has not heard of the new term, so it still acts as a leader.", old);
 }
 
+/* Return true if a link has changed between the previous election win and `position`. */
+static bool follows_link_change(const struct recording *recording, uint64_t position)
+{
+    struct trace_event event = { 0 };
+    while (event.kind != TRACE_BECAME_LEADER && event.kind != TRACE_LINKS_CHANGED) {
+        position = recording_find(recording, position, true, STOP_EVENT);
+        if (!recording_event(recording, position, &event)) return false;
+    }
+    return event.kind == TRACE_LINKS_CHANGED;
+}
+
 static void explain_step_down(struct loss *loss, const struct trace_event *event, uint64_t position)
 {
     struct out out = begin_step(loss, position, explanation_peer(event->self), 0);
-    if (state_is_faultless(&loss->model->cluster)) out_add(&out, "All links work now. ");
+    if (state_is_faultless(&loss->model->cluster) && follows_link_change(loss->recording, position))
+        out_add(&out, "All links work now. ");
     out_add(&out, "Leader %u of term %llu sees the higher term %llu", event->self,
             U(event->old_term), U(event->term));
     if (event->other != PEER_NONE) out_add(&out, " in a message from peer %u", event->other);
@@ -129,6 +145,16 @@ static void explain_rival(struct loss *loss, uint64_t position)
         out_add(&out, " It can reach a majority, so it can commit this entry.");
 }
 
+/* Reduce a proposal to its last entry that is not a read. It must have one. */
+static struct trace_event last_write(const struct recording *recording, struct trace_event proposal)
+{
+    uint64_t first = proposal.first_index;
+    proposal.first_index = proposal.last_index;
+    while (proposal.last_index > first && entries_are_reads(recording_texts(recording), &proposal))
+        proposal.first_index = --proposal.last_index;
+    return proposal;
+}
+
 /* Go back from the last deletion, and explain the writes, the new leader's win and the old
  * leader's step-down. Each happens only once, unless the peers have a bug. */
 static void explain_causes(struct loss *loss)
@@ -148,7 +174,7 @@ static void explain_causes(struct loss *loss)
         if (event.kind == TRACE_PROPOSED && event.term == loss->deletion.term &&
             event.term != loss->term &&
             !entries_are_reads(recording_texts(loss->recording), &event)) {
-            loss->rival = event;
+            loss->rival = last_write(loss->recording, event);
             rival_at = at;
         }
         if ((event.kind == TRACE_APPEND_REJECTED_PREV ||
