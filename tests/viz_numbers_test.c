@@ -351,6 +351,17 @@ static void fault_just_after_a_heal_does_not_get_credit_for_the_recovery(void **
     assert_string_equal(fault_effect_describe(&numbers, 0).cause, "since heal and delay 1ms on 5:");
 }
 
+static void outage_is_compared_with_the_time_after_the_last_backlog(void **state)
+{
+    UNUSED(state);
+    change_links(0, "heal");
+    run_load(0, 600, 100, 90);
+    run_load(600, 4000, 20, 10);
+    change_links(4000, "cut 1 > 2");
+    run_load(5800, 12000, 20, 10);
+    assert_effect("since cut 1 > 2:", "commits stopped for 1.8 s", true);
+}
+
 static void effect_is_not_measured_across_a_change_of_load(void **state)
 {
     UNUSED(state);
@@ -552,6 +563,7 @@ int main(void)
         cmocka_unit_test_setup(conflicting_entries_count_as_lag, begin),
         cmocka_unit_test_setup(loss_is_a_warning, begin),
         cmocka_unit_test_setup(effect_of_a_link_fault_is_measured, begin),
+        cmocka_unit_test_setup(outage_is_compared_with_the_time_after_the_last_backlog, begin),
         cmocka_unit_test_setup(fault_just_after_a_heal_does_not_get_credit_for_the_recovery, begin),
         cmocka_unit_test_setup(effect_is_not_measured_across_a_change_of_load, begin),
         cmocka_unit_test_setup(effect_names_only_what_changed, begin),

@@ -50,7 +50,7 @@ static void out_count(struct out *out, uint64_t count, const char *noun)
 /* Compare commits and lag with those before the faults changed. Return true if they are worse. */
 static bool out_comparison(struct out *out, const struct numbers *numbers, uint64_t cells)
 {
-    enum { NOISE_US = 10000, NOISE_LAG = 3 };
+    enum { NOISE_US = 10000, NOISE_LAG = 3, OUTAGE_COMMITS = 10 };
     const struct fault_change *before = &numbers->change;
     uint64_t rate = numbers_commit_rate(numbers, cells);
     /* without commits, the last few samples would suggest a low latency */
@@ -63,6 +63,13 @@ static bool out_comparison(struct out *out, const struct numbers *numbers, uint6
     if (is_rarer || rate * 4 > before->commits_per_s * 5)
         out_add(out, "commits %llu/s -> %llu/s", U(before->commits_per_s), U(rate));
     if (is_rarer && rate == 0 && numbers->proposals > 0) out_add(out, ", clients wait for answers");
+    /* the rate may have recovered since an outage; under a light load, long gaps are normal */
+    bool had_outage =
+        !is_rarer && before->longest_gap_ns >= NS_PER_S &&
+        before->longest_gap_ns / NS_PER_MS * before->commits_per_s >= OUTAGE_COMMITS * 1000;
+    if (had_outage)
+        out_add(next_item(out), "commits stopped for %.1f s",
+                (double)before->longest_gap_ns / NS_PER_S);
     if (is_slower || (p99_us > 0 && far_exceeds(before->p99_us, p99_us, NOISE_US))) {
         out_add(next_item(out), "p99 commit latency ");
         out_us(out, before->p99_us);
@@ -71,7 +78,7 @@ static bool out_comparison(struct out *out, const struct numbers *numbers, uint6
     }
     if (far_exceeds(lag, before->lag, NOISE_LAG) || far_exceeds(before->lag, lag, NOISE_LAG))
         out_add(next_item(out), "entries behind %u -> %u", before->lag, lag);
-    return is_rarer || is_slower;
+    return is_rarer || is_slower || had_outage;
 }
 
 struct fault_effect fault_effect_describe(const struct numbers *numbers, uint64_t load_changed_ns)

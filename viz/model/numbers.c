@@ -27,14 +27,22 @@ static int compare_us(const void *a, const void *b)
     return (x > y) - (x < y);
 }
 
-uint32_t latencies_percentile(const struct latencies *times, uint32_t percent)
+/* Return a percentile of the `newest` samples, or 0 if there are none. */
+static uint32_t percentile_of_newest(const struct latencies *times, uint64_t newest,
+                                     uint32_t percent)
 {
     uint32_t sorted[NUMBER_SAMPLES];
-    size_t count = (size_t)MIN_OF(times->count, NUMBER_SAMPLES);
+    size_t count = (size_t)MIN_OF(MIN_OF(times->count, newest), NUMBER_SAMPLES);
     if (count == 0) return 0;
-    memcpy(sorted, times->us, count * sizeof(sorted[0]));
+    for (size_t i = 0; i < count; i++)
+        sorted[i] = times->us[(times->count - 1 - i) % NUMBER_SAMPLES];
     qsort(sorted, count, sizeof(sorted[0]), compare_us);
     return sorted[(count - 1) * MIN_OF(percent, 100) / 100];
+}
+
+uint32_t latencies_percentile(const struct latencies *times, uint32_t percent)
+{
+    return percentile_of_newest(times, NUMBER_SAMPLES, percent);
 }
 
 /* ---- time series ---- */
@@ -209,15 +217,19 @@ static void commit(struct numbers *numbers, const struct trace_event *event)
     for (uint32_t i = 0; i < numbers->proposals; i++) {
         struct proposal proposal = numbers->proposal[i];
         bool own = proposal.self == event->self && proposal.term == event->term;
-        if (own && proposal.last <= event->index)
+        if (own && proposal.last <= event->index) {
             add_latency(numbers, &numbers->commit,
                         event->time_ns - MIN_OF(proposal.time_ns, event->time_ns));
-        else if (proposal.term >= event->term) numbers->proposal[kept++] = proposal;
+            cell_now(numbers)->commit_samples++;
+        } else if (proposal.term >= event->term) numbers->proposal[kept++] = proposal;
     }
     numbers->proposals = kept;
     if (event->index <= numbers->committed) return;
     if (numbers->committed > 0 && event->index - numbers->committed < UINT32_MAX / 2)
         cell_now(numbers)->commits += (uint32_t)(event->index - numbers->committed);
+    struct fault_change *change = &numbers->change;
+    uint64_t since_ns = MIN_OF(MAX_OF(numbers->committed_ns, change->start_ns), event->time_ns);
+    change->longest_gap_ns = MAX_OF(change->longest_gap_ns, event->time_ns - since_ns);
     numbers->committed = event->index;
     numbers->committed_ns = event->time_ns;
 }
@@ -242,6 +254,16 @@ uint32_t numbers_largest_lag(const struct numbers *numbers, uint64_t cells)
     for (uint64_t i = 1; i <= cells; i++)
         lag = MAX_OF(lag, numbers->cells[(numbers->cell - i) % NUMBER_CELLS].lag);
     return lag;
+}
+
+/* Return the p99 commit latency of the current cell and the `cells` before it. Older samples may
+ * belong to the backlog of an earlier fault. */
+static uint32_t recent_p99_us(const struct numbers *numbers, uint64_t cells)
+{
+    uint64_t samples = 0;
+    for (uint64_t i = 0; i <= cells; i++)
+        samples += numbers->cells[(numbers->cell - i) % NUMBER_CELLS].commit_samples;
+    return percentile_of_newest(&numbers->commit, samples, 99);
 }
 
 /* Return true if a command only sets another value of the same fault, as a slider does. */
@@ -275,12 +297,15 @@ static void add_fault_command(struct numbers *numbers, const struct trace_event 
     if (is_first && (cells > 0 || change->commands == 0))
         *change = (struct fault_change){ .commits_per_s = numbers_commit_rate(numbers, cells),
                                          .elections = numbers->elections,
-                                         .p99_us = latencies_percentile(&numbers->commit, 99),
+                                         .p99_us = recent_p99_us(numbers, cells),
                                          .lag = numbers_largest_lag(numbers, cells),
                                          .first_cell = first_cell,
                                          .was_idle = was_idle };
-    if (is_first) change->commands = 0;
-    else
+    if (is_first) {
+        change->commands = 0;
+        change->start_ns = event->time_ns;
+        change->longest_gap_ns = 0;
+    } else
         change->commands -=
             replaces(event, &change->command[MIN_OF(change->commands, CHANGE_COMMANDS) - 1]);
     change->command[MIN_OF(change->commands, CHANGE_COMMANDS - 1)] = *event;

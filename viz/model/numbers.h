@@ -24,6 +24,7 @@ struct latencies { /* the most recent samples of one kind of latency */
 };
 struct number_cell {
     uint32_t commits, sent, lost;
+    uint32_t commit_samples; /* how many samples were added to numbers.commit */
     uint32_t leaderless_ms;
     uint32_t wait_us;        /* the longest time that an entry or a client has waited */
     uint32_t lag;            /* the most committed entries that a running peer lacked */
@@ -86,6 +87,8 @@ struct numbers {
         /* Counted since the first command: rejected append requests, and elections that started
          * although there was a leader. */
         uint64_t rejections, early_timeouts;
+        uint64_t start_ns,
+            longest_gap_ns; /* the first command, and the longest gap between commits since then */
     } change;
     uint64_t committed, committed_ns; /* the highest committed index, and when it was reached */
     /* Histogram of message latencies for each link, since its faults last changed. The upper bound
