@@ -385,7 +385,7 @@ static void shared_faults_are_stated_once(void **state)
     free(model);
 }
 
-static void one_way_cut_does_not_block_the_other_direction(void **state)
+static void one_way_cut_stays_marked_while_a_message_passes(void **state)
 {
     UNUSED(state);
     struct replay replay =
@@ -394,26 +394,26 @@ static void one_way_cut_does_not_block_the_other_direction(void **state)
     char *text = frame_text(replay.model, replay.view, 120, 40);
     assert_non_null(strstr(text, "vote?"));
     assert_non_null(strstr(text, " cannot receive "));
-    assert_null(strchr(text, 'X'));
+    assert_non_null(strstr(text, "X one-way cut"));
     free(text);
     replay_close(&replay);
 }
 
-static void one_way_cut_of_a_labeled_peer_names_its_direction(void **state)
+static void one_way_cut_of_a_labeled_peer_shows_its_direction(void **state)
 {
     UNUSED(state);
     struct replay replay = replay_open(record_faults("at 1s cut rest > 5\nwait 1ms\n"));
     recording_show(replay.recording, recording_end(replay.recording) - 1, replay.model);
     char *text = frame_text(replay.model, replay.view, 120, 40);
     assert_non_null(strstr(text, " cannot receive "));
-    assert_non_null(strstr(text, "1>5 cut"));
+    assert_non_null(strstr(text, "-X<-"));
     free(text);
     replay_close(&replay);
 }
 
 int main(void)
 {
-    GROUP_TEST(one_way_cut_of_a_labeled_peer_names_its_direction);
+    GROUP_TEST(one_way_cut_of_a_labeled_peer_shows_its_direction);
     GROUP_ROWS(fault_rows, name, fault_is_shown_at_every_size);
     GROUP_TEST(active_links_come_first_and_the_rest_are_counted);
     GROUP_TEST(small_panes_count_the_rows_that_they_omit);
@@ -422,7 +422,7 @@ int main(void)
     GROUP_TEST(header_shows_no_rate_while_the_clock_is_stopped);
     GROUP_TEST(numbers_add_up_the_counters_of_links_and_clients);
     GROUP_TEST(shared_faults_are_stated_once);
-    GROUP_TEST(one_way_cut_does_not_block_the_other_direction);
+    GROUP_TEST(one_way_cut_stays_marked_while_a_message_passes);
     frames_open();
     int failed = group_run("faults");
     frames_close();

@@ -169,22 +169,10 @@ static bool is_labeled(const struct diagram *diagram, uint32_t from, uint32_t to
            (in != NULL && have_same_faults(in, rule));
 }
 
-static bool has_still_message(const struct diagram *diagram, uint32_t from, uint32_t to)
-{
-    for (uint32_t i = 0; i < diagram->messages && diagram->is_still; i++) {
-        const struct message_event *sent = &diagram->message[i].transit->sent;
-        if (sent->from == from && sent->to == to) return true;
-    }
-    return false;
-}
-
 bool diagram_is_marked(const struct diagram *diagram, uint32_t from, uint32_t to)
 {
     if (!diagram_is_faulty(diagram, from, to)) return false;
-    if (!is_labeled(diagram, from, to)) return true;
-    /* the mark of a one-way cut would seem to stop a message in the other direction */
-    return diagram_rule(diagram, from, to)->cut &&
-           (diagram_rule(diagram, to, from)->cut || !has_still_message(diagram, to, from));
+    return diagram_rule(diagram, from, to)->cut || !is_labeled(diagram, from, to);
 }
 
 /* Return true if a peer regularly sends messages to all others, because it leads or asks for
