@@ -124,8 +124,33 @@ static void first_step_explains_the_election_that_prepares_a_tie(void **state)
     replay_close(&replay);
 }
 
+/* A lesson hides the steps of its plan. The reader can act only after its last page. */
+static void forced_timeout_names_the_lesson_or_the_reader(void **state)
+{
+    UNUSED(state);
+    struct recording *planned = record_faults("at 1s pause 1\ntimeout 2\nwait 50ms\n");
+    for (int is_reader = 0; is_reader < 2; is_reader++) {
+        struct recording *recording = recording_new(recording_get_header(planned), 0, 0);
+        struct lesson_page page = { .state = LESSON_OVER, .say_count = 1 };
+        struct trace_event event;
+        for (uint64_t at = 0; recording_event(planned, at, &event); at++) {
+            if (event.kind != TRACE_PLAN_STEP) recording_add(recording, &event, event.time_ns);
+            if (is_reader) recording_add_page(recording, &page);
+        }
+        recording_add_page(recording, &page);
+        struct replay replay = replay_open(recording);
+        assert_true(playback_explain(replay.view, recording));
+        assert_phrases(replay.view->playback.explanation.step[0].text,
+                       (const char *[]){ "Peer 1 leads term 1, but is paused.",
+                                         is_reader ? "You make" : "The lesson makes", NULL });
+        replay_close(&replay);
+    }
+    recording_free(planned);
+}
+
 int main(void)
 {
+    GROUP_TEST(forced_timeout_names_the_lesson_or_the_reader);
     GROUP_TEST(first_step_names_the_peer_with_the_least_time_left);
     GROUP_TEST(refused_arrows_are_explained);
     GROUP_TEST(logs_name_the_lost_entry_in_the_last_step);

@@ -354,6 +354,20 @@ static bool is_planned(const struct recording *recording, uint64_t position, uin
     return false;
 }
 
+/* Return true if a lesson forced the timeout at `position`. A lesson does not trace its steps, but
+ * a reader's command puts it on hold or follows its closing page. */
+static bool is_part_of_lesson(const struct recording *recording, uint64_t position)
+{
+    const struct lesson_page *page;
+    bool is_running = false;
+    uint64_t at;
+    for (uint32_t i = 0; (page = recording_page(recording, i, &at)) != NULL; i++) {
+        if (at >= position && !page->is_on_hold) return true;
+        is_running = page->state != LESSON_OVER;
+    }
+    return is_running;
+}
+
 /* If the last candidacy before `position` was forced and is still undecided, return its peer.
  * Otherwise, return 0. Such a candidacy can prepare a split vote (viz/model/tie.h). */
 static uint32_t find_forced_candidate(const struct recording *recording, uint64_t position,
@@ -385,8 +399,9 @@ static void add_command(struct explanation *steps, const struct recording *recor
     struct explanation_step step = { position, .peers = explanation_peer(leader) };
     struct out out = explanation_add_step(steps, recording, step);
     if (leader != 0)
-        out_add(&out, "Peer %u leads term %llu. ", leader,
-                U(model->cluster.peer[leader].page.term));
+        out_add(&out, "Peer %u leads term %llu%s. ", leader,
+                U(model->cluster.peer[leader].page.term),
+                model->cluster.peer[leader].process.paused ? ", but is paused" : "");
     uint32_t candidate = find_forced_candidate(recording, position, &model->cluster);
     uint64_t old_term = model->cluster.peer[candidate].page.term;
     if (candidate != 0)
@@ -394,7 +409,9 @@ static void add_command(struct explanation *steps, const struct recording *recor
                 "An earlier forced timeout has made peer %u a candidate in term %llu, and it has "
                 "not won yet. ",
                 candidate, U(old_term));
-    out_add(&out, is_planned(recording, position, event.time_ns) ? "The plan makes " : "You make ");
+    if (is_part_of_lesson(recording, position)) out_add(&out, "The lesson makes ");
+    else if (is_planned(recording, position, event.time_ns)) out_add(&out, "The plan makes ");
+    else out_add(&out, "You make ");
     election_name_peers(&out, find_forced(recording, position, first.term));
     out_add(&out, " time out early.");
     if (candidate != 0 && old_term < first.term)
