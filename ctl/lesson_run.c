@@ -130,6 +130,14 @@ static void let_peers_catch_up(struct running_lesson *lesson)
     live_backend_await_peers(&lesson->live);
 }
 
+/* Stop the clock for a page. The reader may start it again. */
+static void stop_clock(struct running_lesson *lesson)
+{
+    cluster_set_clock_rate(lesson->supervisor.cluster, 0);
+    let_peers_catch_up(lesson);
+    clock_stop_at(lesson_clock(lesson), real_now_ns(), 0);
+}
+
 /* Show the text of a `say` statement. The clock is stopped until the reader continues. */
 static bool say(void *state, const char *text, enum pane pane)
 {
@@ -140,9 +148,7 @@ static bool say(void *state, const char *text, enum pane pane)
     if (is_returning(lesson)) lesson->page.rate_ppm = lesson->plan_rate_ppm;
     else if (lesson->reader.continued == lesson->continued)
         lesson->page.rate_ppm = cluster_clock_rate(lesson->supervisor.cluster);
-    cluster_set_clock_rate(lesson->supervisor.cluster, 0);
-    let_peers_catch_up(lesson);
-    clock_stop_at(lesson_clock(lesson), real_now_ns(), 0); /* the reader may start the clock */
+    stop_clock(lesson);
     show_page(lesson, LESSON_WAITS, text, pane, "continues");
     return false;
 }
@@ -258,7 +264,7 @@ static void supervise(struct running_lesson *lesson, uint64_t until_ns)
 }
 
 /* Show the closing text, or put the lesson on hold if its plan did not end as expected. The reader
- * can then experiment. */
+ * can then experiment. The clock runs only if the text is an exercise. */
 static void show_closing_page(struct running_lesson *lesson,
                               const struct interpreter_result *result)
 {
@@ -267,8 +273,9 @@ static void show_closing_page(struct running_lesson *lesson,
     char text[sizeof(page->text)], enter[sizeof(page->enter)];
     bool improvises = result->end == PLAN_RUNNING;
     page->rate_ppm = PPM;
+    if (!improvises && strstr(lesson->closing->value, " => ") == NULL) stop_clock(lesson);
+    else if (!improvises) cluster_set_clock_rate(lesson->supervisor.cluster, PPM);
     clock_stop_at(lesson_clock(lesson), real_now_ns(), 0);
-    if (!improvises) cluster_set_clock_rate(lesson->supervisor.cluster, PPM);
     if (!improvises && interpreter_exit_code(result->end) == config->part->expected_code) {
         show_page(lesson, LESSON_OVER, lesson->closing->value, lesson->closing->pane,
                   config->enter_label);

@@ -2,7 +2,8 @@
  * plans/lessons, which are built into the program.
  * Owns   the order and titles of lessons, and the bug and the expected exit code of each part. All
  *        other text is in the plans. The last `say` in a plan is shown when the plan ends, even if
- *        it has failed. A comment such as "# letters: -ab" labels peers 2 and 3 as (a) and (b).
+ *        it has failed. The clock then runs only if that page is an exercise.
+ *        A comment such as "# letters: -ab" labels peers 2 and 3 as (a) and (b).
  *        "# watch: 3" highlights only peer 3's next_index. "# label: TEXT" appears in the header.
  *        "# logs: hidden" gives the room of the logs to the diagram, on slides and small screens.
  *        "# commit index: shown" adds each peer's commit index to its card on all slides.

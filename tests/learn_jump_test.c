@@ -82,12 +82,12 @@ static void reader_reaches_pages_of_other_parts(void **state)
     static struct terminal terminal = { .name = "learn" };
     static const char *const words[] = { "learn", "8", NULL };
     terminal_open(&terminal, 80, 24, words);
-    await_text(&terminal, "1/16");
-    json_t *reply = terminal_ask(&terminal, "page 17\n");
-    assert_string_equal(json_text(reply, "error"), "unknown page '17' (expected 1-16)");
+    await_text(&terminal, "1/17");
+    json_t *reply = terminal_ask(&terminal, "page 18\n");
+    assert_string_equal(json_text(reply, "error"), "unknown page '18' (expected 1-17)");
     json_decref(reply);
     type(&terminal, ":page 8\r");
-    await_text(&terminal, "8/16");
+    await_text(&terminal, "8/17");
     type(&terminal, "\x7f");
     WAIT_UNTIL(is_on_page(&terminal, "over", "This is the harm"));
     json_decref(terminal_ask(&terminal, "down\n"));

@@ -219,10 +219,18 @@ static void check_repair(struct walk *walk, json_t *status)
             report_error(walk, "the leader's indexes for peer 7 contradict the text");
 }
 
+static bool is_exercise(const struct walk *walk)
+{
+    const struct lesson_part *part =
+        &lessons[strtoul(walk->number, NULL, 10) - 1].parts[walk->parts];
+    return walk->over && strstr(part->plan, " => ") != NULL;
+}
+
 static void check_page(struct walk *walk, json_t *status, bool waits)
 {
     double rate = json_number_value(json_object_get(json_object_get(status, "clock"), "rate"));
-    if ((rate == 0) != waits) report_error(walk, "unexpected clock rate: %g", rate);
+    if ((rate == 0) != (waits || !is_exercise(walk)))
+        report_error(walk, "unexpected clock rate: %g", rate);
     if (strstr(walk->text, "did not go as planned") != NULL)
         report_error(walk, "the lesson ended unexpectedly");
     if (waits) check_peers(walk, status);
@@ -447,20 +455,20 @@ static void a_reader_can_finish_a_lesson(void **state)
     leave_page(&terminal, "\r", "over", 7); /* Enter starts the second part */
     await_page(&terminal, "waits", 1, "with the correct rule");
     /* Backspace shows the last page of the first part, and the cluster as it was then */
-    await_text(&terminal, "8/16");
+    await_text(&terminal, "8/17");
     type(&terminal, "\x7f");
-    await_text(&terminal, "7/16");
+    await_text(&terminal, "7/17");
     await_text(&terminal, "UNSAFE: early commit");
     assert_true(shows_page(&terminal, "waits", 1, "with the correct rule"));
     terminal.length = 0; /* it may still contain page 8 */
     type(&terminal, "\r");
-    await_text(&terminal, "8/16");
+    await_text(&terminal, "8/17");
     terminal.length = 0; /* it may also contain a late redraw of page 7 */
-    await_text(&terminal, "8/16");
+    await_text(&terminal, "8/17");
     assert_null(strstr(terminal.output, "UNSAFE"));
     json_decref(terminal_ask(&terminal, "next back\n")); /* restart the first part */
     await_page(&terminal, "waits", 1, "it is a bug");
-    await_text(&terminal, "1/16");
+    await_text(&terminal, "1/17");
     terminal.length = 0;
     type(&terminal, "q");
     assert_int_equal(terminal_close(&terminal), 0);
