@@ -318,8 +318,9 @@ static void big_diagram_has_the_logs_next_to_it_if_there_is_room(void **state)
     }
     model->commits_per_s = 0;
     char *frame = cluster_page(model, "b", 160, 50), *small = cluster_page(model, "b", 80, 24);
-    assert_non_null(strstr(frame, "awaiting commit"));
-    assert_null(strstr(small, "awaiting commit"));
+    assert_non_null(strstr(frame, " committed "));
+    assert_null(strstr(small, " committed "));
+    assert_non_null(strstr(small, "[ ] awaiting commit"));
     free(frame);
     free(small);
     free(model);

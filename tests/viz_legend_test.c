@@ -4,7 +4,9 @@
 
 #include "tests/harness/frames.h"
 #include "tests/harness/group.h"
+#include "tests/harness/scenes.h"
 #include "tests/harness/stories.h"
+#include "viz/view/lesson_strip.h"
 
 #define QUIET "at 1s put x 1\nwait 1s\n"
 #define BEHIND "at 1s kill 3\nat 1.1s put x 1\nwait 1s\n"
@@ -54,8 +56,44 @@ static void legend_follows_the_symbol(void **state)
     if (row->without != NULL) assert_item(row, row->without, false);
 }
 
+static void small_lesson_explains_brackets(void **state)
+{
+    UNUSED(state);
+    for (uint64_t pending = 0; pending < 2; pending++) {
+        struct model *model = scene_led_by(1, 5);
+        for (uint32_t id = 1; id <= 5; id++)
+            model->cluster.peer[id].page.commit_index = model->cluster.peer[id].page.last_index;
+        model->cluster.peer[5].page.commit_index -= pending;
+        model->lesson =
+            (struct lesson_page){ .state = LESSON_WAITS, .say_count = 1, .pane = PANE_CLUSTER };
+        state_derive(&model->cluster);
+        struct view *view = new_view(model, false);
+        strip_update(view, model);
+        char *frame = frame_text(model, view, 80, 24);
+        assert_int_equal(strstr(frame, "[ ] awaiting commit") != NULL, pending);
+        free(frame);
+        free(view);
+        free(model);
+    }
+}
+
+static void big_type_explains_parentheses(void **state)
+{
+    UNUSED(state);
+    struct replay replay =
+        replay_open(record_faults("at 1s slow-disk 1s on 1\npropose x on 1\nwait 50ms\n"));
+    recording_show(replay.recording, recording_end(replay.recording) - 1, replay.model);
+    type_keys(replay.view, replay.model, "b");
+    char *frame = frame_text(replay.model, replay.view, 120, 40);
+    assert_non_null(strstr(frame, "( ) not on disk"));
+    free(frame);
+    replay_close(&replay);
+}
+
 int main(void)
 {
+    GROUP_TEST(small_lesson_explains_brackets);
+    GROUP_TEST(big_type_explains_parentheses);
     GROUP_ROWS(legend_rows, name, legend_follows_the_symbol);
     frames_open();
     int failed = group_run("legend");

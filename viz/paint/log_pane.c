@@ -141,6 +141,8 @@ int grid_paint_legend(const struct area *area, const struct grid *grid)
 {
     uint32_t seen = legend_items(grid) & ~(1u << OLDER);
     int end = 0;
+    /* if a single row is too short, omit the symbol that is easiest to guess */
+    if (area->rows == 1 && legend_width("", seen) > area->columns + 1) seen &= ~(1u << COMMITTED);
     for (int i = 0, y = 0, x = 0; i < CONTENT_COUNT; i++) {
         if ((seen & 1u << i) == 0) continue;
         if (x > 0 && x + legend_width("", 1u << i) > area->columns) {

@@ -417,6 +417,16 @@ static int narrow_width(const struct model *model)
     return model->cluster.term > 9 ? 6 : 5;
 }
 
+/* Return the first peer that shows an entry in brackets, or 0. */
+static uint32_t find_uncommitted(const struct cluster_state *cluster, const struct cells *cells)
+{
+    for (uint32_t id = 1; id <= cluster->peers; id++) {
+        const struct status_page *page = &cluster->peer[id].page;
+        if (page->last_index > page->commit_index && page->last_index >= cells->first) return id;
+    }
+    return 0;
+}
+
 void paint_side_logs(const struct area *area, const struct model *model, const struct view *view)
 {
     int peers = (int)model->cluster.peers, pitch = area->rows > 2 * peers ? 2 : 1;
@@ -426,6 +436,11 @@ void paint_side_logs(const struct area *area, const struct model *model, const s
     struct cells cells = { .left = LEFT, .width = narrow_width(model), .has_plain_names = true };
     if (area->columns < LEFT + CELLS_SHORT_MIN * cells.width) cells.left = (int)strlen("index");
     paint_indexes(area, y++, &cells, model->cluster.log_end);
+    /* the logs may fill the area, so the legend takes an empty row next to the first brackets */
+    int legend_y = y - 1 + pitch * (int)find_uncommitted(&model->cluster, &cells);
+    if (legend_y >= y && pitch > 1)
+        put_if_fits(area, legend_y < area->rows ? legend_y : legend_y - pitch, 1, INK_TITLE,
+                    "[ ] awaiting commit");
     for (uint32_t id = 1; id <= model->cluster.peers && y < area->rows; id++, y += pitch) {
         struct area row = area_part(area, y, 0, 1, area->columns);
         paint_log(&row, &cells, model, view, id);
