@@ -6,6 +6,7 @@
 #include "viz/view/playback.h"
 
 #include <stdlib.h>
+#include <string.h>
 
 #define WRITE "propose x on 1\nwait 90ms\n"
 #define STUCK_THEN_ELECTION "at 1s kill 3\n" WRITE "restart 3\ncut 3 > rest\ntimeout 2\nwait 1s\n"
@@ -198,18 +199,34 @@ static void enter_shows_the_next_step_and_the_header_keeps_a_stale_leader(void *
     replay_close(&replay);
 }
 
-/* The events must be enough, so the recording does not name the bug. */
-static void election_names_a_blocked_call(void **state)
+/* The events must be enough for an explanation, so the recording does not name the bug. */
+static struct recording *record_unnamed_bug(const char *bug, uint64_t end_ns)
 {
-    UNUSED(state);
-    struct recording *named = record_bug("sync-rpc");
+    struct recording *named = record_bug(bug);
     struct recording_header header = *recording_get_header(named);
     header.bug[0] = '\0';
     struct recording *recording = recording_new(&header, 0, 0);
     struct trace_event event;
-    for (uint64_t at = 0; recording_event(named, at, &event); at++)
+    for (uint64_t at = 0; recording_event(named, at, &event) && event.time_ns < end_ns; at++)
         recording_add(recording, &event, event.time_ns);
     recording_free(named);
+    return recording;
+}
+
+static void equal_timers_are_not_called_random(void **state)
+{
+    UNUSED(state);
+    struct recording *recording = record_unnamed_bug("same-timeout", NS_PER_S);
+    struct explanation steps = { 0 };
+    assert_true(election_explain(recording, &steps));
+    for (uint32_t i = 0; i < steps.count; i++) assert_null(strstr(steps.step[i].text, "random"));
+    recording_free(recording);
+}
+
+static void election_names_a_blocked_call(void **state)
+{
+    UNUSED(state);
+    struct recording *recording = record_unnamed_bug("sync-rpc", TIME_NEVER);
     struct explanation steps = { 0 };
     assert_true(election_explain(recording, &steps));
     assert_phrases(steps.step[steps.count - 1].text,
@@ -222,6 +239,7 @@ int main(void)
     GROUP_ROWS(lag_rows, name, is_explained);
     GROUP_ROWS(stuck_rows, name, is_explained);
     GROUP_TEST(enter_shows_the_next_step_and_the_header_keeps_a_stale_leader);
+    GROUP_TEST(equal_timers_are_not_called_random);
     GROUP_TEST(election_names_a_blocked_call);
     frames_open();
     int failed = group_run("replication");

@@ -4,7 +4,6 @@
 #include "viz/model/summary.h"
 
 #include <ctype.h>
-#include <string.h>
 
 /* Write "Peer 2 " and `one`, or "Peers 1, 2 and 4 " and `several`. */
 static void put_subject(struct out *out, peer_set peers, const char *one, const char *several)
@@ -22,8 +21,13 @@ void election_name_peers(struct out *out, peer_set peers)
 
 bool election_has_random_timers(const struct cluster_state *state)
 {
-    return state->election_min_ns < state->election_max_ns &&
-           strcmp(state->bug, "same-timeout") != 0;
+    uint64_t known_ns = 0;
+    for (uint32_t id = 1; id <= state->peers; id++) {
+        uint64_t length_ns = state_timer_length_ns(&state->peer[id]);
+        if (known_ns == 0) known_ns = length_ns;
+        if (length_ns != 0 && length_ns != known_ns) return true;
+    }
+    return false;
 }
 
 /* ---- faults ---- */

@@ -221,8 +221,7 @@ uint64_t state_conflict(const struct cluster_state *state)
     return 0;
 }
 
-/* Return the duration of a peer's running election timer, or 0 if none is running. */
-static uint64_t timer_length(const struct model_peer *peer)
+uint64_t state_timer_length_ns(const struct model_peer *peer)
 {
     uint64_t start = peer->page.timer_started_ns, end = peer->page.timer_deadline_ns;
     bool is_running = peer->published && peer->process.alive && end != TIME_NEVER && end > start;
@@ -240,7 +239,7 @@ uint32_t state_chosen_candidate(const struct cluster_state *state, uint32_t id)
 uint64_t state_timer_left_ns(const struct cluster_state *state, uint32_t peer)
 {
     const struct status_page *page = &state->peer[peer].page;
-    if (timer_length(&state->peer[peer]) == 0) return 0;
+    if (state_timer_length_ns(&state->peer[peer]) == 0) return 0;
     uint64_t now = MAX_OF(state->time_ns, page->timer_started_ns);
     return page->timer_deadline_ns - MIN_OF(now, page->timer_deadline_ns);
 }
@@ -250,9 +249,9 @@ bool state_timer_left_ppm(const struct cluster_state *state, uint32_t peer, uint
     uint64_t longest = state->election_max_ns;
     /* a timer can take longer than election_max_ns if the peer's clock is slow */
     for (uint32_t id = 1; id <= state->peers; id++)
-        longest = MAX_OF(longest, timer_length(&state->peer[id]));
+        longest = MAX_OF(longest, state_timer_length_ns(&state->peer[id]));
     /* a peer whose disk has failed waits for it, and does not time out */
-    if (timer_length(&state->peer[peer]) == 0 || state->peer[peer].page.disk_errno != 0)
+    if (state_timer_length_ns(&state->peer[peer]) == 0 || state->peer[peer].page.disk_errno != 0)
         return false;
     *left_ppm = (uint32_t)((double)state_timer_left_ns(state, peer) / (double)longest * PPM);
     return true;

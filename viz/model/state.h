@@ -108,6 +108,8 @@ peer_set state_votes(const struct model_peer *peer);
 peer_set state_rejections(const struct model_peer *peer);
 /* Return the candidate that follower `id` has voted for in the current term, or 0. */
 uint32_t state_chosen_candidate(const struct cluster_state *state, uint32_t id);
+/* Return the duration of a peer's running election timer, or 0 if none is running. */
+uint64_t state_timer_length_ns(const struct model_peer *peer);
 /* Return the remaining time of a peer's election timer, or 0 if none is running, as on leaders and
  * dead peers. */
 uint64_t state_timer_left_ns(const struct cluster_state *state, uint32_t peer);
