@@ -236,6 +236,24 @@ static void deleting_peer_has_its_old_log_without_newer_entries(void **state)
     free(model);
 }
 
+static void lesson_leaves_no_gap_for_the_heal_key(void **state)
+{
+    UNUSED(state);
+    struct model *model = scene_five_entries();
+    model->lesson = (struct lesson_page){ .state = LESSON_WAITS, .say_count = 1, .pane = PANE_LOG };
+    struct view *view = new_view(model, false);
+    strip_update(view, model);
+    view->selected = 2;
+    for (uint32_t id = 1; id <= 5; id++)
+        model->cluster.link[2][id].rule.cut = model->cluster.link[id][2].rule.cut = id != 2;
+    char *frame = frame_text(model, view, 120, 40);
+    assert_non_null(strstr(frame, "K kill  w write"));
+    free(frame);
+    free(view);
+    free(model->texts);
+    free(model);
+}
+
 static void isolated_peer_has_the_same_card_and_offers_heal(void **state)
 {
     UNUSED(state);
@@ -395,6 +413,7 @@ int main(void)
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(shortened_command_ends_with_an_ellipsis),
         cmocka_unit_test(deleting_peer_has_its_old_log_without_newer_entries),
+        cmocka_unit_test(lesson_leaves_no_gap_for_the_heal_key),
         cmocka_unit_test(isolated_peer_has_the_same_card_and_offers_heal),
         cmocka_unit_test(visible_noop_is_defined),
         cmocka_unit_test(narrow_log_explains_its_newest_entry),

@@ -192,7 +192,8 @@ static void add_peer_keys(struct key_bar *bar)
     bar->x = put_text(bar->area, 0, bar->x, ink, "%s", peers) + 1;
     int x = bar->x;
     add_keys(bar, marked ? "PTKIrc" : "rKcI");
-    end_slot(bar, x, "K kill  I isolate");
+    /* a lesson hides H, which would leave a gap after an isolated peer's keys */
+    if (!lesson_owns_faults(view)) end_slot(bar, x, "K kill  I isolate");
 }
 
 /* Add the keys of the selected pane and of the selected link. */
