@@ -476,7 +476,7 @@ static void assert_exercise_asks_first(void)
 static void assert_answer_is_revealed(void)
 {
     assert_value("go(firstFrame('#page=5')) ?? location.hash", "#page=5");
-    assert_value("document.querySelector('.wall').textContent", "↑ majority ↓ minority");
+    assert_value("document.querySelector('.wall').textContent", "partition↑ majority ↓ minority");
     free(browser_evaluate(browser, "byId('choices').scrollIntoView({ block: 'center' })"));
     browser_click(browser, "#choices button");
     browser_click(browser, "[data-do=page]");

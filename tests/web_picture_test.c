@@ -471,6 +471,25 @@ static void headlines_fit_a_phone(void **state)
                     "");
 }
 
+static void figure_8_is_easy_to_read(void **state)
+{
+    UNUSED(state);
+    if (browser == NULL) skip();
+    assert_int_equal(RUN("learn", "8", "--headless", "--html", sandbox_path("8.html")).code, 0);
+    assert_page_has("8.html#5", "document.querySelector('#text strong').textContent",
+                    "Can peer 5 be elected without this entry?");
+    assert_page_has("8.html#16", "byId('text').innerHTML.includes('\"unbroken\">term-4<')", "true");
+    assert_page_has("8.html#7",
+                    "[...document.querySelector('.entry:has(.was)').children].slice(2)"
+                    ".map(part => part.getBoundingClientRect())"
+                    ".every((box, i, all) => i === 0 || box.top >= all[i - 1].bottom)",
+                    "true");
+    assert_page_has("8.html#7",
+                    "[true, false].map(isNarrow => make('div', {}, ...pictureOf(frames[current], "
+                    "isNarrow)).querySelector('.legend i').textContent)",
+                    "t1,term 1");
+}
+
 /* Simulate a plan, and save its web page as run.html. */
 static void export_plan(const char *text)
 {
@@ -526,6 +545,7 @@ int main(void)
         cmocka_unit_test(plan_decides_whether_slides_show_the_commit_index),
         cmocka_unit_test(log_repair_compares_its_shortcut_with_figure_2),
         cmocka_unit_test(headlines_fit_a_phone),
+        cmocka_unit_test(figure_8_is_easy_to_read),
         cmocka_unit_test(late_candidate_has_its_own_row),
         cmocka_unit_test(page_says_what_it_leaves_out),
     };

@@ -143,9 +143,10 @@ function followChapters() {
 }
 
 /* Text in `backquotes` is a key or appears on the screen. A plural ending belongs to the marked word.
- * A citation stays on one line. */
+ * A citation stays on one line, and so does a name such as "term-4" or "peer 5". */
 const markUp = text => text.replace(/`([^`]*)`(s\b)?/g, "`$1$2`").split("`").flatMap((part, i) => i % 2 ? make("kbd", {}, part) :
-  part.split(/(\[(?:Raft|Thesis) .*?\])/).map((words, j) => make(j % 2 ? "cite" : "span", {}, words)));
+  part.split(/(\[(?:Raft|Thesis) .*?\]|\b(?:[Tt]erm|[Pp]eer|[Ii]ndex)[- ]\d+)/).map((words, j) =>
+    make(j % 2 && words[0] === "[" ? "cite" : "span", j % 2 ? { class: "unbroken" } : {}, words)));
 
 function titleOf({ title }) {
   const [, number, first, rest] = title.match(/^(.*?): (.?)(.*)/);
@@ -156,6 +157,13 @@ function titleOf({ title }) {
 const questionOf = ({ exercise, text }) => exercise ?? text.split(/(?<=[.!]) (?=[A-Z])/).at(-1);
 /* Return the answer to a page's exercise or prediction, or undefined if the page has neither. */
 const answerOf = ({ solution, choices, right }) => solution ?? choices[right];
+
+/* Mark up the text of a page, and emphasize the question of a prediction. */
+function textOf(lesson) {
+  if (lesson.choices.length === 0 || lesson.exercise) return markUp(lesson.text);
+  const question = questionOf(lesson);
+  return [...markUp(lesson.text.slice(0, -question.length)), make("strong", {}, ...markUp(question))];
+}
 
 /* Show the choices of a prediction, or the answer to the previous page's question. */
 function showPrediction({ choices, choice, asked }) {
@@ -207,7 +215,7 @@ function showLesson(lesson) {
   byId("lessons").value = pages[0];
   document.title = lesson.title;
   document.querySelector("h1").replaceChildren(...titleOf(lesson));
-  byId("text").replaceChildren(...markUp(lesson.text));
+  byId("text").replaceChildren(...textOf(lesson));
   showPrediction(lesson);
   byId("exercise").hidden = !lesson.exercise;
   byId("exercise").lastChild.replaceChildren(...markUp(lesson.exercise ?? ""));
@@ -637,7 +645,7 @@ function drawHandout() {
       n === 0 && !lesson ? make("p", {}, [...byId("failure").children].map(part => part.textContent).join(": ")) : "", make("section", { class: lesson && answerOf(lesson) ? "question" : "" },
       make("div", { class: "picture" }, ...pictureOf(frame, false)),
       make("div", {}, make("h2", {}, lesson ? `Page ${n + 1} of ${pages.length}` : clock(frame.time)),
-        make("p", {}, ...markUp(lesson?.text ?? frame.chapter?.text ?? frame.caption)),
+        make("p", {}, ...lesson ? textOf(lesson) : markUp(frame.chapter?.text ?? frame.caption)),
         lesson?.choices.length ? make("ul", {}, ...lesson.choices.map(text => make("li", {}, text))) : "",
         lesson?.exercise ? make("p", { class: "exercise" }, make("b", {}, "Exercise"), ...markUp(lesson.exercise)) : ""))];
   }), ...drawAnswerKey());

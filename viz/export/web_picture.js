@@ -166,10 +166,10 @@ function logSizes({ peers, repair, onlyLogs, isTall, isLesson }, count, isNarrow
 /* Return a command without its quotes, and "put color red" as "color=red". */
 const spellCommand = command => command.replaceAll('"', "").replace(/^put (\S+) /, "$1=");
 
-/* Name the command that an entry has overwritten, in a label that fits into the cell. */
-function drawOverwritten(y, size, was) {
-  const text = `was ${spellCommand(was)}`, scale = Math.min(0.8, (size.column - 10) / (14 + 8 * text.length));
-  return make("g", { transform: `translate(0 ${y}) scale(${scale})` }, pill(0, 0, "was", text));
+/* Name the command that an entry has overwritten, in a label on the lower edge of its cell. */
+function drawOverwritten(size, was) {
+  const text = `was ${spellCommand(was)}`, scale = Math.min(0.8, (size.column - 2) / (14 + 8 * text.length));
+  return make("g", { transform: `translate(0 ${Math.max(17, size.row / 2 - 7)}) scale(${scale})` }, pill(0, 0, "was", text));
 }
 
 /* Shorten "color=red" to "red" if necessary, as the dashboard does. */
@@ -183,17 +183,19 @@ function fitCommand(command, room) {
 const colorOf = (colors, term) => colors[term] ?? colors[colors.length - 6 + (term - colors.length) % 6];
 
 /* A bare term would look like an index, so only Figure 7 has bare terms, as in the paper. */
+const termName = (size, term) => (size.isBare ? "" : size.column < 100 ? "t" : "term ") + term;
+
 function drawEntry(x, size, term, isCommitted, was, command) {
   const shape = box(size.column - (size.column < 40 ? 3 : 6), size.row - 7, 6);
   if (!term) return at(x, 0, term === 0 ? "entry snapshot" : "slot", shape, term === 0 ? label(0, 0, "", "≡") : "");
-  const name = (size.isBare ? "" : size.column < 100 ? "t" : "term ") + term, text = isCommitted ? name : `[${name}]`;
+  const name = termName(size, term), text = isCommitted ? name : `[${name}]`;
   const font = Math.min((command ? 0.36 : 0.45) * size.row, 1.45 * size.column / (name.length + 2));
-  const isSmall = size.column < 60 || size.row < 50, top = (command ? (isSmall ? -0.18 * size.row : -9) : 0) - (was ? (command ? 7 : 8) : 0);
+  const isSmall = size.column < 60 || size.row < 50, top = (command ? (isSmall ? -0.18 * size.row : -9) : 0) - (was ? 7 : 0);
   const color = colorOf(size.colors, term);
   return at(x, 0, `entry t${color} ${isCommitted ? "committed" : ""}`, shape, make("text", { y: top, "font-size": font }, text),
-    command ? label(0, was ? -1 : isSmall ? 0.2 * size.row : 13, isSmall ? "command small" : size.isLarge ? "command large" : "command",
+    command ? label(0, was ? 4 : isSmall ? 0.2 * size.row : 13, isSmall ? "command small" : size.isLarge ? "command large" : "command",
       fitCommand(command, Math.floor(size.column / (isSmall ? 8 : size.isLarge ? 12 : 9)))) : "",
-    was ? drawOverwritten(17, size, was) : "");
+    was ? drawOverwritten(size, was) : "");
 }
 
 /* Draw the entries that a peer has deleted below its log. */
@@ -241,9 +243,11 @@ function drawIndexes(first, columns, xOf, size) {
 const drawBallot = (x, { role, term, votedFor }, candidate) => role === "follower" && term === candidate?.term ?
   pill(x, 0, votedFor ? "vote" : "rejection", votedFor ? "yes" : "no") : "";
 
-function drawLogs(state, columnCount, isNarrow) {
-  const { peers, first, repair, named } = state, deleted = peers.flatMap(peer => peer.deleted ?? []);
-  const count = Math.max(peers[0].log.length, columnCount, 3, ...deleted.map(([x]) => x + 1)), columns = [...Array(count).keys()];
+const countColumns = ({ peers }, minimum) =>
+  Math.max(peers[0].log.length, minimum, 3, ...peers.flatMap(peer => peer.deleted ?? []).map(([x]) => x + 1));
+
+function drawLogs(state, minimum, isNarrow) {
+  const { peers, first, repair, named } = state, count = countColumns(state, minimum), columns = [...Array(count).keys()];
   const size = { ...logSizes(state, count, isNarrow), colors: state.colors, isBare: Boolean(repair) }, xOf = x => size.name + (x + 0.5) * size.column, HEAD = 44, MARKS = 42;
   const walls = state.onlyLogs && !repair ? wallsOf(peers) : [], WALL = 24, isSafe = state.verdict !== "UNSAFE";
   const yOf = id => HEAD + (id - 0.5) * size.row + (id > repair?.peer ? MARKS : 0) + WALL * walls.filter(wall => wall < id).length +
@@ -261,7 +265,7 @@ function drawLogs(state, columnCount, isNarrow) {
       drawBallot(right + 22, peer, candidate), peer.deleted ? drawDeleted(peer.deleted, xOf, size) : "",
       peer.endsAt >= 0 ? label(size.name + 10, 0, "note start", peer.endsAt ? `← log ends at index ${peer.endsAt}` : "log is empty") : "")),
     ...walls.map(id => at(0, yOf(id) + (size.row + WALL) / 2, "wall", make("path", { d: `M0 0H${right}` }),
-      pill(size.name / 2, 0, "", walls.length > 1 ? "partition" :
+      pill(size.name / 2, 0, "", "partition"), walls.length > 1 ? "" : pill((size.name + right) / 2, 0, "",
         `↑ ${sideName(peers.slice(0, id), peers.length)} ↓ ${sideName(peers.slice(id), peers.length)}`))),
     ...probed, ...outlines, repair ? at(0, yOf(repair.peer), "marks", ...drawMarks(repair, xOf, size)) : "");
 }
@@ -273,10 +277,10 @@ const drawDialog = lines => make("p", { class: "dialog" }, ...lines.map(([from, 
   make("span", { class: isRejection ? "message rejection" : "message" }, make("b", {}, `${from} → ${to}`), ` ${text}`)));
 
 /* As in Figure 7, a log repair does not show which entries are committed. */
-const drawLegend = ({ commands }, isRepair, hasFaultyLink) => isRepair ? make("p", { class: "legend" }, "Numbers and colors are terms.") :
+const drawLegend = ({ commands }, name, isRepair, hasFaultyLink) => isRepair ? make("p", { class: "legend" }, "Numbers and colors are terms.") :
   make("p", { class: "legend" }, make("span", { class: "intro" }, `Each cell shows its entry's term${commands ? " and command" : ""}:`), " ",
-  make("span", {}, make("i", { class: "t0 committed" }, "t1"), " committed"), " ",
-  make("span", {}, make("i", { class: "t0" }, "[t1]"), " not known to be committed"),
+  make("span", {}, make("i", { class: "t0 committed" }, name), " committed"), " ",
+  make("span", {}, make("i", { class: "t0" }, `[${name}]`), " not known to be committed"),
   ...hasFaultyLink ? [" ", make("span", {}, make("b", { class: "dashes" }, "– – –"), " link with faults")] : []);
 
 /* `state.named` has the peers, the index and the message that a step of an explanation names.
@@ -296,5 +300,6 @@ function drawPicture(state, columns, isNarrow) {
   return [make("div", { class: state.headline ? "headline" : "headline summary" }, make("p", {}, ...sentences), badges),
     make("div", { class: state.peers.length > RING.peers ? "figure tall" : "figure" }, hasRing ? drawRing(state, ring, isNarrow) : "",
       state.hidesLogs ? "" : drawLogs(state, minimum, isNarrow)),
-    state.repair ? drawDialog(state.repair.lines) : "", state.hidesLogs ? "" : drawLegend(state.peers[0], state.repair, hasRing && state.peers.some(peer => peer.faulty))];
+    state.repair ? drawDialog(state.repair.lines) : "", state.hidesLogs ? "" : drawLegend(state.peers[0],
+      termName(logSizes(state, countColumns(state, minimum), isNarrow), 1), state.repair, hasRing && state.peers.some(peer => peer.faulty))];
 }
