@@ -518,6 +518,24 @@ static void page_says_what_it_leaves_out(void **state)
                     "This page leaves out heartbeats and replication messages.");
 }
 
+static void graph_shows_what_a_fault_costs_under_load(void **state)
+{
+    UNUSED(state);
+    if (browser == NULL) skip();
+    export_plan("cluster 3\nwait leader\nload put 200/s\nwait 2s\nkill all\nwait 1s\n"
+                "restart all\nwait 2s\n");
+    assert_page_has("run.html",
+                    "[1.5, 3].map(time => rates[frames.findIndex(frame => frame.time > time)])"
+                    ".map(rate => 50 * Math.round(rate / 50)) + ' ' + rates.some(rate => rate < 0)",
+                    "200,0 false");
+    assert_page_has("run.html",
+                    "new Set(['#graph svg', '#marks'].map(part => document.querySelector(part)"
+                    ".getBoundingClientRect()).map(box => box.left + ' ' + box.right)).size",
+                    "1");
+    export_plan(story);
+    assert_page_has("run.html", "byId('graph').hidden", "true");
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -548,6 +566,7 @@ int main(void)
         cmocka_unit_test(figure_8_is_easy_to_read),
         cmocka_unit_test(late_candidate_has_its_own_row),
         cmocka_unit_test(page_says_what_it_leaves_out),
+        cmocka_unit_test(graph_shows_what_a_fault_costs_under_load),
     };
     return cmocka_run_group_tests(tests, open_browser, close_browser);
 }

@@ -12,6 +12,7 @@ let chapters = []; /* the frames in the table of contents */
 let chosenStep; /* of the explanation */
 let zoom = 1; /* of the diagram */
 let stops = []; /* the frames at the slider's whole numbers */
+let rates = []; /* commits per second, by frame */
 const button = action => document.querySelector(`[data-do=${action}]`);
 const isPhone = () => innerWidth < 600;
 const rowHeight = () => isPhone() ? 3 * ROW_HEIGHT : ROW_HEIGHT;
@@ -131,6 +132,7 @@ function show(number) {
   followExplanation();
   followOperations();
   followPlan();
+  followGraph();
 }
 
 function followChapters() {
@@ -321,6 +323,47 @@ function followPlan() {
     if (isCurrent) list.scrollTop = item.offsetTop - list.clientHeight / 2;
     item.setAttribute("aria-current", isCurrent);
   }
+}
+
+/* ---- graph ---- */
+
+const STEADY_TENTHS = 10; /* a steady load commits entries in at least this many tenths of a second */
+const WINDOW = { commits: 10, seconds: 0.25 }; /* the minimum over which a rate is averaged */
+
+/* Return the commits per second just before each frame, or [] without a steady load. The highest commit index so far
+ * counts, because peers forget theirs when they restart. Only runs with long logs have `commits` in their states. */
+function commitRates() {
+  let highest = 0, from = 0;
+  const commits = frames.map(({ state }) => highest = Math.max(highest, state.match(/"commits":(\d+)/)?.[1] ?? 0));
+  const times = frames.filter((_, i) => commits[i] > commits[i - 1]).map(frame => frame.time);
+  if (new Set(times.map(time => Math.floor(10 * time))).size < STEADY_TENTHS) return [];
+  const span = Math.max(WINDOW.seconds, WINDOW.commits * (times.at(-1) - times[0]) / (highest - commits[0]));
+  return frames.map(({ time }, i) => {
+    while (from < i && time - frames[from + 1].time >= span) from++;
+    const passed = time - frames[from].time;
+    return passed >= span ? (commits[i] - commits[from]) / passed : undefined;
+  });
+}
+
+/* Like the slider, the graph has one unit for each frame. A vertical line continues each fault's mark. */
+function addGraph() {
+  rates = marks("p").length > 0 ? [] : commitRates();
+  const first = rates.findIndex(rate => rate !== undefined), last = frames.length - 1;
+  if (first < 0) return;
+  const peak = Math.max(1, ...rates.slice(first)), unit = 10 ** Math.floor(Math.log10(peak)), top = Math.ceil(peak / unit) * unit;
+  const line = rates.slice(first).map((rate, i) => `${first + i} ${1 - rate / top}`).join("L");
+  byId("graph").hidden = false;
+  byId("graph").append(make("p", {}, make("span", {}, `${top} commits/s`), make("span", { id: "rate" })),
+    make("svg", { viewBox: `0 0 ${last} 1`, preserveAspectRatio: "none" },
+      make("path", { class: "area", d: `M${first} 1L${line}V1z` }),
+      make("path", { class: "faults", d: marks("f").map(i => `M${i} 0V1`).join("") }),
+      make("path", { class: "rates", d: `M${line}` }), make("path", { id: "cursor" })), make("small", {}, 0));
+}
+
+function followGraph() {
+  if (byId("graph").hidden) return;
+  byId("cursor").setAttribute("d", `M${current} 0V1`);
+  byId("rate").textContent = rates[current] === undefined ? "" : `now ${Math.round(rates[current])}/s`;
 }
 
 /* ---- diagram ---- */
@@ -670,6 +713,7 @@ unpack(byId("frames").textContent).then(text => {
   addPlan();
   addExplanation();
   addOperations();
+  addGraph();
   listen();
   show(firstFrame(location.hash));
   showView(button("clients").hidden ? "picture" : "clients");

@@ -256,6 +256,8 @@ void web_state_write(FILE *file, const struct model *model, const struct view *v
         json_object_set_new(state, "label", json_string(strip_shown(&view->strip)->page.label));
     if (strip_is_active(view) && view->strip.lesson.hides_logs)
         json_object_set_new(state, "hidesLogs", json_true());
+    if (!strip_is_active(view) && !film_has_few_entries(model->recording))
+        json_object_set_new(state, "commits", json_integer((json_int_t)cluster->commit_index));
     if (strip_watched_peer(view) != 0)
         json_object_set_new(state, "repair", repair_json(cluster, strip_watched_peer(view), first));
     if (cluster->bug[0] != '\0') json_object_set_new(state, "bug", json_string(cluster->bug));
