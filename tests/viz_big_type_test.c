@@ -113,6 +113,13 @@ static void short_figure_shows_roles_votes_and_overwritten_entries(void **state)
     model->cluster.peer[1].page.term_runs[0].term = 2;
     model->cluster.peer[1].page.commit_index = 2;
     assert_true(page_shows(model, PANE_LOG, " is lost."));
+    assert_true(page_shows(model, PANE_LOG, " was old! "));
+    /* the loss is still harmful after all peers have forgotten the commit */
+    model->cluster.peer[1].page.commit_index = 0;
+    assert_false(page_shows(model, PANE_LOG, " was old! "));
+    struct trace_event commit = { .kind = TRACE_COMMITTED, .self = 1, .index = 2, .index_term = 2 };
+    model_event(model, &commit, &model->cluster, 0);
+    assert_true(page_shows(model, PANE_LOG, " was old! "));
     /* a deleted entry beyond the end of all logs also gets a label */
     deletion.first_index = deletion.last_index = 3;
     model_event(model, &deletion, &model->cluster, 0);

@@ -127,6 +127,7 @@ static void answer_has_its_context_and_the_deleted_entries(void **state)
                     "byId('question').innerText + ' ' + "
                     "document.querySelector('.deleted').textContent",
                     "What happens to peer 1's two entries? deleted[t1]x=2[t1]x=3");
+    assert_page_has("6.html#4", "document.querySelector('.harmful')", "null");
     assert_page_has("6.html#4", "byId('number').textContent", "page 4 of 5");
     assert_page_has("6.html#4",
                     "['#0', '#99', '#top', '#frame=99999', '#lesson=3'].every("
@@ -478,6 +479,7 @@ static void figure_8_is_easy_to_read(void **state)
     assert_int_equal(RUN("learn", "8", "--headless", "--html", sandbox_path("8.html")).code, 0);
     assert_page_has("8.html#5", "document.querySelector('#text strong').textContent",
                     "Can peer 5 be elected without this entry?");
+    assert_page_has("8.html#7", "document.querySelector('.harmful').textContent", "was pear!");
     assert_page_has("8.html#16", "byId('text').innerHTML.includes('\"unbroken\">term-4<')", "true");
     assert_page_has("8.html#7",
                     "[...document.querySelector('.entry:has(.was)').children].slice(2)"

@@ -167,9 +167,9 @@ function logSizes({ peers, repair, onlyLogs, isTall, isLesson }, count, isNarrow
 const spellCommand = command => command.replaceAll('"', "").replace(/^put (\S+) /, "$1=");
 
 /* Name the command that an entry has overwritten, in a label on the lower edge of its cell. */
-function drawOverwritten(size, was) {
-  const text = `was ${spellCommand(was)}`, scale = Math.min(0.8, (size.column - 2) / (14 + 8 * text.length));
-  return make("g", { transform: `translate(0 ${Math.max(17, size.row / 2 - 7)}) scale(${scale})` }, pill(0, 0, "was", text));
+function drawOverwritten(size, [command, wasCommitted]) {
+  const text = `was ${spellCommand(command)}${wasCommitted ? "!" : ""}`, scale = Math.min(0.8, (size.column - 2) / (14 + 8 * text.length));
+  return make("g", { transform: `translate(0 ${Math.max(17, size.row / 2 - 7)}) scale(${scale})` }, pill(0, 0, wasCommitted ? "was harmful" : "was", text));
 }
 
 /* Shorten "color=red" to "red" if necessary, as the dashboard does. */
@@ -200,7 +200,8 @@ function drawEntry(x, size, term, isCommitted, was, command) {
 
 /* Draw the entries that a peer has deleted below its log. */
 const drawDeleted = (deleted, xOf, size) => at(0, size.row - 4, "deleted", label(xOf(deleted[0][0] - 0.5) - 4, 0, "note end", "deleted"),
-  ...deleted.map(([x, term, command]) => drawEntry(xOf(x) - 1, size, term, false, null, command)));
+  ...deleted.map(([x, term, command, wasCommitted]) =>
+    at(0, 0, wasCommitted ? "harmful" : "", drawEntry(xOf(x) - 1, size, term, wasCommitted, null, command))));
 
 /* Return the peers below whose rows a partition runs: all links across that line are cut. */
 const wallsOf = peers => [...peers.keys()].filter(id => id > 0 &&
@@ -257,7 +258,7 @@ function drawLogs(state, minimum, isNarrow) {
   const outlines = peers.flatMap((peer, i) => named?.peers.includes(i + 1) && peer.log[named.index - first] ?
     at(xOf(named.index - first), yOf(i + 1), "named", box(size.column, size.row - 1, 8)) : []);
   const candidate = repair && state.onlyLogs ? peers.find(peer => peer.role === "candidate") : undefined, right = xOf(count - 0.5) + 2;
-  return drawing(isSafe ? "logs harmless" : "logs", "Logs", right + (candidate ? 44 : 0), yOf(peers.length + 0.5),
+  return drawing("logs", "Logs", right + (candidate ? 44 : 0), yOf(peers.length + 0.5),
     label(size.name < 100 ? size.name / 2 - 4 : 13, 29, size.name < 100 ? "note" : "note start", "peer"),
     label(xOf(-0.5) + 3, 10, "note start", "index"), ...drawIndexes(first, columns, xOf, size),
     ...peers.map((peer, i) => at(1, yOf(i + 1), peer.role === "dead" ? "log down" : "log", drawName(peer, i + 1, size, peers),

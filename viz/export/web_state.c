@@ -47,13 +47,14 @@ static json_t *votes_json(const struct model_peer *candidate, uint32_t peers)
     return json_stringn(votes, peers);
 }
 
-/* Describe the entry that a peer has overwritten at an index. Return null if there is none. */
+/* Return the entry that a peer has overwritten at an index as [name, was committed], or null. */
 static json_t *overwritten_json(const struct model *model, uint32_t id, uint64_t index)
 {
     uint64_t term = entries_overwritten_term(model, id, index);
     if (term == 0) return json_null();
     json_t *command = json_string(entries_text(model->texts, id, index, term));
-    return command != NULL ? command : json_sprintf("term %llu", U(term));
+    return json_pack("[o,b]", command != NULL ? command : json_sprintf("term %llu", U(term)),
+                     entries_was_committed(model, index, term));
 }
 
 /* Add the details of a figure about logs: the peer's vote, whether it is cut off, and the entries
@@ -77,7 +78,8 @@ static bool shows_only_logs(const struct model *model, const struct view *view)
     return view->pane == PANE_LOG;
 }
 
-/* Add the entries that a peer has recently deleted, each as [column, term, command]. */
+/* Add the entries that a peer has recently deleted, each as
+ * [column, term, command, was committed]. */
 static void add_deleted(json_t *json, const struct model *model, uint32_t id, uint64_t first)
 {
     struct entry_copies found[ENTRIES_AT_MAX];
@@ -85,8 +87,10 @@ static void add_deleted(json_t *json, const struct model *model, uint32_t id, ui
     for (int column = 0; column < ENTRIES_MAX; column++)
         for (uint32_t i = entries_at(model, first + (uint64_t)column, found); i-- > 0;) {
             if (!peer_in(found[i].deleted, id)) continue;
-            json_array_append_new(deleted, json_pack("[i,I,o?]", column, (json_int_t)found[i].term,
-                                                     json_string(found[i].text)));
+            bool was_committed = entries_was_committed(model, found[i].index, found[i].term);
+            json_array_append_new(deleted,
+                                  json_pack("[i,I,o?,b]", column, (json_int_t)found[i].term,
+                                            json_string(found[i].text), was_committed));
             break;
         }
     if (json_array_size(deleted) > 0) json_object_set(json, "deleted", deleted);

@@ -236,6 +236,21 @@ uint64_t entries_overwritten_term(const struct model *model, uint32_t peer, uint
     return entries_deleted_term(model, peer, index);
 }
 
+bool entries_was_committed(const struct model *model, uint64_t index, uint64_t term)
+{
+    for (uint32_t id = 1; id <= model->cluster.peers; id++)
+        if (index <= model->cluster.peer[id].page.commit_index &&
+            state_term_at(&model->cluster, id, index) == term)
+            return true;
+    /* every peer may have replaced the entry, or forgotten its commit index in a restart */
+    for (uint32_t line = 0; line < model->feed.count; line++) {
+        const struct trace_event *event = &model->feed.lines[line].event;
+        if (event->kind == TRACE_COMMITTED && event->index_term == term && event->index >= index)
+            return true;
+    }
+    return false;
+}
+
 bool entries_has_noop(const struct model *model, uint64_t index)
 {
     for (uint32_t id = 1; id <= model->cluster.peers; id++) {

@@ -87,5 +87,8 @@ uint32_t entries_at(const struct model *model, uint64_t index,
 uint64_t entries_deleted_term(const struct model *model, uint32_t peer, uint64_t index);
 /* Return the term of the entry that `peer` has recently overwritten at an index, or 0. */
 uint64_t entries_overwritten_term(const struct model *model, uint32_t peer, uint64_t index);
+/* Return true if the entry with this index and term is known to have been committed, even if peers
+ * have deleted it since. Losing such an entry violates safety [R §5.4]. */
+bool entries_was_committed(const struct model *model, uint64_t index, uint64_t term);
 
 #endif

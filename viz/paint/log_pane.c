@@ -54,7 +54,7 @@ static enum ink ink_of_cell(enum content content, const struct model *model, uin
 {
     if (content == COMMITTED) return ink_of_committed(model, term);
     if (content <= VOLATILE) return ink_of_pending(model, term);
-    if (content == DOOMED) return INK_BADGE_DEAD;
+    if (content == DOOMED) return ink_of_doomed(model);
     return content < MATCH ? INK_BADGE : INK_LEADER;
 }
 

@@ -112,7 +112,7 @@ static void paint_commands(const struct area *area, int y, bool is_close, const 
         if (grid_is_collapsed(grid, index) ||
             (doomed == 0 && state_entry(&model->cluster, id, index, &term) != ENTRY_PRESENT))
             continue;
-        enum ink ink = doomed != 0 ? INK_BADGE_DEAD
+        enum ink ink = doomed != 0 ? ink_of_doomed(model)
                        : index <= model->cluster.peer[id].page.commit_index
                            ? ink_of_committed(model, term)
                            : ink_of_pending(model, term);
@@ -127,8 +127,7 @@ static void paint_commands(const struct area *area, int y, bool is_close, const 
         if (slot->first != index) put_glyph(&row, 0, row.columns / 2, ink, GLYPH_OLDER);
         else wide_cell_put_command(&row, ink, command);
         if (is_close)
-            put_colors(area, y, slot->x, row.columns,
-                       doomed != 0 ? INK_BAD : ink_of_term(model, term));
+            put_colors(area, y, slot->x, row.columns, doomed != 0 ? ink : ink_of_term(model, term));
     }
 }
 
@@ -143,11 +142,12 @@ static bool paint_lost_entry(const struct area *area, int y, const struct grid *
         if (slot->first != index || slot->last != index) continue;
         char text[32];
         struct out out = { .text = text, .size = sizeof(text) };
-        wide_cell_name_overwritten(&out, model, id, index, (int)strlen(" was x=right "));
+        enum ink ink =
+            wide_cell_name_overwritten(&out, model, id, index, (int)strlen(" was x=right "));
         /* a wider label would seem to include the next entry */
         int width = MAX_OF((int)out.length, slot->width - grid->gap);
         struct area label = area_part(area, y, MIN_OF(slot->x, area->columns - width), 1, width);
-        wide_cell_fill(&label, INK_BADGE_DEAD, text);
+        wide_cell_fill(&label, ink, text);
         return true;
     }
     return false;

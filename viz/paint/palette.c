@@ -129,6 +129,11 @@ enum ink ink_of_pending(const struct model *model, uint64_t term)
     return (enum ink)(INK_PENDING_0 + led_terms_color(&model->cluster.led_terms, term));
 }
 
+enum ink ink_of_doomed(const struct model *model)
+{
+    return model->cluster.page.violations > 0 ? INK_BADGE_DEAD : INK_BADGE_DELETED;
+}
+
 enum ink ink_of_edge(enum ink filled)
 {
     CHECK(filled < INK_EDGE);

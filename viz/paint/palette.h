@@ -49,6 +49,7 @@
       A_REVERSE | A_UNDERLINE)                                                                     \
     X(BADGE_PAUSED, 231, 97, 16, 183, 0, COLOR_WHITE, COLOR_MAGENTA, 0, A_REVERSE | A_DIM)         \
     X(BADGE_DEAD, 231, 124, 231, 160, 0, COLOR_WHITE, COLOR_RED, 0, A_DIM)                         \
+    X(BADGE_DELETED, 16, 223, 16, 223, 0, COLOR_BLACK, COLOR_YELLOW, 0, A_DIM)                     \
     X(DEAD, 203, -1, 160, -1, 0, COLOR_RED, -1, 0, A_DIM)                                          \
     X(PAUSED, 141, -1, 91, -1, 0, COLOR_MAGENTA, -1, 0, A_UNDERLINE)                               \
     X(TIMER, 250, -1, 241, -1, 0, -1, -1, 0, 0)                                                    \
@@ -199,6 +200,8 @@ enum ink ink_of_committed(const struct model *model, uint64_t term);
 enum ink ink_of_figure_entry(uint64_t term);
 /* Return the colors of an uncommitted entry: its term's color on a neutral fill. */
 enum ink ink_of_pending(const struct model *model, uint64_t term);
+/* Return the colors of an entry that an explanation deletes: red only if safety is violated. */
+enum ink ink_of_doomed(const struct model *model);
 /* Return the ink whose foreground is the background of `filled`. Half blocks in this ink extend a
  * filled area. Requires 256 colors. */
 enum ink ink_of_edge(enum ink filled);

@@ -161,15 +161,20 @@ static bool paint_block_entry(const struct area *cell, uint64_t term, const char
     return true;
 }
 
-void wide_cell_name_overwritten(struct out *out, const struct model *model, uint32_t id,
-                                uint64_t index, int columns)
+enum ink wide_cell_name_overwritten(struct out *out, const struct model *model, uint32_t id,
+                                    uint64_t index, int columns)
 {
     char spelled[COMMAND_SIZE];
     uint64_t term = entries_deleted_term(model, id, index);
     const char *command = spell_command(entries_text(model->texts, id, index, term), spelled);
-    command = fit_command(command, columns - (int)strlen("was "));
+    bool was_committed = entries_was_committed(model, index, term);
+    size_t start = out->length;
+    command = fit_command(command, columns - (int)strlen("was ") - was_committed);
     if (command == NULL) out_add(out, "was term %" PRIu64, term);
     else out_add(out, "was %s", command);
+    bool has_room = (int)(out->length - start + strlen(" (committed)")) <= columns;
+    if (was_committed) out_add(out, "%s", has_room ? " (committed)" : "!");
+    return was_committed ? INK_BADGE_DEAD : INK_BADGE_DELETED;
 }
 
 void wide_cell_put_overwritten(const struct area *row, const struct model *model, uint32_t id,
@@ -179,8 +184,8 @@ void wide_cell_put_overwritten(const struct area *row, const struct model *model
     struct out out = { .text = text, .size = sizeof(text) };
     if (entries_deleted_term(model, id, index) == 0) return;
     out_add(&out, "%s", prefix);
-    wide_cell_name_overwritten(&out, model, id, index, row->columns - (int)out.length);
-    wide_cell_fill(row, INK_BADGE_DEAD, text);
+    int columns = row->columns - (int)out.length;
+    wide_cell_fill(row, wide_cell_name_overwritten(&out, model, id, index, columns), text);
 }
 
 /* Draw an entry in the color of its term. As in all other views, a committed entry is filled, and
@@ -229,7 +234,7 @@ static void paint_labeled_entry(const struct area *cell, const struct model *mod
     char text[160], shown[COMMAND_SIZE] = "";
     struct out out = { .text = text, .size = sizeof(text) };
     bool is_committed = index <= model->cluster.peer[id].page.commit_index;
-    enum ink ink = is_doomed      ? INK_BADGE_DEAD
+    enum ink ink = is_doomed      ? ink_of_doomed(model)
                    : is_committed ? ink_of_committed(model, term)
                                   : ink_of_pending(model, term);
     const char *command = entries_text(model->texts, id, index, term);

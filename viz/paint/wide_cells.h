@@ -29,14 +29,15 @@ void wide_cell_fill(const struct area *cell, enum ink ink, const char *text);
 /* Center a short form of a command in a row: "put a 1" becomes "a=1", "put color red" becomes
  * "red", and a text that is still too long ends with an ellipsis. The command may be NULL. */
 void wide_cell_put_command(const struct area *row, enum ink ink, const char *command);
-/* If a peer has recently deleted an entry at an index, fill a row with a red label such as
+/* If a peer has recently deleted an entry at an index, fill a row with a label such as
  * "was color=red". The label starts with `prefix`. */
 void wide_cell_put_overwritten(const struct area *row, const struct model *model, uint32_t id,
                                uint64_t index, const char *prefix);
 /* Write "was x=1" for an entry that a peer has deleted. Name its term instead if the command does
- * not fit in `columns`. */
-void wide_cell_name_overwritten(struct out *out, const struct model *model, uint32_t id,
-                                uint64_t index, int columns);
+ * not fit in `columns`. If the entry was committed, add " (committed)", or else at least "!".
+ * Return the label's ink. */
+enum ink wide_cell_name_overwritten(struct out *out, const struct model *model, uint32_t id,
+                                    uint64_t index, int columns);
 /* Return true if a cell is tall enough for block digits, and big type is on. */
 bool wide_cell_has_block_digits(const struct area *cell);
 /* Return a note that defines a visible noop, or says that a recording has none. Otherwise, "". */

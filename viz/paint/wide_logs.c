@@ -166,9 +166,7 @@ static void paint_outcome(const struct area *area, const struct model *model)
     uint32_t count = entries_at(model, model->cluster.log_end, found);
     if (count == 0 || found[count - 1].deleted == 0 || found[count - 1].text == NULL) return;
     const struct entry_copies *old = &found[count - 1];
-    bool was_committed = false;
-    for (uint32_t i = 0; i < count; i++)
-        was_committed = was_committed || (found[i].term == old->term && found[i].committed != 0);
+    bool was_committed = entries_was_committed(model, old->index, old->term);
     /* after a violation, restarted peers may have forgotten that the entry was committed */
     if (!was_committed && model->cluster.page.violations > 0) return;
     char text[256];
