@@ -159,7 +159,7 @@ static void labels_cover_no_card_and_the_stale_read_is_visible(void **state)
     free(covered);
     assert_page_has("10.html#page=4",
                     "[...document.querySelectorAll('.log')].slice(0, 2).map(l => l.textContent)",
-                    "1t1noopt1x=1[t1]late[t1]get x,2t1noopt1x=1t2noopt2x=2");
+                    "1t1noopt1x=1[t1]x=3[t1]get x,2t1noopt1x=1t2noopt2x=2");
 }
 
 /* On page 3 of lesson 9, the votes for peer 5 are lost, so only the voters can show them. */

@@ -176,8 +176,8 @@ static void add_percent_signs(char *line, size_t size, uint32_t peers)
     }
 }
 
-/* A fault names its links or peers last, after "on". If `line` is like "drop 4 40%" or "drop 40% 4",
- * write the correct line to `fixed` and return true. */
+/* A fault names its links or peers last, after "on". If `line` is like "drop 4 40%" or
+ * "drop 40% 4", write the correct line to `fixed` and return true. */
 static bool reorder_fault(const char *line, uint32_t peers, char fixed[LINE_MAX_BYTES])
 {
     const char *first = strchr(line, ' '), *last = strrchr(line, ' ');

@@ -136,8 +136,8 @@ bool highlight_has_peer(const struct view *view, uint32_t id);
 uint64_t highlight_index(const struct view *view);
 /* If the cause of the failure is a vote that peer `id` has counted, return the voter, or else 0. */
 uint32_t highlight_invalid_voter(const struct view *view, const struct model *model, uint32_t id);
-/* Return true if the screen shows the moment at which peer `id` restarts without data that it should
- * have stored, and that is the cause of the explained failure. */
+/* Return true if the screen shows the moment at which peer `id` restarts without data that it
+ * should have stored, and that is the cause of the explained failure. */
 bool highlight_is_bad_restart(const struct view *view, const struct model *model, uint32_t id);
 /* Return true if the current step is about the entry at `index`, and not about an election win. */
 bool highlight_is_about_copies(const struct view *view, uint64_t index);
