@@ -118,6 +118,9 @@ static bool try_continue(struct running_lesson *lesson)
     clock_stop_at(lesson_clock(lesson), real_now_ns(), 1);
     if (cluster_clock_rate(lesson->supervisor.cluster) == 0)
         cluster_set_clock_rate(lesson->supervisor.cluster, lesson->page.rate_ppm);
+    /* The new rate wakes the peers. If the next step paused one in the middle of its turn, it would
+     * later finish that turn with an old time. */
+    live_backend_await_peers(&lesson->live);
     mark_running(lesson);
     return true;
 }
