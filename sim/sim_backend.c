@@ -320,6 +320,7 @@ static void observe(void *state, struct expect_view *view)
         const struct raft *raft = &peer->raft;
         struct entry_id last = log_last(&raft->log);
         view->live |= peer_bit(id);
+        if (peer->disk_errno != 0) view->failed_disks |= peer_bit(id);
         if (raft->current_term > 0) view->is_unreported = false;
         view->peer[id] = (struct expect_peer){ .role = raft->role,
                                                .leader = raft->leader,

@@ -88,6 +88,12 @@ static void longest_time_without_a_leader_is_measured(void **state)
                                   "wait leader\nkill 1 2\nwait 1s\nrestart all\nwait leader\n"),
                     2900, 4000);
     /* there is no leader from the kill to the end of the run */
+    /* a leader that cannot write does no work, and neither does one whose followers cannot */
+    assert_in_range(leaderless_ms("cluster 3\nwait leader\nfail-disk eio\npropose a\nwait 2s\n"),
+                    1950, 2010);
+    assert_in_range(
+        leaderless_ms("cluster 3\nwait leader\nfail-disk eio on followers\npropose a\nwait 2s\n"),
+        1950, 2010);
     assert_in_range(leaderless_ms("cluster 3\nwait leader\nkill all\nwait 5s\n"), 5000, 5010);
     /* if there was never a leader, the whole run counts */
     assert_in_range(leaderless_ms("cluster 3 preset hand\nwait 4s\n"), 3990, 4000);

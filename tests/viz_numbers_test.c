@@ -308,6 +308,7 @@ static void change_links(uint64_t ms, const char *command)
 {
     struct trace_event event = { .time_ns = ms * NS_PER_MS, .kind = TRACE_LINKS_CHANGED };
     trace_event_set_command(&event, command);
+    numbers.has_new_rule = true;
     numbers_event(&numbers, &event, &cluster);
 }
 
@@ -359,6 +360,10 @@ static void outage_is_compared_with_the_time_after_the_last_backlog(void **state
     run_load(600, 4000, 20, 10);
     change_links(4000, "cut 1 > 2");
     run_load(5800, 12000, 20, 10);
+    assert_effect("since cut 1 > 2:", "commits stopped for 1.8 s", true);
+    struct trace_event needless = { .time_ns = 12 * NS_PER_S, .kind = TRACE_LINKS_CHANGED };
+    trace_event_set_command(&needless, "heal");
+    numbers_event(&numbers, &needless, &cluster);
     assert_effect("since cut 1 > 2:", "commits stopped for 1.8 s", true);
 }
 

@@ -40,6 +40,7 @@ struct expect_view {
     /* peers that are alive and not paused, but have not published their state yet */
     peer_set starting;
     peer_set kill_pending; /* peers that are alive, and will kill themselves at a kill point */
+    peer_set failed_disks; /* live peers that wait because they cannot write to their disks */
     bool is_unreported; /* true if the peers are a user's nodes, and none has reported its state */
     /* For each peer, the live peers that it can reach, including itself. Two peers cannot reach
      * each other if their link is cut in either direction. */

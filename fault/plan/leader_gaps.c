@@ -20,7 +20,11 @@ void leader_gaps_advance(struct leader_gaps *gaps, uint64_t now_ns)
 void leader_gaps_update(struct leader_gaps *gaps, uint64_t now_ns, const struct expect_view *view)
 {
     static const struct step leader = { .kind = STEP_WAIT, .expect = EXPECT_LEADER };
-    bool has_leader = expect_holds(view, &leader, &view->counts, NULL, 0);
+    struct expect_view working = *view;
+    working.live &= ~view->failed_disks;
+    for (uint32_t id = 1; id <= view->peers; id++)
+        working.reaches[id] &= peer_in(working.live, id) ? working.live : 0;
+    bool has_leader = expect_holds(&working, &leader, &view->counts, NULL, 0);
     gaps->has_leader = gaps->has_leader && has_leader && view->counts.term == gaps->term;
     leader_gaps_advance(gaps, now_ns);
     gaps->has_leader = has_leader;

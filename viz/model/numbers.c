@@ -110,7 +110,8 @@ static bool concerns_leader(const struct trace_event *event)
 {
     enum topic topic = trace_topic(event->kind);
     return topic == TOPIC_LEAD || topic == TOPIC_TERM || topic == TOPIC_VOTE ||
-           topic == TOPIC_FAULT || event->kind == TRACE_RULE;
+           topic == TOPIC_FAULT || event->kind == TRACE_RULE || event->kind == TRACE_DISK_FAILED ||
+           event->kind == TRACE_DISK_RESUMED;
 }
 
 static void update_leader(struct numbers *numbers, const struct cluster_state *state)
@@ -120,6 +121,7 @@ static void update_leader(struct numbers *numbers, const struct cluster_state *s
         const struct model_peer *peer = &state->peer[id];
         if (!peer->published || !peer->process.alive || peer->process.paused) continue;
         view.live |= peer_bit(id);
+        if (peer->page.disk_errno != 0) view.failed_disks |= peer_bit(id);
         view.peer[id].role = (enum role)peer->page.role;
         view.peer[id].leader = (uint32_t)peer->page.leader;
         view.peer[id].term = peer->page.term;
@@ -448,6 +450,7 @@ void numbers_event(struct numbers *numbers, const struct trace_event *event,
     case TRACE_BECAME_CANDIDATE: start_election(numbers, event); break;
     case TRACE_RULE: /* old samples would hide the effect of the new rule */
         numbers->delayed.count = 0;
+        numbers->has_new_rule = true;
         if (event->to > PEER_MAX) break;
         if (link_rule_max_delay_ns(&after->link[event->other][event->to].rule) > 0)
             numbers->delivery.count = 0;
@@ -460,7 +463,10 @@ void numbers_event(struct numbers *numbers, const struct trace_event *event,
         restart_disks(numbers, event);
         add_fault_command(numbers, event);
         break;
-    case TRACE_LINKS_CHANGED: add_fault_command(numbers, event); break;
+    case TRACE_LINKS_CHANGED: /* a heal that changes no link must not hide the effect of a disk */
+        if (numbers->has_new_rule || !ends_faults(event)) add_fault_command(numbers, event);
+        numbers->has_new_rule = false;
+        break;
     case TRACE_APPEND_REJECTED_TERM:
     case TRACE_APPEND_REJECTED_SHORT:
     case TRACE_APPEND_REJECTED_PREV: numbers->change.rejections++; break;

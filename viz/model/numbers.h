@@ -90,6 +90,7 @@ struct numbers {
         uint64_t start_ns,
             longest_gap_ns; /* the first command, and the longest gap between commits since then */
     } change;
+    bool has_new_rule; /* a link has changed, and the command that changed it is the next event */
     uint64_t committed, committed_ns; /* the highest committed index, and when it was reached */
     /* Histogram of message latencies for each link, since its faults last changed. The upper bound
      * is 64 us for the first bucket and doubles with each bucket after that. */
