@@ -411,15 +411,15 @@ static void handout_prints_answers_on_later_sheets_and_in_a_key(void **state)
     } rows[] = {
         { 5, "Can peer 5 be elected without this entry?", "yes, it can." },
         { 7, "Which step was the mistake?", "Peer 1 committed an entry of an earlier term" },
-        { 12, "Can peer 1 win with its old log?", "no, it cannot." },
+        { 13, "Can it win there with its old log?", "no, it cannot." },
     };
     if (browser == NULL) skip();
     assert_int_equal(RUN("learn", "8", "--headless", "--html", sandbox_path("8.html")).code, 0);
-    assert_page_has("8.html", "marks('p').length", "16");
+    assert_page_has("8.html", "marks('p').length", "17");
     if (!browser_save_printed_text(browser, sandbox_path("8.txt"))) skip();
     char *printed = file_read_text(sandbox_path("8.txt")), text[256];
     size_t key = sheet_of(printed, "Answer key");
-    assert_int_equal(key, sheet_of(printed, "Page 16 of") + 1);
+    assert_int_equal(key, sheet_of(printed, "Page 17 of") + 1);
     assert_int_equal(count_matches(printed, "Answer: "), COUNT(rows));
     for (size_t i = 0; i < COUNT(rows); i++) {
         snprintf(text, sizeof(text), "Page %d of", rows[i].page + 1);
