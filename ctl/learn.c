@@ -238,7 +238,7 @@ int learn_main(int argc, char **argv)
         "you read. Enter or Right continues, and speeds up a running lesson. Left returns to the "
         "previous page and shows the cluster as it was then. PageDown and PageUp also turn pages, "
         "so a presentation clicker works. The comma and period keys step through single events. "
-        "If a page asks for a prediction, the arrow keys choose "
+        "If a page asks for a prediction, Up and Down choose "
         "an answer, and Enter or PageDown reveals the right one. "
         "The a key switches between an exercise and its answer. "
         ":lesson N jumps to lesson N, and :page N to page N. "

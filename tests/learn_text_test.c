@@ -160,7 +160,7 @@ static void one_press_continues_with_or_without_a_prediction(void **state)
         struct model *model = scene_steady();
         struct view *view = new_view(model, false);
         add_page(view, model, "How many? | one | *two");
-        assert_true(shows(model, view, "Arrow keys choose:"));
+        assert_true(shows(model, view, "Up/Down to choose:"));
         assert_true(shows(model, view, "Enter shows answer"));
         for (const char *key = rows[i]; *key != '\0'; key++)
             keys_handle(view, model, false, (wint_t)*key);
@@ -219,7 +219,7 @@ static void prediction_does_not_offer_the_arrows_in_another_pane(void **state)
     struct model *model = scene_steady();
     struct view *view = new_view(model, false);
     add_page(view, model, "How many? | one | *two");
-    assert_true(shows(model, view, "Arrow keys choose:"));
+    assert_true(shows(model, view, "Up/Down to choose:"));
     keys_handle(view, model, true, KEY_F(7));
     assert_true(shows(model, view, " a to choose:"));
     free(view);
@@ -428,7 +428,7 @@ static void title_says_that_the_lesson_is_running(void **state)
     free(model);
 }
 
-static void left_and_right_choose_until_the_answer_is_revealed(void **state)
+static void right_reveals_the_answer_only_after_a_choice(void **state)
 {
     UNUSED(state);
     struct model *model = scene_steady();
@@ -438,15 +438,18 @@ static void left_and_right_choose_until_the_answer_is_revealed(void **state)
     static const struct {
         wint_t key;
         const char *text;
-    } steps[] = { { KEY_LEFT, "● one" },      { KEY_RIGHT, "● two" }, { KEY_RIGHT, "● one" },
-                  { KEY_RIGHT, "PgUp back" }, { KEY_PPAGE, "Look." }, { KEY_RIGHT, "● two" },
-                  { KEY_LEFT, "● one" },      { KEY_LEFT, "● two" },  { KEY_LEFT, "←→ choose" } };
+    } steps[] = { { KEY_RIGHT, "Choose with Up and Down first" },
+                  { KEY_LEFT, "Look." },
+                  { KEY_RIGHT, "How many?" },
+                  { KEY_DOWN, "● one" },
+                  { KEY_UP, "● two" },
+                  { KEY_DOWN, "● one" } };
     for (size_t i = 0; i < COUNT(steps); i++) {
         keys_handle(view, model, true, steps[i].key);
         assert_string_equal(view->outgoing, "");
         assert_true(shows(model, view, steps[i].text));
     }
-    keys_handle(view, model, true, KEY_NPAGE);
+    keys_handle(view, model, true, KEY_RIGHT);
     assert_string_equal(view->outgoing, "next");
     free(view);
     free(model);
@@ -540,7 +543,7 @@ int main(void)
         cmocka_unit_test(answer_keeps_the_headline_unless_a_message_needs_the_row),
         cmocka_unit_test(legend_omits_heartbeats_if_the_preset_has_none),
         cmocka_unit_test(title_says_that_the_lesson_is_running),
-        cmocka_unit_test(left_and_right_choose_until_the_answer_is_revealed),
+        cmocka_unit_test(right_reveals_the_answer_only_after_a_choice),
         cmocka_unit_test(earlier_page_keeps_the_keys_of_the_lesson),
         cmocka_unit_test(key_toggles_between_an_exercise_and_its_answer),
         cmocka_unit_test(match_index_label_does_not_look_like_no_match),

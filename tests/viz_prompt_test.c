@@ -48,6 +48,7 @@ static const struct prompt_case {
       ":drop 40% on 4\n", CONNECTED },
     { "peers before the amount are moved", ":slow-disk 3 50ms\r", "peers come last",
       ":slow-disk 50ms on 3\n", CONNECTED },
+    { "a write with = needs no other value", "wx=1", "", ":put x=1\n", CONNECTED },
     { "a missing 'on' is added", ":delay 20ms 1 > 2\r", "Enter runs the corrected line",
       ":delay 20ms on 1 > 2\n", CONNECTED },
     { "the cursor follows the rejected word", ":cut 9 > 2\r\b1", "", ":cut 1 > 2\n", CONNECTED },

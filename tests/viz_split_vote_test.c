@@ -1,7 +1,6 @@
 /* tests/viz_split_vote_test.c - V causes a tie between as few candidates as possible. */
 #include <stdlib.h>
 #include <string.h>
-#include <unistd.h>
 
 #include "tests/harness/group.h"
 #include "tests/harness/terminal.h"
@@ -57,14 +56,6 @@ static void plan_is_as_expected(void **state)
     free(cluster);
 }
 
-/* Press `keys`, and wait until the dashboard writes `text`. */
-static void type_and_await(struct terminal *terminal, const char *keys, const char *text)
-{
-    terminal->output[terminal->length = 0] = '\0';
-    assert_int_equal(write(terminal->master, keys, strlen(keys)), (ssize_t)strlen(keys));
-    WAIT_UNTIL((terminal_read(terminal), strstr(terminal->output, text) != NULL));
-}
-
 /* Return true if all peers have committed an entry. Until then, the leader would refuse to vote. */
 static bool is_replicated(struct terminal *terminal, uint32_t peers)
 {
@@ -81,10 +72,10 @@ static void split_twice(const char *peers, const char *sentence)
     static struct terminal terminal;
     terminal = (struct terminal){ .name = "split" };
     terminal_open(&terminal, 80, 24, (const char *[]){ "up", "-N", "split", "-n", peers, NULL });
-    type_and_await(&terminal, "", "noop");
+    terminal_type(&terminal, "", "noop");
     WAIT_UNTIL(is_replicated(&terminal, (uint32_t)(peers[0] - '0')));
     for (int i = 0; i < 2; i++) {
-        type_and_await(&terminal, "V\f", sentence); /* Ctrl-L redraws the whole screen */
+        terminal_type(&terminal, "V\f", sentence); /* Ctrl-L redraws the whole screen */
         /* with held messages, the header would say "step mode" */
         WAIT_UNTIL((terminal_read(&terminal), strstr(terminal.output, "clock stopped") != NULL));
     }

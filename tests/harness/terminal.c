@@ -41,6 +41,13 @@ void terminal_read(struct terminal *terminal)
 
 /* Open a new connection for each request, because each part of a lesson has its own cluster and
  * socket. */
+void terminal_type(struct terminal *terminal, const char *keys, const char *text)
+{
+    terminal->output[terminal->length = 0] = '\0';
+    assert_int_equal(write(terminal->master, keys, strlen(keys)), (ssize_t)strlen(keys));
+    WAIT_UNTIL((terminal_read(terminal), strstr(terminal->output, text) != NULL));
+}
+
 json_t *terminal_ask(struct terminal *terminal, const char *line)
 {
     json_t *answer = NULL;

@@ -121,7 +121,6 @@ static void quit(struct view *view)
     if (view->quit) return;
     view_show_message(view, true,
                       "Stop the cluster? Press q again to quit, or R to save the run first.");
-    view->message_until_ns = TIME_NEVER; /* the question stays until the next key */
     view->asks_to_quit = true;
 }
 
@@ -227,15 +226,17 @@ static bool handle_lesson_key(struct view *view, const struct model *model, bool
     }
     uint32_t choices = strip_choice_count(view);
     uint32_t choice = strip_shown(&view->strip)->choice;
-    bool is_previous = key == KEY_UP || (key == KEY_LEFT && strip_awaits_choice(view));
-    bool is_following = key == KEY_DOWN || (key == KEY_RIGHT && strip_awaits_choice(view));
-    bool is_arrow = is_function_key && (is_previous || is_following) && strip_uses_arrows(view);
+    bool is_arrow =
+        is_function_key && (key == KEY_UP || key == KEY_DOWN) && strip_uses_arrows(view);
     if (choices > 0 && (is_arrow || (!is_function_key && key == 'a'))) {
-        if (is_previous)
-            strip_choose(view, choice > 1                       ? choice - 1
-                               : choice == 0 && key == KEY_LEFT ? 1
-                                                                : choices);
+        if (key == KEY_UP) strip_choose(view, choice > 1 ? choice - 1 : choices);
         else strip_choose(view, choice % choices + 1);
+        return true;
+    }
+    /* the choices are in a row, so a reader may try Right; that must not reveal the answer */
+    if (is_function_key && key == KEY_RIGHT && strip_awaits_choice(view)) {
+        view_show_message(view, true,
+                          "Choose with Up and Down first, or press Enter to see the answer.");
         return true;
     }
     /* an open explanation replaces the lesson, so Left and Right turn its steps instead */

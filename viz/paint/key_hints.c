@@ -374,8 +374,7 @@ void paint_keys(const struct layout *layout, const struct model *model, const st
         if (is_wide) add_right_keys(&bar, false);
         return;
     }
-    if (strip_is_active(view))
-        add_pair(&bar, VIEW_EVENT_BACK, VIEW_EVENT, strip_awaits_choice(view) ? "choose" : "page");
+    if (strip_is_active(view)) add_pair(&bar, VIEW_EVENT_BACK, VIEW_EVENT, "page");
     /* the pane's keys follow the common ones, unless they might not fit there */
     if (!is_wide || !has_peer_keys || view->pane == PANE_PENDING) add_pane_keys(&bar);
     if (!has_peer_keys) add_peer_keys(&bar);

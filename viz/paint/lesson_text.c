@@ -77,7 +77,6 @@ static int put_key(const struct area *area, int x, const wchar_t *name, const ch
  * usual meaning. */
 static const char *choice_keys(const struct view *view)
 {
-    if (strip_awaits_choice(view)) return "Arrow keys choose";
     return strip_uses_arrows(view) ? "Up/Down to choose" : "a to choose";
 }
 
@@ -91,9 +90,7 @@ static bool wants_prediction(const struct view *view)
 /* Draw the lesson's title on the left, and the keys on the right. */
 static void paint_title(const struct area *area, const struct view *view)
 {
-    const wchar_t *back_key = strip_awaits_choice(view) ? L"PgUp"
-                              : area->theme->ascii      ? L"Left"
-                                                        : L"←";
+    const wchar_t *back_key = area->theme->ascii ? L"Left" : L"←";
     const struct lesson_strip *strip = &view->strip;
     const struct lesson_page *page =
         strip_is_active(view) ? &strip_shown(strip)->page : &strip->lesson;

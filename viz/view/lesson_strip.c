@@ -170,7 +170,7 @@ bool strip_uses_arrows(const struct view *view)
 bool strip_awaits_choice(const struct view *view)
 {
     return strip_uses_arrows(view) && view->strip.back == 0 && !view->past &&
-           is_waiting(&view->strip);
+           is_waiting(&view->strip) && strip_shown(&view->strip)->choice == 0;
 }
 
 const struct strip_page *strip_answered(const struct view *view)

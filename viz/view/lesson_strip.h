@@ -33,7 +33,7 @@ uint32_t strip_choice_count(const struct view *view);
 void strip_choose(struct view *view, uint32_t choice);
 /* Return true if Up and Down choose a prediction instead of moving the selection. */
 bool strip_uses_arrows(const struct view *view);
-/* Return true if Left and Right choose a prediction. The next page would reveal the answer. */
+/* Return true if the next page reveals an answer, and the reader has not chosen one yet. */
 bool strip_awaits_choice(const struct view *view);
 /* Return the page whose question the shown page answers, or NULL. */
 const struct strip_page *strip_answered(const struct view *view);

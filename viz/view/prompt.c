@@ -104,7 +104,9 @@ void prompt_missing(const struct prompt *prompt, char *text, size_t size)
     while (at < cursor) { /* skip one argument in the help text for each word before the cursor */
         at += wcsspn(at, L" ");
         if (at >= cursor) break;
-        at += wcscspn(at, L" ");
+        size_t length = wcscspn(at, L" ");
+        if (verb == &verb_rows[VERB_PUT] && wmemchr(at, L'=', length) != NULL) return; /* x=1 */
+        at += length;
         /* PEERS can be any number of words, so the next argument is unknown: show no hint */
         if (strncmp(missing, "PEERS", 5) == 0) return;
         missing += strcspn(missing, " ");

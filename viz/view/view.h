@@ -128,7 +128,7 @@ struct view {
     uint64_t typed_ns;          /* when the last digit of `typed` was entered */
     bool ends_cluster;          /* see viz/viz.h */
     bool shows_welcome;         /* the cluster is new, and the user has not pressed a key yet */
-    bool asks_to_quit;          /* the last key was q, and a second q confirms it */
+    bool asks_to_quit;          /* the last key was q; its question stays until the next key */
     enum harm_state harm;
     uint64_t continues_at; /* HARM_SHOWN: where the first recording of the same run ends, or 0 */
     bool switches;         /* `quit` only leaves this recording, for the other one */
