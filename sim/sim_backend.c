@@ -304,7 +304,7 @@ static void observe(void *state, struct expect_view *view)
     struct sim_backend *backend = state;
     const struct world *world = backend->world;
     view->peers = world->peers;
-    view->dead = view->live = view->starting = view->kill_pending = 0;
+    view->dead = view->live = view->starting = view->kill_pending = view->failed_disks = 0;
     view->is_unreported = world->user_nodes != NULL;
     view->counts = (struct expect_counts){ .rpcs = world->counts[COUNT_RPCS],
                                            .elections = world->counts[COUNT_ELECTIONS],

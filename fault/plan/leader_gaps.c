@@ -17,14 +17,20 @@ void leader_gaps_advance(struct leader_gaps *gaps, uint64_t now_ns)
     gaps->last_ns = now_ns;
 }
 
-void leader_gaps_update(struct leader_gaps *gaps, uint64_t now_ns, const struct expect_view *view)
+static bool has_working_leader(const struct expect_view *view)
 {
     static const struct step leader = { .kind = STEP_WAIT, .expect = EXPECT_LEADER };
+    if (view->failed_disks == 0) return expect_holds(view, &leader, &view->counts, NULL, 0);
     struct expect_view working = *view;
     working.live &= ~view->failed_disks;
     for (uint32_t id = 1; id <= view->peers; id++)
         working.reaches[id] &= peer_in(working.live, id) ? working.live : 0;
-    bool has_leader = expect_holds(&working, &leader, &view->counts, NULL, 0);
+    return expect_holds(&working, &leader, &view->counts, NULL, 0);
+}
+
+void leader_gaps_update(struct leader_gaps *gaps, uint64_t now_ns, const struct expect_view *view)
+{
+    bool has_leader = has_working_leader(view);
     gaps->has_leader = gaps->has_leader && has_leader && view->counts.term == gaps->term;
     leader_gaps_advance(gaps, now_ns);
     gaps->has_leader = has_leader;
