@@ -454,7 +454,7 @@ static void assert_picture_matches_lesson(void)
                  "true");
     assert_value("dispatchEvent(new Event('beforeprint')) && "
                  "byId('handout').querySelectorAll('.picture').length",
-                 "16");
+                 "17");
     free(browser_evaluate(browser, "show(marks('p')[0])"));
 }
 
@@ -468,7 +468,7 @@ static void assert_exercise_asks_first(void)
     browser_press(browser, "Enter");
     assert_value("byId('words').innerText.trim().endsWith('Peer 2 does.')", "true");
     browser_press(browser, "Enter");
-    assert_value("byId('number').textContent", "page 3 of 16");
+    assert_value("byId('number').textContent", "page 3 of 17");
     free(browser_evaluate(browser, "show(marks('p')[0])"));
 }
 
@@ -489,7 +489,7 @@ static void assert_answer_is_revealed(void)
     assert_value("go(firstFrame('#lesson=8&page=2')) ?? byId('answer').hidden", "true");
 }
 
-/* Lesson 8 has three parts with 16 pages in total. */
+/* Lesson 8 has three parts with 17 pages in total. */
 static void recorded_lesson_can_be_read_on_a_phone(void **state)
 {
     char url[512];
@@ -503,7 +503,7 @@ static void recorded_lesson_can_be_read_on_a_phone(void **state)
     browser_visit(
         browser, url,
         "document.title.startsWith('Raft lesson 8') && typeof current == 'number' && current >= 0");
-    assert_value("byId('number').textContent", "page 1 of 16");
+    assert_value("byId('number').textContent", "page 1 of 17");
     assert_value("getComputedStyle(document.querySelector('main')).opacity", "1");
     browser_click(browser, "[data-do=page]");
     assert_value("byId('text').textContent.slice(0, 12)", "Figure 8 (a)");
@@ -511,14 +511,14 @@ static void recorded_lesson_can_be_read_on_a_phone(void **state)
     assert_answer_is_revealed();
     assert_nothing_is_clipped();
     /* the menu lists all pages */
-    assert_value("byId('pages').selectedIndex + ' of ' + byId('pages').length", "1 of 16");
+    assert_value("byId('pages').selectedIndex + ' of ' + byId('pages').length", "1 of 17");
     free(browser_evaluate(
         browser,
         "byId('pages').selectedIndex = 6, byId('pages').dispatchEvent(new Event('change'))"));
-    assert_value("byId('number').textContent", "page 7 of 16");
+    assert_value("byId('number').textContent", "page 7 of 17");
     free(browser_evaluate(browser, "show(marks('p')[1])"));
     browser_click(browser, "[data-do=page-back]");
-    assert_value("byId('number').textContent", "page 1 of 16");
+    assert_value("byId('number').textContent", "page 1 of 17");
     assert_picture_matches_lesson();
     assert_lesson_is_a_slide();
     assert_exercise_asks_first();
@@ -528,16 +528,16 @@ static void recorded_lesson_can_be_read_on_a_phone(void **state)
     /* Enter shows the next page, even after a click on Back */
     browser_click(browser, "[data-do=page-back]");
     browser_press(browser, "Enter");
-    assert_value("byId('number').textContent", "page 2 of 16");
+    assert_value("byId('number').textContent", "page 2 of 17");
     browser_click(browser, "[data-do=picture]");
     browser_press(browser, "ArrowRight");
-    assert_value("byId('number').textContent", "page 3 of 16");
+    assert_value("byId('number').textContent", "page 3 of 17");
     browser_press(browser, "ArrowLeft");
-    assert_value("byId('number').textContent", "page 2 of 16");
+    assert_value("byId('number').textContent", "page 2 of 17");
     browser_click(browser, "[data-do=terminal]");
     /* a page does not show messages that were lost before it */
     browser_click(browser, "#chapters li:nth-child(5) button");
-    assert_value("byId('number').textContent", "page 5 of 16");
+    assert_value("byId('number').textContent", "page 5 of 17");
     assert_value("screenBox.textContent.includes('+1 entry')", "false");
 }
 
