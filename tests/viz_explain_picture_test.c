@@ -124,7 +124,7 @@ static void first_step_explains_the_election_that_prepares_a_tie(void **state)
     replay_close(&replay);
 }
 
-/* A lesson hides the steps of its plan. The reader can act only after its last page. */
+/* A lesson does not trace its steps. Here, the reader acts after its last page. */
 static void forced_timeout_names_the_lesson_or_the_reader(void **state)
 {
     UNUSED(state);

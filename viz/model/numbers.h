@@ -87,8 +87,8 @@ struct numbers {
         /* Counted since the first command: rejected append requests, and elections that started
          * although there was a leader. */
         uint64_t rejections, early_timeouts;
-        uint64_t start_ns,
-            longest_gap_ns; /* the first command, and the longest gap between commits since then */
+        uint64_t start_ns;       /* the time of the first command */
+        uint64_t longest_gap_ns; /* the longest time without a commit since then */
     } change;
     bool has_new_rule; /* a link has changed, and the command that changed it is the next event */
     uint64_t committed, committed_ns; /* the highest committed index, and when it was reached */
