@@ -138,7 +138,6 @@ static err_t load(void *state, const struct command *command, bool *changed)
 {
     struct supervisor *supervisor = state;
     *changed = command->load.ops != 0 || supervisor->cluster->page.load_on != 0;
-    if (*changed) supervisor->cluster->page.load_changed_ns = cluster_now_ns(supervisor->cluster);
     supervisor->cluster->page.load_per_s = command->load.per_second;
     cluster_publish_page(supervisor->cluster);
     /* trace first, because the clients start to call before load_start returns */

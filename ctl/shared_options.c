@@ -101,6 +101,9 @@ struct option_rows export_option_rows(struct export_options *exports)
           "format of --lanes: " CHART_FORMATS
           " (default: depends on FILE's suffix: .svg, .shiviz or .json; otherwise text)",
           .text = &exports->format },
+        { "phases", 0, "FILE",
+          "write the commit rate and latency after each fault to FILE; - is standard output",
+          .output = &exports->phases },
         from_option_row(exports),
         to_option_row(exports),
     } };
@@ -109,7 +112,7 @@ struct option_rows export_option_rows(struct export_options *exports)
 err_t export_options_check(const struct export_options *exports)
 {
     if (export_option_name(exports) == NULL && (exports->from_ns != 0 || exports->to_ns != 0))
-        return err_set(ERR_INPUT, "--from and --to require --lanes, --html or --cast");
+        return err_set(ERR_INPUT, "--from and --to require --lanes, --html, --cast or --phases");
     if (exports->to_ns != 0 && exports->from_ns >= exports->to_ns)
         return err_set(ERR_INPUT, "--to must be later than --from");
     if (exports->lanes != NULL) return chart_check(exports->lanes, exports->format);

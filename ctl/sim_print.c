@@ -57,6 +57,7 @@ void sim_print_files(const struct shared_options *files, const struct artifacts 
     if (files->history_path != NULL) tap_comment(tap, "history: %s", files->history_path);
     if (files->exports.lanes != NULL) tap_comment(tap, "lanes: %s", files->exports.lanes);
     if (files->exports.html != NULL) tap_comment(tap, "web page: %s", files->exports.html);
+    if (files->exports.phases != NULL) tap_comment(tap, "phases: %s", files->exports.phases);
     if (files->exports.cast != NULL) tap_comment(tap, "asciicast: %s", files->exports.cast);
     print_logs(artifacts, tap);
 }

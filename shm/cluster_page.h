@@ -20,11 +20,10 @@ struct cluster_page {
     uint64_t checked;    /* number of trace events that the safety checker has read */
     /* Number of trace events overwritten before the checker could read them. */
     uint64_t missed;
-    uint64_t operations;      /* number of successful operations of all loads */
-    uint64_t load_on;         /* 1 if the load is running, otherwise 0 */
-    uint64_t load_per_s;      /* the load's target rate, or 0 if it runs at full speed */
-    uint64_t load_changed_ns; /* cluster time of the last command that changed the load, or 0 */
-    uint64_t holding;         /* 1 if the user delivers messages manually, otherwise 0 */
+    uint64_t operations; /* number of successful operations of all loads */
+    uint64_t load_on;    /* 1 if the load is running, otherwise 0 */
+    uint64_t load_per_s; /* the load's target rate, or 0 if it runs at full speed */
+    uint64_t holding;    /* 1 if the user delivers messages manually, otherwise 0 */
     struct load_report load;
     /* the first violation: "CQ: peer 1 commits ...", null-terminated */
     char first_violation[VIOLATION_TEXT];

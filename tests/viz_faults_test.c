@@ -68,12 +68,6 @@ static void wait_for_a_leader(struct model *model)
     numbers_add_load(&model->numbers, &model->cluster);
 }
 
-static void mark_pause(struct model *model)
-{
-    commit_steadily(model);
-    model->numbers.cells[NUMBER_CELLS - 35].mark = TIMELINE_PAUSE;
-}
-
 static void lose_replies(struct model *model)
 {
     for (uint64_t i = 0; i < 28; i++) {
@@ -163,14 +157,11 @@ static const struct fault_row {
 } fault_rows[] = {
     { "a follower that lags under load says how far", lag_behind, "", { " 56 behind", "1000" } },
     { "a conflict has its range of indexes", diverge, "", { " 901..944 conflict", "" } },
-    { "the graphs name the dead peers that they omit",
+    { "the graphs say that they omit dead peers",
       kill_leader,
       "\xf8",
-      { "entries behind omits dead peer 2 ", "" } },
-    { "the graphs have labeled y-axes",
-      commit_steadily,
-      "\xf8",
-      { "__+ 0  ", "slowest commit: log scale" } },
+      { "only running peers", "" } },
+    { "the graphs have labeled y-axes", commit_steadily, "\xf8", { "__+ 0  ", "1 ms log" } },
     { "the graphs name the key for a load",
       stop_commits,
       "\xf8",
@@ -216,7 +207,6 @@ static const struct fault_row {
       commit_steadily,
       "\xf8",
       { "entries behind  ", "peak                 30" } },
-    { "the graphs explain their marks", mark_pause, "\xf8", { " p  ", "p pause" } },
     { "the lanes count repeated losses",
       lose_replies,
       "\xf7",

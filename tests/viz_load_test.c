@@ -30,13 +30,13 @@ static const struct frame_row {
       "send to receive            -", "since 00" },
     { "a stall has no commit latency",
       LOAD "at 12s delay 50ms on all\nwait 1s\ndrop 100% on 2 3 4 5 > 1\nwait 4s\n", "\xf8",
-      "-> 0/s", "p99 commit latency" },
+      "       -       -  ", "append to commit: median" },
     { "the header names loss and delays", "at 1s drop 30% on all\nwait 10ms\n", "",
       "30% loss and delays on all links.", "faulty" },
     { "the header names loss alone", "at 1s heal\ndrop 30% on all\nwait 10ms\n", "",
       "30% loss on all links.", "and delays" },
     { "a slider counts as one change", LOAD "at 12s " SLIDER "wait 3s\n", "\xf8",
-      "since drop 5% on all:", "drop, drop" },
+      "00:12.0  drop 5% on all", "drop, drop" },
 };
 
 static char *last_frame(struct replay *replay, const char *keys)
@@ -80,7 +80,7 @@ static void failures_of_an_unrecorded_load_are_unknown(void **state)
     }
     char *text = last_frame(&replay, "\xf8");
     assert_phrases(text, (const char *[]){ "slowest commit", "calls that failed", "unknown",
-                                           "yours, unanswered", NULL });
+                                           "your open calls", NULL });
     free(text);
     replay_close(&replay);
 }
@@ -127,7 +127,7 @@ static void recording_without_its_start_says_so(void **state)
     struct trace_event event;
     for (uint64_t at = 0; recording_event(whole, at, &event); at++)
         recording_add(replay.recording, &event, event.time_ns);
-    char *text = last_frame(&replay, "\xf8");
+    char *text = last_frame(&replay, "\xf8z");
     assert_phrases(text,
                    (const char *[]){ "since 00:0", "elections won", "sent in whole run", NULL });
     free(text);

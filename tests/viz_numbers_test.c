@@ -9,7 +9,6 @@
 #include "tests/harness/sandbox.h"
 #include "viz/model/advice.h"
 #include "viz/model/apply_event.h"
-#include "viz/model/fault_effect.h"
 
 static struct numbers numbers; /* this struct is too large for the stack */
 static struct cluster_state cluster;
@@ -308,81 +307,8 @@ static void change_links(uint64_t ms, const char *command)
 {
     struct trace_event event = { .time_ns = ms * NS_PER_MS, .kind = TRACE_LINKS_CHANGED };
     trace_event_set_command(&event, command);
-    numbers.has_new_rule = true;
+    numbers.phases.has_new_rule = true;
     numbers_event(&numbers, &event, &cluster);
-}
-
-/* Commit one entry every `every_ms`. Each takes `latency_ms`. */
-static void run_load(uint64_t from_ms, uint64_t to_ms, uint64_t every_ms, uint64_t latency_ms)
-{
-    for (uint64_t ms = from_ms; ms < to_ms; ms += every_ms) {
-        uint64_t index = numbers.committed + 1;
-        add_event(ms, 1, TRACE_PROPOSED, 0, 1, index, index);
-        add_event(ms + latency_ms, 1, TRACE_COMMITTED, 0, 1, index, 0);
-    }
-}
-
-static void assert_effect(const char *cause, const char *changes, bool is_harmful)
-{
-    struct fault_effect effect = fault_effect_describe(&numbers, 0);
-    assert_string_equal(effect.cause, cause);
-    assert_string_equal(effect.changes, changes);
-    assert_int_equal(effect.is_harmful, is_harmful);
-}
-
-static void effect_of_a_link_fault_is_measured(void **state)
-{
-    UNUSED(state);
-    run_load(0, 4000, 20, 10);
-    change_links(4000, "drop 40% on all");
-    run_load(4000, 8001, 250, 200);
-    assert_effect(
-        "since drop 40% on all:", "commits 50/s -> 4/s, p99 commit latency 10 ms -> 200 ms", true);
-    assert_int_equal(latencies_percentile(&numbers.commit, 50), 200000);
-}
-
-static void fault_just_after_a_heal_does_not_get_credit_for_the_recovery(void **state)
-{
-    UNUSED(state);
-    change_links(0, "drop 40% on all");
-    run_load(0, 4000, 250, 200);
-    change_links(4000, "heal");
-    change_links(4300, "delay 1ms on 5");
-    run_load(4300, 8001, 20, 10);
-    assert_string_equal(fault_effect_describe(&numbers, 0).cause, "since heal and delay 1ms on 5:");
-}
-
-static void outage_is_compared_with_the_time_after_the_last_backlog(void **state)
-{
-    UNUSED(state);
-    change_links(0, "heal");
-    run_load(0, 600, 100, 90);
-    run_load(600, 4000, 20, 10);
-    change_links(4000, "cut 1 > 2");
-    run_load(5800, 12000, 20, 10);
-    assert_effect("since cut 1 > 2:", "commits stopped for 1.8 s", true);
-    struct trace_event needless = { .time_ns = 12 * NS_PER_S, .kind = TRACE_LINKS_CHANGED };
-    trace_event_set_command(&needless, "heal");
-    numbers_event(&numbers, &needless, &cluster);
-    assert_effect("since cut 1 > 2:", "commits stopped for 1.8 s", true);
-}
-
-static void effect_is_not_measured_across_a_change_of_load(void **state)
-{
-    UNUSED(state);
-    send(0, TRACE_SENT, 0);
-    run_load(3000, 4000, 5, 2);
-    change_links(4000, "drop 40% on 4 > 2");
-    run_load(4000, 20000, 5, 2);
-    assert_effect("", "", false);
-    /* a live cluster knows when its load has changed, so a pause in the commits is no new load */
-    assert_string_equal(fault_effect_describe(&numbers, 1).cause, "since drop 40% on 4 > 2:");
-    change_links(20000, "drop 50% on 4 > 2");
-    run_load(20000, 24000, 20, 2);
-    assert_string_equal(fault_effect_describe(&numbers, 3 * NS_PER_S).changes,
-                        "commits 200/s -> 50/s");
-    assert_string_equal(fault_effect_describe(&numbers, 19 * NS_PER_S).cause, "");
-    assert_string_equal(fault_effect_describe(&numbers, 21 * NS_PER_S).cause, "");
 }
 
 static void conflicting_entries_count_as_lag(void **state)
@@ -396,50 +322,7 @@ static void conflicting_entries_count_as_lag(void **state)
     change_links(2000, "heal");
     add_event(2010, 1, TRACE_PROPOSED, 0, 2, 9, 9);
     add_event(2020, 1, TRACE_COMMITTED, 0, 2, 9, 0);
-    assert_int_equal(numbers.change.lag, 9); /* the same as the peak of the graph */
-}
-
-static void effect_names_only_what_changed(void **state)
-{
-    UNUSED(state);
-    run_load(0, 4000, 20, 10);
-    change_links(4000, "drop 30% on 1 > 2");
-    run_load(4000, 8000, 20, 12);
-    assert_effect("since drop 30% on 1 > 2:", "no clear effect", false);
-    add_event(8000, 2, TRACE_APPEND_REJECTED_SHORT, 1, 1, 9, 8);
-    numbers.cells[numbers.cell - 1].lag = 25;
-    assert_effect("since drop 30% on 1 > 2:", "entries behind 0 -> 25, 1 rejected append", false);
-    add_event(8000, 1, TRACE_PROPOSED, 0, 1, 999, 999); /* this entry is never committed */
-    send(14000, TRACE_SENT, 0);
-    assert_effect("since drop 30% on 1 > 2:",
-                  "commits 50/s -> 0/s, clients wait for answers, 1 rejected append", true);
-}
-
-static void faults_in_quick_succession_share_one_comparison(void **state)
-{
-    UNUSED(state);
-    run_load(0, 4000, 10, 5);
-    change_links(4000, "drop 30% on leader");
-    run_load(4000, 7000, 50, 40);
-    change_links(7000, "delay 200ms on leader");
-    run_load(7000, 12000, 500, 400);
-    assert_effect("since drop 30% and delay 200ms on leader:",
-                  "commits 100/s -> 2/s, p99 commit latency 5.0 ms -> 400 ms", true);
-    change_links(12000, "dup 5% on 2");
-    change_links(12000, "dup 9% on 3");
-    run_load(12000, 16000, 500, 400);
-    assert_string_equal(fault_effect_describe(&numbers, 0).cause,
-                        "since drop 30%, delay 200ms on leader, 1 more and dup 9% on 3:");
-    change_links(16000, "heal");
-    run_load(16000, 20000, 10, 5);
-    assert_effect("since heal:", "commits 2/s -> 100/s, p99 commit latency 400 ms -> 5.0 ms",
-                  false);
-    change_links(20000, "dup 5% on 2");
-    run_load(20000, 32000, 10, 5);
-    assert_string_equal(fault_effect_describe(&numbers, 0).cause, "since dup 5% on 2:");
-    change_links(32000, "dup 9% on 3");
-    run_load(32000, 34000, 10, 5);
-    assert_string_equal(fault_effect_describe(&numbers, 0).cause, "since dup 9% on 3:");
+    assert_int_equal(numbers.phases.phase[1].lag, 9); /* the same as the peak of the graph */
 }
 
 static void only_a_timeout_under_a_working_leader_is_early(void **state)
@@ -457,7 +340,7 @@ static void only_a_timeout_under_a_working_leader_is_early(void **state)
     assert_false(numbers_show_early_timeouts(&numbers));
 }
 
-static void cells_mark_faults_and_count_the_lag_of_running_peers(void **state)
+static void cells_mark_leaders_and_count_the_lag_of_running_peers(void **state)
 {
     UNUSED(state);
     for (uint32_t id = 1; id <= 2; id++) add_event(1000, id, TRACE_STARTED, 0, 0, 1, 0);
@@ -467,9 +350,8 @@ static void cells_mark_faults_and_count_the_lag_of_running_peers(void **state)
     add_event(2000, 1, TRACE_PROPOSED, 0, 1, 1, 7);
     add_event(2000, 1, TRACE_COMMITTED, 0, 1, 7, 0);
     send(4000, TRACE_SENT, 0);
-    assert_int_equal(numbers.cells[2].mark, TIMELINE_ELECTION);
-    assert_int_equal(numbers.cells[3].mark, TIMELINE_KILL);
-    assert_int_equal(numbers.cells[4].mark, TIMELINE_NO_MARK);
+    assert_true(numbers.cells[2].has_new_leader);
+    assert_false(numbers.cells[4].has_new_leader);
     assert_int_equal(numbers_last_cell(&numbers)->lag, 7); /* a cell without events */
     add_event(4000, 0, TRACE_PAUSED, 3, 0, 0, 0);
     assert_int_equal(numbers_lag(&cluster), 0);
@@ -505,7 +387,8 @@ static void numbers_match_the_simulator_counters(void **state)
     for (int i = 0; i < NUMBER_CELLS; i++) commits += numbers.cells[i].commits;
     assert_int_equal(numbers.elections, outcome.counts[COUNT_ELECTIONS]);
     assert_in_range(commits, numbers.committed - 2, numbers.committed);
-    assert_in_range(numbers.commit.count, 50, 150); /* only those between heal and load off */
+    const struct phase *healed = phases_get(&numbers.phases, numbers.phases.newest - 1);
+    assert_in_range(healed->commits, 50, 150);
     assert_true(lost(LOSS_DROP) > 0 && lost(LOSS_DOWN) > 0);
     assert_int_equal(lost(LOSS_DROP), outcome.counts[COUNT_LOST]);
     assert_int_equal(lost(LOSS_CUT), outcome.counts[COUNT_CUT]);
@@ -567,14 +450,8 @@ int main(void)
         cmocka_unit_test_setup(cells_keep_the_worst_latency_and_lag, begin),
         cmocka_unit_test_setup(conflicting_entries_count_as_lag, begin),
         cmocka_unit_test_setup(loss_is_a_warning, begin),
-        cmocka_unit_test_setup(effect_of_a_link_fault_is_measured, begin),
-        cmocka_unit_test_setup(outage_is_compared_with_the_time_after_the_last_backlog, begin),
-        cmocka_unit_test_setup(fault_just_after_a_heal_does_not_get_credit_for_the_recovery, begin),
-        cmocka_unit_test_setup(effect_is_not_measured_across_a_change_of_load, begin),
-        cmocka_unit_test_setup(effect_names_only_what_changed, begin),
-        cmocka_unit_test_setup(faults_in_quick_succession_share_one_comparison, begin),
         cmocka_unit_test_setup(only_a_timeout_under_a_working_leader_is_early, begin),
-        cmocka_unit_test_setup(cells_mark_faults_and_count_the_lag_of_running_peers, begin),
+        cmocka_unit_test_setup(cells_mark_leaders_and_count_the_lag_of_running_peers, begin),
         cmocka_unit_test_setup(numbers_match_the_simulator_counters, begin),
         IN_SANDBOX(pane_shows_clients_and_followers_if_it_has_room),
         cmocka_unit_test_setup(random_events_cause_no_crash, begin),

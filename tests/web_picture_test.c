@@ -534,8 +534,14 @@ static void graph_shows_what_a_fault_costs_under_load(void **state)
                     "new Set(['#graph svg', '#marks'].map(part => document.querySelector(part)"
                     ".getBoundingClientRect()).map(box => box.left + ' ' + box.right)).size",
                     "1");
+    assert_page_has(
+        "run.html",
+        "(button('phases').click(), phases[1].click(), "
+        "document.querySelector('#phases tr:has([aria-current=true]) .worse').innerText + ' ' + "
+        "(+slider.value).toFixed(1) + ' ' + byId('labels').children[1].innerText)",
+        "0 0.4 kill 1 2 3");
     export_plan(story);
-    assert_page_has("run.html", "byId('graph').hidden", "true");
+    assert_page_has("run.html", "byId('graph').hidden && button('phases').hidden", "true");
 }
 
 int main(void)

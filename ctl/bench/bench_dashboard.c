@@ -50,7 +50,7 @@ static uint64_t drain(int terminal)
     return sum;
 }
 
-struct phases {
+struct bench_phases {
     uint64_t commits[2], ns[2]; /* [0] is without the dashboard, [1] is with it */
     uint64_t cpu_ns, bytes, frames;
     double ratio[PAIRS]; /* ratio of the commit rates in two consecutive phases */
@@ -58,7 +58,7 @@ struct phases {
 
 /* Run one phase and return the commits per second. */
 static double run_phase(struct supervisor *supervisor, uint32_t leader, int terminal,
-                        pid_t dashboard, bool with, struct phases *phases)
+                        pid_t dashboard, bool with, struct bench_phases *phases)
 {
     struct status_page before = { 0 }, after = { 0 };
     kill(dashboard, with ? SIGCONT : SIGSTOP);
@@ -80,7 +80,7 @@ static double run_phase(struct supervisor *supervisor, uint32_t leader, int term
 
 /* Alternate the order within pairs, so that drift in the machine's speed cancels out. */
 static void run_pairs(struct supervisor *supervisor, uint32_t leader, int terminal, pid_t dashboard,
-                      struct phases *phases)
+                      struct bench_phases *phases)
 {
     for (int i = 0; i < PAIRS; i++) {
         double speed[2];
@@ -99,7 +99,7 @@ static void run_pairs(struct supervisor *supervisor, uint32_t leader, int termin
 err_t bench_dashboard(const struct bench *bench, struct figures *figures)
 {
     struct bench_cluster cluster;
-    struct phases phases = { 0 };
+    struct bench_phases phases = { 0 };
     int terminal = -1;
     err_t err = bench_cluster_open(bench, "fast", 2 * PAIRS * PHASE_NS + 4 * NS_PER_S, &cluster);
     if (err != ERR_OK) return err;

@@ -2,6 +2,7 @@
 #include "viz/export/export.h"
 
 #include "viz/export/cast.h"
+#include "viz/export/phase_report.h"
 #include "viz/export/web_page.h"
 
 #include <stdio.h>
@@ -15,6 +16,7 @@ const char *export_option_name(const struct export_options *options)
 {
     if (options->lanes != NULL) return "--lanes";
     if (options->html != NULL) return "--html";
+    if (options->phases != NULL) return "--phases";
     return options->cast != NULL ? "--cast" : NULL;
 }
 
@@ -97,5 +99,7 @@ err_t export_write(const struct export_options *options, struct recording *const
         err = write_frames(options, options->html, recordings, count, web_page_write);
     if (err == ERR_OK && options->cast != NULL)
         err = write_frames(options, options->cast, recordings, count, cast_write);
+    if (err == ERR_OK && options->phases != NULL)
+        err = phase_report_write(options->phases, recordings[0], &selection);
     return err;
 }

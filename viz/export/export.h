@@ -9,8 +9,9 @@
 struct export_options {
     /* path of the space-time diagram, and its format (NULL: chosen by the path's suffix) */
     const char *lanes, *format;
-    const char *html; /* path of the web page */
-    const char *cast; /* path of the asciicast for terminal players */
+    const char *html;   /* path of the web page */
+    const char *cast;   /* path of the asciicast for terminal players */
+    const char *phases; /* path of the table of phases */
     /* the cluster time range to export; open-ended if to_ns is 0 */
     uint64_t from_ns, to_ns;
 };
@@ -22,9 +23,9 @@ const char *export_option_name(const struct export_options *options);
  * NULL. */
 err_t export_open_chart(const struct export_options *options, const struct recording_header *header,
                         struct chart **chart);
-/* Write the SVG diagram, the web page and the asciicast, if requested. The diagram shows only the
- * first recording; the other files show all recordings in order. Report omitted events on stderr.
- * Return ERR_INPUT or ERR_SYSTEM if a file cannot be written. */
+/* Write the requested files. The web page and the asciicast show all recordings in order, and the
+ * other files only the first one. Report omitted events on stderr. Return ERR_INPUT or ERR_SYSTEM
+ * if a file cannot be written. */
 err_t export_write(const struct export_options *options, struct recording *const *recordings,
                    size_t count);
 

@@ -16,6 +16,7 @@
 #include "viz/export/chart.h"
 #include "viz/export/export_file.h"
 #include "viz/export/film.h"
+#include "viz/export/phase_report.h"
 #include "viz/export/web_operations.h"
 #include "viz/export/web_state.h"
 #include "viz/model/lost_entry.h"
@@ -383,6 +384,8 @@ static void put_part(FILE *file, const char *name, const struct page *page, cons
     else if (strncmp(name, "explanation", 11) == 0)
         put_explanation(file, page->first, page->selection->to_ns);
     else if (strncmp(name, "operations", 10) == 0) web_operations_write(file, page->first);
+    else if (strncmp(name, "phases", 6) == 0)
+        phase_report_write_html(file, page->first, page->selection);
     else if (strncmp(name, "omitted", 7) == 0) put_omitted(file, page->selection);
     else if (strncmp(name, "ignored", 7) == 0) put_ignored_rule(file, page->first);
     else if (strncmp(name, "reproducer", 6) == 0)

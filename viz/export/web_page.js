@@ -5,7 +5,7 @@ const COLUMNS = 120, ROWS = 36 /* visible rows */, FIRST_STYLE = 0xe000;
 const TOP = 48, LEFT = 92, ROW_HEIGHT = 18; /* of the diagram, as in chart_svg.c */
 const diagram = byId("diagram").attachShadow({ mode: "open" }); /* isolates the drawing's styles from the page */
 let frames = [], diagrams = [], drawn = [], current = -1, playing = 0, shownLesson;
-let chosenView = "picture"; /* or "clients", "terminal" or "messages" */
+let chosenView = "picture"; /* or "clients", "terminal", "messages" or "phases" */
 const layouts = new Map(); /* by lesson title */
 let ownLink; /* the newest address that go() has set */
 let chapters = []; /* the frames in the table of contents */
@@ -132,6 +132,7 @@ function show(number) {
   followExplanation();
   followOperations();
   followPlan();
+  followPhases();
   followGraph();
 }
 
@@ -325,6 +326,26 @@ function followPlan() {
   }
 }
 
+/* ---- phases ---- */
+
+const phases = [...byId("phases").querySelectorAll("button")];
+
+function addPhases() {
+  button("phases").hidden = phases.length === 0 || marks("p").length > 0;
+  for (const phase of phases) phase.value = frames.findIndex(frame => +frame.time >= +phase.dataset.time);
+}
+
+function followPhases() {
+  const shown = phases.findLast(phase => +phase.value <= current);
+  for (const phase of phases) phase.setAttribute("aria-current", phase === shown);
+}
+
+/* Return a label for the graph that spans each phase. */
+const phaseLabels = () => phases.map((phase, i) => {
+  const left = 100 * timeShare(phase.value), right = i + 1 < phases.length ? 100 * timeShare(phases[i + 1].value) : 100;
+  return make("span", { title: phase.textContent, style: `left:${left}%;width:${right - left}%` }, phase.lastChild.textContent);
+});
+
 /* ---- graph ---- */
 
 const STEADY_TENTHS = 10; /* a steady load commits entries in at least this many tenths of a second */
@@ -345,24 +366,25 @@ function commitRates() {
   });
 }
 
-/* Like the slider, the graph has one unit for each frame. A vertical line continues each fault's mark. */
+/* The graph shares its time axis with the slider. A vertical line continues each fault's mark. */
 function addGraph() {
   rates = marks("p").length > 0 ? [] : commitRates();
-  const first = rates.findIndex(rate => rate !== undefined), last = frames.length - 1;
+  const first = rates.findIndex(rate => rate !== undefined);
   if (first < 0) return;
   const peak = Math.max(1, ...rates.slice(first)), unit = 10 ** Math.floor(Math.log10(peak)), top = Math.ceil(peak / unit) * unit;
-  const line = rates.slice(first).map((rate, i) => `${first + i} ${1 - rate / top}`).join("L");
+  const line = rates.slice(first).map((rate, i) => `${timeShare(first + i)} ${1 - rate / top}`).join("L");
   byId("graph").hidden = false;
-  byId("graph").append(make("p", {}, make("span", {}, `${top} commits/s`), make("span", { id: "rate" })),
-    make("svg", { viewBox: `0 0 ${last} 1`, preserveAspectRatio: "none" },
-      make("path", { class: "area", d: `M${first} 1L${line}V1z` }),
-      make("path", { class: "faults", d: marks("f").map(i => `M${i} 0V1`).join("") }),
-      make("path", { class: "rates", d: `M${line}` }), make("path", { id: "cursor" })), make("small", {}, 0));
+  byId("graph").append(make("p", {}, make("span", {}, `commits per second, 0 to ${top}`), make("span", { id: "rate" })),
+    make("div", { id: "labels" }, ...phaseLabels()),
+    make("svg", { viewBox: "0 0 1 1", preserveAspectRatio: "none" },
+      make("path", { class: "area", d: `M${timeShare(first)} 1L${line}V1z` }),
+      make("path", { class: "faults", d: marks("f").map(i => `M${timeShare(i)} 0V1`).join("") }),
+      make("path", { class: "rates", d: `M${line}` }), make("path", { id: "cursor" })));
 }
 
 function followGraph() {
   if (byId("graph").hidden) return;
-  byId("cursor").setAttribute("d", `M${current} 0V1`);
+  byId("cursor").setAttribute("d", `M${timeShare(current)} 0V1`);
   byId("rate").textContent = rates[current] === undefined ? "" : `now ${Math.round(rates[current])}/s`;
 }
 
@@ -485,11 +507,12 @@ function linkTo(frame) {
   return `#${pages.length < marks("p").length ? `lesson=${number}&` : ""}page=${pages.indexOf(frame) + 1}`;
 }
 
-/* Show the operations, the picture, the terminal or the space-time diagram. A phone is too small for the terminal. */
+/* Show the operations, the picture, the terminal, the space-time diagram or the phases. A phone is too small for the terminal. */
 function showView(view) {
   chosenView = view;
   if (view === "terminal" && isPhone()) view = "picture";
-  for (const [name, box] of Object.entries({ clients: byId("clients"), picture: byId("picture"), terminal: screenBox, messages: byId("lanes") })) {
+  const boxes = { clients: byId("clients"), picture: byId("picture"), terminal: screenBox, messages: byId("lanes"), phases: byId("phases") };
+  for (const [name, box] of Object.entries(boxes)) {
     box.hidden = name !== view;
     button(name).setAttribute("aria-pressed", name === view);
   }
@@ -509,6 +532,7 @@ const actions = {
   picture: () => showView("picture"),
   terminal: () => showView("terminal"),
   messages: () => showView("messages"),
+  phases: () => showView("phases"),
   "full-screen": () => document.fullscreenElement ? document.exitFullscreen() : document.documentElement.requestFullscreen?.(),
   choose,
   play: () => play(!playing),
@@ -590,13 +614,18 @@ function spanSlider(title) {
     make("i", { class: frames[i].chapter.kind, style: `left:${100 * positionOf(i) / (+slider.max || 1)}%` }, title ? n + 1 : "")));
 }
 
+/* The position of a frame's time in the recording, from 0 to 1. Below a graph, the slider is a time axis. */
+const timeShare = frame => (frames[frame].time - frames[0].time) / (frames.at(-1).time - frames[0].time);
+
 function positionOf(frame) {
+  if (!byId("graph").hidden) return timeShare(frame);
   const n = stops.findLastIndex(stop => stop <= frame);
   return n < 0 ? 0 : n + 1 < stops.length ? n + (frame - stops[n]) / (stops[n + 1] - stops[n]) : n;
 }
 
 /* Return the frame at a position of the slider. Near the number of a page, return that page. */
 function frameAt(position) {
+  if (!byId("graph").hidden) return frames.findLastIndex((_, i) => timeShare(i) <= position);
   const n = Math.floor(position), nearest = Math.round(position);
   if (Math.abs(position - nearest) < (frames[current].lesson ? 0.2 : 1e-9)) return stops[nearest];
   return Math.round(stops[n] + (position - n) * (stops[n + 1] - stops[n]));
@@ -713,6 +742,7 @@ unpack(byId("frames").textContent).then(text => {
   addPlan();
   addExplanation();
   addOperations();
+  addPhases();
   addGraph();
   listen();
   show(firstFrame(location.hash));

@@ -7,12 +7,8 @@
 #include "viz/model/feed.h"
 #include "viz/model/state.h"
 
-#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-
-/* Commands that change links or disks form a series if they are at most this far apart. */
-enum { SERIES_CELLS = 10 * NUMBER_CELLS_PER_S };
 
 /* ---- samples ---- */
 
@@ -27,22 +23,14 @@ static int compare_us(const void *a, const void *b)
     return (x > y) - (x < y);
 }
 
-/* Return a percentile of the `newest` samples, or 0 if there are none. */
-static uint32_t percentile_of_newest(const struct latencies *times, uint64_t newest,
-                                     uint32_t percent)
-{
-    uint32_t sorted[NUMBER_SAMPLES];
-    size_t count = (size_t)MIN_OF(MIN_OF(times->count, newest), NUMBER_SAMPLES);
-    if (count == 0) return 0;
-    for (size_t i = 0; i < count; i++)
-        sorted[i] = times->us[(times->count - 1 - i) % NUMBER_SAMPLES];
-    qsort(sorted, count, sizeof(sorted[0]), compare_us);
-    return sorted[(count - 1) * MIN_OF(percent, 100) / 100];
-}
-
 uint32_t latencies_percentile(const struct latencies *times, uint32_t percent)
 {
-    return percentile_of_newest(times, NUMBER_SAMPLES, percent);
+    uint32_t sorted[NUMBER_SAMPLES];
+    size_t count = (size_t)MIN_OF(times->count, NUMBER_SAMPLES);
+    if (count == 0) return 0;
+    memcpy(sorted, times->us, count * sizeof(sorted[0]));
+    qsort(sorted, count, sizeof(sorted[0]), compare_us);
+    return sorted[(count - 1) * MIN_OF(percent, 100) / 100];
 }
 
 /* ---- time series ---- */
@@ -61,6 +49,7 @@ static void advance_time(struct numbers *numbers, uint64_t time_ns)
         leader_gaps_begin(&numbers->leader_gaps, time_ns);
         numbers->cell = time_ns / NUMBER_CELL_NS;
     }
+    phases_advance(&numbers->phases, time_ns);
     if (time_ns <= numbers->last_ns) return;
     leader_gaps_advance(&numbers->leader_gaps, time_ns);
     uint64_t target = time_ns / NUMBER_CELL_NS, from_ns = numbers->last_ns;
@@ -137,6 +126,7 @@ static void update_leader(struct numbers *numbers, const struct cluster_state *s
 static void count_election(struct numbers *numbers, const struct trace_event *event)
 {
     numbers->elections++;
+    cell_now(numbers)->has_new_leader = true;
     numbers->rounds += MAX_OF(numbers->election_rounds, 1);
     numbers->max_rounds = MAX_OF(numbers->max_rounds, MAX_OF(numbers->election_rounds, 1));
     uint64_t start_ns = numbers->candidate_ns[event->self];
@@ -153,16 +143,6 @@ static void start_election(struct numbers *numbers, const struct trace_event *ev
     numbers->candidate_ns[event->self] = event->time_ns;
     numbers->election_rounds += event->term > numbers->election_term;
     numbers->election_term = MAX_OF(numbers->election_term, event->term);
-}
-
-/* Mark faults and elections. Omit the elections that an isolated peer keeps starting. */
-static void mark_cell(struct numbers *numbers, const struct trace_event *event)
-{
-    uint32_t kind = event->kind;
-    enum timeline_mark mark =
-        kind == TRACE_BECAME_LEADER ? TIMELINE_ELECTION : timeline_mark_of(event);
-    if (kind == TRACE_BECAME_CANDIDATE && numbers->leader_gaps.has_leader) return;
-    cell_now(numbers)->mark = MAX_OF(cell_now(numbers)->mark, mark);
 }
 
 /* ---- entries ---- */
@@ -191,24 +171,12 @@ uint64_t numbers_lag(const struct cluster_state *state)
     return lag;
 }
 
-/* Return true if a command ends faults of links or disks. */
-static bool ends_faults(const struct trace_event *event)
-{
-    char command[TRACE_COMMAND_MAX + 1];
-    trace_event_text(event, command, sizeof(command));
-    return text_begins_with_word(command, "heal") ||
-           text_begins_with_word(command, "slow-disk 0s") ||
-           text_begins_with_word(command, "fail-disk off");
-}
-
 static void measure_lag(struct numbers *numbers, const struct cluster_state *state)
 {
     struct number_cell *cell = cell_now(numbers);
     uint64_t lag = numbers_lag(state);
     cell->lag = (uint32_t)MIN_OF(MAX_OF(lag, cell->lag), UINT32_MAX);
-    struct fault_change *change = &numbers->change; /* after a fault, lag grows until logs match */
-    if (numbers->cell <= change->cell + 1 && ends_faults(&change->command[0]))
-        change->lag = MAX_OF(change->lag, cell->lag);
+    phases_add_lag(&numbers->phases, lag);
 }
 
 /* Measure the latency of entries that their leader has committed. Forget entries from earlier
@@ -222,98 +190,18 @@ static void commit(struct numbers *numbers, const struct trace_event *event)
         if (own && proposal.last <= event->index) {
             add_latency(numbers, &numbers->commit,
                         event->time_ns - MIN_OF(proposal.time_ns, event->time_ns));
-            cell_now(numbers)->commit_samples++;
+            phases_add_latency(&numbers->phases, proposal.time_ns, event->time_ns);
         } else if (proposal.term >= event->term) numbers->proposal[kept++] = proposal;
     }
     numbers->proposals = kept;
     if (event->index <= numbers->committed) return;
-    if (numbers->committed > 0 && event->index - numbers->committed < UINT32_MAX / 2)
-        cell_now(numbers)->commits += (uint32_t)(event->index - numbers->committed);
-    struct fault_change *change = &numbers->change;
-    uint64_t since_ns = MIN_OF(MAX_OF(numbers->committed_ns, change->start_ns), event->time_ns);
-    change->longest_gap_ns = MAX_OF(change->longest_gap_ns, event->time_ns - since_ns);
+    uint64_t entries = event->index - numbers->committed;
+    /* the first event does not say how many of its entries are new */
+    if (numbers->committed == 0 || entries >= UINT32_MAX / 2) entries = 0;
+    cell_now(numbers)->commits += (uint32_t)entries;
+    phases_add_commits(&numbers->phases, entries);
     numbers->committed = event->index;
     numbers->committed_ns = event->time_ns;
-}
-
-uint64_t numbers_commit_rate(const struct numbers *numbers, uint64_t cells)
-{
-    uint64_t commits = 0;
-    for (uint64_t i = 1; i <= cells; i++)
-        commits += numbers->cells[(numbers->cell - i) % NUMBER_CELLS].commits;
-    return (commits * NUMBER_CELLS_PER_S + cells / 2) / MAX_OF(cells, 1);
-}
-
-uint64_t numbers_cells_since_change(const struct numbers *numbers)
-{
-    uint64_t cells = numbers->cell - MIN_OF(numbers->change.cell + 1, numbers->cell);
-    return MIN_OF(cells, 5 * NUMBER_CELLS_PER_S);
-}
-
-uint32_t numbers_largest_lag(const struct numbers *numbers, uint64_t cells)
-{
-    uint32_t lag = 0;
-    for (uint64_t i = 1; i <= cells; i++)
-        lag = MAX_OF(lag, numbers->cells[(numbers->cell - i) % NUMBER_CELLS].lag);
-    return lag;
-}
-
-/* Return the p99 commit latency of the current cell and the `cells` before it. Older samples may
- * belong to the backlog of an earlier fault. */
-static uint32_t recent_p99_us(const struct numbers *numbers, uint64_t cells)
-{
-    uint64_t samples = 0;
-    for (uint64_t i = 0; i <= cells; i++)
-        samples += numbers->cells[(numbers->cell - i) % NUMBER_CELLS].commit_samples;
-    return percentile_of_newest(&numbers->commit, samples, 99);
-}
-
-/* Return true if a command only sets another value of the same fault, as a slider does. */
-static bool replaces(const struct trace_event *event, const struct trace_event *earlier)
-{
-    char verb[2][16] = { "" }, rest[2][TRACE_COMMAND_MAX + 1] = { "" }, text[TRACE_COMMAND_MAX + 1];
-    for (int i = 0; i < 2; i++) {
-        int end = 0;
-        trace_event_text(i == 0 ? event : earlier, text, sizeof(text));
-        sscanf(text, "%15s %*s on %n", verb[i], &end);
-        if (end == 0) return false;
-        snprintf(rest[i], sizeof(rest[i]), "%s", text + end);
-    }
-    return strcmp(verb[0], verb[1]) == 0 && strcmp(rest[0], rest[1]) == 0;
-}
-
-/* Add a command to the series, or start a new series. A repair is always a series of its own.
- * Restart the samples, because old ones would hide the effect of the command. */
-static void add_fault_command(struct numbers *numbers, const struct trace_event *event)
-{
-    struct fault_change *change = &numbers->change;
-    uint64_t cells = MIN_OF(numbers_cells_since_change(numbers), RECENT_CELLS);
-    /* just after a repair, the numbers still show the old faults, so name the repair too */
-    bool has_recovered = ends_faults(&change->command[0]) && cells >= NUMBER_CELLS_PER_S;
-    bool is_first = change->commands == 0 || numbers->cell > change->cell + SERIES_CELLS ||
-                    ends_faults(event) || has_recovered;
-    uint64_t first_cell = numbers->cell - cells;
-    bool was_idle = (change->commands == 0 || ends_faults(&change->command[0])) &&
-                    numbers->cells[(first_cell - 1) % NUMBER_CELLS].commits == 0;
-    /* without a complete cell since the last command, the earlier numbers are the best there are */
-    if (is_first && (cells > 0 || change->commands == 0))
-        *change = (struct fault_change){ .commits_per_s = numbers_commit_rate(numbers, cells),
-                                         .elections = numbers->elections,
-                                         .p99_us = recent_p99_us(numbers, cells),
-                                         .lag = numbers_largest_lag(numbers, cells),
-                                         .first_cell = first_cell,
-                                         .was_idle = was_idle };
-    if (is_first) {
-        change->commands = 0;
-        change->start_ns = event->time_ns;
-        change->longest_gap_ns = 0;
-    } else
-        change->commands -=
-            replaces(event, &change->command[MIN_OF(change->commands, CHANGE_COMMANDS) - 1]);
-    change->command[MIN_OF(change->commands, CHANGE_COMMANDS - 1)] = *event;
-    change->commands++;
-    change->cell = numbers->cell;
-    numbers->commit.count = numbers->call.count = 0;
 }
 
 /* Restart the samples that a slow-disk command affects. */
@@ -435,7 +323,7 @@ void numbers_event(struct numbers *numbers, const struct trace_event *event,
         add_wait(numbers, numbers_stall_s(numbers, after) * NS_PER_S);
     }
     if (event->kind == TRACE_BECAME_CANDIDATE && numbers->leader_gaps.has_leader)
-        numbers->change.early_timeouts++;
+        numbers->early_timeouts++;
     if (first || concerns_leader(event)) update_leader(numbers, after);
     if (message_event_decode(event, &message)) {
         count_message(numbers, &message, after);
@@ -444,13 +332,13 @@ void numbers_event(struct numbers *numbers, const struct trace_event *event,
         count_message(numbers, &message, after);
         return;
     }
-    mark_cell(numbers, event);
+    if (phases_add_event(&numbers->phases, event)) /* old samples would hide the command's effect */
+        numbers->commit.count = numbers->call.count = numbers->early_timeouts = 0;
     switch (event->kind) {
     case TRACE_BECAME_LEADER: count_election(numbers, event); break;
     case TRACE_BECAME_CANDIDATE: start_election(numbers, event); break;
     case TRACE_RULE: /* old samples would hide the effect of the new rule */
         numbers->delayed.count = 0;
-        numbers->has_new_rule = true;
         if (event->to > PEER_MAX) break;
         if (link_rule_max_delay_ns(&after->link[event->other][event->to].rule) > 0)
             numbers->delivery.count = 0;
@@ -459,20 +347,10 @@ void numbers_event(struct numbers *numbers, const struct trace_event *event,
                sizeof(numbers->delivery_buckets[0][0]));
         break;
     case TRACE_RESUMED: numbers->changed_ns[event->other] = event->time_ns; break;
-    case TRACE_SLOW_DISK:
-        restart_disks(numbers, event);
-        add_fault_command(numbers, event);
-        break;
-    case TRACE_LINKS_CHANGED: /* a heal that changes no link must not hide the effect of a disk */
-        if (numbers->has_new_rule || !ends_faults(event)) add_fault_command(numbers, event);
-        numbers->has_new_rule = false;
-        break;
-    case TRACE_APPEND_REJECTED_TERM:
-    case TRACE_APPEND_REJECTED_SHORT:
-    case TRACE_APPEND_REJECTED_PREV: numbers->change.rejections++; break;
-    case TRACE_INJECTED:
-        numbers->has_load |= feed_is_load_start(event);
-        if (timeline_is_fail_disk(event)) add_fault_command(numbers, event);
+    case TRACE_SLOW_DISK: restart_disks(numbers, event); break;
+    case TRACE_INJECTED: numbers->has_load |= feed_is_load_start(event); break;
+    case TRACE_APPEND_REJECTED_SHORT: /* the peer may catch up before the next commit */
+        measure_lag(numbers, after);
         break;
     case TRACE_CALLED: add_call(numbers, event); break;
     case TRACE_ANSWERED:
@@ -549,5 +427,5 @@ uint32_t numbers_slowest_disk(const struct numbers *numbers)
 
 bool numbers_show_early_timeouts(const struct numbers *numbers)
 {
-    return numbers->change.early_timeouts > 0 || numbers->election_rounds > 1;
+    return numbers->early_timeouts > 0 || numbers->election_rounds > 1;
 }

@@ -10,8 +10,8 @@
 #include "base/message_event.h"
 #include "base/text.h"
 #include "fault/plan/leader_gaps.h"
+#include "viz/model/phases.h"
 #include "viz/model/state.h"
-#include "viz/model/timeline.h"
 
 enum { NUMBER_SAMPLES = 512, NUMBER_CELLS = 128, NUMBER_PROPOSALS = 256, NUMBER_BUCKETS = 16 };
 enum { NUMBER_CALLS = 256 };
@@ -24,14 +24,12 @@ struct latencies { /* the most recent samples of one kind of latency */
 };
 struct number_cell {
     uint32_t commits, sent, lost;
-    uint32_t commit_samples; /* how many samples were added to numbers.commit */
     uint32_t leaderless_ms;
-    uint32_t wait_us;        /* the longest time that an entry or a client has waited */
-    uint32_t lag;            /* the most committed entries that a running peer lacked */
-    enum timeline_mark mark; /* the most important fault or election */
+    uint32_t wait_us; /* the longest time that an entry or a client has waited */
+    uint32_t lag;     /* the most committed entries that a running peer lacked */
+    bool has_new_leader;
 };
 enum { RECENT_S = 2, RECENT_CELLS = RECENT_S * NUMBER_CELLS_PER_S };
-enum { CHANGE_COMMANDS = 3 };
 struct link_traffic {
     uint32_t sent, lost;
 };
@@ -75,22 +73,9 @@ struct numbers {
     } open_call[NUMBER_CALLS];
     /* when a dashboard attached whose load had already run, or 0; earlier calls are unknown */
     uint64_t attached_ns;
-    /* The newest series of commands that changed links or disks, and the numbers before it. */
-    struct fault_change {
-        uint32_t commands;
-        struct trace_event command[CHANGE_COMMANDS]; /* the first commands, and the newest one */
-        uint64_t cell;                               /* the cell of the newest command */
-        uint64_t commits_per_s, elections;
-        uint32_t p99_us, lag;
-        uint64_t first_cell; /* the first cell that these numbers cover */
-        bool was_idle; /* nothing was committed before that cell, although no fault had changed */
-        /* Counted since the first command: rejected append requests, and elections that started
-         * although there was a leader. */
-        uint64_t rejections, early_timeouts;
-        uint64_t start_ns;       /* the time of the first command */
-        uint64_t longest_gap_ns; /* the longest time without a commit since then */
-    } change;
-    bool has_new_rule; /* a link has changed, and the command that changed it is the next event */
+    struct phases phases;
+    /* elections that have started since the last command, although there was a leader */
+    uint64_t early_timeouts;
     uint64_t committed, committed_ns; /* the highest committed index, and when it was reached */
     /* Histogram of message latencies for each link, since its faults last changed. The upper bound
      * is 64 us for the first bucket and doubles with each bucket after that. */
@@ -133,12 +118,6 @@ bool numbers_describe_stall(struct out *out, const struct numbers *numbers,
                             const struct cluster_state *state);
 /* Return the commits per second of cluster time, in the last complete cell. */
 uint64_t numbers_commits_per_s(const struct numbers *numbers);
-/* Return the commits per second in the last `cells` complete cells. */
-uint64_t numbers_commit_rate(const struct numbers *numbers, uint64_t cells);
-/* Return the largest lag in the last `cells` complete cells. */
-uint32_t numbers_largest_lag(const struct numbers *numbers, uint64_t cells);
-/* Return the number of complete cells since the faults changed, but at most those of 5 s. */
-uint64_t numbers_cells_since_change(const struct numbers *numbers);
 /* Return the traffic of a link in about the last RECENT_S seconds before `now_ns`. */
 struct link_traffic numbers_recent_traffic(const struct numbers *numbers, uint32_t from,
                                            uint32_t to, uint64_t now_ns);

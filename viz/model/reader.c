@@ -274,6 +274,7 @@ static void update_leaderless_time(struct model *model)
 static void join_load(struct model *model)
 {
     model->numbers.attached_ns = model->cluster.time_ns;
+    phases_restart(&model->numbers.phases); /* the events of old commits may be overwritten */
     model->commits_per_s = (double)numbers_commits_per_s(&model->numbers) *
                            (double)model->cluster.clock.rate_ppm / PPM;
 }

@@ -30,33 +30,9 @@ void timeline_step(struct timeline *timeline, uint64_t now_ns, bool stopped,
 void timeline_set_leader(struct timeline_cell *cell, const struct cluster_state *state)
 {
     const struct model_peer *leader = &state->peer[state->leader];
-    cell->has_leader = state->leader != 0 && !leader->process.paused;
+    cell->has_leader =
+        state->leader != 0 && !leader->process.paused && leader->page.disk_errno == 0;
     cell->term = cell->has_leader ? leader->page.term : state->term;
-}
-
-bool timeline_is_fail_disk(const struct trace_event *event)
-{
-    char text[TRACE_COMMAND_MAX + 1] = "";
-    if (event->kind == TRACE_INJECTED) trace_event_text(event, text, sizeof(text));
-    return text_begins_with_word(text, "fail-disk");
-}
-
-enum timeline_mark timeline_mark_of(const struct trace_event *event)
-{
-    switch (event->kind) {
-    case TRACE_UNSAFE: return TIMELINE_UNSAFE;
-    case TRACE_PLAN_FAILED: return TIMELINE_PLAN_FAILED;
-    case TRACE_KILLED:
-    case TRACE_DIED: return TIMELINE_KILL;
-    case TRACE_PAUSED: return TIMELINE_PAUSE;
-    case TRACE_RESTARTED:
-    case TRACE_RESUMED: return TIMELINE_RESTART;
-    case TRACE_SLOW_DISK: return TIMELINE_DISK;
-    case TRACE_RULE: return TIMELINE_LINKS;
-    case TRACE_BECAME_CANDIDATE: return TIMELINE_ELECTION;
-    case TRACE_SKEWED: return TIMELINE_CLOCK;
-    default: return timeline_is_fail_disk(event) ? TIMELINE_DISK : TIMELINE_NO_MARK;
-    }
 }
 
 void timeline_add_faults(struct timeline_faults *faults, const struct timeline_faults *later)
@@ -93,8 +69,7 @@ static const char *verb_of(const struct trace_event *event)
     }
 }
 
-/* Return the fault that an event stands for. Its verb is empty if there is none. */
-static struct timeline_fault fault_of(const struct trace_event *event)
+struct timeline_fault timeline_fault_of(const struct trace_event *event)
 {
     struct timeline_fault fault = { 0 };
     bool is_own = event->kind == TRACE_TIMEOUT_FORCED && event->self <= PEER_MAX;
@@ -109,7 +84,7 @@ static struct timeline_fault fault_of(const struct trace_event *event)
         bool is_whole = strlen(text) < sizeof(fault.verb) && (fault.peers == 0 || on != NULL);
         if (!is_whole) text[strcspn(text, " ")] = '\0';
         snprintf(fault.verb, sizeof(fault.verb), "%.*s", (int)sizeof(fault.verb) - 1, text);
-    } else if (timeline_is_fail_disk(event))
+    } else if (text_begins_with_word(text, "fail-disk"))
         snprintf(fault.verb, sizeof(fault.verb), strstr(text, " off") ? "disk works" : "fail-disk");
     else snprintf(fault.verb, sizeof(fault.verb), "%s", verb_of(event));
     return fault;
@@ -144,14 +119,15 @@ void timeline_event(struct timeline *timeline, const struct trace_event *event)
 {
     if (timeline->count == 0 || trace_confirms_kill(event)) return;
     struct timeline_cell *cell = &timeline->cells[(timeline->count - 1) % TIMELINE_CELLS];
-    struct timeline_fault fault = fault_of(event);
+    struct timeline_fault fault = timeline_fault_of(event);
     /* omit a command that changes no link, and the pause of all peers after a violation */
     bool is_omitted = (event->kind == TRACE_LINKS_CHANGED && !timeline->has_new_rule) ||
                       (event->kind == TRACE_PAUSED && cell->failure == TIMELINE_UNSAFE);
     if (event->kind == TRACE_RULE || event->kind == TRACE_LINKS_CHANGED)
         timeline->has_new_rule = event->kind == TRACE_RULE;
-    enum timeline_mark mark = timeline_mark_of(event);
-    if (mark >= TIMELINE_PLAN_FAILED) cell->failure = MAX_OF(cell->failure, mark);
+    if (event->kind == TRACE_UNSAFE) cell->failure = TIMELINE_UNSAFE;
+    if (event->kind == TRACE_PLAN_FAILED)
+        cell->failure = MAX_OF(cell->failure, TIMELINE_PLAN_FAILED);
     if (fault.verb[0] != '\0' && !is_omitted)
         timeline_add_faults(&cell->faults, &(struct timeline_faults){ 1, { fault } });
     /* a dashboard that attaches later reads old events into its first cell */

@@ -14,19 +14,8 @@
 #define TIMELINE_CELLS 512
 #define TIMELINE_CELL_NS (500 * NS_PER_MS)
 
-/* Timeline marks, in increasing order of importance. */
-enum timeline_mark {
-    TIMELINE_NO_MARK,
-    TIMELINE_ELECTION,
-    TIMELINE_RESTART,
-    TIMELINE_CLOCK,
-    TIMELINE_DISK,
-    TIMELINE_LINKS,
-    TIMELINE_PAUSE,
-    TIMELINE_KILL,
-    TIMELINE_PLAN_FAILED,
-    TIMELINE_UNSAFE
-};
+/* Failures, in increasing order of importance. */
+enum timeline_mark { TIMELINE_NO_MARK, TIMELINE_PLAN_FAILED, TIMELINE_UNSAFE };
 /* A command, such as "kill 1 3". */
 struct timeline_fault {
     char verb[24];      /* or a whole command on links, if it fits */
@@ -44,7 +33,7 @@ struct timeline_cell {
     uint64_t term, position;
     bool has_leader; /* there was a leader at the end of the cell */
     uint64_t won;    /* bit (term % 64) for each election that a peer has won in this cell */
-    enum timeline_mark failure; /* TIMELINE_UNSAFE, TIMELINE_PLAN_FAILED or none */
+    enum timeline_mark failure;
     struct timeline_faults faults;
 };
 struct timeline {
@@ -64,9 +53,11 @@ struct timeline {
 /* Advance to real time `now_ns`. Call it once per frame. New cells are copies of `now`. */
 void timeline_step(struct timeline *timeline, uint64_t now_ns, bool stopped,
                    const struct timeline_cell *now);
-/* Set a cell's `term` and `has_leader`. A paused leader does not count. */
+/* Set a cell's `term` and `has_leader`. A leader that is paused or cannot write to its disk does
+ * not count. */
 void timeline_set_leader(struct timeline_cell *cell, const struct cluster_state *state);
-enum timeline_mark timeline_mark_of(const struct trace_event *event);
+/* Return the fault that an event stands for. Its verb is empty if there is none. */
+struct timeline_fault timeline_fault_of(const struct trace_event *event);
 /* If the event is a win, a fault or a failure, add it to the newest cell. */
 void timeline_event(struct timeline *timeline, const struct trace_event *event);
 /* Say whether the timeouts that a command has forced in the current election split the vote. */
@@ -74,7 +65,5 @@ void timeline_set_split_vote(struct timeline *timeline, bool is_split);
 /* Add later faults to `faults` (TL2). "kill 1" and "kill 3" become one fault, and so do repeated
  * commands on links. */
 void timeline_add_faults(struct timeline_faults *faults, const struct timeline_faults *later);
-/* Return true if the event is a fail-disk command. */
-bool timeline_is_fail_disk(const struct trace_event *event);
 
 #endif

@@ -1,9 +1,8 @@
-/* viz/paint/graphs.c - the graphs of the numbers pane. They stand above one time axis, which has
- * the timeline's marks for faults and elections. */
+/* viz/paint/graphs.c - the graphs of the numbers pane. They stand above one time axis, which
+ * names the phases of the run. */
 #include "viz/paint/paint.h"
 
 #include "base/text.h"
-#include "fault/command.h"
 
 #include <math.h>
 #include <string.h>
@@ -140,6 +139,13 @@ static void paint_y_axis(const struct area *area, const char *top, const char *b
     }
 }
 
+static bool has_stopped_peer(const struct cluster_state *cluster)
+{
+    for (uint32_t id = 1; id <= cluster->peers; id++)
+        if (!cluster->peer[id].process.alive || cluster->peer[id].process.paused) return true;
+    return false;
+}
+
 static void paint_graph(const struct area *area, const struct graph *graph,
                         const struct model *model, const struct view *view)
 {
@@ -153,7 +159,9 @@ static void paint_graph(const struct area *area, const struct graph *graph,
     put_text(area, 0, 0, INK_STRONG, "%s", title_of(graph->numbers, series));
     if (peak > 0)
         put_text(area, 1, 0, INK_QUIET, "peak%*s", LABELS - 4, text_value(series, peak, text));
-    paint_y_axis(area, text_value(series, top, text), series == LATENCY ? "1 ms" : "0");
+    if (series == LAG && has_stopped_peer(&model->cluster))
+        put_text(area, 1 + (peak > 0), 0, INK_QUIET, "only running peers");
+    paint_y_axis(area, text_value(series, top, text), series == LATENCY ? "1 ms log" : "0");
     paint_values(&plot, graph, MAX_OF(top, peak));
     if (series == COMMITS && peak == 0 && !view->past && !model->cluster.page.load_on)
         put_text(&plot, 0, put_text(&plot, 0, 2, INK_KEY, "W"), INK_QUIET, " starts a client load");
@@ -177,58 +185,47 @@ static int column_of(const struct graph *graph, uint64_t cell)
     return (int)((scaled + graph->span - 1) / graph->span);
 }
 
-/* Draw a row of times and a row of marks. Return the marks as a set of bits. */
-static uint32_t paint_time_axis(const struct area *axis, const struct graph *graph)
+/* Draw a row with a mark for each new leader, and a row of times. */
+static void paint_time_axis(const struct area *axis, const struct graph *graph)
 {
     static const uint64_t steps_s[] = { 2, 5, 10, 20 };
     const struct numbers *numbers = graph->numbers;
-    uint32_t marks = 0;
     uint64_t step = steps_s[0] * NUMBER_CELLS_PER_S;
     char time[32];
     for (size_t i = 1; i < COUNT(steps_s) && column_of(graph, graph->first + step) < TICK_COLUMNS;
          i++)
         step = steps_s[i] * NUMBER_CELLS_PER_S;
-    for (uint64_t i = graph->first + graph->span; i-- > graph->first;) {
+    for (uint64_t i = graph->first; i < graph->first + graph->span; i++) {
         int x = column_of(graph, i);
         int length = (int)strcspn(text_time(i * NUMBER_CELL_NS, time), ".");
-        enum timeline_mark mark =
-            i <= numbers->cell ? numbers->cells[i % NUMBER_CELLS].mark : TIMELINE_NO_MARK;
-        /* a slider changes a fault several times in a row, and "dd" would look like a word */
-        bool is_repeated = (mark == TIMELINE_DISK || mark == TIMELINE_CLOCK) && i > graph->first &&
-                           numbers->cells[(i - 1) % NUMBER_CELLS].mark == mark;
-        if (mark != TIMELINE_NO_MARK && !is_repeated) {
-            put_timeline_mark(axis, 1, x, mark);
-            marks |= 1U << mark;
-        }
-        if (i % step == 0 && x + length <= axis->columns)
-            put_text(axis, 0, x, INK_QUIET, "%.*s", length, time);
+        if (i <= numbers->cell && numbers->cells[i % NUMBER_CELLS].has_new_leader)
+            put_glyph(axis, 0, x, INK_CANDIDATE, GLYPH_TIMELINE_ELECTION);
+        if (i % step == 0 && x + length <= graph->columns)
+            put_text(axis, 1, x, INK_QUIET, "%.*s", length, time);
     }
-    return marks;
 }
 
-/* Name the peers that the graph "entries behind" excludes, and explain the marks. */
-static void paint_legend(const struct area *row, const struct cluster_state *cluster,
-                         uint32_t marks)
+/* Draw a line through all graphs at the start of each phase, and name the phase in the last row.
+ * If the name would reach the next line, shorten it. */
+static void paint_phases(const struct area *area, const struct graph *graph)
 {
-    char text[PEER_MAX * 3 + 64];
-    struct out out = { text, sizeof(text), 0 };
-    peer_set dead = 0, paused = 0;
-    for (uint32_t id = 1; id <= cluster->peers; id++) {
-        if (!cluster->peer[id].process.alive) dead |= peer_bit(id);
-        else if (cluster->peer[id].process.paused) paused |= peer_bit(id);
+    const struct phases *phases = &graph->numbers->phases;
+    int end = area->columns, bottom = area->rows - 1;
+    for (uint64_t number = phases->newest + 1; number-- > phases_oldest(phases);) {
+        const struct phase *phase = phases_get(phases, number);
+        uint64_t cell = phase->command_ns / NUMBER_CELL_NS;
+        char name[PHASE_NAME_SIZE];
+        if (cell < graph->first || phase->commands == 0) continue;
+        int x = MIN_OF(column_of(graph, cell), graph->columns - 1);
+        int length = (int)strlen(phase_name(phase, name));
+        int room = MAX_OF(end - x - 2, 0), shown = length <= room ? length : MAX_OF(room - 1, 0);
+        for (int y = 0; y < bottom; y++) put_glyph(area, y, x, INK_FAINT, GLYPH_DIVIDER);
+        put_glyph(area, bottom, x, INK_FAINT, GLYPH_TIMELINE_TICK);
+        put_text(area, bottom, x + 2, INK_FAULT, "%.*s", shown, name);
+        if (shown < length && room > 0)
+            put_char(area, bottom, x + 2 + shown, INK_FAULT, area->theme->ascii ? L'~' : L'…');
+        end = x - 1;
     }
-    int x = LEFT;
-    if ((dead | paused) != 0) {
-        out_add(&out, "entries behind omits %s peer%s ",
-                paused == 0 ? "dead"
-                : dead == 0 ? "paused"
-                            : "dead or paused",
-                peer_count(dead | paused) > 1 ? "s" : "");
-        out_peers(&out, dead | paused);
-        x = put_text(row, 0, 0, INK_QUIET, "%s", text) + 4;
-    }
-    for (enum timeline_mark mark = TIMELINE_ELECTION; mark <= TIMELINE_UNSAFE; mark++)
-        if (marks & 1U << mark) x = put_timeline_symbol(row, 0, x, mark);
 }
 
 /* ---- all graphs ---- */
@@ -246,19 +243,21 @@ int paint_graphs(const struct area *area, const struct model *model, const struc
     /* an empty row separates the graphs if each still gets two rows */
     int gap = (area->rows - 2) / count > 2;
     int rows = MIN_OF(MAX_OF((area->rows - 3 + gap) / count, 1), MAX_ROWS), y = count * rows - gap;
+    struct area lines = area_part(area, 0, LEFT, y + 1, area->columns - LEFT);
+    paint_phases(&lines, &graph); /* first, so that the values cover the lines */
     for (int i = 0; i < count; i++) {
         struct area part = area_part(area, i * rows, 0, rows - gap, area->columns);
         graph.series = (enum series)i;
         paint_graph(&part, &graph, model, view);
     }
-    struct area axis = area_part(area, y, LEFT, 2, graph.columns);
-    struct area legend = area_part(area, y + 2, 0, 1, area->columns);
-    put_text(area, y, 0, INK_QUIET, "%s: log scale", title_of(graph.numbers, LATENCY));
+    struct area axis = area_part(area, y + 1, LEFT, 2, graph.columns);
+    put_text(area, y, 0, INK_QUIET, "actions");
+    put_text(area, y + 1, 0, INK_QUIET, "new leaders");
+    paint_time_axis(&axis, &graph);
     if (graph.numbers->attached_ns > graph.first * NUMBER_CELL_NS) {
         char time[32];
         int length = (int)strcspn(text_time(graph.numbers->attached_ns, time), ".");
-        put_text(area, y + 1, 0, INK_WARN, "incomplete before %.*s", length, time);
+        put_text(area, y + 2, 0, INK_WARN, "incomplete before %.*s", length, time);
     }
-    paint_legend(&legend, &model->cluster, paint_time_axis(&axis, &graph));
     return y + 3;
 }

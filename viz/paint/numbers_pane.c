@@ -3,13 +3,14 @@
 #include "viz/paint/paint.h"
 
 #include "viz/model/advice.h"
-#include "viz/model/fault_effect.h"
 #include "viz/model/recording.h"
+#include "viz/paint/phase_table.h"
 
 #include <string.h>
 
 enum { TABLE_ROWS = 7 };
-enum { ROOMY_ROWS = 21 }; /* a lower pane shows the tables only if it is zoomed */
+/* A lower pane shows the tables only if it is zoomed. With phases, it needs TALL_ROWS. */
+enum { ROOMY_ROWS = 21, TALL_ROWS = 38 };
 /* The widths of the labels in the two tables, of a value, and of each table. */
 enum { TIME_LABEL = 20, TOTAL_LABEL = 19, VALUE = 9 };
 enum { TIMES_COLUMNS = TIME_LABEL + 3 * VALUE + 3, TOTALS_COLUMNS = TOTAL_LABEL + VALUE };
@@ -40,7 +41,7 @@ static void paint_times(struct rows *rows, const struct model *model)
     const struct numbers *numbers = &model->numbers;
     char title[32];
     put_text(rows->area, ++rows->y, 1, INK_STRONG, "%-*s%*s%*s%*s", TIME_LABEL - 1,
-             "recent samples", VALUE, "median", VALUE, "p99", VALUE, "longest");
+             "last 512 samples", VALUE, "median", VALUE, "p99", VALUE, "longest");
     if (numbers_know_clients(&model->numbers)) paint_time(rows, "call to answer", &numbers->call);
     paint_time(rows, "append to commit", &numbers->commit);
     paint_time(rows, "candidate to leader", &numbers->election);
@@ -107,7 +108,7 @@ static void paint_totals(struct rows *rows, const struct model *model, const str
     /* a live load does not trace its calls */
     bool omits_load = numbers->has_load && !numbers->has_load_calls;
     if (numbers->calls > 0)
-        paint_total(rows, omits_load ? "yours, unanswered" : "unanswered calls",
+        paint_total(rows, omits_load ? "your open calls" : "unanswered calls",
                     text_short(numbers->calls - MIN_OF(numbers->answers, numbers->calls), text));
     uint64_t lost = 0;
     for (uint32_t i = 0; i < numbers->open_calls; i++)
@@ -187,55 +188,42 @@ static void paint_latency(const struct area *area, int y, const struct model *mo
     bool is_call = numbers_know_clients(&model->numbers);
     const struct latencies *times = is_call ? &model->numbers.call : &model->numbers.commit;
     char median[32], p99[32];
-    if (times->count == 0) return;
+    static const char hint[] = " more numbers";
+    int x = put_text(area, y, area->columns - (int)sizeof(hint) - 1, INK_KEY, "z");
+    put_text(area, y, x, INK_QUIET, hint);
+    /* during a stall, the last samples would suggest a low latency */
+    if (times->count == 0 || numbers_stall_s(&model->numbers, &model->cluster) > 0) return;
     put_text(area, y, 1, INK_PLAIN, "%s: median %s, p99 %s",
              is_call ? "call to answer" : "append to commit",
              text_us(latencies_percentile(times, 50), median),
              text_us(latencies_percentile(times, 99), p99));
 }
 
-/* Draw the commands and their effects. Rows break between effects. Return the next row. */
-static int paint_effect(const struct area *area, int y, const struct fault_effect *effect)
+/* Return the rows to reserve for the table of phases, or 0 without a load. The result
+ * does not depend on the number of phases, so the graphs keep their size after a fault. */
+static int phase_rows(const struct area *area, const struct phases *phases)
 {
-    if (effect->cause[0] == '\0') return y;
-    int top = y, x = 2 + (int)strlen(effect->cause);
-    y = put_wrapped(area, y, INK_STRONG, effect->cause) - 1;
-    if (y > top) x = area->columns;
-    for (const char *item = effect->changes; *item != '\0'; item += strspn(item, " ")) {
-        int length = (int)strcspn(item, ",");
-        length += item[length] == ',';
-        if (x + length > area->columns) {
-            y++;
-            x = 1;
-        }
-        put_text(area, y, x, effect->is_harmful ? INK_WARN : INK_PLAIN, "%.*s", length, item);
-        x += length + 1;
-        item += length;
-    }
-    return y + 1;
+    const struct phase *rows[PHASES_MAX];
+    return phase_table_rows(phases, rows) > 0 ? MAX_OF(area->rows / 4, 5) : 0;
 }
 
 void paint_numbers(const struct area *area, const struct model *model, const struct view *view)
 {
     const struct numbers *numbers = &model->numbers;
     char advice[160];
-    struct fault_effect effect =
-        fault_effect_describe(numbers, model->cluster.page.load_changed_ns);
     bool is_warning = !advice_write(numbers, &model->cluster, advice, sizeof(advice)) &&
                       numbers_show_early_timeouts(numbers);
-    /* The graphs leave room for the effect and the advice, so they keep their size when a fault
-     * begins. */
-    bool is_small = area->rows < (view->zoom ? GRAPH_MIN_ROWS + 2 + TABLE_ROWS : ROOMY_ROWS);
-    int rows = area->rows - 3 - (is_small ? 0 : TABLE_ROWS);
-    struct area graphs = area_part(area, 0, 1, MAX_OF(rows, GRAPH_MIN_ROWS), area->columns - 1);
-    struct area hidden = area_part(area, 0, 0, 0, area->columns);
+    int phases = phase_rows(area, &numbers->phases);
+    bool has_tables = view->zoom || area->rows >= (phases > 0 ? TALL_ROWS : ROOMY_ROWS);
+    int rows = area->rows - 3 - phases - (has_tables ? TABLE_ROWS : 0);
+    struct area graphs = area_part(area, 0, 1, MAX_OF(rows, 0), area->columns - 1);
     int y = paint_graphs(&graphs, model, view);
-    int end = put_wrapped(&hidden, paint_effect(&hidden, y, &effect), INK_QUIET, advice);
-    int spare = area->rows - end - (is_small ? 0 : TABLE_ROWS);
-    y += spare > 1;
-    if (is_small && spare > 0) paint_latency(area, y++, model);
-    y = paint_effect(area, y, &effect);
-    y = put_wrapped(area, y, is_warning ? INK_WARN : INK_QUIET, advice) + (spare > 0);
+    y += y > 0 && (y < rows || phases > 0 || has_tables);
+    struct area table = area_part(area, y, 0, MAX_OF(rows + phases - y, 0), area->columns);
+    if (phases > 0) y += paint_phase_table(&table, &numbers->phases) + 1;
+    y = put_wrapped(area, y, is_warning ? INK_WARN : INK_QUIET, advice);
+    y += has_tables && area->rows - y > TABLE_ROWS;
     struct area tables = area_part(area, y, 0, area->rows - y, area->columns);
-    if (!is_small) paint_tables(&tables, model, view);
+    if (has_tables) paint_tables(&tables, model, view);
+    else paint_latency(area, y, model);
 }

@@ -288,9 +288,6 @@ void paint_space_time(const struct area *pane, const struct model *model, const 
 enum { GRAPH_MIN_ROWS = 7 };
 /* Draw as many graphs as fit, and return the number of rows that they use. */
 int paint_graphs(const struct area *area, const struct model *model, const struct view *view);
-void put_timeline_mark(const struct area *area, int y, int x, enum timeline_mark mark);
-/* Draw a mark and its meaning, like put_symbol. */
-int put_timeline_symbol(const struct area *area, int y, int x, enum timeline_mark mark);
 /* Format a time as "340 us", "1.2 ms" or "2.1 s". */
 const char *text_us(uint32_t us, char text[32]);
 void paint_numbers(const struct area *area, const struct model *model, const struct view *view);

@@ -135,13 +135,10 @@ _Static_assert(INK_EDGE < 64, "terminals with 8 colors have only 64 color pairs"
     X(TIMELINE_TICK, L'╰', L'|', "timeline: a fault; { and } go to it")                            \
     X(TIMELINE_TICK_LEFT, L'╯', L'/', NULL)                                                        \
     X(TIMELINE_BARE_TICK, L'╵', L'\'', "timeline: a fault whose label does not fit")               \
-    X(TIMELINE_ELECTION, L'◇', L'e', "graphs: an election started")                                \
-    X(TIMELINE_KILL, L'†', L'x', "graphs: a peer was killed or died")                              \
-    X(TIMELINE_PAUSE, L'‖', L'p', "graphs: a peer was paused")                                     \
-    X(TIMELINE_RESTART, L'+', L'+', "graphs: a restart, a resumed peer or healed links")           \
-    X(TIMELINE_CLOCK, L'c', L'c', "graphs: the skew of a clock was changed")                       \
-    X(TIMELINE_DISK, L'd', L'd', "graphs: a disk was slowed, broken or repaired")                  \
-    X(TIMELINE_LINKS, L'/', L'/', "graphs: links were cut or given faults")                        \
+    X(TIMELINE_ELECTION, L'◇', L'e', "lanes, graphs: an election")                                 \
+    X(TIMELINE_KILL, L'†', L'x', "lanes: a peer was killed or died")                               \
+    X(TIMELINE_PAUSE, L'‖', L'p', "lanes: a peer was paused")                                      \
+    X(TIMELINE_RESTART, L'+', L'+', "lanes: a peer started or was resumed")                        \
     X(TIMELINE_PLAN_FAILED, L'F', L'F', "timeline: the plan failed")                               \
     X(TIMELINE_UNSAFE, L'!', L'!', "timeline: safety was violated")                                \
     X(LANE, L'│', L'|', "lanes: a follower's lane; time runs downwards")                           \

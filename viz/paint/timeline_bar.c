@@ -12,33 +12,6 @@
 enum { TIME = 5 /* "00:02" */, LABEL_SIZE = 192, TICK = 2 /* the tick and a space */ };
 enum { FAILURE = 9 }; /* the width of "! unsafe " */
 
-static const struct {
-    enum ink ink;
-    enum glyph glyph;
-    const char *meaning;
-} marks[] = {
-    [TIMELINE_NO_MARK] = { INK_PLAIN, GLYPH_TIMELINE_LED, "" },
-    [TIMELINE_ELECTION] = { INK_CANDIDATE, GLYPH_TIMELINE_ELECTION, "election" },
-    [TIMELINE_CLOCK] = { INK_FAULT, GLYPH_TIMELINE_CLOCK, "clock change" },
-    [TIMELINE_DISK] = { INK_FAULT, GLYPH_TIMELINE_DISK, "disk change" },
-    [TIMELINE_LINKS] = { INK_FAULT, GLYPH_TIMELINE_LINKS, "link change" },
-    [TIMELINE_RESTART] = { INK_GOOD, GLYPH_TIMELINE_RESTART, "restart" },
-    [TIMELINE_PAUSE] = { INK_PAUSED, GLYPH_TIMELINE_PAUSE, "pause" },
-    [TIMELINE_KILL] = { INK_DEAD, GLYPH_TIMELINE_KILL, "death" },
-    [TIMELINE_PLAN_FAILED] = { INK_BAR_BAD, GLYPH_TIMELINE_PLAN_FAILED, "failed plan" },
-    [TIMELINE_UNSAFE] = { INK_BAR_BAD, GLYPH_TIMELINE_UNSAFE, "unsafe" },
-};
-
-void put_timeline_mark(const struct area *area, int y, int x, enum timeline_mark mark)
-{
-    put_glyph(area, y, x, marks[mark].ink, marks[mark].glyph);
-}
-
-int put_timeline_symbol(const struct area *area, int y, int x, enum timeline_mark mark)
-{
-    return put_symbol(area, y, x, marks[mark].ink, marks[mark].glyph, marks[mark].meaning);
-}
-
 /* The timeline's cells, merged into one cell per screen column. */
 struct columns {
     struct area area;
@@ -282,7 +255,8 @@ static void paint_marks(const struct columns *columns)
     int y = area->rows - 1, x = columns->failure, cursor = columns->current;
     if (x >= 0) {
         enum timeline_mark mark = columns->cell[x].failure;
-        put_timeline_mark(area, y, x, mark);
+        put_glyph(area, y, x, INK_BAR_BAD,
+                  mark == TIMELINE_UNSAFE ? GLYPH_TIMELINE_UNSAFE : GLYPH_TIMELINE_PLAN_FAILED);
         if (y > 0 || cursor <= x || cursor >= x + FAILURE)
             put_text(area, y, x + 1, INK_BAD, mark == TIMELINE_UNSAFE ? " unsafe " : " failed ");
     }

@@ -1,0 +1,208 @@
+/* viz/model/phases.c - begins a phase at each command, and adds measurements to the phases. */
+#include "viz/model/phases.h"
+
+#include "base/trace_text.h"
+#include "viz/model/timeline.h"
+
+#include <math.h>
+#include <string.h>
+
+/* A phase with this many commits has a load, even if no command says so. */
+enum { LOAD_COMMITS = 100 };
+
+static struct phase *current(struct phases *phases)
+{
+    return &phases->phase[phases->newest % PHASES_MAX];
+}
+
+/* ---- commands ---- */
+
+/* Return the command that an event stands for. Its text is empty if it begins no phase. */
+static struct phase_command command_of(const struct trace_event *event)
+{
+    struct phase_command command = { 0 };
+    struct timeline_fault fault;
+    switch (event->kind) {
+    case TRACE_PLAN_STEP: /* the simulator has no other event for a load */
+        if (!text_begins_with_word(trace_event_command(event, command.text), "load"))
+            command.text[0] = '\0';
+        break;
+    case TRACE_INJECTED:
+    case TRACE_LINKS_CHANGED:
+    case TRACE_SLOW_DISK:
+        if (trace_ignored_rule(event) == NULL)
+            trace_event_text(event, command.text, sizeof(command.text));
+        break;
+    default:
+        if (trace_confirms_kill(event)) break;
+        fault = timeline_fault_of(event);
+        memcpy(command.text, fault.verb, sizeof(fault.verb));
+        command.peers = fault.peers;
+    }
+    return command;
+}
+
+/* Return true if `later` only sets another value of the same fault or load, as a slider does. */
+static bool replaces(const char *later, const char *earlier)
+{
+    const char *target = strstr(later, " on "), *earlier_target = strstr(earlier, " on ");
+    if (strncmp(later, earlier, strcspn(later, " ") + 1) != 0) return false;
+    return text_begins_with_word(later, "load") ||
+           (target != NULL && earlier_target != NULL && strcmp(target, earlier_target) == 0);
+}
+
+static void add_command(struct phase *phase, const struct phase_command *command)
+{
+    if (phase->commands == 0) {
+        phase->command_ns = phase->end_ns;
+    } else {
+        struct phase_command *last = &phase->command[MIN_OF(phase->commands, PHASE_COMMANDS) - 1];
+        if (strcmp(last->text, command->text) == 0) {
+            last->peers |= command->peers;
+            return;
+        }
+        if (replaces(command->text, last->text)) phase->commands--;
+    }
+    phase->command[MIN_OF(phase->commands, PHASE_COMMANDS - 1)] = *command;
+    phase->commands++;
+}
+
+/* Return an empty phase that begins at the end of `before`. */
+static struct phase phase_after(const struct phase *before)
+{
+    return (struct phase){ .start_ns = before->end_ns,
+                           .end_ns = before->end_ns,
+                           .load = before->load,
+                           .baseline = before->baseline };
+}
+
+bool phases_add_event(struct phases *phases, const struct trace_event *event)
+{
+    struct phase *phase = current(phases);
+    if (event->kind == TRACE_BECAME_LEADER && phases->is_measuring) phase->new_leaders++;
+    if (event->kind == TRACE_RULE) phases->has_new_rule = true;
+    if (event->self != 0 && event->kind != TRACE_TIMEOUT_FORCED) return false;
+    if (event->kind == TRACE_LINKS_CHANGED) {
+        if (!phases->has_new_rule) return false; /* the command has changed no link */
+        phases->has_new_rule = false;
+    }
+    struct phase_command command = command_of(event);
+    if (command.text[0] == '\0') return false;
+    bool is_load = text_begins_with_word(command.text, "load");
+    /* a short time without a load would lower the rate of the load that follows */
+    bool starts_load = is_load && phase->load != PHASE_LOAD_ON && phases->is_measuring;
+    if (starts_load || phase->end_ns - phase->start_ns >= PHASE_MIN_NS) {
+        phases->newest++;
+        *current(phases) = phase_after(phase);
+        phase = current(phases);
+    }
+    add_command(phase, &command);
+    if (is_load) {
+        phase->load = strcmp(command.text, "load off") == 0 ? PHASE_LOAD_OFF : PHASE_LOAD_ON;
+        phase->baseline = phases->newest;
+    }
+    return true;
+}
+
+/* ---- measurements ---- */
+
+void phases_advance(struct phases *phases, uint64_t time_ns)
+{
+    struct phase *phase = current(phases);
+    phase->end_ns = MAX_OF(phase->end_ns, time_ns);
+    if (!phases->is_measuring) phase->start_ns = phase->end_ns; /* (PH1) */
+    uint64_t gap_ns = phase->end_ns - MAX_OF(phases->committed_ns, phase->start_ns);
+    phase->longest_gap_ns = MAX_OF(phase->longest_gap_ns, gap_ns);
+}
+
+void phases_add_commits(struct phases *phases, uint64_t entries)
+{
+    struct phase *phase = current(phases);
+    phases->is_measuring = true;
+    phases->committed_ns = phase->end_ns;
+    phase->commits += entries;
+    if (phase->load == PHASE_LOAD_UNKNOWN && phase->commits >= LOAD_COMMITS) {
+        phase->load = PHASE_LOAD_ON;
+        phase->baseline = phases->newest;
+    }
+}
+
+void phases_add_latency(struct phases *phases, uint64_t appended_ns, uint64_t committed_ns)
+{
+    double us = fmax(((double)committed_ns - (double)appended_ns) / NS_PER_US, 1);
+    long bucket = lround(log2(us) * PHASE_BUCKETS_PER_DOUBLING);
+    for (uint64_t number = phases->newest + 1; number-- > phases_oldest(phases);) {
+        struct phase *phase = &phases->phase[number % PHASES_MAX];
+        if (phase->start_ns > appended_ns) continue; /* (PH2) */
+        phase->histogram[MIN_OF(bucket, PHASE_BUCKETS - 1)]++;
+        phase->samples++;
+        return;
+    }
+}
+
+void phases_add_lag(struct phases *phases, uint64_t entries)
+{
+    current(phases)->lag = MAX_OF(current(phases)->lag, entries);
+}
+
+void phases_restart(struct phases *phases)
+{
+    const struct phase *old = current(phases);
+    struct phase phase = phase_after(old);
+    phase.baseline = 0;
+    phase.command_ns = old->command_ns;
+    phase.commands = old->commands;
+    memcpy(phase.command, old->command, sizeof(phase.command));
+    phases->newest = 0;
+    phases->phase[0] = phase;
+}
+
+/* ---- results ---- */
+
+uint64_t phases_oldest(const struct phases *phases)
+{
+    return phases->newest - MIN_OF(phases->newest, PHASES_MAX - 1);
+}
+
+const struct phase *phases_get(const struct phases *phases, uint64_t number)
+{
+    if (number < phases_oldest(phases) || number > phases->newest) return NULL;
+    return &phases->phase[number % PHASES_MAX];
+}
+
+const char *phase_name(const struct phase *phase, char name[PHASE_NAME_SIZE])
+{
+    struct out out = { name, PHASE_NAME_SIZE, 0 };
+    uint32_t named = MIN_OF(phase->commands, PHASE_COMMANDS);
+    if (named == 0) out_add(&out, "start");
+    for (uint32_t i = 0; i < named; i++) {
+        const struct phase_command *command = &phase->command[i];
+        if (i + 1 == named && phase->commands > named)
+            out_add(&out, ", %u more", phase->commands - named);
+        out_add(&out, "%s%s%s", i > 0 ? ", " : "", command->text, command->peers != 0 ? " " : "");
+        out_peers(&out, command->peers);
+    }
+    return name;
+}
+
+bool phase_is_measured(const struct phase *phase)
+{
+    return phase->load == PHASE_LOAD_ON && phase->end_ns - phase->start_ns >= PHASE_MIN_NS;
+}
+
+uint64_t phase_commits_per_s(const struct phase *phase)
+{
+    uint64_t ms = MAX_OF((phase->end_ns - phase->start_ns) / NS_PER_MS, 1);
+    return (phase->commits * 1000 + ms / 2) / ms;
+}
+
+uint64_t phase_latency_ns(const struct phase *phase, uint32_t percent)
+{
+    uint64_t samples = 0;
+    for (int bucket = 0; bucket < PHASE_BUCKETS && phase->samples > 0; bucket++) {
+        samples += phase->histogram[bucket];
+        if (samples * 100 >= phase->samples * percent)
+            return (uint64_t)(exp2((double)bucket / PHASE_BUCKETS_PER_DOUBLING) * NS_PER_US);
+    }
+    return 0;
+}

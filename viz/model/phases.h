@@ -1,0 +1,72 @@
+/* viz/model/phases.h - divides a run into phases, and measures the commits of each. A phase begins
+ * with a fault, a repair or a change of the load, and lasts until the next one.
+ * Owns   the newest PHASES_MAX phases, their names and their statistics.
+ * Leaves finding commits and their latencies to viz/model/numbers.h, and the table to
+ *        viz/paint/phase_table.h.
+ * Always (PH1) the first phase begins with the first commit, so the first election costs nothing
+ *        (PH2) a latency belongs to the phase in which the entry was appended, so a repair is not
+ *              blamed for the backlog of a fault. */
+#ifndef VIZ_MODEL_PHASES_H
+#define VIZ_MODEL_PHASES_H
+
+#include "base/text.h"
+#include "base/trace_event.h"
+
+enum { PHASES_MAX = 64, PHASE_COMMANDS = 3, PHASE_NAME_SIZE = 256 };
+enum { PHASE_BUCKETS_PER_DOUBLING = 16, PHASE_BUCKETS = 32 * PHASE_BUCKETS_PER_DOUBLING };
+/* A shorter phase says little, so the next command joins it. */
+#define PHASE_MIN_NS (400 * NS_PER_MS)
+
+/* The load is unknown if no command has changed it, or if a recording has dropped that command. */
+enum phase_load { PHASE_LOAD_UNKNOWN, PHASE_LOAD_OFF, PHASE_LOAD_ON };
+
+struct phase {
+    uint64_t start_ns, end_ns; /* cluster time */
+    uint64_t command_ns; /* the time of the first command, which may precede the first phase */
+    uint32_t commands;
+    struct phase_command {
+        char text[64];
+        peer_set peers;        /* the peers that follow the text, or 0 */
+    } command[PHASE_COMMANDS]; /* the first commands, and the newest one */
+    enum phase_load load;
+    uint64_t baseline; /* the number of the first phase with the same load */
+    uint64_t commits, new_leaders;
+    uint64_t longest_gap_ns; /* the longest time without a commit */
+    uint64_t lag;            /* the most committed entries that a running peer lacked */
+    uint64_t samples;
+    uint32_t histogram[PHASE_BUCKETS]; /* of commit latencies, on a logarithmic scale */
+};
+
+/* A zeroed struct has one empty phase. */
+struct phases {
+    uint64_t newest; /* the number of the current phase, from 0 */
+    bool is_measuring;
+    uint64_t committed_ns; /* the time of the last commit */
+    bool has_new_rule;     /* a link has changed, and the event of its command follows */
+    struct phase phase[PHASES_MAX];
+};
+
+/* Extend the current phase to `time_ns`. The other functions add to the phase at this time. */
+void phases_advance(struct phases *phases, uint64_t time_ns);
+/* Add any event. Return true if it is a fault, a repair or a change of the load. */
+bool phases_add_event(struct phases *phases, const struct trace_event *event);
+void phases_add_commits(struct phases *phases, uint64_t entries);
+/* Add the latency of a batch of entries. */
+void phases_add_latency(struct phases *phases, uint64_t appended_ns, uint64_t committed_ns);
+void phases_add_lag(struct phases *phases, uint64_t entries);
+/* Discard all measurements, and begin the current phase again. */
+void phases_restart(struct phases *phases);
+
+/* Return the number of the oldest phase that is still stored. */
+uint64_t phases_oldest(const struct phases *phases);
+/* Return a phase, or NULL if it is not stored. */
+const struct phase *phases_get(const struct phases *phases, uint64_t number);
+/* Write the commands that began a phase, such as "kill 1 3, heal", and return `name`. */
+const char *phase_name(const struct phase *phase, char name[PHASE_NAME_SIZE]);
+/* Return true if a phase has a load, and is long enough to have a meaningful rate. */
+bool phase_is_measured(const struct phase *phase);
+uint64_t phase_commits_per_s(const struct phase *phase);
+/* Return a percentile (1 to 100) of the commit latency, within 3%, or 0 without samples. */
+uint64_t phase_latency_ns(const struct phase *phase, uint32_t percent);
+
+#endif
