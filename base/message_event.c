@@ -6,7 +6,7 @@
 #include <string.h>
 
 /* layout of the bits in trace_event.extra */
-enum { KIND_BITS = 8, GRANTED_BIT = 8, COPY_BIT = 9, COUNT_SHIFT = 16 };
+enum { KIND_BITS = 8, GRANTED_BIT = 8, COPY_BIT = 9, NODE_BIT = 10, COUNT_SHIFT = 16 };
 
 bool trace_is_message(uint32_t trace_kind)
 {
@@ -37,6 +37,7 @@ void message_event_encode(const struct message_event *message_event, struct trac
         .other = is_sender ? message_event->to : message_event->from,
         .extra = message_event->kind | (uint32_t)message_event->granted << GRANTED_BIT |
                  (uint32_t)message_event->is_copy << COPY_BIT |
+                 (uint32_t)message_event->is_from_node << NODE_BIT |
                  (uint32_t)message_event->count << COUNT_SHIFT,
         .term = message_event->term,
         .a = message_event->sequence,
@@ -62,6 +63,7 @@ bool message_event_decode(const struct trace_event *event, struct message_event 
         .kind = (uint8_t)kind,
         .granted = (event->extra >> GRANTED_BIT) & 1,
         .is_copy = (event->extra >> COPY_BIT) & 1,
+        .is_from_node = (event->extra >> NODE_BIT) & 1,
         .count = (uint16_t)(event->extra >> COUNT_SHIFT),
         .sequence = event->a,
         .term = event->term,
@@ -114,7 +116,10 @@ void message_event_text(const struct message_event *message_event, char *text, s
             out_add(&out, "rejected: the term is now %llu", U(message_event->term));
             return;
         }
-        out_add(&out, granted ? "ack up to %llu" : "no match at %llu", U(granted ? last : prev));
+        if (message_event->is_from_node) out_add(&out, granted ? "ack" : "rejected");
+        else
+            out_add(&out, granted ? "ack up to %llu" : "no match at %llu",
+                    U(granted ? last : prev));
         break;
     case MESSAGE_SNAPSHOT_REQUEST:
         out_add(&out, "snapshot up to %llu", U(prev));
@@ -153,8 +158,9 @@ void message_event_full_text(const struct message_event *message_event, char *te
         if (sent) out_add(&out, ", leaderCommit %llu", U(message_event->detail));
         break;
     case MESSAGE_APPEND_REPLY:
-        out_add(&out, "AppendEntries, results: term %llu, success %s (prevLogIndex was %llu",
-                U(term), granted, U(prev));
+        out_add(&out, "AppendEntries, results: term %llu, success %s", U(term), granted);
+        if (message_event->is_from_node) break;
+        out_add(&out, " (prevLogIndex was %llu", U(prev));
         if (message_event->granted) out_add(&out, ", matches up to %llu", U(last));
         else if (prev_term == PREV_TERM_UNCHECKED) out_add(&out, ", stale term");
         else if (sent) out_add(&out, ", conflict from %llu on", U(message_event->detail));

@@ -24,6 +24,8 @@ struct message_event {
      * replies */
     bool granted;
     bool is_copy; /* true for the copy of a duplicated message */
+    /* A user's node has sent the message. Its append replies have no indexes. */
+    bool is_from_node;
     /* number of entries after prev_index that the request carries or the reply acknowledges */
     uint16_t count;
     /* sequence number of the message on its link; the numbering continues after a restart */
@@ -31,7 +33,7 @@ struct message_event {
     uint64_t term;
     /* For a vote request, these identify the candidate's last entry. For an append request, they
      * are prevLogIndex and prevLogTerm. For an append reply, they are the request's prevLogIndex
-     * and, if the request was rejected, the conflicting term. For a message between users' nodes,
+     * and, if the request was rejected, the conflicting term. For MESSAGE_NODE,
      * they hold its type (see message_type_pack()). */
     uint64_t prev_index, prev_term;
     /* The meaning depends on the event. In a SENT event, this is the leaderCommit of an append

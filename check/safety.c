@@ -107,8 +107,9 @@ static bool check_election(struct safety *safety, const struct trace_event *even
     if (event->votes > event->voters / 2) return false;
     return report_violation(
         safety, "ES", event,
-        "peer %u became leader of term %llu with %llu votes; %llu of %llu are needed", event->self,
-        U(event->term), U(event->votes), U(event->voters / 2 + 1), U(event->voters));
+        "peer %u became leader of term %llu with %llu vote%s; %llu of %llu are needed", event->self,
+        U(event->term), U(event->votes), event->votes == 1 ? "" : "s", U(event->voters / 2 + 1),
+        U(event->voters));
 }
 
 /* Return the peer that the event reports a vote for, or PEER_NONE if there is no vote. */

@@ -225,6 +225,13 @@ def write_message(src, dest, body):
     print(json.dumps({"src": src, "dest": dest, "body": body}))
 
 
+def describe(command):
+    """Return a command in Ringside's words, such as "put x 1"."""
+    operation, arguments, *_ = json.loads(command)
+    words = [str(arguments[name]) for name in ("key", "value", "from", "to") if name in arguments]
+    return " ".join([{"read": "get", "write": "put", "cas": "cas"}[operation], *words])
+
+
 def report(node, reported):
     """Report the node's state to Ringside's dashboard and safety checker if it has changed."""
     state = {"type": "state", "term": node.current_term, "role": node.role, "leader": node.leader,
@@ -233,8 +240,8 @@ def report(node, reported):
     if state != reported or node.changed_from < len(node.log):
         for first in range(node.changed_from, len(node.log) + 1, ENTRIES_MAX):
             entries = enumerate(node.log[first:first + ENTRIES_MAX], first)
-            body = {**state, "entries": [[index, *entry] for index, entry in entries]}
-            write_message(node.name, "ringside", body)
+            rows = [[index, term, describe(command)] for index, (term, command) in entries]
+            write_message(node.name, "ringside", {**state, "entries": rows})
     return state
 
 

@@ -94,8 +94,8 @@ static err_t change_process(void *state, enum process_change change, uint32_t id
     case PROCESS_RESTART:
         if (world_peer(world, id) != NULL)
             return err_set(ERR_DOWN, "peer %u is running; kill it first", id);
-        machine_start(&world->machines[id]);
         trace_kind(backend, TRACE_RESTARTED, id, 0);
+        machine_start(&world->machines[id]);
         break;
     case PROCESS_PAUSE:
         if (world_is_paused(world, id)) return err_set(ERR_DOWN, "peer %u is already paused", id);

@@ -2,8 +2,11 @@
  * seeds find classic bugs. Each file in tests/node_bugs/ adds one of these bugs by changing one
  * line of examples/raft.py. */
 #include "ctl/subcommands.h"
+#include "tests/harness/files.h"
 #include "tests/harness/group.h"
 #include "tests/harness/sandbox.h"
+#include "tests/harness/stories.h"
+#include "viz/model/proof_steps.h"
 
 #include <glob.h>
 #include <stdio.h>
@@ -30,6 +33,21 @@ static const char *changed_template(const char *sed_arguments)
     return path;
 }
 
+/* If the bug's file has a line "# Cause: TEXT", the summary of the failure must contain TEXT. */
+static void assert_cause(const char *sed_path, const char *recording_path)
+{
+    char *script = file_read_text(sed_path), *cause = strstr(script, "# Cause: ");
+    if (cause != NULL) {
+        struct recording *recording = load_recording(recording_path);
+        struct explanation steps = { 0 };
+        cause[strcspn(cause, "\n")] = '\0';
+        assert_true(proof_explain(recording, &steps) && steps.has_summary);
+        assert_contains(steps.step[0].text, cause + strlen("# Cause: "));
+        recording_free(recording);
+    }
+    free(script);
+}
+
 /* Random seeds find the bug. The failing plan is shrunk to a few lines, which fail for the same
  * reason, and its recording opens at the failure. */
 static void seeds_find_the_bug(void **state)
@@ -47,6 +65,7 @@ static void seeds_find_the_bug(void **state)
     else if (strstr(frame.out, "UNSAFE: not linearizable: ") == NULL)
         assert_contains(frame.out, "UNSAFE: peer ");
 
+    assert_cause(*state, recording);
     assert_int_equal(sscanf(value_after(found.out, "raft.py' "), "%511[^`]", smallest), 1);
     struct output repeated = RUN("sim", "--node", node, smallest);
     snprintf(again, sizeof(again), "\n  invariant: \"%s\"", invariant);

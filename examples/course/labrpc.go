@@ -72,8 +72,8 @@ func (end *ClientEnd) Call(method string, args interface{}, reply interface{}) b
 	done := make(chan Body, 1)
 	waiting.Store(fmt.Sprint(number), done)
 	defer waiting.Delete(fmt.Sprint(number))
-	Send(end.name, Body{"type": strings.TrimPrefix(method, "Raft."), "msg_id": number,
-		"term": termOf(args), "data": encode(args)})
+	Send(end.name, addFields(args, Body{"type": strings.TrimPrefix(method, "Raft."), "msg_id": number,
+		"term": termOf(args), "data": encode(args)}))
 	select {
 	case body := <-done:
 		return decode(body, reply)
@@ -101,8 +101,25 @@ func Receive(raft interface{}, message Message) {
 		return
 	}
 	method.Call([]reflect.Value{args.Elem(), reply})
-	Send(message.Src, Body{"type": "reply", "in_reply_to": body["msg_id"],
-		"term": termOf(reply.Interface()), "data": encode(reply.Interface())})
+	Send(message.Src, addFields(reply.Interface(), Body{"type": fmt.Sprint(body["type"], "Reply"),
+		"in_reply_to": body["msg_id"], "term": termOf(reply.Interface()), "data": encode(reply.Interface())}))
+}
+
+// addFields copies the numbers and flags of an RPC to the body, so that the dashboard can show them. Of the entries, the
+// dashboard needs only the count. The receiver reads nothing but the encoded data.
+func addFields(rpc interface{}, body Body) Body {
+	value := reflect.Indirect(reflect.ValueOf(rpc))
+	for i := 0; value.Kind() == reflect.Struct && i < value.NumField(); i++ {
+		name, field := value.Type().Field(i).Name, value.Field(i)
+		switch {
+		case !field.CanInterface():
+		case field.Kind() == reflect.Int, field.Kind() == reflect.Int64, field.Kind() == reflect.Bool:
+			body[name] = field.Interface()
+		case field.Kind() == reflect.Slice && name == "Entries":
+			body[name] = make([]int, field.Len())
+		}
+	}
+	return body
 }
 
 // encode uses gob, as the course's package does. Gob ignores fields whose names start with a lower-case letter.

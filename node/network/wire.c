@@ -178,8 +178,25 @@ void packet_from_message(const struct message *message, struct packet *packet)
     if (is_snapshot(message->kind)) packet->frame.snapshot.offset = message->offset;
 }
 
+static void set_node_rpc(struct message_event *message_event, const struct node_rpc *rpc)
+{
+    message_event->is_from_node = true;
+    message_event->kind = (uint8_t)MIN_OF(rpc->kind, MESSAGE_NODE);
+    message_event->granted = rpc->granted != 0;
+    message_event->count = (uint16_t)MIN_OF(rpc->count, UINT16_MAX);
+    message_event->prev_index = rpc->prev.index;
+    message_event->prev_term = rpc->prev.term;
+    if (message_event->event == TRACE_SENT) message_event->detail = rpc->commit_index;
+}
+
 void message_event_set_frame(struct message_event *message_event, const struct frame *frame)
 {
+    message_event->sequence = frame->sequence;
+    message_event->term = frame->term;
+    if (frame->kind == MESSAGE_NODE) {
+        set_node_rpc(message_event, &frame->node);
+        return;
+    }
     bool reply = frame->kind == MESSAGE_APPEND_REPLY;
     bool rejected = reply && frame->flag == 0;
     uint64_t detail = rejected ? frame->raft.conflict.index : frame->raft.commit_index;
@@ -189,8 +206,6 @@ void message_event_set_frame(struct message_event *message_event, const struct f
     message_event->kind = frame->kind;
     message_event->granted = frame->flag != 0;
     message_event->count = (uint16_t)MIN_OF(reply ? stored : frame->count, UINT16_MAX);
-    message_event->sequence = frame->sequence;
-    message_event->term = frame->term;
     message_event->prev_index = frame->raft.prev.index;
     message_event->prev_term = rejected ? frame->raft.conflict.term : frame->raft.prev.term;
     if (rejected && frame->raft.conflict.index == 0) message_event->prev_term = PREV_TERM_UNCHECKED;

@@ -33,6 +33,13 @@ enum reply_status { REPLY_LIST(REPLY_ENUM) };
 #undef REPLY_ENUM
 const char *reply_text(uint32_t status);
 
+/* What a trace shows of a message between users' nodes. The fields have the same meaning as in
+ * struct message_event. `kind` is MESSAGE_NODE unless the message is one of the paper's RPCs. */
+struct node_rpc {
+    struct entry_id prev;
+    uint64_t kind, granted, count, commit_index;
+};
+
 struct frame {
     uint64_t checksum; /* XXH3 checksum of all bytes after this field */
     uint32_t magic;
@@ -65,6 +72,7 @@ struct frame {
             uint32_t leader; /* ID of the current leader, or 0 if it is unknown */
             uint64_t unused[3];
         } client;
+        struct node_rpc node; /* for MESSAGE_NODE */
     };
 };
 _Static_assert(sizeof(struct frame) == 96,
@@ -73,6 +81,7 @@ _Static_assert(sizeof(struct frame) == 96,
  * names. */
 _Static_assert(sizeof(((struct frame *)0)->client) == sizeof(((struct frame *)0)->raft), "");
 _Static_assert(sizeof(((struct frame *)0)->snapshot) == sizeof(((struct frame *)0)->raft), "");
+_Static_assert(sizeof(struct node_rpc) == sizeof(((struct frame *)0)->raft), "");
 
 /* A frame with its entries or its body. The packet does not own them. */
 struct packet {

@@ -1,2 +1,3 @@
 # A delayed message deletes entries that the log already has, and all entries after them.
+# Cause: has the same entry
 s/^            if self.log\[index:index + 1\] != \[entry\]:$/            if True:/

@@ -12,6 +12,8 @@ static void add_append(struct out *out, const struct message_event *message, boo
         else if (message->count == 1) out_add(out, "entry %llu", U(last));
         else out_add(out, "entries %llu..%llu", U(prev + 1), U(last));
     } else if (message->prev_term == PREV_TERM_UNCHECKED) out_add(out, "a stale-term rejection");
+    else if (message->is_from_node)
+        out_add(out, message->granted ? "an acknowledgment" : "a rejection");
     else if (message->granted) out_add(out, "an acknowledgment up to entry %llu", U(last));
     else out_add(out, "a rejection (no match at entry %llu)", U(prev));
 }

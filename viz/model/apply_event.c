@@ -185,6 +185,7 @@ static void apply_message(struct cluster_state *state, const struct trace_event 
     in_flight_event(&state->in_flight, event, seen_ns, &ended);
     if (!message_event_decode(event, &message)) return;
     count(state, &message);
+    if (message.is_from_node) return; /* only the node knows its matchIndex and nextIndex */
     if (message.event == TRACE_RECEIVED &&
         (message.kind == MESSAGE_APPEND_REPLY || message.kind == MESSAGE_SNAPSHOT_REPLY))
         acknowledge(state, &message);

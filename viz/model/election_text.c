@@ -390,6 +390,19 @@ static void put_open_votes(struct out *out, const struct group *group,
                                     : "Some");
 }
 
+/* Return true if one of the voters has a newer log than the candidate [R §5.4.1]. */
+static bool has_newer_log(const struct cluster_state *state, peer_set voters, uint32_t candidate)
+{
+    for (uint32_t id = 1; id <= state->peers && candidate <= state->peers; id++) {
+        const struct status_page *own = &state->peer[id].page,
+                                 *other = &state->peer[candidate].page;
+        bool is_newer = own->last_term != other->last_term ? own->last_term > other->last_term
+                                                           : own->last_index > other->last_index;
+        if (peer_in(voters, id) && is_newer) return true;
+    }
+    return false;
+}
+
 void election_explain_group(struct out *out, const struct groups *groups, const struct group *group,
                             const struct cluster_state *state)
 {
@@ -400,7 +413,9 @@ void election_explain_group(struct out *out, const struct groups *groups, const 
     case TRACE_VOTE_GRANTED:
         put_subject(out, group->peers, "votes", "vote");
         out_add(out, " for %u", event->other);
-        if (state->bug[0] != '\0') out_add(out, "."); /* a bug may ignore the reasons */
+        /* a bug or a user's node may ignore the reasons */
+        if (state->bug[0] != '\0' || has_newer_log(state, group->peers, event->other))
+            out_add(out, ".");
         else
             out_add(out,
                     ": %s not voted for another peer in term %llu, and %u's log is at least as "

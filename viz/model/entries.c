@@ -35,7 +35,9 @@ int entries_shown_length(const char *text)
     const char *value = strrchr(text, 'c');
     int end = 0;
     bool is_load = value != NULL && sscanf(value, "c%*[0-9]-%*[0-9];%n", &end) == 0 && end > 0;
-    return (int)strlen(text) - (is_load && value[end] == '\0');
+    /* the load pads its values with ~, and a long text ends with dots */
+    bool ends_here = is_load && value[end + (int)strspn(value + end, "~.")] == '\0';
+    return ends_here ? (int)(value - text) + end - 1 : (int)strlen(text);
 }
 
 void entries_add(struct entry_texts *texts, uint32_t peer, const struct preview_entry *entry)
@@ -94,16 +96,6 @@ struct proposed {
     bool is_complete;
 };
 
-/* Return true if the command is a read, in the format of Ringside's own node or
- * examples/raft.py. */
-static bool is_read(const char *command)
-{
-    static const char *const prefixes[] = { "get ", "[\"read\"" };
-    for (size_t i = 0; i < COUNT(prefixes); i++)
-        if (strncmp(command, prefixes[i], strlen(prefixes[i])) == 0) return true;
-    return false;
-}
-
 static struct proposed find_proposed(const struct entry_texts *texts,
                                      const struct trace_event *event)
 {
@@ -115,7 +107,7 @@ static struct proposed find_proposed(const struct entry_texts *texts,
         if (command == NULL) break;
         if (event->first_index < event->last_index && feed_is_load(command)) {
             has_load = true;
-        } else if (is_read(command)) {
+        } else if (text_begins_with_word(command, "get")) {
             found.has_other_reads |= found.read != NULL && strcmp(found.read, command) != 0;
             found.read = command;
             found.read_count++;
@@ -162,6 +154,13 @@ uint64_t entries_newest(const struct model *model)
     for (uint32_t id = 1; model->texts != NULL && id <= model->cluster.peers; id++)
         newest = MAX_OF(newest, model->texts->newest[id]);
     return newest == 0 ? model->cluster.log_end : MIN_OF(newest, model->cluster.log_end);
+}
+
+bool entries_have_commands(const struct model *model)
+{
+    for (uint32_t id = 1; model->texts != NULL && id <= model->cluster.peers; id++)
+        if (model->texts->newest[id] > 0) return true;
+    return false;
 }
 
 bool entries_have_state(const struct model *model, uint32_t peer)

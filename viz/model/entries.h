@@ -58,12 +58,14 @@ bool entries_list_proposed(const struct entry_texts *texts, const struct trace_e
 /* Return true if a PROPOSED event contains only reads. */
 bool entries_are_reads(const struct entry_texts *texts, const struct trace_event *event);
 
-/* Return the length of a command or an item on the screen. A value of the load loses its final
- * semicolon, which only separates appended values. */
+/* Return the length of a command or an item on the screen. A value of the load loses its padding
+ * and its final semicolon, which only separates appended values. */
 int entries_shown_length(const char *text);
 /* Return the index of the last entry whose command is known. Under load, it lags behind the end of
  * the log, because peers publish commands less often than log positions. */
 uint64_t entries_newest(const struct model *model);
+/* Return true if any peer has published a command. */
+bool entries_have_commands(const struct model *model);
 /* Return true if the keys in the state machine of `peer` are known. They are not known for dead
  * peers or recordings. */
 bool entries_have_state(const struct model *model, uint32_t peer);

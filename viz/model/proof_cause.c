@@ -30,6 +30,12 @@ static bool has_failed(const struct suspect *now, const char *rule)
            now->proof->ignored == failure_find(rule);
 }
 
+static bool is_short_of_votes(const char *violation)
+{
+    return failure_find(violation) == failure_find("ES") &&
+           strstr(violation, " are needed") != NULL;
+}
+
 /* Return true if the peer, a follower, resets its timer because of the message that it rejects. */
 static bool resets_timer(const struct suspect *now)
 {
@@ -84,14 +90,15 @@ static const struct raft_rule *check_candidacy(const struct suspect *now)
     return NULL;
 }
 
-/* Get the candidate's last RequestVote, which describes its log. */
-static bool find_request(const struct suspect *now, struct message_event *request)
+/* Get the event with which the candidate has started the vote's term. It describes the candidate's
+ * log in the same way for all nodes, which their requests do not. */
+static bool find_candidacy(const struct suspect *now, struct trace_event *start)
 {
-    struct trace_event event;
-    return suspect_find_last(now, TRACE_RECEIVED, now->event->self, now->event->other, &event) !=
-               0 &&
-           message_event_decode(&event, request) && request->kind == MESSAGE_VOTE_REQUEST &&
-           request->term == now->event->term;
+    for (uint64_t at = now->position; at > 0 && recording_event(now->recording, --at, start);)
+        if (start->kind == TRACE_BECAME_CANDIDATE && start->self == now->event->other &&
+            start->term == now->event->term)
+            return true;
+    return false;
 }
 
 static const struct raft_rule *check_vote(const struct suspect *now)
@@ -99,7 +106,6 @@ static const struct raft_rule *check_vote(const struct suspect *now)
     const struct trace_event *vote = now->event;
     const struct status_page *own = &now->state->peer[vote->self].page;
     struct trace_event earlier;
-    struct message_event request;
     uint32_t first = 0;
     if (suspect_find_last(now, TRACE_BECAME_CANDIDATE, vote->self, 0, &earlier) != 0 &&
         earlier.term == vote->term)
@@ -113,15 +119,15 @@ static const struct raft_rule *check_vote(const struct suspect *now)
                 vote->self, vote->other, U(vote->term), first);
         return &raft_rules[MUST_ONE_VOTE];
     }
-    if (!find_request(now, &request) || request.prev_term > own->last_term ||
-        (request.prev_term == own->last_term && request.prev_index >= own->last_index))
-        return NULL;
-    bool is_tie = request.prev_term == own->last_term;
+    if (!find_candidacy(now, &earlier)) return NULL;
+    uint64_t term = earlier.candidate_last_term, index = earlier.candidate_last_index;
+    if (term > own->last_term || (term == own->last_term && index >= own->last_index)) return NULL;
+    bool is_tie = term == own->last_term;
     out_add(
         now->out,
         "peer %u votes for peer %u, whose log is %solder: its last %s is %llu, the voter's %llu",
-        vote->self, vote->other, request.prev_index > own->last_index ? "longer but " : "",
-        is_tie ? "index" : "term", U(is_tie ? request.prev_index : request.prev_term),
+        vote->self, vote->other, index > own->last_index ? "longer but " : "",
+        is_tie ? "index" : "term", U(is_tie ? index : term),
         U(is_tie ? own->last_index : own->last_term));
     return &raft_rules[MUST_COMPARE_LOGS];
 }
@@ -163,10 +169,35 @@ static const struct raft_rule *check_count(const struct suspect *now)
     return &raft_rules[MUST_IGNORE_OLD_VOTES];
 }
 
+/* A user's node does not report which votes it counts. If it has won with too few, look for a vote
+ * from an earlier term that has arrived during its candidacy. */
+static const struct raft_rule *check_node_win(const struct suspect *now)
+{
+    const struct trace_event *win = now->event;
+    struct trace_event event;
+    struct message_event reply;
+    if (!is_short_of_votes(recording_get_header(now->recording)->violation)) return NULL;
+    uint64_t begin = suspect_find_last(now, TRACE_BECAME_CANDIDATE, win->self, 0, &event);
+    for (uint64_t at = now->position;
+         at > begin && recording_event(now->recording, --at, &event);) {
+        if (event.kind != TRACE_RECEIVED || !message_event_decode(&event, &reply) ||
+            reply.to != win->self || reply.kind != MESSAGE_VOTE_REPLY || !reply.granted ||
+            reply.term >= win->term)
+            continue;
+        out_add(now->out,
+                "peer %u wins term %llu without a majority, after it receives peer %u's vote from "
+                "term %llu",
+                win->self, U(win->term), reply.from, U(reply.term));
+        return &raft_rules[MUST_IGNORE_OLD_VOTES];
+    }
+    return NULL;
+}
+
 static const struct raft_rule *check_win(const struct suspect *now)
 {
     const struct trace_event *win = now->event;
-    if (win->votes == 0 || 2 * win->votes > now->state->peers) return NULL;
+    if (win->votes == 0) return check_node_win(now);
+    if (2 * win->votes > now->state->peers) return NULL;
     out_add(now->out, "peer %u becomes leader of term %llu with only %llu of %u votes", win->self,
             U(win->term), U(win->votes), now->state->peers);
     return &raft_rules[MUST_WIN_MAJORITY];
@@ -241,7 +272,7 @@ static const struct raft_rule *check_ack(const struct suspect *now)
 {
     struct message_event ack;
     uint64_t index = now->proof->index;
-    if (!message_event_decode(now->event, &ack) || !ack.granted) return NULL;
+    if (!message_event_decode(now->event, &ack) || !ack.granted || ack.is_from_node) return NULL;
     if (ack.kind == MESSAGE_SNAPSHOT_REPLY) return check_snapshot_ack(now, &ack);
     if (ack.kind != MESSAGE_APPEND_REPLY || message_event_last_index(&ack) < index) return NULL;
     /* if the leader commits at once, the checker reports the commit instead of the matchIndex */
@@ -414,6 +445,9 @@ const struct raft_rule *proof_violated_rule(const char *violation)
     const struct failure_kind *kind = failure_find(violation);
     for (size_t i = 0; i < COUNT(rules); i++)
         if (strcmp(kind->name, rules[i].name) == 0) return rules[i].rule;
+    if (is_short_of_votes(violation)) return &raft_rules[MUST_WIN_MAJORITY];
+    if (strcmp(kind->name, "SM") == 0 && strstr(violation, ", but its commit index is ") != NULL)
+        return &raft_rules[MUST_APPLY_COMMITTED];
     if (strcmp(kind->name, "LZ") == 0 && strstr(violation, " contains it twice") != NULL)
         return &raft_rules[MUST_EXECUTE_ONCE];
     return NULL;

@@ -23,6 +23,7 @@ static uint32_t find_requests(const struct suspect *now, struct message_event fo
         if (event.time_ns < now->event->time_ns) break;
         if (!message_event_decode(&event, &message) || message.kind != MESSAGE_APPEND_REQUEST)
             continue;
+        if (message.is_from_node) return 0; /* the turns of a node are unknown (PF2) */
         /* a real peer reports a message that was sent during its turn at the time of sending */
         if (at > now->position && message.time_ns != message.detail) continue;
         if (count == REQUESTS_MAX) return 0;
@@ -228,7 +229,7 @@ static const struct raft_rule *check_request(const struct suspect *now)
 {
     struct message_event request;
     if (!message_event_decode(now->event, &request) || request.kind != MESSAGE_APPEND_REQUEST ||
-        request.prev_index == 0 || request.prev_term != 0)
+        request.is_from_node || request.prev_index == 0 || request.prev_term != 0)
         return NULL;
     out_add(
         now->out,

@@ -465,7 +465,7 @@ static bool explain(const struct moment *now)
     case TRACE_LINKS_CHANGED: explain_links(now); break;
     case TRACE_INJECTED: explain_injection(now); break;
     case TRACE_RECEIVED:
-        if (!message_event_decode(now->event, &message)) break;
+        if (!message_event_decode(now->event, &message) || message.is_from_node) break;
         if (message.kind == MESSAGE_APPEND_REPLY) return explain_ack(now, &message);
         if (message.kind == MESSAGE_VOTE_REPLY) return explain_vote_reply(now, &message);
         if (message.kind == MESSAGE_APPEND_REQUEST) explain_request(now, &message);
@@ -506,7 +506,8 @@ const char *proof_message_name(const struct message_event *message)
 void proof_explain_message(struct out *out, const struct proof_walk *walk,
                            const struct message_event *message)
 {
-    if (message->kind != MESSAGE_APPEND_REPLY || message->prev_term == PREV_TERM_UNCHECKED) {
+    if (message->kind != MESSAGE_APPEND_REPLY || message->is_from_node ||
+        message->prev_term == PREV_TERM_UNCHECKED) {
         char text[128];
         space_time_message_text(message, space_time_is_probe(&walk->model->space_time, message),
                                 text, sizeof(text));

@@ -281,6 +281,7 @@ static struct keyframe *read_keyframe(const void *bytes, size_t size, uint32_t p
         struct transit *transit = &keyframe_transits(keyframe)[i];
         normalize_bool(&transit->is_copy);
         normalize_bool(&transit->sent.is_copy);
+        normalize_bool(&transit->sent.is_from_node);
         normalize_bool(&transit->sent.granted);
     }
     return keyframe;

@@ -51,7 +51,7 @@ struct repair repair_describe(const struct cluster_state *state, uint32_t follow
         find_newest(state, MESSAGE_APPEND_REQUEST, state->leader, follower);
     const struct message_event *reply =
         find_newest(state, MESSAGE_APPEND_REPLY, follower, state->leader);
-    if (request == NULL) return repair;
+    if (request == NULL || request->is_from_node) return repair;
     bool is_answered = reply != NULL && reply->time_ns > request->time_ns;
     add_line(&repair, is_answered ? request : reply);
     add_line(&repair, is_answered ? reply : request);

@@ -260,7 +260,8 @@ uint64_t space_time_round_trips(const struct space_time *diagram, int count,
         for (uint64_t older = age + 1; older < SPACE_TIME_ROWS; older++) {
             if (!decode_arrival(diagram, older, MESSAGE_APPEND_REQUEST, &append) ||
                 append.to != ack.from || append.term != ack.term ||
-                message_event_last_index(&append) != message_event_last_index(&ack))
+                (!ack.is_from_node &&
+                 message_event_last_index(&append) != message_event_last_index(&ack)))
                 continue;
             is_chosen[age] = is_chosen[older] = true;
             chosen_ns[ack.from] = ack.detail;

@@ -200,6 +200,9 @@ static bool paint_replicas(const struct card *card, const struct area *body, int
     bool is_pending = index > peer->page.commit_index;
     /* an old entry on all peers would seem to contradict a label such as "minority" */
     if (!is_pending && card->label[0] != '\0') return false;
+    /* a new leader may not know yet that an entry is committed, but no client waits for it */
+    if (is_pending && term < peer->page.term && entries_was_committed(card->model, index, term))
+        return false;
     enum ink ink = is_pending ? INK_WARN : INK_QUIET;
     int width =
         snprintf(text, sizeof(text), "entry %" PRIu64 " on %u of %u", index, count, cluster->peers);

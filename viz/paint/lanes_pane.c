@@ -419,9 +419,9 @@ static struct area paint_glossary(const struct area *area, const struct model *m
                                             { "append, heartbeat, probe", "= AppendEntries" },
                                             { "ack", "= success" },
                                             { "probe", "looks for the last matching entry" } };
-    bool has_user_nodes = model_has_user_nodes(model); /* they name their own messages */
+    bool has_own_names = model->numbers.sent[MESSAGE_NODE] > 0;
     bool has_proof = model->proof.count > 0;
-    if (area->rows < GLOSSARY_ROWS || view->pane != PANE_LANES || has_user_nodes || has_proof)
+    if (area->rows < GLOSSARY_ROWS || view->pane != PANE_LANES || has_own_names || has_proof)
         return *area;
     for (int i = 0, x = 1, y = area->rows - 1; i < (int)COUNT(words); i++) {
         if (x + (int)(strlen(words[i][0]) + strlen(words[i][1])) >= area->columns) break;

@@ -288,8 +288,9 @@ void paint_log_sidebar(const struct area *box, const struct model *model, const 
     const struct cluster_state *cluster = &model->cluster;
     struct area inside = put_box(box, INK_FAINT);
     bool is_wide = inside.columns >= WIDE_COLUMNS;
-    bool has_user_nodes = model_has_user_nodes(model); /* they do not publish commands */
-    bool has_commands = model->texts != NULL && !has_user_nodes && !grid_wants_bands(model, view);
+    /* users' nodes do not have to report their commands */
+    bool lacks_commands = model_has_user_nodes(model) && !entries_have_commands(model);
+    bool has_commands = model->texts != NULL && !lacks_commands && !grid_wants_bands(model, view);
     /* the cards also show the commit index, so commands matter more */
     bool has_commit =
         is_wide && !view->big_type && (!has_commands || inside.columns >= ROOMY_COLUMNS);

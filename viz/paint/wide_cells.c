@@ -76,8 +76,8 @@ static const char *spell_command(const char *command, char text[static COMMAND_S
     char key[48], value[48];
     if (command == NULL) return NULL;
     if (sscanf(command, "put %47s %47[^\n]", key, value) == 2) {
-        size_t length = strlen(value);
-        if (length > 1 && value[length - 1] == ';') value[length - 1] = '\0'; /* from the load */
+        char *end = strrchr(value, ';'); /* the load ends its values with ";" and padding */
+        if (end != NULL && end > value && (end[1] == '\0' || end[1] == '~')) *end = '\0';
         snprintf(text, COMMAND_SIZE, "%s=%s", key, value);
     } else if (sscanf(command, "\"%47[^\"]", text) != 1)
         snprintf(text, COMMAND_SIZE, "%s", command);
