@@ -91,6 +91,15 @@ static void web_page_is_saved_in_the_background(void **state)
     save_page(view, live, "missing/a.html");
     assert_true(view->message_is_error);
     assert_non_null(wcsstr(view->message, L"No such file"));
+    /* no existing file is replaced, and a recording never gets the name of a plan */
+    const char *refused[] = { sandbox_file("notes", "x"), sandbox_file("c.html", "x"),
+                              sandbox_path("a.plan") };
+    for (size_t i = 0; i < COUNT(refused); i++) {
+        snprintf(view->outgoing, sizeof(view->outgoing), "save %s", refused[i]);
+        commands_send(view, live, &(struct viz_options){ 0 });
+        assert_true(view->message_is_error);
+        assert_true(stat(refused[i], &file) != 0 || file.st_size == 1);
+    }
     /* quitting right after the command does not lose the page */
     snprintf(view->page_to_save, sizeof(view->page_to_save), "%s", sandbox_path("b.html"));
     char errors[1024] = "";
@@ -448,7 +457,7 @@ int main(void)
 {
     const struct CMUnitTest tests[] = {
         IN_SANDBOX(keys_move_to_the_past),
-        cmocka_unit_test(web_page_is_saved_in_the_background),
+        IN_SANDBOX(web_page_is_saved_in_the_background),
         cmocka_unit_test(escape_does_not_move_in_time),
         cmocka_unit_test(jump_scrolls_to_the_current_event),
         cmocka_unit_test(recording_refuses_commands),

@@ -44,6 +44,7 @@ const char *sandbox_path(const char *name)
     static char paths[PATHS][PATH_MAX];
     static unsigned next;
     char *path = paths[next++ % PATHS];
+    CHECK(root[0] != '\0'); /* without sandbox_setup, the path would be in the root directory */
     snprintf(path, PATH_MAX, "%s/%s", root, name);
     return path;
 }

@@ -11,10 +11,11 @@
 #include <stdio.h>
 #include <string.h>
 #include <time.h>
+#include <unistd.h>
 
 enum { WAITING_MAX = 64 };
 
-/* Execute `save` or `save FILE`. */
+/* Execute `save` or `save FILE`. Replace no file except the recording that was saved last. */
 static void save(struct view *view, const struct model *model, const char *line)
 {
     char path[LINE_MAX_BYTES], text[LINE_MAX_BYTES + 96];
@@ -27,7 +28,12 @@ static void save(struct view *view, const struct model *model, const char *line)
     const char *suffix = strrchr(path, '.');
     if (model->recording == NULL || recording_end(model->recording) == 0)
         view_show_message(view, false, "nothing has been recorded yet");
-    else if (suffix != NULL && strcmp(suffix, ".html") == 0) {
+    else if (suffix != NULL && strcmp(suffix, ".plan") == 0)
+        view_show_message(view, false, "cannot save a plan (expected FILE.rec or FILE.html)");
+    else if (access(path, F_OK) == 0 && strcmp(path, view->saved) != 0) {
+        snprintf(text, sizeof(text), "%s already exists; choose another name", path);
+        view_show_message(view, false, text);
+    } else if (suffix != NULL && strcmp(suffix, ".html") == 0) {
         snprintf(view->page_to_save, sizeof(view->page_to_save), "%s", path);
         snprintf(text, sizeof(text), "writing %s ...", path);
         view_show_message(view, true, text);
