@@ -26,9 +26,12 @@ static void assert_same(const struct model *x, const struct model *y)
     assert_memory_equal(x->before, y->before, sizeof(x->before));
     assert_int_equal(x->cluster.leader, y->cluster.leader);
     assert_int_equal(x->cluster.in_flight.count, y->cluster.in_flight.count);
-    for (uint32_t i = 0; i < x->cluster.in_flight.count; i++)
-        assert_memory_equal(&x->cluster.in_flight.transit[i].sent,
-                            &y->cluster.in_flight.transit[i].sent, sizeof(struct message_event));
+    for (uint32_t i = 0; i < x->cluster.in_flight.count; i++) {
+        struct trace_event one, other; /* unlike a message event, these have no padding */
+        message_event_encode(&x->cluster.in_flight.transit[i].sent, &one);
+        message_event_encode(&y->cluster.in_flight.transit[i].sent, &other);
+        assert_memory_equal(&one, &other, sizeof(one));
+    }
     for (uint32_t from = 1; from <= x->cluster.peers; from++)
         for (uint32_t to = 1; to <= x->cluster.peers; to++)
             assert_memory_equal(&x->cluster.link[from][to], &y->cluster.link[from][to],
