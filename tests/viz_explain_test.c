@@ -284,6 +284,18 @@ static void header_says_when_the_mistake_is_made(void **state)
     replay_close(&replay);
 }
 
+static void summary_of_a_stale_read_quotes_the_answer(void **state)
+{
+    UNUSED(state);
+    struct replay replay = replay_open(record_bug("read-without-quorum"));
+    type_keys(replay.view, replay.model, "v");
+    playback_show(replay.view, replay.model);
+    char *text = frame_text(replay.model, replay.view, 120, 40);
+    assert_phrases(text, (const char *[]){ "In short", "Evidence", " answers get ", NULL });
+    free(text);
+    replay_close(&replay);
+}
+
 static void y_shows_the_cause_in_the_lanes_and_returns(void **state)
 {
     UNUSED(state);
@@ -291,7 +303,7 @@ static void y_shows_the_cause_in_the_lanes_and_returns(void **state)
     type_keys(replay.view, replay.model, "v");
     playback_show(replay.view, replay.model);
     char *text = frame_text(replay.model, replay.view, 120, 40);
-    assert_non_null(strstr(text, "y cause in lanes"));
+    assert_non_null(strstr(text, "y show messages"));
     assert_null(strstr(text, "- events")); /* only the diagram and the logs are next to it */
     type_keys(replay.view, replay.model, "y");
     assert_int_equal(replay.view->pane, PANE_LANES);

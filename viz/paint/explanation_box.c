@@ -95,6 +95,11 @@ static void paint_overview(const struct area *area, int y, const struct model *m
     const struct failure_kind *kind = model_broken_rule(model);
     if (kind == NULL) kind = failure_find(recording_get_header(model->recording)->violation);
     char text[EXPLANATION_TEXT];
+    if (kind == failure_find("LZ")) { /* the picture has no clients */
+        for (uint32_t i = 1; i < explanation->count; i++)
+            if (text_begins_with_word(explanation->step[i].text, "Harm:"))
+                y = paint_section(area, y, "Evidence", explanation->step[i].text);
+    }
     if (kind->is_rule) {
         snprintf(text, sizeof(text), "%s: %s.", failure_rule_name(kind), kind->text);
         y = paint_section(area, y, "Broken rule", text);

@@ -317,12 +317,12 @@ static void add_playback_keys(struct key_bar *bar)
     const char *play = explains && !has_cause ? "play all" : "play";
     if (explains)
         add_pair(bar, VIEW_EVENT_BACK, VIEW_EVENT, has_cause ? "steps" : "previous or next step");
-    if (has_cause) add_view_key(bar, VIEW_CAUSE, shows_cause ? "diagram" : "cause in lanes");
+    if (has_cause) add_view_key(bar, VIEW_CAUSE, shows_cause ? "diagram" : "show messages");
     int x = bar->x;
     add_view_key(bar, VIEW_CLOCK, bar->view->playback.on ? "stop" : play);
     end_slot(bar, x, explains && !has_cause ? "space play all" : "space play");
     if (bar->view->harm != HARM_NONE)
-        add_view_key(bar, VIEW_HARM, bar->view->harm == HARM_SHOWN ? "back" : "harm");
+        add_view_key(bar, VIEW_HARM, bar->view->harm == HARM_SHOWN ? "back" : "see the harm");
     if (explains) {
         add_view_key(bar, VIEW_CLEAR, "close");
         return;
