@@ -26,6 +26,7 @@ struct dashboard_options {
     bool *big_type;
     struct recording *previous_part;
     struct what_if *what_if;
+    struct lesson_menu menu;
 };
 struct dashboard_options dashboard_defaults(const char *command);
 /* Option tables, in order: common dashboard options, options for live clusters only, and options

@@ -90,12 +90,30 @@ static void add_recording(struct shown_parts *shown, struct recording *recording
     shown->recordings[shown->count++] = recording;
 }
 
+static struct lesson_menu make_menu(bool is_open)
+{
+    struct lesson_menu menu = { .count = lesson_count, .selected = is_open ? 1 : 0 };
+    CHECK(lesson_count <= COUNT(menu.items));
+    for (uint32_t i = 0; i < lesson_count; i++) {
+        menu.items[i].title = lessons[i].title;
+        menu.items[i].summary = lessons[i].summary;
+    }
+    return menu;
+}
+
+static bool has_second_page(const struct recording *recording)
+{
+    uint64_t position;
+    return recording_page(recording, 1, &position) != NULL;
+}
+
 /* Show lessons until the user leaves or the last one ends. */
 static int show_lessons(const struct learn *learn, struct shown_parts *shown)
 {
     uint32_t part_count = lesson_count * LESSON_PARTS, index = 0;
     int code = EXIT_OK;
     struct lesson_config config = { .dashboard = learn->dashboard };
+    config.dashboard.menu = make_menu(learn->number == 0);
     while (!is_chosen(learn, index)) index++;
     while (index < part_count) {
         uint32_t next = index + 1;
@@ -107,7 +125,12 @@ static int show_lessons(const struct learn *learn, struct shown_parts *shown)
                                                        : "next lesson";
         struct recording *recording = NULL;
         enum lesson_end end = lesson_run(&config, &code, &recording);
-        add_recording(shown, recording);
+        /* lesson 1 waits behind the first menu; don't export it if the reader chose another one */
+        if (config.dashboard.menu.selected != 0 && end == LESSON_END_JUMP &&
+            !has_second_page(recording))
+            recording_free(recording);
+        else add_recording(shown, recording);
+        config.dashboard.menu.selected = 0;
         switch (end) {
         case LESSON_END_NEXT:
             config.dashboard.previous_part = recording;
@@ -234,14 +257,15 @@ int learn_main(int argc, char **argv)
     static const struct syntax syntax = {
         "[N]",
         "Take guided lessons on a real cluster: an election, a split vote, the synchronous RPC "
-        "trap, and more. Start with lesson N (default: 1). The cluster's clock is stopped while "
+        "trap, and more. Start with lesson N, or choose from a menu. "
+        "The cluster's clock is stopped while "
         "you read. Enter or Right continues, and speeds up a running lesson. Left returns to the "
         "previous page and shows the cluster as it was then. PageDown and PageUp also turn pages, "
         "so a presentation clicker works. The comma and period keys step through single events. "
         "If a page asks for a prediction, Up and Down choose "
         "an answer, and Enter or PageDown reveals the right one. "
         "The a key switches between an exercise and its answer. "
-        ":lesson N jumps to lesson N, and :page N to page N. "
+        ":lesson opens the menu, :lesson N jumps to lesson N, and :page N to page N. "
         "All other dashboard keys work as usual, also on an earlier page. "
         "If you change the cluster, Enter undoes your changes and returns to your "
         "page. For a projector, enlarge the terminal's font, because every lesson fits in "

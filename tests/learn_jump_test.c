@@ -82,12 +82,12 @@ static void reader_reaches_pages_of_other_parts(void **state)
     static struct terminal terminal = { .name = "learn" };
     static const char *const words[] = { "learn", "8", NULL };
     terminal_open(&terminal, 80, 24, words);
-    await_text(&terminal, "1/17");
-    json_t *reply = terminal_ask(&terminal, "page 18\n");
-    assert_string_equal(json_text(reply, "error"), "unknown page '18' (expected 1-17)");
+    await_text(&terminal, "1/18");
+    json_t *reply = terminal_ask(&terminal, "page 19\n");
+    assert_string_equal(json_text(reply, "error"), "unknown page '19' (expected 1-18)");
     json_decref(reply);
-    type(&terminal, ":page 8\r");
-    await_text(&terminal, "8/17");
+    type(&terminal, ":page 9\r");
+    await_text(&terminal, "9/18");
     type(&terminal, "\x7f");
     WAIT_UNTIL(is_on_page(&terminal, "over", "This is the harm"));
     json_decref(terminal_ask(&terminal, "down\n"));
@@ -114,6 +114,23 @@ static void command_on_an_earlier_page_runs_there(void **state)
     WAIT_UNTIL(is_on_page(&terminal, "waits", "No peer has any log entries"));
     json_decref(terminal_ask(&terminal, "down\n"));
     assert_int_equal(terminal_close(&terminal), 0);
+}
+
+static void learn_without_a_number_opens_the_menu(void **state)
+{
+    UNUSED(state);
+    static struct terminal terminal = { .name = "learn" };
+    terminal_open(&terminal, 80, 24,
+                  (const char *[]){ "learn", "--cast", sandbox_path("menu.cast"), NULL });
+    await_text(&terminal, "the path of one command");
+    type(&terminal, "4\r");
+    await_text(&terminal, "lesson 4: ");
+    WAIT_UNTIL(is_on_page(&terminal, "waits", "No peer has any log entries"));
+    type(&terminal, "q");
+    assert_int_equal(terminal_close(&terminal), 0);
+    char *cast = file_read_text(sandbox_path("menu.cast"));
+    assert_null(strstr(cast, "lesson 1"));
+    free(cast);
 }
 
 /* The second election of lesson 6 starts by itself. Its winner must not depend on the run. */
@@ -186,6 +203,7 @@ int main(void)
         IN_SANDBOX(lesson_returns_to_its_page_after_improvising),
         IN_SANDBOX(reader_reaches_pages_of_other_parts),
         IN_SANDBOX(command_on_an_earlier_page_runs_there),
+        IN_SANDBOX(learn_without_a_number_opens_the_menu),
         IN_SANDBOX(replay_elects_the_same_leader),
         IN_SANDBOX(speeding_up_does_not_overshoot_the_next_page),
         IN_SANDBOX(export_has_only_the_pages_of_its_time_range),

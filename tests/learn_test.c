@@ -443,39 +443,39 @@ static void a_reader_can_finish_a_lesson(void **state)
     terminal_read(&terminal);
     assert_true(shows_page(&terminal, "waits", 2, "Figure 8 (a)"));
     leave_page(&terminal, "\r", "waits", 2);
-    await_page(&terminal, "waits", 3, "(b)");
+    await_page(&terminal, "waits", 3, "held an election");
     leave_page(&terminal, "n", "waits", 3); /* n has the same effect as Enter */
-    await_page(&terminal, "waits", 4, "has resumed");
+    await_page(&terminal, "waits", 4, "(b)");
     leave_page(&terminal, "\r", "waits", 4);
-    for (uint32_t page = 5; page < 7; page++) {
+    for (uint32_t page = 5; page < 8; page++) {
         await_page(&terminal, "waits", page, "");
         leave_page(&terminal, "\r", "waits", page);
     }
-    await_page(&terminal, "over", 7, "the harm");
-    leave_page(&terminal, "\r", "over", 7); /* Enter starts the second part */
+    await_page(&terminal, "over", 8, "the harm");
+    leave_page(&terminal, "\r", "over", 8); /* Enter starts the second part */
     await_page(&terminal, "waits", 1, "with the correct rule");
     /* Backspace shows the last page of the first part, and the cluster as it was then */
-    await_text(&terminal, "8/17");
+    await_text(&terminal, "9/18");
     type(&terminal, "\x7f");
-    await_text(&terminal, "7/17");
-    await_text(&terminal, "UNSAFE: early commit");
+    await_text(&terminal, "8/18");
+    await_text(&terminal, "UNSAFE: write lost");
     assert_true(shows_page(&terminal, "waits", 1, "with the correct rule"));
-    terminal.length = 0; /* it may still contain page 8 */
+    terminal.length = 0; /* it may still contain page 9 */
     type(&terminal, "\r");
-    await_text(&terminal, "8/17");
-    terminal.length = 0; /* it may also contain a late redraw of page 7 */
-    await_text(&terminal, "8/17");
+    await_text(&terminal, "9/18");
+    terminal.length = 0; /* it may also contain a late redraw of page 8 */
+    await_text(&terminal, "9/18");
     assert_null(strstr(terminal.output, "UNSAFE"));
     json_decref(terminal_ask(&terminal, "next back\n")); /* restart the first part */
     await_page(&terminal, "waits", 1, "it is a bug");
-    await_text(&terminal, "1/17");
+    await_text(&terminal, "1/18");
     terminal.length = 0;
     type(&terminal, "q");
     assert_int_equal(terminal_close(&terminal), 0);
     /* the output ends with the command that continues the lesson */
     assert_non_null(strstr(terminal.output, "ringside learn 8"));
-    /* the asciicast has a marker for each of the nine new pages that were shown */
-    assert_int_equal(count_in_file(sandbox_path("lesson.cast"), lessons[7].title), 9);
+    /* the asciicast has a marker for each of the ten new pages that were shown */
+    assert_int_equal(count_in_file(sandbox_path("lesson.cast"), lessons[7].title), 10);
     assert_int_equal(count_in_file(sandbox_path("lesson.html"), "</html>"), 1);
 }
 

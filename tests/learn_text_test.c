@@ -161,7 +161,7 @@ static void one_press_continues_with_or_without_a_prediction(void **state)
         struct view *view = new_view(model, false);
         add_page(view, model, "How many? | one | *two");
         assert_true(shows(model, view, "Up/Down to choose:"));
-        assert_true(shows(model, view, "Enter shows answer"));
+        assert_true(shows(model, view, "Enter skips guess"));
         for (const char *key = rows[i]; *key != '\0'; key++)
             keys_handle(view, model, false, (wint_t)*key);
         assert_string_equal(view->outgoing, "next");
@@ -180,7 +180,7 @@ static void running_lesson_does_not_ask_again(void **state)
     model->lesson.state = LESSON_RUNS;
     strip_update(view, model);
     assert_true(shows(model, view, "Your prediction:"));
-    assert_false(shows(model, view, "shows answer"));
+    assert_false(shows(model, view, "skips guess"));
     free(view);
     free(model);
 }
@@ -251,7 +251,7 @@ static void only_the_opening_page_offers_the_other_lessons(void **state)
     struct view *view = new_view(model, false);
     struct plan plan;
     char offer[64];
-    snprintf(offer, sizeof(offer), "There are %u lessons. :lesson N", lesson_count);
+    snprintf(offer, sizeof(offer), "There are %u lessons. Type :lesson", lesson_count);
     model->lesson.number = 1;
     assert_int_equal(lesson_parse(&lessons[0].parts[0], &plan), ERR_OK);
     add_page(view, model, plan.steps[0].value);

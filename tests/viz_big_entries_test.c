@@ -130,8 +130,8 @@ static void small_lesson_labels_terms_and_spells_writes_as_key_and_value(void **
         strip_update(view, model);
         view->big_type = true;
         char *frame = frame_text(model, view, is_log ? 160 : 80, 24);
-        assert_non_null(strstr(frame, is_log ? "color=red" : "[t5] [t5] [t5]"));
-        assert_non_null(strstr(frame, is_log ? "x=1" : "red noop"));
+        assert_non_null(strstr(frame, is_log ? "color=red" : "[t5]  [t5]  [t5]"));
+        assert_non_null(strstr(frame, is_log ? "x=1" : "red   noop"));
         free(frame);
         free(view);
     }
@@ -345,7 +345,8 @@ static void big_type_omits_a_command_instead_of_cutting_it(void **state)
     UNUSED(state);
     struct model *model = scene_five_entries();
     struct view *view = new_view(model, false);
-    entries_add(model->texts, 1, &(struct preview_entry){ .index = 6, .term = 5, .text = "first" });
+    entries_add(model->texts, 1,
+                &(struct preview_entry){ .index = 6, .term = 5, .text = "firstborn" });
     for (uint32_t id = 1; id <= 5; id++) model->cluster.peer[id].page.last_index = 6;
     state_derive(&model->cluster);
     model->lesson =

@@ -169,7 +169,7 @@ static void repair_shows_the_rejection_and_the_next_probe(void **state)
         assert_non_null(strstr(
             frame, "peer 7:  no, I have term 3 from entry 7   peer 1:  is entry 6 of term 5?"));
         assert_non_null(strstr(frame, "  term 5? "));
-        assert_null(strchr(frame, '[')); /* Figure 7 does not show commits */
+        if (!is_big) assert_non_null(strstr(frame, "[3]")); /* only commits are filled */
         free(frame);
     }
     free(view);

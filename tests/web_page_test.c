@@ -403,9 +403,9 @@ static void assert_nothing_is_clipped(void)
                  "byId('picture').getBoundingClientRect().right "
                  "|| /Enter|press /i.test(byId('text').textContent))).join()",
                  "");
-    assert_value("show(marks('p')[3]) ?? byId('picture').innerText.includes('safe')", "true");
-    assert_value("show(marks('p')[4]) ?? byId('picture').innerText.includes('UNSAFE')", "true");
-    assert_value("show(marks('p')[11]) ?? byId('answer').textContent", "Answer: no, it cannot.");
+    assert_value("show(marks('p')[4]) ?? byId('picture').innerText.includes('safe')", "true");
+    assert_value("show(marks('p')[5]) ?? byId('picture').innerText.includes('UNSAFE')", "true");
+    assert_value("show(marks('p')[14]) ?? byId('answer').textContent", "Answer: no, it cannot.");
     assert_value("showView('messages') ?? [...diagram.querySelectorAll('tspan')].map(line => "
                  "line.getBoundingClientRect().right <= "
                  "byId('diagram').getBoundingClientRect().right).reduce((a, b) => a && b)",
@@ -437,12 +437,12 @@ static void assert_lesson_is_a_slide(void)
 /* The picture of lesson 8 says what the terminal says, and has no unused columns or marks. */
 static void assert_picture_matches_lesson(void)
 {
-    assert_value("show(marks('p')[4]) ?? document.querySelector('.badges').textContent",
+    assert_value("show(marks('p')[5]) ?? document.querySelector('.badges').textContent",
                  "bug commit-by-countingUNSAFE: early commit");
     assert_value("document.querySelector('.log').children.length <= 5", "true");
     assert_value("document.querySelector('.logs .marks')", "null");
-    /* page 11 has a newer entry, so the harmless overwrite is no longer labeled */
-    assert_value("show(marks('p')[10]) ?? /^peer 2followerterm 5(?!.*was pear).*kiwi/.test("
+    /* page 12 has a newer entry, so the harmless overwrite is no longer labeled */
+    assert_value("show(marks('p')[11]) ?? /^peer 2followerterm 5(?!.*was pear).*kiwi/.test("
                  "document.querySelectorAll('.log')[1].textContent)",
                  "true");
     assert_value("document.querySelector('.badges').textContent", "correct rulesafe");
@@ -454,7 +454,7 @@ static void assert_picture_matches_lesson(void)
                  "true");
     assert_value("dispatchEvent(new Event('beforeprint')) && "
                  "byId('handout').querySelectorAll('.picture').length",
-                 "17");
+                 "18");
     free(browser_evaluate(browser, "show(marks('p')[0])"));
 }
 
@@ -468,28 +468,28 @@ static void assert_exercise_asks_first(void)
     browser_press(browser, "Enter");
     assert_value("byId('words').innerText.trim().endsWith('Peer 2 does.')", "true");
     browser_press(browser, "Enter");
-    assert_value("byId('number').textContent", "page 3 of 17");
+    assert_value("byId('number').textContent", "page 3 of 18");
     free(browser_evaluate(browser, "show(marks('p')[0])"));
 }
 
-/* Page 5 of lesson 8 asks for a prediction, and its first choice is right. */
+/* Page 6 of lesson 8 asks for a prediction, and its first choice is right. */
 static void assert_answer_is_revealed(void)
 {
-    assert_value("go(firstFrame('#page=5')) ?? location.hash", "#page=5");
+    assert_value("go(firstFrame('#page=6')) ?? location.hash", "#page=6");
     assert_value("document.querySelector('.wall').textContent", "partition↑ majority ↓ minority");
     free(browser_evaluate(browser, "byId('choices').scrollIntoView({ block: 'center' })"));
     browser_click(browser, "#choices button");
     browser_click(browser, "[data-do=page]");
-    assert_value("byId('answer').textContent", "Right! Answer: yes, it can.");
+    assert_value("byId('answer').textContent", "Right! Answer: later last term.");
     browser_press(browser, "Backspace");
     browser_press(browser, "a");
     browser_press(browser, "Enter");
     assert_value("byId('answer').textContent",
-                 "Not quite. Answer: yes, it can. You chose: no, peers 2 and 3 reject it.");
+                 "Not quite. Answer: later last term. You chose: longer log.");
     assert_value("go(firstFrame('#lesson=8&page=2')) ?? byId('answer').hidden", "true");
 }
 
-/* Lesson 8 has three parts with 17 pages in total. */
+/* Lesson 8 has three parts with 18 pages in total. */
 static void recorded_lesson_can_be_read_on_a_phone(void **state)
 {
     char url[512];
@@ -503,7 +503,7 @@ static void recorded_lesson_can_be_read_on_a_phone(void **state)
     browser_visit(
         browser, url,
         "document.title.startsWith('Raft lesson 8') && typeof current == 'number' && current >= 0");
-    assert_value("byId('number').textContent", "page 1 of 17");
+    assert_value("byId('number').textContent", "page 1 of 18");
     assert_value("getComputedStyle(document.querySelector('main')).opacity", "1");
     browser_click(browser, "[data-do=page]");
     assert_value("byId('text').textContent.slice(0, 12)", "Figure 8 (a)");
@@ -511,14 +511,14 @@ static void recorded_lesson_can_be_read_on_a_phone(void **state)
     assert_answer_is_revealed();
     assert_nothing_is_clipped();
     /* the menu lists all pages */
-    assert_value("byId('pages').selectedIndex + ' of ' + byId('pages').length", "1 of 17");
+    assert_value("byId('pages').selectedIndex + ' of ' + byId('pages').length", "1 of 18");
     free(browser_evaluate(
         browser,
         "byId('pages').selectedIndex = 6, byId('pages').dispatchEvent(new Event('change'))"));
-    assert_value("byId('number').textContent", "page 7 of 17");
+    assert_value("byId('number').textContent", "page 7 of 18");
     free(browser_evaluate(browser, "show(marks('p')[1])"));
     browser_click(browser, "[data-do=page-back]");
-    assert_value("byId('number').textContent", "page 1 of 17");
+    assert_value("byId('number').textContent", "page 1 of 18");
     assert_picture_matches_lesson();
     assert_lesson_is_a_slide();
     assert_exercise_asks_first();
@@ -528,16 +528,16 @@ static void recorded_lesson_can_be_read_on_a_phone(void **state)
     /* Enter shows the next page, even after a click on Back */
     browser_click(browser, "[data-do=page-back]");
     browser_press(browser, "Enter");
-    assert_value("byId('number').textContent", "page 2 of 17");
+    assert_value("byId('number').textContent", "page 2 of 18");
     browser_click(browser, "[data-do=picture]");
     browser_press(browser, "ArrowRight");
-    assert_value("byId('number').textContent", "page 3 of 17");
+    assert_value("byId('number').textContent", "page 3 of 18");
     browser_press(browser, "ArrowLeft");
-    assert_value("byId('number').textContent", "page 2 of 17");
+    assert_value("byId('number').textContent", "page 2 of 18");
     browser_click(browser, "[data-do=terminal]");
     /* a page does not show messages that were lost before it */
-    browser_click(browser, "#chapters li:nth-child(5) button");
-    assert_value("byId('number').textContent", "page 5 of 17");
+    browser_click(browser, "#chapters li:nth-child(6) button");
+    assert_value("byId('number').textContent", "page 6 of 18");
     assert_value("screenBox.textContent.includes('+1 entry')", "false");
 }
 

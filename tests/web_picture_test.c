@@ -372,13 +372,16 @@ static void figure_7_has_a_color_for_each_term(void **state)
     assert_int_equal(RUN("learn", "7", "--headless", "--html", sandbox_path("7.html")).code, 0);
     assert_page_has("7.html#page=2",
                     "new Set([...document.querySelectorAll('#stage .entry > rect')]"
-                    ".map(cell => getComputedStyle(cell).fill)).size",
+                    ".map(cell => getComputedStyle(cell).stroke)).size",
                     "7");
     assert_page_has("7.html",
                     "new Set(marks('p').flatMap(page => show(page) ?? "
                     "[...document.querySelectorAll('#stage .entry > rect')]"
-                    ".map(cell => getComputedStyle(cell).fill))).size",
+                    ".map(cell => getComputedStyle(cell).stroke))).size",
                     "8");
+    /* term 2 was never committed */
+    assert_page_has("7.html#page=2", "document.querySelector('#stage .entry.t1.committed')",
+                    "null");
 }
 
 static void headline_states_the_point_of_a_slide(void **state)
@@ -409,17 +412,17 @@ static void handout_prints_answers_on_later_sheets_and_in_a_key(void **state)
         int page;
         const char *prompt, *answer;
     } rows[] = {
-        { 5, "Can peer 5 be elected without this entry?", "yes, it can." },
-        { 7, "Which step was the mistake?", "Peer 1 committed an entry of an earlier term" },
-        { 13, "Can it win there with its old log?", "no, it cannot." },
+        { 6, "Why would peers 2 and 3 vote for it?", "later last term." },
+        { 8, "Which step was the mistake?", "Peer 1 committed an entry of an earlier term" },
+        { 14, "Can it win there with its old log?", "no, it cannot." },
     };
     if (browser == NULL) skip();
     assert_int_equal(RUN("learn", "8", "--headless", "--html", sandbox_path("8.html")).code, 0);
-    assert_page_has("8.html", "marks('p').length", "17");
+    assert_page_has("8.html", "marks('p').length", "18");
     if (!browser_save_printed_text(browser, sandbox_path("8.txt"))) skip();
     char *printed = file_read_text(sandbox_path("8.txt")), text[256];
     size_t key = sheet_of(printed, "Answer key");
-    assert_int_equal(key, sheet_of(printed, "Page 17 of") + 1);
+    assert_int_equal(key, sheet_of(printed, "Page 18 of") + 1);
     assert_int_equal(count_matches(printed, "Answer: "), COUNT(rows));
     for (size_t i = 0; i < COUNT(rows); i++) {
         snprintf(text, sizeof(text), "Page %d of", rows[i].page + 1);
@@ -454,8 +457,7 @@ static void log_repair_compares_its_shortcut_with_figure_2(void **state)
     assert_page_has("7.html",
                     "marks('p').slice(3, 6).map(i => JSON.parse(frames[i].state).repair.next + 1)",
                     "11,7,4");
-    assert_page_has("7.html#page=6",
-                    "/two rejections.*Figure 2 would need seven/.test(byId('text').textContent)",
+    assert_page_has("7.html#page=9", "/two shortcuts.*Figure 2/.test(byId('text').textContent)",
                     "true");
 }
 
@@ -477,16 +479,16 @@ static void figure_8_is_easy_to_read(void **state)
     UNUSED(state);
     if (browser == NULL) skip();
     assert_int_equal(RUN("learn", "8", "--headless", "--html", sandbox_path("8.html")).code, 0);
-    assert_page_has("8.html#5", "document.querySelector('#text strong').textContent",
-                    "Can peer 5 be elected without this entry?");
-    assert_page_has("8.html#7", "document.querySelector('.harmful').textContent", "was pear!");
-    assert_page_has("8.html#16", "byId('text').innerHTML.includes('\"unbroken\">term-4<')", "true");
-    assert_page_has("8.html#7",
+    assert_page_has("8.html#6", "document.querySelector('#text strong').textContent",
+                    "Why would peers 2 and 3 vote for it?");
+    assert_page_has("8.html#8", "document.querySelector('.harmful').textContent", "was pear!");
+    assert_page_has("8.html#17", "byId('text').innerHTML.includes('\"unbroken\">term-4<')", "true");
+    assert_page_has("8.html#8",
                     "[...document.querySelector('.entry:has(.was)').children].slice(2)"
                     ".map(part => part.getBoundingClientRect())"
                     ".every((box, i, all) => i === 0 || box.top >= all[i - 1].bottom)",
                     "true");
-    assert_page_has("8.html#7",
+    assert_page_has("8.html#8",
                     "[true, false].map(isNarrow => make('div', {}, ...pictureOf(frames[current], "
                     "isNarrow)).querySelector('.legend i').textContent)",
                     "t1,term 1");

@@ -166,11 +166,10 @@ static struct model *past_model(const struct scene *scene, const struct view *vi
 /* Return the model that the user is looking at. */
 static struct model *current_model(struct scene *scene, struct view *view)
 {
-    bool is_past = view->past;
-    struct model *model = is_past ? past_model(scene, view) : scene->live;
+    struct model *model = view->past ? past_model(scene, view) : scene->live;
     view_limit_selection(view, model); /* the previous lesson may have more or fewer peers */
     proof_search(model);
-    if (!is_past) return model;
+    if (!view->past) return model;
     playback_show(view, model);
     model->now_ns = real_now_ns();
     if (scene->live == NULL || model != scene->past) return model;
@@ -430,6 +429,7 @@ static struct view *open_view(struct scene *scene, const struct viz_options *opt
     view->shows_welcome = view->ends_cluster = options->ends_cluster;
     view->strip.previous_part = options->previous_part;
     view->strip.what_if = options->what_if;
+    view->menu = options->menu;
     if (options->big_type != NULL) view->big_type = *options->big_type;
     return view;
 }

@@ -21,6 +21,14 @@ struct what_if {
     char command[4096], next_command[64];
     uint8_t choices[16][24]; /* the reader's predictions by lesson and page, which a replay keeps */
 };
+/* The lessons from which the reader can choose. */
+struct lesson_menu {
+    uint32_t count;    /* 0 outside of `ringside learn` */
+    uint32_t selected; /* the selected lesson, from 1; 0: the menu is closed */
+    struct {
+        const char *title, *summary;
+    } items[16];
+};
 struct viz_options {
     struct region *region;    /* shared memory of the live cluster; NULL if `replay` is set */
     struct recording *replay; /* the recording to show instead of a live cluster, or NULL */
@@ -35,6 +43,7 @@ struct viz_options {
     bool *big_type;    /* whether big type is on: read at startup, updated on exit; may be NULL */
     struct recording *previous_part; /* the previous part of the lesson, or NULL */
     struct what_if *what_if;         /* NULL outside of `ringside learn` */
+    struct lesson_menu menu;         /* the menu at startup */
     uint32_t frames_per_second;      /* 1 to 60 */
     /* Send a command without waiting for its reply. Return false if it was refused, and put the
      * reason into `answer`. This and the next two functions are NULL for a recording. */

@@ -262,7 +262,7 @@ function drawLogs(state, minimum, isNarrow) {
     label(size.name < 100 ? size.name / 2 - 4 : 13, 29, size.name < 100 ? "note" : "note start", "peer"),
     label(xOf(-0.5) + 3, 10, "note start", "index"), ...drawIndexes(first, columns, xOf, size),
     ...peers.map((peer, i) => at(1, yOf(i + 1), peer.role === "dead" ? "log down" : "log", drawName(peer, i + 1, size, peers),
-      ...columns.map(x => peer.endsAt >= 0 ? "" : drawEntry(xOf(x) - 1, size, peer.log[x], repair || x <= peer.commit, !repair && (!isSafe || x === peers[0].log.length - 1) && peer.was?.[x], peer.commands?.[x])),
+      ...columns.map(x => peer.endsAt >= 0 ? "" : drawEntry(xOf(x) - 1, size, peer.log[x], x <= peer.commit, !repair && (!isSafe || x === peers[0].log.length - 1) && peer.was?.[x], peer.commands?.[x])),
       drawBallot(right + 22, peer, candidate), peer.deleted ? drawDeleted(peer.deleted, xOf, size) : "",
       peer.endsAt >= 0 ? label(size.name + 10, 0, "note start", peer.endsAt ? `← log ends at index ${peer.endsAt}` : "log is empty") : "")),
     ...walls.map(id => at(0, yOf(id) + (size.row + WALL) / 2, "wall", make("path", { d: `M0 0H${right}` }),
@@ -277,8 +277,7 @@ function drawLogs(state, minimum, isNarrow) {
 const drawDialog = lines => make("p", { class: "dialog" }, ...lines.map(([from, to, text, isRejection]) =>
   make("span", { class: isRejection ? "message rejection" : "message" }, make("b", {}, `${from} → ${to}`), ` ${text}`)));
 
-/* As in Figure 7, a log repair does not show which entries are committed. */
-const drawLegend = ({ commands }, name, isRepair, hasFaultyLink) => isRepair ? make("p", { class: "legend" }, "Numbers and colors are terms.") :
+const drawLegend = ({ commands }, name, hasFaultyLink) =>
   make("p", { class: "legend" }, make("span", { class: "intro" }, `Each cell shows its entry's term${commands ? " and command" : ""}:`), " ",
   make("span", {}, make("i", { class: "t0 committed" }, name), " committed"), " ",
   make("span", {}, make("i", { class: "t0" }, `[${name}]`), " not known to be committed"),
@@ -302,5 +301,5 @@ function drawPicture(state, columns, isNarrow) {
     make("div", { class: state.peers.length > RING.peers ? "figure tall" : "figure" }, hasRing ? drawRing(state, ring, isNarrow) : "",
       state.hidesLogs ? "" : drawLogs(state, minimum, isNarrow)),
     state.repair ? drawDialog(state.repair.lines) : "", state.hidesLogs ? "" : drawLegend(state.peers[0],
-      termName(logSizes(state, countColumns(state, minimum), isNarrow), 1), state.repair, hasRing && state.peers.some(peer => peer.faulty))];
+      state.repair ? "1" : termName(logSizes(state, countColumns(state, minimum), isNarrow), 1), hasRing && state.peers.some(peer => peer.faulty))];
 }

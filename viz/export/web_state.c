@@ -271,7 +271,9 @@ void web_state_write(FILE *file, const struct model *model, const struct view *v
     if (event->kind == TRACE_BECAME_CANDIDATE)
         json_object_set_new(state, "candidateTerm", json_integer((json_int_t)event->term));
     if (event->kind == TRACE_TIMEOUT_FORCED) json_object_set_new(state, "isForced", json_true());
-    if (broken != NULL) json_object_set_new(state, "violation", json_string(broken->title));
+    if (broken != NULL)
+        json_object_set_new(state, "violation",
+                            json_string(strip_violation_title(view, model, broken->title)));
     json_dumpf(state, file, JSON_COMPACT | JSON_ENSURE_ASCII);
     json_decref(state);
 }

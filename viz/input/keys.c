@@ -2,6 +2,7 @@
 #include "viz/input/keys.h"
 
 #include "viz/input/commands.h"
+#include "viz/input/menu_keys.h"
 #include "viz/input/prompt_keys.h"
 #include "viz/input/split_vote.h"
 #include "viz/input/time_keys.h"
@@ -233,10 +234,10 @@ static bool handle_lesson_key(struct view *view, const struct model *model, bool
         else strip_choose(view, choice % choices + 1);
         return true;
     }
-    /* the choices are in a row, so a reader may try Right; that must not reveal the answer */
+    /* the choices may be in a row, so a reader may try Right; that must not reveal the answer */
     if (is_function_key && key == KEY_RIGHT && strip_awaits_choice(view)) {
         view_show_message(view, true,
-                          "Choose with Up and Down first, or press Enter to see the answer.");
+                          "Choose with Up and Down first, or press Enter to skip the guess.");
         return true;
     }
     /* an open explanation replaces the lesson, so Left and Right turn its steps instead */
@@ -289,6 +290,7 @@ static void handle_key(struct view *view, const struct model *model, bool is_fun
         uint32_t side = view->prompt.side;
         prompt_keys_handle(view, model, is_function_key, key);
         handle_typed_label(view, model);
+        menu_keys_open(view);
         if (!view->prompt.open) prompt_keys_check(view, model, side);
         return;
     }
@@ -318,7 +320,8 @@ void keys_handle(struct view *view, const struct model *model, bool is_function_
 {
     wchar_t first = view->message[0];
     view->shows_welcome = false;
-    handle_key(view, model, is_function_key, key);
+    if (view->menu.selected != 0) menu_keys_handle(view, model, is_function_key, key);
+    else handle_key(view, model, is_function_key, key);
     /* a key clears the message, but a clock key keeps the result of a write */
     if (view->message[0] == L'\0' && view->message_status > 0 &&
         commands_controls_clock(view->outgoing))

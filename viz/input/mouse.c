@@ -2,6 +2,7 @@
 #include "viz/input/mouse.h"
 
 #include "viz/input/keys.h"
+#include "viz/input/menu_keys.h"
 #include "viz/view/lesson_strip.h"
 #include "viz/view/log_selection.h"
 #include "viz/view/past.h"
@@ -15,6 +16,7 @@ void mouse_click(struct view *view, const struct model *model, const struct hit 
     case HIT_KEY: keys_handle(view, model, false, (wint_t)hit->a); break;
     case HIT_FUNCTION_KEY: keys_handle(view, model, true, (wint_t)hit->a); break;
     case HIT_CHOICE: strip_choose(view, (uint32_t)hit->a); break;
+    case HIT_LESSON: menu_keys_start(view, (uint32_t)hit->a); break;
     case HIT_PEER:
         view_select_peer(view, model, (uint32_t)hit->a);
         if (is_double_click) view_show_pane(view, PANE_PEER);

@@ -2,6 +2,7 @@
  * wires, and their labels. */
 #include "viz/paint/diagram.h"
 #include "viz/paint/message_position.h"
+#include "viz/view/lesson_strip.h"
 
 #include <string.h>
 
@@ -58,7 +59,9 @@ static enum ink message_ink(const struct diagram *diagram, const struct drawn_me
     /* a vote has the same color as its symbol in the candidate's box */
     if (sent->kind == MESSAGE_VOTE_REPLY && !message->is_lost)
         return sent->granted ? INK_GOOD : INK_DEAD;
-    if (ink == INK_QUIET && diagram->area->is_big) return INK_STRONG; /* differ from the wire */
+    /* on a projector or a lesson's page, even routine messages must stand out from the wire */
+    bool is_page = diagram->is_still && strip_is_active(diagram->view);
+    if (ink == INK_QUIET && (diagram->area->is_big || is_page)) return INK_STRONG;
     bool is_stale = peer_ink(diagram->model, sent->from) == INK_STALE_LEADER;
     return ink == INK_LEADER && is_stale ? INK_STALE_LEADER : ink;
 }

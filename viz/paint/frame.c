@@ -207,6 +207,10 @@ static void paint_parts(WINDOW *window, const struct model *model, const struct 
         paint_too_small(&all);
         return;
     }
+    if (view->menu.selected != 0) {
+        paint_lesson_menu(&all, view);
+        return;
+    }
     struct layout layout = layout_compute(&all, model, view);
     bool is_blank = strip_is_preparing(view) && !view->help;
     if (!is_blank) paint_header(&layout.header, model, view);

@@ -115,7 +115,9 @@ static void add_safety(struct header *header, const struct model *model, const s
     const struct cluster_page *cluster_page = &model->cluster.page;
     const struct failure_kind *broken = header_violation(model);
     char count[32];
-    if (broken != NULL) add(header, 0, INK_BAR_BAD, " UNSAFE: %s ", broken->title);
+    if (broken != NULL)
+        add(header, 0, INK_BAR_BAD, " UNSAFE: %s ",
+            strip_violation_title(view, model, broken->title));
     else if (cluster_page->missed > 0)
         add(header, 0, INK_BAR_WARN, "unverified: %s missed",
             text_count(cluster_page->missed, count));

@@ -6,6 +6,7 @@
 #include <string.h>
 
 enum { WIDE = 120, TITLE_MAX = 26, MIN_ROWS = 5, STRIP_ROWS = 7, CAPTION_COLUMNS = 104 };
+enum { CHOICES_X = 82 }; /* the column of stacked choices */
 
 static const char *shown_text(const struct view *view)
 {
@@ -22,11 +23,25 @@ static int margin_of(const struct view *view, int columns)
     return view->big_type && columns >= WIDE ? (columns - CAPTION_COLUMNS) / 2 : 1;
 }
 
+/* Return true if the choices are stacked next to the text. Below the text, they would need more
+ * rows, and the diagram would move. */
+static bool stacks_choices(const struct view *view, int columns)
+{
+    return strip_choice_count(view) > 0 && columns >= WIDE && !view->big_type &&
+           strip_answered(view) == NULL;
+}
+
+static size_t text_columns(const struct view *view, int columns)
+{
+    return (size_t)((stacks_choices(view, columns) ? CHOICES_X - 2 : columns) -
+                    2 * margin_of(view, columns));
+}
+
 static int text_rows(const struct view *view, int columns)
 {
     int rows = 0, length;
     for (const char *text = shown_text(view); *text != '\0'; rows++)
-        text_wrap_next(&text, (size_t)(columns - 2 * margin_of(view, columns)), &length);
+        text_wrap_next(&text, text_columns(view, columns), &length);
     return rows;
 }
 
@@ -59,13 +74,13 @@ int strip_rows(const struct view *view, int columns)
     int rows = MIN_OF(1 + text_rows(view, columns), STRIP_ROWS), margin = margin_of(view, columns);
     /* choices, answers and headlines each need a row; in a caption, they use an empty one */
     if (margin == 1)
-        rows += (strip_choice_count(view) > 0) +
+        rows += (strip_choice_count(view) > 0 && !stacks_choices(view, columns)) +
                 (strip_answered(view) != NULL || headline_of(view, columns)[0] != '\0');
     return margin > 1 ? MAX_OF(rows, 4) + 2 : MAX_OF(rows, MIN_ROWS);
 }
 
-static int put_key(const struct area *area, int x, const wchar_t *name, const char *word,
-                   struct hit hit)
+int put_bar_key(const struct area *area, int x, const wchar_t *name, const char *word,
+                struct hit hit)
 {
     int end = put_wide(area, 0, x, INK_BAR_STRONG, name);
     end = put_text(area, 0, end + 1, INK_BAR, "%s", word);
@@ -75,9 +90,9 @@ static int put_key(const struct area *area, int x, const wchar_t *name, const ch
 
 /* Name the keys that choose an answer. Outside of the page's own pane, the arrows keep their
  * usual meaning. */
-static const char *choice_keys(const struct view *view)
+static const wchar_t *choice_keys(const struct view *view)
 {
-    return strip_uses_arrows(view) ? "Up/Down to choose" : "a to choose";
+    return strip_uses_arrows(view) ? L"Up/Down" : L"a";
 }
 
 /* Return true if the page asks for a prediction, and the lesson is not on its way to the answer. */
@@ -97,9 +112,10 @@ static void paint_title(const struct area *area, const struct view *view)
     bool forward = strip->back > 0 || view->past,
          has_previous = strip->back + 1 < strip->count || page->page > 1;
     const wchar_t *enter = strip_uses_enter(view) ? L"Enter" : L"n";
-    const char *word = forward                   ? "forward"
-                       : !wants_prediction(view) ? strip->lesson.enter
-                                                 : "shows answer";
+    const char *word = forward                           ? "forward"
+                       : !wants_prediction(view)         ? strip->lesson.enter
+                       : strip_shown(strip)->choice == 0 ? "skips guess"
+                                                         : "checks guess";
     int keys = (int)(wcslen(enter) + strlen(word) + strlen("   b big type "));
     put_fill(area, 0, 0, area->columns, INK_BAR, L' ');
     int x = put_text(area, 0, 1, INK_BAR_STRONG, "lesson %u: %.*s", (unsigned)page->number,
@@ -117,32 +133,51 @@ static void paint_title(const struct area *area, const struct view *view)
         x + (int)strlen("  running") < area->columns - keys)
         put_text(area, 0, x + 2, INK_BAR_WARN, "running");
     x = area->columns - keys;
-    x = put_key(area, x, enter, word, (struct hit){ HIT_KEY, 'n', 0 });
+    if (wants_prediction(view) && stacks_choices(view, area->columns))
+        put_bar_key(area, x - (int)(wcslen(choice_keys(view)) + strlen(" to choose  ")),
+                    choice_keys(view), "to choose", (struct hit){ HIT_KEY, 'a', 0 });
+    x = put_bar_key(area, x, enter, word, (struct hit){ HIT_KEY, 'n', 0 });
     if (strip_has_solution(view))
-        put_key(area, x, L"a", strip_shown(strip)->shows_solution ? "exercise" : "answer",
-                (struct hit){ HIT_KEY, 'a', 0 });
+        put_bar_key(area, x, L"a", strip_shown(strip)->shows_solution ? "exercise" : "answer",
+                    (struct hit){ HIT_KEY, 'a', 0 });
     else if (has_previous)
-        put_key(area, x, back_key, "back", (struct hit){ HIT_FUNCTION_KEY, KEY_PPAGE, 0 });
-    else if (!view->big_type) put_key(area, x, L"b", "big type", key_hit(VIEW_BIG_TYPE));
+        put_bar_key(area, x, back_key, "back", (struct hit){ HIT_FUNCTION_KEY, KEY_PPAGE, 0 });
+    else if (!view->big_type) put_bar_key(area, x, L"b", "big type", key_hit(VIEW_BIG_TYPE));
+}
+
+/* Draw one choice of a prediction, and return the column after it. */
+static int put_choice(const struct area *area, int y, int begin, const struct view *view,
+                      uint32_t choice)
+{
+    const struct strip_page *shown = strip_shown(&view->strip);
+    bool is_chosen = choice == shown->choice;
+    enum ink ink = is_chosen ? INK_TAB : INK_STRONG;
+    int x = put_text(area, y, begin, ink, " ");
+    x = put_glyph(area, y, x, ink, is_chosen ? GLYPH_VOTE_YES : GLYPH_VOTE_OPEN);
+    x = put_text(area, y, x, ink, " %s ", shown->page.choices[choice - 1]);
+    put_hit(area, y, begin, 1, x - begin, (struct hit){ HIT_CHOICE, choice, 0 });
+    return x;
+}
+
+static void paint_stacked_choices(const struct area *area, const struct view *view)
+{
+    uint32_t count = strip_choice_count(view);
+    for (int y = 1; y < area->rows; y++)
+        put_glyph(area, y, CHOICES_X - 1, INK_FAINT, GLYPH_DIVIDER);
+    for (uint32_t choice = 1; choice <= count; choice++)
+        put_choice(area, (int)choice + (count < LESSON_CHOICES), CHOICES_X, view, choice);
 }
 
 /* Draw the choices of a prediction in row y. */
 static void paint_choices(const struct area *area, int y, const struct view *view)
 {
-    const struct strip_page *shown = strip_shown(&view->strip);
     int left = margin_of(view, area->columns);
-    int x = put_text(area, y, left - 1, INK_KEY,
-                     " %s:", wants_prediction(view) ? choice_keys(view) : "Your prediction");
+    int x = wants_prediction(view)
+                ? put_text(area, y, left, INK_WARN, "%ls to choose:", choice_keys(view))
+                : put_text(area, y, left, INK_KEY, "Your prediction:");
     put_hit(area, y, left, 1, x - left, (struct hit){ HIT_KEY, 'a', 0 });
-    for (uint32_t choice = 1; choice <= strip_choice_count(view); choice++) {
-        bool is_chosen = choice == shown->choice;
-        enum ink ink = is_chosen ? INK_TAB : INK_STRONG;
-        int begin = x + 1;
-        x = put_text(area, y, begin, ink, " ");
-        x = put_glyph(area, y, x, ink, is_chosen ? GLYPH_VOTE_YES : GLYPH_VOTE_OPEN);
-        x = put_text(area, y, x, ink, " %s ", shown->page.choices[choice - 1]);
-        put_hit(area, y, begin, 1, x - begin, (struct hit){ HIT_CHOICE, choice, 0 });
-    }
+    for (uint32_t choice = 1; choice <= strip_choice_count(view); choice++)
+        x = put_choice(area, y, x + 1, view, choice);
 }
 
 /* Copy the last sentence of a page, without its backquotes. */
@@ -200,10 +235,11 @@ static void paint_text(const struct area *area, const struct view *view)
     enum ink ink = INK_PLAIN;
     int margin = margin_of(view, area->columns);
     for (int y = 1; y < area->rows; y++) put_fill(area, y, 0, area->columns, INK_PLAIN, L' ');
-    if (strip_choice_count(view) > 0) paint_choices(area, area->rows - 1, view);
+    if (stacks_choices(view, area->columns)) paint_stacked_choices(area, view);
+    else if (strip_choice_count(view) > 0) paint_choices(area, area->rows - 1, view);
     int y = paint_heading(area, view);
     for (int length; *text != '\0'; y++) {
-        const char *row = text_wrap_next(&text, (size_t)(area->columns - 2 * margin), &length);
+        const char *row = text_wrap_next(&text, text_columns(view, area->columns), &length);
         for (int i = 0, x = margin; i < length; i++)
             if (row[i] == '`') ink = ink == INK_PLAIN ? INK_KEY : INK_PLAIN;
             else { /* a plural ending belongs to the marked word */
@@ -212,9 +248,8 @@ static void paint_text(const struct area *area, const struct view *view)
             }
     }
     if (is_opening_page(view) && y < area->rows)
-        put_if_fits(
-            area, area->rows - 1, margin, INK_QUIET,
-            "There are 11 lessons. :lesson N starts one; ringside learn --list names them.");
+        put_if_fits(area, area->rows - 1, margin, INK_QUIET,
+                    "There are 11 lessons. Type :lesson to choose another one.");
 }
 
 void paint_strip(const struct area *area, const struct view *view)

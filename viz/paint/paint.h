@@ -24,13 +24,14 @@ enum hit_kind {
     HIT_SLIDER,
     HIT_PENDING,
     HIT_ENTRY,
-    HIT_CHOICE
+    HIT_CHOICE,
+    HIT_LESSON
 };
 struct hit {
     enum hit_kind kind;
     /* The meaning of these numbers depends on the kind of target: a key, a peer, the sender and
      * receiver of a link, a pane, an event of the recording, a slider and its step, a row of the
-     * pending pane, a log index, or a choice in a lesson. */
+     * pending pane, a log index, a choice in a lesson, or a lesson. */
     uint64_t a, b;
 };
 enum { HITS_MAX = 1024 };
@@ -321,6 +322,11 @@ void paint_explanation_list(const struct area *box, const struct model *model,
 /* Return the height of the strip that shows a lesson; 0 without a lesson. */
 int strip_rows(const struct view *view, int columns);
 void paint_strip(const struct area *area, const struct view *view);
+/* Draw a clickable key and its label in a bar. Return the column for the next key. */
+int put_bar_key(const struct area *area, int x, const wchar_t *name, const char *word,
+                struct hit hit);
+/* Draw the menu of lessons on the whole screen. */
+void paint_lesson_menu(const struct area *all, const struct view *view);
 /* Draw the prompt in place of the keys, or the status row above them. */
 void paint_prompt(const struct layout *layout, const struct model *model, const struct view *view);
 

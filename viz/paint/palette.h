@@ -193,7 +193,7 @@ enum ink ink_of_term(const struct model *model, uint64_t term);
 /* Return the colors of a committed entry: plain text on a shade of its term's color. */
 enum ink ink_of_committed(const struct model *model, uint64_t term);
 /* Return the colors of an entry in Figure 7. Its lesson has eight terms, so it cycles through two
- * more fills than other logs do. Web pages also use this function. */
+ * more fills than other logs do. Only web pages use this function. */
 enum ink ink_of_figure_entry(uint64_t term);
 /* Return the colors of an uncommitted entry: its term's color on a neutral fill. */
 enum ink ink_of_pending(const struct model *model, uint64_t term);

@@ -195,12 +195,12 @@ static void paint_entry(const struct area *cell, const struct cells *cells,
 {
     char text[128], spelled[COMMAND_SIZE];
     struct out out = { .text = text, .size = sizeof(text) };
-    bool is_filled = cells->hides_commits || index <= model->cluster.peer[id].page.commit_index;
+    bool is_filled = index <= model->cluster.peer[id].page.commit_index;
     bool is_wordy = cells->has_commands && cells->width >= WORDY_WIDTH;
     const char *command = cells->has_commands ? entries_text(model->texts, id, index, term) : NULL;
     command = spell_command(command, spelled);
     enum ink ink = is_filled ? ink_of_committed(model, term) : ink_of_term(model, term);
-    if (cells->hides_commits) ink = ink_of_figure_entry(term);
+    if (peer_in(cells->dimmed, id)) ink = is_filled ? INK_BAR_QUIET : INK_FAINT;
     const char *label = is_wordy                                        ? "term "
                         : cells->has_commands || cells->has_plain_names ? "t"
                                                                         : "";

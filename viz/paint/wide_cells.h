@@ -14,9 +14,9 @@ struct cells {
     int width;            /* width of a cell, including the gap after it */
     bool has_plain_names; /* the names of the peers have no background */
     bool has_commands;
-    bool has_labels;    /* in a tall cell, the command is below a small term */
-    bool hides_commits; /* as in Figure 7, all entries look alike except for their terms */
-    uint64_t named;     /* an index that must be visible, or 0 */
+    bool has_labels; /* in a tall cell, the command is below a small term */
+    peer_set dimmed; /* the logs that are gray, because the lesson is about other ones */
+    uint64_t named;  /* an index that must be visible, or 0 */
 };
 
 /* Return the part of a row that belongs to an index. It is empty if the index is not visible. */

@@ -104,7 +104,7 @@ static void paint_repair(const struct area *row, const struct area *marks,
     int length = snprintf(text, sizeof(text), "term %" PRIu64 "?", repair.probed_term);
     if (probed.columns > 0 && length > probed.columns) /* extend it, away from the next mark */
         probed = area_part(&probed, 0, probed.columns - length, 1, length);
-    wide_cell_fill(&probed, ink_of_figure_entry(repair.probed_term), text);
+    wide_cell_fill(&probed, ink_of_committed(model, repair.probed_term), text);
     for (uint32_t i = 0, x = 1; i < repair.count; i++) {
         const struct repair_line *line = &repair.line[i];
         int end = put_text(row, 0, (int)x, line->is_rejection ? INK_BADGE_DEAD : INK_CAPTION,
@@ -277,7 +277,6 @@ static struct cells choose_cells(int columns, const struct model *model, const s
     bool is_short = is_short_figure(model, view);
     struct cells cells = { .left = is_short ? LEFT + STATE_COLUMNS : LEFT };
     if (has_ballots) cells.left = BALLOT_LEFT;
-    cells.hides_commits = strip_watched_peer(view) != 0;
     cells.named = highlight_index(view);
     int room = MAX_OF(columns - cells.left, 0);
     uint64_t log_end = find_figure_end(model);
@@ -319,6 +318,8 @@ void paint_wide_logs(const struct area *area, const struct model *model, const s
     /* roles and votes are in the row of their peer */
     bool has_ballots = has_watched && peers == (int)cluster->peers;
     struct cells cells = choose_cells(area->columns, model, view, has_ballots);
+    if (is_repaired_first(cluster, watched))
+        cells.dimmed = ~(peer_bit(cluster->leader) | peer_bit(watched));
     int y = MAX_OF(area->rows - 2 - pitch * peers, 0) / 2;
     if (peers < (int)cluster->peers) y = MAX_OF(y, 1); /* below the note */
     uint64_t end = is_short ? find_figure_end(model) : cluster->log_end;
@@ -410,39 +411,42 @@ void paint_big_logs(const struct area *pane, const struct model *model, const st
                 wide_cell_noop_note(model, view, shows_noop));
 }
 
-static int narrow_width(const struct model *model)
-{
-    return model->cluster.term > 9 ? 6 : 5;
-}
-
-/* Return the first peer that shows an entry in brackets, or 0. */
-static uint32_t find_uncommitted(const struct cluster_state *cluster, const struct cells *cells)
+/* Return true if a visible entry is in brackets. */
+static bool shows_uncommitted(const struct cluster_state *cluster, const struct cells *cells)
 {
     for (uint32_t id = 1; id <= cluster->peers; id++) {
         const struct status_page *page = &cluster->peer[id].page;
-        if (page->last_index > page->commit_index && page->last_index >= cells->first) return id;
+        if (page->last_index > page->commit_index && page->last_index >= cells->first) return true;
     }
-    return 0;
+    return false;
 }
 
-void paint_side_logs(const struct area *area, const struct model *model, const struct view *view)
+void paint_side_logs(const struct area *box, const struct model *model, const struct view *view)
 {
-    int peers = (int)model->cluster.peers, pitch = area->rows > 2 * peers ? 2 : 1;
-    if (area->rows >= 3 * peers) pitch = 3; /* a row for the commands */
-    int y = MAX_OF(area->rows + 1 - pitch * peers, 0) / 2;
-    put_text(area, y - 1, 0, INK_STRONG, "%s", pane_titles[PANE_LOG]);
-    struct cells cells = { .left = LEFT, .width = narrow_width(model), .has_plain_names = true };
-    if (area->columns < LEFT + CELLS_SHORT_MIN * cells.width) cells.left = (int)strlen("index");
-    paint_indexes(area, y++, &cells, model->cluster.log_end);
-    /* the logs may fill the area, so the legend takes an empty row next to the first brackets */
-    int legend_y = y - 1 + pitch * (int)find_uncommitted(&model->cluster, &cells);
-    if (legend_y >= y && pitch > 1)
-        put_if_fits(area, legend_y < area->rows ? legend_y : legend_y - pitch, 1, INK_TITLE,
-                    "[ ] awaiting commit");
+    enum { SHORT_LEFT = 3 };
+    /* big type has no columns to spare for a frame */
+    struct area inside = box->is_big ? area_part(box, 1, 0, box->rows - BORDERS, box->columns)
+                                     : put_box(box, INK_FAINT);
+    const struct area *area = &inside;
+    uint64_t log_end = model->cluster.log_end;
+    int peers = (int)model->cluster.peers, pitch = MAX_OF(MIN_OF((area->rows - 1) / peers, 3), 1);
+    int y = MAX_OF(area->rows - 1 - pitch * peers, 0) / 2;
+    put_title(box, 1, pane_titles[PANE_LOG], log_end == 0 ? "no entries" : NULL);
+    inside.columns++; /* the gap after the last cell needs no room */
+    struct cells cells = { .left = LEFT, .width = COMMAND_LENGTH + 1, .has_plain_names = true };
+    if (area->columns < LEFT + (int)MIN_OF(log_end, CELLS_SHORT_MIN) * cells.width)
+        cells.left = SHORT_LEFT;
+    /* shift the indexes by one column, so that the word "index" fits before them */
+    struct area titles = area_part(area, y++, 0, 1, area->columns + 1);
+    cells.left++;
+    paint_indexes(&titles, log_end > 0 ? 0 : -1, &cells, log_end);
+    cells.left--;
+    if (shows_uncommitted(&model->cluster, &cells))
+        put_if_fits(box, box->rows - 1, 1, INK_TITLE, "[ ] awaiting commit");
     for (uint32_t id = 1; id <= model->cluster.peers && y < area->rows; id++, y += pitch) {
         struct area row = area_part(area, y, 0, 1, area->columns);
         paint_log(&row, &cells, model, view, id);
-        row = area_part(area, y + 1, 0, pitch == 3, area->columns);
+        row = area_part(area, y + 1, 0, pitch > 1, area->columns);
         for (uint64_t index = cells.first; index <= model->cluster.log_end; index++) {
             struct area cell = wide_cell_of(&row, &cells, index);
             uint64_t term = state_term_at(&model->cluster, id, index);

@@ -2,10 +2,12 @@
 #include "viz/view/lesson_strip.h"
 
 #include "base/text.h"
+#include "viz/model/entries.h"
 #include "viz/view/past.h"
 #include "viz/view/playback.h"
 
 #include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
 
 /* Ignore Enter for this long after the user has continued. Such a key press is probably an
@@ -109,10 +111,32 @@ const char *strip_peer_label(const struct view *view, uint32_t id, char label[4]
     return label;
 }
 
+const char *strip_violation_title(const struct view *view, const struct model *model,
+                                  const char *title)
+{
+    uint64_t index = model->cluster.log_end;
+    for (uint32_t id = 1; id <= model->cluster.peers && strip_is_active(view); id++) {
+        uint64_t term = entries_overwritten_term(model, id, index);
+        if (term != 0 && entries_was_committed(model, index, term)) return "write lost";
+    }
+    return title;
+}
+
 uint32_t strip_watched_peer(const struct view *view)
 {
     uint64_t id = strip_is_active(view) ? strip_shown(&view->strip)->page.watched_peer : 0;
     return id <= PEER_MAX ? (uint32_t)id : 0;
+}
+
+/* If the page says "Watch peer N", select that peer. */
+static void select_subject(struct view *view, const struct model *model)
+{
+    static const char phrase[] = "Watch peer ";
+    const char *found = strstr(strip_shown(&view->strip)->page.text, phrase);
+    uint64_t id = found != NULL ? strtoul(found + strlen(phrase), NULL, 10) : 0;
+    if (id == 0 || id > model->cluster.peers) return;
+    view->selected = (uint32_t)id;
+    view->link_to = 0;
 }
 
 /* Open the pane that the page is about. The log pane fills the screen, because at its normal size
@@ -138,7 +162,10 @@ void strip_update(struct view *view, const struct model *live)
              live->recording != NULL ? recording_end(live->recording) - 1 : 0);
     if (strip->lesson.rate_ppm != 0) view->previous_rate_ppm = strip->lesson.rate_ppm;
     if (strip->back > 0) strip->back++; /* if the user has paged back, stay on that page */
-    else if (!strip->lesson.is_on_hold) open_pane(view);
+    else if (!strip->lesson.is_on_hold) {
+        open_pane(view);
+        select_subject(view, live);
+    }
 }
 
 /* ---- predictions ---- */
@@ -243,7 +270,7 @@ void strip_back(struct view *view)
     if (strip_is_returning(view)) return;
     if (view->strip.back + 1 < view->strip.count) show_page(view, view->strip.back + 1);
     else if (page > 1) request_page(view, lesson, page - 1);
-    else view_show_message(view, false, "this is the first page; :lesson N starts another lesson");
+    else view_show_message(view, false, "this is the first page; :lesson lists all lessons");
 }
 
 void strip_defer_command(struct view *view)

@@ -25,6 +25,10 @@ const struct strip_page *strip_shown(const struct lesson_strip *strip);
 bool strip_is_on_earlier_page(const struct view *view);
 /* Return a peer's label in the lesson's figure, such as "(a)", or "" if it has none. */
 const char *strip_peer_label(const struct view *view, uint32_t id, char label[4]);
+/* Return `title`, which names the first violation. A lesson continues after that violation, so
+ * name the harm instead if the last entry of a log has overwritten a committed entry. */
+const char *strip_violation_title(const struct view *view, const struct model *model,
+                                  const char *title);
 /* Return the follower whose log repair the lesson explains, or 0. */
 uint32_t strip_watched_peer(const struct view *view);
 /* Return the number of choices on the page that is shown, or 0 if it asks for no prediction. */

@@ -105,6 +105,7 @@ struct view {
     uint32_t help_top;
     struct playback playback;
     struct lesson_strip strip;
+    struct lesson_menu menu;
     struct auto_stop auto_stop;
     struct prompt prompt;
     char outgoing[LINE_MAX_BYTES];     /* the command to send next, or "" */
