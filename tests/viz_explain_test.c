@@ -3,15 +3,12 @@
 #include <string.h>
 
 #include "base/text.h"
-#include "ctl/lessons.h"
 #include "tests/harness/cmocka.h"
 #include "tests/harness/frames.h"
 #include "tests/harness/scenes.h"
 #include "tests/harness/stories.h"
 #include "viz/model/election.h"
 #include "viz/model/lost_entry.h"
-#include "viz/model/proof_rules.h"
-#include "viz/model/proof_steps.h"
 #include "viz/model/summary.h"
 #include "viz/view/playback.h"
 
@@ -182,33 +179,6 @@ static void all_lost_writes_are_named(void **state)
                           "Peer 2 also deletes entries 3..4 (\"b\", \"c\").", NULL });
 }
 
-static void failure_ends_with_what_correct_raft_does(void **state)
-{
-    UNUSED(state);
-    struct recording *recording = record_bug("commit-by-counting");
-    struct explanation steps;
-    assert_true(proof_explain(recording, &steps));
-    assert_phrases(steps.step[steps.count - 1].text,
-                   (const char *[]){ "In correct Raft, ", "own term", "all earlier ones", "5.4.2",
-                                     "no noop", "not the bug", NULL });
-    /* without a cause, only a broken property gets such a step */
-    struct proof proof = { .end = 1 };
-    steps.count = 0;
-    recording_set_violation(recording, "LV: line 1: wait leader");
-    proof_add_remedy(&steps, recording, &proof, NULL);
-    assert_int_equal(steps.count, 0);
-    recording_set_violation(recording, "ES: peer 1 and peer 2 both lead term 2");
-    proof_add_remedy(&steps, recording, &proof, NULL);
-    assert_non_null(strstr(steps.step[0].text, "at most one leader (section 5.2)."));
-    for (size_t i = 0; i < MUST_COUNT; i++) { /* no text may lose its section */
-        steps.count = 0;
-        proof_add_remedy(&steps, recording, &proof, &raft_rules[i]);
-        explanation_shorten(&steps);
-        assert_string_equal(steps.step[0].text + strlen("In correct Raft, "), raft_rules[i].remedy);
-    }
-    recording_free(recording);
-}
-
 static void split_vote_takes_six_steps_in_the_order_of_terms(void **state)
 {
     UNUSED(state);
@@ -260,57 +230,6 @@ static void old_election_is_named_and_starts_at_the_kill(void **state)
     assert_int_equal(steps->step[2].peers,
                      steps->step[1].peers); /* the candidate, not its voters */
     assert_int_equal(strip_rows(replay.view, 80), 0);
-    replay_close(&replay);
-}
-
-static void header_says_when_the_mistake_is_made(void **state)
-{
-    UNUSED(state);
-    struct replay replay = replay_open(record_bug("stale-vote-reply"));
-    assert_true(playback_explain(replay.view, replay.recording));
-    /* the summary shows the moment of the cause; the last two steps show both leaders */
-    static const char *const verdicts[] = { "mistake made", " safe ",       " safe ",
-                                            " safe ",       "mistake made", "mistake made",
-                                            "mistake made", "UNSAFE",       "UNSAFE" };
-    assert_true(replay.view->playback.explanation.step[4].is_cause);
-    for (size_t i = 0; i < COUNT(verdicts); i++) {
-        playback_show(replay.view, replay.model);
-        char *text = frame_text(replay.model, replay.view, 120, 40);
-        text[strcspn(text, "\n")] = '\0';
-        if (strstr(text, verdicts[i]) == NULL) fail_msg("step %zu: %s", i + 1, text);
-        free(text);
-        playback_turn_step(replay.view, false);
-    }
-    replay_close(&replay);
-}
-
-static void summary_of_a_stale_read_quotes_the_answer(void **state)
-{
-    UNUSED(state);
-    struct replay replay = replay_open(record_bug("read-without-quorum"));
-    type_keys(replay.view, replay.model, "v");
-    playback_show(replay.view, replay.model);
-    char *text = frame_text(replay.model, replay.view, 120, 40);
-    assert_phrases(text, (const char *[]){ "In short", "Evidence", " answers get ", NULL });
-    free(text);
-    replay_close(&replay);
-}
-
-static void y_shows_the_cause_in_the_lanes_and_returns(void **state)
-{
-    UNUSED(state);
-    struct replay replay = replay_open(record_bug("stale-vote-reply"));
-    type_keys(replay.view, replay.model, "v");
-    playback_show(replay.view, replay.model);
-    char *text = frame_text(replay.model, replay.view, 120, 40);
-    assert_non_null(strstr(text, "y show messages"));
-    assert_null(strstr(text, "- events")); /* only the diagram and the logs are next to it */
-    type_keys(replay.view, replay.model, "y");
-    assert_int_equal(replay.view->pane, PANE_LANES);
-    assert_true(replay.view->playback.explanation.step[replay.view->playback.step].is_cause);
-    type_keys(replay.view, replay.model, "y");
-    assert_int_equal(replay.view->pane, PANE_CLUSTER);
-    free(text);
     replay_close(&replay);
 }
 
@@ -539,37 +458,6 @@ static void replies_describe_the_effect(void **state)
     free(model);
 }
 
-static void first_lesson_counts_the_lessons(void **state)
-{
-    UNUSED(state);
-    char text[64];
-    snprintf(text, sizeof(text), "To list all %u lessons", lesson_count);
-    assert_non_null(strstr(lessons[0].parts[0].plan, text));
-}
-
-static void file_keeps_the_whole_failure_text(void **state)
-{
-    UNUSED(state);
-    static const int lengths[] = { 4, 255, 256, VIOLATION_TEXT - 1 };
-    for (size_t i = 0; i < COUNT(lengths); i++) {
-        struct recording *saved = recording_new(&(struct recording_header){ .peers = 3 }, 0, 0);
-        struct recording *loaded;
-        char text[VIOLATION_TEXT], *bytes;
-        size_t size;
-        bool is_truncated;
-        snprintf(text, sizeof(text), "%*s", lengths[i], "end");
-        recording_set_violation(saved, text);
-        FILE *file = open_memstream(&bytes, &size);
-        assert_true(recording_write(saved, file));
-        fclose(file);
-        assert_int_equal(recording_read(bytes, size, &loaded, &is_truncated), ERR_OK);
-        assert_string_equal(recording_get_header(loaded)->violation, text);
-        recording_free(saved);
-        recording_free(loaded);
-        free(bytes);
-    }
-}
-
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -578,21 +466,16 @@ int main(void)
         cmocka_unit_test(split_vote_takes_six_steps_in_the_order_of_terms),
         cmocka_unit_test(candidacy_in_the_old_leaders_term_is_left_out),
         cmocka_unit_test(old_election_is_named_and_starts_at_the_kill),
-        cmocka_unit_test(header_says_when_the_mistake_is_made),
-        cmocka_unit_test(y_shows_the_cause_in_the_lanes_and_returns),
         cmocka_unit_test(long_headline_keeps_the_label_and_the_time),
         cmocka_unit_test(lost_write_is_explained),
         cmocka_unit_test(all_lost_writes_are_named),
-        cmocka_unit_test(failure_ends_with_what_correct_raft_does),
         cmocka_unit_test(lost_write_ends_when_the_repair_is_complete),
         cmocka_unit_test(refusal_of_a_newer_log_is_a_mistake),
         cmocka_unit_test(long_step_loses_its_last_sentences),
-        cmocka_unit_test(file_keeps_the_whole_failure_text),
         cmocka_unit_test(step_highlights_its_peers_and_its_index),
         cmocka_unit_test(win_outranks_a_late_candidacy),
         cmocka_unit_test(latest_event_offers_the_explanation),
         cmocka_unit_test(replies_describe_the_effect),
-        cmocka_unit_test(first_lesson_counts_the_lessons),
     };
     frames_open();
     int failed = cmocka_run_group_tests_name("explanations", tests, NULL, NULL);

@@ -98,7 +98,7 @@ static void paint_overview(const struct area *area, int y, const struct model *m
     if (kind == failure_find("LZ")) { /* the picture has no clients */
         for (uint32_t i = 1; i < explanation->count; i++)
             if (text_begins_with_word(explanation->step[i].text, "Harm:"))
-                y = paint_section(area, y, "Evidence", explanation->step[i].text);
+                y = paint_section(area, y, "What the client saw", explanation->step[i].text);
     }
     if (kind->is_rule) {
         snprintf(text, sizeof(text), "%s: %s.", failure_rule_name(kind), kind->text);
