@@ -166,10 +166,11 @@ static struct model *past_model(const struct scene *scene, const struct view *vi
 /* Return the model that the user is looking at. */
 static struct model *current_model(struct scene *scene, struct view *view)
 {
-    struct model *model = view->past ? past_model(scene, view) : scene->live;
+    bool is_past = view->past;
+    struct model *model = is_past ? past_model(scene, view) : scene->live;
     view_limit_selection(view, model); /* the previous lesson may have more or fewer peers */
     proof_search(model);
-    if (!view->past) return model;
+    if (!is_past) return model;
     playback_show(view, model);
     model->now_ns = real_now_ns();
     if (scene->live == NULL || model != scene->past) return model;
