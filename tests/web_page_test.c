@@ -185,10 +185,10 @@ static void controls_work(const struct browser_screen *look)
     assert_value("frames[current].mark", "f");
     browser_click(browser, "[data-do=play]");
     assert_value("playing > 0", "true");
-    /* A click on the slider goes to the middle of the recording, and stops playback. */
+    /* A click on the slider goes to the middle of the run's time, and stops playback. */
     browser_click(browser, "#slider");
     assert_value("playing", "0");
-    assert_value("Math.abs(current / frames.length - 0.5) < 0.05", "true");
+    assert_value("Math.abs(timeShare(current) - 0.5) < 0.05", "true");
     browser_click(browser, "#chapters li:nth-child(2) button");
     assert_value("frames[current].caption.includes('becomes leader')", "true");
     assert_value("document.documentElement.scrollWidth <= innerWidth", "true");
