@@ -390,6 +390,12 @@ long long summary_number(const char *out, const char *key)
 
 /* ---- waiting ---- */
 
+uint64_t patience_ns(void)
+{
+    const char *seconds = getenv("PATIENCE");
+    return (seconds != NULL ? strtoull(seconds, NULL, 10) : 600) * NS_PER_S;
+}
+
 struct patience patience_begin(void)
 {
     return (struct patience){ real_now_ns() + PATIENCE_NS };
@@ -399,7 +405,7 @@ void patience_wait(const struct patience *patience, const char *condition_text, 
                    int line)
 {
     if (real_now_ns() >= patience->end_ns) {
-        print_error("timed out after %llu s: %s\n", PATIENCE_NS / NS_PER_S, condition_text);
+        print_error("timed out after %llu s: %s\n", U(PATIENCE_NS / NS_PER_S), condition_text);
         _fail(file, line);
     }
     sleep_ns(POLL_INTERVAL_NS);

@@ -90,8 +90,9 @@ const char *value_after(const char *text, const char *label);
 long long summary_number(const char *out, const char *key);
 
 /* The time limit for each wait. It is generous enough that only a hung program exceeds it, even on
- * a busy machine. */
-#define PATIENCE_NS (600 * NS_PER_S)
+ * a busy machine. The environment variable PATIENCE sets another limit, in seconds. */
+#define PATIENCE_NS patience_ns()
+uint64_t patience_ns(void);
 struct patience {
     uint64_t end_ns;
 };
