@@ -513,7 +513,7 @@ static void shrunk_run_starts_with_its_story_and_names_its_page(void **state)
     assert_null(strstr(steps.step[0].text, "drop"));
     const char *page = RUN("play", path, "--html", "-").out;
     assert_contains(page, "<title>Bug read-without-quorum: not linearizable ");
-    assert_contains(page, "<h2>not linearizable</h2><p>key k");
+    assert_contains(page, "<h2>not linearizable</h2><p id=cause>In short: ");
 }
 
 static void steps_explain_a_failed_plan_or_check(void **state)

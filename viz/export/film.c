@@ -2,6 +2,7 @@
  * intervals. */
 #include "viz/export/film.h"
 
+#include "base/trace_text.h"
 #include "viz/export/caption.h"
 #include "viz/model/entries.h"
 #include "viz/model/proof_search.h"
@@ -105,22 +106,34 @@ static bool is_lost(const struct recording *recording, uint64_t index, uint64_t 
     return false;
 }
 
-/* If the event appends a write or deletes a lost one, mark the frame and name the write. */
+/* Mark the call of a user's write. A long run needs this, because it may omit the appends. */
+static void mark_call(struct film_frame *frame, const struct trace_event *event)
+{
+    char command[TRACE_COMMAND_MAX + 1];
+    if (!selection_is_users_write(event)) return;
+    frame->mark = FILM_WRITE;
+    snprintf(frame->caption, sizeof(frame->caption), "write: %s",
+             trace_event_command(event, command));
+}
+
+/* If the event appends a user's write or deletes a lost one, mark the frame and name the write. */
 static void mark_write(struct film *film, struct trace_event event)
 {
     const struct entry_texts *texts = film->model->texts;
     struct film_frame *frame = &film->frame;
     bool is_deletion = event.kind == TRACE_TRUNCATED;
     char writes[160] = "";
-    if ((!is_deletion && event.kind != TRACE_PROPOSED) || !film_has_few_entries(film->recording))
-        return;
+    bool is_short = film_has_few_entries(film->recording);
+    if (!is_short) mark_call(frame, &event);
+    if (!is_deletion && (event.kind != TRACE_PROPOSED || !is_short)) return;
     if (is_deletion) {
         event.term = event.entry_term;
         if (!is_lost(film->recording, event.first_index, event.term)) return;
         const char *first = entries_text(texts, event.self, event.first_index, event.term);
         if (first != NULL && strcmp(first, "noop") == 0) event.first_index++;
     }
-    if (entries_are_reads(texts, &event) ||
+    const char *last = entries_text(texts, event.self, event.last_index, event.term);
+    if (last == NULL || feed_is_load(last) || entries_are_reads(texts, &event) ||
         !entries_list_proposed(texts, &event, writes, sizeof(writes)))
         return;
     frame->mark = is_deletion ? FILM_LOST_WRITE : FILM_WRITE;

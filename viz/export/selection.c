@@ -1,7 +1,16 @@
 /* viz/export/selection.c - ranks events by importance. */
 #include "viz/export/selection.h"
 
+#include "base/text.h"
+#include "base/trace_text.h"
 #include "viz/model/feed.h"
+
+bool selection_is_users_write(const struct trace_event *event)
+{
+    char command[TRACE_COMMAND_MAX + 1];
+    return event->kind == TRACE_CALLED && !feed_is_load(trace_event_command(event, command)) &&
+           !text_begins_with_word(command, "get");
+}
 
 enum detail selection_detail_of(const struct trace_event *event)
 {
@@ -10,6 +19,7 @@ enum detail selection_detail_of(const struct trace_event *event)
         event->kind == TRACE_UNSAFE || event->kind == TRACE_PLAN_FAILED ||
         event->kind == TRACE_CONFLICTING || event->kind == TRACE_STEPPED_DOWN)
         return DETAIL_MARKS;
+    if (selection_is_users_write(event)) return DETAIL_CHANGES;
     /* on lossy links, these repairs are frequent enough to push out the votes */
     bool is_repair = event->kind == TRACE_APPEND_REJECTED_SHORT || event->kind == TRACE_BACKED_OFF;
     if (trace_is_operation(event->kind) || is_repair) return DETAIL_ENTRIES;

@@ -6,7 +6,7 @@
 #include "viz/model/recording.h"
 
 /* Each level includes the previous one. The levels add, in this order: elections, faults and
- * failures; votes and other changes; replication of entries; heartbeats. */
+ * failures; votes, the user's writes and other changes; replication of entries; heartbeats. */
 enum detail { DETAIL_MARKS, DETAIL_CHANGES, DETAIL_ENTRIES, DETAIL_ALL };
 struct selection {
     uint64_t from_ns, to_ns; /* cluster time range, inclusive at both ends */
@@ -14,6 +14,8 @@ struct selection {
 };
 #define SELECTION_ALL ((struct selection){ 0, TIME_NEVER, DETAIL_ALL })
 
+/* Return true if the event is the call of a write that does not belong to the load. */
+bool selection_is_users_write(const struct trace_event *event);
 /* Return the lowest level of detail that includes an event. */
 enum detail selection_detail_of(const struct trace_event *event);
 /* Name the events that the level of detail leaves out, or return NULL if there are none. */

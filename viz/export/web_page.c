@@ -280,9 +280,20 @@ static void put_verdict(FILE *file, const struct recording *recording)
     else fputs("<b id=verdict class=safe>Safe</b>", file);
 }
 
-/* Write the statement that failed, if there is one, and the reason. */
-static void put_failure(FILE *file, const char *violation)
+/* Write the summary of a failure's explanation, which names the mistake. */
+static void put_cause(FILE *file, const struct recording *recording)
 {
+    struct explanation steps = { 0 };
+    if (!proof_explain(recording, &steps) || !steps.has_summary) return;
+    fputs("<p id=cause>", file);
+    put_escaped(file, steps.step[0].text);
+    fputs("</p>", file);
+}
+
+/* Write the statement that failed, if there is one, the cause and the reason. */
+static void put_failure(FILE *file, const struct recording *recording)
+{
+    const char *violation = recording_get_header(recording)->violation;
     const char *colon = strstr(violation, ": ");
     if (colon == NULL) return;
     const char *description = colon + 2, *reason = plan_failure_reason(description);
@@ -299,7 +310,9 @@ static void put_failure(FILE *file, const char *violation)
     else snprintf(heading, sizeof(heading), "%.*s", (int)(reason - description - 2), description);
     fputs("<h2>", file);
     put_escaped(file, heading);
-    fputs("</h2><p>", file);
+    fputs("</h2>", file);
+    put_cause(file, recording);
+    fputs("<p>", file);
     put_escaped(file, reason);
     fputs("</p>", file);
 }
@@ -320,7 +333,7 @@ static void put_explanation(FILE *file, const struct recording *recording, uint6
     fputs("<h2>", file);
     put_escaped(file, steps.title);
     fputs("</h2><ol>", file);
-    /* the page tells the story from its beginning, so it leaves out the summary */
+    /* the summary has its own place; see put_cause */
     for (const struct explanation_step *step = steps.step + steps.has_summary;
          step < steps.step + steps.count; step++) {
         fprintf(file, "<li><button%s data-event=%llu data-index=%llu data-peers='",
@@ -371,7 +384,6 @@ static void put_lines(FILE *file, const char *text)
 static void put_part(FILE *file, const char *name, const struct page *page, const char *frames,
                      size_t size)
 {
-    const struct recording_header *header = recording_get_header(page->first);
     if (strncmp(name, "style", 5) == 0) fputs(embedded_page_css, file);
     else if (strncmp(name, "colors", 6) == 0) put_colors(file, page);
     else if (strncmp(name, "script", 6) == 0)
@@ -380,7 +392,7 @@ static void put_part(FILE *file, const char *name, const struct page *page, cons
     else if (strncmp(name, "name", 4) == 0) put_title(file, page);
     else if (strncmp(name, "about", 5) == 0) put_summary(file, page->first);
     else if (strncmp(name, "verdict", 7) == 0) put_verdict(file, page->first);
-    else if (strncmp(name, "failure", 7) == 0) put_failure(file, header->violation);
+    else if (strncmp(name, "failure", 7) == 0) put_failure(file, page->first);
     else if (strncmp(name, "explanation", 11) == 0)
         put_explanation(file, page->first, page->selection->to_ns);
     else if (strncmp(name, "operations", 10) == 0) web_operations_write(file, page->first);

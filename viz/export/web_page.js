@@ -343,7 +343,7 @@ function followPhases() {
 /* Return a label for the graph that spans each phase. */
 const phaseLabels = () => phases.map((phase, i) => {
   const left = 100 * timeShare(phase.value), right = i + 1 < phases.length ? 100 * timeShare(phases[i + 1].value) : 100;
-  return make("span", { title: phase.textContent, style: `left:${left}%;width:${right - left}%` }, phase.lastChild.textContent);
+  return make("span", { title: phase.textContent, style: `left:${left}%;width:${right - left}%` }, make("b", {}, phase.lastChild.textContent));
 });
 
 /* ---- graph ---- */
@@ -714,7 +714,7 @@ function drawHandout() {
   byId("handout").replaceChildren(...shown.flatMap(frame => {
     const { lesson } = frame, pages = shown.filter(other => other.lesson?.title === lesson?.title), n = pages.indexOf(frame);
     return [n === 0 ? make("h1", {}, ...lesson ? titleOf(lesson) : [runTitle()]) : "",
-      n === 0 && !lesson ? make("p", {}, [...byId("failure").children].map(part => part.textContent).join(": ")) : "", make("section", { class: lesson && answerOf(lesson) ? "question" : "" },
+      n === 0 && !lesson ? make("p", {}, [...byId("failure").querySelectorAll(":not(#cause)")].map(part => part.textContent).join(": ")) : "", make("section", { class: lesson && answerOf(lesson) ? "question" : "" },
       make("div", { class: "picture" }, ...pictureOf(frame, false)),
       make("div", {}, make("h2", {}, lesson ? `Page ${n + 1} of ${pages.length}` : clock(frame.time)),
         make("p", {}, ...lesson ? textOf(lesson) : markUp(frame.chapter?.text ?? frame.caption)),
