@@ -34,6 +34,20 @@ static void out_value(struct out *out, const uint8_t *bytes, size_t count, bool 
     if (quoted) out_add(out, "\"");
 }
 
+/* Print the command that a user's node has reported, without the padding of the load's values. */
+static void out_reported(struct out *out, const uint8_t *bytes, size_t count)
+{
+    bool is_padding = false;
+    if (count > out->size) { /* the text is too long to be read completely (ET3) */
+        out_bytes(out, bytes, count, true);
+        return;
+    }
+    for (size_t at = 0; at < count; at++) {
+        is_padding = bytes[at] == '~' && at > 0 && (is_padding || bytes[at - 1] == ';');
+        if (!is_padding) out_bytes(out, bytes + at, 1, true);
+    }
+}
+
 /* Truncate an overlong description with "...", without splitting an escape sequence (ET2). Return
  * its length. */
 static size_t mark_truncation(struct out *out)
@@ -75,7 +89,7 @@ size_t entry_text(const struct entry *entry, char *text, size_t size)
     switch (entry->kind) {
     case ENTRY_COMMAND: out_command(&out, entry); break;
     case ENTRY_OPAQUE: out_value(&out, entry->data, entry->bytes, true); break;
-    case ENTRY_TEXT: out_bytes(&out, entry->data, entry->bytes, true); break;
+    case ENTRY_TEXT: out_reported(&out, entry->data, entry->bytes); break;
     default: out_add(&out, "%s", entry_kind_name(entry->kind));
     }
     return mark_truncation(&out);

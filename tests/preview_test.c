@@ -85,6 +85,7 @@ static void entries_without_a_command_are_formatted(void **state)
         { { 1, ENTRY_OPAQUE, 5, (const uint8_t *)"hello" }, "\"hello\"" },
         { { 1, ENTRY_OPAQUE, 7, (const uint8_t *)"put a b" }, "\"put a b\"" },
         { { 1, ENTRY_OPAQUE, 0, NULL }, "\"\"" },
+        { { 1, ENTRY_TEXT, 18, (const uint8_t *)"cas ~k a;~~ b;~~~~" }, "cas ~k a; b;" },
         { { 1, 77, 0, NULL }, "?" },
     };
     UNUSED(state);
