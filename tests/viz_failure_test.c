@@ -4,6 +4,7 @@
 
 #include "tests/harness/frames.h"
 #include "tests/harness/group.h"
+#include "tests/harness/scenes.h"
 #include "tests/harness/stories.h"
 #include "viz/model/explanation.h"
 #include "viz/model/proof_search.h"
@@ -192,6 +193,22 @@ static void stale_vote_is_marked_once_it_is_counted(void **state)
     replay_close(&replay);
 }
 
+static void dashboard_says_why_all_peers_are_paused(void **state)
+{
+    UNUSED(state);
+    struct model *model = scene_unsafe();
+    struct view *view = new_view(model, false);
+    for (uint32_t id = 1; id <= model->cluster.peers; id++) {
+        model->cluster.peer[id].process.paused = model->cluster.peer[id].process.alive;
+        char *frame = frame_text(model, view, 80, 24);
+        bool is_last = id == model->cluster.peers;
+        assert_int_equal(strstr(frame, "Ringside paused all peers") != NULL, is_last);
+        free(frame);
+    }
+    free(view);
+    free(model);
+}
+
 int main(void)
 {
     GROUP_TEST(stale_vote_is_marked_once_it_is_counted);
@@ -205,6 +222,7 @@ int main(void)
     GROUP_TEST(log_legend_explains_the_bars_only_while_they_are_shown);
     GROUP_TEST(term_has_one_color_on_all_cards);
     GROUP_TEST(lanes_show_microseconds_and_explain_the_roles);
+    GROUP_TEST(dashboard_says_why_all_peers_are_paused);
     frames_open();
     int failed = group_run("failed recordings");
     frames_close();

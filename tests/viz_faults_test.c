@@ -161,7 +161,7 @@ static const struct fault_row {
       kill_leader,
       "\xf8",
       { "only running peers", "" } },
-    { "the graphs have labeled y-axes", commit_steadily, "\xf8", { "__+ 0  ", "1 ms log" } },
+    { "the graphs have labeled y-axes", commit_steadily, "\xf8", { "__+ 0  ", "+ 1 ms" } },
     { "the graphs name the key for a load",
       stop_commits,
       "\xf8",

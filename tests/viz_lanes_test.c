@@ -375,7 +375,7 @@ static void lost_write_has_the_same_name_in_every_pane(void **state)
         { "\xf7", "put x 1 (operation 1): no answer" },
         { "\xf7", "put x 2 (operation 2): lost" },
         { "z", "put x 2 (operation 2): lost (the client got no answer)" },
-        { "\xf8", "unanswered calls         2  1 of them will never commit" },
+        { "\xf8", "unanswered calls         2  including 1 lost write" },
     };
     for (size_t i = 0; i < COUNT(rows); i++) {
         type_keys(view, model, rows[i][0]);

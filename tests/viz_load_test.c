@@ -36,7 +36,7 @@ static const struct frame_row {
     { "the header names loss alone", "at 1s heal\ndrop 30% on all\nwait 10ms\n", "",
       "30% loss on all links.", "and delays" },
     { "a slider counts as one change", LOAD "at 12s " SLIDER "wait 3s\n", "\xf8",
-      "00:12.0  drop 5% on all", "drop, drop" },
+      "00:12.2  drop 5% on all", "drop, drop" },
 };
 
 static char *last_frame(struct replay *replay, const char *keys)

@@ -434,6 +434,25 @@ static void random_events_cause_no_crash(void **state)
     assert_true(text[0] != '\0');
 }
 
+static void advice_for_users_nodes_ignores_the_preset(void **state)
+{
+    UNUSED(state);
+    char text[256];
+    struct trace_event event;
+    cluster.election_min_ns = 1500 * NS_PER_MS;
+    message_event_encode(&(struct message_event){ .time_ns = 10 * NS_PER_MS,
+                                                  .event = TRACE_RECEIVED,
+                                                  .from = 1,
+                                                  .to = 2,
+                                                  .kind = MESSAGE_NODE,
+                                                  .detail = 8 * NS_PER_MS },
+                         &event);
+    numbers_event(&numbers, &event, &cluster);
+    advice_write(&numbers, &cluster, text, sizeof(text));
+    assert_string_equal(
+        text, "round trips take up to 4.0 ms; your election timeout should be 10 times that");
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -455,6 +474,7 @@ int main(void)
         cmocka_unit_test_setup(numbers_match_the_simulator_counters, begin),
         IN_SANDBOX(pane_shows_clients_and_followers_if_it_has_room),
         cmocka_unit_test_setup(random_events_cause_no_crash, begin),
+        cmocka_unit_test_setup(advice_for_users_nodes_ignores_the_preset, begin),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -40,7 +40,7 @@ static const struct fault_row {
       { "\n 00:00", "fail-disk", "disk works" } },
     { "links", SLOW, "\xf4", { "1 > 3", "3: slow disk" } },
     { "peer", SLOW, "3\xf6", { "writes, now 40 ms slower" } },
-    { "faults", SLOW, "1\xfa", { "slow disk  0s", "but on 3" } },
+    { "faults", SLOW, "1\xfa", { "slow disk  0s", "40ms on 3" } },
     { "faults name a failed disk",
       "at 1s fail-disk eio on 2 3\n" LOAD,
       "\xfa",

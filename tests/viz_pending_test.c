@@ -8,6 +8,7 @@
 #include "viz/model/pending.h"
 #include "viz/model/reader.h"
 
+#include <errno.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -30,6 +31,8 @@ static void held_messages_come_before_timers(void **state)
     assert_true(list[3].message == NULL && list[3].peer == 4);
     assert_int_equal(list[4].message->sequence, 41);
     assert_true(list[5].message == NULL && list[5].peer == 2);
+    model->cluster.peer[2].page.disk_errno = EIO; /* its timer no longer fires */
+    assert_int_equal(pending_list(model, list), 5);
     free(model);
 }
 

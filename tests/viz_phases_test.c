@@ -13,16 +13,20 @@
 static struct phases phases;
 static const struct phase *rows[PHASES_MAX];
 
-/* Simulate the faults, fill `phases` and `rows`, and return the number of rows. */
-static int measure(const char *faults)
+/* Fill `phases` and `rows`, free the recording, and return the number of rows. */
+static int measure_recording(struct recording *recording)
 {
-    struct recording *recording = record_faults(faults);
     struct model *model = recording_model(recording);
     recording_show(recording, recording_end(recording) - 1, model);
     phases = model->numbers.phases;
     model_free(model);
     recording_free(recording);
     return phase_table_rows(&phases, rows);
+}
+
+static int measure(const char *faults)
+{
+    return measure_recording(record_faults(faults));
 }
 
 static const struct name_row {
@@ -38,6 +42,9 @@ static const struct name_row {
       "[load put 100/s][kill 2, pause 3, 2 more, resume 3]" },
     { "a slider keeps only its last value",
       LOAD "drop 1% on all\nwait 100ms\ndrop 5% on all\nwait 1s\n",
+      "[load put 100/s][drop 5% on all]" },
+    { "a slider that keeps moving has one row",
+      LOAD "drop 1% on all\nwait 300ms\ndrop 2% on all\nwait 300ms\ndrop 5% on all\nwait 1s\n",
       "[load put 100/s][drop 5% on all]" },
     { "a command that changes no link has no row", LOAD "heal\nwait 1s\nheal\nwait 1s\n",
       "[load put 100/s][heal]" },
@@ -126,6 +133,19 @@ static void table_is_exported_and_drawn(void **state)
     assert_phrases(text, (const char *[]){ " of 1", "load put 100/s", "00:09.0  kill 5", NULL });
 }
 
+static void clients_notice_an_outage_that_commit_times_hide(void **state)
+{
+    UNUSED(state);
+    const char *path = sandbox_path("a.rec");
+    const char *plan = "cluster 5 seed 1\n" LOAD "kill leader\nwait 2s\nrestart all\nwait 1s\n";
+    assert_int_equal(RUN("sim", "--record", path, sandbox_file("a.plan", plan)).code, 0);
+    assert_int_equal(measure_recording(load_recording(path)), 3);
+    assert_in_range(rows[1]->longest_call_ns / NS_PER_MS, 150, 1000);
+    assert_false(phase_table_cell(&phases, rows[1], PHASE_P99).is_worse);
+    assert_true(phase_table_cell(&phases, rows[1], PHASE_CALL).is_worse);
+    assert_false(phase_table_cell(&phases, rows[2], PHASE_CALL).is_worse);
+}
+
 int main(void)
 {
     static const struct CMUnitTest tests[] = {
@@ -135,6 +155,7 @@ int main(void)
         cmocka_unit_test(percentiles_are_within_three_percent),
         IN_SANDBOX(late_dashboard_measures_only_what_it_sees),
         IN_SANDBOX(table_is_exported_and_drawn),
+        IN_SANDBOX(clients_notice_an_outage_that_commit_times_hide),
     };
     GROUP_TESTS(tests);
     GROUP_ROWS_WITH(name_rows, name, phases_are_named, sandbox_setup, sandbox_teardown);

@@ -117,6 +117,18 @@ static bool describe_timing(struct out *out, const struct numbers *numbers,
     return is_safe;
 }
 
+/* A user's node chooses its own timeouts, so say how long they should be. */
+static void describe_needed_timeout(struct out *out, const struct numbers *numbers,
+                                    const struct cluster_state *cluster,
+                                    const struct worst_link *slowest)
+{
+    uint64_t measured_ns = 2 * NS_PER_US * latencies_percentile(&numbers->delivery, 99);
+    uint64_t delays_ns = slowest->value + delay_of(cluster, slowest->to, slowest->from);
+    double round_trip_ms = (double)MAX_OF(measured_ns, delays_ns) / 1e6;
+    out_add(out, "round trips take up to %.1f ms; your election timeout should be %d times that",
+            round_trip_ms, SAFE_FACTOR);
+}
+
 bool advice_write(const struct numbers *numbers, const struct cluster_state *cluster, char *text,
                   size_t size)
 {
@@ -129,6 +141,10 @@ bool advice_write(const struct numbers *numbers, const struct cluster_state *clu
             add_link(&slowest, delay_of(cluster, from, to), from, to);
             add_link(&lossiest, rule->loss_ppm, from, to);
         }
+    if (numbers->has_user_nodes) {
+        describe_needed_timeout(&out, numbers, cluster, &slowest);
+        return false;
+    }
     struct slow_disks disks = find_slow_disks(cluster);
     if (disks.longest_ms > (double)slowest.value / 1e6) {
         describe_slow_disks(&out, &disks);

@@ -7,7 +7,8 @@
 #include "viz/model/numbers.h"
 
 /* Write the advice to `text` as one short line. Return false if the timing is not safe, a disk is
- * too slow, a clock is far off, or links drop messages. */
+ * too slow, a clock is far off, or links drop messages. Also return false for users' nodes, because
+ * their timeouts are unknown. */
 bool advice_write(const struct numbers *numbers, const struct cluster_state *cluster, char *text,
                   size_t size);
 

@@ -239,8 +239,9 @@ static void add_answer(struct numbers *numbers, const struct trace_event *event)
     for (uint32_t i = numbers->open_calls; i-- > 0;) {
         const struct open_call *call = &numbers->open_call[i];
         if (call->operation != event->extra) continue;
-        add_latency(numbers, &numbers->call,
-                    event->time_ns - MIN_OF(call->time_ns, event->time_ns));
+        uint64_t wait_ns = event->time_ns - MIN_OF(call->time_ns, event->time_ns);
+        add_latency(numbers, &numbers->call, wait_ns);
+        if (numbers->has_load_calls) phases_add_call(&numbers->phases, wait_ns);
         remove_call(numbers, i);
         return;
     }
@@ -255,10 +256,15 @@ void numbers_add_load(struct numbers *numbers, const struct cluster_state *state
     /* a cluster without a leader has no events, but its clients keep waiting */
     advance_time(numbers, state->time_ns);
     measure_lag(numbers, state);
-    for (uint64_t i = load->samples - count; i != load->samples; i++)
-        add_latency(numbers, &numbers->call, load->latency_us[i % LOAD_SAMPLES] * NS_PER_US);
-    if (load->oldest_call_ns != 0)
-        add_wait(numbers, state->time_ns - MIN_OF(load->oldest_call_ns, state->time_ns));
+    for (uint64_t i = load->samples - count; i != load->samples; i++) {
+        uint64_t wait_ns = load->latency_us[i % LOAD_SAMPLES] * NS_PER_US;
+        add_latency(numbers, &numbers->call, wait_ns);
+        phases_add_call(&numbers->phases, wait_ns);
+    }
+    if (load->oldest_call_ns == 0) return;
+    uint64_t wait_ns = state->time_ns - MIN_OF(load->oldest_call_ns, state->time_ns);
+    add_wait(numbers, wait_ns);
+    phases_add_call(&numbers->phases, wait_ns);
 }
 
 /* ---- messages ---- */
@@ -288,6 +294,7 @@ static void count_message(struct numbers *numbers, const struct message_event *m
                       state->peer[message->from].control_page.slow_disk_ns > 0 ||
                       state->peer[message->to].control_page.slow_disk_ns > 0;
     uint64_t latency_ns = message->time_ns - MIN_OF(message->detail, message->time_ns);
+    numbers->has_user_nodes |= message->is_from_node || message->kind == MESSAGE_NODE;
     switch (message->event) {
     case TRACE_SENT:
         numbers->sent[message->kind]++;

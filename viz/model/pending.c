@@ -35,8 +35,9 @@ uint32_t pending_list(const struct model *model, struct pending list[PENDING_MAX
         bool is_heartbeat = peer->page.role == LEADER;
         uint64_t when =
             is_heartbeat ? peer->page.heartbeat_deadline_ns : peer->page.timer_deadline_ns;
-        if (!peer->published || !peer->process.alive || peer->process.paused || when == TIME_NEVER)
-            continue;
+        bool is_working = peer->published && peer->process.alive && !peer->process.paused &&
+                          peer->page.disk_errno == 0;
+        if (!is_working || when == TIME_NEVER) continue;
         list[count++] =
             (struct pending){ .peer = id, .is_heartbeat = is_heartbeat, .when_ns = when };
     }

@@ -95,7 +95,8 @@ bool phases_add_event(struct phases *phases, const struct trace_event *event)
         phases->newest++;
         *current(phases) = phase_after(phase);
         phase = current(phases);
-    }
+    } else if (phase->commands == 1 && replaces(command.text, phase->command[0].text))
+        *phase = phase_after(phase); /* measure only the value at which a slider stops */
     add_command(phase, &command);
     if (is_load) {
         phase->load = strcmp(command.text, "load off") == 0 ? PHASE_LOAD_OFF : PHASE_LOAD_ON;
@@ -127,17 +128,30 @@ void phases_add_commits(struct phases *phases, uint64_t entries)
     }
 }
 
+/* Return the phase in which a wait began (PH2), or NULL if that phase is not stored. */
+static struct phase *phase_at(struct phases *phases, uint64_t time_ns)
+{
+    for (uint64_t number = phases->newest + 1; number-- > phases_oldest(phases);)
+        if (phases->phase[number % PHASES_MAX].start_ns <= time_ns)
+            return &phases->phase[number % PHASES_MAX];
+    return NULL;
+}
+
 void phases_add_latency(struct phases *phases, uint64_t appended_ns, uint64_t committed_ns)
 {
     double us = fmax(((double)committed_ns - (double)appended_ns) / NS_PER_US, 1);
     long bucket = lround(log2(us) * PHASE_BUCKETS_PER_DOUBLING);
-    for (uint64_t number = phases->newest + 1; number-- > phases_oldest(phases);) {
-        struct phase *phase = &phases->phase[number % PHASES_MAX];
-        if (phase->start_ns > appended_ns) continue; /* (PH2) */
-        phase->histogram[MIN_OF(bucket, PHASE_BUCKETS - 1)]++;
-        phase->samples++;
-        return;
-    }
+    struct phase *phase = phase_at(phases, appended_ns);
+    if (phase == NULL) return;
+    phase->histogram[MIN_OF(bucket, PHASE_BUCKETS - 1)]++;
+    phase->samples++;
+}
+
+void phases_add_call(struct phases *phases, uint64_t wait_ns)
+{
+    uint64_t now_ns = current(phases)->end_ns;
+    struct phase *phase = phase_at(phases, now_ns - MIN_OF(wait_ns, now_ns));
+    if (phase != NULL) phase->longest_call_ns = MAX_OF(phase->longest_call_ns, wait_ns);
 }
 
 void phases_add_lag(struct phases *phases, uint64_t entries)

@@ -4,8 +4,8 @@
  * Leaves finding commits and their latencies to viz/model/numbers.h, and the table to
  *        viz/paint/phase_table.h.
  * Always (PH1) the first phase begins with the first commit, so the first election costs nothing
- *        (PH2) a latency belongs to the phase in which the entry was appended, so a repair is not
- *              blamed for the backlog of a fault. */
+ *        (PH2) a latency belongs to the phase in which the wait began, so a repair is not blamed
+ *              for the backlog of a fault. */
 #ifndef VIZ_MODEL_PHASES_H
 #define VIZ_MODEL_PHASES_H
 
@@ -31,8 +31,9 @@ struct phase {
     enum phase_load load;
     uint64_t baseline; /* the number of the first phase with the same load */
     uint64_t commits, new_leaders;
-    uint64_t longest_gap_ns; /* the longest time without a commit */
-    uint64_t lag;            /* the most committed entries that a running peer lacked */
+    uint64_t longest_gap_ns;  /* the longest time without a commit */
+    uint64_t lag;             /* the most committed entries that a running peer lacked */
+    uint64_t longest_call_ns; /* the longest time that a client of the load waited, or 0 */
     uint64_t samples;
     uint32_t histogram[PHASE_BUCKETS]; /* of commit latencies, on a logarithmic scale */
 };
@@ -53,6 +54,8 @@ bool phases_add_event(struct phases *phases, const struct trace_event *event);
 void phases_add_commits(struct phases *phases, uint64_t entries);
 /* Add the latency of a batch of entries. */
 void phases_add_latency(struct phases *phases, uint64_t appended_ns, uint64_t committed_ns);
+/* Add a call of the load that has waited for `wait_ns` until now. It may still be open. */
+void phases_add_call(struct phases *phases, uint64_t wait_ns);
 void phases_add_lag(struct phases *phases, uint64_t entries);
 /* Discard all measurements, and begin the current phase again. */
 void phases_restart(struct phases *phases);

@@ -97,7 +97,10 @@ static uint32_t combine_routine(struct sentence *sentence, const struct feed_lin
         out_add(&out, "%s%s entries up to %" PRIu64, committed.peers != 0 ? "commit" : "append",
                 peer_count(sentence->peers) > 1 ? "" : "s", highest);
     proposed.last_index = MIN_OF(proposed.last_index, highest); /* omit uncommitted commands */
-    if (proposed.self != 0 && proposed.first_index <= highest &&
+    const char *newest = entries_text(texts, proposed.self, proposed.last_index, proposed.term);
+    /* one command of the load would seem to describe the whole range */
+    if (proposed.self != 0 && proposed.first_index <= highest && newest != NULL &&
+        !feed_is_load(newest) &&
         entries_list_proposed(texts, &proposed, commands, sizeof(commands)))
         out_add(&out, ": %s", commands);
     sentence->time_ns = lines[count - 1].event.time_ns;

@@ -30,7 +30,7 @@ static void paint_bar(const struct area *area, int y, enum slider slider, uint32
 static void paint_slider(const struct area *area, int y, enum slider slider,
                          const struct model *model, const struct view *view)
 {
-    char target[128], value[32];
+    char target[128], value[32], others[256];
     bool exact, selected = slider == view->slider;
     uint32_t at = slider_step(slider, model, view, &exact);
     enum ink ink = at == slider_zero(slider) && exact ? INK_QUIET : INK_FAULT;
@@ -41,13 +41,10 @@ static void paint_slider(const struct area *area, int y, enum slider slider,
     put_text(area, y, VALUE, ink, "%s", value);
     paint_bar(area, y, slider, at);
     slider_target(slider, view, target, sizeof(target));
-    peer_set others = slider_other_peers(slider, model, view);
-    if (others != 0) { /* the slider shows only the selected peers */
-        char list[256];
-        feed_list_peers(&(struct out){ list, sizeof(list), 0 }, others);
-        put_text(area, y, TARGET, INK_FAULT, "%s %s", ink == INK_FAULT ? "also on" : "but on",
-                 list);
-    } else if (slider_scope(slider, model, view, value))
+    /* the slider shows only the selected peers */
+    if (slider_describe_others(slider, model, view, &(struct out){ others, sizeof(others), 0 }))
+        put_text(area, y, TARGET, INK_FAULT, "%s", others);
+    else if (slider_scope(slider, model, view, value))
         put_text(area, y, TARGET, INK_FAULT, "%s", value);
     else put_text(area, y, TARGET, INK_QUIET, "%s", target);
 }

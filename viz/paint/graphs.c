@@ -161,7 +161,12 @@ static void paint_graph(const struct area *area, const struct graph *graph,
         put_text(area, 1, 0, INK_QUIET, "peak%*s", LABELS - 4, text_value(series, peak, text));
     if (series == LAG && has_stopped_peer(&model->cluster))
         put_text(area, 1 + (peak > 0), 0, INK_QUIET, "only running peers");
-    paint_y_axis(area, text_value(series, top, text), series == LATENCY ? "1 ms log" : "0");
+    bool has_note = series == LATENCY && area->rows > 2;
+    if (has_note) put_text(area, 2, 0, INK_QUIET, "logarithmic scale");
+    paint_y_axis(area, text_value(series, top, text),
+                 series != LATENCY ? "0"
+                 : has_note        ? "1 ms"
+                                   : "1 ms log");
     paint_values(&plot, graph, MAX_OF(top, peak));
     if (series == COMMITS && peak == 0 && !view->past && !model->cluster.page.load_on)
         put_text(&plot, 0, put_text(&plot, 0, 2, INK_KEY, "W"), INK_QUIET, " starts a client load");

@@ -201,6 +201,7 @@ static int paint_warning(const struct area *area, int y, const struct model *mod
     const struct cluster_state *cluster = &model->cluster;
     uint64_t worst_ns = 0;
     char trip[32], timer[32];
+    if (model->numbers.has_user_nodes) return y;
     for (uint32_t a = 1; a <= cluster->peers; a++)
         for (uint32_t b = a + 1; b <= cluster->peers; b++) {
             uint64_t forward =

@@ -114,8 +114,8 @@ static void paint_totals(struct rows *rows, const struct model *model, const str
     for (uint32_t i = 0; i < numbers->open_calls; i++)
         lost += writes_is_lost(writes, numbers->open_call[i].operation, model->cluster.time_ns);
     if (lost > 0)
-        put_if_fits(rows->area, rows->y, rows->x, INK_QUIET, "%llu of them will never commit",
-                    U(lost));
+        put_if_fits(rows->area, rows->y, rows->x, INK_QUIET, "including %llu lost write%s", U(lost),
+                    lost == 1 ? "" : "s");
     paint_total(rows, "elections won", text_short(numbers->elections, text));
     if (numbers->max_rounds > 1)
         put_if_fits(rows->area, rows->y, rows->x, INK_QUIET, "the longest took %llu terms",

@@ -267,6 +267,10 @@ int current_event_rows(int columns, const struct model *model, const struct view
 bool has_writes(const struct view *view);
 /* Draw the write that changed last and one other write. An outstanding write is preferred. */
 void paint_writes(const struct area *area, const struct view *view);
+/* If the supervisor has paused all peers after a violation, say so in the status row and return
+ * true. */
+bool paint_pause_reason(const struct area *area, const struct model *model,
+                        const struct view *view);
 /* If a returning peer has just made the leader step down, offer `v` in the status row. */
 void paint_step_down_offer(const struct area *area, const struct model *model,
                            const struct view *view);

@@ -9,8 +9,9 @@ enum { NAME_X = 10, NAME_MIN = 22, VALUE_MIN = 6, GAP = 2 };
 const struct phase_heading phase_headings[PHASE_COLUMNS] = {
     [PHASE_RATE] = { "commits/s", "the average for the whole phase" },
     [PHASE_GAP] = { "no commit for", "the longest time without a commit" },
-    [PHASE_MEDIAN] = { "latency", "the median time from append to commit" },
+    [PHASE_MEDIAN] = { "commit p50", "the median time from append to commit" },
     [PHASE_P99] = { "p99", "the 99th percentile of that time" },
+    [PHASE_CALL] = { "slowest answer", "the longest time that a client waited" },
     [PHASE_LEADERS] = { "new leaders", "the number of elections won" },
     [PHASE_LAG] = { "entries behind", "the most committed entries that a running peer lacked" },
 };
@@ -24,6 +25,7 @@ static uint64_t value_of(const struct phase *phase, enum phase_column column)
     case PHASE_GAP: return phase->longest_gap_ns;
     case PHASE_MEDIAN: return phase_latency_ns(phase, 50);
     case PHASE_P99: return phase_latency_ns(phase, 99);
+    case PHASE_CALL: return phase->longest_call_ns;
     case PHASE_LEADERS: return phase->new_leaders;
     default: return phase->lag;
     }
@@ -34,7 +36,8 @@ static bool is_much_worse(enum phase_column column, uint64_t value, uint64_t bas
     enum { NOISE_MS = 10, NOISE_GAP_MS = 100, NOISE_ENTRIES = 20 };
     switch (column) {
     case PHASE_RATE: return value * 5 < baseline * 4;
-    case PHASE_GAP: return value > 2 * baseline + NOISE_GAP_MS * NS_PER_MS;
+    case PHASE_GAP:
+    case PHASE_CALL: return value > 2 * baseline + NOISE_GAP_MS * NS_PER_MS;
     case PHASE_LEADERS: return value > 0;
     case PHASE_LAG: return value > 2 * baseline + NOISE_ENTRIES;
     default: return value > 2 * baseline + NOISE_MS * NS_PER_MS;
@@ -57,7 +60,7 @@ struct phase_cell phase_table_cell(const struct phases *phases, const struct pha
     const struct phase *baseline = phases_get(phases, phase->baseline);
     uint64_t value = value_of(phase, column);
     struct phase_cell cell = { "-", false };
-    bool is_time = column == PHASE_GAP || column == PHASE_MEDIAN || column == PHASE_P99;
+    bool is_time = column >= PHASE_GAP && column <= PHASE_CALL;
     if (!is_time) text_count(value, cell.text);
     else if (value > 0) out_rough_time(&(struct out){ cell.text, sizeof(cell.text), 0 }, value);
     cell.is_worse = baseline != NULL && is_much_worse(column, value, value_of(baseline, column));

@@ -13,6 +13,7 @@ enum phase_column {
     PHASE_GAP,
     PHASE_MEDIAN,
     PHASE_P99,
+    PHASE_CALL,
     PHASE_LEADERS,
     PHASE_LAG,
     PHASE_COLUMNS

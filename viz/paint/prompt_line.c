@@ -193,6 +193,7 @@ void paint_prompt(const struct layout *layout, const struct model *model, const 
     bool is_hidden = view->message_topic == ABOUT_FONT && has_writes(view);
     if (view->message[0] != L'\0' && !is_hidden && (!view->prompt.open || view->message_is_error))
         paint_message(&hint, view);
+    else if (paint_pause_reason(&hint, model, view)) return;
     else if (!view->prompt.open && layout->status.rows > 0) paint_writes(&layout->status, view);
     else if (view->shows_welcome && !strip_is_active(view)) paint_welcome(&hint);
     if (!view->prompt.open && !view->shows_welcome) paint_step_down_offer(&hint, model, view);

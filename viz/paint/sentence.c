@@ -176,9 +176,11 @@ static void put_ended_candidacy(struct out *out, const struct feed_line *line)
 
 static void put_repairs(struct out *out, const struct feed_line *line)
 {
+    uint64_t span_ns = line->event.time_ns - line->first_ns;
     out->length = 0;
-    out_add(out, "needs %u log repairs in %.1f s: leader %u resends entries", line->repairs,
-            (double)(line->event.time_ns - line->first_ns) / NS_PER_S, line->event.other);
+    out_add(out, "needs %u log repairs", line->repairs);
+    if (span_ns >= NS_PER_S / 10) out_add(out, " in %.1f s", (double)span_ns / NS_PER_S);
+    out_add(out, ": leader %u resends entries", line->event.other);
 }
 
 bool sentence_is_proof(const struct feed_line *line, const struct model *model)

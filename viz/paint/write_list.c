@@ -120,6 +120,22 @@ void paint_step_down_offer(const struct area *area, const struct model *model,
         offer_explanation(area, label);
 }
 
+bool paint_pause_reason(const struct area *area, const struct model *model, const struct view *view)
+{
+    const struct cluster_state *cluster = &model->cluster;
+    bool has_paused = false, has_running = false;
+    for (uint32_t id = 1; id <= cluster->peers; id++) {
+        has_paused |= cluster->peer[id].process.alive && cluster->peer[id].process.paused;
+        has_running |= cluster->peer[id].process.alive && !cluster->peer[id].process.paused;
+    }
+    if (cluster->page.violations == 0 || !has_paused || has_running || view->past || view->help ||
+        view->prompt.open || strip_is_active(view))
+        return false;
+    put_text(area, 0, 1, INK_WARN, "Ringside paused all peers, because a safety rule was broken.");
+    offer_explanation(area, "explain");
+    return true;
+}
+
 void paint_writes(const struct area *area, const struct view *view)
 {
     struct shown_write shown[SHOWN];

@@ -148,24 +148,39 @@ bool slider_scope(enum slider slider, const struct model *model, const struct vi
     return is_partial(&largest) || largest.faults_differ;
 }
 
-peer_set slider_other_peers(enum slider slider, const struct model *model, const struct view *view)
+static void print_value(enum slider slider, int64_t value, char *text, size_t size)
 {
+    if (sliders[slider].steps == TIMES) time_print((uint64_t)value, text, size);
+    else
+        snprintf(text, size, slider == SLIDER_SKEW ? "%+.3g%%" : "%.3g%%",
+                 (double)value * 100 / PPM);
+}
+
+bool slider_describe_others(enum slider slider, const struct model *model, const struct view *view,
+                            struct out *out)
+{
+    struct largest_fault largest = { 0 };
     peer_set peers = 0;
-    for (uint32_t id = 1; id <= model->cluster.peers && !sliders[slider].is_on_links; id++)
-        if (peer_value(slider, &model->cluster.peer[id]) != 0) peers |= peer_bit(id);
-    return peers & ~view_targets(view);
+    char value[32];
+    for (uint32_t id = 1; id <= model->cluster.peers && !sliders[slider].is_on_links; id++) {
+        int64_t fault = peer_value(slider, &model->cluster.peer[id]);
+        if (fault == 0 || peer_in(view_targets(view), id)) continue;
+        peers |= peer_bit(id);
+        add_target(&largest, fault, id, 0);
+    }
+    if (peers == 0) return false;
+    print_value(slider, largest.value, value, sizeof(value));
+    out_add(out, "%s%s on ", largest.faults_differ ? "~" : "", value);
+    feed_list_peers(out, peers);
+    return true;
 }
 
 void slider_current_text(enum slider slider, const struct model *model, const struct view *view,
                          char text[32])
 {
     struct largest_fault largest = find_largest(slider, model, view);
-    char *value = text + largest.faults_differ;
     text[0] = '~';
-    if (sliders[slider].steps == TIMES) time_print((uint64_t)largest.value, value, 31);
-    else
-        snprintf(value, 31, slider == SLIDER_SKEW ? "%+.3g%%" : "%.3g%%",
-                 (double)largest.value * 100 / PPM);
+    print_value(slider, largest.value, text + largest.faults_differ, 31);
 }
 
 uint32_t slider_step(enum slider slider, const struct model *model, const struct view *view,

@@ -49,7 +49,8 @@ void sliders_move(struct view *view, const struct model *model, int rows);
 /* Increase or decrease the selected fault by one step. */
 void sliders_change(struct view *view, const struct model *model, bool more);
 void sliders_set(struct view *view, uint32_t slider, uint32_t step);
-/* Return the peers that have this slider's fault, but are not among its targets. */
-peer_set slider_other_peers(enum slider slider, const struct model *model, const struct view *view);
+/* If peers other than the targets have the fault, write it as in "200ms on 4" and return true. */
+bool slider_describe_others(enum slider slider, const struct model *model, const struct view *view,
+                            struct out *out);
 
 #endif
