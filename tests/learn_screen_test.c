@@ -82,12 +82,36 @@ static void small_screen_has_a_frame_around_the_logs(void **state)
     assert_shown(80, "╰[ ] awaiting commit");
 }
 
+static void big_type_has_room_for_a_headline_above_a_long_text(void **state)
+{
+    UNUSED(state);
+    char text[400];
+    struct out out = { text, sizeof(text), 0 };
+    out_add(&out, "The point ::");
+    for (int i = 0; i < 28; i++) out_add(&out, " Look here.");
+    open_page(text);
+    view->big_type = true;
+    assert_shown(80, "\n The point\n");
+}
+
+static void header_keeps_saying_that_the_clock_is_stopped(void **state)
+{
+    UNUSED(state);
+    open_page("Look.");
+    strcpy(model->cluster.bug, "commit-by-counting");
+    model->cluster.clock.rate_ppm = 0;
+    model->cluster.peer[model->cluster.leader].process.paused = true;
+    assert_shown(80, "bug commit-by-counting · stopped · safe");
+}
+
 int main(void)
 {
     GROUP_ROWS(menu_rows, name, menu_follows_the_keys);
     GROUP_TEST(wide_screen_stacks_the_choices);
     GROUP_TEST(page_selects_the_peer_to_watch);
     GROUP_TEST(small_screen_has_a_frame_around_the_logs);
+    GROUP_TEST(big_type_has_room_for_a_headline_above_a_long_text);
+    GROUP_TEST(header_keeps_saying_that_the_clock_is_stopped);
     frames_open();
     int failed = group_run("lesson screen");
     frames_close();

@@ -183,7 +183,7 @@ static void waiting_write_looks_the_same_in_big_type_and_lessons(void **state)
         view->big_type = mode == 1;
         view->strip.count = mode == 2;
         char *frame = frame_text(model, view, 100, 30);
-        assert_non_null(strstr(frame, "a 1: waiting: entry 2"));
+        assert_non_null(strstr(frame, "a=1: waiting: entry 2"));
         free(frame);
     }
     free(view);

@@ -41,7 +41,7 @@ static void lesson_has_an_empty_row_below_the_header_and_shows_the_logs(void **s
     struct model *model = scene_steady();
     state_derive(&model->cluster);
     assert_true(page_shows(model, PANE_CLUSTER, "12.345\n\n"));
-    assert_true(page_shows(model, PANE_CLUSTER, " index "));
+    assert_true(page_shows(model, PANE_CLUSTER, "peer #"));
     free(model);
 }
 
@@ -448,7 +448,7 @@ static void big_type_shows_two_writes(void **state)
     view->writes.write[1] = (struct write){ .line = "put a 2", .visible = true };
     view->big_type = true;
     char *frame = frame_text(model, view, 80, 24);
-    assert_non_null(strstr(frame, "\n put a 1:  │ put a 2:"));
+    assert_non_null(strstr(frame, "\n a=1:  │ a=2:"));
     free(frame);
     free(view);
     free(model);

@@ -168,7 +168,7 @@ static void big_type_suggests_a_larger_font_on_wide_screens(void **state)
     type_keys(view, model, "bb");
     find_in_frame(model, view, "enlarge the font");
     view->writes.write[0] = (struct write){ .line = "put a 1", .visible = true };
-    find_in_frame(model, view, " put a 1:"); /* the hint does not hide a write */
+    find_in_frame(model, view, " a=1:"); /* the hint does not hide a write */
     keys_handle(view, model, true, KEY_RESIZE);
     assert_int_equal(view->message[0], 0);
     view->playback.explanation.count = 1; /* the hint would cover its text */
@@ -203,11 +203,11 @@ static void isolated_leader_counts_only_the_copies_of_a_new_entry(void **state)
     assert_int_equal(find_in_frame(model, view, " 2 entries ").y, label + 1);
     model->cluster.peer[2].page.last_index = 3;
     state_derive(&model->cluster);
-    assert_int_equal(find_in_frame(model, view, " entry 3 on 1 of 5 ").y, label + 1);
+    assert_int_equal(find_in_frame(model, view, " entry 3: 1 copy ").y, label + 1);
     /* a copy that a follower cannot store does not count */
     model->cluster.peer[3].page.last_index = 3;
     model->cluster.peer[3].page.disk_errno = EIO;
-    assert_int_equal(find_in_frame(model, view, " entry 3 on 1 of 5 ").y, label + 1);
+    assert_int_equal(find_in_frame(model, view, " entry 3: 1 copy ").y, label + 1);
     free(view);
     free(model);
 }

@@ -337,7 +337,7 @@ static void write_on_a_cut_off_leader_waits(void **state)
     model->now_ns += NS_PER_S;
     commands_track_writes(view, model);
     char *text = frame_text(model, view, 80, 24);
-    assert_non_null(strstr(text, "\n put color red on 2: waiting"));
+    assert_non_null(strstr(text, "\n color=red to peer 2: waiting"));
     free(text);
     type_keys(view, model, "2wcolor red on 1\n");
     assert_string_equal(view->outgoing, "put color red on 1");
@@ -381,7 +381,7 @@ static void reply_to_waiting_write_needs_no_message(void **state)
         assert_int_equal(view->message[0] == L'\0', slow);
     }
     char *text = frame_text(model, view, 80, 24);
-    assert_non_null(strstr(text, "\n put color red: committed (leader 2, entry 16)"));
+    assert_non_null(strstr(text, "\n color=red: committed (leader 2, entry 16)"));
     free(text);
     free(view);
     free(model);

@@ -286,7 +286,7 @@ static void small_grid_ends_at_the_commit_index_under_load(void **state)
     assert_small_screen_has(model, " term 4    [+20] |\n");
     assert_small_screen_has(model, " term 4    [+800]|\n");
     model->cluster.clock.rate_ppm = 0;
-    assert_small_screen_has(model, " 899   900 |\n");
+    assert_small_screen_has(model, "#899  #900 |\n");
     free(model);
 }
 

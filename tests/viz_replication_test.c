@@ -1,8 +1,10 @@
 /* tests/viz_replication_test.c - `v` explains why a follower is behind or an entry is stuck. */
 #include "tests/harness/frames.h"
 #include "tests/harness/group.h"
+#include "tests/harness/sandbox.h"
 #include "tests/harness/stories.h"
 #include "viz/model/election.h"
+#include "viz/model/stuck_entry.h"
 #include "viz/view/playback.h"
 
 #include <stdlib.h>
@@ -234,6 +236,20 @@ static void election_names_a_blocked_call(void **state)
     recording_free(recording);
 }
 
+static void leader_without_timers_does_not_keep_trying(void **state)
+{
+    UNUSED(state);
+    const char *path = sandbox_path("a.rec");
+    const char *plan = sandbox_file("a.plan", "cluster 3 preset hand\ntimeout 1\nwait leader\n"
+                                              "isolate 1\n" WRITE "wait 2s\nheal\nwait 1s\n");
+    assert_int_equal(RUN("sim", "--record", path, plan).code, 0);
+    struct recording *recording = load_recording(path);
+    struct explanation steps = { 0 };
+    assert_true(stuck_entry_explain(recording, &steps));
+    assert_phrases(steps.step[steps.count - 1].text, (const char *[]){ "has no timers", NULL });
+    recording_free(recording);
+}
+
 int main(void)
 {
     GROUP_ROWS(lag_rows, name, is_explained);
@@ -241,6 +257,9 @@ int main(void)
     GROUP_TEST(enter_shows_the_next_step_and_the_header_keeps_a_stale_leader);
     GROUP_TEST(equal_timers_are_not_called_random);
     GROUP_TEST(election_names_a_blocked_call);
+    static const struct CMUnitTest tests[] = { IN_SANDBOX(
+        leader_without_timers_does_not_keep_trying) };
+    GROUP_TESTS(tests);
     frames_open();
     int failed = group_run("replication");
     frames_close();

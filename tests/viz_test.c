@@ -318,7 +318,7 @@ static void two_writes_do_not_cover_the_timeline(void **state)
         /* only the status row changes */
         size_t status = (size_t)(row_from_bottom(before, rows, 2) - before);
         assert_memory_equal(after, before, status);
-        assert_ptr_equal(strstr(after, " put a b:  | put c d:\n"), after + status);
+        assert_ptr_equal(strstr(after, " a=b:  | c=d:\n"), after + status);
         assert_string_equal(row_from_bottom(after, rows, 1), row_from_bottom(before, rows, 1));
         free(after);
         free(before);

@@ -141,6 +141,7 @@ static void blocked_candidate_has_a_wire_only_to_the_peer_that_it_calls(void **s
         send_message(model, 2, 1, MESSAGE_VOTE_REQUEST);
         draw(model, sizes[0]);
         assert_count(L"vote?", 1);
+        assert_count(L"waits for 1", has_bug);
         assert_count(L"  ────────────────────  ", !has_bug);
         free(model);
     }

@@ -217,8 +217,8 @@ static void finished_writes_do_not_hide_a_coming_loss(void **state)
         assert_true(writes_reply(writes, model, "put a e: ok", true));
     }
     char *frame = frame_text(model, view, 120, 40);
-    assert_non_null(strstr(frame, "put a b on 1: waiting: entry 16"));
-    assert_non_null(strstr(frame, "put a e: ok"));
+    assert_non_null(strstr(frame, "a=b to peer 1: waiting: entry 16"));
+    assert_non_null(strstr(frame, "a=e: ok"));
     free(frame);
     free(view);
     free(model);
@@ -289,7 +289,7 @@ static void writes_that_changed_last_are_shown(void **state)
                                     { .line = "put a old", .visible = true, .changed_ns = 2 },
                                     { .line = "put a kept", .visible = true, .changed_ns = 5 } } };
     char *text = frame_text(model, view, 80, 24);
-    assert_non_null(strstr(text, "\n put a lost:  | put a kept:\n ? help"));
+    assert_non_null(strstr(text, "\n a=lost:  | a=kept:\n ? help"));
     free(text);
     free(view);
     free(model);
@@ -301,10 +301,10 @@ static void two_writes_are_shortened_and_a_loss_offers_v(void **state)
         const char *older, *newer, *shown;
     } rows[] = {
         { "waiting: entry 4 is on 2 of 5 peers, but needs 3", "committed (leader 3, entry 5)",
-          "\n put a 1 on 1: waiting: on 2 of 5 peers, but needs 3 | put a 2 on 3: committed\n" },
+          "\n a=1 to peer 1: waiting: on 2 of 5 peers, needs 3 | a=2 to peer 3: committed\n" },
         { "lost: a new leader replaced its uncommitted entry 4",
           "no answer in time, but committed as entry 5",
-          "\n put a 1 on 1: lost | put a 2 on 3: committed                         v explain\n" },
+          "\n a=1 to peer 1: lost | a=2 to peer 3: committed                       v explain\n" },
     };
     UNUSED(state);
     struct model *model = scene_steady();
@@ -378,7 +378,7 @@ static void clock_keys_keep_the_result_of_a_write(void **state)
         commands_send(view, model, &clock);
         commands_show_replies(view, model, &clock);
         char *frame = frame_text(model, view, 80, 24);
-        assert_non_null(strstr(frame, "put a b: committed"));
+        assert_non_null(strstr(frame, "a=b: committed"));
         free(frame);
         free(view);
         free(model);

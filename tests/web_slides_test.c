@@ -111,7 +111,7 @@ static void labels_cover_no_card_and_the_stale_read_is_visible(void **state)
                     "1t1noopt1x=1[t1]x=3[t1]get x,2t1noopt1x=1t2noopt2x=2");
 }
 
-/* On page 3 of lesson 9, the votes for peer 5 are lost, so only the voters can show them. */
+/* On page 3 of lesson 9, the votes for peer 3 are lost, so only the voters can show them. */
 static void followers_show_their_votes_during_an_election(void **state)
 {
     UNUSED(state);
@@ -121,7 +121,7 @@ static void followers_show_their_votes_during_an_election(void **state)
         "9.html",
         "marks('p').slice(0, 3).map(page => show(page) ?? [...document.querySelectorAll("
         "'.ring .role:has(.timer) .ballot')].map(vote => vote.textContent)).join('|')",
-        "||voted for 5,voted for 5,voted for 5,voted for 5");
+        "||voted for 3,voted for 3");
 }
 
 static void figure_7_has_a_color_for_each_term(void **state)

@@ -273,8 +273,11 @@ void commands_show_replies(struct view *view, const struct model *model,
         else if (shorten_reply(view->last_command, model->cluster.peers, reply, sizeof(reply)) &&
                  view->message[0] != L'\0' && !view->prompt.open)
             prompt_keys_reopen(view, view->last_command, 1, reply);
-        if (!done || strcmp(view->last_command, "next") != 0) view_show_message(view, done, reply);
+        char text[MESSAGE_MAX];
+        size_t status =
+            writes_spell_reply(&view->writes, reply, &(struct out){ text, sizeof(text), 0 });
+        if (!done || strcmp(view->last_command, "next") != 0) view_show_message(view, done, text);
         if (done) view->message_topic = topic;
-        view->message_status = writes_find_status(&view->writes, reply);
+        view->message_status = status;
     }
 }

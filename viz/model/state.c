@@ -1,6 +1,8 @@
 /* viz/model/state.c - finds the leader, the term and diverging logs in the peers' pages. */
 #include "viz/model/state.h"
 
+#include "base/preset.h"
+
 #include <string.h>
 
 /* Upper bound on indexes from untrusted pages, so that arithmetic on them cannot overflow. */
@@ -110,6 +112,21 @@ bool state_is_vote_stalled(const struct model_peer *peer)
     bool is_unstored =
         page->knows_disk && (page->disk_term != page->term || page->disk_vote != page->voted_for);
     return page->disk_errno != 0 || (is_unstored && peer->control_page.slow_disk_ns > 0);
+}
+
+bool state_has_timers(const struct cluster_state *state)
+{
+    return state->election_min_ns < PRESET_HOUR_MS * NS_PER_MS;
+}
+
+uint32_t state_blocking_peer(const struct cluster_state *state, uint32_t id)
+{
+    if (state->peer[id].page.role != CANDIDATE || strcmp(state->bug, "sync-rpc") != 0) return 0;
+    for (uint32_t i = 0; i < MIN_OF(state->in_flight.count, IN_FLIGHT_MAX); i++) {
+        const struct message_event *sent = &state->in_flight.transit[i].sent;
+        if (sent->kind == MESSAGE_VOTE_REQUEST && sent->from == id) return sent->to;
+    }
+    return 0;
 }
 
 bool state_is_faultless(const struct cluster_state *state)

@@ -75,6 +75,11 @@ bool state_has_failed_disk(const struct model_peer *peer);
 bool state_is_entry_stalled(const struct model_peer *peer, uint64_t index);
 /* Return true if a failed or slow disk keeps a peer from sending its vote or its vote requests. */
 bool state_is_vote_stalled(const struct model_peer *peer);
+/* Return false if no heartbeat or election happens by itself, as with the preset `hand`. */
+bool state_has_timers(const struct cluster_state *state);
+/* With the bug sync-rpc, a candidate asks one peer at a time. Return the peer for whose reply
+ * candidate `id` is waiting, or 0. */
+uint32_t state_blocking_peer(const struct cluster_state *state, uint32_t id);
 /* Return true if no link has a fault. */
 bool state_is_faultless(const struct cluster_state *state);
 /* Return true if a real peer sends this message to a dead one. No event reports its loss, because

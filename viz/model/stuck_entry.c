@@ -122,7 +122,8 @@ static bool find_entry(const struct recording *recording, const struct cluster_s
     }
     if (entry->appended_at <= after) return false;
     uint32_t able = sort_peers(entry);
-    if (2 * able <= now->peers || appended_ns + now->election_min_ns <= now->time_ns) return true;
+    uint64_t patience_ns = state_has_timers(now) ? now->election_min_ns : NS_PER_S;
+    if (2 * able <= now->peers || appended_ns + patience_ns <= now->time_ns) return true;
     /* under load, some entry is always waiting, so old faults must not hide a later election */
     entry->is_only_slow =
         !stuck_entry_has_fast_majority(now, leader) && has_new_fault(recording, after);
@@ -174,6 +175,11 @@ static void describe_outlook(struct out *out, const struct stuck_entry *entry)
         out_add(out,
                 "Too few peers are free of faults to form a majority. So each commit waits for "
                 "a late reply or a repeated request, and the clients wait too.");
+    else if (!state_has_timers(now) && new_term <= entry->term)
+        out_add(out,
+                "Normally, leader %u would resend the entry with each heartbeat. This cluster has "
+                "no timers, so the leader tries again only when it gets another command.",
+                entry->leader);
     else if (now->leader == 0 || new_term <= entry->term)
         out_add(out,
                 "Leader %u keeps trying, and all later entries wait. The outcome is open: the "

@@ -177,6 +177,7 @@ static void describe_waiting(struct write *write, const struct model *model)
         out_add(&out, "waiting%s: entry %llu is on %u of %u peers", reason, U(write->index), copies,
                 cluster->peers);
         if (copies < needed) out_add(&out, ", but needs %u", needed);
+        if (copies < needed && !state_has_timers(cluster)) out_add(&out, "; no retries");
     }
 }
 
@@ -304,10 +305,27 @@ static bool is_reply_to(const struct write *write, const char *reply)
            strncmp(reply + length, ": ", 2) == 0;
 }
 
-size_t writes_find_status(const struct writes *writes, const char *reply)
+void writes_spell(const char *line, struct out *out)
 {
-    for (uint32_t i = 0; i < WRITES; i++)
-        if (is_reply_to(&writes->write[i], reply)) return strlen(writes->write[i].line) + 2;
+    char key[32], value[32], peer[3];
+    int end = 0;
+    if (sscanf(line, "put %31[^ \"] %31[^ \"]%n", key, value, &end) != 2) end = 0;
+    if (end > 0 && line[end] == '\0') out_add(out, "%s=%s", key, value);
+    else if (end > 0 && sscanf(line + end, " on %2[0-9]", peer) == 1)
+        out_add(out, "%s=%s to peer %s", key, value, line + end + strlen(" on "));
+    else out_add(out, "%s", line);
+}
+
+size_t writes_spell_reply(const struct writes *writes, const char *reply, struct out *out)
+{
+    for (const struct write *write = writes->write; write < writes->write + WRITES; write++) {
+        if (!is_reply_to(write, reply)) continue;
+        writes_spell(write->line, out);
+        size_t status = out->length + strlen(": ");
+        out_add(out, "%s", reply + strlen(write->line));
+        return status;
+    }
+    out_add(out, "%s", reply);
     return 0;
 }
 

@@ -56,8 +56,11 @@ void writes_dismiss(struct writes *writes);
 bool writes_update(struct writes *writes, const struct model *model);
 /* Return true if the write with this operation number was lost by cluster time `time_ns`. */
 bool writes_is_lost(const struct writes *writes, uint64_t operation, uint64_t time_ns);
-/* If `reply` is about one of the writes, return the offset of its status. Otherwise, return 0. */
-size_t writes_find_status(const struct writes *writes, const char *reply);
+/* Write "put x 1 on 3" as "x=1 to peer 3", because the logs say "x=1". Copy other commands. */
+void writes_spell(const char *line, struct out *out);
+/* Copy a reply. If it answers one of the writes, spell that write as above, and return the offset
+ * of its status in the copy. Otherwise, return 0. */
+size_t writes_spell_reply(const struct writes *writes, const char *reply, struct out *out);
 /* Handle a reply in the form "put color red on 1: ok". Return true if the write is visible, so the
  * reply needs no message. */
 bool writes_reply(struct writes *writes, const struct model *model, const char *reply, bool done);

@@ -204,8 +204,8 @@ static bool paint_replicas(const struct card *card, const struct area *body, int
     if (is_pending && term < peer->page.term && entries_was_committed(card->model, index, term))
         return false;
     enum ink ink = is_pending ? INK_WARN : INK_QUIET;
-    int width =
-        snprintf(text, sizeof(text), "entry %" PRIu64 " on %u of %u", index, count, cluster->peers);
+    int width = snprintf(text, sizeof(text), "entry %" PRIu64 ": %u %s", index, count,
+                         count == 1 ? "copy" : "copies");
     if (has_two_rows) {
         put_text(body, y - 1, 0, ink, "entry %" PRIu64 " is on", index);
         /* a majority alone would suggest that the entry is committed */

@@ -1,6 +1,5 @@
 /* viz/paint/cluster_pane.c - the cluster pane: peers as cards, active or faulty links as wires,
  * and messages as arrows that move along them. Important messages have a label. */
-#include "base/preset.h"
 #include "viz/paint/diagram.h"
 #include "viz/view/sides.h"
 
@@ -37,6 +36,8 @@ static void reserve_cards(const struct diagram *diagram)
         router_avoid(diagram->router, card);
         for (p.y = card.y; p.y < card.y + card.rows; p.y++)
             diagram_reserve(diagram, (struct point){ p.y, card.x }, card.columns);
+        if (diagram->area->is_big) /* a filled label would seem to continue the card's header */
+            diagram_reserve(diagram, (struct point){ card.y, card.x + card.columns }, 1);
         p = place_label(diagram, id);
         for (size_t i = 0; i < strlen(diagram->label[id].text) && card.rows == 1; i++, p.x++)
             diagram_reserve(diagram, p, 1);
@@ -154,12 +155,12 @@ static bool marks_changes(const struct diagram *diagram)
     return rows != 0 && diagram->placement.card[1].rows > SMALL_CARD_ROWS && !diagram->area->is_big;
 }
 
-/* Return true if a leader keeps sending messages. The preset `hand` has no heartbeats. */
+/* Return true if a leader keeps sending messages. */
 static bool has_steady_traffic(const struct diagram *diagram)
 {
     const struct cluster_state *cluster = &diagram->model->cluster;
     if (diagram->is_still || cluster->leader == 0 || cluster->peers == 1) return false;
-    return diagram->is_busy || cluster->election_min_ns < PRESET_HOUR_MS * NS_PER_MS;
+    return diagram->is_busy || state_has_timers(cluster);
 }
 
 static int paint_one_way_legend(const struct area *area, int x)

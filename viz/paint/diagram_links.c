@@ -416,17 +416,21 @@ void diagram_paint_link_faults(const struct diagram *diagram, bool are_labels)
             if (peer_in(diagram->wired[from], to)) paint_link_fault(diagram, from, to, are_labels);
 }
 
-/* Label a peer whose links need no label: with its vote in an election, as part of a minority
- * behind a wall, or with a fault of its own. */
+/* Label a peer whose links need no label: with its vote in an election, with its blocked call, as
+ * part of a minority behind a wall, or with a fault of its own. */
 static void label_state(struct diagram *diagram, uint32_t id)
 {
     const struct placement *placement = &diagram->placement;
     struct peer_label *label = &diagram->label[id];
     const struct model_peer *peer = &diagram->model->cluster.peer[id];
     const char *fault = state_peer_fault(peer);
+    uint32_t blocker = state_blocking_peer(&diagram->model->cluster, id);
     if (shown_vote(diagram, id) != 0) {
         snprintf(label->text, sizeof(label->text), " voted for %u ", shown_vote(diagram, id));
         label->ink = INK_GOOD;
+    } else if (blocker != 0 && peer->process.alive) {
+        snprintf(label->text, sizeof(label->text), " waits for %u ", blocker);
+        label->ink = INK_WARN;
     } else if (side_has_majority(&diagram->model->cluster, placement->side[0]) &&
                !peer_in(placement->side[0], id))
         *label = (struct peer_label){ .text = " minority ", .ink = INK_QUIET };

@@ -198,12 +198,16 @@ void paint_header(const struct area *area, const struct model *model, const stru
     const char *label = in_lesson ? strip_shown(&view->strip)->page.label : "";
     if (label[0] != '\0') add(&header, 1, INK_BAR_GOOD, "%s", label);
     if (!in_lesson) add_load(&header, model);
+    size_t speed = header.count;
     add_speed(&header, model, view);
     size_t safety = header.count;
     add_safety(&header, model, view);
     /* A failed expectation does not violate safety. Lessons explain their failures themselves. */
     if (has_plan_failed(&model->feed) && !in_lesson) add(&header, 0, INK_BAR_BAD, " PLAN FAILED ");
     add_time(&header, model, view, area->columns);
+    if (strcmp(header.field[speed].text, "clock stopped") == 0 &&
+        width_up_to(&header, 2) > area->columns)
+        snprintf(header.field[speed].text, SUMMARY_BYTES, "stopped");
     /* the first sentence matters more than the title of the violation */
     if (model_broken_rule(model) != NULL && width_up_to(&header, 1) > area->columns)
         snprintf(header.field[safety].text, SUMMARY_BYTES, " UNSAFE ");

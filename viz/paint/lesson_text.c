@@ -53,6 +53,13 @@ static bool is_opening_page(const struct view *view)
     return page->number == 1 && page->page == 1;
 }
 
+/* Return the least height of a strip without margins. Big type has no status row, so its strip has
+ * room for a headline. */
+static int min_rows(const struct view *view)
+{
+    return MIN_ROWS + view->big_type;
+}
+
 /* Return the headline above the text, or "". A narrow screen shows it only if a row is free. A page
  * with the answer to a prediction reserves no row for it; see paint_heading. */
 static const char *headline_of(const struct view *view, int columns)
@@ -60,7 +67,7 @@ static const char *headline_of(const struct view *view, int columns)
     if (!strip_is_active(view) || strip_is_returning(view) || strip_answered(view) != NULL)
         return "";
     int rows = 2 + text_rows(view, columns) + (strip_choice_count(view) > 0);
-    return columns >= WIDE || rows + is_opening_page(view) <= MIN_ROWS
+    return columns >= WIDE || rows + is_opening_page(view) <= min_rows(view)
                ? strip_shown(&view->strip)->page.headline
                : "";
 }
@@ -76,7 +83,7 @@ int strip_rows(const struct view *view, int columns)
     if (margin == 1)
         rows += (strip_choice_count(view) > 0 && !stacks_choices(view, columns)) +
                 (strip_answered(view) != NULL || headline_of(view, columns)[0] != '\0');
-    return margin > 1 ? MAX_OF(rows, 4) + 2 : MAX_OF(rows, MIN_ROWS);
+    return margin > 1 ? MAX_OF(rows, 4) + 2 : MAX_OF(rows, min_rows(view));
 }
 
 int put_bar_key(const struct area *area, int x, const wchar_t *name, const char *word,
@@ -100,6 +107,12 @@ static bool wants_prediction(const struct view *view)
 {
     return strip_choice_count(view) > 0 &&
            (view->strip.back > 0 || view->strip.lesson.state != LESSON_RUNS);
+}
+
+/* Return true if the reader watches the cluster on its way to the next page. */
+static bool is_running(const struct view *view)
+{
+    return view->strip.lesson.state == LESSON_RUNS && view->strip.back == 0 && !view->past;
 }
 
 /* Draw the lesson's title on the left, and the keys on the right. */
@@ -129,8 +142,7 @@ static void paint_title(const struct area *area, const struct view *view)
     x = put_text(area, 0, x + 1, INK_BAR_QUIET, area->columns < WIDE ? "%u/%u" : " page %u of %u",
                  (unsigned)page->page, (unsigned)page->pages);
     /* the page's text stays, although the cluster has moved on */
-    if (strip->lesson.state == LESSON_RUNS && !forward &&
-        x + (int)strlen("  running") < area->columns - keys)
+    if (is_running(view) && x + (int)strlen("  running") < area->columns - keys)
         put_text(area, 0, x + 2, INK_BAR_WARN, "running");
     x = area->columns - keys;
     if (wants_prediction(view) && stacks_choices(view, area->columns))
@@ -247,6 +259,9 @@ static void paint_text(const struct area *area, const struct view *view)
                 x = put_char(area, y, x, is_ending ? INK_KEY : ink, (wchar_t)row[i]);
             }
     }
+    /* the text describes an earlier moment than the picture */
+    for (int row = 1; row < y && is_running(view); row++)
+        put_colors(area, row, 0, area->columns, INK_QUIET);
     if (is_opening_page(view) && y < area->rows)
         put_if_fits(area, area->rows - 1, margin, INK_QUIET,
                     "There are 11 lessons. Type :lesson to choose another one.");

@@ -189,7 +189,7 @@ void grid_put_index(const struct area *area, int x, enum ink ink, const struct g
                     uint64_t index)
 {
     int width = grid->entry_width - grid->gap, digits = grid_digits(index);
-    if (grid->indents_indexes) put_text(area, 0, x + 2, ink, "%" PRIu64, index);
+    if (grid->marks_indexes) put_text(area, 0, x + 1, ink, "#%" PRIu64, index);
     else if (grid->names_terms) put_number(area, 0, x, ink, MIN_OF(1 + digits, width), index);
     else put_number(area, 0, x, ink, MAX_OF(width / 2 + 1, MIN_OF(digits, width - 1)), index);
 }

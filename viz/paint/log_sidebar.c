@@ -81,7 +81,7 @@ static int choose_command_grid(struct grid *grid, const struct area *area, bool 
     uint64_t end = model->cluster.log_end, conflict = state_conflict(&model->cluster);
     grid->gap = 1;
     grid->names_terms = true;
-    grid->indents_indexes = !is_wide && end < 1000;
+    grid->marks_indexes = !is_wide && end < 1000;
     /* a narrow box has room for only three cells, and none for their margins */
     int width = area->columns >= WORDY_COLUMNS
                     ? (int)strlen("[term ]") + grid_digits(model->cluster.term)
@@ -306,7 +306,7 @@ void paint_log_sidebar(const struct area *box, const struct model *model, const 
     bool is_short = x < NAME, has_lost = false;
     int y = pitch >= TALL_PITCH || (pitch > 1 && !grid.has_two_rows) ? 2 : 1;
     paint_title(box, is_wide, &grid, model, view);
-    if (grid.indents_indexes) put_text(&logs, 0, 0, INK_TITLE, "index");
+    if (grid.marks_indexes) put_text(&logs, 0, 0, INK_TITLE, "peer");
     else put_text(&logs, 0, 1, INK_TITLE, is_short ? "#" : "index");
     grid_paint_indexes(&logs, &grid, model, view);
     paint_free_slots(&logs, 0, x, &grid, cluster->log_end, cluster->log_end);

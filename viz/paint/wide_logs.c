@@ -65,11 +65,20 @@ static void paint_indexes(const struct area *area, int y, struct cells *cells, u
         cells->first = MAX_OF(cells->named - 1, 1);
     /* above a column of terms, the word "index" would seem to be that column's title */
     bool is_wordy = cells->left == LEFT + STATE_COLUMNS && cells->width > (int)strlen("index 1");
-    if (!is_wordy) put_text(&titles, 0, MAX_OF(cells->left - LEFT + 1, 0), INK_TITLE, "index");
+    bool is_narrow = cells->left < LEFT; /* the peers are bare numbers */
+    if (is_wordy)
+        put_text(&titles, 0, 2, INK_TITLE, "%-*s%-15s%s", LEFT - 2, "peer", "role", "its term");
+    else
+        put_text(&titles, 0, MAX_OF(cells->left - LEFT + 1, 0), INK_TITLE,
+                 is_narrow ? "peer" : "index");
     if (log_end == 0) put_text(&titles, 0, cells->left + 1, INK_QUIET, "(no entries)");
     for (uint64_t index = cells->first; index <= log_end; index++) {
         struct area cell = wide_cell_of(&titles, cells, index);
-        snprintf(text, sizeof(text), "%s%" PRIu64, is_wordy ? "index " : "", index);
+        snprintf(text, sizeof(text), "%s%" PRIu64,
+                 is_wordy    ? "index "
+                 : is_narrow ? "#"
+                             : "",
+                 index);
         if ((int)strlen(text) > cell.columns)
             put_number(&cell, 0, 0, INK_STRONG, cell.columns, index);
         else if (index == cells->named) wide_cell_fill(&cell, INK_BADGE, text);
@@ -118,7 +127,10 @@ static void paint_repair(const struct area *row, const struct area *marks,
 static uint32_t find_watched(const struct model *model, const struct view *view)
 {
     uint32_t watched = strip_watched_peer(view);
-    if (watched == 0 || model->cluster.leader == 0) return 0;
+    /* while the lesson builds the logs, the watched peer leads or is dead */
+    if (watched == 0 || model->cluster.leader == 0 || model->cluster.leader == watched ||
+        !model->cluster.peer[watched].process.alive)
+        return 0;
     return view->selected == model->cluster.leader ? watched : view->selected;
 }
 
@@ -436,7 +448,7 @@ void paint_side_logs(const struct area *box, const struct model *model, const st
     struct cells cells = { .left = LEFT, .width = COMMAND_LENGTH + 1, .has_plain_names = true };
     if (area->columns < LEFT + (int)MIN_OF(log_end, CELLS_SHORT_MIN) * cells.width)
         cells.left = SHORT_LEFT;
-    /* shift the indexes by one column, so that the word "index" fits before them */
+    /* shift the indexes by one column, so that the word "peer" fits before them */
     struct area titles = area_part(area, y++, 0, 1, area->columns + 1);
     cells.left++;
     paint_indexes(&titles, log_end > 0 ? 0 : -1, &cells, log_end);

@@ -11,6 +11,7 @@ enum { SHOWN = 2, GAP = 3 };
 
 struct shown_write {
     const struct write *write;
+    char line[sizeof(((struct write *)NULL)->line) + sizeof(" peer")];
     char status[sizeof(((struct write *)NULL)->status)];
 };
 
@@ -53,6 +54,7 @@ static int choose_writes(struct shown_write shown[SHOWN], const struct view *vie
         const struct write *write = &writes->write[(writes->next + WRITES - i) % WRITES];
         if (!is_shown(writes, write)) continue;
         shown[count].write = write;
+        writes_spell(write->line, &(struct out){ shown[count].line, sizeof(shown->line), 0 });
         snprintf(shown[count++].status, sizeof(shown->status), "%s", write->status);
     }
     return count;
@@ -60,7 +62,7 @@ static int choose_writes(struct shown_write shown[SHOWN], const struct view *vie
 
 static int width_of(const struct shown_write *shown)
 {
-    return (int)(strlen(shown->write->line) + 2 + strlen(shown->status));
+    return (int)(strlen(shown->line) + 2 + strlen(shown->status));
 }
 
 /* Delete the text from `first` up to `next`, if both occur in this order. */
@@ -73,12 +75,13 @@ static void delete_between(char *text, const char *first, const char *next)
 /* Omit details of the status until the write fits in `width` columns, if possible. */
 static void shorten(struct shown_write *shown, int width)
 {
-    size_t room = (size_t)MAX_OF(width - (int)strlen(shown->write->line) - 2, 0);
+    size_t room = (size_t)MAX_OF(width - (int)strlen(shown->line) - 2, 0);
     if (strlen(shown->status) <= room) return;
     delete_between(shown->status, "no answer in time, but", "committed");
     char *entry = strstr(shown->status, " as entry");
     if (strlen(shown->status) > room && entry != NULL) *entry = '\0';
     if (strlen(shown->status) > room) delete_between(shown->status, " entry ", " on ");
+    if (strlen(shown->status) > room) delete_between(shown->status, "but needs", "needs");
     text_shorten(shown->status, room);
 }
 
@@ -90,9 +93,8 @@ static void paint_write(const struct area *area, const struct shown_write *shown
                                      [WRITE_DONE] = INK_GOOD,
                                      [WRITE_FAILED] = INK_DEAD };
     int room = MAX_OF(area->columns - (int)strlen(shown->status) - 2, area->columns / 3);
-    int x = put_text(area, 0, 0, INK_PLAIN, "%.*s", room, shown->write->line);
-    if ((int)strlen(shown->write->line) > room)
-        put_glyph(area, 0, x - 1, INK_QUIET, GLYPH_MORE_RIGHT);
+    int x = put_text(area, 0, 0, INK_PLAIN, "%.*s", room, shown->line);
+    if ((int)strlen(shown->line) > room) put_glyph(area, 0, x - 1, INK_QUIET, GLYPH_MORE_RIGHT);
     x = put_text(area, 0, x, INK_PLAIN, ": ");
     put_text(area, 0, x, inks[shown->write->state], "%s", shown->status);
 }
