@@ -61,7 +61,7 @@ static void wide_screen_stacks_the_choices(void **state)
     open_page("How many? | one | *two | three | four");
     assert_shown(120, "│ ○ one\n");
     assert_shown(120, "│ ○ four\n");
-    assert_shown(120, "Up/Down to choose  Enter skips guess");
+    assert_shown(120, "Up/Down to choose  Enter shows answer");
     type_keys(view, model, "a");
     assert_shown(120, "Enter checks guess");
 }
@@ -104,6 +104,35 @@ static void header_keeps_saying_that_the_clock_is_stopped(void **state)
     assert_shown(80, "bug commit-by-counting · stopped · safe");
 }
 
+static void clicker_does_not_skip_a_page_that_has_just_appeared(void **state)
+{
+    UNUSED(state);
+    open_page("Look.");
+    model->lesson.state = LESSON_RUNS;
+    strip_update(view, model);
+    model->view_ns += 5 * NS_PER_S;
+    model->lesson.state = LESSON_WAITS;
+    model->lesson.say_count++;
+    strip_update(view, model);
+    keys_handle(view, model, true, KEY_NPAGE);
+    assert_string_equal(view->outgoing, "");
+    model->view_ns += NS_PER_S;
+    keys_handle(view, model, true, KEY_NPAGE);
+    assert_string_equal(view->outgoing, "next");
+}
+
+static void answer_does_not_follow_a_statement(void **state)
+{
+    UNUSED(state);
+    open_page("It never works :: Does it work now? => Answer: Yes.");
+    assert_shown(80, "\n It never works\n");
+    type_keys(view, model, "a");
+    assert_shown(80, "\n Answer: Yes.\n");
+    char *frame = frame_text(model, view, 80, 24);
+    assert_null(strstr(frame, "never"));
+    free(frame);
+}
+
 int main(void)
 {
     GROUP_ROWS(menu_rows, name, menu_follows_the_keys);
@@ -112,6 +141,8 @@ int main(void)
     GROUP_TEST(small_screen_has_a_frame_around_the_logs);
     GROUP_TEST(big_type_has_room_for_a_headline_above_a_long_text);
     GROUP_TEST(header_keeps_saying_that_the_clock_is_stopped);
+    GROUP_TEST(clicker_does_not_skip_a_page_that_has_just_appeared);
+    GROUP_TEST(answer_does_not_follow_a_statement);
     frames_open();
     int failed = group_run("lesson screen");
     frames_close();

@@ -103,7 +103,7 @@ static void check_marks(struct walk *walk, const char *keys, const char *size, b
     bool needs_logs = has_entries && (strstr(walk->text, " log") || strstr(walk->text, " entr"));
     if (strstr(frame, " lesson ") == NULL)
         report_error(walk, "the lesson's page is not on the screen:\n%s", frame);
-    else if (needs_logs && !shows(frame, "index", 5) && strstr(frame, "peer  #") == NULL)
+    else if (needs_logs && !shows(frame, "index", 5) && strstr(frame, "    #") == NULL)
         report_error(walk, "the logs are not on the screen:\n%s", frame);
     /* changes of the clock's rate are not listed as events, and a page about replies shows no late
      * requests */

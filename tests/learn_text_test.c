@@ -161,7 +161,7 @@ static void one_press_continues_with_or_without_a_prediction(void **state)
         struct view *view = new_view(model, false);
         add_page(view, model, "How many? | one | *two");
         assert_true(shows(model, view, "Up/Down to choose:"));
-        assert_true(shows(model, view, "Enter skips guess"));
+        assert_true(shows(model, view, "Enter shows answer"));
         for (const char *key = rows[i]; *key != '\0'; key++)
             keys_handle(view, model, false, (wint_t)*key);
         assert_string_equal(view->outgoing, "next");
@@ -180,7 +180,7 @@ static void running_lesson_does_not_ask_again(void **state)
     model->lesson.state = LESSON_RUNS;
     strip_update(view, model);
     assert_true(shows(model, view, "Your prediction:"));
-    assert_false(shows(model, view, "skips guess"));
+    assert_false(shows(model, view, "shows answer"));
     free(view);
     free(model);
 }

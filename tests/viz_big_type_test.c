@@ -41,7 +41,7 @@ static void lesson_has_an_empty_row_below_the_header_and_shows_the_logs(void **s
     struct model *model = scene_steady();
     state_derive(&model->cluster);
     assert_true(page_shows(model, PANE_CLUSTER, "12.345\n\n"));
-    assert_true(page_shows(model, PANE_CLUSTER, "peer #"));
+    assert_true(page_shows(model, PANE_CLUSTER, "#15"));
     free(model);
 }
 

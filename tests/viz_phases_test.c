@@ -131,6 +131,10 @@ static void table_is_exported_and_drawn(void **state)
     /* a small table keeps the row that the others are compared with */
     text = RUN("play", path, "--at=9900ms", "--dump", "numbers", "--size", "80x24").out;
     assert_phrases(text, (const char *[]){ " of 1", "load put 100/s", "00:09.0  kill 5", NULL });
+    /* a zoomed pane has room for all 15 phases */
+    text =
+        RUN("play", path, "--at=9900ms", "--dump", "numbers", "--keys=z", "--size", "120x40").out;
+    assert_phrases(text, (const char *[]){ "00:03.0  kill 5", "00:09.0  kill 5", NULL });
 }
 
 static void clients_notice_an_outage_that_commit_times_hide(void **state)

@@ -172,6 +172,22 @@ static void labels_of_a_broadcast_cover_no_wire(void **state)
     }
 }
 
+static void old_vote_request_does_not_label_a_backlog(void **state)
+{
+    UNUSED(state);
+    struct model *model = stopped_cluster(2, 3);
+    model->cluster.peer[1].process.paused = true;
+    send_message(model, 2, 1, MESSAGE_VOTE_REQUEST);
+    send_message(model, 2, 1, MESSAGE_APPEND_REQUEST);
+    draw(model, sizes[0]);
+    assert_count(L"vote?", 1);
+    model->cluster.time_ns += NS_PER_S;
+    draw(model, sizes[0]);
+    assert_count(L"vote?", 0);
+    assert_count(L"2 unread", 1);
+    free(model);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -180,6 +196,7 @@ int main(void)
         cmocka_unit_test(one_way_cut_is_gray_while_a_message_passes),
         cmocka_unit_test(blocked_candidate_has_a_wire_only_to_the_peer_that_it_calls),
         cmocka_unit_test(labels_of_a_broadcast_cover_no_wire),
+        cmocka_unit_test(old_vote_request_does_not_label_a_backlog),
     };
     frames_open();
     int failed = cmocka_run_group_tests(tests, NULL, NULL);

@@ -382,9 +382,9 @@ static void run_loop(const struct viz_options *options, struct scene *scene, str
         strip_resume_command(view);
         if (scene->live != NULL) auto_stop_check(view, scene->live);
         send_commands(view, scene, scene->live, options);
+        if (now_ns >= view->message_until_ns && !view->asks_to_quit) view->message[0] = L'\0';
         page_saver_step(view, past_model(scene, view)->recording);
         playback_advance(view, past_model(scene, view), now_ns);
-        if (now_ns >= view->message_until_ns && !view->asks_to_quit) view->message[0] = L'\0';
         /* the first frame waits for the background color, so that it has the right colors */
         if (!terminal_reply_is_due(&input)) draw_frame(scene, view);
         bool is_busy = scene->reader != NULL && scene->reader->is_busy;

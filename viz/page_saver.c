@@ -65,6 +65,8 @@ void page_saver_step(struct view *view, struct recording *recording)
         close(result_fd);
         child = 0;
     }
+    if (child != 0 && view->message[0] == L'\0') /* a long run takes several seconds */
+        view_show_message(view, true, "still writing the web page ...");
     if (view->page_to_save[0] == '\0') return;
     if (child == 0) start(view, recording);
     else view_show_message(view, false, "another web page is still being written");

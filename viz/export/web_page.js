@@ -584,6 +584,7 @@ function listen() {
   diagram.addEventListener("click", clickDiagram);
   addEventListener("hashchange", () => { if (location.hash !== ownLink) go(firstFrame(location.hash)); });
   addEventListener("beforeprint", drawHandout);
+  addEventListener("afterprint", () => { if (shownLesson) document.title = shownLesson.title; });
   button("full-screen").hidden = !document.fullscreenEnabled;
   addEventListener("resize", () => { drawDiagram(frames[current].part); showView(chosenView); });
 }
@@ -710,6 +711,7 @@ function drawAnswerKey() {
 
 /* A printout has the picture and the text of each lesson page, or else of each row of the table of contents. */
 function drawHandout() {
+  if (!byId("lessons").hidden) document.title = "Raft lessons"; /* browsers print the title on every sheet */
   const shown = chapters.length > 0 ? chapters.map(i => frames[i]) : [frames[current]];
   byId("handout").replaceChildren(...shown.flatMap(frame => {
     const { lesson } = frame, pages = shown.filter(other => other.lesson?.title === lesson?.title), n = pages.indexOf(frame);

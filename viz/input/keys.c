@@ -237,7 +237,7 @@ static bool handle_lesson_key(struct view *view, const struct model *model, bool
     /* the choices may be in a row, so a reader may try Right; that must not reveal the answer */
     if (is_function_key && key == KEY_RIGHT && strip_awaits_choice(view)) {
         view_show_message(view, true,
-                          "Choose with Up and Down first, or press Enter to skip the guess.");
+                          "Choose with Up and Down first, or press Enter to see the answer.");
         return true;
     }
     /* an open explanation replaces the lesson, so Left and Right turn its steps instead */
@@ -250,6 +250,8 @@ static bool handle_lesson_key(struct view *view, const struct model *model, bool
         return true;
     }
     if (!(is_enter && strip_uses_enter(view)) && !is_next) return false;
+    /* a clicker must not skip a page that the class has not seen; Enter always continues */
+    if (is_function_key && key == KEY_NPAGE && strip_has_just_stopped(view, model)) return true;
     strip_forward(view, model);
     return true;
 }

@@ -86,6 +86,7 @@ static void paint_heading(const struct card *card, const struct area *area)
     /* a long role takes the padding, or else the word "peer" */
     int padding = width + 2 * PADDING > room && width + 2 <= room ? 1 : PADDING;
     if (width + 2 * padding > room) width = snprintf(name, sizeof(name), "%u", card->id);
+    if (width + 2 * padding > room) padding = 1;
     if (corner && ink != badge_ink(card->model, card->id)) { /* interrupt the outline */
         put_fill(area, 0, 1, padding + width, ink, L' ');
         put_fill(area, 0, room - padding, (int)strlen(role) + padding, ink, L' ');

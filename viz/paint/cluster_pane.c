@@ -160,6 +160,7 @@ static bool has_steady_traffic(const struct diagram *diagram)
 {
     const struct cluster_state *cluster = &diagram->model->cluster;
     if (diagram->is_still || cluster->leader == 0 || cluster->peers == 1) return false;
+    if (cluster->peer[cluster->leader].process.paused) return false;
     return diagram->is_busy || state_has_timers(cluster);
 }
 

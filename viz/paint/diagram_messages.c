@@ -16,8 +16,9 @@ static const double CUT_PROGRESS = 0.4;
 /* In a paused recording, vote requests are at least this far from the candidate, so that each one
  * has room for a label. */
 static const double VOTE_PROGRESS = 0.4;
-enum { FEW_MESSAGES = 4 };        /* a link that shows more messages than this is busy */
-#define STREAM_NS (4 * FLIGHT_NS) /* the arrowhead of a busy link crosses it in this time */
+enum { FEW_MESSAGES = 4 };         /* a link that shows more messages than this is busy */
+#define OVERDUE_NS (NS_PER_S / 10) /* a message that is this late is waiting for its receiver */
+#define STREAM_NS (4 * FLIGHT_NS)  /* the arrowhead of a busy link crosses it in this time */
 
 void transit_text(const struct transit *transit, bool several, char text[LABEL_MAX])
 {
@@ -202,6 +203,26 @@ struct message_label {
     bool is_drawn;
 };
 
+/* If a leader's requests wait behind its overdue vote request, return the number of all of them.
+ * The label "vote?" would suggest that the election is still going on. */
+static uint32_t count_backlog(const struct diagram *diagram, const struct transit *transit)
+{
+    const struct message_event *vote = &transit->sent;
+    uint64_t now_ns = diagram->model->cluster.time_ns;
+    uint64_t delay_ns = link_rule_max_delay_ns(diagram_rule(diagram, vote->from, vote->to));
+    uint32_t appends = 0;
+    if (vote->kind != MESSAGE_VOTE_REQUEST || transit->end != 0 ||
+        transit->deliver_at_ns == TIME_NEVER ||
+        now_ns - MIN_OF(vote->time_ns + OVERDUE_NS, now_ns) <= delay_ns)
+        return 0;
+    for (uint32_t i = 0; i < diagram->messages; i++) {
+        const struct message_event *sent = &diagram->message[i].transit->sent;
+        appends += sent->kind == MESSAGE_APPEND_REQUEST && sent->from == vote->from &&
+                   sent->to == vote->to;
+    }
+    return appends > 0 ? 1 + appends : 0;
+}
+
 static struct message_label label_of(const struct diagram *diagram,
                                      const struct drawn_message *message, bool several,
                                      bool is_crowded)
@@ -211,6 +232,8 @@ static struct message_label label_of(const struct diagram *diagram,
     if (space_time_is_probe(&diagram->model->space_time, &message->transit->sent))
         snprintf(label.text, sizeof(label.text), "probe");
     if (is_crowded) label.text[strcspn(label.text, " ")] = '\0';
+    uint32_t backlog = count_backlog(diagram, message->transit);
+    if (backlog > 0) snprintf(label.text, sizeof(label.text), "%u unread", backlog);
     return label;
 }
 

@@ -66,10 +66,12 @@ static const char *headline_of(const struct view *view, int columns)
 {
     if (!strip_is_active(view) || strip_is_returning(view) || strip_answered(view) != NULL)
         return "";
+    const struct strip_page *shown = strip_shown(&view->strip);
+    /* below a statement, "Answer: Yes" would seem to confirm it */
+    if (shown->shows_solution && strchr(shown->page.headline, '?') == NULL) return "";
     int rows = 2 + text_rows(view, columns) + (strip_choice_count(view) > 0);
-    return columns >= WIDE || rows + is_opening_page(view) <= min_rows(view)
-               ? strip_shown(&view->strip)->page.headline
-               : "";
+    return columns >= WIDE || rows + is_opening_page(view) <= min_rows(view) ? shown->page.headline
+                                                                             : "";
 }
 
 int strip_rows(const struct view *view, int columns)
@@ -127,7 +129,7 @@ static void paint_title(const struct area *area, const struct view *view)
     const wchar_t *enter = strip_uses_enter(view) ? L"Enter" : L"n";
     const char *word = forward                           ? "forward"
                        : !wants_prediction(view)         ? strip->lesson.enter
-                       : strip_shown(strip)->choice == 0 ? "skips guess"
+                       : strip_shown(strip)->choice == 0 ? "shows answer"
                                                          : "checks guess";
     int keys = (int)(wcslen(enter) + strlen(word) + strlen("   b big type "));
     put_fill(area, 0, 0, area->columns, INK_BAR, L' ');

@@ -42,7 +42,7 @@ struct grid {
     bool is_tall;                /* half blocks extend cells into the rows above and below */
     bool has_two_rows;           /* a cell has a second row, for its command */
     bool names_terms;            /* a cell says "term 4" or "t4" instead of "4" */
-    bool marks_indexes;          /* "peer" is above short names, and an index reads "#2" */
+    bool marks_indexes;          /* there is no room for the word "index", so write "#2" */
     bool has_bands;              /* each column shows a whole term */
     bool is_mixed;               /* the column for the oldest entries spans several terms */
     uint32_t seen;               /* one bit for each value of enum content that has been drawn */

@@ -142,6 +142,7 @@ static bool paint_lost_entry(const struct area *area, int y, const struct grid *
         if (slot->first != index || slot->last != index) continue;
         char text[32];
         struct out out = { .text = text, .size = sizeof(text) };
+        out_add(&out, "^ "); /* the label touches the next log too */
         enum ink ink =
             wide_cell_name_overwritten(&out, model, id, index, (int)strlen(" was x=right "));
         /* a wider label would seem to include the next entry */
@@ -306,8 +307,7 @@ void paint_log_sidebar(const struct area *box, const struct model *model, const 
     bool is_short = x < NAME, has_lost = false;
     int y = pitch >= TALL_PITCH || (pitch > 1 && !grid.has_two_rows) ? 2 : 1;
     paint_title(box, is_wide, &grid, model, view);
-    if (grid.marks_indexes) put_text(&logs, 0, 0, INK_TITLE, "peer");
-    else put_text(&logs, 0, 1, INK_TITLE, is_short ? "#" : "index");
+    if (!grid.marks_indexes) put_text(&logs, 0, 1, INK_TITLE, is_short ? "#" : "index");
     grid_paint_indexes(&logs, &grid, model, view);
     paint_free_slots(&logs, 0, x, &grid, cluster->log_end, cluster->log_end);
     if (has_commit) put_text(&inside, 0, logs.columns, INK_TITLE, "commit");

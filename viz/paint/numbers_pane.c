@@ -200,11 +200,14 @@ static void paint_latency(const struct area *area, int y, const struct model *mo
 }
 
 /* Return the rows to reserve for the table of phases, or 0 without a load. The result
- * does not depend on the number of phases, so the graphs keep their size after a fault. */
-static int phase_rows(const struct area *area, const struct phases *phases)
+ * does not depend on the number of phases, so the graphs keep their size after a fault. In a
+ * zoomed pane, the phases take rows from the graphs if necessary. */
+static int phase_rows(const struct area *area, const struct phases *phases, bool is_zoomed)
 {
     const struct phase *rows[PHASES_MAX];
-    return phase_table_rows(phases, rows) > 0 ? MAX_OF(area->rows / 4, 5) : 0;
+    int count = phase_table_rows(phases, rows), usual = MAX_OF(area->rows / 4, 5);
+    if (count == 0) return 0;
+    return is_zoomed ? MAX_OF(usual, MIN_OF(1 + count, area->rows - 3 - TABLE_ROWS)) : usual;
 }
 
 void paint_numbers(const struct area *area, const struct model *model, const struct view *view)
@@ -213,14 +216,14 @@ void paint_numbers(const struct area *area, const struct model *model, const str
     char advice[160];
     bool is_warning = !advice_write(numbers, &model->cluster, advice, sizeof(advice)) &&
                       numbers_show_early_timeouts(numbers);
-    int phases = phase_rows(area, &numbers->phases);
+    int phases = phase_rows(area, &numbers->phases, view->zoom);
     bool has_tables = view->zoom || area->rows >= (phases > 0 ? TALL_ROWS : ROOMY_ROWS);
     int rows = area->rows - 3 - phases - (has_tables ? TABLE_ROWS : 0);
     struct area graphs = area_part(area, 0, 1, MAX_OF(rows, 0), area->columns - 1);
     int y = paint_graphs(&graphs, model, view);
     y += y > 0 && (y < rows || phases > 0 || has_tables);
     struct area table = area_part(area, y, 0, MAX_OF(rows + phases - y, 0), area->columns);
-    if (phases > 0) y += paint_phase_table(&table, &numbers->phases) + 1;
+    if (phases > 0) y += paint_phase_table(&table, &numbers->phases, view->zoom) + 1;
     y = put_wrapped(area, y, is_warning ? INK_WARN : INK_QUIET, advice);
     y += has_tables && area->rows - y > TABLE_ROWS;
     struct area tables = area_part(area, y, 0, area->rows - y, area->columns);

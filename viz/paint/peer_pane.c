@@ -8,6 +8,7 @@
 #include "base/trace_text.h"
 
 #include <inttypes.h>
+#include <stdlib.h>
 #include <string.h>
 
 enum { LABEL = 13 };
@@ -202,20 +203,30 @@ static bool is_own_event(const struct feed_line *line, uint32_t id)
     return peer_in(line->peers, id) && !feed_is_routine(line->event.kind);
 }
 
+/* Order lines by the time of one peer's event. A merged line has another time for each peer. */
+static int compare_own_times(const void *left, const void *right, void *peer)
+{
+    const struct feed_line *a = *(const struct feed_line *const *)left;
+    const struct feed_line *b = *(const struct feed_line *const *)right;
+    uint64_t a_ns = feed_own_time(a, *(uint32_t *)peer), b_ns = feed_own_time(b, *(uint32_t *)peer);
+    return a_ns != b_ns ? (a_ns > b_ns) - (a_ns < b_ns) : (a > b) - (a < b);
+}
+
 /* Fill the remaining rows with the peer's newest events, except for routine ones. */
 static void paint_own_events(struct rows *rows, const struct model *model, uint32_t id)
 {
     const struct feed *feed = &model->feed;
-    uint32_t first = feed->count;
+    const struct feed_line *lines[FEED_LINES];
+    uint32_t count = 0, room = (uint32_t)MAX_OF(rows->area->rows - rows->y - 1, 1);
     const char *label = "events";
     char time[32];
     int time_width = (int)strlen(text_brief_time(model->cluster.time_ns, time));
-    for (int room = MAX_OF(rows->area->rows - rows->y - 1, 1); first > 0 && room > 0;)
-        room -= is_own_event(&feed->lines[--first], id);
-    for (uint32_t i = first; i < feed->count; i++) {
+    for (uint32_t i = 0; i < feed->count; i++)
+        if (is_own_event(&feed->lines[i], id)) lines[count++] = &feed->lines[i];
+    qsort_r(lines, count, sizeof(const struct feed_line *), compare_own_times, &id);
+    for (uint32_t i = count - MIN_OF(count, room); i < count; i++) {
         struct sentence sentence;
-        if (!is_own_event(&feed->lines[i], id)) continue;
-        struct feed_line own = feed->lines[i];
+        struct feed_line own = *lines[i];
         own.count /= peer_count(own.peers);
         own.peers = peer_bit(id);
         sentence_make(&sentence, &own, model);

@@ -103,7 +103,7 @@ static void paint_name(const struct area *area, int y, const struct phase *phase
     put_text(area, y, NAME_X, INK_FAULT, "%.*s%s", width - 3 * is_cut, name, is_cut ? "..." : "");
 }
 
-int paint_phase_table(const struct area *area, const struct phases *phases)
+int paint_phase_table(const struct area *area, const struct phases *phases, bool is_zoomed)
 {
     const struct phase *all[PHASES_MAX];
     int total = phase_table_rows(phases, all), count = MIN_OF(total, area->rows - 1);
@@ -112,7 +112,9 @@ int paint_phase_table(const struct area *area, const struct phases *phases)
     const struct phase *baseline = phases_get(phases, rows[count - 1]->baseline);
     if (count > 1 && baseline != NULL && baseline->start_ns < rows[0]->start_ns) rows[0] = baseline;
     int x = put_text(area, 0, 1, INK_STRONG, "%-*sphase", NAME_X - 1, "from");
-    if (count < total) put_text(area, 0, x + 1, INK_QUIET, "(%d of %d)", count, total);
+    if (count < total)
+        put_text(area, 0, x + 1, INK_QUIET, "(%d of %d%s)", count, total,
+                 is_zoomed ? "" : "; z more");
     for (int i = 0; i < count; i++) paint_name(area, 1 + i, rows[i]);
     x = NAME_X + names_width(area);
     for (enum phase_column column = 0; column < PHASE_COLUMNS; column++) {

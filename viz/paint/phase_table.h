@@ -34,6 +34,6 @@ int phase_table_width(enum phase_column column);
 int phase_table_rows(const struct phases *phases, const struct phase *rows[PHASES_MAX]);
 /* Draw the headings and the newest phases that fit. The last one's baseline is always visible.
  * Return the number of rows drawn. */
-int paint_phase_table(const struct area *area, const struct phases *phases);
+int paint_phase_table(const struct area *area, const struct phases *phases, bool is_zoomed);
 
 #endif

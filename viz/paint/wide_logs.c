@@ -68,9 +68,7 @@ static void paint_indexes(const struct area *area, int y, struct cells *cells, u
     bool is_narrow = cells->left < LEFT; /* the peers are bare numbers */
     if (is_wordy)
         put_text(&titles, 0, 2, INK_TITLE, "%-*s%-15s%s", LEFT - 2, "peer", "role", "its term");
-    else
-        put_text(&titles, 0, MAX_OF(cells->left - LEFT + 1, 0), INK_TITLE,
-                 is_narrow ? "peer" : "index");
+    else if (!is_narrow) put_text(&titles, 0, cells->left - LEFT + 1, INK_TITLE, "index");
     if (log_end == 0) put_text(&titles, 0, cells->left + 1, INK_QUIET, "(no entries)");
     for (uint64_t index = cells->first; index <= log_end; index++) {
         struct area cell = wide_cell_of(&titles, cells, index);
@@ -127,6 +125,7 @@ static void paint_repair(const struct area *row, const struct area *marks,
 static uint32_t find_watched(const struct model *model, const struct view *view)
 {
     uint32_t watched = strip_watched_peer(view);
+    if (view->playback.explanation.count > 0) return 0; /* it is about other messages */
     /* while the lesson builds the logs, the watched peer leads or is dead */
     if (watched == 0 || model->cluster.leader == 0 || model->cluster.leader == watched ||
         !model->cluster.peer[watched].process.alive)
@@ -448,11 +447,8 @@ void paint_side_logs(const struct area *box, const struct model *model, const st
     struct cells cells = { .left = LEFT, .width = COMMAND_LENGTH + 1, .has_plain_names = true };
     if (area->columns < LEFT + (int)MIN_OF(log_end, CELLS_SHORT_MIN) * cells.width)
         cells.left = SHORT_LEFT;
-    /* shift the indexes by one column, so that the word "peer" fits before them */
-    struct area titles = area_part(area, y++, 0, 1, area->columns + 1);
-    cells.left++;
-    paint_indexes(&titles, log_end > 0 ? 0 : -1, &cells, log_end);
-    cells.left--;
+    paint_indexes(area, log_end > 0 ? y : -1, &cells, log_end);
+    y++;
     if (shows_uncommitted(&model->cluster, &cells))
         put_if_fits(box, box->rows - 1, 1, INK_TITLE, "[ ] awaiting commit");
     for (uint32_t id = 1; id <= model->cluster.peers && y < area->rows; id++, y += pitch) {

@@ -14,6 +14,10 @@
  * accidental repeat. */
 static const uint64_t DOUBLE_PRESS_NS = NS_PER_S / 5;
 
+/* A presenter may try to speed up a run that takes LONG_RUN_NS, and needs REACTION_NS to notice its
+ * end. */
+static const uint64_t LONG_RUN_NS = NS_PER_S, REACTION_NS = NS_PER_S / 2;
+
 bool strip_is_active(const struct view *view)
 {
     return view->strip.count > 0;
@@ -153,6 +157,9 @@ void strip_update(struct view *view, const struct model *live)
     uint64_t say_count = strip->lesson.say_count;
     if (live->lesson.state == LESSON_NONE) return;
     if (is_waiting(strip) && live->lesson.state == LESSON_RUNS) strip->continued_ns = live->view_ns;
+    if (strip->lesson.state == LESSON_RUNS && live->lesson.state != LESSON_RUNS &&
+        strip_is_active(view) && live->view_ns >= strip->continued_ns + LONG_RUN_NS)
+        strip->paused_ns = live->view_ns;
     strip->lesson = live->lesson;
     sanitize(&strip->lesson);
     if (!view->past) strip->back = 0;
@@ -244,6 +251,12 @@ void strip_restore_page(struct view *view)
 bool strip_uses_enter(const struct view *view)
 {
     return view->pane != PANE_PENDING || view->past;
+}
+
+bool strip_has_just_stopped(const struct view *view, const struct model *model)
+{
+    return view->strip.paused_ns != 0 && !view->past &&
+           model->view_ns < view->strip.paused_ns + REACTION_NS;
 }
 
 void strip_forward(struct view *view, const struct model *model)

@@ -29,6 +29,9 @@ const char *strip_peer_label(const struct view *view, uint32_t id, char label[4]
  * name the harm instead if the last entry of a log has overwritten a committed entry. */
 const char *strip_violation_title(const struct view *view, const struct model *model,
                                   const char *title);
+/* Return true if a page has just ended a long run. A key that arrives now was probably meant to
+ * speed up that run. */
+bool strip_has_just_stopped(const struct view *view, const struct model *model);
 /* Return the follower whose log repair the lesson explains, or 0. */
 uint32_t strip_watched_peer(const struct view *view);
 /* Return the number of choices on the page that is shown, or 0 if it asks for no prediction. */

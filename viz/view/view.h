@@ -53,6 +53,7 @@ struct lesson_strip {
     /* Real time at which the lesson continued; messages lost before this are not drawn. */
     uint64_t continued_ns;
     uint64_t ignores_until_ns; /* real time until which Enter counts as a double press */
+    uint64_t paused_ns;        /* real time at which a page ended a long run of the cluster */
     bool is_hidden;            /* hide the strip, because the web page shows the text separately */
     struct strip_page pages[STRIP_PAGES];
 };
