@@ -150,6 +150,16 @@ static void clients_notice_an_outage_that_commit_times_hide(void **state)
     assert_false(phase_table_cell(&phases, rows[2], PHASE_CALL).is_worse);
 }
 
+static void time_without_a_waiting_client_is_no_outage(void **state)
+{
+    UNUSED(state);
+    const char *path = sandbox_path("a.rec");
+    const char *plan = "cluster 5 seed 1\nat 1s load put 2/s clients 1\nwait 3s\n";
+    assert_int_equal(RUN("sim", "--record", path, sandbox_file("a.plan", plan)).code, 0);
+    assert_int_equal(measure_recording(load_recording(path)), 1);
+    assert_in_range(rows[0]->longest_gap_ns / NS_PER_MS, 0, 10);
+}
+
 int main(void)
 {
     static const struct CMUnitTest tests[] = {
@@ -160,6 +170,7 @@ int main(void)
         IN_SANDBOX(late_dashboard_measures_only_what_it_sees),
         IN_SANDBOX(table_is_exported_and_drawn),
         IN_SANDBOX(clients_notice_an_outage_that_commit_times_hide),
+        IN_SANDBOX(time_without_a_waiting_client_is_no_outage),
     };
     GROUP_TESTS(tests);
     GROUP_ROWS_WITH(name_rows, name, phases_are_named, sandbox_setup, sandbox_teardown);

@@ -49,7 +49,9 @@ static void advance_time(struct numbers *numbers, uint64_t time_ns)
         leader_gaps_begin(&numbers->leader_gaps, time_ns);
         numbers->cell = time_ns / NUMBER_CELL_NS;
     }
-    phases_advance(&numbers->phases, time_ns);
+    if (numbers->has_load_calls && numbers->open_calls == 0)
+        phases_advance_idle(&numbers->phases, time_ns);
+    else phases_advance(&numbers->phases, time_ns);
     if (time_ns <= numbers->last_ns) return;
     leader_gaps_advance(&numbers->leader_gaps, time_ns);
     uint64_t target = time_ns / NUMBER_CELL_NS, from_ns = numbers->last_ns;
@@ -229,7 +231,9 @@ static void add_call(struct numbers *numbers, const struct trace_event *event)
     if (numbers->open_calls == NUMBER_CALLS) remove_call(numbers, 0);
     numbers->open_call[numbers->open_calls++] = (struct open_call){ event->time_ns, event->extra };
     numbers->calls++;
-    numbers->has_load_calls |= feed_is_load(trace_event_command(event, command));
+    if (numbers->has_load_calls || !feed_is_load(trace_event_command(event, command))) return;
+    numbers->has_load_calls = true;
+    phases_add_first_call(&numbers->phases);
 }
 
 static void add_answer(struct numbers *numbers, const struct trace_event *event)

@@ -116,6 +116,18 @@ void phases_advance(struct phases *phases, uint64_t time_ns)
     phase->longest_gap_ns = MAX_OF(phase->longest_gap_ns, gap_ns);
 }
 
+void phases_advance_idle(struct phases *phases, uint64_t time_ns)
+{
+    phases->committed_ns = MAX_OF(current(phases)->end_ns, time_ns);
+    phases_advance(phases, time_ns);
+}
+
+void phases_add_first_call(struct phases *phases)
+{
+    phases->committed_ns = current(phases)->end_ns;
+    current(phases)->longest_gap_ns = 0;
+}
+
 void phases_add_commits(struct phases *phases, uint64_t entries)
 {
     struct phase *phase = current(phases);
@@ -128,7 +140,7 @@ void phases_add_commits(struct phases *phases, uint64_t entries)
     }
 }
 
-/* Return the phase in which a wait began (PH2), or NULL if that phase is not stored. */
+/* Return the phase that contains a time, or NULL if that phase is not stored. */
 static struct phase *phase_at(struct phases *phases, uint64_t time_ns)
 {
     for (uint64_t number = phases->newest + 1; number-- > phases_oldest(phases);)
@@ -141,7 +153,7 @@ void phases_add_latency(struct phases *phases, uint64_t appended_ns, uint64_t co
 {
     double us = fmax(((double)committed_ns - (double)appended_ns) / NS_PER_US, 1);
     long bucket = lround(log2(us) * PHASE_BUCKETS_PER_DOUBLING);
-    struct phase *phase = phase_at(phases, appended_ns);
+    struct phase *phase = phase_at(phases, appended_ns); /* (PH2) */
     if (phase == NULL) return;
     phase->histogram[MIN_OF(bucket, PHASE_BUCKETS - 1)]++;
     phase->samples++;
@@ -150,7 +162,8 @@ void phases_add_latency(struct phases *phases, uint64_t appended_ns, uint64_t co
 void phases_add_call(struct phases *phases, uint64_t wait_ns)
 {
     uint64_t now_ns = current(phases)->end_ns;
-    struct phase *phase = phase_at(phases, now_ns - MIN_OF(wait_ns, now_ns));
+    /* a fault also delays the calls that began just before it, so use the middle of the wait */
+    struct phase *phase = phase_at(phases, now_ns - MIN_OF(wait_ns / 2, now_ns));
     if (phase != NULL) phase->longest_call_ns = MAX_OF(phase->longest_call_ns, wait_ns);
 }
 

@@ -4,8 +4,8 @@
  * Leaves finding commits and their latencies to viz/model/numbers.h, and the table to
  *        viz/paint/phase_table.h.
  * Always (PH1) the first phase begins with the first commit, so the first election costs nothing
- *        (PH2) a latency belongs to the phase in which the wait began, so a repair is not blamed
- *              for the backlog of a fault. */
+ *        (PH2) a latency belongs to the phase in which the entry was appended, so a repair is not
+ *              blamed for the backlog of a fault. */
 #ifndef VIZ_MODEL_PHASES_H
 #define VIZ_MODEL_PHASES_H
 
@@ -42,7 +42,7 @@ struct phase {
 struct phases {
     uint64_t newest; /* the number of the current phase, from 0 */
     bool is_measuring;
-    uint64_t committed_ns; /* the time of the last commit */
+    uint64_t committed_ns; /* the time of the last commit, or the last idle moment */
     bool has_new_rule;     /* a link has changed, and the event of its command follows */
     struct phase phase[PHASES_MAX];
 };
@@ -51,6 +51,10 @@ struct phases {
 void phases_advance(struct phases *phases, uint64_t time_ns);
 /* Add any event. Return true if it is a fault, a repair or a change of the load. */
 bool phases_add_event(struct phases *phases, const struct trace_event *event);
+/* Like phases_advance, for a time in which no client waited. It does not count as a gap. */
+void phases_advance_idle(struct phases *phases, uint64_t time_ns);
+/* Discard the gap before the first call of a load. */
+void phases_add_first_call(struct phases *phases);
 void phases_add_commits(struct phases *phases, uint64_t entries);
 /* Add the latency of a batch of entries. */
 void phases_add_latency(struct phases *phases, uint64_t appended_ns, uint64_t committed_ns);
