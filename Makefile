@@ -87,8 +87,8 @@ kills: all
 	@sed 's/^repeat .*/repeat 150/' plans/kills.plan | $(PROGRAM) run -
 	@sed 's/^repeat .*/repeat 30/; s/^kill /power-cut /' plans/kills.plan | $(PROGRAM) sim -
 
-# Regenerate expected transcripts and screens; review the diff.
-REWRITES := transcript viz viz_sliders viz_in_flight viz_play
+# Regenerate expected transcripts, screens and the tables in docs/; review the diff.
+REWRITES := docs transcript viz viz_sliders viz_in_flight viz_play
 rewrite: all $(REWRITES:%=$(OUT)/tests/%_test)
 	@for t in $(REWRITES); do REWRITE=1 $(OUT)/tests/$${t}_test; done
 
@@ -159,7 +159,7 @@ $(FUZZ_OUT)/ringside-fuzz: $(FUZZ_OUT)/tests/fuzz/libfuzzer.o $(FUZZ_TARGETS:%.c
                            $(FUZZ_OUT)/ringside.a
 	@$(FUZZ_CC) $(FUZZ_FLAGS) -fsanitize=fuzzer $^ -o $@ $(LDLIBS)
 
-# Check lengths, includes and deprecated terms (fast). `make lint` also runs clang-format and clang-tidy.
+# Check lengths and includes (fast). `make lint` also runs clang-format and clang-tidy.
 tidy:
 	@sh tests/tidy.sh
 

@@ -65,8 +65,6 @@ static json_t *peer_json(const struct cluster *cluster, uint32_t id, uint64_t no
     json_object_set_new(peer, "match_index", followers_json(cluster, &page, id, false));
     json_object_set_new(peer, "incarnation", number(page.incarnation));
     json_object_set_new(peer, "start_bytes", number(page.start_bytes));
-    /* deprecated: `incarnation` was called `life` before version 0.4 */
-    json_object_set_new(peer, "life", number(page.incarnation));
     json_object_set_new(peer, "disk_hangs",
                         json_boolean(cluster_peer_is_blocked_on_disk(cluster, id)));
     json_object_set_new(peer, "disk_errno", number(page.disk_errno));
@@ -198,9 +196,6 @@ json_t *status_json(const struct supervisor *supervisor)
         json_object_set_new(status, "lesson", lesson_json(supervisor));
     json_object_set_new(status, "events_checked", number(cluster->page.checked));
     json_object_set_new(status, "events_missed", number(cluster->page.missed));
-    /* deprecated names of events_checked and events_missed */
-    json_object_set_new(status, "notes_checked", number(cluster->page.checked));
-    json_object_set_new(status, "notes_missed", number(cluster->page.missed));
     return status;
 }
 

@@ -125,14 +125,8 @@ static void print_summary(const struct plan *plan, const struct bug *bug, bool s
     };
     tap_yaml_begin(tap);
     run_summary_yaml(&fields, tap);
-    if (expected && failure[0] != '\0') {
-        tap_yaml_text(tap, "expected_failure", failure);
-        /* deprecated name of expected_failure */
-        tap_yaml_text(tap, "fails_as_it_has_to", failure);
-    }
+    if (expected && failure[0] != '\0') tap_yaml_text(tap, "expected_failure", failure);
     tap_yaml_number(tap, "events_missed", summary->missed);
-    /* deprecated name of events_missed */
-    tap_yaml_number(tap, "notes_missed", summary->missed);
     tap_yaml_number(tap, "longest_stall_ms", summary->stall_ms);
     tap_yaml_end(tap);
     run_summary_comment(&summary->result.summary, tap);

@@ -143,11 +143,11 @@ static bool unpack(struct sim_result *result, json_t *object)
 {
     json_int_t from, to, seeds;
     int shard, shards;
-    const char *bug, *plan = "", *hash; /* files from older versions have no "plan" */
+    const char *bug, *plan, *hash;
     json_t *failures, *counts;
-    if (json_unpack(object, "{sI,sI,si,si,ss,s?s,sI,ss,sF,so,so}", "from", &from, "to", &to,
-                    "shard", &shard, "shards", &shards, "bug", &bug, "plan", &plan, "seeds", &seeds,
-                    "hash", &hash, "seconds", &result->seconds, "failures", &failures, "counts",
+    if (json_unpack(object, "{sI,sI,si,si,ss,ss,sI,ss,sF,so,so}", "from", &from, "to", &to, "shard",
+                    &shard, "shards", &shards, "bug", &bug, "plan", &plan, "seeds", &seeds, "hash",
+                    &hash, "seconds", &result->seconds, "failures", &failures, "counts",
                     &counts) != 0)
         return false;
     if (shard < 1 || shards < shard || from < 0 || to < from || seeds < 0) return false;

@@ -161,8 +161,6 @@ struct command {
         uint32_t ops; /* bit mask of enum load_op, or 0 to turn the load off */
         uint32_t per_second, keys, clients, bytes; /* per_second is 0 if there is no limit */
     } load;
-    /* a deprecated name that the line contains, or NULL */
-    const struct deprecated_name *deprecated;
     /* these point into the parsed line, or are NULL if the verb does not take them */
     const char *key, *value, *expected;
 };

@@ -156,6 +156,4 @@ void command_describe(const struct command *command, const struct command_effect
         else describe_links(&out, command, effect);
         break;
     }
-    const struct deprecated_name *name = command->deprecated;
-    if (name != NULL) out_add(&out, " ('%s' is now called '%s')", name->old_name, name->new_name);
 }

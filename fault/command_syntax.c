@@ -79,7 +79,6 @@ static void parse_kill(struct line_parser *line, uint32_t peers, struct command 
     command->groups = 1;
     for (uint32_t i = 0; i < COUNT(kill_points); i++) {
         if (!line_is(line, kill_points[i])) continue;
-        command->deprecated = line_deprecated(line);
         line_next(line);
         command->kill_point = i + 1;
         break;
@@ -490,7 +489,6 @@ bool command_parse(struct line_parser *line, uint32_t peers, struct command *com
     *command = (struct command){ 0 };
     for (enum verb verb = 0; verb < VERB_COUNT; verb++) {
         if (!line_is(line, verb_rows[verb].word)) continue;
-        command->deprecated = line_deprecated(line);
         command->verb = verb;
         line_next(line);
         syntaxes[verb].parse(line, peers, command);

@@ -196,21 +196,10 @@ bool line_at_end(const struct line_parser *line)
     return line->kind == WORD_NONE;
 }
 
-static bool is_word(const struct line_parser *line, const char *word)
+bool line_is(const struct line_parser *line, const char *word)
 {
     return line->kind == WORD_BARE && line->length == strlen(word) &&
            memcmp(line->word, word, line->length) == 0;
-}
-
-const struct deprecated_name *line_deprecated(const struct line_parser *line)
-{
-    return line->kind == WORD_BARE ? deprecated_find(line->word, line->length) : NULL;
-}
-
-bool line_is(const struct line_parser *line, const char *word)
-{
-    const struct deprecated_name *name = line_deprecated(line);
-    return is_word(line, word) || (name != NULL && strcmp(name->new_name, word) == 0);
 }
 
 bool line_is_before(const struct line_parser *line, char operator)
@@ -324,7 +313,7 @@ static bool is_synonym(const struct line_parser *line, const char *word)
         { "loss", "drop" },  { "split", "partition" },
     };
     for (size_t i = 0; i < COUNT(synonyms); i++)
-        if (is_word(line, synonyms[i][0]) && strcmp(word, synonyms[i][1]) == 0) return true;
+        if (line_is(line, synonyms[i][0]) && strcmp(word, synonyms[i][1]) == 0) return true;
     return false;
 }
 

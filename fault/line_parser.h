@@ -12,7 +12,6 @@
 #ifndef FAULT_LINE_PARSER_H
 #define FAULT_LINE_PARSER_H
 
-#include "base/deprecated.h"
 #include "base/text.h"
 
 struct parse_error {
@@ -40,11 +39,9 @@ struct line_parser {
 void line_open(struct line_parser *line, char *start, char *end, uint32_t number,
                struct parse_error *error);
 bool line_at_end(const struct line_parser *line);
-/* Return true if the current word is unquoted and equal to `word` or to its deprecated name.
+/* Return true if the current word is unquoted and equal to `word`.
  * line_accept() does the same, and consumes the word if it matches. */
 bool line_is(const struct line_parser *line, const char *word);
-/* Return the table entry for the current word if it is a deprecated name, and otherwise NULL. */
-const struct deprecated_name *line_deprecated(const struct line_parser *line);
 /* Return true if the current word is unquoted and followed by `operator` (one of | > <). */
 bool line_is_before(const struct line_parser *line, char operator);
 bool line_accept(struct line_parser *line, const char *word);

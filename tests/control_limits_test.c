@@ -235,7 +235,6 @@ static void stream_of_requests_does_not_delay_other_clients(void **unused)
     json_t *status = control_ask_ok(control, "status");
     assert_int_equal(json_number(status, "events_missed"), 0);
     assert_true(json_number(status, "events_checked") > 100);
-    assert_int_equal(json_number(status, "notes_checked"), json_number(status, "events_checked"));
     json_decref(status);
     assert_int_equal(kill(cluster.program.pid, SIGTERM), 0);
     assert_int_equal(program_wait(&cluster.program), 0);

@@ -325,7 +325,6 @@ static void lesson_passes(void **state)
         if (parts[p].bug == NULL) continue;
         assert_contains(out, bug);
         assert_contains(out, "  expected_failure: ");
-        assert_contains(out, "  fails_as_it_has_to: "); /* the key's deprecated name */
     }
     assert_null(strstr(out, "  failure: "));
 }

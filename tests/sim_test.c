@@ -400,6 +400,7 @@ static void shards_cover_the_whole_range(void **state)
     struct output nothing =
         RUN("sim", "--merge",
             sandbox_file("none.json", "{\"from\":1,\"to\":9,\"shard\":1,\"shards\":1,\"bug\":\"\","
+                                      "\"plan\":\"\","
                                       "\"seeds\":0,\"hash\":\"0\",\"seconds\":0.1,\"failures\":[],"
                                       "\"counts\":{}}"));
     assert_int_equal(nothing.code, EXIT_INPUT);

@@ -71,8 +71,6 @@ done >>"$found"
 # Only one file uses futexes, and only one writes to the terminal.
 grep -ln 'SYS_futex' $files | grep -vE '^(shm/doorbell.c|ctl/bench/bench_lower_bounds.c|tests/)' | sed 's|$|: futexes belong to shm/doorbell.c|' >>"$found"
 grep -n 'doupdate()' viz/*.c viz/*/*.c | grep -v '\* ' | sed -n '2,$p' | sed 's|$|: a second doupdate|' >>"$found"
-# The code does not use deprecated terms.
-sh tests/vocabulary.sh >>"$found"
 
 cat "$found"
 [ ! -s "$found" ]

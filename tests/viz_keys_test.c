@@ -161,18 +161,15 @@ static void keys_are_unique(void **state)
         assert_false(verb_rows[v].key >= '0' && verb_rows[v].key <= '9');
 }
 
-/* If a binding has changed since version 0.3, pressing the old key shows its replacement. The
- * exception is k, which now moves up, as in vi and less. */
-static void moved_keys_name_the_new_key(void **state)
+/* A lowercase letter suggests its capital, unless it has its own function, as k does. */
+static void lowercase_keys_suggest_the_capital(void **state)
 {
     static const struct {
         const char *key;
         const wchar_t *message;
-    } rows[] = { { "p", L"to pause, press Z" },
-                 { "x", L"to cut, press X" },
-                 { "h", L"to heal, press H" },
-                 { "u", L"u has no effect" },
-                 { "k", L"" } };
+    } rows[] = { { "p", L"to partition, press P" }, { "x", L"to cut, press X" },
+                 { "h", L"to heal, press H" },      { "u", L"to dup, press U" },
+                 { "J", L"J has no effect" },       { "k", L"" } };
     UNUSED(state);
     struct model *model = scene_steady();
     state_derive(&model->cluster);
@@ -571,7 +568,7 @@ int main(void)
         cmocka_unit_test(words_on_the_screen_can_be_typed),
         cmocka_unit_test(some_keys_only_close_the_help),
         cmocka_unit_test(keys_are_unique),
-        cmocka_unit_test(moved_keys_name_the_new_key),
+        cmocka_unit_test(lowercase_keys_suggest_the_capital),
         cmocka_unit_test(keys_mean_the_same_in_all_panes),
         cmocka_unit_test(short_reply_takes_one_line),
         cmocka_unit_test(long_reply_takes_several_lines),

@@ -465,7 +465,6 @@ struct interpreter *interpreter_open(const struct backend *backend, const struct
     run->cluster_start_ns = backend->cluster_now(backend->state);
     if (tap != NULL) leader_gaps_begin(&run->leader_gaps, run->cluster_start_ns);
     begin_round(run, 1);
-    interpreter_list_deprecated(run);
     return run;
 }
 

@@ -76,8 +76,6 @@ void interpreter_fail_step(struct interpreter *run, const struct step *step, con
 void interpreter_trace_step(const struct interpreter *run, const struct step *step,
                             const char *result);
 void interpreter_pass_step(struct interpreter *run, const struct step *step);
-/* Add a comment for each line of the plan that uses a deprecated name. */
-void interpreter_list_deprecated(const struct interpreter *run);
 /* Record whether a command had an effect. `effect` is NULL if it failed or was never executed.
  * `outcome` describes the result. */
 void interpreter_record_effect(struct interpreter *run, const struct step *step,

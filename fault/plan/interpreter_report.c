@@ -87,18 +87,6 @@ void interpreter_pass_step(struct interpreter *run, const struct step *step)
     tap_point(run->tap, true, "%s", name);
 }
 
-void interpreter_list_deprecated(const struct interpreter *run)
-{
-    for (size_t i = 0; run->tap != NULL && i < run->plan->count; i++) {
-        const struct step *step = &run->plan->steps[i];
-        const struct deprecated_name *name =
-            step->command != NULL ? step->command->deprecated : NULL;
-        if (name != NULL)
-            tap_comment(run->tap, "line %u: '%s' is now called '%s'", step->line, name->old_name,
-                        name->new_name);
-    }
-}
-
 void interpreter_record_effect(struct interpreter *run, const struct step *step,
                                const struct command_effect *effect, const char *outcome)
 {

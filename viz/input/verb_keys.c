@@ -3,28 +3,26 @@
 #include "viz/input/verb_keys.h"
 
 #include "viz/input/prompt_keys.h"
+#include "viz/view/key_table.h"
 #include "viz/view/verb_line.h"
 
+#include <ctype.h>
 #include <stdio.h>
 #include <string.h>
 
-/* Key bindings that changed in version 0.4. Pressing an old key tells the user the new one. */
-static const struct {
-    char key;
-    enum verb verb;
-} moved_keys[] = {
-    { 'p', VERB_PAUSE },   { 't', VERB_TIMEOUT_NOW }, { 'x', VERB_CUT },
-    { 'i', VERB_ISOLATE }, { 'h', VERB_HEAL },        { 'l', VERB_DROP },
-};
-
-/* If this is the old key of a verb, show the new one. */
-static bool explain_moved_key(struct view *view, wint_t key)
+/* If a letter has no function here, but its capital runs a verb, suggest the capital. */
+static bool suggest_capital(struct view *view, wint_t key)
 {
-    for (size_t i = 0; i < COUNT(moved_keys); i++) {
-        const struct verb_row *verb = &verb_rows[moved_keys[i].verb];
-        char text[96];
-        if ((wint_t)moved_keys[i].key != key) continue;
+    enum view_key found;
+    bool is_lowercase = key >= 'a' && key <= 'z';
+    if (!is_lowercase || key_find(false, key, &found)) return false;
+
+    for (size_t v = 0; v < VERB_COUNT; v++) {
+        const struct verb_row *verb = &verb_rows[v];
+        if (verb->key != toupper((int)key)) continue;
         if (view_refuse_command(view)) return true;
+
+        char text[96];
         snprintf(text, sizeof(text), "to %s, press %c (capital letters cause faults)", verb->word,
                  verb->key);
         view_show_message(view, false, text);
@@ -49,9 +47,9 @@ bool verb_keys_handle(struct view *view, const struct model *model, wint_t key)
             return true;
         }
         view->outgoing[0] = '\0';
-        if (explain_moved_key(view, key)) return true;
+        if (suggest_capital(view, key)) return true;
         prompt_keys_open(view, model, (enum verb)v);
         return true;
     }
-    return explain_moved_key(view, key);
+    return suggest_capital(view, key);
 }
