@@ -1,6 +1,6 @@
 /* tests/docs_test.c - checks that the documents match the program: verbs, the plan language,
  * presets, topics and pictures. These tests fail if a table in the code changes and the documents
- * are not updated. */
+ * are not updated. REWRITE=1 regenerates the tables of verbs and plan statements. */
 #include "base/preset.h"
 #include "base/raft_types.h"
 #include "base/trace_event.h"
@@ -26,11 +26,35 @@ static char *help_text(void (*help)(FILE *))
     return text;
 }
 
-static void assert_contains_help(const char *path, const char *text, const char *what)
+/* The lines around a generated table. The first one is a comment that names the help topic. */
+struct markup {
+    const char *comment_start, *table_start, *table_end;
+};
+static const struct markup markdown = { "<!-- ", " -->\n```\n", "```\n" };
+static const struct markup man_page = { ".\\\" ", "\n.Bd -literal\n", ".Ed\n" };
+
+/* Check that a document has the current output of `ringside help TOPIC` below its marker. */
+static void assert_generated(const char *path, const struct markup *markup, const char *topic,
+                             const char *table)
 {
+    char marker[128];
+    snprintf(marker, sizeof(marker),
+             "%s`make rewrite` generates this table from `ringside help %s`.%s",
+             markup->comment_start, topic, markup->table_start);
+
     char *document = file_read_text(path);
-    if (strstr(document, text) == NULL)
-        fail_msg("%s does not contain the output of `ringside help %s`; copy it there", path, what);
+    const char *start = strstr(document, marker);
+    if (start == NULL) fail_msg("%s lacks these lines:\n%s", path, marker);
+    start += strlen(marker);
+    const char *end = strstr(start, markup->table_end);
+    assert_non_null(end);
+
+    char *current;
+    CHECK(asprintf(&current, "%.*s%s%s", (int)(start - document), document, table, end) >= 0);
+    if (getenv("REWRITE") != NULL) file_write_text(path, current);
+    else if (strcmp(current, document) != 0) fail_msg("%s is out of date; run: make rewrite", path);
+
+    free(current);
     free(document);
 }
 
@@ -38,8 +62,8 @@ static void documents_list_every_verb(void **state)
 {
     UNUSED(state);
     char *text = help_text(help_verbs);
-    assert_contains_help("docs/commands.md", text, "verbs");
-    assert_contains_help("docs/ringside.1", text, "verbs");
+    assert_generated("docs/commands.md", &markdown, "verbs", text);
+    assert_generated("docs/ringside.1", &man_page, "verbs", text);
     free(text);
 }
 
@@ -47,8 +71,8 @@ static void documents_describe_the_plan_language(void **state)
 {
     UNUSED(state);
     char *text = help_text(help_plans);
-    assert_contains_help("docs/plans.md", text, "plans");
-    assert_contains_help("docs/ringside.1", text, "plans");
+    assert_generated("docs/plans.md", &markdown, "plans", text);
+    assert_generated("docs/ringside.1", &man_page, "plans", text);
     free(text);
 }
 
