@@ -252,23 +252,15 @@ static struct model *nine_in_partition(void)
     return model;
 }
 
-static const struct screen screens[] = {
-    { "cluster-80x24", scene_messages_in_flight, 80, 24, false, "\xf3" },
-    { "cluster-80x24-ascii", scene_messages_in_flight, 80, 24, true, "\xf3" },
-    { "cluster-120x40", scene_messages_in_flight, 120, 40, false, "\xf3" },
-    { "cluster-zoom-160x50", scene_messages_in_flight, 160, 50, false, "2oooo\xf3z" },
-    { "cluster-zoom-200x60-ascii", scene_messages_in_flight, 200, 60, true, "\xf3z" },
-    { "cluster-zoom-80x24", scene_messages_in_flight, 80, 24, false, "\xf3z" },
-    { "cluster-single-80x24", scene_single, 80, 24, false, "\xf3" },
-    { "cluster-partition-80x24", scene_partition, 80, 24, false, "\xf3" },
-    { "cluster-three-80x24", scene_three, 80, 24, false, "\xf3" },
-    { "cluster-seven-80x24", scene_seven, 80, 24, false, "\xf3z" },
-    { "cluster-nine-partition-80x24", nine_in_partition, 80, 24, false, "\xf3" },
-    { "cluster-nine-80x24", scene_nine, 80, 24, false, "\xf3z" },
-    { "cluster-nine-160x50", scene_nine, 160, 50, false, "\xf3z" },
-    { "cluster-nine-small-80x24", scene_nine, 80, 24, false, "\xf3" },
-    { "cluster-many-80x24", scene_many, 80, 24, false, "40\xf3" },
-    { "cluster-many-120x40-ascii", scene_many, 120, 40, true, "40\xf3z" },
+static const struct screen panes[] = {
+    { "cluster-messages-ascii", scene_messages_in_flight, 80, 18, true, "\xf3" },
+    { "cluster-candidate", scene_candidate, 60, 17, false, "2\xf3" },
+    { "cluster-single", scene_single, 60, 10, false, "\xf3" },
+    { "cluster-three", scene_three, 60, 16, false, "\xf3" },
+    { "cluster-partition", scene_partition, 60, 17, false, "\xf3" },
+    { "cluster-seven", scene_seven, 80, 19, false, "\xf3" },
+    { "cluster-nine-partition", nine_in_partition, 80, 18, false, "\xf3" },
+    { "cluster-many", scene_many, 80, 10, false, "40\xf3" },
 };
 
 int main(void)
@@ -287,7 +279,7 @@ int main(void)
         cmocka_unit_test(random_events_cause_no_crash),
     };
     frames_open();
-    int failed = run_screens("screens", screens, COUNT(screens)) +
+    int failed = run_panes("panes", panes, COUNT(panes)) +
                  cmocka_run_group_tests_name("in flight", others, NULL, NULL);
     frames_close();
     return failed;

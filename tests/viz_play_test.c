@@ -485,8 +485,6 @@ static struct model *scene_past(void)
 
 static const struct screen screens[] = {
     { "past-80x24", scene_past, 80, 24, false, "\xf3," },
-    { "past-80x24-ascii", scene_past, 80, 24, true, "\xf3," },
-    { "past-160x50", scene_past, 160, 50, false, "2o\xf6," },
     { "past-plays-80x24", scene_past, 80, 24, false, "\xf6, -" },
 };
 

@@ -1,5 +1,5 @@
 /* tests/viz_sliders_test.c - sliders send valid commands and show the result. Also compares screens
- * of the faults pane in several sizes. */
+ * of the faults pane. */
 #include <stdlib.h>
 #include <string.h>
 
@@ -109,12 +109,10 @@ static void differing_values_are_marked_as_approximate(void **state)
     free(model);
 }
 
-static const struct screen screens[] = {
-    { "sliders-80x24", scene_faults, 80, 24, false, "3\xfa" },
-    { "sliders-link-80x24-ascii", scene_isolated, 80, 24, true, "5O\xfa" },
-    { "sliders-group-120x40", scene_faults, 120, 40, false, "3m5m\xfa" },
-    { "sliders-zoom-160x50", scene_steady, 160, 50, false, "3m5m\xfaz" },
-    { "sliders-many-200x60-ascii", scene_many, 200, 60, true, "\xfa" },
+static const struct screen panes[] = {
+    { "faults-all", scene_faults, 80, 12, false, "3\xfa" },
+    { "faults-link-ascii", scene_isolated, 80, 12, true, "5O\xfa" },
+    { "faults-group", scene_faults, 60, 12, false, "3m5m\xfa" },
 };
 
 int main(void)
@@ -125,7 +123,7 @@ int main(void)
         cmocka_unit_test(differing_values_are_marked_as_approximate),
     };
     frames_open();
-    int failed = run_screens("screens", screens, COUNT(screens)) +
+    int failed = run_panes("panes", panes, COUNT(panes)) +
                  cmocka_run_group_tests_name("sliders", others, NULL, NULL);
     frames_close();
     return failed;

@@ -1,155 +1,243 @@
-/* tests/viz_test.c - compares frames of sample clusters with tests/screens.
- * REWRITE=1 updates the frames; review the diff. */
+/* tests/viz_test.c - compares screens and single panes of sample clusters with tests/screens, and
+ * checks other sizes by their properties. REWRITE=1 updates the files; review the diff. */
 #include <stdlib.h>
 #include <string.h>
 
 #include "tests/harness/cmocka.h"
 #include "tests/harness/frames.h"
+#include "tests/harness/group.h"
 #include "tests/harness/scenes.h"
 #include "viz/model/recording.h"
 #include "viz/paint/panes.h"
 
 /* ---- screens ---- */
 
+/* A change to the header or the keys changes all of these files. Prefer a row in `panes`. */
 static const struct screen screens[] = {
-    { "large-log-120x40", scene_figure_7, 120, 40, false, "\371b" },
-    { "fresh-80x24", scene_fresh, 80, 24, false, "" },
-    { "candidate-80x24", scene_candidate, 80, 24, false, "2" },
-    { "candidate-80x24-ascii", scene_candidate, 80, 24, true, "2" },
-    { "split-vote-80x24", scene_split_vote, 80, 24, false, "\xf2" },
     { "steady-80x24", scene_steady, 80, 24, false, "2" },
-    { "steady-120x40", scene_steady, 120, 40, false, "2" },
-    { "steady-200x60-ascii", scene_steady, 200, 60, true, "2" },
-    { "steady-peer-80x24", scene_steady, 80, 24, false, "2\xf6" },
-    { "marked-80x24", scene_steady, 80, 24, false, "2m4m5" },
+    { "split-vote-80x24", scene_split_vote, 80, 24, false, "\xf2" },
     { "marked-80x24-ascii", scene_many, 80, 24, true, "9m10m" },
-    { "steady-peer-120x40", scene_steady, 120, 40, false, "2\xf6" },
-    { "figure7-80x24", scene_figure_7, 80, 24, false, "" },
     { "figure7-120x40", scene_figure_7, 120, 40, false, "" },
-    { "figure7-120x40-ascii", scene_figure_7, 120, 40, true, "" },
-    { "faults-80x24", scene_faults, 80, 24, false, "3" },
-    { "faults-80x24-ascii", scene_faults, 80, 24, true, "3" },
-    { "faults-120x40", scene_faults, 120, 40, false, "3" },
-    { "faults-quiet-80x24", scene_isolated, 80, 24, false, "f" },
-    { "links-80x24", scene_isolated, 80, 24, false, "5\xf4" },
-    { "links-80x24-ascii", scene_isolated, 80, 24, true, "5\xf4" },
-    { "links-120x40", scene_isolated, 120, 40, false, "5" },
     { "timeline-120x40", scene_timeline, 120, 40, false, "" },
-    { "timeline-100x40-ascii", scene_timeline, 100, 40, true, "\xf4" },
-    { "flight-80x24", scene_flight, 80, 24, false, "\xf5" },
-    { "flight-120x40-ascii", scene_flight, 120, 40, true, "\xf5" },
-    { "pending-none-80x24", scene_stale_leader, 80, 24, false, "\xf5" },
-    { "manual-80x24", scene_manual, 80, 24, false,
-      "\xf5"
-      "4" },
     { "manual-160x50", scene_manual, 160, 50, false, "\xf5jj" },
-    { "manual-faults-120x40", scene_manual, 120, 40, false, "\xfa" },
-    { "manual-80x24-ascii", scene_manual, 80, 24, true, "\xf5kkk" },
-    { "log-zoom-120x40", scene_figure_7, 120, 40, false, "\xf9z" },
-    { "log-zoom-80x24-ascii", scene_faults, 80, 24, true, "\xf9z" },
-    { "log-zoom-many-160x50", scene_many, 160, 50, false, "\xf9z" },
-    { "log-snapshots-80x24", scene_snapshots, 80, 24, false, "\xf9z" },
-    { "log-snapshots-160x50", scene_snapshots, 160, 50, false, "\xf9" },
-    { "log-zoom-lonely-80x24", scene_stale_leader, 80, 24, false, "\xf9z" },
-    { "log-parts-80x24", scene_figure_7, 80, 24, false,
-      "\xf9"
-      "ddd" },
-    { "log-unsafe-120x40", scene_unsafe, 120, 40, false, "\xf9" },
-    { "log-empty-80x24", scene_fresh, 80, 24, false, "\xf9" },
-    { "numbers-80x24", scene_messages_in_flight, 80, 24, false, "\xf8" },
-    { "numbers-120x40", scene_faults, 120, 40, false, "\xf8" },
-    { "numbers-160x50-ascii", scene_faults, 160, 50, true, "\xf8z" },
-    { "link-120x40", scene_isolated, 120, 40, false, "5O\xf4" },
-    { "manual-zoom-80x24", scene_manual, 80, 24, false, "\xf5z" },
-    { "lanes-80x24", scene_messages_in_flight, 80, 24, false, "\xf7" },
-    { "lanes-zoom-120x40-ascii", scene_messages_in_flight, 120, 40, true, "\xf7z" },
-    { "lanes-many-80x24", scene_many, 80, 24, false, "\xf7z" },
-    { "lanes-none-160x50", scene_flight, 160, 50, false, "\362f\367" },
-    { "busy-80x24", scene_busy, 80, 24, false, "" },
-    { "lonely-80x24", scene_stale_leader, 80, 24, false, "" },
-    { "large-80x24", scene_steady, 80, 24, false, "2b" },
-    { "large-80x24-ascii", scene_isolated, 80, 24, true, "b" },
     { "large-120x40", scene_isolated, 120, 40, false, "b" },
-    { "large-160x50", scene_isolated, 160, 50, false, "b" },
-    { "large-messages-80x24", scene_messages_in_flight, 80, 24, false, "b" },
-    { "large-unsafe-160x50", scene_unsafe, 160, 50, false, "b" },
-    { "large-snapshots-120x40", scene_snapshots, 120, 40, false, "b" },
-    { "large-partition-120x40", scene_partition, 120, 40, false, "b" },
-    { "large-candidate-120x40", scene_candidate, 120, 40, false, "b" },
-    { "large-many-80x24", scene_many, 80, 24, false, "40b" },
     { "failed-80x24", scene_failed, 80, 24, false, "\xf2" },
-    { "failed-100x40", scene_failed, 100, 40, false, "\xf2" },
     { "unsafe-80x24", scene_unsafe, 80, 24, false, "" },
-    { "single-80x24", scene_single, 80, 24, false, "" },
-    { "nine-80x24", scene_nine, 80, 24, false, "8" },
-    { "nine-160x50", scene_nine, 160, 50, false, "8" },
-    { "many-80x24", scene_many, 80, 24, false, "40" },
-    { "many-links-80x24", scene_many, 80, 24, false, "\xf4" },
-    { "many-200x60", scene_many, 200, 60, false, "63" },
-    { "many-links-200x60", scene_many, 200, 60, false, "63\xf4" },
     { "help-80x24", scene_steady, 80, 24, false, "?" },
-    { "help-120x40", scene_steady, 120, 40, false, "?" },
-    { "help-keys-80x24", scene_steady, 80, 24, false, "?j" },
-    { "help-160x50", scene_steady, 160, 50, true, "?j" },
-    { "filter-80x24", scene_faults, 80, 24, false, "/timer\n" },
-    { "filter-typing-80x24-ascii", scene_faults, 80, 24, true, "/reject" },
     { "prompt-some-80x24", scene_steady, 80, 24, false, ":re" },
-    { "prompt-80x24", scene_steady, 80, 24, false, "X3 > 2" },
-    { "small-79x24", scene_steady, 79, 24, false, "" },
-    { "small-20x3", scene_steady, 20, 3, true, "" },
 };
 
-/* ---- every view in every size and color scheme ---- */
-
-enum { SIZES = 5, VIEWS_MAX = 16 * SIZES };
-static struct screen views[VIEWS_MAX];
-static size_t view_count;
-
-static void make_views(void)
-{
-    static const struct {
-        int columns, rows;
-        bool ascii;
-        const char *keys;
-    } sizes[SIZES] = { { 80, 24, false, "" },
-                       { 80, 24, true, "2" },
-                       { 120, 40, false, "" },
-                       { 160, 50, false, "2o" },
-                       { 200, 60, false, "z" } };
-    static char names[VIEWS_MAX][48], keys[VIEWS_MAX][8];
-    for (size_t pane = 0; pane < PANE_COUNT; pane++)
-        for (size_t i = 0; i < SIZES; i++) {
-            struct screen *screen = &views[view_count];
-            snprintf(names[view_count], sizeof(names[0]), "view-%s-%dx%d%s", pane_titles[pane],
-                     sizes[i].columns, sizes[i].rows, sizes[i].ascii ? "-ascii" : "");
-            snprintf(keys[view_count], sizeof(keys[0]), "%c%s",
-                     (char)(0xf0 + pane_rows[pane].function_key), sizes[i].keys);
-            *screen =
-                (struct screen){ names[view_count], scene_messages_in_flight, sizes[i].columns,
-                                 sizes[i].rows,     sizes[i].ascii,           keys[view_count] };
-            view_count++;
-        }
-}
+static const struct screen panes[] = {
+    { "events-faults", scene_faults, 80, 12, false, "\xf2" },
+    { "events-filter", scene_faults, 80, 6, false, "\xf2/timer\n" },
+    { "events-busy", scene_busy, 80, 10, false, "\xf2" },
+    { "links-isolated", scene_isolated, 80, 12, false, "5\xf4" },
+    { "links-selected-ascii", scene_isolated, 60, 18, true, "5O\xf4" },
+    { "links-many", scene_many, 80, 10, false, "\xf4" },
+    { "pending-delayed", scene_flight, 80, 10, false, "\xf5" },
+    { "pending-held-ascii", scene_manual, 80, 10, true, "\xf5kkk" },
+    { "pending-none", scene_stale_leader, 80, 6, false, "\xf5" },
+    { "peer-leader", scene_steady, 100, 18, false, "2\xf6" },
+    { "peer-follower", scene_faults, 80, 12, false, "3\xf6" },
+    { "lanes-messages", scene_messages_in_flight, 80, 14, false, "\xf7" },
+    { "lanes-zoom-ascii", scene_messages_in_flight, 120, 18, true, "\xf7z" },
+    { "lanes-many", scene_many, 80, 8, false, "\xf7" },
+    { "numbers-messages", scene_messages_in_flight, 80, 17, false, "\xf8" },
+    { "numbers-zoom-ascii", scene_faults, 120, 30, true, "\xf8z" },
+    { "log-figure7", scene_figure_7, 120, 30, false, "\xf9z" },
+    { "log-difference", scene_figure_7, 80, 10, false, "\371ddd" },
+    { "log-snapshots", scene_snapshots, 80, 19, false, "\xf9z" },
+    { "log-faults-ascii", scene_faults, 80, 19, true, "\xf9z" },
+    { "log-unsafe", scene_unsafe, 80, 12, false, "\xf9" },
+    { "log-empty", scene_fresh, 80, 6, false, "\xf9" },
+};
 
 static void colors_match_the_saved_screens(void **state)
 {
-    static const int sizes[][2] = { { 80, 24 }, { 120, 40 }, { 160, 50 }, { 200, 60 } };
-    static const char *const schemes[] = { [VIZ_256] = "256", [VIZ_8] = "8", [VIZ_MONO] = "mono" };
+    static const char *const names[] = {
+        [VIZ_256] = "colors-256-80x24", [VIZ_8] = "colors-8-80x24", [VIZ_MONO] = "colors-mono-80x24"
+    };
     UNUSED(state);
     struct model *model = scene_timeline();
     state_derive(&model->cluster);
     struct view *view = new_view(model, false);
+
     for (enum viz_scheme scheme = VIZ_256; scheme <= VIZ_MONO; scheme++) {
         view->theme = theme_choose(scheme, false);
-        for (size_t i = 0; i < COUNT(sizes); i++) {
-            char name[48], *text = frame_colors(model, view, sizes[i][0], sizes[i][1]);
-            snprintf(name, sizeof(name), "colors-%s-%dx%d", schemes[scheme], sizes[i][0],
-                     sizes[i][1]);
-            assert_screen(name, text);
-            free(text);
-        }
+        char *text = frame_colors(model, view, 80, 24);
+        assert_screen(names[scheme], text);
+        free(text);
     }
+
     free(view);
+    free(model);
+}
+
+static void small_screen_names_the_minimum_size(void **state)
+{
+    UNUSED(state);
+    struct model *model = scene_steady();
+    struct view *view = new_view(model, true);
+
+    char *narrow = frame_text(model, view, 79, 24), *tiny = frame_text(model, view, 20, 3);
+    assert_non_null(strstr(narrow, "screen too small: 79x24 (needs 80x24)"));
+    assert_non_null(strstr(tiny, "screen too small"));
+
+    free(tiny);
+    free(narrow);
+    free(view);
+    free(model);
+}
+
+/* ---- properties of every scene, pane, mode and size ---- */
+
+static const struct scene {
+    const char *name;
+    struct model *(*build)(void);
+} scenes[] = {
+    { "fresh", scene_fresh },
+    { "candidate", scene_candidate },
+    { "split vote", scene_split_vote },
+    { "steady", scene_steady },
+    { "figure 7", scene_figure_7 },
+    { "faults", scene_faults },
+    { "isolated", scene_isolated },
+    { "partition", scene_partition },
+    { "snapshots", scene_snapshots },
+    { "timeline", scene_timeline },
+    { "flight", scene_flight },
+    { "manual", scene_manual },
+    { "messages in flight", scene_messages_in_flight },
+    { "busy", scene_busy },
+    { "stale leader", scene_stale_leader },
+    { "unsafe", scene_unsafe },
+    { "failed", scene_failed },
+    { "single", scene_single },
+    { "three", scene_three },
+    { "seven", scene_seven },
+    { "nine", scene_nine },
+    { "many", scene_many },
+};
+
+/* These keys select the normal view, a link, the zoom, big type, two help pages and the prompt. */
+static const char *const modes[] = { "", "2o", "z", "b", "?", "?j", ":re" };
+
+static const struct size {
+    int columns, rows;
+} common_sizes[] = { { 80, 24 }, { 100, 40 }, { 120, 40 }, { 160, 50 }, { 200, 60 } };
+
+struct part {
+    const char *name;
+    const struct area *area;
+};
+enum { PARTS_MAX = 32 };
+
+static bool is_inside(const struct area *inner, const struct area *outer)
+{
+    bool rows_fit = inner->y >= outer->y && inner->y + inner->rows <= outer->y + outer->rows;
+    bool columns_fit =
+        inner->x >= outer->x && inner->x + inner->columns <= outer->x + outer->columns;
+    return rows_fit && columns_fit;
+}
+
+static bool has_overlap(const struct area *a, const struct area *b)
+{
+    bool share_rows = a->y < b->y + b->rows && b->y < a->y + a->rows;
+    bool share_columns = a->x < b->x + b->columns && b->x < a->x + a->columns;
+    return share_rows && share_columns;
+}
+
+/* List the visible parts of a layout, and return their number. Leave out those that enclose or
+ * cover others by design: peers_box, diagram, help, explanation and steps. */
+static size_t list_parts(const struct layout *layout, struct part parts[PARTS_MAX])
+{
+    const struct part fixed[] = {
+        { "header", &layout->header },
+        { "tabs", &layout->tabs },
+        { "peers", &layout->peers },
+        { "log", &layout->log },
+        { "legend", &layout->legend },
+        { "latest", &layout->latest },
+        { "pane", &layout->pane },
+        { "side_logs", &layout->side_logs },
+        { "sidebar", &layout->sidebar },
+        { "events", &layout->events },
+        { "peer_strip", &layout->peer_strip },
+        { "details", &layout->details },
+        { "strip", &layout->strip },
+        { "timeline", &layout->timeline },
+        { "status", &layout->status },
+        { "bottom", &layout->bottom },
+    };
+    _Static_assert(COUNT(fixed) + SIDE_PANES <= PARTS_MAX, "all parts fit");
+    size_t count = 0;
+
+    for (size_t i = 0; i < COUNT(fixed); i++)
+        if (fixed[i].area->rows > 0 && fixed[i].area->columns > 0) parts[count++] = fixed[i];
+
+    for (uint32_t i = 0; i < layout->side_pane_count; i++)
+        parts[count++] = (struct part){ "a side pane", &layout->side_panes[i].area };
+    return count;
+}
+
+/* Check that the selected pane is visible, all parts are on the screen, and no two overlap. */
+static void assert_layout(const struct model *model, const struct view *view, int columns, int rows)
+{
+    const struct area all = { .columns = columns, .rows = rows, .theme = &view->theme };
+    struct layout layout = layout_compute(&all, model, view);
+    struct part parts[PARTS_MAX];
+    size_t count = list_parts(&layout, parts);
+
+    if (layout.pane.rows <= 0 || layout.pane.columns <= 0)
+        fail_msg("%dx%d: the pane has no room\n%s", columns, rows,
+                 frame_text(model, view, columns, rows));
+
+    for (size_t i = 0; i < count; i++) {
+        if (!is_inside(parts[i].area, &all))
+            fail_msg("%dx%d: %s leaves the screen\n%s", columns, rows, parts[i].name,
+                     frame_text(model, view, columns, rows));
+
+        for (size_t k = 0; k < i; k++)
+            if (has_overlap(parts[i].area, parts[k].area))
+                fail_msg("%dx%d: %s overlaps %s\n%s", columns, rows, parts[i].name, parts[k].name,
+                         frame_text(model, view, columns, rows));
+    }
+}
+
+/* Check every height from 24 to 60 rows. The widths shift with the height, to cover all of them. */
+static void assert_layouts(const struct model *model, const struct view *view)
+{
+    enum { STRIDE = 20 };
+    for (int rows = VIEW_ROWS_MIN; rows <= 60; rows++)
+        for (int columns = VIEW_COLUMNS_MIN + rows % STRIDE; columns <= 200; columns += STRIDE)
+            assert_layout(model, view, columns, rows);
+
+    for (size_t i = 0; i < COUNT(common_sizes); i++)
+        assert_layout(model, view, common_sizes[i].columns, common_sizes[i].rows);
+}
+
+static void scene_fits_every_screen(void **state)
+{
+    const struct scene *scene = *state;
+    struct model *model = scene->build();
+    state_derive(&model->cluster);
+
+    for (enum pane pane = 0; pane < PANE_COUNT; pane++)
+        for (size_t mode = 0; mode < COUNT(modes); mode++) {
+            struct view *view = new_view(model, true);
+            view_show_pane(view, pane);
+            type_keys(view, model, modes[mode]);
+            assert_layouts(model, view);
+
+            /* Drawing is slow, so the sizes take turns. */
+            size_t turn = (size_t)(scene - scenes) + pane + mode;
+            struct size size = common_sizes[turn % COUNT(common_sizes)];
+            char *text = frame_text(model, view, size.columns, size.rows);
+            assert_ascii(text);
+
+            free(text);
+            free(view);
+        }
     free(model);
 }
 
@@ -176,23 +264,37 @@ static void assert_same_text(const char *frame, const char *mono, bool has_fills
 
 static void all_color_schemes_show_the_same_text(void **state)
 {
+    static const struct {
+        int columns, rows;
+        bool ascii;
+        const char *keys;
+    } views[] = { { 80, 24, false, "" },
+                  { 80, 24, true, "2" },
+                  { 120, 40, false, "" },
+                  { 160, 50, false, "2o" },
+                  { 200, 60, false, "z" } };
     UNUSED(state);
-    for (size_t i = 0; i < view_count; i++) {
-        struct model *model = views[i].build();
-        state_derive(&model->cluster);
-        struct view *view = new_view(model, views[i].ascii);
-        type_keys(view, model, views[i].keys);
-        char *mono = frame_text(model, view, views[i].columns, views[i].rows);
-        for (int scheme = VIZ_256; scheme <= VIZ_8; scheme++) {
-            view->theme.scheme = (enum viz_scheme)scheme;
-            char *text = frame_text(model, view, views[i].columns, views[i].rows);
-            assert_same_text(text, mono, scheme == VIZ_256);
-            free(text);
+    struct model *model = scene_messages_in_flight();
+    state_derive(&model->cluster);
+
+    for (enum pane pane = 0; pane < PANE_COUNT; pane++)
+        for (size_t i = 0; i < COUNT(views); i++) {
+            struct view *view = new_view(model, views[i].ascii);
+            view_show_pane(view, pane);
+            type_keys(view, model, views[i].keys);
+
+            char *mono = frame_text(model, view, views[i].columns, views[i].rows);
+            for (int scheme = VIZ_256; scheme <= VIZ_8; scheme++) {
+                view->theme.scheme = (enum viz_scheme)scheme;
+                char *text = frame_text(model, view, views[i].columns, views[i].rows);
+                assert_same_text(text, mono, scheme == VIZ_256);
+                free(text);
+            }
+
+            free(mono);
+            free(view);
         }
-        free(mono);
-        free(view);
-        free(model);
-    }
+    free(model);
 }
 
 /* If the f key hides all events in the space-time diagram, a message says so. */
@@ -366,6 +468,7 @@ int main(void)
 {
     const struct CMUnitTest others[] = { cmocka_unit_test(colors_match_the_saved_screens),
                                          cmocka_unit_test(all_color_schemes_show_the_same_text),
+                                         cmocka_unit_test(small_screen_names_the_minimum_size),
                                          cmocka_unit_test(empty_lanes_are_explained),
                                          cmocka_unit_test(filter_is_visible),
                                          cmocka_unit_test(filter_applies_to_the_lanes),
@@ -375,10 +478,10 @@ int main(void)
                                          cmocka_unit_test(two_writes_do_not_cover_the_timeline),
                                          cmocka_unit_test(long_texts_lose_details_at_the_end),
                                          cmocka_unit_test(long_timers_are_in_minutes) };
-    make_views();
+    GROUP_ROWS(scenes, name, scene_fits_every_screen);
     frames_open();
     int failed = run_screens("screens", screens, COUNT(screens)) +
-                 run_screens("views", views, view_count) +
+                 run_panes("panes", panes, COUNT(panes)) + group_run("scenes fit every screen") +
                  cmocka_run_group_tests_name("frames", others, NULL, NULL);
     frames_close();
     return failed;

@@ -6,6 +6,7 @@
 #include "tests/harness/cmocka.h"
 #include "tests/harness/files.h"
 #include "tests/harness/frames.h"
+#include "viz/paint/panes.h"
 
 enum { STYLE_MAX = 64 };
 
@@ -29,18 +30,38 @@ void type_keys(struct view *view, const struct model *model, const char *keys)
     }
 }
 
-char *frame_text(const struct model *model, const struct view *view, int columns, int rows)
+/* Return the text of a window, and delete the window. */
+static char *take_text(WINDOW *window)
 {
     char *text = NULL;
     size_t size;
     FILE *file = open_memstream(&text, &size);
-    WINDOW *window = newpad(rows, columns);
-    assert_non_null(window);
-    paint_frame(window, model, view, NULL);
+
     frame_write(window, file);
     delwin(window);
     fclose(file);
     return text;
+}
+
+char *frame_text(const struct model *model, const struct view *view, int columns, int rows)
+{
+    WINDOW *window = newpad(rows, columns);
+    assert_non_null(window);
+
+    paint_frame(window, model, view, NULL);
+    return take_text(window);
+}
+
+static char *pane_text(const struct model *model, const struct view *view, int columns, int rows)
+{
+    WINDOW *window = newpad(rows, columns);
+    assert_non_null(window);
+
+    struct area area = {
+        .window = window, .theme = &view->theme, .rows = rows, .columns = columns
+    };
+    pane_rows[view->pane].paint(&area, model, view);
+    return take_text(window);
 }
 
 /* Describe the colors and attributes of a cell as sent to the terminal, such as "231 on 28
@@ -86,14 +107,16 @@ char *frame_colors(const struct model *model, const struct view *view, int colum
     return text;
 }
 
+typedef char *draw_function(const struct model *, const struct view *, int columns, int rows);
+
 /* Draw the screen in ASCII or with line-drawing characters. The caller frees the string. */
-static char *screen_text(const struct screen *screen, bool ascii)
+static char *screen_text(const struct screen *screen, draw_function *draw, bool ascii)
 {
     struct model *model = screen->build();
     state_derive(&model->cluster);
     struct view *view = new_view(model, ascii);
     type_keys(view, model, screen->keys);
-    char *text = frame_text(model, view, screen->columns, screen->rows);
+    char *text = draw(model, view, screen->columns, screen->rows);
     free(view);
     free(model);
     return text;
@@ -117,28 +140,58 @@ void assert_screen(const char *name, const char *text)
     free(expected);
 }
 
-static void screen_is_as_recorded(void **state)
+void assert_ascii(const char *text)
 {
-    const struct screen *screen = *state;
-    char *text = screen_text(screen, screen->ascii);
-    assert_screen(screen->name, text);
-    free(text);
-    text = screen_text(screen, true);
     for (const char *c = text; *c != '\0'; c++)
-        if (*c != '\n' && (*c < ' ' || *c > '~')) fail_msg("%s: not ASCII", screen->name);
+        if (*c != '\n' && (*c < ' ' || *c > '~')) fail_msg("not ASCII:\n%s", text);
+}
+
+static void assert_as_recorded(const char *name, const struct screen *screen, draw_function *draw)
+{
+    char *text = screen_text(screen, draw, screen->ascii);
+    assert_screen(name, text);
+    free(text);
+
+    text = screen_text(screen, draw, true);
+    assert_ascii(text);
     free(text);
 }
 
-int run_screens(const char *group, const struct screen *screens, size_t count)
+static void screen_is_as_recorded(void **state)
+{
+    const struct screen *screen = *state;
+    assert_as_recorded(screen->name, screen, frame_text);
+}
+
+static void pane_is_as_recorded(void **state)
+{
+    const struct screen *pane = *state;
+    char name[64];
+    snprintf(name, sizeof(name), "panes/%s", pane->name);
+    assert_as_recorded(name, pane, pane_text);
+}
+
+static int run_each(const char *group, CMUnitTestFunction test, const struct screen *screens,
+                    size_t count)
 {
     struct CMUnitTest *tests = calloc(count, sizeof(*tests));
     CHECK(tests != NULL);
     for (size_t i = 0; i < count; i++)
-        tests[i] = (struct CMUnitTest){ screens[i].name, screen_is_as_recorded, NULL, NULL,
+        tests[i] = (struct CMUnitTest){ screens[i].name, test, NULL, NULL,
                                         (void *)(uintptr_t)&screens[i] };
     int failed = _cmocka_run_group_tests(group, tests, count, NULL, NULL);
     free(tests);
     return failed;
+}
+
+int run_screens(const char *group, const struct screen *screens, size_t count)
+{
+    return run_each(group, screen_is_as_recorded, screens, count);
+}
+
+int run_panes(const char *group, const struct screen *panes, size_t count)
+{
+    return run_each(group, pane_is_as_recorded, panes, count);
 }
 
 void frames_open(void)

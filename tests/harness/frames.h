@@ -31,6 +31,11 @@ struct screen {
 /* Run one test for each screen: the frame must equal the recorded screen and, with the ASCII
  * option, contain only ASCII characters. Return the number of failures. */
 int run_screens(const char *group, const struct screen *screens, size_t count);
+/* Do the same, but draw only the pane that the keys select. The size is that of the pane, and the
+ * files are in tests/screens/panes. */
+int run_panes(const char *group, const struct screen *panes, size_t count);
+/* Check that `text` has only printable ASCII characters and newlines. */
+void assert_ascii(const char *text);
 
 /* Create a curses screen without a terminal. */
 void frames_open(void);
