@@ -29,7 +29,7 @@ static const struct screen screens[] = {
 
 static const struct screen panes[] = {
     { "events-faults", scene_faults, 80, 12, false, "\xf2" },
-    { "events-filter", scene_faults, 80, 6, false, "\xf2/timer\n" },
+    { "events-filter", scene_faults, 80, 6, false, "\xf2/reject\n" },
     { "events-busy", scene_busy, 80, 10, false, "\xf2" },
     { "links-isolated", scene_isolated, 80, 12, false, "5\xf4" },
     { "links-selected-ascii", scene_isolated, 60, 18, true, "5O\xf4" },
