@@ -1,6 +1,7 @@
 # Build, test and install Ringside. Each build variant has its own folder: make VARIANT=asan.
 #   make run   installs missing packages, builds Ringside and opens the dashboard with five peers
-#   make test  installs missing packages, builds Ringside and runs all tests
+#   make test  installs missing packages, builds Ringside and runs the tests
+#   make test-long  runs the searches and long runs that `make test` leaves out
 #   make fuzz  runs libFuzzer for FUZZ_TIME seconds on each fuzz target; needs clang
 VARIANT ?= release
 BUILD   ?= build
@@ -32,7 +33,7 @@ NEEDS := liblmdb-dev:/usr/include/lmdb.h libcmocka-dev:/usr/include/cmocka.h \
          libncurses-dev:/usr/include/ncursesw/curses.h libjansson-dev:/usr/include/jansson.h \
          libxxhash-dev:/usr/include/xxhash.h uthash-dev:/usr/include/uthash.h \
          zlib1g-dev:/usr/include/zlib.h
-ifneq ($(filter test,$(MAKECMDGOALS)),) # some tests need GNU parallel or Python
+ifneq ($(filter test test-long,$(MAKECMDGOALS)),) # some tests need GNU parallel or Python
 NEEDS += parallel:/usr/bin/parallel python3:/usr/bin/python3
 endif
 MISSING := $(strip $(foreach n,$(NEEDS),$(if $(wildcard $(lastword $(subst :, ,$(n)))),,$(firstword $(subst :, ,$(n))))))
@@ -44,21 +45,18 @@ SOURCES := $(filter-out ctl/main.c,$(wildcard $(addsuffix /*.c,$(LAYERS))))
 OBJECTS := $(SOURCES:%.c=$(OUT)/%.o)
 ENVIRONMENT := $(OUT)/tests/harness/environment.o
 HARNESS := $(filter-out $(ENVIRONMENT),$(patsubst %.c,$(OUT)/%.o,$(wildcard tests/harness/*.c)))
-LONGEST := virtual_nodes lab2c plans fault_live bug_run learn lab2b lab_sim sim museum shrink cluster
-TESTS   ?= $(LONGEST) $(filter-out $(LONGEST),$(patsubst tests/%_test.c,%,$(wildcard tests/*_test.c)))
-CHOSEN  := $(patsubst %,$(OUT)/tests/%_test,$(filter-out $(SKIP),$(TESTS)))
 PROGRAM := $(OUT)/ringside
 
-# The fuzz targets (tests/fuzz/fuzz.h). FUZZ can be a subset of this list. tests/fuzz_test.c runs a short version.
+# The fuzz targets (tests/fuzz/fuzz.h). FUZZ can be a subset of this list. tests/fuzz/fuzz_test.c runs a short version.
 FUZZ      ?= plan history control wire ring trace region
 FUZZ_TIME ?= 60
 FUZZ_CC   ?= clang
 FUZZ_OUT  := $(BUILD)/fuzz
 FUZZ_FLAGS := -std=gnu11 -D_GNU_SOURCE -I. $(WARNINGS) -O1 -g -fno-omit-frame-pointer \
               -fsanitize=fuzzer-no-link,address,undefined -fno-sanitize-recover=all
-FUZZ_TARGETS := $(filter-out tests/fuzz/libfuzzer.c,$(wildcard tests/fuzz/*.c))
+FUZZ_TARGETS := $(filter-out tests/fuzz/libfuzzer.c %_test.c,$(wildcard tests/fuzz/*.c))
 
-.PHONY: all run test museum campaign kills rewrite pictures benchmarks fuzz fuzz-cc deps tidy lint format install clean
+.PHONY: all run test test-long museum campaign kills rewrite pictures benchmarks fuzz fuzz-cc deps tidy lint format install clean
 all: deps $(PROGRAM)
 
 # If Ringside is killed, the shell can take over the terminal before the dashboard has restored it. A shell repairs the
@@ -66,21 +64,34 @@ all: deps $(PROGRAM)
 run: all
 	@settings=$$(stty -g 2>/dev/null); $(PROGRAM) up; code=$$?; [ -z "$$settings" ] || stty "$$settings"; exit $$code
 
-# Run all tests of VARIANT, JOBS programs at a time. TESTS=kv runs only tests/kv_test.c, and SKIP=kv runs all others.
-# UPTIME=SECONDS runs them as if the machine had booted SECONDS ago. Most test programs sleep most of the time, so two
-# run on each CPU. The longest ones start first.
-JOBS ?= $(shell expr 2 '*' $$(nproc))
-test: all $(CHOSEN)
-	@tests/run.sh $(JOBS) $(CHOSEN)
+# Run the tests of VARIANT, JOBS programs at a time. TESTS="kv storage/" runs only kv_test.c and the folder
+# tests/storage, and SKIP leaves programs or folders out. UPTIME=SECONDS runs them as if the machine had booted SECONDS
+# ago, and SLOW=SECONDS lists the tests that take so long. Many programs sleep most of the time, so several run on each
+# CPU, and the longest start first. They use the system's Python, because wrappers such as pyenv start slowly.
+JOBS    ?= $(shell expr 2 '*' $$(nproc))
+TESTS   ?= */
+LONGEST := virtual_nodes lab2c lab2d web_slides plans fault_live bug_run learn lab2b lab_sim sim museum shrink cluster
+names_of = $(patsubst %_test.c,%,$(notdir $(1)))
+expand   = $(filter-out %/,$(1)) $(call names_of,$(wildcard $(patsubst %/,tests/%/*_test.c,$(filter %/,$(1)))))
+programs = $(patsubst %,$(OUT)/tests/%_test,$(filter $(1),$(LONGEST)) $(filter-out $(LONGEST),$(1)))
+CHOSEN  := $(filter-out $(call expand,$(SKIP)),$(call expand,$(TESTS)))
+HAVE_LONG_RUNS := $(call names_of,$(shell grep -l tests/harness/long.h tests/*/*_test.c))
+RUN_TESTS := PATH="/usr/bin:$$PATH" scripts/run_tests.py --jobs $(JOBS) $(UPTIME:%=--uptime %) $(SLOW:%=--slow %)
+
+test: $(call programs,$(CHOSEN)) | all
+	@$(RUN_TESTS) $^
+
+test-long: $(call programs,$(filter $(HAVE_LONG_RUNS),$(CHOSEN))) | all
+	@LONG=1 PATIENCE=600 $(RUN_TESTS) --timeout 900 $^
 
 # Run every kind of test against every bug in the museum, and print a table. NAMES="sync-rpc ..." selects bugs.
 museum: all
-	@tests/museum.sh $(PROGRAM) $(NAMES)
+	@scripts/museum.sh $(PROGRAM) $(NAMES)
 
 # Test for CAMPAIGN_TIME seconds: new seeds, exploration, plans and fuzzing.
 CAMPAIGN_TIME ?= 3600
 campaign: all
-	+@tests/campaign.sh $(PROGRAM) $(CAMPAIGN_TIME)
+	+@scripts/campaign.sh $(PROGRAM) $(CAMPAIGN_TIME)
 
 # Run plans/kills.plan with a thousand kills, and then in virtual time with 200 power failures.
 kills: all
@@ -94,14 +105,14 @@ rewrite: all $(REWRITES:%=$(OUT)/tests/%_test)
 
 # Regenerate the README's pictures by running Ringside.
 pictures: all
-	@docs/pictures.sh $(PROGRAM) docs/pictures
+	@scripts/pictures.sh $(PROGRAM) docs/pictures
 
 # Run all benchmarks and update the table in docs/benchmarks.md. Use an idle machine.
 benchmarks: all
-	@docs/benchmarks.sh $(PROGRAM) docs/benchmarks.md
+	@scripts/benchmarks.sh $(PROGRAM) docs/benchmarks.md
 
 fuzz: $(FUZZ_OUT)/ringside-fuzz
-	@tests/fuzz.sh $(FUZZ_OUT) $(JOBS) $(FUZZ_TIME) $(FUZZ)
+	@scripts/fuzz.sh $(FUZZ_OUT) $(JOBS) $(FUZZ_TIME) $(FUZZ)
 
 deps:
 ifneq ($(strip $(MISSING)),)
@@ -126,7 +137,7 @@ $(OUT):
 	@mkdir -p $@
 
 $(OUT)/%.o: %.c Makefile | deps $(OUT)
-	@mkdir -p $(@D)
+	@mkdir -p $(dir $(@D)) && if mkdir $(@D) 2>/dev/null; then echo "  $(<D)"; fi
 	@$(CC) $(CFLAGS) -I$(OUT) -MMD -MP -c $< -o $@
 
 # The contents of these files are embedded in the program.
@@ -139,11 +150,17 @@ $(OUT)/bugs/bug_story.o: bugs/stories.txt node/core/rules.c node/core/election.c
 $(OUT)/bug_plans.txt: $(sort $(wildcard plans/bugs/*.plan)) | $(OUT)
 	@tail -v -n +1 $^ >$@
 
-$(OUT)/tests/%_test: $(OUT)/tests/%_test.o $(ENVIRONMENT) $(OUT)/harness.a $(OUT)/ringside.a
-	@$(CC) $(CFLAGS) $^ -o $@ -lcmocka $(LDLIBS)
+# The test programs of all folders are linked into one. In a release build, they are compiled quickly, and have no debug
+# information, which would take a gigabyte.
+$(BUILD)/release/tests/%.o: CFLAGS += -Og -g0
+TEST_LDFLAGS := $(if $(filter release,$(VARIANT)),-s)
+.SECONDEXPANSION:
+$(OUT)/tests/%_test: $(OUT)/$$(basename $$(wildcard tests/*/$$*_test.c)).o $(ENVIRONMENT) $(OUT)/harness.a \
+                     $(OUT)/ringside.a
+	@$(CC) $(CFLAGS) $(TEST_LDFLAGS) $^ -o $@ -lcmocka $(LDLIBS)
 
 # tests/fuzz/fake_cluster.c is linked before the library, because it replaces some of the library's functions.
-$(OUT)/tests/fuzz_test: $(OUT)/tests/fuzz_test.o $(ENVIRONMENT) $(FUZZ_TARGETS:%.c=$(OUT)/%.o) \
+$(OUT)/tests/fuzz_test: $(OUT)/tests/fuzz/fuzz_test.o $(ENVIRONMENT) $(FUZZ_TARGETS:%.c=$(OUT)/%.o) \
                         $(OUT)/ringside.a
 	@$(CC) $(CFLAGS) $^ -o $@ -lcmocka $(LDLIBS)
 
@@ -161,9 +178,9 @@ $(FUZZ_OUT)/ringside-fuzz: $(FUZZ_OUT)/tests/fuzz/libfuzzer.o $(FUZZ_TARGETS:%.c
 
 # Check lengths and includes (fast). `make lint` also runs clang-format and clang-tidy.
 tidy:
-	@sh tests/tidy.sh
+	@sh scripts/tidy.sh
 
-CODE := $(foreach f,$(LAYERS) tests tests/fuzz tests/harness,$(wildcard $(f)/*.[ch]))
+CODE := $(foreach f,$(LAYERS) tests/*,$(wildcard $(f)/*.[ch]))
 lint: tidy
 	@clang-tidy --version >/dev/null
 	@clang-format --dry-run -Werror $(CODE)

@@ -2,7 +2,7 @@
  * print-and-parse round trip (PL1 of fault/plan/plan.h, CO1 of fault/command.h). Invalid input
  * causes an error with a valid position (CO2). */
 #include "fault/plan/plan.h"
-#include "tests/fault_equal.h"
+#include "tests/fault/fault_equal.h"
 #include "tests/fuzz/fuzz.h"
 
 #include <stdlib.h>

@@ -19,8 +19,8 @@ enum { OPEN_FILES = 1024 };
 /* The environment variables that are preserved. A name that ends with '_' stands for all variables
  * with that prefix. */
 static const char *const kept_variables[] = {
-    "PATH",         "HOME",          "RINGSIDE",     "REWRITE", "ROUNDS", "CMOCKA_",
-    "ASAN_OPTIONS", "UBSAN_OPTIONS", "TSAN_OPTIONS", "LD_",     "PHOTOS", "PATIENCE",
+    "PATH",          "HOME",         "RINGSIDE", "REWRITE", "ROUNDS",   "CMOCKA_", "ASAN_OPTIONS",
+    "UBSAN_OPTIONS", "TSAN_OPTIONS", "LD_",      "PHOTOS",  "PATIENCE", "LONG",
 };
 
 static const struct variable {

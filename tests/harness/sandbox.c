@@ -393,7 +393,7 @@ long long summary_number(const char *out, const char *key)
 uint64_t patience_ns(void)
 {
     const char *seconds = getenv("PATIENCE");
-    return (seconds != NULL ? strtoull(seconds, NULL, 10) : 600) * NS_PER_S;
+    return (seconds != NULL ? strtoull(seconds, NULL, 10) : 100) * NS_PER_S;
 }
 
 struct patience patience_begin(void)

@@ -92,10 +92,7 @@ bool single_step_is_possible(void)
     struct single_step_case test_case = { .operate = do_nothing };
     map_phase();
     pid_t pid = start_child(&test_case);
-    if (pid < 0) {
-        fprintf(stderr, "ptrace is not permitted here, so these tests are skipped\n");
-        return false;
-    }
+    if (pid < 0) return false;
     kill_child(pid);
     return true;
 }

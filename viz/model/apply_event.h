@@ -4,7 +4,7 @@
  * Leaves storing events to viz/model/recording.h. Peers don't trace everything: the bytes in rings,
  *        the replies to clients and the time of the next heartbeat are unknown.
  * Always (O1) after all of a peer's events up to a moment, its page equals the page that it
- *             published then, apart from what peers don't trace; tests/viz_apply_event_test.c
+ *             published then, apart from what peers don't trace; tests/viz/viz_apply_event_test.c
  *             checks this
  *        (O2) events with any content are accepted in any order, because traces and files are
  *             untrusted. */

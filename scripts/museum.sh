@@ -1,0 +1,77 @@
+#!/bin/sh
+# scripts/museum.sh RINGSIDE [NAME...] - print a table that shows which kinds of tests find each bug: exploration of the
+# core, random seeds, and the bug's own plan in the simulator and on real processes. The last column shows the plan
+# without the bug. Run by `make museum`. Exits with 1 if a bug is found by none of the random seeds, or by no run of its
+# own plan, or if a plan fails without the bug.
+ringside=$1
+shift
+SEEDS=${SEEDS:-10000}
+EXPLORE_S=${EXPLORE_S:-60}
+export TMPDIR="$(mktemp -d)" || exit 1
+trap 'rm -rf "$TMPDIR"' EXIT
+trap 'exit 130' INT TERM
+names=${*:-$("$ringside" bugs --json | sed 's/^{"name":"\([^"]*\)".*/\1/')}
+[ -n "$names" ] || exit 1
+for name in $names; do "$ringside" bugs "$name" >/dev/null || exit 1; done
+verdict=0
+
+# A bug was found if an expectation was not met or safety was violated. Exit code 1 means that the run itself failed.
+found() { [ "$1" -eq 2 ] || [ "$1" -eq 3 ]; }
+now() { date +%s.%N; }
+since() { echo "$1 $(now)" | awk '{ printf "%.1f", $2 - $1 }'; }
+# Print the violated invariant from the TAP output of `ringside run`.
+invariant() {
+    sed -n 's/^  failure: "safety \([A-Z0-9]*\): .*/\1/p; s/^  failure: ".*: not linearizable.*/LZ/p; s/^  failure: "line .*/LV/p; s/^  failure: ".*\(CHECK\|died: \).*/CHECK/p' | head -n 1
+}
+
+# Print the violated invariant and the number of seeds from the TAP output of `ringside sim`.
+seeds_needed() {
+    sed -n 's/^  failure: "seed \([0-9]*\): \([A-Z0-9]*\): .*/\2, \1 seeds/p' | head -n 1
+}
+
+explore() { # exploration runs only the core, so it cannot find bugs in the event loop
+    "$ringside" bugs "$1" --code | grep -q '^wrong (bugs/wrong_rules.c' || { echo "not in the core"; return; }
+    begun=$(now)
+    out=$(timeout "$EXPLORE_S" "$ringside" explore --bug "$1" --drops 0 --depth 14 2>/dev/null)
+    code=$?
+    violation=$(printf '%s\n' "$out" | sed -n 's/^Shortest violation of \([A-Z0-9]*\) (\([0-9]* events\)).*/\1, \2/p')
+    if [ $code -eq 3 ]; then echo "$violation, $(since "$begun") s"; else echo "-"; fi
+}
+plan_of() { "$ringside" bugs --json | grep "^{\"name\":\"$1\"" | sed -n 's/.*"plan":"\([^"]*\)".*/\1/p'; }
+
+seeds() {
+    begun=$(now)
+    out=$("$ringside" sim --seeds "1..$SEEDS" --no-shrink --bug "$1" 2>/dev/null)
+    found $? || { echo "-"; return; }
+    echo "$(printf '%s\n' "$out" | seeds_needed), $(since "$begun") s"
+}
+
+# Arguments: sim or run, the plan, the bug. The simulator tries several seeds, because a plan may depend on
+# random choices.
+plan() {
+    path=plans/bugs/$2
+    if [ "$1" = sim ]; then out=$("$ringside" sim --seeds 1..300 --no-shrink --bug "$3" "$path" 2>/dev/null)
+    else out=$("$ringside" run --bug "$3" "$path" 2>/dev/null); fi
+    code=$?
+    found $code || { echo "-"; return; }
+    what=$(printf '%s\n' "$out" | seeds_needed)
+    [ -n "$what" ] || what=$(printf '%s\n' "$out" | invariant)
+    echo "${what:-exit $code}"
+}
+
+printf '%-26s %-24s %-26s %-18s %-14s %s\n' bug explore 'random seeds' 'plan, simulated' 'plan, real' 'without the bug'
+for name in $names; do
+    plan=$(plan_of "$name")
+    in_core=$(explore "$name")
+    random=$(seeds "$name")
+    simulated=$(plan sim "$plan" "$name")
+    real=$(plan run "$plan" "$name")
+    without=passes
+    "$ringside" sim --seeds 1..20 "plans/bugs/$plan" >/dev/null 2>&1 || without="FAILS simulated"
+    "$ringside" run "plans/bugs/$plan" >/dev/null 2>&1 || without="FAILS"
+    [ "$simulated" != - ] || [ "$real" != - ] || verdict=1
+    [ "$without" = passes ] || verdict=1
+    [ "$random" != - ] || verdict=1
+    printf '%-26s %-24s %-26s %-18s %-14s %s\n' "$name" "$in_core" "$random" "$simulated" "$real" "$without"
+done
+exit $verdict

@@ -1,0 +1,74 @@
+#!/bin/sh
+# scripts/tidy.sh - check the lengths of lines and functions, the includes between folders, and references to
+# invariants. Prints each violation and exits with 1 if there is any. Run by `make tidy`.
+cd "$(dirname "$0")/.." || exit 1
+export LC_ALL=C.UTF-8
+found=$(mktemp) || exit 1
+trap 'rm -f "$found"' EXIT
+files=$(find base shm node check fault bugs sim viz cluster ctl tests -name '*.[ch]') || exit 1
+
+# Lines have at most 100 characters, and functions at most 70 lines of code. A function is the text between a `{` and
+# a `}` in the first column. Blank lines and comments do not count.
+grep -nE '.{101,}' $files | sed 's/^\([^:]*:[^:]*\):.*/\1: line is wider than 100 characters/' >>"$found"
+awk '/^{$/ { start = FNR; code = 0; next }
+     /^}$/ { if (start && code > 70) print FILENAME ":" start ": function has " code " lines of code (at most 70 are allowed)"
+             start = 0 }
+     /^ *\/\*/ { in_comment = 1 }
+     NF && !in_comment { code++ }
+     /\*\// { in_comment = 0 }' $files >>"$found"
+
+# Each folder may include only its own files and those of certain other folders.
+may_include() { # arguments: a folder (without its subfolders), and a regular expression for the allowed prefixes
+    ls "$1"/*.c >/dev/null 2>&1 || echo "$1: there is no such folder" >>"$found"
+    grep -nE '^#include "' "$1"/*.[ch] /dev/null | grep -vE "#include \"($2)" |
+        sed "s,^,only $2 may be included here: ," >>"$found"
+}
+may_include base 'base/'
+may_include shm 'base/|shm/'
+may_include node/core 'base/|node/core/'
+may_include node/storage 'base/|node/core/log\.h|node/storage/'
+may_include node/network 'base/|shm/|node/core/message\.h|node/network/'
+may_include node 'base/|shm/|node/(core|storage|network)/|node/[a-z_]+\.h'
+may_include node/client 'base/|node/(kv|network/[a-z_]+)\.h|node/client/'
+may_include node/external 'base/|shm/|node/'
+may_include check/search 'base/|check/history\.h|check/search/'
+may_include check 'base/|node/entry_text\.h|check/'
+may_include fault 'base/|check/|fault/[a-z_]+\.h'
+may_include fault/plan 'base/|check/|fault/'
+may_include sim/explore 'base/|node/core/|sim/explore/'
+may_include bugs 'base/|node/|bugs/'
+may_include sim 'base/|node/|check/|fault/|bugs/|sim/'
+may_include viz/model 'base/|shm/|fault/plan/(expect|leader_gaps)\.h|viz/model/'
+may_include viz/view 'base/|fault/command\.h|viz/(model|view)/|viz/viz\.h'
+may_include viz/paint 'base/|fault/command\.h|viz/(model|view|paint)/'
+may_include viz/input 'base/|fault/command\.h|viz/(model|view|input)/|viz/(paint/paint|paint/panes|viz)\.h'
+may_include viz/export 'base/|viz/(model|view|paint|export)/'
+may_include viz 'base/|shm/region\.h|viz/'
+may_include cluster 'base/|shm/|node/|check/|fault/|bugs/|cluster/'
+may_include ctl/bench 'base/|shm/|node/|check/|viz/|cluster/|ctl/bench/|ctl/(subcommands|options|sim_range)\.h'
+# Modules must not include each other in a cycle. A header named *_internal.h belongs to its module. tests/
+# and the files of node/core, which call each other, are not checked.
+grep -E '^#include "' $(echo "$files" | grep -vE '^(tests|node/core)/') |
+    sed -E 's/(_internal)?\.[ch]:#include "/ /; s/(_internal)?\.h".*//' | tsort 2>&1 >/dev/null |
+    sed 's/^tsort: -: .*/these modules include each other:/; s/^tsort:/ /' >>"$found"
+# Each invariant has a unique tag, such as (K3) or (CL3), and is defined in the first comment of a header.
+awk 'FNR == 1 { in_head = defines }
+     { gsub(/"[^"]*"/, "") # messages contain the names of safety rules, such as (V1)
+       for (rest = $0; match(rest, /\([A-Z][A-Z]?[0-9]\)/); rest = substr(rest, RSTART + RLENGTH)) {
+           tag = substr(rest, RSTART, RLENGTH)
+           if (in_head && defined[tag]++) print FILENAME ":" FNR ": " tag " is defined twice"
+           if (!defines && !(tag in defined)) print FILENAME ":" FNR ": no header defines " tag } }
+     /\*\// { in_head = 0 }' defines=1 $(echo "$files" | grep '\.h$') defines=0 $files >>"$found"
+# The core does not read clocks, allocate memory, draw random numbers or print.
+grep -nE '\b(x?(malloc|calloc|realloc|reallocarray|strn?dup)|array_reserve|free|printf|fprintf|clock_gettime|real_now_ns|rand|getrandom|time)\(' node/core/*.c |
+    sed 's|^|the core is pure: |' >>"$found"
+# The simulator reports only invariants, and failures in FAILURE_LIST. docs/verdicts.md describes both.
+for name in $(grep -ohE 'oracle_report\([^"]*"[A-Z0-9]+"' sim/*.c | grep -oE '[A-Z0-9]+"$' | tr -d '"' | sort -u); do
+    grep -q "^    X($name, " base/raft_types.h || echo "sim: $name is not in FAILURE_LIST (base/raft_types.h)"
+done >>"$found"
+# Only one file uses futexes, and only one writes to the terminal.
+grep -ln 'SYS_futex' $files | grep -vE '^(shm/doorbell.c|ctl/bench/bench_lower_bounds.c|tests/)' | sed 's|$|: futexes belong to shm/doorbell.c|' >>"$found"
+grep -n 'doupdate()' viz/*.c viz/*/*.c | grep -v '\* ' | sed -n '2,$p' | sed 's|$|: a second doupdate|' >>"$found"
+
+cat "$found"
+[ ! -s "$found" ]

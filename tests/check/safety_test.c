@@ -1,0 +1,498 @@
+/* tests/check/safety_test.c - tests each invariant with sequences of trace events that satisfy or
+ * violate it. */
+#include "base/rng.h"
+#include "check/safety.h"
+#include "tests/harness/group.h"
+
+#include <string.h>
+
+/* The n-th event of a row occurs at time n. */
+#define EVENT(self_, kind_, ...)                                                                   \
+    {                                                                                              \
+        .self = self_, .kind = TRACE_##kind_, .term = __VA_ARGS__                                  \
+    }
+#define EVENTS_MAX 12
+/* Events in a cluster of five peers. LEADS: a peer becomes leader with three votes, and its log
+ * ends at (index, term). COMMITS: a leader commits an entry that peers 1, 2 and 3 have. STORES and
+ * STARTS: a peer's log on disk ends at (index, term). */
+#define LEADS(self_, term_, index_, last_)                                                         \
+    EVENT(self_, BECAME_LEADER, term_, .a = 3, .b = 5, .c = index_, .d = last_)
+#define COMMITS(self_, term_, index_)                                                              \
+    EVENT(self_, COMMITTED, term_, .a = index_, .b = 2 | 4 | 8, .c = term_, .d = 5)
+#define STORES(self_, term_, index_, last_)                                                        \
+    EVENT(self_, STORED, term_, .b = index_, .c = last_, .d = 100 * (index_) + (last_))
+#define STARTS(self_, term_, index_, last_)                                                        \
+    EVENT(self_, STARTED, term_, .b = index_, .c = last_, .d = 100 * (index_) + (last_))
+
+static const struct safety_row {
+    const char *name;
+    struct trace_event events[EVENTS_MAX];
+    const char *invariant; /* the invariant that the last event violates, or NULL */
+    const char *text;
+} rows[] = {
+    { "ES: one leader in each term",
+      { LEADS(1, 5, 0, 0), LEADS(2, 6, 0, 0), LEADS(1, 7, 0, 0) },
+      NULL,
+      NULL },
+    { "ES: two leaders in one term",
+      { LEADS(1, 5, 0, 0), LEADS(2, 5, 0, 0) },
+      "ES",
+      "peer 1 and peer 2 both became leader of term 5" },
+    { "ES: a second leader in an earlier term",
+      { LEADS(1, 5, 0, 0), LEADS(2, 6, 0, 0), EVENT(2, KILLED, 6), LEADS(3, 5, 0, 0) },
+      "ES",
+      "peer 1 and peer 3 both became leader of term 5" },
+    { "V1: one vote in each term",
+      { EVENT(1, VOTE_GRANTED, 5, .other = 2), EVENT(1, VOTE_GRANTED, 6, .other = 3),
+        EVENT(1, BECAME_CANDIDATE, 7) },
+      NULL,
+      NULL },
+    { "V1: the same vote is repeated",
+      { EVENT(1, VOTE_GRANTED, 5, .other = 2), EVENT(1, VOTE_GRANTED, 5, .other = 2) },
+      NULL,
+      NULL },
+    { "V1: peers vote differently",
+      { EVENT(1, VOTE_GRANTED, 5, .other = 2), EVENT(3, VOTE_GRANTED, 5, .other = 4) },
+      NULL,
+      NULL },
+    { "V1: two votes in one term",
+      { EVENT(1, VOTE_GRANTED, 5, .other = 2), EVENT(1, VOTE_GRANTED, 5, .other = 3) },
+      "V1",
+      "peer 1 voted for 2 and for 3 in term 5" },
+    { "V1: a candidate votes for another peer",
+      { EVENT(1, BECAME_CANDIDATE, 5), EVENT(1, VOTE_GRANTED, 5, .other = 3) },
+      "V1",
+      "peer 1 voted for 1 and for 3 in term 5" },
+    { "V1: a vote is lost across a restart",
+      { EVENT(1, VOTE_GRANTED, 5, .other = 2), EVENT(1, STARTED, 5) },
+      "V1",
+      "peer 1 voted for 2 in term 5, but has no vote after a restart" },
+    { "V1: a different vote after a restart",
+      { EVENT(1, VOTE_GRANTED, 5, .other = 2), EVENT(1, STARTED, 5, .other = 2),
+        EVENT(1, VOTE_GRANTED, 5, .other = 3) },
+      "V1",
+      "peer 1 voted for 2 and for 3 in term 5" },
+    { "V1: the first vote appears only in the restart event",
+      { EVENT(1, STARTED, 5, .other = 2), EVENT(1, VOTE_GRANTED, 5, .other = 3) },
+      "V1",
+      "peer 1 voted for 2 and for 3 in term 5" },
+    { "TM: terms increase",
+      { EVENT(1, STARTED, 0), EVENT(1, TERM_SEEN, 4), EVENT(1, STARTED, 4),
+        EVENT(1, TERM_SEEN, 9) },
+      NULL,
+      NULL },
+    { "TM: each peer has its own term",
+      { EVENT(1, TERM_SEEN, 4), EVENT(2, TERM_SEEN, 3) },
+      NULL,
+      NULL },
+    { "TM: some events have no term",
+      { EVENT(1, TERM_SEEN, 4), EVENT(1, DROPPED_LOSS, 0, .other = 2) },
+      NULL,
+      NULL },
+    { "TM: a term decreases",
+      { EVENT(1, TERM_SEEN, 4), EVENT(1, BECAME_FOLLOWER, 3) },
+      "TM",
+      "the term of peer 1 went back from 4 to 3" },
+    { "TM: a term decreases after a restart",
+      { EVENT(1, TERM_SEEN, 4), EVENT(1, STARTED, 3) },
+      "TM",
+      "the term of peer 1 went back from 4 to 3 after a restart" },
+    { "TM: a restarted node reports its term late",
+      { EVENT(1, TERM_SEEN, 4), EVENT(1, STARTED, 0, .d = UNREPORTED), EVENT(1, TERM_SEEN, 4) },
+      NULL,
+      NULL },
+    { "TM: a restarted node reports an earlier term late",
+      { EVENT(1, TERM_SEEN, 4), EVENT(1, STARTED, 0, .d = UNREPORTED), EVENT(1, TERM_SEEN, 3) },
+      "TM",
+      "the term of peer 1 went back from 4 to 3" },
+    { "CM: a restarted node reports its log late",
+      { STORES(1, 4, 3, 4), EVENT(1, COMMIT_LEARNED, 4, .a = 3),
+        EVENT(1, STARTED, 0, .d = UNREPORTED), STORES(1, 4, 3, 4) },
+      NULL,
+      NULL },
+    { "ES: vote counts are unknown for a node that reports its state late",
+      { EVENT(1, STARTED, 0, .d = UNREPORTED), EVENT(1, BECAME_LEADER, 5, .b = 5) },
+      NULL,
+      NULL },
+    { "TM: a kill during a write may undo the new term",
+      { EVENT(1, TERM_SEEN, 4), EVENT(1, WRITING, 7), EVENT(1, TERM_SEEN, 7), STARTS(1, 4, 0, 0) },
+      NULL,
+      NULL },
+    { "TM: a kill after a failed write may undo the new term",
+      { EVENT(1, TERM_SEEN, 4), EVENT(1, WRITING, 7), EVENT(1, TERM_SEEN, 7),
+        EVENT(1, DISK_FAILED, 7), EVENT(1, WRITING, 7), EVENT(1, TIMER_RESET, 7),
+        STARTS(1, 4, 0, 0) },
+      NULL,
+      NULL },
+    { "TM: a kill during a write must not undo the term from before that write",
+      { EVENT(1, TERM_SEEN, 4), EVENT(1, WRITING, 7), EVENT(1, TERM_SEEN, 7), STARTS(1, 3, 0, 0) },
+      "TM",
+      "the term of peer 1 went back from 4 to 3 after a restart" },
+    { "TM: a kill after a write must not undo the new term",
+      { EVENT(1, WRITING, 7), EVENT(1, TERM_SEEN, 7), STORES(1, 4, 0, 0), STARTS(1, 4, 0, 0) },
+      "TM",
+      "the term of peer 1 went back from 7 to 4 after a restart" },
+    { "TM: a kill must not undo a term that was published without a write",
+      { EVENT(1, WRITING, 4), STORES(1, 4, 0, 0), EVENT(1, TERM_SEEN, 7), STARTS(1, 4, 0, 0) },
+      "TM",
+      "the term of peer 1 went back from 7 to 4 after a restart" },
+    { "V1: a kill during a write may undo the vote",
+      { EVENT(1, TERM_SEEN, 4), EVENT(1, WRITING, 7), EVENT(1, VOTE_GRANTED, 7, .other = 2),
+        STARTS(1, 4, 0, 0), EVENT(1, VOTE_GRANTED, 7, .other = 3) },
+      NULL,
+      NULL },
+    { "V1: a kill during a write must not undo the vote from before that write",
+      { EVENT(1, VOTE_GRANTED, 7, .other = 2), EVENT(1, WRITING, 7), EVENT(1, APPENDED, 7),
+        EVENT(1, STARTED, 7) },
+      "V1",
+      "peer 1 voted for 2 in term 7, but has no vote after a restart" },
+    { "V1: a kill after a write must not undo the vote",
+      { EVENT(1, WRITING, 7), EVENT(1, VOTE_GRANTED, 7, .other = 2), EVENT(1, DISK_FAILED, 7),
+        EVENT(1, STORED, 7, .other = 2), EVENT(1, DISK_RESUMED, 7),
+        EVENT(1, STARTED, 7, .other = 2), EVENT(1, VOTE_GRANTED, 7, .other = 3) },
+      "V1",
+      "peer 1 voted for 2 and for 3 in term 7" },
+    { "V1: a vote from an unfinished write survives one restart but not the next",
+      { EVENT(1, WRITING, 7), EVENT(1, VOTE_GRANTED, 7, .other = 2),
+        EVENT(1, STARTED, 7, .other = 2), EVENT(1, STARTED, 7) },
+      "V1",
+      "peer 1 voted for 2 in term 7, but has no vote after a restart" },
+    { "LA: a follower deletes entries",
+      { LEADS(1, 5, 0, 0), EVENT(2, TRUNCATED, 5, .a = 3, .b = 4, .other = 1) },
+      NULL,
+      NULL },
+    { "LA: a former leader deletes entries",
+      { LEADS(1, 5, 0, 0), EVENT(1, TRUNCATED, 6, .a = 3, .b = 4) },
+      NULL,
+      NULL },
+    { "LA: a leader deletes entries",
+      { LEADS(1, 5, 0, 0), EVENT(1, TRUNCATED, 5, .a = 3, .b = 4) },
+      "LA",
+      "peer 1 leads term 5, but deletes index 3..4 of its log" },
+    { "CM: the commit index increases",
+      { COMMITS(1, 5, 3), EVENT(1, COMMIT_LEARNED, 6, .a = 3), COMMITS(1, 7, 9),
+        EVENT(1, TRUNCATED, 7, .a = 10, .b = 12) },
+      NULL,
+      NULL },
+    { "CM: the commit index starts at 0 after a restart",
+      { COMMITS(1, 5, 3), STARTS(1, 5, 3, 5), EVENT(1, COMMIT_LEARNED, 5, .a = 1) },
+      NULL,
+      NULL },
+    { "CM: the commit index decreases",
+      { COMMITS(1, 5, 3), EVENT(1, COMMIT_LEARNED, 6, .a = 2) },
+      "CM",
+      "the commit index of peer 1 decreased from 3 to 2" },
+    { "CM: a committed entry is deleted",
+      { EVENT(1, COMMIT_LEARNED, 5, .a = 3), EVENT(1, TRUNCATED, 6, .a = 3, .b = 4) },
+      "CM",
+      "peer 1 deletes index 3..4, but knew that index 3 was committed" },
+    { "CM: a committed entry is deleted after a restart",
+      { EVENT(1, COMMIT_LEARNED, 5, .a = 3), STARTS(1, 5, 4, 5),
+        EVENT(1, TRUNCATED, 6, .a = 2, .b = 4) },
+      "CM",
+      "peer 1 deletes index 2..4, but knew that index 3 was committed" },
+    { "SM: same index, same state",
+      { EVENT(1, APPLIED, 5, .a = 3, .b = 7), EVENT(2, APPLIED, 5, .a = 3, .b = 7),
+        EVENT(2, APPLIED, 5, .a = 4, .b = 8) },
+      NULL,
+      NULL },
+    { "SM: states at different indexes are not compared",
+      { EVENT(1, APPLIED, 5, .a = 3, .b = 7), EVENT(2, APPLIED, 5, .a = 4, .b = 8) },
+      NULL,
+      NULL },
+    { "SM: same index, different states",
+      { EVENT(1, APPLIED, 5, .a = 3, .b = 7), EVENT(2, APPLIED, 5, .a = 3, .b = 8) },
+      "SM",
+      "peers 1 and 2 applied index 3, but have different states: 00000007 and 00000008" },
+    { "SM: a slow peer has a different state",
+      { EVENT(3, APPLIED, 5, .a = 1, .b = 5), EVENT(1, APPLIED, 5, .a = 3, .b = 7),
+        EVENT(2, APPLIED, 5, .a = 3, .b = 7), EVENT(1, APPLIED, 5, .a = 4, .b = 9),
+        EVENT(2, APPLIED, 5, .a = 4, .b = 9), EVENT(3, APPLIED, 5, .a = 3, .b = 6) },
+      "SM",
+      "peers 1 and 3 applied index 3, but have different states: 00000007 and 00000006" },
+    { "SM: a restarted peer has a different state",
+      { EVENT(1, APPLIED, 5, .a = 3, .b = 7), EVENT(2, APPLIED, 5, .a = 3, .b = 7),
+        STARTS(2, 5, 4, 5), EVENT(1, APPLIED, 5, .a = 4, .b = 9),
+        EVENT(2, COMMIT_LEARNED, 5, .a = 4), EVENT(2, APPLIED, 5, .a = 4, .b = 1) },
+      "SM",
+      "peers 1 and 2 applied index 4, but have different states: 00000009 and 00000001" },
+    { "SM: entries are applied once and in order",
+      { STARTS(1, 5, 9, 5), EVENT(1, COMMIT_LEARNED, 5, .a = 9), EVENT(1, APPLIED, 5, .a = 3),
+        EVENT(1, APPLIED, 5, .a = 9), STARTS(1, 5, 9, 5), EVENT(1, COMMIT_LEARNED, 5, .a = 3),
+        EVENT(1, APPLIED, 5, .a = 3) },
+      NULL,
+      NULL },
+    { "SM: an index is applied again",
+      { STARTS(1, 5, 9, 5), EVENT(1, COMMIT_LEARNED, 5, .a = 9), EVENT(1, APPLIED, 5, .a = 3),
+        EVENT(1, APPLIED, 5, .a = 3) },
+      "SM",
+      "peer 1 applies index 3, but has already applied index 3" },
+    { "SM: an entry past the commit index is applied",
+      { STARTS(1, 5, 9, 5), EVENT(1, COMMIT_LEARNED, 5, .a = 3), EVENT(1, APPLIED, 5, .a = 4) },
+      "SM",
+      "peer 1 applies index 4, but its commit index is 3" },
+    { "SM: an entry is applied before any is committed",
+      { STARTS(1, 5, 9, 5), EVENT(1, APPLIED, 5, .a = 1) },
+      "SM",
+      "peer 1 applies index 1, but its commit index is 0" },
+    { "ES: too few votes",
+      { EVENT(1, STARTED, 4), EVENT(1, BECAME_LEADER, 5, .a = 2, .b = 4) },
+      "ES",
+      "peer 1 became leader of term 5 with 2 votes; 3 of 4 are needed" },
+    { "CM: a committed entry is missing from disk",
+      { EVENT(1, COMMIT_LEARNED, 5, .a = 3), STORES(1, 5, 2, 5) },
+      "CM",
+      "peer 1 knew that index 3 was committed, but its log on disk ends at 2" },
+    { "CM: a committed entry is missing after a restart",
+      { EVENT(1, COMMIT_LEARNED, 5, .a = 3), STARTS(1, 6, 2, 5) },
+      "CM",
+      "peer 1 knew that index 3 was committed, but its log on disk ends at 2" },
+    { "CM: a kill during a write may undo entries that the peer knew to be committed",
+      { EVENT(1, WRITING, 5), EVENT(1, COMMIT_LEARNED, 5, .a = 3), STARTS(1, 5, 2, 5) },
+      NULL,
+      NULL },
+    { "CM: a kill during a write may restore entries that conflict with committed ones",
+      { EVENT(1, WRITING, 5), EVENT(1, TRUNCATED, 5, .a = 2, .b = 4),
+        EVENT(1, COMMIT_LEARNED, 5, .a = 3), STARTS(1, 5, 4, 4),
+        EVENT(1, TRUNCATED, 5, .a = 2, .b = 4) },
+      NULL,
+      NULL },
+    { "CM: a kill during a write keeps what was committed before that write",
+      { EVENT(1, COMMIT_LEARNED, 5, .a = 3), EVENT(1, WRITING, 5),
+        EVENT(1, COMMIT_LEARNED, 5, .a = 4), STARTS(1, 6, 2, 5) },
+      "CM",
+      "peer 1 knew that index 3 was committed, but its log on disk ends at 2" },
+    { "LM: identical logs are extended",
+      { STORES(1, 5, 3, 5), STORES(2, 5, 3, 5), STORES(1, 6, 4, 6), STARTS(2, 6, 3, 5),
+        STORES(2, 6, 4, 6) },
+      NULL,
+      NULL },
+    { "LM: entries at the same index have different terms",
+      { STORES(1, 5, 3, 4), STORES(2, 5, 3, 5), STORES(3, 5, 3, 4), STORES(4, 5, 3, 5) },
+      NULL,
+      NULL },
+    { "LM: a log whose hash is unknown is not compared",
+      { STORES(1, 5, 3, 5), EVENT(2, STORED, 5, .b = 3, .c = 5), EVENT(3, STORED, 5) },
+      NULL,
+      NULL },
+    { "LM: equal last entries, different logs",
+      { STORES(1, 5, 3, 4), STORES(2, 5, 3, 5), EVENT(3, STORED, 6, .b = 3, .c = 5, .d = 7) },
+      "LM",
+      "the entries up to index 3 term 5 differ: peer 2 had hash 00000131, and peer 3 has "
+      "00000007" },
+    { "LM: a log is compared with one whose last entry has the same term",
+      { STORES(1, 5, 3, 4), STORES(2, 5, 3, 5), EVENT(3, STORED, 5, .b = 3, .c = 4, .d = 7) },
+      "LM",
+      "the entries up to index 3 term 4 differ: peer 1 had hash 00000130, and peer 3 has "
+      "00000007" },
+    { "SN: a snapshot matches a log",
+      { STORES(1, 5, 3, 4), EVENT(2, SNAPSHOT_TAKEN, 5, .a = 3, .b = 4, .c = 0x130),
+        EVENT(3, SNAPSHOT_INSTALLED, 5, .a = 3, .b = 4, .c = 0x130) },
+      NULL,
+      NULL },
+    { "SN: a snapshot that differs from a log",
+      { STORES(1, 5, 3, 4), EVENT(2, SNAPSHOT_TAKEN, 5, .a = 3, .b = 4, .c = 7) },
+      "SN",
+      "the entries up to index 3 term 4 differ: peer 1 had hash 00000130, and peer 2 has "
+      "00000007" },
+    { "SN: two different snapshots",
+      { EVENT(1, SNAPSHOT_TAKEN, 5, .a = 3, .b = 4, .c = 6),
+        EVENT(2, SNAPSHOT_INSTALLED, 5, .a = 3, .b = 4, .c = 7) },
+      "SN",
+      "the entries up to index 3 term 4 differ: peer 1 had hash 00000006, and peer 2 has "
+      "00000007" },
+    { "LM: the log differs after a restart",
+      { STORES(1, 5, 3, 5), EVENT(1, STARTED, 5, .b = 3, .c = 5, .d = 7) },
+      "LM",
+      "the entries up to index 3 term 5 differ: peer 1 had hash 00000131, and peer 1 has "
+      "00000007" },
+    { "PR: a vote that is stored",
+      { STARTS(1, 4, 3, 4), EVENT(1, VOTE_GRANTED, 5, .other = 2),
+        EVENT(1, STORED, 5, .other = 2, .b = 3, .c = 4), EVENT(1, PROMISED, 5, .other = 2),
+        EVENT(1, PROMISED, 5, .other = 2) },
+      NULL,
+      NULL },
+    { "PR: a vote that is not stored",
+      { STARTS(1, 5, 3, 4), EVENT(1, VOTE_GRANTED, 5, .other = 2),
+        EVENT(1, PROMISED, 5, .other = 2) },
+      "PR",
+      "peer 1 promises its vote to 2 in term 5, but has stored no vote" },
+    { "PR: a vote that is sent before it is stored",
+      { STARTS(1, 4, 3, 4), EVENT(1, PROMISED, 5, .other = 2) },
+      "PR",
+      "peer 1 sends term 5, but has stored term 4" },
+    { "PR: an acknowledgment from an earlier term",
+      { STARTS(1, 4, 3, 4), STORES(1, 6, 2, 4), EVENT(1, PROMISED, 5, .a = 3) },
+      NULL,
+      NULL },
+    { "PR: an acknowledgment of an entry that is not stored",
+      { STARTS(1, 4, 3, 4), EVENT(1, PROMISED, 4, .a = 4) },
+      "PR",
+      "peer 1 acknowledges its log up to index 4, but has stored it only up to index 3" },
+    { "PR: each peer stores its own term and log",
+      { STARTS(1, 4, 3, 4), STARTS(2, 9, 9, 9), EVENT(2, PROMISED, 9, .a = 9) },
+      NULL,
+      NULL },
+    { "PR: the last events before a restart may be missing",
+      { EVENT(1, STORED, 5, .b = 3, .c = 4, .d = 304),
+        EVENT(1, STARTED, 5, .other = 2, .b = 2, .c = 4),
+        EVENT(1, STORED, 6, .other = 1, .b = 2, .c = 4), EVENT(1, STARTED, 7, .b = 1, .c = 4) },
+      NULL,
+      NULL },
+    { "PR: the vote is missing after a restart",
+      { EVENT(1, STORED, 5, .other = 2, .b = 3, .c = 4), EVENT(1, STARTED, 5, .b = 3, .c = 4) },
+      "PR",
+      "peer 1 had stored its vote for 2 in term 5, but restarted with no vote" },
+    { "PR: the term is lower after a restart",
+      { EVENT(1, STORED, 5, .b = 3, .c = 4), EVENT(1, STARTED, 4, .b = 3, .c = 4) },
+      "PR",
+      "peer 1 had stored term 5, but restarted with term 4" },
+    { "PR: the log is shorter after a restart",
+      { STORES(1, 5, 3, 5), STARTS(1, 5, 2, 4) },
+      "PR",
+      "peer 1 had stored its log up to index 3, but restarted with a log up to index 2" },
+    { "CQ: a majority has the entry",
+      { LEADS(1, 5, 2, 4), STORES(1, 5, 3, 5), COMMITS(1, 5, 3) },
+      NULL,
+      NULL },
+    { "CQ: half of the peers are not a majority",
+      { LEADS(1, 5, 2, 4), EVENT(1, COMMITTED, 5, .a = 3, .b = 2 | 4, .c = 5, .d = 4) },
+      "CQ",
+      "peer 1 commits index 3, but only 2 of 4 peers are known to have it" },
+    { "CQ: unknown peers do not count",
+      { LEADS(1, 5, 2, 4), EVENT(1, COMMITTED, 5, .a = 3, .b = 1 | 2 | 4 | 32, .c = 5, .d = 4) },
+      "CQ",
+      "peer 1 commits index 3, but only 2 of 4 peers are known to have it" },
+    { "CQ: an entry from an earlier term",
+      { LEADS(1, 5, 3, 4), EVENT(1, COMMITTED, 5, .a = 3, .b = 2 | 4 | 8, .c = 4, .d = 5) },
+      "CQ",
+      "peer 1 leads term 5, but commits index 3 of term 4 by counting replicas" },
+    { "CQ: a leader counts an entry that it has not stored",
+      { LEADS(1, 5, 2, 4), STORES(1, 5, 2, 4), COMMITS(1, 5, 3) },
+      "CQ",
+      "peer 1 commits index 3 and counts itself, but has stored its log only up to index 2" },
+    { "CQ: every counted peer has the entry",
+      { LEADS(1, 5, 2, 4), COMMITS(1, 5, 3), STORES(2, 6, 3, 5), STARTS(3, 6, 4, 5),
+        STORES(4, 6, 2, 4) },
+      NULL,
+      NULL },
+    { "CQ: events from a counted peer may arrive late",
+      { LEADS(1, 5, 2, 4), COMMITS(1, 5, 3), STORES(2, 5, 2, 4), STORES(2, 5, 3, 5) },
+      NULL,
+      NULL },
+    { "CQ: a counted peer does not have the entry",
+      { LEADS(1, 5, 2, 4), COMMITS(1, 5, 3), COMMITS(3, 7, 4), STORES(2, 6, 2, 4) },
+      "CQ",
+      "peer 1 committed index 3 in term 5 and assumed that peer 2 had it, but the log of peer 2 "
+      "ended at index 2 in term 6" },
+    { "CQ: a counted peer does not have the entry after a restart",
+      { LEADS(1, 5, 2, 4), COMMITS(1, 5, 3), STARTS(2, 8, 2, 4) },
+      "CQ",
+      "peer 1 committed index 3 in term 5 and assumed that peer 2 had it, but the log of peer 2 "
+      "ended at index 2 in term 8" },
+    { "CQ: the commit event arrives late",
+      { STORES(2, 5, 3, 5), STORES(2, 6, 2, 4), STORES(2, 6, 3, 6), COMMITS(1, 5, 3) },
+      "CQ",
+      "peer 1 committed index 3 in term 5 and assumed that peer 2 had it, but the log of peer 2 "
+      "ended at index 2 in term 6" },
+    { "LC: leaders have all committed entries",
+      { LEADS(1, 5, 2, 4), COMMITS(1, 5, 3), LEADS(2, 6, 3, 5), LEADS(3, 8, 9, 6),
+        COMMITS(3, 8, 12), LEADS(4, 9, 12, 8) },
+      NULL,
+      NULL },
+    { "LC: earlier leaders may lack later commits",
+      { LEADS(2, 6, 3, 5), COMMITS(2, 6, 9), LEADS(1, 5, 2, 4) },
+      NULL,
+      NULL },
+    { "LC: a peer with a short log is elected",
+      { LEADS(1, 5, 2, 4), COMMITS(1, 5, 3), LEADS(2, 6, 2, 5) },
+      "LC",
+      "peer 2 became leader of term 6, but its log lacked index 3 term 5, which peer 1 "
+      "committed in term 5; the log ended at index 2 term 5" },
+    { "LC: a peer with a long log from an earlier term is elected",
+      { LEADS(1, 5, 2, 4), COMMITS(1, 5, 3), LEADS(2, 7, 9, 4) },
+      "LC",
+      "peer 2 became leader of term 7, but its log lacked index 3 term 5, which peer 1 "
+      "committed in term 5; the log ended at index 9 term 4" },
+    { "LC: the commit event arrives late",
+      { LEADS(1, 5, 2, 4), LEADS(2, 6, 2, 4), LEADS(3, 7, 9, 6), COMMITS(1, 5, 3) },
+      "LC",
+      "peer 2 became leader of term 6, but its log lacked index 3 term 5, which peer 1 "
+      "committed in term 5; the log ended at index 2 term 4" },
+    { "LC: the election event arrives late",
+      { LEADS(1, 5, 2, 4), COMMITS(1, 5, 3), LEADS(3, 8, 9, 7), COMMITS(3, 8, 10),
+        LEADS(2, 6, 2, 5) },
+      "LC",
+      "peer 2 became leader of term 6, but its log lacked index 3 term 5, which peer 1 "
+      "committed in term 5; the log ended at index 2 term 5" },
+    { "MI: a match index decreases",
+      { LEADS(1, 5, 2, 4), EVENT(1, MATCH_BACK, 5, .other = 2, .a = 7, .b = 4) },
+      "MI",
+      "peer 1 leads term 5 and moves match_index of peer 2 back from 7 to 4" },
+    { "events from the supervisor are ignored",
+      { LEADS(0, 5, 0, 0), LEADS(1, 5, 0, 0) },
+      NULL,
+      NULL },
+};
+
+static void events_get_the_expected_verdict(void **state)
+{
+    const struct safety_row *row = *state;
+    struct safety *safety = safety_new();
+    size_t count = EVENTS_MAX;
+    while (row->events[count - 1].kind == 0 && row->events[count - 1].self == 0) count--;
+    for (size_t i = 0; i < count; i++) {
+        struct violation violation;
+        struct trace_event event = row->events[i];
+        bool last = i + 1 == count && row->invariant != NULL;
+        event.time_ns = i + 1;
+        assert_int_equal(safety_check_event(safety, &event, &violation), last);
+        if (!last) continue;
+        assert_string_equal(violation.invariant, row->invariant);
+        assert_string_equal(violation.text, row->text);
+        assert_memory_equal(&violation.second, &event, sizeof(event));
+        /* a violation is reported with its two events, which are identical if a single event
+         * violates the invariant */
+        bool alone = violation.first.time_ns == event.time_ns;
+        assert_true(alone || violation.first.time_ns < event.time_ns);
+        violation.second = event;
+        /* The checker reports a decreased term only once, but it reports every additional leader
+         * or vote in the same term. */
+        if (strcmp(row->invariant, "TM") == 0)
+            assert_false(safety_check_event(safety, &event, &violation));
+    }
+    safety_free(safety);
+}
+
+/* The checker tolerates any events that a damaged trace may contain. */
+static void random_events_cause_no_crash(void **state)
+{
+    UNUSED(state);
+    struct safety *safety = safety_new();
+    struct rng rng;
+    size_t broken = 0;
+    rng_seed(&rng, 7, 8, 9);
+    for (int i = 0; i < 200000; i++) {
+        struct violation violation;
+        struct trace_event event = { .time_ns = rng_range(&rng, 0, 3),
+                                     .kind = (uint16_t)rng_range(&rng, 0, TRACE_KIND_COUNT + 1),
+                                     .self = (uint8_t)rng_range(&rng, 0, 255),
+                                     .other = (uint8_t)rng_range(&rng, 0, 255),
+                                     .term = rng_range(&rng, 0, 40),
+                                     .a = rng_range(&rng, 0, 9),
+                                     .b = rng_range(&rng, 0, 2),
+                                     .c = rng_range(&rng, 0, 40),
+                                     .d = rng_next(&rng) >> rng_range(&rng, 0, 63) };
+        if (rng_chance(&rng, 100)) safety_events_missed(safety, event.self);
+        broken += safety_check_event(safety, &event, &violation);
+    }
+    assert_true(broken > 1000);
+    safety_free(safety);
+}
+
+int main(void)
+{
+    GROUP_TEST(random_events_cause_no_crash);
+    GROUP_ROWS(rows, name, events_get_the_expected_verdict);
+    return group_run("safety");
+}

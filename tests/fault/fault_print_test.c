@@ -1,0 +1,278 @@
+/* tests/fault/fault_print_test.c - random commands and plans survive a print/parse round trip.
+ * tests/fuzz/plan.c checks this property for mutated input. */
+#include <errno.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "fault/plan/plan.h"
+#include "shm/control_page.h"
+#include "tests/fault/fault_equal.h"
+#include "tests/harness/cmocka.h"
+
+#define COMMANDS 20000
+#define PLANS 1000
+#define STEPS 40
+#define TEXT 12
+
+static uint64_t below(struct rng *rng, uint64_t limit)
+{
+    return rng_range(rng, 0, limit - 1);
+}
+
+/* Choose a number from `low` to `high`. The choice is biased toward the bounds and round
+ * numbers. */
+static uint64_t number(struct rng *rng, uint64_t low, uint64_t high)
+{
+    static const uint64_t round[] = {
+        0, 1, 10, 1000, 50000, PPM, 300 * NS_PER_MS, 2 * NS_PER_S, 60 * NS_PER_S, 5400 * NS_PER_S
+    };
+    uint64_t value = round[below(rng, COUNT(round))];
+    if (below(rng, 8) == 0) return below(rng, 2) ? low : high;
+    return below(rng, 2) && value >= low && value <= high ? value : rng_range(rng, low, high);
+}
+
+/* Create a random string without NUL bytes. It often contains characters that are special to the
+ * parser. */
+static const char *text(struct rng *rng, size_t min, char *space)
+{
+    static const char special[] = " \t\n\r\"\\|><#%./+-kx\x7f\xc3\xff";
+    size_t length = rng_range(rng, min, TEXT - 1);
+    for (size_t i = 0; i < length; i++)
+        space[i] =
+            below(rng, 2) ? special[below(rng, sizeof(special) - 1)] : (char)rng_range(rng, 1, 255);
+    space[length] = '\0';
+    return space;
+}
+
+static struct selector selector(struct rng *rng, uint32_t peers, peer_set but, bool first)
+{
+    struct selector s;
+    do {
+        s.words = (uint32_t)below(rng, 1u << SELECT_COUNT) & ~SELECT_BIT(SET);
+        s.peers = rng_next(rng) & peers_up_to(peers) & ~but;
+        if (first) s.words &= ~SELECT_BIT(REST);
+        if (below(rng, 2)) s.words = 0;
+        else if (below(rng, 2)) s.peers = 0;
+    } while (s.words == 0 && s.peers == 0);
+    return s;
+}
+
+static void groups(struct rng *rng, uint32_t peers, uint32_t count, struct command *command)
+{
+    peer_set named = 0;
+    command->groups = count;
+    for (uint32_t i = 0; i < count; i++) {
+        command->group[i] = selector(rng, peers, named, i == 0);
+        if (command->verb == VERB_PARTITION) named |= command->group[i].peers;
+    }
+}
+
+static void link_faults(struct rng *rng, uint32_t peers, struct command *command)
+{
+    struct link_rule *rule = &command->rule;
+    groups(rng, peers, (uint32_t)rng_range(rng, 1, 2), command);
+    for (enum verb verb = VERB_UNRELIABLE; verb >= VERB_DROP; verb--) {
+        if (verb != command->verb && below(rng, 2)) continue;
+        command->rule_fields |= RULE_FIELD(verb);
+        command->verb = MIN_OF(command->verb, verb);
+        if (verb == VERB_DROP) rule->loss_ppm = (uint32_t)number(rng, 0, PPM);
+        if (verb == VERB_DUP) rule->dup_ppm = (uint32_t)number(rng, 0, PPM);
+        if (verb == VERB_REORDER) rule->reorder_ppm = (uint32_t)number(rng, 0, PPM);
+        if (verb == VERB_CORRUPT) rule->corrupt_ppm = (uint32_t)number(rng, 0, PPM);
+        if (verb == VERB_UNRELIABLE) rule->unreliable = (uint32_t)below(rng, UNRELIABLE_COUNT);
+        if (verb != VERB_DELAY) continue;
+        rule->delay_min_ns = number(rng, 0, TIME_MAX_NS);
+        rule->delay_max_ns = number(rng, rule->delay_min_ns, TIME_MAX_NS);
+    }
+}
+
+static struct command random_command(struct rng *rng, uint32_t peers, char space[3][TEXT])
+{
+    struct command command = { .verb = (enum verb)below(rng, VERB_COUNT) };
+    switch (command.verb) {
+    case VERB_HOLD: command.is_on = below(rng, 2) != 0; break;
+    case VERB_HEAL:
+        command.only_cuts = below(rng, 2) != 0;
+        groups(rng, peers, (uint32_t)rng_range(rng, 1, 2), &command);
+        break;
+    case VERB_DELIVER:
+    case VERB_KEEP: command.sequence = number(rng, 1, UINT64_MAX); /* fall through */
+    case VERB_CUT: groups(rng, peers, 2, &command); break;
+    case VERB_PARTITION:
+        groups(rng, peers, (uint32_t)rng_range(rng, 2, GROUPS_MAX), &command);
+        break;
+    case VERB_DROP:
+    case VERB_DUP:
+    case VERB_CORRUPT:
+        if (below(rng, 4) == 0) { /* apply the fault to a single message */
+            command.sequence = number(rng, 1, UINT64_MAX);
+            command.groups = 2;
+            for (size_t i = 0; i < 2; i++)
+                command.group[i].peers = peer_bit((uint32_t)rng_range(rng, 1, peers));
+            break;
+        } /* fall through */
+    case VERB_DELAY:
+    case VERB_REORDER:
+    case VERB_UNRELIABLE: link_faults(rng, peers, &command); break;
+    case VERB_PROPOSE:
+        command.value = text(rng, 1, space[1]);
+        groups(rng, peers, 1, &command);
+        break;
+    case VERB_RATE: command.rate_ppm = number(rng, 0, 100 * PPM); break;
+    case VERB_STEP: command.time_ns = number(rng, 0, TIME_MAX_NS); break;
+    case VERB_CAS: command.expected = text(rng, 0, space[2]); /* fall through */
+    case VERB_PUT:
+    case VERB_APPEND: command.value = text(rng, 0, space[1]); /* fall through */
+    case VERB_GET:
+    case VERB_DEL:
+        command.key = text(rng, 1, space[0]);
+        command.groups = (uint32_t)below(rng, 2);
+        if (command.groups > 0) command.group[0].peers = peer_bit((uint32_t)number(rng, 1, peers));
+        break;
+    case VERB_LOAD:
+        command.load.ops = (uint32_t)below(rng, 32);
+        if (command.load.ops == 0) break;
+        command.load.per_second = (uint32_t)number(rng, 0, 1000000);
+        command.load.keys = (uint32_t)number(rng, 1, 1000000);
+        command.load.clients = (uint32_t)number(rng, 1, LOAD_CLIENTS_MAX);
+        command.load.bytes = (uint32_t)number(rng, 1, LOAD_BYTES_MAX);
+        break;
+    default: groups(rng, peers, 1, &command); break;
+    }
+    if (command.verb == VERB_KILL) command.kill_point = (uint32_t)below(rng, KILL_OFF + 1);
+    if (command.verb == VERB_SLOW_DISK) command.time_ns = number(rng, 0, TIME_MAX_NS);
+    if (command.verb == VERB_FAIL_DISK)
+        command.disk_errno = (uint32_t[]){ 0, EIO, ENOSPC }[below(rng, 3)];
+    if (command.verb == VERB_SKEW) command.rate_ppm = number(rng, PPM / 100, 10 * PPM);
+    return command;
+}
+
+static void random_commands_can_be_printed_and_parsed(void **unused)
+{
+    struct rng rng;
+    rng_seed(&rng, 1, 0, 0);
+    for (uint32_t i = 0; i < COMMANDS; i++) {
+        char space[3][TEXT], line[4096], printed[4096];
+        uint32_t peers = (uint32_t)rng_range(&rng, GROUPS_MAX, PEER_MAX);
+        struct command command = random_command(&rng, peers, space), again;
+        struct parse_error error;
+        size_t length = command_print(&command, line, sizeof(line));
+        assert_in_range(length, 1, sizeof(line) - 1);
+        strcpy(printed, line);
+        if (command_parse_line(line, below(&rng, 2) ? peers : 0, &again, &error) != ERR_OK)
+            fail_msg("%s: column %u: %s", printed, error.column, error.text);
+        if (!command_equal(&command, &again))
+            fail_msg("the parsed command is different: %s", printed);
+    }
+    UNUSED(unused);
+}
+
+static void random_expectation(struct rng *rng, char (*space)[TEXT], struct step *step)
+{
+    bool waits = step->kind == STEP_WAIT;
+    step->expect = (enum expectation)below(rng, waits ? EXPECT_COMMITS : EXPECT_COUNT);
+    const struct expect_row *row = &expect_rows[step->expect];
+    if (waits) step->within_ns = WAIT_WITHIN_NS;
+    if (row->is_waitable && below(rng, 2)) step->within_ns = number(rng, 0, TIME_MAX_NS);
+    else if (!waits && step->expect != EXPECT_VALUE && step->expect != EXPECT_LINEARIZABLE)
+        step->for_ns = below(rng, 2) ? 0 : number(rng, 1, TIME_MAX_NS);
+    if (strcmp(row->argument, "N") == 0) step->number = number(rng, 1, INT64_MAX);
+    if (step->expect == EXPECT_DEAD) step->number = 1 + below(rng, GROUPS_MAX);
+    if (step->expect != EXPECT_VALUE) return;
+    step->key = text(rng, 1, space[0]);
+    step->value = text(rng, 0, space[1]);
+}
+
+/* Create a random plan. The caller frees its steps, commands and text. */
+static struct plan random_plan(struct rng *rng)
+{
+    static const char *const presets[] = { "lab", "watch", "fast" };
+    struct plan plan = { .peers = (uint32_t)rng_range(rng, GROUPS_MAX, PEER_MAX),
+                         .seed = number(rng, 0, UINT64_MAX),
+                         .steps = calloc(STEPS, sizeof(struct step)),
+                         .commands = calloc(STEPS, sizeof(struct command)),
+                         .text = calloc(STEPS, 3 * TEXT) };
+    uint32_t open[REPEAT_DEPTH_MAX], depth = 0;
+    uint64_t last[REPEAT_DEPTH_MAX + 1] = { 0 };
+    snprintf(plan.preset, sizeof(plan.preset), "%s", presets[below(rng, COUNT(presets))]);
+    size_t wanted = below(rng, STEPS + 1);
+    while (plan.count + depth < wanted) {
+        uint32_t i = (uint32_t)plan.count;
+        struct step *step = &plan.steps[i];
+        char(*space)[TEXT] = (char(*)[TEXT])(plan.text + (size_t)i * 3 * TEXT);
+        step->kind = (enum step_kind)(STEP_AT + below(rng, STEP_COMMAND));
+        step->line = i + 1;
+        if (step->kind == STEP_END && depth == 0) continue;
+        if (step->kind == STEP_REPEAT && (depth == REPEAT_DEPTH_MAX || i + depth + 2 > wanted))
+            continue;
+        if (step->kind == STEP_COMMAND || step->kind == STEP_EVERY) {
+            plan.commands[i] = random_command(rng, plan.peers, space);
+            step->command = &plan.commands[i];
+        }
+        switch (step->kind) {
+        case STEP_CLUSTER: break; /* the `cluster` line is not a step */
+        case STEP_COMMAND:
+            step->no_answer = verb_is_operation(step->command->verb) && below(rng, 2);
+            if (step->no_answer) step->for_ns = below(rng, 2) ? 0 : number(rng, 1, TIME_MAX_NS);
+            break;
+        case STEP_AT: step->time_ns = last[depth] = number(rng, last[depth], TIME_MAX_NS); break;
+        case STEP_EVERY:
+            step->time_ns = number(rng, EVERY_MIN_NS, TIME_MAX_NS);
+            step->until_ns = below(rng, 2) ? TIME_NEVER : number(rng, 0, TIME_MAX_NS);
+            break;
+        case STEP_WAIT:
+        case STEP_EXPECT:
+            if (step->kind == STEP_WAIT && below(rng, 2))
+                step->time_ns = number(rng, 1, TIME_MAX_NS);
+            else random_expectation(rng, space, step);
+            break;
+        case STEP_SAY:
+            step->value = text(rng, 0, space[0]);
+            step->pane = (enum pane)below(rng, PANE_COUNT);
+            break;
+        case STEP_REPEAT:
+            step->number = number(rng, 1, UINT32_MAX);
+            open[depth++] = i;
+            last[depth] = 0;
+            break;
+        case STEP_END:
+            step->match = open[--depth];
+            plan.steps[step->match].match = i;
+            break;
+        }
+        plan.count++;
+    }
+    for (; depth > 0; plan.count++) {
+        plan.steps[plan.count] = (struct step){ .kind = STEP_END, .match = open[--depth] };
+        plan.steps[open[depth]].match = (uint32_t)plan.count;
+    }
+    return plan;
+}
+
+static void random_plans_can_be_printed_and_parsed(void **unused)
+{
+    struct rng rng;
+    rng_seed(&rng, 2, 0, 0);
+    for (uint32_t i = 0; i < PLANS; i++) {
+        struct plan plan = random_plan(&rng), again;
+        struct parse_error error;
+        char *printed = plan_print(&plan);
+        if (plan_parse(printed, strlen(printed), &again, &error) != ERR_OK)
+            fail_msg("%u:%u: %s\n%s", error.line, error.column, error.text, printed);
+        if (!plan_equal(&plan, &again)) fail_msg("the parsed plan is different:\n%s", printed);
+        plan_free(&again);
+        free(printed);
+        plan_free(&plan);
+    }
+    UNUSED(unused);
+}
+
+int main(void)
+{
+    const struct CMUnitTest tests[] = {
+        cmocka_unit_test(random_commands_can_be_printed_and_parsed),
+        cmocka_unit_test(random_plans_can_be_printed_and_parsed),
+    };
+    return cmocka_run_group_tests(tests, NULL, NULL);
+}

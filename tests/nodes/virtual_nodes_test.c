@@ -1,0 +1,360 @@
+/* tests/nodes/virtual_nodes_test.c - `ringside sim --node`: examples/raft.py passes 200 seeds, and
+ * random seeds find classic bugs. Each file in tests/node_bugs/ adds one of these bugs by changing
+ * one line of examples/raft.py. */
+#include "ctl/subcommands.h"
+#include "tests/harness/files.h"
+#include "tests/harness/group.h"
+#include "tests/harness/sandbox.h"
+#include "tests/harness/stories.h"
+#include "viz/model/proof_steps.h"
+
+#include <glob.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/stat.h>
+
+#define TEMPLATE "examples/raft.py"
+enum { SMALLEST_LINES = 12 };
+
+/* ---- changed templates ---- */
+
+/* Change one line of examples/raft.py with sed. Write the result to a file in the sandbox, and
+ * return its path. */
+static const char *changed_template(const char *sed_arguments)
+{
+    char command[1024];
+    const char *path = sandbox_path("raft.py");
+    snprintf(command, sizeof(command),
+             "sed %s " TEMPLATE " > %s && chmod +x %s && "
+             "[ $(diff " TEMPLATE " %s | grep -c '^>') = 1 ]",
+             sed_arguments, path, path, path);
+    if (system(command) != 0) fail_msg("sed must change exactly one line: %s", sed_arguments);
+    return path;
+}
+
+/* If the bug's file has a line "# Cause: TEXT", the summary of the failure must contain TEXT. */
+static void assert_cause(const char *sed_path, const char *recording_path)
+{
+    char *script = file_read_text(sed_path), *cause = strstr(script, "# Cause: ");
+    if (cause != NULL) {
+        struct recording *recording = load_recording(recording_path);
+        struct explanation steps = { 0 };
+        cause[strcspn(cause, "\n")] = '\0';
+        assert_true(proof_explain(recording, &steps) && steps.has_summary);
+        assert_contains(steps.step[0].text, cause + strlen("# Cause: "));
+        recording_free(recording);
+    }
+    free(script);
+}
+
+/* Random seeds find the bug. The failing plan is shrunk to a few lines, which fail for the same
+ * reason, and its recording opens at the failure. */
+static void seeds_find_the_bug(void **state)
+{
+    char sed[256], invariant[16], smallest[512], again[64];
+    snprintf(sed, sizeof(sed), "-f %s", (const char *)*state);
+    const char *node = changed_template(sed);
+    struct output found = RUN("sim", "--node", node, "--seeds", "1..500");
+    assert_int_equal(sscanf(value_after(found.out, "\"seed "), "%*u: %15[A-Z0-9]", invariant), 1);
+    if (strcmp(invariant, "NODE") == 0 || found.code < EXIT_UNMET) fail_msg("%s", found.out);
+    const char *recording = value_after(found.out, "# recording: ringside play ");
+    struct output frame = RUN("play", "--dump", "--size", "120x40", recording);
+    /* look for the event, which says more than the verdict in the header */
+    if (strcmp(invariant, "LV") == 0) assert_contains(frame.out, "PLAN FAILED");
+    else if (strstr(frame.out, "UNSAFE: not linearizable: ") == NULL)
+        assert_contains(frame.out, "UNSAFE: peer ");
+
+    assert_cause(*state, recording);
+    assert_int_equal(sscanf(value_after(found.out, "raft.py' "), "%511[^`]", smallest), 1);
+    struct output repeated = RUN("sim", "--node", node, smallest);
+    snprintf(again, sizeof(again), "\n  invariant: \"%s\"", invariant);
+    assert_contains(repeated.out, again);
+    int lines = 0;
+    for (const char *at = strstr(found.out, "\n# cluster "); at != NULL; at = strchr(at + 1, '\n'))
+        lines++;
+    if (lines > SMALLEST_LINES) fail_msg("%s", found.out);
+}
+
+/* ---- the template ---- */
+
+static void example_node_passes(void **state)
+{
+    UNUSED(state);
+    struct output output = RUN("sim", "--node", TEMPLATE, "--seeds", "1..200");
+    if (output.code != EXIT_OK) fail_msg("%s", output.out);
+    assert_contains(output.out, "\n  seeds: 200\n");
+}
+
+/* The plans from docs/your-own-raft.md pass with the examples. */
+static void example_plans_pass(void **state)
+{
+    UNUSED(state);
+    struct output output =
+        RUN("sim", "--node", TEMPLATE, "examples/1-election.plan", "examples/2-replication.plan",
+            "examples/3-restart.plan", "examples/4-load.plan");
+    if (output.code != EXIT_OK) fail_msg("%s", output.out);
+}
+
+/* The course's plans pass with examples/raft.py. This test runs only three of them, because the
+ * others take longer and catch fewer bugs. */
+static void course_plans_pass(void **state)
+{
+    UNUSED(state);
+    struct output output = RUN("sim", "--node", TEMPLATE, "plans/course/b6-backup.plan",
+                               "plans/course/b7-few-messages.plan", "plans/course/c1-restart.plan");
+    if (output.code != EXIT_OK) fail_msg("%s", output.out);
+}
+
+/* The course's plans detect a leader that moves next_index back by only one entry per heartbeat. */
+static void course_plans_detect_slow_log_backtracking(void **state)
+{
+    UNUSED(state);
+    const char *node =
+        changed_template("'s/next_index\\[src\\] = index + 1$/next_index[src] -= 1; return/'");
+    struct output output = RUN("sim", "--node", node, "plans/course/b6-backup.plan");
+    assert_int_equal(output.code, EXIT_UNMET);
+}
+
+/* After a restart, the node reports its log in several parts, and each part says where the log
+ * ends. */
+static void long_log_is_reported_in_parts(void **state)
+{
+    UNUSED(state);
+    const char *node = changed_template("'s/^ENTRIES_MAX = 1000/ENTRIES_MAX = 3/'");
+    struct output output = RUN("sim", "--node", node, "examples/4-load.plan");
+    if (output.code != EXIT_OK) fail_msg("%s", output.out);
+}
+
+static void example_node_is_deterministic(void **state)
+{
+    UNUSED(state);
+    struct output output = RUN("sim", "--node", TEMPLATE, "--seeds", "1001..1020", "--twice");
+    if (output.code != EXIT_OK) fail_msg("%s", output.out);
+}
+
+static void nodes_can_use_snapshots(void **state)
+{
+    UNUSED(state);
+    struct output output = RUN("sim", "--node", "tests/nodes/snapshots.py", "--seeds", "1..20");
+    if (output.code != EXIT_OK) fail_msg("%s", output.out);
+    assert_true(summary_number(output.out, "snapshots_installed") > 0);
+}
+
+/* Each node is killed during a turn. Its log must keep everything the node had stored. */
+static void nodes_die_at_kill_points(void **state)
+{
+    UNUSED(state);
+    const char *plan = sandbox_file("plan", "cluster 3 seed 5\n"
+                                            "wait leader\nput k 1\n"
+                                            "kill leader after-write\nput k 2\nrestart all\n"
+                                            "kill leader after-raft-commit\nput k 3\nrestart all\n"
+                                            "kill leader before-send\nput k 4\nrestart all\n"
+                                            "kill leader after-send\nput k 5\nrestart all\n"
+                                            "expect logs equal within 10s\n"
+                                            "expect linearizable\n");
+    struct output output = RUN("sim", "--node", TEMPLATE, plan);
+    if (output.code != EXIT_OK) fail_msg("%s", output.out);
+    assert_contains(output.out, "\n  kills_in_turn: 4\n");
+}
+
+static void unsupported_command_fails(void **state)
+{
+    UNUSED(state);
+    const char *plan = sandbox_file("plan", "cluster 3 seed 5\nwait leader\nfail-disk eio on 1\n");
+    struct output output = RUN("sim", "--node", TEMPLATE, plan);
+    assert_int_equal(output.code, EXIT_UNMET);
+    assert_contains(output.out, "does not work with --node: nodes write their own files");
+}
+
+/* `propose` writes a value to the `proposed` key. */
+static void proposed_value_is_written(void **state)
+{
+    UNUSED(state);
+    const char *plan = sandbox_file("plan", "cluster 3 seed 5\nwait leader\npropose 7\nwait 1s\n"
+                                            "expect value proposed 7\n");
+    struct output output = RUN("sim", "--node", TEMPLATE, plan);
+    if (output.code != EXIT_OK) fail_msg("%s", output.out);
+}
+
+/* ---- nodes that are not deterministic, and nodes that fail ---- */
+
+static void first_difference_is_named(void **state)
+{
+    UNUSED(state);
+    const char *node = changed_template("'s/random.Random(seed)$/random.Random()/'");
+    struct output output = RUN("sim", "--node", node, "--seeds", "1..1", "--twice");
+    assert_int_equal(output.code, EXIT_UNSAFE);
+    assert_contains(
+        output.out,
+        "W3: not deterministic: two runs with the same seed differ: at 0 ms, n1 writes ");
+    assert_contains(output.out, ", but in the second run at 0 ms, n1 writes ");
+}
+
+/* A bug that `sed` injects into examples/raft.py, and the expected error message. */
+static struct mistake {
+    const char *name, *sed, *plan, *message;
+} mistakes[] = {
+    { "a node uses the real clock instead of virtual time",
+      "'s/^        now = ringside.get(.*, \\(time.*\\))$/        now = 100000 + \\1/'", NULL,
+      "in virtual time, now_ms is the only clock" },
+    { "a node never stops writing",
+      "'s/in node.messages:$/in iter(lambda: (\"n2\", {\"type\": \"x\"}), None):/'", NULL,
+      "keeps writing instead of sending `idle`" },
+    { "a node writes idle twice", "'s/^        if is_virtual: .*/        for _ in range(2):/'",
+      NULL, "more than one `idle`" },
+    { "a node uses the real clock in nanoseconds",
+      "'s/^        now = ringside.get(.*/        now = time.time_ns()/'", NULL,
+      "in virtual time, now_ms is the only clock" },
+    { "a node omits the newline", "'s/\"body\": body}))$/\"body\": body}), end=\"\")/'", NULL,
+      "its last line has no newline: {\"src\": \"n1\", \"dest\": \"c0\"" },
+    { "a node replies to an unknown client",
+      "'s/self.send(client, in_reply_to/self.send(\"c77\", in_reply_to/'",
+      "examples/2-replication.plan",
+      "answers a request that does not exist (client c77 has sent no request)" },
+};
+
+static void mistake_is_explained(void **state)
+{
+    const struct mistake *mistake = *state;
+    const char *node = changed_template(mistake->sed);
+    struct output output = mistake->plan != NULL ? RUN("sim", "--node", node, mistake->plan)
+                                                 : RUN("sim", "--node", node, "--seeds", "1..1");
+    assert_int_equal(output.code, EXIT_UNSAFE);
+    assert_contains(output.out, mistake->message);
+}
+
+/* If a node throws an exception, the error names it, and the message log contains the node's
+ * stderr. */
+static void exception_is_reported(void **state)
+{
+    UNUSED(state);
+    char command[600];
+    const char *node = changed_template("'s/self.votes.add(src)/1 \\/ 0/'");
+    struct output output = RUN("sim", "--node", node, "--seeds", "2..2");
+    assert_int_equal(output.code, EXIT_UNSAFE);
+    assert_contains(output.out,
+                    " exited with code 1: ZeroDivisionError: division by zero; it had read: ");
+    snprintf(command, sizeof(command), "grep -q 'writes to stderr: ZeroDivisionError' %s",
+             value_after(output.out, "# stderr of the nodes: "));
+    assert_int_equal(system(command), 0);
+}
+
+/* If the node's program does not exist, every plan fails, so the plan is not shrunk. */
+static void missing_program_is_reported(void **state)
+{
+    UNUSED(state);
+    struct output output = RUN("sim", "--node", "missing", "--seeds", "1..1");
+    assert_int_equal(output.code, EXIT_UNSAFE);
+    assert_contains(output.out, "node n1 exited with code 127: env: ");
+    assert_null(strstr(output.out, "?missing"));
+    assert_null(strstr(output.out, "shrinking"));
+}
+
+static void flood_on_stderr_is_truncated(void **state)
+{
+    UNUSED(state);
+    struct stat status;
+    struct output output = RUN("sim", "--node", "yes | head -c 3000000 >&2", "--seeds", "1..1");
+    assert_int_equal(stat(value_after(output.out, "# stderr of the nodes: "), &status), 0);
+    assert_in_range(status.st_size, 1, 8 << 20);
+}
+
+static void bug_option_is_refused(void **state)
+{
+    UNUSED(state);
+    struct output output = RUN("sim", "--node", TEMPLATE, "--bug", "1", "--seeds", "1..1");
+    assert_int_equal(output.code, EXIT_INPUT);
+    assert_contains(output.err, "it does not affect --node");
+}
+
+static void program_must_be_executable(void **state)
+{
+    UNUSED(state);
+    struct output output = RUN("sim", "--node", "./missing 1 2", "--seeds", "1..1");
+    assert_int_equal(output.code, EXIT_INPUT);
+    assert_string_equal(output.err,
+                        "ringside sim: cannot run ./missing: No such file or directory\n");
+}
+
+static void node_without_virtual_time_is_refused(void **state)
+{
+    UNUSED(state);
+    struct output output = RUN("sim", "--node", "tests/nodes/register.py", "--seeds", "1..1");
+    assert_int_equal(output.code, EXIT_UNSAFE);
+    assert_contains(output.out, "does not support virtual time");
+}
+
+/* A wrong value that node 2 reports, and the expected error. Even an index near 2^61 must not use
+ * much memory or time. */
+static struct false_report {
+    const char *name, *node, *failure;
+} false_reports[] = {
+#define FALSE(member, value, failure)                                                              \
+    {                                                                                              \
+        "false " member " " value, "tests/nodes/false_report.py " member " '" value "'", failure   \
+    }
+    FALSE("term", "0", "went back from 1 to 0"),
+    FALSE("role", "\"leader\"", "both became leader of term 1"),
+    FALSE("role", "\"candidate\"", "impossible: candidate, vote for n"),
+    FALSE("voted_for", "null", "had stored a vote for"),
+    FALSE("leader", "\"n2\"", "impossible: follows itself"),
+    FALSE("commit", "0", "the commit index of peer 2 decreased"),
+    FALSE("commit", "2305843009213693951", "impossible: commit 2305843009213693951"),
+    FALSE("applied", "0", "applies index 0, but has already applied"),
+    FALSE("applied", "2305843009213693951", "applies index 2305843009213693951"),
+    FALSE("first", "2305843009213693951", "impossible: first 2305843009213693951"),
+    FALSE("last", "3", "deletes index 4.."),
+    FALSE("last", "2305843009213693951", "impossible: last 2305843009213693951"),
+    FALSE("log", "[[1,1],[2305843009213693951,1]]", "peer 2 deletes entries"),
+    FALSE("entries", "[[1,1,\"x\"]]", "peer 2 deletes index"),
+    FALSE("entries", "[[2305843009213693951,1,\"x\"]]", "peer 2 deletes index"),
+    FALSE("snapshot", "[5,9]", "wrong snapshot up to index 5 term 9"),
+    FALSE("snapshot", "[2305843009213693951,1]", "snapshot up to 2305843009213693951"),
+#undef FALSE
+};
+
+static void false_report_is_found(void **state)
+{
+    const struct false_report *report = *state;
+    const char *plan = sandbox_file("plan", "cluster 3 seed 3\nwait leader\n"
+                                            "load put+get 20/s keys 3\nwait 3s\n");
+    struct output output = RUN("sim", "--node", report->node, plan);
+    if (output.code != EXIT_UNSAFE) fail_msg("%d:\n%s%s", output.code, output.out, output.err);
+    assert_contains(output.out, report->failure);
+}
+
+int main(void)
+{
+    static const struct CMUnitTest fixed[] = {
+        IN_SANDBOX_FAILED(example_node_passes),
+        IN_SANDBOX_FAILED(example_plans_pass),
+        IN_SANDBOX_FAILED(course_plans_pass),
+        IN_SANDBOX_FAILED(course_plans_detect_slow_log_backtracking),
+        IN_SANDBOX_FAILED(long_log_is_reported_in_parts),
+        IN_SANDBOX_FAILED(nodes_can_use_snapshots),
+        IN_SANDBOX_FAILED(nodes_die_at_kill_points),
+        IN_SANDBOX_FAILED(unsupported_command_fails),
+        IN_SANDBOX_FAILED(proposed_value_is_written),
+        IN_SANDBOX_FAILED(example_node_is_deterministic),
+        IN_SANDBOX_FAILED(first_difference_is_named),
+        IN_SANDBOX_FAILED(exception_is_reported),
+        IN_SANDBOX_FAILED(missing_program_is_reported),
+        IN_SANDBOX_FAILED(flood_on_stderr_is_truncated),
+        IN_SANDBOX_FAILED(bug_option_is_refused),
+        IN_SANDBOX_FAILED(program_must_be_executable),
+        IN_SANDBOX_FAILED(node_without_virtual_time_is_refused),
+    };
+    glob_t bugs;
+    GROUP_TESTS(fixed);
+    CHECK(glob("tests/node_bugs/*.sed", 0, NULL, &bugs) == 0);
+    for (size_t i = 0; i < bugs.gl_pathc; i++)
+        group_add_test(&(struct CMUnitTest){ bugs.gl_pathv[i], seeds_find_the_bug, sandbox_setup,
+                                             sandbox_teardown_failed, bugs.gl_pathv[i] });
+    GROUP_ROWS_WITH(mistakes, name, mistake_is_explained, sandbox_setup, sandbox_teardown_failed);
+    GROUP_ROWS_WITH(false_reports, name, false_report_is_found, sandbox_setup,
+                    sandbox_teardown_failed);
+    int failed = group_run("virtual_nodes");
+    globfree(&bugs);
+    return failed;
+}

@@ -1,0 +1,74 @@
+/* tests/tools/scripts_test.c - the test scripts run their tests, and fail if there were none. */
+#include "tests/harness/files.h"
+#include "tests/harness/group.h"
+#include "tests/harness/sandbox.h"
+
+#include <stdio.h>
+#include <stdlib.h>
+#include <sys/wait.h>
+
+/* $R is ringside, and $D is a directory for temporary files. */
+static const char *const commands[] = {
+    "scripts/run_tests.py",         "scripts/fuzz.sh $D 1 1",           "scripts/campaign.sh $R 0",
+    "scripts/museum.sh $D/missing", "scripts/museum.sh $R no-such-bug",
+};
+
+static void script_fails_if_nothing_was_tested(void **state)
+{
+    char line[512];
+    setenv("R", program_path(), 1);
+    setenv("D", sandbox_path(""), 1);
+    snprintf(line, sizeof(line), "{ %s; } >$D/output 2>&1", (const char *)*state);
+    assert_int_not_equal(system(line), 0);
+}
+
+static void museum_explores_a_bug_in_the_core(void **state)
+{
+    UNUSED(state);
+    setenv("R", program_path(), 1);
+    assert_int_equal(
+        system("scripts/museum.sh $R apply-all | grep -q '^apply-all  *CHECK, 4 events'"), 0);
+}
+
+/* A shell script that acts like a test program, and the end of the runner's output. */
+static const struct report {
+    const char *name, *script;
+    int code;
+    const char *output;
+} reports[] = {
+    { "a skip of cmocka 1.1.5 is no failure", "echo '1..1\nnot ok 1 # SKIP a'", 0,
+      "\n0 passed, 0 failed, 1 skipped\n" },
+    { "a skip of cmocka 1.1.7 names its package",
+      "echo '1..2\n# needs package: zsh\nok 1 # SKIP a\nok 2 - b'", 0,
+      "apt-get install zsh\n1 passed, 0 failed, 1 skipped\n" },
+    { "a failed test is named", "echo '1..1\nnot ok 1 - a'", 1, "program: a\n0 passed, 1 failed" },
+    { "a program without tests fails", "true", 1, "\n0 passed, 1 failed" },
+    { "a program that ends early fails", "echo '1..2\nok 1 - a'", 1, "after 1 of 2 tests" },
+    { "an error after the last test fails", "echo '1..1\nok 1 - a'; exit 9", 1, "exit code 9" },
+    { "a hung test fails", "echo 1..1; while echo busy; do sleep 0.1; done", 1, "test 1 hung" },
+};
+
+static void runner_reads_the_report(void **state)
+{
+    const struct report *report = *state;
+    setenv("D", sandbox_path(""), 1);
+    setenv("SCRIPT", report->script, 1);
+    int status = system("printf '#!/bin/sh\\n%s' \"$SCRIPT\" >$D/program; chmod +x $D/program; "
+                        "scripts/run_tests.py --timeout 5 $D/program >$D/output");
+
+    char *output = file_read_text(sandbox_path("output"));
+    assert_contains(output, report->output);
+    assert_int_equal(WEXITSTATUS(status), report->code);
+    free(output);
+}
+
+int main(void)
+{
+    GROUP_ROWS_WITH(reports, name, runner_reads_the_report, sandbox_setup, sandbox_teardown);
+    group_add_test(&(struct CMUnitTest)cmocka_unit_test(museum_explores_a_bug_in_the_core));
+    for (size_t i = 0; i < COUNT(commands); i++)
+        group_add_test(&(struct CMUnitTest){ commands[i], script_fails_if_nothing_was_tested,
+                                             sandbox_setup, sandbox_teardown,
+                                             (void *)(uintptr_t)commands[i] });
+    return group_run("scripts");
+}

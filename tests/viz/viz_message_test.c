@@ -1,0 +1,140 @@
+/* tests/viz/viz_message_test.c - action keys in an explanation, and the wording of messages and
+ * events as time passes. */
+#include <stdlib.h>
+#include <string.h>
+
+#include "tests/harness/frames.h"
+#include "tests/harness/group.h"
+#include "tests/harness/sample_recording.h"
+#include "tests/harness/scenes.h"
+
+#include "base/trace_text.h"
+#include "viz/input/commands.h"
+#include "viz/input/keys.h"
+
+static void action_keys_close_an_explanation(void **state)
+{
+    UNUSED(state);
+    struct model *model = scene_steady();
+    struct recording *recording = sample_recording(0, 0);
+    for (const char *key = "VKIPHwrTZv?"; *key != '\0'; key++)
+        for (int is_replay = 0; is_replay <= 1; is_replay++) {
+            struct view *view = new_view(model, true);
+            view->past = true;
+            view->replay = is_replay;
+            view->playback.explanation.count = 1;
+            keys_leave_explanation(view, recording, (wint_t)*key);
+            bool stays = is_replay || *key == 'v' || *key == '?';
+            assert_int_equal(view->past, stays);
+            assert_int_equal(view->playback.explanation.count, stays);
+            free(view);
+        }
+    recording_free(recording);
+    free(model);
+}
+
+static void add_event(struct model *model, uint16_t kind, uint64_t term)
+{
+    model->cluster.time_ns += NS_PER_S;
+    feed_add(&model->feed,
+             &(struct trace_event){
+                 .time_ns = model->cluster.time_ns, .kind = kind, .self = 1, .term = term });
+}
+
+static bool receive_timeout(void *context, bool *done, char *reply, size_t size)
+{
+    UNUSED(context);
+    snprintf(reply, size, "timeout 1 3");
+    return *done = true;
+}
+
+static void message_follows_a_split_vote(void **state)
+{
+    UNUSED(state);
+    struct model *model = scene_steady();
+    struct view *view = new_view(model, true);
+    view->forced_term = 5;
+    view->replies_pending = 1;
+    commands_show_replies(view, model, &(struct viz_options){ .receive = receive_timeout });
+    commands_track_election(view, model);
+    assert_null(wcsstr(view->message, L"split"));
+    feed_add_split_vote(&model->feed, &(struct trace_event){ .term = 5 },
+                        peer_bit(1) | peer_bit(3));
+    add_event(model, TRACE_BECAME_CANDIDATE, 6);
+    add_event(model, TRACE_BECAME_LEADER, 6);
+    commands_track_election(view, model);
+    assert_non_null(wcsstr(view->message, L"split, so no candidate won. Press v"));
+    add_event(model, TRACE_BECAME_CANDIDATE, 7);
+    commands_track_election(view, model);
+    assert_int_equal(view->message[0], L'\0');
+    free(view);
+    free(model);
+}
+
+static void retry_does_not_count_from_a_heartbeat(void **state)
+{
+    UNUSED(state);
+    char text[128];
+    struct trace_event event = { .kind = TRACE_BECAME_CANDIDATE, .extra = 1 };
+    event.waited_ns = 2554 * NS_PER_MS;
+    trace_event_text(&event, text, sizeof(text));
+    assert_non_null(strstr(text, "after waiting 2554 ms for a majority"));
+}
+
+static void listed_kill_keeps_its_wording(void **state)
+{
+    UNUSED(state);
+    struct model *model = scene_steady();
+    struct view *view = new_view(model, true);
+    view->pane = PANE_CLUSTER;
+    model->cluster.peer[5].process.alive = false;
+    feed_add(&model->feed, &(struct trace_event){ .time_ns = model->cluster.time_ns,
+                                                  .kind = TRACE_KILLED,
+                                                  .other = 5 });
+    for (int i = 0; i < 2; i++) {
+        char *frame = frame_text(model, view, 120, 40);
+        assert_non_null(strstr(frame, "action: kill 5: 4 of 5 left"));
+        free(frame);
+        model->cluster.peer[5].process.alive = true;
+        feed_add(&model->feed, &(struct trace_event){ .time_ns = model->cluster.time_ns + 1,
+                                                      .kind = TRACE_RESTARTED,
+                                                      .other = 5 });
+    }
+    free(view);
+    free(model);
+}
+
+static void peer_pane_shows_the_peers_own_time(void **state)
+{
+    UNUSED(state);
+    struct model *model = scene_steady();
+    struct view *view = new_view(model, true);
+    struct trace_event vote = { .kind = TRACE_VOTE_GRANTED, .other = 5, .term = 9 };
+    model->feed.count = 0;
+    for (vote.self = 1; vote.self <= 2; vote.self++) {
+        vote.time_ns = (12000 + 20ULL * vote.self) * NS_PER_MS;
+        feed_add(&model->feed, &vote);
+    }
+    assert_int_equal(model->feed.count, 1);
+    view->pane = PANE_PEER;
+    for (view->selected = 1; view->selected <= 2; view->selected++) {
+        char *frame = frame_text(model, view, 120, 40);
+        assert_non_null(strstr(frame, view->selected == 1 ? "12.020  " : "12.040  "));
+        free(frame);
+    }
+    free(view);
+    free(model);
+}
+
+int main(void)
+{
+    GROUP_TEST(action_keys_close_an_explanation);
+    GROUP_TEST(message_follows_a_split_vote);
+    GROUP_TEST(retry_does_not_count_from_a_heartbeat);
+    GROUP_TEST(listed_kill_keeps_its_wording);
+    GROUP_TEST(peer_pane_shows_the_peers_own_time);
+    frames_open();
+    int failed = group_run("message");
+    frames_close();
+    return failed;
+}

@@ -1,0 +1,474 @@
+/* tests/viz/viz_writes_test.c - the dashboard shows the outcome of the user's writes. */
+#include <errno.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "tests/harness/frames.h"
+#include "tests/harness/group.h"
+#include "tests/harness/scenes.h"
+#include "viz/model/entries.h"
+#include "viz/model/writes.h"
+
+/* Append an entry of this term to the log of peer `id`. */
+static void append(struct model *model, uint32_t id, uint64_t term, const char *text)
+{
+    struct status_page *page = &model->cluster.peer[id].page;
+    struct preview_entry entry = { .index = ++page->last_index, .term = term };
+    page->term_runs[page->term_run_count++] = (struct term_run){ entry.index, term };
+    snprintf(entry.text, sizeof(entry.text), "%s", text);
+    entries_add(model->texts, id, &entry);
+}
+
+/* Each row has three steps. First, the user sends the command in `line`, and peer 1 appends the
+ * entries in `appended` after index 15, with term 4. Then peer 3, on the other side of a partition,
+ * commits an entry. Finally, the partition heals. */
+static const struct writes_row {
+    const char *name, *line, *appended[2];
+    uint32_t peer; /* the peer that receives the write, or 0 if the client chooses it */
+    /* the term of the entry that peer 3 commits at index 16, or 0 if it commits none */
+    uint64_t committed_term;
+    const char *waits, *parted, *healed; /* the status after each of these steps */
+} outcome_rows[] = {
+    { "a replaced entry is lost",
+      "put a b on 1",
+      { "put a b" },
+      1,
+      5,
+      "waiting: entry 16 is on 1 of 5 peers, but needs 3",
+      "waiting: entry 16 is on 1 of 5 peers, but needs 3",
+      "lost: a new leader replaced its uncommitted entry 16" },
+    { "a committed entry is reported",
+      "put a b on 1",
+      { "put a b" },
+      1,
+      4,
+      "waiting: entry 16 is on 1 of 5 peers, but needs 3",
+      "committed as entry 16",
+      "committed as entry 16" },
+    { "an entry waits until it is committed",
+      "put a b on 1",
+      { "put a b" },
+      1,
+      0,
+      "waiting: entry 16 is on 1 of 5 peers, but needs 3",
+      "waiting: entry 16 is on 1 of 5 peers, but needs 3",
+      "waiting: entry 16 is on 1 of 5 peers, but needs 3" },
+    { "a different entry is ignored",
+      "put a b on 1",
+      { "put a c" },
+      1,
+      5,
+      "waiting: peer 1 is not the leader",
+      "waiting: peer 1 is not the leader",
+      "waiting: peer 1 is not the leader" },
+    { "an entry is found even if it follows another one",
+      "put a b on 1",
+      { "put a c", "put a b" },
+      1,
+      5,
+      "waiting: entry 17 is on 1 of 5 peers, but needs 3",
+      "waiting: entry 17 is on 1 of 5 peers, but needs 3",
+      "lost: a new leader replaced its uncommitted entry 17" },
+    { "another leader may get the write",
+      "put a b",
+      { "put a b" },
+      0,
+      5,
+      "waiting: entry 16 is on 1 of 5 peers, but needs 3",
+      "waiting: entry 16 is on 1 of 5 peers, but needs 3",
+      "waiting until a peer stores it" },
+};
+
+static void outcome_of_write_is_shown(void **state)
+{
+    const struct writes_row *row = *state;
+    struct model *model = scene_steady();
+    struct writes writes = { 0 };
+    const struct write *write = &writes.write[0];
+    state_derive(&model->cluster);
+    writes_add(&writes, model, row->line, row->peer);
+    for (size_t i = 0; i < COUNT(row->appended) && row->appended[i] != NULL; i++)
+        append(model, 1, 4, row->appended[i]);
+    writes_update(&writes, model);
+    assert_false(write->visible); /* most writes are committed immediately */
+    model->now_ns += NS_PER_S;
+    writes_update(&writes, model);
+    assert_true(write->visible);
+    assert_string_equal(write->status, row->waits);
+    if (row->committed_term != 0) {
+        append(model, 3, row->committed_term, row->committed_term == 4 ? "put a b" : "noop");
+        model->cluster.peer[3].page.commit_index = 16;
+    }
+    writes_update(&writes, model);
+    assert_string_equal(write->status, row->parted);
+    if (row->committed_term != 0) model->cluster.peer[1].page = model->cluster.peer[3].page;
+    writes_update(&writes, model);
+    assert_string_equal(write->status, row->healed);
+    assert_true(write->visible);
+    model->now_ns += 60 * NS_PER_S;
+    writes_update(&writes, model);
+    assert_int_equal(write->visible, strncmp(row->healed, "waiting", 7) == 0);
+    free(model);
+}
+
+/* The client gives up after a few seconds, although the entry may still be committed. */
+static void write_stays_visible_when_its_client_gives_up(void **state)
+{
+    static const char reply[] = "put a b on 1: no answer in time";
+    UNUSED(state);
+    struct model *model = scene_steady();
+    struct writes writes = { 0 };
+    const struct write *write = &writes.write[0];
+    writes_add(&writes, model, "put a b on 1", 1);
+    append(model, 1, 4, "put a b");
+    model->now_ns += NS_PER_S;
+    writes_update(&writes, model);
+    assert_true(writes_reply(&writes, model, reply, false));
+    writes_update(&writes, model);
+    assert_string_equal(write->status, "waiting: entry 16 is on 1 of 5 peers, but needs 3");
+    assert_false(writes_reply(&writes, model, reply, false)); /* the reply to another write */
+    for (uint32_t id = 2; id <= 3; id++) append(model, id, 4, "put a b");
+    writes_update(&writes, model);
+    assert_string_equal(write->status, "waiting for a leader: entry 16 is on 3 of 5 peers");
+    model->cluster.leader = 1;
+    writes_update(&writes, model);
+    assert_string_equal(write->status, "waiting for replies: entry 16 is on 3 of 5 peers");
+    model->cluster.peer[2].page.commit_index = 16;
+    writes_update(&writes, model);
+    assert_string_equal(write->status, "no answer in time, but committed as entry 16");
+    free(model);
+}
+
+/* The first leader has lost the entry, but the client has also sent the write to the next
+ * leader. */
+static void write_is_not_lost_if_another_leader_has_it(void **state)
+{
+    UNUSED(state);
+    struct model *model = scene_steady();
+    struct writes writes = { 0 };
+    const struct write *write = &writes.write[0];
+    writes_add(&writes, model, "put a b", 0);
+    append(model, 1, 4, "put a b");
+    model->now_ns += NS_PER_S;
+    writes_update(&writes, model);
+    assert_true(writes_reply(&writes, model, "put a b: no answer in time", false));
+    append(model, 3, 5, "noop");
+    model->cluster.peer[3].page.commit_index = 16;
+    writes_update(&writes, model);
+    assert_int_equal(write->state, WRITE_UNANSWERED);
+    assert_string_equal(write->status, "no answer in time; the command may or may not take effect");
+    append(model, 3, 5, "put a b");
+    writes_update(&writes, model);
+    assert_string_equal(write->status, "waiting: entry 17 is on 1 of 5 peers, but needs 3");
+    model->cluster.peer[3].page.commit_index = 17;
+    writes_update(&writes, model);
+    assert_string_equal(write->status, "no answer in time, but committed as entry 17");
+    free(model);
+}
+
+/* The leader was paused when the write arrived, and commits it later. */
+static void write_can_be_committed_after_its_client_gives_up(void **state)
+{
+    static const char reply[] =
+        "put a b: no answer in time; the command may or may not take effect";
+    UNUSED(state);
+    struct model *model = scene_steady();
+    struct writes writes = { 0 };
+    for (int i = 0; i <= 1; i++) { /* the user sends the same write twice */
+        writes_add(&writes, model, "put a b", 0);
+        model->now_ns += NS_PER_S;
+        writes_update(&writes, model);
+        assert_true(writes_reply(&writes, model, reply, false));
+        assert_int_equal(writes.write[i].state, WRITE_UNANSWERED);
+        assert_string_equal(writes.write[i].status, reply + strlen("put a b: "));
+    }
+    append(model, 2, 4, "put a b");
+    model->cluster.peer[2].page.commit_index = 16;
+    writes_update(&writes, model);
+    assert_string_equal(writes.write[0].line, "");
+    assert_int_equal(writes.write[1].state, WRITE_DONE);
+    assert_string_equal(writes.write[1].status, "no answer in time, but committed as entry 16");
+    free(model);
+}
+
+static void finished_writes_do_not_hide_a_coming_loss(void **state)
+{
+    UNUSED(state);
+    struct model *model = scene_steady();
+    struct view *view = new_view(model, true);
+    struct writes *writes = &view->writes;
+    writes_add(writes, model, "put a b on 1", 1);
+    append(model, 1, 4, "put a b");
+    model->now_ns += NS_PER_S;
+    writes_update(writes, model);
+    for (int i = 0; i < 2; i++) {
+        model->now_ns += NS_PER_S;
+        writes_add(writes, model, i == 0 ? "put a c" : "put a d", 0);
+        assert_true(writes_reply(writes, model, i == 0 ? "put a c: ok" : "put a d: ok", true));
+    }
+    append(model, 3, 5, "noop");
+    model->cluster.peer[3].page.commit_index = 16;
+    model->now_ns += NS_PER_S;
+    writes_update(writes, model);
+    for (int i = 0; i < 2; i++) {
+        model->now_ns += NS_PER_S;
+        writes_add(writes, model, "put a e", 0);
+        assert_true(writes_reply(writes, model, "put a e: ok", true));
+    }
+    char *frame = frame_text(model, view, 120, 40);
+    assert_non_null(strstr(frame, "a=b to peer 1: waiting: entry 16"));
+    assert_non_null(strstr(frame, "a=e: ok"));
+    free(frame);
+    free(view);
+    free(model);
+}
+
+static void paused_leader_is_named(void **state)
+{
+    UNUSED(state);
+    struct model *model = scene_steady();
+    struct writes writes = { 0 };
+    state_derive(&model->cluster);
+    model->cluster.peer[2].process.paused = 1;
+    writes_add(&writes, model, "put a b", 0);
+    writes_update(&writes, model);
+    assert_string_equal(writes.write[0].status, "waiting: leader 2 is paused");
+    free(model);
+}
+
+static void reply_is_shown_in_the_row_of_its_write(void **state)
+{
+    UNUSED(state);
+    struct model *model = scene_steady();
+    struct writes writes = { 0 };
+    for (int slow = 0; slow <= 1; slow++) {
+        writes_add(&writes, model, "put a b", 0);
+        model->now_ns += slow * NS_PER_S;
+        writes_update(&writes, model);
+        assert_int_equal(
+            writes_reply(&writes, model, "put a b: no leader was found in time", false), slow);
+    }
+    assert_string_equal(writes.write[1].status, "no leader was found in time");
+    free(model);
+}
+
+static void follower_names_its_leader(void **state)
+{
+    UNUSED(state);
+    struct model *model = scene_steady();
+    struct writes writes = { 0 };
+    writes_add(&writes, model, "put a b on 1", 1);
+    assert_true(writes_reply(&writes, model, "put a b on 1: the peer is not the leader", false));
+    assert_non_null(strstr(writes.write[0].status, "try \"on 2\""));
+    free(model);
+}
+
+static void fast_write_is_shown_next_to_a_waiting_one(void **state)
+{
+    UNUSED(state);
+    struct model *model = scene_steady();
+    struct writes writes = { 0 };
+    writes_add(&writes, model, "put a b on 1", 1);
+    model->now_ns += NS_PER_S;
+    writes_update(&writes, model);
+    writes_add(&writes, model, "put a c on 2", 2);
+    assert_true(writes_reply(&writes, model, "put a c on 2: committed", true));
+    free(model);
+}
+
+/* The status row has room for two writes. After a partition, the oldest write is lost last. */
+static void writes_that_changed_last_are_shown(void **state)
+{
+    UNUSED(state);
+    struct model *model = scene_steady();
+    struct view *view = new_view(model, true);
+    view->writes =
+        (struct writes){ .next = 3,
+                         .write = { { .line = "put a lost", .visible = true, .changed_ns = 9 },
+                                    { .line = "put a old", .visible = true, .changed_ns = 2 },
+                                    { .line = "put a kept", .visible = true, .changed_ns = 5 } } };
+    char *text = frame_text(model, view, 80, 24);
+    assert_non_null(strstr(text, "\n a=lost:  | a=kept:\n ? help"));
+    free(text);
+    free(view);
+    free(model);
+}
+
+static void two_writes_are_shortened_and_a_loss_offers_v(void **state)
+{
+    static const struct {
+        const char *older, *newer, *shown;
+    } rows[] = {
+        { "waiting: entry 4 is on 2 of 5 peers, but needs 3", "committed (leader 3, entry 5)",
+          "\n a=1 to peer 1: waiting: on 2 of 5 peers, needs 3 | a=2 to peer 3: committed\n" },
+        { "lost: a new leader replaced its uncommitted entry 4",
+          "no answer in time, but committed as entry 5",
+          "\n a=1 to peer 1: lost | a=2 to peer 3: committed                       v explain\n" },
+    };
+    UNUSED(state);
+    struct model *model = scene_steady();
+    struct view *view = new_view(model, true);
+    struct write *write = view->writes.write;
+    write[0] = (struct write){ .line = "put a 1 on 1", .visible = true };
+    write[1] = (struct write){ .line = "put a 2 on 3", .visible = true, .state = WRITE_DONE };
+    for (size_t i = 0; i < COUNT(rows); i++) {
+        snprintf(write[0].status, sizeof(write->status), "%s", rows[i].older);
+        snprintf(write[1].status, sizeof(write->status), "%s", rows[i].newer);
+        char *text = frame_text(model, view, 80, 24);
+        if (strstr(text, rows[i].shown) == NULL) fail_msg("no '%s' in\n%s", rows[i].shown, text);
+        free(text);
+    }
+    free(view);
+    free(model);
+}
+
+static void outcome_of_a_write_replaces_the_message(void **state)
+{
+    UNUSED(state);
+    struct model *model = scene_steady();
+    struct view *view = new_view(model, true);
+    writes_add(&view->writes, model, "put a b on 1", 1);
+    append(model, 1, 4, "put a b");
+    model->now_ns += NS_PER_S;
+    view_show_message(view, true, "All links work again.");
+    commands_track_writes(view, model);
+    assert_int_not_equal(view->message[0], L'\0');
+    model->cluster.peer[1].page.commit_index = 16;
+    commands_track_writes(view, model);
+    assert_int_equal(view->message[0], L'\0');
+    free(view);
+    free(model);
+}
+
+static bool reply_committed(void *context, bool *done, char *answer, size_t size)
+{
+    UNUSED(context);
+    snprintf(answer, size, "put a b: committed");
+    return *done = true;
+}
+
+static bool accept_command(void *context, const char *line, char *answer, size_t size)
+{
+    UNUSED(context);
+    snprintf(answer, size, "%s", line);
+    return true;
+}
+
+static bool reply_stopped(void *context, bool *done, char *answer, size_t size)
+{
+    UNUSED(context);
+    snprintf(answer, size, "clock stopped");
+    return *done = true;
+}
+
+static void clock_keys_keep_the_result_of_a_write(void **state)
+{
+    const struct viz_options clock = { .send = accept_command, .receive = reply_stopped };
+    UNUSED(state);
+    for (int slow = 0; slow <= 1; slow++) {
+        struct model *model = scene_steady();
+        struct view *view = new_view(model, true);
+        writes_add(&view->writes, model, "put a b", 0);
+        view->writes.write[0].visible = slow;
+        view->replies_pending = 1;
+        commands_show_replies(view, model, &(struct viz_options){ .receive = reply_committed });
+        type_keys(view, model, " ");
+        assert_string_equal(view->outgoing, "rate 0");
+        commands_send(view, model, &clock);
+        commands_show_replies(view, model, &clock);
+        char *frame = frame_text(model, view, 80, 24);
+        assert_non_null(strstr(frame, "a=b: committed"));
+        free(frame);
+        free(view);
+        free(model);
+    }
+}
+
+/* A fast write has a message instead of a row in the list of writes. */
+static void fast_and_slow_writes_look_alike(void **state)
+{
+    char *frames[2];
+    UNUSED(state);
+    for (int slow = 0; slow <= 1; slow++) {
+        struct model *model = scene_steady();
+        struct view *view = new_view(model, true);
+        view->theme.scheme = VIZ_256;
+        writes_add(&view->writes, model, "put a b", 0);
+        view->writes.write[0].visible = slow;
+        view->replies_pending = 1;
+        commands_show_replies(view, model, &(struct viz_options){ .receive = reply_committed });
+        assert_int_equal(view->message[0] == L'\0', slow);
+        frames[slow] = frame_colors(model, view, 80, 24);
+        free(view);
+        free(model);
+    }
+    assert_string_equal(frames[0], frames[1]);
+    free(frames[0]);
+    free(frames[1]);
+}
+
+static void settled_writes_are_dismissed_unless_one_waits(void **state)
+{
+    UNUSED(state);
+    struct writes writes = { .write = { { .line = "put a 1", .visible = true },
+                                        { .line = "put a 2", .visible = true } } };
+    writes.write[1].state = WRITE_DONE;
+    writes_dismiss(&writes);
+    assert_true(writes.write[0].visible && writes.write[1].visible);
+    writes.write[0].state = WRITE_FAILED;
+    writes_dismiss(&writes);
+    assert_false(writes.write[0].visible || writes.write[1].visible);
+}
+
+static void write_waits_for_a_failed_disk(void **state)
+{
+    UNUSED(state);
+    struct model *model = scene_steady();
+    struct writes writes = { 0 };
+    state_derive(&model->cluster);
+    writes_add(&writes, model, "put a b on 2", 2);
+    for (uint32_t id = 1; id <= 3; id++) append(model, id, 4, "put a b");
+    model->cluster.peer[2].page.disk_errno = EIO;
+    model->now_ns += NS_PER_S;
+    writes_update(&writes, model);
+    assert_string_equal(writes.write[0].status,
+                        "waiting for a disk: entry 16 is on 2 of 5 peers, but needs 3");
+    model->cluster.peer[3].control_page.slow_disk_ns = NS_PER_S;
+    writes_update(&writes, model);
+    assert_string_equal(writes.write[0].status,
+                        "waiting for a disk: entry 16 is on 1 of 5 peers, but needs 3");
+    model->cluster.peer[3].page.durable_index = 16;
+    model->cluster.peer[2].process.alive = false;
+    writes_update(&writes, model);
+    assert_string_equal(writes.write[0].status,
+                        "waiting: entry 16 is on 2 of 5 peers, but needs 3");
+    free(model);
+}
+
+int main(void)
+{
+    const struct CMUnitTest others[] = {
+        cmocka_unit_test(write_stays_visible_when_its_client_gives_up),
+        cmocka_unit_test(write_is_not_lost_if_another_leader_has_it),
+        cmocka_unit_test(write_can_be_committed_after_its_client_gives_up),
+        cmocka_unit_test(follower_names_its_leader),
+        cmocka_unit_test(fast_write_is_shown_next_to_a_waiting_one),
+        cmocka_unit_test(two_writes_are_shortened_and_a_loss_offers_v),
+        cmocka_unit_test(outcome_of_a_write_replaces_the_message),
+        cmocka_unit_test(paused_leader_is_named),
+        cmocka_unit_test(clock_keys_keep_the_result_of_a_write),
+        cmocka_unit_test(finished_writes_do_not_hide_a_coming_loss),
+        cmocka_unit_test(fast_and_slow_writes_look_alike),
+        cmocka_unit_test(settled_writes_are_dismissed_unless_one_waits),
+        cmocka_unit_test(writes_that_changed_last_are_shown),
+        cmocka_unit_test(reply_is_shown_in_the_row_of_its_write),
+        cmocka_unit_test(write_waits_for_a_failed_disk),
+    };
+    GROUP_ROWS(outcome_rows, name, outcome_of_write_is_shown);
+    GROUP_TESTS(others);
+    frames_open();
+    int failed = group_run("writes");
+    frames_close();
+    return failed;
+}
