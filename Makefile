@@ -18,10 +18,10 @@ endif
 WARNINGS := -Wall -Wextra -Wpedantic -Wshadow -Wconversion -Wno-sign-conversion -Wstrict-prototypes \
             -Wmissing-prototypes -Wno-missing-braces -Wpointer-arith -Wcast-qual -Wwrite-strings -Wvla \
             -Wformat=2 -Werror=implicit
-FLAGS.release := -O2 -g
+FLAGS.release := -O2 -g1
 FLAGS.debug   := -O0 -g3
-FLAGS.asan    := -O1 -g -fsanitize=address,undefined -fno-sanitize-recover=all -fno-omit-frame-pointer
-FLAGS.tsan    := -O1 -g -fsanitize=thread
+FLAGS.asan    := -O1 -g1 -fsanitize=address,undefined -fno-sanitize-recover=all -fno-omit-frame-pointer
+FLAGS.tsan    := -O1 -g1 -fsanitize=thread
 ifeq ($(FLAGS.$(VARIANT)),)
 $(error VARIANT is '$(VARIANT)'; it can be release, debug, asan or tsan)
 endif
@@ -68,9 +68,9 @@ run: all
 # tests/storage, and SKIP leaves programs or folders out. UPTIME=SECONDS runs them as if the machine had booted SECONDS
 # ago, and SLOW=SECONDS lists the tests that take so long. Many programs sleep most of the time, so several run on each
 # CPU, and the longest start first. They use the system's Python, because wrappers such as pyenv start slowly.
-JOBS    ?= $(shell expr 2 '*' $$(nproc))
+JOBS    ?= $(shell expr 3 '*' $$(nproc))
 TESTS   ?= */
-LONGEST := virtual_nodes lab2c lab2d web_slides plans fault_live bug_run learn lab2b lab_sim sim museum shrink cluster
+LONGEST := virtual_nodes web_slides lab2c lab2d node plans web_page fault_live bug_run web_picture learn lab_sim lab2b
 names_of = $(patsubst %_test.c,%,$(notdir $(1)))
 expand   = $(filter-out %/,$(1)) $(call names_of,$(wildcard $(patsubst %/,tests/%/*_test.c,$(filter %/,$(1)))))
 programs = $(patsubst %,$(OUT)/tests/%_test,$(filter $(1),$(LONGEST)) $(filter-out $(LONGEST),$(1)))
@@ -98,8 +98,8 @@ kills: all
 	@sed 's/^repeat .*/repeat 150/' plans/kills.plan | $(PROGRAM) run -
 	@sed 's/^repeat .*/repeat 30/; s/^kill /power-cut /' plans/kills.plan | $(PROGRAM) sim -
 
-# Regenerate expected transcripts, screens and the tables in docs/; review the diff.
-REWRITES := docs transcript viz viz_sliders viz_in_flight viz_play
+# Regenerate known seeds, expected transcripts, screens and the tables in docs/; review the diff.
+REWRITES := museum docs transcript viz viz_sliders viz_in_flight viz_play
 rewrite: all $(REWRITES:%=$(OUT)/tests/%_test)
 	@for t in $(REWRITES); do REWRITE=1 $(OUT)/tests/$${t}_test; done
 
@@ -150,9 +150,9 @@ $(OUT)/bugs/bug_story.o: bugs/stories.txt node/core/rules.c node/core/election.c
 $(OUT)/bug_plans.txt: $(sort $(wildcard plans/bugs/*.plan)) | $(OUT)
 	@tail -v -n +1 $^ >$@
 
-# The test programs of all folders are linked into one. In a release build, they are compiled quickly, and have no debug
-# information, which would take a gigabyte.
-$(BUILD)/release/tests/%.o: CFLAGS += -Og -g0
+# The test programs of all folders are linked into one. They are not optimized, so that they compile quickly. In a
+# release build, they have no debug information, which would take most of the space.
+$(OUT)/tests/%.o: CFLAGS += -O0
 TEST_LDFLAGS := $(if $(filter release,$(VARIANT)),-s)
 .SECONDEXPANSION:
 $(OUT)/tests/%_test: $(OUT)/$$(basename $$(wildcard tests/*/$$*_test.c)).o $(ENVIRONMENT) $(OUT)/harness.a \
@@ -180,12 +180,15 @@ $(FUZZ_OUT)/ringside-fuzz: $(FUZZ_OUT)/tests/fuzz/libfuzzer.o $(FUZZ_TARGETS:%.c
 tidy:
 	@sh scripts/tidy.sh
 
+# The static analyzer follows LINT_STEPS steps from each function. `make campaign` uses its default, which is slow.
+LINT_STEPS ?= 20000
+LINT_FLAGS := -std=gnu11 -D_GNU_SOURCE -I. -Xclang -analyzer-config -Xclang max-nodes=$(LINT_STEPS)
 CODE := $(foreach f,$(LAYERS) tests/*,$(wildcard $(f)/*.[ch]))
 lint: tidy
 	@clang-tidy --version >/dev/null
 	@clang-format --dry-run -Werror $(CODE)
 	@printf '%s\n' $(filter-out tests/%,$(filter %.c,$(CODE))) | xargs -P $$(nproc) -n 4 \
-	    sh -c 'clang-tidy --quiet "$$@" -- -std=gnu11 -D_GNU_SOURCE -I. 2>&1' clang-tidy | \
+	    sh -c 'clang-tidy --quiet "$$@" -- $(LINT_FLAGS) 2>&1' clang-tidy | \
 	    { ! grep -E 'warning:|error:'; }
 
 format:

@@ -41,5 +41,9 @@ if command -v clang >/dev/null; then
 else
     echo "== no fuzzing, because clang is missing"
 fi
+if command -v clang-tidy >/dev/null; then
+    echo "== deep static analysis"
+    make -s lint LINT_STEPS=225000 || verdict=1
+fi
 [ $verdict -eq 0 ] && echo "campaign: no failure" || echo "campaign: failed, see the output above"
 exit $verdict

@@ -4,7 +4,7 @@ set -e
 export LC_ALL=C.UTF-8 # otherwise, Ringside draws in ASCII
 work=$(mktemp -d)
 trap 'rm -rf "$work"' EXIT
-plans=$(dirname "$0")
+plans=$(dirname "$0")/../docs
 "$1" sim --lanes "$2/lanes.svg" "$plans/lanes.plan" >/dev/null
 "$1" sim --record "$work/run.rec" "$plans/pictures.plan" >/dev/null
 

@@ -3,33 +3,54 @@
  * without the bug. */
 #include "base/err.h"
 #include "sim/random_plan.h"
+#include "tests/harness/files.h"
 #include "tests/harness/group.h"
 #include "tests/harness/run_text.h"
 
 #include <stdio.h>
 #include <stdlib.h>
+#include <string.h>
 
 #define SEEDS_MAX 3000
 #define PLAN_SEEDS_MAX 300
+#define SEEDS_PATH "tests/bugs/seeds.txt"
 
+static FILE *new_seeds;   /* set by `make rewrite` */
+static char *known_seeds; /* each line has a bug and a seed that finds it */
+
+static unsigned known_seed(const struct bug *bug)
+{
+    char name[64];
+    unsigned seed;
+    int length;
+    for (const char *at = known_seeds; sscanf(at, "%63s %u%n", name, &seed, &length) == 2;
+         at += length)
+        if (strcmp(name, bug->name) == 0) return seed;
+    return 1;
+}
+
+static bool seed_fails(unsigned seed, const struct bug *bug)
+{
+    struct sim_outcome outcome;
+    char *text = random_plan(seed);
+    simulate_plan(&(struct runner_config){ .bug = bug }, text, NULL, &outcome);
+    free(text);
+    return outcome.end != PLAN_DONE;
+}
+
+/* Seeds are deterministic. If the known seed finds the bug, so does a search up to SEEDS_MAX. */
 static void random_plan_finds_bug(const struct bug *bug)
 {
-    struct sim_outcome wrong = { .end = PLAN_DONE }, right;
-    uint64_t seed = 0;
-    char *text = NULL;
-    while (wrong.end == PLAN_DONE && seed < SEEDS_MAX) {
-        free(text);
-        text = random_plan(++seed);
-        simulate_plan(&(struct runner_config){ .bug = bug }, text, NULL, &wrong);
+    unsigned seed = known_seed(bug);
+    if (!seed_fails(seed, bug)) {
+        if (new_seeds == NULL)
+            fail_msg("seed %u no longer finds the bug; type: make rewrite", seed);
+        for (seed = 1; seed <= SEEDS_MAX && !seed_fails(seed, bug);) seed++;
     }
-    if (wrong.end == PLAN_DONE) fail_msg("%d seeds did not find the bug %s", SEEDS_MAX, bug->name);
-    print_message("%-24s seed %4u: %s: %.100s\n", bug->name, (unsigned)seed, wrong.invariant,
-                  wrong.failure);
-    simulate_plan(&(struct runner_config){ 0 }, text, NULL, &right);
-    if (right.end != PLAN_DONE)
-        fail_msg("seed %u also fails without the bug %s: %s", (unsigned)seed, bug->name,
-                 right.failure);
-    free(text);
+
+    if (seed > SEEDS_MAX) fail_msg("%d seeds did not find the bug", SEEDS_MAX);
+    if (seed_fails(seed, NULL)) fail_msg("seed %u also fails without the bug", seed);
+    if (new_seeds != NULL) fprintf(new_seeds, "%s %u\n", bug->name, seed);
 }
 
 /* Run the bug's plan with several seeds, because it may depend on random choices. The plan must
@@ -67,5 +88,8 @@ int main(void)
 {
     for (size_t i = 0; i < bug_count; i++)
         group_add(bugs[i].name, bug_is_caught, (void *)(uintptr_t)&bugs[i]);
+
+    known_seeds = file_read_text(SEEDS_PATH);
+    if (getenv("REWRITE") != NULL) new_seeds = fopen(SEEDS_PATH, "w");
     return group_run("museum");
 }

@@ -3,6 +3,7 @@
 #include "base/rng.h"
 #include "check/history_gen.h"
 #include "tests/harness/group.h"
+#include "tests/harness/long.h"
 
 #include <stdlib.h>
 
@@ -58,8 +59,6 @@ static const struct history_options histories[] = {
       MIX(2, 1, 0, 3, 0), false, LINEARIZABLE_YES },
     { "10 clients on one key, with all kinds of operations", 6, 10000, 10, 1, 5, 0,
       MIX(3, 2, 0, 2, 1), false, LINEARIZABLE_YES },
-    { "10 clients on one key, mostly appends", 7, 5000, 10, 1, 0, 0, MIX(1, 0, 5, 0, 0), false,
-      LINEARIZABLE_YES },
     { "10 clients on one key, with some unknown outcomes", 8, 10000, 10, 1, 0, 20000,
       MIX(2, 1, 0, 1, 0), false, LINEARIZABLE_YES },
     { "10 clients on one key, with few values and some unknown outcomes", 9, 2000, 10, 1, 5, 10000,
@@ -72,16 +71,20 @@ static const struct history_options histories[] = {
       MIX(2, 3, 1, 1, 1), false, LINEARIZABLE_YES },
     { "5 clients, unique values, one outcome in ten is unknown", 4, 10000, 5, 1, 0, 100000,
       MIX(2, 3, 0, 1, 0), false, LINEARIZABLE_YES },
-    { "15 clients on one key", 10, 10000, 15, 1, 0, 0, MIX(1, 1, 0, 0, 0), false,
-      LINEARIZABLE_YES },
-    { "20 clients on one key", 10, 10000, 20, 1, 0, 0, MIX(1, 1, 0, 0, 0), false,
-      LINEARIZABLE_YES },
     { "one stale read in 20000 operations, 10 clients, one key", 11, 20000, 10, 1, 0, 0,
       MIX(1, 1, 0, 0, 0), true, LINEARIZABLE_NO },
     { "one stale read in 20000 operations, 20 clients, 5 keys", 12, 20000, 20, 5, 0, 0,
       MIX(4, 3, 0, 2, 1), true, LINEARIZABLE_NO },
     { "one stale read in 20000 operations with some unknown outcomes", 13, 20000, 20, 5, 0, 5000,
       MIX(4, 3, 0, 2, 0), true, LINEARIZABLE_NO },
+};
+static const struct history_options hard_histories[] = {
+    { "10 clients on one key, mostly appends", 7, 5000, 10, 1, 0, 0, MIX(1, 0, 5, 0, 0), false,
+      LINEARIZABLE_YES },
+    { "15 clients on one key", 10, 10000, 15, 1, 0, 0, MIX(1, 1, 0, 0, 0), false,
+      LINEARIZABLE_YES },
+    { "20 clients on one key", 10, 10000, 20, 1, 0, 0, MIX(1, 1, 0, 0, 0), false,
+      LINEARIZABLE_YES },
 };
 
 /* --- late writes ----------------------------------------------------------------------------- */
@@ -180,6 +183,7 @@ static void checker_respects_its_limits(void **state)
 int main(void)
 {
     GROUP_ROWS(histories, name, verdict_is_correct);
+    if (is_long_run()) GROUP_ROWS(hard_histories, name, verdict_is_correct);
     GROUP_TEST(late_writes_are_explained);
     GROUP_ROWS(limit_rows, name, checker_respects_its_limits);
     return group_run("linearizable_large");

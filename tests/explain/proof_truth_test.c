@@ -2,6 +2,7 @@
  * shows. */
 #include "base/text.h"
 #include "tests/harness/group.h"
+#include "tests/harness/long.h"
 #include "tests/harness/sandbox.h"
 #include "tests/harness/stories.h"
 #include "viz/model/election.h"
@@ -379,7 +380,6 @@ int main(void)
 {
     const struct CMUnitTest fixed[] = {
         IN_SANDBOX_FAILED(steps_of_every_bug_plan_are_true),
-        IN_SANDBOX_FAILED(steps_of_bug_plans_are_true_with_other_seeds),
         IN_SANDBOX_FAILED(probe_has_the_same_name_as_in_the_lanes),
         IN_SANDBOX_FAILED(lost_elections_are_one_step_and_no_leader_is_skipped),
         IN_SANDBOX_FAILED(steps_of_failing_seeds_are_true),
@@ -392,5 +392,8 @@ int main(void)
         IN_SANDBOX_FAILED(step_shows_where_a_vote_must_be_kept),
     };
     GROUP_TESTS(fixed);
+    if (is_long_run())
+        group_add_test(
+            &(struct CMUnitTest)IN_SANDBOX_FAILED(steps_of_bug_plans_are_true_with_other_seeds));
     return group_run("proof_truth");
 }

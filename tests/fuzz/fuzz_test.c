@@ -3,6 +3,7 @@
 #include "base/rng.h"
 #include "tests/fuzz/fuzz.h"
 #include "tests/harness/cmocka.h"
+#include "tests/harness/long.h"
 
 #include <dirent.h>
 #include <stdio.h>
@@ -107,7 +108,7 @@ static void corpus_causes_no_crash(void **state)
     take(target, bytes, 0);
     for (size_t i = 0; i < corpus.count; i++) take(target, corpus.bytes[i], corpus.length[i]);
     rng_seed(&rng, 1, 0, 0);
-    for (uint32_t i = 0; i < target->mutations; i++) {
+    for (uint32_t i = 0; i < target->mutations / SHORT_OR_LONG(4, 1); i++) {
         size_t of = rng_range(&rng, 0, corpus.count - 1), length = corpus.length[of];
         memcpy(bytes, corpus.bytes[of], length);
         for (uint64_t times = rng_range(&rng, 1, 4); times > 0; times--)

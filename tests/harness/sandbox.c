@@ -243,6 +243,9 @@ const char *program_path(void)
     static char path[PATH_MAX];
     const char *named = getenv("RINGSIDE");
     if (named != NULL) return named;
+    /* ask only once, because the answer changes if a test unshares its mounts in a chroot */
+    if (path[0] != '\0') return path;
+
     ssize_t length = readlink("/proc/self/exe", path, sizeof(path) - 16);
     CHECK(length > 0);
     path[length] = '\0';

@@ -5,18 +5,13 @@
 #include "tests/harness/group.h"
 #include "tests/harness/lab_sim.h"
 #include "tests/harness/lab_tests.h"
+#include "tests/harness/long.h"
 
 #include <stdio.h>
 #include <string.h>
 
-/* ThreadSanitizer is slow, and finds nothing in a single-threaded program */
-#if defined(__SANITIZE_THREAD__)
-#define SEEDS 10
-#elif defined(__SANITIZE_ADDRESS__)
-#define SEEDS 20
-#else
-#define SEEDS 200
-#endif
+#define SEEDS SHORT_OR_LONG(5, 200)
+#define BUG_SEEDS 20
 
 static const struct {
     const struct lab_test *tests;
@@ -137,7 +132,7 @@ static void bug_is_caught(void **state)
     const struct bug *bug = bug_find(row->bug);
     assert_non_null(test);
     assert_non_null(bug);
-    for (uint64_t seed = 1; seed <= SEEDS; seed++) {
+    for (uint64_t seed = 1; seed <= BUG_SEEDS; seed++) {
         lab_sim_run(&run, test, seed, bug);
         char failure[sizeof(run.lab.failure)];
         snprintf(failure, sizeof(failure), "%s", run.failure != NULL ? run.failure : "");
@@ -148,7 +143,8 @@ static void bug_is_caught(void **state)
             fail_msg("expected '%s...'", row->says);
         return;
     }
-    fail_msg("the lab test %s did not detect the bug %s with %d seeds", row->test, row->bug, SEEDS);
+    fail_msg("the lab test %s did not detect the bug %s with %d seeds", row->test, row->bug,
+             BUG_SEEDS);
 }
 
 int main(void)

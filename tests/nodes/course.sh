@@ -2,7 +2,7 @@
 # tests/nodes/course.sh - build a node from tests/course, which contains the files of MIT's Raft lab, and run plans with it.
 # Needs Go. Run by .ci/run.
 set -eu
-cd "$(dirname "$0")/.."
+cd "$(dirname "$0")/../.."
 [ -z "$(gofmt -l examples tests | tee /dev/stderr)" ]
 made=$(mktemp -d)
 trap 'rm -rf "$made"' EXIT

@@ -1,9 +1,10 @@
-/* tests/nodes/virtual_nodes_test.c - `ringside sim --node`: examples/raft.py passes 200 seeds, and
+/* tests/nodes/virtual_nodes_test.c - `ringside sim --node`: examples/raft.py passes many seeds, and
  * random seeds find classic bugs. Each file in tests/node_bugs/ adds one of these bugs by changing
  * one line of examples/raft.py. */
 #include "ctl/subcommands.h"
 #include "tests/harness/files.h"
 #include "tests/harness/group.h"
+#include "tests/harness/long.h"
 #include "tests/harness/sandbox.h"
 #include "tests/harness/stories.h"
 #include "viz/model/proof_steps.h"
@@ -76,14 +77,29 @@ static void seeds_find_the_bug(void **state)
     if (lines > SMALLEST_LINES) fail_msg("%s", found.out);
 }
 
+/* Next to each bug's file is the shrunk plan that the search has found. */
+static void known_plan_finds_the_bug(void **state)
+{
+    const char *path = *state;
+    char sed[256], plan[256];
+    snprintf(sed, sizeof(sed), "-f %s", path);
+    snprintf(plan, sizeof(plan), "%.*s.plan", (int)(strlen(path) - strlen(".sed")), path);
+
+    struct output found = RUN("sim", "--node", changed_template(sed), plan);
+    assert_in_range(found.code, EXIT_UNMET, EXIT_UNSAFE);
+    assert_string_not_equal(value_after(found.out, "\n  invariant: "), "\"NODE\"");
+    assert_cause(path, value_after(found.out, "# recording: ringside play "));
+}
+
 /* ---- the template ---- */
 
 static void example_node_passes(void **state)
 {
     UNUSED(state);
-    struct output output = RUN("sim", "--node", TEMPLATE, "--seeds", "1..200");
+    struct output output =
+        RUN("sim", "--node", TEMPLATE, "--seeds", SHORT_OR_LONG("1..5", "1..200"));
     if (output.code != EXIT_OK) fail_msg("%s", output.out);
-    assert_contains(output.out, "\n  seeds: 200\n");
+    assert_contains(output.out, SHORT_OR_LONG("\n  seeds: 5\n", "\n  seeds: 200\n"));
 }
 
 /* The plans from docs/your-own-raft.md pass with the examples. */
@@ -129,14 +145,16 @@ static void long_log_is_reported_in_parts(void **state)
 static void example_node_is_deterministic(void **state)
 {
     UNUSED(state);
-    struct output output = RUN("sim", "--node", TEMPLATE, "--seeds", "1001..1020", "--twice");
+    struct output output = RUN("sim", "--node", TEMPLATE, "--seeds",
+                               SHORT_OR_LONG("1001..1002", "1001..1020"), "--twice");
     if (output.code != EXIT_OK) fail_msg("%s", output.out);
 }
 
 static void nodes_can_use_snapshots(void **state)
 {
     UNUSED(state);
-    struct output output = RUN("sim", "--node", "tests/nodes/snapshots.py", "--seeds", "1..20");
+    struct output output =
+        RUN("sim", "--node", "tests/nodes/snapshots.py", "--seeds", SHORT_OR_LONG("1..4", "1..20"));
     if (output.code != EXIT_OK) fail_msg("%s", output.out);
     assert_true(summary_number(output.out, "snapshots_installed") > 0);
 }
@@ -348,9 +366,11 @@ int main(void)
     glob_t bugs;
     GROUP_TESTS(fixed);
     CHECK(glob("tests/node_bugs/*.sed", 0, NULL, &bugs) == 0);
-    for (size_t i = 0; i < bugs.gl_pathc; i++)
-        group_add_test(&(struct CMUnitTest){ bugs.gl_pathv[i], seeds_find_the_bug, sandbox_setup,
-                                             sandbox_teardown_failed, bugs.gl_pathv[i] });
+    for (size_t i = 0; i < bugs.gl_pathc; i++) /* a short run searches only for the first bug */
+        group_add_test(&(struct CMUnitTest){
+            bugs.gl_pathv[i],
+            is_long_run() || i == 0 ? seeds_find_the_bug : known_plan_finds_the_bug, sandbox_setup,
+            sandbox_teardown_failed, bugs.gl_pathv[i] });
     GROUP_ROWS_WITH(mistakes, name, mistake_is_explained, sandbox_setup, sandbox_teardown_failed);
     GROUP_ROWS_WITH(false_reports, name, false_report_is_found, sandbox_setup,
                     sandbox_teardown_failed);

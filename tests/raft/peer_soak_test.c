@@ -10,18 +10,14 @@
 #include "sim/workload.h"
 #include "tests/harness/cmocka.h"
 #include "tests/harness/heal_world.h"
+#include "tests/harness/long.h"
 
 #include <errno.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
-/* ThreadSanitizer is slow, and finds nothing in a single-threaded program */
-#ifdef __SANITIZE_THREAD__
-#define SEEDS 200
-#else
-#define SEEDS 400
-#endif
+#define SEEDS SHORT_OR_LONG(50u, 400u)
 #define CLIENTS 5
 #define RECOVERY_MAX_NS (20 * NS_PER_S)
 static const struct linearizable_limits limits = { 256u << 20, TIME_NEVER };
@@ -427,8 +423,8 @@ static void random_schedules_are_safe(void **state)
     run_seeds(1, SEEDS, &sum);
     for (size_t i = 0; i < COUNT(extra_seeds); i++) run_seeds(extra_seeds[i], 1, &sum);
     show(&sum);
-    /* across all seeds, each kind of event must occur at least once */
-    for (uint32_t i = 0; i < COUNT_ALL; i++) {
+    /* across the seeds of a long run, each kind of event must occur at least once */
+    for (uint32_t i = 0; is_long_run() && i < COUNT_ALL; i++) {
         bool is_of_operation = i >= COUNT_PUT_OK && i < COUNT_CAS_REPLACED;
         if (is_of_operation && (i - COUNT_PUT_OK) % HISTORY_STATUS_COUNT != HISTORY_OK) continue;
         if (sum.counts[i] == 0 && !needs_plan(i)) fail_msg("counter %u is 0", i);

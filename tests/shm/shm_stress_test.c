@@ -6,23 +6,15 @@
 #include "shm/ring.h"
 #include "shm/trace.h"
 #include "tests/harness/cmocka.h"
+#include "tests/harness/long.h"
 #include <pthread.h>
 #include <sched.h>
 #include <string.h>
 
-#if defined(__has_feature)
-#if __has_feature(thread_sanitizer)
-#define SLOW 1
-#endif
-#endif
-#ifdef __SANITIZE_THREAD__
-#define SLOW 1
-#endif
-#ifdef SLOW
-enum { RECORDS = 60000, PAGES = 20000, EVENTS = 60000, ROUNDS = 10000 };
-#else
-enum { RECORDS = 1000000, PAGES = 300000, EVENTS = 1000000, ROUNDS = 150000 };
-#endif
+#define RECORDS SHORT_OR_LONG(60000u, 1000000u)
+#define EVENTS RECORDS
+#define PAGES SHORT_OR_LONG(20000u, 300000u)
+#define ROUNDS SHORT_OR_LONG(10000u, 150000u)
 enum { CAPACITY_MAX = 4096, WORDS = 64 };
 
 static struct ring_producer producer;

@@ -19,6 +19,7 @@
 #include "sim/explore/explore_plan.h"
 #include "tests/harness/capture.h"
 #include "tests/harness/group.h"
+#include "tests/harness/long.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -215,6 +216,9 @@ static const struct right_row {
     { "three peers with no-op entries", "2 0 1 0 0 0", 3, 2, true, false },
     { "four peers", "2 0 1 0 0 0", 4, 2, false, false },
     { "five peers", "1 1 1 0 0 0", 5, 2, false, false },
+    { "two peers with one snapshot", "1 1 2 0 0 1 1", 2, 2, false, true },
+};
+static const struct right_row long_rows[] = {
     { "snapshots", "1 1 2 0 0 1 1", 3, 2, false, true },
     { "two peers with snapshots", "2 1 2 1 1 0 2", 2, 3, false, false },
 };
@@ -331,6 +335,7 @@ int main(void)
     GROUP_ROWS(depth_rows, bug, bug_is_found_at_the_expected_depth);
     GROUP_ROWS(wrong_rows, name, wrong_rule_is_detected);
     GROUP_ROWS(right_rows, name, correct_rules_pass);
+    if (is_long_run()) GROUP_ROWS(long_rows, name, correct_rules_pass);
     GROUP_ROWS(command_rows, name, command_gives_the_expected_result);
     return group_run("explore");
 }

@@ -6,6 +6,7 @@
 #include "sim/random_plan.h"
 #include "sim/shrink.h"
 #include "tests/harness/group.h"
+#include "tests/harness/long.h"
 #include "tests/harness/sandbox.h"
 
 #include <signal.h>
@@ -65,16 +66,18 @@ static char *shrink(const struct bug *bug, bool known, const char *text,
 static const struct failure_row {
     const char *name, *bug, *subject, *lines;
 } failure_rows[] = {
-    { "no leader", "same-timeout", "expect leader", NULL },
-    { "a write that times out", "sync-rpc", "put last word", NULL },
     { "a value that cannot be read", "heartbeats-without-disk", "expect value last word",
       "load get 10/s\nwait leader\nput last word\nkill follower\nwait 300ms\n"
       "restart all\ncut 1 > 2\nheal\nslow-disk 5ms\nslow-disk 0ms\nfail-disk eio on leader\n"
       "expect value last word within 10s\n" },
-    { "a safety violation", "commit-by-counting", "", NULL },
     { "a safety violation in the first election", "vote-forgotten", "",
       "at 1s heal\nexpect leader within 5s\n" },
     { "a history that is not linearizable", "followers-do-not-apply", "", NULL },
+};
+static const struct failure_row long_rows[] = {
+    { "no leader", "same-timeout", "expect leader", NULL },
+    { "a write that times out", "sync-rpc", "put last word", NULL },
+    { "a safety violation", "commit-by-counting", "", NULL },
 };
 
 static void check_shrunk(const struct bug *bug, const char *text, const struct sim_outcome *failed,
@@ -277,6 +280,7 @@ static void interrupted_search_prints_the_best_plan(void **state)
 int main(void)
 {
     GROUP_ROWS(failure_rows, name, shrunk_plan_fails_for_the_same_reason);
+    if (is_long_run()) GROUP_ROWS(long_rows, name, shrunk_plan_fails_for_the_same_reason);
     GROUP_ROWS(line_rows, name, line_is_kept_or_removed);
     const struct CMUnitTest ends[] = {
         cmocka_unit_test(line_after_the_failure_is_removed),

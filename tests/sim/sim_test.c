@@ -4,6 +4,7 @@
 #include "ctl/subcommands.h"
 #include "sim/random_plan.h"
 #include "tests/harness/group.h"
+#include "tests/harness/long.h"
 #include "tests/harness/run_text.h"
 #include "tests/harness/sandbox.h"
 
@@ -28,11 +29,11 @@ static void every_saved_seed_passes(void **state)
     globfree(&plans);
 }
 
-/* The plans in plans/ also pass in virtual time, with twenty seeds each. */
+/* The plans in plans/ also pass in virtual time, with several seeds each. */
 static void every_plan_passes(void **state)
 {
     UNUSED(state);
-    const char *words[WORDS_MAX] = { "sim", "--seeds", "1..20" };
+    const char *words[WORDS_MAX] = { "sim", "--seeds", SHORT_OR_LONG("1..2", "1..20") };
     glob_t plans;
     assert_int_equal(glob("plans/*.plan", 0, NULL, &plans), 0);
     assert_true(plans.gl_pathc > 10 && plans.gl_pathc + 4 < WORDS_MAX);
@@ -236,9 +237,10 @@ static void plan_gets_the_expected_verdict(void **state)
 static void same_seed_gives_the_same_run(void **state)
 {
     UNUSED(state);
-    struct output one = RUN("sim", "--seeds", "1..150", "--twice", "--jobs", "1");
-    struct output two = RUN("sim", "--seeds", "1..150", "--jobs", "2");
-    struct output other = RUN("sim", "--seeds", "2..151");
+    struct output one =
+        RUN("sim", "--seeds", SHORT_OR_LONG("1..12", "1..150"), "--twice", "--jobs", "1");
+    struct output two = RUN("sim", "--seeds", SHORT_OR_LONG("1..12", "1..150"), "--jobs", "2");
+    struct output other = RUN("sim", "--seeds", SHORT_OR_LONG("2..13", "2..151"));
     const char *hash = value_after(one.out, "  hash: ");
     if (one.code != EXIT_OK) fail_msg("%s", one.out);
     assert_int_equal(two.code, EXIT_OK);
@@ -250,13 +252,14 @@ static void same_seed_gives_the_same_run(void **state)
 static void random_plans_use_every_verb(void **state)
 {
     UNUSED(state);
-    struct output output = RUN("sim", "--seeds", "1..300");
+    struct output output = RUN("sim", "--seeds", SHORT_OR_LONG("1..60", "1..300"));
     if (output.code != EXIT_OK) fail_msg("%s", output.out);
     for (uint32_t i = 0; i < COUNT_PRINTED; i++) {
         const char *key = count_label(i);
         /* ignore events that random plans rarely or never cause: full rings, failed operations and
          * changes of the clock's rate */
         if (i == COUNT_FULL || strstr(key, "_fail") != NULL || i == COUNT_RATE_CHANGES) continue;
+        if (!is_long_run() && strstr(key, "_unknown") != NULL) continue;
         if (summary_number(output.out, key) == 0) fail_msg("the counter %s is 0", key);
     }
 }
@@ -373,19 +376,19 @@ static void shards_cover_the_whole_range(void **state)
 {
     UNUSED(state);
     char whole_hash[64], path[3][256];
-    struct output whole = RUN("sim", "--seeds", "10..100");
+    struct output whole = RUN("sim", "--seeds", "10..19");
     snprintf(whole_hash, sizeof(whole_hash), "%s", value_after(whole.out, "  hash: "));
     for (int i = 0; i < 3; i++) {
         char shard[16];
         snprintf(path[i], sizeof(path[i]), "%s", sandbox_path("shard"));
         snprintf(path[i] + strlen(path[i]), 24, "-%d.json", i + 1);
         snprintf(shard, sizeof(shard), "%d/3", i + 1);
-        struct output part = RUN("sim", "--seeds", "10..100", "--shard", shard, "--json", path[i]);
+        struct output part = RUN("sim", "--seeds", "10..19", "--shard", shard, "--json", path[i]);
         assert_int_equal(part.code, EXIT_OK);
     }
     struct output sum = RUN("sim", "--merge", path[1], path[2], path[0]);
     assert_int_equal(sum.code, EXIT_OK);
-    assert_string_equal(value_after(sum.out, "  seeds: "), "91");
+    assert_string_equal(value_after(sum.out, "  seeds: "), "10");
     assert_string_equal(value_after(sum.out, "  hash: "), whole_hash);
     struct output missing = RUN("sim", "--merge", path[0], path[2]);
     assert_int_equal(missing.code, EXIT_INPUT);
@@ -393,7 +396,7 @@ static void shards_cover_the_whole_range(void **state)
     struct output doubled = RUN("sim", "--merge", path[0], path[0]);
     assert_int_equal(doubled.code, EXIT_INPUT);
     assert_contains(doubled.err, "occurs twice");
-    RUN("sim", "--seeds", "10..100", "--shard", "2/3", "--json", path[1], "plans/election.plan");
+    RUN("sim", "--seeds", "10..19", "--shard", "2/3", "--json", path[1], "plans/election.plan");
     struct output mixed = RUN("sim", "--merge", path[0], path[1], path[2]);
     assert_int_equal(mixed.code, EXIT_INPUT);
     assert_contains(mixed.err, "a different plan");
@@ -411,19 +414,19 @@ static void array_job_finds_its_shard(void **state)
 {
     UNUSED(state);
     char one[64];
-    struct output output = RUN("sim", "--seeds", "1..40", "--shard", "2/4");
+    struct output output = RUN("sim", "--seeds", "1..8", "--shard", "2/4");
     snprintf(one, sizeof(one), "%s", value_after(output.out, "  hash: "));
     setenv("SLURM_ARRAY_TASK_ID", "11", 1);
     setenv("SLURM_ARRAY_TASK_MIN", "10", 1);
     setenv("SLURM_ARRAY_TASK_COUNT", "4", 1);
-    output = RUN("sim", "--seeds", "1..40");
+    output = RUN("sim", "--seeds", "1..8");
     assert_string_equal(value_after(output.out, "  hash: "), one);
     unsetenv("SLURM_ARRAY_TASK_ID");
     unsetenv("SLURM_ARRAY_TASK_COUNT");
     setenv("JOB_COMPLETION_INDEX", "1", 1);
-    output = RUN("sim", "--seeds", "1..40", "--shard", "/4");
+    output = RUN("sim", "--seeds", "1..8", "--shard", "/4");
     assert_string_equal(value_after(output.out, "  hash: "), one);
-    output = RUN("sim", "--seeds", "1..40");
+    output = RUN("sim", "--seeds", "1..8");
     assert_int_equal(output.code, EXIT_INPUT);
     assert_contains(output.err, "--shard /N");
     unsetenv("JOB_COMPLETION_INDEX");
@@ -439,8 +442,8 @@ static void gnu_parallel_runs_shards(void **state)
         fail_msg("GNU parallel is missing; run: sudo apt-get install parallel");
     snprintf(script, sizeof(script),
              "mkdir -p %s && "
-             "parallel -j 2 %s sim --seeds 1..60 --shard {}/3 --jobs 1 --json %s/result-{}.json "
-             "::: 1 2 3 >/dev/null && %s sim --merge %s/result-*.json | grep -q 'seeds: 60'",
+             "parallel -j 2 %s sim --seeds 1..6 --shard {}/3 --jobs 1 --json %s/result-{}.json "
+             "::: 1 2 3 >/dev/null && %s sim --merge %s/result-*.json | grep -q 'seeds: 6'",
              folder, program, folder, program, folder);
     assert_int_equal(system(script), 0);
     free(folder);

@@ -2,6 +2,7 @@
  * interrupted write is discarded. Damage to completed writes is always detected. */
 #include "base/rng.h"
 #include "tests/harness/group.h"
+#include "tests/harness/long.h"
 #include "tests/harness/random_saves.h"
 #include "tests/harness/test_store.h"
 
@@ -246,7 +247,7 @@ int main(void)
 {
     static char names[4][64];
     group_add("every flipped bit is detected", every_flipped_bit_is_detected, NULL);
-    for (uintptr_t seed = 1; seed <= COUNT(names); seed++) {
+    for (uintptr_t seed = 1; seed <= SHORT_OR_LONG(1, COUNT(names)); seed++) {
         snprintf(names[seed - 1], sizeof(names[0]), "power cuts lose nothing (seed %d)", (int)seed);
         group_add(names[seed - 1], power_cuts_lose_nothing, (void *)seed);
     }

@@ -7,6 +7,7 @@
 #include "base/text.h"
 #include "tests/harness/cmocka.h"
 #include "tests/harness/frames.h"
+#include "tests/harness/long.h"
 #include "tests/harness/sample_recording.h"
 #include "tests/harness/scenes.h"
 #include "viz/view/past.h"
@@ -287,11 +288,12 @@ static void random_keys_cause_no_crash(void **state)
     rng_seed(&rng, 8, 1, 1);
     open_viewer(&viewer, sample_recording(1 << 20, 0), false);
     uint64_t end = recording_end(viewer.recording);
-    for (int i = 0; i < 20000; i++) {
+    int keys = SHORT_OR_LONG(1000, 20000);
+    for (int i = 0; i < keys; i++) {
         bool function = rng_chance(&rng, PPM / 3);
         uint64_t key = function ? (uint64_t)named[rng_range(&rng, 0, COUNT(named) - 1)]
                                 : (uint64_t)plain[rng_range(&rng, 0, sizeof(plain) - 2)];
-        viewer.view->replay = i >= 10000;
+        viewer.view->replay = i >= keys / 2;
         if (!viewer.view->past)
             past_show(viewer.view, viewer.recording, rng_range(&rng, 0, end - 1));
         keys_handle(viewer.view, viewer.past, function, (wint_t)key);

@@ -1,11 +1,12 @@
-/* tests/viz/viz_random_keys_test.c - a million random keys with random clicks, replies, screen
- * sizes and status pages. */
+/* tests/viz/viz_random_keys_test.c - up to a million random keys with random clicks, replies,
+ * screen sizes and status pages. */
 #include <stdlib.h>
 #include <string.h>
 
 #include "base/rng.h"
 #include "tests/harness/cmocka.h"
 #include "tests/harness/frames.h"
+#include "tests/harness/long.h"
 #include "tests/harness/scenes.h"
 #include "viz/model/entries.h"
 
@@ -71,7 +72,7 @@ static bool reply_some(void *context, bool *done, char *answer, size_t size)
 
 static void random_keys_cause_no_crash(void **state)
 {
-    enum { KEYS = 1000000, FRAME_EVERY = 64 };
+    enum { FRAME_EVERY = 64 };
     static const int named[] = { KEY_UP,    KEY_DOWN,   KEY_LEFT,  KEY_RIGHT,     KEY_HOME,
                                  KEY_END,   KEY_NPAGE,  KEY_PPAGE, KEY_BACKSPACE, KEY_DC,
                                  KEY_ENTER, KEY_RESIZE, KEY_BTAB,  KEY_F(2),      KEY_F(3),
@@ -85,7 +86,7 @@ static void random_keys_cause_no_crash(void **state)
     struct model *model = scene_many();
     struct view *view = new_view(model, false);
     int rows = 24, columns = 80;
-    for (int i = 0; i < KEYS; i++) {
+    for (int i = 0; i < SHORT_OR_LONG(80000, 1000000); i++) {
         bool function = rng_chance(&rng, PPM / 5);
         wint_t key = function
                          ? (wint_t)named[rng_range(&rng, 0, COUNT(named) - 1)]

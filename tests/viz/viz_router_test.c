@@ -2,6 +2,7 @@
 #include <stdlib.h>
 
 #include "tests/harness/cmocka.h"
+#include "tests/harness/long.h"
 #include "tests/harness/scenes.h"
 #include "viz/paint/placement.h"
 
@@ -57,7 +58,7 @@ static void wires_connect_their_cards_and_avoid_all_others(void **state)
     for (uint32_t peers = 2; peers <= 7; peers++) {
         struct model *model = scene_led_by(1, peers);
         struct placement placement;
-        for (struct area area = { .rows = 5 }; area.rows < 32; area.rows++)
+        for (struct area area = { .rows = 5 }; area.rows < 32; area.rows += SHORT_OR_LONG(5, 1))
             for (area.columns = cluster_columns(peers); area.columns < 130; area.columns += 11) {
                 if (!place(model, area, &placement)) continue;
                 for (uint32_t leader = 1; leader <= peers; leader++)

@@ -2,6 +2,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <unistd.h>
 
 #include "tests/harness/cmocka.h"
 #include "tests/harness/files.h"
@@ -9,12 +10,21 @@
 #include "tests/harness/sandbox.h"
 #include "tests/harness/skip.h"
 
+/* Write NUMBER.html, unless an earlier test has done so. */
+static void export_lesson(const char *number)
+{
+    char name[16];
+    snprintf(name, sizeof(name), "%s.html", number);
+    if (access(sandbox_path(name), F_OK) == 0) return;
+    assert_int_equal(RUN("learn", number, "--headless", "--html", sandbox_path(name)).code, 0);
+}
+
 /* Lesson 4 has the tallest picture, with both the ring and five logs. */
 static void prediction_fits_a_phone(void **state)
 {
     UNUSED(state);
     if (browser == NULL) skip_for_package("chromium");
-    assert_int_equal(RUN("learn", "4", "--headless", "--html", sandbox_path("4.html")).code, 0);
+    export_lesson("4");
     assert_page_has("4.html#page=5",
                     "!byId('choices').hidden && document.documentElement.scrollHeight", "800");
 }
@@ -29,7 +39,7 @@ static void slides_keep_their_layout(void **state)
         ".map(part => document.querySelector(part).getBoundingClientRect())"
         ".map(box => [box.x, box.y, box.width].map(Math.round)).join())).size";
     if (browser == NULL) skip_for_package("chromium");
-    assert_int_equal(RUN("learn", "4", "--headless", "--html", sandbox_path("4.html")).code, 0);
+    export_lesson("4");
     assert_page_has("4.html", "byId('number').textContent", "page 1 of 7");
     assert_page_has("4.html#page=4", "document.querySelector('.ring .leader').textContent",
                     "1leaderterm 1commit 13 of 5 ok");
@@ -44,7 +54,7 @@ static void slides_have_large_terms_and_commands(void **state)
 {
     UNUSED(state);
     if (browser == NULL) skip_for_package("chromium");
-    assert_int_equal(RUN("learn", "6", "--headless", "--html", sandbox_path("6.html")).code, 0);
+    export_lesson("6");
     assert_page_has("6.html#page=3", "document.querySelector('.log').textContent",
                     "1t1noopt1x=1[t1]x=2[t1]x=3");
     browser_set_screen(browser, &(struct browser_screen){ 1280, 720, false, false });
@@ -60,7 +70,7 @@ static void lesson_about_elections_hides_the_logs(void **state)
 {
     UNUSED(state);
     if (browser == NULL) skip_for_package("chromium");
-    assert_int_equal(RUN("learn", "2", "--headless", "--html", sandbox_path("2.html")).code, 0);
+    export_lesson("2");
     assert_page_has("2.html",
                     "marks('p').some(page => show(page) ?? (/noop/.test(byId('words').innerText) ||"
                     "document.querySelector('#stage :is(.logs, .legend)') !== null))",
@@ -72,7 +82,7 @@ static void answer_has_its_context_and_the_deleted_entries(void **state)
 {
     UNUSED(state);
     if (browser == NULL) skip_for_package("chromium");
-    assert_int_equal(RUN("learn", "6", "--headless", "--html", sandbox_path("6.html")).code, 0);
+    export_lesson("6");
     assert_page_has("6.html#page=4",
                     "byId('question').innerText + ' ' + "
                     "document.querySelector('.deleted').textContent",
@@ -101,7 +111,7 @@ static void labels_cover_no_card_and_the_stale_read_is_visible(void **state)
         ".reduce((pills, cards) => (pills.length > 1) + ' ' + cards.filter(a => pills.some(b => "
         "a.left < b.right && b.left < a.right && a.top < b.bottom && b.top < a.bottom)).length)";
     if (browser == NULL) skip_for_package("chromium");
-    assert_int_equal(RUN("learn", "10", "--headless", "--html", sandbox_path("10.html")).code, 0);
+    export_lesson("10");
     assert_page_has("10.html#page=3", count_covered, "true 0");
     browser_set_screen(browser, &(struct browser_screen){ 1280, 720, false, false });
     char *covered = browser_evaluate(browser, count_covered);
@@ -117,7 +127,7 @@ static void followers_show_their_votes_during_an_election(void **state)
 {
     UNUSED(state);
     if (browser == NULL) skip_for_package("chromium");
-    assert_int_equal(RUN("learn", "9", "--headless", "--html", sandbox_path("9.html")).code, 0);
+    export_lesson("9");
     assert_page_has(
         "9.html",
         "marks('p').slice(0, 3).map(page => show(page) ?? [...document.querySelectorAll("
@@ -129,7 +139,7 @@ static void figure_7_has_a_color_for_each_term(void **state)
 {
     UNUSED(state);
     if (browser == NULL) skip_for_package("chromium");
-    assert_int_equal(RUN("learn", "7", "--headless", "--html", sandbox_path("7.html")).code, 0);
+    export_lesson("7");
     assert_page_has("7.html#page=2",
                     "new Set([...document.querySelectorAll('#stage .entry > rect')]"
                     ".map(cell => getComputedStyle(cell).stroke)).size",
@@ -148,7 +158,7 @@ static void headline_states_the_point_of_a_slide(void **state)
 {
     UNUSED(state);
     if (browser == NULL) skip_for_package("chromium");
-    assert_int_equal(RUN("learn", "4", "--headless", "--html", sandbox_path("4.html")).code, 0);
+    export_lesson("4");
     assert_page_has("4.html#page=3", "document.querySelector('.headline p').textContent",
                     "A follower stores an entry before it replies");
     assert_page_has("4.html#page=3",
@@ -177,7 +187,7 @@ static void handout_prints_answers_on_later_sheets_and_in_a_key(void **state)
         { 14, "Can it win there with its old log?", "no, it cannot." },
     };
     if (browser == NULL) skip_for_package("chromium");
-    assert_int_equal(RUN("learn", "8", "--headless", "--html", sandbox_path("8.html")).code, 0);
+    export_lesson("8");
     assert_page_has("8.html", "marks('p').length", "18");
     if (!browser_save_printed_text(browser, sandbox_path("8.txt")))
         skip_for_package("poppler-utils");
@@ -203,9 +213,9 @@ static void plan_decides_whether_slides_show_the_commit_index(void **state)
         "marks('p').map(page => show(page) ?? [...document.querySelectorAll('.ring .commit')]"
         ".map(label => label.textContent.at(-1)).join(''))";
     if (browser == NULL) skip_for_package("chromium");
-    assert_int_equal(RUN("learn", "4", "--headless", "--html", sandbox_path("4.html")).code, 0);
+    export_lesson("4");
     assert_page_has("4.html", indexes, "00000,00000,00000,10000,11111,22211,22211");
-    assert_int_equal(RUN("learn", "6", "--headless", "--html", sandbox_path("6.html")).code, 0);
+    export_lesson("6");
     assert_page_has("6.html", indexes, ",,,,");
 }
 
@@ -214,7 +224,7 @@ static void log_repair_compares_its_shortcut_with_figure_2(void **state)
 {
     UNUSED(state);
     if (browser == NULL) skip_for_package("chromium");
-    assert_int_equal(RUN("learn", "7", "--headless", "--html", sandbox_path("7.html")).code, 0);
+    export_lesson("7");
     assert_page_has("7.html",
                     "marks('p').slice(3, 6).map(i => JSON.parse(frames[i].state).repair.next + 1)",
                     "11,7,4");
@@ -227,7 +237,7 @@ static void headlines_fit_a_phone(void **state)
 {
     UNUSED(state);
     if (browser == NULL) skip_for_package("chromium");
-    assert_int_equal(RUN("learn", "8", "--headless", "--html", sandbox_path("8.html")).code, 0);
+    export_lesson("8");
     assert_page_has("8.html",
                     "marks('p').flatMap(page => show(page) ?? "
                     "[document.querySelector('.headline p')]"
@@ -239,7 +249,7 @@ static void figure_8_is_easy_to_read(void **state)
 {
     UNUSED(state);
     if (browser == NULL) skip_for_package("chromium");
-    assert_int_equal(RUN("learn", "8", "--headless", "--html", sandbox_path("8.html")).code, 0);
+    export_lesson("8");
     assert_page_has("8.html#6", "document.querySelector('#text strong').textContent",
                     "Why would peers 2 and 3 vote for it?");
     assert_page_has("8.html#8", "document.querySelector('.harmful').textContent", "was pear!");
