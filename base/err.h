@@ -7,6 +7,11 @@
 #ifndef BASE_ERR_H
 #define BASE_ERR_H
 
+#include <errno.h>
+
+/* the errno value for stored data that fails verification; ext4 and XFS use the same one */
+#define EDAMAGED EUCLEAN
+
 typedef enum {
     ERR_OK,
     ERR_EMPTY, /* nothing is available */

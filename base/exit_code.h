@@ -9,4 +9,8 @@ enum exit_code {
     EXIT_UNSAFE = 3, /* safety was violated, or a history is not linearizable */
 };
 
+/* the exit code of a peer's process whose stored data is damaged, missing, outdated or
+ * unreadable */
+#define PEER_EXIT_DAMAGED 12
+
 #endif

@@ -107,6 +107,7 @@ struct term_run { /* consecutive log entries with the same term */
     X(BO, "turn too large", "a peer sent or read too many bytes in one turn")                      \
     X(FR, "message too large", "a peer sent too many bytes in one message")                        \
     X(ME, "too much memory", "a peer keeps too many bytes of entries in memory")                   \
+    X(JOURNAL, "journal differs", "the real journal does not contain what was written")            \
     X(NODE, "protocol error", "your own node broke the protocol")                                  \
     X(W3, "not deterministic", "two runs with the same seed differ")                               \
     X(CHECK, "internal error", "an internal check of Ringside failed")                             \

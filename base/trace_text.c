@@ -1,6 +1,7 @@
 /* base/trace_text.c - expands the placeholders in TRACE_LIST's descriptions. */
 #include "base/trace_text.h"
 
+#include "base/exit_code.h"
 #include "base/message_event.h"
 #include "base/node_problem.h"
 #include "base/text.h"
@@ -90,6 +91,8 @@ static bool out_text_placeholder(struct out *out, const struct trace_event *even
         if (event->extra > 0) out_add(out, " at line %u", event->extra);
     } else if (strcmp(name, "death") == 0) {
         if (event->a == 0 && event->b == BRIDGE_EXIT) out_add(out, "its program failed");
+        else if (event->a == 0 && event->b == PEER_EXIT_DAMAGED)
+            out_add(out, "its disk is damaged");
         else
             out_add(out, event->a != 0 ? "signal %llu" : "exit code %llu",
                     U(event->a != 0 ? event->a : event->b));

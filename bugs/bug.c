@@ -145,6 +145,9 @@ const struct bug bugs[] = {
     { BUG_SNAPSHOTS, 61, 0, "old-snapshot-installed", "an old snapshot replaces a newer state",
       "CHECK LV", "old-snapshot-installed.plan",
       WITH_RULE(is_newer_snapshot, any_snapshot_is_newer) },
+    { BUG_SNAPSHOTS, 0, 0, "transfer-restarts",
+      "each new snapshot restarts the transfer to a follower", "LV", "transfer-restarts.plan",
+      WITH_TURN_RULE(heartbeat_snapshot, name_newest_snapshot) },
 
     { BUG_CLIENTS, 67, 0, "read-before-own-commit",
       "a new leader serves reads before its first commit", "LZ", "read-before-own-commit.plan",

@@ -25,7 +25,7 @@ const char *bug_group_name(enum bug_group group);
 
 struct bug {
     enum bug_group group;
-    /* number in the catalog of published bugs, or 0 for a mistake common in course labs */
+    /* number in the catalog of published bugs, or 0 for others, such as mistakes in course labs */
     uint32_t number;
     char form;         /* a letter that distinguishes variants with the same number, or 0 */
     const char *name;  /* for example "stale-vote-reply" */

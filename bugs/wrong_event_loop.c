@@ -159,6 +159,13 @@ err_t send_heartbeats_anyway(struct bug_hooks *hooks, const struct disk_save *sa
 
 /* ---- the network ---- */
 
+/* Name the leader's newest snapshot, even while an older one is being sent. */
+struct snapshot_id name_newest_snapshot(const struct peer *peer, uint32_t follower)
+{
+    UNUSED(follower);
+    return peer->snapshot;
+}
+
 static bool is_request(const struct packet *packet)
 {
     return packet->frame.kind == MESSAGE_VOTE_REQUEST ||

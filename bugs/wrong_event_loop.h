@@ -27,6 +27,7 @@ err_t send_heartbeats_anyway(struct bug_hooks *hooks, const struct disk_save *sa
 err_t ignore_failed_write(struct bug_hooks *hooks, const struct disk_save *save, int *error);
 
 /* ---- the network ---- */
+struct snapshot_id name_newest_snapshot(const struct peer *peer, uint32_t follower);
 void send_until_one_fails(struct bug_hooks *hooks, struct packet *packet);
 bool acknowledge_on_arrival(struct bug_hooks *hooks, struct packet *packet);
 bool take_term_from_snapshot(struct bug_hooks *hooks, struct packet *packet);

@@ -2,9 +2,9 @@
  * supervisor's state in shared memory. cluster/peer_processes.c controls the processes. */
 #include "cluster/cluster_internal.h"
 
+#include "base/exit_code.h"
 #include "bugs/bug.h"
 #include "cluster/exit_reason.h"
-#include "cluster/peer_stores.h"
 #include "cluster/spawn.h"
 #include "cluster/temporary_files.h"
 
@@ -151,7 +151,7 @@ err_t cluster_open_disk(const struct cluster *cluster, uint32_t peer, struct dis
 {
     if (cluster->config.node_command != NULL)
         return err_set(ERR_INPUT, "the logs of users' nodes cannot be read");
-    struct store_config config = cluster->stores[peer];
+    struct store_config config = cluster->stores.peer[peer];
     config.read_only = true;
     return journal_open(&config, disk);
 }
@@ -201,43 +201,56 @@ static void extend_start_deadline(const struct cluster *cluster, uint32_t peer,
     *end_ns = real_now_ns() + START_TIMEOUT_NS;
 }
 
-/* Wait until all peers have started. If a peer exits, return the reason as an error. */
-static err_t wait_for_start(struct cluster *cluster)
+/* Wait until a peer has started or exited. In the latter case, info->si_pid is not 0. The process
+ * is left for cluster_reap(). */
+static err_t wait_for_peer(const struct cluster *cluster, uint32_t id, siginfo_t *info)
 {
+    const struct child *child = &cluster->children[id];
     uint64_t end_ns = real_now_ns() + START_TIMEOUT_NS, read_bytes = 0;
-    for (uint32_t id = 1; id <= cluster->config.peers;) {
-        char reason[512];
-        if (cluster_peer_has_started(cluster, id)) {
-            id++;
-            read_bytes = 0;
-            continue;
-        }
+    *info = (siginfo_t){ 0 };
+    while (!cluster_peer_has_started(cluster, id) && info->si_pid == 0) {
         extend_start_deadline(cluster, id, &read_bytes, &end_ns);
-        struct pollfd pidfd = { .fd = cluster->children[id].pidfd, .events = POLLIN };
-        poll(&pidfd, 1, 1);
-        siginfo_t info = { 0 };
-        waitid(P_PID, (id_t)cluster->children[id].pid, &info, WEXITED | WNOHANG);
-        if (info.si_pid == 0 && real_now_ns() < end_ns) continue;
-        if (info.si_pid == 0)
+        if (real_now_ns() >= end_ns)
             return err_set(ERR_SYSTEM, "peer %u did not start: it has made no progress for 60 s",
                            id);
-        cluster->children[id].pid = 0;
-        exit_reason_describe(cluster->stderr_fd, 0, id, &info, reason, sizeof(reason));
-        /* Discard the rest, because other peers may still be writing the same message. */
-        close(cluster->stderr_fd);
-        cluster->stderr_fd = -1;
-        /* `reason` has only the last line of stderr, so keep the full logs if there is more */
-        if (node_files_has_long_log(&cluster->node_files, id)) {
-            char logs[PATH_MAX];
-            node_files_keep(&cluster->node_files, logs, sizeof(logs));
-            return err_set(ERR_STORAGE, "peer %u: %s; stderr of the nodes: %s", id, reason, logs);
-        }
-        if (cluster->config.data_dir == NULL || strncmp(reason, "signal ", 7) != 0)
-            return err_set(ERR_STORAGE, "peer %u: %s", id, reason);
-        return err_set(ERR_STORAGE, "peer %u: %s/peer-%u seems to be damaged: %s", id,
-                       cluster->config.data_dir, id, reason);
+
+        poll(&(struct pollfd){ .fd = child->pidfd, .events = POLLIN }, 1, 1);
+        waitid(P_PID, (id_t)child->pid, info, WEXITED | WNOHANG | WNOWAIT);
     }
     return ERR_OK;
+}
+
+/* Return the reason why a peer has exited as an error. */
+static err_t start_error(struct cluster *cluster, uint32_t id, const siginfo_t *info)
+{
+    char reason[512], logs[PATH_MAX];
+    exit_reason_describe(cluster->stderr_fd, 0, id, info, reason, sizeof(reason));
+    /* Discard the rest, because other peers may still be writing the same message. */
+    close(cluster->stderr_fd);
+    cluster->stderr_fd = -1;
+
+    /* `reason` has only the last line of stderr, so keep the full logs if there is more */
+    if (!node_files_has_long_log(&cluster->node_files, id))
+        return err_set(ERR_STORAGE, "peer %u: %s", id, reason);
+    node_files_keep(&cluster->node_files, logs, sizeof(logs));
+    return err_set(ERR_STORAGE, "peer %u: %s; stderr of the nodes: %s", id, reason, logs);
+}
+
+/* Wait until all peers have started, except for those whose data directories are unusable. */
+static err_t wait_for_start(struct cluster *cluster)
+{
+    siginfo_t info = { 0 };
+    bool has_started_any = false;
+    for (uint32_t id = 1; id <= cluster->config.peers; id++) {
+        err_t err = wait_for_peer(cluster, id, &info);
+        if (err != ERR_OK) return err;
+
+        bool has_bad_directory = cluster->config.data_dir != NULL && info.si_code == CLD_EXITED &&
+                                 info.si_status == PEER_EXIT_DAMAGED;
+        if (info.si_pid != 0 && !has_bad_directory) return start_error(cluster, id, &info);
+        has_started_any |= info.si_pid == 0;
+    }
+    return has_started_any ? ERR_OK : start_error(cluster, 1, &info);
 }
 
 err_t cluster_start(const struct cluster_config *config, struct cluster **started)
@@ -255,7 +268,7 @@ err_t cluster_start(const struct cluster_config *config, struct cluster **starte
     cluster->stderr_fd = unnamed_file_open(NULL, O_APPEND);
     /* users' nodes create their own data files */
     err_t err = config->node_command == NULL
-                    ? peer_stores_open(cluster->stores, config->peers, config->data_dir,
+                    ? peer_stores_open(&cluster->stores, config->peers, config->data_dir,
                                        config->scratch_dir, cluster->config.durable)
                     : node_files_open(config->data_dir, config->peers, &cluster->node_files);
     if (err == ERR_OK) err = create_region(cluster);
@@ -266,6 +279,7 @@ err_t cluster_start(const struct cluster_config *config, struct cluster **starte
         cluster_stop(cluster);
         return err;
     }
+    if (config->node_command == NULL) peer_stores_mark(&cluster->stores);
     cluster->clock_started_ns = real_now_ns();
     if (config->has_stopped_clock)
         clock_stop_at(region_clock(cluster->region), cluster->clock_started_ns, 1);
@@ -278,8 +292,10 @@ err_t cluster_start(const struct cluster_config *config, struct cluster **starte
 void cluster_stop(struct cluster *cluster)
 {
     cluster_kill_all(cluster);
-    if (cluster->config.node_command == NULL)
-        peer_stores_close(cluster->stores, cluster->config.peers);
+    if (cluster->config.node_command == NULL) {
+        if (cluster->clock_started_ns != 0) peer_stores_mark(&cluster->stores);
+        peer_stores_close(&cluster->stores);
+    }
     if (cluster->stderr_fd >= 0) {
         cluster_copy_stderr(cluster);
         close(cluster->stderr_fd);

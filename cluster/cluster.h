@@ -14,9 +14,9 @@
 
 #include "base/preset.h"
 #include "base/rng.h"
+#include "cluster/peer_stores.h"
 #include "fault/command.h"
 #include "node/external/node_files.h"
-#include "node/storage/journal.h"
 #include "shm/region.h"
 #include <sys/types.h>
 
@@ -33,6 +33,8 @@ struct cluster_config {
     const struct preset *preset;
     /* peers take a snapshot after this many bytes of entries; 0 selects the default */
     uint64_t log_limit;
+    /* approximate limit for the files with the load's history, or 0 to keep all operations */
+    uint64_t history_bytes;
     bool has_stopped_clock; /* start with the cluster clock stopped; see clock_stop_at */
     /* print the peers' stderr only at the end, because a dashboard is using the terminal */
     bool defers_stderr;
@@ -47,7 +49,8 @@ struct child {
     pid_t pid; /* 0 if there is no process */
     int pidfd; /* -1 if there is no process */
     bool paused;
-    bool killed; /* killed by a command, though the process may still be blocked on disk I/O */
+    bool killed;     /* killed by a command, though the process may still be blocked on disk I/O */
+    bool is_damaged; /* see struct process_page */
     uint64_t incarnation;
     /* real time at which the process was started; a status page published earlier belongs to the
      * previous process */
@@ -65,8 +68,9 @@ struct cluster {
     int stderr_fd; /* unnamed file that receives the peers' stderr */
     off_t stderr_copied;
     struct child children[PEER_MAX + 1];
-    struct store_config stores[PEER_MAX + 1]; /* each peer's storage */
-    struct child clients[CLIENT_MAX];         /* processes that cluster_fork_client has started */
+    struct peer_stores stores;        /* not used for users' nodes */
+    peer_set damaged_on_purpose;      /* the peers that corrupt-disk or wipe-disk has hit */
+    struct child clients[CLIENT_MAX]; /* processes that cluster_fork_client has started */
     struct link_table links;
     struct control_page control_page[PEER_MAX + 1];
     struct cluster_page page;
@@ -76,8 +80,8 @@ struct cluster {
     uint64_t waited_ns;        /* total time spent waiting for signals to take effect */
 };
 
-/* Create the region, fork all peers, and wait until each has opened its log. On error, undo
- * everything. */
+/* Create the region, fork all peers, and wait until each has opened its log. Peers whose data
+ * is unusable stay dead, which is an error only if no peer starts. On error, undo everything. */
 err_t cluster_start(const struct cluster_config *config, struct cluster **cluster);
 /* Kill and reap all processes and free everything. */
 void cluster_stop(struct cluster *cluster);

@@ -236,7 +236,10 @@ static void send_history(struct supervisor *supervisor, struct control_request *
         return;
     }
     snprintf(path, sizeof(path), "/proc/%d/fd/%d", (int)getpid(), fd);
-    reply(request, json_pack("{s:b,s:s}", "ok", 1, "path", path));
+    uint64_t started_ns = supervisor->cluster->clock_started_ns;
+    uint64_t lost_ns = MAX_OF(supervisor->history.lost_until_ns, started_ns) - started_ns;
+    reply(request, json_pack("{s:b,s:s,s:I}", "ok", 1, "path", path, "lost_ms",
+                             (json_int_t)(lost_ns / NS_PER_MS)));
 }
 
 void control_request_send(struct supervisor *supervisor, struct control_request *request)

@@ -1,6 +1,7 @@
 /* cluster/history_file.c - writes the history in a child process, and polls for its exit. */
 #include "cluster/history_file.h"
 
+#include "check/history_tail.h"
 #include "cluster/spawn.h"
 #include "cluster/temporary_files.h"
 
@@ -12,7 +13,7 @@
 
 #define OTHERS_BYTES_MAX (256u << 20)
 
-/* Return true if load clients use this key (load_key_name in cluster/load_process.h). */
+/* Return true if load clients use this key (load_key_name in cluster/load_records.h). */
 static bool is_load_key(const struct history_file *file, const char *key)
 {
     if (!file->has_numeric_keys && *key++ != 'k') return false;
@@ -68,6 +69,9 @@ static int write_history(void *context)
     err_t err = file != NULL ? load_read_history(job->load, &history)
                              : err_set(ERR_SYSTEM, "fdopen: %s", strerror(errno));
     if (err == ERR_OK) err = history_file_read_others(job->history_file, &history);
+    uint64_t lost_until_ns = load_lost_until_ns(job->load);
+    if (lost_until_ns != 0) history_keep_tail(&history, lost_until_ns);
+
     for (size_t i = 0; err == ERR_OK && i < history.count; i++)
         err = history_write(file, &history.operations[i]);
     if (err == ERR_OK && fflush(file) == 0) return 0;
@@ -101,6 +105,7 @@ static err_t start_writer(struct history_file *file, struct load *load)
         return err;
     }
     file->fd = job.fd;
+    file->lost_until_ns = load_lost_until_ns(load);
     file->covered_version = history_file_version(file, load);
     return ERR_EMPTY;
 }
@@ -131,6 +136,13 @@ err_t history_file_get(struct history_file *file, struct load *load, uint64_t ve
     if (file->fd == 0 || file->covered_version < version) return start_writer(file, load);
     *fd = file->fd;
     return ERR_OK;
+}
+
+void history_file_trim(struct history_file *file, struct load *load)
+{
+    if (!load_is_running(load)) return;
+    if (file->writer != 0) close_file(file); /* a new load has made the writer's work useless */
+    load_trim_history(load);
 }
 
 void history_file_close(struct history_file *file)

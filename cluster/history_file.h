@@ -14,6 +14,7 @@ struct history_file {         /* initialize with zeros */
     pid_t writer;             /* 0 if no child process is writing the history */
     int fd;                   /* 0 if there is no file */
     uint64_t covered_version; /* value of history_file_version() when the writer was started */
+    uint64_t lost_until_ns;   /* value of load_lost_until_ns() at that time */
     uint64_t change_count;    /* number of calls and results recorded for other clients */
     /* Other clients' operations on the load's keys. Omitting them could make a correct history look
      * wrong. */
@@ -41,6 +42,8 @@ uint64_t history_file_version(const struct history_file *file, const struct load
  * have an unknown outcome. Return ERR_EMPTY if the file is not ready yet; call again later. Return
  * ERR_DOWN if there is no history, or the load is still running. */
 err_t history_file_get(struct history_file *file, struct load *load, uint64_t version, int *fd);
+/* Keep the history of a running load within its limit. Call this regularly. */
+void history_file_trim(struct history_file *file, struct load *load);
 void history_file_close(struct history_file *file);
 
 #endif

@@ -2,6 +2,7 @@
  * processes. */
 #include "cluster/live_backend.h"
 
+#include "base/exit_code.h"
 #include "base/trace_text.h"
 #include "cluster/live_execute.h"
 #include "cluster/load_generator.h"
@@ -301,7 +302,10 @@ static void on_trace_event(void *context, const struct trace_event *event)
         return;
     }
     if (live->crash[0] != '\0') return;
-    const struct child *child = &live->supervisor->cluster->children[event->other];
+    const struct cluster *cluster = live->supervisor->cluster;
+    const struct child *child = &cluster->children[event->other];
+    bool is_damaged = event->signal_number == 0 && event->b == PEER_EXIT_DAMAGED;
+    if (is_damaged && peer_in(cluster->damaged_on_purpose, event->other)) return;
     snprintf(live->crash, sizeof(live->crash), "peer %u died: %s", event->other,
              child->death_reason);
 }

@@ -73,6 +73,12 @@ uint64_t live_client_new_session(void)
     return last;
 }
 
+static uint64_t new_session(void *net_state)
+{
+    UNUSED(net_state);
+    return live_client_new_session();
+}
+
 struct live_client *live_client_open(struct region *region, uint32_t self, uint64_t session,
                                      const struct client_timeouts *timeouts)
 {
@@ -87,6 +93,7 @@ struct live_client *live_client_open(struct region *region, uint32_t self, uint6
                                     .self = self,
                                     .peers = live->peers,
                                     .session = session,
+                                    .new_session = new_session,
                                     .retry_ns = timeouts->retry_ns,
                                     .has_user_nodes = region_has_user_nodes(region) };
     live->client = client_open(&config);

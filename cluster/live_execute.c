@@ -7,6 +7,7 @@
 #include "cluster/load_generator.h"
 #include "fault/execute.h"
 #include "fault/node_restrictions.h"
+#include "node/storage/damage.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -38,6 +39,15 @@ static err_t change_process(void *state, enum process_change change, uint32_t pe
     case PROCESS_POWER_CUT: break;
     }
     return cluster_kill_peer(cluster, peer, change == PROCESS_POWER_CUT);
+}
+
+static err_t damage_disk(void *state, enum disk_damage damage, uint32_t peer)
+{
+    struct cluster *cluster = ((struct supervisor *)state)->cluster;
+    const struct store_config *store = &cluster->stores.peer[peer];
+    cluster->damaged_on_purpose |= peer_bit(peer);
+    if (damage == DAMAGE_WIPE) return damage_wipe(store);
+    return damage == DAMAGE_LOG ? damage_log(store) : damage_snapshots(store);
 }
 
 static bool set_fault(void *state, enum peer_fault fault, uint32_t peer, uint64_t value)
@@ -224,6 +234,7 @@ static const struct cluster_driver driver = {
     .trace = trace,
     .change_process = change_process,
     .set_fault = set_fault,
+    .damage_disk = damage_disk,
     .send = send_request,
     .publish_links = publish_links,
     .set_rate = set_rate,

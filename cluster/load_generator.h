@@ -5,7 +5,7 @@
  *        check/history.h, and the verdict to check/linearizable.h.
  * Always (LE1) an operation is recorded before it is sent. If the process is killed, the history
  *              contains the operation with an unknown outcome
- *        (LE2) the recorded operations are in an unnamed file, which outlives the process. */
+ *        (LE2) the recorded operations are in unnamed files, which outlive the process. */
 #ifndef CLUSTER_LOAD_GENERATOR_H
 #define CLUSTER_LOAD_GENERATOR_H
 
@@ -28,7 +28,12 @@ uint32_t load_start_count(const struct load *load);
  * polls. */
 void load_poll(struct load *load);
 uint64_t load_success_count(const struct load *load);
-/* Add all operations since the first load_start to `history`; pending operations have an unknown
+/* Drop the oldest operations if they exceed the cluster's history_bytes. No other process may be
+ * reading the history. */
+void load_trim_history(struct load *load);
+/* Return the real time up to which operations were dropped (check/history_tail.h), or 0. */
+uint64_t load_lost_until_ns(const struct load *load);
+/* Add all remaining operations to `history`; pending operations have an unknown
  * outcome. Call this only after the load has stopped. Otherwise, one client's file could show the
  * effect of an operation that another client has not recorded yet. Return ERR_STORAGE if a client
  * could not record an operation and exited early, or ERR_SYSTEM if a client has crashed. */

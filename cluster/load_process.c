@@ -10,7 +10,6 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-#include <sys/uio.h>
 
 static const struct client_timeouts timeouts = { .retry_ns = 100 * NS_PER_MS,
                                                  .give_up_ns = 5 * NS_PER_S };
@@ -46,9 +45,9 @@ static void on_sigterm(int number)
     stopping = 1;
 }
 
-void load_key_name(uint32_t number, bool is_numeric, char text[16])
+static uint32_t client_id(const struct load_process *process, const struct load_client *client)
 {
-    snprintf(text, 16, is_numeric ? "%u" : "k%u", number);
+    return process->config->first_client + (uint32_t)(client - process->clients);
 }
 
 /* ---- the record file ---- */
@@ -56,27 +55,16 @@ void load_key_name(uint32_t number, bool is_numeric, char text[16])
 static bool write_record(struct load_process *process, const struct load_record *record,
                          const char *value, const char *expected)
 {
-    static char end[] = "";
-    struct iovec parts[] = { { (void *)(uintptr_t)record, sizeof(*record) },
-                             { (void *)(uintptr_t)value, record->value_bytes },
-                             { end, 1 },
-                             { (void *)(uintptr_t)expected, record->expected_bytes },
-                             { end, 1 } };
-    ssize_t wanted = 0, written;
-    for (size_t i = 0; i < COUNT(parts); i++) wanted += (ssize_t)parts[i].iov_len;
-    while ((written = writev(process->config->record_fd, parts, COUNT(parts))) < 0 &&
-           errno == EINTR)
-        continue;
-    if (written == wanted) return true;
-    atomic_store(&process->config->counts->record_errno, (uint64_t)(written < 0 ? errno : ENOSPC));
-    return false;
+    int error = load_records_append(process->config->records, record, value, expected);
+    if (error != 0) atomic_store(&process->config->counts->record_errno, (uint64_t)error);
+    return error == 0;
 }
 
 /* ---- starting operations ---- */
 
 static void choose_operation(struct load_process *process, struct load_client *client)
 {
-    uint32_t number = process->config->first_client + (uint32_t)(client - process->clients);
+    uint32_t number = client_id(process, client);
     client->operations++;
     client->op = load_mix_draw(&process->mix, &client->rng, &client->key);
     if (client->op == OPERATION_GET || client->op == OPERATION_DEL) return;
@@ -94,7 +82,7 @@ static bool start_operation(struct load_process *process, struct load_client *cl
         client->op == OPERATION_CAS ? load_mix_expected(&process->mix, client->key) : NULL;
     struct kv_command command = kv_command_of(client->op, key, client->value, expected);
     struct load_record record = { .time_ns = real_now_ns(),
-                                  .client = (uint32_t)(client - process->clients),
+                                  .client = client_id(process, client),
                                   .key = client->key,
                                   .value_bytes = command.value_bytes,
                                   .expected_bytes = command.expected_bytes,
@@ -126,7 +114,7 @@ static bool finish_operation(struct load_process *process, struct load_client *c
                              const struct client_result *result)
 {
     struct load_record record = { .time_ns = real_now_ns(),
-                                  .client = (uint32_t)(client - process->clients),
+                                  .client = client_id(process, client),
                                   .key = client->key,
                                   .kind = LOAD_RETURN,
                                   .op = (uint8_t)client->op,

@@ -3,6 +3,7 @@
  * cluster/cluster.h. */
 #include "cluster/cluster_internal.h"
 
+#include "base/exit_code.h"
 #include "bugs/bug.h"
 #include "cluster/exit_reason.h"
 #include "cluster/spawn.h"
@@ -31,6 +32,7 @@ static void publish_process_page(struct cluster *cluster, uint32_t peer)
     struct process_page page = { .pid = (uint64_t)child->pid,
                                  .alive = child->pid != 0,
                                  .paused = child->paused,
+                                 .is_damaged = child->is_damaged,
                                  .starts = child->incarnation };
     memcpy(page.death_reason, child->death_reason, sizeof(page.death_reason));
     latch_write(region_process_page(cluster->region, peer), &page, PROCESS_PAGE_WORDS);
@@ -85,7 +87,7 @@ static int run_peer(struct cluster *cluster, uint32_t peer)
     const struct cluster_config *config = &cluster->config;
     static char prefix[24];
     dup2(cluster->stderr_fd, STDERR_FILENO);
-    const struct store_config *store = &cluster->stores[peer];
+    const struct store_config *store = &cluster->stores.peer[peer];
     int janitor_fd = cluster->node_files.janitor_fd;
     int keep[3 + SNAPSHOT_FILES] = { cluster->eventfd, janitor_fd, store->file_fd };
     memcpy(keep + 3, store->snapshot_fds, sizeof(store->snapshot_fds));
@@ -124,6 +126,7 @@ err_t cluster_fork_peer(struct cluster *cluster, uint32_t peer)
     child->started_ns = real_now_ns();
     child->stderr_offset = lseek(cluster->stderr_fd, 0, SEEK_END);
     child->death_reason[0] = '\0';
+    child->is_damaged = false;
     pid_t pid = process_fork();
     if (pid < 0) return err_set(ERR_SYSTEM, "cannot start peer %u: %s", peer, strerror(errno));
     if (pid == 0) _exit(run_peer(cluster, peer));
@@ -158,6 +161,7 @@ static void handle_exit(struct cluster *cluster, uint32_t peer, const siginfo_t 
     child->pidfd = -1;
     child->pid = 0;
     child->paused = child->killed = false;
+    child->is_damaged = !by_signal && info->si_status == PEER_EXIT_DAMAGED;
     /* clear the kill point, so that it does not apply to the peer's next incarnation */
     if (cluster->control_page[peer].kill_point != KILL_NOWHERE) {
         cluster->control_page[peer].kill_point = KILL_NOWHERE;

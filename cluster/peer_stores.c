@@ -2,6 +2,7 @@
  * one cluster. */
 #include "cluster/peer_stores.h"
 
+#include "cluster/data_marks.h"
 #include "cluster/temporary_files.h"
 
 #include <errno.h>
@@ -18,7 +19,6 @@ static const char OLD_LOG[] = "raft.mdb";
 static err_t refuse_old_log(const struct store_config *store)
 {
     char path[PATH_MAX];
-    if (store->directory == NULL) return ERR_OK;
     snprintf(path, sizeof(path), "%s/%s", store->directory, OLD_LOG);
     if (access(path, F_OK) != 0) return ERR_OK;
     return err_set(ERR_STORAGE,
@@ -27,47 +27,108 @@ static err_t refuse_old_log(const struct store_config *store)
                    path);
 }
 
-static err_t create_all(struct store_config *stores, uint32_t peers)
+static err_t create_all(struct peer_stores *stores)
 {
     uint64_t cluster;
-    err_t err = ERR_OK;
     if (getrandom(&cluster, sizeof(cluster), 0) != (ssize_t)sizeof(cluster))
         return err_set(ERR_SYSTEM, "random numbers: %s", strerror(errno));
-    for (uint32_t id = 1; err == ERR_OK && id <= peers; id++) {
-        stores[id].cluster = cluster;
-        err = journal_create(&stores[id]);
+
+    err_t err = ERR_OK;
+    if (stores->marks.fd >= 0)
+        err = data_file_result(&stores->marks, data_file_truncate(&stores->marks, 0));
+    for (uint32_t id = 1; err == ERR_OK && id <= stores->peers; id++) {
+        stores->peer[id].cluster = cluster;
+        err = journal_create(&stores->peer[id]);
     }
     return err;
 }
 
-/* Create the data of a new cluster, or check the data of an existing one (PS1). */
-static err_t create_or_check(struct store_config *stores, uint32_t peers)
+struct inventory { /* what a data directory contains */
+    bool has_marks;
+    struct data_marks marks;
+    bool has_data;       /* true if a peer has data, or had it and has lost it */
+    peer_set identified; /* the peers whose logs have a valid header */
+    struct journal_identity identity[PEER_MAX + 1];
+};
+
+static err_t take_inventory(const struct peer_stores *stores, struct inventory *found)
 {
-    uint32_t used = 0, missing = 0; /* one peer that has data, and one that has none */
-    for (uint32_t id = 1; id <= peers; id++) {
-        struct journal_identity identity;
-        err_t err = refuse_old_log(&stores[id]);
-        if (err == ERR_OK) err = journal_identify(&stores[id], &identity);
-        if (err != ERR_OK && err != ERR_EMPTY) return err_prefix(err, "peer %u", id);
-        if (err == ERR_EMPTY) missing = id;
-        else if (identity.is_used) used = id;
-        stores[id].cluster = err == ERR_EMPTY ? 0 : identity.cluster;
-        if (err == ERR_OK && identity.peers != peers)
-            return err_set(ERR_STORAGE,
-                           "peer %u: %s belongs to a cluster of %u peers, but this one has %u", id,
-                           stores[id].directory, identity.peers, peers);
+    err_t err = data_marks_read(&stores->marks, &found->marks);
+    if (err == ERR_STORAGE)
+        fprintf(stderr, "ringside: %s; cannot check if a peer's data is outdated\n", err_context());
+    found->has_marks = err == ERR_OK;
+
+    for (uint32_t id = 1; id <= stores->peers; id++) {
+        const struct store_config *store = &stores->peer[id];
+        if ((err = refuse_old_log(store)) != ERR_OK) return err_prefix(err, "peer %u", id);
+
+        if (journal_identify(store, &found->identity[id]) == ERR_OK)
+            found->identified |= peer_bit(id);
+        found->has_data |= found->identity[id].is_used;
+        found->has_data |= found->has_marks && access(store->directory, F_OK) == 0;
     }
-    if (used == 0) return create_all(stores, peers);
-    if (missing != 0)
-        return err_set(ERR_STORAGE,
-                       "peer %u: %s has no log, but peer %u has one. Restore it, or choose "
-                       "a different directory",
-                       missing, stores[missing].directory, used);
-    for (uint32_t id = 1; id <= peers; id++)
-        if (stores[id].cluster != stores[used].cluster)
-            return err_set(ERR_STORAGE, "peer %u: %s belongs to a different cluster than peer %u",
-                           id, stores[id].directory, used);
     return ERR_OK;
+}
+
+/* Return a peer of the cluster that the marks name, or else of the cluster that has more than half
+ * of the logs. Return 0 if there is no such peer. */
+static uint32_t find_member(const struct inventory *found)
+{
+    uint32_t member = 0;
+    for (uint32_t id = 1; id <= PEER_MAX; id++) {
+        uint64_t cluster = found->identity[id].cluster;
+        if (!peer_in(found->identified, id)) continue;
+        if (found->has_marks && cluster == found->marks.cluster) return id;
+
+        uint32_t logs = 0;
+        for (uint32_t other = 1; other <= PEER_MAX; other++)
+            logs += peer_in(found->identified, other) && found->identity[other].cluster == cluster;
+        if (member == 0 && 2 * logs > peer_count(found->identified)) member = id;
+    }
+    return member;
+}
+
+/* Create the data of a new cluster (PS1), or tell each peer which data to accept. */
+static err_t create_or_check(struct peer_stores *stores, const char *data_dir)
+{
+    struct inventory found = { 0 };
+    err_t err = take_inventory(stores, &found);
+    if (err != ERR_OK) return err;
+
+    uint32_t member = find_member(&found);
+    const struct journal_identity *identity = &found.identity[member];
+    if (member != 0 && identity->peers != stores->peers)
+        return err_set(ERR_STORAGE,
+                       "peer %u: %s belongs to a cluster of %u peers, but this one has %u", member,
+                       stores->peer[member].directory, identity->peers, stores->peers);
+    if (!found.has_data) return create_all(stores);
+    if (member == 0 && found.identified != 0)
+        return err_set(ERR_STORAGE, "%s: the peers belong to different clusters", data_dir);
+
+    for (uint32_t id = 1; id <= stores->peers; id++) {
+        stores->peer[id].cluster = identity->cluster;
+        if (found.marks.cluster == identity->cluster)
+            stores->peer[id].min_transactions = found.marks.transactions[id];
+    }
+    return ERR_OK;
+}
+
+void peer_stores_mark(struct peer_stores *stores)
+{
+    struct data_marks marks = { .cluster = stores->peer[1].cluster };
+    if (stores->marks.fd < 0) return;
+
+    for (uint32_t id = 1; id <= stores->peers; id++) {
+        struct store_config *store = &stores->peer[id];
+        struct journal_identity identity;
+        bool is_own_log = journal_identify(store, &identity) == ERR_OK &&
+                          identity.cluster == store->cluster && identity.peer == id;
+        if (is_own_log && identity.transactions > store->min_transactions) /* (PS2) */
+            store->min_transactions = identity.transactions;
+        marks.transactions[id] = store->min_transactions;
+    }
+    if (data_marks_write(&stores->marks, &marks) != ERR_OK)
+        fprintf(stderr, "ringside: %s\n", err_context());
 }
 
 /* Open unnamed files for a peer's data. Return false and set errno if that fails. */
@@ -80,28 +141,35 @@ static bool open_unnamed_files(const char *scratch_dir, struct store_config *sto
     return opened;
 }
 
-err_t peer_stores_open(struct store_config *stores, uint32_t peers, const char *data_dir,
+err_t peer_stores_open(struct peer_stores *stores, uint32_t peers, const char *data_dir,
                        const char *scratch_dir, bool durable)
 {
+    stores->peers = peers;
+    stores->marks.fd = -1;
     for (uint32_t id = 1; id <= peers; id++) {
-        stores[id] =
+        stores->peer[id] =
             (struct store_config){ .file_fd = -1, .durable = durable, .peer = id, .peers = peers };
-        for (uint32_t i = 0; i < SNAPSHOT_FILES; i++) stores[id].snapshot_fds[i] = -1;
+        for (uint32_t i = 0; i < SNAPSHOT_FILES; i++) stores->peer[id].snapshot_fds[i] = -1;
     }
     for (uint32_t id = 1; id <= peers; id++) {
         char *directory = NULL;
         if (data_dir != NULL) CHECK(asprintf(&directory, "%s/peer-%u", data_dir, id) > 0);
-        else if (!open_unnamed_files(scratch_dir, &stores[id]))
+        else if (!open_unnamed_files(scratch_dir, &stores->peer[id]))
             return err_set(ERR_SYSTEM, "cannot create a file for peer %u: %s", id, strerror(errno));
-        stores[id].directory = directory;
+        stores->peer[id].directory = directory;
     }
-    return create_or_check(stores, peers);
+    if (data_dir == NULL) return create_all(stores);
+
+    const struct store_config top = { .directory = data_dir, .durable = durable };
+    err_t err = data_file_create(&top, DATA_MARKS_FILE_NAME, -1, &stores->marks);
+    return err == ERR_OK ? create_or_check(stores, data_dir) : err;
 }
 
-void peer_stores_close(struct store_config *stores, uint32_t peers)
+void peer_stores_close(struct peer_stores *stores)
 {
-    for (uint32_t id = 1; id <= peers; id++) {
-        struct store_config *store = &stores[id];
+    data_file_close(&stores->marks);
+    for (uint32_t id = 1; id <= stores->peers; id++) {
+        struct store_config *store = &stores->peer[id];
         if (store->file_fd >= 0) close(store->file_fd);
         for (uint32_t i = 0; i < SNAPSHOT_FILES; i++)
             if (store->snapshot_fds[i] >= 0) close(store->snapshot_fds[i]);

@@ -1,19 +1,29 @@
 /* cluster/peer_stores.h - the stored data of all peers in a cluster.
- * Owns   the check of whether a data directory belongs to a new or an existing cluster, and the
- *        descriptors of unnamed files.
- * Leaves the contents to node/storage/disk.h.
- * Always (PS1) a peer without data is accepted only if no peer in the cluster has data. */
+ * Owns   the check of whether a data directory belongs to a new or an existing cluster, the lock on
+ *        that directory, and the descriptors of unnamed files.
+ * Leaves the contents to node/storage/disk.h. Each peer refuses to start if its own data is
+ *        missing, damaged, outdated or from a different cluster.
+ * Always (PS1) empty logs are created only if no peer in the cluster has data
+ *        (PS2) a peer's mark (cluster/data_marks.h) never decreases. */
 #ifndef CLUSTER_PEER_STORES_H
 #define CLUSTER_PEER_STORES_H
 
 #include "node/storage/journal.h"
 
-/* Prepare the data of all peers and create it if the cluster is new. stores[id] belongs to peer id.
- * If `data_dir` is NULL, use unnamed files in `scratch_dir`. On ERR_STORAGE, err_context() says
- * which data is missing, damaged or from a different cluster. In that case, nothing is created. */
-err_t peer_stores_open(struct store_config *stores, uint32_t peers, const char *data_dir,
+struct peer_stores {
+    uint32_t peers;
+    struct store_config peer[PEER_MAX + 1];
+    struct data_file marks; /* not open if there is no data directory */
+};
+
+/* Prepare the data of all peers and create it if the cluster is new. If `data_dir` is NULL, use
+ * unnamed files in `scratch_dir`. Return ERR_STORAGE if the directory is in use, has a cluster of a
+ * different size, or mixes clusters so that none is clearly the right one. */
+err_t peer_stores_open(struct peer_stores *stores, uint32_t peers, const char *data_dir,
                        const char *scratch_dir, bool durable);
+/* From now on, refuse older copies of the peers' directories. Print a warning if that fails. */
+void peer_stores_mark(struct peer_stores *stores);
 /* Free everything. Call this even if peer_stores_open() failed. */
-void peer_stores_close(struct store_config *stores, uint32_t peers);
+void peer_stores_close(struct peer_stores *stores);
 
 #endif

@@ -68,6 +68,7 @@ static json_t *peer_json(const struct cluster *cluster, uint32_t id, uint64_t no
     json_object_set_new(peer, "disk_hangs",
                         json_boolean(cluster_peer_is_blocked_on_disk(cluster, id)));
     json_object_set_new(peer, "disk_errno", number(page.disk_errno));
+    json_object_set_new(peer, "snapshot_errno", number(page.snapshot_errno));
     json_object_set_new(peer, "died_of",
                         child->death_reason[0] != '\0' ? json_string(child->death_reason)
                                                        : json_null());
@@ -221,6 +222,9 @@ static void print_problems(json_t *peers, FILE *file)
         if (alive && disk_errno != 0)
             fprintf(file, "peer %lld cannot write to its disk: %s\n", integer(peer, "id"),
                     strerror(disk_errno));
+        if (alive && integer(peer, "snapshot_errno") != 0)
+            fprintf(file, "peer %lld cannot write a snapshot: %s\n", integer(peer, "id"),
+                    strerror((int)integer(peer, "snapshot_errno")));
         if (alive && disk_errno == 0) working++;
     }
     if (working <= size / 2)

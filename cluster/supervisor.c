@@ -183,7 +183,10 @@ void supervisor_poll(struct supervisor *supervisor, uint64_t until_ns)
     /* handle signals even after a failed poll, because they must always stop the cluster */
     read_signals(supervisor);
     cluster_reap(supervisor->cluster);
-    if (supervisor->load != NULL) load_poll(supervisor->load);
+    if (supervisor->load != NULL) {
+        load_poll(supervisor->load);
+        history_file_trim(&supervisor->history, supervisor->load);
+    }
     deliver_results(supervisor);
     trace_monitor_poll(supervisor->monitor);
     if (supervisor->recorder.poll != NULL)

@@ -119,6 +119,13 @@ int history_main(int argc, char **argv)
         return EXIT_INPUT;
     err_t err = send_command(&client, &cli, "history", &reply);
     if (err == ERR_OK) err = print_file(json_string_value(json_object_get(reply, "path")));
+
+    double lost_ms = json_number_value(json_object_get(reply, "lost_ms"));
+    if (err == ERR_OK && lost_ms > 0)
+        fprintf(
+            stderr,
+            "ringside history: the history has lost its beginning: the first %.3f s are missing\n",
+            lost_ms / 1000);
     json_decref(reply);
     control_client_close(&client);
     return err == ERR_OK ? EXIT_OK : subcommand_fail(argv[0]);

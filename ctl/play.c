@@ -1,5 +1,6 @@
 /* ctl/play.c - `ringside play`: open a recording in the dashboard. */
 #include "ctl/dashboard.h"
+#include "ctl/recorder.h"
 #include "ctl/shared_options.h"
 #include "ctl/subcommands.h"
 #include "viz/view/past.h"
@@ -27,6 +28,7 @@ static err_t load_recording(struct play *play)
     if (is_truncated && err == ERR_OK)
         fprintf(stderr, "ringside play: %s: the file is truncated; showing what is left\n",
                 play->path);
+    if (err == ERR_OK) recorder_warn_if_incomplete(*recording);
     return err;
 }
 

@@ -256,6 +256,15 @@ struct recording *recorder_take_recording(struct recorder *recorder)
     return recording;
 }
 
+void recorder_warn_if_incomplete(const struct recording *recording)
+{
+    uint64_t missing_ms = recording_missing_ns(recording) / NS_PER_MS;
+    if (missing_ms == 0) return;
+    fprintf(stderr,
+            "ringside: the recording has lost its beginning: the first %.3f s are missing\n",
+            (double)missing_ms / 1000);
+}
+
 err_t recorder_close(struct recorder *recorder, const char *path)
 {
     if (recorder->recording == NULL) return ERR_OK;
@@ -266,6 +275,10 @@ err_t recorder_close(struct recorder *recorder, const char *path)
     if (err == ERR_OK) err = chart_err;
     if (err == ERR_OK && recorder->exports != NULL)
         err = export_write(recorder->exports, &recorder->recording, 1);
+    const struct export_options *exports = recorder->exports;
+    bool is_saved =
+        path != NULL || (exports != NULL && (exports->html != NULL || exports->cast != NULL));
+    if (err == ERR_OK && is_saved) recorder_warn_if_incomplete(recorder->recording);
     recording_free(recorder_take_recording(recorder));
     return err;
 }

@@ -68,5 +68,7 @@ uint64_t recorder_missed(const struct recorder *recorder);
 /* Save the recording to `path` unless it is NULL, write the exports, and free everything. Return
  * the first error. Do nothing if the recorder was never opened. */
 err_t recorder_close(struct recorder *recorder, const char *path);
+/* Print a line on stderr if the recording lacks the beginning of its run. */
+void recorder_warn_if_incomplete(const struct recording *recording);
 
 #endif

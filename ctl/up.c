@@ -12,6 +12,8 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
+#define HISTORY_BYTES (32u << 20) /* unlike a plan, this cluster can run for days */
+
 struct up {
     struct supervisor_config config;
     struct dashboard_options dashboard;
@@ -105,6 +107,9 @@ static void report_disk(void *context, const struct trace_event *event)
     if (event->kind == TRACE_DISK_FAILED)
         fprintf(stderr, "ringside up: peer %u cannot write to its disk: %s\n", event->self,
                 strerror((int)event->error));
+    if (event->kind == TRACE_SNAPSHOT_FAILED)
+        fprintf(stderr, "ringside up: peer %u cannot write a snapshot: %s\n", event->self,
+                strerror((int)event->error));
     if (event->kind == TRACE_DISK_RESUMED)
         fprintf(stderr, "ringside up: peer %u can write to its disk again\n", event->self);
 }
@@ -180,6 +185,7 @@ int up_main(int argc, char **argv)
                                               .preset = preset_find("watch"),
                                               .peers = 5,
                                               .clients = LOAD_PROCESSES,
+                                              .history_bytes = HISTORY_BYTES,
                                               .seed = real_now_ns() },
                                  .listen = true },
                      .shared.topics = TOPICS_DEFAULT,

@@ -72,6 +72,11 @@
       "add TIME to every disk write; 0 removes the delay")                                         \
     X(FAIL_DISK, "fail-disk", fail_disk, FAULT | ON_PEERS, "eio|enospc|off [on PEERS]", 0, NULL,   \
       "make every disk write fail with EIO or ENOSPC")                                             \
+    X(CORRUPT_DISK, "corrupt-disk", corrupt_disk, FAULT | ON_PEERS, "PEERS [log|snapshot]", 0,     \
+      NULL,                                                                                        \
+      "change a byte of the log (default) or snapshot; a peer stops when it reads the damage")     \
+    X(WIPE_DISK, "wipe-disk", peers, FAULT | ON_PEERS, "PEERS", 0, NULL,                           \
+      "kill peers and erase their data; they refuse to restart")                                   \
     X(SKEW, "skew", skew, ON_PEERS, "PERCENT [on PEERS]", 0, NULL,                                 \
       "make a peer's clock run fast (+5%) or slow (-5%)")                                          \
     X(RATE, "rate", rate, 0, "FACTOR", 0, NULL,                                                    \
@@ -155,6 +160,7 @@ struct command {
     uint64_t rate_ppm;   /* for rate and skew: the speed of a clock in ppm; PPM is real time */
     uint32_t kill_point; /* for kill: an enum kill_point; KILL_NOWHERE kills immediately */
     uint32_t disk_errno; /* for fail-disk: the errno value, or 0 to turn the fault off */
+    bool in_snapshot;    /* for corrupt-disk: true for the snapshot, false for the log */
     bool is_on;          /* for hold: true for `hold on`, false for `hold off` */
     bool only_cuts;      /* for heal: true to remove only cuts and keep other link faults */
     struct {

@@ -291,6 +291,20 @@ static void print_slow_disk(struct out *out, const struct command *command)
     print_on_peers(out, command);
 }
 
+static void parse_corrupt_disk(struct line_parser *line, uint32_t peers, struct command *command)
+{
+    static const char *const files[] = { "log", "snapshot" };
+    selector_parse(line, peers, true, files, COUNT(files), &command->group[0]);
+    command->groups = 1;
+    command->in_snapshot = !line_accept(line, "log") && line_accept(line, "snapshot");
+}
+
+static void print_corrupt_disk(struct out *out, const struct command *command)
+{
+    print_peers(out, command);
+    out_add(out, command->in_snapshot ? " snapshot" : " log");
+}
+
 static void parse_fail_disk(struct line_parser *line, uint32_t peers, struct command *command)
 {
     static const char *const words[] = { "eio", "enospc", "off" };

@@ -52,6 +52,25 @@ static void trace_injected(const struct execute_target *target, const struct com
     target->driver->trace(target->state, &event);
 }
 
+static err_t corrupt_disk(const struct execute_target *target, bool in_snapshot, uint32_t peer)
+{
+    err_t err = target->driver->damage_disk(target->state,
+                                            in_snapshot ? DAMAGE_SNAPSHOT : DAMAGE_LOG, peer);
+    if (err != ERR_EMPTY) return err;
+    return err_set(ERR_DOWN, "peer %u has no snapshot; take one with: snapshot %u", peer, peer);
+}
+
+static err_t wipe_disk(const struct execute_target *target, uint32_t peer)
+{
+    struct cluster_view view;
+    target->driver->view(target->state, &view);
+
+    err_t err = ERR_OK;
+    if (peer_in(view.alive, peer))
+        err = target->driver->change_process(target->state, PROCESS_KILL, peer);
+    return err == ERR_OK ? target->driver->damage_disk(target->state, DAMAGE_WIPE, peer) : err;
+}
+
 static err_t execute_on_peer(const struct execute_target *target, const struct command *command,
                              uint32_t peer, bool *changed)
 {
@@ -73,6 +92,8 @@ static err_t execute_on_peer(const struct execute_target *target, const struct c
         if (strlen(command->value) > ENTRY_BYTES_MAX)
             return err_set(ERR_INPUT, "the entry is larger than 1 MiB");
         return driver->send(state, MESSAGE_START_REQUEST, peer, command->value);
+    case VERB_CORRUPT_DISK: return corrupt_disk(target, command->in_snapshot, peer);
+    case VERB_WIPE_DISK: return wipe_disk(target, peer);
     case VERB_SLOW_DISK:
         *changed = driver->set_fault(state, FAULT_SLOW_DISK, peer, command->time_ns);
         return ERR_OK;
@@ -94,9 +115,10 @@ static void trace_peer_fault(const struct execute_target *target, const struct c
 {
     struct command injected = *command;
     if (peers == 0) return;
-    if (is_partial) injected.group[0] = (struct selector){ .peers = peers };
+    bool is_damage = command->verb == VERB_CORRUPT_DISK || command->verb == VERB_WIPE_DISK;
+    if (is_partial || is_damage) injected.group[0] = (struct selector){ .peers = peers };
     if (command->verb == VERB_SLOW_DISK) trace(target, TRACE_SLOW_DISK, 0, command->time_ns, peers);
-    else if (command->verb == VERB_FAIL_DISK || command->kill_point != KILL_NOWHERE)
+    else if (is_damage || command->verb == VERB_FAIL_DISK || command->kill_point != KILL_NOWHERE)
         trace_injected(target, &injected);
 }
 

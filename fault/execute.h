@@ -25,6 +25,8 @@ enum peer_fault {
     FAULT_CLOCK_RATE  /* speed of the peer's clock in ppm */
 };
 
+enum disk_damage { DAMAGE_LOG, DAMAGE_SNAPSHOT, DAMAGE_WIPE };
+
 /* Functions that return bool return false if nothing changed. Functions that return err_t leave a
  * message in err_context() if they fail. */
 struct cluster_driver {
@@ -36,6 +38,8 @@ struct cluster_driver {
     /* true if a power cut also makes dead peers lose writes that were not synced */
     bool loses_writes;
     bool (*set_fault)(void *state, enum peer_fault fault, uint32_t peer, uint64_t value);
+    /* Return ERR_EMPTY if there is no snapshot to damage. Only dead peers are wiped. */
+    err_t (*damage_disk)(void *state, enum disk_damage damage, uint32_t peer);
     /* Send a request to one peer: TIMEOUT_NOW, TAKE_SNAPSHOT_REQUEST, or START_REQUEST with a
      * value. */
     err_t (*send)(void *state, enum message_kind kind, uint32_t peer, const char *value);

@@ -10,6 +10,8 @@ static const char *const reasons[VERB_COUNT] = {
     [VERB_TIMEOUT_NOW] = "nodes have their own election timers; `pause leader` causes an election",
     [VERB_SNAPSHOT] = "nodes decide when to take a snapshot",
     [VERB_SLOW_DISK] = "nodes write their own files",
+    [VERB_CORRUPT_DISK] = "nodes write their own files",
+    [VERB_WIPE_DISK] = "nodes write their own files",
     [VERB_FAIL_DISK] = "nodes write their own files",
 };
 

@@ -240,20 +240,18 @@ static void trace_applied(struct peer *peer, uint64_t index)
     event->state_hash = peer->applied_sum.hash;
 }
 
-bool client_requests_apply(struct peer *peer)
+void client_requests_apply(struct peer *peer)
 {
     struct raft *raft = &peer->raft;
     uint64_t index = raft->last_applied, traced = index, bytes = 0;
     uint64_t limit = MIN_OF(peer->update.apply_to, index + APPLY_PER_TURN);
-    bool readable = true;
     while (index < limit && bytes < APPLY_BYTES_PER_TURN) {
         const struct entry *entries;
         const struct entry *cached = log_cache_get(&peer->log_cache, index + 1);
         uint32_t count = 1;
         if (cached != NULL) entries = cached;
         else count = peer_read_entries(peer, index + 1, limit, &entries);
-        readable = count > 0;
-        if (!readable) break;
+        if (count == 0) break;
         for (uint32_t i = 0; i < count; i++) {
             bytes += entries[i].bytes;
             apply_entry(peer, ++index, &entries[i]);
@@ -261,12 +259,11 @@ bool client_requests_apply(struct peer *peer)
         }
     }
     CHECK(index <= MAX_OF(limit, raft->last_applied)); /* never apply entries beyond the limit */
-    if (index == raft->last_applied) return readable;
+    if (index == raft->last_applied) return;
     if (index > traced) trace_applied(peer, index);
     struct input input = { .kind = INPUT_APPLIED, .now_ns = raft->now_ns, .index = index };
     raft_step(raft, &input, &peer->update);
     peer->net.flush(peer->net.state);
-    return readable;
 }
 
 void client_requests_abandon(struct peer *peer)

@@ -59,6 +59,11 @@ size_t kv_encode(const struct kv_command *command, uint8_t *to, size_t size)
     return bytes;
 }
 
+void kv_set_client(uint8_t *encoded, uint64_t client)
+{
+    memcpy(encoded + offsetof(struct command_header, client), &client, sizeof(client));
+}
+
 err_t kv_decode(const uint8_t *from, size_t bytes, struct kv_command *command)
 {
     struct command_header header;
@@ -120,10 +125,10 @@ static void open_records(struct kv *kv)
     kv->session = NULL;
 }
 
-struct kv *kv_new(const struct snapshots *snapshots)
+struct kv *kv_new(const struct snapshots *snapshots, const struct damage_handler *on_damage)
 {
     struct kv *kv = xcalloc(1, sizeof(*kv));
-    kv->table = kv_table_new(snapshots);
+    kv->table = kv_table_new(snapshots, on_damage);
     open_records(kv);
     return kv;
 }

@@ -63,13 +63,16 @@ size_t kv_encoded_bytes(const struct kv_command *command);
 /* Encode a command. `size` must be at least kv_encoded_bytes. Return the number of bytes
  * written. */
 size_t kv_encode(const struct kv_command *command, uint8_t *to, size_t size);
+/* Change the client ID of an encoded command. */
+void kv_set_client(uint8_t *encoded, uint64_t client);
 /* Decode a command; the result points into `from`. Return ERR_CORRUPT if the lengths, the operation
  * or the sequence number are invalid. */
 err_t kv_decode(const uint8_t *from, size_t bytes, struct kv_command *command);
 
 /* Create a store on top of the current snapshot in `snapshots`, which must be loaded and stay
- * valid. If `snapshots` is NULL, all records are in memory. */
-struct kv *kv_new(const struct snapshots *snapshots);
+ * valid. If `snapshots` is NULL, all records are in memory. Otherwise, any function here
+ * may call `on_damage`, which must also stay valid. */
+struct kv *kv_new(const struct snapshots *snapshots, const struct damage_handler *on_damage);
 void kv_free(struct kv *kv);
 /* Discard all changes in memory and continue with the current snapshot. */
 void kv_reload(struct kv *kv);

@@ -23,6 +23,7 @@ struct generation {
 };
 struct kv_table {
     const struct snapshots *snapshots;
+    const struct damage_handler *on_damage;
     struct generation active, frozen;
     bool is_frozen;
     /* discarded items, linked by hh.next, which are freed gradually */
@@ -80,10 +81,12 @@ static void discard(struct kv_table *table, struct generation *generation)
     }
 }
 
-struct kv_table *kv_table_new(const struct snapshots *snapshots)
+struct kv_table *kv_table_new(const struct snapshots *snapshots,
+                              const struct damage_handler *on_damage)
 {
     struct kv_table *table = xcalloc(1, sizeof(*table));
     table->snapshots = snapshots;
+    table->on_damage = on_damage;
     return table;
 }
 
@@ -127,7 +130,7 @@ static bool find_in_snapshot(const struct kv_table *table, enum record_kind kind
     err_t err = table->snapshots->find(table->snapshots->state, stored_key, key.length + 1u,
                                        &record, &found);
     if (stored_key != small) free(stored_key);
-    CHECK(err == ERR_OK); /* a peer cannot continue without its state */
+    if (err != ERR_OK) table->on_damage->stop(table->on_damage->context);
     if (found) *value = (struct bytes){ record.value, record.value_bytes };
     return found;
 }
@@ -286,7 +289,7 @@ void kv_table_each(const struct kv_table *table, enum record_kind kind,
     if (!visit.more || table->snapshots == NULL) return;
     const struct snapshots *snapshots = table->snapshots;
     err_t err = snapshots->list(snapshots->state, (uint8_t)kind, visit_stored_record, &visit);
-    CHECK(err == ERR_OK);
+    if (err != ERR_OK) table->on_damage->stop(table->on_damage->context);
 }
 
 /* ---- generations ---- */

@@ -30,7 +30,8 @@ struct bytes { /* a byte string that does not own its data */
 
 /* Create a table on top of `snapshots`, which must outlive it. If `snapshots` is NULL, all records
  * stay in memory. */
-struct kv_table *kv_table_new(const struct snapshots *snapshots);
+struct kv_table *kv_table_new(const struct snapshots *snapshots,
+                              const struct damage_handler *on_damage);
 void kv_table_free(struct kv_table *table);
 /* Discard all changes. */
 void kv_table_reset(struct kv_table *table);

@@ -2,6 +2,7 @@
  * turn, publishes the state and sleeps. */
 #include "node/main_loop.h"
 
+#include "base/exit_code.h"
 #include "base/rng.h"
 #include "node/network/ring_net.h"
 #include "node/preview.h"
@@ -13,6 +14,7 @@
 #include <stdlib.h>
 #include <string.h>
 #include <time.h>
+#include <unistd.h>
 
 /* a busy peer publishes its state at this interval, and always before it sleeps */
 static const uint64_t PUBLISH_NS = NS_PER_MS;
@@ -102,7 +104,8 @@ static uint64_t publish(struct main_loop *loop, uint64_t real_ns)
     page->log_bytes = peer_log_bytes(peer);
     page->timer_started_ns = clock_when(&loop->skew, raft->timer_started_ns);
     page->timer_deadline_ns = clock_when(&loop->skew, raft->election_deadline_ns);
-    page->disk_errno = (uint64_t)peer->disk_errno;
+    page->disk_errno = (uint32_t)peer->disk_errno;
+    page->snapshot_errno = (uint32_t)peer->snapshot_errno;
     page->disk_writes = peer->disk_writes;
     page->disk_ns = peer->disk_ns;
     page->proposals = peer->proposals;
@@ -216,6 +219,18 @@ static bool kill_at_point(void *context, enum kill_point point)
 
 /* ---- startup and shutdown ---- */
 
+/* Print the error, which the supervisor shows as the reason for the peer's death. */
+static int exit_code_for(const struct main_loop *loop, err_t err)
+{
+    fprintf(stderr, "ringside: peer %u: %s\n", loop->config->self, err_context());
+    return err == ERR_STORAGE || err == ERR_CORRUPT ? PEER_EXIT_DAMAGED : MAIN_LOOP_FAILED;
+}
+
+static void stop_for_damage(void *context)
+{
+    _exit(exit_code_for(context, ERR_STORAGE));
+}
+
 static err_t main_loop_open(struct main_loop *loop)
 {
     const struct main_loop_config *config = loop->config;
@@ -235,6 +250,7 @@ static err_t main_loop_open(struct main_loop *loop)
     disk.write_state = loop;
     struct net net = ring_net_interface(loop->net);
     struct peer_config peer = config->peer;
+    peer.on_damage = (struct damage_handler){ stop_for_damage, loop };
     err = snapshot_store_open(&store, wake_peer, loop, &peer.snapshots);
     if (err != ERR_OK) return err;
     if (config->wrap != NULL) config->wrap(config->wrap_context, &loop->peer, &disk, &net, &peer);
@@ -272,10 +288,9 @@ int main_loop_run(const struct main_loop_config *config)
     malloc_trim(0); /* release memory that the supervisor had freed before the fork */
     struct main_loop *loop = xcalloc(1, sizeof(*loop));
     loop->config = config;
-    if (main_loop_open(loop) != ERR_OK) {
-        fprintf(stderr, "ringside: peer %u: %s\n", config->self, err_context());
-        return MAIN_LOOP_FAILED;
-    }
+    err_t err = main_loop_open(loop);
+    if (err != ERR_OK) return exit_code_for(loop, err);
+
     struct rng rng = { config->random };
     for (;;) {
         ring_net_listen(loop->net);

@@ -27,8 +27,8 @@ struct main_loop_config {
 
 #define MAIN_LOOP_FAILED 10 /* exit code of a peer that cannot start */
 
-/* Run until the process is killed. Call this in the child after fork. It returns (MAIN_LOOP_FAILED)
- * only if the peer cannot start; the reason is on stderr. */
+/* Run until the process is killed, or exits with PEER_EXIT_DAMAGED. Call this in the child after
+ * fork. It returns an exit code only if the peer cannot start. The reason is on stderr. */
 int main_loop_run(const struct main_loop_config *config);
 
 #endif

@@ -19,6 +19,11 @@ static void step_core(struct peer *peer, const struct input *input)
     raft_step(&peer->raft, input, &peer->update);
 }
 
+void peer_stop(struct peer *peer)
+{
+    peer->config.on_damage.stop(peer->config.on_damage.context);
+}
+
 /* Make room for the term runs that the next step can add, at most one for each entry in a
  * message. */
 static void reserve_term_runs(struct peer *peer)
@@ -78,6 +83,7 @@ static void process_packet(struct peer *peer, const struct packet *packet, struc
         return;
     }
     if (!is_peer) return; /* only peers can send Raft messages */
+    peer->heard_ns[from] = input->now_ns;
     struct message message;
     message_from_packet(packet, &message);
     input->kind = INPUT_MESSAGE;
@@ -148,6 +154,7 @@ uint32_t peer_read_entries(struct peer *peer, uint64_t first, uint64_t last,
         last = MIN_OF(last, peer->log_cache.first_index - 1);
         collector.copies_data = true;
         err_t err = peer->disk.read(peer->disk.state, first, last, collect_entry, &collector);
+        if (err != ERR_OK) peer_stop(peer);
         return err == ERR_OK ? collector.count : 0;
     }
     for (uint64_t index = first; index <= last; index++) {
@@ -159,8 +166,7 @@ uint32_t peer_read_entries(struct peer *peer, uint64_t first, uint64_t last,
 }
 
 /* Send the entries that the core has requested, in as many frames as necessary, up to the limit for
- * one turn. Skip entries that cannot be read. The next heartbeat reveals that the follower lacks
- * them. */
+ * one turn. */
 static void send_entries(struct peer *peer, const struct message *message)
 {
     struct message part = *message;
@@ -222,7 +228,7 @@ static void send_messages(struct peer *peer, struct message *messages, uint32_t 
         struct packet packet;
         CHECK(messages[i].from == peer->config.raft.self);
         packet_from_message(&messages[i], &packet);
-        if (messages[i].kind == MESSAGE_SNAPSHOT_REQUEST) peer_snapshots_send(peer, &messages[i]);
+        if (messages[i].kind == MESSAGE_SNAPSHOT_REQUEST) peer_transfers_send(peer, &messages[i]);
         else if (packet.frame.count > 0) send_entries(peer, &messages[i]);
         else peer->net.send(peer->net.state, &packet);
     }
@@ -237,21 +243,18 @@ void peer_reach_kill_point(struct peer *peer, enum kill_point point)
     if (peer->on_kill_point != NULL) peer->on_kill_point(peer->context, point);
 }
 
-/* Compute the log_sum that the on-disk log will have after `save`. Return false if its hash is
- * unknown. */
-static bool sum_after_save(struct peer *peer, const struct disk_save *save, struct log_sum *sum)
+/* Return the log_sum that the on-disk log will have after `save`. */
+static struct log_sum sum_after_save(struct peer *peer, const struct disk_save *save)
 {
-    bool known = peer->is_disk_sum_known;
-    *sum = peer->disk_sum;
-    if (save->truncate_from == peer->snapshot.last.index + 1) {
-        *sum = peer->snapshot_sum;
-        known = true;
-    } else if (save->truncate_from != 0) {
-        known &= log_sum_subtract(sum, &peer->disk, save->truncate_from, peer->disk_last_index);
-    }
+    struct log_sum sum = peer->disk_sum;
+    uint64_t from = save->truncate_from;
+    if (from == peer->snapshot.last.index + 1) sum = peer->snapshot_sum;
+    else if (from != 0 && !log_sum_subtract(&sum, &peer->disk, from, peer->disk_last_index))
+        peer_stop(peer);
+
     for (uint32_t i = 0; i < save->count; i++)
-        log_sum_add(sum, save->first_index + i, &save->entries[i]);
-    return known;
+        log_sum_add(&sum, save->first_index + i, &save->entries[i]);
+    return sum;
 }
 
 static void trace_stored(struct peer *peer, const struct disk_save *save, uint64_t elapsed_ns)
@@ -262,19 +265,17 @@ static void trace_stored(struct peer *peer, const struct disk_save *save, uint64
     event->first_index = save->first_index;
     event->last_index = peer->disk_last_index;
     event->last_term = log_term(&peer->raft.log, peer->disk_last_index);
-    event->log_hash = peer->is_disk_sum_known ? peer->disk_sum.hash : 0;
+    event->log_hash = peer->disk_sum.hash;
     event->extra = (uint32_t)MIN_OF(elapsed_ns / 1000, UINT32_MAX);
 }
 
-static void record_save(struct peer *peer, const struct disk_save *save, bool is_sum_known,
-                        const struct log_sum *sum)
+static void record_save(struct peer *peer, const struct disk_save *save, const struct log_sum *sum)
 {
     if (save->has_term_and_vote) {
         peer->disk_term = save->term;
         peer->disk_vote = save->voted_for;
     }
     if (save->first_index != 0) peer->disk_last_index = save->first_index + save->count - 1;
-    peer->is_disk_sum_known = is_sum_known;
     peer->disk_sum = *sum;
     peer->disk_writes++;
 }
@@ -307,8 +308,7 @@ static bool write_update(struct peer *peer)
         save.entries = entries;
     }
     int error = 0;
-    struct log_sum sum;
-    bool is_sum_known = sum_after_save(peer, &save, &sum);
+    struct log_sum sum = sum_after_save(peer, &save);
     peer_reach_kill_point(peer, KILL_BEFORE_WRITE);
     uint64_t before_ns = peer->disk_ns;
     err_t err = peer->disk.write(peer->disk.write_state, &save, &error);
@@ -322,7 +322,7 @@ static bool write_update(struct peer *peer)
         peer->disk_errno = error;
         return false;
     }
-    record_save(peer, &save, is_sum_known, &sum);
+    record_save(peer, &save, &sum);
     trace_stored(peer, &save, peer->disk_ns - before_ns);
     peer_reach_kill_point(peer, KILL_AFTER_WRITE);
     update->save_term_and_vote = false;
@@ -420,17 +420,17 @@ uint64_t peer_turn(struct peer *peer, uint64_t now_ns, uint64_t random)
     send_messages(peer, peer->update.after_write, &peer->update.after_write_count);
     peer_reach_kill_point(peer, KILL_AFTER_SEND);
     if (peer->pending_replies.count > 0 && raft->role != LEADER) client_requests_abandon(peer);
-    bool readable = client_requests_apply(peer);
+    client_requests_apply(peer);
     peer_snapshots_take(peer);
     log_cache_trim(&peer->log_cache, MIN_OF(raft->last_applied, raft->durable_index),
                    peer->config.cache_bytes);
-    has_more_work |= readable && raft->commit_index > raft->last_applied;
+    has_more_work |= raft->commit_index > raft->last_applied;
     has_more_work |= peer_has_unsaved_state(peer);
     if (has_more_work) return 0;
     uint64_t due_ns = raft_deadline(raft);
     if (peer->snapshot_retry_ns != 0 && !raft->incoming_snapshot.storing)
         due_ns = MIN_OF(due_ns, peer->snapshot_retry_ns);
-    return readable ? due_ns : MIN_OF(due_ns, input.now_ns + peer->config.retry_ns);
+    return due_ns;
 }
 
 static bool load_term(void *context, uint64_t index, const struct entry *entry)
@@ -488,7 +488,8 @@ static void allocate_buffers(struct peer *peer)
     peer->pending_replies.capacity = PENDING_INITIAL_CAPACITY;
     peer->pending_replies.slots =
         xcalloc(PENDING_INITIAL_CAPACITY, sizeof(*peer->pending_replies.slots));
-    peer->kv = kv_new(peer->config.snapshots.state != NULL ? &peer->config.snapshots : NULL);
+    peer->kv = kv_new(peer->config.snapshots.state != NULL ? &peer->config.snapshots : NULL,
+                      &peer->config.on_damage);
     log_init(&peer->raft.log, runs, capacity);
 }
 
@@ -527,7 +528,6 @@ err_t peer_open(struct peer *peer, const struct peer_config *config, const struc
     peer->disk_term = restored.term;
     peer->disk_vote = restored.voted_for;
     peer->disk_last_index = log.last_index;
-    peer->is_disk_sum_known = true;
     trace_started(peer);
     trace_loaded(peer);
     trace_timer(peer);

@@ -18,7 +18,8 @@
  *        (U4) the decisions of a turn are durable once its STORED event has been written. If the
  *             peer is killed before that, all of them may be lost, but no message that relies on
  *             them has been sent. A host that publishes the turn's events before then must precede
- *             them with a WRITING event. */
+ *             them with a WRITING event
+ *        (U5) if stored data is damaged or unreadable, the peer stops before it uses that data. */
 #ifndef NODE_PEER_H
 #define NODE_PEER_H
 
@@ -39,6 +40,18 @@ struct pending_replies { /* the reply for entry `index` is in slots[index & (cap
     uint32_t capacity, count;
 };
 
+struct log_mark { /* an index, and log_sum.bytes of the entries up to it */
+    uint64_t index, bytes;
+};
+struct transfer {    /* a follower's way from a snapshot back to the log (node/peer_transfers.c) */
+    bool is_sending; /* true until the follower has `snapshot` */
+    bool keeps_entries; /* true while the entries after `kept` must stay in the log */
+    struct snapshot_id snapshot;
+    struct log_mark kept, next_kept; /* `kept` advances when the follower reaches `next_kept` */
+    uint64_t offset, match_index;    /* how far the follower has come */
+    uint64_t progress_ns;            /* when it last advanced */
+};
+
 struct peer;
 /* Whether to add an entry to a frame, end the frame, or skip the entry (only a bug does that). */
 enum packing { PACK_TAKE, PACK_STOP, PACK_SKIP };
@@ -53,13 +66,16 @@ struct turn_rules {
     err_t (*apply)(struct peer *peer, const struct entry *entry, struct kv_answer *answer);
     /* return the reply for a client whose command was in the log when its leader was deposed */
     enum reply_status (*deposed_reply)(const struct peer *peer);
+    /* return the snapshot that a heartbeat names if a follower needs a snapshot */
+    struct snapshot_id (*heartbeat_snapshot)(const struct peer *peer, uint32_t follower);
 };
 extern const struct turn_rules turn_rules_raft;
 
 struct peer_config {
     struct raft_config raft;
     const struct turn_rules *turn_rules; /* NULL selects turn_rules_raft */
-    uint64_t retry_ns;                   /* delay before a failed disk write or read is retried */
+    uint64_t retry_ns;                   /* delay before a failed disk write is retried */
+    struct damage_handler on_damage;     /* stops the peer (U5) */
     /* size of the cache for applied entries, which slow followers may need; 0 selects 4 MiB */
     uint64_t cache_bytes;
     /* The storage for snapshots. If `snapshots.state` is NULL, the log is never compacted. */
@@ -87,8 +103,6 @@ struct peer {
     uint64_t disk_term, disk_last_index; /* the term and the last log index on disk */
     uint32_t disk_vote;
     struct log_sum disk_sum;
-    /* false if the sum is unknown, because deleted entries could not be read */
-    bool is_disk_sum_known;
     struct log_sum applied_sum; /* log_sum of the applied entries */
     /* errno value of the last disk write, or 0 if it succeeded (U3) */
     int disk_errno;
@@ -111,10 +125,10 @@ struct peer {
     uint64_t snapshot_retry_ns;
     bool compact_fully;         /* true if the next snapshot also discards cached entries */
     struct log_sum writing_sum; /* log_sum of the snapshot that is being written */
-    struct sent_snapshot {      /* for each follower, the snapshot that is being sent to it */
-        uint64_t last_index;    /* last entry that the snapshot includes, or 0 if there is none */
-        uint64_t chunk_ns;      /* time at which the last chunk was sent */
-    } sending[PEER_MAX + 1];
+    uint64_t compact_to; /* the log is compacted up to this index, as far as transfers allow */
+    int snapshot_errno;  /* errno value of the last write to a snapshot, or 0 if it succeeded */
+    struct transfer transfers[PEER_MAX + 1];
+    uint64_t heard_ns[PEER_MAX + 1]; /* when each peer's last message arrived */
     /* progress of the incoming snapshot at the last trace event, in tenths */
     uint64_t received_tenths;
     bool snapshot_wanted;    /* true if a user has requested an immediate snapshot */

@@ -1,5 +1,5 @@
-/* node/peer_internal.h - the parts of a turn. Only node/peer.c, which runs them in order,
- * node/peer_snapshots.c and node/client_requests.c include this header. */
+/* node/peer_internal.h - the parts of a turn. Only the files named below include this header.
+ * node/peer.c runs the parts in order. */
 #ifndef NODE_PEER_INTERNAL_H
 #define NODE_PEER_INTERNAL_H
 
@@ -8,10 +8,12 @@
 /* ---- defined in node/peer.c ---- */
 /* Report that the peer has reached a kill point. */
 void peer_reach_kill_point(struct peer *peer, enum kill_point point);
+/* Stop because of the storage error in err_context() (U5). This returns only in the simulator. */
+void peer_stop(struct peer *peer);
 /* Add a trace event to the update. */
 struct trace_event *peer_trace(struct peer *peer, enum trace_kind kind);
 /* Collect the entries first..last, or as many as fit into one frame, but at least one. Return the
- * count, or 0 if the disk could not be read. The entries are valid until the next call. */
+ * count, or 0 if the peer has stopped. The entries are valid until the next call. */
 uint32_t peer_read_entries(struct peer *peer, uint64_t first, uint64_t last,
                            const struct entry **entries);
 
@@ -20,12 +22,18 @@ uint32_t peer_read_entries(struct peer *peer, uint64_t first, uint64_t last,
 void peer_snapshots_poll(struct peer *peer, const struct input *input);
 /* Store the chunk that the core has accepted. */
 void peer_snapshots_receive(struct peer *peer, const struct packet *packet);
-/* Send the chunk or the heartbeat requested by the core. */
-void peer_snapshots_send(struct peer *peer, const struct message *message);
+/* Return the least amount of applied entries, in bytes, that causes a snapshot. */
+uint64_t peer_log_limit(const struct peer *peer);
 /* Take a snapshot if the log has grown enough. */
 void peer_snapshots_take(struct peer *peer);
 /* Handle a user's request to compact this peer's log. */
 void peer_snapshots_request(struct peer *peer, const struct packet *packet);
+
+/* ---- defined in node/peer_transfers.c ---- */
+/* Send the chunk or the heartbeat requested by the core. */
+void peer_transfers_send(struct peer *peer, const struct message *message);
+/* End the transfers that are over. Return how far the others allow the log to be compacted. */
+struct log_mark peer_transfers_update(struct peer *peer);
 
 /* ---- defined in node/client_requests.c ---- */
 void client_requests_receive(struct peer *peer, const struct packet *packet,
@@ -33,8 +41,8 @@ void client_requests_receive(struct peer *peer, const struct packet *packet,
 /* Return a reply to a client's request. The caller adds the result. */
 struct packet client_requests_reply(const struct peer *peer, enum message_kind kind,
                                     uint32_t client, uint64_t request);
-/* Apply committed entries and reply to clients. Return false if the disk could not be read. */
-bool client_requests_apply(struct peer *peer);
+/* Apply committed entries and reply to clients. */
+void client_requests_apply(struct peer *peer);
 /* Tell all waiting clients that this peer is no longer the leader. */
 void client_requests_abandon(struct peer *peer);
 

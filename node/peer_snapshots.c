@@ -1,4 +1,4 @@
-/* node/peer_snapshots.c - the part of a turn that takes, sends and receives snapshots [R §7]. All
+/* node/peer_snapshots.c - the part of a turn that takes and receives snapshots [R §7]. All
  * writing happens in the background, and later turns process the results. */
 #include "node/core/rules.h"
 #include "node/peer_internal.h"
@@ -49,11 +49,17 @@ static struct position applied_position(const struct peer *peer)
     return (struct position){ { log_term(&peer->raft.log, index), index }, peer->applied_sum };
 }
 
+uint64_t peer_log_limit(const struct peer *peer)
+{
+    return peer->config.snapshot_bytes != 0 ? peer->config.snapshot_bytes
+                                            : SNAPSHOT_THRESHOLD_BYTES;
+}
+
 /* Return true if enough entries have been applied since the last snapshot to take a new one. */
 static bool is_snapshot_due(const struct peer *peer)
 {
     const struct snapshots *snapshots = &peer->config.snapshots;
-    /* the snapshot's sum can be too large if the disk could not be read, so avoid an underflow */
+    /* the size in an installed snapshot's sum is only an estimate, so avoid an underflow */
     uint64_t applied = peer->applied_sum.bytes;
     uint64_t bytes = applied - MIN_OF(peer->snapshot_sum.bytes, applied);
     if (peer->config.snapshot_bytes != 0) return bytes >= peer->config.snapshot_bytes;
@@ -87,37 +93,31 @@ static void release_entries(struct peer *peer)
     peer->disk.release(peer->disk.state, index);
 }
 
-/* Return the highest index that can be compacted without disrupting a snapshot transfer. After a
- * follower has installed its snapshot, it needs all later entries. Followers that have stopped
- * answering are ignored. */
-static uint64_t compaction_limit(const struct peer *peer)
+/* Return the size of the entries that are both in the log and in the snapshot. Those that are not
+ * in the cache are there for a transfer, which keeps the log after `limit`. */
+static uint64_t count_kept_bytes(const struct peer *peer, struct log_mark limit)
 {
-    uint64_t index = UINT64_MAX;
-    for (uint32_t id = 1; id <= peer->config.raft.peers; id++) {
-        const struct sent_snapshot *sent = &peer->sending[id];
-        bool active = peer->raft.now_ns - sent->chunk_ns < peer->config.raft.election_max_ns;
-        if (sent->last_index != 0 && active) index = MIN_OF(index, sent->last_index);
-    }
-    return index;
-}
-
-/* Delete the entries that the snapshot contains. Unless a user has requested the snapshot, keep the
- * entries that are still in memory, because slow followers may need them. */
-static void compact_log(struct peer *peer, const struct input *input)
-{
-    struct input compaction = *input;
-    uint64_t cached = peer->log_cache.first_index - 1;
-    compaction.kind = INPUT_COMPACT;
-    compaction.index = MIN_OF(peer->snapshot.last.index, compaction_limit(peer));
-    if (!peer->compact_fully) compaction.index = MIN_OF(compaction.index, cached);
-    peer->compact_fully = false;
-    raft_step(&peer->raft, &compaction, &peer->update);
-    release_entries(peer);
-    peer->kept_bytes = 0;
+    uint64_t bytes = 0;
     for (uint64_t i = peer->raft.log.first_index; i <= peer->snapshot.last.index; i++) {
         const struct entry *entry = log_cache_get(&peer->log_cache, i);
-        if (entry != NULL) peer->kept_bytes += sizeof(*entry) + entry->bytes;
+        if (entry == NULL) return peer->snapshot_sum.bytes - limit.bytes;
+        bytes += sizeof(*entry) + entry->bytes;
     }
+    return bytes;
+}
+
+/* Delete the entries up to peer->compact_to, except for those that transfers need. */
+static void compact_log(struct peer *peer, const struct input *input, bool has_new_snapshot)
+{
+    struct log_mark limit = peer_transfers_update(peer);
+    struct input compaction = *input;
+    compaction.kind = INPUT_COMPACT;
+    compaction.index = MIN_OF(peer->compact_to, limit.index);
+    if (!has_new_snapshot && compaction.index < peer->raft.log.first_index) return;
+
+    raft_step(&peer->raft, &compaction, &peer->update);
+    release_entries(peer);
+    peer->kept_bytes = count_kept_bytes(peer, limit);
 }
 
 uint64_t peer_log_bytes(const struct peer *peer)
@@ -159,7 +159,13 @@ static void on_snapshot_written(struct peer *peer, const struct snapshot_result 
     peer->snapshot_sum = peer->writing_sum;
     trace_snapshot(peer, TRACE_SNAPSHOT_TAKEN);
     peer_reach_kill_point(peer, KILL_AFTER_SNAPSHOT);
-    compact_log(peer, input);
+
+    /* unless a user has requested the snapshot, keep the cached entries for slow followers */
+    peer->compact_to = result->id.last.index;
+    if (!peer->compact_fully)
+        peer->compact_to = MIN_OF(peer->compact_to, peer->log_cache.first_index - 1);
+    compact_log(peer, input, true);
+
     if (peer->snapshot_requested) reply_to_client(peer, &peer->snapshot_client, REPLY_OK);
     peer->snapshot_requested = false;
 }
@@ -176,7 +182,7 @@ static enum reply_status begin_snapshot_with_data(struct peer *peer, uint64_t in
     if (index > peer->raft.last_applied || kv_key_count(peer->kv) > 0) return REPLY_BAD;
     position.last = (struct entry_id){ log_term(&peer->raft.log, index), index };
     if (!log_sum_subtract(&position.sum, &peer->disk, index + 1, peer->raft.last_applied))
-        return REPLY_BUSY;
+        peer_stop(peer);
     kv_set_data(peer->kv, packet->body, packet->frame.body_bytes);
     peer->compact_fully = true;
     begin_snapshot(peer, &position);
@@ -200,49 +206,6 @@ void peer_snapshots_request(struct peer *peer, const struct packet *packet)
     }
     peer->snapshot_wanted |= index == 0;
     reply_to_client(peer, &client, status);
-}
-
-/* ---- send ---- */
-
-void peer_snapshots_send(struct peer *peer, const struct message *message)
-{
-    const struct snapshots *snapshots = &peer->config.snapshots;
-    struct snapshot_chunk chunk = { .id = peer->snapshot };
-    struct packet packet;
-    packet_from_message(message, &packet);
-    if (message->has_chunk) {
-        err_t err = snapshots->read_chunk(snapshots->state, message->to, message->offset, &chunk);
-        if (err == ERR_EMPTY) /* this peer no longer has the snapshot that the follower wants */
-            err = snapshots->read_chunk(snapshots->state, message->to, 0, &chunk);
-        if (err == ERR_OK)
-            peer->sending[message->to] =
-                (struct sent_snapshot){ chunk.id.last.index, peer->raft.now_ns };
-        else packet.frame.count = 0; /* send a heartbeat instead */
-    }
-    packet.frame.snapshot.last = chunk.id.last;
-    packet.frame.snapshot.hash = chunk.id.hash;
-    packet.frame.snapshot.offset = chunk.offset;
-    packet.frame.snapshot.total_bytes = chunk.total;
-    packet.frame.flag = chunk.is_last;
-    packet.frame.body_bytes = chunk.length;
-    packet.body = chunk.bytes;
-    peer->net.send(peer->net.state, &packet);
-    if (packet.frame.count > 0) peer_reach_kill_point(peer, KILL_DURING_TRANSFER);
-}
-
-/* Stop sending to followers that no longer need a snapshot. */
-static void end_sending(struct peer *peer)
-{
-    const struct raft *raft = &peer->raft;
-    const struct snapshots *snapshots = &peer->config.snapshots;
-    for (uint32_t id = 1; id <= raft->config.peers; id++) {
-        if (peer->sending[id].last_index == 0) continue;
-        if (raft->role == LEADER &&
-            raft->config.rules->needs_snapshot(&raft->log, &raft->followers[id]))
-            continue;
-        snapshots->end_sending(snapshots->state, id);
-        peer->sending[id] = (struct sent_snapshot){ 0 };
-    }
 }
 
 /* ---- receive ---- */
@@ -285,8 +248,9 @@ static void on_snapshot_installed(struct peer *peer, const struct snapshot_resul
     struct raft *raft = &peer->raft;
     struct input installed = *input;
     struct log_sum sum = peer->disk_sum;
-    if (raft->config.rules->keeps_later_entries(&raft->log, result->id.last))
-        log_sum_subtract(&sum, &peer->disk, result->id.last.index + 1, peer->disk_last_index);
+    if (raft->config.rules->keeps_later_entries(&raft->log, result->id.last) &&
+        !log_sum_subtract(&sum, &peer->disk, result->id.last.index + 1, peer->disk_last_index))
+        peer_stop(peer);
     sum.hash = result->id.hash;
     peer->snapshot = result->id;
     peer->snapshot_sum = sum;
@@ -304,7 +268,6 @@ static void on_snapshot_installed(struct peer *peer, const struct snapshot_resul
     if (peer->disk_last_index <= result->id.last.index) {
         peer->disk_last_index = result->id.last.index;
         peer->disk_sum = sum;
-        peer->is_disk_sum_known = true;
     }
     if (peer->log_cache.last_index != raft->log.last_index) { /* the core has reset the log */
         log_cache_free(&peer->log_cache);
@@ -325,15 +288,25 @@ static void on_chunk_stored(struct peer *peer, uint64_t next_offset, const struc
     raft_step(&peer->raft, &chunk, &peer->update);
 }
 
+/* Stop if the result is damage. Report other errors once, until a whole snapshot is written. */
+static void note_result(struct peer *peer, const struct snapshot_result *result)
+{
+    if (result->error == EDAMAGED) peer_stop(peer);
+    if (result->error == 0 && result->job == SNAPSHOT_CHUNK_RECEIVED) return;
+
+    if (result->error != 0 && result->error != peer->snapshot_errno)
+        peer_trace(peer, TRACE_SNAPSHOT_FAILED)->error = (uint64_t)result->error;
+    peer->snapshot_errno = result->error;
+}
+
 void peer_snapshots_poll(struct peer *peer, const struct input *input)
 {
     const struct snapshots *snapshots = &peer->config.snapshots;
     struct snapshot_result result;
     if (snapshots->state == NULL) return;
-    end_sending(peer);
+    compact_log(peer, input, false);
     while (snapshots->poll(snapshots->state, &result)) {
-        if (result.error != 0)
-            peer_trace(peer, TRACE_SNAPSHOT_FAILED)->error = (uint64_t)result.error;
+        note_result(peer, &result);
         if (result.job == SNAPSHOT_WRITTEN) {
             on_snapshot_written(peer, &result, input);
         } else if (result.error != 0 || result.job == SNAPSHOT_CHUNK_RECEIVED) {

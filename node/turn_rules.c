@@ -22,6 +22,15 @@ static enum reply_status deposed_reply(const struct peer *peer)
     return REPLY_LEADERSHIP_LOST;
 }
 
+/* A follower discards its incomplete snapshot if the leader names a different one. So name the
+ * snapshot that is being sent, even if the leader has taken a newer one. */
+static struct snapshot_id heartbeat_snapshot(const struct peer *peer, uint32_t follower)
+{
+    const struct transfer *transfer = &peer->transfers[follower];
+    return transfer->is_sending ? transfer->snapshot : peer->snapshot;
+}
+
 const struct turn_rules turn_rules_raft = { .pack = pack,
                                             .apply = apply,
-                                            .deposed_reply = deposed_reply };
+                                            .deposed_reply = deposed_reply,
+                                            .heartbeat_snapshot = heartbeat_snapshot };

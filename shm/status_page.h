@@ -40,7 +40,8 @@ struct status_page {
     uint64_t timer_deadline_ns;
     /* cluster time of a leader's next heartbeat; TIME_NEVER for other roles */
     uint64_t heartbeat_deadline_ns;
-    uint64_t disk_errno;           /* errno value of the last disk write, or 0 if it succeeded */
+    /* errno values of the last write to the log and to a snapshot, or 0 if it succeeded */
+    uint32_t disk_errno, snapshot_errno;
     uint64_t disk_writes, disk_ns; /* number of disk writes, and their total duration */
     /* number of client commands received and answered since startup */
     uint64_t proposals, answers;

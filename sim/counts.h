@@ -20,6 +20,7 @@
     X(POWER_CUTS, "power_cuts")                                                                    \
     X(WRITES_SLOWED, "writes_slowed")                                                              \
     X(WRITES_FAILED, "writes_failed")                                                              \
+    X(JOURNAL_WRITES, "journal_writes")                                                            \
     X(WRITES_UNDONE, "writes_undone")
 enum sim_count { SIM_COUNT_FIRST = RUN_COUNT_COUNT - 1, SIM_COUNT_LIST(COUNT_ENUM) COUNT_PRINTED };
 /* X(name, text): counters of rare events, which are not printed. Tests check that each of these

@@ -2,6 +2,7 @@
  * sim/machine_network.c implements its network. */
 #include "sim/machine_internal.h"
 
+#include "base/exit_code.h"
 #include "sim/machine_checks.h"
 
 #include <errno.h>
@@ -64,6 +65,7 @@ static void report_disk(struct machine *machine, bool is_unsynced)
 static void write_now(struct machine *machine, const struct disk_save *save)
 {
     oracle_write(&machine->world->oracle, machine->id, save);
+    real_journal_write(machine->journal, save);
     if (save->has_term_and_vote || save->skip_sync) report_disk(machine, save->skip_sync);
 }
 
@@ -94,8 +96,27 @@ static void interrupt_write(struct machine *machine)
     struct world *world = machine->world;
     if (machine->write_done_ns == TIME_NEVER) return;
     world->counts[COUNT_KILLS_IN_WRITE]++;
-    if (rng_chance(&world->rng, PPM / 2)) write_now(machine, machine->pending_save);
-    else world->counts[COUNT_WRITES_UNDONE]++;
+    if (rng_chance(&world->rng, PPM / 2)) {
+        write_now(machine, machine->pending_save);
+        return;
+    }
+    world->counts[COUNT_WRITES_UNDONE]++;
+    real_journal_tear(machine->journal, machine->pending_save);
+}
+
+static void stop_for_damage(void *context)
+{
+    struct machine *machine = context;
+    if (machine->has_crashed) return;
+    machine->has_found_damage = true;
+    machine_crash_in_turn(machine);
+}
+
+static struct trace_event death_by_damage(const struct machine *machine)
+{
+    return (struct trace_event){ .kind = TRACE_DIED,
+                                 .other = (uint8_t)machine->id,
+                                 .b = PEER_EXIT_DAMAGED };
 }
 
 void machine_kill(struct machine *machine)
@@ -123,6 +144,8 @@ void machine_kill(struct machine *machine)
                                 .other = (uint8_t)machine->id,
                                 .signal_number = SIGKILL,
                                 .by_command = by_command };
+    if (machine->has_found_damage) died = death_by_damage(machine);
+    machine->has_found_damage = false;
     world_publish_event(machine->world, &died);
 }
 
@@ -212,8 +235,9 @@ static err_t disk_load(void *state, const struct snapshot_id *base, struct resta
 {
     struct machine *machine = state;
     const struct disk_contents *disk = &machine->world->oracle.disks[machine->id];
-    if (machine->disk_errno != 0) return err_set(ERR_STORAGE, "errno %d", machine->disk_errno);
+    if (machine->is_log_damaged) return err_set(ERR_STORAGE, "the log is damaged");
     check_snapshot(machine);
+    real_journal_load(machine->journal, base);
     *found =
         (struct restart_state){ disk->term, disk->voted_for, base->last.index + 1, disk->count };
     return ERR_OK;
@@ -225,7 +249,10 @@ static err_t disk_write(void *state, const struct disk_save *save, int *error)
     struct world *world = machine->world;
     *error = machine->has_crashed ? EIO : machine->disk_errno;
     if (*error != 0) {
-        if (!machine->has_crashed) world->counts[COUNT_WRITES_FAILED]++;
+        if (!machine->has_crashed) {
+            world->counts[COUNT_WRITES_FAILED]++;
+            real_journal_tear(machine->journal, save);
+        }
         return err_set(ERR_STORAGE, "errno %d", *error);
     }
     /* if a user's node has installed a snapshot in this turn, the oracle must see it before this
@@ -255,11 +282,14 @@ static err_t disk_read(void *state, uint64_t first, uint64_t last,
 {
     struct machine *machine = state;
     const struct disk_contents *disk = &machine->world->oracle.disks[machine->id];
-    int error = machine->disk_errno != 0 ? machine->disk_errno : machine->read_errno;
+    int error = machine->read_errno;
     machine->world->counts[error != 0 ? COUNT_READ_FAILED : COUNT_READ]++;
     if (error != 0) return err_set(ERR_STORAGE, "errno %d", error);
+
+    CHECK(last <= disk->count);
+    real_journal_read(machine->journal, first, last);
     for (uint64_t i = first; i <= last; i++) {
-        if (i > disk->count) return err_set(ERR_CORRUPT, "no entry");
+        if (i == machine->damaged_index) return err_set(ERR_CORRUPT, "the log is damaged");
         struct entry entry = disk->log[i - 1].entry;
         uint8_t *copy = xmalloc(MAX_OF(entry.bytes, 1));
         if (entry.bytes > 0) memcpy(copy, entry.data, entry.bytes);
@@ -274,13 +304,15 @@ static err_t disk_read(void *state, uint64_t first, uint64_t last,
 
 static void disk_release(void *state, uint64_t index)
 {
-    UNUSED(index);
-    check_snapshot(state);
+    struct machine *machine = state;
+    check_snapshot(machine);
+    real_journal_release(machine->journal, index);
 }
 
 static void disk_close(void *state)
 {
-    UNUSED(state);
+    const struct machine *machine = state;
+    real_journal_close(machine->journal);
 }
 
 /* ---- turns ---- */
@@ -391,6 +423,7 @@ void machine_start(struct machine *machine)
     if (machine->up) return;
     struct peer_config config = world->config;
     config.raft.self = machine->id;
+    config.on_damage = (struct damage_handler){ stop_for_damage, machine };
     uint32_t chunks = (uint32_t)rng_range(&world->rng, 1, 20);
     config.snapshots =
         snapshot_memory_open(machine->snapshots, &world->now_ns, &machine->has_crashed,
@@ -405,6 +438,8 @@ void machine_start(struct machine *machine)
                     : virtual_nodes_start(world->user_nodes, &machine->peer, &config, &disk, &net,
                                           local_ns, random);
     if (err != ERR_OK) {
+        struct trace_event died = death_by_damage(machine);
+        if (world->user_nodes == NULL) world_publish_event(world, &died);
         world->counts[COUNT_START_FAILED]++;
         bug_remove(machine->hooks);
         machine->hooks = NULL;

@@ -13,7 +13,7 @@
 /* The simulator can also crash a peer between two sends, which enum kill_point does not cover. */
 enum { CRASH_AMONG_SENDS = KILL_OFF + 1, CRASH_POINTS };
 
-/* Start the peer from its disk, if it is down and the disk works. */
+/* Start the peer from its disk, if it is down and the disk is readable. */
 void machine_start(struct machine *machine);
 /* Return true if the peer is running and has a kill point set that it has not reached yet. */
 bool machine_has_pending_kill(const struct machine *machine);

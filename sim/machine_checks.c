@@ -38,7 +38,7 @@ static void check_sleeps(struct machine *machine, uint64_t local_ns, uint64_t du
 static void check_sent(struct machine *machine)
 {
     const struct raft *raft = &machine->peer.raft;
-    if (raft->role != LEADER || machine->read_errno != 0 || machine->disk_errno != 0) return;
+    if (raft->role != LEADER || machine->disk_errno != 0) return;
     if (machine->hooks != NULL) return; /* a peer with a bug may hold messages back */
     for (uint32_t id = 1; id <= raft->config.peers; id++) {
         if (machine->last_sent_index[id] == TIME_NEVER || raft->followers[id].probing) continue;
@@ -70,8 +70,7 @@ static void check_limits(struct machine *machine, bool was_failing)
         oracle_report(&world->oracle, FAILURE_BO, "peer %u reads %llu bytes in one turn",
                       machine->id, U(machine->bytes_read));
     if (peer->disk_errno == 0 && machine->inbox.count > 0) world->counts[COUNT_TURN_FULL]++;
-    if (machine->read_errno == 0 && raft->last_applied < raft->commit_index)
-        world->counts[COUNT_APPLY_FULL]++;
+    if (raft->last_applied < raft->commit_index) world->counts[COUNT_APPLY_FULL]++;
 }
 
 void machine_check_match(struct machine *machine)

@@ -4,6 +4,7 @@
 #define SIM_MACHINE_STATE_H
 
 #include "sim/packet_list.h"
+#include "sim/real_journal.h"
 #include "sim/snapshot_memory.h"
 #include "sim/world_state.h"
 
@@ -27,9 +28,14 @@ struct machine {
     uint32_t events_before_crash;
     /* number of trace events published in the current turn */
     uint32_t events_published;
-    int disk_errno;          /* errno with which all disk operations fail, or 0 if they succeed */
-    int read_errno;          /* errno with which only reads fail, or 0 if they succeed */
-    uint64_t write_delay_ns; /* duration of a write */
+    int disk_errno; /* errno with which all writes fail, or 0 if they succeed */
+    int read_errno; /* errno with which all reads fail, or 0 if they succeed */
+    /* true if the log cannot be loaded; while the peer runs, only `damaged_index` is unreadable */
+    bool is_log_damaged;
+    uint64_t damaged_index;
+    bool has_found_damage;        /* true if damage is the reason for `has_crashed` */
+    struct real_journal *journal; /* can be NULL */
+    uint64_t write_delay_ns;      /* duration of a write */
     /* time of the peer's next turn, unless it is paused or writing */
     uint64_t wake_ns;
     uint64_t paused_ns;     /* time until which the peer is paused */

@@ -37,6 +37,8 @@ struct plan_generator {
     uint32_t weight[ACTION_COUNT]; /* frequency of each action, or 0 if the plan does not use it */
     uint64_t at_ms, end_ms, gap_ms, stable_ms;
     bool uses_ranks;
+    uint32_t log_limit; /* in bytes, or 0 for the default */
+    uint32_t load_rate; /* operations per second */
     /* the default link faults; an action can override them on some links */
     uint32_t loss, dup, reorder, corrupt; /* percent */
     uint32_t delay_ms;
@@ -309,13 +311,15 @@ static void print_load(struct plan_generator *plan)
                                        "put+get+del+append+cas", "put+get+cas" };
     static const uint32_t rates[] = { 10, 30, 80, 200 };
     if (chance(plan, 3)) { /* use values large enough that the entries span several frames */
-        fprintf(plan->file, "load put+get 20/s keys 2 clients 8 bytes %u\n",
+        plan->load_rate = 20;
+        fprintf(plan->file, "load put+get %u/s keys 2 clients 8 bytes %u\n", plan->load_rate,
                 random_between(plan, 60000, 150000));
         return;
     }
-    uint32_t clients = 4 * random_between(plan, 1, 2), keys = random_between(plan, 1, 4),
-             rate = PICK(plan, rates);
-    fprintf(plan->file, "load %s %u/s keys %u clients %u\n", PICK(plan, ops), rate, keys, clients);
+    uint32_t clients = 4 * random_between(plan, 1, 2), keys = random_between(plan, 1, 4);
+    plan->load_rate = PICK(plan, rates);
+    fprintf(plan->file, "load %s %u/s keys %u clients %u\n", PICK(plan, ops), plan->load_rate, keys,
+            clients);
 }
 
 static void print_faults(struct plan_generator *plan)
@@ -355,12 +359,44 @@ static void print_unreachable_leader(struct plan_generator *plan)
           plan->file);
 }
 
+/* No log may keep growing. A log holds at most the limit, the
+ * cache, and the entries that arrive while a snapshot is being written. */
+static void print_log_bound(struct plan_generator *plan)
+{
+    enum { ENTRY_BYTES_MIN = 50, PENDING_MAX = 50 };
+    uint32_t entries = 2 * plan->log_limit / ENTRY_BYTES_MIN + plan->load_rate + PENDING_MAX;
+    fprintf(plan->file, "expect log < %u within 20s\n", entries);
+}
+
+/* While the load continues, a peer falls behind and returns over slow links. It must catch up. */
+static void print_slow_return(struct plan_generator *plan)
+{
+    uint32_t id = random_between(plan, 1, plan->peers), delay_ms = random_between(plan, 20, 60);
+    fprintf(plan->file, "kill %u\nwait %ums\ndelay %ums on %u\nrestart all\n", id,
+            random_between(plan, 500, 1500), delay_ms, id);
+    fputs("expect caught up within 20s\n", plan->file);
+    print_log_bound(plan);
+    fprintf(plan->file, "heal %u\n", id);
+}
+
+/* Without load, a follower misses only the last one or two entries of a snapshot. */
+static void print_narrow_miss(struct plan_generator *plan)
+{
+    fputs("kill follower\n", plan->file);
+    for (uint32_t i = random_between(plan, 1, 2); i > 0; i--)
+        fprintf(plan->file, "put missed %u\n", i);
+    fputs("snapshot all\nwait 500ms\nrestart all\nwait 1s\nput missed nothing\nexpect caught up "
+          "within 20s\n",
+          plan->file);
+}
+
 static void print_end(struct plan_generator *plan)
 {
     fprintf(plan->file, "at %ums heal\n", (unsigned)MAX_OF(plan->at_ms, plan->end_ms));
     /* a constant delay of up to an eighth of an election timeout is not a fault */
     if (chance(plan, 40)) fprintf(plan->file, "delay %ums on all\n", random_between(plan, 1, 18));
     fputs("kill all off\nfail-disk off\nslow-disk 0ms\nresume all\nrestart all\n", plan->file);
+    if (plan->log_limit != 0 && plan->peers >= 3 && chance(plan, 40)) print_slow_return(plan);
     uint32_t disabled = print_permanent_faults(plan);
     fputs("expect leader within 15s\n"
           "load off\n"
@@ -373,9 +409,27 @@ static void print_end(struct plan_generator *plan)
     fputs("heal\nfail-disk off\nresume all\nrestart all\nwait 2s\n"
           "expect leader within 15s\n"
           "put last sentence\n"
-          "expect logs equal within 20s\n"
-          "expect linearizable\n",
+          "expect logs equal within 20s\n",
           plan->file);
+    if (plan->peers >= 3 && chance(plan, 15)) print_narrow_miss(plan);
+    fputs("expect linearizable\n", plan->file);
+}
+
+/* Requested snapshots keep no entries. If a follower's delay also keeps changing, they race with
+ * the append requests that are still in flight. This has its own stream of random numbers. */
+static void print_snapshot_races(struct plan_generator plan, uint64_t seed)
+{
+    rng_seed(&plan.rng, seed, 7, 1);
+    if (!chance(&plan, 12)) return;
+
+    uint32_t id = random_between(&plan, 1, plan.peers), delay_ms = random_between(&plan, 100, 400);
+    unsigned until_ms = (unsigned)plan.end_ms;
+    fprintf(plan.file, "every %ums until %ums snapshot leader\n", random_between(&plan, 20, 200),
+            until_ms);
+    fprintf(plan.file, "every %ums until %ums delay %ums on all > %u\n",
+            random_between(&plan, 200, 600), until_ms, delay_ms, id);
+    fprintf(plan.file, "every %ums until %ums delay 0ms on all > %u\n",
+            random_between(&plan, 200, 600), until_ms, id);
 }
 
 static void print_plan(struct plan_generator *plan, uint64_t seed)
@@ -383,9 +437,11 @@ static void print_plan(struct plan_generator *plan, uint64_t seed)
     choose_settings(plan);
     fprintf(plan->file, "cluster %u seed %llu preset %s", plan->peers, U(seed),
             chance(plan, 70) ? "fast" : "lab");
-    if (chance(plan, 60)) fprintf(plan->file, " log-limit %u", random_between(plan, 100, 10000));
+    if (chance(plan, 60)) plan->log_limit = random_between(plan, 100, 10000);
+    if (plan->log_limit != 0) fprintf(plan->file, " log-limit %u", plan->log_limit);
     fputc('\n', plan->file);
     print_load(plan);
+    print_snapshot_races(*plan, seed);
     print_faults(plan);
     print_end(plan);
 }

@@ -12,7 +12,8 @@
  * (after Burckhardt et al. 2010). Some votes and acknowledgments arrive several elections later. A
  * plan has two phases. In the safety phase, any fault can occur. In the liveness phase, a majority
  * of the peers are healed, and the remaining peers' faults become permanent. The healed peers must
- * then elect a leader, commit and agree within a time limit. */
+ * then elect a leader, commit and agree within a time limit. Between the phases, some plans
+ * require a follower to catch up over slow links under load, and all logs to stay short. */
 #ifndef SIM_RANDOM_PLAN_H
 #define SIM_RANDOM_PLAN_H
 

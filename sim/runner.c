@@ -11,6 +11,7 @@
 
 /* maximum time between the arrival of a packet and the turn that receives it */
 enum { LAG_US = 100 };
+enum { JOURNAL_SEEDS = 8 }; /* seeds that are multiples of this also run the real journal */
 
 const char *count_label(uint32_t count)
 {
@@ -121,6 +122,12 @@ static void open_run(const struct runner_config *config, const struct plan *plan
     if (config->user_nodes != NULL) virtual_nodes_begin(config->user_nodes, config->is_fresh);
     run.world.lag_ns = LAG_US * NS_PER_US;
     run.world.observer = config->observer;
+
+    bool runs_journal =
+        plan->seed % JOURNAL_SEEDS == 0 && config->bug == NULL && config->user_nodes == NULL;
+    for (uint32_t id = 1; runs_journal && id <= plan->peers; id++)
+        run.world.machines[id].journal = real_journal_new(&run.world, id, plan->seed);
+
     world_start(&run.world);
     sim_backend_open(&run.backend, &run.world, plan->seed);
     run.backend.workload.whole_values = config->whole_values;

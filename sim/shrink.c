@@ -77,7 +77,7 @@ static bool needs_progress(const struct step *step)
     if (step->kind == STEP_COMMAND) return verb_is_operation(step->command->verb);
     return step->expect == EXPECT_ONE_LEADER || step->expect == EXPECT_COMMIT ||
            step->expect == EXPECT_VALUE || step->expect == EXPECT_SNAPSHOTS ||
-           step->expect == EXPECT_LOGS_EQUAL ||
+           step->expect == EXPECT_LOGS_EQUAL || step->expect == EXPECT_CAUGHT_UP ||
            (step->expect == EXPECT_LEADER && step->number == 0);
 }
 

@@ -141,6 +141,22 @@ static bool set_fault(void *state, enum peer_fault fault, uint32_t id, uint64_t 
     return value != before;
 }
 
+static err_t damage_disk(void *state, enum disk_damage damage, uint32_t id)
+{
+    struct world *world = ((struct sim_backend *)state)->world;
+    struct machine *machine = &world->machines[id];
+    if (damage == DAMAGE_SNAPSHOT)
+        return snapshot_memory_damage(machine->snapshots) ? ERR_OK : ERR_EMPTY;
+
+    machine->is_log_damaged = true;
+    machine->damaged_index = world->oracle.disks[id].count;
+    if (damage == DAMAGE_WIPE) {
+        snapshot_memory_free(machine->snapshots);
+        machine->snapshots = snapshot_memory_new();
+    }
+    return ERR_OK;
+}
+
 static err_t send_request(void *state, enum message_kind kind, uint32_t id, const char *value)
 {
     struct sim_backend *backend = state;
@@ -343,6 +359,7 @@ static const struct cluster_driver driver = {
     .change_process = change_process,
     .loses_writes = true,
     .set_fault = set_fault,
+    .damage_disk = damage_disk,
     .send = send_request,
     .publish_links = publish_links,
     .set_rate = set_rate,

@@ -8,6 +8,7 @@
 
 struct snapshot {
     struct snapshot_id id;
+    bool is_damaged;
     uint32_t count;
     /* each record owns one block of memory: its key, then its value */
     struct snapshot_record *records;
@@ -156,11 +157,16 @@ static struct snapshot *stream_read(const struct snapshot_stream *stream)
 
 /* ---- the snapshot interface ---- */
 
+static err_t verify(const struct snapshot *snapshot)
+{
+    return snapshot->is_damaged ? err_set(ERR_STORAGE, "the snapshot is damaged") : ERR_OK;
+}
+
 static err_t memory_load(void *state, struct snapshot_id *id)
 {
     struct snapshot_memory *memory = state;
     *id = memory->current->id;
-    return ERR_OK;
+    return verify(memory->current);
 }
 
 static uint64_t memory_size(void *state)
@@ -199,7 +205,18 @@ static void work_add(struct snapshot_memory *memory, const struct snapshot_resul
     struct pending_work *work = &memory->work[memory->work_count++];
     uint64_t length_ns = memory->delay_ns * (result->job == SNAPSHOT_WRITTEN ? 10 : 1);
     *work = (struct pending_work){ *result, next, *memory->now_ns + length_ns };
-    work->result.error = memory->error;
+    if (memory->error != 0) work->result.error = memory->error;
+}
+
+static uint32_t count_sent_snapshots(const struct snapshot_memory *memory)
+{
+    uint32_t count = 0;
+    for (uint32_t id = 1; id <= PEER_MAX; id++) {
+        uint32_t first = 0; /* sending[0] is always empty */
+        while (memory->sending[first].id.last.index != memory->sending[id].id.last.index) first++;
+        count += first == id;
+    }
+    return count;
 }
 
 static void memory_write(void *state, const struct snapshot_id *id,
@@ -208,6 +225,8 @@ static void memory_write(void *state, const struct snapshot_id *id,
     struct snapshot_memory *memory = state;
     struct snapshot_result result = { .job = SNAPSHOT_WRITTEN, .id = *id };
     if (*memory->has_crashed) return;
+    if (memory->current->is_damaged) result.error = EDAMAGED;
+    CHECK(count_sent_snapshots(memory) <= SNAPSHOTS_SENT_MAX); /* a live peer would lack a file */
     work_add(memory, &result, snapshot_after(memory->current, id, changes));
 }
 
@@ -262,8 +281,11 @@ static err_t memory_read_chunk(void *state, uint32_t follower, uint64_t offset,
 {
     struct snapshot_memory *memory = state;
     struct snapshot_stream *stream = &memory->sending[follower];
-    if (offset == 0) stream_write(stream, memory->current);
-    if (stream->bytes == NULL || offset > stream->length) return ERR_EMPTY;
+    if (stream->bytes == NULL) {
+        if (verify(memory->current) != ERR_OK) return ERR_STORAGE;
+        stream_write(stream, memory->current);
+    }
+    if (offset > stream->length) return ERR_EMPTY;
     uint64_t length = MIN_OF(stream->length / memory->chunks + 1, stream->length - offset);
     length = MIN_OF(length, SNAPSHOT_CHUNK_BYTES);
     *chunk = (struct snapshot_chunk){ .id = stream->id,
@@ -319,6 +341,12 @@ void snapshot_memory_set_error(struct snapshot_memory *memory, int error)
     memory->error = error;
     for (uint32_t i = 0; error != 0 && i < memory->work_count; i++)
         memory->work[i].result.error = error;
+}
+
+bool snapshot_memory_damage(struct snapshot_memory *memory)
+{
+    memory->current->is_damaged = memory->current->id.last.index > 0;
+    return memory->current->is_damaged;
 }
 
 void snapshot_memory_crash(struct snapshot_memory *memory, struct rng *rng)

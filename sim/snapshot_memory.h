@@ -24,6 +24,9 @@ uint64_t snapshot_memory_due_ns(const struct snapshot_memory *memory);
 /* Make the work in progress and all later work fail with this errno value. Pass 0 to let later work
  * succeed. */
 void snapshot_memory_set_error(struct snapshot_memory *memory, int error);
+/* Make the current snapshot fail when it is loaded, copied or sent. Return false if there is
+ * none. */
+bool snapshot_memory_damage(struct snapshot_memory *memory);
 /* Handle a crash of the peer (SE1). If `rng` is NULL, undo all work in progress. */
 void snapshot_memory_crash(struct snapshot_memory *memory, struct rng *rng);
 /* Return the id of the current snapshot. Store a hash of all its records in *content. */

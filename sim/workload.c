@@ -31,6 +31,12 @@ static void net_flush(void *state)
     UNUSED(state);
 }
 
+static uint64_t new_session(void *state)
+{
+    const struct client_endpoint *endpoint = state;
+    return ++endpoint->workload->sessions;
+}
+
 /* Replace the endpoint's client, if there is one. */
 static void open_client(struct workload *workload, uint32_t index, uint64_t retry_ns)
 {
@@ -41,7 +47,8 @@ static void open_client(struct workload *workload, uint32_t index, uint64_t retr
         .net = { endpoint, net_send, net_receive, net_flush },
         .self = endpoint->id,
         .peers = workload->world->peers,
-        .session = ++workload->sessions,
+        .session = new_session(endpoint),
+        .new_session = new_session,
         .retry_ns = retry_ns,
         .has_user_nodes = nodes != NULL,
         .can_repeat = nodes != NULL && virtual_nodes_can_retry(nodes),
@@ -205,8 +212,7 @@ static void end_successful(struct workload *workload, struct sim_client *client,
     /* Skip reads, whose results are checked in the history. Also skip users' nodes, which encode
      * commands differently. */
     if (operation->op != OPERATION_GET && workload->world->user_nodes == NULL)
-        oracle_check_success(&workload->world->oracle, client_session(client->endpoint->client),
-                             result->sequence);
+        oracle_check_success(&workload->world->oracle, result->session, result->sequence);
     end_operation(workload, client, HISTORY_OK);
 }
 
@@ -218,8 +224,7 @@ static void end_failed(struct workload *workload, struct sim_client *client,
     bool is_trusted = workload->shape.trusts_rejections || !is_load_client(client);
     if (result->reply == REPLY_TOO_LARGE) is_trusted = true;
     else if (is_trusted && workload->world->user_nodes == NULL)
-        oracle_check_failure(&workload->world->oracle, client_session(client->endpoint->client),
-                             result->sequence);
+        oracle_check_failure(&workload->world->oracle, result->session, result->sequence);
     end_operation(workload, client, is_trusted ? HISTORY_FAIL : HISTORY_UNKNOWN);
 }
 
@@ -228,7 +233,8 @@ static void handle_result(struct workload *workload, const struct client_result 
     struct sim_client *client = result->tag;
     client->unanswered = result->unanswered;
     client->failure_reason = client_result_reason(result);
-    if (result->reply == REPLY_BAD || result->reply == REPLY_STALE)
+    bool can_expire = workload->sessions > KV_SESSIONS;
+    if (result->reply == REPLY_BAD || (result->reply == REPLY_STALE && !can_expire))
         oracle_report(&workload->world->oracle, FAILURE_AN, "a peer answers client %u: %s",
                       client->endpoint->id, reply_text(result->reply));
     switch (result->status) {

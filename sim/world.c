@@ -81,6 +81,7 @@ void world_power_cut(struct world *world, uint32_t id)
     if (world->machines[id].up) machine_kill(&world->machines[id]);
     world->counts[COUNT_POWER_CUTS]++;
     disk_contents_power_cut(&world->oracle.disks[id], &world->rng);
+    real_journal_cut_power(world->machines[id].journal);
 }
 
 void world_pause(struct world *world, uint32_t id, uint64_t until_ns)
@@ -183,6 +184,7 @@ void world_close(struct world *world)
     world->observer.each_event = NULL;
     for (uint32_t id = 1; id <= world->peers; id++) {
         if (world->machines[id].up) machine_kill(&world->machines[id]);
+        real_journal_free(world->machines[id].journal);
         snapshot_memory_free(world->machines[id].snapshots);
         free(world->machines[id].scratch);
     }

@@ -311,6 +311,25 @@ static bool has_equal_logs(const struct expect_view *view, char *observed, size_
     return equal;
 }
 
+static bool has_caught_up(const struct expect_view *view, uint64_t index, char *observed,
+                          size_t size)
+{
+    if (!has_followed_leader(view, 0, observed, size)) return false;
+    if (view->starting != 0) {
+        describe_roles(view, "not all peers have started", observed, size);
+        return false;
+    }
+
+    peer_set reachable = view->reaches[newest_leader(view, view->live)];
+    for (uint32_t id = 1; id <= view->peers; id++) {
+        if (!peer_in(reachable, id) || view->peer[id].last_applied >= index) continue;
+        describe(observed, size, "peer %u has applied only %llu of %llu entries", id,
+                 U(view->peer[id].last_applied), U(index));
+        return false;
+    }
+    return true;
+}
+
 static bool has_committed(const struct expect_view *view, uint64_t wanted, char *observed,
                           size_t size)
 {
@@ -397,6 +416,7 @@ bool expect_holds(const struct expect_view *view, const struct step *step,
         return has_candidate(view, observed, size);
     case EXPECT_DEAD: return is_dead(view, (uint32_t)number, observed, size);
     case EXPECT_LOGS_EQUAL: return has_equal_logs(view, observed, size);
+    case EXPECT_CAUGHT_UP: return has_caught_up(view, since->commits, observed, size);
     case EXPECT_TERM: return is_newest_term(now->term, number, observed, size);
     case EXPECT_COMMIT: return has_committed(view, number, observed, size);
     case EXPECT_SNAPSHOTS:

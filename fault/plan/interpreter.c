@@ -329,7 +329,7 @@ static bool is_met(struct interpreter *run, const struct step *step, bool last)
     if (step->expect == EXPECT_VALUE) return is_value_met(run, step);
     run->backend->observe(run->backend->state, &view);
     const struct expect_counts *since = &run->rounds[run->depth].counts;
-    if (step->for_ns > 0) since = &run->step_start_counts;
+    if (step->for_ns > 0 || step->expect == EXPECT_CAUGHT_UP) since = &run->step_start_counts;
     if (step->kind == STEP_WAIT && step->expect == EXPECT_CANDIDATE) since = &run->latest_counts;
     bool met = expect_holds(&view, step, since, run->observed, last ? sizeof(run->observed) : 0);
     if (met) run->latest_counts = view.counts;
@@ -427,7 +427,8 @@ static bool run_step(struct interpreter *run, const struct step *step)
         run->pending = NULL;
         run->next_get_ns = 0;
         run->observed[0] = '\0';
-        if (step->for_ns > 0) run->step_start_counts = counts_now(run);
+        if (step->for_ns > 0 || step->expect == EXPECT_CAUGHT_UP)
+            run->step_start_counts = counts_now(run);
     }
     switch (step->kind) {
     case STEP_CLUSTER: break; /* skip the header, because it is not a step */

@@ -45,7 +45,7 @@ struct interpreter {
     /* state of the current step */
     bool has_step_begun;
     uint64_t step_start_ns;
-    struct expect_counts step_start_counts; /* totals at the start of an expectation with `for` */
+    struct expect_counts step_start_counts; /* totals at the start of `for` or `caught up` */
     struct expect_counts latest_counts; /* totals at the last fault, or when the last expectation
                                           * was met */
     bool restarting;

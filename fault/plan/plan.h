@@ -64,6 +64,8 @@ extern const struct statement_row statement_rows[STATEMENT_COUNT];
     X(DEAD, "dead", "PEER", true, "PEER is not running")                                           \
     X(LOGS_EQUAL, "logs equal", "", true,                                                          \
       "all live peers have the same last entry, have applied it and have the same state")          \
+    X(CAUGHT_UP, "caught up", "", true,                                                            \
+      "all peers that the leader can reach have applied what was committed when this line began")  \
     X(VALUE, "value", "KEY VALUE", true, "a get of KEY through the log returns VALUE")             \
     X(TERM, "term", "N", true,                                                                     \
       "the newest leader was elected in term N (0: no leader was ever elected)")                   \

@@ -27,7 +27,7 @@ struct slot {
     peer_set awaited;    /* peers to which the command was sent, and which may still answer (CL3) */
     peer_set tried;      /* peers to which the command was sent in this round (CL4) */
     uint32_t last_reply; /* status of the last rejection (enum reply_status) */
-    uint64_t sequence;
+    uint64_t session, sequence;
     uint64_t started_ns, retry_at_ns, give_up_ns;
     void *tag;
     uint8_t *bytes;
@@ -261,6 +261,7 @@ bool client_submit(struct client *client, const struct client_request *request, 
     slot->send_once =
         client->config.has_user_nodes && !client->config.can_repeat && numbered.op != OPERATION_GET;
     slot->only_peer = request->peer;
+    slot->session = numbered.client;
     slot->sequence = numbered.sequence;
     slot->started_ns = now_ns;
     slot->give_up_ns = request->give_up_ns;
@@ -335,12 +336,39 @@ static bool handle_rejection(struct client *client, struct slot *slot, const str
     return false;
 }
 
+/* Handle the reply that a command's session has expired (CL8). Return true if the command is
+ * retried. */
+static bool renew_session(struct client *client, struct slot *slot, uint64_t now_ns)
+{
+    struct client_config *config = &client->config;
+    if (slot->session == config->session) config->session = config->new_session(config->net.state);
+    if (slot->uncertain_sends != 1) return false;
+
+    slot->session = config->session;
+    kv_set_client(slot->bytes, slot->session);
+    slot->generation++;
+    slot->uncertain_sends = 0;
+    slot->awaited = slot->tried = 0;
+    slot->retry_at_ns = now_ns + REJECTED_DELAY_NS;
+    return true;
+}
+
+/* Return true if the operation continues after this reply. */
+static bool is_retried(struct client *client, struct slot *slot, const struct frame *frame,
+                       uint64_t now_ns)
+{
+    if (!slot->is_command) return false;
+    if (frame->client.status == REPLY_STALE) return renew_session(client, slot, now_ns);
+    return !is_final_reply(frame->client.status) && !handle_rejection(client, slot, frame, now_ns);
+}
+
 static void finish_operation(struct client *client, struct slot *slot, struct client_result *result)
 {
     const struct frame *frame = &client->packet.frame;
     bool is_rejected = slot->is_command && !is_final_reply(frame->client.status);
     *result = (struct client_result){ .tag = slot->tag,
                                       .reply = frame->client.status,
+                                      .session = slot->session,
                                       .sequence = slot->sequence,
                                       .unanswered = is_rejected,
                                       .packet = &client->packet };
@@ -363,8 +391,7 @@ static bool poll_replies(struct client *client, uint64_t now_ns, struct client_r
         struct slot *slot = &client->slots[index];
         /* ignore replies to operations that have already completed */
         if (!slot->is_used || slot->generation != frame->client.request >> 32) continue;
-        if (slot->is_command && !is_final_reply(frame->client.status) &&
-            !handle_rejection(client, slot, frame, now_ns)) {
+        if (is_retried(client, slot, frame, now_ns)) {
             update_deadline(client, slot);
             continue;
         }
@@ -405,6 +432,7 @@ static bool check_slot(struct client *client, struct slot *slot, uint64_t now_ns
                                           .unanswered = true,
                                           .is_clock_stopped = is_stopped,
                                           .reply = slot->last_reply,
+                                          .session = slot->session,
                                           .sequence = slot->sequence };
         result->status =
             slot->is_command && slot->uncertain_sends > 0 ? RESULT_UNKNOWN : RESULT_FAIL;
@@ -452,11 +480,6 @@ bool client_poll(struct client *client, uint64_t now_ns, struct client_result *r
     return false;
 }
 
-uint64_t client_session(const struct client *client)
-{
-    return client->config.session;
-}
-
 uint32_t client_outstanding(const struct client *client)
 {
     return client->outstanding;
@@ -474,6 +497,8 @@ const char *client_result_reason(const struct client_result *result)
         return is_unknown
                    ? "the peer is no longer the leader; the command may or may not take effect"
                    : "the peer is not the leader; the command had no effect";
+    if (result->reply == REPLY_STALE)
+        return "the session expired during a retry; the command may or may not have taken effect";
     if (is_unknown) return "no answer in time; the command may or may not take effect";
     return result->unanswered ? "no leader was found in time; the command had no effect"
                               : reply_text(result->reply);

@@ -17,7 +17,9 @@
  *              rejection, and its result is UNKNOWN if the peer that received it restarts. Other
  *              operations are retried after a second, despite CL3: a node that has lost and
  *              regained its leadership may never answer
- *        (CL7) the caller provides the time, so the same calls send the same packets. */
+ *        (CL7) the caller provides the time, so the same calls send the same packets
+ *        (CL8) if its session has expired, the client opens a new one. A command moves to the new
+ *              session only if no copy of it can have been applied in the old one [T §6.3]. */
 #ifndef NODE_CLIENT_CLIENT_H
 #define NODE_CLIENT_CLIENT_H
 
@@ -35,6 +37,7 @@ struct client_result {
     uint32_t reply; /* status of the reply (enum reply_status); for FAIL, the reason */
     /* number of the command in the client's session; 0 for requests sent by client_send_query() */
     uint64_t sequence;
+    uint64_t session;
     /* true if no leader answered in time, or if the requested peer follows a different leader */
     bool unanswered;
     bool is_clock_stopped; /* true if the client gave up because the cluster clock is stopped */
@@ -49,6 +52,7 @@ struct client_config {
     uint32_t peers;
     /* client ID; must exceed that of every earlier client of this cluster's data */
     uint64_t session;
+    uint64_t (*new_session)(void *net_state); /* return another such ID (CL8) */
     uint64_t retry_ns;   /* how long to wait for a reply before trying another peer */
     bool has_user_nodes; /* true if each peer runs a user's node (CL6) */
     /* true if the user's nodes deduplicate commands; see client_allow_repeats() */
@@ -103,7 +107,6 @@ void client_clock_moved(struct client *client, uint64_t moved_ns);
 bool client_poll(struct client *client, uint64_t now_ns, struct client_result *result);
 /* Return the time at which client_poll must be called even if nothing arrives, or TIME_NEVER. */
 uint64_t client_deadline(const struct client *client);
-uint64_t client_session(const struct client *client);
 uint32_t client_outstanding(const struct client *client);
 /* Return a description of why a result is not OK. */
 const char *client_result_reason(const struct client_result *result);

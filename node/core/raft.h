@@ -52,6 +52,7 @@ struct follower {                     /* the leader's view of a follower */
     bool waiting; /* true if a probe was sent and its reply has not arrived */
     bool heartbeat_due;
     uint64_t chunk_offset; /* offset of the chunk to send next, if the follower needs a snapshot */
+    bool has_sent_chunk;   /* true if a chunk was sent since the last heartbeat */
 };
 
 struct incoming_snapshot { /* a snapshot being received from a leader */

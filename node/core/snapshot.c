@@ -5,6 +5,9 @@
  * transfer, so the leader never sends more than one chunk to a follower that is down. */
 #include "node/core/internal.h"
 
+/* a stalled transfer continues after this time, even if heartbeats are rarer */
+static const uint64_t RETRY_MAX_NS = 300 * NS_PER_MS;
+
 /* ---- leader ---- */
 
 bool needs_snapshot(const struct raft *raft, uint32_t id)
@@ -28,6 +31,7 @@ void send_snapshot(struct raft *raft, uint32_t id, struct update *update)
     request->last = (struct entry_id){ raft->log.base_term, raft->log.first_index - 1 };
     request->has_chunk = send_chunk;
     request->offset = follower->chunk_offset;
+    follower->has_sent_chunk = send_chunk;
     follower->waiting = true;
     follower->heartbeat_due = false;
 }
@@ -38,8 +42,14 @@ void on_snapshot_reply(struct raft *raft, const struct message *reply, struct up
     if (reply->term != raft->current_term) return;
     struct follower *follower = &raft->followers[reply->from];
     if (!reply->success) {
+        /* Without progress, send only one chunk per heartbeat. Otherwise, a follower whose disk
+         * fails would cause a busy loop, and each duplicate would cause another one. */
+        bool has_advanced = reply->offset > follower->chunk_offset;
+        if (has_advanced || !follower->has_sent_chunk) follower->waiting = false;
+        else
+            raft->heartbeat_deadline_ns =
+                MIN_OF(raft->heartbeat_deadline_ns, raft->now_ns + RETRY_MAX_NS);
         follower->chunk_offset = reply->offset;
-        follower->waiting = false;
         return;
     }
     /* ignore a reply about an entry that the leader does not have */
@@ -100,10 +110,14 @@ void on_snapshot_request(struct raft *raft, const struct message *request, struc
         reply->match_index = request->last.index;
         return;
     }
-    if (incoming->storing) return; /* the reply is sent when the chunk is stored */
     bool is_same_snapshot = incoming->term == request->term &&
                             incoming->last.index == request->last.index &&
                             incoming->last.term == request->last.term;
+    if (incoming->storing) { /* this can take long, so show the leader that this peer is alive */
+        if (is_same_snapshot && !request->has_chunk)
+            reply_to_snapshot(raft, request->last, update)->offset = incoming->offset;
+        return;
+    }
     if (!is_same_snapshot)
         *incoming = (struct incoming_snapshot){ .term = request->term, .last = request->last };
     if (!request->has_chunk || request->offset != incoming->offset) {

@@ -8,6 +8,7 @@
 
 #include "base/base.h"
 #include "base/err.h"
+#include "node/storage/file_layer.h"
 
 #define JOURNAL_FILE_NAME "log"
 #define SNAPSHOT_FILES 4u /* number of files for snapshots (node/storage/snapshot_store.h) */
@@ -34,6 +35,7 @@ struct store_config {
     bool durable;
     /* if true, ignore the lock and write nothing; safe only if the peer is dead or paused */
     bool read_only;
+    bool ignores_lock; /* if true, write even if another process has locked the file */
     uint32_t peer, peers;
     /* segment size for a new log, or 0 for the default; it must be larger than any entry */
     uint32_t segment_bytes;
@@ -41,30 +43,44 @@ struct store_config {
     const struct read_progress *progress; /* optional callback for progress reports */
     /* errno to inject into snapshot writes; if NULL or pointing to 0, writes proceed normally */
     const _Atomic int *snapshot_errno;
+    /* number of transactions that the log is known to have had; an older copy is refused */
+    uint64_t min_transactions;
+    const struct file_layer *layer; /* NULL selects file_layer_kernel */
 };
 
 struct data_file {
     char path[4096]; /* the file's path, for error messages */
     int fd;          /* the descriptor, or -1 if the file is not open */
+    bool durable;    /* if false, requests to sync or flush are ignored */
+    const struct file_layer *layer;
 };
 /* Open and lock the existing file `name` in the peer's directory, or the unnamed file `unnamed_fd`
  * if there is no directory. Fail if another process holds the lock for longer than a second. If
  * config->read_only is set, the lock is ignored. Return ERR_EMPTY if there is no such file. */
 err_t data_file_open(const struct store_config *config, const char *name, int unnamed_fd,
                      struct data_file *file);
-/* Like data_file_open, but create the file and its directories if they are missing. */
+/* Like data_file_open, but create the file and its directories if they are missing. If
+ * config->durable is set, their names survive a power failure. */
 err_t data_file_create(const struct store_config *config, const char *name, int unnamed_fd,
                        struct data_file *file);
 void data_file_close(struct data_file *file);
 /* Set the error context to "PATH: REASON", and return ERR_STORAGE. */
 err_t storage_error(const char *path, const char *reason);
-/* Write all bytes. `flags` are those of pwritev2. Return 0 or an errno value. */
-int data_file_write(int fd, const uint8_t *bytes, size_t length, uint64_t position, int flags);
-/* Write part of a file from the page cache to disk, and wait until the write completes. The file's
- * size and the disk's own cache still need an fdatasync, which is then fast. Return 0 or an errno
- * value. */
-int data_file_flush(int fd, uint64_t position, uint64_t length);
-/* Sync a directory, so that new directory entries survive a power failure. */
-err_t directory_sync(const char *directory);
+/* Return ERR_OK if the errno value is 0. Otherwise, describe it like storage_error(). */
+err_t data_file_result(const struct data_file *file, int error);
+
+/* The following functions return 0 or an errno value. See struct file_layer for most of them. */
+
+/* Read exactly `length` bytes. Return EDAMAGED if the file is too short. */
+int data_file_read(const struct data_file *file, void *bytes, size_t length, uint64_t position);
+int data_file_write(const struct data_file *file, const void *bytes, size_t length,
+                    uint64_t position);
+int data_file_write_synced(const struct data_file *file, const void *bytes, size_t length,
+                           uint64_t position);
+int data_file_truncate(const struct data_file *file, uint64_t length);
+int data_file_sync(const struct data_file *file);
+/* Write part of a file from the page cache to disk, and wait until the write completes. This makes
+ * nothing durable, but it makes the next sync fast. */
+int data_file_flush(const struct data_file *file, uint64_t position, uint64_t length);
 
 #endif

@@ -15,7 +15,6 @@
 #include <sys/mman.h>
 #include <sys/random.h>
 #include <sys/stat.h>
-#include <sys/uio.h>
 #include <unistd.h>
 
 /* A transaction is divided into records of this size, so that reading a single entry stays
@@ -89,11 +88,13 @@ static void move_to_next_segment(struct journal *journal, struct journal_end *en
 static int preallocate(struct journal *journal, uint64_t end)
 {
     static const uint8_t zeros[FILL_BYTES];
-    while (journal->durable && journal->preallocated_bytes < end) {
-        int error = data_file_write(journal->file.fd, zeros, FILL_BYTES,
-                                    journal->preallocated_bytes, RWF_DSYNC);
+    size_t step = MIN_OF(FILL_BYTES, journal->header.segment_bytes);
+    while (journal->file.durable && journal->preallocated_bytes < end) {
+        /* this sync is only for speed: later writes need not allocate blocks */
+        int error =
+            data_file_write_synced(&journal->file, zeros, step, journal->preallocated_bytes);
         if (error != 0) return error;
-        journal->preallocated_bytes += FILL_BYTES;
+        journal->preallocated_bytes += step;
     }
     return 0;
 }
@@ -101,21 +102,22 @@ static int preallocate(struct journal *journal, uint64_t end)
 /* Write the first `length` bytes of the buffer. */
 static int buffer_write(struct journal *journal, uint64_t position, size_t length, bool skip_sync)
 {
-    bool sync = journal->durable && !skip_sync;
     CHECK(position >= JOURNAL_HEADER_BYTES);
     CHECK(position % JOURNAL_ALIGNMENT == 0); /* the scan finds only aligned records */
     CHECK(length <= journal->buffer_bytes);
     /* for a large write, preallocation would take more time than it saves */
     int error = preallocate(journal, length < FILL_BYTES ? position + length : position);
     if (error != 0) return error;
-    /* RWF_DSYNC syncs only the data of this write. If earlier writes are unsynced, fdatasync() is
-     * needed instead. */
-    int flags = sync && !journal->has_unsynced_data ? RWF_DSYNC : 0;
-    error = data_file_write(journal->file.fd, journal->buffer, length, position, flags);
-    if (error == 0 && sync && journal->has_unsynced_data && fdatasync(journal->file.fd) != 0)
-        error = errno;
+
+    if (skip_sync || journal->has_unsynced_data) {
+        error = data_file_write(&journal->file, journal->buffer, length, position);
+        if (error == 0 && !skip_sync) error = data_file_sync(&journal->file);
+    } else { /* this is faster, but does not sync earlier writes */
+        error = data_file_write_synced(&journal->file, journal->buffer, length, position);
+    }
     if (error != 0) return error;
-    journal->has_unsynced_data = !sync;
+
+    journal->has_unsynced_data = skip_sync;
     journal->preallocated_bytes = MAX_OF(journal->preallocated_bytes, position + length);
     return 0;
 }
@@ -127,11 +129,13 @@ static bool is_entry_header_valid(const struct entry_header *entry)
 }
 
 /* Return how many of the entries fit into one record, and the size of the record. */
-static uint32_t count_entries_in_record(const struct entry *entries, uint32_t count, size_t *bytes)
+static uint32_t count_entries_in_record(const struct journal *journal, const struct entry *entries,
+                                        uint32_t count, size_t *bytes)
 {
+    size_t limit = MIN_OF(RECORD_BYTES, journal->header.segment_bytes / 2);
     uint32_t fitting = 0;
     *bytes = sizeof(struct journal_record_header);
-    while (fitting < count && (fitting == 0 || *bytes + entries[fitting].bytes <= RECORD_BYTES))
+    while (fitting < count && (fitting == 0 || *bytes + entries[fitting].bytes <= limit))
         *bytes += sizeof(struct entry_header) + entries[fitting++].bytes;
     return fitting;
 }
@@ -169,7 +173,8 @@ static int write_transaction(struct journal *journal, struct transaction *transa
     uint32_t done = 0;
     do {
         size_t bytes, used = transaction->end.position - begin;
-        uint32_t count = count_entries_in_record(save->entries + done, save->count - done, &bytes);
+        uint32_t count =
+            count_entries_in_record(journal, save->entries + done, save->count - done, &bytes);
         uint64_t end = journal_segment_position(journal, transaction->end.segment) +
                        journal->header.segment_bytes;
         if (transaction->end.position + journal_aligned(bytes) > end) {
@@ -346,7 +351,7 @@ static err_t align_log_with_snapshot(struct journal *journal, const struct snaps
     if (index + 1 < first)
         return journal_damaged(journal,
                                "the log begins with entry %llu, but the snapshot ends with "
-                               "entry %llu",
+                               "entry %llu; the log or a snapshot file is incomplete",
                                (unsigned long long)first, (unsigned long long)index);
     if (index >= first && index <= journal->last_index) {
         err_t err = journal_read(journal, index, index, read_term, &term);
@@ -366,6 +371,10 @@ static err_t journal_load(void *state, const struct snapshot_id *base, struct re
 {
     struct journal *journal = state;
     err_t err = journal_scan(journal);
+    /* a peer that has forgotten a vote or an acknowledgment can undo a commit [T §3.8] */
+    if (err == ERR_OK && journal->end.number - 1 < journal->min_transactions)
+        err = storage_error(journal->file.path,
+                            "outdated: it is older than the cluster's last start or stop");
     if (err == ERR_OK && base != NULL) err = align_log_with_snapshot(journal, base);
     if (err != ERR_OK) return err;
     uint64_t last_term = 0, last = journal->last_index;
@@ -384,8 +393,8 @@ static err_t journal_load(void *state, const struct snapshot_id *base, struct re
     if (journal->read_only) return ERR_OK;
     /* The previous incarnation may have been killed after writing its last transaction, but before
      * syncing it. */
-    if (journal->durable && fdatasync(journal->file.fd) != 0)
-        return storage_error(journal->file.path, strerror(errno));
+    err = data_file_result(&journal->file, data_file_sync(&journal->file));
+    if (err != ERR_OK) return err;
     atomic_store(journal->last_complete, journal_complete_encode(journal->end.number - 1));
     return ERR_OK;
 }
@@ -430,14 +439,21 @@ err_t journal_identify(const struct store_config *config, struct journal_identit
 {
     struct journal journal = { .read_only = true };
     struct store_config reader = *config;
-    struct stat status = { 0 };
     reader.read_only = true;
+    *identity = (struct journal_identity){ 0 };
     err_t err = data_file_open(&reader, JOURNAL_FILE_NAME, config->file_fd, &journal.file);
-    if (err == ERR_OK) err = header_read(&journal);
-    if (err == ERR_OK && fstat(journal.file.fd, &status) != 0) err = ERR_STORAGE;
-    const struct journal_header *header = &journal.header;
-    *identity = (struct journal_identity){ header->peers, header->cluster,
-                                           status.st_size > (off_t)JOURNAL_HEADER_BYTES };
+    if (err != ERR_OK) return err;
+
+    identity->is_used = lseek(journal.file.fd, 0, SEEK_END) > (off_t)JOURNAL_HEADER_BYTES;
+    err = header_read(&journal);
+    identity->peer = journal.header.peer;
+    identity->peers = journal.header.peers;
+    identity->cluster = journal.header.cluster;
+
+    uint64_t word, number;
+    if (data_file_read(&journal.file, &word, sizeof(word), JOURNAL_COMPLETE_OFFSET) == 0 &&
+        journal_complete_decode(word, &number))
+        identity->transactions = number;
     data_file_close(&journal.file);
     return err;
 }
@@ -466,7 +482,7 @@ static err_t header_open(struct journal *journal, const struct store_config *con
 err_t journal_open(const struct store_config *config, struct disk *disk)
 {
     struct journal *journal = xcalloc(1, sizeof(*journal));
-    journal->durable = config->durable;
+    journal->min_transactions = config->min_transactions;
     journal->read_only = config->read_only;
     journal->progress = config->progress;
     err_t err = data_file_open(config, JOURNAL_FILE_NAME, config->file_fd, &journal->file);
@@ -486,7 +502,7 @@ err_t journal_open(const struct store_config *config, struct disk *disk)
 }
 
 /* Write the header page of a new file. Return 0 or an errno value. */
-static int header_write(const struct store_config *config, int fd)
+static int header_write(const struct store_config *config, const struct data_file *file)
 {
     union {
         struct journal_header header;
@@ -502,8 +518,7 @@ static int header_write(const struct store_config *config, int fd)
     page.header.checksum = journal_header_checksum(&page.header);
     uint64_t none = journal_complete_encode(0);
     memcpy(page.bytes + JOURNAL_COMPLETE_OFFSET, &none, sizeof(none));
-    int error = data_file_write(fd, page.bytes, sizeof(page), 0, 0);
-    return error == 0 && config->durable && fsync(fd) != 0 ? errno : error;
+    return data_file_write_synced(file, page.bytes, sizeof(page), 0);
 }
 
 err_t journal_create(const struct store_config *config)
@@ -514,9 +529,24 @@ err_t journal_create(const struct store_config *config)
     if (err != ERR_OK) return err;
     int error = fstat(file.fd, &status) != 0                   ? errno
                 : status.st_size > (off_t)JOURNAL_HEADER_BYTES ? EEXIST
-                                                               : header_write(config, file.fd);
+                                                               : header_write(config, &file);
     data_file_close(&file);
-    if (error != 0) return storage_error(file.path, strerror(error));
-    if (config->directory == NULL || !config->durable) return ERR_OK;
-    return directory_sync(config->directory);
+    return data_file_result(&file, error);
+}
+
+uint64_t journal_newest_position(const struct store_config *config)
+{
+    struct store_config reader = *config;
+    struct disk disk;
+    uint64_t position = offsetof(struct journal_header, seed);
+    reader.read_only = true;
+    if (journal_open(&reader, &disk) != ERR_OK) return position;
+
+    struct journal *journal = disk.state;
+    if (journal_scan(journal) == ERR_OK && journal->records.first < journal->records.end) {
+        const struct record_location *newest = &journal->records.items[journal->records.end - 1];
+        position = newest->position + newest->bytes - 1;
+    }
+    journal_close(journal);
+    return position;
 }

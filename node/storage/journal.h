@@ -18,12 +18,15 @@ err_t journal_create(const struct store_config *config);
 err_t journal_open(const struct store_config *config, struct disk *disk);
 
 struct journal_identity {
-    uint32_t peers;
+    uint32_t peer, peers;
     uint64_t cluster;
-    bool is_used; /* false if nothing has ever been saved to this log */
+    uint64_t transactions; /* the log has at least so many synced transactions */
+    bool is_used;          /* false if nothing has ever been saved to this log */
 };
 /* Find out which cluster a log belongs to. Return ERR_EMPTY if there is no log, or its creation was
  * interrupted. On ERR_STORAGE, the context contains the path and the reason. */
 err_t journal_identify(const struct store_config *config, struct journal_identity *identity);
+/* Return the position of a byte in the log's newest entry, or else of a byte in its header. */
+uint64_t journal_newest_position(const struct store_config *config);
 
 #endif

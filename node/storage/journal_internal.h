@@ -96,7 +96,8 @@ struct transaction {
 
 struct journal {
     struct data_file file;
-    bool durable, read_only;
+    bool read_only;
+    uint64_t min_transactions; /* see struct store_config */
     const struct read_progress *progress;
     struct journal_header header;
     /* number of the last complete transaction, in the mapped header page */
@@ -137,6 +138,7 @@ void journal_apply(struct journal *journal, const struct transaction *transactio
 err_t journal_scan(struct journal *journal);
 /* Encode the number of the last complete transaction, so that a flipped bit is detected. */
 uint64_t journal_complete_encode(uint64_t number);
+bool journal_complete_decode(uint64_t word, uint64_t *number);
 err_t journal_damaged(const struct journal *journal, const char *format, ...)
     __attribute__((format(printf, 2, 3)));
 

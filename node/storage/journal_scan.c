@@ -36,7 +36,7 @@ uint64_t journal_complete_encode(uint64_t number)
     return number << 24 | (XXH3_64bits(&number, sizeof(number)) & 0xffffff);
 }
 
-static bool journal_complete_decode(uint64_t word, uint64_t *number)
+bool journal_complete_decode(uint64_t word, uint64_t *number)
 {
     *number = word >> 24;
     return journal_complete_encode(*number) == word;

@@ -1,20 +1,20 @@
 /* node/storage/snapshot_file.h - a snapshot on disk: an LMDB database with all records of a
  * state machine. It is written once, and then only read.
- * Owns   the database, the mapped file, and the footer at its end.
- * Leaves the choice of the newest file to node/storage/snapshot_store.c.
+ * Owns   the checksums, and the footer at the file's end.
+ * Leaves the records to node/storage/database.h, and the choice of the newest file to
+ *        node/storage/snapshot_store.c.
  * Always (SF1) the footer is written last, so a file is either complete or invalid
- *        (SF2) a checksum covers the whole file. It is checked before LMDB reads the file, because
- *              LMDB trusts its contents.
+ *        (SF2) a checksum covers the whole file. It is checked when the file is loaded
+ *        (SF3) every page is verified again before it goes to another file or peer
+ *        (SF4) a new file gets its footer only if it contains exactly the records that it should
+ *        (SF5) a user's value is never taken for the footer. Only a complete file ends in the
+ *              middle of a page, and users do not know the cluster's number.
  *
  * A file never changes, so a snapshot is sent as the bytes of its file. */
 #ifndef NODE_STORAGE_SNAPSHOT_FILE_H
 #define NODE_STORAGE_SNAPSHOT_FILE_H
 
-#include "node/storage/data_file.h"
-#include "node/storage/snapshots.h"
-
-#include <lmdb.h>
-#include <stdatomic.h>
+#include "node/storage/database.h"
 
 struct snapshot_footer {
     char magic[16];
@@ -32,43 +32,37 @@ struct snapshot_footer {
 struct snapshot_file {
     struct data_file file;
     struct snapshot_footer footer;
-    const uint8_t *bytes; /* the mapped file, or NULL if it is not loaded */
-    MDB_env *env;
-    MDB_txn *txn;
-    MDB_dbi dbi;
+    struct page_sums sums;
+    struct database *database; /* NULL if the file is not loaded */
 };
-/* Load the file if it is complete. `is_checked` is true if this process has just verified the
- * database's checksum (SF2). `progress` can be NULL. Return ERR_EMPTY if the file is not complete,
- * or ERR_STORAGE if it is damaged, or belongs to a different cluster. The context contains the
- * path. */
-err_t snapshot_file_load(struct snapshot_file *file, uint64_t cluster, bool is_checked,
-                         const struct read_progress *progress);
+/* Read the footer. Return ERR_EMPTY if the file is not complete, or ERR_STORAGE if the footer is
+ * damaged, or belongs to a different cluster. The context contains the path. */
+err_t snapshot_file_identify(struct snapshot_file *file, uint64_t cluster);
 void snapshot_file_unload(struct snapshot_file *file);
 
-/* Find a record. *found is false if there is none. */
-err_t snapshot_file_find(const struct snapshot_file *file, const uint8_t *key, uint32_t key_bytes,
-                         struct snapshot_record *record, bool *found);
-/* Call `each` for all records whose keys start with byte `first`, until it returns false. */
-err_t snapshot_file_list(const struct snapshot_file *file, uint8_t first,
-                         bool (*each)(void *context, const struct snapshot_record *record),
-                         void *context);
+/* The following functions return 0 or an errno value, which is EDAMAGED if a file is damaged or
+ * cannot be read. err_context() then contains that file's path. */
+
+/* Verify, sync and load a file whose footer has been read. `progress` can be NULL. */
+int snapshot_file_load(struct snapshot_file *file, const struct read_progress *progress);
+/* Copy a part of a loaded file (SF3). It consists of whole pages, and may end with the footer. */
+int snapshot_file_read(const struct snapshot_file *file, uint8_t *bytes, size_t length,
+                       uint64_t position);
 
 struct snapshot_write {
     /* the snapshot before the changes, or NULL if there is none */
     const struct snapshot_file *base;
-    struct data_file *file; /* the file to write; its contents are replaced */
-    bool durable;
+    const struct snapshot_changes *changes;
     const _Atomic bool *cancel; /* the write stops with ECANCELED when this becomes true */
     /* values to store in the footer */
     uint64_t cluster, number;
     struct snapshot_id id;
 };
-/* Write a file containing the records of `base` with the changes applied. Return 0 or an errno
- * value; the file is valid only if this returns 0. */
-int snapshot_file_write(const struct snapshot_write *write, const struct snapshot_changes *changes);
-/* Finalize a file received from another peer: verify it, and write its footer with the given
- * `number`. Return 0 or an errno value, which is EBADMSG if the file is damaged. */
-int snapshot_file_accept(struct data_file *file, bool durable, uint64_t cluster, uint64_t number,
-                         struct snapshot_footer *footer);
+/* Fill an empty file with the records of `base` and the changes, and load it. */
+int snapshot_file_write(struct snapshot_file *file, const struct snapshot_write *write);
+/* Complete a file whose database has arrived from another peer: verify it, write `footer` with the
+ * given `number`, and load it. Return EBADMSG if the footer is invalid. */
+int snapshot_file_accept(struct snapshot_file *file, const struct snapshot_footer *footer,
+                         uint64_t number);
 
 #endif

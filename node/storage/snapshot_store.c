@@ -3,6 +3,7 @@
  * a background thread writes them. */
 #include "node/storage/snapshot_store.h"
 
+#include "node/storage/fault_guard.h"
 #include "node/storage/snapshot_file.h"
 
 #include <errno.h>
@@ -14,6 +15,8 @@
 #include <unistd.h>
 
 #define NO_FILE SNAPSHOT_FILES
+_Static_assert(SNAPSHOT_FILES >= SNAPSHOTS_SENT_MAX + 2,
+               "the current and the next snapshot need a file");
 /* the background thread has a lower priority, so that it does not delay peers */
 enum { NICE_INCREMENT = 5 };
 
@@ -32,6 +35,7 @@ struct receive_job { /* a request to store a chunk from the leader */
 struct finished_job {
     struct snapshot_result result;
     uint32_t file; /* the file that becomes the current one, or NO_FILE */
+    char *damage;  /* for EDAMAGED, the error's context, which the receiver frees */
 };
 
 struct store {
@@ -57,11 +61,12 @@ struct store {
     uint32_t current;               /* the file with the current snapshot, or NO_FILE */
     uint32_t sending[PEER_MAX + 1]; /* for each follower, the file that is being sent to it */
     bool is_sending[PEER_MAX + 1];
+    uint8_t chunk[SNAPSHOT_CHUNK_BYTES]; /* the result of `read_chunk` */
 
     /* used only by the background thread */
     /* the newest complete file; it becomes `current` when `poll` returns the result */
     uint32_t newest;
-    uint64_t number; /* number of the newest file */
+    uint64_t number; /* the highest number that a file may have */
     uint32_t receiving;
     uint64_t received; /* number of bytes written to the file `receiving` */
 };
@@ -90,15 +95,15 @@ static void release_file(struct store *store, uint32_t file)
 }
 
 /* Delete the contents of an unreferenced file. This can take a long time for large files. */
-static void clear_file(struct snapshot_file *file)
+static int clear_file(struct snapshot_file *file)
 {
     snapshot_file_unload(file);
-    /* ignore errors; the next write to this file will report them */
-    if (ftruncate(file->file.fd, 0) != 0) return;
+    return data_file_truncate(&file->file, 0);
 }
 
-/* Reserve a free file and return it, or NO_FILE. The file starts with one reference. */
-static uint32_t reserve_file(struct store *store)
+/* Reserve and clear a free file. Return 0 or an errno value. Even after an error, *reserved is a
+ * file with one reference, or NO_FILE. */
+static int reserve_file(struct store *store, uint32_t *reserved)
 {
     uint32_t file = 0;
     pthread_mutex_lock(&store->mutex);
@@ -108,8 +113,13 @@ static uint32_t reserve_file(struct store *store)
         store->must_clear[file] = false;
     }
     pthread_mutex_unlock(&store->mutex);
-    if (file != NO_FILE) clear_file(&store->files[file]);
-    return file;
+
+    if (file == NO_FILE) { /* this peer is now a leader, so it will receive no further chunks */
+        file = store->receiving;
+        store->receiving = NO_FILE;
+    }
+    *reserved = file;
+    return file == NO_FILE ? EBUSY : clear_file(&store->files[file]);
 }
 
 /* ---- the background thread: snapshots ---- */
@@ -120,106 +130,91 @@ static int injected_error(const struct store *store)
     return store->config.snapshot_errno == NULL ? 0 : *store->config.snapshot_errno;
 }
 
-/* Make a complete file the newest one. Return 0 or an errno value. */
-static int make_newest(struct store *store, uint32_t file)
+/* End the work on a reserved file. Make it the newest one, or discard it if the job has failed. */
+static struct finished_job finish_file(struct store *store, uint32_t file,
+                                       const struct snapshot_result *result)
 {
-    if (snapshot_file_load(&store->files[file], store->config.cluster, true, NULL) != ERR_OK)
-        return EIO;
-    /* after a restart, store_load() chooses the file with the highest number */
-    CHECK(store->files[file].footer.number == store->number + 1);
+    if (result->error != 0) {
+        release_file(store, file);
+        return (struct finished_job){ .result = *result, .file = NO_FILE };
+    }
+
     acquire_file(store, file); /* two references: `newest` and `current` */
     release_file(store, store->newest);
     store->newest = file;
-    store->number++;
-    return 0;
+    return (struct finished_job){ .result = *result, .file = file };
 }
 
 static struct finished_job run_write_job(struct store *store, const struct write_job *job)
 {
-    struct finished_job finished = { { .job = SNAPSHOT_WRITTEN, .id = job->id },
-                                     reserve_file(store) };
-    if (finished.file == NO_FILE) {
-        finished.result.error = EBUSY;
-        return finished;
-    }
     const struct snapshot_write write = {
         .base = store->newest == NO_FILE ? NULL : &store->files[store->newest],
-        .file = &store->files[finished.file].file,
-        .durable = store->config.durable,
+        .changes = &job->changes,
         .cancel = &store->closing,
         .cluster = store->config.cluster,
-        .number = store->number + 1,
+        .number = ++store->number,
         .id = job->id,
     };
+    uint32_t file = NO_FILE;
+
     int error = injected_error(store);
-    if (error == 0) error = snapshot_file_write(&write, &job->changes);
-    if (error == 0) error = make_newest(store, finished.file);
-    finished.result.error = error;
-    if (error != 0) {
-        release_file(store, finished.file);
-        finished.file = NO_FILE;
-    }
-    return finished;
+    if (error == 0) error = reserve_file(store, &file);
+    if (error == 0) error = snapshot_file_write(&store->files[file], &write);
+    return finish_file(store, file,
+                       &(struct snapshot_result){ SNAPSHOT_WRITTEN, job->id, 0, error });
 }
 
 /* ---- the background thread: chunks from the leader ---- */
 
-/* Finalize the file once the last chunk has delivered its footer. Return 0 or an errno value. */
-static int complete_file(struct store *store, const struct snapshot_id *id,
-                         struct snapshot_footer *footer)
+/* Finalize the file with the footer that ends the last chunk. Return 0 or an errno value. */
+static int accept_footer(struct store *store, const struct receive_job *job)
 {
-    struct data_file *file = &store->files[store->receiving].file;
-    if (footer->id.last.index != id->last.index || footer->id.last.term != id->last.term ||
-        footer->id.hash != id->hash)
-        return EBADMSG;
-    if (ftruncate(file->fd, (off_t)store->received) != 0) return errno;
-    return snapshot_file_accept(file, store->config.durable, store->config.cluster,
-                                store->number + 1, footer);
+    struct snapshot_footer footer;
+    memcpy(&footer, job->bytes + job->length - SNAPSHOT_FOOTER_BYTES, sizeof(footer));
+
+    bool is_expected = memcmp(&footer.id, &job->id, sizeof(footer.id)) == 0 &&
+                       footer.cluster == store->config.cluster && footer.bytes == store->received;
+    if (!is_expected) return EBADMSG;
+    return snapshot_file_accept(&store->files[store->receiving], &footer, ++store->number);
+}
+
+static int begin_receiving(struct store *store)
+{
+    release_file(store, store->receiving);
+    store->receiving = NO_FILE;
+    store->received = 0;
+    return reserve_file(store, &store->receiving);
 }
 
 /* Store a chunk, excluding the footer that ends the last chunk. Return 0 or an errno value. */
 static int chunk_write(struct store *store, const struct receive_job *job)
 {
-    struct snapshot_footer footer;
-    uint32_t length = job->length;
-    if (job->offset == 0) {
-        release_file(store, store->receiving);
-        store->receiving = reserve_file(store);
-        store->received = 0;
-        if (store->receiving == NO_FILE) return EBUSY;
-    }
+    uint32_t footer_bytes = job->is_last ? SNAPSHOT_FOOTER_BYTES : 0;
     if (store->receiving == NO_FILE || job->offset != store->received) return EBADMSG;
-    if (job->is_last) {
-        if (length < SNAPSHOT_FOOTER_BYTES) return EBADMSG;
-        length -= SNAPSHOT_FOOTER_BYTES;
-        memcpy(&footer, job->bytes + length, sizeof(footer));
-    }
-    int fd = store->files[store->receiving].file.fd;
-    int error = injected_error(store);
-    if (error == 0) error = data_file_write(fd, job->bytes, length, job->offset, 0);
-    if (error == 0 && store->config.durable) error = data_file_flush(fd, job->offset, length);
+    if (job->length % SUM_PAGE_BYTES != footer_bytes) return EBADMSG;
+
+    const struct data_file *file = &store->files[store->receiving].file;
+    uint32_t length = job->length - footer_bytes;
     store->received += length;
-    return error != 0 || !job->is_last ? error : complete_file(store, &job->id, &footer);
+    int error = data_file_write(file, job->bytes, length, job->offset);
+    return error != 0 ? error : data_file_flush(file, job->offset, length);
 }
 
 static struct finished_job run_receive_job(struct store *store, const struct receive_job *job)
 {
-    struct finished_job finished = {
-        { SNAPSHOT_CHUNK_RECEIVED, job->id, job->offset + job->length, 0 }, NO_FILE
-    };
-    int error = chunk_write(store, job);
-    if (job->is_last) {
-        finished.result.job = SNAPSHOT_INSTALLED;
-        if (error == 0) error = make_newest(store, store->receiving);
-        if (error == 0) finished.file = store->receiving;
-        if (error == 0) store->receiving = NO_FILE;
-    }
-    if (error != 0) {
-        release_file(store, store->receiving);
-        store->receiving = NO_FILE;
-    }
-    finished.result.error = error;
-    return finished;
+    int error = injected_error(store);
+    if (error == 0 && job->offset == 0) error = begin_receiving(store);
+    if (error == 0) error = chunk_write(store, job);
+    if (error == 0 && job->is_last) error = accept_footer(store, job);
+
+    struct snapshot_result result = { job->is_last ? SNAPSHOT_INSTALLED : SNAPSHOT_CHUNK_RECEIVED,
+                                      job->id, job->offset + job->length, error };
+    if (error == 0 && !job->is_last)
+        return (struct finished_job){ .result = result, .file = NO_FILE };
+
+    uint32_t file = store->receiving;
+    store->receiving = NO_FILE;
+    return finish_file(store, file, &result);
 }
 
 /* ---- the background thread: main loop ---- */
@@ -234,7 +229,7 @@ static bool clear_unused_file(struct store *store)
     CHECK(store->user_count[file] == 0); /* never clear a file that is in use (SS1) */
     store->must_clear[file] = false;
     pthread_mutex_unlock(&store->mutex);
-    clear_file(&store->files[file]);
+    (void)clear_file(&store->files[file]); /* reserve_file() tries again, and reports the error */
     pthread_mutex_lock(&store->mutex);
     return true;
 }
@@ -256,6 +251,7 @@ static void *run_thread(void *context)
         pthread_mutex_unlock(&store->mutex);
         finished =
             writing ? run_write_job(store, &store->write) : run_receive_job(store, &store->receive);
+        if (finished.result.error == EDAMAGED) finished.damage = xstrdup(err_context());
         pthread_mutex_lock(&store->mutex);
         if (writing) store->write.pending = false;
         else store->receive.pending = false;
@@ -277,19 +273,28 @@ static err_t store_load(void *state, struct snapshot_id *id)
     *id = (struct snapshot_id){ 0 };
     for (uint32_t i = 0; i < SNAPSHOT_FILES; i++) {
         struct snapshot_file *file = &store->files[i];
-        err_t err = snapshot_file_load(file, store->config.cluster, false, store->config.progress);
-        if (err != ERR_OK && err != ERR_EMPTY) return err;
-        if (err == ERR_EMPTY || file->footer.number <= store->number) continue;
+        err_t err = snapshot_file_identify(file, store->config.cluster);
+        /* Keep an incomplete file until it is needed. It may be a damaged copy of the only
+         * snapshot. */
+        if (err == ERR_EMPTY) continue;
+        if (err != ERR_OK) return err;
+
+        store->must_clear[i] = true;
+        if (file->footer.number <= store->number) continue;
         store->number = file->footer.number;
-        store->current = i;
+        store->current = store->newest = i;
+    }
+
+    /* Verify only the newest file. The power may have failed while an older one was being
+     * reused. */
+    if (store->current != NO_FILE) {
+        struct snapshot_file *file = &store->files[store->current];
+        if (snapshot_file_load(file, store->config.progress) != 0) return ERR_STORAGE;
         *id = file->footer.id;
+        store->must_clear[store->current] = false;
+        store->user_count[store->current] = 2; /* `current` and `newest` */
     }
-    store->newest = store->current;
-    for (uint32_t i = 0; i < SNAPSHOT_FILES; i++) {
-        store->must_clear[i] = i != store->current;
-        /* two references: `current` and `newest` */
-        store->user_count[i] = i == store->current ? 2 : 0;
-    }
+
     int error = pthread_create(&store->thread, NULL, run_thread, store);
     if (error != 0) return err_set(ERR_SYSTEM, "cannot create a thread: %s", strerror(error));
     return ERR_OK;
@@ -307,7 +312,10 @@ static err_t store_find(void *state, const uint8_t *key, uint32_t key_bytes,
     const struct store *store = state;
     *found = false;
     if (store->current == NO_FILE) return ERR_OK;
-    return snapshot_file_find(&store->files[store->current], key, key_bytes, record, found);
+
+    const struct snapshot_file *file = &store->files[store->current];
+    return data_file_result(&file->file,
+                            database_find(file->database, key, key_bytes, record, found));
 }
 
 static err_t store_list(void *state, uint8_t first,
@@ -316,7 +324,9 @@ static err_t store_list(void *state, uint8_t first,
 {
     const struct store *store = state;
     if (store->current == NO_FILE) return ERR_OK;
-    return snapshot_file_list(&store->files[store->current], first, each, context);
+
+    const struct snapshot_file *file = &store->files[store->current];
+    return data_file_result(&file->file, database_list(file->database, first, each, context));
 }
 
 static void store_write(void *state, const struct snapshot_id *id,
@@ -357,7 +367,10 @@ static bool store_poll(void *state, struct snapshot_result *result)
     if (ready) store->finished_jobs[0] = store->finished_jobs[--store->finished_count];
     pthread_mutex_unlock(&store->mutex);
     if (!ready) return false;
+
     *result = finished.result;
+    if (finished.damage != NULL) err_set(ERR_STORAGE, "%s", finished.damage);
+    free(finished.damage);
     if (finished.file == NO_FILE) return true;
     release_file(store, store->current);
     store->current = finished.file;
@@ -375,23 +388,24 @@ static err_t store_read_chunk(void *state, uint32_t follower, uint64_t offset,
                               struct snapshot_chunk *chunk)
 {
     struct store *store = state;
-    if (offset == 0) {
-        store_end_sending(store, follower);
+    if (!store->is_sending[follower]) {
         if (store->current == NO_FILE) return ERR_EMPTY;
         acquire_file(store, store->current);
         store->sending[follower] = store->current;
         store->is_sending[follower] = true;
     }
-    if (!store->is_sending[follower]) return ERR_EMPTY;
+
     const struct snapshot_file *file = &store->files[store->sending[follower]];
-    CHECK(file->bytes != NULL); /* the snapshot stays available while it is being sent (P3) */
+    CHECK(file->database != NULL); /* the snapshot stays available while it is being sent (P3) */
     uint64_t total = file->footer.bytes + SNAPSHOT_FOOTER_BYTES;
-    if (offset >= total) return ERR_EMPTY;
+    if (offset >= total || offset % SNAPSHOT_CHUNK_BYTES != 0) return ERR_EMPTY;
+
     uint64_t length = MIN_OF(total - offset, SNAPSHOT_CHUNK_BYTES);
+    if (snapshot_file_read(file, store->chunk, length, offset) != 0) return ERR_STORAGE;
     *chunk = (struct snapshot_chunk){ .id = file->footer.id,
                                       .offset = offset,
                                       .total = total,
-                                      .bytes = file->bytes + offset,
+                                      .bytes = store->chunk,
                                       .length = (uint32_t)length,
                                       .is_last = offset + length == total };
     return ERR_OK;
@@ -409,29 +423,24 @@ static void store_close(void *state)
         snapshot_file_unload(&store->files[i]);
         data_file_close(&store->files[i].file);
     }
+    for (uint32_t i = 0; i < store->finished_count; i++) free(store->finished_jobs[i].damage);
     free(store);
 }
 
 /* ---- opening ---- */
 
-static err_t open_file(const struct store_config *config, uint32_t number, struct data_file *file)
+const char *snapshot_store_file_name(uint32_t number)
 {
-    char name[16], old_name[16];
-    snprintf(name, sizeof(name), "snapshot-%u", number + 1);
-    /* development builds of version 0.4 used this name for the file */
-    snprintf(old_name, sizeof(old_name), "state-%u", number + 1);
-    err_t err = data_file_open(config, name, config->snapshot_fds[number], file);
-    if (err == ERR_EMPTY) err = data_file_open(config, old_name, -1, file);
-    if (err != ERR_EMPTY) return err;
-    err = data_file_create(config, name, config->snapshot_fds[number], file);
-    if (err != ERR_OK || !config->durable || config->directory == NULL) return err;
-    return directory_sync(config->directory);
+    static const char *const names[SNAPSHOT_FILES] = { "snapshot-1", "snapshot-2", "snapshot-3",
+                                                       "snapshot-4" };
+    return names[number];
 }
 
 err_t snapshot_store_open(const struct store_config *config, void (*wake)(void *context),
                           void *context, struct snapshots *snapshots)
 {
     struct store *store = xcalloc(1, sizeof(*store));
+    fault_guard_install();
     store->config = *config;
     store->wake = wake;
     store->context = context;
@@ -441,7 +450,8 @@ err_t snapshot_store_open(const struct store_config *config, void (*wake)(void *
     for (uint32_t i = 0; i < SNAPSHOT_FILES; i++) store->files[i].file.fd = -1;
     err_t err = ERR_OK;
     for (uint32_t i = 0; err == ERR_OK && i < SNAPSHOT_FILES; i++)
-        err = open_file(config, i, &store->files[i].file);
+        err = data_file_create(config, snapshot_store_file_name(i), config->snapshot_fds[i],
+                               &store->files[i].file);
     if (err != ERR_OK) {
         store_close(store);
         return err;

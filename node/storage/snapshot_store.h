@@ -4,8 +4,7 @@
  *        One is the current snapshot. The others are being written, received or sent, or are empty.
  *        Also owns the thread that writes them.
  * Leaves their format to node/storage/snapshot_file.h.
- * Always (SS1) a file in use is not overwritten. If no file is free, the write fails with EBUSY and
- *              can be retried. */
+ * Always (SS1) a file is not overwritten while it is the current snapshot or is being sent. */
 #ifndef NODE_STORAGE_SNAPSHOT_STORE_H
 #define NODE_STORAGE_SNAPSHOT_STORE_H
 
@@ -16,5 +15,7 @@
  * a new result. On ERR_STORAGE, the context contains the path and the reason. */
 err_t snapshot_store_open(const struct store_config *config, void (*wake)(void *context),
                           void *context, struct snapshots *snapshots);
+/* Return the name of file `number`, which is below SNAPSHOT_FILES. */
+const char *snapshot_store_file_name(uint32_t number);
 
 #endif

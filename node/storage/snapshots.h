@@ -9,7 +9,9 @@
  *             old one or the new one
  *        (P2) no function waits for a disk write. The work is done in the background, and `poll`
  *             reports when it has finished
- *        (P3) a snapshot that is being sent does not change, regardless of later writes. */
+ *        (P3) a snapshot that is being sent does not change, regardless of later writes
+ *        (P4) damaged data is never returned, sent or copied. A function that finds damage returns
+ *             ERR_STORAGE, and err_context() names the file. */
 #ifndef NODE_STORAGE_SNAPSHOTS_H
 #define NODE_STORAGE_SNAPSHOTS_H
 
@@ -17,6 +19,14 @@
 #include "node/core/log.h"
 
 #define SNAPSHOT_CHUNK_BYTES (64u << 10)
+#define SNAPSHOTS_SENT_MAX 2u /* so many different snapshots can be sent at the same time */
+
+/* `stop` is called if a peer's stored data is damaged or unreadable; err_context() names the file.
+ * Nothing that the peer does afterwards may have an effect. In a live peer, it does not return. */
+struct damage_handler {
+    void (*stop)(void *context);
+    void *context;
+};
 
 struct snapshot_id {
     /* index and term of the last included entry [R Fig.13]; index 0 is the initial state */
@@ -58,7 +68,7 @@ struct snapshot_result {
     struct snapshot_id id;
     uint64_t offset; /* for SNAPSHOT_CHUNK_RECEIVED: the offset of the next chunk */
     /* 0 on success. Otherwise an errno value, and the current snapshot has not changed. The next
-     * chunk must then have offset 0. */
+     * chunk must then have offset 0. For EDAMAGED, `poll` names the file in err_context(). */
     int error;
 };
 
@@ -91,11 +101,9 @@ struct snapshots {
      * use the old snapshot until this has returned SNAPSHOT_WRITTEN or SNAPSHOT_INSTALLED, and the
      * new one afterwards. A live peer is woken when a result is ready. */
     bool (*poll)(void *state, struct snapshot_result *result);
-    /* Read the chunk at `offset` of the snapshot that is being sent to `follower`. Offset 0 starts
-     * a new transfer, of the current snapshot. Any other offset must either repeat the previous
-     * chunk or continue after it. Return ERR_EMPTY if the peer no longer has this snapshot; the
-     * caller then starts again at offset 0. The bytes are valid until the next call for this
-     * follower. */
+    /* Read the chunk at `offset` of the snapshot that is being sent to `follower`. If there is
+     * none, start sending the current one. Return ERR_EMPTY if no chunk has this offset. The bytes
+     * are valid until the next call. */
     err_t (*read_chunk)(void *state, uint32_t follower, uint64_t offset,
                         struct snapshot_chunk *chunk);
     /* Stop sending a snapshot to `follower`, if one is being sent. */

@@ -54,7 +54,7 @@ static void append_twice(const struct turn_rules *turn_rules, enum role role, co
     struct peer *peer = calloc(1, sizeof(*peer));
     struct kv_answer answer;
     assert_non_null(peer);
-    peer->kv = kv_new(NULL);
+    peer->kv = kv_new(NULL, NULL);
     peer->raft.role = role;
     struct entry append = command_entry(OPERATION_APPEND, 1, bytes);
     for (int i = 0; i < 2; i++) assert_int_equal(turn_rules->apply(peer, &append, &answer), ERR_OK);

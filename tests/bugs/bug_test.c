@@ -140,7 +140,8 @@ static const char *const rule_names[] = {
     "keeps_later_entries", "own_match_index",       "leader_commit_index", "follower_commit_index",
     "apply_limit",         "may_read_without_log",
 };
-static const char *const turn_rule_names[] = { "pack", "apply", "deposed_reply" };
+static const char *const turn_rule_names[] = { "pack", "apply", "deposed_reply",
+                                               "heartbeat_snapshot" };
 _Static_assert(sizeof(struct rules) == COUNT(rule_names) * sizeof(function *),
                "rule_names is incomplete");
 _Static_assert(sizeof(struct turn_rules) == COUNT(turn_rule_names) * sizeof(function *),

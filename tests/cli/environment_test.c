@@ -43,7 +43,7 @@ static const struct row {
     { "standard input is closed", UP " <&-", NULL },
     { "standard error is closed", UP " 2>&-", NULL },
     { "the file size is limited", "ulimit -f 1; " UP,
-      "a temporary file: File too large; raise the limit with: ulimit -f" },
+      "(a temporary file): File too large; raise the limit with: ulimit -f" },
     { "the file size is limited in a cluster with --data", "ulimit -f 1; " UP " --data data",
       "File too large" },
 #if !defined(__SANITIZE_ADDRESS__) && !defined(__SANITIZE_THREAD__)
@@ -85,7 +85,7 @@ static void command_succeeds_or_prints_one_error(void **state)
     assert_ptr_equal(strchr(err, '\n'), err + strlen(err) - 1);
 }
 
-/* Whatever a peer's log file contains, the cluster either starts or prints a one-line error. */
+/* Whatever a peer's log file contains, the cluster starts, and prints at most one line. */
 static void damaged_log_causes_a_one_line_error(void **state)
 {
     UNUSED(state);
@@ -98,7 +98,8 @@ static void damaged_log_causes_a_one_line_error(void **state)
         int fd = open(sandbox_path("data/peer-2/log"), O_WRONLY | O_CLOEXEC);
         assert_int_equal(pwrite(fd, page, PAGE, at * PAGE), PAGE);
         close(fd);
-        if (shell(UP " --data data", err, sizeof(err)) == 0) continue;
+        assert_int_equal(shell(UP " --data data", err, sizeof(err)), 0);
+        if (err[0] == '\0') continue;
         refused++;
         if (strstr(err, "peer 2") == NULL || strstr(err, "/log") == NULL) fail_msg("%s", err);
         assert_ptr_equal(strchr(err, '\n'), err + strlen(err) - 1);

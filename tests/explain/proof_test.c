@@ -162,11 +162,11 @@ static const struct mistake_row {
       { "\nCause: ", " ignores InstallSnapshot from leader" } },
     { "a leader sends a deleted entry",
       "append-instead-of-snapshot",
-      "533..533",
+      "30..30",
       { "\nCause: leader ", "but has deleted that entry" } },
     { "a snapshot deletes committed entries",
       "snapshot-deletes-tail",
-      "85..85",
+      "722..722",
       { "\nCause: ", " when it installs a snapshot" } },
 };
 

@@ -69,6 +69,13 @@ static const struct good_row {
       NULL,
       { .verb = VERB_KILL, .groups = 1, .group = { IDS(2) }, .kill_point = KILL_AFTER_SEND } },
     { "restart all", NULL, { .verb = VERB_RESTART, .groups = 1, .group = { ALL } } },
+    { "corrupt-disk 2",
+      "corrupt-disk 2 log",
+      { .verb = VERB_CORRUPT_DISK, .groups = 1, .group = { IDS(1 << 2) } } },
+    { "corrupt-disk leader snapshot",
+      NULL,
+      { .verb = VERB_CORRUPT_DISK, .groups = 1, .group = { LEADER }, .in_snapshot = true } },
+    { "wipe-disk 2", NULL, { .verb = VERB_WIPE_DISK, .groups = 1, .group = { IDS(1 << 2) } } },
     { "power-cut 2", NULL, { .verb = VERB_POWER_CUT, .groups = 1, .group = { IDS(1 << 2) } } },
     { "pause follower",
       NULL,
@@ -366,6 +373,7 @@ static void lines_sent_by_keys_can_be_parsed(void **unused)
 #define VERB_EXPECTED                                                                              \
     "expected a verb (kill, power-cut, restart, pause, resume, timeout, snapshot, cut, isolate, "  \
     "partition, heal, drop, delay, dup, reorder, corrupt, unreliable, slow-disk, fail-disk, "      \
+    "corrupt-disk, wipe-disk, "                                                                    \
     "skew, "                                                                                       \
     "rate, step, hold, deliver, keep, propose, put, get, del, append, cas, load)"
 

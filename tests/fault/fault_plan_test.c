@@ -208,13 +208,15 @@ static void each_step_can_be_printed(void **unused)
 
 #define VERB_WORDS                                                                                 \
     "kill, power-cut, restart, pause, resume, timeout, snapshot, cut, isolate, partition, "        \
-    "heal, drop, delay, dup, reorder, corrupt, unreliable, slow-disk, fail-disk, skew, rate, "     \
+    "heal, drop, delay, dup, reorder, corrupt, unreliable, slow-disk, fail-disk, corrupt-disk, "   \
+    "wipe-disk, skew, rate, "                                                                      \
     "step, hold, deliver, keep, propose, put, get, del, append, cas, load"
 #define VERB_EXPECTED "expected a verb (" VERB_WORDS ")"
 #define STATEMENT_EXPECTED                                                                         \
     "expected a verb or statement (at, every, wait, expect, say, repeat, end, " VERB_WORDS ")"
 #define EXPECTATION_EXPECTED                                                                       \
-    "expected an expectation (leader, one leader, no leader, candidate, dead, logs equal, value, " \
+    "expected an expectation (leader, one leader, no leader, candidate, dead, logs equal, caught " \
+    "up, value, "                                                                                  \
     "term, commit, snapshots, log <, commits <, elections <, rpcs <, linearizable)"
 #define FOUND_END ", found the end of the line"
 
@@ -261,10 +263,10 @@ static const struct bad_row {
     { "every 1s expect leader", 1, 10, VERB_EXPECTED ", found 'expect'" },
     { "wait", 1, 5,
       "expected a time, or an expectation (leader, one leader, no leader, candidate, dead, logs "
-      "equal, value, term, commit, snapshots, log <), found the end of the line" },
+      "equal, caught up, value, term, commit, snapshots, log <), found the end of the line" },
     { "wait linearizable", 1, 6,
       "expected a time, or an expectation (leader, one leader, no leader, candidate, dead, logs "
-      "equal, value, term, commit, snapshots, log <), found 'linearizable'" },
+      "equal, caught up, value, term, commit, snapshots, log <), found 'linearizable'" },
     { "wait 0s", 1, 6, "expected a time of 1ns or more, found '0s'" },
     { "expect", 1, 7, EXPECTATION_EXPECTED FOUND_END },
     { "expect leadr", 1, 8, EXPECTATION_EXPECTED ", found 'leadr'; did you mean 'leader'?" },

@@ -3,6 +3,7 @@
 
 #include "cluster/control_socket.h"
 #include "cluster/load_generator.h"
+#include "node/storage/damage.h"
 #include "tests/fuzz/fuzz.h"
 
 #include <errno.h>
@@ -261,6 +262,26 @@ uint64_t cluster_add_event(struct cluster *c, enum trace_kind kind, uint32_t oth
 void cluster_wake_all(struct cluster *c)
 {
     UNUSED(c);
+}
+
+/* ---- node/storage/damage.h ---- */
+
+err_t damage_log(const struct store_config *config)
+{
+    UNUSED(config);
+    return ERR_OK;
+}
+
+err_t damage_snapshots(const struct store_config *config)
+{
+    UNUSED(config);
+    return ERR_EMPTY;
+}
+
+err_t damage_wipe(const struct store_config *config)
+{
+    UNUSED(config);
+    return ERR_OK;
 }
 
 /* ---- cluster/load_generator.h ---- */

@@ -197,13 +197,14 @@ static bool accepts_connections(struct ringside *ringside)
     return false;
 }
 
-/* Return true if every peer has published its status. */
+/* Return true if every peer has published its status, or has died. */
 static bool all_peers_have_started(struct ringside *ringside)
 {
     json_t *status = control_ask_ok(&ringside->control, "status");
     bool all = json_array_size(json_object_get(status, "peers")) == ringside->peers;
     for (uint32_t id = 1; all && id <= ringside->peers; id++)
-        all = json_number(status_peer(status, id), "incarnation") > 0;
+        all = json_number(status_peer(status, id), "incarnation") > 0 ||
+              !json_flag(status_peer(status, id), "alive");
     json_decref(status);
     return all;
 }

@@ -500,9 +500,7 @@ static void data_for_another_size_is_refused(void **unused)
     ringside_up(&cluster, 3, three);
     put_some(&cluster);
     snprintf(line, sizeof(line),
-             "ringside up: peer 1: %s/peer-1/log: in use by another process (perhaps "
-             "paused)\n",
-             data);
+             "ringside up: %s/cluster: in use by another process (perhaps paused)\n", data);
     refused(again, line);
     assert_int_equal(ringside_down(&cluster), 0);
     snprintf(line, sizeof(line),
@@ -553,21 +551,14 @@ static void changed_data_is_refused(void **unused)
     snprintf(old, sizeof(old), "%s/raft.mdb", peer_2);
     create_data(sandbox_path("other"));
     create_data(data);
-    swap(peer_1, peer_2);
-    refused_data(data,
-                 "ringside up: peer 1: %s/log: the log belongs to peer 2, but this is peer 1\n",
-                 peer_1);
-    swap(peer_1, peer_2);
+
+    /* without the marks and a majority, nothing says which cluster is the right one */
+    assert_int_equal(unlink(sandbox_path("data/cluster")), 0);
+    assert_int_equal(rename(peer_1, sandbox_path("aside")), 0);
     swap(peer_2, foreign);
-    refused_data(data, "ringside up: peer 2: %s belongs to a different cluster than peer 3\n",
-                 peer_2);
+    refused_data(data, "ringside up: %s: the peers belong to different clusters\n", data);
     swap(peer_2, foreign);
-    swap(peer_2, sandbox_path("other"));
-    refused_data(data,
-                 "ringside up: peer 2: %s has no log, but peer 3 has one. Restore it, or choose "
-                 "a different directory\n",
-                 peer_2);
-    swap(peer_2, sandbox_path("other"));
+
     assert_int_equal(close(creat(old, 0600)), 0);
     refused_data(data,
                  "ringside up: peer 2: %s was written by Ringside 0.3 or older. Use version 0.3 "

@@ -159,7 +159,7 @@ static struct row {
 static void commands_return_the_expected_results(void **state)
 {
     const struct row *row = *state;
-    struct kv *kv = kv_new(NULL);
+    struct kv *kv = kv_new(NULL, NULL);
     for (const struct step *step = row->steps; step->answer != NULL; step++) {
         const char *answer =
             say(kv, step->client, step->sequence, step->op, step->key, step->value, step->expected);
@@ -190,7 +190,7 @@ static err_t apply_sized(struct kv *kv, uint64_t client, uint64_t sequence, enum
 static void value_stays_within_its_limit(void **state)
 {
     UNUSED(state);
-    struct kv *kv = kv_new(NULL);
+    struct kv *kv = kv_new(NULL, NULL);
     assert_int_equal(apply_sized(kv, 0, 0, OPERATION_PUT, KV_VALUE_MAX), ERR_OK);
     assert_int_equal(apply_sized(kv, 0, 0, OPERATION_PUT, KV_VALUE_MAX + 1), ERR_TOO_LARGE);
     assert_int_equal(apply_sized(kv, 0, 0, OPERATION_APPEND, 1), ERR_TOO_LARGE);
@@ -207,7 +207,7 @@ static void value_stays_within_its_limit(void **state)
 static void copy_of_a_refused_command_is_refused(void **state)
 {
     UNUSED(state);
-    struct kv *kv = kv_new(NULL);
+    struct kv *kv = kv_new(NULL, NULL);
     assert_int_equal(apply_sized(kv, 0, 0, OPERATION_PUT, KV_VALUE_MAX), ERR_OK);
     assert_int_equal(apply_sized(kv, 7, 1, OPERATION_APPEND, 1), ERR_TOO_LARGE);
     assert_int_equal(apply_sized(kv, 0, 0, OPERATION_DEL, 0), ERR_OK);
@@ -231,7 +231,7 @@ static void stored_kv_open(struct stored_kv *store)
 {
     *store = (struct stored_kv){ .memory = snapshot_memory_new() };
     store->snapshots = snapshot_memory_open(store->memory, &store->now_ns, &store->dead, 0, 1);
-    store->kv = kv_new(&store->snapshots);
+    store->kv = kv_new(&store->snapshots, NULL);
 }
 
 static void stored_kv_close(struct stored_kv *store)
@@ -250,7 +250,7 @@ static void stored_kv_restart(struct stored_kv *store)
     store->snapshots.write(store->snapshots.state, &id, &changes);
     assert_true(store->snapshots.poll(store->snapshots.state, &result));
     kv_free(store->kv);
-    store->kv = kv_new(&store->snapshots);
+    store->kv = kv_new(&store->snapshots, NULL);
 }
 
 static const char *append_once(struct stored_kv *store, uint64_t client)
@@ -358,7 +358,7 @@ static int divergence(uint64_t seed, bool forgets, bool no_window)
     struct model *m = calloc(1, sizeof(*m));
     m->forgets = forgets;
     m->no_window = no_window;
-    struct kv *kv = kv_new(NULL);
+    struct kv *kv = kv_new(NULL, NULL);
     struct rng rng;
     rng_seed(&rng, seed, 0, 0);
     uint64_t newest[CLIENTS + 1] = { 0 };
@@ -431,7 +431,7 @@ static uint64_t apply_tight(struct kv *kv, const uint8_t *bytes, size_t length, 
 static void random_bytes_cause_no_crash(void **state)
 {
     UNUSED(state);
-    struct kv *all = kv_new(NULL), *sound = kv_new(NULL), *lossy = kv_new(NULL);
+    struct kv *all = kv_new(NULL, NULL), *sound = kv_new(NULL, NULL), *lossy = kv_new(NULL, NULL);
     struct rng rng;
     rng_seed(&rng, 1, 2, 3);
     uint64_t corrupt = 0, differences = 0;

@@ -413,7 +413,8 @@ static bool needs_plan(uint32_t count)
 {
     return count == COUNT_COMMITS || count == COUNT_VIRTUAL_MS || count == COUNT_LINK_CHANGES ||
            count == COUNT_RESTARTS || count == COUNT_PAUSES || count == COUNT_RESUMES ||
-           count == COUNT_SKEWED || count == COUNT_RATE_CHANGES || count == COUNT_DISKS_SLOWED;
+           count == COUNT_SKEWED || count == COUNT_RATE_CHANGES || count == COUNT_DISKS_SLOWED ||
+           count == COUNT_JOURNAL_WRITES;
 }
 
 static void random_schedules_are_safe(void **state)

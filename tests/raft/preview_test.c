@@ -165,7 +165,7 @@ static struct shown *setup(void)
     shown->latch = calloc(1, latch_bytes(PREVIEW_PAGE_WORDS));
     assert_non_null(shown->latch);
     shown->peer.disk = (struct disk){ .state = shown, .read = disk_read };
-    shown->peer.kv = kv_new(NULL);
+    shown->peer.kv = kv_new(NULL, NULL);
     shown->now_ns = NS_PER_S;
     log_init(&shown->peer.raft.log, shown->runs, COUNT(shown->runs));
     log_cache_init(&shown->peer.log_cache, 0);

@@ -247,6 +247,7 @@ static struct snapshot_result transfer(struct bench *from, struct bench *to, uin
 {
     struct snapshot_chunk chunk;
     static uint8_t bytes[SNAPSHOT_CHUNK_BYTES];
+    if (offset == 0) from->snapshots.end_sending(from->snapshots.state, 2);
     CHECK(from->snapshots.read_chunk(from->snapshots.state, 2, offset, &chunk) == ERR_OK);
     CHECK(chunk.offset == offset);
     memcpy(bytes, chunk.bytes, chunk.length);
@@ -431,28 +432,6 @@ static void flipped_bits_are_detected(void **state)
     bench_close(&bench);
 }
 
-/* In early builds of version 0.4, the files were called state-1, state-2 and so on. */
-static void old_file_names_are_accepted(void **state)
-{
-    static struct step step;
-    struct bench bench;
-    struct model model = { 0 };
-    UNUSED(state);
-    bench_open(&bench, &test_store_modes[0]);
-    rng_seed(&model.rng, 10, 2, 3);
-    step_choose(&step, &model);
-    assert_int_equal(bench_write(&bench, &step), 0);
-    step_apply(&step);
-    for (uint32_t i = 1; i <= SNAPSHOT_FILES; i++) {
-        char path[128], old_path[128];
-        snprintf(path, sizeof(path), "%s/snapshot-%u", bench.place.directory, i);
-        snprintf(old_path, sizeof(old_path), "%s/state-%u", bench.place.directory, i);
-        assert_int_equal(rename(path, old_path), 0);
-    }
-    assert_null(reopened_difference(&bench, &model));
-    bench_close(&bench);
-}
-
 int main(void)
 {
     group_add_in_modes("a restarted store finds its snapshot", snapshots_survive_reopening);
@@ -463,6 +442,5 @@ int main(void)
     group_add_in_modes("a killed process leaves a complete snapshot behind",
                        killed_process_leaves_a_complete_snapshot);
     group_add("flipped bits are detected", flipped_bits_are_detected, NULL);
-    group_add("old file names are accepted", old_file_names_are_accepted, NULL);
     return group_run("snapshot store");
 }

@@ -138,7 +138,7 @@ function drawRing({ peers, messages, named, groups, isLesson }, shape, isNarrow)
       const style = /^(no|refused)$/.test(text) ? "message rejection" : /^(vote\?|yes)$/.test(text) ? "message vote" : "message";
       lines.push(make("g", { class: style }, link.line("link"), link.shape(1, "", "M3 0l-13 6.5v-13z")));
       arrows.push({ from, link, style, text });
-    } else if (from < to && !isCut(from, to) && !isUsed(to, from) && ![from, to].some(id => peers[id - 1].role === "dead"))
+    } else if (from < to && !isCut(from, to) && !isUsed(to, from) && ![from, to].some(id => peers[id - 1].role.startsWith("dead")))
       lines.unshift(link.line(isFaulty(from, to) || isFaulty(to, from) ? "idle faulty" : "idle"));
   }
   const sides = [...groups].sort((a, b) => b.length - a.length).map(group => drawSide(group, count, ring));
@@ -209,7 +209,7 @@ const wallsOf = peers => [...peers.keys()].filter(id => id > 0 &&
 
 /* Describe the replies that a candidate or leader has received, or a follower's own vote. */
 function voteText({ role, term, votes, votedFor, cutOff, hasClientEntry }, id, peers) {
-  if (role === "dead") return "";
+  if (role.startsWith("dead")) return "";
   const list = (word, mark) => votes.includes(mark) ? [word, ...[...votes].flatMap((vote, i) => vote === mark ? [i + 1] : [])].join(" ") : "";
   const rejected = 1 + peers.findIndex(other => other.term === term && other.votes?.[id - 1] === "n");
   const parts = role === "paused" || hasClientEntry ? [] : votes ? [list("votes:", "y"), list("no:", "n")] :
@@ -261,7 +261,7 @@ function drawLogs(state, minimum, isNarrow) {
   return drawing("logs", "Logs", right + (candidate ? 44 : 0), yOf(peers.length + 0.5),
     label(size.name < 100 ? size.name / 2 - 4 : 13, 29, size.name < 100 ? "note" : "note start", "peer"),
     label(xOf(-0.5) + 3, 10, "note start", "index"), ...drawIndexes(first, columns, xOf, size),
-    ...peers.map((peer, i) => at(1, yOf(i + 1), peer.role === "dead" ? "log down" : "log", drawName(peer, i + 1, size, peers),
+    ...peers.map((peer, i) => at(1, yOf(i + 1), peer.role.startsWith("dead") ? "log down" : "log", drawName(peer, i + 1, size, peers),
       ...columns.map(x => peer.endsAt >= 0 ? "" : drawEntry(xOf(x) - 1, size, peer.log[x], x <= peer.commit, !repair && (!isSafe || x === peers[0].log.length - 1) && peer.was?.[x], peer.commands?.[x])),
       drawBallot(right + 22, peer, candidate), peer.deleted ? drawDeleted(peer.deleted, xOf, size) : "",
       peer.endsAt >= 0 ? label(size.name + 10, 0, "note start", peer.endsAt ? `← log ends at index ${peer.endsAt}` : "log is empty") : "")),

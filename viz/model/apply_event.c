@@ -1,6 +1,7 @@
 /* viz/model/apply_event.c - one function for each kind of change to the state in Figure 2 of the
  * Raft paper. */
 #include "viz/model/apply_event.h"
+#include "base/exit_code.h"
 
 #include <string.h>
 
@@ -88,7 +89,7 @@ static void apply_start(struct model_peer *peer, const struct trace_event *event
     page->base_term = last == snapshot ? event->last_term : 0;
     page->durable_index = last;
     page->commit_index = page->last_applied = snapshot;
-    page->disk_errno = 0;
+    page->disk_errno = page->snapshot_errno = 0;
     page->disk_writes = page->disk_ns = page->proposals = page->answers = 0;
     page->timer_deadline_ns = TIME_NEVER;
     memset(page->followers, 0, sizeof(page->followers));
@@ -213,7 +214,10 @@ static void apply_peer_event(struct cluster_state *state, const struct trace_eve
         page->durable_index = page->last_index;
         break;
     case TRACE_COMPACTED: compact_log(page, event->index); break;
+    case TRACE_SNAPSHOT_FAILED: page->snapshot_errno = (uint32_t)event->error; break;
+    case TRACE_SNAPSHOT_TAKEN: page->snapshot_errno = 0; break;
     case TRACE_SNAPSHOT_INSTALLED:
+        page->snapshot_errno = 0;
         if (event->extra != 0) truncate_log(page, event->snapshot_index);
         install_snapshot(page, event->snapshot_index, event->snapshot_term);
         break;
@@ -245,7 +249,7 @@ static void apply_peer_event(struct cluster_state *state, const struct trace_eve
         page->disk_term = event->term;
         page->disk_vote = event->other;
         break;
-    case TRACE_DISK_FAILED: page->disk_errno = event->error; break;
+    case TRACE_DISK_FAILED: page->disk_errno = (uint32_t)event->error; break;
     case TRACE_DISK_RESUMED: page->disk_errno = 0; break;
     case TRACE_BACKED_OFF:
         page->followers[event->other].next_index = event->new_index;
@@ -263,7 +267,10 @@ static void apply_supervisor_event(struct cluster_state *state, const struct tra
     uint32_t from, to;
     switch (event->kind) {
     case TRACE_KILLED:
-    case TRACE_DIED: other->process.alive = other->process.paused = 0; break;
+    case TRACE_DIED:
+        other->process.alive = other->process.paused = 0;
+        other->process.is_damaged = event->signal_number == 0 && event->b == PEER_EXIT_DAMAGED;
+        break;
     case TRACE_PAUSED: other->process.paused = 1; break;
     case TRACE_RESUMED: other->process.paused = 0; break;
     case TRACE_RESTARTED: other->process.pid = event->a; break;

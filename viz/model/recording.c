@@ -366,6 +366,13 @@ uint64_t recording_first(const struct recording *recording)
     return recording->first;
 }
 
+uint64_t recording_missing_ns(const struct recording *recording)
+{
+    struct trace_event first = { 0 };
+    recording_event(recording, recording->first, &first);
+    return first.time_ns;
+}
+
 uint64_t recording_end(const struct recording *recording)
 {
     return recording->end;

@@ -118,10 +118,12 @@ const char *summary_peer(const struct cluster_state *state, uint32_t id)
 {
     const struct model_peer *peer = &state->peer[id];
     bool leads = has_role(state, id, LEADER);
+    if (!peer->process.alive && peer->process.is_damaged) return "dead (disk)";
     if (!peer->process.alive) return peer->process.starts > 0 ? "dead" : "not started";
     if (!peer->published || peer->page.start_bytes > 0) return "starting";
     if (peer->page.disk_errno != 0) return "disk error";
     if (peer->process.paused) return leads ? "paused leader" : "paused";
+    if (peer->page.snapshot_errno != 0) return "disk error";
     if (summary_is_stale_leader(state, id)) return "stale leader";
     if (leads && !can_reach_majority(state, id)) return "leader (cut)";
     return role_name((uint32_t)MIN_OF(peer->page.role, ROLE_COUNT));

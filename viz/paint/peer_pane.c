@@ -157,6 +157,8 @@ static void paint_disk(struct rows *rows, const struct model_peer *peer)
     row_begin(rows, "disk");
     if (page->disk_errno != 0)
         row_add(rows, INK_BAD, "fails with %s, ", errno_name(page->disk_errno));
+    else if (page->snapshot_errno != 0)
+        row_add(rows, INK_BAD, "snapshots fail with %s, ", errno_name(page->snapshot_errno));
     row_add(rows, INK_PLAIN, "%s write%s", text_count(page->disk_writes, writes),
             page->disk_writes == 1 ? "" : "s");
     if (added_ns > 0)

@@ -1,0 +1,22 @@
+/* cluster/data_marks.h - the file DIR/cluster, which says how far each peer's log had come at the
+ * cluster's last start or clean stop. An older copy of a peer's directory cannot know that itself.
+ * Owns   the file's format: a single sector, so that a power failure cannot tear it.
+ * Leaves opening and locking the file, and using the marks, to cluster/peer_stores.h. */
+#ifndef CLUSTER_DATA_MARKS_H
+#define CLUSTER_DATA_MARKS_H
+
+#include "node/storage/data_file.h"
+
+#define DATA_MARKS_FILE_NAME "cluster"
+
+struct data_marks {
+    uint64_t cluster;                    /* see struct store_config */
+    uint64_t transactions[PEER_MAX + 1]; /* by peer ID; each is below 2^48 */
+};
+
+/* Return ERR_EMPTY if the marks were never written, or ERR_STORAGE if the file is damaged. */
+err_t data_marks_read(const struct data_file *file, struct data_marks *marks);
+/* Write and sync the marks. On ERR_STORAGE, the context contains the path. */
+err_t data_marks_write(const struct data_file *file, const struct data_marks *marks);
+
+#endif

@@ -1,0 +1,136 @@
+/* node/peer_transfers.c - the part of a turn that sends snapshots [R §7].
+ *
+ * A transfer keeps sending the snapshot with which it began, even if the leader takes newer ones.
+ * The follower then needs all later entries, so the transfer keeps them in the log until the
+ * follower has caught up. Both take disk space. So a transfer ends if its follower is silent or
+ * stuck, and it keeps only a limited amount of entries. */
+#include "node/peer_internal.h"
+
+/* how many election timeouts a follower may go without a message, and without progress */
+enum { SILENT_TIMEOUTS = 4, STUCK_TIMEOUTS = 50 };
+/* The entries that a transfer keeps are limited to the largest of these three amounts. */
+enum { KEPT_BYTES = 64 << 20, KEPT_LOG_LIMITS = 16, KEPT_SNAPSHOT_SIZES = 4 };
+
+static struct log_mark snapshot_mark(const struct peer *peer)
+{
+    return (struct log_mark){ peer->snapshot.last.index, peer->snapshot_sum.bytes };
+}
+
+/* ---- sending ---- */
+
+/* Return true if the storage has room to send the current snapshot next to the older ones. */
+static bool can_begin_transfer(const struct peer *peer)
+{
+    uint64_t older[SNAPSHOTS_SENT_MAX];
+    uint32_t count = 0;
+    for (uint32_t id = 1; id <= peer->config.raft.peers && count < SNAPSHOTS_SENT_MAX; id++) {
+        uint64_t index = peer->transfers[id].snapshot.last.index;
+        bool is_new = peer->transfers[id].is_sending && index != peer->snapshot.last.index;
+        for (uint32_t i = 0; i < count; i++) is_new &= older[i] != index;
+        if (is_new) older[count++] = index;
+    }
+    return count < SNAPSHOTS_SENT_MAX;
+}
+
+/* Read the chunk that a follower has requested. Return false if it cannot be sent now. */
+static bool read_chunk(struct peer *peer, const struct message *message,
+                       struct snapshot_chunk *chunk)
+{
+    const struct snapshots *snapshots = &peer->config.snapshots;
+    struct transfer *transfer = &peer->transfers[message->to];
+    if (!transfer->is_sending) {
+        if (!can_begin_transfer(peer)) return false;
+        *transfer = (struct transfer){ .is_sending = true,
+                                       .keeps_entries = true,
+                                       .snapshot = peer->snapshot,
+                                       .kept = snapshot_mark(peer),
+                                       .next_kept = snapshot_mark(peer),
+                                       .progress_ns = peer->raft.now_ns };
+    }
+
+    err_t err = snapshots->read_chunk(snapshots->state, message->to, message->offset, chunk);
+    if (err == ERR_EMPTY) /* the request was about a different snapshot */
+        err = snapshots->read_chunk(snapshots->state, message->to, 0, chunk);
+    if (err == ERR_STORAGE) peer_stop(peer);
+    return err == ERR_OK;
+}
+
+void peer_transfers_send(struct peer *peer, const struct message *message)
+{
+    struct snapshot_chunk chunk = { .id = peer->config.turn_rules->heartbeat_snapshot(
+                                        peer, message->to) };
+    bool has_chunk = message->has_chunk && read_chunk(peer, message, &chunk);
+
+    struct packet packet;
+    packet_from_message(message, &packet);
+    packet.frame.count = has_chunk;
+    packet.frame.snapshot.last = chunk.id.last;
+    packet.frame.snapshot.hash = chunk.id.hash;
+    packet.frame.snapshot.offset = chunk.offset;
+    packet.frame.snapshot.total_bytes = chunk.total;
+    packet.frame.flag = chunk.is_last;
+    packet.frame.body_bytes = chunk.length;
+    packet.body = chunk.bytes;
+    peer->net.send(peer->net.state, &packet);
+
+    if (has_chunk) peer_reach_kill_point(peer, KILL_DURING_TRANSFER);
+}
+
+/* ---- progress ---- */
+
+static void stop_sending(struct peer *peer, uint32_t id)
+{
+    peer->config.snapshots.end_sending(peer->config.snapshots.state, id);
+    peer->transfers[id].is_sending = false;
+}
+
+static void note_progress(struct peer *peer, uint32_t id)
+{
+    struct transfer *transfer = &peer->transfers[id];
+    const struct follower *follower = &peer->raft.followers[id];
+    if (follower->chunk_offset > transfer->offset || follower->match_index > transfer->match_index)
+        transfer->progress_ns = peer->raft.now_ns;
+    transfer->offset = follower->chunk_offset;
+    transfer->match_index = follower->match_index;
+
+    if (follower->match_index < transfer->next_kept.index) return;
+    transfer->kept = transfer->next_kept;
+    transfer->next_kept = snapshot_mark(peer);
+}
+
+static bool is_over(const struct peer *peer, uint32_t id)
+{
+    const struct raft *raft = &peer->raft;
+    const struct transfer *transfer = &peer->transfers[id];
+    uint64_t timeout_ns = raft->config.election_max_ns;
+
+    bool has_caught_up = transfer->match_index >= peer->snapshot.last.index;
+    bool takes_space = transfer->kept.index < peer->snapshot.last.index;
+    bool is_silent = raft->now_ns - peer->heard_ns[id] > SILENT_TIMEOUTS * timeout_ns;
+    bool is_stuck = raft->now_ns - transfer->progress_ns > STUCK_TIMEOUTS * timeout_ns;
+    return raft->role != LEADER || has_caught_up || (takes_space && (is_silent || is_stuck));
+}
+
+static bool keeps_too_much(const struct peer *peer, const struct transfer *transfer)
+{
+    const struct snapshots *snapshots = &peer->config.snapshots;
+    uint64_t bytes = peer->snapshot_sum.bytes - transfer->kept.bytes;
+    return bytes > KEPT_BYTES && bytes / KEPT_LOG_LIMITS > peer_log_limit(peer) &&
+           bytes / KEPT_SNAPSHOT_SIZES > snapshots->size(snapshots->state);
+}
+
+struct log_mark peer_transfers_update(struct peer *peer)
+{
+    struct log_mark oldest = snapshot_mark(peer);
+    for (uint32_t id = 1; id <= peer->config.raft.peers; id++) {
+        struct transfer *transfer = &peer->transfers[id];
+        if (!transfer->is_sending && !transfer->keeps_entries) continue;
+
+        note_progress(peer, id);
+        bool ends = is_over(peer, id);
+        if (ends || transfer->match_index >= transfer->snapshot.last.index) stop_sending(peer, id);
+        if (ends || keeps_too_much(peer, transfer)) transfer->keeps_entries = false;
+        if (transfer->keeps_entries && transfer->kept.index < oldest.index) oldest = transfer->kept;
+    }
+    return oldest;
+}
