@@ -26,13 +26,13 @@ ifeq ($(FLAGS.$(VARIANT)),)
 $(error VARIANT is '$(VARIANT)'; it can be release, debug, asan or tsan)
 endif
 CFLAGS  += -std=gnu11 -D_GNU_SOURCE -I. $(WARNINGS) $(FLAGS.$(VARIANT))
-LDLIBS  := -llmdb -lncursesw -ljansson -lxxhash -lz -lm
+LDLIBS  := -llmdb -lncursesw -ljansson -lseccomp -lxxhash -lz -lm
 
 # Required packages. Each item names a Debian package and a file that shows whether it is installed.
 NEEDS := liblmdb-dev:/usr/include/lmdb.h libcmocka-dev:/usr/include/cmocka.h \
          libncurses-dev:/usr/include/ncursesw/curses.h libjansson-dev:/usr/include/jansson.h \
          libxxhash-dev:/usr/include/xxhash.h uthash-dev:/usr/include/uthash.h \
-         zlib1g-dev:/usr/include/zlib.h
+         zlib1g-dev:/usr/include/zlib.h libseccomp-dev:/usr/include/seccomp.h
 ifneq ($(filter test test-long,$(MAKECMDGOALS)),) # some tests need GNU parallel or Python
 NEEDS += parallel:/usr/bin/parallel python3:/usr/bin/python3
 endif

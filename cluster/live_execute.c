@@ -7,6 +7,7 @@
 #include "cluster/load_generator.h"
 #include "fault/execute.h"
 #include "fault/node_restrictions.h"
+#include "node/external/node_disk.h"
 #include "node/storage/damage.h"
 
 #include <stdlib.h>
@@ -27,6 +28,16 @@ static void trace(void *state, struct trace_event *event)
 
 /* ---- peers ---- */
 
+/* For Ringside's own peers, a power cut is only a kill, because the kernel keeps their writes. */
+static err_t cut_power(struct cluster *cluster, uint32_t peer)
+{
+    if (cluster->config.node_command != NULL) {
+        node_disk_cut_power((struct node_disk_id){ cluster->node_files.root, 0, peer });
+        if (!cluster_peer_is_alive(cluster, peer)) return ERR_OK;
+    }
+    return cluster_kill_peer(cluster, peer, true);
+}
+
 static err_t change_process(void *state, enum process_change change, uint32_t peer)
 {
     struct cluster *cluster = ((struct supervisor *)state)->cluster;
@@ -34,11 +45,10 @@ static err_t change_process(void *state, enum process_change change, uint32_t pe
     case PROCESS_RESTART: return cluster_restart_peer(cluster, peer);
     case PROCESS_PAUSE: return cluster_pause_peer(cluster, peer);
     case PROCESS_RESUME: return cluster_resume_peer(cluster, peer);
-    case PROCESS_KILL:
-    /* on real processes, a power cut is just a kill: the kernel keeps all their writes */
-    case PROCESS_POWER_CUT: break;
+    case PROCESS_POWER_CUT: return cut_power(cluster, peer);
+    case PROCESS_KILL: break;
     }
-    return cluster_kill_peer(cluster, peer, change == PROCESS_POWER_CUT);
+    return cluster_kill_peer(cluster, peer, false);
 }
 
 static err_t damage_disk(void *state, enum disk_damage damage, uint32_t peer)
@@ -248,7 +258,9 @@ err_t live_execute(struct supervisor *supervisor, const struct command *command,
                    struct command_effect *effect)
 {
     struct cluster *cluster = supervisor->cluster;
-    struct execute_target target = { &driver, supervisor, &cluster->links, &cluster->rng };
+    struct cluster_driver live = driver;
+    live.loses_writes = cluster->config.node_command != NULL;
+    struct execute_target target = { &live, supervisor, &cluster->links, &cluster->rng };
     err_t err =
         cluster->config.node_command != NULL ? node_restrictions_check(command, false) : ERR_OK;
     if (err == ERR_OK) err = execute_command(&target, command, effect);

@@ -76,7 +76,8 @@ static int run_user_node(const struct cluster *cluster, uint32_t peer)
         .incarnation = cluster->children[peer].incarnation,
         .supervisor_eventfd = cluster->eventfd,
         .command = cluster->config.node_command,
-        .janitor_fd = cluster->node_files.janitor_fd,
+        .files = &cluster->node_files,
+        .seed = cluster->config.seed,
     };
     node_files_paths(&cluster->node_files, peer, &bridge.paths);
     return bridge_run(&bridge);

@@ -7,6 +7,7 @@
 #include "ctl/subcommands.h"
 #include "fault/load_mix.h"
 #include "fault/plan/interpreter.h"
+#include "node/external/node_disk.h"
 #include "sim/runner.h"
 
 #include <errno.h>
@@ -20,6 +21,7 @@ struct summary {
     uint64_t stall_ms; /* the supervisor's longest stall */
     bool stalled;      /* the longest stall was long enough to cause an election */
     struct artifacts artifacts;
+    char disk_gaps[1024]; /* the disk faults that could not be injected into nodes */
 };
 
 /* ---- collecting results ---- */
@@ -130,6 +132,7 @@ static void print_summary(const struct plan *plan, const struct bug *bug, bool s
     tap_yaml_number(tap, "longest_stall_ms", summary->stall_ms);
     tap_yaml_end(tap);
     run_summary_comment(&summary->result.summary, tap);
+    if (summary->disk_gaps[0] != '\0') tap_comment(tap, "%s", summary->disk_gaps);
     if (summary->missed > 0)
         tap_comment(tap, "the safety checker missed %llu events; the verdict does not cover them",
                     U(summary->missed));
@@ -185,6 +188,8 @@ static err_t run_cluster(const struct run_config *config, const struct plan *pla
     summary->result = *interpreter_result(interpreter);
     summary->counts[COUNT_KILLS] = live.kills;
     summarize(supervisor, summary);
+    node_disk_describe_gaps(supervisor->cluster->node_files.root, summary->disk_gaps,
+                            sizeof(summary->disk_gaps));
     err_t err = read_history(config, supervisor, &live, summary);
     if (supervisor->stop && supervisor->stop_signal != 0)
         err = err_set(ERR_INPUT, "interrupted by SIG%s", sigabbrev_np(supervisor->stop_signal));

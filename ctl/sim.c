@@ -168,6 +168,13 @@ static int run_all(struct command_line *line)
     return worst;
 }
 
+static void print_disk_gaps(const struct virtual_nodes *nodes)
+{
+    char gaps[1024];
+    virtual_nodes_disk_gaps(nodes, gaps, sizeof(gaps));
+    if (gaps[0] != '\0') tap_comment(&(struct tap){ .file = stdout }, "%s", gaps);
+}
+
 static int run(struct command_line *line, const uint64_t *seed)
 {
     int code = EXIT_INPUT;
@@ -179,6 +186,7 @@ static int run(struct command_line *line, const uint64_t *seed)
         (shared->node != NULL && virtual_nodes_open(shared->node, nodes) != ERR_OK))
         subcommand_fail("sim");
     else code = run_all(line);
+    if (*nodes != NULL) print_disk_gaps(*nodes);
     if (*nodes != NULL) virtual_nodes_close(*nodes);
     plan_files_free(&line->files);
     return event_log_close(shared->log, "sim", code);

@@ -8,6 +8,7 @@ section of the paper. Then change a line, and let Ringside find out whether the 
     ringside sim --node ./raft.py --seeds 1..500      # test 500 clusters in virtual time
 """
 import json
+import os
 import random
 import select
 import sys
@@ -188,7 +189,7 @@ class Raft:
 
 
 class Journal:
-    """An append-only file of changes to the persistent state. It survives a process crash."""
+    """An append-only file of changes to the persistent state. It survives a power failure."""
 
     def __init__(self, path):
         self.vote, self.log = [0, None], [[0, None]]
@@ -200,12 +201,21 @@ class Journal:
                 self.log[first:] = entries
             except ValueError:                  # empty, or the process was killed during the write
                 pass
+        self.sync()                             # the last process may have died before its sync
+        directory = os.open(os.path.dirname(path), os.O_RDONLY)
+        os.fsync(directory)                     # the file's name must also be on disk
+        os.close(directory)
+
+    def sync(self):
+        """Wait until the file is on disk. After a disk error, the exception ends the process."""
+        self.file.flush()
+        os.fsync(self.file.fileno())
 
     def save(self, node):
         vote, entries = [node.current_term, node.voted_for], node.log[node.changed_from:]
         if entries or vote != self.vote:
             self.file.write("\n" + json.dumps([vote, node.changed_from, entries]))
-            self.file.flush()                   # add os.fsync() to survive a power failure
+            self.sync()
             self.vote = vote
 
 
@@ -259,7 +269,7 @@ def main():
             node = Raft(name, body["node_ids"], journal, now, ringside.get("seed"))
             write_message(name, src, {
                 "type": "init_ok", "in_reply_to": body["msg_id"],
-                "ringside": {"clock": "virtual", "reset": True, "retries": True}})
+                "ringside": {"clock": "virtual", "syncs": True, "reset": True, "retries": True}})
         else:
             node.turn(now, src, **body)
             journal.save(node)                  # before sending any message [R Figure 2]

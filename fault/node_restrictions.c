@@ -12,11 +12,9 @@ static const char *const reasons[VERB_COUNT] = {
     [VERB_SLOW_DISK] = "nodes write their own files",
     [VERB_CORRUPT_DISK] = "nodes write their own files",
     [VERB_WIPE_DISK] = "nodes write their own files",
-    [VERB_FAIL_DISK] = "nodes write their own files",
 };
 
 static const char *const kill_reasons[KILL_OFF + 1] = {
-    [KILL_BEFORE_WRITE] = "only the node knows when it writes; use `after-write` instead",
     [KILL_DURING_SNAPSHOT] = "only the node knows when it writes a snapshot",
     [KILL_AFTER_SNAPSHOT] = "only the node knows when it writes a snapshot",
     [KILL_DURING_TRANSFER] = "only the node knows when it sends a snapshot",

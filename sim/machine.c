@@ -248,6 +248,8 @@ static err_t disk_write(void *state, const struct disk_save *save, int *error)
     struct machine *machine = state;
     struct world *world = machine->world;
     *error = machine->has_crashed ? EIO : machine->disk_errno;
+    /* a user's node gets its errors from its own files, and reports only what it has stored */
+    if (world->user_nodes != NULL && !machine->has_crashed) *error = 0;
     if (*error != 0) {
         if (!machine->has_crashed) {
             world->counts[COUNT_WRITES_FAILED]++;
@@ -352,7 +354,14 @@ static uint64_t run_turn(struct machine *machine, uint64_t local_ns)
         return next_ns;
     }
     bool was_leader = machine->peer.raft.role == LEADER;
+    virtual_nodes_set_disk(world->user_nodes, machine->id, machine->disk_errno,
+                           machine->crash_at == KILL_BEFORE_WRITE);
     uint64_t due_ns = virtual_nodes_turn(world->user_nodes, &machine->peer, local_ns);
+    if (virtual_nodes_has_died(world->user_nodes, machine->id) && !machine->has_crashed) {
+        world->counts[COUNT_WRITES_FAILED]++;
+        world->counts[COUNT_KILLS_IN_TURN]++;
+        machine_crash_in_turn(machine);
+    }
     machine->depositions += was_leader && machine->peer.raft.role != LEADER;
     const char *problem = virtual_nodes_problem(world->user_nodes);
     if (problem != NULL) oracle_report(&world->oracle, FAILURE_NODE, "%s", problem);

@@ -483,6 +483,55 @@ static void print_node_end(struct plan_generator *plan)
           plan->file);
 }
 
+/* Crash some nodes in the middle of their work, and restart them. */
+static void print_node_crash(struct plan_generator *plan)
+{
+    static const char *const points[] = { "before-send", "after-write", "after-send",
+                                          "after-raft-commit" };
+    const char *name = chance(plan, 30) ? "all" : random_selector(plan);
+    uint32_t kind = random_between(plan, 1, 100);
+
+    if (kind <= 30) {
+        print_line(plan, "power-cut %s", name);
+    } else if (kind <= 50) {
+        uint32_t id = random_between(plan, 1, plan->peers);
+        print_line(plan, "fail-disk %s on %u", chance(plan, 50) ? "eio" : "enospc", id);
+        plan->at_ms += random_between(plan, 50, 400);
+        print_line(plan, "fail-disk off");
+        /* a node may refuse to work until it restarts; `kill` would fail if it has exited */
+        print_line(plan, "power-cut %u", id);
+    } else {
+        print_line(plan, "kill %s %s", name,
+                   chance(plan, 60) ? "before-write" : PICK(plan, points));
+        plan->at_ms += random_between(plan, 100, 500);
+        if (chance(plan, 25)) print_line(plan, "power-cut all");
+        else print_line(plan, "kill all off");
+    }
+
+    plan->at_ms += random_between(plan, 1, 200);
+    print_line(plan, "restart all");
+}
+
+/* In half of the plans, add a phase with kill points, power cuts and disk errors. None of them
+ * outlasts the phase. It has its own random numbers, so it only delays the later lines. */
+static void print_node_disk_faults(struct plan_generator *whole, uint64_t seed)
+{
+    struct plan_generator plan = *whole;
+    rng_seed(&plan.rng, seed, 7, 34);
+    if (chance(&plan, 50)) return;
+
+    plan.at_ms = MAX_OF(plan.at_ms, plan.end_ms);
+    if (chance(&plan, 60)) print_line(&plan, "heal");
+    print_line(&plan, "resume all");
+    print_line(&plan, "restart all");
+
+    for (uint32_t crashes = random_between(&plan, 1, 3); crashes > 0; crashes--) {
+        plan.at_ms += random_between(&plan, 1, 700);
+        print_node_crash(&plan);
+    }
+    whole->at_ms = plan.at_ms;
+}
+
 static void print_node_plan(struct plan_generator *plan, uint64_t seed)
 {
     choose_node_settings(plan);
@@ -491,6 +540,7 @@ static void print_node_plan(struct plan_generator *plan, uint64_t seed)
             "cluster %u seed %llu preset fast\nload put+get+cas %u/s keys %u clients 4\n",
             plan->peers, U(seed), rate, keys);
     print_faults(plan);
+    print_node_disk_faults(plan, seed);
     print_node_end(plan);
 }
 

@@ -3,6 +3,7 @@
 #include "sim/runner.h"
 
 #include "node/peer_config.h"
+#include "sim/node_recovery.h"
 #include "sim/sim_backend.h"
 
 #include <setjmp.h>
@@ -120,6 +121,8 @@ static void open_run(const struct runner_config *config, const struct plan *plan
     run.world.oracle.reports_only_harm = config->reports_only_harm;
     run.world.user_nodes = config->user_nodes;
     if (config->user_nodes != NULL) virtual_nodes_begin(config->user_nodes, config->is_fresh);
+    struct recovery_handler recovery = { node_recovery_update_oracle, &run.world };
+    if (config->user_nodes != NULL) virtual_nodes_on_recovery(config->user_nodes, &recovery);
     run.world.lag_ns = LAG_US * NS_PER_US;
     run.world.observer = config->observer;
 

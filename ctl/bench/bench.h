@@ -60,6 +60,10 @@ err_t bench_check(const struct bench *bench, struct figures *figures);
 /* Measure how many one-minute runs the simulator completes per second, and how much faster than
  * real time that is (bench_sim.c). */
 err_t bench_sim(const struct bench *bench, struct figures *figures);
+/* Measure a turn of a trivial node in virtual time, and the same lines in bare pipes
+ * (bench_turn.c). */
+err_t bench_turn(const struct bench *bench, struct figures *figures);
+err_t bench_bare_turn(const struct bench *bench, struct figures *figures);
 /* bench_dashboard.c */
 err_t bench_dashboard(const struct bench *bench, struct figures *figures);
 

@@ -93,14 +93,29 @@ class Journal:
     def __init__(self, path):
         self.path, self.log = path, Log([[0, None]])
         self.vote, self.state = [0, None], [0, {}, []]
+        self.saved = None
         if os.path.exists(path):
+            self.sync_directory()
             with open(path) as file:
                 self.vote, self.state, base, entries = json.load(file)
             self.log.begin(base, entries)
 
     def save(self, node):
-        with open(self.path, "w") as file:
-            json.dump([[node.current_term, node.voted_for], node.state(), node.log.base, list(node.log)], file)
+        text = json.dumps([[node.current_term, node.voted_for], node.state(), node.log.base, list(node.log)])
+        if text == self.saved:
+            return
+        with open(self.path + ".new", "w") as file:
+            file.write(text)
+            file.flush()
+            os.fsync(file.fileno())
+        os.rename(self.path + ".new", self.path)
+        self.sync_directory()
+        self.saved = text
+
+    def sync_directory(self):
+        directory = os.open(os.path.dirname(self.path), os.O_RDONLY)
+        os.fsync(directory)
+        os.close(directory)
 
 
 def write_message(src, dest, body):

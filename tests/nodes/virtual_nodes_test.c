@@ -6,6 +6,7 @@
 #include "tests/harness/group.h"
 #include "tests/harness/long.h"
 #include "tests/harness/sandbox.h"
+#include "tests/harness/seccomp.h"
 #include "tests/harness/stories.h"
 #include "viz/model/proof_steps.h"
 
@@ -34,6 +35,14 @@ static const char *changed_template(const char *sed_arguments)
     return path;
 }
 
+static bool has_remark(const char *sed_path, const char *remark)
+{
+    char *script = file_read_text(sed_path);
+    bool is_found = strstr(script, remark) != NULL;
+    free(script);
+    return is_found;
+}
+
 /* If the bug's file has a line "# Cause: TEXT", the summary of the failure must contain TEXT. */
 static void assert_cause(const char *sed_path, const char *recording_path)
 {
@@ -53,6 +62,7 @@ static void assert_cause(const char *sed_path, const char *recording_path)
  * reason, and its recording opens at the failure. */
 static void seeds_find_the_bug(void **state)
 {
+    if (has_remark(*state, "# Needs seccomp")) skip_without_seccomp();
     char sed[256], invariant[16], smallest[512], again[64];
     snprintf(sed, sizeof(sed), "-f %s", (const char *)*state);
     const char *node = changed_template(sed);
@@ -81,6 +91,7 @@ static void seeds_find_the_bug(void **state)
 static void known_plan_finds_the_bug(void **state)
 {
     const char *path = *state;
+    if (has_remark(path, "# Needs seccomp")) skip_without_seccomp();
     char sed[256], plan[256];
     snprintf(sed, sizeof(sed), "-f %s", path);
     snprintf(plan, sizeof(plan), "%.*s.plan", (int)(strlen(path) - strlen(".sed")), path);
@@ -179,7 +190,7 @@ static void nodes_die_at_kill_points(void **state)
 static void unsupported_command_fails(void **state)
 {
     UNUSED(state);
-    const char *plan = sandbox_file("plan", "cluster 3 seed 5\nwait leader\nfail-disk eio on 1\n");
+    const char *plan = sandbox_file("plan", "cluster 3 seed 5\nwait leader\nslow-disk 1ms on 1\n");
     struct output output = RUN("sim", "--node", TEMPLATE, plan);
     assert_int_equal(output.code, EXIT_UNMET);
     assert_contains(output.out, "does not work with --node: nodes write their own files");
@@ -342,6 +353,11 @@ static void false_report_is_found(void **state)
     assert_contains(output.out, report->failure);
 }
 
+static bool should_search(const char *sed_path, size_t position)
+{
+    return is_long_run() ? !has_remark(sed_path, "# The search is slow") : position == 0;
+}
+
 int main(void)
 {
     static const struct CMUnitTest fixed[] = {
@@ -369,8 +385,8 @@ int main(void)
     for (size_t i = 0; i < bugs.gl_pathc; i++) /* a short run searches only for the first bug */
         group_add_test(&(struct CMUnitTest){
             bugs.gl_pathv[i],
-            is_long_run() || i == 0 ? seeds_find_the_bug : known_plan_finds_the_bug, sandbox_setup,
-            sandbox_teardown_failed, bugs.gl_pathv[i] });
+            should_search(bugs.gl_pathv[i], i) ? seeds_find_the_bug : known_plan_finds_the_bug,
+            sandbox_setup, sandbox_teardown_failed, bugs.gl_pathv[i] });
     GROUP_ROWS_WITH(mistakes, name, mistake_is_explained, sandbox_setup, sandbox_teardown_failed);
     GROUP_ROWS_WITH(false_reports, name, false_report_is_found, sandbox_setup,
                     sandbox_teardown_failed);
