@@ -48,7 +48,7 @@ HARNESS := $(filter-out $(ENVIRONMENT),$(patsubst %.c,$(OUT)/%.o,$(wildcard test
 PROGRAM := $(OUT)/ringside
 
 # The fuzz targets (tests/fuzz/fuzz.h). FUZZ can be a subset of this list. tests/fuzz/fuzz_test.c runs a short version.
-FUZZ      ?= plan history control wire ring trace region
+FUZZ      ?= plan history control wire ring trace reports region
 FUZZ_TIME ?= 60
 FUZZ_CC   ?= clang
 FUZZ_OUT  := $(BUILD)/fuzz

@@ -185,7 +185,8 @@ static bool check_commit_index(struct safety *safety, const struct trace_event *
     bool known = peer->is_commit_known;
     peer->commit = *event;
     peer->is_commit_known = true;
-    if (event->index > peer->committed.index) peer->committed = *event;
+    if (event->index > peer->committed.index && !(event->extra & COMMIT_NOT_DURABLE))
+        peer->committed = *event;
     if (!known || event->index >= before.index) return false;
     return report_violation(safety, "CM", &before,
                             "the commit index of peer %u decreased from %llu to %llu", event->self,

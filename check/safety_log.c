@@ -128,7 +128,7 @@ bool check_counted_peers(struct safety *safety, const struct trace_event *event)
 {
     if (event->kind == TRACE_COMMITTED) {
         /* a user's node does not say which peers it has counted (Y6) */
-        if (event->extra) return false;
+        if (event->extra & COMMIT_HOLDERS_GUESSED) return false;
         for (peer_set left = event->holders & peers_up_to(PEER_MAX); left != 0; left &= left - 1)
             record_counted_peer(safety, (uint32_t)__builtin_ctzll(left), event);
         return safety->is_violated;
@@ -148,8 +148,9 @@ bool check_counted_peers(struct safety *safety, const struct trace_event *event)
 static bool lacks_entry(const struct leadership *leadership, const struct trace_event *commit)
 {
     if (leadership->leader.self == 0 || commit->self == 0) return false;
+    uint64_t last_term = leadership->leader.leader_last_term; /* 0 if a node has not reported it */
     return leadership->leader.leader_last_index < commit->index ||
-           leadership->leader.leader_last_term < commit->index_term;
+           (last_term != 0 && last_term < commit->index_term);
 }
 
 static bool report_incomplete_leader(struct safety *safety, const struct leadership *leadership,

@@ -29,7 +29,8 @@ static bool may_have_entry(const struct safety *safety, uint32_t id, uint64_t in
     const struct observed_disk *disk = &safety->disks[id];
     /* some events of this peer were missed */
     if (!disk->known) return safety->peers[id].is_term_known;
-    return disk->event.last_index >= index && disk->event.last_term >= term;
+    return disk->event.last_index >= index &&
+           (disk->event.last_term >= term || disk->event.last_term == 0);
 }
 
 void complete_event(const struct safety *safety, struct trace_event *event)
@@ -43,7 +44,7 @@ void complete_event(const struct safety *safety, struct trace_event *event)
         if (find_vote(safety, event->self, event->term) == NULL) event->votes = peers;
     }
     if (event->kind != TRACE_COMMITTED || event->holders != 0) return;
-    event->extra = true; /* `holders` is a guess, so check_counted_peers() ignores it */
+    event->extra |= COMMIT_HOLDERS_GUESSED;
     for (uint32_t id = 1; id <= peers; id++)
         if (may_have_entry(safety, id, event->index, event->index_term))
             event->holders |= peer_bit(id);

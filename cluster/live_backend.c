@@ -154,7 +154,7 @@ static void observe_peer(const struct cluster *cluster, uint32_t id, struct expe
     }
     view->live |= peer_bit(id);
     if (page.disk_errno != 0) view->failed_disks |= peer_bit(id);
-    if (page.node_reports > 0) view->is_unreported = false;
+    if (page.node_members != 0) view->is_unreported = false;
     view->peer[id] = (struct expect_peer){ .role = (enum role)page.role,
                                            .leader = (uint32_t)page.leader,
                                            .term = page.term,

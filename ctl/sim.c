@@ -142,6 +142,8 @@ static int run_all(struct command_line *line)
     const struct sim_options *options = &line->options;
     size_t points = line->should_merge || line->files.count == 0 ? 1 : line->files.count;
     int worst = EXIT_OK;
+    if (options->range.user_nodes != NULL && line->files.count == 0)
+        line->options.range.traits = runner_probe(options->range.user_nodes);
     if (line->should_show) return print_plans(&options->range);
     printf("TAP version 14\n1..%zu\n", points);
     for (size_t i = 0; i < points; i++) {

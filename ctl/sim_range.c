@@ -67,7 +67,8 @@ static void simulate(const struct sim_range *range, const struct plan *plan,
 
 char *sim_range_plan(const struct sim_range *range, uint64_t seed)
 {
-    return range->user_nodes != NULL ? random_plan_for_user_nodes(seed) : random_plan(seed);
+    return range->user_nodes != NULL ? random_plan_for_user_nodes(seed, &range->traits)
+                                     : random_plan(seed);
 }
 
 static void run_seed(const struct sim_range *range, uint64_t seed, struct sim_outcome *outcome)

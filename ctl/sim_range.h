@@ -12,6 +12,7 @@
 struct sim_range {
     const struct bug *bug;
     struct virtual_nodes *user_nodes; /* a user's nodes, which replace Ringside's Raft, or NULL */
+    struct node_traits traits;        /* what random plans assume about `user_nodes` */
     const struct plan *plan; /* plan to run with each seed, or NULL to generate one from the seed */
     uint64_t from, to;       /* first and last seed */
     uint32_t shard, shards;  /* run only seeds with (seed - from) % shards == shard - 1 */

@@ -171,26 +171,11 @@ static void check_stable(struct machine *machine, const struct trace_event *even
                   leader->id);
 }
 
-/* Report to the oracle that a user's node has installed a snapshot. The content is opaque, so only
- * the index and the term are checked. */
-static void check_installed(struct machine *machine, const struct trace_event *event)
-{
-    struct oracle *oracle = &machine->world->oracle;
-    uint64_t index = event->snapshot_index;
-    struct snapshot_id id = { .last = { .index = index, .term = event->snapshot_term } };
-    struct commit commit = { 0 };
-    if (index <= oracle->committed.count) commit = oracle->commits[index];
-    id.hash = commit.state_hash;
-    oracle_write_snapshot(oracle, machine->id, &id, commit.snapshot_hash);
-}
-
-static void publish_event(struct machine *machine, struct trace_event event)
+void machine_publish_event(struct machine *machine, struct trace_event event)
 {
     struct world *world = machine->world;
     oracle_check_event(&world->oracle, &event);
     check_stable(machine, &event);
-    if (event.kind == TRACE_SNAPSHOT_INSTALLED && world->user_nodes != NULL)
-        check_installed(machine, &event);
     if (event.kind == TRACE_STARTED) event.incarnation = machine->starts;
     if (event.kind == TRACE_TIMER_RESET) {
         event.deadline_ns = world_time_ns(machine, event.deadline_ns);
@@ -206,12 +191,20 @@ static void publish_events(struct machine *machine, uint32_t count)
 {
     const struct peer *peer = &machine->peer;
     if (machine->events_published < count && peer_has_unsaved_state(peer))
-        publish_event(machine, (struct trace_event){ .time_ns = peer->raft.now_ns,
-                                                     .kind = TRACE_WRITING,
-                                                     .self = (uint8_t)machine->id,
-                                                     .term = peer->raft.current_term });
+        machine_publish_event(machine, (struct trace_event){ .time_ns = peer->raft.now_ns,
+                                                             .kind = TRACE_WRITING,
+                                                             .self = (uint8_t)machine->id,
+                                                             .term = peer->raft.current_term });
     for (; machine->events_published < count; machine->events_published++)
-        publish_event(machine, peer->update.trace[machine->events_published]);
+        machine_publish_event(machine, peer->update.trace[machine->events_published]);
+}
+
+void machine_publish_entries(struct machine *machine, const struct disk_save *save)
+{
+    const struct world *world = machine->world;
+    for (uint32_t i = 0; world->observer.each_entry != NULL && i < save->count; i++)
+        world->observer.each_entry(world->observer.context, machine->id, save->first_index + i,
+                                   &save->entries[i]);
 }
 
 /* ---- the disk ---- */
@@ -248,8 +241,6 @@ static err_t disk_write(void *state, const struct disk_save *save, int *error)
     struct machine *machine = state;
     struct world *world = machine->world;
     *error = machine->has_crashed ? EIO : machine->disk_errno;
-    /* a user's node gets its errors from its own files, and reports only what it has stored */
-    if (world->user_nodes != NULL && !machine->has_crashed) *error = 0;
     if (*error != 0) {
         if (!machine->has_crashed) {
             world->counts[COUNT_WRITES_FAILED]++;
@@ -257,15 +248,9 @@ static err_t disk_write(void *state, const struct disk_save *save, int *error)
         }
         return err_set(ERR_STORAGE, "errno %d", *error);
     }
-    /* if a user's node has installed a snapshot in this turn, the oracle must see it before this
-     * write */
-    if (world->user_nodes != NULL && machine->up)
-        publish_events(machine, machine->peer.update.trace_count);
     machine->has_saved = true;
     machine->has_truncated |= save->truncate_from != 0;
-    for (uint32_t i = 0; world->observer.each_entry != NULL && i < save->count; i++)
-        world->observer.each_entry(world->observer.context, machine->id, save->first_index + i,
-                                   &save->entries[i]);
+    machine_publish_entries(machine, save);
     if (machine->write_delay_ns > 0 && machine->pending_save == NULL) {
         world->counts[COUNT_WRITES_SLOWED]++;
         publish_events(machine, machine->peer.update.trace_count);
@@ -324,9 +309,11 @@ static void publish_turn(struct machine *machine)
 {
     struct world *world = machine->world;
     const struct peer *peer = &machine->peer;
+    if (world->user_nodes != NULL) return; /* each report was checked when it arrived */
+
     publish_events(machine, peer->update.trace_count);
     oracle_check_commits(&world->oracle, peer, machine->commit_seen);
-    if (world->user_nodes == NULL) oracle_check_state(&world->oracle, peer);
+    oracle_check_state(&world->oracle, peer);
     machine->commit_seen = peer->raft.commit_index;
     machine_check_match(machine);
 }
@@ -388,7 +375,8 @@ static void take_turn(struct machine *machine)
         publish_events(machine, machine->events_before_crash);
         /* Check the newly committed entries even though no other peer knows about them yet, because
          * a snapshot may already contain them. */
-        oracle_check_commits(&world->oracle, peer, machine->commit_seen);
+        if (world->user_nodes == NULL)
+            oracle_check_commits(&world->oracle, peer, machine->commit_seen);
         machine_kill(machine);
         return;
     }
@@ -426,6 +414,19 @@ void machine_run(struct machine *machine)
     publish_turn(machine);
 }
 
+static err_t start_node(struct machine *machine, const struct peer_config *config,
+                        uint64_t local_ns, uint64_t random)
+{
+    struct world *world = machine->world;
+    struct mirror_config mirror = { config, machine_net(machine), machine_node_observer(machine) };
+    err_t err = virtual_nodes_start(world->user_nodes, &machine->peer, &mirror, local_ns, random);
+
+    for (uint32_t to = 1; to <= world->peers; to++)
+        network_link(&world->network, machine->id, to)->state.keeps_order =
+            virtual_nodes_traits(world->user_nodes)->needs_order;
+    return err;
+}
+
 void machine_start(struct machine *machine)
 {
     struct world *world = machine->world;
@@ -442,13 +443,15 @@ void machine_start(struct machine *machine)
     struct net net = machine_net(machine);
     machine->hooks = bug_install(world->bug, &machine->peer, &disk, &net, &config);
     uint64_t local_ns = peer_time_ns(machine, world->now_ns), random = rng_next(&world->rng);
+    machine->starts++;
+    machine->commit_seen = 0;
     err_t err = world->user_nodes == NULL
                     ? peer_open(&machine->peer, &config, &disk, &net, local_ns, random)
-                    : virtual_nodes_start(world->user_nodes, &machine->peer, &config, &disk, &net,
-                                          local_ns, random);
+                    : start_node(machine, &config, local_ns, random);
     if (err != ERR_OK) {
         struct trace_event died = death_by_damage(machine);
         if (world->user_nodes == NULL) world_publish_event(world, &died);
+        machine->starts--;
         world->counts[COUNT_START_FAILED]++;
         bug_remove(machine->hooks);
         machine->hooks = NULL;
@@ -457,8 +460,6 @@ void machine_start(struct machine *machine)
     machine->peer.on_kill_point = reach_kill_point;
     machine->peer.context = machine;
     machine->up = true;
-    machine->starts++;
-    machine->commit_seen = 0;
     machine->match_term = 0;
     machine->events_published = 0;
     machine->paused_ns = 0;

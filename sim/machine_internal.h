@@ -1,4 +1,4 @@
-/* sim/machine_internal.h - functions that only sim/machine.c and sim/machine_network.c share. */
+/* sim/machine_internal.h - functions that only the files of sim/machine.h share. */
 #ifndef SIM_MACHINE_INTERNAL_H
 #define SIM_MACHINE_INTERNAL_H
 
@@ -9,6 +9,13 @@
 void machine_schedule_turn(struct machine *machine, uint64_t at_ns);
 /* Make the peer crash at this point in its turn. */
 void machine_crash_in_turn(struct machine *machine);
+/* Pass an event to the oracle and to observers. */
+void machine_publish_event(struct machine *machine, struct trace_event event);
+/* Pass the entries of a write to observers. */
+void machine_publish_entries(struct machine *machine, const struct disk_save *save);
+
+/* sim/machine_node.c */
+struct mirror_observer machine_node_observer(struct machine *machine);
 
 /* sim/machine_network.c */
 struct net machine_net(struct machine *machine);

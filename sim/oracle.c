@@ -229,7 +229,7 @@ void oracle_write_snapshot(struct oracle *oracle, uint32_t id, const struct snap
         commit->snapshot_hash != content)
         oracle_report(oracle, "SN", "peer %u has a wrong snapshot up to index %llu term %llu", id,
                       U(index), U(snapshot->last.term));
-    if (stored_term(disk, index) != term) restore_log(oracle, disk, index);
+    if (index > disk->count || stored_term(disk, index) != term) restore_log(oracle, disk, index);
 }
 
 /* ---- messages ---- */
@@ -305,6 +305,11 @@ static void check_leader_completeness(struct oracle *oracle, const struct trace_
     const struct disk_contents *committed = &oracle->committed, *disk = &oracle->disks[event->self];
     if (event->kind != TRACE_BECAME_LEADER) return;
     oracle->newest_term = MAX_OF(oracle->newest_term, event->term);
+    /* a node's events precede its write, so rely on check/safety.h if the disk lags behind */
+    if (oracle->has_user_nodes &&
+        stored_term(disk, event->leader_last_index) != event->leader_last_term)
+        return;
+
     uint64_t last = committed->count;
     while (last > 0 && oracle->commits[last].term >= event->term) last--;
     uint64_t term = stored_term(committed, last);
@@ -339,6 +344,13 @@ static void check_newest_leader(struct oracle *oracle, const struct raft *raft, 
                   U(newest), describe_index(&oracle->disks[leader], index).text);
 }
 
+/* Return true if a user's node may commit without a quorum: libraries start with committed entries
+ * that describe the cluster. Only an election ends this phase. */
+static bool is_bootstrapping(const struct oracle *oracle)
+{
+    return oracle->has_user_nodes && (oracle->newest_term == 0 || oracle->known_entries == NULL);
+}
+
 /* Record that `index` is committed; `raft` is the first peer to commit it. Check that a
  * majority has the entry on disk, and apply the entry to the model. */
 static void commit_entry(struct oracle *oracle, const struct raft *raft, uint64_t index,
@@ -347,14 +359,16 @@ static void commit_entry(struct oracle *oracle, const struct raft *raft, uint64_
     uint32_t id = raft->config.self, holder = id;
     peer_set stored_on = 0;
     for (uint32_t i = 1; i <= oracle->peers; i++) {
-        if (stored_term(&oracle->disks[i], index) != term) continue;
-        if (index >= oracle->disks[i].unsynced_from) continue;
+        if (index > oracle->disks[i].count || stored_term(&oracle->disks[i], index) != term)
+            continue;
+        if (index >= oracle->disks[i].unsynced_from && !is_bootstrapping(oracle)) continue;
         holder = i;
         stored_on |= peer_bit(i);
     }
     /* if no disk has the entry, the run cannot continue */
     if (stored_on == 0) oracle->reports_only_harm = false;
-    if (peer_count(stored_on) <= oracle->peers / 2 && !oracle->reports_only_harm) {
+    uint32_t quorum = is_bootstrapping(oracle) ? 1 : oracle->peers / 2 + 1;
+    if (peer_count(stored_on) < quorum && !oracle->reports_only_harm) {
         struct description holders;
         struct out out = { .text = holders.text, .size = sizeof(holders.text) };
         out_peers(&out, stored_on);
@@ -388,6 +402,48 @@ static void commit_entry(struct oracle *oracle, const struct raft *raft, uint64_
         oracle->commits[index - 1].state_hash + entry_hash(index, entry);
 }
 
+/* Return a disk whose log has this entry, or NULL. If the term is unknown, prefer the highest. */
+static const struct disk_contents *find_holder(const struct oracle *oracle, struct entry_id id)
+{
+    const struct disk_contents *found = NULL;
+    for (uint32_t i = 1; i <= oracle->peers; i++) {
+        const struct disk_contents *disk = &oracle->disks[i];
+        uint64_t term = stored_term(disk, id.index);
+        if (disk->count < id.index || (id.term != 0 && term != id.term)) continue;
+        if (found == NULL || term > stored_term(found, id.index)) found = disk;
+    }
+    return found;
+}
+
+/* A snapshot claims that its entries are committed, even if no node has reported that. */
+static void commit_snapshot(struct oracle *oracle, const struct raft *raft, struct entry_id last)
+{
+    struct disk_contents *own = &oracle->disks[raft->config.self];
+    const struct disk_contents *holder = find_holder(oracle, last);
+    if (holder == NULL && (is_bootstrapping(oracle) || oracle->peers == 1)) {
+        const struct entry unknown = { .term = last.term, .kind = ENTRY_TEXT };
+        restore_log(oracle, own, oracle->committed.count);
+        while (own->count < last.index) disk_contents_append(own, &oracle->entry_pool, &unknown);
+        holder = own;
+    }
+
+    while (holder != NULL && oracle->committed.count < last.index && oracle->violated == NULL) {
+        uint64_t index = oracle->committed.count + 1;
+        commit_entry(oracle, raft, index, stored_term(holder, index));
+    }
+}
+
+void oracle_write_node_snapshot(struct oracle *oracle, const struct raft *raft,
+                                struct entry_id last)
+{
+    if (last.index > oracle->committed.count) commit_snapshot(oracle, raft, last);
+    if (last.term == 0) last.term = stored_term(&oracle->committed, last.index);
+
+    struct snapshot_id id = { .last = last };
+    if (last.index <= oracle->committed.count) id.hash = oracle->commits[last.index].state_hash;
+    oracle_write_snapshot(oracle, raft->config.self, &id, 0);
+}
+
 void oracle_check_commits(struct oracle *oracle, const struct peer *peer, uint64_t before)
 {
     const struct raft *raft = &peer->raft;
@@ -395,10 +451,11 @@ void oracle_check_commits(struct oracle *oracle, const struct peer *peer, uint64
     if (raft->commit_index < before)
         oracle_report(oracle, "CM", "the commit index of peer %u decreased from %llu to %llu", id,
                       U(before), U(raft->commit_index));
-    /* [R §5.4.2] "only log entries from the leader's current term are committed by counting" */
+    /* [R §5.4.2] "only log entries from the leader's current term are committed by counting". For a
+     * user's node, check/safety.h checks this. */
     uint64_t last = log_term(&raft->log, raft->commit_index);
     if (raft->role == LEADER && raft->commit_index > before && last != raft->current_term &&
-        raft->commit_index > oracle->committed.count)
+        raft->commit_index > oracle->committed.count && !oracle->has_user_nodes)
         oracle_report(
             oracle, "CQ",
             "peer %u leads term %llu, but commits index %llu of term %llu by counting replicas", id,

@@ -57,6 +57,7 @@ struct oracle {
     /* Report only visible damage: two leaders, conflicting committed entries, or a wrong reply to a
      * client. */
     bool reports_only_harm;
+    bool has_user_nodes;  /* true if all knowledge comes from state reports (sim/machine_node.c) */
     const char *violated; /* the first violated invariant, or NULL if there is none */
     char text[512];       /* a message that describes the violation */
 };
@@ -73,6 +74,9 @@ void oracle_write(struct oracle *oracle, uint32_t id, const struct disk_save *sa
  * log does not contain them. `content` is a hash of its records. */
 void oracle_write_snapshot(struct oracle *oracle, uint32_t id, const struct snapshot_id *snapshot,
                            uint64_t content);
+/* The same for a user's node, whose snapshot is opaque. `last.term` is 0 if it is unknown. */
+void oracle_write_node_snapshot(struct oracle *oracle, const struct raft *raft,
+                                struct entry_id last);
 /* Check a packet that a peer is sending. */
 void oracle_check_sent(struct oracle *oracle, const struct frame *frame);
 /* Check a trace event. */

@@ -33,6 +33,7 @@ static const uint32_t weights[] = { ACTION_LIST(ROW_VALUE) };
 struct plan_generator {
     struct rng rng;
     FILE *file;
+    struct node_traits traits; /* zero for Ringside's own Raft */
     uint32_t peers;
     uint32_t weight[ACTION_COUNT]; /* frequency of each action, or 0 if the plan does not use it */
     uint64_t at_ms, end_ms, gap_ms, stable_ms;
@@ -85,6 +86,7 @@ static void choose_network(struct plan_generator *plan)
     plan->dup = chance(plan, 40) ? random_between(plan, 1, 25) : 0;
     plan->reorder = chance(plan, 50) ? random_between(plan, 5, 60) : 0;
     plan->corrupt = chance(plan, 15) ? random_between(plan, 1, 5) : 0;
+    if (plan->traits.needs_order) plan->dup = plan->reorder = 0;
 }
 
 __attribute__((format(printf, 2, 3))) static void print_line(struct plan_generator *plan,
@@ -453,9 +455,11 @@ static void choose_node_settings(struct plan_generator *plan)
     static const uint32_t sizes[] = { 1, 2, 3, 3, 3, 3, 4, 5, 5, 5 };
     static const uint32_t gaps_ms[] = { 60, 150, 400 };
     static const enum action actions[] = { ACTION_KILL,    ACTION_PAUSE, ACTION_PARTITION,
-                                           ACTION_ISOLATE, ACTION_CUT,   ACTION_LINKS };
+                                           ACTION_ISOLATE, ACTION_CUT,   ACTION_LINKS,
+                                           ACTION_SKEW };
     plan->peers = PICK(plan, sizes);
-    plan->at_ms = 600; /* leave time for the first election */
+    plan->peers = MAX_OF(plan->peers, plan->traits.peers_min);
+    if (chance(plan, 75)) plan->at_ms = 600; /* leave time for the first election */
     plan->end_ms = random_between(plan, 2500, 4000);
     plan->gap_ms = PICK(plan, gaps_ms);
     plan->stable_ms = random_between(plan, 0, 500);
@@ -465,6 +469,23 @@ static void choose_node_settings(struct plan_generator *plan)
     plan->weight[ACTION_RESTART] = plan->weight[ACTION_RESUME] = plan->weight[ACTION_HEAL] = 6;
 }
 
+static bool reports_all(const struct plan_generator *plan, uint32_t members)
+{
+    return (plan->traits.members & members) == members;
+}
+
+/* Require a write to succeed. A node without `retries` gets each write only once, and may lose it
+ * when the leader changes, so keep writing until a read shows the value. */
+static void print_node_write(struct plan_generator *plan, uint32_t value)
+{
+    if (reports_all(plan, STATE_BIT(ROLE) | STATE_BIT(LEADER)))
+        fputs("expect leader within 10s\n", plan->file);
+    if (plan->traits.can_retry) fprintf(plan->file, "put 0 %u\n", value);
+    else
+        fprintf(plan->file, "repeat 1\nevery 700ms put 0 %u\nexpect value 0 %u within 20s\nend\n",
+                value, value);
+}
+
 static void print_node_end(struct plan_generator *plan)
 {
     static const char *const faults[] = { "kill", "pause", "isolate" };
@@ -472,15 +493,14 @@ static void print_node_end(struct plan_generator *plan)
     fprintf(plan->file, "at %ums heal\nresume all\nrestart all\n",
             (unsigned)MAX_OF(plan->at_ms, plan->end_ms));
     if (plan->peers > 2) fprintf(plan->file, "%s %u\n", PICK(plan, faults), disabled);
-    fputs("expect leader within 10s\n"
-          "load off\n"
-          "put last word\n"
-          "heal\nresume all\nrestart all\nwait 2s\n"
-          "expect leader within 10s\n"
-          "put last sentence\n"
-          "expect logs equal within 10s\n"
-          "expect linearizable\n",
-          plan->file);
+    print_node_write(plan, 1);
+    fputs("load off\n", plan->file);
+
+    fputs("heal\nresume all\nrestart all\nwait 2s\n", plan->file);
+    print_node_write(plan, 2);
+    if (reports_all(plan, STATE_BIT(APPLIED)) && (plan->traits.members & STATE_ANY_LOG) != 0)
+        fputs("expect logs equal within 10s\n", plan->file);
+    fputs("expect linearizable\n", plan->file);
 }
 
 /* Crash some nodes in the middle of their work, and restart them. */
@@ -532,23 +552,47 @@ static void print_node_disk_faults(struct plan_generator *whole, uint64_t seed)
     whole->at_ms = plan.at_ms;
 }
 
+/* Replace the leader a few times while many clients use one key. This exposes stale reads. */
+static void print_depositions(struct plan_generator *plan)
+{
+    const char *name = reports_all(plan, STATE_BIT(ROLE)) ? "leader" : "random";
+    fputs("load put+get 100/s keys 1 clients 24\n", plan->file);
+    if (chance(plan, 50)) print_skew(plan);
+
+    for (int round = 0; round < 3; round++) {
+        plan->at_ms += random_between(plan, 300, 600);
+        print_line(plan, "%s %s", chance(plan, 75) ? "isolate" : "pause", name);
+        plan->at_ms += random_between(plan, 500, 1200);
+        print_line(plan, "resume all");
+        print_line(plan, "heal");
+    }
+}
+
+static void print_node_faults(struct plan_generator *plan)
+{
+    uint32_t keys = random_between(plan, 1, 3), rate = random_between(plan, 10, 40);
+    fprintf(plan->file, "load put+get+cas %u/s keys %u clients %u\n", rate, keys,
+            plan->traits.can_retry ? 4 : 12);
+    print_faults(plan);
+    if (chance(plan, 20)) print_line(plan, "kill all");
+}
+
 static void print_node_plan(struct plan_generator *plan, uint64_t seed)
 {
     choose_node_settings(plan);
-    uint32_t keys = random_between(plan, 1, 3), rate = random_between(plan, 10, 40);
-    fprintf(plan->file,
-            "cluster %u seed %llu preset fast\nload put+get+cas %u/s keys %u clients 4\n",
-            plan->peers, U(seed), rate, keys);
-    print_faults(plan);
+    fprintf(plan->file, "cluster %u seed %llu preset fast\n", plan->peers, U(seed));
+    if (plan->peers >= 3 && chance(plan, 12)) print_depositions(plan);
+    else print_node_faults(plan);
     print_node_disk_faults(plan, seed);
     print_node_end(plan);
 }
 
 /* ---- both kinds of plans ---- */
 
-static char *generate(uint64_t seed, void (*print)(struct plan_generator *plan, uint64_t seed))
+static char *generate(uint64_t seed, const struct node_traits *traits,
+                      void (*print)(struct plan_generator *plan, uint64_t seed))
 {
-    struct plan_generator plan = { 0 };
+    struct plan_generator plan = { .traits = *traits };
     char *text = NULL;
     size_t bytes;
     rng_seed(&plan.rng, seed, 7, 0);
@@ -561,10 +605,10 @@ static char *generate(uint64_t seed, void (*print)(struct plan_generator *plan, 
 
 char *random_plan(uint64_t seed)
 {
-    return generate(seed, print_plan);
+    return generate(seed, &(struct node_traits){ 0 }, print_plan);
 }
 
-char *random_plan_for_user_nodes(uint64_t seed)
+char *random_plan_for_user_nodes(uint64_t seed, const struct node_traits *traits)
 {
-    return generate(seed, print_node_plan);
+    return generate(seed, traits, print_node_plan);
 }

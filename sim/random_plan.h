@@ -18,11 +18,12 @@
 #define SIM_RANDOM_PLAN_H
 
 #include "base/base.h"
+#include "node/external/node_traits.h"
 
 /* Return the random plan for a seed. The caller frees it. */
 char *random_plan(uint64_t seed);
 /* Return a plan for users' nodes (`--node`). It takes about five seconds to run, and contains only
  * faults and operations that these nodes support. */
-char *random_plan_for_user_nodes(uint64_t seed);
+char *random_plan_for_user_nodes(uint64_t seed, const struct node_traits *traits);
 
 #endif

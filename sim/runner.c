@@ -3,7 +3,6 @@
 #include "sim/runner.h"
 
 #include "node/peer_config.h"
-#include "sim/node_recovery.h"
 #include "sim/sim_backend.h"
 
 #include <setjmp.h>
@@ -121,8 +120,7 @@ static void open_run(const struct runner_config *config, const struct plan *plan
     run.world.oracle.reports_only_harm = config->reports_only_harm;
     run.world.user_nodes = config->user_nodes;
     if (config->user_nodes != NULL) virtual_nodes_begin(config->user_nodes, config->is_fresh);
-    struct recovery_handler recovery = { node_recovery_update_oracle, &run.world };
-    if (config->user_nodes != NULL) virtual_nodes_on_recovery(config->user_nodes, &recovery);
+    run.world.oracle.has_user_nodes = config->user_nodes != NULL;
     run.world.lag_ns = LAG_US * NS_PER_US;
     run.world.observer = config->observer;
 
@@ -181,4 +179,17 @@ void runner_run(const struct runner_config *config, const struct plan *plan, str
     interpreter_close(run.interpreter);
     sim_backend_close(&run.backend);
     world_close(&run.world);
+}
+
+struct node_traits runner_probe(struct virtual_nodes *nodes)
+{
+    static const char text[] = "cluster 3 preset fast\nwait 1s\nput 0 0\n";
+    struct plan plan;
+    struct parse_error error;
+    struct sim_outcome outcome;
+    CHECK(plan_parse(text, strlen(text), &plan, &error) == ERR_OK);
+
+    runner_run(&(struct runner_config){ .user_nodes = nodes }, &plan, NULL, &outcome);
+    plan_free(&plan);
+    return *virtual_nodes_traits(nodes);
 }

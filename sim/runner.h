@@ -50,5 +50,7 @@ struct sim_outcome {
 /* Run a plan. Write test points and comments to `tap`, unless it is NULL. */
 void runner_run(const struct runner_config *config, const struct plan *plan, struct tap *tap,
                 struct sim_outcome *outcome);
+/* Run a user's nodes briefly to learn their traits. If they fail, the first real run says so. */
+struct node_traits runner_probe(struct virtual_nodes *nodes);
 
 #endif

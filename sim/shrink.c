@@ -91,6 +91,63 @@ static bool waits_for_leader(const struct plan *plan)
     return false;
 }
 
+/* Return true if a command with this verb follows step `index`, before line `end`. */
+static bool is_followed_by(const struct plan *plan, size_t index, uint32_t end, enum verb verb)
+{
+    for (size_t i = index + 1; i < plan->count && plan->steps[i].line < end; i++) {
+        const struct command *command = plan->steps[i].command;
+        if (command == NULL || command->verb != verb) continue;
+        if (!command_is_fault(command) || verb == VERB_POWER_CUT) return true;
+    }
+    return false;
+}
+
+static bool is_repaired(const struct plan *plan, size_t index, uint32_t end)
+{
+    const struct command *fault = plan->steps[index].command;
+    bool loses_power = is_followed_by(plan, index, end, VERB_POWER_CUT);
+    bool restarts = is_followed_by(plan, index, end, VERB_RESTART);
+    bool turns_off = is_followed_by(plan, index, end, fault->verb);
+    switch (fault->verb) {
+    case VERB_KILL:
+        return restarts && (fault->kill_point == KILL_NOWHERE || turns_off || loses_power);
+    case VERB_POWER_CUT: return restarts;
+    case VERB_FAIL_DISK: return turns_off && loses_power; /* a node may refuse to go on */
+    case VERB_PAUSE: return is_followed_by(plan, index, end, VERB_RESUME);
+    default: return is_followed_by(plan, index, end, VERB_HEAL);
+    }
+}
+
+/* Count the faults with this verb that last until line `end`. */
+static uint32_t count_lasting_faults(const struct plan *plan, uint32_t end, enum verb verb)
+{
+    uint32_t count = 0;
+    for (size_t i = 0; i < plan->count && plan->steps[i].line < end; i++) {
+        const struct command *command = plan->steps[i].command;
+        count += command != NULL && command->verb == verb && command_is_fault(command) &&
+                 !is_repaired(plan, i, end);
+    }
+    return count;
+}
+
+/* Return true if any correct Raft should make progress in `plan`, which has failed in line `end`.
+ * One run of Ringside's own Raft does not show that, because a user's node elects other leaders
+ * and has other timeouts. */
+static bool allows_progress(const struct shrink *shrink, const struct plan *plan, uint32_t end)
+{
+    enum { CORRECT_RUNS = 20 };
+    for (enum verb verb = 0; verb < VERB_COUNT; verb++)
+        if (count_lasting_faults(plan, end, verb) >
+            count_lasting_faults(&shrink->original, shrink->failed->line, verb))
+            return false;
+
+    struct plan other = *plan;
+    struct sim_outcome outcome = { .end = PLAN_DONE };
+    for (int i = 0; i < CORRECT_RUNS && outcome.end == PLAN_DONE; i++, other.seed++)
+        runner_run(shrink->correct, &other, NULL, &outcome);
+    return outcome.end == PLAN_DONE;
+}
+
 /* Return true if a correct Raft implementation would pass `plan`, which has failed in the same way
  * as the original (SH2). */
 static bool is_real_failure(struct shrink *shrink, const struct plan *plan,
@@ -99,6 +156,9 @@ static bool is_real_failure(struct shrink *shrink, const struct plan *plan,
     if (shrink->correct != NULL) {
         struct sim_outcome correct;
         shrink->runs_left -= shrink->runs_left > 0;
+        if (shrink->config.user_nodes != NULL && strcmp(outcome->invariant, FAILURE_LV) == 0)
+            return allows_progress(shrink, plan, outcome->line);
+
         runner_run(shrink->correct, plan, NULL, &correct);
         return correct.end == PLAN_DONE;
     }
@@ -355,6 +415,12 @@ static void remove_peers(struct plan *plan, uint32_t first, uint32_t count)
     }
 }
 
+static uint32_t fewest_peers(const struct shrink *shrink)
+{
+    const struct virtual_nodes *nodes = shrink->config.user_nodes;
+    return nodes != NULL ? MAX_OF(virtual_nodes_traits(nodes)->peers_min, 1) : 1;
+}
+
 /* Return true if the plan still fails after `count` adjacent peers were removed. */
 static bool try_fewer_peers(struct shrink *shrink, uint32_t count)
 {
@@ -362,7 +428,7 @@ static bool try_fewer_peers(struct shrink *shrink, uint32_t count)
     bool improved = false, has_more = true;
     char *last = xstrdup(""); /* removing different peers often gives the same plan */
     for (uint32_t after = 0; has_more && !improved && parse_plan(shrink->text, &plan); after++) {
-        has_more = plan.peers > count && plan.peers >= count + after;
+        has_more = plan.peers >= count + fewest_peers(shrink) && plan.peers >= count + after;
         if (has_more) {
             remove_peers(&plan, plan.peers - count - after + 1, count);
             char *text = print_plan(&plan);

@@ -222,6 +222,9 @@ static err_t submit(void *state, const struct command *command, struct pending_o
     uint32_t peer;
     view(backend, &cluster);
     err_t err = command_target_peer(command, &cluster, &backend->rng, &peer);
+    if (backend->world->user_nodes != NULL &&
+        cluster.leader != 0) /* a write may get only one try */
+        client_set_leader(backend->workload.endpoints[0].client, cluster.leader);
     if (err == ERR_OK) err = workload_submit(&backend->workload, command, peer, &client);
     if (err == ERR_OK) /* the interpreter passes this pointer only to get_answer() */
         *pending = (struct pending_operation *)(uintptr_t)client;

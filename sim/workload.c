@@ -51,7 +51,7 @@ static void open_client(struct workload *workload, uint32_t index, uint64_t retr
         .new_session = new_session,
         .retry_ns = retry_ns,
         .has_user_nodes = nodes != NULL,
-        .can_repeat = nodes != NULL && virtual_nodes_can_retry(nodes),
+        .can_repeat = nodes != NULL && virtual_nodes_traits(nodes)->can_retry,
     });
 }
 
@@ -141,7 +141,7 @@ static void begin_operation(struct workload *workload, struct sim_client *client
     char key[16];
     const struct load_shape *shape = &workload->shape;
     draw_operation(workload, client);
-    snprintf(key, sizeof(key), "k%u", client->key);
+    snprintf(key, sizeof(key), "%s%u", workload->mix.has_numbers ? "" : "k", client->key);
     client->operation.key = history_intern(&workload->history, key);
     const char *expect = NULL;
     if (client->operation.op == OPERATION_CAS) {
@@ -315,6 +315,7 @@ void workload_start(struct workload *workload, const struct load_shape *shape)
     workload->client_count = shape->clients;
     load_mix_close(&workload->mix);
     load_mix_open(&workload->mix, shape->ops, shape->keys);
+    workload->mix.has_numbers = world->user_nodes != NULL;
     workload->clients =
         xreallocarray(workload->clients, workload->client_count, sizeof(*workload->clients));
     for (uint32_t i = 0; i < workload->client_count; i++) {

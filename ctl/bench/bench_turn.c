@@ -83,6 +83,12 @@ static bool receive_nothing(void *state, struct packet *packet)
     return false;
 }
 
+static void ignore_event(void *context, const struct trace_event *event)
+{
+    UNUSED(context);
+    UNUSED(event);
+}
+
 err_t bench_turn(const struct bench *bench, struct figures *figures)
 {
     UNUSED(bench);
@@ -92,9 +98,11 @@ err_t bench_turn(const struct bench *bench, struct figures *figures)
 
     struct peer *peer = xcalloc(1, sizeof(*peer));
     struct peer_config config = { .raft = { .self = 1, .peers = 1 } };
-    struct net net = { .receive = receive_nothing };
+    struct mirror_config mirror = { .peer = &config,
+                                    .net.receive = receive_nothing,
+                                    .observer.on_event = ignore_event };
     virtual_nodes_begin(nodes, true);
-    err = virtual_nodes_start(nodes, peer, &config, &(struct disk){ 0 }, &net, 0, 0);
+    err = virtual_nodes_start(nodes, peer, &mirror, 0, 0);
 
     struct samples *samples = samples_new();
     uint64_t started_ns = real_now_ns(), due_ns = NS_PER_MS;

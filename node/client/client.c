@@ -18,6 +18,7 @@ struct slot {
     /* true for a write that must not be retried, because a user's node could apply it twice
      * (CL6) */
     bool send_once;
+    bool is_spread;     /* true for a read that did not start at the presumed leader (CL9) */
     uint32_t only_peer; /* the peer the operation is pinned to, or 0 for any peer */
     /* changes whenever the slot is reused, so that late replies do not match */
     uint32_t generation;
@@ -37,6 +38,7 @@ struct slot {
 struct client {
     struct client_config config;
     uint32_t leader; /* the peer to which new commands are sent */
+    uint32_t reads;  /* number of reads that could have been spread (CL9) */
     uint64_t sequence;
     uint64_t oldest; /* lowest sequence number that may be outstanding */
     /* argument of the last call to client_clock_moved(), or TIME_NEVER if it was never called */
@@ -236,6 +238,19 @@ static void send_to_next_peer(struct client *client, struct slot *slot, uint64_t
                  slot->awaited == 0 ? client->config.retry_ns : REJECTED_DELAY_NS);
 }
 
+static void send_first_time(struct client *client, struct slot *slot, enum operation_kind op,
+                            uint64_t now_ns)
+{
+    const struct client_config *config = &client->config;
+    bool is_load = config->self != 0 && slot->only_peer == 0;
+    slot->is_spread =
+        config->has_user_nodes && is_load && op == OPERATION_GET && client->reads++ % 2 == 0;
+
+    uint32_t peer = (config->self + client->reads / 2) % config->peers + 1;
+    if (slot->is_spread) send_command(client, slot, peer, now_ns, config->retry_ns);
+    else send_to_next_peer(client, slot, now_ns);
+}
+
 /* Return true if the session's window has room for another outstanding command. */
 static bool has_window_room(struct client *client)
 {
@@ -266,7 +281,7 @@ bool client_submit(struct client *client, const struct client_request *request, 
     slot->started_ns = now_ns;
     slot->give_up_ns = request->give_up_ns;
     slot->tag = request->tag;
-    send_to_next_peer(client, slot, now_ns);
+    send_first_time(client, slot, numbered.op, now_ns);
     update_deadline(client, slot);
     return true;
 }
@@ -372,7 +387,7 @@ static void finish_operation(struct client *client, struct slot *slot, struct cl
                                       .sequence = slot->sequence,
                                       .unanswered = is_rejected,
                                       .packet = &client->packet };
-    if (slot->is_command && !is_rejected) client->leader = frame->from;
+    if (slot->is_command && !is_rejected && !slot->is_spread) client->leader = frame->from;
     if (frame->client.status == REPLY_STALE || frame->client.status == REPLY_OUTCOME_UNKNOWN ||
         (is_rejected && slot->uncertain_sends > 0))
         result->status = RESULT_UNKNOWN;
@@ -421,6 +436,15 @@ static bool is_lost(const struct slot *slot)
     return slot->send_once && slot->uncertain_sends > 0 && slot->awaited == 0;
 }
 
+/* A write cannot be retried (CL6), but the next operations can avoid its silent peer. */
+static void keep_waiting(struct client *client, struct slot *slot, uint64_t now_ns)
+{
+    if (peer_in(slot->tried & slot->awaited, client->leader))
+        client->leader = next_peer(client, client->leader);
+    slot->tried = 0; /* move on only once */
+    slot->retry_at_ns = now_ns + client->config.retry_ns;
+}
+
 /* Retry or abandon an operation whose deadline has passed. Return true if it was abandoned; *result
  * then describes it. */
 static bool check_slot(struct client *client, struct slot *slot, uint64_t now_ns,
@@ -440,7 +464,7 @@ static bool check_slot(struct client *client, struct slot *slot, uint64_t now_ns
         return true;
     }
     if (now_ns >= slot->retry_at_ns && slot->send_once && slot->uncertain_sends > 0)
-        slot->retry_at_ns = now_ns + client->config.retry_ns;
+        keep_waiting(client, slot, now_ns);
     else if (now_ns >= slot->retry_at_ns) send_to_next_peer(client, slot, now_ns);
     update_deadline(client, slot);
     return false;

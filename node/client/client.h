@@ -19,7 +19,9 @@
  *              regained its leadership may never answer
  *        (CL7) the caller provides the time, so the same calls send the same packets
  *        (CL8) if its session has expired, the client opens a new one. A command moves to the new
- *              session only if no copy of it can have been applied in the old one [T §6.3]. */
+ *              session only if no copy of it can have been applied in the old one [T §6.3]
+ *        (CL9) under load, every second read for users' nodes starts at each node in turn, so that
+ *              followers and deposed leaders get their chance to answer with a stale value. */
 #ifndef NODE_CLIENT_CLIENT_H
 #define NODE_CLIENT_CLIENT_H
 

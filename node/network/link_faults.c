@@ -37,7 +37,8 @@ static uint64_t arrival_time(struct link_state *state, const struct link_rule *r
     }
     uint64_t at = add_time(now_ns, min == max ? min : rng_range(&state->rng, min, max));
     /* Deliver messages in order (F2), but never later than the link's maximum delay (F4). */
-    uint64_t previous_ns = MIN_OF(state->last_deliver_ns, add_time(now_ns, max));
+    uint64_t latest_ns = state->keeps_order ? TIME_NEVER : add_time(now_ns, max);
+    uint64_t previous_ns = MIN_OF(state->last_deliver_ns, latest_ns);
     state->last_deliver_ns = MAX_OF(at, previous_ns);
     return state->last_deliver_ns;
 }

@@ -10,7 +10,8 @@
  *             messages arrive in the order in which they were sent
  *        (F3) the same seed, rules and times lead to the same outcomes
  *        (F4) no message is delayed longer than its own rule allows (link_rule_max_delay_ns). So
- *             after a heal, new messages do not wait for old ones, and can overtake them
+ *             after a heal, new messages do not wait for old ones, and can overtake them.
+ *             The exception is a link that `keeps_order`
  *        (F5) a cut link drops everything; otherwise, loss is decided first. */
 #ifndef NODE_NETWORK_LINK_FAULTS_H
 #define NODE_NETWORK_LINK_FAULTS_H
@@ -33,6 +34,7 @@ struct link_outcome {
 struct link_state {
     struct rng rng;
     uint64_t last_deliver_ns; /* used to deliver messages in the order they were sent (F2) */
+    bool keeps_order;         /* true if F2 holds even when the rule changes, as in TCP */
 };
 
 void link_state_init(struct link_state *state, uint64_t seed, uint32_t from, uint32_t to);

@@ -189,7 +189,7 @@ static bool read_ring(struct ring_net *net, uint32_t from, struct packet *packet
     if (err != ERR_OK) return false;
     if (!between_peers)
         return wire_decode(net->record, length, from, net->self, &net->scratch, packet) == ERR_OK;
-    bool has_rule = !link->is_faultless || net->held.is_manual;
+    bool has_rule = !link->is_faultless || net->held.is_manual || link->state.keeps_order;
     if (has_rule && !apply_rule(net, from, length)) return false;
     return decode_message(net, from, net->record, length, packet);
 }
@@ -249,6 +249,11 @@ uint64_t ring_net_commands_done(const struct ring_net *net)
 uint64_t ring_net_deadline(const struct ring_net *net)
 {
     return delay_queue_due_ns(&net->held.queue);
+}
+
+void ring_net_keep_order(struct ring_net *net)
+{
+    for (uint32_t from = 1; from <= net->peers; from++) net->links[from].state.keeps_order = true;
 }
 
 uint64_t ring_net_held_count(const struct ring_net *net)

@@ -40,5 +40,7 @@ uint64_t ring_net_held_count(const struct ring_net *net);
 /* Sleep until something new has been published for this endpoint since ring_net_listen, or until
  * real time `deadline_ns` (see doorbell_wait). Drain all pending messages before calling this. */
 void ring_net_sleep(struct ring_net *net, uint64_t deadline_ns);
+/* From now on, do not let a heal reorder incoming messages (F4 in node/network/link_faults.h). */
+void ring_net_keep_order(struct ring_net *net);
 
 #endif

@@ -21,6 +21,7 @@
     X(wire, 20000, "frames that arrive at a running peer")                                         \
     X(ring, 50000, "a ring whose producer writes random bytes")                                    \
     X(trace, 2000, "random traces, read by the trace monitor")                                     \
+    X(reports, 2000, "state reports of nodes, read by the checkers")                               \
     X(region, 2000, "random status pages, drawn by the dashboard")
 #define FUZZ_DECLARE(name, mutations, help) void fuzz_##name(const uint8_t *bytes, size_t length);
 FUZZ_LIST(FUZZ_DECLARE)

@@ -160,10 +160,6 @@ def unknown_node():
     send({**HELLO, "dest": "n77"})
 
 
-def itself():
-    send({**HELLO, "dest": "n2"})
-
-
 def false_report():
     send({**HELLO, "dest": "ringside"}, type="state", term=3, commit=9, last=7, log=[[1, 3]])
 

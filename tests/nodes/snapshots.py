@@ -76,13 +76,16 @@ class Raft(raft.Raft):
         self.restart_timer()
         if state[0] > self.last_applied:
             self.load(state)
-            self.log.begin(state[0], [[last_term, None]])
+            matches = state[0] < len(self.log) and self.log[state[0]][0] == last_term
+            self.log.begin(state[0], self.log[state[0]:] if matches else [[last_term, None]])
             self.changed_from = len(self.log)
         self.send(src, "appended", term=term, success=True, index=state[0])
 
     def on_append_entries(self, src, term, prev_log_index, prev_log_term, leader_commit, entries):
         skipped = self.log.base - prev_log_index
-        if skipped > 0:  # a late request for entries that were already discarded
+        if skipped > 0 and term == self.current_term:  # a late request for entries that were already discarded
+            self.become_follower(src)
+            self.restart_timer()
             return self.send(src, "appended", term=self.current_term, success=True, index=self.log.base)
         super().on_append_entries(src, term, prev_log_index, prev_log_term, leader_commit, entries)
 

@@ -1,0 +1,108 @@
+/* tests/fuzz/reports.c - passes sequences of state reports and restarts through the simulator's
+ * checkers. Any verdict is fine. The numbers are small, so that the reports affect each other. */
+#include "tests/fuzz/fuzz.h"
+
+#include "node/peer_config.h"
+#include "sim/machine_internal.h"
+#include "sim/world.h"
+
+#include <stdlib.h>
+
+enum { PEERS_MAX = 3, ROWS_MAX = 4 };
+
+/* Return a number that is usually `usual` or slightly higher. */
+static uint64_t number_near(struct fuzz_input *input, uint64_t usual)
+{
+    uint8_t byte = input_byte(input);
+    if (byte == UINT8_MAX) return INT64_MAX / 2;
+    if (byte >= 224) return byte % 8;
+    return MIN_OF(usual + (byte >= 160 ? byte % 3 : 0), (uint64_t)INT64_MAX / 2);
+}
+
+static void read_log(struct fuzz_input *input, const struct node_log *log,
+                     struct state_report *report)
+{
+    uint64_t index = number_near(input, log->last + 1), term = number_near(input, report->term);
+    index = MAX_OF(index, 1);
+    if (state_has(report, STATE_ENTRIES)) report->entry_count = input_byte(input) % ROWS_MAX;
+    for (size_t i = 0; i < report->entry_count; i++)
+        report->entries[i] = (struct state_entry){ index + i, term, "ab", input_byte(input) / 240 };
+
+    report->last = number_near(input, index + report->entry_count - 1);
+    if (state_has(report, STATE_LOG)) report->run_count = input_byte(input) % ROWS_MAX;
+    index = number_near(input, index);
+    for (size_t i = 0; i < report->run_count; i++)
+        report->runs[i] = (struct term_run){ index + i, term + i / 2 };
+
+    if (state_has(report, STATE_FIRST)) report->first = number_near(input, log->first);
+    if (state_has(report, STATE_DURABLE)) report->durable = number_near(input, log->last);
+    if (!state_has(report, STATE_LAST)) report->last = 0;
+    if (!state_has(report, STATE_SNAPSHOT)) return;
+    report->snapshot.index = number_near(input, report->commit);
+    report->snapshot.term = number_near(input, node_log_term(log, report->snapshot.index));
+}
+
+static void send_report(struct fuzz_input *input, struct mirror *mirror, uint32_t peers)
+{
+    const struct node_state *now = &mirror->reporter.now;
+    const struct node_log *log = &mirror->reporter.log;
+    struct term_run runs[ROWS_MAX];
+    struct state_entry entries[ROWS_MAX];
+    struct state_report report = { .members = input_short(input),
+                                   .runs = runs,
+                                   .entries = entries };
+    report.term = number_near(input, now->term);
+    report.role = (uint32_t)(number_near(input, now->role) % ROLE_COUNT);
+    report.voted_for = (uint32_t)(number_near(input, now->voted_for) % (peers + 1));
+    report.leader = (uint32_t)(number_near(input, now->leader) % (peers + 1));
+    report.commit = number_near(input, now->commit);
+    report.applied = number_near(input, now->applied);
+    read_log(input, log, &report);
+
+    mirror_apply_report(mirror, &report, PEER_NONE);
+    CHECK(log->base < log->first && log->first <= log->last + 1); /* NL3 */
+    if (mirror->reporter.has_state) CHECK(log_last(&mirror->peer->raft.log).index == log->last);
+}
+
+static void start(struct machine *machine, struct mirror *mirror, struct log_hashes *hashes)
+{
+    struct peer_config peer = machine->world->config;
+    peer.raft.self = machine->id;
+    machine->commit_seen = 0;
+    struct mirror_config config = { .peer = &peer, .observer = machine_node_observer(machine) };
+    mirror_open(mirror, &machine->peer, &config, hashes);
+}
+
+static void stop(struct mirror *mirror)
+{
+    mirror_close(mirror);
+    peer_close(mirror->peer);
+}
+
+void fuzz_reports(const uint8_t *bytes, size_t length)
+{
+    static struct world world;
+    static struct mirror mirrors[PEERS_MAX + 1];
+    struct fuzz_input input = { bytes, length };
+    uint32_t peers = input_byte(&input) % PEERS_MAX + 1;
+    struct log_hashes *hashes = log_hashes_new();
+    struct peer_config config;
+    peer_config_from_preset(preset_find("fast"), peers, &config);
+    world_open(&world, &config, 0, 0, 1);
+    world.oracle.has_user_nodes = true;
+    for (uint32_t id = 1; id <= peers; id++) start(&world.machines[id], &mirrors[id], hashes);
+
+    while (input.left > 0) {
+        uint8_t choice = input_byte(&input);
+        uint32_t id = choice % peers + 1;
+        if (choice >= 232) {
+            stop(&mirrors[id]);
+            start(&world.machines[id], &mirrors[id], hashes);
+        }
+        send_report(&input, &mirrors[id], peers);
+    }
+
+    for (uint32_t id = 1; id <= peers; id++) stop(&mirrors[id]);
+    world_close(&world);
+    log_hashes_free(hashes);
+}

@@ -1,0 +1,118 @@
+/* tests/nodes/reports_test.c - nodes that are unlike examples/raft.py get the right verdict. */
+#include "ctl/subcommands.h"
+#include "tests/harness/group.h"
+#include "tests/harness/long.h"
+#include "tests/harness/sandbox.h"
+
+#include <stdio.h>
+#include <string.h>
+
+#define SCRIPTED "tests/nodes/scripted.py "
+#define VARIANT "tests/nodes/variant.py "
+
+static void assert_verdict(struct output output, const char *failure)
+{
+    if ((output.code == EXIT_OK) != (failure == NULL)) fail_msg("%s%s", output.out, output.err);
+    if (failure != NULL) assert_contains(output.out, failure);
+}
+
+/* ---- unusual reports ---- */
+
+static const struct script {
+    const char *node, *failure;
+} scripts[] = {
+    { SCRIPTED "bootstrap-snapshot", NULL },
+    { SCRIPTED "bootstrap-entries", NULL },
+    { SCRIPTED "commit-and-compact", NULL },
+    { SCRIPTED "empty-log", NULL },
+    { SCRIPTED "pre-candidate", NULL },
+    { SCRIPTED "equal-after-snapshot", NULL },
+    { SCRIPTED "slow-leader-disk", NULL },
+    { SCRIPTED "differs-after-snapshot", "safety LM" },
+    { SCRIPTED "uncommitted-snapshot", "safety CQ" },
+    { SCRIPTED "counts-unsynced", "safety CQ" },
+    { SCRIPTED "loses-synced", "safety PR" },
+    { SCRIPTED "huge-index", "the simulator accepts indexes up to" },
+};
+
+static void script_gets_its_verdict(void **state)
+{
+    const struct script *script = *state;
+    const char *plan = sandbox_file("plan", "cluster 3\nwait 90ms\nkill 1\nrestart 1\nwait 50ms\n");
+    assert_verdict(RUN("sim", "--node", script->node, plan), script->failure);
+}
+
+static void real_time_compares_logs_after_a_snapshot(void **state)
+{
+    UNUSED(state);
+    const char *equal = SCRIPTED "equal-after-snapshot",
+               *differs = SCRIPTED "differs-after-snapshot";
+    const char *plan = sandbox_file(
+        "plan", "cluster 3\nget 1 on 2\nget 1 on 3\nget 2 on 1\nget 3 on 1\n"
+                "get 3 on 2\nget 4 on 1\nget 5 on 3\nget 6 on 1\nget 7 on 3\nwait 200ms\n");
+    assert_verdict(RUN("run", "--node", equal, plan), NULL);
+    assert_verdict(RUN("run", "--node", differs, plan), "safety LM");
+}
+
+/* ---- optional parts of the protocol ---- */
+
+static const struct variant {
+    const char *node;
+} variants[] = {
+    { VARIANT "raft retries" },       { VARIANT "raft reset syncs" },
+    { VARIANT "raft state retries" }, { VARIANT "raft term" },
+    { VARIANT "raft role" },          { VARIANT "raft voted_for" },
+    { VARIANT "raft leader" },        { VARIANT "raft commit" },
+    { VARIANT "raft applied" },       { VARIANT "raft last" },
+    { VARIANT "raft entries" },       { VARIANT "snapshots first" },
+    { VARIANT "snapshots snapshot" },
+};
+
+static void variant_passes(void **state)
+{
+    const struct variant *variant = *state;
+    assert_verdict(RUN("sim", "--node", variant->node, "--seeds", SHORT_OR_LONG("3..3", "1..6")),
+                   NULL);
+}
+
+static void random_plans_respect_the_needs_of_a_node(void **state)
+{
+    UNUSED(state);
+    static const char *const unwanted[] = { "dup ", "reorder ", "cluster 1 ", "cluster 2 " };
+    const char *node = VARIANT "raft ordered_links=true min_nodes=3";
+    struct output usual = RUN("sim", "--node", "examples/raft.py", "--seeds", "1..100", "--show");
+    struct output limited = RUN("sim", "--node", node, "--seeds", "1..100", "--show");
+
+    assert_contains(limited.out, "cluster 3 ");
+    for (size_t i = 0; i < COUNT(unwanted); i++) {
+        assert_contains(usual.out, unwanted[i]);
+        assert_null(strstr(limited.out, unwanted[i]));
+    }
+}
+
+/* ---- messages ---- */
+
+static void own_messages_arrive_and_types_matter(void **state)
+{
+    UNUSED(state);
+    static const char *const modes[] = { "sim", "run" };
+    const char *plan = sandbox_file("plan", "cluster 1\nput x 4\nget x\n");
+    for (size_t i = 0; i < COUNT(modes); i++) {
+        assert_verdict(RUN(modes[i], "--node", "tests/nodes/relay.py", plan), NULL);
+        assert_verdict(RUN(modes[i], "--node", "tests/nodes/relay.py text", plan),
+                       "not linearizable");
+    }
+}
+
+int main(void)
+{
+    static const struct CMUnitTest fixed[] = {
+        IN_SANDBOX_FAILED(real_time_compares_logs_after_a_snapshot),
+        IN_SANDBOX_FAILED(random_plans_respect_the_needs_of_a_node),
+        IN_SANDBOX_FAILED(own_messages_arrive_and_types_matter),
+    };
+    GROUP_TESTS(fixed);
+    GROUP_ROWS_WITH(scripts, node, script_gets_its_verdict, sandbox_setup, sandbox_teardown_failed);
+    GROUP_ROWS_WITH(variants, node, variant_passes, sandbox_setup, sandbox_teardown_failed);
+    return group_run("reports");
+}

@@ -1,0 +1,52 @@
+#!/usr/bin/python3
+"""Nodes that only report their state: scripted.py SCRIPT. A row of a script is (step, node, report). A step lasts 10 ms
+in virtual time. In real time, `get STEP on NODE` starts it. The plan restarts n1 before step 9."""
+import json
+import sys
+
+
+def log(*rows):
+    return dict(entries=rows, last=rows[-1][0] if rows else 0)
+
+
+X, Y = (1, 1, "put x 1"), (2, 1, "put y 2")
+EMPTY, COMMIT, COMPACT = dict(term=0, role="follower", **log()), dict(commit=1, applied=1), dict(snapshot=[1, 1], first=2)
+LEAD, VOTE = dict(term=1, role="leader", voted_for="n1"), dict(term=1, role="follower", voted_for="n1")
+RESTORED = VOTE | COMMIT | COMPACT | dict(last=1, entries=[])
+ELECTED = [(0, 1, EMPTY), (0, 2, EMPTY), (0, 3, EMPTY), (1, 2, VOTE), (1, 3, VOTE), (2, 1, LEAD)]
+COMMITTED = ELECTED + [(3, 1, log(X)), (3, 2, log(X)), (4, 1, COMMIT)]
+INSTALLED = COMMITTED + [(5, 3, RESTORED), (6, 1, log(Y))]
+UNSYNCED = ELECTED + [(3, 1, log(X) | dict(durable=0)), (3, 2, log(X))]
+NEXT_TERM = [(1, 2, VOTE | dict(term=2)), (2, 1, LEAD | dict(term=2))]
+SCRIPTS = {
+    "bootstrap-snapshot": [(0, 1, RESTORED), (0, 2, RESTORED)] + NEXT_TERM,
+    "bootstrap-entries": [(0, 1, EMPTY | log(X) | COMMIT | dict(term=1)), (0, 2, EMPTY)] + NEXT_TERM,
+    "commit-and-compact": ELECTED + [(3, 2, log(X)), (4, 1, log(X) | COMMIT | COMPACT)],
+    "empty-log": COMMITTED + [(5, 1, COMPACT), (9, 1, RESTORED)],
+    "pre-candidate": COMMITTED + [(5, 2, dict(role="pre-candidate"))],
+    "equal-after-snapshot": INSTALLED + [(7, 3, log(Y))],
+    "differs-after-snapshot": INSTALLED + [(7, 3, log((2, 1, "put y 3")))],
+    "uncommitted-snapshot": ELECTED + [(3, 1, log(X)), (4, 3, COMPACT)],
+    "slow-leader-disk": UNSYNCED + [(3, 3, log(X)), (4, 1, COMMIT), (9, 1, VOTE | log())],
+    "counts-unsynced": UNSYNCED + [(4, 1, COMMIT)],
+    "loses-synced": UNSYNCED + [(4, 1, dict(durable=1)), (9, 1, VOTE | log())],
+    "huge-index": ELECTED + [(3, 1, dict(log=[[1, 1]], last=2**61))],
+}
+
+
+def send(dest, **body):
+    print(json.dumps(dict(src=message["dest"], dest=dest, body=body)), flush=True)
+
+
+for line in sys.stdin:
+    message = json.loads(line)
+    body = message["body"]
+    now = body.get("key", body.get("ringside", {}).get("now_ms", 0) // 10)
+    if body["type"] == "init":
+        send("c0", type="init_ok", in_reply_to=body["msg_id"], ringside=dict(clock="virtual"))
+    for step, node, report in SCRIPTS[sys.argv[1]]:
+        if (step, f"n{node}") == (now, message["dest"]):
+            send("ringside", type="state", **report)
+    if body["type"] == "read":
+        send(message["src"], type="read_ok", in_reply_to=body["msg_id"], value=None)
+    send("ringside", type="idle", wake_ms=now * 10 + 10)
