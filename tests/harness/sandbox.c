@@ -1,6 +1,7 @@
 /* tests/harness/sandbox.c - directories, child processes and adopted orphans (SD1..SD3). */
 #include "tests/harness/sandbox.h"
 #include "base/process_stat.h"
+#include "node/external/node_files.h"
 #include "sim/runner.h"
 #include "tests/harness/cmocka.h"
 #include "tests/harness/files.h"
@@ -225,6 +226,14 @@ int sandbox_teardown_failed(void **state)
         for (size_t i = 0; i < kept.gl_pathc; i++) unlink(kept.gl_pathv[i]);
     globfree(&kept);
     return sandbox_teardown(state);
+}
+
+void sandbox_delete_node_logs(void)
+{
+    glob_t kept;
+    assert_int_equal(glob(sandbox_path("tmp/ringside-nodes-*"), 0, NULL, &kept), 0);
+    node_files_delete(kept.gl_pathv[0]);
+    globfree(&kept);
 }
 
 const char *sandbox_file(const char *name, const char *text)

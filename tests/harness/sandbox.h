@@ -27,6 +27,8 @@ int sandbox_teardown(void **state);
 /* A teardown function for tests that expect a run to fail. It first removes the artifacts of such
  * runs. */
 int sandbox_teardown_failed(void **state);
+/* Delete the logs that a failed `run --node` has kept. Fail the test if there are none. */
+void sandbox_delete_node_logs(void);
 #define IN_SANDBOX(test) cmocka_unit_test_setup_teardown(test, sandbox_setup, sandbox_teardown)
 #define IN_SANDBOX_FAILED(test)                                                                    \
     cmocka_unit_test_setup_teardown(test, sandbox_setup, sandbox_teardown_failed)

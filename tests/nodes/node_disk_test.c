@@ -31,14 +31,6 @@ static const struct row {
     { "io-uring", EXIT_OK, "such as io_uring" },
 };
 
-static void delete_kept_logs(void)
-{
-    glob_t kept;
-    assert_int_equal(glob(sandbox_path("tmp/ringside-nodes-*"), 0, NULL, &kept), 0);
-    node_files_delete(kept.gl_pathv[0]);
-    globfree(&kept);
-}
-
 static void assert_verdicts(const char *prefix, const struct row *row)
 {
     char node[128], plan[256];
@@ -54,7 +46,7 @@ static void assert_verdicts(const char *prefix, const struct row *row)
         if (row->gap != NULL) assert_contains(output.out, row->gap);
         else assert_null(strstr(output.out, "unsynced data"));
     }
-    if (row->code != EXIT_OK) delete_kept_logs();
+    if (row->code != EXIT_OK) sandbox_delete_node_logs();
 }
 
 static void power_cut_loses_only_unsynced_data(void **state)

@@ -52,6 +52,7 @@ static void real_time_compares_logs_after_a_snapshot(void **state)
                 "get 3 on 2\nget 4 on 1\nget 5 on 3\nget 6 on 1\nget 7 on 3\nwait 200ms\n");
     assert_verdict(RUN("run", "--node", equal, plan), NULL);
     assert_verdict(RUN("run", "--node", differs, plan), "safety LM");
+    sandbox_delete_node_logs();
 }
 
 /* ---- optional parts of the protocol ---- */
@@ -71,7 +72,8 @@ static const struct variant {
 static void variant_passes(void **state)
 {
     const struct variant *variant = *state;
-    assert_verdict(RUN("sim", "--node", variant->node, "--seeds", SHORT_OR_LONG("3..3", "1..6")),
+    assert_verdict(RUN("sim", "--no-shrink", "--node", variant->node, "--seeds",
+                       SHORT_OR_LONG("3..3", "1..6")),
                    NULL);
 }
 
@@ -102,6 +104,7 @@ static void own_messages_arrive_and_types_matter(void **state)
         assert_verdict(RUN(modes[i], "--node", "tests/nodes/relay.py text", plan),
                        "not linearizable");
     }
+    sandbox_delete_node_logs();
 }
 
 int main(void)

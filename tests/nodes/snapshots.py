@@ -45,10 +45,11 @@ class Raft(raft.Raft):
         self.changed_from = self.log.base + 1
 
     def state(self):
-        return [self.last_applied, self.store, list(self.answers.items())]
+        return [self.last_applied, list(self.store.items()), list(self.answers.items())]
 
     def load(self, state):
-        self.last_applied, self.store, answers = state
+        self.last_applied, store, answers = state
+        self.store = dict(store)
         self.commit_index = self.last_applied
         self.answers = {tuple(request): answer for request, answer in answers}
 
@@ -90,30 +91,34 @@ class Raft(raft.Raft):
         super().on_append_entries(src, term, prev_log_index, prev_log_term, leader_commit, entries)
 
 
-class Journal:
-    """A file with the whole state."""
+class Journal(raft.Journal):
+    """A journal that starts with a snapshot. It is replaced whenever the node discards entries."""
 
     def __init__(self, path):
         self.path, self.log = path, Log([[0, None]])
-        self.vote, self.state = [0, None], [0, {}, []]
-        self.saved = None
-        if os.path.exists(path):
-            self.sync_directory()
-            with open(path) as file:
-                self.vote, self.state, base, entries = json.load(file)
-            self.log.begin(base, entries)
+        self.vote, self.state = [0, None], [0, [], []]
+        self.file = open(path, "a+")
+        self.file.seek(0)
+        for line in filter(str.strip, self.file):
+            self.vote, first, entries, *state = json.loads(line)
+            if state:
+                self.state = state[0]
+                self.log.begin(first, entries)
+            else:
+                self.log[first:] = entries
+        self.base = self.log.base
+        self.sync()
+        self.sync_directory()
 
     def save(self, node):
-        text = json.dumps([[node.current_term, node.voted_for], node.state(), node.log.base, list(node.log)])
-        if text == self.saved:
-            return
-        with open(self.path + ".new", "w") as file:
-            file.write(text)
-            file.flush()
-            os.fsync(file.fileno())
+        if node.log.base == self.base:
+            return super().save(node)
+        self.vote, self.base = [node.current_term, node.voted_for], node.log.base
+        self.file = open(self.path + ".new", "w")
+        self.file.write(json.dumps([self.vote, self.base, list(node.log), node.state()]))
+        self.sync()
         os.rename(self.path + ".new", self.path)
         self.sync_directory()
-        self.saved = text
 
     def sync_directory(self):
         directory = os.open(os.path.dirname(self.path), os.O_RDONLY)
