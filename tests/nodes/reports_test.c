@@ -28,6 +28,8 @@ static const struct script {
     { SCRIPTED "pre-candidate", NULL },
     { SCRIPTED "equal-after-snapshot", NULL },
     { SCRIPTED "slow-leader-disk", NULL },
+    { SCRIPTED "unnamed-snapshot", NULL },
+    { SCRIPTED "wrong-snapshot", "safety SN" },
     { SCRIPTED "differs-after-snapshot", "safety LM" },
     { SCRIPTED "uncommitted-snapshot", "safety CQ" },
     { SCRIPTED "counts-unsynced", "safety CQ" },

@@ -9,7 +9,7 @@ def log(*rows):
     return dict(entries=rows, last=rows[-1][0] if rows else 0)
 
 
-X, Y = (1, 1, "put x 1"), (2, 1, "put y 2")
+X, Y, Z = (1, 1, "put x 1"), (2, 1, "put y 2"), (1, 2, "put z 3")
 EMPTY, COMMIT, COMPACT = dict(term=0, role="follower", **log()), dict(commit=1, applied=1), dict(snapshot=[1, 1], first=2)
 LEAD, VOTE = dict(term=1, role="leader", voted_for="n1"), dict(term=1, role="follower", voted_for="n1")
 RESTORED = VOTE | COMMIT | COMPACT | dict(last=1, entries=[])
@@ -30,6 +30,10 @@ SCRIPTS = {
     "slow-leader-disk": UNSYNCED + [(3, 3, log(X)), (4, 1, COMMIT), (9, 1, VOTE | log())],
     "counts-unsynced": UNSYNCED + [(4, 1, COMMIT)],
     "loses-synced": UNSYNCED + [(4, 1, dict(durable=1)), (9, 1, VOTE | log())],
+    "wrong-snapshot": COMMITTED + [(5, 3, dict(term=2, snapshot=[1, 2]))],
+    "unnamed-snapshot": ELECTED + [(3, 1, log(X)), (4, 3, dict(term=2, voted_for="n2")),
+                                   (5, 2, dict(term=2, role="leader", voted_for="n2") | log(Z)), (6, 3, log(Z)),
+                                   (7, 2, COMMIT), (8, 1, dict(term=2, role="follower", first=2, last=1) | COMMIT)],
     "huge-index": ELECTED + [(3, 1, dict(log=[[1, 1]], last=2**61))],
 }
 

@@ -326,7 +326,7 @@ static struct false_report {
     FALSE("term", "0", "went back from 1 to 0"),
     FALSE("role", "\"leader\"", "both became leader of term 1"),
     FALSE("role", "\"candidate\"", "impossible: candidate, vote for n"),
-    FALSE("voted_for", "null", "had stored a vote for"),
+    FALSE("voted_for", "null", "impossible: vote for n"),
     FALSE("leader", "\"n2\"", "impossible: follows itself"),
     FALSE("commit", "0", "the commit index of peer 2 decreased"),
     FALSE("commit", "2305843009213693951", "impossible: commit 2305843009213693951"),
@@ -335,11 +335,11 @@ static struct false_report {
     FALSE("first", "2305843009213693951", "impossible: first 2305843009213693951"),
     FALSE("last", "3", "deletes index 4.."),
     FALSE("last", "2305843009213693951", "impossible: last 2305843009213693951"),
-    FALSE("log", "[[1,1],[2305843009213693951,1]]", "peer 2 deletes entries"),
+    FALSE("log", "[[1,1],[2305843009213693951,1]]", "accepts indexes up to"),
     FALSE("entries", "[[1,1,\"x\"]]", "peer 2 deletes index"),
-    FALSE("entries", "[[2305843009213693951,1,\"x\"]]", "peer 2 deletes index"),
-    FALSE("snapshot", "[5,9]", "wrong snapshot up to index 5 term 9"),
-    FALSE("snapshot", "[2305843009213693951,1]", "snapshot up to 2305843009213693951"),
+    FALSE("entries", "[[2305843009213693951,1,\"x\"]]", "accepts indexes up to"),
+    FALSE("snapshot", "[5,9]", "impossible: snapshot 5, next entry"),
+    FALSE("snapshot", "[2305843009213693951,1]", "accepts indexes up to"),
 #undef FALSE
 };
 
