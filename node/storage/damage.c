@@ -45,6 +45,7 @@ err_t damage_snapshots(const struct store_config *config)
         struct snapshot_file snapshot;
         err_t err = open_file(config, number, &snapshot.file);
         if (err == ERR_OK) err = snapshot_file_identify(&snapshot, config->cluster);
+        /* lookups do not read this byte, so the peer stops when a simulated one would */
         if (err == ERR_OK) err = change_byte(&snapshot.file, 0);
         if (err != ERR_EMPTY) result = err;
         data_file_close(&snapshot.file);

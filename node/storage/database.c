@@ -2,6 +2,7 @@
  * environment, so LMDB needs no locks. Static functions may also return LMDB's error codes. */
 #include "node/storage/database.h"
 
+#include "node/storage/database_layout.h"
 #include "node/storage/fault_guard.h"
 
 #include <lmdb.h>
@@ -14,7 +15,6 @@
 
 /* initial headroom for changes to the database; grows as needed */
 #define ROOM_BYTES ((size_t)64 << 20)
-enum { DEPTH_MAX = 32 }; /* LMDB's limit for the height of a tree */
 
 struct database {
     int fd;
@@ -137,6 +137,11 @@ static uintptr_t page_of(const struct database *db, const void *address)
 
 /* ---- verified reads ---- */
 
+static size_t meta_bytes(const struct database *db)
+{
+    return (size_t)DATABASE_META_PAGES * db->stat.ms_psize;
+}
+
 static bool is_in_file(const struct database *db, uintptr_t address, size_t length)
 {
     uint64_t position = address - (uintptr_t)db->map;
@@ -163,7 +168,7 @@ struct lookup {
     struct visited_page {
         uintptr_t address;
         uint32_t comparisons;
-    } path[DEPTH_MAX];
+    } path[DATABASE_DEPTH_MAX];
     uint32_t depth;
 };
 static _Thread_local struct lookup *running_lookup; /* LMDB passes no context to compare_keys() */
@@ -174,7 +179,7 @@ static int compare_keys(const MDB_val *wanted, const MDB_val *stored)
     struct lookup *lookup = running_lookup;
     uintptr_t page = page_of(lookup->db, stored->mv_data);
     if (!is_in_file(lookup->db, (uintptr_t)stored->mv_data, stored->mv_size)) fault_guard_fail();
-    if (lookup->depth == DEPTH_MAX) fault_guard_fail();
+    if (lookup->depth == DATABASE_DEPTH_MAX) fault_guard_fail();
 
     if (lookup->depth == 0 || lookup->path[lookup->depth - 1].address != page)
         lookup->path[lookup->depth++].address = page;
@@ -190,6 +195,9 @@ static int compare_keys(const MDB_val *wanted, const MDB_val *stored)
 static bool is_really_visited(const struct database *db, const struct visited_page *page)
 {
     uint64_t to = page->address - (uintptr_t)db->map, from = to - MIN_OF(to, UINT16_MAX + 1);
+    from = MAX_OF(from, meta_bytes(db)); /* no intact page leads to a meta page */
+    if (to < from) return false;
+
     if (page->comparisons == 1) return page_sums_match(db->sums, db->map + from, to - from, from);
     return page_sums_match_heads(db->sums, db->map + from, to - from, from);
 }
@@ -286,7 +294,6 @@ int database_list(struct database *database, uint8_t first,
 
 static int begin_verified_reads(void *context)
 {
-    enum { META_PAGES = 2 };
     struct database *db = context;
     MDB_val key, value;
     int error = begin(db);
@@ -298,7 +305,7 @@ static int begin_verified_reads(void *context)
     if (error != 0) return error;
     uintptr_t page = page_of(db, key.mv_data);
     db->map = (const uint8_t *)(page - *(const size_t *)page * db->stat.ms_psize);
-    return is_intact(db, (uintptr_t)db->map, META_PAGES * db->stat.ms_psize) ? 0 : EDAMAGED;
+    return is_intact(db, (uintptr_t)db->map, meta_bytes(db)) ? 0 : EDAMAGED;
 }
 
 int database_open(int fd, const struct page_sums *sums, struct database **database)

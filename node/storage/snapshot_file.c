@@ -2,6 +2,8 @@
  * database and updates the copy in one transaction. */
 #include "node/storage/snapshot_file.h"
 
+#include "node/storage/database_layout.h"
+
 #include <stdatomic.h>
 #include <stdlib.h>
 #include <string.h>
@@ -174,11 +176,12 @@ static int flush_in_parts(const struct snapshot_file *file, const struct snapsho
 }
 
 /* Compute the checksums of a new database. They would also fit damage that has happened while it
- * was written, so check its records afterwards (SF4). */
+ * was written, so check its structure and its records afterwards (SF4). */
 static int seal_database(struct snapshot_file *file, const struct database_update *update)
 {
     struct database_survey survey;
     int error = page_sums_compute(&file->sums, &file->file, update->bytes, NULL);
+    if (error == 0) error = database_layout_check(file->file.fd, update->bytes);
     if (error == 0) error = database_survey(file->file.fd, update->bytes, &survey);
     return error == 0 && survey.record_sum != update->record_sum ? EDAMAGED : error;
 }
@@ -195,6 +198,17 @@ static int complete_file(struct snapshot_file *file)
     return data_file_write_synced(&file->file, sector, sizeof(sector), file->footer.bytes);
 }
 
+/* LMDB reports a partial write as EIO. Extend the file to learn the reason, such as a full disk. */
+static int explain_partial_write(const struct data_file *file)
+{
+    static const uint8_t page[SUM_PAGE_BYTES];
+    struct stat status;
+    if (fstat(file->fd, &status) != 0) return EIO;
+
+    int error = data_file_write(file, page, sizeof(page), (uint64_t)status.st_size);
+    return error != 0 ? error : EIO;
+}
+
 int snapshot_file_write(struct snapshot_file *file, const struct snapshot_write *write)
 {
     struct database_update update = { .changes = write->changes, .cancel = write->cancel };
@@ -202,6 +216,7 @@ int snapshot_file_write(struct snapshot_file *file, const struct snapshot_write 
     if (error != 0) return error;
 
     error = database_update(file->file.fd, &update);
+    if (error == EIO) error = explain_partial_write(&file->file);
     if (error == 0 && update.bytes % SUM_PAGE_BYTES != 0) error = EDAMAGED;
     if (error == 0) error = data_file_truncate(&file->file, update.bytes);
     if (error == 0) error = seal_database(file, &update);

@@ -6,7 +6,8 @@
  * Always (SF1) the footer is written last, so a file is either complete or invalid
  *        (SF2) a checksum covers the whole file. It is checked when the file is loaded
  *        (SF3) every page is verified again before it goes to another file or peer
- *        (SF4) a new file gets its footer only if it contains exactly the records that it should
+ *        (SF4) a new file gets its footer only if its structure is valid, and it contains exactly
+ *              the records that it should
  *        (SF5) a user's value is never taken for the footer. Only a complete file ends in the
  *              middle of a page, and users do not know the cluster's number.
  *

@@ -8,7 +8,9 @@
 #include "tests/harness/test_snapshots.h"
 
 #include <fcntl.h>
+#include <signal.h>
 #include <string.h>
+#include <sys/resource.h>
 #include <unistd.h>
 
 static struct test_snapshots own, other;
@@ -41,11 +43,13 @@ static void flip(int file, off_t position, uint64_t bit)
 }
 
 static _Atomic bool damages_new_files;
+static _Atomic off_t damaged_bit; /* a bit to flip in new files, or 0 */
 
 /* A new file is truncated to its final size just before its checksums are computed. */
 static int truncate_and_damage(void *state, int file, uint64_t length)
 {
     int error = file_layer_kernel.truncate(state, file, length);
+    if (damaged_bit != 0 && length > 0) flip(file, damaged_bit / 8, damaged_bit);
     if (damages_new_files && length > 0) {
         off_t position = (off_t)rng_range(&rng, 0, length - 1);
         flip(file, position, rng_next(&rng));
@@ -60,6 +64,7 @@ static int setup(void **state)
     layer = file_layer_kernel;
     layer.truncate = truncate_and_damage;
     damages_new_files = false;
+    damaged_bit = 0;
     rng_seed(&rng, 1, 2, 3);
     if (reopen(&own) != ERR_OK || reopen(&other) != ERR_OK || write_next() != 0 ||
         write_next() != 0)
@@ -143,6 +148,38 @@ static void damage_during_a_write_gets_no_valid_checksum(void **state)
     assert_in_range(refused, 20, 190); /* the other flips have hit unused space */
 }
 
+/* Readers ignore most of these bits. A first snapshot has no unused pages. */
+static void damaged_structure_gets_no_valid_checksum(void **state)
+{
+    enum { META_FROM = 92, META_TO = 152, FLAGS = 10, HEAD_BYTES = 16 };
+    const struct entry_id first = { 1, 1 };
+    const off_t page_bytes = sysconf(_SC_PAGESIZE);
+    UNUSED(state);
+    assert_int_equal(reopen(&other), ERR_OK);
+    for (off_t at = META_FROM; at < META_TO; at++) {
+        damaged_bit = 8 * (page_bytes + at);
+        assert_int_equal(test_snapshots_write(&other, first), EDAMAGED);
+    }
+
+    for (off_t page = 2; page < 8; page++)
+        for (off_t at = 0; at < HEAD_BYTES; at = MAX_OF(at + 1, FLAGS)) {
+            damaged_bit = 8 * (page * page_bytes + at) + 4;
+            assert_int_equal(test_snapshots_write(&other, first), EDAMAGED);
+        }
+}
+
+static void partial_write_is_reported_with_its_reason(void **state)
+{
+    struct rlimit old;
+    UNUSED(state);
+    signal(SIGXFSZ, SIG_IGN);
+    getrlimit(RLIMIT_FSIZE, &old);
+    setrlimit(RLIMIT_FSIZE, &(struct rlimit){ 5 * SUM_PAGE_BYTES, old.rlim_max });
+    int error = test_snapshots_write(&other, (struct entry_id){ 1, 1 });
+    setrlimit(RLIMIT_FSIZE, &old);
+    assert_int_equal(error, EFBIG);
+}
+
 static void truncated_file_is_reported_and_kept(void **state)
 {
     UNUSED(state);
@@ -217,6 +254,8 @@ int main(void)
         WITH_STORES(damaged_structure_gives_no_wrong_answer),
         WITH_STORES(random_damage_is_not_served_copied_or_sent),
         WITH_STORES(damage_during_a_write_gets_no_valid_checksum),
+        WITH_STORES(damaged_structure_gets_no_valid_checksum),
+        WITH_STORES(partial_write_is_reported_with_its_reason),
         WITH_STORES(truncated_file_is_reported_and_kept),
         WITH_STORES(damaged_footer_is_reported_but_not_sent),
         WITH_STORES(incomplete_file_may_end_like_a_footer),

@@ -1,0 +1,16 @@
+/* node/storage/database_layout.h - checks the structure of an LMDB file. Readers ignore much of it,
+ * such as a page's free space and the list of free pages, but the next writer trusts all of it.
+ * Owns   the description of LMDB's file format (data version 1), which lmdb.h does not export.
+ * Leaves keys and values to database_survey() in node/storage/database.h. */
+#ifndef NODE_STORAGE_DATABASE_LAYOUT_H
+#define NODE_STORAGE_DATABASE_LAYOUT_H
+
+#include "base/base.h"
+
+enum { DATABASE_META_PAGES = 2, DATABASE_DEPTH_MAX = 32 };
+
+/* Check that all headers and counts fit the contents, and that each page is either free or used
+ * exactly once. Return 0 or an errno value, which is EDAMAGED if the check fails. */
+int database_layout_check(int fd, uint64_t bytes);
+
+#endif
