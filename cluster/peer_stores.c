@@ -7,14 +7,17 @@
 
 #include <errno.h>
 #include <limits.h>
+#include <stdatomic.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/mman.h>
 #include <sys/random.h>
 #include <unistd.h>
 
 /* file name of the log in version 0.3 and older, which used LMDB */
 static const char OLD_LOG[] = "raft.mdb";
+static const size_t LIVE_MARKS_BYTES = (PEER_MAX + 1) * sizeof(uint64_t);
 
 static err_t refuse_old_log(const struct store_config *store)
 {
@@ -51,7 +54,7 @@ struct inventory { /* what a data directory contains */
     struct journal_identity identity[PEER_MAX + 1];
 };
 
-static err_t take_inventory(const struct peer_stores *stores, struct inventory *found)
+static void take_inventory(const struct peer_stores *stores, struct inventory *found)
 {
     err_t err = data_marks_read(&stores->marks, &found->marks);
     if (err == ERR_STORAGE)
@@ -60,18 +63,15 @@ static err_t take_inventory(const struct peer_stores *stores, struct inventory *
 
     for (uint32_t id = 1; id <= stores->peers; id++) {
         const struct store_config *store = &stores->peer[id];
-        if ((err = refuse_old_log(store)) != ERR_OK) return err_prefix(err, "peer %u", id);
-
         if (journal_identify(store, &found->identity[id]) == ERR_OK)
             found->identified |= peer_bit(id);
         found->has_data |= found->identity[id].is_used;
         found->has_data |= found->has_marks && access(store->directory, F_OK) == 0;
     }
-    return ERR_OK;
 }
 
-/* Return a peer of the cluster that the marks name, or else of the cluster that has more than half
- * of the logs. Return 0 if there is no such peer. */
+/* Return a peer of the cluster that the marks name. If there are no marks, use the cluster that has
+ * more than half of the logs. Return 0 if there is no such peer. */
 static uint32_t find_member(const struct inventory *found)
 {
     uint32_t member = 0;
@@ -85,17 +85,29 @@ static uint32_t find_member(const struct inventory *found)
             logs += peer_in(found->identified, other) && found->identity[other].cluster == cluster;
         if (member == 0 && 2 * logs > peer_count(found->identified)) member = id;
     }
-    return member;
+    return found->has_marks ? 0 : member;
 }
 
 /* Create the data of a new cluster (PS1), or tell each peer which data to accept. */
 static err_t create_or_check(struct peer_stores *stores, const char *data_dir)
 {
     struct inventory found = { 0 };
-    err_t err = take_inventory(stores, &found);
-    if (err != ERR_OK) return err;
+    take_inventory(stores, &found);
 
     uint32_t member = find_member(&found);
+    bool has_cluster = member != 0 && found.has_data;
+    for (uint32_t id = 1; !has_cluster && id <= stores->peers; id++)
+        if (refuse_old_log(&stores->peer[id]) != ERR_OK)
+            return err_prefix(ERR_STORAGE, "peer %u", id);
+
+    /* if all logs are unreadable, the peers give more precise reasons */
+    bool are_all_unreadable = found.has_data && found.identified == 0;
+    if (found.has_marks && member == 0 && !are_all_unreadable)
+        return err_set(
+            ERR_STORAGE,
+            "%s: all peers of this cluster are missing (a new cluster needs an empty directory)",
+            stores->marks.path);
+
     const struct journal_identity *identity = &found.identity[member];
     if (member != 0 && identity->peers != stores->peers)
         return err_set(ERR_STORAGE,
@@ -106,9 +118,12 @@ static err_t create_or_check(struct peer_stores *stores, const char *data_dir)
         return err_set(ERR_STORAGE, "%s: the peers belong to different clusters", data_dir);
 
     for (uint32_t id = 1; id <= stores->peers; id++) {
+        const struct journal_identity *log = &found.identity[id];
+        bool is_own_log =
+            peer_in(found.identified, id) && log->cluster == identity->cluster && log->peer == id;
         stores->peer[id].cluster = identity->cluster;
-        if (found.marks.cluster == identity->cluster)
-            stores->peer[id].min_transactions = found.marks.transactions[id];
+        stores->live_marks[id] =
+            MAX_OF(found.marks.transactions[id], is_own_log ? log->transactions : 0); /* (PS2) */
     }
     return ERR_OK;
 }
@@ -118,15 +133,8 @@ void peer_stores_mark(struct peer_stores *stores)
     struct data_marks marks = { .cluster = stores->peer[1].cluster };
     if (stores->marks.fd < 0) return;
 
-    for (uint32_t id = 1; id <= stores->peers; id++) {
-        struct store_config *store = &stores->peer[id];
-        struct journal_identity identity;
-        bool is_own_log = journal_identify(store, &identity) == ERR_OK &&
-                          identity.cluster == store->cluster && identity.peer == id;
-        if (is_own_log && identity.transactions > store->min_transactions) /* (PS2) */
-            store->min_transactions = identity.transactions;
-        marks.transactions[id] = store->min_transactions;
-    }
+    for (uint32_t id = 1; id <= stores->peers; id++)
+        marks.transactions[id] = atomic_load(&stores->live_marks[id]);
     if (data_marks_write(&stores->marks, &marks) != ERR_OK)
         fprintf(stderr, "ringside: %s\n", err_context());
 }
@@ -146,6 +154,7 @@ err_t peer_stores_open(struct peer_stores *stores, uint32_t peers, const char *d
 {
     stores->peers = peers;
     stores->marks.fd = -1;
+    stores->live_marks = NULL;
     for (uint32_t id = 1; id <= peers; id++) {
         stores->peer[id] =
             (struct store_config){ .file_fd = -1, .durable = durable, .peer = id, .peers = peers };
@@ -160,6 +169,12 @@ err_t peer_stores_open(struct peer_stores *stores, uint32_t peers, const char *d
     }
     if (data_dir == NULL) return create_all(stores);
 
+    void *shared =
+        mmap(NULL, LIVE_MARKS_BYTES, PROT_READ | PROT_WRITE, MAP_SHARED | MAP_ANONYMOUS, -1, 0);
+    if (shared == MAP_FAILED) return err_set(ERR_SYSTEM, "shared memory: %s", strerror(errno));
+    stores->live_marks = shared;
+    for (uint32_t id = 1; id <= peers; id++) stores->peer[id].mark = &stores->live_marks[id];
+
     const struct store_config top = { .directory = data_dir, .durable = durable };
     err_t err = data_file_create(&top, DATA_MARKS_FILE_NAME, -1, &stores->marks);
     return err == ERR_OK ? create_or_check(stores, data_dir) : err;
@@ -168,6 +183,7 @@ err_t peer_stores_open(struct peer_stores *stores, uint32_t peers, const char *d
 void peer_stores_close(struct peer_stores *stores)
 {
     data_file_close(&stores->marks);
+    if (stores->live_marks != NULL) munmap((void *)(uintptr_t)stores->live_marks, LIVE_MARKS_BYTES);
     for (uint32_t id = 1; id <= stores->peers; id++) {
         struct store_config *store = &stores->peer[id];
         if (store->file_fd >= 0) close(store->file_fd);

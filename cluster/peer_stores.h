@@ -3,7 +3,7 @@
  *        that directory, and the descriptors of unnamed files.
  * Leaves the contents to node/storage/disk.h. Each peer refuses to start if its own data is
  *        missing, damaged, outdated or from a different cluster.
- * Always (PS1) empty logs are created only if no peer in the cluster has data
+ * Always (PS1) empty logs are created only if no peer in the cluster has or had data
  *        (PS2) a peer's mark (cluster/data_marks.h) never decreases. */
 #ifndef CLUSTER_PEER_STORES_H
 #define CLUSTER_PEER_STORES_H
@@ -14,14 +14,19 @@ struct peer_stores {
     uint32_t peers;
     struct store_config peer[PEER_MAX + 1];
     struct data_file marks; /* not open if there is no data directory */
+    /* The current marks by peer ID, or NULL. The peers update them in shared memory, because their
+     * files may be gone or replaced when the cluster stops. */
+    _Atomic uint64_t *live_marks;
 };
 
 /* Prepare the data of all peers and create it if the cluster is new. If `data_dir` is NULL, use
  * unnamed files in `scratch_dir`. Return ERR_STORAGE if the directory is in use, has a cluster of a
- * different size, or mixes clusters so that none is clearly the right one. */
+ * different size, has lost all its peers, or mixes clusters so that none is clearly the right
+ * one. */
 err_t peer_stores_open(struct peer_stores *stores, uint32_t peers, const char *data_dir,
                        const char *scratch_dir, bool durable);
-/* From now on, refuse older copies of the peers' directories. Print a warning if that fails. */
+/* Save the marks, so that later starts refuse older copies of the peers' directories. Print a
+ * warning if that fails. */
 void peer_stores_mark(struct peer_stores *stores);
 /* Free everything. Call this even if peer_stores_open() failed. */
 void peer_stores_close(struct peer_stores *stores);

@@ -231,6 +231,16 @@ static void stop_for_damage(void *context)
     _exit(exit_code_for(context, ERR_STORAGE));
 }
 
+/* Write an empty transaction, so that all earlier copies of the log are below the mark that the
+ * supervisor saves at the start. A peer with a full disk must still start. */
+static void outdate_copies(const struct disk *journal)
+{
+    static const struct entry none;
+    int error;
+    if (journal->write(journal->state, &(struct disk_save){ .entries = &none }, &error) != ERR_OK)
+        fprintf(stderr, "ringside: %s\n", err_context());
+}
+
 static err_t main_loop_open(struct main_loop *loop)
 {
     const struct main_loop_config *config = loop->config;
@@ -258,6 +268,7 @@ static err_t main_loop_open(struct main_loop *loop)
     read_control_page(loop, now_ns);
     err = peer_open(&loop->peer, &peer, &disk, &net, peer_time(loop, now_ns), config->random);
     if (err != ERR_OK) return err;
+    if (store.mark != NULL) outdate_copies(&loop->journal);
     loop->peer.on_kill_point = kill_at_point;
     loop->peer.context = loop;
     preview_open(&loop->previewer, &loop->peer);

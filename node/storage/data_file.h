@@ -43,8 +43,9 @@ struct store_config {
     const struct read_progress *progress; /* optional callback for progress reports */
     /* errno to inject into snapshot writes; if NULL or pointing to 0, writes proceed normally */
     const _Atomic int *snapshot_errno;
-    /* number of transactions that the log is known to have had; an older copy is refused */
-    uint64_t min_transactions;
+    /* Number of synced transactions that the log is known to have had, or NULL. The journal refuses
+     * an older copy, and keeps this number up to date. */
+    _Atomic uint64_t *mark;
     const struct file_layer *layer; /* NULL selects file_layer_kernel */
 };
 

@@ -203,6 +203,15 @@ static int write_transaction(struct journal *journal, struct transaction *transa
     return buffer_write(journal, begin, transaction->end.position - begin, save->skip_sync);
 }
 
+/* Record that all transactions are synced. */
+static void mark_complete(struct journal *journal)
+{
+    uint64_t number = journal->end.number - 1;
+    atomic_store_explicit(journal->last_complete, journal_complete_encode(number),
+                          memory_order_release);
+    if (journal->mark != NULL) atomic_store_explicit(journal->mark, number, memory_order_release);
+}
+
 static err_t journal_write(void *state, const struct disk_save *save, int *error)
 {
     struct journal *journal = state;
@@ -234,9 +243,7 @@ static err_t journal_write(void *state, const struct disk_save *save, int *error
     journal_apply(journal, transaction);
     CHECK(journal->last_index + 1 == first + save->count);
     if (save->skip_sync) return ERR_OK; /* a power failure may lose this transaction */
-    atomic_store_explicit(journal->last_complete,
-                          journal_complete_encode(transaction->end.number - 1),
-                          memory_order_release);
+    mark_complete(journal);
     return ERR_OK;
 }
 
@@ -370,11 +377,11 @@ static err_t align_log_with_snapshot(struct journal *journal, const struct snaps
 static err_t journal_load(void *state, const struct snapshot_id *base, struct restart_state *found)
 {
     struct journal *journal = state;
+    uint64_t mark = journal->mark != NULL ? atomic_load(journal->mark) : 0;
     err_t err = journal_scan(journal);
     /* a peer that has forgotten a vote or an acknowledgment can undo a commit [T §3.8] */
-    if (err == ERR_OK && journal->end.number - 1 < journal->min_transactions)
-        err = storage_error(journal->file.path,
-                            "outdated: it is older than the cluster's last start or stop");
+    if (err == ERR_OK && journal->end.number - 1 < mark)
+        err = storage_error(journal->file.path, "outdated: it is an older copy of the peer's log");
     if (err == ERR_OK && base != NULL) err = align_log_with_snapshot(journal, base);
     if (err != ERR_OK) return err;
     uint64_t last_term = 0, last = journal->last_index;
@@ -395,7 +402,7 @@ static err_t journal_load(void *state, const struct snapshot_id *base, struct re
      * syncing it. */
     err = data_file_result(&journal->file, data_file_sync(&journal->file));
     if (err != ERR_OK) return err;
-    atomic_store(journal->last_complete, journal_complete_encode(journal->end.number - 1));
+    mark_complete(journal);
     return ERR_OK;
 }
 
@@ -482,7 +489,7 @@ static err_t header_open(struct journal *journal, const struct store_config *con
 err_t journal_open(const struct store_config *config, struct disk *disk)
 {
     struct journal *journal = xcalloc(1, sizeof(*journal));
-    journal->min_transactions = config->min_transactions;
+    journal->mark = config->mark;
     journal->read_only = config->read_only;
     journal->progress = config->progress;
     err_t err = data_file_open(config, JOURNAL_FILE_NAME, config->file_fd, &journal->file);

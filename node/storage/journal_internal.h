@@ -97,7 +97,7 @@ struct transaction {
 struct journal {
     struct data_file file;
     bool read_only;
-    uint64_t min_transactions; /* see struct store_config */
+    _Atomic uint64_t *mark; /* see struct store_config */
     const struct read_progress *progress;
     struct journal_header header;
     /* number of the last complete transaction, in the mapped header page */

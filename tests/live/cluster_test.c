@@ -559,6 +559,8 @@ static void changed_data_is_refused(void **unused)
     refused_data(data, "ringside up: %s: the peers belong to different clusters\n", data);
     swap(peer_2, foreign);
 
+    assert_int_equal(rename(sandbox_path("data/peer-3"), sandbox_path("third")), 0);
+    assert_int_equal(unlink(sandbox_path("data/peer-2/log")), 0);
     assert_int_equal(close(creat(old, 0600)), 0);
     refused_data(data,
                  "ringside up: peer 2: %s was written by Ringside 0.3 or older. Use version 0.3 "

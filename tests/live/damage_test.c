@@ -69,6 +69,7 @@ static const struct mishap {
     { "a damaged entry", "change d/peer-2/log aold", "peer-2/log: damaged" },
     { "a damaged header", "change d/peer-2/log journal", "peer-2/log: not a Ringside log" },
     { "a missing directory", "rm -r d/peer-2", "peer-2/log: No such file" },
+    { "a log of version 0.3", "mv d/peer-2/log d/peer-2/raft.mdb", "peer-2/log: No such file" },
     { "an empty log", ": >d/peer-2/log", "peer-2/log: the file is empty" },
     { "a copy of another peer", "cp d/peer-1/* d/peer-2", "belongs to peer 1" },
     { "a peer of another cluster", "cp e/peer-2/* d/peer-2", "different cluster" },
@@ -136,6 +137,60 @@ static void wiped_cluster_is_not_taken_for_a_new_one(void **state)
     assert_contains(output.err, "peer-1/log: the file is empty");
 }
 
+static void cluster_without_its_peers_is_refused(void **state)
+{
+    UNUSED(state);
+    start("e");
+    stop();
+    start("d");
+    stop();
+    shell("rm -r d/peer-* && cp d/cluster marks");
+
+    for (int has_foreign_peer = 0; has_foreign_peer < 2; has_foreign_peer++) {
+        if (has_foreign_peer) shell("mv e/peer-3 d");
+        struct output output =
+            RUN("up", "--headless", "-n", "3", "--for", "1s", "--data", sandbox_path("d"));
+        assert_int_equal(output.code, 1);
+        assert_contains(output.err, "d/cluster: all peers of this cluster are missing");
+        shell("cmp d/cluster marks");
+    }
+}
+
+static void backup_is_refused_after_a_crash(void **state)
+{
+    UNUSED(state);
+    start("d");
+    put_on(3, "old");
+    stop();
+    shell("cp -r d/peer-2 old");
+    start("d");
+    shell("cp d/cluster marks"); /* a killed supervisor leaves the marks of its start */
+    put_on(3, "new");
+    stop();
+
+    shell("cp marks d/cluster && cp old/* d/peer-2");
+    start("d");
+    assert_dies_of(2, "peer-2/log: outdated");
+    stop();
+}
+
+static void directory_replaced_while_running_is_refused(void **state)
+{
+    UNUSED(state);
+    start("d");
+    put_on(3, "old");
+    shell("mv d/peer-2 open && cp -r open d/peer-2");
+    put_on(3, "new");
+    control_do(&cluster.control, "kill 2");
+    control_do(&cluster.control, "restart 2");
+    assert_dies_of(2, "peer-2/log: outdated");
+    stop();
+
+    start("d");
+    assert_dies_of(2, "peer-2/log: outdated");
+    stop();
+}
+
 /* ---- a running peer ---- */
 
 static const struct mishap uses[] = {
@@ -193,6 +248,10 @@ static const struct plan_row {
       BEGIN "snapshot 1\nwait snapshots 1\ncorrupt-disk 1 snapshot\nput b 2\nwait logs "
             "equal\nsnapshot 1\n" END,
       0 },
+    { "a lookup does not find the damage in a snapshot",
+      BEGIN "snapshot 2\nwait snapshots 1\ncorrupt-disk 2 snapshot\nput b 2\nput c 3\nwait 200ms\n"
+            "snapshot 2\nexpect dead 2 within 20s\n",
+      0 },
     { "a damaged snapshot is not sent",
       BEGIN "isolate 3\nput b 2\nsnapshot 1\nwait snapshots 1\ncorrupt-disk 1 "
             "snapshot\nheal\npropose x on 1\n" END,
@@ -218,6 +277,9 @@ int main(void)
     const struct CMUnitTest tests[] = {
         IN_SANDBOX(backup_of_the_whole_cluster_is_accepted),
         IN_SANDBOX(wiped_cluster_is_not_taken_for_a_new_one),
+        IN_SANDBOX(cluster_without_its_peers_is_refused),
+        IN_SANDBOX(backup_is_refused_after_a_crash),
+        IN_SANDBOX(directory_replaced_while_running_is_refused),
         IN_SANDBOX(failed_snapshot_is_reported_until_it_succeeds),
     };
     GROUP_TESTS(tests);
