@@ -13,8 +13,8 @@ struct anchor {
 
 static bool determines_value(const struct operation *operation)
 {
-    return operation->status == HISTORY_OK &&
-           (operation->op == OPERATION_PUT || operation->op == OPERATION_GET);
+    if (operation->status != HISTORY_OK) return false;
+    return operation->op == OPERATION_CAS ? operation->done : operation->op != OPERATION_APPEND;
 }
 
 static struct anchor *find_anchors(const struct history *history, uint64_t lost_until_ns)
@@ -38,12 +38,13 @@ static struct anchor *find_anchors(const struct history *history, uint64_t lost_
     return anchors;
 }
 
+/* Remove everything that the anchor says about the key's previous value. */
 static void turn_into_write(struct operation *operation)
 {
-    if (operation->op != OPERATION_GET) return;
-    operation->op = operation->output != NULL ? OPERATION_PUT : OPERATION_DEL;
-    operation->value = operation->output;
-    operation->output = NULL;
+    if (operation->op == OPERATION_GET) operation->value = operation->output;
+    if (operation->op != OPERATION_DEL)
+        operation->op = operation->value != NULL ? OPERATION_PUT : OPERATION_DEL;
+    operation->output = operation->expect = NULL;
     operation->done_known = false;
 }
 

@@ -7,7 +7,7 @@
 #include "check/history.h"
 
 /* `history` may lack any operation that had succeeded or failed by `lost_until_ns`. Let each key
- * begin with the first later operation that determines its value. A get becomes a put or a del.
+ * begin with the first later operation that determines its value. It becomes a put or a del.
  * Concurrent writes get an unknown outcome. Remove earlier operations, and keys that have no such
  * beginning. */
 void history_keep_tail(struct history *history, uint64_t lost_until_ns);

@@ -124,7 +124,8 @@ int history_main(int argc, char **argv)
     if (err == ERR_OK && lost_ms > 0)
         fprintf(
             stderr,
-            "ringside history: the history has lost its beginning: the first %.3f s are missing\n",
+            "ringside history: the history has lost its beginning: the first %.3f s are missing, "
+            "and each key is omitted until a put, get, del or cas shows its value\n",
             lost_ms / 1000);
     json_decref(reply);
     control_client_close(&client);

@@ -8,6 +8,8 @@
 static const struct history_options rows[] = {
     { "puts and gets", .gets = 1, .puts = 1, .verdict = LINEARIZABLE_YES },
     { "appends without puts", .gets = 1, .appends = 1, .verdict = LINEARIZABLE_YES },
+    { "appends and dels", .appends = 1, .dels = 1, .verdict = LINEARIZABLE_YES },
+    { "cas and rare puts", .puts = 1, .cas = 10, .verdict = LINEARIZABLE_YES },
     { "all operations, and unknown outcomes", .unknown_ppm = 20000, .gets = 3, .puts = 1,
       .appends = 1, .cas = 1, .dels = 1, .verdict = LINEARIZABLE_YES },
     { "a stale read is still found", .gets = 1, .puts = 1, .stale = true,
