@@ -240,8 +240,7 @@ static void stored_kv_close(struct stored_kv *store)
     snapshot_memory_free(store->memory);
 }
 
-/* Simulate a restart: replace the store with a new one loaded from its snapshot. */
-static void stored_kv_restart(struct stored_kv *store)
+static void stored_kv_snapshot(struct stored_kv *store)
 {
     struct snapshot_changes changes;
     struct snapshot_result result;
@@ -249,6 +248,13 @@ static void stored_kv_restart(struct stored_kv *store)
     struct snapshot_id id = { .last = { .term = 1, .index = store->applied } };
     store->snapshots.write(store->snapshots.state, &id, &changes);
     assert_true(store->snapshots.poll(store->snapshots.state, &result));
+    kv_thaw(store->kv);
+}
+
+/* Simulate a restart: replace the store with a new one loaded from its snapshot. */
+static void stored_kv_restart(struct stored_kv *store)
+{
+    stored_kv_snapshot(store);
     kv_free(store->kv);
     store->kv = kv_new(&store->snapshots, NULL);
 }
@@ -282,6 +288,38 @@ static void session_expiry_depends_only_on_the_log(void **state)
     }
     assert_true(content[0] == content[1]);
     for (int i = 0; i < 2; i++) stored_kv_close(&stores[i]);
+}
+
+static void idle_session_expires_before_an_active_one(void **state)
+{
+    UNUSED(state);
+    struct stored_kv store;
+    stored_kv_open(&store);
+    for (uint64_t client = 1; client <= KV_SESSIONS + 1; client++) append_once(&store, client);
+    assert_string_equal(append_once(&store, 1), "stale");
+
+    append_once(&store, 2);
+    append_once(&store, KV_SESSIONS + 2);
+    assert_string_equal(append_once(&store, 2), "yes");
+    assert_string_equal(append_once(&store, 3), "stale");
+    stored_kv_close(&store);
+}
+
+static void session_changes_reach_the_next_snapshot(void **state)
+{
+    UNUSED(state);
+    struct stored_kv store;
+    stored_kv_open(&store);
+    append_once(&store, 1);
+    stored_kv_snapshot(&store);
+
+    for (int copy = 0; copy < 2; copy++) {
+        say(store.kv, 1, 2, OPERATION_APPEND, "a", "x", NULL);
+        store.applied++;
+        stored_kv_restart(&store);
+    }
+    assert_string_equal(say(store.kv, 0, 0, OPERATION_GET, "a", NULL, NULL), "=x");
+    stored_kv_close(&store);
 }
 
 /* ---- comparison with a model ---- */
@@ -488,6 +526,8 @@ int main(void)
               copy_of_a_refused_command_is_refused, NULL);
     group_add("session expiry depends only on the log", session_expiry_depends_only_on_the_log,
               NULL);
+    GROUP_TEST(idle_session_expires_before_an_active_one);
+    GROUP_TEST(session_changes_reach_the_next_snapshot);
     group_add("the store behaves like the model", store_behaves_like_the_model, NULL);
     group_add("random bytes do not cause a crash", random_bytes_cause_no_crash, NULL);
     group_add("a command survives an encode/decode round trip",

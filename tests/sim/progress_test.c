@@ -22,6 +22,11 @@ static const struct row {
     { "a transfer survives round trips that exceed the election timeout",
       SLOW_RETURN "delay 900ms on 3 > 1\nexpect caught up within 30s\nwait 1s\nheal\nwait 3s\n",
       COUNT_SNAPSHOTS_INSTALLED, 1, 1 },
+    { "a third follower waits while two different snapshots are sent",
+      LEADER_1("7 log-limit 200000") "kill 5 6 7\n" LARGE_LOAD "delay 50ms on 5 6 7\n"
+                                     "restart 5\nwait 400ms\nrestart 6\nwait 400ms\nrestart "
+                                     "7\nexpect caught up within 20s\n",
+      COUNT_SNAPSHOTS_INSTALLED, 3, 3 },
     { "duplicates do not multiply", SLOW_RETURN "dup 100% on 3\nexpect caught up within 10s\n",
       COUNT_RPCS, 1, 1500 },
     { "a follower that dies during a transfer keeps no entries",

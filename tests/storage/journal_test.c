@@ -410,6 +410,7 @@ static void save_past_the_end_replaces_the_log(void **state)
                     &(struct disk_save){ .first_index = 101, .entries = &entry, .count = 1 });
     assert_int_equal(reopen_after_snapshot((struct entry_id){ 4, 100 }), ERR_OK);
     assert_int_equal(found.last_index, 101);
+    assert_int_equal(reopen_after_snapshot((struct entry_id){ 4, 99 }), ERR_STORAGE);
     assert_int_equal(reopen_after_snapshot((struct entry_id){ 3, 10 }), ERR_STORAGE);
     assert_non_null(strstr(err_context(),
                            "damaged: the log begins with entry 101, but the snapshot "
@@ -431,6 +432,78 @@ static void installed_snapshot_replaces_a_longer_log(void **state)
     test_store_save(&disk, &(struct disk_save){ .first_index = 11, .entries = &entry, .count = 1 });
     assert_int_equal(reopen_after_snapshot((struct entry_id){ 4, 10 }), ERR_OK);
     assert_int_equal(found.last_index, 11);
+    close_store();
+}
+
+/* ---- lost writes ---- */
+
+static int log_fd(void)
+{
+    return ((struct journal *)disk.state)->file.fd;
+}
+
+/* Append two entries, each in its own record. The header does not count this transaction. */
+static void save_unsynced(uint64_t term)
+{
+    static const uint8_t data[40000];
+    const struct entry entry = { term, ENTRY_OPAQUE, sizeof(data), data };
+    const struct entry entries[] = { entry, entry };
+    test_store_save(&disk, &(struct disk_save){ .has_term_and_vote = true,
+                                                .skip_sync = true,
+                                                .term = term,
+                                                .entries = entries,
+                                                .count = COUNT(entries) });
+}
+
+static void lose_first_record(void)
+{
+    static const uint8_t zeros[512];
+    assert_int_equal(pwrite(log_fd(), zeros, sizeof(zeros), JOURNAL_HEADER_BYTES), sizeof(zeros));
+}
+
+static void halves_of_two_torn_writes_are_not_joined(void **state)
+{
+    static uint8_t old[50000];
+    UNUSED(state);
+    open_store(&test_store_modes[0]);
+    save_unsynced(1);
+    const struct record_location second = ((struct journal *)disk.state)->records.items[1];
+    assert_int_equal(pread(log_fd(), old, second.bytes, (off_t)second.position), second.bytes);
+    lose_first_record();
+    assert_int_equal(reopen_after_snapshot((struct entry_id){ 0 }), ERR_OK);
+
+    save_unsynced(2);
+    assert_int_equal(pwrite(log_fd(), old, second.bytes, (off_t)second.position), second.bytes);
+    reopen_store();
+    assert_int_equal(found.last_index, 0);
+    close_store();
+}
+
+/* After a power failure, the header's count of transactions can be too low. */
+static void later_transaction_reveals_a_lost_one(void **state)
+{
+    UNUSED(state);
+    open_store(&test_store_modes[0]);
+    save_unsynced(1);
+    save_unsynced(1);
+    lose_first_record();
+    assert_int_equal(reopen_after_snapshot((struct entry_id){ 0 }), ERR_STORAGE);
+    close_store();
+}
+
+static void log_just_below_its_mark_is_refused(void **state)
+{
+    static _Atomic uint64_t mark;
+    UNUSED(state);
+    open_store(&test_store_modes[0]);
+    place.config.mark = &mark;
+    reopen_store();
+    test_store_fill(&disk, 1, 1, 1, 1);
+    assert_int_equal(mark, 1);
+    reopen_store();
+
+    mark++;
+    assert_int_equal(reopen_after_snapshot((struct entry_id){ 0 }), ERR_STORAGE);
     close_store();
 }
 
@@ -456,5 +529,8 @@ int main(void)
                        save_past_the_end_replaces_the_log);
     group_add_in_modes("an installed snapshot replaces a longer log",
                        installed_snapshot_replaces_a_longer_log);
+    GROUP_TEST(halves_of_two_torn_writes_are_not_joined);
+    GROUP_TEST(later_transaction_reveals_a_lost_one);
+    GROUP_TEST(log_just_below_its_mark_is_refused);
     return group_run("journal");
 }
