@@ -3,6 +3,7 @@
  * reason. */
 #include "tests/harness/cmocka.h"
 #include "tests/harness/control.h"
+#include "tests/harness/test_store.h"
 
 #include <fcntl.h>
 #include <stdio.h>
@@ -52,6 +53,25 @@ static bool times_out(uint32_t id)
     return done;
 }
 
+/* Copy a backup over a log. Add empty transactions, or the peer would refuse it as outdated. */
+static void copy_unnoticed(const char *backup, const char *log)
+{
+    struct test_store store = { .config.file_fd = open(log, O_RDWR | O_CLOEXEC) };
+    struct journal_identity identity;
+    struct restart_state found;
+    assert_int_equal(journal_identify(&store.config, &identity), ERR_OK);
+    copy(backup, log);
+
+    store.config.peer = identity.peer;
+    store.config.peers = identity.peers;
+    store.config.cluster = identity.cluster;
+    struct disk disk = test_store_disk(&store, &found);
+    for (uint64_t i = 0; i < identity.transactions; i++)
+        test_store_save(&disk, &(struct disk_save){ 0 });
+    disk.close(disk.state);
+    close(store.config.file_fd);
+}
+
 /* Replace the log of peer `id` with an older backup, which contains an earlier term. */
 static void restore_backup(uint32_t id)
 {
@@ -66,7 +86,7 @@ static void restore_backup(uint32_t id)
     WAIT_UNTIL(times_out(id));
     WAIT_UNTIL(term_of(id) > old_term);
     control_do(&cluster.control, "kill %u", id);
-    copy(backup, log);
+    copy_unnoticed(backup, log);
     control_do(&cluster.control, "restart %u", id);
 }
 
