@@ -6,6 +6,7 @@
 #include "base/trace_text.h"
 #include "cluster/live_execute.h"
 #include "cluster/load_generator.h"
+#include "cluster/status_json.h"
 #include "fault/load_mix.h"
 
 #include <signal.h>
@@ -136,6 +137,12 @@ static bool get_answer(void *state, const struct pending_operation *pending, str
 
 /* ---- the state that expectations see ---- */
 
+struct coverage live_backend_coverage(struct live_backend *live)
+{
+    coverage_merge(&live->coverage, status_coverage(live->supervisor->cluster));
+    return live->coverage;
+}
+
 static void observe_peer(const struct cluster *cluster, uint32_t id, struct expect_view *view)
 {
     struct status_page page;
@@ -154,7 +161,6 @@ static void observe_peer(const struct cluster *cluster, uint32_t id, struct expe
     }
     view->live |= peer_bit(id);
     if (page.disk_errno != 0) view->failed_disks |= peer_bit(id);
-    if (page.node_members != 0) view->is_unreported = false;
     view->peer[id] = (struct expect_peer){ .role = (enum role)page.role,
                                            .leader = (uint32_t)page.leader,
                                            .term = page.term,
@@ -175,7 +181,7 @@ static void observe(void *state, struct expect_view *view)
      * that the status pages reflect. */
     trace_monitor_poll(live->supervisor->monitor);
     view->peers = cluster->config.peers;
-    view->is_unreported = cluster->config.node_command != NULL;
+    view->coverage = live_backend_coverage(live);
     for (uint32_t id = 1; id <= view->peers; id++) {
         const struct expect_peer *peer = &view->peer[id];
         /* observe_peer leaves these fields at 0 if the peer is not running */
@@ -194,6 +200,7 @@ static void observe(void *state, struct expect_view *view)
             if (a != b)
                 view->counts.rpcs +=
                     counter_read(&region_link_counts(cluster->region, a, b)->requests);
+    expect_view_infer(view);
     expect_view_connect(view, &cluster->links);
 }
 

@@ -22,8 +22,9 @@ struct live_backend {
     struct checker_process checker;
     /* trace event counts, plus the RPC count from the link counters */
     struct expect_counts counts;
-    uint64_t kills;  /* number of peers killed with SIGKILL */
-    char crash[320]; /* why a peer died without being killed, or "" */
+    struct coverage coverage; /* kept here because a restart clears a status page */
+    uint64_t kills;           /* number of peers killed with SIGKILL */
+    char crash[320];          /* why a peer died without being killed, or "" */
 };
 
 /* Initialize `live` and set supervisor->each_event. `live` must not move until
@@ -32,6 +33,8 @@ void live_backend_open(struct live_backend *live, struct supervisor *supervisor)
 /* Free everything. Call this after supervisor_close, because the supervisor's client stores results
  * in the operations. */
 void live_backend_close(struct live_backend *live);
+/* Return what a user's nodes have reported in this run. */
+struct coverage live_backend_coverage(struct live_backend *live);
 /* Block until all running peers have handled everything that is due, for at most five seconds. */
 void live_backend_await_peers(struct live_backend *live);
 /* Return the real time at which the plan's clock will reach `plan_ns` at the current rate, but at

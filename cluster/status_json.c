@@ -36,6 +36,44 @@ static json_t *followers_json(const struct cluster *cluster, const struct status
     return object;
 }
 
+struct coverage status_coverage(const struct cluster *cluster)
+{
+    struct coverage coverage = { .has_nodes = cluster->config.node_command != NULL };
+    struct status_page page;
+    for (uint32_t id = 1; id <= cluster->config.peers && coverage.has_nodes; id++)
+        if (cluster_read_status(cluster, id, &page))
+            coverage.reported |= (uint16_t)page.node_members;
+    return coverage;
+}
+
+/* Replace the values that a user's node has not reported with null. */
+static void clear_unreported(json_t *peer, const struct status_page *page)
+{
+    static const char *const never_reported[] = { "votes", "election_in_ms", "next_index",
+                                                  "match_index" };
+    static const struct {
+        const char *key;
+        uint32_t needs;
+    } values[] = {
+        { "role", STATE_BIT(ROLE) },
+        { "term", STATE_BIT(TERM) },
+        { "voted_for", STATE_BIT(VOTED_FOR) },
+        { "leader", STATE_BIT(LEADER) },
+        { "last_index", STATE_BIT(LOG) },
+        { "last_term", STATE_BIT(LOG) },
+        { "durable_index", STATE_BIT(LOG) },
+        { "commit_index", STATE_BIT(COMMIT) },
+        { "last_applied", STATE_BIT(APPLIED) },
+    };
+    struct coverage coverage = { true, (uint16_t)page->node_members };
+
+    for (size_t i = 0; i < COUNT(never_reported); i++)
+        json_object_set_new(peer, never_reported[i], json_null());
+    for (size_t i = 0; i < COUNT(values); i++)
+        if (!coverage_has(coverage, values[i].needs))
+            json_object_set_new(peer, values[i].key, json_null());
+}
+
 static json_t *peer_json(const struct cluster *cluster, uint32_t id, uint64_t now_ns)
 {
     struct status_page page = { 0 };
@@ -78,6 +116,7 @@ static json_t *peer_json(const struct cluster *cluster, uint32_t id, uint64_t no
         node_files_paths(&cluster->node_files, id, &paths);
         json_object_set_new(peer, "stderr", json_string(paths.log));
         json_object_set_new(peer, "protocol_errors", number(page.node_problems));
+        clear_unreported(peer, &page);
     }
     uint64_t real_ns = real_now_ns();
     double age_ms = page.published_ns != 0 && real_ns > page.published_ns
@@ -193,6 +232,7 @@ json_t *status_json(const struct supervisor *supervisor)
     json_object_set_new(status, "links", links);
     json_object_set_new(status, "safe", json_boolean(!supervisor->violated));
     json_object_set_new(status, "violation", violation_json(supervisor));
+    coverage_to_json(status_coverage(cluster), status);
     if (supervisor->lesson_reader != NULL)
         json_object_set_new(status, "lesson", lesson_json(supervisor));
     json_object_set_new(status, "events_checked", number(cluster->page.checked));
@@ -232,14 +272,35 @@ static void print_problems(json_t *peers, FILE *file)
                 size - working, size);
 }
 
+/* Print the numbers in a peer's row, or "?" if they are unknown. */
+static void print_numbers(json_t *peer, FILE *file)
+{
+    static const struct {
+        const char *key;
+        int width;
+    } columns[] = { { "term", 5 },        { "voted_for", 5 },     { "leader", 7 },
+                    { "last_index", 5 },  { "durable_index", 8 }, { "commit_index", 7 },
+                    { "last_applied", 0 } };
+
+    for (size_t i = 0; i < COUNT(columns); i++) {
+        if (json_is_null(json_object_get(peer, columns[i].key)))
+            fprintf(file, " %-*s", columns[i].width, "?");
+        else fprintf(file, " %-*lld", columns[i].width, integer(peer, columns[i].key));
+    }
+    fprintf(file, "\n");
+}
+
 void status_print(json_t *status, FILE *file)
 {
+    char unchecked[COVERAGE_TEXT];
+    struct coverage coverage = coverage_from_json(status);
+    const char *safe = coverage_is_partial(coverage) ? "no violation found" : "safe";
     size_t index;
     json_t *peer, *violation = json_object_get(status, "violation");
     const char *bug = json_string_value(json_object_get(status, "bug"));
     fprintf(file, "%s: %s%s%s, clock %gx, supervisor pid %lld\n",
             json_string_value(json_object_get(status, "name")),
-            json_is_true(json_object_get(status, "safe")) ? "safe" : "UNSAFE",
+            json_is_true(json_object_get(status, "safe")) ? safe : "UNSAFE",
             bug != NULL ? ", with the bug " : "", bug != NULL ? bug : "",
             json_number_value(json_object_get(json_object_get(status, "clock"), "rate")),
             integer(status, "pid"));
@@ -250,15 +311,15 @@ void status_print(json_t *status, FILE *file)
     fprintf(file, "peer  pid      state      term  vote  leader  last  durable  commit  applied\n");
     json_array_foreach (json_object_get(status, "peers"), index, peer) {
         const char *state = json_string_value(json_object_get(peer, "role"));
+        if (state == NULL) state = "running";
         if (json_is_true(json_object_get(peer, "disk_hangs"))) state = "disk hangs";
         if (json_is_true(json_object_get(peer, "paused"))) state = "paused";
         if (integer(peer, "start_bytes") > 0) state = "starting";
         if (!json_is_true(json_object_get(peer, "alive"))) state = "dead";
-        fprintf(file, "%-5lld %-8lld %-10s %-5lld %-5lld %-7lld %-5lld %-8lld %-7lld %lld\n",
-                integer(peer, "id"), integer(peer, "pid"), state, integer(peer, "term"),
-                integer(peer, "voted_for"), integer(peer, "leader"), integer(peer, "last_index"),
-                integer(peer, "durable_index"), integer(peer, "commit_index"),
-                integer(peer, "last_applied"));
+        fprintf(file, "%-5lld %-8lld %-10s", integer(peer, "id"), integer(peer, "pid"), state);
+        print_numbers(peer, file);
     }
     print_problems(json_object_get(status, "peers"), file);
+    if (coverage.has_nodes)
+        fprintf(file, "unchecked: %s\n", coverage_describe(coverage, unchecked));
 }

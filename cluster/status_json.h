@@ -2,6 +2,7 @@
 #ifndef CLUSTER_STATUS_JSON_H
 #define CLUSTER_STATUS_JSON_H
 
+#include "check/coverage.h"
 #include "cluster/supervisor_state.h"
 #include <jansson.h>
 #include <stdio.h>
@@ -10,5 +11,7 @@
 json_t *status_json(const struct supervisor *supervisor);
 /* Print the reply to `status` as a table with one line for each peer. */
 void status_print(json_t *status, FILE *file);
+/* Return what a user's nodes have reported since their last start. */
+struct coverage status_coverage(const struct cluster *cluster);
 
 #endif

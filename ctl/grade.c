@@ -12,6 +12,7 @@ struct grade {
     struct run_config run;
     struct run_outcome outcome;
     size_t passed;
+    struct coverage coverage; /* what the nodes have reported in any plan */
 };
 
 static void print_row(const struct grade *grade, const char *path, bool has_passed)
@@ -34,9 +35,18 @@ static void print_json(const struct grade *grade, const char *path, bool has_pas
         json_object_update_new(row, json_pack("{s:s, s:s, s:s}", "failure", outcome->failure,
                                               "recording", outcome->artifacts.recording, "stderr",
                                               outcome->artifacts.logs));
+    coverage_to_json(outcome->coverage, row);
     json_dumpf(row, stdout, JSON_COMPACT | JSON_REAL_PRECISION(6));
     printf("\n");
     json_decref(row);
+}
+
+static void print_total(const struct grade *grade, size_t plans)
+{
+    char text[COVERAGE_TEXT];
+    if (grade->coverage.has_nodes)
+        printf("unchecked: %s\n", coverage_describe(grade->coverage, text));
+    printf("%zu of %zu plans passed\n", grade->passed, plans);
 }
 
 /* Run the plans in order and stop at the first one that cannot be run. Return the worst exit
@@ -54,11 +64,12 @@ static int grade_plans(struct grade *grade, const struct plan_files *files, FILE
             subcommand_fail("grade");
             break;
         }
+        coverage_merge(&grade->coverage, grade->outcome.coverage);
         grade->passed += code == EXIT_OK;
         (grade->is_json ? print_json : print_row)(grade, files->paths[i], code == EXIT_OK);
         fflush(stdout);
     }
-    if (!grade->is_json) printf("%zu of %zu plans passed\n", grade->passed, files->count);
+    if (!grade->is_json) print_total(grade, files->count);
     return worst;
 }
 

@@ -120,7 +120,7 @@ static void print_summary(const struct plan *plan, const struct bug *bug, bool s
         .duration_ms = summary->duration_ms,
         .safe = !safe                 ? "no"
                 : summary->missed > 0 ? "no violation found, but some events were missed"
-                                      : "yes",
+                                      : run_summary_safe(summary->result.summary.coverage),
         .linearizable = verdict_name(&summary->result),
         .counts = summary->counts,
         .summary = &summary->result.summary,
@@ -151,6 +151,7 @@ static void copy_outcome(const struct summary *summary, struct run_outcome *outc
     outcome->seconds = (double)summary->duration_ms / 1e3;
     memcpy(outcome->failure, summary->result.failure, sizeof(outcome->failure));
     outcome->artifacts = summary->artifacts;
+    outcome->coverage = summary->result.summary.coverage;
 }
 
 /* ---- running ---- */
@@ -186,6 +187,7 @@ static err_t run_cluster(const struct run_config *config, const struct plan *pla
     struct interpreter *interpreter = interpreter_open(&live.backend, plan, tap);
     run_steps(&live, interpreter);
     summary->result = *interpreter_result(interpreter);
+    summary->result.summary.coverage = live_backend_coverage(&live);
     summary->counts[COUNT_KILLS] = live.kills;
     summarize(supervisor, summary);
     node_disk_describe_gaps(supervisor->cluster->node_files.root, summary->disk_gaps,

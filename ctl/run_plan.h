@@ -14,6 +14,7 @@ struct run_outcome {
     double seconds;
     char failure[1024]; /* empty if nothing has failed */
     struct artifacts artifacts;
+    struct coverage coverage;
 };
 struct run_config {
     const char *name; /* name of the cluster, or NULL to run without a control socket */

@@ -81,7 +81,7 @@ static void print_fields(const struct bug *bug, const struct plan *plan,
         .bug = bug != NULL ? bug->name : NULL,
         .plan = plan,
         .duration_ms = outcome->counts[COUNT_VIRTUAL_MS],
-        .safe = outcome->end == PLAN_UNSAFE ? "no" : "yes",
+        .safe = outcome->end == PLAN_UNSAFE ? "no" : run_summary_safe(outcome->summary.coverage),
         .linearizable =
             outcome->checked ? linearizable_verdict_name(outcome->linearizable) : "no operations",
         .counts = outcome->counts,
@@ -127,6 +127,7 @@ void sim_print_outcome(const struct bug *bug, const struct plan *plan,
 {
     if (outcome->end == PLAN_DONE || !tap_is_terminal(tap))
         print_fields(bug, plan, outcome, artifacts, tap);
+    else run_summary_comment_unchecked(outcome->summary.coverage, tap);
     run_summary_comment(&outcome->summary, tap);
     print_logs(artifacts, tap);
 }

@@ -37,6 +37,7 @@ struct worker_slot {
 struct shared {
     _Atomic uint64_t next; /* zero-based index of the next seed in this shard */
     _Atomic bool stop;
+    _Atomic uint16_t reported; /* see struct coverage */
     struct worker_slot slots[];
 };
 struct range_run {
@@ -132,6 +133,7 @@ static int run_seeds(void *context)
         atomic_store(&slot->started_ns, 0);
         counter_increase(&slot->seeds, 1);
         counter_increase(&slot->hash, outcome.hash);
+        atomic_fetch_or(&run->shared->reported, outcome.summary.coverage.reported);
         for (uint32_t i = 0; i < COUNT_PRINTED; i++)
             counter_increase(&slot->counts[i], outcome.counts[i]);
         if (outcome.end == PLAN_DONE) continue;
@@ -241,6 +243,8 @@ static void add_results(struct range_run *run)
         for (uint32_t i = 0; i < COUNT_PRINTED; i++)
             result->counts[i] += atomic_load(&slot->counts[i]);
     }
+    result->coverage.has_nodes = run->range->user_nodes != NULL;
+    result->coverage.reported = atomic_load(&run->shared->reported);
     result->seconds = (double)(real_now_ns() - run->run_started_ns) / 1e9;
 }
 

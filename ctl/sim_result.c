@@ -51,7 +51,10 @@ static void print_totals(const struct sim_result *result, bool is_brief, struct 
 {
     char text[1200];
     bool is_terminal = tap_is_terminal(tap); /* programs rely on the complete output */
-    if (is_brief && is_terminal && result->failure_count > 0) return;
+    if (is_brief && is_terminal && result->failure_count > 0) {
+        run_summary_comment_unchecked(result->coverage, tap);
+        return;
+    }
     tap_yaml_begin(tap);
     for (size_t i = 0; i < MIN_OF(result->failure_count, (size_t)SHOWN_MAX); i++) {
         const struct sim_failure *failure = &result->failures[i];
@@ -67,6 +70,7 @@ static void print_totals(const struct sim_result *result, bool is_brief, struct 
     if (result->bug[0] != '\0') tap_yaml_text(tap, "bug", result->bug);
     tap_yaml_number(tap, "seeds", result->seeds);
     tap_yaml_number(tap, "failed", result->failure_count);
+    run_summary_unchecked(result->coverage, tap);
     snprintf(text, sizeof(text), "%016llx", U(result->hash));
     tap_yaml_text(tap, "hash", text);
     double virtual_s = (double)result->counts[COUNT_VIRTUAL_MS] / 1000;
@@ -74,11 +78,14 @@ static void print_totals(const struct sim_result *result, bool is_brief, struct 
     snprintf(text, sizeof(text), "%.1f s, %.*f seeds/s, %.0f times real time", result->seconds,
              per_s < 10, per_s, virtual_s / result->seconds);
     if (result->seconds > 0) tap_yaml_text(tap, "speed", text);
-    if (is_terminal && result->failure_count == 0) run_summary_main_counts(result->counts, tap);
-    else if (!is_terminal)
-        for (uint32_t i = 0; i < COUNT_PRINTED; i++)
+    if (is_terminal && result->failure_count == 0)
+        run_summary_main_counts(result->counts, result->coverage, tap);
+    else if (!is_terminal) {
+        run_summary_counts(result->counts, result->coverage, tap);
+        for (uint32_t i = RUN_COUNT_COUNT; i < COUNT_PRINTED; i++)
             if (run_summary_shows(i, result->counts[i]))
                 tap_yaml_number(tap, count_label(i), result->counts[i]);
+    }
     tap_yaml_end(tap);
 }
 
@@ -101,7 +108,10 @@ err_t sim_result_write(const struct sim_result *result, const char *path)
     char hash[24];
     json_t *counts = json_object();
     for (uint32_t i = 0; i < COUNT_PRINTED; i++)
-        json_object_set_new(counts, count_label(i), json_integer((json_int_t)result->counts[i]));
+        json_object_set_new(counts, count_label(i),
+                            run_summary_knows(i, result->coverage)
+                                ? json_integer((json_int_t)result->counts[i])
+                                : json_null());
     snprintf(hash, sizeof(hash), "%016llx", U(result->hash));
     json_t *object = json_pack(
         "{sI,sI,si,si,ss,ss,sI,ss,sf,so,so}", "from", (json_int_t)result->from, "to",
@@ -109,6 +119,7 @@ err_t sim_result_write(const struct sim_result *result, const char *path)
         result->bug, "plan", result->plan, "seeds", (json_int_t)result->seeds, "hash", hash,
         "seconds", result->seconds, "failures", pack_failures(result), "counts", counts);
     CHECK(object != NULL);
+    coverage_to_json(result->coverage, object);
     char *text = json_dumps(object, JSON_COMPACT), *line;
     CHECK(asprintf(&line, "%s\n", text) >= 0);
     err_t err = output_write("--json", path, line);
@@ -156,6 +167,7 @@ static bool unpack(struct sim_result *result, json_t *object)
     result->shard = (uint32_t)shard;
     result->shards = (uint32_t)shards;
     result->seeds = (uint64_t)seeds;
+    result->coverage = coverage_from_json(object);
     result->hash = strtoull(hash, NULL, 16);
     snprintf(result->bug, sizeof(result->bug), "%s", bug);
     snprintf(result->plan, sizeof(result->plan), "%s", plan);
@@ -195,6 +207,7 @@ err_t sim_result_add_shard(struct sim_result *sum, const struct sim_result *shar
     seen[shard->shard] = true;
     sum->seeds += shard->seeds;
     sum->hash += shard->hash;
+    coverage_merge(&sum->coverage, shard->coverage);
     sum->seconds = MAX_OF(sum->seconds, shard->seconds);
     for (uint32_t i = 0; i < COUNT_PRINTED; i++) sum->counts[i] += shard->counts[i];
     for (size_t i = 0; i < shard->failure_count; i++)

@@ -19,6 +19,7 @@ struct sim_result {
     uint64_t seeds;         /* number of seeds that were run */
     uint64_t hash;          /* sum of all runs' hashes; the same seeds give the same sum */
     uint64_t counts[COUNT_PRINTED];
+    struct coverage coverage;     /* what the nodes have reported in any run */
     double seconds;               /* real time */
     struct sim_failure *failures; /* sorted by seed */
     size_t failure_count;

@@ -44,6 +44,7 @@ static void copy_counts(const struct world *world, struct sim_outcome *outcome)
     memcpy(outcome->counts, world->counts, sizeof(outcome->counts));
     outcome->counts[COUNT_VIRTUAL_MS] = world->now_ns / NS_PER_MS;
     outcome->end_ns = world->now_ns;
+    outcome->summary.coverage = sim_backend_coverage(world);
     /* the oracle does not count a commit that breaks a rule */
     uint64_t commits = world->oracle.committed.count;
     for (uint32_t id = 1; id <= world->peers; id++)

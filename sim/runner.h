@@ -44,7 +44,7 @@ struct sim_outcome {
     uint64_t hash;
     uint64_t end_ns; /* the cluster time at which the run ended */
     uint64_t counts[COUNT_PRINTED];
-    struct run_summary summary; /* set only if `tap` is not NULL */
+    struct run_summary summary; /* if `tap` is NULL, only `coverage` is set */
 };
 
 /* Run a plan. Write test points and comments to `tap`, unless it is NULL. */

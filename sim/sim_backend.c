@@ -6,6 +6,7 @@
 #include "check/verdict.h"
 #include "fault/execute.h"
 #include "fault/node_restrictions.h"
+#include "node/external/virtual_nodes.h"
 
 #include <stdio.h>
 #include <stdlib.h>
@@ -318,13 +319,19 @@ static uint64_t record_failure(void *state, const char *invariant, uint32_t line
 
 /* ---- observation ---- */
 
+struct coverage sim_backend_coverage(const struct world *world)
+{
+    if (world->user_nodes == NULL) return (struct coverage){ 0 };
+    return (struct coverage){ true, (uint16_t)virtual_nodes_traits(world->user_nodes)->members };
+}
+
 static void observe(void *state, struct expect_view *view)
 {
     struct sim_backend *backend = state;
     const struct world *world = backend->world;
     view->peers = world->peers;
     view->dead = view->live = view->starting = view->kill_pending = view->failed_disks = 0;
-    view->is_unreported = world->user_nodes != NULL;
+    view->coverage = sim_backend_coverage(world);
     view->counts = (struct expect_counts){ .rpcs = world->counts[COUNT_RPCS],
                                            .elections = world->counts[COUNT_ELECTIONS],
                                            .term = world->oracle.newest_term,
@@ -340,7 +347,6 @@ static void observe(void *state, struct expect_view *view)
         struct entry_id last = log_last(&raft->log);
         view->live |= peer_bit(id);
         if (peer->disk_errno != 0) view->failed_disks |= peer_bit(id);
-        if (raft->current_term > 0) view->is_unreported = false;
         view->peer[id] = (struct expect_peer){ .role = raft->role,
                                                .leader = raft->leader,
                                                .term = raft->current_term,
@@ -351,6 +357,7 @@ static void observe(void *state, struct expect_view *view)
                                                .last_applied = raft->last_applied,
                                                .state_hash = peer->applied_sum.hash };
     }
+    expect_view_infer(view);
     expect_view_connect(view, &backend->table);
 }
 

@@ -31,5 +31,7 @@ void sim_backend_open(struct sim_backend *backend, struct world *world, uint64_t
 void sim_backend_close(struct sim_backend *backend);
 /* Run the simulation until the plan's clock shows `plan_ns`. */
 void sim_backend_run(struct sim_backend *backend, uint64_t plan_ns);
+/* Return what a user's nodes have reported in this run. */
+struct coverage sim_backend_coverage(const struct world *world);
 
 #endif

@@ -27,6 +27,29 @@ void expect_view_connect(struct expect_view *view, const struct link_table *link
     }
 }
 
+static uint32_t leader_of_term(const struct expect_view *view, uint64_t term)
+{
+    for (uint32_t id = 1; id <= view->peers; id++)
+        if (is_leader(view, id) && view->peer[id].term == term) return id;
+    return PEER_NONE;
+}
+
+void expect_view_infer(struct expect_view *view)
+{
+    bool has_leader = coverage_has(view->coverage, STATE_BIT(LEADER));
+    bool has_applied = coverage_has(view->coverage, STATE_BIT(APPLIED));
+    for (uint32_t id = 1; id <= view->peers; id++) {
+        struct expect_peer *peer = &view->peer[id];
+        if (!peer_in(view->live, id)) continue;
+
+        if (!has_leader && peer->role == FOLLOWER) peer->leader = leader_of_term(view, peer->term);
+        if (!has_applied) {
+            peer->last_applied = peer->commit_index;
+            peer->state_hash = 0;
+        }
+    }
+}
+
 /* Return the live leader with the highest term, or 0 if there is none. */
 static uint32_t newest_leader(const struct expect_view *view, peer_set among)
 {
@@ -140,6 +163,7 @@ void expect_add_uncommitted(const struct expect_view *view, struct out *out)
 {
     uint32_t id = newest_leader(view, view->live), copies = 0;
     const struct expect_peer *leader = &view->peer[id];
+    if (!coverage_has(view->coverage, STATE_BIT(COMMIT))) return;
     if (id == 0 || leader->last_index <= leader->commit_index) return;
     for (uint32_t other = 1; other <= view->peers; other++)
         copies += peer_in(view->live, other) && view->peer[other].last_term == leader->last_term &&
@@ -392,6 +416,31 @@ bool expects_absence(const struct step *step)
     }
 }
 
+/* Return the members of a state report that an expectation reads. */
+static uint32_t needed_members(const struct expect_view *view, const struct step *step)
+{
+    uint32_t role = STATE_BIT(TERM) | STATE_BIT(ROLE), log = STATE_BIT(TERM) | STATE_BIT(LOG);
+    bool has_applied = coverage_has(view->coverage, STATE_BIT(APPLIED));
+    switch (step->expect) {
+    case EXPECT_DEAD:
+    case EXPECT_RPCS: return 0;
+    case EXPECT_LOG: return log;
+    case EXPECT_LOGS_EQUAL: return has_applied ? log : log | STATE_BIT(COMMIT);
+    case EXPECT_CAUGHT_UP: return role | log | STATE_BIT(COMMIT);
+    case EXPECT_COMMITS: return log | STATE_BIT(COMMIT);
+    case EXPECT_COMMIT: return STATE_BIT(TERM) | STATE_BIT(COMMIT);
+    case EXPECT_SNAPSHOTS: return log | STATE_BIT(SNAPSHOT);
+    default: return role;
+    }
+}
+
+void expect_add_unreported(struct out *out, uint32_t missing)
+{
+    out_add(out, "the nodes have not reported ");
+    coverage_name_members(out, missing);
+    out_add(out, " (docs/node-protocol.md, level 2)");
+}
+
 bool expect_holds(const struct expect_view *view, const struct step *step,
                   const struct expect_counts *since, char *observed, size_t size)
 {
@@ -402,8 +451,9 @@ bool expect_holds(const struct expect_view *view, const struct step *step,
         describe_roles(view, "no peer is running, so there is nothing to check", observed, size);
         return false;
     }
-    if (view->is_unreported && step->expect != EXPECT_RPCS && step->expect != EXPECT_DEAD) {
-        describe(observed, size, EXPECT_UNREPORTED);
+    uint32_t missing = coverage_missing(view->coverage, needed_members(view, step));
+    if (missing != 0) {
+        if (size > 0) expect_add_unreported(&(struct out){ observed, size, 0 }, missing);
         return false;
     }
     switch (step->expect) {

@@ -8,12 +8,14 @@
  *        (EX2) a dead or paused peer has no followers, follows no leader and reaches no peer,
  *              whatever its last state was
  *        (EX3) no expectation is met if there is nothing to check: `expect` needs a live peer, even
- *              to state that something does not happen, and `logs equal` needs two of them. */
+ *              to state that something does not happen, and `logs equal` needs two of them.
+ *              A user's nodes must have reported the members that the expectation reads. */
 #ifndef FAULT_PLAN_EXPECT_H
 #define FAULT_PLAN_EXPECT_H
 
 #include "base/raft_types.h"
 #include "base/text.h"
+#include "check/coverage.h"
 #include "fault/plan/plan.h"
 
 struct expect_peer {
@@ -39,9 +41,9 @@ struct expect_view {
     peer_set live; /* peers that are alive and not paused; `peer` contains their state */
     /* peers that are alive and not paused, but have not published their state yet */
     peer_set starting;
-    peer_set kill_pending; /* peers that are alive, and will kill themselves at a kill point */
-    peer_set failed_disks; /* live peers that wait because they cannot write to their disks */
-    bool is_unreported; /* true if the peers are a user's nodes, and none has reported its state */
+    peer_set kill_pending;    /* peers that are alive, and will kill themselves at a kill point */
+    peer_set failed_disks;    /* live peers that wait because they cannot write to their disks */
+    struct coverage coverage; /* what a user's nodes have reported so far */
     /* For each peer, the live peers that it can reach, including itself. Two peers cannot reach
      * each other if their link is cut in either direction. */
     peer_set reaches[PEER_MAX + 1];
@@ -54,6 +56,9 @@ struct expect_view {
 
 /* Fill view->reaches and view->cut_from from view->live and the link rules. */
 void expect_view_connect(struct expect_view *view, const struct link_table *links);
+/* Fill in members that a user's nodes do not report. Without `leader`, a follower follows the
+ * leader of its term. Without `applied`, a peer has applied what it has committed. */
+void expect_view_infer(struct expect_view *view);
 /* Return true if the expectation is met. `since` contains the totals at the start of the period
  * covered by the step. If the expectation is not met, `observed` receives what was found instead,
  * unless `size` is 0. Handles all of EXPECT_LIST except value and linearizable. */
@@ -64,7 +69,7 @@ void expect_add_uncommitted(const struct expect_view *view, struct out *out);
 /* Return true if the step expects something not to happen. A plan with such a step can pass even if
  * no election takes place. */
 bool expects_absence(const struct step *step);
-/* The message that a plan reports if expect_view.is_unreported is set. */
-#define EXPECT_UNREPORTED "the nodes do not report their state (docs/node-protocol.md, level 2)"
+/* Append that the nodes do not report the `missing` members. */
+void expect_add_unreported(struct out *out, uint32_t missing);
 
 #endif

@@ -540,12 +540,18 @@ static void decide_result(struct interpreter *run)
     }
     run->backend->observe(run->backend->state, &view);
     if (run->may_lack_election || view.counts.term > 0) return;
-    if (!view.is_unreported)
+
+    uint32_t missing = coverage_missing(view.coverage, STATE_BIT(TERM) | STATE_BIT(ROLE));
+    if (missing == 0)
         interpreter_fail(run, PLAN_UNMET, FAILURE_LV, "nothing was tested",
                          "no leader was ever elected");
-    else if (!run->result.checked || run->result.linearizable != LINEARIZABLE_YES)
-        interpreter_fail(run, PLAN_UNMET, FAILURE_LV, "nothing was tested",
-                         "no operation succeeded, and " EXPECT_UNREPORTED);
+    else if (!run->result.checked || run->result.linearizable != LINEARIZABLE_YES) {
+        char reason[MESSAGE_SIZE];
+        struct out out = { reason, sizeof(reason), 0 };
+        out_add(&out, "no operation succeeded, and ");
+        expect_add_unreported(&out, missing);
+        interpreter_fail(run, PLAN_UNMET, FAILURE_LV, "nothing was tested", reason);
+    }
 }
 
 enum interpreter_end interpreter_poll(struct interpreter *run)

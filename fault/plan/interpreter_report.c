@@ -165,6 +165,13 @@ void interpreter_add_leader(struct interpreter *run, char *text, size_t size)
     struct out out = { text, size, strlen(text) };
     struct expect_view view;
     run->backend->observe(run->backend->state, &view);
+    uint32_t missing = coverage_missing(view.coverage, STATE_BIT(TERM) | STATE_BIT(ROLE));
+    if (missing != 0) {
+        out_add(&out, "; ");
+        expect_add_unreported(&out, missing);
+        return;
+    }
+
     while (step.number <= view.peers && !expect_holds(&view, &step, &view.counts, NULL, 0))
         step.number++;
     if (step.number <= view.peers) out_add(&out, "; the leader is peer %llu", U(step.number));
@@ -179,9 +186,10 @@ void interpreter_explain_timeout(struct interpreter *run, const char *reason, ch
     struct expect_view view;
     char seen[256];
     run->backend->observe(run->backend->state, &view);
+    bool has_roles = coverage_has(view.coverage, STATE_BIT(ROLE));
     /* the cause comes first, because small screens show only the first phrase */
-    if (!view.is_unreported && !expect_holds(&view, &step, &view.counts, seen, sizeof(seen)))
+    if (has_roles && !expect_holds(&view, &step, &view.counts, seen, sizeof(seen)))
         out_add(&out, "%s; ", seen);
-    if (!view.is_unreported) expect_add_uncommitted(&view, &out);
+    expect_add_uncommitted(&view, &out);
     out_add(&out, "%s", reason[0] != '\0' ? reason : "no answer in time");
 }

@@ -80,11 +80,56 @@ bool run_summary_shows(uint32_t counter, uint64_t value)
     return value != 0;
 }
 
-void run_summary_main_counts(const uint64_t *counts, struct tap *tap)
+bool run_summary_knows(uint32_t counter, struct coverage coverage)
+{
+    static const uint32_t needs[] = {
+        [COUNT_COMMITS] = STATE_BIT(COMMIT),
+        [COUNT_ELECTIONS] = STATE_BIT(ROLE),
+        [COUNT_CANDIDACIES] = STATE_BIT(VOTED_FOR),
+        [COUNT_STEPPED_DOWN] = STATE_BIT(ROLE),
+        [COUNT_TRUNCATIONS] = STATE_BIT(LOG),
+        [COUNT_SNAPSHOTS_INSTALLED] = STATE_BIT(SNAPSHOT),
+    };
+    if (counter == COUNT_SNAPSHOTS_TAKEN) return !coverage.has_nodes; /* no event reports them */
+    return counter >= COUNT(needs) || coverage_has(coverage, needs[counter]);
+}
+
+static void write_count(const uint64_t *counts, uint32_t counter, struct coverage coverage,
+                        struct tap *tap)
+{
+    if (!run_summary_knows(counter, coverage)) tap_yaml_null(tap, labels[counter]);
+    else if (run_summary_shows(counter, counts[counter]))
+        tap_yaml_number(tap, labels[counter], counts[counter]);
+}
+
+void run_summary_counts(const uint64_t *counts, struct coverage coverage, struct tap *tap)
+{
+    for (uint32_t i = 0; i < RUN_COUNT_COUNT; i++) write_count(counts, i, coverage, tap);
+}
+
+void run_summary_main_counts(const uint64_t *counts, struct coverage coverage, struct tap *tap)
 {
     for (size_t i = 0; i < COUNT(main_counts); i++)
-        tap_yaml_number(tap, labels[main_counts[i]], counts[main_counts[i]]);
+        write_count(counts, main_counts[i], coverage, tap);
     tap_yaml_text(tap, "more_counters", "pipe the output, for example to less");
+}
+
+const char *run_summary_safe(struct coverage coverage)
+{
+    return coverage_is_partial(coverage) ? "no violation found, but some rules were not checked"
+                                         : "yes";
+}
+
+void run_summary_unchecked(struct coverage coverage, struct tap *tap)
+{
+    char text[COVERAGE_TEXT];
+    write_text("unchecked", coverage_describe(coverage, text), tap);
+}
+
+void run_summary_comment_unchecked(struct coverage coverage, struct tap *tap)
+{
+    char text[COVERAGE_TEXT];
+    if (coverage.has_nodes) tap_comment(tap, "unchecked: %s", coverage_describe(coverage, text));
 }
 
 bool run_summary_yaml(const struct run_fields *fields, struct tap *tap)
@@ -99,18 +144,19 @@ bool run_summary_yaml(const struct run_fields *fields, struct tap *tap)
     tap_yaml_number(tap, "peers", fields->plan->peers);
     tap_yaml_number(tap, "duration_ms", fields->duration_ms);
     tap_yaml_text(tap, "safe", fields->safe);
+    run_summary_unchecked(summary->coverage, tap);
     tap_yaml_text(tap, "linearizable", fields->linearizable);
     if (tap_is_terminal(tap)) {
-        run_summary_main_counts(fields->counts, tap);
+        run_summary_main_counts(fields->counts, summary->coverage, tap);
         return false;
     }
-    for (uint32_t i = 0; i < RUN_COUNT_COUNT; i++)
-        if (run_summary_shows(i, fields->counts[i]))
-            tap_yaml_number(tap, labels[i], fields->counts[i]);
+    run_summary_counts(fields->counts, summary->coverage, tap);
     write_latency(summary, "latency_p50_us", summary->p50_ns, tap);
     write_latency(summary, "latency_p99_us", summary->p99_ns, tap);
     write_latency(summary, "latency_max_us", summary->max_ns, tap);
-    tap_yaml_number(tap, "longest_leaderless_ms", summary->leaderless_ns / NS_PER_MS);
+    if (!coverage_has(summary->coverage, STATE_BIT(ROLE)))
+        tap_yaml_null(tap, "longest_leaderless_ms");
+    else tap_yaml_number(tap, "longest_leaderless_ms", summary->leaderless_ns / NS_PER_MS);
     tap_yaml_lines(tap, "lines_without_effect", summary->no_effect);
     return true;
 }

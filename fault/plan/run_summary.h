@@ -6,6 +6,7 @@
 #define FAULT_PLAN_RUN_SUMMARY_H
 
 #include "base/trace_event.h"
+#include "check/coverage.h"
 #include "check/history.h"
 #include "check/tap_output.h"
 #include "fault/plan/plan.h"
@@ -63,6 +64,7 @@ struct run_summary {
     /* The longest time without a leader, in cluster time, not counting the time before the first
      * election. If no leader was ever elected, this is the length of the run. */
     uint64_t leaderless_ns;
+    struct coverage coverage;
 };
 
 /* Compute the latencies from the history. */
@@ -86,7 +88,16 @@ void count_events(uint64_t *counts, enum trace_kind kind, uint64_t times);
  * terminal, write only the main fields and return false. */
 bool run_summary_yaml(const struct run_fields *fields, struct tap *tap);
 /* Write the few counters that a terminal gets, and say how to get the others. */
-void run_summary_main_counts(const uint64_t *counts, struct tap *tap);
+void run_summary_main_counts(const uint64_t *counts, struct coverage coverage, struct tap *tap);
+/* Return false if a counter depends on members that the nodes do not report. */
+bool run_summary_knows(uint32_t counter, struct coverage coverage);
+/* Write the counters of RUN_COUNT_LIST for files and pipes. Unknown counters are null. */
+void run_summary_counts(const uint64_t *counts, struct coverage coverage, struct tap *tap);
+/* Return the verdict on safety of a run without a violation. */
+const char *run_summary_safe(struct coverage coverage);
+/* Write the rules that were not checked, if there are any: into a YAML block, or as a comment. */
+void run_summary_unchecked(struct coverage coverage, struct tap *tap);
+void run_summary_comment_unchecked(struct coverage coverage, struct tap *tap);
 /* Write a comment for each line of the plan that had no effect. */
 void run_summary_comment(const struct run_summary *summary, struct tap *tap);
 /* Return true if a counter is printed to files and pipes. Of the counters that are 0, only the four

@@ -162,7 +162,8 @@ static void grade_reports_each_plan(void **state)
     json_t *bad = json_loads(strchr(output.out, '\n') + 1, 0, NULL);
     assert_true(json_flag(good, "passed"));
     assert_false(json_flag(bad, "passed"));
-    assert_contains(json_text(bad, "failure"), "the nodes do not report their state");
+    assert_contains(json_text(bad, "failure"), "the nodes have not reported `term` and `role`");
+    assert_true(json_array_size(json_object_get(good, "unchecked")) > 0);
     assert_int_equal(access(json_text(bad, "recording"), R_OK), 0);
     char command[512];
     snprintf(command, sizeof(command), "ls %s && rm -r $TMPDIR/ringside-*",

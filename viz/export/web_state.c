@@ -134,6 +134,7 @@ static json_t *peer_json(const struct model *model, const struct view *view, uin
                              "label", strip_peer_label(view, id, label), "term",
                              (json_int_t)peer->page.term, "log", log_json(cluster, id, first),
                              "commit", column_of(peer->page.commit_index, first), "cut", cut);
+    if (!state_peer_knows(peer, STATE_TERM)) json_object_set_new(json, "term", json_string("?"));
     if (json_array_size(faulty) > 0) json_object_set(json, "faulty", faulty);
     json_decref(faulty);
     if (peer->process.alive && state_peer_fault(peer) != NULL)
@@ -248,9 +249,8 @@ void web_state_write(FILE *file, const struct model *model, const struct view *v
     for (uint32_t id = 1; id <= cluster->peers; id++)
         json_array_append_new(peers, peer_json(model, view, id, first));
     const struct failure_kind *broken = model_broken_rule(model);
-    const char *verdict = broken != NULL             ? "UNSAFE"
-                          : cluster->page.missed > 0 ? "unverified"
-                                                     : "safe";
+    bool has_gaps = cluster->page.missed > 0 || coverage_is_partial(state_coverage(cluster));
+    const char *verdict = broken != NULL ? "UNSAFE" : has_gaps ? "unverified" : "safe";
     json_t *state = json_pack("{s:o,s:s,s:b,s:I,s:o,s:o}", "summary", sentences, "verdict", verdict,
                               "onlyLogs", shows_only_logs(model, view), "first", (json_int_t)first,
                               "peers", peers, "messages", messages_json(model));

@@ -94,6 +94,7 @@ static void apply_start(struct model_peer *peer, const struct trace_event *event
     page->timer_deadline_ns = TIME_NEVER;
     memset(page->followers, 0, sizeof(page->followers));
     peer->published = true;
+    peer->unreported = event->log_hash == UNREPORTED ? UINT16_MAX : 0;
     peer->process.alive = 1;
     peer->process.paused = 0;
     peer->process.starts = event->incarnation;
@@ -258,6 +259,7 @@ static void apply_peer_event(struct cluster_state *state, const struct trace_eve
     case TRACE_MATCH_BACK: page->followers[event->other].match_index = event->new_index; break;
     default: break;
     }
+    if (page->term > 0) peer->unreported = 0; /* a node's first report can follow its start */
 }
 
 static void apply_supervisor_event(struct cluster_state *state, const struct trace_event *event)

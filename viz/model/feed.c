@@ -471,7 +471,8 @@ static void describe(struct out *out, const struct trace_event *event)
         else out_add(out, "exit code %llu", U(event->b));
         break;
     case TRACE_STARTED:
-        out_add(out, "starts in term %llu", U(event->term));
+        if (event->log_hash == UNREPORTED) out_add(out, "starts in an unknown state");
+        else out_add(out, "starts in term %llu", U(event->term));
         if (event->last_index > 0) out_add(out, " with entries up to %llu", U(event->last_index));
         if (event->other != PEER_NONE) out_add(out, ", with a vote for %u", event->other);
         else if (event->term > 0) out_add(out, ", with no vote");

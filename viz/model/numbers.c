@@ -391,6 +391,7 @@ uint64_t numbers_stall_s(const struct numbers *numbers, const struct cluster_sta
 {
     enum { STALL_MIN_S = 2 };
     const struct status_page *leader = &state->peer[state->leader].page;
+    if (!state_knows(state, STATE_COMMIT)) return 0;
     for (uint32_t i = 0; i < numbers->proposals && state->leader != 0; i++) {
         const struct proposal *oldest = &numbers->proposal[i];
         if (oldest->term != leader->term || oldest->last <= leader->commit_index) continue;

@@ -1,6 +1,8 @@
 /* viz/model/state.c - finds the leader, the term and diverging logs in the peers' pages. */
 #include "viz/model/state.h"
 
+#include <stdio.h>
+
 #include "base/preset.h"
 
 #include <string.h>
@@ -71,6 +73,37 @@ void state_derive(struct cluster_state *state)
             leader_term = peer->page.term;
         }
     }
+}
+
+static struct coverage peer_coverage(const struct model_peer *peer)
+{
+    return (struct coverage){ peer->unreported != 0, (uint16_t)~peer->unreported };
+}
+
+struct coverage state_coverage(const struct cluster_state *state)
+{
+    struct coverage sum = { 0 };
+    for (uint32_t id = 1; id <= state->peers; id++)
+        if (state->peer[id].published) coverage_merge(&sum, peer_coverage(&state->peer[id]));
+    return sum;
+}
+
+bool state_peer_knows(const struct model_peer *peer, enum state_member member)
+{
+    return coverage_has(peer_coverage(peer), 1u << member);
+}
+
+bool state_knows(const struct cluster_state *state, enum state_member member)
+{
+    return coverage_has(state_coverage(state), 1u << member);
+}
+
+const char *state_number(const struct model_peer *peer, enum state_member member, uint64_t value,
+                         char text[32])
+{
+    if (!state_peer_knows(peer, member)) return "?";
+    snprintf(text, 32, "%llu", U(value));
+    return text;
 }
 
 void state_track_leader(struct cluster_state *state, const struct trace_event *event)

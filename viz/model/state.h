@@ -6,6 +6,7 @@
 #define VIZ_MODEL_STATE_H
 
 #include "base/link_rule.h"
+#include "check/coverage.h"
 #include "shm/region.h"
 #include "viz/model/in_flight.h"
 #include "viz/model/led_terms.h"
@@ -18,6 +19,9 @@ struct model_peer {
     struct control_page control_page;
     uint64_t age_ns; /* real time since the peer published its status page */
     bool published;  /* the peer has published at least one status page */
+    /* The members that a user's node has not reported. Trace events tell only whether it has
+     * reported anything. */
+    uint16_t unreported;
     /* In `vote_term`: peers that rejected this peer's vote request, and peers whose votes arrived
      * after it had become the leader. page.votes contains the earlier votes. */
     peer_set rejections, late;
@@ -58,6 +62,15 @@ struct cluster_state {
 
 /* Update leader, term, commit_index, log_end and led_terms from the peers' pages. */
 void state_derive(struct cluster_state *state);
+/* Return false if the peer is a user's node that has not reported `member`. */
+bool state_peer_knows(const struct model_peer *peer, enum state_member member);
+/* Return true if `member` is known for at least one peer. */
+bool state_knows(const struct cluster_state *state, enum state_member member);
+/* Return what a user's nodes have reported. */
+struct coverage state_coverage(const struct cluster_state *state);
+/* Return `value` as text, or "?" if the peer has not reported `member`. */
+const char *state_number(const struct model_peer *peer, enum state_member member, uint64_t value,
+                         char text[32]);
 /* Update `leader` and `last_leader_ns`. Call it after applying each event. */
 void state_track_leader(struct cluster_state *state, const struct trace_event *event);
 /* Return true if a majority of the peers, dead or alive, is in a newer term than `id`. If this peer

@@ -124,6 +124,7 @@ const char *summary_peer(const struct cluster_state *state, uint32_t id)
     if (peer->page.disk_errno != 0) return "disk error";
     if (peer->process.paused) return leads ? "paused leader" : "paused";
     if (peer->page.snapshot_errno != 0) return "disk error";
+    if (!state_peer_knows(peer, STATE_ROLE)) return "running";
     if (summary_is_stale_leader(state, id)) return "stale leader";
     if (leads && !can_reach_majority(state, id)) return "leader (cut)";
     return role_name((uint32_t)MIN_OF(peer->page.role, ROLE_COUNT));
@@ -211,6 +212,7 @@ static void describe_leader(struct summary *summary, const struct cluster_state 
                                                             : "");
     else if (waiting > 0) out_add(&out, "The peers are starting.");
     else if (working == 0) out_add(&out, "No peer is working.");
+    else if (!state_knows(state, STATE_ROLE)) out_add(&out, "The leader is unknown.");
     else if (!has_majority)
         out_add(&out, "No leader: only %u of %u peers are working.", peer_count(working),
                 state->peers);

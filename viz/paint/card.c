@@ -133,8 +133,10 @@ static enum ink term_label_ink(const struct card *card)
 /* Return the column after the term. */
 static int paint_term(const struct card *card, const struct area *body, int y)
 {
-    return put_text(body, y, 0, term_label_ink(card), "term %" PRIu64,
-                    card->model->cluster.peer[card->id].page.term);
+    char number[32];
+    const struct model_peer *peer = &card->model->cluster.peer[card->id];
+    return put_text(body, y, 0, term_label_ink(card), "term %s",
+                    state_number(peer, STATE_TERM, peer->page.term, number));
 }
 
 /* Draw the commit index in row y: at the left end if x is 0, otherwise at the right end, after
@@ -144,8 +146,9 @@ static bool paint_commit_index(const struct card *card, const struct area *body,
     char text[48], number[32];
     const struct model_peer *peer = &card->model->cluster.peer[card->id];
     uint64_t index = peer->page.commit_index;
-    int width = snprintf(text, sizeof(text), "commit %" PRIu64, index);
-    if (width > body->columns)
+    int width =
+        snprintf(text, sizeof(text), "commit %s", state_number(peer, STATE_COMMIT, index, number));
+    if (width > body->columns && index > 0)
         width = snprintf(text, sizeof(text), "commit %s", text_short(index, number));
     if (x + width > body->columns) return false;
     struct area row = area_part(body, y, x == 0 ? -1 : body->columns - width - 1, 1, width + 2);
@@ -156,6 +159,7 @@ static bool paint_commit_index(const struct card *card, const struct area *body,
 static void paint_log_length(const struct card *card, const struct area *body, int y)
 {
     uint64_t length = card->model->cluster.peer[card->id].page.last_index;
+    if (!state_peer_knows(&card->model->cluster.peer[card->id], STATE_LOG)) return;
     put_text(body, y, 0, INK_QUIET, "%" PRIu64 " %s", length, length == 1 ? "entry" : "entries");
 }
 
@@ -198,6 +202,7 @@ static bool paint_replicas(const struct card *card, const struct area *body, int
         count += state_term_at(cluster, id, index) == term &&
                  !state_is_entry_stalled(&cluster->peer[id], index);
     if (count == 0) return false; /* the entry is on no disk */
+    if (!state_peer_knows(peer, STATE_COMMIT)) return false;
     bool is_pending = index > peer->page.commit_index;
     /* an old entry on all peers would seem to contradict a label such as "minority" */
     if (!is_pending && card->label[0] != '\0') return false;
@@ -372,7 +377,8 @@ static void paint_big_term(const struct card *card, const struct area *body, int
     struct area nowhere = area_part(body, 0, 0, 0, 0);
     snprintf(digits, sizeof(digits), "%" PRIu64, card->model->cluster.peer[card->id].page.term);
     int x = body->columns + 1 - put_blocks(&nowhere, 0, 0, INK_PLAIN, FONT_SMALL, digits);
-    if (rows < 3 || body->theme->ascii || x < (int)strlen("term ")) {
+    bool is_known = state_peer_knows(&card->model->cluster.peer[card->id], STATE_TERM);
+    if (!is_known || rows < 3 || body->theme->ascii || x < (int)strlen("term ")) {
         paint_term(card, body, y + rows / 2);
         return;
     }

@@ -235,6 +235,15 @@ static void paint_phases(const struct area *area, const struct graph *graph)
 
 /* ---- all graphs ---- */
 
+/* Return false if a series depends on members that a user's nodes do not report. */
+static bool is_known(enum series series, const struct cluster_state *cluster)
+{
+    if (series == LEADERLESS)
+        return state_knows(cluster, STATE_ROLE) && state_knows(cluster, STATE_LEADER);
+    if (series != COMMITS && series != LAG) return true;
+    return state_knows(cluster, STATE_COMMIT) && state_knows(cluster, STATE_LOG);
+}
+
 int paint_graphs(const struct area *area, const struct model *model, const struct view *view)
 {
     struct graph graph = { .numbers = &model->numbers,
@@ -253,7 +262,8 @@ int paint_graphs(const struct area *area, const struct model *model, const struc
     for (int i = 0; i < count; i++) {
         struct area part = area_part(area, i * rows, 0, rows - gap, area->columns);
         graph.series = (enum series)i;
-        paint_graph(&part, &graph, model, view);
+        if (is_known(graph.series, &model->cluster)) paint_graph(&part, &graph, model, view);
+        else put_text(&part, 0, 0, INK_QUIET, "%s: unknown", series_rows[i].title);
     }
     struct area axis = area_part(area, y + 1, LEFT, 2, graph.columns);
     put_text(area, y, 0, INK_QUIET, "actions");

@@ -87,6 +87,7 @@ static void add_load(struct header *header, const struct model *model)
     uint64_t per_s = model->cluster.page.load_per_s;
     if (is_on && per_s > 0) add(header, 3, INK_BAR, "load %s/s", text_count(per_s, text));
     else if (is_on) add(header, 3, INK_BAR, "load on");
+    if (!state_knows(&model->cluster, STATE_COMMIT)) return;
     if (!model_is_stopped(model) && (is_on || model->commits_per_s >= 2))
         add(header, 11, INK_BAR_QUIET, "%s commits/s",
             text_count((uint64_t)(model->commits_per_s + 0.5), text));
@@ -122,6 +123,9 @@ static void add_safety(struct header *header, const struct model *model, const s
         add(header, 0, INK_BAR_WARN, "unverified: %s missed",
             text_count(cluster_page->missed, count));
     else if (is_after_cause(&view->playback)) add(header, 0, INK_BAR_WARN, "mistake made");
+    else if (!state_knows(&model->cluster, STATE_TERM)) add(header, 0, INK_BAR_WARN, "unchecked");
+    else if (coverage_is_partial(state_coverage(&model->cluster)))
+        add(header, 0, INK_BAR_WARN, "partly checked");
     else add(header, 0, INK_BAR_GOOD, "safe");
 }
 

@@ -513,7 +513,9 @@ int paint_log_grid(const struct layout *layout, const struct model *model, const
     if (has_bands) grid_choose_bands(&grid, area, &model->cluster, x);
     else choose_columns(&grid, layout, model, view, x);
     grid_paint_indexes(area, &grid, model, view);
-    if (model->cluster.log_end == 0) put_text(area, 0, x, INK_TITLE, "no log entries to show");
+    if (!state_knows(&model->cluster, STATE_LOG))
+        put_text(area, 0, x, INK_TITLE, "logs are not reported");
+    else if (model->cluster.log_end == 0) put_text(area, 0, x, INK_TITLE, "no log entries to show");
     for (uint32_t i = 0; i < layout->visible; i++) {
         uint32_t id = layout->top + i;
         if (!has_table) put_peer(area, y, model, view, id);

@@ -230,7 +230,9 @@ static void paint_commit_index(const struct area *area, int y, const struct mode
     char text[32];
     uint64_t index = model->cluster.peer[id].page.commit_index;
     if (!model->cluster.peer[id].published) return;
-    if (index >= 10000000) text_short(index, text);
+    if (!state_peer_knows(&model->cluster.peer[id], STATE_COMMIT))
+        snprintf(text, sizeof(text), "?");
+    else if (index >= 10000000) text_short(index, text);
     else snprintf(text, sizeof(text), "%" PRIu64, index);
     put_text(area, y, area->columns - 1 - (int)strlen(text), INK_QUIET, "%s", text);
 }
@@ -288,6 +290,12 @@ void paint_log_sidebar(const struct area *box, const struct model *model, const 
 {
     const struct cluster_state *cluster = &model->cluster;
     struct area inside = put_box(box, INK_FAINT);
+    if (!state_knows(cluster, STATE_LOG)) {
+        put_title(box, 1, "log", NULL);
+        put_wrapped(&inside, 0, INK_QUIET, "The nodes have not reported their logs.");
+        return;
+    }
+
     bool is_wide = inside.columns >= WIDE_COLUMNS;
     /* users' nodes do not have to report their commands */
     bool lacks_commands = model_has_user_nodes(model) && !entries_have_commands(model);

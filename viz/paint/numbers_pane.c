@@ -90,7 +90,9 @@ static void paint_totals(struct rows *rows, const struct model *model, const str
     const struct numbers *numbers = &model->numbers;
     const struct leader_gaps *gaps = &numbers->leader_gaps;
     double total_ns = (double)MAX_OF(numbers->last_ns - numbers->first_ns, 1);
-    uint32_t gap_us = (uint32_t)MIN_OF(gaps->longest_ns / NS_PER_US, UINT32_MAX);
+    bool has_roles = state_knows(&model->cluster, STATE_ROLE);
+    bool knows_gaps = has_roles && state_knows(&model->cluster, STATE_LEADER);
+    uint32_t gap_us = knows_gaps ? (uint32_t)MIN_OF(gaps->longest_ns / NS_PER_US, UINT32_MAX) : 0;
     struct model_link all = sum_of_links(&model->cluster);
     char text[32];
     /* only the counters of messages include the part that a recording has dropped */
@@ -116,11 +118,15 @@ static void paint_totals(struct rows *rows, const struct model *model, const str
     if (lost > 0)
         put_if_fits(rows->area, rows->y, rows->x, INK_QUIET, "including %llu lost write%s", U(lost),
                     lost == 1 ? "" : "s");
-    paint_total(rows, "elections won", text_short(numbers->elections, text));
+    paint_total(rows, "elections won",
+                has_roles ? text_short(numbers->elections, text) : "unknown");
     if (numbers->max_rounds > 1)
         put_if_fits(rows->area, rows->y, rows->x, INK_QUIET, "the longest took %llu terms",
                     U(numbers->max_rounds));
-    paint_total(rows, "longest leader gap", gap_us > 0 ? text_us(gap_us, text) : "-");
+    paint_total(rows, "longest leader gap",
+                gap_us > 0   ? text_us(gap_us, text)
+                : knows_gaps ? "-"
+                             : "unknown");
     if (gap_us > 0)
         put_if_fits(rows->area, rows->y, rows->x, INK_QUIET, "%.1f%% of the run had no leader",
                     100 * (double)gaps->total_ns / total_ns);

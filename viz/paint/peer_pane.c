@@ -30,8 +30,10 @@ static void paint_state(struct rows *rows, const struct model *model, uint32_t i
             !peer->process.alive   ? "dead"
             : peer->process.paused ? "paused"
                                    : "alive");
-    row_add(rows, INK_PLAIN, ", %s%s, incarnation %" PRIu64, peer->process.alive ? "" : "was ",
-            role_name((uint32_t)MIN_OF(page->role, ROLE_COUNT)), page->incarnation);
+    if (state_peer_knows(peer, STATE_ROLE))
+        row_add(rows, INK_PLAIN, ", %s%s", peer->process.alive ? "" : "was ",
+                role_name((uint32_t)MIN_OF(page->role, ROLE_COUNT)));
+    row_add(rows, INK_PLAIN, ", incarnation %" PRIu64, page->incarnation);
     if (peer->process.alive && page->leader != 0 && page->leader != id)
         row_add(rows, INK_PLAIN, ", follows %" PRIu64, page->leader);
 }
@@ -67,6 +69,19 @@ static void paint_output(struct rows *rows, const struct model *model, uint32_t 
     }
 }
 
+/* Draw the safety rules that cannot be checked for a user's nodes. */
+static void paint_unchecked(struct rows *rows, const struct model *model)
+{
+    char text[COVERAGE_TEXT], *rest = text;
+    if (coverage_describe(state_coverage(&model->cluster), text)[0] == '\0') return;
+
+    row_begin(rows, "unchecked");
+    for (const char *word; (word = strsep(&rest, " ")) != NULL;) {
+        if (rows->x + (int)strlen(word) >= rows->area->columns) row_begin(rows, "");
+        row_add(rows, INK_PLAIN, "%s ", word);
+    }
+}
+
 /* Add the name of a variable. On a page, each variable has its own row, and the values line up. */
 static void add_name(struct rows *rows, const char *name)
 {
@@ -79,14 +94,21 @@ static void add_name(struct rows *rows, const char *name)
 static void paint_figure_2(struct rows *rows, const struct model_peer *peer)
 {
     const struct status_page *page = &peer->page;
+    char numbers[3][32];
+    const char *term = state_number(peer, STATE_TERM, page->term, numbers[0]);
+    const char *commit = state_number(peer, STATE_COMMIT, page->commit_index, numbers[1]);
+    const char *applied = state_number(peer, STATE_APPLIED, page->last_applied, numbers[2]);
+
     row_begin(rows, "persistent");
     add_name(rows, "currentTerm");
-    row_add(rows, INK_STRONG, "%" PRIu64, page->term);
+    row_add(rows, INK_STRONG, "%s", term);
     add_name(rows, "votedFor");
-    if (page->voted_for == 0) row_add(rows, INK_STRONG, "none");
+    if (!state_peer_knows(peer, STATE_VOTED_FOR)) row_add(rows, INK_STRONG, "?");
+    else if (page->voted_for == 0) row_add(rows, INK_STRONG, "none");
     else row_add(rows, INK_STRONG, "%" PRIu64, page->voted_for);
     add_name(rows, "log[]");
-    if (page->last_index < page->first_index) row_add(rows, INK_STRONG, "empty");
+    if (!state_peer_knows(peer, STATE_LOG)) row_add(rows, INK_STRONG, "?");
+    else if (page->last_index < page->first_index) row_add(rows, INK_STRONG, "empty");
     else row_add(rows, INK_STRONG, "%" PRIu64 "..%" PRIu64, page->first_index, page->last_index);
     if (is_page(rows) && page->durable_index > 0)
         row_add(rows, INK_QUIET, "  on disk up to %" PRIu64, page->durable_index);
@@ -102,15 +124,15 @@ static void paint_figure_2(struct rows *rows, const struct model_peer *peer)
     row_begin(rows, "volatile");
     if (peer->process.alive) {
         add_name(rows, "commitIndex");
-        row_add(rows, INK_STRONG, "%" PRIu64, page->commit_index);
+        row_add(rows, INK_STRONG, "%s", commit);
         add_name(rows, "lastApplied");
-        row_add(rows, INK_STRONG, "%" PRIu64, page->last_applied);
+        row_add(rows, INK_STRONG, "%s", applied);
     } else {
-        row_add(rows, INK_QUIET, "lost; was commitIndex %" PRIu64 "  lastApplied %" PRIu64,
-                page->commit_index, page->last_applied);
+        row_add(rows, INK_QUIET, "lost; was commitIndex %s  lastApplied %s", commit, applied);
         if (rows->area->columns < WIDE_COLUMNS) return;
     }
-    row_add(rows, INK_QUIET, "  (state hash %08" PRIx64 ")", page->state_hash & 0xffffffff);
+    if (state_peer_knows(peer, STATE_APPLIED) && state_peer_knows(peer, STATE_ENTRIES))
+        row_add(rows, INK_QUIET, "  (state hash %08" PRIx64 ")", page->state_hash & 0xffffffff);
 }
 
 /* Draw the newest terms in the log with their indexes, as many as fit in a row. */
@@ -321,12 +343,14 @@ void paint_peer(const struct area *area, const struct model *model, const struct
     paint_figure_2(&rows, &model->cluster.peer[id]);
     paint_followers(&rows, model, id, gap);
     rows.y += gap;
-    paint_runs(&rows, model, &model->cluster.peer[id].page);
+    if (state_peer_knows(&model->cluster.peer[id], STATE_LOG))
+        paint_runs(&rows, model, &model->cluster.peer[id].page);
     paint_state_machine(&rows, model, id);
     if (!is_page(&rows)) paint_problems(&rows, model, id);
     rows.y += is_page(&rows);
     if (model->output[id].path[0] == '\0') paint_disk(&rows, &model->cluster.peer[id]);
     paint_clients(&rows, model, &model->cluster.peer[id].page);
+    paint_unchecked(&rows, model);
     paint_process(&rows, model, id);
     rows.y += gap;
     /* a page has the links only if they leave room for events; zoom makes more room */

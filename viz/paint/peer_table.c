@@ -316,6 +316,20 @@ int peers_columns(int room)
 
 /* ---- table ---- */
 
+static bool is_known(const struct model_peer *peer, int column)
+{
+    switch (column) {
+    case COLUMN_TERM: return state_peer_knows(peer, STATE_TERM);
+    case COLUMN_VOTED: return state_peer_knows(peer, STATE_VOTED_FOR);
+    case COLUMN_LAST:
+    case COLUMN_DURABLE: return state_peer_knows(peer, STATE_LOG);
+    case COLUMN_COMMIT: return state_peer_knows(peer, STATE_COMMIT);
+    case COLUMN_APPLIED: return state_peer_knows(peer, STATE_APPLIED);
+    case COLUMN_LEADER: return state_peer_knows(peer, STATE_LEADER);
+    default: return true;
+    }
+}
+
 /* Return true if the row marks a changed value. */
 static bool paint_row(const struct area *area, const struct model *model, const struct view *view,
                       uint32_t id, int y, const int widths[COLUMN_COUNT])
@@ -341,7 +355,8 @@ static bool paint_row(const struct area *area, const struct model *model, const 
         bool changed =
             model->highlights_changes && cell.field != NO_FIELD &&
             value_at(&model->before[id], cell.field) != value_at(&peer->page, cell.field);
-        columns[i].paint(&cell);
+        if (is_known(peer, i)) columns[i].paint(&cell);
+        else paint_measure(&cell, false, "?");
         if (changed) put_glyph(cell.area, y, cell.x + cell.width, INK_STRONG, GLYPH_CHANGED);
         marks_changes = marks_changes || changed;
         cell.x += cell.width + GAP;
@@ -382,14 +397,15 @@ void paint_peer_details(const struct area *box, const struct model *model, const
 void paint_peer_strip(const struct area *row, const struct model *model, const struct view *view)
 {
     enum { SLOT_MAX = 28 };
-    char term[32];
+    char term[40], number[32];
     int width = MIN_OF((row->columns - 1) / (int)model->cluster.peers, SLOT_MAX);
     for (uint32_t id = 1; id <= model->cluster.peers; id++) {
+        const struct model_peer *peer = &model->cluster.peer[id];
         struct area slot = area_part(row, 0, 1 + (int)(id - 1) * width, 1, width - 1);
         put_peer(&slot, 0, model, view, id);
         int x = put_text(&slot, 0, LABEL, INK_PLAIN, "%s", summary_peer(&model->cluster, id));
-        int length =
-            snprintf(term, sizeof(term), "term %" PRIu64, model->cluster.peer[id].page.term);
+        int length = snprintf(term, sizeof(term), "term %s",
+                              state_number(peer, STATE_TERM, peer->page.term, number));
         if (x + length + 1 < slot.columns)
             put_text(&slot, 0, slot.columns - length - 1, INK_PLAIN, "%s", term);
         put_colors(&slot, 0, 0, slot.columns, badge_ink(model, id));

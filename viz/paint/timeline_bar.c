@@ -152,7 +152,8 @@ static void label_period(const struct columns *columns, int begin, int end)
     } forms[] = { { " term ", " ", 3 }, { " t", " ", 1 }, { "t", "", 1 } };
     char label[32];
     if (!columns->cell[begin].has_leader) {
-        put_label(columns, begin, end, " no leader ");
+        bool knows_roles = state_knows(&columns->model->cluster, STATE_ROLE);
+        put_label(columns, begin, end, knows_roles ? " no leader " : " leader unknown ");
         return;
     }
     for (size_t i = 0; i < COUNT(forms); i++) {

@@ -442,7 +442,8 @@ void paint_side_logs(const struct area *box, const struct model *model, const st
     uint64_t log_end = model->cluster.log_end;
     int peers = (int)model->cluster.peers, pitch = MAX_OF(MIN_OF((area->rows - 1) / peers, 3), 1);
     int y = MAX_OF(area->rows - 1 - pitch * peers, 0) / 2;
-    put_title(box, 1, pane_titles[PANE_LOG], log_end == 0 ? "no entries" : NULL);
+    const char *empty = state_knows(&model->cluster, STATE_LOG) ? "no entries" : "not reported";
+    put_title(box, 1, pane_titles[PANE_LOG], log_end == 0 ? empty : NULL);
     inside.columns++; /* the gap after the last cell needs no room */
     struct cells cells = { .left = LEFT, .width = COMMAND_LENGTH + 1, .has_plain_names = true };
     if (area->columns < LEFT + (int)MIN_OF(log_end, CELLS_SHORT_MIN) * cells.width)

@@ -1,0 +1,145 @@
+/* check/coverage.c - the members of a state report that each safety rule needs. */
+#include "check/coverage.h"
+
+#include <jansson.h>
+#include <string.h>
+
+static const char *const member_names[] = { STATE_MEMBER_LIST(ROW_VALUE) };
+
+static const struct rule {
+    const char *name;
+    const char *part; /* NULL if the row covers the whole rule */
+    uint32_t needs;   /* besides `term`, which all rules need */
+    bool is_impossible;
+} rules[] = {
+    { "ES", "one leader", .needs = STATE_BIT(ROLE) },
+    { "ES", "votes", .needs = STATE_BIT(ROLE) | STATE_BIT(VOTED_FOR) },
+    { "V1", .needs = STATE_BIT(VOTED_FOR) },
+    { "TM", .needs = 0 },
+    { "LA", .needs = STATE_BIT(ROLE) | STATE_BIT(LOG) },
+    { "LM", .needs = STATE_BIT(ENTRIES) },
+    { "LC", .needs = STATE_BIT(ROLE) | STATE_BIT(COMMIT) | STATE_BIT(LOG) },
+    { "SM", .needs = STATE_BIT(APPLIED) | STATE_BIT(ENTRIES) },
+    { "CM", .needs = STATE_BIT(COMMIT) | STATE_BIT(LOG) },
+    { "CQ", .needs = STATE_BIT(ROLE) | STATE_BIT(COMMIT) | STATE_BIT(LOG) },
+    { "PR", "restarts", .needs = STATE_BIT(VOTED_FOR) | STATE_BIT(LOG) },
+    { "PR", "messages", .is_impossible = true },
+    { "MI", .is_impossible = true },
+    { "SN", "contents", .is_impossible = true },
+    { "ST", .is_impossible = true },
+};
+
+uint32_t coverage_missing(struct coverage coverage, uint32_t needs)
+{
+    if (!coverage.has_nodes) return 0;
+
+    uint32_t missing = needs & ~(uint32_t)coverage.reported;
+    if ((coverage.reported | needs) & STATE_BIT(ENTRIES)) missing &= ~STATE_BIT(LOG);
+    if (missing & STATE_BIT(LOG)) missing |= STATE_BIT(LAST) & ~(uint32_t)coverage.reported;
+    return missing;
+}
+
+static uint32_t missing_for_rule(struct coverage coverage, const struct rule *rule)
+{
+    return rule->is_impossible ? 0 : coverage_missing(coverage, STATE_BIT(TERM) | rule->needs);
+}
+
+static uint32_t missing_for_all_rules(struct coverage coverage)
+{
+    uint32_t needs = STATE_BIT(TERM);
+    for (size_t i = 0; i < COUNT(rules); i++) needs |= rules[i].needs;
+    return coverage_missing(coverage, needs);
+}
+
+bool coverage_is_partial(struct coverage coverage)
+{
+    return missing_for_all_rules(coverage) != 0;
+}
+
+void coverage_merge(struct coverage *sum, struct coverage other)
+{
+    sum->has_nodes |= other.has_nodes;
+    sum->reported |= other.reported;
+}
+
+/* ---- text ---- */
+
+void coverage_name_members(struct out *out, uint32_t members)
+{
+    for (; members != 0; members &= members - 1) {
+        int left = __builtin_popcount(members);
+        out_add(out, "`%s`", member_names[__builtin_ctz(members)]);
+        if (left > 1) out_add(out, left == 2 ? " and " : ", ");
+    }
+}
+
+static void name_rules(struct out *out, struct coverage coverage, bool are_impossible)
+{
+    const char *separator = "";
+    for (const struct rule *rule = rules; rule < rules + COUNT(rules); rule++) {
+        bool is_named =
+            are_impossible ? rule->is_impossible : missing_for_rule(coverage, rule) != 0;
+        if (!is_named) continue;
+
+        out_add(out, "%s%s", separator, rule->name);
+        if (rule->part != NULL) out_add(out, " (%s)", rule->part);
+        separator = ", ";
+    }
+}
+
+const char *coverage_describe(struct coverage coverage, char text[COVERAGE_TEXT])
+{
+    struct out out = { text, COVERAGE_TEXT, 0 };
+    text[0] = '\0';
+    if (!coverage.has_nodes) return text;
+
+    if (coverage_is_partial(coverage)) {
+        name_rules(&out, coverage, false);
+        out_add(&out, ": the nodes must report ");
+        coverage_name_members(&out, missing_for_all_rules(coverage));
+        out_add(&out, "; ");
+    }
+    name_rules(&out, coverage, true);
+    out_add(&out, ": not possible for nodes (docs/verdicts.md)");
+    return text;
+}
+
+/* ---- JSON ---- */
+
+static json_t *members_json(uint32_t members)
+{
+    json_t *names = json_array();
+    for (uint32_t member = 0; member < STATE_MEMBER_COUNT; member++)
+        if (members >> member & 1) json_array_append_new(names, json_string(member_names[member]));
+    return names;
+}
+
+void coverage_to_json(struct coverage coverage, json_t *object)
+{
+    if (!coverage.has_nodes) return;
+
+    json_t *unchecked = json_array();
+    for (const struct rule *rule = rules; rule < rules + COUNT(rules); rule++) {
+        uint32_t missing = missing_for_rule(coverage, rule);
+        if (missing == 0 && !rule->is_impossible) continue;
+
+        json_t *needs = rule->is_impossible ? json_null() : members_json(missing);
+        json_array_append_new(unchecked, json_pack("{s:s, s:s*, s:o}", "rule", rule->name, "part",
+                                                   rule->part, "needs", needs));
+    }
+    json_object_set_new(object, "reported", members_json(coverage.reported));
+    json_object_set_new(object, "unchecked", unchecked);
+}
+
+struct coverage coverage_from_json(const json_t *object)
+{
+    const json_t *names = json_object_get(object, "reported");
+    struct coverage coverage = { .has_nodes = names != NULL };
+    for (size_t i = 0; i < json_array_size(names); i++) {
+        const char *name = json_string_value(json_array_get(names, i));
+        for (uint32_t member = 0; member < STATE_MEMBER_COUNT && name != NULL; member++)
+            if (strcmp(name, member_names[member]) == 0)
+                coverage.reported |= (uint16_t)(1u << member);
+    }
+    return coverage;
+}

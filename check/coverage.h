@@ -1,0 +1,42 @@
+/* check/coverage.h - what Ringside can know and check, given what a user's nodes report.
+ * Owns   the members of a state report that each safety rule needs, and the list of unchecked
+ *        rules that accompanies a verdict.
+ * Leaves checking the rules to check/safety.h and sim/oracle.h. */
+#ifndef CHECK_COVERAGE_H
+#define CHECK_COVERAGE_H
+
+#include "base/state_member.h"
+#include "base/text.h"
+
+/* A zeroed struct stands for Ringside's own Raft, whose whole state is known. */
+struct coverage {
+    bool has_nodes;
+    uint16_t reported; /* a STATE_BIT for each member that a node has reported */
+};
+_Static_assert(STATE_MEMBER_COUNT <= 16, "each member has a bit");
+
+enum { COVERAGE_TEXT = 320 };
+
+/* Return the members of `needs` that were never reported. `entries` also counts as `log`.
+ * Without `entries`, `log` needs `last`. */
+uint32_t coverage_missing(struct coverage coverage, uint32_t needs);
+static inline bool coverage_has(struct coverage coverage, uint32_t needs)
+{
+    return coverage_missing(coverage, needs) == 0;
+}
+/* Return true if more members would enable more safety rules. */
+bool coverage_is_partial(struct coverage coverage);
+void coverage_merge(struct coverage *sum, struct coverage other);
+
+/* Append the names of members: "`role`, `commit` and `log`". */
+void coverage_name_members(struct out *out, uint32_t members);
+/* Say in one line which rules were not checked, and what enables them. Return `text`, which is
+ * empty for Ringside's own Raft. */
+const char *coverage_describe(struct coverage coverage, char text[COVERAGE_TEXT]);
+
+struct json_t;
+/* Add `reported` and `unchecked` to a JSON object, if the peers are a user's nodes. */
+void coverage_to_json(struct coverage coverage, struct json_t *object);
+struct coverage coverage_from_json(const struct json_t *object);
+
+#endif
