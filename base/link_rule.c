@@ -15,7 +15,7 @@ bool link_rule_loses_messages(const struct link_rule *rule)
 
 bool link_rule_blocks(const struct link_rule *rule)
 {
-    return rule->cut || rule->loss_ppm == PPM;
+    return rule->cut || rule->loss_ppm == PPM || rule->corrupt_ppm == PPM;
 }
 
 bool link_rule_is_valid(const struct link_rule *rule)

@@ -161,6 +161,7 @@ static void observe_peer(const struct cluster *cluster, uint32_t id, struct expe
                                            .first_index = page.first_index,
                                            .last_index = page.last_index,
                                            .last_term = page.last_term,
+                                           .durable_index = page.durable_index,
                                            .commit_index = page.commit_index,
                                            .last_applied = page.last_applied,
                                            .state_hash = page.state_hash };

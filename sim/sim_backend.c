@@ -344,6 +344,7 @@ static void observe(void *state, struct expect_view *view)
                                                .first_index = raft->log.first_index,
                                                .last_index = last.index,
                                                .last_term = last.term,
+                                               .durable_index = raft->durable_index,
                                                .commit_index = raft->commit_index,
                                                .last_applied = raft->last_applied,
                                                .state_hash = peer->applied_sum.hash };

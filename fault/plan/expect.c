@@ -16,13 +16,17 @@ static bool is_leader(const struct expect_view *view, uint32_t id)
 
 void expect_view_connect(struct expect_view *view, const struct link_table *links)
 {
+    view->has_total_loss = false;
     for (uint32_t a = 1; a <= view->peers; a++) {
         view->reaches[a] = view->cut_from[a] = 0;
         for (uint32_t b = 1; b <= view->peers; b++) {
-            bool cut = links->rule[a][b].cut != 0 || links->rule[b][a].cut != 0;
-            bool live = peer_in(view->live, a) && peer_in(view->live, b);
-            if (live && (a == b || !cut)) view->reaches[a] |= peer_bit(b);
-            if (live && a != b && links->rule[b][a].cut != 0) view->cut_from[a] |= peer_bit(b);
+            if (!peer_in(view->live, a) || !peer_in(view->live, b)) continue;
+
+            bool sends = a == b || !link_rule_blocks(&links->rule[a][b]);
+            bool receives = a == b || !link_rule_blocks(&links->rule[b][a]);
+            if (sends && receives) view->reaches[a] |= peer_bit(b);
+            if (!receives) view->cut_from[a] |= peer_bit(b);
+            if (!receives && !links->rule[b][a].cut) view->has_total_loss = true;
         }
     }
 }
@@ -118,6 +122,11 @@ static peer_set unreached_by(const struct expect_view *view, uint32_t sender)
     return unreached;
 }
 
+static const char *blocked_text(const struct expect_view *view)
+{
+    return view->has_total_loss ? "loses every message" : "is cut";
+}
+
 /* Say which cut links separate a leader from the other live peers. */
 static void describe_cuts(const struct expect_view *view, uint32_t leader, struct out *out)
 {
@@ -126,24 +135,32 @@ static void describe_cuts(const struct expect_view *view, uint32_t leader, struc
         bool is_alone = view->reaches[leader] == peer_bit(leader);
         out_add(out, "%s leader %u (", is_alone ? "no ack reaches" : "too few acks reach", leader);
         out_peers(out, lost);
-        out_add(out, " > %u is cut)", leader);
+        out_add(out, " > %u %s)", leader, blocked_text(view));
         return;
     }
     out_add(out, "leader %u cannot reach a majority (", leader);
     if (view->cut_from[leader] == 0) out_add(out, "%u > ", leader);
     else out_add(out, "it is cut off from ");
     out_peers(out, lost);
-    out_add(out, view->cut_from[leader] == 0 ? " is cut)" : ")");
+    if (view->cut_from[leader] == 0) out_add(out, " %s", blocked_text(view));
+    out_add(out, ")");
 }
 
 void expect_add_uncommitted(const struct expect_view *view, struct out *out)
 {
     uint32_t id = newest_leader(view, view->live), copies = 0;
     const struct expect_peer *leader = &view->peer[id];
+    if (view->failed_disks != 0) {
+        out_add(out, "disk writes fail on %s ",
+                peer_count(view->failed_disks) == 1 ? "peer" : "peers");
+        out_peers(out, view->failed_disks);
+        out_add(out, "; ");
+    }
     if (id == 0 || leader->last_index <= leader->commit_index) return;
+
     for (uint32_t other = 1; other <= view->peers; other++)
         copies += peer_in(view->live, other) && view->peer[other].last_term == leader->last_term &&
-                  view->peer[other].last_index >= leader->last_index;
+                  view->peer[other].durable_index >= leader->last_index;
     out_add(out, "entry %llu is on %u of %u peers, but leader %u has not committed it; ",
             U(leader->last_index), copies, view->peers, id);
 }
@@ -251,11 +268,11 @@ static void describe_cut_followers(const struct expect_view *view, struct out *o
     if (unreached != 0) {
         out_add(out, "leader %u cannot reach every peer (%u > ", leader, leader);
         out_peers(out, unreached);
-        out_add(out, " is cut)");
+        out_add(out, " %s)", blocked_text(view));
     } else if (view->cut_from[leader] != 0) {
         out_add(out, "not every ack reaches leader %u (", leader);
         out_peers(out, view->cut_from[leader]);
-        out_add(out, " > %u is cut)", leader);
+        out_add(out, " > %u %s)", leader, blocked_text(view));
     }
 }
 

@@ -20,7 +20,7 @@ struct expect_peer {
     enum role role;
     /* the leader that the peer follows, which can be itself, or 0 if there is none */
     uint32_t leader;
-    uint64_t term, first_index, last_index, last_term, commit_index, last_applied;
+    uint64_t term, first_index, last_index, last_term, durable_index, commit_index, last_applied;
     uint64_t state_hash; /* 0 if unknown */
 };
 struct expect_counts {  /* totals since the cluster started */
@@ -43,10 +43,11 @@ struct expect_view {
     peer_set failed_disks; /* live peers that wait because they cannot write to their disks */
     bool is_unreported; /* true if the peers are a user's nodes, and none has reported its state */
     /* For each peer, the live peers that it can reach, including itself. Two peers cannot reach
-     * each other if their link is cut in either direction. */
+     * each other if their link blocks all messages in either direction. */
     peer_set reaches[PEER_MAX + 1];
-    /* For each peer, the other live peers whose links to it are cut. */
+    /* For each peer, the other live peers whose links to it block all messages. */
     peer_set cut_from[PEER_MAX + 1];
+    bool has_total_loss; /* true if one of these links is not cut, but drops or corrupts 100% */
     /* the state of each peer, which is valid only for live peers */
     struct expect_peer peer[PEER_MAX + 1];
     struct expect_counts counts;
@@ -59,7 +60,8 @@ void expect_view_connect(struct expect_view *view, const struct link_table *link
  * unless `size` is 0. Handles all of EXPECT_LIST except value and linearizable. */
 bool expect_holds(const struct expect_view *view, const struct step *step,
                   const struct expect_counts *since, char *observed, size_t size);
-/* If the newest leader has not committed its last entry, append how many peers have that entry. */
+/* Append which peers cannot write to their disks. If the newest leader has not committed its last
+ * entry, also append how many live peers have stored that entry. */
 void expect_add_uncommitted(const struct expect_view *view, struct out *out);
 /* Return true if the step expects something not to happen. A plan with such a step can pass even if
  * no election takes place. */

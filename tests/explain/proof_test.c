@@ -211,7 +211,11 @@ static const struct cause_row {
     { "a failed write names the links that lose the acks", "cut rest > leader",
       "put x 2: no ack reaches leader 5 (1 2 3 4 > 5 is cut); entry 3 is on 5 of 5 peers, but " },
     { "a failed write says how far its entry got", "drop 100% on followers > leader",
-      "put x 2: entry 3 is on 5 of 5 peers, but leader 5 has not committed it; no answer" },
+      "> 5 loses every message); entry 3 is on 5 of 5 peers, but leader 5 has not committed it" },
+    { "a copy in memory does not count as stored", "fail-disk enospc on 1 2 3",
+      "put x 2: disk writes fail on peers 1 2 3; entry 3 is on 2 of 5 peers" },
+    { "a copy that is being written does not count as stored", "slow-disk 10s on 1 2 3",
+      "entry 3 is on 2 of 5 peers" },
 };
 
 static void failed_write_states_its_cause(void **state)

@@ -47,8 +47,7 @@ static struct slow_disks find_slow_disks(const struct cluster_state *cluster)
         uint64_t added_ns = peer->control_page.slow_disk_ns;
         if (!peer->process.alive || peer->process.paused) continue;
         if (added_ns <= cluster->election_min_ns / SAFE_FACTOR) {
-            fast += peer->page.disk_errno == 0 && !cluster->link[cluster->leader][id].rule.cut &&
-                    !cluster->link[id][cluster->leader].rule.cut;
+            fast += peer->page.disk_errno == 0 && state_is_linked(cluster, cluster->leader, id);
             continue;
         }
         disks.peers |= peer_bit(id);

@@ -130,7 +130,7 @@ static bool reaches_majority(const struct cluster_state *state, uint32_t leader)
     uint32_t count = 0;
     for (uint32_t id = 1; id <= state->peers && leader <= state->peers; id++)
         count += state->peer[id].process.alive && !state->peer[id].process.paused &&
-                 !state->link[leader][id].rule.cut && !state->link[id][leader].rule.cut;
+                 state_is_linked(state, leader, id);
     return 2 * count > state->peers;
 }
 

@@ -120,7 +120,7 @@ static void update_leader(struct numbers *numbers, const struct cluster_state *s
     }
     for (uint32_t a = 1; a <= state->peers; a++)
         for (uint32_t b = 1; b <= state->peers && view.peer[a].role == LEADER; b++)
-            if (peer_in(view.live, b) && !state->link[a][b].rule.cut && !state->link[b][a].rule.cut)
+            if (peer_in(view.live, b) && state_is_linked(state, a, b))
                 view.reaches[a] |= peer_bit(b);
     leader_gaps_update(&numbers->leader_gaps, numbers->last_ns, &view);
 }

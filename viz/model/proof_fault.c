@@ -195,8 +195,7 @@ static peer_set find_linked(const struct cluster_state *state, uint32_t id)
 {
     peer_set linked = 0;
     for (uint32_t other = 1; other <= state->peers; other++)
-        if (!state->link[id][other].rule.cut && !state->link[other][id].rule.cut)
-            linked |= peer_bit(other);
+        if (state_is_linked(state, id, other)) linked |= peer_bit(other);
     return linked;
 }
 

@@ -280,3 +280,9 @@ const char *loss_cause_name(enum loss_cause cause)
                                                     "peer down" };
     return names[cause];
 }
+
+bool state_is_linked(const struct cluster_state *state, uint32_t a, uint32_t b)
+{
+    if (a == b) return true;
+    return !link_rule_blocks(&state->link[a][b].rule) && !link_rule_blocks(&state->link[b][a].rule);
+}

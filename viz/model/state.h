@@ -121,5 +121,7 @@ uint64_t state_timer_left_ns(const struct cluster_state *state, uint32_t peer);
 /* Get the remaining time of a peer's election timer as a fraction (in ppm) of the longest timeout,
  * so that the timers of all peers can be compared. Return false if no timer is running. */
 bool state_timer_left_ppm(const struct cluster_state *state, uint32_t peer, uint32_t *left_ppm);
+/* Return true if the links between two peers let messages through in both directions. */
+bool state_is_linked(const struct cluster_state *state, uint32_t a, uint32_t b);
 
 #endif

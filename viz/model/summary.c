@@ -24,7 +24,10 @@ static peer_set connected_peers(const struct cluster_state *state, uint32_t id)
 /* Return true if a peer can exchange messages with a majority over its links. */
 static bool can_reach_majority(const struct cluster_state *state, uint32_t id)
 {
-    return 2 * peer_count(connected_peers(state, id)) > state->peers;
+    uint32_t linked = 0;
+    for (uint32_t other = 1; other <= state->peers; other++)
+        linked += state_is_linked(state, id, other);
+    return 2 * linked > state->peers;
 }
 
 /* The ways in which cut links can separate a peer from the majority. */
@@ -41,8 +44,8 @@ static enum cut cut_of(const struct cluster_state *state, uint32_t id)
 {
     uint32_t receivers = 0, senders = 0;
     for (uint32_t other = 1; other <= state->peers; other++) {
-        receivers += other == id || !state->link[id][other].rule.cut;
-        senders += other == id || !state->link[other][id].rule.cut;
+        receivers += other == id || !link_rule_blocks(&state->link[id][other].rule);
+        senders += other == id || !link_rule_blocks(&state->link[other][id].rule);
     }
     bool sends = 2 * receivers > state->peers, receives = 2 * senders > state->peers;
     return sends == receives ? CUT_BOTH : sends ? CUT_RECEIVE : CUT_SEND;

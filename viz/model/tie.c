@@ -6,8 +6,8 @@ static peer_set reach_of(const struct cluster_state *state, uint32_t id)
 {
     peer_set reach = 0;
     for (uint32_t other = 1; other <= state->peers && state->peer[id].process.alive; other++) {
-        bool is_cut = state->link[id][other].rule.cut || state->link[other][id].rule.cut;
-        if (state->peer[other].process.alive && (other == id || !is_cut)) reach |= peer_bit(other);
+        if (state->peer[other].process.alive && state_is_linked(state, id, other))
+            reach |= peer_bit(other);
     }
     return reach;
 }
