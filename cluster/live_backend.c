@@ -259,6 +259,20 @@ static const char *get_crash(void *state)
     return live->crash[0] != '\0' ? live->crash : NULL;
 }
 
+static void add_node_problems(void *state, struct out *out)
+{
+    const struct live_backend *live = state;
+    for (unsigned problem = 0; problem < PROBLEM_COUNT; problem++) {
+        const struct trace_event *event = &live->problems[problem];
+        /* a false report is a violation, which has its own message */
+        if (event->self == 0 || problem == PROBLEM_FALSE_REPORT) continue;
+
+        char text[128];
+        trace_event_text(event, text, sizeof(text));
+        out_add(out, "; node n%u %s", event->self, text);
+    }
+}
+
 static uint64_t cluster_now(void *state)
 {
     const struct live_backend *live = state;
@@ -297,6 +311,8 @@ static void on_trace_event(void *context, const struct trace_event *event)
         live->counts.term = MAX_OF(live->counts.term, event->term);
     if (event->kind == TRACE_COMMITTED)
         live->counts.commits = MAX_OF(live->counts.commits, event->index);
+    bool is_problem = event->kind == TRACE_NODE_PROBLEM && event->extra < PROBLEM_COUNT;
+    if (is_problem && live->problems[event->extra].self == 0) live->problems[event->extra] = *event;
     if (event->kind != TRACE_DIED) return;
     if (event->signal_number == SIGKILL) {
         live->kills++;
@@ -323,6 +339,7 @@ void live_backend_open(struct live_backend *live, struct supervisor *supervisor)
                      .check_history = check_history,
                      .get_violation = get_violation,
                      .get_crash = get_crash,
+                     .add_node_problems = add_node_problems,
                      .cluster_now = cluster_now,
                      .trace_step = trace_step,
                      .record_failure = record_failure },

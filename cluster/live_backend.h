@@ -8,6 +8,7 @@
 #ifndef CLUSTER_LIVE_BACKEND_H
 #define CLUSTER_LIVE_BACKEND_H
 
+#include "base/node_problem.h"
 #include "cluster/checker_process.h"
 #include "cluster/supervisor_state.h"
 #include "fault/plan/backend.h"
@@ -22,8 +23,9 @@ struct live_backend {
     struct checker_process checker;
     /* trace event counts, plus the RPC count from the link counters */
     struct expect_counts counts;
-    uint64_t kills;  /* number of peers killed with SIGKILL */
-    char crash[320]; /* why a peer died without being killed, or "" */
+    uint64_t kills;                             /* number of peers killed with SIGKILL */
+    char crash[320];                            /* why a peer died without being killed, or "" */
+    struct trace_event problems[PROBLEM_COUNT]; /* the first protocol error of each kind */
 };
 
 /* Initialize `live` and set supervisor->each_event. `live` must not move until

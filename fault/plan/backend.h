@@ -65,6 +65,9 @@ struct backend {
      * interpreter calls this on every poll. The function pointer is NULL if peers cannot die this
      * way. */
     const char *(*get_crash)(void *state);
+    /* Append the protocol errors of a user's nodes to a failure message. The function pointer is
+     * NULL if the first such error ends the run. */
+    void (*add_node_problems)(void *state, struct out *out);
     /* Open a pane and show `text` to the user. Return false until the user has read it. The
      * function pointer is NULL if there is no user. */
     bool (*say)(void *state, const char *text, enum pane pane);

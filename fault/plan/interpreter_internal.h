@@ -70,7 +70,7 @@ void interpreter_name_step(const struct interpreter *run, const struct step *ste
 /* Report that the test point `name` has failed. The first failure of the most serious kind
  * determines the result. */
 void interpreter_fail(struct interpreter *run, enum interpreter_end end, const char *invariant,
-                      const char *name, const char *reason);
+                      const char *name, const char *cause);
 void interpreter_fail_step(struct interpreter *run, const struct step *step, const char *reason);
 /* Add an event for a step to the trace, such as "line 4: put x 1: ok". `result` may be NULL. */
 void interpreter_trace_step(const struct interpreter *run, const struct step *step,

@@ -41,12 +41,19 @@ static double seconds(uint64_t cluster_ns)
 }
 
 void interpreter_fail(struct interpreter *run, enum interpreter_end end, const char *invariant,
-                      const char *name, const char *reason)
+                      const char *name, const char *cause)
 {
+    char reason[sizeof(run->result.failure)];
+    struct out out = { reason, sizeof(reason), 0 };
+    out_add(&out, "%s", cause);
+    if (run->backend->add_node_problems != NULL)
+        run->backend->add_node_problems(run->backend->state, &out);
+
     const struct step *step = interpreter_current_step(run);
     struct interpreter_result *result = &run->result;
     if (end > result->end) {
-        snprintf(result->failure, sizeof(result->failure), "%s: %s", name, reason);
+        struct out failure = { result->failure, sizeof(result->failure), 0 };
+        out_add(&failure, "%s: %s", name, reason);
         result->failed = step;
     }
     result->end = MAX_OF(result->end, end);

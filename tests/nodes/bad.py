@@ -142,6 +142,26 @@ def crashes_in_rust():
     sys.exit(101)
 
 
+def crashes_with_rust_backtrace():
+    sys.exit("thread 'main' panicked at raft.rs:7:5:\nno such key\nstack backtrace:\n   0: main\nnote: Some details")
+
+
+def crashes_in_java():
+    sys.exit('Exception in thread "main" java.lang.Error\n\tat Raft.main(Raft.java:7)\nshutting down')
+
+
+def crashes_in_c():
+    sys.exit("raft.c:7: main: Assertion `term > 0' failed.\nAborted")
+
+
+def crashes_and_logs():
+    sys.exit("Traceback (most recent call last):\n  File raft.py\nKeyError: 7\nshutting down")
+
+
+def crashes_after_recovery():
+    sys.exit("Traceback (most recent call last):\nKeyError: 7\n" + "working\n" * 20 + "disk full")
+
+
 def crashes_in_javascript():
     sys.stderr.write("Error: no such key\n    at raft.js:7:5\n\nNode.js v20.0.0\n")
     sys.exit(1)

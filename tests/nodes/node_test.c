@@ -379,6 +379,12 @@ static struct bad dying_nodes[] = {
     { "crashes_in_ruby", "the node exited with code 1: raft.rb:7: no such key (KeyError)" },
     { "crashes_in_go", "the node exited with code 2: panic: index out of range" },
     { "crashes_in_rust", "the node exited with code 101: no such key" },
+    { "crashes_with_rust_backtrace", "the node exited with code 1: no such key" },
+    { "crashes_in_java",
+      "the node exited with code 1: Exception in thread \"main\" java.lang.Error" },
+    { "crashes_in_c", "the node exited with code 1: raft.c:7: main: Assertion `term > 0' failed." },
+    { "crashes_and_logs", "the node exited with code 1: KeyError: 7" },
+    { "crashes_after_recovery", "the node exited with code 1: disk full" },
     { "crashes_in_javascript", "the node exited with code 1: Error: no such key" },
     { "crashes_in_latin_1", "the node exited with code 1: ?[31mcaf? is closed" },
     { "closes_stdout", "the node closed its standard output" },
@@ -401,6 +407,19 @@ static void death_of_a_node_is_explained(void **state)
     control_do(&cluster.control, "restart 2");
     assert_int_equal(ringside_down(&cluster), 0);
     assert_true(count_events("detects that 2 has died: its program failed") > 0);
+}
+
+static void failure_quotes_errors_without_control_characters(void **state)
+{
+    UNUSED(state);
+    const char *node = "read line; echo '{\"src\":\"n1\",\"dest\":\"c0\",\"body\":"
+                       "{\"type\":\"init_ok\",\"in_reply_to\":1}}'; read line; "
+                       "printf 'debug\\033\\n'; printf 'bad\\033[2J' >&2; exit 1";
+    struct output output = RUN("grade", "--node", node, sandbox_file("a", "cluster 1\nput a 1\n"));
+    assert_contains(output.out, "bad [2J; node n1 writes a line that is not JSON: debug");
+    assert_null(strchr(output.out, '\033'));
+    assert_null(strchr(output.err, '\033'));
+    assert_int_equal(system("rm -r $TMPDIR/ringside-*"), 0);
 }
 
 static void incomplete_utf8_character_is_removed(void **state)
@@ -442,6 +461,7 @@ int main(void)
         NODE_TEST(nodes_need_not_report_their_log),
         NODE_TEST(history_contains_writes_of_other_clients),
         NODE_TEST(incomplete_utf8_character_is_removed),
+        NODE_TEST(failure_quotes_errors_without_control_characters),
         NODE_TEST(grade_reports_each_plan),
         NODE_TEST(plan_that_cannot_run_keeps_the_worst_verdict),
         NODE_TEST(missing_program_is_reported_once),
