@@ -184,6 +184,8 @@ static err_t run_cluster(const struct run_config *config, const struct plan *pla
     run_steps(&live, interpreter);
     summary->result = *interpreter_result(interpreter);
     summary->counts[COUNT_KILLS] = live.kills;
+    /* a peer forgets its commit index when it restarts */
+    summary->counts[COUNT_COMMITS] = live.counts.commits;
     summarize(supervisor, summary);
     err_t err = read_history(config, supervisor, &live, summary);
     if (supervisor->stop && supervisor->stop_signal != 0)

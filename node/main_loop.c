@@ -205,7 +205,7 @@ static void wake_peer(void *context)
 
 static bool kill_at_point(void *context, enum kill_point point)
 {
-    const struct main_loop *loop = context;
+    struct main_loop *loop = context;
     struct control_page latest;
     if (loop->control_page.kill_point != (uint64_t)point) return false;
     /* `kill ... off` may have canceled the kill during this turn, because a write can be slow */
@@ -213,6 +213,9 @@ static bool kill_at_point(void *context, enum kill_point point)
                    CONTROL_PAGE_WORDS, NULL) &&
         latest.kill_point != (uint64_t)point)
         return false;
+
+    /* as in the simulator, publish this turn's events if the state they report is on disk */
+    if (point == KILL_AFTER_WRITE || !peer_has_unsaved_state(&loop->peer)) publish_events(loop);
     raise(SIGKILL);
     return true;
 }

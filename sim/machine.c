@@ -380,6 +380,7 @@ static void take_turn(struct machine *machine)
         /* Check the newly committed entries even though no other peer knows about them yet, because
          * a snapshot may already contain them. */
         oracle_check_commits(&world->oracle, peer, machine->commit_seen);
+        if (!machine->has_found_damage) machine->world->counts[COUNT_KILLS]++;
         machine_kill(machine);
         return;
     }

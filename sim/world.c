@@ -78,7 +78,7 @@ void world_kill(struct world *world, uint32_t id)
 
 void world_power_cut(struct world *world, uint32_t id)
 {
-    if (world->machines[id].up) machine_kill(&world->machines[id]);
+    world_kill(world, id);
     world->counts[COUNT_POWER_CUTS]++;
     disk_contents_power_cut(&world->oracle.disks[id], &world->rng);
     real_journal_cut_power(world->machines[id].journal);
