@@ -36,7 +36,9 @@ static err_t change_process(void *state, enum process_change change, uint32_t pe
     case PROCESS_RESUME: return cluster_resume_peer(cluster, peer);
     case PROCESS_KILL:
     /* on real processes, a power cut is just a kill: the kernel keeps all their writes */
-    case PROCESS_POWER_CUT: break;
+    case PROCESS_POWER_CUT:
+        if (!cluster_peer_is_alive(cluster, peer)) return ERR_OK;
+        break;
     }
     return cluster_kill_peer(cluster, peer, change == PROCESS_POWER_CUT);
 }

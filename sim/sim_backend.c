@@ -315,6 +315,18 @@ static uint64_t record_failure(void *state, const char *invariant, uint32_t line
 
 /* ---- observation ---- */
 
+/* A simulated peer runs its whole turn when a slow write starts. Hide the progress that a real peer
+ * would make only after the write. */
+static void hide_pending_write(const struct machine *machine, struct expect_peer *peer)
+{
+    const struct disk_save *save = machine->pending_save;
+    if (save == NULL) return;
+
+    if (save->count > 0) peer->durable_index = save->first_index - 1;
+    peer->commit_index = MIN_OF(peer->commit_index, machine->commit_seen);
+    peer->last_applied = MIN_OF(peer->last_applied, machine->commit_seen);
+}
+
 static void observe(void *state, struct expect_view *view)
 {
     struct sim_backend *backend = state;
@@ -348,6 +360,7 @@ static void observe(void *state, struct expect_view *view)
                                                .commit_index = raft->commit_index,
                                                .last_applied = raft->last_applied,
                                                .state_hash = peer->applied_sum.hash };
+        hide_pending_write(&world->machines[id], &view->peer[id]);
     }
     expect_view_connect(view, &backend->table);
 }

@@ -152,9 +152,17 @@ static uint64_t fake_record_failure(void *state, const char *invariant, uint32_t
 }
 
 static const struct backend fake_backend = {
-    NULL,         fake_now,           fake_execute,        fake_submit,    fake_answer,
-    fake_observe, fake_check_history, fake_get_violation,  fake_get_crash, NULL,
-    fake_now,     fake_trace_step,    fake_record_failure,
+    .now = fake_now,
+    .execute = fake_execute,
+    .submit = fake_submit,
+    .get_answer = fake_answer,
+    .observe = fake_observe,
+    .check_history = fake_check_history,
+    .get_violation = fake_get_violation,
+    .get_crash = fake_get_crash,
+    .cluster_now = fake_now,
+    .trace_step = fake_trace_step,
+    .record_failure = fake_record_failure,
 };
 
 static struct interpreter_result played;
