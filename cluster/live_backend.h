@@ -8,6 +8,7 @@
 #ifndef CLUSTER_LIVE_BACKEND_H
 #define CLUSTER_LIVE_BACKEND_H
 
+#include "base/node_problem.h"
 #include "cluster/checker_process.h"
 #include "cluster/supervisor_state.h"
 #include "fault/plan/backend.h"
@@ -25,6 +26,7 @@ struct live_backend {
     struct coverage coverage; /* kept here because a restart clears a status page */
     uint64_t kills;           /* number of peers killed with SIGKILL */
     char crash[320];          /* why a peer died without being killed, or "" */
+    struct trace_event problems[PROBLEM_COUNT]; /* the first protocol error of each kind */
 };
 
 /* Initialize `live` and set supervisor->each_event. `live` must not move until

@@ -189,6 +189,8 @@ static err_t run_cluster(const struct run_config *config, const struct plan *pla
     summary->result = *interpreter_result(interpreter);
     summary->result.summary.coverage = live_backend_coverage(&live);
     summary->counts[COUNT_KILLS] = live.kills;
+    /* a peer forgets its commit index when it restarts */
+    summary->counts[COUNT_COMMITS] = live.counts.commits;
     summarize(supervisor, summary);
     node_disk_describe_gaps(supervisor->cluster->node_files.root, summary->disk_gaps,
                             sizeof(summary->disk_gaps));

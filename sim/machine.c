@@ -377,6 +377,7 @@ static void take_turn(struct machine *machine)
          * a snapshot may already contain them. */
         if (world->user_nodes == NULL)
             oracle_check_commits(&world->oracle, peer, machine->commit_seen);
+        if (!machine->has_found_damage) machine->world->counts[COUNT_KILLS]++;
         machine_kill(machine);
         return;
     }

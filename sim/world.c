@@ -78,7 +78,7 @@ void world_kill(struct world *world, uint32_t id)
 
 void world_power_cut(struct world *world, uint32_t id)
 {
-    if (world->machines[id].up) machine_kill(&world->machines[id]);
+    world_kill(world, id);
     world->counts[COUNT_POWER_CUTS]++;
     if (world->user_nodes != NULL) virtual_nodes_cut_power(world->user_nodes, id);
     disk_contents_power_cut(&world->oracle.disks[id], &world->rng);
