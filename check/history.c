@@ -1,5 +1,6 @@
 /* check/history.c - stores operations in memory, and reads and writes them as JSON lines. */
 #include "check/history.h"
+#include "check/history_edn.h"
 #include "check/history_line.h"
 
 #include <errno.h>
@@ -308,21 +309,33 @@ static err_t load_line(struct history *history, char *line, size_t length, uint3
     return err;
 }
 
+/* Add the operations in either format. *number counts the lines. */
+static err_t load_lines(struct history *history, struct line_reader *reader, uint32_t *number)
+{
+    char *line = NULL;
+    size_t length = 0;
+    err_t err = read_line(reader, &line, &length);
+
+    struct edn_input input = { reader->buffer, reader->end, reader->file };
+    if (err != ERR_SYSTEM && history_is_edn(input)) return history_read_edn(history, input, number);
+
+    while (err == ERR_OK) {
+        if ((err = load_line(history, line, length, *number)) != ERR_OK) return err;
+        ++*number;
+        err = read_line(reader, &line, &length);
+    }
+    return err == ERR_EMPTY ? ERR_OK : err;
+}
+
 err_t history_read(struct history *history, FILE *file, const char *name)
 {
     size_t before = history->count;
     struct line_reader reader = { .file = file };
-    char *line = NULL;
-    size_t length = 0;
-    uint32_t number = 0;
-    err_t err;
-    do {
-        number++;
-        err = read_line(&reader, &line, &length);
-        if (err == ERR_OK) err = load_line(history, line, length, number);
-    } while (err == ERR_OK);
+    uint32_t number = 1;
+    err_t err = load_lines(history, &reader, &number);
     free(reader.buffer);
-    if (err == ERR_EMPTY) return ERR_OK;
+    if (err == ERR_OK) return ERR_OK;
+
     history->count = before;
     return err == ERR_INPUT ? err_prefix(err, "%s:%u", name, number) : err_prefix(err, "%s", name);
 }

@@ -1,6 +1,6 @@
 /* check/history.h - histories: client operations and their results, in memory and as JSON lines.
  * Owns   the file format, with one operation per line, and histories in memory.
- * Leaves the verdict to check/linearizable.h.
+ * Leaves the verdict to check/linearizable.h, and Jepsen's format to check/history_edn.h.
  * Always (H1) an `unknown` operation can take effect at any later time or never; a `fail` operation
  *             had no effect
  *        (H2) equal strings in one history have the same address, so they can be compared as

@@ -15,6 +15,8 @@ static const char description[] =
     "result of a successful operation: a string or null for get, true or false for cas and del "
     "(optional for del). \"status\" is ok, fail (had no effect) or unknown (may take effect at any "
     "later time, or never; \"return\" is null or missing). \"client\", a number, is optional.\n\n"
+    "The file can also be a history.edn from Jepsen or Maelstrom, for a register or lin-kv "
+    "workload.\n\n"
     "If the history is not linearizable, the contradicting operations are printed with their line "
     "numbers. Times are relative to the first call.\n\nExit codes: 0 linearizable, 1 bad input, 2 "
     "undecided (a limit was reached, or no operation has status ok), 3 not linearizable.";

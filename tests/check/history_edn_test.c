@@ -1,0 +1,145 @@
+/* tests/check/history_edn_test.c - the verdicts on Jepsen's histories, and errors in them. */
+#include "check/linearizable.h"
+#include "tests/harness/group.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+#define EVENT(process, type, f, value)                                                             \
+    "{:process " #process ", :type :" #type ", :f :" #f ", :value " value "}\n"
+#define CALL(type, f, value) EVENT(0, invoke, f, value) EVENT(0, type, f, value)
+#define WRITE(value) CALL(ok, write, value)
+#define READ(value) EVENT(1, invoke, read, "nil") EVENT(1, ok, read, value)
+#define READ_KEY(key, value)                                                                       \
+    EVENT(1, invoke, read, "[" key " nil]") EVENT(1, ok, read, "[" key " " value "]")
+#define NEMESIS                                                                                    \
+    "#jepsen.history.Op{:process :nemesis, :type :info, :f :start, #_ :gone ; a comment }\n"       \
+    " :value [:cut {\"n1\" #{\"n2\"}, [1] (\\] ##Inf -1.5e3)} \"a \\\" ;\n}\" #inst \"2020\"]}\n"
+
+static err_t load(struct history *history, const char *text, size_t length)
+{
+    FILE *file = fmemopen((void *)(uintptr_t)text, length, "r");
+    assert_non_null(file);
+
+    history_init(history);
+    err_t err = history_read(history, file, "h");
+    fclose(file);
+    return err;
+}
+
+static const struct verdict_row {
+    const char *name, *text;
+    bool is_linearizable;
+} verdict_rows[] = {
+    { "a register starts as nil", READ("nil") WRITE("1") READ("1"), true },
+    { "a stale read", WRITE("1") WRITE("2") READ("1"), false },
+    { "a lost write", WRITE("1") READ("nil"), false },
+    { "a write of nil", WRITE("1") WRITE("nil") READ("nil"), true },
+    { "a string is not a number", WRITE("4") READ("\"4\""), false },
+    { "cas", WRITE("1") CALL(ok, cas, "[1 2]") READ("2"), true },
+    { "cas of another value", WRITE("1") CALL(ok, cas, "[3 2]"), false },
+    { "a failed cas says nothing", WRITE("1") CALL(fail, cas, "[1 2]") READ("1"), true },
+    { "a failed write has no effect", CALL(fail, write, "1") READ("1"), false },
+    { "info may take effect later", CALL(info, write, "1") READ("nil") READ("1"), true },
+    { "an open write may take effect", EVENT(0, invoke, write, "1") READ("1"), true },
+    { "keys are independent", WRITE("[7 1]") WRITE("[8 2]") READ_KEY("7", "1"), true },
+    { "cas with a key", WRITE("[7 1]") CALL(ok, cas, "[7 [1 2]]") READ_KEY("7", "1"), false },
+    { "order counts, not time", WRITE("1 :time 9") READ("1 :time 2"), true },
+    { "equal times do not overlap", WRITE("1 :time 0") READ("nil :time 0"), false },
+    { "the nemesis is ignored", NEMESIS WRITE("1") NEMESIS, true },
+    { "a vector after a comment", "; comment\n[" WRITE("1") "]", true },
+    { "a list", "(" WRITE("1") READ("2") ")\n", false },
+};
+
+static void verdict_is_right(void **state)
+{
+    const struct verdict_row *row = *state;
+    struct history history;
+    assert_int_equal(load(&history, row->text, strlen(row->text)), ERR_OK);
+
+    struct linearizable_result result;
+    linearizable_check(&history, &(struct linearizable_limits){ 1 << 24, TIME_NEVER }, &result);
+    assert_int_equal(result.verdict, row->is_linearizable ? LINEARIZABLE_YES : LINEARIZABLE_NO);
+
+    free(result.counterexample);
+    history_free(&history);
+}
+
+static const struct error_row {
+    const char *text, *error;
+} error_rows[] = {
+    { WRITE("1") "{:a \"b", "h:3: not EDN: unexpected end of file" },
+    { NEMESIS "{:a [1}", "h:4: not EDN: unexpected '}'" },
+    { "[" WRITE("1") "] x", "h:3: not EDN: unexpected 'x'" },
+    { "{:a \x1b}", "h:1: not EDN: unexpected byte 0x1b" },
+    { "{:a \xff}", "h:1: not EDN: invalid UTF-8" },
+    { "{:a}", "h:1: not EDN: a map has a key without a value" },
+    { "{:a 1 :a 2}", "h:1: not EDN: a map has a duplicate key" },
+    { ":a", "h:1: not a map (expected {:type ...})" },
+    { "{:type :ok}", "h:1: invalid :process (expected a whole number or :nemesis)" },
+    { "{:process 1}", "h:1: invalid :type (expected :invoke, :ok, :fail or :info)" },
+    { CALL(ok, txn, "1"), "h:1: invalid :f (expected :read, :write or :cas)" },
+    { CALL(ok, cas, "1"), "h:1: invalid :value (expected [OLD NEW] or [KEY [OLD NEW]])" },
+    { READ("#{1 2}"), "h:2: invalid :value (expected a scalar or [KEY SCALAR])" },
+    { WRITE("[nil 1]"), "h:1: invalid key (expected a scalar)" },
+    { WRITE("[7 1]") READ("1"), "h:3: :value has no key, unlike the first operation" },
+    { EVENT(0, ok, read, "1"), "h:1: process 0 has not invoked an operation" },
+    { EVENT(0, invoke, read, "1") WRITE("1"),
+      "h:2: process 0 has not completed its previous operation" },
+    { EVENT(0, invoke, write, "1") EVENT(0, ok, write, "2"),
+      "h:2: :f or :value does not match the invocation in line 1" },
+};
+
+static void assert_rejected(const char *text, size_t length, const char *error)
+{
+    struct history history;
+    assert_int_equal(load(&history, text, length), ERR_INPUT);
+    if (error != NULL) assert_string_equal(err_context(), error);
+    assert_int_equal(history.count, 0);
+    history_free(&history);
+}
+
+static void invalid_history_is_rejected(void **state)
+{
+    const struct error_row *row = *state;
+    assert_rejected(row->text, strlen(row->text), row->error);
+}
+
+static void truncated_history_is_rejected(void **state)
+{
+    (void)state;
+    static const char text[] = "[" NEMESIS WRITE("[7 1]") "]";
+    for (size_t length = 1; length < strlen(text); length++) assert_rejected(text, length, NULL);
+}
+
+static void depth_and_size_are_limited(void **state)
+{
+    (void)state;
+    static const struct error_row rows[] = {
+        { "[", "h:1: elements are nested more than 64 levels deep" },
+        { "#a ", "h:1: elements are nested more than 64 levels deep" },
+        { "#_", "h:1: elements are nested more than 64 levels deep" },
+        { "\\", "h:1: an element is longer than 4 MiB" },
+    };
+    static char text[5 << 20];
+    size_t start = (size_t)sprintf(text, "{:a ");
+
+    for (size_t i = 0; i < COUNT(rows); i++) {
+        size_t period = strlen(rows[i].text);
+        for (size_t at = start; at < sizeof(text); at++)
+            text[at] = rows[i].text[(at - start) % period];
+        assert_rejected(text, sizeof(text), rows[i].error);
+    }
+}
+
+int main(void)
+{
+    const struct CMUnitTest fixed[] = {
+        cmocka_unit_test(truncated_history_is_rejected),
+        cmocka_unit_test(depth_and_size_are_limited),
+    };
+    GROUP_TESTS(fixed);
+    GROUP_ROWS(verdict_rows, name, verdict_is_right);
+    GROUP_ROWS(error_rows, error, invalid_history_is_rejected);
+    return group_run("history_edn");
+}
