@@ -1,0 +1,56 @@
+#!/bin/sh
+# tests/nodes/libraries.sh - run the adapters in examples/, and reproduce the findings of docs/testing-a-library.md.
+# Needs Go and the packages that the page lists. Run by .ci/run.
+set -eu
+cd "$(dirname "$0")/../.."
+TMPDIR=$(mktemp -d)
+export TMPDIR
+trap 'rm -rf "$TMPDIR"' EXIT
+
+# expect CODE PATTERN ARGUMENT...: Ringside must exit with CODE and print PATTERN.
+expect() {
+    wanted=$1 pattern=$2 code=0
+    shift 2
+    build/release/ringside "$@" >"$TMPDIR/output" 2>&1 || code=$?
+    if [ "$code" != "$wanted" ] || ! grep -q "$pattern" "$TMPDIR/output"; then
+        cat "$TMPDIR/output"
+        echo "not ok - ringside $*: exit code $code (expected $wanted and '$pattern')"
+        exit 1
+    fi
+    echo "ok - ringside $*"
+}
+passes() { expect 0 '^ok 1' "$@"; }
+
+# finds PATTERN NODE PLAN: any seed may find the failure, and the run ends there.
+finds() { expect 3 "$1" sim --seeds 1..100 --no-shrink --node "$2" "$3"; }
+
+# Other versions have other interfaces and other bugs.
+has_version() {
+    version=$(dpkg-query -W -f '${Version}' "$1") || exit 1
+    case $version in "$2"[.-]*) return 0 ;; esac
+    echo "ok - $1 # SKIP version $version is installed (expected $2)"
+    return 1
+}
+
+if has_version golang-etcd-server-dev 3.4; then
+    dir=examples/etcd-raft
+    node=$($dir/build.sh)
+    passes sim --seeds 1..3 --twice --node "$node" $dir/snapshots.plan
+    passes sim --node "$node" $dir/lease.plan
+    finds 'not linearizable' "$node -lease" $dir/lease.plan
+fi
+
+if has_version python3-pysyncobj 0.3.11; then
+    dir=examples/pysyncobj
+    passes sim --seeds 1..1 --twice --node "$dir/node.py --snapshot-entries 20" $dir/replication.plan
+    finds 'term 0' $dir/node.py $dir/term.plan
+    finds 'by counting' $dir/node.py $dir/new-leader.plan
+    finds 'read old' "$dir/node.py --no-reports" $dir/lost-write.plan
+    finds 'not linearizable' "$dir/node.py --no-reports --snapshot-entries 20" $dir/snapshot.plan
+fi
+
+if has_version etcd-server 3.4; then
+    dir=examples/etcd-server
+    passes run --node $dir/node.py $dir/isolation.plan
+    expect 3 'not linearizable' run --node "$dir/node.py --serializable" $dir/isolation.plan
+fi
