@@ -3,7 +3,7 @@
  *        fields_parse_plain() accepts only the plain form that almost all lines have: printable
  *        ASCII without escapes and without unknown fields. It allocates no memory and takes a tenth
  *        of the time.
- * Leaves the meaning of the fields to check/history.c.
+ * Leaves the meaning of the fields to check/history_read.c.
  * Always (HL1) if fields_parse_plain() accepts a line, fields_parse_json() returns the same fields
  *              (tested by tests/fuzz/history.c)
  *        (HL2) fields_parse_plain() does not change a line that it rejects. */
