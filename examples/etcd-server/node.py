@@ -108,6 +108,9 @@ class Node:
         for peer in set(names) - {self.name}:
             await asyncio.start_unix_server(functools.partial(self.accept, peer), socket_of(peer))
 
+        with contextlib.suppress(FileNotFoundError):
+            os.remove(socket_of("localhost"))   # a killed server leaves it behind
+
         peer_url, client_url = "unix://" + socket_of(self.name), "unix://" + socket_of("localhost")
         etcd = await asyncio.create_subprocess_exec(
             "etcd", "--name", self.name, "--data-dir", "data", "--pre-vote", "--logger", "zap",
