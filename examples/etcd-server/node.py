@@ -11,7 +11,7 @@ import sys
 import uuid
 
 POLL_S = 0.1
-RESEND_S = 0.1
+RESEND_S = 0.2, 0.4, 0.8, 1.6, 3.2              # back off, or resends overload a busy machine
 ROLES = {"StateFollower": "follower", "StatePreCandidate": "pre-candidate",
          "StateCandidate": "candidate", "StateLeader": "leader"}
 
@@ -76,11 +76,15 @@ class Tunnel:
 
     async def deliver(self, data):
         self.acknowledged.clear()
-        while not self.acknowledged.is_set() and not self.writer.is_closing():
+        for wait_s in RESEND_S:
+            if self.writer.is_closing():
+                break
             self.send("segment", number=self.sent, data=base64.b64encode(data).decode())
             with contextlib.suppress(TimeoutError):
-                await asyncio.wait_for(self.acknowledged.wait(), RESEND_S)
-        self.sent += 1
+                await asyncio.wait_for(self.acknowledged.wait(), wait_s)
+                self.sent += 1
+                return
+        raise ConnectionResetError
 
     def receive(self, type, number=None, data="", **_):
         if type == "close":
