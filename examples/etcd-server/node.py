@@ -10,8 +10,9 @@ import os
 import sys
 import uuid
 
-POLL_S = 0.1
-RESEND_S = 0.2, 0.4, 0.8, 1.6, 3.2              # back off, or resends overload a busy machine
+POLL_S = 0.25
+BATCH_S = 0.02
+RESEND_S = 0.5, 1, 2, 4                         # back off, or resends overload a busy machine
 ROLES = {"StateFollower": "follower", "StatePreCandidate": "pre-candidate",
          "StateCandidate": "candidate", "StateLeader": "leader"}
 
@@ -59,7 +60,7 @@ class Tunnel:
     """
 
     def __init__(self, node, peer, id, reader, writer):
-        self.send = functools.partial(node.send, peer, tunnel=id)
+        self.send = functools.partial(node.send_packet, peer, tunnel=id)
         self.writer, self.sent, self.received = writer, 0, 0
         self.acknowledged = asyncio.Event()
 
@@ -102,6 +103,7 @@ class Node:
     def __init__(self, name, is_serializable):
         self.name, self.is_serializable = name, is_serializable
         self.tunnels = {}                       # None marks a tunnel that is closed
+        self.batches = {}
         self.has_leader = False
 
     def send(self, dest, type, **body):
@@ -118,6 +120,7 @@ class Node:
         peer_url, client_url = "unix://" + socket_of(self.name), "unix://" + socket_of("localhost")
         etcd = await asyncio.create_subprocess_exec(
             "etcd", "--name", self.name, "--data-dir", "data", "--pre-vote", "--logger", "zap",
+            "--heartbeat-interval", "250", "--election-timeout", "2000",
             "--initial-cluster", ",".join(f"{name}=unix://{socket_of(name)}" for name in names),
             "--listen-peer-urls", peer_url, "--initial-advertise-peer-urls", peer_url,
             "--listen-client-urls", client_url, "--advertise-client-urls", client_url,
@@ -125,6 +128,13 @@ class Node:
         spawn(etcd.wait()).add_done_callback(lambda _: os._exit(etcd.returncode))
 
     # ---- Connections between servers ----
+
+    def send_packet(self, peer, type, **packet):
+        """etcd has several connections to each peer. Their packets share one message."""
+        if peer not in self.batches:
+            asyncio.get_running_loop().call_later(
+                BATCH_S, lambda: self.send(peer, "packets", packets=self.batches.pop(peer)))
+        self.batches.setdefault(peer, []).append({"type": type, **packet})
 
     def accept(self, peer, reader, writer):
         Tunnel(self, peer, uuid.uuid4().hex, reader, writer)
@@ -138,7 +148,7 @@ class Node:
         if tunnel := self.tunnels.setdefault(id):
             tunnel.receive(**body)
         elif is_segment:
-            self.send(peer, "close", tunnel=id)
+            self.send_packet(peer, "close", tunnel=id)
 
     # ---- Clients ----
 
@@ -216,8 +226,9 @@ async def main():
             await node.run_etcd(body["node_ids"])
             node.send(src, "init_ok", in_reply_to=body["msg_id"])
             spawn(node.poll())
-        elif "tunnel" in body:
-            await node.receive(src, body)
+        elif body["type"] == "packets":
+            for packet in body["packets"]:
+                await node.receive(src, packet)
         else:
             spawn(node.serve(src, body))
 

@@ -149,7 +149,7 @@ def main():
                 sys.exit("this node runs only in virtual time; use ringside sim")
             adapter = Adapter(body, options)
             adapter.write(src, {"type": "init_ok", "in_reply_to": body["msg_id"],
-                                "ringside": {"clock": "virtual", "reset": True}})
+                                "ringside": {"clock": "virtual", "reset": True, "ordered_links": True}})
         adapter.turn(src, body)
 
 

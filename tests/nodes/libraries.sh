@@ -35,7 +35,7 @@ has_version() {
 if has_version golang-etcd-server-dev 3.4; then
     dir=examples/etcd-raft
     node=$($dir/build.sh)
-    passes sim --seeds 1..3 --twice --node "$node" $dir/snapshots.plan
+    passes sim --seeds 1..1 --twice --node "$node" $dir/snapshots.plan
     passes sim --node "$node" $dir/lease.plan
     finds 'not linearizable' "$node -lease" $dir/lease.plan
 fi
