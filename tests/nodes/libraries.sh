@@ -43,7 +43,7 @@ fi
 if has_version python3-pysyncobj 0.3.11; then
     dir=examples/pysyncobj
     passes sim --seeds 1..1 --twice --node "$dir/node.py --snapshot-entries 20" $dir/replication.plan
-    finds 'term 0' $dir/node.py $dir/term.plan
+    finds 'went back' $dir/node.py $dir/term.plan
     finds 'by counting' $dir/node.py $dir/new-leader.plan
     finds 'read old' "$dir/node.py --no-reports" $dir/lost-write.plan
     finds 'not linearizable' "$dir/node.py --no-reports --snapshot-entries 20" $dir/snapshot.plan
