@@ -31,10 +31,10 @@ static void trace(void *state, struct trace_event *event)
 /* For Ringside's own peers, a power cut is only a kill, because the kernel keeps their writes. */
 static err_t cut_power(struct cluster *cluster, uint32_t peer)
 {
-    if (cluster->config.node_command != NULL) {
+    if (cluster->config.node_command != NULL)
         node_disk_cut_power((struct node_disk_id){ cluster->node_files.root, 0, peer });
-        if (!cluster_peer_is_alive(cluster, peer)) return ERR_OK;
-    }
+    if (!cluster_peer_is_alive(cluster, peer)) return ERR_OK;
+
     return cluster_kill_peer(cluster, peer, true);
 }
 
