@@ -5,8 +5,11 @@ import asyncio
 import base64
 import contextlib
 import functools
+import glob
 import json
+import mmap
 import os
+import re
 import sys
 import uuid
 
@@ -24,6 +27,15 @@ def spawn(coroutine):
     tasks.add(task)
     task.add_done_callback(tasks.discard)
     return task
+
+
+def is_saved(term):
+    """Return whether the write-ahead log has a record of type 3, a HardState, with this term."""
+    digits = [term >> shift & 0x7f for shift in range(0, max(term.bit_length(), 1), 7)]
+    varint = bytes([digit | 0x80 for digit in digits[:-1]] + digits[-1:])
+    record = rb"\x08\x03\x10.{1,5}\x1a.\x08" + re.escape(varint) + rb"\x10"
+    with open(max(glob.glob("data/member/wal/*.wal")), "rb") as file:
+        return re.search(record, mmap.mmap(file.fileno(), 0, prot=mmap.PROT_READ), re.DOTALL)
 
 
 def socket_of(name):
@@ -200,11 +212,10 @@ class Node:
                          "commit": status["commit"], "applied": status["applied"]}
                 self.has_leader = state["leader"] is not None
 
-                # etcd shows a new term before it has saved it, so wait for the next poll.
-                if state != reported and state["term"] == term:
+                # etcd shows a new term before it has saved it.
+                if state != reported and (state["term"] == term or is_saved(state["term"])):
                     self.send("ringside", "state", **state)
-                    reported = state
-                term = state["term"]
+                    reported, term = state, state["term"]
 
 
 async def main():

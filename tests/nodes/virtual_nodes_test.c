@@ -81,6 +81,9 @@ static void seeds_find_the_bug(void **state)
     struct output repeated = RUN("sim", "--node", node, smallest);
     snprintf(again, sizeof(again), "\n  invariant: \"%s\"", invariant);
     assert_contains(repeated.out, again);
+    if (strcmp(invariant, "LV") == 0)
+        assert_int_equal(RUN("sim", "--node", TEMPLATE, "--seeds", "1..5", smallest).code, EXIT_OK);
+
     int lines = 0;
     for (const char *at = strstr(found.out, "\n# cluster "); at != NULL; at = strchr(at + 1, '\n'))
         lines++;

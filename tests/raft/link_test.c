@@ -343,6 +343,7 @@ int main(void)
         cmocka_unit_test(delays_are_uniform),
         cmocka_unit_test(cut_link_delivers_nothing),
         cmocka_unit_test(heal_takes_effect_immediately),
+        cmocka_unit_test(ordered_link_keeps_its_order_after_a_heal),
         cmocka_unit_test(lab_network_matches_the_labs_fault_rates),
         cmocka_unit_test(invalid_rules_cause_no_crash),
         cmocka_unit_test(invalid_rules_are_detected),
