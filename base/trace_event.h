@@ -144,6 +144,12 @@ enum topic topic_find(const char *name);
 enum trace_kind { TRACE_LIST(TRACE_ENUM) TRACE_KIND_COUNT };
 #undef TRACE_ENUM
 
+/* `extra` of a user's node's COMMITTED and COMMIT_LEARNED events */
+enum commit_flag {
+    COMMIT_HOLDERS_GUESSED = 1, /* the safety checker has inferred `holders` */
+    COMMIT_NOT_DURABLE = 2      /* the node has not written this index yet [T §10.2.1] */
+};
+
 /* One trace event. TRACE_LIST shows what a..d mean. Some kinds have more fields, which their
  * descriptions do not show. The checkers use them (check/safety.h):
  *   STARTED        other: the vote; log_hash: 0 if unknown, UNREPORTED if the peer is a user's
@@ -188,10 +194,6 @@ enum trace_kind { TRACE_LIST(TRACE_ENUM) TRACE_KIND_COUNT };
  *   CONFLICTING    replaces ANSWERED if the operation proves that the history is not linearizable
  * The hash of a log is the sum of the hashes of its entries, including their indexes and terms. */
 #define UNREPORTED UINT64_MAX
-enum commit_flag { /* `extra` of a user's node's COMMITTED and COMMIT_LEARNED events */
-                   COMMIT_HOLDERS_GUESSED = 1, /* the safety checker has inferred `holders` */
-                   COMMIT_NOT_DURABLE = 2 /* the node has not written this index yet [T §10.2.1] */
-};
 struct trace_event {
     uint64_t time_ns; /* cluster time */
     uint16_t kind;    /* enum trace_kind */

@@ -190,6 +190,16 @@ static void heal_takes_effect_immediately(void **unused)
     UNUSED(unused);
 }
 
+static void ordered_link_keeps_its_order_after_a_heal(void **unused)
+{
+    UNUSED(unused);
+    struct link_state state = { .keeps_order = true };
+    struct link_outcome outcome;
+    link_decide(&state, &(struct link_rule){ .delay_min_ns = 1000 }, true, 5, &outcome);
+    link_decide(&state, &(struct link_rule){ 0 }, true, 7, &outcome);
+    assert_int_equal(outcome.deliver_at_ns[0], 1005);
+}
+
 /* What happened to MESSAGES messages of one kind on the lab's unreliable network. */
 struct delays {
     /* `prompt` messages had no delay, and `held` ones were delayed by 200 ms or more */
