@@ -275,13 +275,22 @@ bool safety_check_event(struct safety *safety, const struct trace_event *origina
 {
     struct trace_event completed = *original, *event = &completed;
     static bool (*const checks[])(struct safety *, const struct trace_event *) = {
-        check_term,           check_election,
-        check_vote,           check_append_only,
-        check_commit_index,   check_applied_state,
-        check_restored_state, check_promise,
-        check_commit_quorum,  check_leader_completeness,
-        check_counted_peers,  check_log_matching,
-        check_match_index,    check_node_report,
+        check_term,
+        check_election,
+        check_vote,
+        check_append_only,
+        check_commit_index,
+        check_applied_state,
+        check_restored_state,
+        check_promise,
+        check_commit_quorum,
+        check_leader_completeness,
+        check_counted_peers,
+        check_log_matching,
+        check_match_index,
+        check_node_report,
+        check_node_keeps_commits,
+        check_learned_commit,
     };
     if (event->self == 0 || event->self > PEER_MAX) return false;
     safety->event = event;

@@ -77,6 +77,9 @@ struct safety {
     struct observed_peer durable[PEER_MAX + 1]; /* the durable state of each peer in `writing` */
     struct observed_disk disks[PEER_MAX + 1];
     struct counted_commits counted[PEER_MAX + 1];
+    /* for each of a user's nodes, the highest COMMITTED event whose entry it had on disk */
+    struct trace_event held[PEER_MAX + 1];
+    uint64_t highest_commit;
     const struct trace_event *event; /* the current event */
     struct violation *violation;     /* the first violation of the current event */
     bool is_violated;                /* true if the current event violates an invariant */
@@ -95,6 +98,10 @@ struct leadership *find_or_add_leadership(struct safety *safety, uint64_t term);
 /* Fill in details missing from the event of a user's node, using other nodes' reports (Y6). Defined
  * in safety_node.c. */
 void complete_event(const struct safety *safety, struct trace_event *event);
+/* Check rule CM: a node keeps a committed entry, even before it learns of the commit [R §5.4]. */
+bool check_node_keeps_commits(struct safety *safety, const struct trace_event *event);
+/* Check rules CQ and SM for the commit index of a node that is not the leader. */
+bool check_learned_commit(struct safety *safety, const struct trace_event *event);
 /* Check rule NR: report a contradiction that the bridge (node/external/bridge.h) found in a node's
  * reports. */
 bool check_node_report(struct safety *safety, const struct trace_event *event);

@@ -13,12 +13,15 @@ static const struct vote *find_vote(const struct safety *safety, uint32_t id, ui
     return vote;
 }
 
-/* Return true if peer `id` has voted for `candidate`, or may have done so in a missed event. */
+/* Return true if peer `id` has voted for `candidate`, or may have done so in a missed event. A node
+ * that handles messages in batches need not report a vote whose term ends in the same batch. */
 static bool has_voted_for(const struct safety *safety, uint32_t id, uint64_t term,
                           uint32_t candidate)
 {
     const struct vote *vote = find_vote(safety, id, term);
-    if (vote == NULL) return safety->peers[id].is_term_known && !safety->peers[id].has_all_events;
+    const struct observed_peer *peer = &safety->peers[id];
+    if (vote == NULL)
+        return peer->is_term_known && (!peer->has_all_events || peer->term.term > term);
     return vote->event.kind == TRACE_BECAME_CANDIDATE ? id == candidate
                                                       : vote->event.other == candidate;
 }
@@ -48,6 +51,69 @@ void complete_event(const struct safety *safety, struct trace_event *event)
     for (uint32_t id = 1; id <= peers; id++)
         if (may_have_entry(safety, id, event->index, event->index_term))
             event->holders |= peer_bit(id);
+}
+
+/* Remember which nodes certainly have the entry that a leader has just committed. */
+static void remember_holders(struct safety *safety, const struct trace_event *commit)
+{
+    for (uint32_t id = 1; id <= PEER_MAX; id++) {
+        const struct observed_disk *disk = &safety->disks[id];
+        if (peer_in(commit->holders, id) && disk->known && disk->event.last_term == commit->term &&
+            commit->index > safety->held[id].index)
+            safety->held[id] = *commit;
+    }
+}
+
+bool check_node_keeps_commits(struct safety *safety, const struct trace_event *event)
+{
+    if (event->kind == TRACE_COMMITTED && (event->extra & COMMIT_HOLDERS_GUESSED))
+        remember_holders(safety, event);
+    if (event->kind != TRACE_TRUNCATED && event->kind != TRACE_STARTED) return false;
+
+    struct trace_event commit = safety->held[event->self];
+    bool has_restarted = event->kind == TRACE_STARTED;
+    if (commit.index <= (has_restarted ? event->last_index : event->first_index - 1)) return false;
+
+    safety->held[event->self].index = 0; /* report this violation only once (Y2) */
+    return report_violation(safety, "CM", &commit,
+                            "peer %u %s index %llu, but it was committed in term %llu", event->self,
+                            has_restarted ? "restarts without" : "deletes", U(commit.index),
+                            U(commit.term));
+}
+
+/* Return true if a leader of a later term has committed an own entry at or before this index. */
+static bool is_superseded(const struct leadership *later, const struct trace_event *commit)
+{
+    return later != NULL && later->leader.self != 0 && later->commit.index_term == later->term &&
+           commit->index_term != 0 && commit->index_term < later->term &&
+           commit->index > later->leader.leader_last_index;
+}
+
+bool check_learned_commit(struct safety *safety, const struct trace_event *event)
+{
+    if (event->kind != TRACE_COMMITTED && event->kind != TRACE_COMMIT_LEARNED) return false;
+
+    bool is_new = event->index > safety->highest_commit;
+    if (is_new) safety->highest_commit = event->index;
+    /* only nodes set `peers`, and their bootstrap entries need no quorum */
+    if (event->kind == TRACE_COMMITTED || event->peers == 0 || safety->newest == NULL) return false;
+
+    if (is_superseded(safety->committing, event))
+        return report_violation(
+            safety, "SM", &safety->committing->commit,
+            "peer %u commits index %llu of term %llu, which conflicts with a commit of term %llu",
+            event->self, U(event->index), U(event->index_term), U(safety->committing->term));
+
+    uint32_t peers = (uint32_t)MIN_OF(event->peers, PEER_MAX), holders = 0;
+    for (uint32_t id = 1; id <= peers; id++)
+        holders +=
+            !safety->disks[id].known || may_have_entry(safety, id, event->index, event->index_term);
+    if (!is_new || holders > peers / 2) return false;
+
+    return report_violation(
+        safety, "CQ", event,
+        "peer %u commits index %llu, but only %u of %u peers are known to have it", event->self,
+        U(event->index), holders, peers);
 }
 
 bool check_node_report(struct safety *safety, const struct trace_event *event)

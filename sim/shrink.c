@@ -130,12 +130,35 @@ static uint32_t count_lasting_faults(const struct plan *plan, uint32_t end, enum
     return count;
 }
 
+/* Return the number of steps before line `end` that let a cluster settle, plus the time that they
+ * wait. Without them, a correct Raft may leave its last entries uncommitted [R §5.4.2]. */
+static uint64_t measure_settling(const struct plan *plan, uint32_t end)
+{
+    uint64_t sum = 0;
+    for (size_t i = 0; i < plan->count && plan->steps[i].line < end; i++) {
+        const struct step *step = &plan->steps[i];
+        const struct command *command = step->command;
+        if (command != NULL)
+            sum += verb_is_operation(command->verb) ||
+                   (command->verb == VERB_LOAD && command->load.ops == 0);
+        else if (step->kind != STEP_AT) sum += 1 + step->time_ns;
+    }
+    return sum;
+}
+
 /* Return true if any correct Raft should make progress in `plan`, which has failed in line `end`.
  * One run of Ringside's own Raft does not show that, because a user's node elects other leaders
  * and has other timeouts. */
 static bool allows_progress(const struct shrink *shrink, const struct plan *plan, uint32_t end)
 {
     enum { CORRECT_RUNS = 20 };
+    const struct step *failed = shrink->failed_step;
+    bool needs_commit =
+        failed != NULL && (failed->command != NULL || failed->expect != EXPECT_LEADER);
+    if (needs_commit &&
+        measure_settling(plan, end) < measure_settling(&shrink->original, failed->line))
+        return false;
+
     for (enum verb verb = 0; verb < VERB_COUNT; verb++)
         if (count_lasting_faults(plan, end, verb) >
             count_lasting_faults(&shrink->original, shrink->failed->line, verb))

@@ -29,6 +29,10 @@ static const struct script {
     { SCRIPTED "equal-after-snapshot", NULL },
     { SCRIPTED "slow-leader-disk", NULL },
     { SCRIPTED "unnamed-snapshot", NULL },
+    { SCRIPTED "split-restart", NULL },
+    { SCRIPTED "only-last-changes", NULL },
+    { SCRIPTED "batched-votes", NULL },
+    { SCRIPTED "early-snapshot", "safety CQ" },
     { SCRIPTED "wrong-snapshot", "safety SN" },
     { SCRIPTED "differs-after-snapshot", "safety LM" },
     { SCRIPTED "uncommitted-snapshot", "safety CQ" },
@@ -44,17 +48,22 @@ static void script_gets_its_verdict(void **state)
     assert_verdict(RUN("sim", "--node", script->node, plan), script->failure);
 }
 
-static void real_time_compares_logs_after_a_snapshot(void **state)
+static const struct script real_scripts[] = {
+    { SCRIPTED "equal-after-snapshot", NULL },
+    { SCRIPTED "differs-after-snapshot", "safety LM" },
+    { SCRIPTED "deletes-committed", "safety CM" },
+    { SCRIPTED "follower-commits", "safety CQ" },
+};
+
+static void script_gets_its_verdict_in_real_time(void **state)
 {
-    UNUSED(state);
-    const char *equal = SCRIPTED "equal-after-snapshot",
-               *differs = SCRIPTED "differs-after-snapshot";
-    const char *plan = sandbox_file(
-        "plan", "cluster 3\nget 1 on 2\nget 1 on 3\nget 2 on 1\nget 3 on 1\n"
-                "get 3 on 2\nget 4 on 1\nget 5 on 3\nget 6 on 1\nget 7 on 3\nwait 200ms\n");
-    assert_verdict(RUN("run", "--node", equal, plan), NULL);
-    assert_verdict(RUN("run", "--node", differs, plan), "safety LM");
-    sandbox_delete_node_logs();
+    const struct script *script = *state;
+    const char *plan =
+        sandbox_file("plan", "cluster 3\nget 1 on 2\nget 1 on 3\nget 2 on 1\nget 3 on 1\n"
+                             "get 3 on 2\nget 4 on 1\nwait 100ms\nget 5 on 2\nget 5 on 3\n"
+                             "get 6 on 1\nget 7 on 3\nwait 200ms\n");
+    assert_verdict(RUN("run", "--node", script->node, plan), script->failure);
+    if (script->failure != NULL) sandbox_delete_node_logs();
 }
 
 /* ---- optional parts of the protocol ---- */
@@ -94,6 +103,20 @@ static void random_plans_respect_the_needs_of_a_node(void **state)
     }
 }
 
+/* This node never reports its second entry as applied. Without the second write, the plan would
+ * fail on a correct node too, because of the restart. */
+static void shrunk_plan_keeps_its_last_write(void **state)
+{
+    UNUSED(state);
+    const char *node = "examples/raft.py | sed -u 's/\"applied\": 2/\"applied\": 1/'";
+    const char *plan = sandbox_file(
+        "plan", "cluster 1\nput 0 1\nkill 1\nrestart 1\nput 0 2\nexpect logs equal within 200ms\n");
+    struct output found = RUN("sim", "--node", node, "--shrink", plan);
+
+    assert_int_equal(found.code, EXIT_UNMET);
+    assert_contains(found.out, "\n# put 0 1\n# put 0 2\n# expect logs equal");
+}
+
 /* ---- messages ---- */
 
 static void own_messages_arrive_and_types_matter(void **state)
@@ -112,12 +135,14 @@ static void own_messages_arrive_and_types_matter(void **state)
 int main(void)
 {
     static const struct CMUnitTest fixed[] = {
-        IN_SANDBOX_FAILED(real_time_compares_logs_after_a_snapshot),
+        IN_SANDBOX_FAILED(shrunk_plan_keeps_its_last_write),
         IN_SANDBOX_FAILED(random_plans_respect_the_needs_of_a_node),
         IN_SANDBOX_FAILED(own_messages_arrive_and_types_matter),
     };
     GROUP_TESTS(fixed);
     GROUP_ROWS_WITH(scripts, node, script_gets_its_verdict, sandbox_setup, sandbox_teardown_failed);
+    GROUP_ROWS_WITH(real_scripts, node, script_gets_its_verdict_in_real_time, sandbox_setup,
+                    sandbox_teardown_failed);
     GROUP_ROWS_WITH(variants, node, variant_passes, sandbox_setup, sandbox_teardown_failed);
     return group_run("reports");
 }

@@ -26,7 +26,7 @@ SCRIPTS = {
     "pre-candidate": COMMITTED + [(5, 2, dict(role="pre-candidate"))],
     "equal-after-snapshot": INSTALLED + [(7, 3, log(Y))],
     "differs-after-snapshot": INSTALLED + [(7, 3, log((2, 1, "put y 3")))],
-    "uncommitted-snapshot": ELECTED + [(3, 1, log(X)), (4, 3, COMPACT)],
+    "uncommitted-snapshot": ELECTED + [(3, 1, log(X)), (4, 3, dict(snapshot=[9, 1]))],
     "slow-leader-disk": UNSYNCED + [(3, 3, log(X)), (4, 1, COMMIT), (9, 1, VOTE | log())],
     "counts-unsynced": UNSYNCED + [(4, 1, COMMIT)],
     "loses-synced": UNSYNCED + [(4, 1, dict(durable=1)), (9, 1, VOTE | log())],
@@ -34,6 +34,12 @@ SCRIPTS = {
     "unnamed-snapshot": ELECTED + [(3, 1, log(X)), (4, 3, dict(term=2, voted_for="n2")),
                                    (5, 2, dict(term=2, role="leader", voted_for="n2") | log(Z)), (6, 3, log(Z)),
                                    (7, 2, COMMIT), (8, 1, dict(term=2, role="follower", first=2, last=1) | COMMIT)],
+    "split-restart": COMMITTED + [(9, 1, VOTE), (9, 1, log(X))],
+    "only-last-changes": ELECTED + [(3, 1, dict(log=[[1, 1]], last=1)), (4, 1, dict(last=2))],
+    "batched-votes": ELECTED[:3] + [(1, 2, dict(term=2, voted_for="n3")), (2, 1, LEAD)],
+    "deletes-committed": COMMITTED + [(5, 2, log())],
+    "follower-commits": ELECTED + [(3, 1, log(X)), (4, 1, dict(term=2, role="follower") | COMMIT)],
+    "early-snapshot": ELECTED + [(3, 1, log(X)), (4, 1, COMPACT)],
     "huge-index": ELECTED + [(3, 1, dict(log=[[1, 1]], last=2**61))],
 }
 

@@ -338,7 +338,7 @@ static struct false_report {
     FALSE("first", "2305843009213693951", "impossible: first 2305843009213693951"),
     FALSE("last", "3", "deletes index 4.."),
     FALSE("last", "2305843009213693951", "impossible: last 2305843009213693951"),
-    FALSE("log", "[[1,1],[2305843009213693951,1]]", "accepts indexes up to"),
+    FALSE("log", "[[1,1],[2305843009213693951,1]]", "goes past last"),
     FALSE("entries", "[[1,1,\"x\"]]", "peer 2 deletes index"),
     FALSE("entries", "[[2305843009213693951,1,\"x\"]]", "accepts indexes up to"),
     FALSE("snapshot", "[5,9]", "impossible: snapshot 5, next entry"),
