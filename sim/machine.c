@@ -64,6 +64,7 @@ static void report_disk(struct machine *machine, bool is_unsynced)
 
 static void write_now(struct machine *machine, const struct disk_save *save)
 {
+    CHECK(save != NULL);
     oracle_write(&machine->world->oracle, machine->id, save);
     real_journal_write(machine->journal, save);
     if (save->has_term_and_vote || save->skip_sync) report_disk(machine, save->skip_sync);

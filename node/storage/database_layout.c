@@ -152,7 +152,7 @@ static int visit_file(void *context)
     const struct meta *first = (const void *)(walk->map + sizeof(struct page));
     walk->page_bytes = first->free.page_bytes;
     require(walk->page_bytes > 0 && walk->page_bytes % SUM_PAGE_BYTES == 0);
-    walk->pages = walk->bytes / walk->page_bytes;
+    walk->pages = walk->bytes / MAX_OF(walk->page_bytes, 1);
     walk->is_claimed = xcalloc(walk->pages + 1, sizeof(bool));
 
     /* transactions write the two meta pages in turns */

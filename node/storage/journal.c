@@ -109,12 +109,13 @@ static int buffer_write(struct journal *journal, uint64_t position, size_t lengt
     int error = preallocate(journal, length < FILL_BYTES ? position + length : position);
     if (error != 0) return error;
 
-    if (skip_sync || journal->has_unsynced_data) {
-        error = data_file_write(&journal->file, journal->buffer, length, position);
-        if (error == 0 && !skip_sync) error = data_file_sync(&journal->file);
-    } else { /* this is faster, but does not sync earlier writes */
-        error = data_file_write_synced(&journal->file, journal->buffer, length, position);
-    }
+    /* Sync earlier transactions first. If only this one survived, the gap would look like
+     * damage. */
+    if (journal->has_unsynced_data && !skip_sync) error = data_file_sync(&journal->file);
+    if (error != 0) return error;
+
+    error = skip_sync ? data_file_write(&journal->file, journal->buffer, length, position)
+                      : data_file_write_synced(&journal->file, journal->buffer, length, position);
     if (error != 0) return error;
 
     journal->has_unsynced_data = skip_sync;
