@@ -73,6 +73,7 @@ static void seeds_find_the_bug(void **state)
     struct output frame = RUN("play", "--dump", "--size", "120x40", recording);
     /* look for the event, which says more than the verdict in the header */
     if (strcmp(invariant, "LV") == 0) assert_contains(frame.out, "PLAN FAILED");
+    else if (strcmp(invariant, "TM") == 0) assert_contains(frame.out, "UNSAFE: the term of peer ");
     else if (strstr(frame.out, "UNSAFE: not linearizable: ") == NULL)
         assert_contains(frame.out, "UNSAFE: peer ");
 
@@ -342,7 +343,7 @@ static struct false_report {
     FALSE("entries", "[[1,1,\"x\"]]", "peer 2 deletes index"),
     FALSE("entries", "[[2305843009213693951,1,\"x\"]]", "accepts indexes up to"),
     FALSE("snapshot", "[5,9]", "impossible: snapshot 5, next entry"),
-    FALSE("snapshot", "[2305843009213693951,1]", "accepts indexes up to"),
+    FALSE("snapshot", "[2305843009213693951,1]", "commits index 2305843009213693951"),
 #undef FALSE
 };
 
