@@ -79,7 +79,7 @@ HAVE_LONG_RUNS := $(call names_of,$(shell grep -l tests/harness/long.h tests/*/*
 RUN_TESTS := PATH="/usr/bin:$$PATH" scripts/run_tests.py --jobs $(JOBS) $(UPTIME:%=--uptime %) $(SLOW:%=--slow %)
 
 test: $(call programs,$(CHOSEN)) | all
-	@$(RUN_TESTS) $^
+	@$(if $(filter %san,$(VARIANT)),PATIENCE=400 $(RUN_TESTS) --timeout 600,$(RUN_TESTS)) $^
 
 test-long: $(call programs,$(filter $(HAVE_LONG_RUNS),$(CHOSEN))) | all
 	@LONG=1 PATIENCE=600 $(RUN_TESTS) --timeout 900 $^

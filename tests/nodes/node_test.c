@@ -121,15 +121,25 @@ static void reads_are_repeated_at_the_same_node(void **state)
     assert_int_equal(ringside_down(&cluster), 0);
 }
 
+/* The commit index is null until the node has reported it. */
+static bool has_committed(uint32_t id, json_int_t index)
+{
+    json_t *status = control_ask_ok(&cluster.control, "status");
+    json_t *peer = status_peer(status, id);
+    bool is_equal = json_integer_value(json_object_get(peer, "commit_index")) == index;
+    json_decref(status);
+    return is_equal;
+}
+
 /* The safety checker cannot see the logs of these nodes, so it must not report missing entries. */
 static void nodes_need_not_report_their_log(void **state)
 {
     UNUSED(state);
     up("tests/nodes/register.py commit");
-    WAIT_UNTIL(ringside_peer_number(&cluster, 2, "commit_index") == 3);
+    WAIT_UNTIL(has_committed(2, 3));
     control_do(&cluster.control, "kill 2");
     control_do(&cluster.control, "restart 2");
-    WAIT_UNTIL(ringside_peer_number(&cluster, 2, "commit_index") == 3);
+    WAIT_UNTIL(has_committed(2, 3));
     assert_int_equal(ringside_down(&cluster), 0);
 }
 
