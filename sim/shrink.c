@@ -342,7 +342,7 @@ static bool weaken_command(struct command *command, uint32_t change)
     uint32_t bit = 1u << change;
     if (verb_is_link_fault(command->verb)) {
         uint32_t fields = command->rule_fields;
-        for (uint32_t verb = 0; verb < VERB_COUNT; verb++) {
+        for (uint32_t verb = VERB_DROP; verb <= VERB_UNRELIABLE; verb++) {
             if ((fields & RULE_FIELD(verb)) == 0 || change-- > 0) continue;
             command->rule_fields &= ~RULE_FIELD(verb);
             return command->rule_fields != 0;
