@@ -298,11 +298,8 @@ int main(void)
     GROUP_TEST(json_contains_every_bug);
     GROUP_TEST(bad_input_causes_a_one_line_error);
     GROUP_TEST(status_names_the_bug);
-    /* transfer-restarts needs a minimum throughput, so only virtual time gives a reliable
-     * verdict */
     for (size_t i = 0; i < bug_count; i++)
-        if (strcmp(bugs[i].name, "transfer-restarts") != 0)
-            runs[run_count++] = (struct run){ .name = bugs[i].name, .says = "  safe: \"yes\"" };
+        runs[run_count++] = (struct run){ .name = bugs[i].name, .says = "  safe: \"yes\"" };
     for (struct run *run = runs; run < runs + run_count; run++) {
         snprintf(run->title, sizeof(run->title), "%s %s", run->name,
                  run->with ? "with bug" : "without bug");

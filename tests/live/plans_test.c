@@ -123,12 +123,9 @@ int main(void)
         print_error("no plans/*.plan found, or too many; run this in the source directory\n");
         return 1;
     }
-    for (size_t i = 0; i < found.gl_pathc; i++) {
-        /* this plan needs a minimum throughput, so only virtual time gives a reliable verdict */
-        if (strcmp(found.gl_pathv[i], "plans/slow-followers.plan") == 0) continue;
-
-        runs[run_count].path = found.gl_pathv[i];
-        group_add(found.gl_pathv[i], plan_passes, &runs[run_count++]);
+    for (; run_count < found.gl_pathc; run_count++) {
+        runs[run_count].path = found.gl_pathv[run_count];
+        group_add(runs[run_count].path, plan_passes, &runs[run_count]);
     }
     GROUP_TEST(every_documented_behavior_has_a_plan);
     int failed = group_run_with("plans", sandbox_setup, sandbox_teardown);
