@@ -1,0 +1,53 @@
+/* base/configuration.h - the members of a cluster, according to one peer.
+ * Owns   the definition of a quorum, for votes, commits, reads and everything that explains them.
+ * Leaves choosing a peer's configuration to node/core. The checkers have their own definition of
+ *        a quorum, so that a mistake here cannot hide itself.
+ * A run has a fixed number of slots, each with a process, rings and a card. A configuration says
+ * which of them count. Peers can disagree about it, so a caller must know whose it is using.
+ * Source: [T §4]. */
+#ifndef BASE_CONFIGURATION_H
+#define BASE_CONFIGURATION_H
+
+#include "base/base.h"
+
+/* All sets are empty for a peer that has not yet joined the cluster [T §4.4]. */
+struct configuration {
+    peer_set voters;
+    peer_set old_voters; /* empty, unless the configuration is joint [T §4.3] */
+    peer_set learners;   /* they receive entries, but are in no quorum [T §4.2.1] */
+    uint64_t index;      /* the entry that contains it, or 0 for the initial configuration */
+};
+
+/* Return the configuration in which peers 1..voters (at most PEER_MAX) vote. */
+static inline struct configuration configuration_initial(uint32_t voters)
+{
+    return (struct configuration){ .voters = peers_up_to(voters) };
+}
+
+static inline bool configuration_is_joint(const struct configuration *configuration)
+{
+    return configuration->old_voters != 0;
+}
+
+/* Return the peers whose votes count, including the old voters. */
+static inline peer_set configuration_voters(const struct configuration *configuration)
+{
+    return configuration->voters | configuration->old_voters;
+}
+
+/* Return the peers to which a leader sends entries. */
+static inline peer_set configuration_members(const struct configuration *configuration)
+{
+    return configuration_voters(configuration) | configuration->learners;
+}
+
+/* Return the size of a majority of `voters`. This number is for people to read. To decide
+ * something, use configuration_has_quorum, because a count cannot prove a joint quorum. */
+uint32_t configuration_majority(peer_set voters);
+/* Return true if `set` contains a majority of the voters, and of the old voters if there are any.
+ * Return false if there are no voters. */
+bool configuration_has_quorum(const struct configuration *configuration, peer_set set);
+/* Return the smallest number of peers that must be added to `set` to make it a quorum. */
+uint32_t configuration_shortfall(const struct configuration *configuration, peer_set set);
+
+#endif
