@@ -188,7 +188,7 @@ enum commit_flag {
  *                  c, d: the numbers of up to four operations that prove it, 32 bits each
  *   CALLED, ANSWERED  the supervisor writes them for its own operations. `other` is the peer that
  *                  the client tries first (0 if unknown), or the peer that has answered.
- *                  Recordings have the latter in `self` (viz/model/reader.c). Recordings of
+ *                  Recordings have the latter in `self` (record/reader.c). Recordings of
  *                  plans get all operations from the history instead (ctl/recorder.h).
  *                  The peer of an answer is 0 if and only if the answer is an error
  *   CONFLICTING    replaces ANSWERED if the operation proves that the history is not linearizable

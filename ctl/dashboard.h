@@ -3,7 +3,7 @@
 #define CTL_DASHBOARD_H
 
 #include "ctl/options.h"
-#include "viz/model/recording.h"
+#include "record/recording.h"
 #include "viz/terminal_restore.h"
 #include "viz/viz.h"
 #include <sys/types.h>

@@ -5,7 +5,7 @@ cd "$(dirname "$0")/.." || exit 1
 export LC_ALL=C.UTF-8
 found=$(mktemp) || exit 1
 trap 'rm -f "$found"' EXIT
-files=$(find base shm node check fault bugs sim viz cluster ctl tests -name '*.[ch]') || exit 1
+files=$(find base shm node check fault bugs sim record viz cluster ctl tests -name '*.[ch]') || exit 1
 
 # Lines have at most 100 characters, and functions at most 70 lines of code. A function is the text between a `{` and
 # a `}` in the first column. Blank lines and comments do not count.
@@ -38,14 +38,15 @@ may_include fault/plan 'base/|check/|fault/'
 may_include sim/explore 'base/|node/core/|sim/explore/'
 may_include bugs 'base/|node/|bugs/'
 may_include sim 'base/|node/|check/|fault/|bugs/|sim/'
-may_include viz/model 'base/|shm/|check/coverage\.h|fault/plan/(expect|leader_gaps)\.h|viz/model/'
-may_include viz/view 'base/|fault/command\.h|viz/(model|view)/|viz/viz\.h'
-may_include viz/paint 'base/|fault/command\.h|viz/(model|view|paint)/'
-may_include viz/input 'base/|fault/command\.h|viz/(model|view|input)/|viz/(paint/paint|paint/panes|viz)\.h'
-may_include viz/export 'base/|viz/(model|view|paint|export)/'
-may_include viz 'base/|shm/region\.h|viz/'
+may_include record 'base/|shm/|check/coverage\.h|fault/plan/(expect|leader_gaps)\.h|record/|viz/model/'
+may_include viz/model 'base/|record/|shm/|check/coverage\.h|fault/plan/(expect|leader_gaps)\.h|viz/model/'
+may_include viz/view 'base/|record/|fault/command\.h|viz/(model|view)/|viz/viz\.h'
+may_include viz/paint 'base/|record/|fault/command\.h|viz/(model|view|paint)/'
+may_include viz/input 'base/|record/|fault/command\.h|viz/(model|view|input)/|viz/(paint/paint|paint/panes|viz)\.h'
+may_include viz/export 'base/|record/|viz/(model|view|paint|export)/'
+may_include viz 'base/|record/|shm/region\.h|viz/'
 may_include cluster 'base/|shm/|node/|check/|fault/|bugs/|cluster/'
-may_include ctl/bench 'base/|shm/|node/|check/|viz/|cluster/|ctl/bench/|ctl/(subcommands|options|sim_range)\.h'
+may_include ctl/bench 'base/|record/|shm/|node/|check/|viz/|cluster/|ctl/bench/|ctl/(subcommands|options|sim_range)\.h'
 # Modules must not include each other in a cycle. A header named *_internal.h belongs to its module. tests/
 # and the files of node/core, which call each other, are not checked.
 grep -E '^#include "' $(echo "$files" | grep -vE '^(tests|node/core)/') |

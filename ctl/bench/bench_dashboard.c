@@ -5,7 +5,7 @@
 
 #include "cluster/spawn.h"
 #include "ctl/bench/bench_cluster.h"
-#include "viz/model/recording.h"
+#include "record/recording.h"
 #include "viz/viz.h"
 
 #include <errno.h>

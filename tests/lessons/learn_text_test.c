@@ -6,13 +6,13 @@
 
 #include "base/preset.h"
 #include "ctl/lessons.h"
+#include "record/recording.h"
 #include "tests/harness/cmocka.h"
 #include "tests/harness/frames.h"
 #include "tests/harness/sandbox.h"
 #include "tests/harness/scenes.h"
 #include "viz/input/keys.h"
 #include "viz/model/entries.h"
-#include "viz/model/recording.h"
 #include "viz/paint/paint.h"
 #include "viz/view/lesson_strip.h"
 

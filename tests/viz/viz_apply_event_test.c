@@ -6,13 +6,13 @@
 
 #include "base/rng.h"
 #include "node/peer_config.h"
+#include "record/apply_event.h"
+#include "record/reader.h"
+#include "record/recording.h"
 #include "tests/harness/cmocka.h"
 #include "tests/harness/heal_world.h"
 #include "tests/harness/run_text.h"
 #include "tests/harness/sandbox.h"
-#include "viz/model/apply_event.h"
-#include "viz/model/reader.h"
-#include "viz/model/recording.h"
 
 static uint64_t seen[TRACE_KIND_COUNT];
 

@@ -2,10 +2,10 @@
 #include <stdio.h>
 #include <stdlib.h>
 
+#include "record/recording.h"
 #include "tests/harness/group.h"
 #include "tests/harness/stories.h"
 #include "viz/model/model.h"
-#include "viz/model/recording.h"
 
 /* A trace event. For example, EVENT(2, VOTE_GRANTED, 1, 3, 4) means that after 2 ns, peer 1 votes
  * for peer 3 in term 4. Further arguments set other members. */

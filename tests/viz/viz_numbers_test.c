@@ -4,11 +4,11 @@
 
 #include "base/rng.h"
 #include "base/trace_text.h"
+#include "record/apply_event.h"
 #include "tests/harness/cmocka.h"
 #include "tests/harness/run_text.h"
 #include "tests/harness/sandbox.h"
 #include "viz/model/advice.h"
-#include "viz/model/apply_event.h"
 
 static struct numbers numbers; /* this struct is too large for the stack */
 static struct cluster_state cluster;

@@ -2,9 +2,9 @@
 #include <math.h>
 #include <stdlib.h>
 
+#include "record/recording.h"
 #include "tests/harness/group.h"
 #include "viz/export/cells.h"
-#include "viz/model/recording.h"
 
 static struct model model; /* each of the terms 1 to 7 has had a leader */
 

@@ -1,12 +1,12 @@
 /* tests/viz/viz_pending_test.c - step mode: the pending events are listed in order, keys execute
  * them, and a real cluster elects a leader and commits an entry step by step. */
+#include "record/reader.h"
 #include "tests/harness/frames.h"
 #include "tests/harness/group.h"
 #include "tests/harness/run_text.h"
 #include "tests/harness/sandbox.h"
 #include "tests/harness/scenes.h"
 #include "viz/model/pending.h"
-#include "viz/model/reader.h"
 
 #include <errno.h>
 #include <stdlib.h>

@@ -3,10 +3,10 @@
 #include <string.h>
 
 #include "base/trace_text.h"
+#include "record/reader.h"
+#include "record/recording.h"
 #include "tests/harness/cmocka.h"
 #include "tests/harness/frames.h"
-#include "viz/model/reader.h"
-#include "viz/model/recording.h"
 
 static struct region *new_region(uint32_t peers, const char *name)
 {

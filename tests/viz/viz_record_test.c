@@ -7,12 +7,12 @@
 #include <xxhash.h>
 
 #include "base/rng.h"
+#include "record/recording.h"
 #include "tests/harness/cmocka.h"
 #include "tests/harness/frames.h"
 #include "tests/harness/sample_recording.h"
 #include "tests/harness/sandbox.h"
 #include "viz/model/entries.h"
-#include "viz/model/recording.h"
 #include "viz/paint/panes.h"
 #include "viz/view/lesson_strip.h"
 #include "viz/view/past.h"

@@ -3,11 +3,11 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "record/recording.h"
 #include "tests/harness/cmocka.h"
 #include "tests/harness/frames.h"
 #include "tests/harness/group.h"
 #include "tests/harness/scenes.h"
-#include "viz/model/recording.h"
 #include "viz/paint/panes.h"
 
 /* ---- screens ---- */

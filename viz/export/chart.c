@@ -4,7 +4,7 @@
 #include "viz/export/export_file.h"
 
 #include "base/control_character.h"
-#include "viz/model/apply_event.h"
+#include "record/apply_event.h"
 #include "viz/model/proof_search.h"
 
 #include <errno.h>

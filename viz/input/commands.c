@@ -2,9 +2,9 @@
 #include "viz/input/commands.h"
 
 #include "base/text.h"
+#include "record/recording.h"
 #include "viz/input/prompt_keys.h"
 #include "viz/model/election.h"
-#include "viz/model/recording.h"
 #include "viz/model/summary.h"
 #include "viz/view/lesson_strip.h"
 

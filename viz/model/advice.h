@@ -1,10 +1,10 @@
 /* viz/model/advice.h - says whether links and disks are fast enough for the election timeouts.
  * Owns   the rule [R §5.6] and the wording.
- * Leaves measuring to viz/model/numbers.h. */
+ * Leaves measuring to record/numbers.h. */
 #ifndef VIZ_MODEL_ADVICE_H
 #define VIZ_MODEL_ADVICE_H
 
-#include "viz/model/numbers.h"
+#include "record/numbers.h"
 
 /* Write the advice to `text` as one short line. Return false if the timing is not safe, a disk is
  * too slow, a clock is far off, or links drop messages. Also return false for users' nodes, because

@@ -4,7 +4,7 @@
 #ifndef VIZ_MODEL_COUNTED_VOTE_H
 #define VIZ_MODEL_COUNTED_VOTE_H
 
-#include "viz/model/recording.h"
+#include "record/recording.h"
 
 /* Get the reply for the TRACE_VOTE_COUNTED event at `position`. Return the position at which the
  * reply arrived, or 0 if the recording does not contain it. */

@@ -7,7 +7,7 @@
 #define VIZ_MODEL_EXPLANATION_H
 
 #include "base/text.h"
-#include "viz/model/recording.h"
+#include "record/recording.h"
 
 enum { EXPLANATION_STEPS = PROOF_MAX + 2, EXPLANATION_TEXT = 384 };
 

@@ -1,19 +1,19 @@
 /* viz/model/model.h - everything that one frame shows of a cluster, live or recorded.
  * Owns   struct model: the state of the cluster, recent events, the timeline, the space-time
  *        diagram and statistics.
- * Leaves filling it to viz/model/reader.h (live) and viz/model/recording.h (recorded), the user's
+ * Leaves filling it to record/reader.h (live) and record/recording.h (recorded), the user's
  *        selection to viz/view/view.h, and drawing to viz/paint/paint.h. */
 #ifndef VIZ_MODEL_MODEL_H
 #define VIZ_MODEL_MODEL_H
 
+#include "record/numbers.h"
+#include "record/state.h"
+#include "record/timeline.h"
 #include "shm/lesson_page.h"
 #include "viz/model/feed.h"
 #include "viz/model/node_output.h"
-#include "viz/model/numbers.h"
 #include "viz/model/proof.h"
 #include "viz/model/space_time.h"
-#include "viz/model/state.h"
-#include "viz/model/timeline.h"
 
 enum { HELD_MAX = 256 };
 
@@ -33,7 +33,7 @@ struct model {
     double commits_per_s;
     uint64_t skipped; /* events that were not read or not shown because there were too many */
 
-    /* These members describe the current moment in a recording (viz/model/recording.h). */
+    /* These members describe the current moment in a recording (record/recording.h). */
     bool past;            /* the model shows a recording, not a live cluster */
     uint64_t position;    /* number of the first event not yet applied to the model */
     uint64_t position_ns; /* cluster time of the last event applied to the model */

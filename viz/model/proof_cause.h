@@ -7,8 +7,8 @@
 #define VIZ_MODEL_PROOF_CAUSE_H
 
 #include "base/text.h"
+#include "record/recording.h"
 #include "viz/model/proof_rules.h"
-#include "viz/model/recording.h"
 
 struct mistake {
     char action[192]; /* starts in lower case and has no final period */

@@ -3,8 +3,8 @@
 #define VIZ_MODEL_PROOF_CAUSE_INTERNAL_H
 
 #include "base/text.h"
+#include "record/recording.h"
 #include "viz/model/proof_rules.h"
-#include "viz/model/recording.h"
 
 /* An event of the proof, and the cluster just after it. Each check_ function writes the mistake to
  * `out` and returns the rule, or returns NULL. */

@@ -6,7 +6,7 @@
 #define VIZ_MODEL_PROOF_REASONS_H
 
 #include "base/text.h"
-#include "viz/model/recording.h"
+#include "record/recording.h"
 
 struct proof_walk {
     const struct recording *recording;

@@ -2,7 +2,7 @@
 #ifndef VIZ_MODEL_PROOF_SEARCH_INTERNAL_H
 #define VIZ_MODEL_PROOF_SEARCH_INTERNAL_H
 
-#include "viz/model/recording.h"
+#include "record/recording.h"
 
 enum { NAMED_MAX = 4 };
 

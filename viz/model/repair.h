@@ -4,7 +4,7 @@
 #ifndef VIZ_MODEL_REPAIR_H
 #define VIZ_MODEL_REPAIR_H
 
-#include "viz/model/state.h"
+#include "record/state.h"
 
 struct repair_line {
     uint32_t from, to;

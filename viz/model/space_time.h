@@ -8,7 +8,7 @@
 
 #include "base/message_event.h"
 #include "base/text.h"
-#include "viz/model/state.h"
+#include "record/state.h"
 
 enum { SPACE_TIME_ROWS = 256, SPACE_TIME_KEPT = 512 };
 

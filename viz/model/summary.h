@@ -6,7 +6,7 @@
 #define VIZ_MODEL_SUMMARY_H
 
 #include "base/text.h"
-#include "viz/model/state.h"
+#include "record/state.h"
 
 enum { SUMMARY_SENTENCES = 13, SUMMARY_BYTES = 80 };
 struct summary {

@@ -3,8 +3,8 @@
 
 #include "base/text.h"
 #include "base/trace_text.h"
+#include "record/recording.h"
 #include "viz/model/entries.h"
-#include "viz/model/recording.h"
 #include "viz/model/summary.h"
 
 #include <stdio.h>

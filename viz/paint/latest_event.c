@@ -1,6 +1,6 @@
 /* viz/paint/latest_event.c - the row or the box with the last important event, or with the current
  * event of a recording. */
-#include "viz/model/recording.h"
+#include "record/recording.h"
 #include "viz/paint/panes.h"
 #include "viz/paint/sentence.h"
 #include "viz/view/lesson_strip.h"

@@ -1,7 +1,7 @@
 /* viz/paint/message_position.h - how far a message has traveled along its link at the current
  * moment.
  * Owns   the slowdown that makes fast messages visible.
- * Leaves matching the start and end of messages to viz/model/in_flight.h, and drawing to
+ * Leaves matching the start and end of messages to record/in_flight.h, and drawing to
  *        viz/paint/diagram_messages.c. */
 #ifndef VIZ_PAINT_MESSAGE_POSITION_H
 #define VIZ_PAINT_MESSAGE_POSITION_H

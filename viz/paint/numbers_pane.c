@@ -2,8 +2,8 @@
  * and advice on timeouts. */
 #include "viz/paint/paint.h"
 
+#include "record/recording.h"
 #include "viz/model/advice.h"
-#include "viz/model/recording.h"
 #include "viz/paint/phase_table.h"
 
 #include <string.h>

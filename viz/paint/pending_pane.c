@@ -3,8 +3,8 @@
 #include "viz/paint/panes.h"
 
 #include "fault/command.h"
+#include "record/recording.h"
 #include "viz/model/pending.h"
-#include "viz/model/recording.h"
 
 #include <inttypes.h>
 

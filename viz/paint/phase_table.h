@@ -1,7 +1,7 @@
 /* viz/paint/phase_table.h - the table that shows what each fault has cost.
  * Owns   the columns, the text of each cell, and the choice of cells to highlight. The numbers
  *        pane, web pages and --phases all show this table.
- * Leaves measuring to viz/model/phases.h. */
+ * Leaves measuring to record/phases.h. */
 #ifndef VIZ_PAINT_PHASE_TABLE_H
 #define VIZ_PAINT_PHASE_TABLE_H
 

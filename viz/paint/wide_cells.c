@@ -1,8 +1,8 @@
 /* viz/paint/wide_cells.c - fits the term and the command of an entry into a cell. */
 #include "viz/paint/wide_cells.h"
 
+#include "record/recording.h"
 #include "viz/model/entries.h"
-#include "viz/model/recording.h"
 
 #include <inttypes.h>
 #include <string.h>

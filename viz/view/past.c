@@ -2,7 +2,7 @@
 #include "viz/view/past.h"
 
 #include "base/text.h"
-#include "viz/model/apply_event.h"
+#include "record/apply_event.h"
 #include "viz/view/speed.h"
 
 #include <ctype.h>

@@ -1,8 +1,8 @@
-/* viz/model/reader.c - reads all pages first, and then the trace events that led to them. */
-#include "viz/model/reader.h"
+/* record/reader.c - reads all pages first, and then the trace events that led to them. */
+#include "record/reader.h"
 
+#include "record/recording.h"
 #include "viz/model/entries.h"
-#include "viz/model/recording.h"
 
 #include <stdlib.h>
 #include <string.h>

@@ -1,8 +1,8 @@
-/* viz/model/phases.c - begins a phase at each command, and adds measurements to the phases. */
-#include "viz/model/phases.h"
+/* record/phases.c - begins a phase at each command, and adds measurements to the phases. */
+#include "record/phases.h"
 
 #include "base/trace_text.h"
-#include "viz/model/timeline.h"
+#include "record/timeline.h"
 
 #include <math.h>
 #include <string.h>

@@ -1,17 +1,17 @@
-/* viz/model/numbers.h - statistics of a live or recorded cluster, computed from its trace events.
+/* record/numbers.h - statistics of a live or recorded cluster, computed from its trace events.
  * Owns   the newest samples of each latency, and a time series of commits, waiting times,
  *        follower lag, messages and time without a leader.
  * Leaves drawing to viz/paint/numbers_pane.c and viz/paint/graphs.c.
  * Always (NM1) memory is bounded
  *        (NM2) events with any content are accepted in any order. */
-#ifndef VIZ_MODEL_NUMBERS_H
-#define VIZ_MODEL_NUMBERS_H
+#ifndef RECORD_NUMBERS_H
+#define RECORD_NUMBERS_H
 
 #include "base/message_event.h"
 #include "base/text.h"
 #include "fault/plan/leader_gaps.h"
-#include "viz/model/phases.h"
-#include "viz/model/state.h"
+#include "record/phases.h"
+#include "record/state.h"
 
 enum { NUMBER_SAMPLES = 512, NUMBER_CELLS = 128, NUMBER_PROPOSALS = 256, NUMBER_BUCKETS = 16 };
 enum { NUMBER_CALLS = 256 };

@@ -1,15 +1,15 @@
-/* viz/model/timeline.h - the last few minutes in one line: terms, leaders and faults.
+/* record/timeline.h - the last few minutes in one line: terms, leaders and faults.
  * Owns   a ring of cells. Each one covers half a second of real time in which the cluster clock
  *        ran.
  * Leaves drawing to viz/paint/timeline_bar.c.
  * Always (TL1) no cells are added while the clock is stopped
  *        (TL2) a cell names its first six faults and counts all of them. */
-#ifndef VIZ_MODEL_TIMELINE_H
-#define VIZ_MODEL_TIMELINE_H
+#ifndef RECORD_TIMELINE_H
+#define RECORD_TIMELINE_H
 
 #include "base/raft_types.h"
 #include "base/trace_event.h"
-#include "viz/model/state.h"
+#include "record/state.h"
 
 #define TIMELINE_CELLS 512
 #define TIMELINE_CELL_NS (500 * NS_PER_MS)

@@ -1,8 +1,8 @@
-/* viz/model/recording_file.c - saves and loads recordings. A file has a header, followed by
+/* record/recording_file.c - saves and loads recordings. A file has a header, followed by
  * sections with lengths and checksums. A section contains a keyframe, some events, or commands of
  * log entries. Sections are small, so that a truncated file loses little. Files use the machine's
  * own representation of numbers, and loading fails on a machine with a different one. */
-#include "viz/model/recording_internal.h"
+#include "record/recording_internal.h"
 
 #include "viz/model/entries.h"
 

@@ -1,5 +1,5 @@
-/* viz/model/state.c - finds the leader, the term and diverging logs in the peers' pages. */
-#include "viz/model/state.h"
+/* record/state.c - finds the leader, the term and diverging logs in the peers' pages. */
+#include "record/state.h"
 
 #include <stdio.h>
 

@@ -1,13 +1,13 @@
-/* viz/model/recording.h - a recording: the last few minutes of a cluster, event by event.
+/* record/recording.h - a recording: the last few minutes of a cluster, event by event.
  * Owns   the events, the keyframes of the cluster between them, the limits for memory and time, and
  *        the file format.
- * Leaves the effect of events to viz/model/apply_event.h, and navigation to viz/view/past.h.
+ * Leaves the effect of events to record/apply_event.h, and navigation to viz/view/past.h.
  * Always (RC1) memory is bounded: the oldest block is dropped first
  *        (RC2) what is shown at an event depends only on the recording and the event
  *        (RC3) a file is checked before it is used. A truncated file is shown up to where it ends
  *        (RC4) a file is written completely or not at all. */
-#ifndef VIZ_MODEL_RECORDING_H
-#define VIZ_MODEL_RECORDING_H
+#ifndef RECORD_RECORDING_H
+#define RECORD_RECORDING_H
 
 #include "base/err.h"
 #include "viz/model/model.h"

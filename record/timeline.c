@@ -1,5 +1,5 @@
-/* viz/model/timeline.c - extends the timeline as time passes and marks events on it. */
-#include "viz/model/timeline.h"
+/* record/timeline.c - extends the timeline as time passes and marks events on it. */
+#include "record/timeline.h"
 
 #include "base/text.h"
 #include "base/trace_text.h"

@@ -1,9 +1,9 @@
-/* viz/model/led_terms.h - the terms that have had a leader, and the color of each term.
+/* record/led_terms.h - the terms that have had a leader, and the color of each term.
  * Owns   a set of terms. It only grows. Until it is frozen, it does not depend on the order of its
  *        additions, so pages, events and recordings of one cluster lead to the same colors.
  * Leaves the colors themselves to viz/paint/palette.h. */
-#ifndef VIZ_MODEL_LED_TERMS_H
-#define VIZ_MODEL_LED_TERMS_H
+#ifndef RECORD_LED_TERMS_H
+#define RECORD_LED_TERMS_H
 
 #include "base/trace_event.h"
 #include "shm/status_page.h"

@@ -1,7 +1,7 @@
-/* viz/model/recording.c - stores events in blocks and shows the cluster as it was at any event. */
-#include "viz/model/recording_internal.h"
+/* record/recording.c - stores events in blocks and shows the cluster as it was at any event. */
+#include "record/recording_internal.h"
 
-#include "viz/model/apply_event.h"
+#include "record/apply_event.h"
 #include "viz/model/entries.h"
 
 #include <stdlib.h>

@@ -1,4 +1,4 @@
-/* viz/model/in_flight.h - the messages between peers that are in flight, or were delivered or lost
+/* record/in_flight.h - the messages between peers that are in flight, or were delivered or lost
  * a moment ago.
  * Owns   matching each message's end (its delivery or loss) with its SENT event, and how long a
  *        message stays visible after its end.
@@ -8,8 +8,8 @@
  *              holds them
  *        (IF2) arbitrary events are accepted in any order, even a delivery without a SENT
  *              event. */
-#ifndef VIZ_MODEL_IN_FLIGHT_H
-#define VIZ_MODEL_IN_FLIGHT_H
+#ifndef RECORD_IN_FLIGHT_H
+#define RECORD_IN_FLIGHT_H
 
 #include "base/message_event.h"
 

@@ -1,5 +1,5 @@
-/* viz/model/led_terms.c - a bit for each term; a term's color is the number of bits below it. */
-#include "viz/model/led_terms.h"
+/* record/led_terms.c - a bit for each term; a term's color is the number of bits below it. */
+#include "record/led_terms.h"
 
 static bool has_term(const uint64_t *bits, uint64_t term)
 {

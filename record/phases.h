@@ -1,13 +1,13 @@
-/* viz/model/phases.h - divides a run into phases, and measures the commits of each. A phase begins
+/* record/phases.h - divides a run into phases, and measures the commits of each. A phase begins
  * with a fault, a repair or a change of the load, and lasts until the next one.
  * Owns   the newest PHASES_MAX phases, their names and their statistics.
- * Leaves finding commits and their latencies to viz/model/numbers.h, and the table to
+ * Leaves finding commits and their latencies to record/numbers.h, and the table to
  *        viz/paint/phase_table.h.
  * Always (PH1) the first phase begins with the first commit, so the first election costs nothing
  *        (PH2) a latency belongs to the phase in which the entry was appended, so a repair is not
  *              blamed for the backlog of a fault. */
-#ifndef VIZ_MODEL_PHASES_H
-#define VIZ_MODEL_PHASES_H
+#ifndef RECORD_PHASES_H
+#define RECORD_PHASES_H
 
 #include "base/text.h"
 #include "base/trace_event.h"

@@ -1,9 +1,9 @@
-/* viz/model/recording_internal.h - data structures that viz/model/recording.c and
- * viz/model/recording_file.c share. No other file includes this header. */
-#ifndef VIZ_MODEL_RECORDING_INTERNAL_H
-#define VIZ_MODEL_RECORDING_INTERNAL_H
+/* record/recording_internal.h - data structures that record/recording.c and
+ * record/recording_file.c share. No other file includes this header. */
+#ifndef RECORD_RECORDING_INTERNAL_H
+#define RECORD_RECORDING_INTERNAL_H
 
-#include "viz/model/recording.h"
+#include "record/recording.h"
 
 enum { BLOCK_EVENTS = 2048 };
 #define NO_POSITION UINT64_MAX

@@ -1,6 +1,6 @@
-/* viz/model/in_flight.c - keeps messages in short lists and searches them linearly, because few
+/* record/in_flight.c - keeps messages in short lists and searches them linearly, because few
  * messages are in flight at a time. */
-#include "viz/model/in_flight.h"
+#include "record/in_flight.h"
 
 #include <string.h>
 

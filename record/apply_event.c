@@ -1,6 +1,6 @@
-/* viz/model/apply_event.c - one function for each kind of change to the state in Figure 2 of the
+/* record/apply_event.c - one function for each kind of change to the state in Figure 2 of the
  * Raft paper. */
-#include "viz/model/apply_event.h"
+#include "record/apply_event.h"
 #include "base/exit_code.h"
 
 #include <string.h>

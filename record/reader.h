@@ -1,4 +1,4 @@
-/* viz/model/reader.h - reads a live cluster from shared memory into a model, once per frame.
+/* record/reader.h - reads a live cluster from shared memory into a model, once per frame.
  * Owns   the position in each trace and the version of each page when it was last read.
  * Leaves the content of the model to viz/model/model.h. All values are checked while they are read,
  *        because peers can write anything.
@@ -6,8 +6,8 @@
  *        (RD2) a page that changes while it is read keeps its previous value in the model
  *        (RD3) the cost of a read is bounded: under load, routine events are counted, not added
  *        (RD4) a reader that was stopped for a moment catches up, unless the cluster is busy. */
-#ifndef VIZ_MODEL_READER_H
-#define VIZ_MODEL_READER_H
+#ifndef RECORD_READER_H
+#define RECORD_READER_H
 
 #include "shm/trace_merge.h"
 #include "viz/model/model.h"

@@ -1,11 +1,11 @@
-/* viz/model/numbers.c - updates the statistics with one event at a time. */
-#include "viz/model/numbers.h"
+/* record/numbers.c - updates the statistics with one event at a time. */
+#include "record/numbers.h"
 
 #include "base/text.h"
 #include "base/trace_text.h"
 #include "fault/plan/expect.h"
+#include "record/state.h"
 #include "viz/model/feed.h"
-#include "viz/model/state.h"
 
 #include <stdlib.h>
 #include <string.h>

@@ -1,15 +1,15 @@
-/* viz/model/state.h - the state of a cluster at one moment: peers, links, clock, messages.
+/* record/state.h - the state of a cluster at one moment: peers, links, clock, messages.
  * Owns   struct cluster_state, and functions that find the leader, the term and diverging logs.
- * Leaves filling it to viz/model/reader.h (from shared memory) and viz/model/apply_event.h (from
+ * Leaves filling it to record/reader.h (from shared memory) and record/apply_event.h (from
  *        trace events), and everything else that a frame shows to viz/model/model.h. */
-#ifndef VIZ_MODEL_STATE_H
-#define VIZ_MODEL_STATE_H
+#ifndef RECORD_STATE_H
+#define RECORD_STATE_H
 
 #include "base/link_rule.h"
 #include "check/coverage.h"
+#include "record/in_flight.h"
+#include "record/led_terms.h"
 #include "shm/region.h"
-#include "viz/model/in_flight.h"
-#include "viz/model/led_terms.h"
 
 #define SIMULATED_NAME "simulated" /* the name of each simulated cluster */
 
