@@ -41,6 +41,14 @@ static inline peer_set configuration_members(const struct configuration *configu
     return configuration_voters(configuration) | configuration->learners;
 }
 
+/* Keep the configuration with the higher index. If there is no leader, this is an observer's best
+ * guess at the cluster's members. */
+static inline void configuration_keep_newer(struct configuration *newest,
+                                            const struct configuration *other)
+{
+    if (newest->voters == 0 || other->index > newest->index) *newest = *other;
+}
+
 /* Return the size of a majority of `voters`. This number is for people to read. To decide
  * something, use configuration_has_quorum, because a count cannot prove a joint quorum. */
 uint32_t configuration_majority(peer_set voters);

@@ -141,7 +141,7 @@ err_t send_heartbeats_anyway(struct bug_hooks *hooks, const struct disk_save *sa
     const struct raft *raft = &hooks->peer->raft;
     err_t err = correct_write(hooks, save, error);
     if (err == ERR_OK || raft->role != LEADER) return err;
-    for (uint32_t id = 1; id <= raft->config.peers; id++) {
+    for (uint32_t id = 1; id <= raft->config.slots; id++) {
         uint64_t match = raft->followers[id].match_index;
         struct message heartbeat = { .kind = MESSAGE_APPEND_REQUEST,
                                      .from = (uint8_t)raft->config.self,
@@ -191,7 +191,7 @@ void send_until_one_fails(struct bug_hooks *hooks, struct packet *packet)
 bool record_replies(struct bug_hooks *hooks, struct packet *packet)
 {
     bool received = correct_receive(hooks, packet);
-    if (received && packet->frame.from <= hooks->peer->raft.config.peers)
+    if (received && packet->frame.from <= hooks->peer->raft.config.slots)
         hooks->request_ns[packet->frame.from] = 0;
     return received;
 }

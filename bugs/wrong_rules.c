@@ -76,9 +76,9 @@ bool followers_count_votes(const struct raft *raft, const struct message *reply)
 
 /* Wrong idea: more than (peers - 1) / 2 is a majority. This is true only if the number of peers is
  * odd. */
-bool half_is_enough(peer_set set, uint32_t peers)
+bool half_is_enough(const struct configuration *configuration, peer_set set)
 {
-    return peer_count(set & peers_up_to(peers)) >= (peers + 1) / 2;
+    return peer_count(set & configuration->voters) >= (peer_count(configuration->voters) + 1) / 2;
 }
 
 /* ---- replication ---- */
@@ -168,9 +168,9 @@ uint64_t commit_any_term(const struct raft *raft)
     uint64_t best = raft->commit_index;
     for (uint64_t index = best + 1; index <= raft->log.last_index; index++) {
         peer_set holders = 0;
-        for (uint32_t id = 1; id <= raft->config.peers; id++)
+        for (uint32_t id = 1; id <= raft->config.slots; id++)
             if (match_index_of(raft, id) >= index) holders |= peer_bit(id);
-        if (!raft->config.rules->is_quorum(holders, raft->config.peers)) break;
+        if (!raft->config.rules->is_quorum(&raft->configuration, holders)) break;
         best = index;
     }
     return best;
@@ -181,7 +181,7 @@ uint64_t commit_any_term(const struct raft *raft)
 uint64_t upper_median(const struct raft *raft)
 {
     uint64_t sorted[PEER_MAX] = { 0 }, index;
-    uint32_t peers = raft->config.peers;
+    uint32_t peers = raft->config.slots;
     for (uint32_t count = 0; count < peers; count++) {
         uint32_t at = count;
         uint64_t match = match_index_of(raft, count + 1);
@@ -259,9 +259,9 @@ bool acknowledged_leader_may_read(const struct raft *raft)
 {
     peer_set responders = peer_bit(raft->config.self);
     if (raft->role != LEADER) return false;
-    for (uint32_t id = 1; id <= raft->config.peers; id++)
+    for (uint32_t id = 1; id <= raft->config.slots; id++)
         if (id != raft->config.self && !raft->followers[id].probing) responders |= peer_bit(id);
-    return raft->config.rules->is_quorum(responders, raft->config.peers);
+    return raft->config.rules->is_quorum(&raft->configuration, responders);
 }
 
 /* Wrong idea: a leader that has committed an entry of its own term always knows the newest

@@ -18,7 +18,7 @@ bool longer_log_wins(struct entry_id theirs, struct entry_id ours);
 bool both_must_be_newer(struct entry_id theirs, struct entry_id ours);
 bool any_vote_counts(const struct raft *raft, const struct message *reply);
 bool followers_count_votes(const struct raft *raft, const struct message *reply);
-bool half_is_enough(peer_set set, uint32_t peers);
+bool half_is_enough(const struct configuration *configuration, peer_set set);
 /* ---- replication ---- */
 uint64_t last_log_term(const struct raft *raft, const struct message *append);
 bool prev_by_index(const struct log *log, struct entry_id prev);

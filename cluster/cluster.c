@@ -42,8 +42,8 @@ void cluster_wake_all(struct cluster *cluster)
 
 void cluster_publish_links(struct cluster *cluster)
 {
-    for (uint32_t from = 1; from <= cluster->config.peers; from++)
-        for (uint32_t to = 1; to <= cluster->config.peers; to++) {
+    for (uint32_t from = 1; from <= cluster->config.slots; from++)
+        for (uint32_t to = 1; to <= cluster->config.slots; to++) {
             struct link_rule old, *rule = &cluster->links.rule[from][to];
             struct latch *latch = region_link_rule(cluster->region, from, to);
             if (from == to) continue;
@@ -131,8 +131,8 @@ void cluster_set_clock_rate(struct cluster *cluster, uint64_t rate_ppm)
 void cluster_get_view(const struct cluster *cluster, struct cluster_view *view)
 {
     uint64_t term = 0;
-    *view = (struct cluster_view){ .peers = cluster->config.peers };
-    for (uint32_t id = 1; id <= cluster->config.peers; id++) {
+    *view = (struct cluster_view){ .slots = cluster->config.slots };
+    for (uint32_t id = 1; id <= cluster->config.slots; id++) {
         struct status_page page;
         if (!cluster_peer_is_alive(cluster, id)) continue;
         view->alive |= peer_bit(id);
@@ -141,7 +141,11 @@ void cluster_get_view(const struct cluster *cluster, struct cluster_view *view)
         if (!cluster_read_status(cluster, id, &page)) continue;
         if (page.role == CANDIDATE) view->candidates |= peer_bit(id);
         if (page.role == LEADER) view->leaders |= peer_bit(id);
+        if (view->leader == PEER_NONE)
+            configuration_keep_newer(&view->configuration, &page.configuration);
         if (page.role != LEADER || page.term <= term) continue;
+
+        view->configuration = page.configuration;
         view->leader = id;
         term = page.term;
     }
@@ -163,7 +167,7 @@ static err_t create_region(struct cluster *cluster)
     const struct cluster_config *config = &cluster->config;
     const struct preset *preset = config->preset;
     struct region_config region = {
-        .peers = config->peers,
+        .slots = config->slots,
         .clients = config->clients,
         .ring_bytes = config->ring_bytes != 0 ? config->ring_bytes : RING_BYTES,
         .seed = config->seed,
@@ -241,7 +245,7 @@ static err_t wait_for_start(struct cluster *cluster)
 {
     siginfo_t info = { 0 };
     bool has_started_any = false;
-    for (uint32_t id = 1; id <= cluster->config.peers; id++) {
+    for (uint32_t id = 1; id <= cluster->config.slots; id++) {
         err_t err = wait_for_peer(cluster, id, &info);
         if (err != ERR_OK) return err;
 
@@ -268,11 +272,11 @@ err_t cluster_start(const struct cluster_config *config, struct cluster **starte
     cluster->stderr_fd = unnamed_file_open(NULL, O_APPEND);
     /* users' nodes create their own data files */
     err_t err = config->node_command == NULL
-                    ? peer_stores_open(&cluster->stores, config->peers, config->data_dir,
+                    ? peer_stores_open(&cluster->stores, config->slots, config->data_dir,
                                        config->scratch_dir, cluster->config.durable)
-                    : node_files_open(config->data_dir, config->peers, &cluster->node_files);
+                    : node_files_open(config->data_dir, config->slots, &cluster->node_files);
     if (err == ERR_OK) err = create_region(cluster);
-    for (uint32_t id = 1; err == ERR_OK && id <= config->peers; id++)
+    for (uint32_t id = 1; err == ERR_OK && id <= config->slots; id++)
         err = cluster_fork_peer(cluster, id);
     if (err == ERR_OK) err = wait_for_start(cluster);
     if (err != ERR_OK) {

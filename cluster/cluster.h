@@ -23,7 +23,7 @@
 struct bug;
 struct cluster_config {
     const char *name;
-    uint32_t peers, clients;
+    uint32_t slots, clients;
     uint64_t seed;
     uint64_t ring_bytes; /* 0 selects RING_BYTES */
     /* directory for the peers' data, or NULL to use unnamed files */
@@ -105,7 +105,7 @@ err_t cluster_fork_client(struct cluster *cluster, uint32_t client, int (*run)(v
 void cluster_kill_client(struct cluster *cluster, uint32_t client);
 static inline uint32_t cluster_client_endpoint(const struct cluster *cluster, uint32_t client)
 {
-    return 1 + cluster->config.peers + client;
+    return 1 + cluster->config.slots + client;
 }
 
 /* Read the peer's status page. If the current process has not published one yet, report a follower

@@ -67,16 +67,16 @@ static void add_unresponsive_peers(const struct cluster *cluster, struct out *er
                                                   "peers that cannot reach a majority" };
     struct cluster_view view;
     cluster_get_view(cluster, &view);
-    struct expect_view links = { .peers = view.peers, .live = view.alive & ~view.paused };
+    struct expect_view links = { .slots = view.slots, .live = view.alive & ~view.paused };
     expect_view_connect(&links, &cluster->links);
     peer_set unresponsive[REASONS] = { [PAUSED] = view.paused };
-    for (uint32_t id = 1; id <= view.peers; id++) {
+    for (uint32_t id = 1; id <= view.slots; id++) {
         struct status_page page;
         if (!peer_in(links.live, id)) continue;
         if (cluster_peer_is_blocked_on_disk(cluster, id)) unresponsive[HANGING] |= peer_bit(id);
         else if (cluster_read_status(cluster, id, &page) && page.disk_errno != 0)
             unresponsive[FAILING] |= peer_bit(id);
-        else if (peer_count(links.reaches[id]) <= view.peers / 2)
+        else if (!configuration_has_quorum(&view.configuration, links.reaches[id]))
             unresponsive[CUT_OFF] |= peer_bit(id);
     }
     for (size_t i = 0; i < REASONS; i++) {
@@ -271,7 +271,7 @@ static uint32_t parse_peer(struct supervisor *supervisor, struct control_request
                            char **rest)
 {
     char *end;
-    uint32_t peers = supervisor->config.cluster.peers;
+    uint32_t peers = supervisor->config.cluster.slots;
     unsigned long peer = strtoul(*rest, &end, 10);
     if (end == *rest || peer < 1 || peer > peers || (*end != '\0' && *end != ' ')) {
         reply_error(request, NULL, "expected a peer (1..%u), found '%.32s'", peers, *rest);
@@ -450,7 +450,7 @@ static void on_verb(struct supervisor *supervisor, struct control_request *reque
     struct parse_error error;
     char text[700];
     err_t err =
-        command_parse_line(line, supervisor->config.cluster.peers, &request->command, &error);
+        command_parse_line(line, supervisor->config.cluster.slots, &request->command, &error);
     if (err != ERR_OK) {
         reply_error(request, NULL, "column %u: %s", error.column, error.text);
     } else if (!verb_is_operation(request->command.verb)) {
@@ -495,7 +495,7 @@ static bool is_old_compact(const struct supervisor *supervisor, const char *line
     struct command command;
     struct parse_error error;
     char *copy = xstrdup(line); /* a copy, because the parser modifies quoted text */
-    err_t err = command_parse_line(copy, supervisor->config.cluster.peers, &command, &error);
+    err_t err = command_parse_line(copy, supervisor->config.cluster.slots, &command, &error);
     free(copy);
     return err != ERR_OK;
 }

@@ -48,7 +48,7 @@ uint64_t live_backend_real_ns(const struct live_backend *live, uint64_t plan_ns)
 static bool peers_have_published(const struct cluster *cluster, uint64_t since_ns)
 {
     struct status_page page;
-    for (uint32_t id = 1; id <= cluster->config.peers; id++)
+    for (uint32_t id = 1; id <= cluster->config.slots; id++)
         if (cluster_peer_has_started(cluster, id) && !cluster->children[id].paused &&
             cluster->control_page[id].slow_disk_ns == 0 &&
             cluster_read_status(cluster, id, &page) && page.published_ns < since_ns)
@@ -170,7 +170,8 @@ static void observe_peer(const struct cluster *cluster, uint32_t id, struct expe
                                            .durable_index = page.durable_index,
                                            .commit_index = page.commit_index,
                                            .last_applied = page.last_applied,
-                                           .state_hash = page.state_hash };
+                                           .state_hash = page.state_hash,
+                                           .configuration = page.configuration };
 }
 
 static void observe(void *state, struct expect_view *view)
@@ -181,9 +182,9 @@ static void observe(void *state, struct expect_view *view)
     /* Count events before reading the peers' status pages, so that the counts include all events
      * that the status pages reflect. */
     trace_monitor_poll(live->supervisor->monitor);
-    view->peers = cluster->config.peers;
+    view->slots = cluster->config.slots;
     view->coverage = live_backend_coverage(live);
-    for (uint32_t id = 1; id <= view->peers; id++) {
+    for (uint32_t id = 1; id <= view->slots; id++) {
         const struct expect_peer *peer = &view->peer[id];
         /* observe_peer leaves these fields at 0 if the peer is not running */
         observe_peer(cluster, id, view);
@@ -196,8 +197,8 @@ static void observe(void *state, struct expect_view *view)
                              trace_monitor_count(monitor, TRACE_SNAPSHOT_INSTALLED);
     live->counts.missed = cluster->page.missed;
     view->counts = live->counts;
-    for (uint32_t a = 1; a <= view->peers; a++)
-        for (uint32_t b = 1; b <= view->peers; b++)
+    for (uint32_t a = 1; a <= view->slots; a++)
+        for (uint32_t b = 1; b <= view->slots; b++)
             if (a != b)
                 view->counts.rpcs +=
                     counter_read(&region_link_counts(cluster->region, a, b)->requests);

@@ -85,7 +85,7 @@ struct live_client *live_client_open(struct region *region, uint32_t self, uint6
     struct live_client *live = xcalloc(1, sizeof(*live));
     live->region = region;
     live->self = self;
-    live->peers = region_config(region)->peers;
+    live->peers = region_config(region)->slots;
     live->timeouts = *timeouts;
     live->clock.latch = region_clock(region);
     live->net = ring_net_open(region, self, -1);

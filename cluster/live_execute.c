@@ -124,7 +124,7 @@ static bool set_rate(void *state, uint64_t rate_ppm)
 static uint64_t next_deadline(const struct cluster *cluster)
 {
     uint64_t next = TIME_NEVER;
-    for (uint32_t id = 1; id <= cluster->config.peers; id++) {
+    for (uint32_t id = 1; id <= cluster->config.slots; id++) {
         struct status_page page;
         /* until a restarted peer publishes its status, shared memory still describes its previous
          * incarnation */
@@ -186,7 +186,7 @@ static bool hold(void *state, bool on)
     bool changed = cluster->page.holding != on;
     cluster->page.holding = on;
     cluster_publish_page(cluster);
-    for (uint32_t id = 1; id <= cluster->config.peers; id++) {
+    for (uint32_t id = 1; id <= cluster->config.slots; id++) {
         cluster->control_page[id].hold = on;
         cluster_publish_control_page(cluster, id);
     }

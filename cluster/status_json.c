@@ -25,7 +25,7 @@ static json_t *followers_json(const struct cluster *cluster, const struct status
                               uint32_t self, bool next)
 {
     json_t *object = json_object();
-    for (uint32_t id = 1; id <= cluster->config.peers && page->role == LEADER; id++) {
+    for (uint32_t id = 1; id <= cluster->config.slots && page->role == LEADER; id++) {
         char key[8];
         if (id == self) continue;
         snprintf(key, sizeof(key), "%u", id);
@@ -40,7 +40,7 @@ struct coverage status_coverage(const struct cluster *cluster)
 {
     struct coverage coverage = { .has_nodes = cluster->config.node_command != NULL };
     struct status_page page;
-    for (uint32_t id = 1; id <= cluster->config.peers && coverage.has_nodes; id++)
+    for (uint32_t id = 1; id <= cluster->config.slots && coverage.has_nodes; id++)
         if (cluster_read_status(cluster, id, &page))
             coverage.reported |= (uint16_t)page.node_members;
     return coverage;
@@ -205,10 +205,10 @@ json_t *status_json(const struct supervisor *supervisor)
     const struct cluster *cluster = supervisor->cluster;
     uint64_t now_ns = cluster_now_ns(cluster);
     json_t *status = json_object(), *peers = json_array(), *links = json_array();
-    for (uint32_t id = 1; id <= cluster->config.peers; id++)
+    for (uint32_t id = 1; id <= cluster->config.slots; id++)
         json_array_append_new(peers, peer_json(cluster, id, now_ns));
-    for (uint32_t from = 1; from <= cluster->config.peers; from++)
-        for (uint32_t to = 1; to <= cluster->config.peers; to++)
+    for (uint32_t from = 1; from <= cluster->config.slots; from++)
+        for (uint32_t to = 1; to <= cluster->config.slots; to++)
             if (from != to) json_array_append_new(links, link_json(cluster, from, to));
     snprintf(region, sizeof(region), "/proc/%d/fd/%d", (int)getpid(), region_fd(cluster->region));
     json_object_set_new(status, "name", json_string(cluster->config.name));
@@ -267,7 +267,7 @@ static void print_problems(json_t *peers, FILE *file)
                     strerror((int)integer(peer, "snapshot_errno")));
         if (alive && disk_errno == 0) working++;
     }
-    if (working <= size / 2)
+    if (working < configuration_majority(peers_up_to((uint32_t)size)))
         fprintf(file, "nothing can be committed: %zu of %zu peers are dead or cannot write\n",
                 size - working, size);
 }

@@ -333,7 +333,7 @@ static err_t open_lesson(struct running_lesson *lesson, const struct plan *plan)
     lesson->preset.timeout_seed = plan->seed; /* every replay elects the same peers */
     struct supervisor_config supervisor_config = {
         .cluster = { .name = config->dashboard.name,
-                     .peers = plan->peers,
+                     .slots = plan->peers,
                      .clients = LOAD_PROCESSES,
                      .seed = plan->seed,
                      /* keep the clock stopped until limit_clock has handled the first step */

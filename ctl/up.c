@@ -147,7 +147,7 @@ static void print_start(const struct up *up)
     FILE *file =
         is_stdout(up->shared.log_path) || is_stdout(up->shared.exports.lanes) ? stderr : stdout;
     fprintf(file, "ringside: cluster %s is running: %u peers, supervisor pid %d, seed %llu\n",
-            cluster->name, cluster->peers, (int)getpid(), U(cluster->seed));
+            cluster->name, cluster->slots, (int)getpid(), U(cluster->seed));
     if (cluster->bug != NULL)
         fprintf(file, "ringside: all peers have the bug %s\n", cluster->bug->name);
 }
@@ -183,7 +183,7 @@ int up_main(int argc, char **argv)
                                           0, 0 };
     struct up up = { .config = { .cluster = { .name = NAME_DEFAULT,
                                               .preset = preset_find("watch"),
-                                              .peers = 5,
+                                              .slots = 5,
                                               .clients = LOAD_PROCESSES,
                                               .history_bytes = HISTORY_BYTES,
                                               .seed = real_now_ns() },
@@ -197,7 +197,7 @@ int up_main(int argc, char **argv)
                              display = dashboard_option_rows(&up.dashboard),
                              live = dashboard_live_option_rows(&up.dashboard);
     const struct option_row rows[] = {
-        { "peers", 'n', "N", "number of peers, 1 to 63 (default: 5)", .number32 = &cluster->peers,
+        { "peers", 'n', "N", "number of peers, 1 to 63 (default: 5)", .number32 = &cluster->slots,
           .low = 1, .high = PEER_MAX },
         name_option_row(NAME_HELP, &cluster->name),
         { "data", 0, "DIR",

@@ -65,14 +65,14 @@ uint32_t command_apply_links(const struct command *command, const struct cluster
     struct link_change change = { .command = command,
                                   .groups = MIN_OF(command->groups, GROUPS_MAX) };
     uint32_t changed = 0;
-    CHECK(view->peers <= PEER_MAX);
+    CHECK(view->slots <= PEER_MAX);
     bool is_cut = command->verb == VERB_CUT || command->verb == VERB_ISOLATE ||
                   command->verb == VERB_PARTITION;
     if (!is_cut && command->verb != VERB_HEAL && !verb_is_link_fault(command->verb)) return 0;
     selector_resolve_groups(command->group, change.groups, view, rng, change.group);
     update_isolated(&change, &table->isolated);
-    for (uint32_t from = 1; from <= view->peers; from++) {
-        for (uint32_t to = 1; to <= view->peers; to++) {
+    for (uint32_t from = 1; from <= view->slots; from++) {
+        for (uint32_t to = 1; to <= view->slots; to++) {
             if (from == to || !affects_link(&change, from, to)) continue;
             struct link_rule *rule = &table->rule[from][to], old = *rule;
             peer_set ends = peer_bit(from) | peer_bit(to);

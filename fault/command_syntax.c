@@ -107,7 +107,8 @@ static void print_cut(struct out *out, const struct command *command)
 void partition_example(struct out *out, uint32_t peers)
 {
     bool is_short = peers > 1 && peers < 10;
-    peer_set minority = peers_up_to(is_short ? MAX_OF((peers - 1) / 2, 1) : 2);
+    peer_set minority =
+        peers_up_to(is_short ? MAX_OF(peers - configuration_majority(peers_up_to(peers)), 1) : 2);
     out_add(out, "%s ", verb_rows[VERB_PARTITION].word);
     out_peers(out, minority);
     out_add(out, is_short ? " | " : " | rest");

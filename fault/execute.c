@@ -129,7 +129,7 @@ static peer_set choose_peers(const struct execute_target *target, const struct c
 {
     const struct selector *group = &command->group[0];
     peer_set selected = selector_resolve(group, view, 0, target->rng), chosen = 0;
-    for (uint32_t peer = 1; peer <= view->peers && *dead == PEER_NONE; peer++) {
+    for (uint32_t peer = 1; peer <= view->slots && *dead == PEER_NONE; peer++) {
         bool named = peer_in(group->peers, peer);
         if (!peer_in(selected, peer)) continue;
         if (!named && !is_affected(target, command->verb, view, peer)) continue;
@@ -148,7 +148,7 @@ static err_t execute_on_peers(const struct execute_target *target, const struct 
     peer_set peers = choose_peers(target, command, &view, &dead);
     /* trace first, because a peer may report the effect at once */
     trace_peer_fault(target, command, peers, dead != PEER_NONE);
-    for (uint32_t peer = 1; peer <= view.peers; peer++) {
+    for (uint32_t peer = 1; peer <= view.slots; peer++) {
         bool changed = true;
         if (!peer_in(peers, peer)) continue;
         err_t err = execute_on_peer(target, command, peer, &changed);
@@ -235,12 +235,12 @@ static err_t execute_on_links(const struct execute_target *target, const struct 
     struct out chosen = { effect->chosen, sizeof(effect->chosen), 0 };
     resolve_words(&resolved, &view, target->rng, &chosen);
     effect->changed = command_apply_links(&resolved, &view, target->rng, target->links);
-    if (view.peers > 2 && effect->changed == 2 * (view.peers - 1))
-        effect->hub = find_hub(&before, target->links, view.peers);
-    for (uint32_t from = 1; from <= view.peers; from++)
-        for (uint32_t to = 1; to <= view.peers; to++)
+    if (view.slots > 2 && effect->changed == 2 * (view.slots - 1))
+        effect->hub = find_hub(&before, target->links, view.slots);
+    for (uint32_t from = 1; from <= view.slots; from++)
+        for (uint32_t to = 1; to <= view.slots; to++)
             effect->cut += target->links->rule[from][to].cut != 0;
-    link_table_events(&before, target->links, view.peers, target->driver->trace, target->state);
+    link_table_events(&before, target->links, view.slots, target->driver->trace, target->state);
     trace_links(target, command, &resolved, effect->chosen);
     target->driver->publish_links(target->state); /* last, so that effects follow their cause */
     return ERR_OK;

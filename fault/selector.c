@@ -90,13 +90,13 @@ static peer_set random_peer(peer_set set, struct rng *rng)
     return set & -set;
 }
 
-/* Return `wanted` random peers from 1..n. Every combination is equally likely. */
-static peer_set random_peers(uint32_t n, uint32_t wanted, struct rng *rng)
+/* Return `wanted` random peers of `left`. Every combination is equally likely. */
+static peer_set random_peers(peer_set left, uint32_t wanted, struct rng *rng)
 {
     peer_set set = 0;
-    for (uint32_t id = 1; id <= n; id++) {
-        if (rng_range(rng, 1, n - id + 1) > wanted) continue;
-        set |= peer_bit(id);
+    for (; left != 0; left &= left - 1) {
+        if (rng_range(rng, 1, peer_count(left)) > wanted) continue;
+        set |= left & -left;
         wanted--;
     }
     return set;
@@ -105,7 +105,7 @@ static peer_set random_peers(uint32_t n, uint32_t wanted, struct rng *rng)
 peer_set selector_resolve(const struct selector *selector, const struct cluster_view *view,
                           peer_set named, struct rng *rng)
 {
-    uint32_t n = view->peers;
+    uint32_t n = view->slots;
     CHECK(n <= PEER_MAX);
     peer_set all = peers_up_to(n), set = selector->peers;
     peer_set leader = view->leader == PEER_NONE ? 0 : peer_bit(view->leader);
@@ -116,9 +116,13 @@ peer_set selector_resolve(const struct selector *selector, const struct cluster_
     if (selector->words & SELECT_BIT(CANDIDATE))
         set |= random_peer(all & view->alive & view->candidates & ~leader, rng);
     if (selector->words & SELECT_BIT(RANDOM)) set |= random_peer(all, rng);
+
+    peer_set voters = view->configuration.voters != 0 ? view->configuration.voters : all;
+    uint32_t majority = configuration_majority(voters);
     if (selector->words & SELECT_BIT(MINORITY))
-        set |= random_peers(n, n > 0 ? (n - 1) / 2 : 0, rng);
-    if (selector->words & SELECT_BIT(MAJORITY)) set |= random_peers(n, n / 2 + 1, rng);
+        set |= random_peers(voters, peer_count(voters) - majority, rng);
+    if (selector->words & SELECT_BIT(MAJORITY)) set |= random_peers(voters, majority, rng);
+
     if (selector->words & SELECT_BIT(ALL)) set |= all;
     if (selector->words & SELECT_BIT(REST)) set |= all & ~named;
     return set & all;

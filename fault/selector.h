@@ -4,6 +4,7 @@
 #ifndef FAULT_SELECTOR_H
 #define FAULT_SELECTOR_H
 
+#include "base/configuration.h"
 #include "base/raft_types.h"
 #include "base/rng.h"
 #include "fault/line_parser.h"
@@ -30,7 +31,7 @@ enum selector_word { SELECT_LIST(SELECT_ENUM) SELECT_COUNT };
  *   follower   one live follower, chosen at random; candidate: one live candidate
  *   followers  all live followers
  *   random     one peer at random, dead or alive
- *   minority   floor((n-1)/2) random peers, dead or alive; majority: floor(n/2)+1
+ *   minority   floor((n-1)/2) of the n voters at random, dead or alive; majority: floor(n/2)+1
  *   all        every peer
  *   rest       the peers that no earlier group of the command names; before >, the peers that are
  *              not named after it */
@@ -41,7 +42,9 @@ struct selector {
 
 /* The state of a cluster that selectors and commands depend on. */
 struct cluster_view {
-    uint32_t peers;
+    uint32_t slots;
+    /* the leader's configuration. Without a leader, the newest one of a running peer */
+    struct configuration configuration;
     uint32_t leader; /* the live leader with the highest term, or 0 if there is none */
     peer_set candidates, alive;
     peer_set leaders; /* live peers that think they are the leader */

@@ -70,7 +70,7 @@ static void publish_log(struct status_page *page, const struct raft *raft)
 {
     status_page_set_runs(page, raft->log.runs, raft->log.count);
     memset(page->followers, 0, sizeof(page->followers));
-    for (uint32_t id = 1; id <= raft->config.peers && raft->role == LEADER; id++)
+    for (uint32_t id = 1; id <= raft->config.slots && raft->role == LEADER; id++)
         page->followers[id] = (struct follower_progress){ raft->followers[id].next_index,
                                                           raft->followers[id].match_index };
 }
@@ -93,6 +93,7 @@ static uint64_t publish(struct main_loop *loop, uint64_t real_ns)
     page->voted_for = raft->voted_for;
     page->leader = raft->leader;
     page->votes = raft->votes;
+    page->configuration = raft->configuration;
     page->first_index = raft->log.first_index;
     page->base_term = raft->log.base_term;
     page->last_index = last.index;

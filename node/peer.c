@@ -72,7 +72,7 @@ static void cache_noop(struct peer *peer)
 static void process_packet(struct peer *peer, const struct packet *packet, struct input *input)
 {
     uint32_t from = packet->frame.from, kind = packet->frame.kind;
-    bool is_peer = from >= 1 && from <= peer->config.raft.peers;
+    bool is_peer = from >= 1 && from <= peer->config.raft.slots;
     if (kind == MESSAGE_TIMEOUT_NOW && !is_peer) {
         input->kind = INPUT_TIMEOUT_NOW;
         step_core(peer, input);

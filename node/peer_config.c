@@ -6,7 +6,7 @@ void peer_config_from_preset(const struct preset *preset, uint32_t peers,
 {
     *config = (struct peer_config){
         .retry_ns = 100 * NS_PER_MS,
-        .raft = { .peers = peers,
+        .raft = { .slots = peers,
                   .election_min_ns = preset->election_min_ns,
                   .election_max_ns = preset->election_max_ns,
                   .timeout_seed = preset->timeout_seed,

@@ -23,7 +23,7 @@ static bool can_begin_transfer(const struct peer *peer)
 {
     uint64_t older[SNAPSHOTS_SENT_MAX];
     uint32_t count = 0;
-    for (uint32_t id = 1; id <= peer->config.raft.peers && count < SNAPSHOTS_SENT_MAX; id++) {
+    for (uint32_t id = 1; id <= peer->config.raft.slots && count < SNAPSHOTS_SENT_MAX; id++) {
         uint64_t index = peer->transfers[id].snapshot.last.index;
         bool is_new = peer->transfers[id].is_sending && index != peer->snapshot.last.index;
         for (uint32_t i = 0; i < count; i++) is_new &= older[i] != index;
@@ -122,7 +122,7 @@ static bool keeps_too_much(const struct peer *peer, const struct transfer *trans
 struct log_mark peer_transfers_update(struct peer *peer)
 {
     struct log_mark oldest = snapshot_mark(peer);
-    for (uint32_t id = 1; id <= peer->config.raft.peers; id++) {
+    for (uint32_t id = 1; id <= peer->config.raft.slots; id++) {
         struct transfer *transfer = &peer->transfers[id];
         if (!transfer->is_sending && !transfer->keeps_entries) continue;
 

@@ -107,7 +107,7 @@ static bool concerns_leader(const struct trace_event *event)
 
 static void update_leader(struct numbers *numbers, const struct cluster_state *state)
 {
-    struct expect_view view = { .peers = state->peers };
+    struct expect_view view = { .slots = state->peers };
     for (uint32_t id = 1; id <= state->peers; id++) {
         const struct model_peer *peer = &state->peer[id];
         if (!peer->published || !peer->process.alive || peer->process.paused) continue;
@@ -116,6 +116,7 @@ static void update_leader(struct numbers *numbers, const struct cluster_state *s
         view.peer[id].role = (enum role)peer->page.role;
         view.peer[id].leader = (uint32_t)peer->page.leader;
         view.peer[id].term = peer->page.term;
+        view.peer[id].configuration = configuration_initial(state->peers);
         if (peer->page.role == LEADER) view.counts.term = MAX_OF(view.counts.term, peer->page.term);
     }
     for (uint32_t a = 1; a <= state->peers; a++)

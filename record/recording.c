@@ -100,7 +100,7 @@ static void keyframe_restore(const struct keyframe *keyframe, struct cluster_sta
 struct recording_header recording_header_of(const struct region *region)
 {
     const struct region_config *config = region_config(region);
-    struct recording_header header = { .peers = MIN_OF(config->peers, PEER_MAX),
+    struct recording_header header = { .peers = MIN_OF(config->slots, PEER_MAX),
                                        .seed = config->seed,
                                        .election_min_ns = config->election_min_ns,
                                        .election_max_ns = config->election_max_ns,

@@ -61,12 +61,12 @@ struct region {
 
 static bool is_peer(const struct region_config *config, uint32_t endpoint)
 {
-    return endpoint >= 1 && endpoint <= config->peers;
+    return endpoint >= 1 && endpoint <= config->slots;
 }
 
 static uint32_t endpoint_count(const struct region_config *config)
 {
-    return 1 + config->peers + config->clients;
+    return 1 + config->slots + config->clients;
 }
 
 /* Return the size of a latch in an array. Each latch has its own cache lines. */
@@ -84,13 +84,13 @@ static uint64_t reserve(uint64_t *cursor, uint64_t bytes, uint64_t alignment)
 
 static uint64_t outgoing_rings(const struct region_config *config, uint32_t endpoint)
 {
-    return is_peer(config, endpoint) ? endpoint_count(config) - 1 : config->peers;
+    return is_peer(config, endpoint) ? endpoint_count(config) - 1 : config->slots;
 }
 
 static void reserve_supervisor(const struct region_config *config, struct layout *layout,
                                uint64_t *cursor)
 {
-    uint64_t ids = config->peers + 1;
+    uint64_t ids = config->slots + 1;
     reserve(cursor, sizeof(struct header), CACHE_LINE);
     layout->clock = reserve(cursor, latch_stride(CLOCK_WORDS), CACHE_LINE);
     layout->cluster_page = reserve(cursor, latch_stride(CLUSTER_PAGE_WORDS), CACHE_LINE);
@@ -111,13 +111,13 @@ static void reserve_area(const struct region_config *config, struct layout *layo
     area->consumers = reserve(cursor, count * sizeof(struct ring_consumer), 2 * CACHE_LINE);
     if (is_peer(config, endpoint)) {
         area->link_counts =
-            reserve(cursor, (config->peers + 1) * sizeof(struct link_counts), CACHE_LINE);
+            reserve(cursor, (config->slots + 1) * sizeof(struct link_counts), CACHE_LINE);
         area->status_page = reserve(cursor, latch_stride(STATUS_PAGE_WORDS), CACHE_LINE);
         area->preview_page = reserve(cursor, latch_stride(PREVIEW_PAGE_WORDS), CACHE_LINE);
         area->held_messages =
             reserve(cursor, HELD_SLOTS * latch_stride(HELD_MESSAGE_WORDS), CACHE_LINE);
     }
-    if (endpoint <= config->peers) area->trace = reserve(cursor, sizeof(struct trace), CACHE_LINE);
+    if (endpoint <= config->slots) area->trace = reserve(cursor, sizeof(struct trace), CACHE_LINE);
     if (is_peer(config, endpoint))
         area->message_trace = reserve(cursor, sizeof(struct trace), CACHE_LINE);
     area->ring_data =
@@ -178,7 +178,7 @@ static uint64_t layout_hash(const struct layout *layout)
 /* Return what is wrong with `config`, or NULL. */
 static const char *config_error(const struct region_config *config)
 {
-    if (config->peers < 1 || config->peers > PEER_MAX)
+    if (config->slots < 1 || config->slots > PEER_MAX)
         return "invalid number of peers (expected 1 to 63)";
     if (config->clients > CLIENT_MAX) return "too many clients (expected at most 16)";
     if (config->ring_bytes < RING_BYTES_MIN) return "ring size is less than 4096 bytes";
@@ -394,7 +394,7 @@ struct doorbell *region_doorbell(const struct region *region, uint32_t endpoint)
 
 struct trace *region_trace(const struct region *region, uint32_t endpoint)
 {
-    CHECK(endpoint <= region->config.peers);
+    CHECK(endpoint <= region->config.slots);
     return address(region, endpoint_area(region, endpoint)->trace);
 }
 
@@ -446,7 +446,7 @@ struct latch *region_link_rule(const struct region *region, uint32_t from, uint3
     CHECK(is_peer(&region->config, from));
     CHECK(is_peer(&region->config, to));
     /* the rules for all links to one receiver are contiguous */
-    uint64_t row = to * (region->config.peers + 1);
+    uint64_t row = to * (region->config.slots + 1);
     return address(region,
                    region->layout.link_rules + (row + from) * latch_stride(LINK_RULE_WORDS));
 }

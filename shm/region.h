@@ -8,7 +8,7 @@
  *        (G2) the magic number, version and layout are checked before anything else is used
  *        (G3) the region has no name in a file system, so the memory is freed when the last process
  *             exits.
- * Endpoint 0 is the supervisor, 1..peers are the peers, and the clients follow. */
+ * Endpoint 0 is the supervisor, 1..slots are the peers, and the clients follow. */
 #ifndef SHM_REGION_H
 #define SHM_REGION_H
 
@@ -32,7 +32,7 @@
 #define LINK_RULE_WORDS 5     /* size of struct link_rule in words (base/link_rule.h) */
 
 struct region_config {
-    uint32_t peers;      /* 1 .. PEER_MAX */
+    uint32_t slots;      /* number of peers, including those that are not members: 1 .. PEER_MAX */
     uint32_t clients;    /* 0 .. CLIENT_MAX */
     uint64_t ring_bytes; /* size of each ring: a power of two, at least 4096 */
     uint64_t seed;

@@ -7,6 +7,7 @@
 #ifndef SHM_STATUS_PAGE_H
 #define SHM_STATUS_PAGE_H
 
+#include "base/configuration.h"
 #include "base/raft_types.h"
 
 /* maximum number of term runs on a status page */
@@ -29,6 +30,7 @@ struct status_page {
     uint64_t leader; /* ID of the current leader, or 0 if it is unknown */
     /* the peers whose votes a candidate or leader has received in this term */
     peer_set votes;
+    struct configuration configuration; /* the latest one in the peer's log */
     uint64_t first_index, last_index, last_term;
     /* term of the entry before first_index; 0 if there is no such entry, or if it is unknown */
     uint64_t base_term;

@@ -7,7 +7,7 @@
 void trace_merge_open(struct trace_merge *trace_merge, const struct region *region,
                       bool with_messages)
 {
-    uint32_t peers = MIN_OF(region_config(region)->peers, PEER_MAX);
+    uint32_t peers = MIN_OF(region_config(region)->slots, PEER_MAX);
     *trace_merge =
         (struct trace_merge){ .peers = peers, .traces = (with_messages ? 2 * peers : peers) + 1 };
     for (uint32_t i = 0; i <= peers; i++)

@@ -40,7 +40,7 @@ static void check_sent(struct machine *machine)
     const struct raft *raft = &machine->peer.raft;
     if (raft->role != LEADER || machine->disk_errno != 0) return;
     if (machine->hooks != NULL) return; /* a peer with a bug may hold messages back */
-    for (uint32_t id = 1; id <= raft->config.peers; id++) {
+    for (uint32_t id = 1; id <= raft->config.slots; id++) {
         if (machine->last_sent_index[id] == TIME_NEVER || raft->followers[id].probing) continue;
         if (machine->bytes_sent[id] > SENT_MAX)
             oracle_report(&machine->world->oracle, FAILURE_BO,
@@ -79,9 +79,9 @@ void machine_check_match(struct machine *machine)
     if (raft->role != LEADER) return;
     if (machine->match_term != raft->current_term) {
         machine->match_term = raft->current_term;
-        memset(machine->match_seen, 0, (raft->config.peers + 1u) * sizeof(machine->match_seen[0]));
+        memset(machine->match_seen, 0, (raft->config.slots + 1u) * sizeof(machine->match_seen[0]));
     }
-    for (uint32_t id = 1; id <= raft->config.peers; id++) {
+    for (uint32_t id = 1; id <= raft->config.slots; id++) {
         uint64_t match = raft->followers[id].match_index;
         if (match == machine->match_seen[id] || id == machine->id) continue;
         oracle_check_match(&machine->world->oracle, raft, id, machine->match_seen[id]);

@@ -4,6 +4,7 @@
 #include "base/rng.h"
 #include "base/text.h"
 
+#include "base/configuration.h"
 #include <stdarg.h>
 #include <stdio.h>
 
@@ -343,7 +344,7 @@ static void print_faults(struct plan_generator *plan)
 static uint32_t print_permanent_faults(struct plan_generator *plan)
 {
     static const char *const faults[] = { "kill", "pause", "isolate", "fail-disk eio on" };
-    uint32_t disabled_max = (plan->peers - 1) / 2,
+    uint32_t disabled_max = plan->peers - configuration_majority(peers_up_to(plan->peers)),
              disabled = disabled_max == 0 ? 0 : random_between(plan, 0, disabled_max);
     uint64_t set = 0;
     while (peer_count(set) < disabled) set |= peer_bit(random_between(plan, 1, plan->peers));

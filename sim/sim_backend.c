@@ -76,11 +76,13 @@ static bool step(void *state, uint64_t time_ns, uint64_t *moved_ns)
 static void view(void *state, struct cluster_view *view)
 {
     const struct world *world = ((const struct sim_backend *)state)->world;
-    *view = (struct cluster_view){ .peers = world->peers, .leader = world_leader(world) };
+    *view = (struct cluster_view){ .slots = world->peers, .leader = world_leader(world) };
     for (uint32_t id = 1; id <= world->peers; id++) {
         const struct peer *peer = world_peer(world, id);
         if (peer == NULL) continue;
         view->alive |= peer_bit(id);
+        if (view->leader == PEER_NONE || view->leader == id)
+            configuration_keep_newer(&view->configuration, &peer->raft.configuration);
         if (peer->raft.role == CANDIDATE) view->candidates |= peer_bit(id);
         if (peer->raft.role == LEADER) view->leaders |= peer_bit(id);
         if (world_is_paused(world, id)) view->paused |= peer_bit(id);
@@ -341,7 +343,7 @@ static void observe(void *state, struct expect_view *view)
 {
     struct sim_backend *backend = state;
     const struct world *world = backend->world;
-    view->peers = world->peers;
+    view->slots = world->peers;
     view->dead = view->live = view->starting = view->kill_pending = view->failed_disks = 0;
     view->coverage = sim_backend_coverage(world);
     view->counts = (struct expect_counts){ .rpcs = world->counts[COUNT_RPCS],
@@ -368,7 +370,8 @@ static void observe(void *state, struct expect_view *view)
                                                .durable_index = raft->durable_index,
                                                .commit_index = raft->commit_index,
                                                .last_applied = raft->last_applied,
-                                               .state_hash = peer->applied_sum.hash };
+                                               .state_hash = peer->applied_sum.hash,
+                                               .configuration = raft->configuration };
         hide_pending_write(&world->machines[id], &view->peer[id]);
     }
     expect_view_infer(view);

@@ -134,18 +134,19 @@ static bool link_is_healthy(struct world *world, uint32_t from, uint32_t to)
 
 bool world_is_healthy(struct world *world)
 {
-    uint32_t running = 0;
+    struct configuration initial = configuration_initial(world->peers);
+    peer_set running = 0;
     for (uint32_t id = 1; id <= world->peers; id++) {
         const struct machine *machine = &world->machines[id];
         if (!machine->up || world_is_paused(world, id)) continue;
-        running++;
+        running |= peer_bit(id);
         if (machine->disk_errno != 0 || machine->read_errno != 0 || machine->write_delay_ns != 0)
             return false;
         if (machine->rate_ppm < PPM - PPM / 5 || machine->rate_ppm > PPM + PPM / 5) return false;
         for (uint32_t to = 1; to <= world->peers; to++)
             if (!link_is_healthy(world, id, to)) return false;
     }
-    return running > world->peers / 2;
+    return configuration_has_quorum(&initial, running);
 }
 
 /* ---- open and close ---- */
@@ -155,7 +156,7 @@ void world_open(struct world *world, const struct peer_config *config, uint32_t 
 {
     memset(world, 0, sizeof(*world));
     world->config = *config;
-    world->peers = config->raft.peers;
+    world->peers = config->raft.slots;
     world->clients.due_ns = TIME_NEVER;
     world->healthy_since_ns = TIME_NEVER;
     rng_seed(&world->rng, seed, 2, 0);

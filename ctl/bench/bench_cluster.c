@@ -66,7 +66,7 @@ err_t bench_wait_for_leader(struct supervisor *supervisor, uint32_t *leader)
         uint32_t following = 0;
         supervisor_poll(supervisor, real_now_ns() + NS_PER_MS);
         cluster_get_view(supervisor->cluster, &view);
-        for (uint32_t id = 1; id <= view.peers && view.leader != 0; id++) {
+        for (uint32_t id = 1; id <= view.slots && view.leader != 0; id++) {
             struct status_page page;
             if (cluster_read_status(supervisor->cluster, id, &page) && page.leader == view.leader)
                 following++;
@@ -93,7 +93,7 @@ err_t bench_cluster_open(const struct bench *bench, const char *preset, uint64_t
     bool is_node = strcmp(bench->name, "node") == 0;
     struct supervisor_config config = {
         .cluster = { .name = "bench",
-                     .peers = bench->peers,
+                     .slots = bench->peers,
                      .clients = 1,
                      .seed = real_now_ns(),
                      .node_command = is_node ? BENCH_NODE : NULL,

@@ -69,7 +69,7 @@ err_t bench_core(const struct bench *bench, struct figures *figures)
     for (uint32_t id = 1; id <= world->peers; id++) {
         struct log log;
         struct raft_config config = { .self = id,
-                                      .peers = world->peers,
+                                      .slots = world->peers,
                                       .election_min_ns = NS_PER_S,
                                       .election_max_ns = 2 * NS_PER_S,
                                       .heartbeat_ns = NS_PER_S / 10,

@@ -139,7 +139,7 @@ struct ring_test {
 
 static err_t open_region(uint32_t peers, uint64_t ring_bytes, struct region **region)
 {
-    struct region_config config = { .peers = peers, .ring_bytes = ring_bytes, .name = "bench" };
+    struct region_config config = { .slots = peers, .ring_bytes = ring_bytes, .name = "bench" };
     return region_create(&config, region);
 }
 

@@ -97,7 +97,7 @@ err_t bench_turn(const struct bench *bench, struct figures *figures)
     if (err != ERR_OK) return err;
 
     struct peer *peer = xcalloc(1, sizeof(*peer));
-    struct peer_config config = { .raft = { .self = 1, .peers = 1 } };
+    struct peer_config config = { .raft = { .self = 1, .slots = 1 } };
     struct mirror_config mirror = { .peer = &config,
                                     .net.receive = receive_nothing,
                                     .observer.on_event = ignore_event };

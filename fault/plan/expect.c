@@ -4,9 +4,10 @@
 #include <stdarg.h>
 #include <stdio.h>
 
-static bool is_majority(const struct expect_view *view, peer_set set)
+/* Return true if `set` is a quorum in the configuration of the live peer `id`. */
+static bool is_quorum(const struct expect_view *view, uint32_t id, peer_set set)
 {
-    return peer_count(set) > view->peers / 2;
+    return configuration_has_quorum(&view->peer[id].configuration, set);
 }
 
 static bool is_leader(const struct expect_view *view, uint32_t id)
@@ -17,9 +18,9 @@ static bool is_leader(const struct expect_view *view, uint32_t id)
 void expect_view_connect(struct expect_view *view, const struct link_table *links)
 {
     view->has_total_loss = false;
-    for (uint32_t a = 1; a <= view->peers; a++) {
+    for (uint32_t a = 1; a <= view->slots; a++) {
         view->reaches[a] = view->cut_from[a] = 0;
-        for (uint32_t b = 1; b <= view->peers; b++) {
+        for (uint32_t b = 1; b <= view->slots; b++) {
             if (!peer_in(view->live, a) || !peer_in(view->live, b)) continue;
 
             bool sends = a == b || !link_rule_blocks(&links->rule[a][b]);
@@ -33,7 +34,7 @@ void expect_view_connect(struct expect_view *view, const struct link_table *link
 
 static uint32_t leader_of_term(const struct expect_view *view, uint64_t term)
 {
-    for (uint32_t id = 1; id <= view->peers; id++)
+    for (uint32_t id = 1; id <= view->slots; id++)
         if (is_leader(view, id) && view->peer[id].term == term) return id;
     return PEER_NONE;
 }
@@ -42,7 +43,7 @@ void expect_view_infer(struct expect_view *view)
 {
     bool has_leader = coverage_has(view->coverage, STATE_BIT(LEADER));
     bool has_applied = coverage_has(view->coverage, STATE_BIT(APPLIED));
-    for (uint32_t id = 1; id <= view->peers; id++) {
+    for (uint32_t id = 1; id <= view->slots; id++) {
         struct expect_peer *peer = &view->peer[id];
         if (!peer_in(view->live, id)) continue;
 
@@ -58,18 +59,31 @@ void expect_view_infer(struct expect_view *view)
 static uint32_t newest_leader(const struct expect_view *view, peer_set among)
 {
     uint32_t newest = 0;
-    for (uint32_t id = 1; id <= view->peers; id++)
+    for (uint32_t id = 1; id <= view->slots; id++)
         if (peer_in(among, id) && is_leader(view, id) &&
             (newest == 0 || view->peer[id].term > view->peer[newest].term))
             newest = id;
     return newest;
 }
 
+/* Return the newest leader's configuration, or else the newest one of a live peer. */
+static struct configuration cluster_configuration(const struct expect_view *view)
+{
+    uint32_t leader = newest_leader(view, view->live);
+    if (leader != PEER_NONE) return view->peer[leader].configuration;
+
+    struct configuration newest = { 0 };
+    for (uint32_t id = 1; id <= view->slots; id++)
+        if (peer_in(view->live, id))
+            configuration_keep_newer(&newest, &view->peer[id].configuration);
+    return newest.voters != 0 ? newest : configuration_initial(view->slots);
+}
+
 /* Return the live peers that think they follow `leader`, whether or not they can reach it. */
 static peer_set followers_of(const struct expect_view *view, uint32_t leader)
 {
     peer_set set = peer_bit(leader);
-    for (uint32_t id = 1; id <= view->peers; id++)
+    for (uint32_t id = 1; id <= view->slots; id++)
         if (peer_in(view->live, id) && view->peer[id].leader == leader &&
             view->peer[id].term == view->peer[leader].term)
             set |= peer_bit(id);
@@ -111,11 +125,11 @@ static void describe_roles(const struct expect_view *view, const char *headline,
     peer_set described = 0;
     if (size == 0) return;
     out_add(&out, "%s:", headline);
-    for (uint32_t id = 1; id <= view->peers; id++) {
+    for (uint32_t id = 1; id <= view->slots; id++) {
         const struct expect_peer *peer = &view->peer[id];
         peer_set same_state = 0;
         if (!peer_in(view->live, id) || peer_in(described, id)) continue;
-        for (uint32_t other = id; other <= view->peers; other++) {
+        for (uint32_t other = id; other <= view->slots; other++) {
             const struct expect_peer *theirs = &view->peer[other];
             if (!peer_in(view->live, other)) continue;
             if (theirs->role != peer->role || theirs->term != peer->term) continue;
@@ -131,8 +145,8 @@ static void describe_roles(const struct expect_view *view, const char *headline,
         out_add(&out, "starting");
         described |= view->starting;
     }
-    if (described == peers_up_to(view->peers)) return;
-    add_subject(&out, peers_up_to(view->peers) & ~described, described == 0);
+    if (described == peers_up_to(view->slots)) return;
+    add_subject(&out, peers_up_to(view->slots) & ~described, described == 0);
     out_add(&out, "dead or paused");
 }
 
@@ -140,7 +154,7 @@ static void describe_roles(const struct expect_view *view, const char *headline,
 static peer_set unreached_by(const struct expect_view *view, uint32_t sender)
 {
     peer_set unreached = 0;
-    for (uint32_t id = 1; id <= view->peers; id++)
+    for (uint32_t id = 1; id <= view->slots; id++)
         if (peer_in(view->cut_from[id], sender)) unreached |= peer_bit(id);
     return unreached;
 }
@@ -182,11 +196,11 @@ void expect_add_uncommitted(const struct expect_view *view, struct out *out)
     if (!coverage_has(view->coverage, STATE_BIT(COMMIT))) return;
     if (id == 0 || leader->last_index <= leader->commit_index) return;
 
-    for (uint32_t other = 1; other <= view->peers; other++)
+    for (uint32_t other = 1; other <= view->slots; other++)
         copies += peer_in(view->live, other) && view->peer[other].last_term == leader->last_term &&
                   view->peer[other].durable_index >= leader->last_index;
     out_add(out, "entry %llu is on %u of %u peers, but leader %u has not committed it; ",
-            U(leader->last_index), copies, view->peers, id);
+            U(leader->last_index), copies, view->slots, id);
 }
 
 /* Return true if a majority follows `wanted`, or any leader if `wanted` is 0. */
@@ -197,25 +211,30 @@ static bool has_followed_leader(const struct expect_view *view, uint32_t wanted,
     struct out out = { headline, sizeof(headline), 0 };
     uint32_t leader = newest_leader(view, view->live);
     if (leader == 0) {
-        uint32_t missing = view->peers - peer_count(view->live | view->starting);
-        uint32_t dead = peer_count(view->dead);
-        if (2 * missing < view->peers) describe_roles(view, "no leader", observed, size);
+        struct configuration configuration = cluster_configuration(view);
+        peer_set voters = configuration_voters(&configuration),
+                 running = view->live | view->starting;
+        uint32_t missing = peer_count(voters & ~running), dead = peer_count(voters & view->dead);
+        if (configuration_has_quorum(&configuration, running))
+            describe_roles(view, "no leader", observed, size);
         else
-            describe(observed, size, "no majority: %u of %u peers are %s", missing, view->peers,
+            describe(observed, size, "no majority: %u of %u peers are %s", missing,
+                     peer_count(voters),
                      dead == missing ? "dead"
                      : dead == 0     ? "paused"
                                      : "dead or paused");
         return false;
     }
     peer_set followers = followers_of(view, leader);
-    bool is_followed = is_majority(view, followers & view->reaches[leader]);
+    bool is_followed = is_quorum(view, leader, followers & view->reaches[leader]);
     if (is_followed && (wanted == 0 || wanted == leader)) return true;
-    bool is_cut_off = !is_followed && is_majority(view, view->live) &&
-                      (is_majority(view, followers) || !is_majority(view, view->reaches[leader]));
+    bool is_cut_off =
+        !is_followed && is_quorum(view, leader, view->live) &&
+        (is_quorum(view, leader, followers) || !is_quorum(view, leader, view->reaches[leader]));
     if (is_cut_off) describe_cuts(view, leader, &out);
     else
         out_add(&out, "peer %u leads term %llu, and %u of %u peers agree", leader,
-                U(view->peer[leader].term), peer_count(followers), view->peers);
+                U(view->peer[leader].term), peer_count(followers), view->slots);
     if (is_cut_off && followers == view->live) describe(observed, size, "%s", headline);
     else describe_roles(view, headline, observed, size);
     return false;
@@ -225,8 +244,8 @@ static bool has_followed_leader(const struct expect_view *view, uint32_t wanted,
 static peer_set connected_peers(const struct expect_view *view)
 {
     peer_set set = 0;
-    for (uint32_t id = 1; id <= view->peers; id++)
-        if (is_majority(view, view->reaches[id])) set |= peer_bit(id);
+    for (uint32_t id = 1; id <= view->slots; id++)
+        if (peer_in(view->live, id) && is_quorum(view, id, view->reaches[id])) set |= peer_bit(id);
     return set;
 }
 
@@ -236,10 +255,10 @@ static bool has_one_leader(const struct expect_view *view, char *observed, size_
     uint64_t highest = 0;
     peer_set among = connected_peers(view);
     uint32_t leader = newest_leader(view, among);
-    for (uint32_t id = 1; id <= view->peers; id++) {
+    for (uint32_t id = 1; id <= view->slots; id++) {
         if (!peer_in(among, id)) continue;
         highest = MAX_OF(highest, view->peer[id].term);
-        for (uint32_t other = id + 1; is_leader(view, id) && other <= view->peers; other++) {
+        for (uint32_t other = id + 1; is_leader(view, id) && other <= view->slots; other++) {
             if (!peer_in(among, other) || !is_leader(view, other)) continue;
             if (view->peer[other].term != view->peer[id].term) continue;
             describe(observed, size, "two leaders in term %llu: %u and %u", U(view->peer[id].term),
@@ -264,7 +283,7 @@ static bool has_no_leader(const struct expect_view *view, char *observed, size_t
 
 static bool has_candidate(const struct expect_view *view, char *observed, size_t size)
 {
-    for (uint32_t id = 1; id <= view->peers; id++)
+    for (uint32_t id = 1; id <= view->slots; id++)
         if (peer_in(view->live, id) && view->peer[id].role == CANDIDATE) return true;
     describe_roles(view, "no candidate", observed, size);
     return false;
@@ -307,11 +326,11 @@ static void describe_logs(const struct expect_view *view, char *observed, size_t
     peer_set left = view->live;
     if (size == 0) return;
     describe_cut_followers(view, &out);
-    for (uint32_t id = 1; id <= view->peers; id++) {
+    for (uint32_t id = 1; id <= view->slots; id++) {
         const struct expect_peer *peer = &view->peer[id];
         peer_set same = 0;
         if (!peer_in(left, id)) continue;
-        for (uint32_t other = id; other <= view->peers; other++)
+        for (uint32_t other = id; other <= view->slots; other++)
             if (peer_in(left, other) && has_same_log(peer, &view->peer[other]))
                 same |= peer_bit(other);
         left &= ~same;
@@ -330,7 +349,7 @@ static void describe_logs(const struct expect_view *view, char *observed, size_t
 static bool has_equal_logs(const struct expect_view *view, char *observed, size_t size)
 {
     /* a comparison needs two live peers (EX3) */
-    if (view->peers > 1 && peer_count(view->live | view->starting) == 1) {
+    if (view->slots > 1 && peer_count(view->live | view->starting) == 1) {
         describe(observed, size, "only peer %d is running: there is nothing to compare",
                  __builtin_ctzll(view->live | view->starting));
         return false;
@@ -338,7 +357,7 @@ static bool has_equal_logs(const struct expect_view *view, char *observed, size_
     const struct expect_peer *first = NULL;
     uint64_t hash = 0;
     bool equal = view->live != 0 && view->starting == 0;
-    for (uint32_t id = 1; id <= view->peers; id++) {
+    for (uint32_t id = 1; id <= view->slots; id++) {
         const struct expect_peer *peer = &view->peer[id];
         if (!peer_in(view->live, id)) continue;
         if (first == NULL) first = peer;
@@ -363,7 +382,7 @@ static bool has_caught_up(const struct expect_view *view, uint64_t index, char *
     }
 
     peer_set reachable = view->reaches[newest_leader(view, view->live)];
-    for (uint32_t id = 1; id <= view->peers; id++) {
+    for (uint32_t id = 1; id <= view->slots; id++) {
         if (!peer_in(reachable, id) || view->peer[id].last_applied >= index) continue;
         describe(observed, size, "peer %u has applied only %llu of %llu entries", id,
                  U(view->peer[id].last_applied), U(index));
@@ -376,7 +395,7 @@ static bool has_committed(const struct expect_view *view, uint64_t wanted, char 
                           size_t size)
 {
     uint64_t highest = 0;
-    for (uint32_t id = 1; id <= view->peers; id++)
+    for (uint32_t id = 1; id <= view->slots; id++)
         if (peer_in(view->live, id)) highest = MAX_OF(highest, view->peer[id].commit_index);
     describe(observed, size, "the highest commit index is %llu", U(highest));
     return highest >= wanted;
@@ -393,7 +412,7 @@ static bool has_short_logs(const struct expect_view *view, uint64_t limit, char 
 {
     uint64_t max_entries = 0;
     uint32_t longest = 0;
-    for (uint32_t id = 1; id <= view->peers; id++) {
+    for (uint32_t id = 1; id <= view->slots; id++) {
         const struct expect_peer *peer = &view->peer[id];
         if (!peer_in(view->live, id)) continue;
         uint64_t entries = peer->last_index + 1 - peer->first_index;

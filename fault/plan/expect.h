@@ -24,6 +24,7 @@ struct expect_peer {
     uint32_t leader;
     uint64_t term, first_index, last_index, last_term, durable_index, commit_index, last_applied;
     uint64_t state_hash; /* 0 if unknown */
+    struct configuration configuration;
 };
 struct expect_counts {  /* totals since the cluster started */
     uint64_t rpcs;      /* number of RPCs that the peers have received */
@@ -36,7 +37,7 @@ struct expect_counts {  /* totals since the cluster started */
 };
 /* The state of all peers at one moment, limited to what expectations need. */
 struct expect_view {
-    uint32_t peers;
+    uint32_t slots;
     peer_set dead; /* peers that are not running */
     peer_set live; /* peers that are alive and not paused; `peer` contains their state */
     /* peers that are alive and not paused, but have not published their state yet */

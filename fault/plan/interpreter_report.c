@@ -179,9 +179,9 @@ void interpreter_add_leader(struct interpreter *run, char *text, size_t size)
         return;
     }
 
-    while (step.number <= view.peers && !expect_holds(&view, &step, &view.counts, NULL, 0))
+    while (step.number <= view.slots && !expect_holds(&view, &step, &view.counts, NULL, 0))
         step.number++;
-    if (step.number <= view.peers) out_add(&out, "; the leader is peer %llu", U(step.number));
+    if (step.number <= view.slots) out_add(&out, "; the leader is peer %llu", U(step.number));
     else out_add(&out, "; no leader has a majority yet (add `wait leader` before this line)");
 }
 

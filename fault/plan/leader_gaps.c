@@ -23,7 +23,7 @@ static bool has_working_leader(const struct expect_view *view)
     if (view->failed_disks == 0) return expect_holds(view, &leader, &view->counts, NULL, 0);
     struct expect_view working = *view;
     working.live &= ~view->failed_disks;
-    for (uint32_t id = 1; id <= view->peers; id++)
+    for (uint32_t id = 1; id <= view->slots; id++)
         working.reaches[id] &= peer_in(working.live, id) ? working.live : 0;
     return expect_holds(&working, &leader, &view->counts, NULL, 0);
 }

@@ -12,8 +12,8 @@ void set_commit_index(struct raft *raft, struct update *update, uint64_t index,
     if (event_kind != TRACE_COMMITTED) return;
     event->holders = raft->durable_index >= index ? peer_bit(raft->config.self) : 0;
     event->index_term = log_term(&raft->log, index);
-    event->peers = raft->config.peers;
-    for (uint32_t id = 1; id <= raft->config.peers; id++)
+    event->peers = raft->config.slots;
+    for (uint32_t id = 1; id <= raft->config.slots; id++)
         if (id != raft->config.self && raft->followers[id].match_index >= index)
             event->holders |= peer_bit(id);
 }

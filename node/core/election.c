@@ -62,8 +62,9 @@ void count_vote(struct raft *raft, uint32_t from, uint64_t term, struct update *
     struct trace_event *event = raft_trace(raft, update, TRACE_VOTE_COUNTED, from);
     event->vote_term = term;
     event->votes = peer_count(raft->votes);
-    event->votes_needed = raft->config.peers / 2 + 1;
-    if (raft->config.rules->is_quorum(raft->votes, raft->config.peers)) become_leader(raft, update);
+    event->votes_needed = configuration_majority(raft->configuration.voters);
+    if (raft->config.rules->is_quorum(&raft->configuration, raft->votes))
+        become_leader(raft, update);
 }
 
 void on_vote_reply(struct raft *raft, const struct message *reply, struct update *update)

@@ -138,7 +138,7 @@ void become_candidate(struct raft *raft, struct update *update, uint64_t waited_
     event->candidate_last_index = last.index;
     event->waited_ns = waited_ns;
     event->extra = is_retry;
-    for (uint32_t id = 1; id <= raft->config.peers; id++)
+    for (uint32_t id = 1; id <= raft->config.slots; id++)
         if (id != raft->config.self)
             send_after_write(raft, update, MESSAGE_VOTE_REQUEST, id)->last = last;
 }
@@ -155,11 +155,11 @@ void become_leader(struct raft *raft, struct update *update)
 
     struct trace_event *event = raft_trace(raft, update, TRACE_BECAME_LEADER, 0);
     event->votes = peer_count(raft->votes);
-    event->voters = raft->config.peers;
+    event->voters = raft->config.slots;
     event->leader_last_index = raft->log.last_index;
     event->leader_last_term = log_last(&raft->log).term;
     event->extra = raft->config.noop_on_election;
-    for (uint32_t id = 1; id <= raft->config.peers; id++)
+    for (uint32_t id = 1; id <= raft->config.slots; id++)
         raft->followers[id] = (struct follower){
             .next_index = raft->log.last_index + 1, /* initial value from the paper [R Fig.2] */
             .match_index = 0,
@@ -178,7 +178,7 @@ static void on_tick(struct raft *raft, struct update *update)
     if (raft->role == LEADER) {
         if (raft->now_ns < raft->heartbeat_deadline_ns) return;
         raft->heartbeat_deadline_ns = raft->now_ns + raft->config.heartbeat_ns;
-        for (uint32_t id = 1; id <= raft->config.peers; id++)
+        for (uint32_t id = 1; id <= raft->config.slots; id++)
             raft->followers[id].heartbeat_due = true;
         return;
     }
@@ -269,8 +269,8 @@ void raft_init(struct raft *raft, const struct raft_config *config, uint64_t ter
                uint32_t voted_for, const struct log *log, uint64_t now_ns, uint64_t random)
 {
     CHECK(config->self >= 1);
-    CHECK(config->self <= config->peers);
-    CHECK(config->peers <= PEER_MAX);
+    CHECK(config->self <= config->slots);
+    CHECK(config->slots <= PEER_MAX);
     CHECK(config->election_min_ns <= config->election_max_ns);
     CHECK(config->window >= 1);
     memset(raft, 0, sizeof(*raft));
@@ -279,6 +279,7 @@ void raft_init(struct raft *raft, const struct raft_config *config, uint64_t ter
     raft->current_term = term;
     raft->voted_for = voted_for;
     raft->log = *log;
+    raft->configuration = configuration_initial(config->slots);
     raft->durable_index = log->last_index;
     raft->commit_index = raft->last_applied = log->first_index - 1;
     raft->now_ns = now_ns;
@@ -328,7 +329,7 @@ void raft_check(const struct raft *raft)
     CHECK_RAFT(raft->leader == leader, "a candidate or leader follows another leader"); /* (I6) */
     if (raft->role != LEADER) return;
     /* each follower's indexes are in range (I5) */
-    for (uint32_t id = 1; id <= raft->config.peers; id++) {
+    for (uint32_t id = 1; id <= raft->config.slots; id++) {
         const struct follower *follower = &raft->followers[id];
         CHECK_RAFT(follower->match_index < follower->next_index,
                    "the leader would send an entry that the follower already has");

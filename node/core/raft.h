@@ -20,6 +20,7 @@
 #ifndef NODE_CORE_RAFT_H
 #define NODE_CORE_RAFT_H
 
+#include "base/configuration.h"
 #include "base/trace_event.h"
 #include "node/core/message.h"
 
@@ -27,7 +28,8 @@ struct rules;
 
 struct raft_config {
     uint32_t self;
-    uint32_t peers; /* the voters are peers 1..peers */
+    uint32_t slots;  /* peers 1..slots exist, whether or not they are members */
+    uint32_t voters; /* peers 1..voters form the initial configuration; 0 selects all slots */
     /* each reset of the timer chooses a new random timeout [R §5.2] */
     uint64_t election_min_ns, election_max_ns;
     uint64_t heartbeat_ns;
@@ -70,6 +72,7 @@ struct raft {
     uint64_t current_term;
     uint32_t voted_for; /* the candidate that this peer voted for in the current term, or 0 */
     struct log log;
+    struct configuration configuration;
     /* volatile state [R Fig.2] */
     enum role role;
     uint32_t leader; /* ID of the current leader, or 0 if it is unknown */

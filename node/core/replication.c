@@ -173,7 +173,7 @@ void flush_appends(struct raft *raft, struct update *update)
     trace_proposed(raft, update);
     bool is_notify_due = raft->now_ns >= raft->notify_deadline_ns;
     if (is_notify_due) raft->notify_deadline_ns = TIME_NEVER;
-    for (uint32_t id = 1; id <= raft->config.peers; id++) {
+    for (uint32_t id = 1; id <= raft->config.slots; id++) {
         struct follower *follower = &raft->followers[id];
         if (id == raft->config.self) continue;
         if (needs_snapshot(raft, id)) {

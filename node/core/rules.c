@@ -44,9 +44,9 @@ static bool is_valid_vote(const struct raft *raft, const struct message *reply)
 
 /* [R §5.2] A quorum is "a majority of the servers in the full cluster", including those that are
  * down. */
-static bool is_quorum(peer_set set, uint32_t peers)
+static bool is_quorum(const struct configuration *configuration, peer_set set)
 {
-    return peer_count(set & peers_up_to(peers)) > peers / 2;
+    return configuration_has_quorum(configuration, set);
 }
 
 /* [R Fig.2 AppendEntries 1, results] An append request is checked against the current term, just
@@ -154,7 +154,7 @@ static uint64_t match_index_of(const struct raft *raft, uint32_t id)
  * to the current term. If there is none, the commit index does not change. */
 static uint64_t leader_commit_index(const struct raft *raft)
 {
-    uint32_t peers = raft->config.peers;
+    uint32_t peers = raft->config.slots;
     uint64_t best = raft->commit_index;
     for (uint32_t peer = 1; peer <= peers; peer++) {
         uint64_t index = match_index_of(raft, peer);
@@ -162,7 +162,7 @@ static uint64_t leader_commit_index(const struct raft *raft)
         peer_set holders = 0;
         for (uint32_t id = 1; id <= peers; id++)
             if (match_index_of(raft, id) >= index) holders |= peer_bit(id);
-        if (raft->config.rules->is_quorum(holders, peers)) best = index;
+        if (raft->config.rules->is_quorum(&raft->configuration, holders)) best = index;
     }
     return best;
 }

@@ -23,7 +23,7 @@ struct rules {
     enum vote_decision (*decide_vote)(const struct raft *raft, const struct message *request);
     bool (*is_log_up_to_date)(struct entry_id theirs, struct entry_id ours);
     bool (*is_valid_vote)(const struct raft *raft, const struct message *reply);
-    bool (*is_quorum)(peer_set set, uint32_t peers);
+    bool (*is_quorum)(const struct configuration *configuration, peer_set set);
     /* Replication */
     /* return the term against which an append request is checked; the reply carries the same
      * term */

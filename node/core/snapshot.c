@@ -73,7 +73,7 @@ void on_compact(struct raft *raft, uint64_t index, struct update *update)
     log_compact(&raft->log, index);
     raft_trace(raft, update, TRACE_COMPACTED, 0)->index = index;
     if (raft->role != LEADER) return;
-    for (uint32_t id = 1; id <= raft->config.peers; id++) {
+    for (uint32_t id = 1; id <= raft->config.slots; id++) {
         struct follower *follower = &raft->followers[id];
         if (id == raft->config.self || follower->probing || !needs_snapshot(raft, id)) continue;
         follower->probing = true;

@@ -77,7 +77,7 @@ void held_messages_open(struct held_messages *held, const struct traffic *traffi
     for (int slot = 0; slot < (int)HELD_SLOTS; slot++)
         if (latch_version(region_held_message(region, traffic->self, (uint32_t)slot)) != 0)
             write_page(held, slot, &(struct held_message){ 0 });
-    for (uint32_t from = 1; from <= region_config(region)->peers; from++)
+    for (uint32_t from = 1; from <= region_config(region)->slots; from++)
         atomic_store(&region_link_counts(region, from, traffic->self)->held, 0);
 }
 

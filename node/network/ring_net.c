@@ -57,7 +57,7 @@ struct ring_net *ring_net_open(struct region *region, uint32_t self, int supervi
     struct ring_net *net = xcalloc(1, sizeof(*net));
     net->region = region;
     net->self = self;
-    net->peers = region_config(region)->peers;
+    net->peers = region_config(region)->slots;
     net->endpoints = region_endpoint_count(region);
     net->supervisor_eventfd = supervisor_eventfd;
     net->traffic = (struct traffic){ .region = region, .self = self };

@@ -3,7 +3,7 @@
 
 static bool is_peer(const struct traffic *traffic, uint32_t endpoint)
 {
-    return endpoint >= 1 && endpoint <= region_config(traffic->region)->peers;
+    return endpoint >= 1 && endpoint <= region_config(traffic->region)->slots;
 }
 
 static struct link_counts *counts_from(const struct traffic *traffic, uint32_t from)

@@ -48,6 +48,7 @@ void state_load(const struct state *state, uint32_t id, struct raft *raft)
 {
     uint64_t word = state->peer[id - 1], leadership = state->leadership[id - 1];
     raft->config.self = id;
+    raft->configuration = configuration_initial(raft->config.slots);
     raft->current_term = FIELD_GET(word, TERM);
     raft->voted_for = (uint32_t)FIELD_GET(word, VOTED);
     load_log(word >> LOG_AT, snapshot_end(state, id), &raft->log);
@@ -64,7 +65,7 @@ void state_load(const struct state *state, uint32_t id, struct raft *raft)
     raft->notify_deadline_ns = TIME_NEVER;
     raft->proposed_from = 0;
     if (raft->role != LEADER) return;
-    for (uint32_t to = 1; to <= raft->config.peers; to++) {
+    for (uint32_t to = 1; to <= raft->config.slots; to++) {
         uint64_t progress = leadership >> (FOLLOWER_AT + FOLLOWER_BITS * (to - 1));
         raft->followers[to] = (struct follower){
             .next_index = to == id ? 1 : FIELD_GET(progress, NEXT),
@@ -86,7 +87,7 @@ void state_store(struct state *state, uint32_t id, const struct raft *raft)
             FIELD_PUT(COMMIT, raft->commit_index) | FIELD_PUT(APPLIED, raft->last_applied) |
             whole_log(state, id, &raft->log) << LOG_AT;
     if (raft->role == LEADER) {
-        for (uint32_t to = 1; to <= raft->config.peers; to++) {
+        for (uint32_t to = 1; to <= raft->config.slots; to++) {
             const struct follower *follower = &raft->followers[to];
             if (to == id) continue;
             CHECK(follower->next_index <= STATE_ENTRIES + 1);

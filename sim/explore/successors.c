@@ -22,7 +22,7 @@ void executor_init(struct executor *exec, const struct bounds *bounds, const str
     exec->bounds = *bounds;
     exec->rules = *rules;
     exec->raft.config = (struct raft_config){
-        .peers = bounds->peers,
+        .slots = bounds->peers,
         .election_min_ns = NS_PER_S,
         .election_max_ns = NS_PER_S,
         .heartbeat_ns = NS_PER_S,

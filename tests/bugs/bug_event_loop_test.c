@@ -203,7 +203,7 @@ static void open_bench(const char *name)
     bench.peer.on_kill_point = fake_kill_point;
     bench.peer.context = &bench;
     bench.peer.raft.config = (struct raft_config){
-        .self = 1, .peers = 4, .election_min_ns = 100, .election_max_ns = 200
+        .self = 1, .slots = 4, .election_min_ns = 100, .election_max_ns = 200
     };
     bench.peer.raft.log.first_index = 1;
     bench.peer.raft.current_term = 4;

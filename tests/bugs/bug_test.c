@@ -205,10 +205,11 @@ static void init_args(struct args *args, const struct rules *rules)
 {
     memset(args, 0, sizeof(*args));
     log_init(&args->raft.log, args->runs, RUNS);
+    args->raft.configuration = configuration_initial(5);
     static const uint64_t log[] = { 1, 1, 2, 4 };
     for (size_t i = 0; i < COUNT(log); i++) log_append(&args->raft.log, log[i]);
     args->raft.config = (struct raft_config){
-        .self = 3, .peers = 5, .election_min_ns = 100, .election_max_ns = 200, .rules = rules
+        .self = 3, .slots = 5, .election_min_ns = 100, .election_max_ns = 200, .rules = rules
     };
     args->raft.current_term = 5;
     args->raft.durable_index = 4;
@@ -277,7 +278,8 @@ static uint64_t vote_for_a_follower(const struct rules *rules, struct args *args
 static uint64_t two_of_four(const struct rules *rules, struct args *args)
 {
     UNUSED(args);
-    return rules->is_quorum(peer_bit(1) | peer_bit(4), 4);
+    return rules->is_quorum(&(struct configuration){ .voters = peers_up_to(4) },
+                            peer_bit(1) | peer_bit(4));
 }
 
 static uint64_t term_of_an_old_leader(const struct rules *rules, struct args *args)
@@ -378,7 +380,8 @@ static uint64_t majority_of_an_old_entry(const struct rules *rules, struct args 
 static uint64_t two_of_four_have_it(const struct rules *rules, struct args *args)
 {
     args->raft.role = LEADER;
-    args->raft.config.peers = 4;
+    args->raft.config.slots = 4;
+    args->raft.configuration = configuration_initial(4);
     log_append(&args->raft.log, 5);
     args->raft.durable_index = 5;
     args->raft.followers[1].match_index = 5;

@@ -14,7 +14,7 @@ struct cluster {
 static void view(void *state, struct cluster_view *view)
 {
     UNUSED(state);
-    *view = (struct cluster_view){ .peers = 3, .alive = 1 << 1 | 1 << 3 };
+    *view = (struct cluster_view){ .slots = 3, .alive = 1 << 1 | 1 << 3 };
 }
 
 static void trace(void *state, struct trace_event *event)

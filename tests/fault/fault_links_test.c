@@ -79,7 +79,7 @@ static void commands_change_the_expected_links(void **state)
 {
     const struct apply_row *row = *state;
     static struct link_table table;
-    const struct cluster_view view = { .peers = PEERS, .leader = 3, .alive = peers_up_to(PEERS) };
+    const struct cluster_view view = { .slots = PEERS, .leader = 3, .alive = peers_up_to(PEERS) };
     struct rng rng;
     char lines[128], links[64];
     uint32_t changed = 0;
@@ -105,7 +105,7 @@ static void commands_change_the_expected_links(void **state)
 static void link_fields_are_set_independently(void **unused)
 {
     static struct link_table table;
-    const struct cluster_view view = { .peers = 2 };
+    const struct cluster_view view = { .slots = 2 };
     struct rng rng = { 1 };
     const char *const lines[] = { "drop 1%",    "delay 1ms..2ms", "dup 3%",  "reorder 4%",
                                   "corrupt 5%", "cut 1 > 2",      "drop 6%", "unreliable long" };
@@ -137,7 +137,7 @@ static peer_set resolve(const char *words, const struct cluster_view *view, peer
 
 static void other_selectors_use_no_random_numbers(void **unused)
 {
-    struct cluster_view view = { .peers = 5, .leader = 2, .alive = peers_up_to(5) };
+    struct cluster_view view = { .slots = 5, .leader = 2, .alive = peers_up_to(5) };
     struct rng rng = { 9 };
     assert_int_equal(resolve("leader", &view, 0, &rng), peer_bit(2));
     assert_int_equal(resolve("leader 1 4", &view, 0, &rng),
@@ -162,7 +162,7 @@ static void random_selectors_choose_all_matching_peers(void **unused)
     enum { DRAWS = 10000 };
     enum { PEER_COUNT = 8 };
     const peer_set all = peers_up_to(PEER_COUNT);
-    const struct cluster_view view = { .peers = PEER_COUNT,
+    const struct cluster_view view = { .slots = PEER_COUNT,
                                        .leader = 2,
                                        .leaders = peer_bit(2) | peer_bit(5),
                                        .candidates = peer_bit(3) | peer_bit(4) | peer_bit(6),
@@ -200,7 +200,7 @@ static void random_selectors_choose_all_matching_peers(void **unused)
 static void minority_and_majority_have_the_right_size(void **unused)
 {
     for (uint32_t n = 1; n <= PEER_MAX; n++) {
-        const struct cluster_view view = { .peers = n };
+        const struct cluster_view view = { .slots = n };
         struct rng rng = { n };
         peer_set minority = resolve("minority", &view, 0, &rng);
         peer_set majority = resolve("majority", &view, 0, &rng);
@@ -213,7 +213,7 @@ static void minority_and_majority_have_the_right_size(void **unused)
 
 static void same_random_bits_select_the_same_peers(void **unused)
 {
-    const struct cluster_view view = { .peers = 63, .alive = peers_up_to(63) };
+    const struct cluster_view view = { .slots = 63, .alive = peers_up_to(63) };
     struct rng a, b;
     rng_seed(&a, SEED, 0, 0);
     rng_seed(&b, SEED, 0, 0);

@@ -31,7 +31,7 @@ static socklen_t address_bytes;
 struct supervisor *fake_cluster_open(void)
 {
     if (cluster.region == NULL) {
-        struct region_config config = { .peers = FAKE_PEERS,
+        struct region_config config = { .slots = FAKE_PEERS,
                                         .clients = FAKE_CLIENTS,
                                         .ring_bytes = 4096,
                                         .seed = 7,
@@ -42,7 +42,7 @@ struct supervisor *fake_cluster_open(void)
     for (size_t i = 0; i < touched_count; i++) memset(touched[i].part, 0, touched[i].bytes);
     touched_count = 0;
     cluster = (struct cluster){ .config = { .name = "fake",
-                                            .peers = FAKE_PEERS,
+                                            .slots = FAKE_PEERS,
                                             .clients = FAKE_CLIENTS,
                                             .seed = 7,
                                             .preset = &presets[0] },
@@ -152,7 +152,7 @@ void fake_cluster_reply(uint8_t how)
 bool cluster_peer_is_alive(const struct cluster *c, uint32_t peer)
 {
     CHECK(peer >= 1);
-    CHECK(peer <= c->config.peers);
+    CHECK(peer <= c->config.slots);
     return c->children[peer].pid != 0;
 }
 
@@ -193,8 +193,8 @@ void cluster_set_clock_rate(struct cluster *c, uint64_t rate_ppm)
 
 void cluster_get_view(const struct cluster *c, struct cluster_view *view)
 {
-    *view = (struct cluster_view){ .peers = c->config.peers };
-    for (uint32_t id = 1; id <= c->config.peers; id++) {
+    *view = (struct cluster_view){ .slots = c->config.slots };
+    for (uint32_t id = 1; id <= c->config.slots; id++) {
         if (cluster_peer_is_alive(c, id)) view->alive |= peer_bit(id);
         if (c->children[id].paused) view->paused |= peer_bit(id);
     }

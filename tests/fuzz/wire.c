@@ -212,7 +212,7 @@ void fuzz_wire(const uint8_t *bytes, size_t length)
 {
     static const struct peer_config config = {
         .raft = { .self = SELF,
-                  .peers = PEERS,
+                  .slots = PEERS,
                   .election_min_ns = 150 * NS_PER_MS,
                   .election_max_ns = 300 * NS_PER_MS,
                   .heartbeat_ns = 50 * NS_PER_MS,

@@ -280,8 +280,8 @@ void cores_open(struct cores *cores, const struct raft_config *config, uint64_t 
     /* start above the entry IDs that cores_set_disk assigns */
     cores->next_id = (uint64_t)1 << 62;
     rng_seed(&cores->rng, seed, 0, 0);
-    core_checker_open(&cores->checker, config->peers, cores->disks);
-    for (uint32_t id = 1; id <= config->peers; id++) {
+    core_checker_open(&cores->checker, config->slots, cores->disks);
+    for (uint32_t id = 1; id <= config->slots; id++) {
         cores->core[id].update = calloc(1, sizeof(*cores->core[id].update));
         CHECK(cores->core[id].update != NULL);
         cores_restart(cores, id);
@@ -290,7 +290,7 @@ void cores_open(struct cores *cores, const struct raft_config *config, uint64_t 
 
 void cores_close(struct cores *cores)
 {
-    for (uint32_t id = 1; id <= cores->config.peers; id++) {
+    for (uint32_t id = 1; id <= cores->config.slots; id++) {
         free(cores->core[id].update);
         free(cores->core[id].runs);
         test_log_free(&cores->core[id].log);
@@ -306,7 +306,7 @@ void cores_close(struct cores *cores)
 static uint64_t next_deadline(const struct cores *cores)
 {
     uint64_t deadline = TIME_NEVER;
-    for (uint32_t id = 1; id <= cores->config.peers; id++)
+    for (uint32_t id = 1; id <= cores->config.slots; id++)
         if (accepts_events(&cores->core[id]))
             deadline = MIN_OF(deadline, raft_deadline(&cores->core[id].raft));
     return deadline;
@@ -318,7 +318,7 @@ void cores_advance(struct cores *cores, uint64_t ns)
     uint64_t deadline;
     while ((deadline = next_deadline(cores)) <= until) {
         cores->now_ns = MAX_OF(cores->now_ns, deadline);
-        for (uint32_t id = 1; id <= cores->config.peers; id++) {
+        for (uint32_t id = 1; id <= cores->config.slots; id++) {
             struct core *core = &cores->core[id];
             if (!accepts_events(core) || raft_deadline(&core->raft) > cores->now_ns) continue;
             cores_input(cores, id, INPUT_TICK);

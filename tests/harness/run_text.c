@@ -26,7 +26,7 @@ void execute_line(struct supervisor *supervisor, const char *text)
     struct command command;
     struct parse_error error;
     snprintf(line, sizeof(line), "%s", text);
-    if (command_parse_line(line, supervisor->cluster->config.peers, &command, &error) != ERR_OK)
+    if (command_parse_line(line, supervisor->cluster->config.slots, &command, &error) != ERR_OK)
         fail_msg("%s: %s", text, error.text);
     if (live_execute_and_describe(supervisor, &command, outcome_text, sizeof(outcome_text)) !=
         ERR_OK)

@@ -65,7 +65,7 @@ static bool parse_number(const char *text, uint64_t *value)
 static bool parse_peer(struct script *script, const char *text, uint32_t *id)
 {
     uint64_t value;
-    if (!parse_number(text, &value) || value < 1 || value > script->cores->config.peers)
+    if (!parse_number(text, &value) || value < 1 || value > script->cores->config.slots)
         return fail(script, "'%s' is not a peer of this cluster", text == NULL ? "" : text);
     *id = (uint32_t)value;
     return true;
@@ -120,7 +120,7 @@ static bool run_cluster(struct script *script, char **rest)
     if (!parse_number(next_word(rest), &value) || value < 1 || value > PEER_MAX)
         return fail(script, "expected a number of peers from 1 to 63");
     struct raft_config config = {
-        .peers = (uint32_t)value,
+        .slots = (uint32_t)value,
         .election_min_ns = 150 * NS_PER_MS,
         .election_max_ns = 300 * NS_PER_MS,
         .heartbeat_ns = 50 * NS_PER_MS,
@@ -295,7 +295,7 @@ static bool for_each_peer(struct script *script, char **rest,
     char *text = next_word(rest);
     uint32_t id;
     if (text != NULL && strcmp(text, "all") == 0) {
-        for (id = 1; id <= script->cores->config.peers; id++) action(script->cores, id);
+        for (id = 1; id <= script->cores->config.slots; id++) action(script->cores, id);
         return true;
     }
     if (!parse_peer(script, text, &id)) return false;
@@ -350,7 +350,7 @@ static bool run_isolate(struct script *script, char **rest)
     uint32_t id;
     if (!parse_peer(script, next_word(rest), &id)) return false;
     script->cores->cut[id] = ~(peer_set)0;
-    for (uint32_t from = 1; from <= script->cores->config.peers; from++)
+    for (uint32_t from = 1; from <= script->cores->config.slots; from++)
         script->cores->cut[from] |= peer_bit(id);
     return true;
 }
@@ -393,7 +393,7 @@ static bool run_status(struct script *script, char **rest)
 {
     char *word = next_word(rest);
     uint32_t id;
-    for (id = 1; word == NULL && id <= script->cores->config.peers; id++)
+    for (id = 1; word == NULL && id <= script->cores->config.slots; id++)
         transcript_format_status(script->out, script->cores, id);
     for (; word != NULL; word = next_word(rest)) {
         if (!parse_peer(script, word, &id)) return false;
@@ -407,7 +407,7 @@ static bool run_progress(struct script *script, char **rest)
     uint32_t self;
     if (!parse_peer(script, next_word(rest), &self)) return false;
     const struct raft *raft = &script->cores->core[self].raft;
-    for (uint32_t id = 1; id <= raft->config.peers; id++) {
+    for (uint32_t id = 1; id <= raft->config.slots; id++) {
         const struct follower *follower = &raft->followers[id];
         if (id == self) continue;
         fprintf(script->out, "%u: match %llu next %llu%s%s\n", id, U(follower->match_index),
@@ -420,7 +420,7 @@ static bool run_progress(struct script *script, char **rest)
 static bool run_timers(struct script *script, char **rest)
 {
     UNUSED(rest);
-    for (uint32_t id = 1; id <= script->cores->config.peers; id++) {
+    for (uint32_t id = 1; id <= script->cores->config.slots; id++) {
         const struct core *core = &script->cores->core[id];
         uint64_t at = core->raft.election_deadline_ns;
         if (!core->is_running) fprintf(script->out, "%u down\n", id);

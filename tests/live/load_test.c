@@ -25,7 +25,7 @@ static int open_cluster(void **state)
 {
     UNUSED(state);
     struct supervisor_config config = { .cluster = { .name = "load",
-                                                     .peers = 3,
+                                                     .slots = 3,
                                                      .clients = CLIENTS,
                                                      .seed = 42,
                                                      .preset = preset_find("fast") } };
@@ -295,7 +295,7 @@ static uint64_t sent_from(uint32_t place)
 {
     uint64_t sum = 0;
     uint32_t endpoint = cluster_client_endpoint(supervisor.cluster, place);
-    for (uint32_t peer = 1; peer <= supervisor.cluster->config.peers; peer++)
+    for (uint32_t peer = 1; peer <= supervisor.cluster->config.slots; peer++)
         sum += atomic_load(&region_ring(supervisor.cluster->region, endpoint, peer).producer->sent);
     return sum;
 }

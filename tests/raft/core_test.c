@@ -82,7 +82,7 @@ static struct term_run runs[2][RUNS];
 static void start(struct raft *raft, uint32_t self, uint32_t peers, struct log log, uint64_t random)
 {
     struct raft_config config = { .self = self,
-                                  .peers = peers,
+                                  .slots = peers,
                                   .election_min_ns = 150 * NS_PER_MS,
                                   .election_max_ns = 300 * NS_PER_MS,
                                   .heartbeat_ns = 50 * NS_PER_MS,
@@ -161,7 +161,7 @@ static void timeout_can_be_fixed(void **state)
     struct raft raft;
     struct log log = empty_log(runs[0]);
     struct raft_config config = {
-        .self = 1, .peers = 3, .election_min_ns = 5, .election_max_ns = 5, .window = 1
+        .self = 1, .slots = 3, .election_min_ns = 5, .election_max_ns = 5, .window = 1
     };
     raft_init(&raft, &config, 0, PEER_NONE, &log, 100, 1);
     assert_int_equal(raft_deadline(&raft), 105);

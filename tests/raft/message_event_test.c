@@ -304,7 +304,7 @@ static void every_live_message_has_a_recorded_end(void **state)
 {
     UNUSED(state);
     struct supervisor_config config = {
-        .cluster = { .name = "traffic", .peers = PEERS, .seed = 5, .preset = preset_find("fast") },
+        .cluster = { .name = "traffic", .slots = PEERS, .seed = 5, .preset = preset_find("fast") },
     };
     struct supervisor supervisor;
     struct trace_reader readers[2 * (PEERS + 1)];

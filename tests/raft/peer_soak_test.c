@@ -60,7 +60,7 @@ static struct peer_config draw_config(struct rng *rng, uint64_t seed)
     static const uint64_t log_limits[] = { 0, 300, 5000, 100u << 10 };
     static const uint32_t windows[] = { 1, 7, 64, 16384 };
     return (struct peer_config){
-        .raft = { .peers = (uint32_t)(1 + seed % 7),
+        .raft = { .slots = (uint32_t)(1 + seed % 7),
                   .election_min_ns = 150 * NS_PER_MS,
                   .election_max_ns = 300 * NS_PER_MS,
                   .heartbeat_ns = rng_range(rng, 20, 60) * NS_PER_MS,

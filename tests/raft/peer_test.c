@@ -108,7 +108,7 @@ static void start_peer(struct world *world)
 {
     struct peer_config config = {
         .raft = { .self = 1,
-                  .peers = 3,
+                  .slots = 3,
                   .election_min_ns = 100,
                   .election_max_ns = 200,
                   .heartbeat_ns = 1000,

@@ -164,19 +164,25 @@ static void only_valid_votes_count(void **state)
     assert_int_equal(rules_raft.is_valid_vote(&raft, &reply), row->counts);
 }
 
+static bool is_quorum(peer_set set, uint32_t voters)
+{
+    struct configuration configuration = configuration_initial(voters);
+    return rules_raft.is_quorum(&configuration, set);
+}
+
 /* [R §5.2] A quorum is a majority of all peers, and any two quorums have a peer in common. */
 static void quorums_are_majorities(void **state)
 {
     UNUSED(state);
     for (uint32_t peers = 1; peers <= PEER_MAX; peers++)
         for (uint32_t have = 0; have <= peers; have++)
-            assert_int_equal(rules_raft.is_quorum(peers_up_to(have), peers), 2 * have > peers);
+            assert_int_equal(is_quorum(peers_up_to(have), peers), 2 * have > peers);
     for (peer_set a = 0; a < 64; a += 2) /* for all subsets of peers 1 to 5 */
         for (peer_set b = 0; b < 64; b += 2)
-            if (rules_raft.is_quorum(a, 5) && rules_raft.is_quorum(b, 5)) assert_true((a & b) != 0);
+            if (is_quorum(a, 5) && is_quorum(b, 5)) assert_true((a & b) != 0);
     /* votes from unknown peers are not counted */
-    assert_false(rules_raft.is_quorum(~peers_up_to(3), 3));
-    assert_false(rules_raft.is_quorum(peer_bit(0) | peer_bit(1), 3));
+    assert_false(is_quorum(~peers_up_to(3), 3));
+    assert_false(is_quorum(peer_bit(0) | peer_bit(1), 3));
 }
 
 /* ---- replication ---- */
@@ -374,9 +380,10 @@ static void leader_computes_its_commit_index(void **state)
 {
     const struct commit_row *row = *state;
     struct raft raft = { .current_term = 4, .role = LEADER, .log = make_log(row->log) };
-    raft.config = (struct raft_config){ .self = 1, .peers = row->peers, .rules = &rules_raft };
+    raft.config = (struct raft_config){ .self = 1, .slots = row->peers, .rules = &rules_raft };
     raft.commit_index = row->commit;
     raft.durable_index = row->durable;
+    raft.configuration = configuration_initial(row->peers);
     for (uint32_t id = 2; id <= row->peers; id++)
         raft.followers[id].match_index = row->match[id - 2];
     /* rules must not read the leader's own slot in `followers` */

@@ -13,7 +13,7 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
-static const struct region_config usual = { .peers = 5,
+static const struct region_config usual = { .slots = 5,
                                             .clients = 2,
                                             .ring_bytes = 1 << 16,
                                             .seed = 7,
@@ -21,7 +21,7 @@ static const struct region_config usual = { .peers = 5,
                                             .election_min_ns = 150,
                                             .bug = "sick" };
 static const struct region_config largest = {
-    .peers = PEER_MAX, .clients = CLIENT_MAX, .ring_bytes = RING_BYTES, .seed = 7, .name = "all"
+    .slots = PEER_MAX, .clients = CLIENT_MAX, .ring_bytes = RING_BYTES, .seed = 7, .name = "all"
 };
 
 static struct region *create(const struct region_config *config)
@@ -58,7 +58,7 @@ static void add_part(uint32_t owner, const void *start, size_t bytes)
 
 static void add_peer_parts(const struct region *region, uint32_t peer)
 {
-    uint32_t peers = region_config(region)->peers;
+    uint32_t peers = region_config(region)->slots;
     add_part(peer, region_status_page(region, peer), latch_bytes(STATUS_PAGE_WORDS));
     add_part(peer, region_preview_page(region, peer), latch_bytes(PREVIEW_PAGE_WORDS));
     add_part(SUPERVISOR, region_process_page(region, peer), latch_bytes(PROCESS_PAGE_WORDS));
@@ -73,7 +73,7 @@ static void add_peer_parts(const struct region *region, uint32_t peer)
 
 static void collect_parts(const struct region *region)
 {
-    uint32_t all = region_endpoint_count(region), peers = region_config(region)->peers;
+    uint32_t all = region_endpoint_count(region), peers = region_config(region)->slots;
     part_count = 0;
     add_part(SUPERVISOR, region_clock(region), latch_bytes(CLOCK_WORDS));
     add_part(SUPERVISOR, region_cluster_page(region), latch_bytes(CLUSTER_PAGE_WORDS));
@@ -114,10 +114,10 @@ static void expect_separate_parts(const struct region_config *config)
 static void parts_of_the_region_do_not_overlap(void **state)
 {
     static const struct region_config configs[] = {
-        { .peers = 1, .clients = 0, .ring_bytes = 4096 },
-        { .peers = 1, .clients = 1, .ring_bytes = 4096 },
-        { .peers = 3, .clients = 16, .ring_bytes = 8192 },
-        { .peers = 63, .clients = 16, .ring_bytes = 4096 },
+        { .slots = 1, .clients = 0, .ring_bytes = 4096 },
+        { .slots = 1, .clients = 1, .ring_bytes = 4096 },
+        { .slots = 3, .clients = 16, .ring_bytes = 8192 },
+        { .slots = 63, .clients = 16, .ring_bytes = 4096 },
     };
     UNUSED(state);
     expect_separate_parts(&usual);
@@ -162,7 +162,7 @@ static int signal_of_write(struct region *region, int protect_for, void *where)
 
 static void process_can_write_only_its_own_area(void **state)
 {
-    static const struct region_config small = { .peers = 2, .clients = 1, .ring_bytes = 4096 };
+    static const struct region_config small = { .slots = 2, .clients = 1, .ring_bytes = 4096 };
     UNUSED(state);
     struct region *region = create(&small);
     collect_parts(region);
@@ -374,9 +374,9 @@ static void impossible_configurations_are_refused(void **state)
     struct region *region = NULL;
     UNUSED(state);
     struct region_config config = usual;
-    config.peers = 0;
+    config.slots = 0;
     assert_int_equal(region_create(&config, &region), ERR_INPUT);
-    config.peers = PEER_MAX + 1;
+    config.slots = PEER_MAX + 1;
     assert_int_equal(region_create(&config, &region), ERR_INPUT);
     config = usual;
     config.clients = CLIENT_MAX + 1;

@@ -141,7 +141,7 @@ static void isolate(uint32_t id)
 
 static int open_world(void **state)
 {
-    const struct peer_config config = { .raft = { .peers = PEERS,
+    const struct peer_config config = { .raft = { .slots = PEERS,
                                                   .election_min_ns = 150 * NS_PER_MS,
                                                   .election_max_ns = 300 * NS_PER_MS,
                                                   .heartbeat_ns = 50 * NS_PER_MS,

@@ -67,7 +67,7 @@ static void same_peer(const char *where, uint32_t id, const struct model_peer *d
     SAME("durable index", page->durable_index, raft->durable_index);
     SAME("commit index", page->commit_index, raft->commit_index);
     SAME("last applied", page->last_applied, raft->last_applied);
-    for (uint32_t other = 1; raft->role == LEADER && other <= raft->config.peers; other++) {
+    for (uint32_t other = 1; raft->role == LEADER && other <= raft->config.slots; other++) {
         if (other == id) continue;
         SAME("match index", page->followers[other].match_index, raft->followers[other].match_index);
         SAME("next index", page->followers[other].next_index, raft->followers[other].next_index);
@@ -283,7 +283,7 @@ static void applied_events_match_live_status_pages(void **state)
     };
     struct supervisor_config config = {
         .cluster = { .name = "derived",
-                     .peers = 5,
+                     .slots = 5,
                      .clients = 4,
                      .seed = 8,
                      .preset = preset_find("fast") },

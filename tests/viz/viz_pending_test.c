@@ -187,7 +187,7 @@ static bool settled(const struct dashboard *dashboard)
 static void open_dashboard(struct dashboard *dashboard)
 {
     struct supervisor_config config = {
-        .cluster = { .name = "manual", .peers = PEERS, .seed = 5, .preset = preset_find("fast") },
+        .cluster = { .name = "manual", .slots = PEERS, .seed = 5, .preset = preset_find("fast") },
     };
     assert_int_equal(supervisor_open(&config, &dashboard->supervisor), ERR_OK);
     dashboard->reader = reader_new(dashboard->supervisor.cluster->region);

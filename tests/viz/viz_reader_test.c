@@ -10,7 +10,7 @@
 
 static struct region *new_region(uint32_t peers, const char *name)
 {
-    struct region_config config = { .peers = peers, .ring_bytes = 4096, .seed = 1 };
+    struct region_config config = { .slots = peers, .ring_bytes = 4096, .seed = 1 };
     struct region *region;
     snprintf(config.name, sizeof(config.name), "%s", name);
     assert_int_equal(region_create(&config, &region), ERR_OK);

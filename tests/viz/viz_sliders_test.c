@@ -16,7 +16,7 @@ static void execute(struct model *model, char *line)
     struct command command;
     struct parse_error error;
     struct rng rng;
-    struct cluster_view cluster = { .peers = model->cluster.peers };
+    struct cluster_view cluster = { .slots = model->cluster.peers };
     rng_seed(&rng, 1, 1, 1);
     if (command_parse_line(line, model->cluster.peers, &command, &error) != ERR_OK)
         fail_msg("%s", line);

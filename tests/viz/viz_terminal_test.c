@@ -85,7 +85,7 @@ static struct terminal *terminal_open(unsigned short columns, unsigned short row
 {
     struct terminal *terminal = calloc(1, sizeof(*terminal));
     struct winsize size = { .ws_row = rows, .ws_col = columns };
-    struct region_config config = { .peers = 3, .ring_bytes = 4096, .seed = 1, .name = "staged" };
+    struct region_config config = { .slots = 3, .ring_bytes = 4096, .seed = 1, .name = "staged" };
     assert_non_null(terminal);
     assert_int_equal(region_create(&config, &terminal->region), ERR_OK);
     assert_int_equal(openpty(&terminal->master, &terminal->slave, NULL, NULL, &size), 0);
