@@ -48,6 +48,17 @@ bool trace_is_hidden(uint32_t kind)
            kind == TRACE_TIMER_RESET || kind == TRACE_CALLED || kind == TRACE_ANSWERED;
 }
 
+bool trace_is_routine(uint32_t kind)
+{
+    return kind == TRACE_APPENDED || kind == TRACE_PROPOSED || kind == TRACE_COMMITTED ||
+           kind == TRACE_COMMIT_LEARNED || kind == TRACE_APPLIED;
+}
+
+bool trace_is_frequent(uint32_t kind)
+{
+    return trace_is_routine(kind) || trace_topic(kind) == TOPIC_DROP;
+}
+
 bool trace_confirms_kill(const struct trace_event *event)
 {
     return event->kind == TRACE_DIED && event->signal_number != 0 && event->by_command != 0;

@@ -281,6 +281,11 @@ enum topic trace_topic(uint32_t kind);
 bool trace_is_operation(uint32_t kind);
 /* Return true if the event is only for checkers and recordings, not for users. */
 bool trace_is_hidden(uint32_t kind);
+/* Return true if this kind of event is normal replication, which may occur thousands of times per
+ * second. */
+bool trace_is_routine(uint32_t kind);
+/* Return true if this kind of event can occur for every entry or message. */
+bool trace_is_frequent(uint32_t kind);
 /* Return true if the event merely confirms that a peer killed by a command has died. */
 bool trace_confirms_kill(const struct trace_event *event);
 /* Return `other` as a set, or all the peers of a SLOW_DISK event. Bit 0 stands for no peer. */

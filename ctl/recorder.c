@@ -4,7 +4,7 @@
 
 #include "check/operation_event.h"
 #include "node/entry_text.h"
-#include "viz/model/entries.h"
+#include "record/entry_texts.h"
 
 #include <ctype.h>
 #include <stdlib.h>
@@ -65,7 +65,7 @@ void recorder_add_event(struct recorder *recorder, const struct trace_event *eve
 void recorder_read(struct recorder *recorder, uint64_t now_ns)
 {
     struct trace_event event;
-    reader_read(recorder->reader, now_ns);
+    reader_record(recorder->reader, recorder->recording, now_ns);
     recorder->polled_ns = now_ns;
     if (recorder->chart == NULL || !recorder->is_streamed) return;
     for (; recorder->chart_position < recording_end(recorder->recording);
@@ -92,10 +92,12 @@ err_t recorder_open_live(struct recorder *recorder, struct supervisor *superviso
     struct recording_header header = recording_header_of(region);
     err_t err = open_recorder(recorder, &header, exports, is_streamed);
     if (err != ERR_OK) return err;
-    recorder->reader = reader_new(region);
-    recorder->reader->model->recording = recorder->recording;
-    recorder->reader->model->texts = recording_texts(recorder->recording);
-    recorder->reader->record_only = true;
+
+    recorder->state = xcalloc(1, sizeof(*recorder->state));
+    recorder->reader = xmalloc(sizeof(*recorder->reader));
+    recording_header_init_state(&header, recorder->state);
+    reader_open(recorder->reader, region, recorder->state);
+
     supervisor->recorder.state = recorder;
     supervisor->recorder.poll = poll_live;
     supervisor->recorder.end = end_live;
@@ -219,8 +221,7 @@ void recorder_end(struct recorder *recorder, const char *invariant, const char *
     flush_batch(recorder);
     if (recorder->reader != NULL) {
         recorder_read(recorder, real_now_ns());
-        recording_set_violation(recorder->recording,
-                                recorder->reader->model->cluster.page.first_violation);
+        recording_set_violation(recorder->recording, recorder->state->page.first_violation);
     }
     insert_operations(recorder);
     if (invariant == NULL) return;
@@ -249,7 +250,8 @@ uint64_t recorder_missed(const struct recorder *recorder)
 struct recording *recorder_take_recording(struct recorder *recorder)
 {
     struct recording *recording = recorder->recording;
-    reader_free(recorder->reader);
+    free(recorder->reader);
+    free(recorder->state);
     free(recorder->batch);
     free(recorder->operations);
     *recorder = (struct recorder){ 0 };

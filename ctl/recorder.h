@@ -26,6 +26,7 @@ struct recorder {
     size_t count, capacity;
     /* used only for live clusters */
     struct reader *reader;
+    struct cluster_state *state;
     uint64_t chart_position, polled_ns;
 };
 

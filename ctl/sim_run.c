@@ -35,7 +35,7 @@ struct output {
 static struct recording_header recording_head_of(const struct plan *plan, const struct bug *bug)
 {
     const struct preset *preset = preset_find(plan->preset);
-    struct recording_header head = { .peers = plan->peers,
+    struct recording_header head = { .slots = plan->peers,
                                      .seed = plan->seed,
                                      .name = SIMULATED_NAME,
                                      .election_min_ns = preset->election_min_ns,

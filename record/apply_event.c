@@ -206,7 +206,7 @@ static void apply_peer_event(struct cluster_state *state, const struct trace_eve
     case TRACE_TERM_SEEN: update_term(peer, event); break;
     case TRACE_BECAME_FOLLOWER: become_follower(peer); break;
     case TRACE_BECAME_CANDIDATE: become_candidate(page, event); break;
-    case TRACE_BECAME_LEADER: become_leader(peer, event, state->peers); break;
+    case TRACE_BECAME_LEADER: become_leader(peer, event, state->slots); break;
     case TRACE_LEADER_KNOWN: page->leader = event->other; break;
     case TRACE_VOTE_GRANTED: page->voted_for = event->other; break;
     case TRACE_VOTE_COUNTED: page->votes |= peer_bit(MIN_OF(event->other, PEER_MAX)); break;
@@ -277,7 +277,7 @@ static void apply_supervisor_event(struct cluster_state *state, const struct tra
     case TRACE_RESUMED: other->process.paused = 0; break;
     case TRACE_RESTARTED: other->process.pid = event->a; break;
     case TRACE_SLOW_DISK:
-        for (uint32_t id = 1; id <= state->peers; id++)
+        for (uint32_t id = 1; id <= state->slots; id++)
             if (peer_in(trace_others(event), id))
                 state->peer[id].control_page.slow_disk_ns = event->a;
         break;
@@ -285,8 +285,8 @@ static void apply_supervisor_event(struct cluster_state *state, const struct tra
     case TRACE_CLOCK_RATE: state->clock.rate_ppm = event->a; break;
     case TRACE_UNSAFE: state->page.violations++; break;
     case TRACE_RULE:
-        if (link_rule_decode(event, &from, &to, &rule) && from <= state->peers &&
-            to <= state->peers)
+        if (link_rule_decode(event, &from, &to, &rule) && from <= state->slots &&
+            to <= state->slots)
             state->link[from][to].rule = rule;
         break;
     default: break;
@@ -296,7 +296,7 @@ static void apply_supervisor_event(struct cluster_state *state, const struct tra
 void apply_event(struct cluster_state *state, const struct trace_event *event, uint64_t seen_ns)
 {
     /* events are untrusted (O2) */
-    if (event->self > state->peers || event->other > state->peers) return;
+    if (event->self > state->slots || event->other > state->slots) return;
     state->time_ns = MAX_OF(state->time_ns, event->time_ns);
     state_count_vote(state, event);
     /* call apply_message for all events, because messages also end when a peer starts or dies */

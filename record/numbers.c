@@ -4,8 +4,8 @@
 #include "base/text.h"
 #include "base/trace_text.h"
 #include "fault/plan/expect.h"
+#include "record/entry_texts.h"
 #include "record/state.h"
-#include "viz/model/feed.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -107,8 +107,8 @@ static bool concerns_leader(const struct trace_event *event)
 
 static void update_leader(struct numbers *numbers, const struct cluster_state *state)
 {
-    struct expect_view view = { .slots = state->peers };
-    for (uint32_t id = 1; id <= state->peers; id++) {
+    struct expect_view view = { .slots = state->slots };
+    for (uint32_t id = 1; id <= state->slots; id++) {
         const struct model_peer *peer = &state->peer[id];
         if (!peer->published || !peer->process.alive || peer->process.paused) continue;
         view.live |= peer_bit(id);
@@ -116,11 +116,11 @@ static void update_leader(struct numbers *numbers, const struct cluster_state *s
         view.peer[id].role = (enum role)peer->page.role;
         view.peer[id].leader = (uint32_t)peer->page.leader;
         view.peer[id].term = peer->page.term;
-        view.peer[id].configuration = configuration_initial(state->peers);
+        view.peer[id].configuration = configuration_initial(state->slots);
         if (peer->page.role == LEADER) view.counts.term = MAX_OF(view.counts.term, peer->page.term);
     }
-    for (uint32_t a = 1; a <= state->peers; a++)
-        for (uint32_t b = 1; b <= state->peers && view.peer[a].role == LEADER; b++)
+    for (uint32_t a = 1; a <= state->slots; a++)
+        for (uint32_t b = 1; b <= state->slots && view.peer[a].role == LEADER; b++)
             if (peer_in(view.live, b) && state_is_linked(state, a, b))
                 view.reaches[a] |= peer_bit(b);
     leader_gaps_update(&numbers->leader_gaps, numbers->last_ns, &view);
@@ -166,7 +166,7 @@ static void add_proposal(struct numbers *numbers, const struct trace_event *even
 uint64_t numbers_lag(const struct cluster_state *state)
 {
     uint64_t lag = 0;
-    for (uint32_t id = 1; id <= state->peers; id++) {
+    for (uint32_t id = 1; id <= state->slots; id++) {
         const struct model_peer *peer = &state->peer[id];
         if (peer->published && peer->process.alive && !peer->process.paused)
             lag = MAX_OF(lag, state_behind(state, id));
@@ -232,7 +232,7 @@ static void add_call(struct numbers *numbers, const struct trace_event *event)
     if (numbers->open_calls == NUMBER_CALLS) remove_call(numbers, 0);
     numbers->open_call[numbers->open_calls++] = (struct open_call){ event->time_ns, event->extra };
     numbers->calls++;
-    if (numbers->has_load_calls || !feed_is_load(trace_event_command(event, command))) return;
+    if (numbers->has_load_calls || !entries_is_load(trace_event_command(event, command))) return;
     numbers->has_load_calls = true;
     phases_add_first_call(&numbers->phases);
 }
@@ -360,7 +360,7 @@ void numbers_event(struct numbers *numbers, const struct trace_event *event,
         break;
     case TRACE_RESUMED: numbers->changed_ns[event->other] = event->time_ns; break;
     case TRACE_SLOW_DISK: restart_disks(numbers, event); break;
-    case TRACE_INJECTED: numbers->has_load |= feed_is_load_start(event); break;
+    case TRACE_INJECTED: numbers->has_load |= entries_is_load_start(event); break;
     case TRACE_APPEND_REJECTED_SHORT: /* the peer may catch up before the next commit */
         measure_lag(numbers, after);
         break;

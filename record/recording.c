@@ -1,14 +1,11 @@
-/* record/recording.c - stores events in blocks and shows the cluster as it was at any event. */
+/* record/recording.c - stores events in blocks, each of which begins with a keyframe. */
 #include "record/recording_internal.h"
 
 #include "record/apply_event.h"
-#include "viz/model/entries.h"
+#include "record/entry_texts.h"
 
 #include <stdlib.h>
 #include <string.h>
-
-/* When seeking forward by at most this many events, apply them instead of restoring a keyframe. */
-enum { APPLY_AHEAD_MAX = 4 * BLOCK_EVENTS };
 
 /* ---- keyframes ---- */
 
@@ -20,26 +17,26 @@ static bool is_unused_link(const struct model_link *link)
 static struct keyframe *keyframe_take(const struct cluster_state *state)
 {
     uint32_t links = 0;
-    for (uint32_t from = 1; from <= state->peers; from++)
-        for (uint32_t to = 1; to <= state->peers; to++)
+    for (uint32_t from = 1; from <= state->slots; from++)
+        for (uint32_t to = 1; to <= state->slots; to++)
             links += !is_unused_link(&state->link[from][to]);
-    size_t bytes = keyframe_bytes(state->peers, links, state->in_flight.count);
+    size_t bytes = keyframe_bytes(state->slots, links, state->in_flight.count);
     struct keyframe *keyframe = calloc(1, bytes);
     CHECK(keyframe != NULL);
     keyframe->bytes = bytes;
-    keyframe->peers = state->peers;
+    keyframe->slots = state->slots;
     keyframe->links = links;
     keyframe->transits = state->in_flight.count;
     keyframe->cluster_ns = state->time_ns;
     keyframe->last_leader_ns = state->last_leader_ns;
     keyframe->rate_ppm = state->clock.rate_ppm;
     keyframe->violations = state->page.violations;
-    memcpy(keyframe_peers(keyframe), &state->peer[1], state->peers * sizeof(state->peer[0]));
+    memcpy(keyframe_peers(keyframe), &state->peer[1], state->slots * sizeof(state->peer[0]));
     memcpy(keyframe_transits(keyframe), state->in_flight.transit,
            keyframe->transits * sizeof(struct transit));
     struct keyframe_link *link = keyframe_links(keyframe);
-    for (uint32_t from = 1; from <= state->peers; from++)
-        for (uint32_t to = 1; to <= state->peers; to++)
+    for (uint32_t from = 1; from <= state->slots; from++)
+        for (uint32_t to = 1; to <= state->slots; to++)
             if (!is_unused_link(&state->link[from][to]))
                 *link++ = (struct keyframe_link){ from, to, state->link[from][to] };
     return keyframe;
@@ -48,9 +45,9 @@ static struct keyframe *keyframe_take(const struct cluster_state *state)
 /* Reset the counts of held messages. count_held recomputes them from the messages in flight. */
 static void clear_held(struct cluster_state *state)
 {
-    for (uint32_t from = 1; from <= state->peers; from++) {
+    for (uint32_t from = 1; from <= state->slots; from++) {
         state->peer[from].page.held = 0;
-        for (uint32_t to = 1; to <= state->peers; to++) state->link[from][to].held = 0;
+        for (uint32_t to = 1; to <= state->slots; to++) state->link[from][to].held = 0;
     }
 }
 
@@ -59,7 +56,7 @@ static void count_held(struct cluster_state *state)
     for (uint32_t i = 0; i < state->in_flight.count; i++) {
         const struct transit *transit = &state->in_flight.transit[i];
         uint32_t from = transit->sent.from, to = transit->sent.to;
-        if (transit->deliver_at_ns == 0 || from > state->peers || to > state->peers) continue;
+        if (transit->deliver_at_ns == 0 || from > state->slots || to > state->slots) continue;
         state->link[from][to].held++;
         state->peer[to].page.held++;
     }
@@ -74,8 +71,8 @@ static void keyframe_restore(const struct keyframe *keyframe, struct cluster_sta
     state->clock.rate_ppm = keyframe->rate_ppm;
     state->page.violations = keyframe->violations;
     memcpy(&state->peer[1], keyframe_peers((struct keyframe *)(uintptr_t)keyframe),
-           state->peers * sizeof(state->peer[0]));
-    for (uint32_t id = 1; id <= state->peers; id++) {
+           state->slots * sizeof(state->peer[0]));
+    for (uint32_t id = 1; id <= state->slots; id++) {
         struct status_page *page = &state->peer[id].page;
         page->term_run_count = MIN_OF(page->term_run_count, TERM_RUNS_MAX);
         /* peers don't trace the heartbeat timer, so its deadline is unknown */
@@ -85,12 +82,12 @@ static void keyframe_restore(const struct keyframe *keyframe, struct cluster_sta
     state->in_flight.count = MIN_OF(keyframe->transits, IN_FLIGHT_MAX);
     memcpy(state->in_flight.transit, keyframe_transits((struct keyframe *)(uintptr_t)keyframe),
            state->in_flight.count * sizeof(struct transit));
-    for (uint32_t from = 1; from <= state->peers; from++)
-        for (uint32_t to = 1; to <= state->peers; to++)
+    for (uint32_t from = 1; from <= state->slots; from++)
+        for (uint32_t to = 1; to <= state->slots; to++)
             state->link[from][to] = (struct model_link){ 0 };
     for (uint32_t i = 0; i < keyframe->links; i++)
-        if (link[i].from >= 1 && link[i].from <= state->peers && link[i].to >= 1 &&
-            link[i].to <= state->peers && link_rule_is_valid(&link[i].link.rule))
+        if (link[i].from >= 1 && link[i].from <= state->slots && link[i].to >= 1 &&
+            link[i].to <= state->slots && link_rule_is_valid(&link[i].link.rule))
             state->link[link[i].from][link[i].to] = link[i].link;
     clear_held(state);
 }
@@ -100,7 +97,7 @@ static void keyframe_restore(const struct keyframe *keyframe, struct cluster_sta
 struct recording_header recording_header_of(const struct region *region)
 {
     const struct region_config *config = region_config(region);
-    struct recording_header header = { .peers = MIN_OF(config->slots, PEER_MAX),
+    struct recording_header header = { .slots = MIN_OF(config->slots, PEER_MAX),
                                        .seed = config->seed,
                                        .election_min_ns = config->election_min_ns,
                                        .election_max_ns = config->election_max_ns,
@@ -112,30 +109,15 @@ struct recording_header recording_header_of(const struct region *region)
 
 void recording_header_init_state(const struct recording_header *header, struct cluster_state *state)
 {
-    CHECK(header->peers >= 1);
-    CHECK(header->peers <= PEER_MAX);
-    state->peers = header->peers;
+    CHECK(header->slots >= 1);
+    CHECK(header->slots <= PEER_MAX);
+    state->slots = header->slots;
     state->election_min_ns = header->election_min_ns;
     state->election_max_ns = header->election_max_ns;
     memcpy(state->name, header->name, sizeof(state->name));
     memcpy(state->bug, header->bug, sizeof(state->bug));
     memcpy(state->page.first_violation, header->violation, sizeof(state->page.first_violation));
     state->clock.rate_ppm = PPM;
-}
-
-struct model *model_new(const struct recording_header *header)
-{
-    struct model *model = calloc(1, sizeof(*model));
-    CHECK(model != NULL);
-    recording_header_init_state(header, &model->cluster);
-    model->past = true;
-    model->position = NO_POSITION;
-    return model;
-}
-
-struct model *recording_model(const struct recording *recording)
-{
-    return model_new(&recording->header);
 }
 
 struct recording *recording_new(const struct recording_header *header, uint64_t max_bytes,
@@ -251,7 +233,7 @@ static struct block *append_block(struct recording *recording, struct keyframe *
     block->first = recording->end;
     block->real_ns = real_ns;
     block->keyframe = keyframe;
-    for (uint32_t i = 0; i < keyframe->peers; i++)
+    for (uint32_t i = 0; i < keyframe->slots; i++)
         led_terms_add_page(&recording->led_terms, &keyframe_peers(keyframe)[i].page);
     recording->blocks[recording->count++] = block;
     recording->bytes += block_bytes(block);
@@ -378,8 +360,7 @@ uint64_t recording_end(const struct recording *recording)
     return recording->end;
 }
 
-/* Return the block that contains an event. The event must exist. */
-static uint32_t block_of(const struct recording *recording, uint64_t position)
+uint32_t recording_block_of(const struct recording *recording, uint64_t position)
 {
     uint32_t low = 0, high = recording->count - 1;
     while (low < high) { /* find the last block that starts at or before the event */
@@ -394,7 +375,7 @@ bool recording_event(const struct recording *recording, uint64_t position,
                      struct trace_event *event)
 {
     if (position < recording->first || position >= recording->end) return false;
-    const struct block *block = recording->blocks[block_of(recording, position)];
+    const struct block *block = recording->blocks[recording_block_of(recording, position)];
     *event = block->events[position - block->first];
     return true;
 }
@@ -418,7 +399,7 @@ bool recording_stop_matches(enum recording_stop stop, const struct trace_event *
     case STOP_RARE:
         return event->kind == TRACE_PROPOSED ||
                (!trace_is_hidden(event->kind) && !trace_is_message(event->kind) &&
-                !feed_is_frequent(event->kind));
+                !trace_is_frequent(event->kind));
     case STOP_ANY: break;
     }
     return true;
@@ -463,89 +444,27 @@ uint64_t recording_find_time(const struct recording *recording, uint64_t time_ns
     return low > recording->first ? low - 1 : low;
 }
 
-/* Add the newest events before block `before` to the feed, except for messages and frequent events.
- * The newest few client writes are added anyway. */
-static void add_earlier_events(const struct recording *recording, uint32_t before,
-                               struct feed *feed)
+/* ---- the state at an event ---- */
+
+struct recording_block recording_block(const struct recording *recording, uint32_t number)
 {
-    enum { EARLIER = FEED_LINES / 4, WRITES = EARLIER / 4 };
-    const struct trace_event *found[EARLIER];
-    uint32_t count = 0, writes = 0;
-    while (before > 0 && count < EARLIER) {
-        const struct block *block = recording->blocks[--before];
-        for (uint32_t i = block->count; i > 0 && count < EARLIER; i--) {
-            const struct trace_event *event = &block->events[i - 1];
-            if (trace_is_message(event->kind) || trace_is_hidden(event->kind)) continue;
-            bool is_write = event->kind == TRACE_PROPOSED && writes < WRITES &&
-                            !entries_are_reads(recording->texts, event);
-            writes += is_write;
-            if (is_write || !feed_is_frequent(event->kind)) found[count++] = event;
-        }
-    }
-    while (count > 0) feed_add(feed, found[--count]);
+    CHECK(number < recording->count);
+    const struct block *block = recording->blocks[number];
+    return (struct recording_block){ block->first, block->count, block->keyframe->gap != 0,
+                                     block->events };
 }
 
-/* Recompute the statistics and the rare rows of the lanes from the blocks before block `before`, so
- * that they don't depend on what the user has viewed (RC2). This overwrites model->cluster. */
-static void replay_earlier_blocks(const struct recording *recording, uint32_t before,
-                                  struct model *model)
+void recording_restore_block(const struct recording *recording, uint32_t number,
+                             struct cluster_state *state)
 {
-    numbers_clear(&model->numbers);
-    space_time_clear(&model->space_time);
-    for (uint32_t at = 0; at < before; at++) {
-        const struct block *block = recording->blocks[at];
-        if (at == 0 || block->keyframe->gap) keyframe_restore(block->keyframe, &model->cluster);
-        for (uint32_t i = 0; i < block->count; i++) {
-            const struct trace_event *event = &block->events[i];
-            if (!trace_is_message(event->kind)) apply_event(&model->cluster, event, 0);
-            model_detect_split_vote(model, event, &model->cluster);
-            numbers_event(&model->numbers, event, &model->cluster);
-            if (!space_time_is_rare(event)) continue;
-            state_derive(&model->cluster); /* a row marks the stale leaders */
-            space_time_event(&model->space_time, &model->cluster, event, block->first + i);
-        }
-    }
-}
-
-/* Restore the keyframe of the previous block, so that the events before `position` are also
- * shown. */
-static void rewind_model(const struct recording *recording, uint64_t position, struct model *model)
-{
-    uint32_t at = block_of(recording, position);
-    at -= at > 0;
-    const struct block *block = recording->blocks[at];
-    memset(&model->feed, 0, sizeof(model->feed));
-    add_earlier_events(recording, at, &model->feed);
-    replay_earlier_blocks(recording, at, model);
-    keyframe_restore(block->keyframe, &model->cluster);
-    state_derive(&model->cluster);
-    model->view_ns = model->cluster.time_ns;
-    model->position = block->first; /* continue with the block's first event */
-}
-
-/* Apply the next event to the cluster's state, the diagram, the statistics and the feed. */
-static void apply_next(const struct recording *recording, struct model *model)
-{
-    const struct block *block = recording->blocks[block_of(recording, model->position)];
-    const struct trace_event *event = &block->events[model->position - block->first];
-    if (model->position == block->first && block->keyframe->gap)
-        keyframe_restore(block->keyframe, &model->cluster);
-    /* give each event its own animation time, so that drawing code can find the message that the
-     * current event sends or ends */
-    model->view_ns = MAX_OF(model->view_ns + 1, event->time_ns);
-    apply_event(&model->cluster, event, model->view_ns);
-    space_time_event(&model->space_time, &model->cluster, event, model->position);
-    numbers_event(&model->numbers, event, &model->cluster);
-    if (!trace_is_message(event->kind)) feed_add(&model->feed, event);
-    model_detect_split_vote(model, event, &model->cluster);
-    state_track_leader(&model->cluster, event);
-    model->position++;
+    CHECK(number < recording->count);
+    keyframe_restore(recording->blocks[number]->keyframe, state);
 }
 
 /* A peer reports its log just after its start. If it starts at `position`, apply those events
  * early, so that its log is never unknown. Applying them again later changes nothing. */
-static void show_loaded_log(const struct recording *recording, uint64_t position,
-                            struct model *model)
+static void apply_loaded_log(const struct recording *recording, uint64_t position,
+                             struct cluster_state *state)
 {
     enum { START_EVENTS = 128 };
     struct trace_event start, event;
@@ -555,42 +474,38 @@ static void show_loaded_log(const struct recording *recording, uint64_t position
         if (event.self != start.self) continue;
         if (event.kind == TRACE_STARTED) break;
         event.time_ns = start.time_ns;
-        if (event.kind == TRACE_LOADED) apply_event(&model->cluster, &event, model->view_ns);
+        if (event.kind == TRACE_LOADED) apply_event(state, &event, 0);
     }
 }
 
-void recording_show(const struct recording *recording, uint64_t position, struct model *model)
+void recording_complete_state(const struct recording *recording, uint64_t position,
+                              struct cluster_state *state)
+{
+    apply_loaded_log(recording, position, state);
+    state->led_terms = recording->led_terms;
+    state_derive(state);
+    state->leaderless_ns = state->time_ns - MIN_OF(state->last_leader_ns, state->time_ns);
+
+    clear_held(state);
+    count_held(state);
+}
+
+void recording_restore_end_state(struct recording *recording)
 {
     if (recording->end == recording->first) return;
-    position = MIN_OF(MAX_OF(position, recording->first), recording->end - 1);
-    model->cluster.time_ns = model->position_ns; /* undo recording_advance */
-    clear_held(&model->cluster);
-    if (model->position > position + 1 || position + 1 - model->position > APPLY_AHEAD_MAX ||
-        model->position < recording->first)
-        rewind_model(recording, position, model);
-    while (model->position <= position) {
-        if (model->position == position) model_set_baseline(model);
-        apply_next(recording, model);
-    }
-    show_loaded_log(recording, position, model);
-    model->cluster.led_terms = recording->led_terms;
-    model->position_ns = model->cluster.time_ns;
-    model->highlights_changes = true;
-    model->play_ppm = 0;
-    state_derive(&model->cluster);
-    count_held(&model->cluster);
-    model->commits_per_s = (double)numbers_commits_per_s(&model->numbers);
-    model->cluster.leaderless_ns =
-        model->cluster.time_ns - MIN_OF(model->cluster.last_leader_ns, model->cluster.time_ns);
-}
 
-void recording_advance(struct model *model, uint64_t time_ns, uint64_t rate_ppm)
-{
-    model->cluster.time_ns = MAX_OF(model->cluster.time_ns, time_ns);
-    model->cluster.leaderless_ns =
-        model->cluster.time_ns - MIN_OF(model->cluster.last_leader_ns, model->cluster.time_ns);
-    model->play_ppm = rate_ppm;
-    model->highlights_changes = false;
+    struct cluster_state *state = &recording->end_state;
+    const struct block *block =
+        recording->blocks[recording_block_of(recording, recording->end - 1)];
+    recording_header_init_state(&recording->header, state);
+    keyframe_restore(block->keyframe, state);
+    state_derive(state);
+
+    for (uint64_t i = 0; i < recording->end - block->first; i++) {
+        apply_event(state, &block->events[i], 0);
+        state_track_leader(state, &block->events[i]);
+    }
+    recording_complete_state(recording, recording->end - 1, state);
 }
 
 struct recording *recording_until(const struct recording *recording, uint64_t end)
@@ -598,10 +513,8 @@ struct recording *recording_until(const struct recording *recording, uint64_t en
     struct recording *part = xrealloc(NULL, sizeof(*part));
     *part = *recording;
     if (end >= recording->end) return part;
-    struct model *model = recording_model(recording);
-    recording_show(recording, end - 1, model);
+
     part->end = end;
-    part->end_state = model->cluster;
-    model_free(model);
+    recording_restore_end_state(part);
     return part;
 }

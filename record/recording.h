@@ -10,7 +10,9 @@
 #define RECORD_RECORDING_H
 
 #include "base/err.h"
-#include "viz/model/model.h"
+#include "record/state.h"
+#include "shm/lesson_page.h"
+
 #include <limits.h>
 #include <stdio.h>
 
@@ -18,7 +20,7 @@
 #define RECORDING_MIB 64u
 
 struct recording_header {
-    uint32_t peers;
+    uint32_t slots;
     uint64_t seed, election_min_ns, election_max_ns, heartbeat_ns;
     char name[64], bug[32]; /* all strings are NUL-terminated */
     /* the first safety violation, such as "CQ: peer 1 ..."; "": none. Must be the last member */
@@ -103,21 +105,30 @@ uint64_t recording_find(const struct recording *recording, uint64_t position, bo
 /* Return the last event at or before a cluster time. */
 uint64_t recording_find_time(const struct recording *recording, uint64_t time_ns);
 
+/* Consecutive events that follow a keyframe. Adding events to the recording invalidates it. */
+enum { BLOCK_EVENTS = 2048 };
+struct recording_block {
+    uint64_t first;   /* number of events[0] */
+    uint32_t count;   /* at most BLOCK_EVENTS */
+    bool follows_gap; /* earlier events are missing, so only the keyframe has their effects */
+    const struct trace_event *events;
+};
+/* Return the number of the block that contains an event, which must exist. The oldest is 0. */
+uint32_t recording_block_of(const struct recording *recording, uint64_t position);
+struct recording_block recording_block(const struct recording *recording, uint32_t number);
+/* Set `state` to the keyframe of a block. */
+void recording_restore_block(const struct recording *recording, uint32_t number,
+                             struct cluster_state *state);
+/* Compute the derived members of a state to which the events up to `position` were applied. */
+void recording_complete_state(const struct recording *recording, uint64_t position,
+                              struct cluster_state *state);
+
 /* Initialize a zeroed state for the cluster that `header` describes. */
 void recording_header_init_state(const struct recording_header *header,
                                  struct cluster_state *state);
-/* Create an empty model of the cluster that `header` describes; free it with model_free. */
-struct model *model_new(const struct recording_header *header);
-/* Create an empty model of the recorded cluster; free it with model_free. */
-struct model *recording_model(const struct recording *recording);
 /* Return the recording as it was before the event at `end`, which must not be the first one. The
  * result shares the recording's memory: don't change either, and release the result with free. */
 struct recording *recording_until(const struct recording *recording, uint64_t end);
-/* Make `model` show the cluster just after an event. */
-void recording_show(const struct recording *recording, uint64_t position, struct model *model);
-/* Advance the model to cluster time `time_ns`, which must precede the next event. Only timers and
- * messages move. `rate_ppm` is the speed of playback. */
-void recording_advance(struct model *model, uint64_t time_ns, uint64_t rate_ppm);
 
 /* Write the recording to an open file. Return false and set errno on failure. */
 bool recording_write(const struct recording *recording, FILE *file);

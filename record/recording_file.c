@@ -4,7 +4,7 @@
  * own representation of numbers, and loading fails on a machine with a different one. */
 #include "record/recording_internal.h"
 
-#include "viz/model/entries.h"
+#include "record/entry_texts.h"
 
 #include <errno.h>
 #include <fcntl.h>
@@ -223,7 +223,7 @@ static err_t read_header(struct input *input, struct recording_header *found)
                        "on a different kind of machine");
     memcpy(found, header.header, HEADER_BYTES);
     if (header.hash != XXH3_64bits(&header, offsetof(struct file_header, hash)) ||
-        found->peers < 1 || found->peers > PEER_MAX ||
+        found->slots < 1 || found->slots > PEER_MAX ||
         memchr(found->name, '\0', sizeof(found->name)) == NULL ||
         memchr(found->bug, '\0', sizeof(found->bug)) == NULL ||
         memchr(found->violation, '\0', HEADER_VIOLATION_LENGTH + 1) == NULL)
@@ -265,14 +265,14 @@ static struct keyframe *read_keyframe(const void *bytes, size_t size, uint32_t p
     struct keyframe header;
     if (size < sizeof(header)) return NULL;
     memcpy(&header, bytes, sizeof(header));
-    if (header.peers != peers || header.transits > IN_FLIGHT_MAX ||
+    if (header.slots != peers || header.transits > IN_FLIGHT_MAX ||
         header.links > PEER_MAX * PEER_MAX || header.bytes != size ||
         size != keyframe_bytes(peers, header.links, header.transits))
         return NULL;
     struct keyframe *keyframe = malloc(size);
     CHECK(keyframe != NULL);
     memcpy(keyframe, bytes, size);
-    for (uint32_t i = 0; i < keyframe->peers; i++) {
+    for (uint32_t i = 0; i < keyframe->slots; i++) {
         struct model_peer *peer = &keyframe_peers(keyframe)[i];
         normalize_bool(&peer->published);
         peer->process.death_reason[sizeof(peer->process.death_reason) - 1] = '\0';
@@ -343,16 +343,13 @@ err_t recording_read(const void *bytes, size_t size, struct recording **recordin
         }
         free(keyframe);
         keyframe = section.kind == SECTION_KEYFRAME
-                       ? read_keyframe(body, section.bytes, header.peers)
+                       ? read_keyframe(body, section.bytes, header.slots)
                        : NULL;
         damaged = keyframe == NULL;
     }
     free(keyframe);
     if (!damaged) {
-        struct model *model = recording_model(recording);
-        recording_show(recording, recording->end - 1, model);
-        recording->end_state = model->cluster;
-        model_free(model);
+        recording_restore_end_state(recording);
         *recording_found = recording;
         return ERR_OK;
     }

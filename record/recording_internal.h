@@ -5,15 +5,12 @@
 
 #include "record/recording.h"
 
-enum { BLOCK_EVENTS = 2048 };
-#define NO_POSITION UINT64_MAX
-
 /* The state of the whole cluster at one point in a recording, followed in memory by its peers,
  * messages in flight and used links. */
 struct keyframe {
     uint64_t bytes;
     uint64_t cluster_ns, last_leader_ns, rate_ppm, violations;
-    uint32_t peers, links, transits;
+    uint32_t slots, links, transits;
     /* 1 if events are missing before this keyframe; the keyframe still reflects their effects */
     uint32_t gap;
 };
@@ -33,7 +30,7 @@ static inline struct model_peer *keyframe_peers(struct keyframe *keyframe)
 }
 static inline struct transit *keyframe_transits(struct keyframe *keyframe)
 {
-    return (struct transit *)(keyframe_peers(keyframe) + keyframe->peers);
+    return (struct transit *)(keyframe_peers(keyframe) + keyframe->slots);
 }
 static inline struct keyframe_link *keyframe_links(struct keyframe *keyframe)
 {
@@ -81,5 +78,7 @@ void recording_restore_keyframe(struct recording *recording, struct keyframe *ke
 /* Append events to the last block. Return false if there is no block or not enough space. */
 bool recording_restore_events(struct recording *recording, const struct trace_event *events,
                               uint32_t count);
+/* Compute end_state from the last keyframe and the events after it. */
+void recording_restore_end_state(struct recording *recording);
 
 #endif

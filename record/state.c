@@ -47,10 +47,10 @@ peer_set state_rejections(const struct model_peer *peer)
 bool state_is_outdated(const struct cluster_state *state, uint32_t id)
 {
     uint32_t newer = 0;
-    for (uint32_t other = 1; other <= state->peers; other++)
+    for (uint32_t other = 1; other <= state->slots; other++)
         newer += state->peer[other].published &&
                  state->peer[other].page.term > state->peer[id].page.term;
-    return 2 * newer > state->peers;
+    return 2 * newer > state->slots;
 }
 
 void state_derive(struct cluster_state *state)
@@ -59,7 +59,7 @@ void state_derive(struct cluster_state *state)
     state->term = 0;
     state->leader = 0;
     state->commit_index = state->log_end = 0;
-    for (uint32_t i = 1; i <= state->peers; i++) {
+    for (uint32_t i = 1; i <= state->slots; i++) {
         const struct model_peer *peer = &state->peer[i];
         if (!peer->published) continue;
         led_terms_add_page(&state->led_terms, &peer->page);
@@ -83,7 +83,7 @@ static struct coverage peer_coverage(const struct model_peer *peer)
 struct coverage state_coverage(const struct cluster_state *state)
 {
     struct coverage sum = { 0 };
-    for (uint32_t id = 1; id <= state->peers; id++)
+    for (uint32_t id = 1; id <= state->slots; id++)
         if (state->peer[id].published) coverage_merge(&sum, peer_coverage(&state->peer[id]));
     return sum;
 }
@@ -164,8 +164,8 @@ uint32_t state_blocking_peer(const struct cluster_state *state, uint32_t id)
 
 bool state_is_faultless(const struct cluster_state *state)
 {
-    for (uint32_t from = 1; from <= state->peers; from++)
-        for (uint32_t to = 1; to <= state->peers; to++)
+    for (uint32_t from = 1; from <= state->slots; from++)
+        for (uint32_t to = 1; to <= state->slots; to++)
             if (!link_rule_is_faultless(&state->link[from][to].rule)) return false;
     return true;
 }
@@ -191,7 +191,7 @@ enum entry_state state_entry(const struct cluster_state *state, uint32_t peer, u
 uint64_t state_behind(const struct cluster_state *state, uint32_t id)
 {
     uint32_t best = 1;
-    for (uint32_t other = 2; other <= state->peers; other++)
+    for (uint32_t other = 2; other <= state->slots; other++)
         if (state->peer[other].page.commit_index > state->peer[best].page.commit_index)
             best = other;
     const struct status_page *page = &state->peer[id].page;
@@ -215,7 +215,7 @@ static uint64_t common_term(const struct cluster_state *state, uint64_t index, p
     uint64_t seen = 0;
     bool differ = false;
     *missing = 0;
-    for (uint32_t id = 1; id <= state->peers; id++) {
+    for (uint32_t id = 1; id <= state->slots; id++) {
         uint64_t term = 0;
         if (!state->peer[id].published) continue;
         enum entry_state found = state_entry(state, id, index, &term);
@@ -240,14 +240,14 @@ static bool logs_diverge_at(const struct cluster_state *state, uint64_t index)
 uint64_t state_term_at(const struct cluster_state *state, uint32_t peer, uint64_t index)
 {
     uint64_t term;
-    if (peer < 1 || peer > state->peers || index == 0) return 0;
+    if (peer < 1 || peer > state->slots || index == 0) return 0;
     return state_entry(state, peer, index, &term) == ENTRY_PRESENT ? term : 0;
 }
 
 uint64_t state_divergence(const struct cluster_state *state, uint64_t after)
 {
     uint64_t found = 0;
-    for (uint32_t id = 1; id <= state->peers; id++) {
+    for (uint32_t id = 1; id <= state->slots; id++) {
         const struct status_page *page = &state->peer[id].page;
         /* logs can begin to differ only where a run of equal terms starts or a log ends */
         for (uint64_t i = 0; state->peer[id].published && i <= page->term_run_count; i++) {
@@ -265,7 +265,7 @@ uint64_t state_conflict(const struct cluster_state *state)
 {
     peer_set missing;
     for (uint64_t index = 0; (index = state_divergence(state, index)) != 0;)
-        for (uint32_t id = 1; id <= state->peers; id++)
+        for (uint32_t id = 1; id <= state->slots; id++)
             if (state_term_at(state, id, index) != 0 && common_term(state, index, &missing) == 0)
                 return index;
     return 0;
@@ -281,7 +281,7 @@ uint64_t state_timer_length_ns(const struct model_peer *peer)
 uint32_t state_chosen_candidate(const struct cluster_state *state, uint32_t id)
 {
     const struct status_page *page = &state->peer[id].page;
-    if (page->role != FOLLOWER || page->voted_for == 0 || page->voted_for > state->peers) return 0;
+    if (page->role != FOLLOWER || page->voted_for == 0 || page->voted_for > state->slots) return 0;
     const struct status_page *chosen = &state->peer[page->voted_for].page;
     return chosen->role == CANDIDATE && chosen->term == page->term ? (uint32_t)page->voted_for : 0;
 }
@@ -298,7 +298,7 @@ bool state_timer_left_ppm(const struct cluster_state *state, uint32_t peer, uint
 {
     uint64_t longest = state->election_max_ns;
     /* a timer can take longer than election_max_ns if the peer's clock is slow */
-    for (uint32_t id = 1; id <= state->peers; id++)
+    for (uint32_t id = 1; id <= state->slots; id++)
         longest = MAX_OF(longest, state_timer_length_ns(&state->peer[id]));
     /* a peer whose disk has failed waits for it, and does not time out */
     if (state_timer_length_ns(&state->peer[peer]) == 0 || state->peer[peer].page.disk_errno != 0)

@@ -43,7 +43,7 @@ struct model_link {
 };
 struct cluster_state {
     char name[64], bug[32];
-    uint32_t peers;
+    uint32_t slots;
     uint64_t election_min_ns, election_max_ns; /* range of the random election timeouts */
     uint64_t time_ns;                          /* cluster time */
     struct clock_state clock;

@@ -1,13 +1,14 @@
 /* viz/loop.c - the dashboard's main loop: terminal, frames, keys and signals. It draws a frame at
  * regular intervals and after each key, and sleeps in poll in between. */
-#include "record/reader.h"
 #include "viz/input/commands.h"
 #include "viz/input/keys.h"
 #include "viz/input/mouse.h"
 #include "viz/input/prompt_keys.h"
 #include "viz/input/split_vote.h"
 #include "viz/model/entries.h"
+#include "viz/model/live.h"
 #include "viz/model/proof_search.h"
+#include "viz/model/replay.h"
 #include "viz/page_saver.h"
 #include "viz/paint/offscreen.h"
 #include "viz/paint/panes.h"
@@ -112,8 +113,8 @@ static void use_locale(void)
 
 /* The data sources for a frame: the live cluster and its recording. */
 struct scene {
-    struct reader *reader; /* reads the live cluster; NULL when a file is played */
-    struct model *live;    /* the reader's model of the live cluster, or NULL */
+    struct live_model *reader; /* reads the live cluster; NULL when a file is played */
+    struct model *live;        /* the reader's model of the live cluster, or NULL */
     struct model *past;
     struct model *previous_part; /* shows the previous part of a lesson, or NULL */
     struct recording *recording;
@@ -136,7 +137,7 @@ static void open_scene(struct scene *scene, const struct viz_options *options)
         struct recording_header header = recording_header_of(options->region);
         scene->recording = recording_new(&header, options->recording_mib << 20,
                                          options->recording_minutes * 60 * NS_PER_S);
-        scene->reader = reader_new(options->region);
+        scene->reader = live_model_new(options->region);
         scene->live = scene->reader->model;
         scene->live->recording = scene->recording;
         scene->live->texts = recording_texts(scene->recording);
@@ -151,7 +152,7 @@ static void close_scene(struct scene *scene)
     model_free(scene->past);
     if (scene->previous_part != NULL) model_free(scene->previous_part);
     if (scene->live == NULL) return;
-    reader_free(scene->reader);
+    live_model_free(scene->reader);
     recording_free(scene->recording);
 }
 
@@ -241,7 +242,7 @@ static void read_cluster(struct scene *scene, struct view *view)
 {
     if (scene->live == NULL) return;
     bool first = scene->reader->read_ns == 0;
-    reader_read(scene->reader, real_now_ns());
+    live_model_read(scene->reader, real_now_ns());
     if (first) { /* backfill the timeline with events from before the dashboard was opened */
         struct timeline *timeline = &scene->live->timeline;
         past_timeline(scene->recording, TIMELINE_CELL_NS, timeline);

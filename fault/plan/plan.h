@@ -23,9 +23,9 @@
 #ifndef FAULT_PLAN_PLAN_H
 #define FAULT_PLAN_PLAN_H
 
-#include "base/pane.h"
 #include "base/raft_types.h"
 #include "fault/command.h"
+#include "fault/plan/pane.h"
 
 /* STATEMENT(name, word, arguments, help): the words that can start a line, other than verbs */
 #define STATEMENT_LIST(X)                                                                          \

@@ -5,6 +5,7 @@
 #include "tests/harness/sandbox.h"
 #include "tests/harness/stories.h"
 #include "viz/model/proof_cause.h"
+#include "viz/model/replay.h"
 
 #include <stdio.h>
 
@@ -90,7 +91,7 @@ static const struct turn_row {
 static void any_message_of_a_turn_may_be_the_cause(void **state)
 {
     const struct turn_row *row = *state;
-    struct recording *recording = recording_new(&(struct recording_header){ .peers = 3 }, 0, 0);
+    struct recording *recording = recording_new(&(struct recording_header){ .slots = 3 }, 0, 0);
     struct trace_event event = { .kind = TRACE_STARTED, .self = 1, .term = 3, .a = 1 };
     struct proof proof = { .count = 1, .index = 2 };
     struct mistake mistake;

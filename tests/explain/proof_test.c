@@ -5,6 +5,7 @@
 #include "tests/harness/stories.h"
 #include "viz/model/proof_search.h"
 #include "viz/model/proof_steps.h"
+#include "viz/model/replay.h"
 
 #include <stdio.h>
 #include <string.h>

@@ -8,6 +8,7 @@
 #include "viz/model/election.h"
 #include "viz/model/proof_search.h"
 #include "viz/model/proof_steps.h"
+#include "viz/model/replay.h"
 #include "viz/model/summary.h"
 #include "viz/paint/sentence.h"
 
@@ -79,10 +80,10 @@ static void check_peers(const struct claims *claims)
     if (says(claims, "Leader # is dead", n)) EXPECT(claims, !now->peer[n[0]].process.alive);
     if (says(claims, "eer # becomes leader of term #", n))
         EXPECT(claims, leads(now, n[0]) && now->peer[n[0]].page.term == n[1]);
-    for (uint32_t id = 1; id <= now->peers; id++) count += is_running(now, id);
+    for (uint32_t id = 1; id <= now->slots; id++) count += is_running(now, id);
     if (says(claims, "That leaves # of # peers", n)) {
-        EXPECT(claims, n[0] == count && n[1] == now->peers);
-        EXPECT(claims, says(claims, "still a majority", n) == (2 * count > now->peers));
+        EXPECT(claims, n[0] == count && n[1] == now->slots);
+        EXPECT(claims, says(claims, "still a majority", n) == (2 * count > now->slots));
     }
 }
 
@@ -91,7 +92,7 @@ static void check_logs(const struct claims *claims)
     const struct cluster_state *now = claims->now;
     uint32_t n[4], copies = 0;
     if (says(claims, "Entry # of term # is now in # of", n)) {
-        for (uint32_t id = 1; id <= now->peers; id++)
+        for (uint32_t id = 1; id <= now->slots; id++)
             copies += state_term_at(now, id, n[0]) == n[1];
         EXPECT(claims, copies == n[2]);
     }
@@ -119,8 +120,8 @@ static void check_faults(const struct claims *claims)
     uint32_t n[4], lasting_cuts = 0;
     EXPECT(claims, !says(claims, "line #", n));
     if (!says(claims, "Fault: ", n) || !says(claims, "It is still in effect", n)) return;
-    for (uint32_t from = 1; from <= claims->now->peers; from++)
-        for (uint32_t to = 1; to <= claims->now->peers; to++)
+    for (uint32_t from = 1; from <= claims->now->slots; from++)
+        for (uint32_t to = 1; to <= claims->now->slots; to++)
             lasting_cuts +=
                 claims->now->link[from][to].rule.cut && claims->at_cause->link[from][to].rule.cut;
     if (says(claims, "Fault: kill #", n) || says(claims, "Fault: pause #", n) ||
@@ -351,7 +352,7 @@ static void merged_commits_keep_their_range(void **state)
 static void events_with_different_numbers_are_no_repetitions(void **state)
 {
     UNUSED(state);
-    struct model *model = model_new(&(struct recording_header){ .peers = 3 });
+    struct model *model = model_new(&(struct recording_header){ .slots = 3 });
     struct trace_event event = { .kind = TRACE_BACKED_OFF, .self = 1, .other = 2, .a = 9, .b = 8 };
     struct sentence sentence;
     feed_add(&model->feed, &event);

@@ -5,6 +5,7 @@
 #include "tests/harness/group.h"
 #include "tests/harness/stories.h"
 #include "viz/model/election.h"
+#include "viz/model/replay.h"
 #include "viz/model/summary.h"
 
 #define WRITE "propose x\nwait 1s\n"

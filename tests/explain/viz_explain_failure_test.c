@@ -93,7 +93,7 @@ static void file_keeps_the_whole_failure_text(void **state)
     UNUSED(state);
     static const int lengths[] = { 4, 255, 256, VIOLATION_TEXT - 1 };
     for (size_t i = 0; i < COUNT(lengths); i++) {
-        struct recording *saved = recording_new(&(struct recording_header){ .peers = 3 }, 0, 0);
+        struct recording *saved = recording_new(&(struct recording_header){ .slots = 3 }, 0, 0);
         struct recording *loaded;
         char text[VIOLATION_TEXT], *bytes;
         size_t size;

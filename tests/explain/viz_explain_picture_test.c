@@ -25,8 +25,8 @@ static void first_step_names_the_peer_with_the_least_time_left(void **state)
         const char *name = strstr(text, "and peer ");
         name = name != NULL ? name + strlen("and ") : text; /* "Peer 2 has not won" */
         uint32_t first = (uint32_t)strtoul(name + strlen("peer "), NULL, 10);
-        assert_in_range(first, 2, cluster->peers);
-        for (uint32_t id = 2; id <= cluster->peers; id++)
+        assert_in_range(first, 2, cluster->slots);
+        for (uint32_t id = 2; id <= cluster->slots; id++)
             if (state_timer_left_ns(cluster, id) < state_timer_left_ns(cluster, first))
                 fail_msg("seed %u: peer %u has less time left than peer %u", seed, id, first);
         replay_close(&replay);

@@ -10,6 +10,7 @@
 #include "tests/harness/stories.h"
 #include "viz/model/election.h"
 #include "viz/model/lost_entry.h"
+#include "viz/model/replay.h"
 #include "viz/model/summary.h"
 #include "viz/view/playback.h"
 
@@ -36,7 +37,7 @@ static void assert_followers_have_timers(const struct replay *replay)
     assert_true(playback_explain(view, replay->recording));
     for (uint32_t i = 0; i < view->playback.explanation.count; i++) {
         playback_show(view, model);
-        for (uint32_t id = 1; id <= model->cluster.peers; id++)
+        for (uint32_t id = 1; id <= model->cluster.slots; id++)
             if (strcmp(summary_peer(&model->cluster, id), "follower") == 0)
                 assert_true(state_timer_left_ppm(&model->cluster, id, &left_ppm));
         playback_turn_step(view, false);
@@ -310,7 +311,7 @@ static void lost_write_ends_when_the_repair_is_complete(void **state)
 static void refusal_of_a_newer_log_is_a_mistake(void **state)
 {
     UNUSED(state);
-    struct recording *recording = recording_new(&(struct recording_header){ .peers = 3 }, 0, 0);
+    struct recording *recording = recording_new(&(struct recording_header){ .slots = 3 }, 0, 0);
     struct explanation steps;
     const struct trace_event events[] = {
         { 1, TRACE_BECAME_CANDIDATE, .self = 1, .term = 6 },
@@ -382,7 +383,7 @@ static void win_outranks_a_late_candidacy(void **state)
 static void latest_event_offers_the_explanation(void **state)
 {
     UNUSED(state);
-    struct recording_header head = { .peers = 5 };
+    struct recording_header head = { .slots = 5 };
     struct model *model = scene_steady();
     struct recording *recording = recording_new(&head, 0, 0);
     const struct trace_event events[] = {

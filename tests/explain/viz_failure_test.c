@@ -198,10 +198,10 @@ static void dashboard_says_why_all_peers_are_paused(void **state)
     UNUSED(state);
     struct model *model = scene_unsafe();
     struct view *view = new_view(model, false);
-    for (uint32_t id = 1; id <= model->cluster.peers; id++) {
+    for (uint32_t id = 1; id <= model->cluster.slots; id++) {
         model->cluster.peer[id].process.paused = model->cluster.peer[id].process.alive != 0;
         char *frame = frame_text(model, view, 80, 24);
-        bool is_last = id == model->cluster.peers;
+        bool is_last = id == model->cluster.slots;
         assert_int_equal(strstr(frame, "Ringside paused all peers") != NULL, is_last);
         free(frame);
     }

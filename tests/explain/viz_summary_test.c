@@ -302,7 +302,7 @@ static void cluster_is_described(void **state)
 static void late_votes_are_counted(void **state)
 {
     UNUSED(state);
-    struct cluster_state cluster = { .peers = 4 };
+    struct cluster_state cluster = { .slots = 4 };
     struct model_peer *peer = &cluster.peer[1];
     peer->page.term = 2;
     peer->page.votes = peer_bit(1) | peer_bit(2);

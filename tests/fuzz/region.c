@@ -1,11 +1,11 @@
 /* tests/fuzz/region.c - fills the pages of a region with random values. The dashboard must still
  * draw a frame of any size, and the status request must get a reply. */
 #include "cluster/status_json.h"
-#include "record/reader.h"
 #include "tests/fuzz/fake_cluster.h"
 #include "tests/fuzz/fuzz.h"
 #include "viz/input/keys.h"
 #include "viz/model/entries.h"
+#include "viz/model/live.h"
 #include "viz/paint/paint.h"
 #include "viz/view/lesson_strip.h"
 
@@ -63,15 +63,15 @@ static WINDOW *open_frame(void)
 static void draw_frame(struct fuzz_input *input, const struct region *region, uint64_t now_ns)
 {
     WINDOW *frame = open_frame();
-    struct reader *reader = reader_new(region);
+    struct live_model *reader = live_model_new(region);
     struct model *model = reader->model;
     struct view *view = calloc(1, sizeof(*view));
     model->texts = calloc(1, sizeof(*model->texts));
     CHECK(view != NULL);
     CHECK(model->texts != NULL);
     uint8_t flags = input_byte(input);
-    reader_read(reader, now_ns);
-    reader_read(reader, now_ns + NS_PER_S);
+    live_model_read(reader, now_ns);
+    live_model_read(reader, now_ns + NS_PER_S);
     view_init(view, model, (struct theme){ VIZ_MONO, flags & 1 });
     view->rows = flags & 8 ? VIEW_ROWS_MIN : ROWS_MAX;
     view->columns = flags & 16 ? VIEW_COLUMNS_MIN : COLUMNS_MAX;
@@ -86,7 +86,7 @@ static void draw_frame(struct fuzz_input *input, const struct region *region, ui
     paint_frame(frame, model, view, NULL);
     free(view);
     free(model->texts);
-    reader_free(reader);
+    live_model_free(reader);
 }
 
 void fuzz_region(const uint8_t *bytes, size_t length)

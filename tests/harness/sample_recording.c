@@ -30,7 +30,7 @@ static void record_entry(void *context, uint32_t peer, uint64_t index, const str
 
 struct recording *sample_recording(uint64_t max_bytes, uint64_t max_ns)
 {
-    struct recording_header head = { .peers = 5,
+    struct recording_header head = { .slots = 5,
                                      .seed = 3,
                                      .election_min_ns = 150 * NS_PER_MS,
                                      .election_max_ns = 300 * NS_PER_MS,

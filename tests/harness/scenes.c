@@ -17,7 +17,7 @@ static struct model *new_model(uint32_t peers)
     memset(&texts, 0, sizeof(texts));
     model->texts = &texts;
     snprintf(model->cluster.name, sizeof(model->cluster.name), "demo");
-    model->cluster.peers = peers;
+    model->cluster.slots = peers;
     model->now_ns = 1000 * NS_PER_S;
     model->cluster.time_ns = 12345 * NS_PER_MS;
     model->cluster.clock.rate_ppm = PPM;
@@ -107,9 +107,9 @@ static void add_event(struct model *model, uint64_t ms, uint32_t self, enum trac
 static void set_leader(struct model *model, uint32_t leader, uint64_t term, const char *terms,
                        uint64_t commit)
 {
-    for (uint32_t i = 1; i <= model->cluster.peers; i++) {
+    for (uint32_t i = 1; i <= model->cluster.slots; i++) {
         set_role(model, i, i == leader ? LEADER : FOLLOWER, term, leader,
-                 i == leader ? peers_up_to(model->cluster.peers) : 0);
+                 i == leader ? peers_up_to(model->cluster.slots) : 0);
         model->cluster.peer[i].page.leader = leader;
         set_log(model, i, terms, commit);
         model->cluster.peer[leader].page.followers[i] =

@@ -6,6 +6,7 @@
 #include "tests/harness/cmocka.h"
 #include "tests/harness/frames.h"
 #include "tests/harness/run_text.h"
+#include "viz/model/replay.h"
 
 #include <stdio.h>
 #include <stdlib.h>
@@ -29,7 +30,7 @@ struct recording *record_faults(const char *faults)
 
 struct recording *record_seed(uint32_t seed, const char *faults)
 {
-    struct recording_header head = { .peers = 5,
+    struct recording_header head = { .slots = 5,
                                      .election_min_ns = 150 * NS_PER_MS,
                                      .election_max_ns = 300 * NS_PER_MS };
     struct recorder recorder = { .recording = recording_new(&head, 0, 0) };

@@ -462,7 +462,7 @@ static void earlier_page_keeps_the_keys_of_the_lesson(void **state)
     struct model *model = scene_steady();
     struct view *view = new_view(model, false);
     struct recording *recording = model->recording =
-        recording_new(&(struct recording_header){ .peers = 5 }, 0, 0);
+        recording_new(&(struct recording_header){ .slots = 5 }, 0, 0);
     for (int page = 0; page < 2; page++) {
         for (int i = 0; i < 2; i++)
             recording_add(recording, &(struct trace_event){ .kind = TRACE_STARTED, .self = 1 }, 0);

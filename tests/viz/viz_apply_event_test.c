@@ -7,12 +7,12 @@
 #include "base/rng.h"
 #include "node/peer_config.h"
 #include "record/apply_event.h"
-#include "record/reader.h"
 #include "record/recording.h"
 #include "tests/harness/cmocka.h"
 #include "tests/harness/heal_world.h"
 #include "tests/harness/run_text.h"
 #include "tests/harness/sandbox.h"
+#include "viz/model/live.h"
 
 static uint64_t seen[TRACE_KIND_COUNT];
 
@@ -26,7 +26,7 @@ static struct cluster_state *new_cluster(uint32_t peers)
 {
     struct cluster_state *cluster = calloc(1, sizeof(*cluster));
     assert_non_null(cluster);
-    cluster->peers = peers;
+    cluster->slots = peers;
     return cluster;
 }
 
@@ -205,11 +205,11 @@ static void applied_events_match_simulated_peers(void **state)
 
 /* ---- real processes ---- */
 
-static void run_for(struct supervisor *supervisor, struct reader *reader, uint64_t ms)
+static void run_for(struct supervisor *supervisor, struct live_model *reader, uint64_t ms)
 {
     for (uint64_t end_ns = real_now_ns() + ms * NS_PER_MS; real_now_ns() < end_ns;) {
         supervisor_poll(supervisor, real_now_ns() + 5 * NS_PER_MS);
-        reader_read(reader, real_now_ns());
+        live_model_read(reader, real_now_ns());
     }
 }
 
@@ -243,7 +243,7 @@ static bool same_link(const struct model_link *real, const struct model_link *de
 
 /* Stop the clock, wait until all turns have finished, and compare the status pages with the derived
  * state. */
-static void assert_same(struct supervisor *supervisor, struct reader *reader, const char *after)
+static void assert_same(struct supervisor *supervisor, struct live_model *reader, const char *after)
 {
     const struct model *model = reader->model;
     const struct cluster_state *derived = recording_end_state(model->recording);
@@ -292,7 +292,7 @@ static void applied_events_match_live_status_pages(void **state)
     assert_int_equal(supervisor_open(&config, &supervisor), ERR_OK);
     struct recording_header head = recording_header_of(supervisor.cluster->region);
     struct recording *recording = recording_new(&head, 0, 0);
-    struct reader *reader = reader_new(supervisor.cluster->region);
+    struct live_model *reader = live_model_new(supervisor.cluster->region);
     reader->model->recording = recording;
     for (size_t i = 0; i < COUNT(actions); i++) {
         run_for(&supervisor, reader, 400);
@@ -302,7 +302,7 @@ static void applied_events_match_live_status_pages(void **state)
     }
     assert_int_equal(reader->model->skipped, 0);
     assert_true(reader->model->cluster.commit_index > 50);
-    reader_free(reader);
+    live_model_free(reader);
     recording_free(recording);
     supervisor_close(&supervisor);
 }

@@ -213,7 +213,7 @@ static void deleting_peer_has_its_old_log_without_newer_entries(void **state)
     UNUSED(state);
     struct model *model = scene_five_entries();
     struct view *view = new_view(model, false);
-    model->cluster.peers = 2;
+    model->cluster.slots = 2;
     model->cluster.peer[2].page.commit_index = 5;
     view->playback.explanation.count = 1;
     view->playback.explanation.also_deleted[2] = 1;
@@ -329,7 +329,7 @@ static void recording_says_if_leaders_append_no_noops(void **state)
         struct trace_event win = { .kind = TRACE_BECAME_LEADER, .self = 1, .term = 1 };
         win.extra = kind == 1;
         win.votes = kind == 2 ? 0 : 3;
-        model->recording = recording_new(&(struct recording_header){ .peers = 5 }, 0, 0);
+        model->recording = recording_new(&(struct recording_header){ .slots = 5 }, 0, 0);
         recording_add(model->recording, &win, 0);
         char *frame = frame_text(model, view, 120, 40);
         assert_int_equal(strstr(frame, "this run has noops switched off") != NULL, kind == 0);

@@ -36,7 +36,7 @@ static int simulate(void **state)
                                "at 5s pause leader\n"
                                "at 6s resume all\n"
                                "wait leader\n";
-    struct recording_header head = { .peers = PEERS, .seed = 3, .name = "a<b>&c" };
+    struct recording_header head = { .slots = PEERS, .seed = 3, .name = "a<b>&c" };
     struct sim_outcome outcome;
     sandbox_open();
     assert_int_equal(recorder_open(&kept, &head, NULL), ERR_OK);
@@ -410,7 +410,7 @@ static void random_events_make_a_valid_chart(void **state)
     static const char *const names[] = { "r.txt", "r.svg", "r.shiviz", "r.json" };
     for (size_t i = 0; i < COUNT(names); i++)
         for (uint32_t peers = 1; peers <= PEER_MAX; peers += 31) {
-            struct recording_header head = { .peers = peers, .name = "any" };
+            struct recording_header head = { .slots = peers, .name = "any" };
             struct chart *chart;
             struct rng rng;
             rng_seed(&rng, i, peers, 0);
@@ -433,7 +433,7 @@ static void random_events_make_a_valid_chart(void **state)
 static void invalid_options_cause_one_line_of_error(void **state)
 {
     UNUSED(state);
-    struct recording_header head = { .peers = 3 };
+    struct recording_header head = { .slots = 3 };
     struct chart *chart;
     assert_int_equal(chart_open("x", "gif", &head, &SELECTION_ALL, &chart), ERR_INPUT);
     assert_string_equal(err_context(),

@@ -10,8 +10,8 @@
 
 static void separate(struct model *model, peer_set side)
 {
-    for (uint32_t a = 1; a <= model->cluster.peers; a++)
-        for (uint32_t b = 1; b <= model->cluster.peers; b++)
+    for (uint32_t a = 1; a <= model->cluster.slots; a++)
+        for (uint32_t b = 1; b <= model->cluster.slots; b++)
             model->cluster.link[a][b].rule.cut = peer_in(side, a) != peer_in(side, b);
 }
 

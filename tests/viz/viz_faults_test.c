@@ -7,11 +7,12 @@
 #include "tests/harness/scenes.h"
 #include "tests/harness/stories.h"
 #include "viz/model/entries.h"
+#include "viz/model/replay.h"
 
 static void lag_behind(struct model *model)
 {
     model->commits_per_s = 100;
-    for (uint32_t id = 1; id <= model->cluster.peers; id++) {
+    for (uint32_t id = 1; id <= model->cluster.slots; id++) {
         struct status_page *page = &model->cluster.peer[id].page;
         page->last_index = page->durable_index = page->commit_index = id == 4 ? 944 : 1000;
     }

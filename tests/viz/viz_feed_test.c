@@ -156,7 +156,7 @@ static void events_are_combined(void **state)
         for (uint32_t id = 0; id < 10; id++)
             if (peer_in(line->peers, id)) fprintf(file, "%u", id);
         fprintf(file, " %s x%u", trace_kind_name(line->event.kind), (unsigned)line->count);
-        if (feed_is_routine(line->event.kind))
+        if (trace_is_routine(line->event.kind))
             fprintf(file, " %u..%u", (unsigned)line->event.a, (unsigned)line->event.b);
         if (line->repairs > 0) fprintf(file, ", %u repairs", line->repairs);
         fputc('\n', file);
@@ -216,7 +216,7 @@ static void vote_with_a_winner_is_not_split(void **state)
             EVENT(7, VOTE_REJECTION_RECEIVED, 4, 3, 1), EVENT(7, VOTE_REJECTION_RECEIVED, 4, 5, 1),
         };
     for (int winner_first = 0; winner_first < 2; winner_first++) {
-        struct recording_header head = { .peers = 5, .name = "votes" };
+        struct recording_header head = { .slots = 5, .name = "votes" };
         struct recording *recording = recording_new(&head, 0, 0);
         struct model *live = model_new(&head);
         struct trace_event events[5 + COUNT(won) + COUNT(lost)];

@@ -5,6 +5,7 @@
 #include "tests/harness/frames.h"
 #include "tests/harness/group.h"
 #include "tests/harness/stories.h"
+#include "viz/model/replay.h"
 
 #define EVENTS "\xf2z/"
 #define LANES "\xf7z/"

@@ -13,7 +13,7 @@
 static struct model *scene_with(uint64_t entries, double commits_per_s)
 {
     struct model *model = scene_steady();
-    for (uint32_t id = 1; id <= model->cluster.peers; id++) {
+    for (uint32_t id = 1; id <= model->cluster.slots; id++) {
         struct status_page *page = &model->cluster.peer[id].page;
         page->last_index = page->durable_index = page->commit_index = entries;
     }
@@ -74,7 +74,7 @@ static struct model *conflict_at(uint64_t index)
     static struct entry_texts texts;
     struct model *model = scene_with(index, 0);
     model->texts = memset(&texts, 0, sizeof(texts));
-    for (uint32_t id = 1; id <= model->cluster.peers; id++) {
+    for (uint32_t id = 1; id <= model->cluster.slots; id++) {
         struct status_page *page = &model->cluster.peer[id].page;
         struct preview_entry entry = { .index = index, .term = id == 1 ? 3 : 4 };
         page->term_runs[0] = (struct term_run){ 1, 3 };
@@ -100,7 +100,7 @@ static struct model *long_conflict(void)
 static struct model *old_conflict(void)
 {
     struct model *model = conflict_at(6);
-    for (uint32_t id = 2; id <= model->cluster.peers; id++) {
+    for (uint32_t id = 2; id <= model->cluster.slots; id++) {
         struct status_page *page = &model->cluster.peer[id].page;
         page->last_index = page->durable_index = page->commit_index = 30;
         page->term_runs[page->term_run_count++] = (struct term_run){ 10, 5 };
@@ -120,7 +120,7 @@ static struct model *lagging_peer(void)
 static struct model *conflict_under_load(void)
 {
     struct model *model = old_conflict();
-    for (uint32_t id = 2; id <= model->cluster.peers; id++) {
+    for (uint32_t id = 2; id <= model->cluster.slots; id++) {
         struct status_page *page = &model->cluster.peer[id].page;
         page->last_index = page->durable_index = page->commit_index = 105;
     }
@@ -132,7 +132,7 @@ static struct model *conflict_under_load(void)
 static struct model *load_after_many_terms(void)
 {
     struct model *model = new_load();
-    for (uint32_t id = 1; id <= model->cluster.peers; id++) {
+    for (uint32_t id = 1; id <= model->cluster.slots; id++) {
         struct status_page *page = &model->cluster.peer[id].page;
         page->term = page->term_run_count = 12;
         for (uint64_t term = 1; term <= 12; term++)

@@ -238,7 +238,7 @@ static void click_selects_the_item_under_the_pointer(void **state)
             } else keys++;
             view->outgoing[0] = '\0';
         }
-    assert_int_equal(peers, peers_up_to(model->cluster.peers));
+    assert_int_equal(peers, peers_up_to(model->cluster.slots));
     assert_true(links >= 20);
     assert_int_equal(panes, (1u << PANE_COUNT) - 1);
     assert_true(keys > 20);

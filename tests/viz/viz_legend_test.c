@@ -6,6 +6,7 @@
 #include "tests/harness/group.h"
 #include "tests/harness/scenes.h"
 #include "tests/harness/stories.h"
+#include "viz/model/replay.h"
 #include "viz/view/lesson_strip.h"
 
 #define QUIET "at 1s put x 1\nwait 1s\n"

@@ -91,7 +91,7 @@ static void page_keys_move_and_show_the_selected_entry(void **state)
     for (size_t i = 0; i < COUNT(rows); i++) {
         struct model *model = rows[i].build();
         struct view *view = new_view(model, true);
-        for (uint32_t id = 1; id <= model->cluster.peers; id++)
+        for (uint32_t id = 1; id <= model->cluster.slots; id++)
             model->cluster.peer[id].page.last_index = 5000;
         model->texts = NULL;
         state_derive(&model->cluster);
@@ -119,7 +119,7 @@ static void selection_waits_for_the_text_of_new_entries(void **state)
 {
     UNUSED(state);
     struct model *model = scene_steady();
-    for (uint32_t id = 1; id <= model->cluster.peers; id++)
+    for (uint32_t id = 1; id <= model->cluster.slots; id++)
         model->cluster.peer[id].page.last_index = 20;
     state_derive(&model->cluster);
     struct view *view = new_view(model, true);
@@ -247,7 +247,7 @@ static void proposed_commands_are_listed(void **state)
 static struct model *scene_with_long_logs(uint64_t entries)
 {
     struct model *model = scene_steady();
-    for (uint32_t id = 1; id <= model->cluster.peers; id++) {
+    for (uint32_t id = 1; id <= model->cluster.slots; id++) {
         struct status_page *page = &model->cluster.peer[id].page;
         page->last_index = page->durable_index = page->commit_index = entries;
     }
@@ -327,7 +327,7 @@ static void each_bar_has_its_range(void **state)
     struct model *model = scene_with_long_logs(900);
     struct view *view = new_view(model, true);
     model->commits_per_s = 200;
-    for (uint32_t id = 1; id <= model->cluster.peers; id++) {
+    for (uint32_t id = 1; id <= model->cluster.slots; id++) {
         struct status_page *page = &model->cluster.peer[id].page;
         page->term_run_count = 2;
         page->term_runs[0].first_index = page->term_runs[0].term = 1;
@@ -399,7 +399,7 @@ static void deleted_entry_is_shown_with_its_command(void **state)
     assert_non_null(strstr(text, "deletes entry 16 (put x lost): conflict with leader 2"));
     free(text);
     /* the log pane shows index 16, where the deleted entry was */
-    for (uint32_t id = 1; id <= model->cluster.peers; id++)
+    for (uint32_t id = 1; id <= model->cluster.slots; id++)
         model->cluster.peer[id].page.last_index = 16;
     state_derive(&model->cluster);
     type_keys(view, model, "\xf9");
@@ -489,7 +489,7 @@ static void entries_are_formatted(void **state)
         fputc('\n', file);
     }
     fclose(file);
-    if (model->cluster.peers < 10) assert_string_equal(text, row->found);
+    if (model->cluster.slots < 10) assert_string_equal(text, row->found);
     else assert_int_equal(strncmp(text, row->found, strlen(row->found)), 0);
     free(text);
     free(model);

@@ -18,7 +18,7 @@ static int begin(void **state)
     UNUSED(state);
     numbers_clear(&numbers);
     memset(&cluster, 0, sizeof(cluster));
-    cluster.peers = 5;
+    cluster.slots = 5;
     return 0;
 }
 
@@ -49,8 +49,8 @@ static void send(uint64_t ms, uint32_t what, uint64_t sent_ms)
 static uint64_t lost(enum loss_cause cause)
 {
     uint64_t sum = 0;
-    for (uint32_t from = 1; from <= cluster.peers; from++)
-        for (uint32_t to = 1; to <= cluster.peers; to++) sum += cluster.link[from][to].lost[cause];
+    for (uint32_t from = 1; from <= cluster.slots; from++)
+        for (uint32_t to = 1; to <= cluster.slots; to++) sum += cluster.link[from][to].lost[cause];
     return sum;
 }
 
@@ -64,7 +64,7 @@ static void follow(uint64_t ms, uint32_t follower, uint32_t leader, uint64_t ter
 static void election_times_are_measured(void **state)
 {
     UNUSED(state);
-    cluster.peers = 3;
+    cluster.slots = 3;
     for (uint32_t id = 1; id <= 3; id++) add_event(1000, id, TRACE_STARTED, 0, 0, 1, 0);
     add_event(1200, 1, TRACE_BECAME_CANDIDATE, 0, 1, 0, 0); /* a split vote */
     /* the second candidate in a term is not counted as another election */
@@ -103,7 +103,7 @@ static void election_times_are_measured(void **state)
 static void elections_of_an_isolated_peer_are_not_measured(void **state)
 {
     UNUSED(state);
-    cluster.peers = 3;
+    cluster.slots = 3;
     for (uint32_t id = 1; id <= 3; id++) add_event(1000, id, TRACE_STARTED, 0, 0, 1, 0);
     add_event(1090, 2, TRACE_BECAME_CANDIDATE, 0, 1, 0, 0);
     add_event(1100, 2, TRACE_BECAME_LEADER, 0, 1, 0, 0);
@@ -328,7 +328,7 @@ static void conflicting_entries_count_as_lag(void **state)
 static void only_a_timeout_under_a_working_leader_is_early(void **state)
 {
     UNUSED(state);
-    cluster.peers = 3;
+    cluster.slots = 3;
     for (uint32_t id = 1; id <= 3; id++) add_event(1000, id, TRACE_STARTED, 0, 0, 1, 0);
     add_event(1200, 1, TRACE_BECAME_CANDIDATE, 0, 1, 0, 0);
     add_event(1210, 1, TRACE_BECAME_LEADER, 0, 1, 0, 0);

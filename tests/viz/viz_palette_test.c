@@ -5,6 +5,7 @@
 #include "record/recording.h"
 #include "tests/harness/group.h"
 #include "viz/export/cells.h"
+#include "viz/model/replay.h"
 
 static struct model model; /* each of the terms 1 to 7 has had a leader */
 
@@ -196,13 +197,13 @@ static void only_leaders_use_up_colors(void **state)
 static void logs_and_recordings_give_the_same_colors(void **state)
 {
     static struct cluster_state late = {
-        .peers = 1,
+        .slots = 1,
         .peer[1] = { .published = true,
                      .page = { .term_run_count = 3,
                                .term_runs = { { 1, 1 }, { 2, 4 }, { 3, 7 } } } }
     };
     UNUSED(state);
-    struct recording *recording = recording_new(&(struct recording_header){ .peers = 1 }, 0, 0);
+    struct recording *recording = recording_new(&(struct recording_header){ .slots = 1 }, 0, 0);
     for (uint64_t term = 1; term <= 7; term++) {
         struct trace_event event = { .kind = term % 3 == 1 ? TRACE_BECAME_LEADER
                                                            : TRACE_BECAME_CANDIDATE,

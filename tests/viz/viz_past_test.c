@@ -13,6 +13,7 @@
 #include "tests/harness/scenes.h"
 #include "viz/input/commands.h"
 #include "viz/model/entries.h"
+#include "viz/model/replay.h"
 #include "viz/page_saver.h"
 #include "viz/view/past.h"
 
@@ -223,7 +224,7 @@ static void reads_do_not_push_out_a_write(void **state)
 {
     UNUSED(state);
     enum { LATER = 10000 };
-    struct recording_header head = { .peers = 3, .name = "writes" };
+    struct recording_header head = { .slots = 3, .name = "writes" };
     struct recording *recording = recording_new(&head, 0, 0);
     for (uint64_t index = 1; index < LATER; index++) {
         struct preview_entry entry = { .index = index, .term = 1 };
@@ -256,7 +257,7 @@ static void reads_do_not_push_out_a_write(void **state)
 static void candidates_do_not_push_out_a_fault(void **state)
 {
     UNUSED(state);
-    struct recording_header head = { .peers = 3, .name = "candidates" };
+    struct recording_header head = { .slots = 3, .name = "candidates" };
     struct recording *recording = recording_new(&head, 0, 0);
     struct trace_event event = { .time_ns = 1, .kind = TRACE_PAUSED, .other = 1 };
     recording_add(recording, &event, 0);
@@ -299,7 +300,7 @@ static void split_vote_stays_in_the_event_list(void **state)
                   { TRACE_VOTE_REJECTION_RECEIVED, 2, 1 },
                   { TRACE_VOTE_REJECTION_RECEIVED, 1, 3 },
                   { TRACE_VOTE_REJECTION_RECEIVED, 2, 4 } };
-    struct recording_header head = { .peers = 4, .name = "votes" };
+    struct recording_header head = { .slots = 4, .name = "votes" };
     struct recording *recording = recording_new(&head, 0, 0);
     for (uint64_t i = 0; i < LATER; i++) {
         struct trace_event event = { .time_ns = i * NS_PER_MS, .kind = TRACE_APPLIED, .self = 1 };
@@ -351,7 +352,7 @@ static void timeline_marks_neither_writes_nor_reads(void **state)
 {
     UNUSED(state);
     static const char *const commands[] = { "put a b", "get a", "get a" };
-    struct recording_header head = { .peers = 3, .name = "reads" };
+    struct recording_header head = { .slots = 3, .name = "reads" };
     struct recording *recording = recording_new(&head, 0, 0);
     struct timeline timeline;
     for (uint64_t i = 0; i < COUNT(commands); i++) {
@@ -375,7 +376,7 @@ static void timeline_shows_the_term_of_the_leader(void **state)
 {
     UNUSED(state);
     static struct timeline timeline;
-    struct recording *recording = recording_new(&(struct recording_header){ .peers = 3 }, 0, 0);
+    struct recording *recording = recording_new(&(struct recording_header){ .slots = 3 }, 0, 0);
     for (uint64_t term = 1; term <= 3; term++) {
         struct trace_event event = { .time_ns = term * NS_PER_S,
                                      .kind =

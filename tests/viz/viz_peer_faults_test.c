@@ -3,6 +3,7 @@
 #include "tests/harness/frames.h"
 #include "tests/harness/group.h"
 #include "tests/harness/stories.h"
+#include "viz/model/replay.h"
 #include "viz/paint/paint.h"
 #include "viz/view/past.h"
 

@@ -1,11 +1,11 @@
 /* tests/viz/viz_pending_test.c - step mode: the pending events are listed in order, keys execute
  * them, and a real cluster elects a leader and commits an entry step by step. */
-#include "record/reader.h"
 #include "tests/harness/frames.h"
 #include "tests/harness/group.h"
 #include "tests/harness/run_text.h"
 #include "tests/harness/sandbox.h"
 #include "tests/harness/scenes.h"
+#include "viz/model/live.h"
 #include "viz/model/pending.h"
 
 #include <errno.h>
@@ -44,9 +44,9 @@ static void pane_lists_every_timer_or_counts_the_omitted_rows(void **state)
     struct view *view = new_view(model, true);
     type_keys(view, model, "\xf5");
     for (uint32_t id = 6; id <= 30; id++) model->cluster.peer[id] = model->cluster.peer[1];
-    for (model->cluster.peers = 5; model->cluster.peers <= 30; model->cluster.peers++) {
+    for (model->cluster.slots = 5; model->cluster.slots <= 30; model->cluster.slots++) {
         char *frame = frame_text(model, view, 80, 24), hint[40];
-        int omitted = (int)model->cluster.peers - (strstr(frame, "next heartbeat") != NULL);
+        int omitted = (int)model->cluster.slots - (strstr(frame, "next heartbeat") != NULL);
         for (char *at = frame; (at = strstr(at, "ms  election timeout")) != NULL; at++) omitted--;
         snprintf(hint, sizeof(hint), " %d more (j and k scroll)", omitted);
         assert_int_equal(strstr(frame, hint) != NULL, omitted > 0);
@@ -110,7 +110,7 @@ static void manual_mode_stops_and_restarts_the_clock(void **state)
 enum { PEERS = 3 };
 struct dashboard {
     struct supervisor supervisor;
-    struct reader *reader;
+    struct live_model *reader;
     struct model *model; /* the reader's model */
     struct view *view;
 };
@@ -118,7 +118,7 @@ struct dashboard {
 static void update_model(struct dashboard *dashboard)
 {
     supervisor_poll(&dashboard->supervisor, real_now_ns() + 2 * NS_PER_MS);
-    reader_read(dashboard->reader, real_now_ns());
+    live_model_read(dashboard->reader, real_now_ns());
 }
 
 /* Wait until a message of this kind is pending, and return its row. If `to` is 0, return the row
@@ -190,7 +190,7 @@ static void open_dashboard(struct dashboard *dashboard)
         .cluster = { .name = "manual", .slots = PEERS, .seed = 5, .preset = preset_find("fast") },
     };
     assert_int_equal(supervisor_open(&config, &dashboard->supervisor), ERR_OK);
-    dashboard->reader = reader_new(dashboard->supervisor.cluster->region);
+    dashboard->reader = live_model_new(dashboard->supervisor.cluster->region);
     dashboard->model = dashboard->reader->model;
     dashboard->view = new_view(dashboard->model, true);
     AWAIT(dashboard, settled(dashboard));
@@ -246,7 +246,7 @@ static void election_and_commit_work_step_by_step(void **state)
     press(&dashboard, row_of(&dashboard, one, old, MESSAGE_APPEND_REQUEST), "\r");
     AWAIT(&dashboard, !leads(&dashboard, old));
     free(dashboard.view);
-    reader_free(dashboard.reader);
+    live_model_free(dashboard.reader);
     supervisor_close(&dashboard.supervisor);
 }
 

@@ -5,6 +5,7 @@
 #include "tests/harness/group.h"
 #include "tests/harness/sandbox.h"
 #include "tests/harness/stories.h"
+#include "viz/model/replay.h"
 #include "viz/paint/phase_table.h"
 
 #define LOAD "at 1s load put 100/s\nwait 2s\n"

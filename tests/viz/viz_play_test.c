@@ -10,6 +10,7 @@
 #include "tests/harness/long.h"
 #include "tests/harness/sample_recording.h"
 #include "tests/harness/scenes.h"
+#include "viz/model/replay.h"
 #include "viz/view/past.h"
 #include "viz/view/playback.h"
 
@@ -18,7 +19,7 @@
 static void timeline_is_as_long_as_its_recording(void **state)
 {
     UNUSED(state);
-    struct recording_header head = { .peers = 3, .name = "timeline" };
+    struct recording_header head = { .slots = 3, .name = "timeline" };
     struct recording *recording = recording_new(&head, 0, 0);
     for (uint64_t ms = 0; ms <= 8000; ms += 10) {
         struct trace_event event = { .time_ns = (100 + ms) * NS_PER_MS,
@@ -149,7 +150,7 @@ static void playback_reaches_every_event(void **state)
 static void messages_move_in_slow_motion(void **state)
 {
     UNUSED(state);
-    struct recording_header head = { .peers = 3,
+    struct recording_header head = { .slots = 3,
                                      .election_min_ns = 1500 * NS_PER_MS,
                                      .name = "slow" };
     struct recording *recording = recording_new(&head, 0, 0);
@@ -312,7 +313,7 @@ static void random_keys_cause_no_crash(void **state)
 static void events_recorded_at_rate_zero_play_one_at_a_time(void **state)
 {
     UNUSED(state);
-    struct recording_header head = { .peers = 3,
+    struct recording_header head = { .slots = 3,
                                      .election_min_ns = 150 * NS_PER_MS,
                                      .name = "hand" };
     struct recording *recording = recording_new(&head, 0, 0);
@@ -359,7 +360,7 @@ static int place_of(const char *character, const struct model *model, const stru
 static void messages_in_flight_are_at_their_recorded_position(void **state)
 {
     UNUSED(state);
-    struct recording_header head = { .peers = 3, .name = "flight" };
+    struct recording_header head = { .slots = 3, .name = "flight" };
     struct recording *recording = recording_new(&head, 0, 0);
     struct message_event message_event = {
         .time_ns = 100 * NS_PER_MS, .from = 2, .to = 3, .kind = MESSAGE_SNAPSHOT_REPLY
@@ -455,7 +456,7 @@ static struct model *scene_past(void)
 {
     /* kept for later calls, because the model does not free it */
     static struct recording *recording;
-    struct recording_header head = { .peers = 3,
+    struct recording_header head = { .slots = 3,
                                      .election_min_ns = 150 * NS_PER_MS,
                                      .name = "then" };
     if (recording != NULL) recording_free(recording);

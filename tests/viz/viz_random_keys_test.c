@@ -17,12 +17,12 @@ static void scramble_texts(struct model *model, struct rng *rng)
     for (size_t i = 0; i < sizeof(page); i++) bytes[i] = (uint8_t)rng_next(rng);
     for (uint32_t i = 0; i < PREVIEW_ENTRIES; i++) /* map some entries to visible indexes */
         if (rng_chance(rng, PPM / 2)) page.entries[i].index %= model->cluster.log_end + 1;
-    entries_add_page(model->texts, (uint32_t)rng_range(rng, 1, model->cluster.peers), &page);
+    entries_add_page(model->texts, (uint32_t)rng_range(rng, 1, model->cluster.slots), &page);
 }
 
 static void scramble(struct model *model, struct rng *rng)
 {
-    struct model_peer *peer = &model->cluster.peer[rng_range(rng, 1, model->cluster.peers)];
+    struct model_peer *peer = &model->cluster.peer[rng_range(rng, 1, model->cluster.slots)];
     uint64_t *words = (uint64_t *)&peer->page;
     for (int i = 0; i < 40; i++) {
         uint64_t value = rng_next(rng);
@@ -103,17 +103,17 @@ static void random_keys_cause_no_crash(void **state)
         if (hit != NULL && rng_chance(&rng, PPM / 20))
             mouse_click(view, model, hit, rng_chance(&rng, PPM / 2));
         view->quit = false;
-        assert_in_range(view->selected, 1, model->cluster.peers);
+        assert_in_range(view->selected, 1, model->cluster.slots);
         if (rng_chance(&rng, PPM / 200)) { /* resize the screen, including to very small sizes */
             rows = (int)rng_range(&rng, 1, 70);
             columns = (int)rng_range(&rng, 1, rng_chance(&rng, PPM / 8) ? 900 : 220);
         }
         if (rng_chance(&rng, PPM / 2000)) { /* switch to a different cluster */
-            model->cluster.peers = (uint32_t)rng_range(&rng, 1, PEER_MAX);
-            view->selected = MIN_OF(view->selected, model->cluster.peers);
+            model->cluster.slots = (uint32_t)rng_range(&rng, 1, PEER_MAX);
+            view->selected = MIN_OF(view->selected, model->cluster.slots);
             state_derive(&model->cluster); /* the old leader may no longer exist */
             view->link_to = 0;
-            view->marked &= peers_up_to(model->cluster.peers);
+            view->marked &= peers_up_to(model->cluster.slots);
         }
         if (rng_chance(&rng, PPM / 20)) scramble(model, &rng);
         if (rng_chance(&rng, PPM / 200)) scramble_texts(model, &rng);

@@ -3,10 +3,11 @@
 #include <string.h>
 
 #include "base/trace_text.h"
-#include "record/reader.h"
 #include "record/recording.h"
 #include "tests/harness/cmocka.h"
 #include "tests/harness/frames.h"
+#include "viz/model/live.h"
+#include "viz/model/replay.h"
 
 static struct region *new_region(uint32_t peers, const char *name)
 {
@@ -43,9 +44,9 @@ static void frame_shows_the_content_of_a_region(void **state)
     latch_write(region_link_rule(region, 1, 2), &rule, LINK_RULE_WORDS);
     latch_write(region_cluster_page(region), &shown_cluster, CLUSTER_PAGE_WORDS);
     clock_start(region_clock(region), page.published_ns, PPM / 2);
-    struct reader *reader = reader_new(region);
+    struct live_model *reader = live_model_new(region);
     struct model *model = reader->model;
-    reader_read(reader, page.published_ns + 2 * NS_PER_S);
+    live_model_read(reader, page.published_ns + 2 * NS_PER_S);
     assert_int_equal(model->cluster.leader, 1);
     assert_int_equal(model->cluster.term, 7);
     assert_int_equal(model->cluster.peer[1].page.term_run_count, TERM_RUNS_MAX); /* invalid value */
@@ -60,17 +61,17 @@ static void frame_shows_the_content_of_a_region(void **state)
     page.term_run_count = 2; /* half a second later, ten more entries are committed */
     page.commit_index = page.last_index = 12;
     latch_write(region_status_page(region, 1), &page, STATUS_PAGE_WORDS);
-    reader_read(reader, page.published_ns + 2 * NS_PER_S + NS_PER_S / 2);
+    live_model_read(reader, page.published_ns + 2 * NS_PER_S + NS_PER_S / 2);
     assert_float_equal(model->commits_per_s, 20, 0.001);
     clock_start(region_clock(region), page.published_ns, 0); /* the rate must not decay slowly */
-    reader_read(reader, page.published_ns + 2 * NS_PER_S + NS_PER_S * 3 / 4);
+    live_model_read(reader, page.published_ns + 2 * NS_PER_S + NS_PER_S * 3 / 4);
     assert_float_equal(model->commits_per_s, 0, 0.001);
     uint64_t term;
     assert_int_equal(state_entry(&model->cluster, 1, 1, &term), ENTRY_PRESENT);
     assert_int_equal(term, 6);
     assert_int_equal(state_entry(&model->cluster, 1, 13, &term), ENTRY_PAST_END);
     assert_int_equal(state_entry(&model->cluster, 2, 12, &term), ENTRY_MISSING);
-    reader_free(reader);
+    live_model_free(reader);
     region_close(region);
 }
 
@@ -81,35 +82,34 @@ static void many_events_do_not_hide_rare_ones(void **state)
     enum { EVENTS = 3 * TRACE_EVENTS, RARE = EVENTS - 10000 };
     UNUSED(state);
     struct region *region = new_region(1, "flood");
-    struct reader *reader = reader_new(region);
+    struct live_model *reader = live_model_new(region);
     struct model *model = reader->model;
     for (uint64_t i = 0; i < EVENTS; i++) {
         struct trace_event one = { i, TRACE_APPENDED, 1, 0, 0, 7, i, i, 0, 0 };
         if (i == RARE) one.kind = TRACE_BECAME_LEADER;
         trace_write(region_trace(region, 1), &one);
     }
-    reader_read(reader, real_now_ns());
+    live_model_read(reader, real_now_ns());
     assert_int_equal(model->feed.count, 2);
     assert_int_equal(model->feed.lines[0].event.kind, TRACE_BECAME_LEADER);
     assert_int_equal(model->feed.lines[1].event.b, EVENTS - 1);
     assert_int_equal(model->skipped + 1 + model->feed.lines[1].count, EVENTS);
-    reader_free(reader);
+    live_model_free(reader);
     region_close(region);
 }
 
 /* When the dashboard's reader starts, it returns all earlier events. Later, if it finds too many
- * events twice in a row, it skips and counts message events, but never skips other events. An
- * option makes it return all messages. */
+ * events twice in a row, it skips and counts message events, but never skips other events.  */
 static void too_many_messages_are_omitted(void **state)
 {
     enum { MANY = 20000 };
     UNUSED(state);
     struct region *region = new_region(2, "flood");
-    struct reader *reader = reader_new(region);
+    struct live_model *reader = live_model_new(region);
     struct model *model = reader->model;
-    for (uint64_t round = 0, now_ns = NS_PER_S; round < 5; round++, now_ns += 10 * NS_PER_MS) {
+    for (uint64_t round = 0, now_ns = NS_PER_S; round < 4; round++, now_ns += 10 * NS_PER_MS) {
         uint64_t sent = model->numbers.sent[MESSAGE_VOTE_REQUEST];
-        for (uint64_t i = 0; i < (round == 4 ? 100 : MANY); i++) {
+        for (uint64_t i = 0; i < (round == 3 ? 100 : MANY); i++) {
             struct message_event message_event = { .time_ns = round * MANY + i,
                                                    .event = TRACE_SENT,
                                                    .from = 1,
@@ -124,15 +124,14 @@ static void too_many_messages_are_omitted(void **state)
             round * MANY, TRACE_BECAME_LEADER, 1, 0, 0, round + 1, 0, 0, 0, 0
         };
         trace_write(region_trace(region, 1), &led);
-        reader->record_only = round == 3;
-        reader_read(reader, now_ns);
+        live_model_read(reader, now_ns);
         assert_int_equal(model->numbers.elections, round + 1);
         assert_int_equal(model->numbers.skipped, round < 2 ? 0 : MANY);
         assert_int_equal(model->numbers.sent[MESSAGE_VOTE_REQUEST] - sent, round == 2   ? 0
-                                                                           : round == 4 ? 100
+                                                                           : round == 3 ? 100
                                                                                         : MANY);
     }
-    reader_free(reader);
+    live_model_free(reader);
     region_close(region);
 }
 
@@ -146,7 +145,7 @@ static void full_load_is_busy_but_not_overloaded(void **state)
     } rounds[] = { { 0, false }, { 5000, false }, { 20000, true }, { 5000, true }, { 500, false } };
     UNUSED(state);
     struct region *region = new_region(2, "busy");
-    struct reader *reader = reader_new(region);
+    struct live_model *reader = live_model_new(region);
     struct message_event sent = { .event = TRACE_SENT, .from = 1, .to = 2 };
     sent.kind = MESSAGE_APPEND_REQUEST;
     for (size_t round = 0; round < COUNT(rounds); round++) {
@@ -156,11 +155,11 @@ static void full_load_is_busy_but_not_overloaded(void **state)
             message_event_encode(&sent, &event);
             trace_write(region_message_trace(region, 1), &event);
         }
-        reader_read(reader, NS_PER_S + round * NS_PER_S / 5);
+        live_model_read(reader, NS_PER_S + round * NS_PER_S / 5);
         assert_int_equal(reader->is_busy, rounds[round].is_busy);
         assert_int_equal(reader->model->skipped, 0);
     }
-    reader_free(reader);
+    live_model_free(reader);
     region_close(region);
 }
 
@@ -172,10 +171,10 @@ static void stalled_reader_skips_nothing(void **state)
     UNUSED(state);
     for (size_t i = 0; i < COUNT(passed_ns); i++) {
         struct region *region = new_region(2, "stalled");
-        struct reader *reader = reader_new(region);
+        struct live_model *reader = live_model_new(region);
         struct message_event sent = { .event = TRACE_SENT, .from = 1, .to = 2 };
         sent.kind = MESSAGE_APPEND_REQUEST;
-        reader_read(reader, NS_PER_S);
+        live_model_read(reader, NS_PER_S);
         while (sent.sequence < 7500) {
             struct trace_event event;
             sent.time_ns = ++sent.sequence;
@@ -185,9 +184,9 @@ static void stalled_reader_skips_nothing(void **state)
                 (struct trace_event){ sent.time_ns, TRACE_COMMITTED, 1, .index = sent.sequence };
             trace_write(region_trace(region, 1), &event);
         }
-        reader_read(reader, NS_PER_S + passed_ns[i]);
+        live_model_read(reader, NS_PER_S + passed_ns[i]);
         assert_int_equal(reader->model->skipped, 0);
-        reader_free(reader);
+        live_model_free(reader);
         region_close(region);
     }
 }
@@ -209,17 +208,17 @@ static void repeated_reports_of_a_turn_are_omitted(void **state)
     struct region *region = new_region(2, "turns");
     struct trace_event event;
     struct recording_header head = recording_header_of(region);
-    struct reader *reader = reader_new(region);
+    struct live_model *reader = live_model_new(region);
     struct recording *recording = recording_new(&head, 1 << 20, NS_PER_S);
     reader->model->recording = recording;
     for (size_t i = 0; i < COUNT(events); i++) trace_write(region_trace(region, 1), &events[i]);
-    reader_read(reader, NS_PER_S);
+    live_model_read(reader, NS_PER_S);
     assert_int_equal(recording_end(recording), COUNT(kept));
     for (size_t i = 0; i < COUNT(kept); i++) {
         assert_true(recording_event(recording, i, &event));
         assert_memory_equal(&event, &events[kept[i]], sizeof(event));
     }
-    reader_free(reader);
+    live_model_free(reader);
     recording_free(recording);
     region_close(region);
 }
@@ -243,13 +242,13 @@ static void held_messages_are_sorted(void **state)
     latch_write(region_process_page(region, 2), &shown_process, PROCESS_PAGE_WORDS);
     for (uint32_t i = 0; i < COUNT(held); i++)
         latch_write(region_held_message(region, 2, i), &held[i], HELD_MESSAGE_WORDS);
-    struct reader *reader = reader_new(region);
+    struct live_model *reader = live_model_new(region);
     struct model *model = reader->model;
-    reader_read(reader, real_now_ns());
+    live_model_read(reader, real_now_ns());
     assert_int_equal(model->held_count, 2);
     assert_int_equal(model->held[0].sequence, 2);
     assert_int_equal(model->held[1].sequence, 1);
-    reader_free(reader);
+    live_model_free(reader);
     region_close(region);
 }
 
@@ -284,16 +283,16 @@ static void leaderless_time_is_the_same_for_late_readers_and_replays(void **stat
     struct recording *recording = recording_new(&header, 0, 0);
     clock_start(region_clock(region), NS_PER_S, PPM);
     for (size_t i = 0; i < COUNT(events); i++) trace_write(region_trace(region, 1), &events[i]);
-    struct reader *reader = reader_new(region);
+    struct live_model *reader = live_model_new(region);
     reader->model->recording = recording;
-    reader_read(reader, 3 * NS_PER_S);
+    live_model_read(reader, 3 * NS_PER_S);
     assert_int_equal(reader->model->cluster.leaderless_ns, 700 * NS_PER_MS);
     for (int i = 0; i < 100000; i++) recording_add(recording, &later, 0);
     struct model *past = recording_model(recording);
     recording_show(recording, recording_end(recording) - 1, past);
     assert_int_equal(past->cluster.leaderless_ns, 700 * NS_PER_MS);
     model_free(past);
-    reader_free(reader);
+    live_model_free(reader);
     recording_free(recording);
     region_close(region);
 }
@@ -309,8 +308,8 @@ static void late_reader_has_a_commit_rate_and_marks_unknown_calls(void **state)
         struct trace_event commit = { i * 20 * NS_PER_MS, TRACE_COMMITTED, .self = 1, .index = i };
         trace_write(region_trace(region, 1), &commit);
     }
-    struct reader *reader = reader_new(region);
-    reader_read(reader, 3 * NS_PER_S);
+    struct live_model *reader = live_model_new(region);
+    live_model_read(reader, 3 * NS_PER_S);
     assert_float_equal(reader->model->commits_per_s, 50, 0.001);
     struct view *view = new_view(reader->model, true);
     view_show_pane(view, PANE_NUMBERS);
@@ -318,7 +317,7 @@ static void late_reader_has_a_commit_rate_and_marks_unknown_calls(void **state)
     assert_non_null(strstr(frame, "incomplete before 00:02"));
     free(frame);
     free(view);
-    reader_free(reader);
+    live_model_free(reader);
     region_close(region);
 }
 

@@ -13,6 +13,7 @@
 #include "tests/harness/sample_recording.h"
 #include "tests/harness/sandbox.h"
 #include "viz/model/entries.h"
+#include "viz/model/replay.h"
 #include "viz/paint/panes.h"
 #include "viz/view/lesson_strip.h"
 #include "viz/view/past.h"
@@ -32,8 +33,8 @@ static void assert_same(const struct model *x, const struct model *y)
         message_event_encode(&y->cluster.in_flight.transit[i].sent, &other);
         assert_memory_equal(&one, &other, sizeof(one));
     }
-    for (uint32_t from = 1; from <= x->cluster.peers; from++)
-        for (uint32_t to = 1; to <= x->cluster.peers; to++)
+    for (uint32_t from = 1; from <= x->cluster.slots; from++)
+        for (uint32_t to = 1; to <= x->cluster.slots; to++)
             assert_memory_equal(&x->cluster.link[from][to], &y->cluster.link[from][to],
                                 sizeof(x->cluster.link[0][0]));
 }
@@ -112,7 +113,7 @@ static void oldest_events_are_deleted_first(void **state)
 static void playback_continues_after_a_gap(void **state)
 {
     UNUSED(state);
-    struct recording_header head = { .peers = 3, .name = "gap" };
+    struct recording_header head = { .slots = 3, .name = "gap" };
     struct recording *recording = recording_new(&head, 0, 0);
     struct model *page = recording_model(recording), *past = recording_model(recording);
     struct trace_event event = {
@@ -136,7 +137,7 @@ static void playback_continues_after_a_gap(void **state)
 static void at_option_can_select_a_time_between_events(void **state)
 {
     UNUSED(state);
-    struct recording_header head = { .peers = 3, .name = "quiet" };
+    struct recording_header head = { .slots = 3, .name = "quiet" };
     struct recording *recording = recording_new(&head, 0, 0);
     for (uint64_t second = 1; second <= 3; second += 2)
         recording_add(recording,
@@ -346,7 +347,7 @@ static void damaged_recording_is_refused(void **state)
 static void contradictory_events_are_shown(void **state)
 {
     UNUSED(state);
-    struct recording_header head = { .peers = 5, .name = "lies" };
+    struct recording_header head = { .slots = 5, .name = "lies" };
     struct rng rng;
     rng_seed(&rng, 9, 1, 1);
     for (int round = 0; round < 200; round++) {

@@ -16,17 +16,17 @@ static void execute(struct model *model, char *line)
     struct command command;
     struct parse_error error;
     struct rng rng;
-    struct cluster_view cluster = { .slots = model->cluster.peers };
+    struct cluster_view cluster = { .slots = model->cluster.slots };
     rng_seed(&rng, 1, 1, 1);
-    if (command_parse_line(line, model->cluster.peers, &command, &error) != ERR_OK)
+    if (command_parse_line(line, model->cluster.slots, &command, &error) != ERR_OK)
         fail_msg("%s", line);
     memset(&table, 0, sizeof(table));
-    for (uint32_t from = 1; from <= model->cluster.peers; from++)
-        for (uint32_t to = 1; to <= model->cluster.peers; to++)
+    for (uint32_t from = 1; from <= model->cluster.slots; from++)
+        for (uint32_t to = 1; to <= model->cluster.slots; to++)
             table.rule[from][to] = model->cluster.link[from][to].rule;
     command_apply_links(&command, &cluster, &rng, &table);
-    for (uint32_t from = 1; from <= model->cluster.peers; from++) {
-        for (uint32_t to = 1; to <= model->cluster.peers; to++)
+    for (uint32_t from = 1; from <= model->cluster.slots; from++) {
+        for (uint32_t to = 1; to <= model->cluster.slots; to++)
             model->cluster.link[from][to].rule = table.rule[from][to];
         if (!peer_in(command.group[0].peers, from)) continue;
         if (command.verb == VERB_SLOW_DISK)

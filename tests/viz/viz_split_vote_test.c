@@ -36,8 +36,8 @@ static void plan_is_as_expected(void **state)
     struct cluster_state *cluster = calloc(1, sizeof(*cluster));
     struct tie tie;
     char plan[PEER_MAX + 1] = "";
-    cluster->peers = (uint32_t)strlen(row->peers);
-    for (uint32_t id = 1; id <= cluster->peers; id++) {
+    cluster->slots = (uint32_t)strlen(row->peers);
+    for (uint32_t id = 1; id <= cluster->slots; id++) {
         struct model_peer *peer = &cluster->peer[id];
         char kind = row->peers[id - 1];
         peer->process.alive = kind != 'x';
@@ -45,11 +45,11 @@ static void plan_is_as_expected(void **state)
         peer->page.role = kind == 'L' || kind == 'A' ? LEADER : FOLLOWER;
         peer->page.term = kind == 'n' ? 2 : 1;
         peer->page.last_index = kind == 'b' ? 1 : kind == 'A' ? 3 : 2;
-        for (uint32_t to = 1; to <= cluster->peers; to++)
+        for (uint32_t to = 1; to <= cluster->slots; to++)
             cluster->link[id][to].rule.cut = kind == 'i';
     }
     const char *reason = tie_plan(cluster, &tie);
-    for (uint32_t id = 1; id <= cluster->peers; id++)
+    for (uint32_t id = 1; id <= cluster->slots; id++)
         plan[id - 1] = peer_in(tie.candidates, id) ? 'C' : "-1234567"[tie.choice[id]];
     if (reason != NULL) assert_non_null(strstr(reason, row->plan));
     else assert_string_equal(plan, row->plan);

@@ -18,7 +18,7 @@ enum { TEXT_LANES = 96, TEXT_WIDEST = 10 };
 
 static int text_width(const struct chart *chart)
 {
-    return MIN_OF(MAX_OF(TEXT_LANES / (int)chart->state.peers, 2), TEXT_WIDEST);
+    return MIN_OF(MAX_OF(TEXT_LANES / (int)chart->state.slots, 2), TEXT_WIDEST);
 }
 
 static void text_row(struct chart *chart, const struct space_time_row *row)
@@ -29,8 +29,8 @@ static void text_row(struct chart *chart, const struct space_time_row *row)
     int width = text_width(chart);
     bool is_proof = proof_contains(&chart->proof, &row->event, row->peers);
     fprintf(chart->file, "%12.6f ", (double)row->first_ns / 1e9);
-    space_time_cells(row, chart->state.peers, width, space_time_ink(row), cells);
-    for (int x = 0; x < (int)chart->state.peers * width; x++)
+    space_time_cells(row, chart->state.slots, width, space_time_ink(row), cells);
+    for (int x = 0; x < (int)chart->state.slots * width; x++)
         put_utf8(chart->file,
                  cells[x].glyph == GLYPH_COUNT ? L' ' : glyph_char(&theme, cells[x].glyph));
     space_time_text(row, text, sizeof(text));
@@ -44,7 +44,7 @@ static void text_row(struct chart *chart, const struct space_time_row *row)
 static void text_begin(struct chart *chart)
 {
     fprintf(chart->file, "%12s ", "seconds");
-    for (uint32_t id = 1; id <= chart->state.peers; id++)
+    for (uint32_t id = 1; id <= chart->state.slots; id++)
         fprintf(chart->file, "%*u%*s", text_width(chart) / 2 + 1, id,
                 text_width(chart) - text_width(chart) / 2 - 1, "");
     fputc('\n', chart->file);
@@ -191,7 +191,7 @@ err_t chart_draw(FILE *file, const struct recording *recording, const struct sel
 
 void chart_event(struct chart *chart, const struct trace_event *event)
 {
-    uint32_t peers = chart->state.peers;
+    uint32_t peers = chart->state.slots;
     if (event->self > peers || event->other > peers) return; /* recordings are untrusted */
     apply_event(&chart->state, event, 0);
     uint64_t rows = chart->space_time.rows, position = chart->events++;

@@ -36,7 +36,7 @@ static void begin(struct chart *chart)
     };
     char name[32];
     fputs("{\"displayTimeUnit\":\"ms\",\"traceEvents\":[", chart->file);
-    for (uint32_t id = 0; id <= chart->state.peers; id++) {
+    for (uint32_t id = 0; id <= chart->state.slots; id++) {
         snprintf(name, sizeof(name), id == 0 ? "ringside" : "peer %u", id);
         put_name(chart, "process_name", id, 0, name);
         for (int track = TRACK_ROLE; track < TRACK_COUNT; track++) {
@@ -69,7 +69,7 @@ static void put_slice(struct chart *chart, const char *phase, uint32_t peer, uin
 static void put_roles(struct chart *chart, const struct trace_event *event)
 {
     const struct space_time_row *row = chart_row(chart, 0);
-    for (uint32_t id = 1; id <= chart->state.peers; id++) {
+    for (uint32_t id = 1; id <= chart->state.slots; id++) {
         uint64_t term = chart->state.peer[id].page.term;
         enum lane lane = (enum lane)row->lanes[id];
         if (lane == chart->lane[id] && term == chart->term[id]) continue;
@@ -136,7 +136,7 @@ static void event(struct chart *chart, const struct trace_event *event, bool new
 static void end(struct chart *chart)
 {
     uint64_t last_ns = chart->space_time.rows > 0 ? chart_row(chart, 0)->event.time_ns : 0;
-    for (uint32_t id = 1; id <= chart->state.peers; id++) put_slice(chart, "E", id, last_ns);
+    for (uint32_t id = 1; id <= chart->state.slots; id++) put_slice(chart, "E", id, last_ns);
     fputs("\n]}\n", chart->file);
 }
 

@@ -35,7 +35,7 @@ static void event(struct chart *chart, const struct trace_event *event, bool new
     space_time_text(&row, text, sizeof(text));
     fprintf(chart->file, "%.6f %s\n%s {", (double)event->time_ns / 1e9, text,
             host_name(event->self, host));
-    for (uint32_t id = 0; id <= chart->state.peers; id++) {
+    for (uint32_t id = 0; id <= chart->state.slots; id++) {
         if (clock->counts[id] == 0) continue;
         fprintf(chart->file, "%s\"%s\":%" PRIu64, separator, host_name(id, host),
                 clock->counts[id]);

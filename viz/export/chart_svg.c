@@ -13,7 +13,7 @@ enum { LEFT = 92, TOP = 48, ROW = 18, LANE_WIDE = 54, LANE_NARROW = 36, NARROW_M
 
 static int lane_x(const struct chart *chart, uint32_t peer)
 {
-    int width = chart->state.peers >= NARROW_MIN_PEERS ? LANE_NARROW : LANE_WIDE;
+    int width = chart->state.slots >= NARROW_MIN_PEERS ? LANE_NARROW : LANE_WIDE;
     return LEFT + (int)peer * width - width / 2;
 }
 
@@ -58,7 +58,7 @@ static void end_lane(struct chart *chart, uint32_t peer)
 static void draw_lanes(struct chart *chart)
 {
     const struct space_time_row *row = chart_row(chart, 0);
-    for (uint32_t id = 1; id <= chart->state.peers; id++) {
+    for (uint32_t id = 1; id <= chart->state.slots; id++) {
         if (row->lanes[id] == chart->lane[id]) continue;
         end_lane(chart, id);
         chart->lane[id] = (enum lane)row->lanes[id];
@@ -86,7 +86,7 @@ static void draw_text(struct chart *chart, const struct space_time_row *row, uin
     fprintf(chart->body, "<text class=\"t\" x=\"8\" y=\"%llu\">%s%03llu</text>", y,
             text_brief_time(row->first_ns, time), U(row->first_ns / NS_PER_US % 1000));
     fprintf(chart->body, "<text class=\"%s\" x=\"%d\" y=\"%llu\">", class_of(space_time_ink(row)),
-            lane_x(chart, chart->state.peers + 1) - 20, y);
+            lane_x(chart, chart->state.slots + 1) - 20, y);
     put_escaped(chart->body, text);
     fputs("</text>\n", chart->body);
 }
@@ -120,7 +120,7 @@ static void draw_message(struct chart *chart, const struct message_event *messag
 /* Mark the newest row on the lanes of `peers`. */
 static void draw_dots(struct chart *chart, peer_set peers, unsigned long long y)
 {
-    for (uint32_t id = 1; id <= chart->state.peers; id++)
+    for (uint32_t id = 1; id <= chart->state.slots; id++)
         if (peer_in(peers, id))
             fprintf(chart->body, "<circle class=\"e %s\" cx=\"%d\" cy=\"%llu\" r=\"4\"/>\n",
                     class_of(space_time_ink(chart_row(chart, 0))), lane_x(chart, id), y);
@@ -225,10 +225,10 @@ static int put_heading(FILE *file, const struct chart *chart, int width)
 
 static void end(struct chart *chart)
 {
-    int width = lane_x(chart, chart->state.peers + 1) + TEXT_WIDTH;
+    int width = lane_x(chart, chart->state.slots + 1) + TEXT_WIDTH;
     int top = put_heading(NULL, chart, width);
     if (chart->space_time.rows > 0) draw_text(chart, chart_row(chart, 0), chart->space_time.rows);
-    for (uint32_t id = 1; id <= chart->state.peers; id++) end_lane(chart, id);
+    for (uint32_t id = 1; id <= chart->state.slots; id++) end_lane(chart, id);
     fprintf(chart->file,
             "<svg xmlns=\"http://www.w3.org/2000/svg\" width=\"%d\" height=\"%llu\">\n<title>",
             width, U(row_y(chart->space_time.rows + 2) + (uint64_t)top));
@@ -236,7 +236,7 @@ static void end(struct chart *chart)
     fprintf(chart->file, "</title>\n%s", style);
     put_heading(chart->file, chart, width);
     if (top > 0) fprintf(chart->file, "<g transform=\"translate(0 %d)\">\n", top);
-    for (uint32_t id = 1; id <= chart->state.peers; id++)
+    for (uint32_t id = 1; id <= chart->state.slots; id++)
         fprintf(chart->file, "<text class=\"h\" x=\"%d\" y=\"24\">%u</text>\n", lane_x(chart, id),
                 id);
     if (chart->has_clients)

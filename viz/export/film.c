@@ -3,9 +3,11 @@
 #include "viz/export/film.h"
 
 #include "base/trace_text.h"
+#include "record/entry_texts.h"
 #include "viz/export/caption.h"
 #include "viz/model/entries.h"
 #include "viz/model/proof_search.h"
+#include "viz/model/replay.h"
 #include "viz/paint/offscreen.h"
 #include "viz/paint/paint.h"
 #include "viz/view/lesson_strip.h"
@@ -89,7 +91,7 @@ static void write_caption(const struct space_time_row *row, char *caption, size_
 bool film_has_few_entries(const struct recording *recording)
 {
     const struct cluster_state *end = recording_end_state(recording);
-    for (uint32_t id = 1; id <= end->peers; id++)
+    for (uint32_t id = 1; id <= end->slots; id++)
         if (end->peer[id].page.last_index > FEW_ENTRIES) return false;
     return true;
 }
@@ -99,7 +101,7 @@ static bool is_lost(const struct recording *recording, uint64_t index, uint64_t 
 {
     const struct cluster_state *end = recording_end_state(recording);
     uint64_t other;
-    for (uint32_t id = 1; id <= end->peers; id++)
+    for (uint32_t id = 1; id <= end->slots; id++)
         if (end->peer[id].page.commit_index >= index &&
             state_entry(end, id, index, &other) == ENTRY_PRESENT && other != term)
             return true;
@@ -133,7 +135,7 @@ static void mark_write(struct film *film, struct trace_event event)
         if (first != NULL && strcmp(first, "noop") == 0) event.first_index++;
     }
     const char *last = entries_text(texts, event.self, event.last_index, event.term);
-    if (last == NULL || feed_is_load(last) || entries_are_reads(texts, &event) ||
+    if (last == NULL || entries_is_load(last) || entries_are_reads(texts, &event) ||
         !entries_list_proposed(texts, &event, writes, sizeof(writes)))
         return;
     frame->mark = is_deletion ? FILM_LOST_WRITE : FILM_WRITE;

@@ -3,12 +3,13 @@
 
 #include "base/text.h"
 #include "base/trace_text.h"
+#include "record/entry_texts.h"
 #include "viz/model/feed.h"
 
 bool selection_is_users_write(const struct trace_event *event)
 {
     char command[TRACE_COMMAND_MAX + 1];
-    return event->kind == TRACE_CALLED && !feed_is_load(trace_event_command(event, command)) &&
+    return event->kind == TRACE_CALLED && !entries_is_load(trace_event_command(event, command)) &&
            !text_begins_with_word(command, "get");
 }
 
@@ -24,7 +25,7 @@ enum detail selection_detail_of(const struct trace_event *event)
     bool is_repair = event->kind == TRACE_APPEND_REJECTED_SHORT || event->kind == TRACE_BACKED_OFF;
     if (trace_is_operation(event->kind) || is_repair) return DETAIL_ENTRIES;
     if (!message_event_decode(event, &message))
-        return feed_is_routine(event->kind) ? DETAIL_ENTRIES : DETAIL_CHANGES;
+        return trace_is_routine(event->kind) ? DETAIL_ENTRIES : DETAIL_CHANGES;
     bool is_append = message.kind == MESSAGE_APPEND_REQUEST || message.kind == MESSAGE_APPEND_REPLY;
     if (is_append && message.count == 0) return DETAIL_ALL;
     return is_append ? DETAIL_ENTRIES : DETAIL_CHANGES;

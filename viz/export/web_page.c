@@ -262,7 +262,7 @@ static void put_summary(FILE *file, const struct recording *recording)
     const struct recording_header *header = recording_get_header(recording);
     fprintf(file, "%s · %u peer%s",
             strcmp(header->name, SIMULATED_NAME) == 0 ? "simulated" : "real processes",
-            header->peers, header->peers == 1 ? "" : "s");
+            header->slots, header->slots == 1 ? "" : "s");
     if (origin_of(recording) == NULL) fprintf(file, " · seed %llu", U(header->seed));
 }
 

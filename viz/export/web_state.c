@@ -73,7 +73,7 @@ static void add_details(json_t *json, const struct model *model, uint32_t id, ui
  * replaced it, so an answer about entries that were not replaced keeps the usual picture. */
 static bool shows_only_logs(const struct model *model, const struct view *view)
 {
-    for (uint32_t id = 1; id <= model->cluster.peers && strip_answered(view) != NULL; id++)
+    for (uint32_t id = 1; id <= model->cluster.slots && strip_answered(view) != NULL; id++)
         if (entries_deleted_term(model, id, model->cluster.log_end + 1) != 0) return false;
     return view->pane == PANE_LOG;
 }
@@ -124,7 +124,7 @@ static json_t *peer_json(const struct model *model, const struct view *view, uin
     char label[4];
     uint32_t left_ppm;
     json_t *cut = json_array(), *faulty = json_array();
-    for (uint32_t to = 1; to <= cluster->peers; to++) {
+    for (uint32_t to = 1; to <= cluster->slots; to++) {
         struct link_rule rule = cluster->link[id][to].rule;
         rule.delay_min_ns = rule.delay_max_ns = 0; /* a slow link is drawn like any other */
         if (to != id && !link_rule_is_faultless(&rule))
@@ -142,7 +142,7 @@ static json_t *peer_json(const struct model *model, const struct view *view, uin
     if (state_timer_left_ppm(cluster, id, &left_ppm) && !peer->process.paused)
         json_object_set_new(json, "timer", json_integer(left_ppm / (PPM / TIMER_STEPS)));
     if (peer->page.role != FOLLOWER && peer->page.votes != 0)
-        json_object_set_new(json, "votes", votes_json(peer, cluster->peers));
+        json_object_set_new(json, "votes", votes_json(peer, cluster->slots));
     if (peer->process.alive && state_chosen_candidate(cluster, id) != 0)
         json_object_set_new(json, "chosen", json_integer(state_chosen_candidate(cluster, id)));
     if (peer->page.role == LEADER && entries_has_client_entry(model, id))
@@ -154,7 +154,7 @@ static json_t *peer_json(const struct model *model, const struct view *view, uin
     if (known > 0)
         json_object_set_new(json, "ok",
                             known == 1 ? json_string("no ok yet")
-                                       : json_sprintf("%u of %u ok", known, cluster->peers));
+                                       : json_sprintf("%u of %u ok", known, cluster->slots));
     if (peer->page.last_index < first && first > 1)
         json_object_set_new(json, "endsAt", json_integer((json_int_t)peer->page.last_index));
     if (shows_only_logs(model, view)) add_details(json, model, id, first);
@@ -191,7 +191,7 @@ static json_t *messages_json(const struct model *model)
     for (uint32_t i = 0; i < MIN_OF(cluster->in_flight.count, MESSAGES_MAX); i++) {
         const struct transit *transit = &cluster->in_flight.transit[i];
         uint32_t from = transit->sent.from, to = transit->sent.to;
-        if (MIN_OF(from, to) == 0 || MAX_OF(from, to) > cluster->peers || from == to ||
+        if (MIN_OF(from, to) == 0 || MAX_OF(from, to) > cluster->slots || from == to ||
             cluster->link[from][to].rule.cut || !cluster->peer[to].process.alive ||
             !message_position(model, transit, &progress))
             continue;
@@ -209,7 +209,7 @@ static json_t *groups_json(const struct cluster_state *cluster)
     json_t *json = json_array();
     for (uint32_t i = 0; count > 1 && i < count; i++) {
         json_t *group = json_array();
-        for (uint32_t id = 1; id <= cluster->peers; id++)
+        for (uint32_t id = 1; id <= cluster->slots; id++)
             if (peer_in(groups[i], id)) json_array_append_new(group, json_integer(id));
         json_array_append_new(json, group);
     }
@@ -222,7 +222,7 @@ static json_t *colors_json(const struct model *model, bool is_figure)
     const struct cluster_state *cluster = &model->cluster;
     char digits[LED_TERMS_MAX + TERM_COLORS];
     uint64_t last = 0;
-    for (uint32_t id = 1; id <= cluster->peers; id++)
+    for (uint32_t id = 1; id <= cluster->slots; id++)
         last = MAX_OF(last, MAX_OF(cluster->peer[id].page.term, cluster->peer[id].page.last_term));
     last = MIN_OF(last, sizeof(digits) - 1);
     for (uint64_t term = 0; term <= last; term++) {
@@ -246,7 +246,7 @@ void web_state_write(FILE *file, const struct model *model, const struct view *v
     struct out out = { stall, sizeof(stall), 0 };
     if (!strip_is_active(view) && numbers_describe_stall(&out, &model->numbers, cluster))
         json_array_insert_new(sentences, 1, json_string(stall));
-    for (uint32_t id = 1; id <= cluster->peers; id++)
+    for (uint32_t id = 1; id <= cluster->slots; id++)
         json_array_append_new(peers, peer_json(model, view, id, first));
     const struct failure_kind *broken = model_broken_rule(model);
     bool has_gaps = cluster->page.missed > 0 || coverage_is_partial(state_coverage(cluster));

@@ -73,7 +73,7 @@ static void track_operation(struct view *view, const struct model *model, const 
     struct parse_error error;
     char copy[LINE_MAX_BYTES];
     snprintf(copy, sizeof(copy), "%s", line);
-    if (command_parse_line(copy, model->cluster.peers, &command, &error) != ERR_OK) return;
+    if (command_parse_line(copy, model->cluster.slots, &command, &error) != ERR_OK) return;
     if (commands_controls_clock(line)) return;
     view->forced_term = command.verb == VERB_TIMEOUT_NOW ? model->cluster.term + 1 : 0;
     if (!verb_is_operation(command.verb)) {
@@ -90,7 +90,7 @@ static bool is_verb(const struct model *model, const char *line)
     struct parse_error error;
     char copy[LINE_MAX_BYTES];
     snprintf(copy, sizeof(copy), "%s", line);
-    return command_parse_line(copy, model->cluster.peers, &command, &error) == ERR_OK;
+    return command_parse_line(copy, model->cluster.slots, &command, &error) == ERR_OK;
 }
 
 void commands_send(struct view *view, const struct model *model, const struct viz_options *options)
@@ -232,7 +232,7 @@ static void add_remaining_faults(const struct cluster_state *cluster, char *repl
 {
     struct out out = { reply, size, strlen(reply) };
     peer_set disks = 0, clocks = 0;
-    for (uint32_t id = 1; id <= cluster->peers; id++) {
+    for (uint32_t id = 1; id <= cluster->slots; id++) {
         const struct model_peer *peer = &cluster->peer[id];
         if (state_has_failed_disk(peer) || peer->control_page.slow_disk_ns > 0)
             disks |= peer_bit(id);
@@ -268,9 +268,9 @@ void commands_show_replies(struct view *view, const struct model *model,
         if (done && strcmp(view->last_command, "heal") == 0)
             add_remaining_faults(&model->cluster, reply, sizeof(reply));
         enum message_topic topic = ABOUT_OTHER;
-        if (done) topic = explain_echo(model->cluster.peers, reply, sizeof(reply));
+        if (done) topic = explain_echo(model->cluster.slots, reply, sizeof(reply));
         /* any key clears the message, so an empty one means that the user has moved on */
-        else if (shorten_reply(view->last_command, model->cluster.peers, reply, sizeof(reply)) &&
+        else if (shorten_reply(view->last_command, model->cluster.slots, reply, sizeof(reply)) &&
                  view->message[0] != L'\0' && !view->prompt.open)
             prompt_keys_reopen(view, view->last_command, 1, reply);
         char text[MESSAGE_MAX];

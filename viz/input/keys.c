@@ -59,7 +59,7 @@ static void toggle_load(struct view *view, const struct model *model)
  * because the others are usually idle. After the last link, clear the link selection. */
 static void select_link(struct view *view, const struct model *model, bool back)
 {
-    uint32_t peers = model->cluster.peers, leader = model->cluster.leader;
+    uint32_t peers = model->cluster.slots, leader = model->cluster.leader;
     uint32_t first = leader != 0 && leader != view->selected ? leader : 1;
     /* the links have the places 1 .. peers, and place 0 selects none */
     uint32_t place = view->link_to == 0 ? 0 : (view->link_to + peers - first) % peers + 1;
@@ -310,7 +310,7 @@ static void handle_key(struct view *view, const struct model *model, bool is_fun
         if (shown != PANE_COUNT) view_show_pane(view, shown);
     } else if (!is_function_key && key >= '0' && key <= '9')
         view_select_peer(view, model,
-                         view_type_digit(view, model, (uint32_t)(key - '0'), model->cluster.peers));
+                         view_type_digit(view, model, (uint32_t)(key - '0'), model->cluster.slots));
     else if (!is_function_key && key > ' ' && key <= '~') {
         char text[64];
         snprintf(text, sizeof(text), "%c has no effect; ? lists all keys", (char)key);

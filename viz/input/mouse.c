@@ -23,7 +23,7 @@ void mouse_click(struct view *view, const struct model *model, const struct hit 
         break;
     case HIT_LINK:
         view_select_peer(view, model, (uint32_t)hit->a);
-        if (hit->b <= model->cluster.peers && hit->b != view->selected)
+        if (hit->b <= model->cluster.slots && hit->b != view->selected)
             view->link_to = (uint32_t)hit->b;
         if (is_double_click) view_show_pane(view, PANE_LINKS);
         break;

@@ -105,7 +105,7 @@ static void remove_suggested_peer(struct prompt *prompt, const struct model *mod
     size_t typed = strlen(line) - wcslen(suggested);
     /* if the text ends with a space, append a dummy peer number, so that "on " parses */
     snprintf(line + typed, sizeof(line) - typed, "%s", line[typed - 1] == ' ' ? "1" : "");
-    if (command_parse_line(line, model->cluster.peers, &command, &error) != ERR_OK ||
+    if (command_parse_line(line, model->cluster.slots, &command, &error) != ERR_OK ||
         !verb_is_operation(command.verb) || command.groups == 0)
         return;
     prompt->length = prompt->cursor;
@@ -229,9 +229,9 @@ void prompt_keys_check(struct view *view, const struct model *model, uint32_t si
     bool is_peer_fault = verb == &verb_rows[VERB_SLOW_DISK] || verb == &verb_rows[VERB_FAIL_DISK] ||
                          verb == &verb_rows[VERB_SKEW];
     bool is_fixable =
-        (is_link_fault || is_peer_fault) && reorder_fault(line, model->cluster.peers, fixed);
-    add_percent_signs(line, sizeof(view->outgoing), model->cluster.peers);
-    if (parses(line, model->cluster.peers, &error)) {
+        (is_link_fault || is_peer_fault) && reorder_fault(line, model->cluster.slots, fixed);
+    add_percent_signs(line, sizeof(view->outgoing), model->cluster.slots);
+    if (parses(line, model->cluster.slots, &error)) {
         hold_write(view, model, side);
         return;
     }

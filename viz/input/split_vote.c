@@ -54,7 +54,7 @@ static bool settle(const struct split_vote *split, peer_set voters)
         if (!keep_waiting(split, since_ns)) return false;
     uint64_t before_ns = cluster->time_ns;
     run(split, "step 1us");
-    for (uint32_t id = 1; id <= cluster->peers; id++)
+    for (uint32_t id = 1; id <= cluster->slots; id++)
         while (peer_in(voters, id) && cluster->peer[id].page.cluster_ns <= before_ns)
             if (!keep_waiting(split, since_ns)) return false;
     return true;
@@ -83,7 +83,7 @@ enum round { FIRST_REQUESTS, OTHER_REQUESTS, REPLIES };
 
 static bool deliver_round(const struct split_vote *split, const struct tie *tie, enum round round)
 {
-    uint32_t peers = split->live->cluster.peers;
+    uint32_t peers = split->live->cluster.slots;
     bool is_ok = true;
     for (uint32_t id = 1; id <= peers; id++)
         for (uint32_t voter = 1; voter <= peers && peer_in(tie->candidates, id) && is_ok; voter++) {

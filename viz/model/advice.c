@@ -42,7 +42,7 @@ static struct slow_disks find_slow_disks(const struct cluster_state *cluster)
 {
     struct slow_disks disks = { 0 };
     uint32_t fast = 0; /* peers that can acknowledge an entry quickly */
-    for (uint32_t id = 1; id <= cluster->peers; id++) {
+    for (uint32_t id = 1; id <= cluster->slots; id++) {
         const struct model_peer *peer = &cluster->peer[id];
         uint64_t added_ns = peer->control_page.slow_disk_ns;
         if (!peer->process.alive || peer->process.paused) continue;
@@ -53,7 +53,7 @@ static struct slow_disks find_slow_disks(const struct cluster_state *cluster)
         disks.peers |= peer_bit(id);
         disks.longest_ms = MAX_OF(disks.longest_ms, (double)added_ns / 1e6);
     }
-    disks.are_needed = 2 * fast <= cluster->peers || peer_in(disks.peers, cluster->leader);
+    disks.are_needed = 2 * fast <= cluster->slots || peer_in(disks.peers, cluster->leader);
     return disks;
 }
 
@@ -71,7 +71,7 @@ static void describe_slow_disks(struct out *out, const struct slow_disks *disks)
 static bool describe_skew(struct out *out, const struct cluster_state *cluster)
 {
     double timeout_ms = (double)cluster->election_min_ns / 1e6;
-    for (uint32_t id = 1; id <= cluster->peers; id++) {
+    for (uint32_t id = 1; id <= cluster->slots; id++) {
         double rate = 1 + (double)state_skew_ppm(&cluster->peer[id]) / PPM;
         if (!cluster->peer[id].process.alive || MAX_OF(rate, 1 / rate) < 1.5) continue;
         if (rate > 1)
@@ -133,8 +133,8 @@ bool advice_write(const struct numbers *numbers, const struct cluster_state *clu
 {
     struct out out = { .text = text, .size = size };
     struct worst_link slowest = { 0 }, lossiest = { 0 };
-    for (uint32_t from = 1; from <= cluster->peers; from++)
-        for (uint32_t to = 1; to <= cluster->peers; to++) {
+    for (uint32_t from = 1; from <= cluster->slots; from++)
+        for (uint32_t to = 1; to <= cluster->slots; to++) {
             const struct link_rule *rule = &cluster->link[from][to].rule;
             if (from == to || rule->cut) continue;
             add_link(&slowest, delay_of(cluster, from, to), from, to);

@@ -3,6 +3,7 @@
 
 #include "base/trace_text.h"
 #include "viz/model/election_internal.h"
+#include "viz/model/replay.h"
 #include "viz/model/summary.h"
 
 #include <stdlib.h>
@@ -38,7 +39,7 @@ peer_set election_bystanders(const struct cluster_state *state)
 {
     peer_set peers = 0;
     if (state->leader == 0 || summary_cut_off(state, state->leader) != NULL) return 0;
-    for (uint32_t id = 1; id <= state->peers; id++)
+    for (uint32_t id = 1; id <= state->slots; id++)
         if (summary_cut_off(state, id) != NULL) peers |= peer_bit(id);
     return peers;
 }
@@ -300,8 +301,8 @@ static void find_blocked_calls(struct group *outcome, const struct recording *re
 {
     uint64_t end = recording_find_time(recording, state->time_ns); /* include the whole turn */
     peer_set stopped = election_stopped_peers(state),
-             working = peers_up_to(state->peers) & ~stopped;
-    for (uint32_t id = 1; id <= state->peers && stopped != 0; id++) {
+             working = peers_up_to(state->slots) & ~stopped;
+    for (uint32_t id = 1; id <= state->slots && stopped != 0; id++) {
         if (!peer_in(outcome->peers & working, id)) continue;
         peer_set receivers = peer_bit(id);
         uint32_t callee = find_last_call(recording, end, id, &receivers);
@@ -377,7 +378,7 @@ static uint32_t find_forced_candidate(const struct recording *recording, uint64_
     uint64_t split_term, at = recording_find(recording, position, true, STOP_ELECTION);
     if (state->leader != 0 || summary_split_vote(state, &split_term) != 0) return 0;
     if (!recording_event(recording, at, &event) || event.kind != TRACE_BECAME_CANDIDATE ||
-        event.waited_ns != 0 || event.self > state->peers)
+        event.waited_ns != 0 || event.self > state->slots)
         return 0;
     const struct model_peer *peer = &state->peer[event.self];
     return peer->process.alive && peer->page.role == CANDIDATE ? event.self : 0;
@@ -445,7 +446,7 @@ static void add_race(struct explanation *steps, const struct recording *recordin
     };
     struct out out = explanation_add_step(steps, recording, step);
     recording_show(recording, extent->first - 1, model);
-    if (first.self <= model->cluster.peers &&
+    if (first.self <= model->cluster.slots &&
         model->cluster.peer[first.self].page.role == CANDIDATE) {
         uint64_t term = model->cluster.peer[first.self].page.term, newest = model->cluster.term;
         recording_show(recording, recording_find_time(recording, time_ns), model);
@@ -546,7 +547,7 @@ bool election_is_due(const struct recording *recording)
     const struct cluster_state *state = &model->cluster;
     bool is_due =
         recording_event(recording, recording_find(recording, end, true, STOP_ELECTION), &last) &&
-        last.kind == TRACE_BECAME_LEADER && last.self <= state->peers &&
+        last.kind == TRACE_BECAME_LEADER && last.self <= state->slots &&
         state->page.violations == 0 &&
         (!state->peer[last.self].process.alive || state->peer[last.self].process.paused);
     model_free(model);

@@ -22,7 +22,7 @@ void election_name_peers(struct out *out, peer_set peers)
 bool election_has_random_timers(const struct cluster_state *state)
 {
     uint64_t known_ns = 0;
-    for (uint32_t id = 1; id <= state->peers; id++) {
+    for (uint32_t id = 1; id <= state->slots; id++) {
         uint64_t length_ns = state_timer_length_ns(&state->peer[id]);
         if (known_ns == 0) known_ns = length_ns;
         if (length_ns != 0 && length_ns != known_ns) return true;
@@ -58,7 +58,7 @@ static enum obstacle obstacle_of(const struct model_peer *peer)
 static peer_set peers_with(const struct cluster_state *state, enum obstacle obstacle)
 {
     peer_set peers = 0;
-    for (uint32_t id = 1; id <= state->peers; id++)
+    for (uint32_t id = 1; id <= state->slots; id++)
         if (obstacle_of(&state->peer[id]) == obstacle) peers |= peer_bit(id);
     return peers;
 }
@@ -89,11 +89,11 @@ static void put_obstacles(struct out *out, const struct cluster_state *state, pe
 static void put_delays(struct out *out, const struct cluster_state *state, peer_set candidates)
 {
     peer_set stopped = election_stopped_peers(state);
-    for (uint32_t id = 1; id <= state->peers; id++) {
+    for (uint32_t id = 1; id <= state->slots; id++) {
         uint64_t link_ns = 0, disk_ns = 0, own_ns = state->peer[id].control_page.slow_disk_ns;
         uint32_t timely = 1;
         if (!peer_in(candidates & ~stopped, id)) continue;
-        for (uint32_t voter = 1; voter <= state->peers; voter++) {
+        for (uint32_t voter = 1; voter <= state->slots; voter++) {
             uint64_t request_ns = state->link[id][voter].rule.delay_max_ns;
             uint64_t reply_ns = state->link[voter][id].rule.delay_max_ns;
             uint64_t write_ns = state->peer[voter].control_page.slow_disk_ns;
@@ -105,7 +105,7 @@ static void put_delays(struct out *out, const struct cluster_state *state, peer_
             link_ns = MAX_OF(link_ns, request_ns > reply_ns ? request_ns : reply_ns);
             disk_ns = MAX_OF(disk_ns, own_ns > write_ns ? own_ns : write_ns);
         }
-        if (2 * timely > state->peers || link_ns + disk_ns == 0) continue;
+        if (2 * timely > state->slots || link_ns + disk_ns == 0) continue;
         out_add(out, " %s by up to %g ms, so a candidate can time out before its votes arrive.",
                 link_ns >= disk_ns ? "Links delay messages" : "Slow disks delay writes",
                 (double)MAX_OF(link_ns, disk_ns) / NS_PER_MS);
@@ -144,12 +144,12 @@ static void put_votes(struct out *out, const struct cluster_state *state, uint64
 {
     peer_set voters[PEER_MAX + 1] = { 0 }, alone = 0;
     bool is_first = true;
-    for (uint32_t id = 1; id <= state->peers; id++) {
+    for (uint32_t id = 1; id <= state->slots; id++) {
         const struct status_page *page = &state->peer[id].page;
-        if (page->term == term && page->voted_for >= 1 && page->voted_for <= state->peers)
+        if (page->term == term && page->voted_for >= 1 && page->voted_for <= state->slots)
             voters[page->voted_for] |= peer_bit(id);
     }
-    for (uint32_t id = 1; id <= state->peers; id++) {
+    for (uint32_t id = 1; id <= state->slots; id++) {
         if (voters[id] == peer_bit(id)) alone |= voters[id];
         if (voters[id] == 0 || voters[id] == peer_bit(id)) continue;
         put_voters(out, voters[id], &is_first);
@@ -177,11 +177,11 @@ static void put_missing_votes(struct out *out, const struct group *group)
 static void explain_outcome(struct out *out, const struct group *group,
                             const struct cluster_state *state)
 {
-    uint32_t needed = state->peers / 2 + 1;
+    uint32_t needed = state->slots / 2 + 1;
     peer_set stopped = election_stopped_peers(state);
-    bool has_majority = state->peers - peer_count(stopped) >= needed;
+    bool has_majority = state->slots - peer_count(stopped) >= needed;
     bool are_cut_off = true;
-    for (uint32_t id = 1; id <= state->peers; id++)
+    for (uint32_t id = 1; id <= state->slots; id++)
         are_cut_off &= !peer_in(group->peers, id) || summary_cut_off(state, id) != NULL;
     if (group->terms > 1) {
         put_subject(out, group->peers, "starts", "start");
@@ -265,7 +265,7 @@ static void explain_step_down(struct out *out, const struct groups *groups,
 {
     const struct trace_event *event = &group->event;
     uint32_t deposer = event->self == groups->deposed ? groups->deposer : 0;
-    if (deposer == 0 && event->term > event->old_term + 1 && event->other <= state->peers &&
+    if (deposer == 0 && event->term > event->old_term + 1 && event->other <= state->slots &&
         state->peer[event->other].page.role == CANDIDATE)
         deposer = event->other;
     if (deposer != 0) {
@@ -281,7 +281,7 @@ static void explain_step_down(struct out *out, const struct groups *groups,
 void election_explain_stale_leaders(struct out *out, const struct cluster_state *state,
                                     peer_set *named)
 {
-    for (uint32_t id = 1; id <= state->peers; id++) {
+    for (uint32_t id = 1; id <= state->slots; id++) {
         if (!peer_in(summary_leaders(state) & ~*named, id) || !state_is_outdated(state, id))
             continue;
         out_add(out, " Leader %u is now stale: a majority has left its term.", id);
@@ -332,7 +332,7 @@ static void put_advantage(struct out *out, const struct groups *groups,
                     "also tried, but have not stored their votes.");
     } else if (rivals != 0 && !is_unfair)
         out_add(out, " It won because its request reached its voters first.");
-    else if (rivals == 0 && state->peers > 1)
+    else if (rivals == 0 && state->slots > 1)
         out_add(out, " It won because it timed out first%s.",
                 election_bystanders(state) != 0 ? " on its side"
                 : is_retry                      ? " this time"
@@ -343,8 +343,8 @@ static void explain_win(struct out *out, const struct groups *groups, const stru
                         const struct cluster_state *state)
 {
     out_add(out, "Peer %u wins term %llu", win->self, U(win->term));
-    if (2 * win->votes > state->peers)
-        out_add(out, " once it has %llu of %u votes, a majority", U(win->votes), state->peers);
+    if (2 * win->votes > state->slots)
+        out_add(out, " once it has %llu of %u votes, a majority", U(win->votes), state->slots);
     out_add(out, ".");
     put_advantage(out, groups, win, state);
     out_add(out, " The new leader %ssends heartbeats, which reset the timers.",
@@ -354,7 +354,7 @@ static void explain_win(struct out *out, const struct groups *groups, const stru
 /* Return true if a vote may already be lost, or was never sent because its voter has died. */
 static bool may_lose_votes(const struct cluster_state *state, peer_set voters, uint32_t candidate)
 {
-    for (uint32_t id = 1; id <= state->peers; id++) {
+    for (uint32_t id = 1; id <= state->slots; id++) {
         const struct link_rule *rule = &state->link[id][candidate].rule;
         bool is_lossy = rule->cut || rule->loss_ppm > 0 || rule->corrupt_ppm > 0 ||
                         rule->unreliable != UNRELIABLE_OFF;
@@ -368,7 +368,7 @@ static void put_open_votes(struct out *out, const struct group *group,
                            const struct cluster_state *state)
 {
     uint32_t id = group->event.other;
-    if (id > state->peers || !state->peer[id].process.alive) return;
+    if (id > state->slots || !state->peer[id].process.alive) return;
     const struct model_peer *candidate = &state->peer[id];
     peer_set open = group->peers & ~state_votes(candidate);
     if (open == 0 || candidate->page.term != group->event.term) return;
@@ -393,7 +393,7 @@ static void put_open_votes(struct out *out, const struct group *group,
 /* Return true if one of the voters has a newer log than the candidate [R §5.4.1]. */
 static bool has_newer_log(const struct cluster_state *state, peer_set voters, uint32_t candidate)
 {
-    for (uint32_t id = 1; id <= state->peers && candidate <= state->peers; id++) {
+    for (uint32_t id = 1; id <= state->slots && candidate <= state->slots; id++) {
         const struct status_page *own = &state->peer[id].page,
                                  *other = &state->peer[candidate].page;
         bool is_newer = own->last_term != other->last_term ? own->last_term > other->last_term

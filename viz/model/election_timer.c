@@ -19,7 +19,7 @@ static void update_silence(struct silence *silence, const struct trace_event *ev
 {
     const struct model_peer *peers = silence->state->peer;
     uint32_t kind = event->kind;
-    if (event->self > silence->state->peers) return;
+    if (event->self > silence->state->slots) return;
     bool ends_wait = kind == TRACE_DISK_RESUMED ||
                      (kind == TRACE_STORED && peers[event->self].control_page.slow_disk_ns > 0);
     if (event->self == silence->leader) {
@@ -85,7 +85,7 @@ static void describe_heartbeats(struct out *out, const struct silence *silence)
 static peer_set find_slower(const struct cluster_state *state, uint32_t first)
 {
     peer_set slower = 0;
-    for (uint32_t id = 1; id <= state->peers; id++)
+    for (uint32_t id = 1; id <= state->slots; id++)
         if (state->peer[id].page.role != LEADER &&
             state_skew_ppm(&state->peer[id]) < state_skew_ppm(&state->peer[first]))
             slower |= peer_bit(id);
@@ -115,7 +115,7 @@ void election_explain_race(struct out *out, const struct recording *recording, u
                            const struct cluster_state *state, uint32_t leader)
 {
     struct trace_event first, event;
-    if (!recording_event(recording, position, &first) || first.self > state->peers) return;
+    if (!recording_event(recording, position, &first) || first.self > state->slots) return;
     struct silence silence = { .state = state, .leader = leader, .peer = first.self };
     /* a real peer may act before the supervisor reports that it has resumed the peer */
     if (state->peer[first.self].process.paused) silence.late_reason = "was paused";
@@ -124,7 +124,7 @@ void election_explain_race(struct out *out, const struct recording *recording, u
         if (event.kind == TRACE_TIMER_RESET && event.self == first.self) break;
         update_silence(&silence, &event);
     }
-    if (leader == 0 || leader == first.self || leader > state->peers)
+    if (leader == 0 || leader == first.self || leader > state->slots)
         out_add(out, "No heartbeat reaches peer %u.", first.self);
     else if (!describe_stopped_leader(out, &silence)) describe_heartbeats(out, &silence);
     describe_timer(out, &silence);

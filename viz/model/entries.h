@@ -1,46 +1,15 @@
-/* viz/model/entries.h - the commands in log entries, and which peers have stored, committed and
- * applied an entry.
- * Owns   the commands that peers publish on their preview pages (shm/preview_page.h). Recordings
- *        also contain them.
- * Leaves the choice of an entry to viz/view/log_selection.h, and drawing to viz/paint/entry_list.c.
- * Always (J1) a command belongs to an index and a term, never to an index alone
- *        (J2) all peers have the same command at an index and term [R §5.3], so one peer's command
- *             is shown for all. If safety is violated and the commands differ, each peer keeps its
- *             own
- *        (J3) memory is bounded: commands are kept for the newest TEXT_INDEXES indexes, with up to
- *             TEXTS_PER_INDEX commands each. */
+/* viz/model/entries.h - which peers have stored, committed and applied an entry.
+ * Leaves its command to record/entry_texts.h, the choice of an entry to
+ *        viz/view/log_selection.h, and drawing to viz/paint/entry_list.c. */
 #ifndef VIZ_MODEL_ENTRIES_H
 #define VIZ_MODEL_ENTRIES_H
 
+#include "record/entry_texts.h"
 #include "viz/model/model.h"
-
-enum { TEXT_INDEXES = 4096, TEXTS_PER_INDEX = 4 };
-struct entry_text {
-    struct preview_entry entry; /* an index of 0 marks a free slot */
-    peer_set peers;             /* peers that have published this command */
-};
-struct entry_texts {
-    uint64_t version[PEER_MAX + 1]; /* version of each peer's preview page when it was last read */
-    uint64_t newest[PEER_MAX + 1];  /* highest index on each peer's preview page */
-    struct {
-        uint64_t keys;
-        struct preview_item items[PREVIEW_ITEMS];
-    } state[PEER_MAX + 1]; /* for each peer, the newest keys in its state machine */
-    struct entry_text texts[TEXT_INDEXES][TEXTS_PER_INDEX];
-};
 
 /* Copy the known items of a peer's state machine, sorted by key. Return their number. */
 uint32_t entries_sorted_items(const struct entry_texts *texts, uint32_t id,
                               struct preview_item items[PREVIEW_ITEMS]);
-/* Read the preview pages of all peers. */
-void entries_read(struct entry_texts *texts, const struct region *region, uint32_t peers);
-/* Add the command of one entry of `peer`. The index must not be 0. The command is untrusted. */
-void entries_add(struct entry_texts *texts, uint32_t peer, const struct preview_entry *entry);
-/* Add everything on a peer's preview page. The page is untrusted. */
-void entries_add_page(struct entry_texts *texts, uint32_t peer, const struct preview_page *page);
-/* Return the command of an entry of `peer`, such as "put color red", or NULL if it is not known. */
-const char *entries_text(const struct entry_texts *texts, uint32_t peer, uint64_t index,
-                         uint64_t term);
 /* Return true if a peer has a noop at an index. */
 bool entries_has_noop(const struct model *model, uint64_t index);
 /* Return true if a peer's log has a client entry from the peer's current term. */
@@ -49,18 +18,6 @@ bool entries_has_client_entry(const struct model *model, uint32_t peer);
  * if there is no such entry, or if the leader already knows about every copy. */
 uint32_t entries_known_copies(const struct model *model, uint32_t leader);
 
-/* Write the commands of the entries in a PROPOSED event: the writes, and then the reads as one
- * command, as in "put x 1, put y 2, get x x20". If there are too many writes or some commands are
- * unknown, write only the newest one, as in "..., put x 1", and return false. In an event with
- * several entries, the commands of the load count as unknown. */
-bool entries_list_proposed(const struct entry_texts *texts, const struct trace_event *event,
-                           char *text, size_t size);
-/* Return true if a PROPOSED event contains only reads. */
-bool entries_are_reads(const struct entry_texts *texts, const struct trace_event *event);
-
-/* Return the length of a command or an item on the screen. A value of the load loses its padding
- * and its final semicolon, which only separates appended values. */
-int entries_shown_length(const char *text);
 /* Return the index of the last entry whose command is known. Under load, it lags behind the end of
  * the log, because peers publish commands less often than log positions. */
 uint64_t entries_newest(const struct model *model);

@@ -1,6 +1,8 @@
 /* viz/model/episode.c - searches forward for the win, fault or election that ends an episode. */
 #include "viz/model/episode.h"
 
+#include "viz/model/replay.h"
+
 /* Return the first win at or after `position`, or the end of the recording. */
 static uint64_t find_win(const struct recording *recording, uint64_t position)
 {

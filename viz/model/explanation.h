@@ -7,7 +7,7 @@
 #define VIZ_MODEL_EXPLANATION_H
 
 #include "base/text.h"
-#include "record/recording.h"
+#include "viz/model/model.h"
 
 enum { EXPLANATION_STEPS = PROOF_MAX + 2, EXPLANATION_TEXT = 384 };
 

@@ -2,6 +2,7 @@
 #include "viz/model/feed.h"
 
 #include "base/trace_text.h"
+#include "record/entry_texts.h"
 
 #include <stdio.h>
 #include <string.h>
@@ -12,17 +13,6 @@ static const uint64_t SHARED_WINDOW_NS = 25 * NS_PER_MS;
 /* Search only this many of the newest lines for one to merge with. That is enough for an election
  * with 63 peers. */
 enum { MERGE_SEARCH_LINES = 96 };
-
-bool feed_is_routine(uint32_t kind)
-{
-    return kind == TRACE_APPENDED || kind == TRACE_PROPOSED || kind == TRACE_COMMITTED ||
-           kind == TRACE_COMMIT_LEARNED || kind == TRACE_APPLIED;
-}
-
-bool feed_is_frequent(uint32_t kind)
-{
-    return feed_is_routine(kind) || trace_topic(kind) == TOPIC_DROP;
-}
 
 bool feed_is_problem(uint32_t kind)
 {
@@ -37,24 +27,6 @@ bool feed_is_milestone(uint32_t kind)
 {
     enum topic topic = trace_topic(kind);
     return topic == TOPIC_LEAD || topic == TOPIC_FAULT || topic == TOPIC_PLAN;
-}
-
-bool feed_is_load(const char *command)
-{
-    enum { NUMBER_DIGITS = 4 }; /* the least that load_mix_value usually writes */
-    int length = 0;
-    if (sscanf(command, "%*s k%*[0-9]%n", &length) != 0 || length == 0) return false;
-    const char *value = command + length;
-    return *value == '\0' || strpbrk(value, ";~") != NULL ||
-           strspn(value + 1, "0123456789") >= NUMBER_DIGITS;
-}
-
-bool feed_is_load_start(const struct trace_event *event)
-{
-    char text[TRACE_COMMAND_MAX + 1];
-    return event->kind == TRACE_INJECTED &&
-           text_begins_with_word(trace_event_command(event, text), "load") &&
-           strcmp(text, "load off") != 0;
 }
 
 static bool has_equal_values(const struct trace_event *x, const struct trace_event *y)
@@ -91,17 +63,17 @@ static bool is_variation(const struct feed_line *line, const struct trace_event 
     if (line->event.term != event->term && trace_topic(event->kind) != TOPIC_DROP) return false;
     if (line->event.other != event->other && !is_same_rejection(&line->event, event)) return false;
     if (feed_is_milestone(event->kind) || trace_topic(event->kind) == TOPIC_TERM) return false;
-    if (feed_is_routine(event->kind) && event->time_ns > line->event.time_ns + MERGE_WINDOW_NS)
+    if (trace_is_routine(event->kind) && event->time_ns > line->event.time_ns + MERGE_WINDOW_NS)
         return false; /* separate writes keep their order: append, commit, append, commit (FD1) */
-    return feed_is_frequent(event->kind) || line->peers == peer_bit(event->self);
+    return trace_is_frequent(event->kind) || line->peers == peer_bit(event->self);
 }
 
 /* Return true if the event must stay below the line, because the same peer reported both (FD5). */
 static bool must_follow(const struct feed_line *line, const struct trace_event *event)
 {
     if (!peer_in(line->peers, event->self)) return false;
-    return !feed_is_frequent(line->event.kind) ||
-           (feed_is_routine(line->event.kind) && !feed_is_frequent(event->kind));
+    return !trace_is_frequent(line->event.kind) ||
+           (trace_is_routine(line->event.kind) && !trace_is_frequent(event->kind));
 }
 
 /* Return the line into which the event can be merged, or NULL. A line that precedes a fault or a
@@ -143,9 +115,9 @@ static bool merge_event(struct feed_line *line, const struct trace_event *event)
     line->first_index = MIN_OF(line->first_index, event->a);
     line->has_variations |= !has_equal_values(&line->event, event);
     /* A line for a routine event lists only the peers that have reached its last entry. */
-    if (feed_is_routine(event->kind) && last_index_of(event) < last_index_of(&line->event))
+    if (trace_is_routine(event->kind) && last_index_of(event) < last_index_of(&line->event))
         return false;
-    if (feed_is_routine(event->kind) && last_index_of(event) > last_index_of(&line->event))
+    if (trace_is_routine(event->kind) && last_index_of(event) > last_index_of(&line->event))
         line->peers = 0;
     line->event = *event;
     line->event.time_ns = time_ns;
@@ -192,7 +164,7 @@ static void make_room(struct feed *feed)
     for (uint32_t i = 0; i < feed->count; i++) {
         struct feed_line *line = &feed->lines[i];
         uint32_t kind = line->event.kind;
-        bool is_rare = !feed_is_frequent(kind) && kind != TRACE_BECAME_CANDIDATE;
+        bool is_rare = !trace_is_frequent(kind) && kind != TRACE_BECAME_CANDIDATE;
         bool is_kept = i >= feed->count - EVICT_LINES || is_rare;
         if (kind == TRACE_COMMITTED && commits.count > 0) feed_extend_back(line, &commits);
         if (kind == TRACE_COMMITTED && !is_kept) commits = *line;
@@ -269,7 +241,7 @@ static struct feed_line *find_step(struct feed *feed, const struct trace_event *
     char text[128];
     if (verb == NULL && event->kind != TRACE_LINKS_CHANGED && event->kind != TRACE_INJECTED)
         return NULL;
-    if (feed_is_load_start(event)) verb = "load"; /* the step also has the load's options */
+    if (entries_is_load_start(event)) verb = "load"; /* the step also has the load's options */
     for (uint32_t i = feed->count; i > 0; i--) {
         struct feed_line *line = &feed->lines[i - 1];
         if (line->event.time_ns + MERGE_WINDOW_NS < event->time_ns) return NULL;
@@ -498,7 +470,7 @@ bool feed_describe_range(struct out *out, const struct feed_line *line)
 {
     uint64_t last = last_index_of(&line->event), end_ns = line->event.time_ns;
     uint32_t kind = line->event.kind;
-    if (!feed_is_routine(kind) || line->count < 2 || line->first_index >= last) return false;
+    if (!trace_is_routine(kind) || line->count < 2 || line->first_index >= last) return false;
     if (end_ns < line->first_ns + NS_PER_S / 10) return false;
     out->length = 0;
     out_add(out, "%s %llu..%llu in %.1f s",

@@ -59,21 +59,12 @@ uint32_t feed_deposer(const struct feed *feed, const struct trace_event *step_do
 void feed_extend_back(struct feed_line *range, const struct feed_line *older);
 /* Return the time of a peer's own event in a line that several peers may share. */
 uint64_t feed_own_time(const struct feed_line *line, uint32_t peer);
-/* Return true if this kind of event is normal replication, which may occur thousands of times per
- * second. */
-bool feed_is_routine(uint32_t kind);
-/* Return true if this kind of event can occur for every entry or message. */
-bool feed_is_frequent(uint32_t kind);
 /* Return true if this kind of event is a fault or a step of the plan, or changes which peer
  * leads. */
 bool feed_is_milestone(uint32_t kind);
 /* Return true if this kind of event is a rejection, a lost message, a deletion of conflicting
  * entries, or a disk error. */
 bool feed_is_problem(uint32_t kind);
-/* Return true if a command looks like one of a load's, such as "get k3" or "put k3 c1-7;". */
-bool feed_is_load(const char *command);
-/* Return true if the event is a command that starts a load or changes its rate. */
-bool feed_is_load_start(const struct trace_event *event);
 
 /* Describe an event that `peers` have reported, without the details that matter only in a trace.
  * Commands appear as a user would type them. */

@@ -2,6 +2,7 @@
  * follower from catching up. */
 #include "viz/model/lag.h"
 
+#include "viz/model/replay.h"
 #include "viz/model/stuck_entry.h"
 
 #include <stdio.h>
@@ -21,10 +22,10 @@ static bool is_slowed(const struct cluster_state *now, uint32_t id)
 {
     const struct model_link *links = now->link[now->leader];
     uint32_t faster = 0;
-    for (uint32_t other = 1; other <= now->peers; other++)
+    for (uint32_t other = 1; other <= now->slots; other++)
         faster +=
             other != now->leader && links[other].rule.delay_max_ns < links[id].rule.delay_max_ns;
-    return now->peer[id].control_page.slow_disk_ns > 0 || faster >= now->peers / 2;
+    return now->peer[id].control_page.slow_disk_ns > 0 || faster >= now->slots / 2;
 }
 
 /* Return true if peer `id` is stuck, and fill `lag`. A peer that has never heard from the leader
@@ -160,7 +161,7 @@ bool lag_explain(const struct recording *recording, uint32_t preferred, struct e
     const struct cluster_state *now = &model->cluster;
     struct lag chosen = { 0 }, lag;
     recording_show(recording, recording_end(recording) - 1, model);
-    for (uint32_t id = 1; id <= now->peers && now->leader != 0; id++) {
+    for (uint32_t id = 1; id <= now->slots && now->leader != 0; id++) {
         if (!find_lag(recording, now, id, &lag)) continue;
         if (id == preferred) {
             chosen = lag;

@@ -3,6 +3,7 @@
 
 #include "base/text.h"
 #include "viz/model/entries.h"
+#include "viz/model/replay.h"
 #include "viz/model/summary.h"
 
 #include <string.h>
@@ -128,10 +129,10 @@ static void explain_step_down(struct loss *loss, const struct trace_event *event
 static bool reaches_majority(const struct cluster_state *state, uint32_t leader)
 {
     uint32_t count = 0;
-    for (uint32_t id = 1; id <= state->peers && leader <= state->peers; id++)
+    for (uint32_t id = 1; id <= state->slots && leader <= state->slots; id++)
         count += state->peer[id].process.alive && !state->peer[id].process.paused &&
                  state_is_linked(state, leader, id);
-    return 2 * count > state->peers;
+    return 2 * count > state->slots;
 }
 
 static void explain_rival(struct loss *loss, uint64_t position)
@@ -165,7 +166,7 @@ static void explain_causes(struct loss *loss)
     bool has_writes = false;
     while ((at = recording_find(loss->recording, at, true, STOP_EVENT)) != end &&
            recording_event(loss->recording, at, &event) && loss->steps->count < CAUSES_MAX) {
-        if (event.self < 1 || event.self > loss->model->cluster.peers) continue;
+        if (event.self < 1 || event.self > loss->model->cluster.slots) continue;
         if (event.kind == TRACE_PROPOSED && event.term == loss->term &&
             event.last_index >= loss->index && !has_writes) {
             explain_writes(loss, &event, at);
@@ -195,7 +196,7 @@ static void explain_causes(struct loss *loss)
 static peer_set find_holders(const struct loss *loss, uint64_t index, uint64_t term)
 {
     peer_set holders = 0;
-    for (uint32_t id = 1; id <= loss->model->cluster.peers && term != 0; id++)
+    for (uint32_t id = 1; id <= loss->model->cluster.slots && term != 0; id++)
         if (state_term_at(&loss->model->cluster, id, index) == term) holders |= peer_bit(id);
     return holders;
 }
@@ -256,7 +257,7 @@ static void explain_deletion(struct loss *loss)
     struct out out = explanation_add_step(loss->steps, loss->recording, step);
     recording_show(loss->recording, step.position, loss->model);
     uint64_t term =
-        leader >= 1 && leader <= state->peers ? state_term_at(state, leader, loss->index) : 0;
+        leader >= 1 && leader <= state->slots ? state_term_at(state, leader, loss->index) : 0;
     if (term != 0 && term != loss->term) {
         out_add(&out, "Leader %u sends ", leader);
         put_entry(&out, loss, leader, loss->index);
@@ -286,7 +287,7 @@ static uint64_t find_replacement(const struct loss *loss)
 static bool is_repaired(const struct loss *loss, const struct status_page *goal)
 {
     const struct cluster_state *state = &loss->model->cluster;
-    for (uint32_t id = 1; id <= state->peers; id++)
+    for (uint32_t id = 1; id <= state->slots; id++)
         if (peer_in(loss->peers, id) &&
             (state_term_at(state, id, goal->last_index) != goal->last_term ||
              state->peer[id].page.commit_index < goal->commit_index))
@@ -312,7 +313,7 @@ static uint64_t explain_repair(struct loss *loss, uint64_t position)
 {
     uint32_t leader = loss->deletion.other;
     struct trace_event event = { 0 };
-    if (leader < 1 || leader > loss->model->cluster.peers) return position;
+    if (leader < 1 || leader > loss->model->cluster.slots) return position;
     recording_show(loss->recording, position, loss->model);
     const struct status_page goal = loss->model->cluster.peer[leader].page;
     for (uint64_t at = position;
@@ -335,7 +336,7 @@ static uint64_t explain_repair(struct loss *loss, uint64_t position)
  * only about the deleted entries. */
 static void explain_safety(struct loss *loss, uint64_t position)
 {
-    uint32_t peers = loss->model->cluster.peers;
+    uint32_t peers = loss->model->cluster.slots;
     bool is_single = loss->deletion.last_index <= loss->index;
     recording_show(loss->recording, loss->first - 1, loss->model);
     uint32_t copies = peer_count(find_holders(loss, loss->index, loss->term));
@@ -424,7 +425,7 @@ static void find_deletions(struct loss *loss)
     struct trace_event event;
     for (uint64_t at = loss->last; at != end && recording_event(loss->recording, at, &event);
          at = recording_find(loss->recording, at, true, STOP_EVENT)) {
-        if (event.self < 1 || event.self > loss->model->cluster.peers) continue;
+        if (event.self < 1 || event.self > loss->model->cluster.slots) continue;
         if (event.kind == TRACE_TRUNCATED && event.term == loss->deletion.term &&
             loss->deleted[event.self].position == 0)
             add_deletion(loss, &event, at);
@@ -448,7 +449,7 @@ bool lost_entry_explain(const struct recording *recording, struct explanation *s
         if (loss.last <= after || !recording_event(recording, loss.last, &loss.deletion))
             return false;
     } while (loss.deletion.kind != TRACE_TRUNCATED);
-    if (loss.deletion.self < 1 || loss.deletion.self > recording_get_header(recording)->peers)
+    if (loss.deletion.self < 1 || loss.deletion.self > recording_get_header(recording)->slots)
         return false;
     loss.model = recording_model(recording);
     loss.index = loss.deletion.first_index;

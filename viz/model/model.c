@@ -5,6 +5,16 @@
 
 #include <stdlib.h>
 
+struct model *model_new(const struct recording_header *header)
+{
+    struct model *model = calloc(1, sizeof(*model));
+    CHECK(model != NULL);
+    recording_header_init_state(header, &model->cluster);
+    model->past = true;
+    model->position = UINT64_MAX;
+    return model;
+}
+
 void model_free(struct model *model)
 {
     free(model);
@@ -17,7 +27,7 @@ bool model_is_stopped(const struct model *model)
 
 void model_set_baseline(struct model *model)
 {
-    for (uint32_t id = 1; id <= model->cluster.peers; id++)
+    for (uint32_t id = 1; id <= model->cluster.slots; id++)
         model->before[id] = model->cluster.peer[id].page;
     model->highlights_changes = model->past || model->cluster.clock.rate_ppm == 0;
 }
@@ -37,7 +47,7 @@ void model_event(struct model *model, const struct trace_event *event,
                  const struct cluster_state *after, uint64_t position)
 {
     struct transit ended;
-    if (event->self > model->cluster.peers || event->other > model->cluster.peers) return;
+    if (event->self > model->cluster.slots || event->other > model->cluster.slots) return;
     in_flight_event(&model->cluster.in_flight, event, model->view_ns, &ended);
     space_time_event(&model->space_time, after, event, position);
     if (trace_is_message(event->kind)) return;

@@ -1,12 +1,13 @@
 /* viz/model/model.h - everything that one frame shows of a cluster, live or recorded.
  * Owns   struct model: the state of the cluster, recent events, the timeline, the space-time
  *        diagram and statistics.
- * Leaves filling it to record/reader.h (live) and record/recording.h (recorded), the user's
+ * Leaves filling it to viz/model/live.h and viz/model/replay.h (recorded), the user's
  *        selection to viz/view/view.h, and drawing to viz/paint/paint.h. */
 #ifndef VIZ_MODEL_MODEL_H
 #define VIZ_MODEL_MODEL_H
 
 #include "record/numbers.h"
+#include "record/recording.h"
 #include "record/state.h"
 #include "record/timeline.h"
 #include "shm/lesson_page.h"
@@ -17,7 +18,6 @@
 
 enum { HELD_MAX = 256 };
 
-struct recording;
 struct entry_texts;
 struct model {
     struct cluster_state cluster;
@@ -52,6 +52,8 @@ struct model {
     struct numbers numbers;
 };
 
+/* Create an empty model of the cluster that `header` describes; free it with model_free. */
+struct model *model_new(const struct recording_header *header);
 void model_free(struct model *model);
 /* Return true if the model shows a live cluster whose clock is stopped. */
 bool model_is_stopped(const struct model *model);

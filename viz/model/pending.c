@@ -30,7 +30,7 @@ uint32_t pending_list(const struct model *model, struct pending list[PENDING_MAX
         list[count++] = (struct pending){ .message = &model->held[i],
                                           .peer = model->held[i].to,
                                           .when_ns = model->held[i].deliver_at_ns };
-    for (uint32_t id = 1; id <= model->cluster.peers; id++) {
+    for (uint32_t id = 1; id <= model->cluster.slots; id++) {
         const struct model_peer *peer = &model->cluster.peer[id];
         bool is_heartbeat = peer->page.role == LEADER;
         uint64_t when =

@@ -8,6 +8,7 @@
 #include "viz/model/explanation.h"
 #include "viz/model/proof_cause_internal.h"
 #include "viz/model/proof_reasons.h"
+#include "viz/model/replay.h"
 #include "viz/model/summary.h"
 
 #include <stdlib.h>
@@ -67,7 +68,7 @@ static const struct raft_rule *check_candidacy(const struct suspect *now)
     if (event->waited_ns == 0) return NULL;
     if (has_failed(now, "ST") &&
         suspect_find_last(now, TRACE_LEADER_KNOWN, event->self, 0, &own) != 0 &&
-        own.other <= now->state->peers && now->state->peer[own.other].page.role == LEADER &&
+        own.other <= now->state->slots && now->state->peer[own.other].page.role == LEADER &&
         now->state->peer[own.other].process.alive && !now->state->peer[own.other].process.paused &&
         suspect_find_last(now, TRACE_SENT, own.other, event->self, &other) != 0 &&
         other.time_ns + now->state->election_min_ns <= event->time_ns) {
@@ -77,7 +78,7 @@ static const struct raft_rule *check_candidacy(const struct suspect *now)
         return &raft_rules[MUST_HEARTBEAT_ALL];
     }
     if (suspect_find_last(now, TRACE_BECAME_CANDIDATE, event->self, 0, &own) == 0) return NULL;
-    for (uint32_t id = 1; id <= now->state->peers && own.waited_ns == event->waited_ns; id++) {
+    for (uint32_t id = 1; id <= now->state->slots && own.waited_ns == event->waited_ns; id++) {
         if (id == event->self ||
             suspect_find_last(now, TRACE_BECAME_CANDIDATE, id, 0, &other) == 0 ||
             other.term != event->term || other.waited_ns != event->waited_ns)
@@ -197,9 +198,9 @@ static const struct raft_rule *check_win(const struct suspect *now)
 {
     const struct trace_event *win = now->event;
     if (win->votes == 0) return check_node_win(now);
-    if (2 * win->votes > now->state->peers) return NULL;
+    if (2 * win->votes > now->state->slots) return NULL;
     out_add(now->out, "peer %u becomes leader of term %llu with only %llu of %u votes", win->self,
-            U(win->term), U(win->votes), now->state->peers);
+            U(win->term), U(win->votes), now->state->slots);
     return &raft_rules[MUST_WIN_MAJORITY];
 }
 
@@ -299,7 +300,7 @@ static bool answers_alone(const struct suspect *now)
     if (suspect_find_last(now, TRACE_RECEIVED, now->event->self, 0, &event) == 0) return false;
     for (uint64_t at = now->position; at > 0 && recording_event(now->recording, --at, &event);) {
         if (event.kind == TRACE_CALLED && event.extra == now->event->extra)
-            return 2 * peer_count(heard) <= now->state->peers;
+            return 2 * peer_count(heard) <= now->state->slots;
         if (event.self != now->event->self) continue;
         if (event.kind == TRACE_COMMITTED) break;
         if (event.kind == TRACE_RECEIVED && event.other <= PEER_MAX) heard |= peer_bit(event.other);
@@ -398,7 +399,7 @@ bool proof_find_mistake(const struct recording *recording, const struct proof *p
     uint64_t position = proof->row[row].position;
     struct out out = { mistake->action, sizeof(mistake->action), 0 };
     recording_show(recording, position - (position > 0), model);
-    if (event->self == 0 || event->self > state->peers || event->other > state->peers) return false;
+    if (event->self == 0 || event->self > state->slots || event->other > state->slots) return false;
     uint64_t index = event->kind == TRACE_SNAPSHOT_INSTALLED ? event->snapshot_index : proof->index;
     uint64_t old_term = state_term_at(state, event->self, index);
     recording_show(recording, position, model);

@@ -7,7 +7,7 @@
 #define VIZ_MODEL_PROOF_CAUSE_H
 
 #include "base/text.h"
-#include "record/recording.h"
+#include "viz/model/model.h"
 #include "viz/model/proof_rules.h"
 
 struct mistake {

@@ -3,7 +3,7 @@
 #define VIZ_MODEL_PROOF_CAUSE_INTERNAL_H
 
 #include "base/text.h"
-#include "record/recording.h"
+#include "viz/model/model.h"
 #include "viz/model/proof_rules.h"
 
 /* An event of the proof, and the cluster just after it. Each check_ function writes the mistake to

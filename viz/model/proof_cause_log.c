@@ -139,9 +139,9 @@ static const struct raft_rule *check_commit(const struct suspect *now)
         out_add(now->out, " of term %llu by counting copies", U(commit->index_term));
         return &raft_rules[MUST_COMMIT_OWN_TERM];
     }
-    if (commit->holders == 0 || 2 * holders > now->state->peers) return NULL;
+    if (commit->holders == 0 || 2 * holders > now->state->slots) return NULL;
     out_add(now->out, "leader %u commits entry %llu, although it knows of only %u of %u copies",
-            commit->self, U(commit->index), holders, now->state->peers);
+            commit->self, U(commit->index), holders, now->state->slots);
     return &raft_rules[MUST_COMMIT_MAJORITY];
 }
 

@@ -3,6 +3,7 @@
 
 #include "base/trace_text.h"
 #include "viz/model/feed.h"
+#include "viz/model/replay.h"
 #include "viz/model/summary.h"
 
 #include <signal.h>
@@ -170,7 +171,7 @@ static uint64_t find_vacancy(const struct recording *recording, struct model *mo
     struct trace_event old, win, event;
     uint64_t paused = 0, cut = 0;
     if (!recording_event(recording, from, &old) || !recording_event(recording, to, &win) ||
-        old.self > state->peers || win.self > state->peers)
+        old.self > state->slots || win.self > state->slots)
         return 0;
     for (uint64_t at = from; at < to && recording_event(recording, at, &event); at++) {
         /* a step-down in the winner's term is an effect of the election, not its cause */
@@ -194,7 +195,7 @@ static uint64_t find_vacancy(const struct recording *recording, struct model *mo
 static peer_set find_linked(const struct cluster_state *state, uint32_t id)
 {
     peer_set linked = 0;
-    for (uint32_t other = 1; other <= state->peers; other++)
+    for (uint32_t other = 1; other <= state->slots; other++)
         if (state_is_linked(state, id, other)) linked |= peer_bit(other);
     return linked;
 }
@@ -205,7 +206,7 @@ void proof_add_healing(struct explanation_step *step, const struct proof_walk *w
     const struct space_time_row *rows = walk->proof->row;
     uint32_t winner = rows[row].event.self, previous = row;
     do {
-        if (previous-- == 0 || winner > state->peers) return;
+        if (previous-- == 0 || winner > state->slots) return;
     } while (rows[previous].event.kind != TRACE_BECAME_LEADER);
     recording_show(walk->recording, rows[previous].position, walk->model);
     if (summary_cut_off(state, winner) == NULL) return;

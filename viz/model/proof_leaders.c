@@ -1,6 +1,7 @@
 /* viz/model/proof_leaders.c - finds past elections in the events, and possible ones in the logs. */
 #include "viz/model/proof_leaders.h"
 
+#include "viz/model/replay.h"
 #include "viz/model/summary.h"
 
 /* ---- leader changes ---- */
@@ -73,7 +74,7 @@ bool proof_explain_lost_elections(struct out *out, const struct recording *recor
     summary_name_peers(out, losers);
     out_add(out, " lose%s %llu elections in terms %llu-%llu.", peer_count(losers) == 1 ? "s" : "",
             U(last - won), U(won + 1), U(last));
-    out_add(out, " A candidate needs %u of %u votes.", header->peers / 2 + 1, header->peers);
+    out_add(out, " A candidate needs %u of %u votes.", header->slots / 2 + 1, header->slots);
     return true;
 }
 
@@ -84,7 +85,7 @@ static peer_set find_voters(const struct cluster_state *state, uint32_t candidat
 {
     const struct status_page *theirs = &state->peer[candidate].page;
     peer_set voters = 0;
-    for (uint32_t id = 1; id <= state->peers; id++) {
+    for (uint32_t id = 1; id <= state->slots; id++) {
         const struct status_page *own = &state->peer[id].page;
         bool is_up_to_date = theirs->last_term != own->last_term
                                  ? theirs->last_term > own->last_term
@@ -98,11 +99,11 @@ static peer_set find_voters(const struct cluster_state *state, uint32_t candidat
 static uint32_t find_rival(const struct cluster_state *state, uint32_t leader, uint64_t index)
 {
     uint64_t committed = state_term_at(state, leader, index);
-    for (uint32_t id = 1; id <= state->peers && committed != 0; id++) {
+    for (uint32_t id = 1; id <= state->slots && committed != 0; id++) {
         uint64_t term = state_term_at(state, id, index);
         bool lacks = state->peer[id].page.last_index < index || (term != 0 && term != committed);
         if (lacks && state->peer[id].published &&
-            2 * (peer_count(find_voters(state, id)) + 1) > state->peers)
+            2 * (peer_count(find_voters(state, id)) + 1) > state->slots)
             return id;
     }
     return 0;
@@ -115,14 +116,14 @@ static void describe_rival(struct out *out, const struct cluster_state *state, u
     peer_set voters = find_voters(state, rival);
     uint64_t term = state->peer[rival].page.last_term, newest = 0;
     uint32_t copies = 0;
-    for (uint32_t id = 1; id <= state->peers; id++) {
+    for (uint32_t id = 1; id <= state->slots; id++) {
         if (peer_in(voters, id)) newest = MAX_OF(newest, state->peer[id].page.last_term);
         copies += state_term_at(state, id, index) == state_term_at(state, leader, index);
     }
     summary_name_peers(&(struct out){ names, sizeof(names), 0 }, voters);
     out_add(out,
             "Risk: entry %llu is on %u of %u peers, but peer %u could still win and overwrite it. ",
-            U(index), copies, state->peers, rival);
+            U(index), copies, state->slots, rival);
     out_add(out, "%s would vote for peer %u: ", names, rival);
     if (term > newest)
         out_add(out, "its log ends in a later term (%llu > %llu).", U(term), U(newest));

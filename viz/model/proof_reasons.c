@@ -5,6 +5,7 @@
 #include "base/trace_text.h"
 #include "viz/model/entries.h"
 #include "viz/model/explanation.h"
+#include "viz/model/replay.h"
 #include "viz/model/summary.h"
 
 #include <string.h>
@@ -35,7 +36,7 @@ static bool ends_before(const struct cluster_state *state, uint32_t peer, uint64
 
 static uint32_t majority(const struct moment *now)
 {
-    return now->state->peers / 2 + 1;
+    return now->state->slots / 2 + 1;
 }
 
 /* Return the last earlier event of a kind in the proof, or NULL. If `self` is not 0, that peer
@@ -73,7 +74,7 @@ static void explain_candidacy(const struct moment *now)
         out_add(now->out, " Leader %u must step down if it sees this term.", state->leader);
     else
         out_add(now->out, " It sends RequestVote and needs %u of %u votes.", majority(now),
-                state->peers);
+                state->slots);
 }
 
 static void explain_vote(const struct moment *now)
@@ -108,7 +109,7 @@ static void explain_count(const struct moment *now)
 static bool logs_differ(const struct cluster_state *state, uint64_t index)
 {
     uint64_t known = 0;
-    for (uint32_t id = 1; id <= state->peers; id++) {
+    for (uint32_t id = 1; id <= state->slots; id++) {
         uint64_t term = state_term_at(state, id, index);
         if (term != 0 && known != 0 && term != known) return true;
         if (term != 0) known = term;
@@ -196,7 +197,7 @@ static void explain_append(const struct moment *now)
     uint64_t term = state_term_at(state, now->event->self, index);
     uint32_t copies = 0, rival = 0;
     if (term == 0) return;
-    for (uint32_t id = 1; id <= state->peers; id++) {
+    for (uint32_t id = 1; id <= state->slots; id++) {
         uint64_t other = state_term_at(state, id, index);
         copies += other == term;
         if (other != term && other != 0) rival = id;
@@ -208,7 +209,7 @@ static void explain_append(const struct moment *now)
         out_add(now->out, " Its log must now equal the leader's up to entry %llu.", U(index));
     else if (now->event->kind == TRACE_APPENDED)
         out_add(now->out, " Entry %llu of term %llu is now in %u of %u logs.", U(index), U(term),
-                copies, state->peers);
+                copies, state->slots);
     else if (rival != 0)
         out_add(now->out,
                 " Peer %u has a different entry %llu, of term %llu. Only one of them may ever be "
@@ -324,7 +325,7 @@ static void explain_commit(const struct moment *now)
         out_add(now->out, " Up to this point, the cluster makes progress.");
         return;
     }
-    for (uint32_t id = 1; id <= state->peers; id++) {
+    for (uint32_t id = 1; id <= state->slots; id++) {
         uint64_t other = state_term_at(state, id, index);
         lacking += ends_before(state, id, index) || (other != 0 && term != 0 && other != term);
     }
@@ -333,9 +334,9 @@ static void explain_commit(const struct moment *now)
                 U(index), U(term), U(earlier));
     else if (commit->kind == TRACE_COMMIT_LEARNED)
         out_add(now->out, " It now knows that entry %llu must never change.", U(index));
-    else if (state->peers - lacking < majority(now))
+    else if (state->slots - lacking < majority(now))
         out_add(now->out, " But entry %llu is in only %u of %u logs.", U(index),
-                state->peers - lacking, state->peers);
+                state->slots - lacking, state->slots);
     else if (term != 0 && newer != 0 && newer != term)
         out_add(now->out, " But leader %u already has a different entry %llu, of term %llu.",
                 state->leader, U(index), U(newer));
@@ -392,10 +393,10 @@ static void explain_operation(const struct moment *now)
 static void explain_stop(const struct moment *now)
 {
     peer_set stopped = 0;
-    for (uint32_t id = 1; id <= now->state->peers; id++)
+    for (uint32_t id = 1; id <= now->state->slots; id++)
         if (!now->state->peer[id].process.alive || now->state->peer[id].process.paused)
             stopped |= peer_bit(id);
-    uint32_t running = now->state->peers - peer_count(stopped);
+    uint32_t running = now->state->slots - peer_count(stopped);
     if (now->event->kind == TRACE_KILLED && now->event->is_power_cut &&
         now->walk->proof->ignored == failure_find("PR"))
         out_add(now->out, " Peer %u loses the writes that it has not synced.", now->event->other);
@@ -405,13 +406,13 @@ static void explain_stop(const struct moment *now)
         out_add(now->out, " are now stopped.");
     }
     out_add(now->out, " That leaves %u of %u peers, which is %s a majority.", running,
-            now->state->peers, running >= majority(now) ? "still" : "not");
+            now->state->slots, running >= majority(now) ? "still" : "not");
 }
 
 static void explain_links(const struct moment *now)
 {
     peer_set cut_off = 0;
-    for (uint32_t id = 1; id <= now->state->peers; id++)
+    for (uint32_t id = 1; id <= now->state->slots; id++)
         if (summary_cut_off(now->state, id) != NULL) cut_off |= peer_bit(id);
     if (cut_off == 0) return;
     out_add(now->out, " ");
@@ -484,7 +485,7 @@ bool proof_add_reason(struct out *out, struct proof_walk *walk, uint32_t row)
     uint64_t position = walk->proof->row[row].position;
     struct moment now = { out, walk, row, event, state, walk->proof->index, 0 };
     recording_show(walk->recording, position - (position > 0), walk->model);
-    if (event->self > state->peers || event->other > state->peers) return false;
+    if (event->self > state->slots || event->other > state->slots) return false;
     now.old_term = state_term_at(state, event->self, now.index);
     recording_show(walk->recording, position, walk->model);
     return explain(&now);

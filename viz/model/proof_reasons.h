@@ -6,7 +6,7 @@
 #define VIZ_MODEL_PROOF_REASONS_H
 
 #include "base/text.h"
-#include "record/recording.h"
+#include "viz/model/model.h"
 
 struct proof_walk {
     const struct recording *recording;

@@ -6,6 +6,7 @@
 #include "viz/model/counted_vote.h"
 #include "viz/model/proof_fault.h"
 #include "viz/model/proof_search_internal.h"
+#include "viz/model/replay.h"
 #include "viz/model/summary.h"
 
 #include <ctype.h>
@@ -255,7 +256,7 @@ static void make_rows(struct proof *proof, const struct search *search)
         row.first_ns = row.event.time_ns;
         proof->plan_line[proof->count] = proof_plan_line(search->recording, row.position);
         proof->by_stale_leader[proof->count] =
-            row.event.self != 0 && row.event.self <= model->cluster.peers &&
+            row.event.self != 0 && row.event.self <= model->cluster.slots &&
             row.event.kind != TRACE_BECAME_LEADER && row.event.kind != TRACE_STEPPED_DOWN &&
             summary_is_stale_leader(&model->cluster, row.event.self);
         proof->row[proof->count++] = row;

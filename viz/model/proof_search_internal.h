@@ -2,7 +2,7 @@
 #ifndef VIZ_MODEL_PROOF_SEARCH_INTERNAL_H
 #define VIZ_MODEL_PROOF_SEARCH_INTERNAL_H
 
-#include "record/recording.h"
+#include "viz/model/model.h"
 
 enum { NAMED_MAX = 4 };
 

@@ -10,6 +10,7 @@
 #include "viz/model/proof_leaders.h"
 #include "viz/model/proof_reasons.h"
 #include "viz/model/proof_search.h"
+#include "viz/model/replay.h"
 #include "viz/model/summary.h"
 
 #include <ctype.h>
@@ -29,7 +30,7 @@ static bool add_unstored(struct out *out, const struct recording *recording, uin
     struct trace_event event = { 0 };
     while (event.kind != TRACE_PROMISED)
         if (position == 0 || !recording_event(recording, --position, &event)) return false;
-    if (event.self > state->peers || !state->peer[event.self].page.knows_disk) return false;
+    if (event.self > state->slots || !state->peer[event.self].page.knows_disk) return false;
     const struct status_page *page = &state->peer[event.self].page;
     if (page->disk_term < event.term)
         out_add(out, "peer %u uses term %llu in a message, but its disk has term %llu", event.self,
@@ -80,7 +81,7 @@ static void put_stale_leader(struct out *out, const struct cluster_state *state,
 {
     peer_set newest = 0;
     uint64_t term = 0;
-    for (uint32_t id = 1; id <= state->peers; id++) {
+    for (uint32_t id = 1; id <= state->slots; id++) {
         if (state->peer[id].page.term > term) newest = 0;
         term = MAX_OF(term, state->peer[id].page.term);
         if (state->peer[id].page.term == term) newest |= peer_bit(id);

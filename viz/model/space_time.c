@@ -3,6 +3,7 @@
 
 #include "base/text.h"
 #include "base/trace_text.h"
+#include "record/entry_texts.h"
 #include "viz/model/feed.h"
 #include "viz/model/summary.h"
 
@@ -199,7 +200,7 @@ bool space_time_event(struct space_time *diagram, const struct cluster_state *st
     find_entry_terms(row, state, &message);
     row->position = position;
     row->peers |= peer_bit(self);
-    for (uint32_t id = 1; id <= state->peers; id++) {
+    for (uint32_t id = 1; id <= state->slots; id++) {
         row->lanes[id] = (uint8_t)lane_of(&state->peer[id]);
         if (row->lanes[id] == LANE_LEADER && summary_is_stale_leader(state, id))
             row->stale |= peer_bit(id);
@@ -283,7 +284,7 @@ bool space_time_is_routine(const struct space_time_row *row)
     struct message_event message;
     if (row->is_cause) return false;
     if (row->event.kind == TRACE_CALLED || row->event.kind == TRACE_ANSWERED) return true;
-    if (!message_event_decode(&row->event, &message)) return feed_is_routine(row->event.kind);
+    if (!message_event_decode(&row->event, &message)) return trace_is_routine(row->event.kind);
     if (row->event.kind != TRACE_SENT && row->event.kind != TRACE_RECEIVED) return false;
     return message.kind == MESSAGE_APPEND_REQUEST ||
            (message.kind == MESSAGE_APPEND_REPLY && message.granted);
@@ -305,7 +306,7 @@ bool space_time_is_user_write(const struct space_time_row *row)
     trace_event_command(&row->event, command);
     char *result = strstr(command, " with ");
     if (result != NULL) *result = '\0';
-    return !text_begins_with_word(command, "get") && !feed_is_load(command);
+    return !text_begins_with_word(command, "get") && !entries_is_load(command);
 }
 
 /* ---- text ---- */

@@ -2,6 +2,7 @@
  * have not confirmed it by their faults. */
 #include "viz/model/stuck_entry.h"
 
+#include "viz/model/replay.h"
 #include "viz/model/summary.h"
 
 #include <stdio.h>
@@ -60,8 +61,8 @@ static uint32_t sort_peers(struct stuck_entry *entry)
 {
     const struct cluster_state *now = entry->now;
     const struct status_page *leader = &now->peer[entry->leader].page;
-    uint32_t able = now->peers;
-    for (uint32_t id = 1; id <= now->peers; id++) {
+    uint32_t able = now->slots;
+    for (uint32_t id = 1; id <= now->slots; id++) {
         bool has_copy = state_term_at(now, id, entry->index) == entry->term &&
                         now->peer[id].page.durable_index >= entry->index;
         if (has_copy) entry->copies |= peer_bit(id);
@@ -83,14 +84,14 @@ bool stuck_entry_has_fast_majority(const struct cluster_state *now, uint32_t lea
 {
     enum { SHORT_DELAYS_PER_TIMEOUT = 20 };
     uint32_t fast = 1;
-    for (uint32_t id = 1; id <= now->peers; id++) {
+    for (uint32_t id = 1; id <= now->slots; id++) {
         if (id == leader) continue;
         enum cause cause = find_cause(now, leader, id);
         fast += cause == CAUSES ||
                 (cause == DELAYED &&
                  round_trip_ns(now, leader, id) <= now->election_min_ns / SHORT_DELAYS_PER_TIMEOUT);
     }
-    return !has_slow_disk(now, leader) && 2 * fast > now->peers;
+    return !has_slow_disk(now, leader) && 2 * fast > now->slots;
 }
 
 /* Return true if a command has changed links or disks after the position `after`. */
@@ -123,7 +124,7 @@ static bool find_entry(const struct recording *recording, const struct cluster_s
     if (entry->appended_at <= after) return false;
     uint32_t able = sort_peers(entry);
     uint64_t patience_ns = state_has_timers(now) ? now->election_min_ns : NS_PER_S;
-    if (2 * able <= now->peers || appended_ns + patience_ns <= now->time_ns) return true;
+    if (2 * able <= now->slots || appended_ns + patience_ns <= now->time_ns) return true;
     /* under load, some entry is always waiting, so old faults must not hide a later election */
     entry->is_only_slow =
         !stuck_entry_has_fast_majority(now, leader) && has_new_fault(recording, after);
@@ -136,7 +137,7 @@ static bool find_entry(const struct recording *recording, const struct cluster_s
 static void describe_append(struct out *out, const struct recording *recording,
                             const struct stuck_entry *entry)
 {
-    uint32_t peers = entry->now->peers;
+    uint32_t peers = entry->now->slots;
     out_add(out, "Leader %u appends entry %llu", entry->leader, U(entry->index));
     explanation_value(out, recording, entry->leader, entry->index, entry->term);
     out_add(out,
@@ -147,7 +148,7 @@ static void describe_append(struct out *out, const struct recording *recording,
 
 static void describe_causes(struct out *out, const struct stuck_entry *entry)
 {
-    uint32_t copies = peer_count(entry->copies), peers = entry->now->peers;
+    uint32_t copies = peer_count(entry->copies), peers = entry->now->slots;
     peer_set hindered = 0;
     out_add(out, "The entry is on %u of %u disks%s.", copies, peers,
             2 * copies > peers ? ", but the leader is still waiting" : "");
@@ -225,7 +226,7 @@ bool stuck_entry_explain(const struct recording *recording, struct explanation *
     struct stuck_entry chosen = { 0 }, entry;
     recording_show(recording, recording_end(recording) - 1, model);
     peer_set leaders = summary_leaders(&model->cluster);
-    for (uint32_t id = 1; id <= model->cluster.peers; id++)
+    for (uint32_t id = 1; id <= model->cluster.slots; id++)
         if (peer_in(leaders, id) &&
             find_entry(recording, &model->cluster, id, MAX_OF(after, chosen.appended_at), &entry))
             chosen = entry;

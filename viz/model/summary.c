@@ -15,7 +15,7 @@
 static peer_set connected_peers(const struct cluster_state *state, uint32_t id)
 {
     peer_set connected = 0;
-    for (uint32_t other = 1; other <= state->peers; other++)
+    for (uint32_t other = 1; other <= state->slots; other++)
         if (!state->link[id][other].rule.cut && !state->link[other][id].rule.cut)
             connected |= peer_bit(other);
     return connected | peer_bit(id);
@@ -25,9 +25,9 @@ static peer_set connected_peers(const struct cluster_state *state, uint32_t id)
 static bool can_reach_majority(const struct cluster_state *state, uint32_t id)
 {
     uint32_t linked = 0;
-    for (uint32_t other = 1; other <= state->peers; other++)
+    for (uint32_t other = 1; other <= state->slots; other++)
         linked += state_is_linked(state, id, other);
-    return 2 * linked > state->peers;
+    return 2 * linked > state->slots;
 }
 
 /* The ways in which cut links can separate a peer from the majority. */
@@ -43,11 +43,11 @@ static const char *const cut_texts[CUT_COUNT][2] = {
 static enum cut cut_of(const struct cluster_state *state, uint32_t id)
 {
     uint32_t receivers = 0, senders = 0;
-    for (uint32_t other = 1; other <= state->peers; other++) {
+    for (uint32_t other = 1; other <= state->slots; other++) {
         receivers += other == id || !link_rule_blocks(&state->link[id][other].rule);
         senders += other == id || !link_rule_blocks(&state->link[other][id].rule);
     }
-    bool sends = 2 * receivers > state->peers, receives = 2 * senders > state->peers;
+    bool sends = 2 * receivers > state->slots, receives = 2 * senders > state->slots;
     return sends == receives ? CUT_BOTH : sends ? CUT_RECEIVE : CUT_SEND;
 }
 
@@ -55,10 +55,10 @@ uint32_t summary_partition(const struct cluster_state *state, peer_set groups[PE
 {
     uint32_t count = 0;
     peer_set connected[PEER_MAX + 1] = { 0 };
-    for (uint32_t id = 1; id <= state->peers; id++) connected[id] = connected_peers(state, id);
-    for (uint32_t id = 1; id <= state->peers; id++) {
+    for (uint32_t id = 1; id <= state->slots; id++) connected[id] = connected_peers(state, id);
+    for (uint32_t id = 1; id <= state->slots; id++) {
         peer_set group = connected[id];
-        for (uint32_t other = 1; other <= state->peers; other++)
+        for (uint32_t other = 1; other <= state->slots; other++)
             if (peer_in(group, other) ? connected[other] != group
                                       : !state->link[id][other].rule.cut)
                 return 0;
@@ -88,7 +88,7 @@ bool summary_is_stale_leader(const struct cluster_state *state, uint32_t id)
 peer_set summary_leaders(const struct cluster_state *state)
 {
     peer_set leaders = 0;
-    for (uint32_t id = 1; id <= state->peers; id++)
+    for (uint32_t id = 1; id <= state->slots; id++)
         if (has_role(state, id, LEADER)) leaders |= peer_bit(id);
     return leaders;
 }
@@ -96,9 +96,9 @@ peer_set summary_leaders(const struct cluster_state *state)
 peer_set summary_rival_leaders(const struct cluster_state *state)
 {
     peer_set leaders = summary_leaders(state);
-    for (uint32_t id = 1; id <= state->peers; id++) {
+    for (uint32_t id = 1; id <= state->slots; id++) {
         peer_set rivals = 0;
-        for (uint32_t other = id; other <= state->peers && peer_in(leaders, id); other++)
+        for (uint32_t other = id; other <= state->slots && peer_in(leaders, id); other++)
             if (peer_in(leaders, other) &&
                 state->peer[other].page.term == state->peer[id].page.term)
                 rivals |= peer_bit(other);
@@ -110,7 +110,7 @@ peer_set summary_rival_leaders(const struct cluster_state *state)
 uint32_t summary_reachable_leader(const struct cluster_state *state, uint32_t id)
 {
     uint64_t leader = state->peer[id].page.leader;
-    if (leader < 1 || leader > state->peers || !has_role(state, (uint32_t)leader, LEADER) ||
+    if (leader < 1 || leader > state->slots || !has_role(state, (uint32_t)leader, LEADER) ||
         !peer_in(connected_peers(state, id), (uint32_t)leader))
         return 0;
     bool is_only = peer_count(summary_leaders(state)) == 1;
@@ -136,13 +136,13 @@ const char *summary_peer(const struct cluster_state *state, uint32_t id)
 const char *summary_cut_off(const struct cluster_state *state, uint32_t id)
 {
     uint32_t cuts = 0, mutual = 0;
-    for (uint32_t from = 1; from <= state->peers; from++) {
+    for (uint32_t from = 1; from <= state->slots; from++) {
         if (from == id || !state->link[from][id].rule.cut) continue;
         cuts++;
         mutual += state->link[id][from].rule.cut;
     }
-    if (2 * cuts < state->peers) return NULL;
-    return mutual < cuts ? "links cut" : cuts + 1 == state->peers ? "isolated" : "minority";
+    if (2 * cuts < state->slots) return NULL;
+    return mutual < cuts ? "links cut" : cuts + 1 == state->slots ? "isolated" : "minority";
 }
 
 /* ---- sentences ---- */
@@ -184,11 +184,11 @@ static void describe(struct summary *summary, peer_set peers, const char *one, c
 static bool is_split(const struct cluster_state *state, peer_set working)
 {
     uint32_t largest = 0;
-    for (uint32_t id = 1; id <= state->peers; id++) {
+    for (uint32_t id = 1; id <= state->slots; id++) {
         if (peer_in(working, id))
             largest = MAX_OF(largest, peer_count(working & connected_peers(state, id)));
     }
-    return 2 * largest <= state->peers && 2 * peer_count(working) > state->peers;
+    return 2 * largest <= state->slots && 2 * peer_count(working) > state->slots;
 }
 
 /* Describe the leader, or explain why there is none. `working` peers can take part in elections,
@@ -197,7 +197,7 @@ static void describe_leader(struct summary *summary, const struct cluster_state 
                             peer_set working, uint32_t waiting)
 {
     const struct model_peer *leader = &state->peer[state->leader];
-    bool has_majority = 2 * peer_count(working) > state->peers, split = is_split(state, working);
+    bool has_majority = 2 * peer_count(working) > state->slots, split = is_split(state, working);
     struct out out = begin_sentence(summary);
     char cut[32];
     snprintf(cut, sizeof(cut), ", but %s", cut_texts[cut_of(state, state->leader)][0]);
@@ -211,14 +211,14 @@ static void describe_leader(struct summary *summary, const struct cluster_state 
                 leader->process.paused                      ? ", but is paused"
                 : split                                     ? ", but no majority can communicate"
                 : !can_reach_majority(state, state->leader) ? cut
-                : !has_majority && state->peers > 1         ? ", but has no majority"
+                : !has_majority && state->slots > 1         ? ", but has no majority"
                                                             : "");
     else if (waiting > 0) out_add(&out, "The peers are starting.");
     else if (working == 0) out_add(&out, "No peer is working.");
     else if (!state_knows(state, STATE_ROLE)) out_add(&out, "The leader is unknown.");
     else if (!has_majority)
         out_add(&out, "No leader: only %u of %u peers are working.", peer_count(working),
-                state->peers);
+                state->slots);
     else if (split) out_add(&out, "No leader: no majority can communicate.");
     else if (summary_leaders(state) != 0)
         out_add(&out, "Term %" PRIu64 " has no leader.", state->term);
@@ -241,7 +241,7 @@ static bool describe_partition(struct summary *summary, const struct cluster_sta
         out_peers(&out, groups[i]);
         large_groups += peer_count(groups[i]) > 1;
     }
-    if (large_groups < 2 || state->peers > NAMED_MAX) return false;
+    if (large_groups < 2 || state->slots > NAMED_MAX) return false;
     out = begin_sentence(summary);
     out_add(&out, "%s.", text);
     return true;
@@ -254,8 +254,8 @@ static void describe_cut_off(struct summary *summary, const struct cluster_state
 {
     peer_set by_cut[CUT_COUNT] = { 0 };
     uint32_t cuts = 0, sender = 0, receiver = 0;
-    for (uint32_t from = 1; from <= state->peers; from++)
-        for (uint32_t to = 1; to <= state->peers; to++) {
+    for (uint32_t from = 1; from <= state->slots; from++)
+        for (uint32_t to = 1; to <= state->slots; to++) {
             if (from == to || !state->link[from][to].rule.cut) continue;
             cuts++;
             sender = from;
@@ -266,7 +266,7 @@ static void describe_cut_off(struct summary *summary, const struct cluster_state
         out_add(&out, "Link %u > %u is cut.", sender, receiver);
         return;
     }
-    for (uint32_t id = 1; id <= state->peers; id++)
+    for (uint32_t id = 1; id <= state->slots; id++)
         if (peer_in(peers, id)) by_cut[cut_of(state, id)] |= peer_bit(id);
     for (uint32_t cut = 0; cut < CUT_COUNT; cut++)
         describe(summary, by_cut[cut], cut_texts[cut][0], cut_texts[cut][1]);
@@ -292,7 +292,7 @@ static bool name_rate(struct out *out, const struct link_rule *rule)
 static uint32_t count_uncut(const struct cluster_state *state, uint32_t peer)
 {
     uint32_t count = 0;
-    for (uint32_t id = 1; id <= state->peers; id++)
+    for (uint32_t id = 1; id <= state->slots; id++)
         if (id != peer) count += !state->link[id][peer].rule.cut + !state->link[peer][id].rule.cut;
     return count;
 }
@@ -301,11 +301,11 @@ static uint32_t count_uncut(const struct cluster_state *state, uint32_t peer)
 static void describe_faulty_links(struct summary *summary, const struct cluster_state *state)
 {
     uint32_t faulty = 0, uncut = 0, sender = 0, receiver = 0;
-    peer_set common = peers_up_to(state->peers); /* the peers that all faulty links have */
+    peer_set common = peers_up_to(state->slots); /* the peers that all faulty links have */
     bool are_equal = true;
     const char *word = "slow";
-    for (uint32_t from = 1; from <= state->peers; from++)
-        for (uint32_t to = 1; to <= state->peers; to++) {
+    for (uint32_t from = 1; from <= state->slots; from++)
+        for (uint32_t to = 1; to <= state->slots; to++) {
             const struct link_rule *rule = &state->link[from][to].rule;
             if (from == to || rule->cut) continue;
             uncut++;
@@ -340,10 +340,10 @@ static bool can_win(const struct cluster_state *state, uint32_t id)
     const struct model_peer *peer = &state->peer[id];
     peer_set open = connected_peers(state, id) & ~state_rejections(peer);
     uint32_t votes = 0;
-    for (uint32_t other = 1; other <= state->peers; other++)
+    for (uint32_t other = 1; other <= state->slots; other++)
         votes +=
             peer_in(peer->page.votes, other) || (is_alive(state, other) && peer_in(open, other));
-    return 2 * votes > state->peers;
+    return 2 * votes > state->slots;
 }
 
 /* If no leader is working, return the candidates in the newest term that has any. */
@@ -353,7 +353,7 @@ static peer_set find_candidates(const struct cluster_state *state, uint64_t *ter
                       can_reach_majority(state, state->leader);
     peer_set candidates = 0;
     *term = 0;
-    for (uint32_t id = 1; id <= state->peers && !has_leader; id++) {
+    for (uint32_t id = 1; id <= state->slots && !has_leader; id++) {
         if (!has_role(state, id, CANDIDATE) || !can_reach_majority(state, id)) continue;
         if (state->peer[id].page.term > *term) candidates = 0;
         *term = MAX_OF(*term, state->peer[id].page.term);
@@ -365,7 +365,7 @@ static peer_set find_candidates(const struct cluster_state *state, uint64_t *ter
 peer_set summary_split_vote(const struct cluster_state *state, uint64_t *term)
 {
     peer_set candidates = find_candidates(state, term);
-    for (uint32_t id = 1; id <= state->peers; id++) {
+    for (uint32_t id = 1; id <= state->slots; id++) {
         const struct status_page *page = &state->peer[id].page;
         /* the vote is not split if a peer won it, even if that peer has since died */
         bool has_won = page->role == LEADER && page->term == *term;
@@ -383,14 +383,14 @@ static void put_votes(struct out *out, const struct cluster_state *state, peer_s
     peer_set votes[PEER_MAX + 1] = { 0 };
     char separator = ' ';
     if (peer_count(candidates) > CANDIDATES_MAX) return;
-    for (uint32_t id = 1; id <= state->peers; id++) {
+    for (uint32_t id = 1; id <= state->slots; id++) {
         const struct status_page *page = &state->peer[id].page;
         votes[id] |= page->votes | peer_bit(id);
-        if (page->term == term && page->voted_for <= state->peers)
+        if (page->term == term && page->voted_for <= state->slots)
             votes[page->voted_for] |= peer_bit(id);
     }
-    for (uint32_t count = state->peers; count > 0; count--)
-        for (uint32_t id = 1; id <= state->peers; id++) {
+    for (uint32_t count = state->slots; count > 0; count--)
+        for (uint32_t id = 1; id <= state->slots; id++) {
             if (!peer_in(candidates, id) || peer_count(votes[id]) != count) continue;
             out_add(out, "%c%u", separator, count);
             separator = '-';
@@ -409,14 +409,14 @@ static void describe_election(struct summary *summary, const struct cluster_stat
         out_add(&out, "The vote in term %llu is split", U(term));
         put_votes(&out, state, candidates, term);
         out_add(&out, ".");
-        if (state->leader != 0 || 2 * peer_count(working) <= state->peers)
+        if (state->leader != 0 || 2 * peer_count(working) <= state->slots)
             describe_leader(summary, state, working, waiting);
         return;
     }
     describe_leader(summary, state, working, waiting);
     snprintf(one, sizeof(one), "asks for votes in term %llu", U(term));
     snprintf(several, sizeof(several), "ask for votes in term %llu", U(term));
-    for (uint32_t id = 1; id <= state->peers; id++)
+    for (uint32_t id = 1; id <= state->slots; id++)
         if (state_is_vote_stalled(&state->peer[id])) candidates &= ~peer_bit(id);
     describe(summary, candidates & working, one, several);
 }
@@ -428,7 +428,7 @@ static peer_set find_stuck(const struct cluster_state *state)
     enum { STUCK_ENTRIES = 20 }; /* a few entries may still be on their way */
     const struct status_page *leader = &state->peer[state->leader].page;
     peer_set stuck = 0;
-    for (uint32_t id = 1; id <= state->peers && state->leader != 0; id++) {
+    for (uint32_t id = 1; id <= state->slots && state->leader != 0; id++) {
         const struct model_peer *peer = &state->peer[id];
         if (has_role(state, id, FOLLOWER) && !peer->process.paused &&
             state->link[id][state->leader].rule.cut && !state->link[state->leader][id].rule.cut &&
@@ -444,7 +444,7 @@ void summary_write(const struct cluster_state *state, struct summary *summary)
     peer_set working = 0, slow = 0, skewed = 0;
     uint32_t waiting = 0;
     char still_leads[48];
-    for (uint32_t id = 1; id <= state->peers; id++) {
+    for (uint32_t id = 1; id <= state->slots; id++) {
         const struct model_peer *peer = &state->peer[id];
         bool alive = peer->process.alive, stopped = alive && peer->process.paused;
         bool fails = alive && peer->published && peer->page.disk_errno != 0;

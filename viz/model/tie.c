@@ -5,7 +5,7 @@
 static peer_set reach_of(const struct cluster_state *state, uint32_t id)
 {
     peer_set reach = 0;
-    for (uint32_t other = 1; other <= state->peers && state->peer[id].process.alive; other++) {
+    for (uint32_t other = 1; other <= state->slots && state->peer[id].process.alive; other++) {
         if (state->peer[other].process.alive && state_is_linked(state, id, other))
             reach |= peer_bit(other);
     }
@@ -15,16 +15,16 @@ static peer_set reach_of(const struct cluster_state *state, uint32_t id)
 /* Return the reason why these peers' votes cannot be controlled, or NULL. */
 static const char *find_obstacle(const struct cluster_state *state, peer_set voters)
 {
-    if (state->peers == 1) return "no split vote: a single peer always wins";
-    if (2 * peer_count(voters) <= state->peers)
+    if (state->slots == 1) return "no split vote: a single peer always wins";
+    if (2 * peer_count(voters) <= state->slots)
         return "no split vote: no candidate can reach a majority, so every election fails";
-    for (uint32_t id = 1; id <= state->peers; id++) {
+    for (uint32_t id = 1; id <= state->slots; id++) {
         if (!peer_in(voters, id)) continue;
         if (state->peer[id].process.paused)
             return "no split vote: a paused peer could break the tie later; c resumes it";
         if (state->peer[id].control_page.fail_disk != 0)
             return "no split vote: a peer cannot save its vote; type :fail-disk off";
-        for (uint32_t to = 1; to <= state->peers; to++) {
+        for (uint32_t to = 1; to <= state->slots; to++) {
             const struct link_rule *rule = &state->link[id][to].rule;
             if (to != id && peer_in(voters, to) &&
                 (rule->loss_ppm > 0 || rule->corrupt_ppm > 0 || rule->unreliable != UNRELIABLE_OFF))
@@ -46,7 +46,7 @@ static bool is_up_to_date(const struct cluster_state *state, uint32_t candidate,
 static uint32_t take_best(const struct cluster_state *state, peer_set *peers)
 {
     uint32_t best = 0;
-    for (uint32_t id = 1; id <= state->peers; id++)
+    for (uint32_t id = 1; id <= state->slots; id++)
         if (peer_in(*peers, id) && (best == 0 || !is_up_to_date(state, best, id))) best = id;
     *peers &= ~peer_bit(best);
     return best;
@@ -60,7 +60,7 @@ static bool divide_voters(const struct cluster_state *state, peer_set eligible, 
     peer_set open = 0, candidates = peer_bit(first) | peer_bit(second);
     if (second == 0) return false;
     /* a leader with new entries refuses every candidate */
-    for (uint32_t id = 1; id <= state->peers; id++)
+    for (uint32_t id = 1; id <= state->slots; id++)
         if (peer_in(tie->voters & ~candidates, id) && is_up_to_date(state, first, id))
             open |= peer_bit(id);
     if (peer_count(open) % 2 != 0) {
@@ -81,14 +81,14 @@ const char *tie_plan(const struct cluster_state *state, struct tie *tie)
 {
     peer_set connected = 0, eligible = 0;
     *tie = (struct tie){ 0 };
-    for (uint32_t id = 1; id <= state->peers; id++)
+    for (uint32_t id = 1; id <= state->slots; id++)
         if (peer_count(reach_of(state, id)) > peer_count(tie->voters))
             tie->voters = reach_of(state, id);
     const char *obstacle = find_obstacle(state, tie->voters);
     if (obstacle != NULL) return obstacle;
-    for (uint32_t id = 1; id <= state->peers; id++)
+    for (uint32_t id = 1; id <= state->slots; id++)
         if (peer_in(tie->voters, id)) tie->term = MAX_OF(tie->term, state->peer[id].page.term + 1);
-    for (uint32_t id = 1; id <= state->peers; id++) {
+    for (uint32_t id = 1; id <= state->slots; id++) {
         const struct status_page *page = &state->peer[id].page;
         if (reach_of(state, id) != tie->voters) continue;
         connected |= peer_bit(id);

@@ -36,7 +36,7 @@ static bool follow_partition(struct writes *writes, const struct cluster_state *
 void writes_add(struct writes *writes, const struct model *model, const char *line, uint32_t peer)
 {
     struct write *write = &writes->write[writes->next];
-    if (strlen(line) >= sizeof(write->line) || peer > model->cluster.peers) return;
+    if (strlen(line) >= sizeof(write->line) || peer > model->cluster.slots) return;
     writes->next = (writes->next + 1) % WRITES;
     /* if the user repeats a write, remove the old row, because the next entry belongs to the new
      * row */
@@ -50,7 +50,7 @@ void writes_add(struct writes *writes, const struct model *model, const char *li
                              .changed_ns = model->now_ns };
     if (model->recording != NULL) write->position = recording_end(model->recording);
     snprintf(write->line, sizeof(write->line), "%s", line);
-    for (uint32_t id = 1; id <= model->cluster.peers; id++)
+    for (uint32_t id = 1; id <= model->cluster.slots; id++)
         write->after[id] = model->cluster.peer[id].page.last_index;
 }
 
@@ -103,7 +103,7 @@ static uint32_t count_copies(const struct cluster_state *cluster, const struct w
                              uint32_t *stalled)
 {
     uint32_t copies = 0;
-    for (uint32_t id = 1; id <= cluster->peers; id++) {
+    for (uint32_t id = 1; id <= cluster->slots; id++) {
         const struct model_peer *peer = &cluster->peer[id];
         /* a dead peer has lost the entries that were only in its memory */
         if (!peer->process.alive && peer->page.durable_index < write->index) continue;
@@ -115,7 +115,7 @@ static uint32_t count_copies(const struct cluster_state *cluster, const struct w
 
 static bool is_committed(const struct cluster_state *cluster, const struct write *write)
 {
-    for (uint32_t id = 1; id <= cluster->peers; id++)
+    for (uint32_t id = 1; id <= cluster->slots; id++)
         if (cluster->peer[id].page.commit_index >= write->index && has_entry(cluster, id, write))
             return true;
     return false;
@@ -127,7 +127,7 @@ static bool has_conflict(const struct model *model, const struct write *write)
 {
     const struct cluster_state *cluster = &model->cluster;
     uint64_t term;
-    for (uint32_t id = 1; id <= cluster->peers; id++) {
+    for (uint32_t id = 1; id <= cluster->slots; id++) {
         uint64_t index = MIN_OF(cluster->peer[id].page.commit_index, write->index);
         if (state_entry(cluster, id, index, &term) != ENTRY_PRESENT) continue;
         if (term == write->term || (term < write->term && index != write->index)) continue;
@@ -164,8 +164,8 @@ static void describe_waiting(struct write *write, const struct model *model)
     const struct cluster_state *cluster = &model->cluster;
     struct out out = { write->status, sizeof(write->status), 0 };
     uint32_t stalled = 0;
-    uint32_t copies = count_copies(cluster, write, &stalled), needed = cluster->peers / 2 + 1;
-    bool is_disk_needed = copies < needed || cluster->peers == 1 ||
+    uint32_t copies = count_copies(cluster, write, &stalled), needed = cluster->slots / 2 + 1;
+    bool is_disk_needed = copies < needed || cluster->slots == 1 ||
                           cluster->peer[cluster->leader].page.disk_errno != 0;
     const char *reason = "";
     if (copies + stalled >= needed)
@@ -175,7 +175,7 @@ static void describe_waiting(struct write *write, const struct model *model)
     if (write->index == 0) describe_unstored(&out, write, cluster);
     else {
         out_add(&out, "waiting%s: entry %llu is on %u of %u peers", reason, U(write->index), copies,
-                cluster->peers);
+                cluster->slots);
         if (copies < needed) out_add(&out, ", but needs %u", needed);
         if (copies < needed && !state_has_timers(cluster)) out_add(&out, "; no retries");
     }
@@ -192,7 +192,7 @@ static void set_outcome(struct write *write, enum write_state state, uint64_t no
 static void find_entry(struct write *write, const struct model *model)
 {
     write->index = 0;
-    for (uint32_t id = 1; id <= model->cluster.peers; id++)
+    for (uint32_t id = 1; id <= model->cluster.slots; id++)
         if (peer_in(write->peers, id) && find_in_log(write, model, id) &&
             !has_conflict(model, write))
             return;

@@ -198,7 +198,7 @@ static bool paint_replicas(const struct card *card, const struct area *body, int
     uint32_t count = 0, known = entries_known_copies(card->model, card->id);
     if (!peer->process.alive || peer->page.role != LEADER || term == 0 || card->is_busy)
         return false;
-    for (uint32_t id = 1; id <= cluster->peers; id++)
+    for (uint32_t id = 1; id <= cluster->slots; id++)
         count += state_term_at(cluster, id, index) == term &&
                  !state_is_entry_stalled(&cluster->peer[id], index);
     if (count == 0) return false; /* the entry is on no disk */
@@ -215,9 +215,9 @@ static bool paint_replicas(const struct card *card, const struct area *body, int
     if (has_two_rows) {
         put_text(body, y - 1, 0, ink, "entry %" PRIu64 " is on", index);
         /* a majority alone would suggest that the entry is committed */
-        if (is_pending && 2 * count > cluster->peers && known != 0 && 2 * known <= cluster->peers)
+        if (is_pending && 2 * count > cluster->slots && known != 0 && 2 * known <= cluster->slots)
             put_text(body, y, 0, ink, "%u peers, unacked", count);
-        else put_text(body, y, 0, ink, "%u of %u peers", count, cluster->peers);
+        else put_text(body, y, 0, ink, "%u of %u peers", count, cluster->slots);
     } else if (width <= body->columns) put_text(body, y, 0, ink, "%s", text);
     return has_two_rows || width <= body->columns;
 }
@@ -231,20 +231,20 @@ static bool paint_replies(const struct card *card, const struct area *body, int 
     if (known == 1) put_if_fits(body, y, x, INK_STRONG, "no ok yet");
     else /* after the term, the count would run into its number */
         put_if_fits(body, y, x, INK_STRONG, x > 0 ? "ok %u of %u" : "%u of %u ok", known,
-                    card->model->cluster.peers);
+                    card->model->cluster.slots);
     return true;
 }
 
 /* Return the distance between the vote symbols in `width` columns. */
 static int vote_pitch(const struct card *card, int width)
 {
-    return 2 * (int)card->model->cluster.peers - 1 <= width ? 2 : 1;
+    return 2 * (int)card->model->cluster.slots - 1 <= width ? 2 : 1;
 }
 
 /* Return true if a text of `length` fits after the vote symbols in `width` columns. */
 static bool has_room_after_votes(const struct card *card, int width, int length)
 {
-    return vote_pitch(card, width) * ((int)card->model->cluster.peers - 1) + 1 + length < width;
+    return vote_pitch(card, width) * ((int)card->model->cluster.slots - 1) + 1 + length < width;
 }
 
 /* Draw the votes from column x. If there is room, say how many are missing, or that they sufficed.
@@ -254,7 +254,7 @@ static bool paint_votes(const struct card *card, const struct area *body, int y,
     char count[32];
     const struct cluster_state *cluster = &card->model->cluster;
     const struct model_peer *peer = &cluster->peer[card->id];
-    int peers = (int)cluster->peers, width = body->columns - x, pitch = vote_pitch(card, width);
+    int peers = (int)cluster->slots, width = body->columns - x, pitch = vote_pitch(card, width);
     /* if the symbols don't fit, only a candidate gets a count instead */
     if (!card_shows_votes(card->model, card->view, card->id) ||
         (peers > width && peer->page.role == LEADER))
@@ -263,7 +263,7 @@ static bool paint_votes(const struct card *card, const struct area *body, int y,
     int invalid = (int)highlight_invalid_voter(card->view, card->model, card->id);
     if (invalid != 0 && peers <= width)
         put_glyph(body, y, x + pitch * (invalid - 1), INK_BAD, GLYPH_VOTE_INVALID);
-    uint32_t votes = peer_count(state_votes(peer)), needed = cluster->peers / 2 + 1;
+    uint32_t votes = peer_count(state_votes(peer)), needed = cluster->slots / 2 + 1;
     int length = votes < needed ? snprintf(count, sizeof(count), "%u to go", needed - votes)
                                 : snprintf(count, sizeof(count),
                                            peer->page.role == LEADER ? "elected" : "enough");
@@ -278,7 +278,7 @@ static void paint_voters(const struct card *card, const struct area *body, int y
 {
     char count[32];
     const struct model_peer *peer = &card->model->cluster.peer[card->id];
-    int peers = (int)card->model->cluster.peers;
+    int peers = (int)card->model->cluster.slots;
     for (int i = 0; i < peers && peers <= 9 && vote_pitch(card, body->columns) == 2; i++)
         put_text(body, y, 2 * i, INK_QUIET, "%d", i + 1);
     uint32_t votes = peer_count(state_votes(peer));
@@ -315,7 +315,7 @@ static bool paint_last_timer(const struct card *card, const struct area *body)
 static bool paint_numbered_votes(const struct card *card, const struct area *body, int y)
 {
     enum { PITCH = 3 };
-    int peers = (int)card->model->cluster.peers;
+    int peers = (int)card->model->cluster.slots;
     if (PITCH * peers - 1 > body->columns || !card_shows_votes(card->model, card->view, card->id))
         return false;
     struct area row = area_part(body, y, -1, 1, body->columns + 2); /* interrupt an outline */
@@ -401,7 +401,7 @@ static void paint_big_role(const struct card *card, const struct area *body)
 static void paint_vote_count(const struct card *card, const struct area *body, int y)
 {
     const struct model_peer *peer = &card->model->cluster.peer[card->id];
-    uint32_t votes = peer_count(state_votes(peer)), needed = card->model->cluster.peers / 2 + 1;
+    uint32_t votes = peer_count(state_votes(peer)), needed = card->model->cluster.slots / 2 + 1;
     struct area row = area_part(body, y, -1, 1, body->columns + 1 + PADDING);
     if (votes < needed) put_if_fits(&row, 0, 0, INK_PLAIN, " needs %u more", needed - votes);
 }

@@ -10,10 +10,10 @@ static int place_in_rows(const struct cluster_state *cluster, int per_row, int p
     peer_set groups[PEER_MAX];
     uint32_t count = summary_partition(cluster, groups);
     int next = 0;
-    if (count == 0) groups[count++] = peers_up_to(cluster->peers);
+    if (count == 0) groups[count++] = peers_up_to(cluster->slots);
     for (uint32_t i = 0; i < count; i++) {
         if (i > 0) *after_wall |= peer_bit((uint32_t)__builtin_ctzll(groups[i]));
-        for (uint32_t id = 1; id <= cluster->peers; id++)
+        for (uint32_t id = 1; id <= cluster->slots; id++)
             if (peer_in(groups[i], id)) place[id] = next++;
         next = (next + per_row - 1) / per_row * per_row;
     }
@@ -32,7 +32,7 @@ void paint_card_rows(const struct area *area, const struct model *model, const s
         chosen = place[view->selected] / per_row;
     int first =
         (int)first_visible((uint32_t)chosen + 1, (uint32_t)visible, (uint32_t)total_rows) - 1;
-    for (uint32_t id = 1; id <= model->cluster.peers; id++) {
+    for (uint32_t id = 1; id <= model->cluster.slots; id++) {
         int row = place[id] / per_row - first;
         if (row < 0 || row >= visible) continue;
         struct area card = area_part(area, row * height, place[id] % per_row * (CARD_COLUMNS + 1),

@@ -30,7 +30,7 @@ static struct point place_label(const struct diagram *diagram, uint32_t id)
 /* Keep marks and labels away from the cards. */
 static void reserve_cards(const struct diagram *diagram)
 {
-    for (uint32_t id = 1; id <= diagram->model->cluster.peers; id++) {
+    for (uint32_t id = 1; id <= diagram->model->cluster.slots; id++) {
         struct rectangle card = diagram->placement.card[id];
         struct point p;
         router_avoid(diagram->router, card);
@@ -59,7 +59,7 @@ static int find_break(const char *text)
  * and the legend names the faults. */
 static void paint_long_labels(struct diagram *diagram)
 {
-    for (uint32_t id = 1; id <= diagram->model->cluster.peers; id++) {
+    for (uint32_t id = 1; id <= diagram->model->cluster.slots; id++) {
         struct peer_label *label = &diagram->label[id];
         int first = find_break(label->long_text);
         const char *second = label->long_text + first + (label->long_text[first] == ' ');
@@ -77,7 +77,7 @@ static void paint_long_labels(struct diagram *diagram)
 
 static void paint_cards(const struct diagram *diagram)
 {
-    for (uint32_t id = 1; id <= diagram->model->cluster.peers; id++) {
+    for (uint32_t id = 1; id <= diagram->model->cluster.slots; id++) {
         struct rectangle at = diagram->placement.card[id];
         struct area place = area_part(diagram->area, at.y, at.x, at.rows, at.columns);
         const struct peer_label *label = &diagram->label[id];
@@ -110,7 +110,7 @@ static void join_wires_to_boxes(const struct diagram *diagram)
 static bool has_unreceived_vote(const struct cluster_state *cluster, uint32_t id)
 {
     const struct model_peer *peer = &cluster->peer[id];
-    for (uint32_t voter = 1; voter <= cluster->peers; voter++) {
+    for (uint32_t voter = 1; voter <= cluster->slots; voter++) {
         const struct status_page *page = &cluster->peer[voter].page;
         if (page->term == peer->page.term && page->voted_for == id &&
             !peer_in(state_votes(peer), voter))
@@ -127,10 +127,10 @@ static int paint_vote_legend(const struct area *area, int x, const struct model 
     const struct cluster_state *cluster = &model->cluster;
     bool yes = false, no = false, open = false, is_running = false, is_unreceived = false;
     int y = area->rows - 1;
-    for (uint32_t id = 1; id <= cluster->peers; id++) {
+    for (uint32_t id = 1; id <= cluster->slots; id++) {
         const struct model_peer *peer = &cluster->peer[id];
         if (!card_shows_votes(model, view, id)) continue;
-        bool is_missing = peer_count(state_votes(peer) | state_rejections(peer)) < cluster->peers;
+        bool is_missing = peer_count(state_votes(peer) | state_rejections(peer)) < cluster->slots;
         yes = true;
         if (highlight_invalid_voter(view, model, id) != 0)
             x = put_symbol(area, y, x, INK_BAD, GLYPH_VOTE_INVALID, "invalid vote");
@@ -150,7 +150,7 @@ static int paint_vote_legend(const struct area *area, int x, const struct model 
 static bool marks_changes(const struct diagram *diagram)
 {
     unsigned rows = 0;
-    for (uint32_t id = 1; id <= diagram->model->cluster.peers; id++)
+    for (uint32_t id = 1; id <= diagram->model->cluster.slots; id++)
         rows |= card_changed_rows(diagram->model, id);
     return rows != 0 && diagram->placement.card[1].rows > SMALL_CARD_ROWS && !diagram->area->is_big;
 }
@@ -159,7 +159,7 @@ static bool marks_changes(const struct diagram *diagram)
 static bool has_steady_traffic(const struct diagram *diagram)
 {
     const struct cluster_state *cluster = &diagram->model->cluster;
-    if (diagram->is_still || cluster->leader == 0 || cluster->peers == 1) return false;
+    if (diagram->is_still || cluster->leader == 0 || cluster->slots == 1) return false;
     if (cluster->peer[cluster->leader].process.paused) return false;
     return diagram->is_busy || state_has_timers(cluster);
 }

@@ -27,8 +27,8 @@ static bool have_same_faults(const struct link_rule *a, const struct link_rule *
 static uint32_t count_links(const struct diagram *diagram, const struct link_rule *rule)
 {
     uint32_t count = 0;
-    for (uint32_t from = 1; from <= diagram->model->cluster.peers; from++)
-        for (uint32_t to = 1; to <= diagram->model->cluster.peers; to++) {
+    for (uint32_t from = 1; from <= diagram->model->cluster.slots; from++)
+        for (uint32_t to = 1; to <= diagram->model->cluster.slots; to++) {
             const struct link_rule *other = diagram_rule(diagram, from, to);
             count += from != to && !other->cut && (rule == NULL || have_same_faults(rule, other));
         }
@@ -38,7 +38,7 @@ static uint32_t count_links(const struct diagram *diagram, const struct link_rul
 /* Return true if all links that have the faults of `rule` begin or end at the same peer. */
 static bool belongs_to_one_peer(const struct diagram *diagram, const struct link_rule *rule)
 {
-    uint32_t peers = diagram->model->cluster.peers;
+    uint32_t peers = diagram->model->cluster.slots;
     peer_set shared = peers_up_to(peers);
     for (uint32_t from = 1; from <= peers; from++)
         for (uint32_t to = 1; to <= peers; to++)
@@ -54,8 +54,8 @@ static const struct link_rule *find_common_rule(const struct diagram *diagram)
 {
     const struct link_rule *common = NULL;
     int lead = 0;
-    for (uint32_t from = 1; from <= diagram->model->cluster.peers; from++)
-        for (uint32_t to = 1; to <= diagram->model->cluster.peers; to++) {
+    for (uint32_t from = 1; from <= diagram->model->cluster.slots; from++)
+        for (uint32_t to = 1; to <= diagram->model->cluster.slots; to++) {
             const struct link_rule *rule = diagram_rule(diagram, from, to);
             if (from == to || rule->cut) continue;
             if (lead == 0) common = rule;
@@ -86,7 +86,7 @@ static bool crosses_wall(const struct diagram *diagram, uint32_t a, uint32_t b)
 
 bool diagram_is_isolated(const struct diagram *diagram, uint32_t id)
 {
-    uint32_t peers = diagram->model->cluster.peers;
+    uint32_t peers = diagram->model->cluster.slots;
     for (uint32_t other = 1; other <= peers; other++)
         if (other != id &&
             !(diagram_rule(diagram, id, other)->cut && diagram_rule(diagram, other, id)->cut))
@@ -100,7 +100,7 @@ static const struct link_rule *find_peer_rule(const struct diagram *diagram, uin
                                               bool is_outgoing)
 {
     const struct link_rule *common = NULL, *cut = NULL;
-    uint32_t count = 0, peers = diagram->model->cluster.peers;
+    uint32_t count = 0, peers = diagram->model->cluster.slots;
     for (uint32_t other = 1; other <= peers; other++) {
         uint32_t from = is_outgoing ? id : other, to = is_outgoing ? other : id;
         const struct link_rule *rule = diagram_rule(diagram, from, to);
@@ -121,7 +121,7 @@ static const struct link_rule *find_peer_rule(const struct diagram *diagram, uin
 static bool mostly_has_rule(const struct diagram *diagram, uint32_t id, bool is_outgoing,
                             const struct link_rule *rule)
 {
-    uint32_t same = 0, peers = diagram->model->cluster.peers;
+    uint32_t same = 0, peers = diagram->model->cluster.slots;
     for (uint32_t other = 1; other <= peers; other++) {
         uint32_t from = is_outgoing ? id : other, to = is_outgoing ? other : id;
         if (other == id) continue;
@@ -230,7 +230,7 @@ static uint32_t find_focus(const struct diagram *diagram)
     peer_set named = is_explained ? playback->explanation.step[playback->step].peers : 0;
     uint32_t active = 0, focus = 0, wanted = candidate != 0 ? candidate : diagram->view->selected;
     if (candidate == 0 && peer_count(named) == 1) wanted = (uint32_t)__builtin_ctzll(named);
-    for (uint32_t id = 1; id <= model->cluster.peers; id++) {
+    for (uint32_t id = 1; id <= model->cluster.slots; id++) {
         if (!is_active(diagram, id) || diagram_is_isolated(diagram, id)) continue;
         active++;
         if (model->cluster.peer[id].page.role == CANDIDATE && (focus == 0 || id == wanted))
@@ -247,7 +247,7 @@ bool diagram_shows_focus(const struct diagram *diagram)
         const struct transit *transit = &cluster->in_flight.transit[i];
         uint32_t from = transit->sent.from, to = transit->sent.to;
         if (diagram->focus != 0 && (transit_is_reply(transit) ? to : from) == diagram->focus &&
-            to <= cluster->peers && cluster->peer[to].process.alive)
+            to <= cluster->slots && cluster->peer[to].process.alive)
             return true;
     }
     return false;
@@ -279,7 +279,7 @@ static void add_one_way_cuts(struct diagram *diagram, uint32_t id)
     const struct link_rule *rule = label->outgoing != NULL ? label->outgoing : label->incoming;
     peer_set others = 0;
     if (rule == NULL || !rule->cut) return;
-    for (uint32_t other = 1; other <= cluster->peers; other++)
+    for (uint32_t other = 1; other <= cluster->slots; other++)
         if (is_usable(diagram, id, other)) others |= peer_bit(other);
     diagram_add_wires(diagram, id, others);
 }
@@ -290,16 +290,16 @@ void diagram_add_links(struct diagram *diagram)
     /* the leader comes first, so that its wires stay in place (WS2) */
     if (cluster->leader != 0 && is_active(diagram, cluster->leader))
         add_wires_of(diagram, cluster->leader);
-    for (uint32_t id = 1; id <= cluster->peers; id++) {
+    for (uint32_t id = 1; id <= cluster->slots; id++) {
         bool has_focus = diagram->focus == id && diagram_shows_focus(diagram);
-        bool has_room = diagram->focus == 0 || cluster->peers <= 3; /* three wires never cross */
+        bool has_room = diagram->focus == 0 || cluster->slots <= 3; /* three wires never cross */
         if (is_active(diagram, id) && (has_room || has_focus)) add_wires_of(diagram, id);
         if (diagram->focus != 0 && shown_vote(diagram, id) != 0)
             diagram_add_wires(diagram, id, peer_bit(shown_vote(diagram, id)));
     }
-    for (uint32_t id = 1; id <= cluster->peers; id++) add_one_way_cuts(diagram, id);
-    for (uint32_t a = 1; a <= cluster->peers; a++)
-        for (uint32_t b = 1; b <= cluster->peers; b++) {
+    for (uint32_t id = 1; id <= cluster->slots; id++) add_one_way_cuts(diagram, id);
+    for (uint32_t a = 1; a <= cluster->slots; a++)
+        for (uint32_t b = 1; b <= cluster->slots; b++) {
             bool is_implied = crosses_wall(diagram, a, b) || is_labeled(diagram, a, b) ||
                               !cluster->peer[a].process.alive || !cluster->peer[b].process.alive;
             if (is_selected(diagram, a, b) || (diagram_is_faulty(diagram, a, b) && !is_implied))
@@ -447,7 +447,7 @@ void diagram_summarize(struct diagram *diagram)
     diagram->all_share_rule =
         diagram->common_rule != NULL && have_same_faults(diagram->common_rule, &shared);
     diagram->focus = find_focus(diagram);
-    for (uint32_t id = 1; id <= diagram->model->cluster.peers; id++) {
+    for (uint32_t id = 1; id <= diagram->model->cluster.slots; id++) {
         label_faults(diagram, id);
         if (diagram->label[id].text[0] == '\0') label_state(diagram, id);
     }

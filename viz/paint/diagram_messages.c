@@ -85,7 +85,7 @@ static void add_message(struct diagram *diagram, const struct transit *transit)
 {
     const struct message_event *sent = &transit->sent;
     const struct model *model = diagram->model;
-    uint32_t from = sent->from, to = sent->to, peers = model->cluster.peers;
+    uint32_t from = sent->from, to = sent->to, peers = model->cluster.slots;
     double progress;
     if (from == 0 || from > peers || to == 0 || to > peers || from == to) return;
     if (transit->end != 0 && !model->past && transit->ended_ns < diagram->view->strip.continued_ns)
@@ -313,9 +313,9 @@ void diagram_paint_message_labels(const struct diagram *diagram)
         link->count = now > before ? 1 : link->count + 1;
     }
     const struct message_event *previous = NULL;
-    bool is_crowded = used > 2 * diagram->model->cluster.peers;
+    bool is_crowded = used > 2 * diagram->model->cluster.slots;
     struct message_label labels[COUNT(links) * COUNT(links[0])];
-    size_t count = 0, limit = diagram->is_still ? COUNT(labels) : diagram->model->cluster.peers - 1;
+    size_t count = 0, limit = diagram->is_still ? COUNT(labels) : diagram->model->cluster.slots - 1;
     for (size_t i = 0; i < COUNT(labels) && count < limit; i++) {
         link = &links[i / COUNT(links)][i % COUNT(links)];
         if (link->count == 0 || !needs_label(diagram, link->message)) continue;

@@ -31,14 +31,14 @@ static const struct {
  * looks like one number. */
 static int peer_columns(const struct area *area, const struct model *model)
 {
-    return model->cluster.peers <= 5 || area->columns >= 2 * NARROW ? 2 : 1;
+    return model->cluster.slots <= 5 || area->columns >= 2 * NARROW ? 2 : 1;
 }
 
 /* Return the width of a column with the gap before it, or 0 if there is no room for the column. */
 static int width_of(size_t column, const struct area *area, const struct model *model)
 {
     if (area->columns < NARROW && !columns[column].in_narrow) return 0;
-    int peers = (int)model->cluster.peers;
+    int peers = (int)model->cluster.slots;
     int width = peers > DIGITS_MAX ? 5 : (peers - 1) * peer_columns(area, model) + 1;
     return GAP + MAX_OF((int)strlen(columns[column].title), width) + 1;
 }
@@ -56,11 +56,11 @@ static int sets_column(const struct area *area, const struct model *model)
  * the set. */
 static void put_set(const struct area *area, int y, int x, const struct model *model, peer_set set)
 {
-    if (model->cluster.peers > DIGITS_MAX) {
-        put_text(area, y, x, INK_PLAIN, "%u/%u", peer_count(set), model->cluster.peers);
+    if (model->cluster.slots > DIGITS_MAX) {
+        put_text(area, y, x, INK_PLAIN, "%u/%u", peer_count(set), model->cluster.slots);
         return;
     }
-    for (uint32_t id = 1; id <= model->cluster.peers; id++, x += peer_columns(area, model)) {
+    for (uint32_t id = 1; id <= model->cluster.slots; id++, x += peer_columns(area, model)) {
         if (peer_in(set, id)) put_text(area, y, x, INK_PLAIN, "%u", id);
         else put_glyph(area, y, x, INK_FAINT, GLYPH_DOT);
     }
@@ -110,7 +110,7 @@ static void paint_entry_copies(const struct area *area, int y, const struct entr
     paint_command(area, y, x, copies, model, view);
     if (copies->deleted != 0) {
         x = put_text(area, y, x + GAP, INK_WARN, "deleted on");
-        for (uint32_t id = 1; id <= model->cluster.peers; id++)
+        for (uint32_t id = 1; id <= model->cluster.slots; id++)
             if (peer_in(copies->deleted, id)) x = put_text(area, y, x, INK_WARN, " %u", id);
         return;
     }
@@ -181,7 +181,7 @@ void paint_entries(const struct area *area, const struct model *model, const str
                     entries_at(model, last + 1, found) > 0;
          i++)
         last++;
-    bool has_legend = area->rows >= LEGEND_ROWS && model->cluster.peers <= DIGITS_MAX;
+    bool has_legend = area->rows >= LEGEND_ROWS && model->cluster.slots <= DIGITS_MAX;
     struct area list = area_part(area, 1, 0, area->rows - 1 - has_legend, area->columns);
     bool drawn[GLYPH_COUNT] = { false };
     list.drawn = drawn;

@@ -7,6 +7,7 @@
 #include "viz/view/filter.h"
 
 #include "base/text.h"
+#include "record/entry_texts.h"
 
 #include <inttypes.h>
 #include <string.h>
@@ -40,7 +41,7 @@ static void add_progress(struct progress *progress, uint64_t index, peer_set pee
  * many of them into one line. */
 static bool can_be_hidden(uint32_t kind)
 {
-    return feed_is_frequent(kind) && kind != TRACE_PROPOSED && kind != TRACE_COMMITTED;
+    return trace_is_frequent(kind) && kind != TRACE_PROPOSED && kind != TRACE_COMMITTED;
 }
 
 /* Return true if a line only describes a minor step of an election or of replication. */
@@ -67,9 +68,9 @@ static uint32_t combine_routine(struct sentence *sentence, const struct feed_lin
     uint32_t combined = 0;
     for (; combined < count; combined++) {
         const struct feed_line *line = &lines[count - 1 - combined];
-        if (skips_details && combined > 0 && is_detail(line) && !feed_is_routine(line->event.kind))
+        if (skips_details && combined > 0 && is_detail(line) && !trace_is_routine(line->event.kind))
             continue;
-        if (!feed_is_routine(line->event.kind)) break;
+        if (!trace_is_routine(line->event.kind)) break;
         /* the sentence has the time of the newest line, so an old index would be misleading */
         bool is_old = line->event.time_ns + NS_PER_S < lines[count - 1].event.time_ns;
         /* the commits before a stall get their own sentence */
@@ -100,7 +101,7 @@ static uint32_t combine_routine(struct sentence *sentence, const struct feed_lin
     const char *newest = entries_text(texts, proposed.self, proposed.last_index, proposed.term);
     /* one command of the load would seem to describe the whole range */
     if (proposed.self != 0 && proposed.first_index <= highest && newest != NULL &&
-        !feed_is_load(newest) &&
+        !entries_is_load(newest) &&
         entries_list_proposed(texts, &proposed, commands, sizeof(commands)))
         out_add(&out, ": %s", commands);
     sentence->time_ns = lines[count - 1].event.time_ns;
@@ -213,7 +214,7 @@ static int room_for_kind(const struct view *view, uint32_t kind, int rows)
     if (feed_is_milestone(kind)) return rows;
     if (kind == TRACE_COMMITTED && view->hide_routine) return 0;
     if (kind == TRACE_COMMITTED && !is_summary(view)) return MAX_OF(rows / 6, 1);
-    if (feed_is_routine(kind) && is_summary(view)) return MAX_OF(rows / 3, 3);
+    if (trace_is_routine(kind) && is_summary(view)) return MAX_OF(rows / 3, 3);
     return kind == TRACE_PROPOSED && !view->replay ? MAX_OF(rows / 4, 3) : rows / 2 + 1;
 }
 
@@ -315,7 +316,7 @@ static void collect_events(struct event_list *list, const struct area *area,
              is_current = is_stepping && i == model->feed.count;
         combined = MAX_OF(routine, 1);
         /* under load, keep only the newest of consecutive summary lines, but omit no commits */
-        bool is_minor_step = routine > 0 ? list->count > 0 && feed_is_routine(sentence[-1].kind) &&
+        bool is_minor_step = routine > 0 ? list->count > 0 && trace_is_routine(sentence[-1].kind) &&
                                                sentence->kind != TRACE_COMMITTED
                                          : is_quiet && !is_current;
         if (is_minor_step && is_summary(view)) continue;

@@ -58,9 +58,9 @@ static void paint_cuts(const struct area *area, int y, const struct cluster_stat
     char text[256];
     struct out out = { text, sizeof(text), 0 };
     uint32_t count = 0;
-    for (uint32_t from = 1; from <= cluster->peers; from++) {
+    for (uint32_t from = 1; from <= cluster->slots; from++) {
         peer_set receivers = 0;
-        for (uint32_t to = 1; to <= cluster->peers; to++)
+        for (uint32_t to = 1; to <= cluster->slots; to++)
             if (cluster->link[from][to].rule.cut) receivers |= peer_bit(to);
         if (receivers == 0) continue;
         out_add(&out, "%s%u > ", count > 0 ? "  " : "", from);
@@ -78,7 +78,7 @@ static void paint_failed_disks(const struct area *area, int y, const struct clus
 {
     char list[256];
     peer_set peers = 0;
-    for (uint32_t id = 1; id <= cluster->peers; id++)
+    for (uint32_t id = 1; id <= cluster->slots; id++)
         if (state_has_failed_disk(&cluster->peer[id])) peers |= peer_bit(id);
     put_text(area, y, TITLE, INK_PLAIN, "fail-disk");
     if (peers == 0) {

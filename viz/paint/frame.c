@@ -141,7 +141,7 @@ static void paint_big_cluster(const struct area *slide, const struct model *mode
                               const struct view *view)
 {
     enum { LOGS_MIN = 36 };
-    uint32_t peers = model->cluster.peers;
+    uint32_t peers = model->cluster.slots;
     int columns = slide->columns * 9 / 25;
     int rows = MIN_OF(slide->rows, sidebar_big_rows(peers, columns));
     bool is_unused =
@@ -166,7 +166,7 @@ static void paint_big_type(const struct layout *layout, const struct model *mode
 {
     const struct cluster_state *cluster = &model->cluster;
     enum ink ink = cluster->leader == 0 ? INK_BADGE_CANDIDATE : badge_ink(model, cluster->leader);
-    for (uint32_t id = 1; id <= cluster->peers; id++)
+    for (uint32_t id = 1; id <= cluster->slots; id++)
         if (peer_ink(model, id) == INK_STALE_LEADER) ink = INK_BADGE_STALE_LEADER;
     if (header_violation(model) != NULL) ink = INK_BAR_BAD;
     put_colors(&layout->header, 0, 0, layout->header.columns, ink);
@@ -178,7 +178,7 @@ static void paint_big_type(const struct layout *layout, const struct model *mode
     struct area latest = area_part(&slide, 0, 0, rows, slide.columns);
     if (rows > 0) paint_latest(&latest, model, view);
     bool has_only_logs = (view->pane == PANE_LOG || highlight_index(view) != 0) &&
-                         slide.rows - rows > 2 * (int)cluster->peers;
+                         slide.rows - rows > 2 * (int)cluster->slots;
     /* the latest event or an empty row keeps the top card apart from a header of the same color */
     if (!has_only_logs) rows = MAX_OF(rows, 1);
     slide = area_part(&slide, rows, 0, slide.rows - rows, slide.columns);

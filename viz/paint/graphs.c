@@ -141,7 +141,7 @@ static void paint_y_axis(const struct area *area, const char *top, const char *b
 
 static bool has_stopped_peer(const struct cluster_state *cluster)
 {
-    for (uint32_t id = 1; id <= cluster->peers; id++)
+    for (uint32_t id = 1; id <= cluster->slots; id++)
         if (!cluster->peer[id].process.alive || cluster->peer[id].process.paused) return true;
     return false;
 }

@@ -138,7 +138,7 @@ void paint_help_overview(const struct layout *layout, const struct model *model,
     /* a cluster of three peers needs a different hint, because the old leader's vote would decide
      * the election */
     const char *split =
-        model->cluster.peers == 3
+        model->cluster.slots == 3
             ? "Split the vote: press space, g, K, V and space. The leader must be dead."
             : "Split the vote. The clock freezes at the tie. e freezes every election.";
     const struct {

@@ -52,7 +52,7 @@ uint32_t highlight_invalid_voter(const struct view *view, const struct model *mo
     if (find_mistake(view, model, &cause) == 0) return 0;
     bool is_counted = cause.kind == TRACE_VOTE_COUNTED && cause.self == id &&
                       cause.term == model->cluster.peer[id].page.term;
-    return is_counted && cause.other <= model->cluster.peers ? cause.other : 0;
+    return is_counted && cause.other <= model->cluster.slots ? cause.other : 0;
 }
 
 void highlight_box(const struct area *box, enum ink ink)
@@ -102,7 +102,7 @@ struct model *highlight_undo_deletions(const struct view *view, const struct mod
     if (before == NULL) return NULL;
     *before = *model;
     struct cluster_state *cluster = &before->cluster;
-    for (uint32_t id = 1; id <= cluster->peers; id++) {
+    for (uint32_t id = 1; id <= cluster->slots; id++) {
         uint64_t last = step->index + view->playback.explanation.also_deleted[id];
         if (!peer_in(step->deleters, id) ||
             state_term_at(cluster, id, step->index) == step->deleted_term)

@@ -84,7 +84,7 @@ static void add_look_back(struct key_bar *bar)
 static bool is_useful(enum verb verb, const struct cluster_state *cluster, peer_set peers)
 {
     peer_set alive = 0, paused = 0;
-    for (uint32_t id = 1; id <= cluster->peers; id++) {
+    for (uint32_t id = 1; id <= cluster->slots; id++) {
         const struct process_page *process = &cluster->peer[id].process;
         if (process->alive) alive |= peer_bit(id);
         if (process->alive && process->paused) paused |= peer_bit(id);
@@ -128,12 +128,12 @@ static bool is_isolated(const struct key_bar *bar)
 {
     const struct cluster_state *cluster = &bar->model->cluster;
     peer_set targets = view_targets(bar->view);
-    for (uint32_t id = 1; id <= cluster->peers; id++)
-        for (uint32_t other = 1; other <= cluster->peers && peer_in(targets, id); other++)
+    for (uint32_t id = 1; id <= cluster->slots; id++)
+        for (uint32_t other = 1; other <= cluster->slots && peer_in(targets, id); other++)
             if (other != id &&
                 !(cluster->link[id][other].rule.cut && cluster->link[other][id].rule.cut))
                 return false;
-    return cluster->peers > 1;
+    return cluster->slots > 1;
 }
 
 /* Return the label of a key. Two labels have a short form, which makes room for the key S. */
@@ -249,9 +249,9 @@ static void paint_selection_keys(struct area edge, int x, const struct model *mo
 {
     struct key_bar bar = { &edge, model, view, x, INK_KEY, INK_TITLE, { 0 } };
     char digits[16];
-    if (bar.x + (int)strlen("1-5 select  g leader") > edge.columns || model->cluster.peers == 1)
+    if (bar.x + (int)strlen("1-5 select  g leader") > edge.columns || model->cluster.slots == 1)
         return;
-    snprintf(digits, sizeof(digits), "1-%u", MIN_OF(model->cluster.peers, 9));
+    snprintf(digits, sizeof(digits), "1-%u", MIN_OF(model->cluster.slots, 9));
     add_hint(&bar, digits, "select", key_hit(VIEW_DIGITS));
     add_view_key(&bar, VIEW_LEADER, "leader");
     /* Ringside cannot force a timeout on a user's node */

@@ -24,7 +24,7 @@ static struct visible_lanes visible_lanes(const struct area *area, const struct 
                                           const struct view *view)
 {
     uint32_t room = (uint32_t)MAX_OF(area->columns - TIME_WIDTH - NARROW_SENTENCE, LANE_MIN);
-    uint32_t count = MIN_OF(model->cluster.peers, room / LANE_MIN);
+    uint32_t count = MIN_OF(model->cluster.slots, room / LANE_MIN);
     uint32_t spare = (uint32_t)MAX_OF(area->columns - TIME_WIDTH - ROOMY_SENTENCE, 0);
     /* lanes shrink to twice their minimum width before the text does */
     room = MIN_OF(room, MAX_OF(spare, 2 * LANE_MIN * count));
@@ -33,9 +33,9 @@ static struct visible_lanes visible_lanes(const struct area *area, const struct 
     int unused = view->zoom ? 0 : MAX_OF(area->columns - TIME_WIDTH - FULL_SENTENCE, 0);
     width = MAX_OF(width, MIN_OF((uint32_t)unused / MAX_OF(count, 1), (uint32_t)LANE_WIDEST));
     return (struct visible_lanes){
-        .first = first_visible(view->selected, count, model->cluster.peers),
+        .first = first_visible(view->selected, count, model->cluster.slots),
         .count = count,
-        .width = (int)MIN_OF(width, LANE_CELLS_MAX / MAX_OF(model->cluster.peers, 1u))
+        .width = (int)MIN_OF(width, LANE_CELLS_MAX / MAX_OF(model->cluster.slots, 1u))
     };
 }
 
@@ -64,7 +64,7 @@ static void paint_lane_titles(const struct area *area, const struct model *model
     x = put_symbol(area, 0, x, INK_PLAIN, GLYPH_LANE_MARK, "event");
     int title = area->columns - 1 - (int)strlen("flight time");
     if (!view->zoom && title >= x) put_text(area, 0, title, INK_TITLE, "flight time");
-    if (lanes->count < model->cluster.peers)
+    if (lanes->count < model->cluster.slots)
         put_text(area, 0, 1, INK_QUIET, "%u..%u", lanes->first, lanes->first + lanes->count - 1);
 }
 
@@ -118,10 +118,10 @@ static void paint_lanes(const struct area *area, int y, const struct model *mode
                         const struct visible_lanes *lanes)
 {
     struct lane_cell cells[LANE_CELLS_MAX];
-    space_time_cells(row, model->cluster.peers, lanes->width, ink, cells);
+    space_time_cells(row, model->cluster.slots, lanes->width, ink, cells);
     struct message_event message;
     if (row->event.kind == TRACE_RECEIVED && message_event_decode(&row->event, &message) &&
-        message.kind == MESSAGE_VOTE_REQUEST && message.from <= model->cluster.peers)
+        message.kind == MESSAGE_VOTE_REQUEST && message.from <= model->cluster.slots)
         /* an earlier row has the mark for "sent" */
         cells[lane_column(message.from, lanes->width)] =
             lane_cell((enum lane)row->lanes[message.from]);
@@ -473,7 +473,7 @@ void paint_space_time(const struct area *pane, const struct model *model, const 
     for (int i = shown.count - 1; i >= 0; i--) {
         const struct space_time_row *row = &shown.at[i].row;
         bool is_first = i + 1 == shown.count || i + 1 == shown.recent;
-        if (trace_is_operation(row->event.kind) && lanes.count == model->cluster.peers)
+        if (trace_is_operation(row->event.kind) && lanes.count == model->cluster.slots)
             put_text(area, 0, TIME_WIDTH + (lanes.width >= 4) - (int)strlen("clients"), INK_QUIET,
                      "clients");
         uint64_t us = row->first_ns / NS_PER_US;

@@ -31,8 +31,8 @@ static int place_peers(struct layout *layout, const struct area *all, int y,
 {
     int roomy = all->rows >= ROOMY_ROWS;
     int max_visible = all->rows - 4 - MAX_OF(PANE_MIN, all->rows / 4);
-    layout->visible = (uint32_t)MIN_OF((int)model->cluster.peers, max_visible);
-    layout->top = first_visible(view->selected, layout->visible, model->cluster.peers);
+    layout->visible = (uint32_t)MIN_OF((int)model->cluster.slots, max_visible);
+    layout->top = first_visible(view->selected, layout->visible, model->cluster.slots);
     int rows = 1 + (int)layout->visible;
     int table = peers_columns(all->columns - MAX_OF(GRID_MIN, all->columns / 3)) + roomy;
     layout->peers_box = area_part(all, y, 0, roomy ? rows + BORDERS : 0, all->columns);
@@ -54,7 +54,7 @@ static int place_peers(struct layout *layout, const struct area *all, int y,
 /* Return the maximum number of rows that a pane and its box can use, or 0 if there is no limit. */
 static int rows_needed(const struct model *model, const struct view *view)
 {
-    int peers = (int)model->cluster.peers;
+    int peers = (int)model->cluster.slots;
     if (view->pane == PANE_LINKS) return peers + 11 + BORDERS;
     return pane_rows[view->pane].rows == 0 ? 0 : pane_rows[view->pane].rows + BORDERS;
 }
@@ -77,7 +77,7 @@ static void place_below(struct layout *layout, enum pane pane, int needed, int m
 static bool stack_panes(struct layout *layout, struct area room, const struct model *model,
                         const struct view *view, bool wants_log, bool wants_events)
 {
-    const int links = (int)model->cluster.peers + 3 + BORDERS;
+    const int links = (int)model->cluster.slots + 3 + BORDERS;
     const bool has_link = view->link_to != 0;
     const struct {
         enum pane pane;
@@ -124,7 +124,7 @@ static void place_more_panes(struct layout *layout, const struct model *model,
     struct area *pane = &layout->pane;
     int selected_size = pane_rows[view->pane].columns;
     if (view->pane == PANE_CLUSTER)
-        selected_size = MAX_OF(selected_size, cluster_columns(model->cluster.peers));
+        selected_size = MAX_OF(selected_size, cluster_columns(model->cluster.slots));
     int spare = pane->columns - selected_size - BORDERS;
     int columns = MAX_OF(DIAGRAM_COLUMNS, MIN_OF(spare, pane->columns / 2 + 2));
     if (spare < columns) {
@@ -194,7 +194,7 @@ static bool is_slide(const struct area *above, const struct model *model, const 
 {
     return strip_is_active(view) && view->pane == PANE_CLUSTER && !view->help &&
            above->rows < SLIDE_ROWS &&
-           above->columns >= cluster_columns(model->cluster.peers) + GRID_MIN;
+           above->columns >= cluster_columns(model->cluster.slots) + GRID_MIN;
 }
 
 /* Return true if the table of peers would leave no room for the wires of the cluster tab. */
@@ -202,7 +202,7 @@ static bool is_table_too_tall(const struct area *above, const struct model *mode
                               const struct view *view)
 {
     struct layout trial = { 0 };
-    if (view->pane != PANE_CLUSTER || view->help || model->cluster.peers > PLACED_MAX) return false;
+    if (view->pane != PANE_CLUSTER || view->help || model->cluster.slots > PLACED_MAX) return false;
     int y = place_peers(&trial, above, 2, model, view);
     struct area rest = area_part(above, y, 0, above->rows - y, above->columns);
     return !cluster_has_wires(&rest, model);
@@ -264,7 +264,7 @@ static void insert_pane(struct layout *layout, const struct model *model, const 
     if (layout->explanation.rows == 0) below = current_event_rows(events->columns, model, view);
     if (pane->needs_events) below = MAX_OF(below, SHORT_LIST_ROWS);
     for (int pitch = 3; pitch > 0 && total - logs->rows < needed + below; pitch--)
-        logs->rows = sidebar_rows(model->cluster.peers, pitch);
+        logs->rows = sidebar_rows(model->cluster.slots, pitch);
     int rest = total - logs->rows;
     if (rows_needed(model, view) > 0 && rest - needed >= SHORT_LIST_ROWS) below = rest - needed;
     below = MIN_OF(below, MAX_OF(rest - PANE_MIN, 0));
@@ -283,7 +283,7 @@ static bool place_page(struct layout *layout, const struct area *all, const stru
     struct area *page = &layout->pane;
     int needed = pane_rows[view->pane].page_columns;
     /* lessons refer to the table of peers */
-    if (strip_is_active(view) || !place_wide_sidebar(&home, all->rows, model->cluster.peers))
+    if (strip_is_active(view) || !place_wide_sidebar(&home, all->rows, model->cluster.slots))
         return false;
     if (home.sidebar.columns >= needed) {
         layout->diagram = home.diagram;
@@ -297,7 +297,7 @@ static bool place_page(struct layout *layout, const struct area *all, const stru
     int current = layout->explanation.rows > 0 ? 0 : current_event_rows(page->columns, model, view);
     page->rows -= current;
     layout->events = area_part(page, page->rows, 0, current, page->columns);
-    int peers = (int)model->cluster.peers, table = 1 + peers + BORDERS;
+    int peers = (int)model->cluster.slots, table = 1 + peers + BORDERS;
     if (view->pane != PANE_LOG || page->rows - table < LOG_ROWS + 2 * peers) return true;
     page->rows -= table;
     layout->details = area_part(page, page->rows, 0, table, page->columns);
@@ -309,7 +309,7 @@ static bool place_page(struct layout *layout, const struct area *all, const stru
 static bool place_sidebar(struct layout *layout, const struct area *all, const struct model *model,
                           const struct view *view)
 {
-    uint32_t peers = model->cluster.peers;
+    uint32_t peers = model->cluster.slots;
     if (peers > PLACED_MAX) return false;
     if (view->pane != PANE_CLUSTER) {
         if (all->rows < ROOMY_ROWS || all->columns < 2 * DIAGRAM_COLUMNS + BORDERS || view->help)
@@ -367,7 +367,7 @@ struct layout layout_compute(const struct area *all, const struct model *model,
                              const struct view *view)
 {
     struct layout layout = { .top = 1, .header = area_part(all, 0, 0, 1, all->columns) };
-    int bottom = place_bottom(&layout, all, model->cluster.peers, view);
+    int bottom = place_bottom(&layout, all, model->cluster.slots, view);
     layout.steps = place_steps(all, bottom, model, view);
     int end = place_explanation(&layout, all, bottom, view);
     struct area above = area_part(all, 0, 0, end, all->columns);

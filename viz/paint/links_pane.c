@@ -148,7 +148,7 @@ static void paint_table_row(const struct area *area, int y, const struct model *
 static void paint_table(const struct area *area, int y, const struct model *model,
                         const struct link_rule *shared, bool can_zoom)
 {
-    uint32_t peers = model->cluster.peers;
+    uint32_t peers = model->cluster.slots;
     int count = 0, omitted = 0, faulty = 0;
     put_text(area, y++, 1, INK_TITLE, " link    sent  lost   last %d s  in flight  faults",
              RECENT_S);
@@ -188,7 +188,7 @@ static void paint_link_glyph(const struct area *area, int y, int x, const struct
 static void paint_titles(const struct area *area, const struct model *model, int width)
 {
     put_text(area, 0, 1, INK_TITLE, "from");
-    for (uint32_t to = 1; to <= model->cluster.peers; to++) {
+    for (uint32_t to = 1; to <= model->cluster.slots; to++) {
         int x = LABEL + (int)(to - 1) * width;
         if (width <= 3) put_text(area, 0, x, INK_TITLE, "%u", width < 3 ? to % 10 : to);
         else put_text(area, 0, x + width - 5 - (to > 9), peer_ink(model, to), "to %u", to);
@@ -202,8 +202,8 @@ static int paint_warning(const struct area *area, int y, const struct model *mod
     uint64_t worst_ns = 0;
     char trip[32], timer[32];
     if (model->numbers.has_user_nodes) return y;
-    for (uint32_t a = 1; a <= cluster->peers; a++)
-        for (uint32_t b = a + 1; b <= cluster->peers; b++) {
+    for (uint32_t a = 1; a <= cluster->slots; a++)
+        for (uint32_t b = a + 1; b <= cluster->slots; b++) {
             uint64_t forward =
                 MIN_OF(link_rule_max_delay_ns(&cluster->link[a][b].rule), TIME_NEVER / 4);
             uint64_t back =
@@ -343,11 +343,11 @@ void paint_links(const struct area *pane, const struct model *model, const struc
     bool drawn[GLYPH_COUNT] = { false };
     struct area tracked = *pane, *area = &tracked;
     tracked.drawn = drawn;
-    int peers = (int)model->cluster.peers;
+    int peers = (int)model->cluster.slots;
     int room = area->rows - 1 - (area->rows <= peers); /* the last row counts omitted peers */
     int width = MIN_OF((area->columns - LABEL) / peers, CELL_WIDEST);
     int skip = (int)first_visible(view->selected, (uint32_t)MAX_OF(room, 0), (uint32_t)peers) - 1;
-    bool chosen = view->link_to != 0 && view->link_to <= model->cluster.peers;
+    bool chosen = view->link_to != 0 && view->link_to <= model->cluster.slots;
     /* if there is no room for the matrix as well, show only the selected link */
     if (chosen && area->rows < peers + 2 + DETAILS_ROWS) {
         paint_link_details(area, 0, model, view->selected, view->link_to);
@@ -362,7 +362,7 @@ void paint_links(const struct area *pane, const struct model *model, const struc
     for (int row = 0; row < room && row + skip < peers; row++) {
         uint32_t from = (uint32_t)(row + skip + 1);
         put_peer(area, row + 1, model, view, from);
-        for (uint32_t to = 1; to <= model->cluster.peers; to++) {
+        for (uint32_t to = 1; to <= model->cluster.slots; to++) {
             int x = LABEL + (int)(to - 1) * width;
             if (to == from) continue;
             put_hit(area, row + 1, x - 1, 1, width, (struct hit){ HIT_LINK, from, to });

@@ -62,7 +62,7 @@ static uint64_t run_begin(const struct model *model, const struct view *view, ui
     uint64_t focus = grid_focus(model, view), begin = later_start(1, focus, index);
     begin = later_start(begin, focus + 1, index);
     begin = later_start(begin, state_conflict(&model->cluster) + 1, index);
-    for (uint32_t id = 1; id <= model->cluster.peers; id++) {
+    for (uint32_t id = 1; id <= model->cluster.slots; id++) {
         const struct status_page *page = &model->cluster.peer[id].page;
         begin = later_start(begin, page->first_index, index);
         begin = later_start(begin, page->last_index + 1, index);
@@ -89,7 +89,7 @@ static int older_width(const struct grid *grid, uint64_t last)
 /* Return true if a log has uncommitted entries at `index` and before it, whose brackets touch. */
 static bool brackets_touch(const struct cluster_state *cluster, uint64_t index)
 {
-    for (const struct model_peer *p = cluster->peer + cluster->peers; p > cluster->peer; p--)
+    for (const struct model_peer *p = cluster->peer + cluster->slots; p > cluster->peer; p--)
         if (p->page.commit_index + 1 < index && index <= p->page.last_index) return true;
     return false;
 }
@@ -158,7 +158,7 @@ void grid_choose_bands(struct grid *grid, const struct area *area,
 {
     uint64_t last_index = cluster->commit_index;
     const struct status_page *page = &cluster->peer[1].page;
-    for (uint32_t id = 2; id <= cluster->peers; id++)
+    for (uint32_t id = 2; id <= cluster->slots; id++)
         if (cluster->peer[id].page.commit_index > page->commit_index)
             page = &cluster->peer[id].page;
     int all = area->columns - x - TAIL_COLUMNS + 1;

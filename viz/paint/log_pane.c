@@ -542,13 +542,13 @@ int paint_log_grid(const struct layout *layout, const struct model *model, const
  * match_index and next_index. */
 static int paint_grid(const struct area *area, const struct model *model, const struct view *view)
 {
-    int peers = (int)model->cluster.peers,
+    int peers = (int)model->cluster.slots,
         room = area->rows - (strip_is_active(view) ? 0 : LIST_ROWS + 1);
-    struct layout layout = { .log = *area, .top = 1, .visible = model->cluster.peers };
+    struct layout layout = { .log = *area, .top = 1, .visible = model->cluster.slots };
     layout.shows_progress = room >= 1 + 2 * peers && peers > 1;
     if (room < 2 + peers) {
         layout.visible = (uint32_t)MAX_OF(room - 2, 1);
-        layout.top = first_visible(view->selected, layout.visible, model->cluster.peers);
+        layout.top = first_visible(view->selected, layout.visible, model->cluster.slots);
     }
     layout.legend = *area;
     layout.log.y++;
@@ -566,11 +566,11 @@ void paint_log_pane(const struct area *area, const struct model *model, const st
 {
     /* lessons about logs don't need the list of commands, unless the reader selects an entry */
     bool is_figure = view->zoom && strip_is_active(view) && view->entry == 0;
-    if (is_figure && area->rows > 2 * (int)model->cluster.peers) {
+    if (is_figure && area->rows > 2 * (int)model->cluster.slots) {
         paint_wide_logs(area, model, view);
         return;
     }
-    bool roomy = area->rows >= 2 + 2 * (int)model->cluster.peers + LIST_ROWS;
+    bool roomy = area->rows >= 2 + 2 * (int)model->cluster.slots + LIST_ROWS;
     int rows = view->zoom || roomy ? paint_grid(area, model, view) : 0;
     if (is_figure) return;
     struct area list = area_part(area, rows, 0, area->rows - rows, area->columns);

@@ -55,7 +55,7 @@ static int choose_grid(struct grid *grid, const struct area *area, bool is_wide,
     bool has_bands = grid_wants_bands(model, view);
     int x = NAME + is_wide, width = grid_cell_width(model, end, DIGITS_MAX);
     int margins = 0; /* between uncommitted cells */
-    for (uint32_t id = 1; id <= model->cluster.peers; id++) {
+    for (uint32_t id = 1; id <= model->cluster.slots; id++) {
         const struct status_page *page = &model->cluster.peer[id].page;
         if (page->last_index > page->commit_index)
             margins =
@@ -169,7 +169,7 @@ static void paint_values(const struct area *area, int y, const struct model *mod
 {
     const struct model_peer *peers = model->cluster.peer;
     uint32_t best = 0;
-    for (uint32_t id = 1; id <= model->cluster.peers; id++)
+    for (uint32_t id = 1; id <= model->cluster.slots; id++)
         if (entries_have_state(model, id) &&
             (best == 0 || peers[id].page.last_applied > peers[best].page.last_applied))
             best = id;
@@ -303,7 +303,7 @@ void paint_log_sidebar(const struct area *box, const struct model *model, const 
     /* the cards also show the commit index, so commands matter more */
     bool has_commit =
         is_wide && !view->big_type && (!has_commands || inside.columns >= ROOMY_COLUMNS);
-    int pitch = choose_pitch(box, is_wide, has_commands, cluster->peers, view);
+    int pitch = choose_pitch(box, is_wide, has_commands, cluster->slots, view);
     struct area logs =
         area_part(&inside, 0, 0, inside.rows, inside.columns - has_commit * (COMMIT_COLUMNS - 1));
     bool drawn[GLYPH_COUNT] = { false };
@@ -319,7 +319,7 @@ void paint_log_sidebar(const struct area *box, const struct model *model, const 
     grid_paint_indexes(&logs, &grid, model, view);
     paint_free_slots(&logs, 0, x, &grid, cluster->log_end, cluster->log_end);
     if (has_commit) put_text(&inside, 0, logs.columns, INK_TITLE, "commit");
-    for (uint32_t id = 1; id <= cluster->peers; id++, y += pitch) {
+    for (uint32_t id = 1; id <= cluster->slots; id++, y += pitch) {
         paint_name(&inside, y, is_short, model, view, id);
         paint_free_slots(&logs, y, x, &grid, cluster->log_end, cluster->peer[id].page.last_index);
         grid_paint_row(&logs, y, &grid, model, view, id);
@@ -333,10 +333,10 @@ void paint_log_sidebar(const struct area *box, const struct model *model, const 
     }
     paint_edge_legend(box, is_wide && cluster->log_end > 0 ? &grid : NULL, drawn);
     if (cluster->log_end == 0 || (has_lost && !is_wide)) return; /* the label has the last row */
-    y = MIN_OF(sidebar_rows(cluster->peers, pitch) - 3, inside.rows - 1);
+    y = MIN_OF(sidebar_rows(cluster->slots, pitch) - 3, inside.rows - 1);
     struct area legend = area_part(&inside, y, 1, inside.rows - y, inside.columns - 1);
     if (is_wide) paint_values(&inside, y, model);
     else if (legend.rows > 1 || !grid.has_two_rows) grid_paint_legend(&legend, &grid);
-    else if (y > pitch * (int)cluster->peers - (pitch > 2))
+    else if (y > pitch * (int)cluster->slots - (pitch > 2))
         paint_short_legend(&legend, &grid, model, view);
 }

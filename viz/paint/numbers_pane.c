@@ -74,8 +74,8 @@ static void paint_part(struct rows *rows, const char *name, uint64_t count)
 static struct model_link sum_of_links(const struct cluster_state *cluster)
 {
     struct model_link sum = { 0 };
-    for (uint32_t from = 1; from <= cluster->peers; from++)
-        for (uint32_t to = 1; to <= cluster->peers; to++) {
+    for (uint32_t from = 1; from <= cluster->slots; from++)
+        for (uint32_t to = 1; to <= cluster->slots; to++) {
             const struct model_link *link = &cluster->link[from][to];
             sum.sent += link->sent;
             sum.dropped += link->dropped;
@@ -152,7 +152,7 @@ static void paint_followers(const struct area *area, const struct cluster_state 
 {
     const struct status_page *page = &cluster->peer[cluster->leader].page;
     int y = 0;
-    for (uint32_t id = 1; id <= cluster->peers && cluster->leader != 0; id++) {
+    for (uint32_t id = 1; id <= cluster->slots && cluster->leader != 0; id++) {
         uint64_t match = page->followers[id].match_index, next = page->followers[id].next_index;
         /* users' nodes do not report next_index */
         if (id == cluster->leader || next == 0) continue;
@@ -172,7 +172,7 @@ static void paint_followers(const struct area *area, const struct cluster_state 
 static void paint_tables(const struct area *area, const struct model *model,
                          const struct view *view)
 {
-    int room = area->columns - TIMES_COLUMNS, peers = (int)model->cluster.peers;
+    int room = area->columns - TIMES_COLUMNS, peers = (int)model->cluster.slots;
     bool is_split = room >= TOTALS_COLUMNS;
     if (room >= TOTALS_COLUMNS + FOLLOWERS_COLUMNS && peers > 1 && peers <= area->rows) {
         room -= FOLLOWERS_COLUMNS + 1;

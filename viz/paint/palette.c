@@ -151,7 +151,7 @@ enum ink ink_of_event(uint32_t kind)
     if (kind == TRACE_UNSAFE || kind == TRACE_PLAN_FAILED) return INK_BAD;
     if (kind == TRACE_BECAME_LEADER) return INK_LEADER;
     if (kind == TRACE_BECAME_CANDIDATE) return INK_CANDIDATE;
-    if (feed_is_frequent(kind) && kind != TRACE_PROPOSED) return INK_QUIET;
+    if (trace_is_frequent(kind) && kind != TRACE_PROPOSED) return INK_QUIET;
     if (feed_is_problem(kind) || kind == TRACE_STEPPED_DOWN || kind == TRACE_CONFLICTING)
         return INK_WARN;
     if (trace_topic(kind) == TOPIC_FAULT && kind != TRACE_STARTED) return INK_FAULT;

@@ -224,7 +224,7 @@ static void paint_problems(struct rows *rows, const struct model *model, uint32_
 
 static bool is_own_event(const struct feed_line *line, uint32_t id)
 {
-    return peer_in(line->peers, id) && !feed_is_routine(line->event.kind);
+    return peer_in(line->peers, id) && !trace_is_routine(line->event.kind);
 }
 
 /* Order lines by the time of one peer's event. A merged line has another time for each peer. */
@@ -271,7 +271,7 @@ static void paint_followers(struct rows *rows, const struct model *model, uint32
     const struct status_page *page = &model->cluster.peer[id].page;
     uint32_t shown = 0;
     if (page->role != LEADER || !model->cluster.peer[id].process.alive) return;
-    for (uint32_t i = 1; i <= model->cluster.peers; i++) {
+    for (uint32_t i = 1; i <= model->cluster.slots; i++) {
         const struct follower_progress *follower = &page->followers[i];
         /* users' nodes do not report next_index */
         if (i == id || follower->next_index == 0) continue;
@@ -310,7 +310,7 @@ static void paint_link(struct rows *rows, const struct model *model, const struc
 
 static void paint_peer_links(struct rows *rows, const struct model *model, uint32_t id)
 {
-    if (model->cluster.peers == 1) return;
+    if (model->cluster.slots == 1) return;
     char text[128];
     struct link_rule shared = shared_faults_find(&model->cluster, id);
     row_begin(rows, "links");
@@ -320,7 +320,7 @@ static void paint_peer_links(struct rows *rows, const struct model *model, uint3
     }
     row_add(rows, INK_TITLE, "from > to   sent   lost  in flight%s",
             model->past ? "" : "  unread bytes");
-    for (uint32_t i = 1; i <= model->cluster.peers; i++) {
+    for (uint32_t i = 1; i <= model->cluster.slots; i++) {
         if (i == id) continue;
         paint_link(rows, model, &shared, id, i);
         paint_link(rows, model, &shared, i, id);
@@ -330,7 +330,7 @@ static void paint_peer_links(struct rows *rows, const struct model *model, uint3
 void paint_peer(const struct area *area, const struct model *model, const struct view *view)
 {
     uint32_t id = view->selected;
-    int lines = 19 + 3 * ((int)model->cluster.peers - 1) + (int)model->output[id].count;
+    int lines = 19 + 3 * ((int)model->cluster.slots - 1) + (int)model->output[id].count;
     struct rows rows = { area, LABEL, -1 - (int)MIN_OF(view->scroll_offset, (uint32_t)lines), 0 };
     if (!model->cluster.peer[id].published) {
         put_text(area, 0, 1, INK_QUIET, "the peer has not published its state yet");
@@ -354,7 +354,7 @@ void paint_peer(const struct area *area, const struct model *model, const struct
     paint_process(&rows, model, id);
     rows.y += gap;
     /* a page has the links only if they leave room for events; zoom makes more room */
-    int link_rows = 2 * (int)model->cluster.peers;
+    int link_rows = 2 * (int)model->cluster.slots;
     bool has_room = area->columns >= WIDE_COLUMNS && rows.y + link_rows + EVENT_ROWS < area->rows;
     if (!is_page(&rows) || has_room || view->zoom) {
         paint_peer_links(&rows, model, id);

@@ -99,15 +99,15 @@ void put_votes(const struct area *area, int y, int x, int width, const struct mo
     const struct model_peer *peer = &model->cluster.peer[id];
     bool leads = peer->page.role == LEADER;
     if (peer->page.role != CANDIDATE && !leads) return;
-    peer_set votes = state_votes(peer) & peers_up_to(model->cluster.peers);
+    peer_set votes = state_votes(peer) & peers_up_to(model->cluster.slots);
     peer_set rejections = state_rejections(peer);
     /* the votes of a stale leader no longer count */
     bool stale = summary_is_stale_leader(&model->cluster, id);
-    if ((int)model->cluster.peers > width) {
-        put_text(area, y, x, INK_PLAIN, "%u/%u", peer_count(votes), model->cluster.peers);
+    if ((int)model->cluster.slots > width) {
+        put_text(area, y, x, INK_PLAIN, "%u/%u", peer_count(votes), model->cluster.slots);
         return;
     }
-    for (uint32_t i = 1; i <= model->cluster.peers; i++) {
+    for (uint32_t i = 1; i <= model->cluster.slots; i++) {
         bool yes = peer_in(votes, i), no = peer_in(rejections, i);
         enum ink ink = stale ? INK_QUIET : yes ? INK_GOOD : no ? INK_DEAD : INK_QUIET;
         enum glyph glyph = yes ? GLYPH_VOTE_YES : no ? GLYPH_VOTE_NO : GLYPH_VOTE_OPEN;
@@ -146,7 +146,7 @@ static void paint_term(const struct cell *cell)
 static void paint_votes(const struct cell *cell, int room)
 {
     const struct model_peer *peer = cell->peer;
-    uint32_t peers = cell->model->cluster.peers, yes = peer_count(state_votes(peer));
+    uint32_t peers = cell->model->cluster.slots, yes = peer_count(state_votes(peer));
     uint32_t no = peer_count(state_rejections(peer));
     char words[32];
     if (yes == 0) return; /* users' nodes do not report their votes */
@@ -193,7 +193,7 @@ static void paint_timer(const struct cell *cell)
     int room = cell->width - (runs ? TIME_WIDTH : 0);
     if (!follows) paint_votes(cell, room);
     else if (runs) put_timer(cell->area, cell->y, cell->x, room, INK_TIMER, left);
-    if (runs && (follows || (int)cluster->peers <= room)) paint_time_left(cell, cell->x + room + 1);
+    if (runs && (follows || (int)cluster->slots <= room)) paint_time_left(cell, cell->x + room + 1);
 }
 
 /* Draw an index. It is dimmed if it equals the column's reference member, so that differences stand
@@ -398,8 +398,8 @@ void paint_peer_strip(const struct area *row, const struct model *model, const s
 {
     enum { SLOT_MAX = 28 };
     char term[40], number[32];
-    int width = MIN_OF((row->columns - 1) / (int)model->cluster.peers, SLOT_MAX);
-    for (uint32_t id = 1; id <= model->cluster.peers; id++) {
+    int width = MIN_OF((row->columns - 1) / (int)model->cluster.slots, SLOT_MAX);
+    for (uint32_t id = 1; id <= model->cluster.slots; id++) {
         const struct model_peer *peer = &model->cluster.peer[id];
         struct area slot = area_part(row, 0, 1 + (int)(id - 1) * width, 1, width - 1);
         put_peer(&slot, 0, model, view, id);

@@ -126,12 +126,12 @@ static void find_sides(const struct cluster_state *cluster, struct placement *pl
 {
     peer_set groups[PEER_MAX];
     uint32_t count = summary_partition(cluster, groups);
-    for (uint32_t size = cluster->peers; size > 0; size--)
+    for (uint32_t size = cluster->slots; size > 0; size--)
         for (uint32_t i = 0; i < count; i++)
             if (peer_count(groups[i]) == size) placement->side[placement->sides++] = groups[i];
     if (placement->sides > 1 && peer_count(placement->side[1]) > 1) return;
     placement->sides = 1;
-    placement->side[0] = peers_up_to(cluster->peers);
+    placement->side[0] = peers_up_to(cluster->slots);
 }
 
 peer_set placement_side_of(const struct placement *placement, uint32_t id)
@@ -222,7 +222,7 @@ static bool try_size(struct placement *placement, const uint32_t *order, uint32_
 bool placement_choose(const struct cluster_state *cluster, const struct area *area,
                       struct placement *placement)
 {
-    uint32_t order[PLACED_MAX] = { 0 }, peers = cluster->peers;
+    uint32_t order[PLACED_MAX] = { 0 }, peers = cluster->slots;
     if (peers > PLACED_MAX) return false;
     *placement = (struct placement){ 0 };
     find_sides(cluster, placement);

@@ -34,7 +34,7 @@ static void write_example(struct out *out, enum verb verb, const struct cluster_
         out_add(out, "such as: %s on %u", verb_line_example(verb), selected);
     if (verb != VERB_PARTITION) return;
     out_add(out, "such as: ");
-    partition_example(out, cluster->peers);
+    partition_example(out, cluster->slots);
 }
 
 /* If the line is an operation for one side of a partition, or a partition, say what it will do.

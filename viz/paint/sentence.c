@@ -2,6 +2,7 @@
 #include "viz/paint/sentence.h"
 
 #include "base/trace_text.h"
+#include "record/entry_texts.h"
 #include "viz/model/entries.h"
 
 #include <signal.h>
@@ -22,7 +23,7 @@ static void insert_deleted(struct out *out, const struct trace_event *event,
     for (uint64_t i = 0; i < MIN_OF(count, (uint64_t)TEXT_INDEXES) && listed < SHOWN; i++) {
         const char *command =
             entries_text(texts, event->self, event->first_index + i, event->entry_term);
-        if (command == NULL || (count > 1 && feed_is_load(command))) continue;
+        if (command == NULL || (count > 1 && entries_is_load(command))) continue;
         out_add(out, "%s%.*s", listed++ == 0 ? " (" : ", ", entries_shown_length(command), command);
     }
     out_add(out, "%s%s", listed == 0 ? "" : listed < count ? ", ...)" : ")", reason);
@@ -55,7 +56,7 @@ static const char *failure_description(const struct trace_event *event, const ch
 static const char *death_reason_of(const struct trace_event *event, const struct model *model)
 {
     if (event->kind != TRACE_DIED || event->signal_number == SIGKILL ||
-        event->other > model->cluster.peers)
+        event->other > model->cluster.slots)
         return NULL;
     const char *death_reason = model->cluster.peer[event->other].process.death_reason;
     return death_reason[0] != '\0' ? death_reason : NULL;
@@ -205,7 +206,7 @@ void sentence_make(struct sentence *sentence, const struct feed_line *line,
     if (!is_range) feed_describe(&out, event, line->peers);
     if (line->is_fault_step || event->kind == TRACE_LINKS_CHANGED)
         add_affected(&out, line->others & ~peer_bit(0));
-    if (line->is_split_vote) put_split_vote(&out, event->term, model->cluster.peers);
+    if (line->is_split_vote) put_split_vote(&out, event->term, model->cluster.slots);
     if (line->ends_candidacy) put_ended_candidacy(&out, line);
     if (line->repairs > 0) put_repairs(&out, line);
     uint32_t reports = peer_count(line->peers) * peer_count(line->others);
@@ -217,7 +218,7 @@ void sentence_make(struct sentence *sentence, const struct feed_line *line,
         out_add(&out, ": a majority has it");
     if (death != NULL) out_add(&out, "; %s", death);
     /* routine events need no repeat count, because they show a range of indexes */
-    if (!count_messages(&out, line) && line->count > reports && !feed_is_routine(event->kind))
+    if (!count_messages(&out, line) && line->count > reports && !trace_is_routine(event->kind))
         out_add(&out, line->has_variations ? " (last of %llu)" : ", %llu times", U(line->count));
     sentence_add_commands(&out, event, model);
     sentence->subject_length = 0;
@@ -237,7 +238,7 @@ const char *sentence_subject(const struct sentence *sentence, const struct model
 {
     enum { LIST_MAX = 9 };
     struct out out = { text, SUBJECT_MAX, 0 };
-    peer_set peers = sentence->peers & peers_up_to(model->cluster.peers);
+    peer_set peers = sentence->peers & peers_up_to(model->cluster.slots);
     text[0] = '\0';
     if (sentence->peers == peer_bit(0)) out_add(&out, "%s", feed_label(sentence->kind));
     else if (peers != 0) out_add(&out, peer_count(peers) > 1 ? "peers " : "peer ");
@@ -404,7 +405,7 @@ const struct trace_event *sentence_latest_deposition(const struct feed *feed)
 static peer_set alive_after(const struct feed_line *line, const struct model *model)
 {
     peer_set alive = 0;
-    for (uint32_t id = 1; id <= model->cluster.peers; id++)
+    for (uint32_t id = 1; id <= model->cluster.slots; id++)
         if (model->cluster.peer[id].process.alive) alive |= peer_bit(id);
     for (const struct feed_line *later = model->feed.lines + model->feed.count - 1; later > line;
          later--) {
@@ -415,14 +416,14 @@ static peer_set alive_after(const struct feed_line *line, const struct model *mo
             alive |= later->others;
         if (kind == TRACE_RESTARTED || strstr(text, ": restart ") != NULL) alive &= ~later->others;
     }
-    return alive & ~line->others & peers_up_to(model->cluster.peers);
+    return alive & ~line->others & peers_up_to(model->cluster.slots);
 }
 
 void sentence_add_survivors(struct sentence *sentence, const struct feed_line *line,
                             const struct model *model)
 {
     struct out out = { sentence->text, sizeof(sentence->text), strlen(sentence->text) };
-    uint32_t alive = peer_count(alive_after(line, model)), peers = model->cluster.peers;
+    uint32_t alive = peer_count(alive_after(line, model)), peers = model->cluster.slots;
     out_add(&out, ": %u of %u left%s", alive, peers, 2 * alive <= peers ? ", not a majority" : "");
 }
 

@@ -31,7 +31,7 @@ static bool paint_block_name(const struct area *cell, enum ink ink, uint32_t id)
 static bool has_letters(const struct model *model, const struct view *view)
 {
     char label[4];
-    for (uint32_t id = 1; id <= model->cluster.peers; id++)
+    for (uint32_t id = 1; id <= model->cluster.slots; id++)
         if (strip_peer_label(view, id, label)[0] != '\0') return true;
     return false;
 }
@@ -138,7 +138,7 @@ static uint32_t find_watched(const struct model *model, const struct view *view)
 static bool is_repaired_first(const struct cluster_state *cluster, uint32_t id)
 {
     const struct model_link *links = cluster->link[cluster->leader];
-    for (uint32_t other = 1; other <= cluster->peers; other++)
+    for (uint32_t other = 1; other <= cluster->slots; other++)
         if (other != id && other != cluster->leader &&
             links[other].rule.delay_max_ns <= links[id].rule.delay_max_ns)
             return false;
@@ -203,7 +203,7 @@ static int put_voters(const struct area *area, int x, enum ink ink, const char *
 /* Return the peer whose vote request peer `id` has rejected in its current term, or 0. */
 static uint32_t find_rejected(const struct cluster_state *cluster, uint32_t id)
 {
-    for (uint32_t other = 1; other <= cluster->peers; other++)
+    for (uint32_t other = 1; other <= cluster->slots; other++)
         if (cluster->peer[other].page.term == cluster->peer[id].page.term &&
             peer_in(state_rejections(&cluster->peer[other]), id))
             return other;
@@ -213,9 +213,9 @@ static uint32_t find_rejected(const struct cluster_state *cluster, uint32_t id)
 /* Return the peers below whose rows a partition runs: all links across that line are cut. */
 static peer_set find_walls(const struct cluster_state *cluster)
 {
-    peer_set walls = peers_up_to(cluster->peers) & ~peer_bit(cluster->peers);
-    for (uint32_t upper = 1; upper <= cluster->peers; upper++)
-        for (uint32_t lower = upper + 1; lower <= cluster->peers; lower++)
+    peer_set walls = peers_up_to(cluster->slots) & ~peer_bit(cluster->slots);
+    for (uint32_t upper = 1; upper <= cluster->slots; upper++)
+        for (uint32_t lower = upper + 1; lower <= cluster->slots; lower++)
             if (!cluster->link[upper][lower].rule.cut || !cluster->link[lower][upper].rule.cut)
                 walls &= ~(peers_up_to(lower - 1) & ~(peer_bit(upper) - 1));
     return walls;
@@ -254,7 +254,7 @@ static void paint_state(const struct area *area, const struct model *model, cons
 /* Return a running candidate of a term, or 0. */
 static uint32_t find_candidate(const struct cluster_state *cluster, uint64_t term)
 {
-    for (uint32_t id = 1; id <= cluster->peers; id++) {
+    for (uint32_t id = 1; id <= cluster->slots; id++) {
         const struct model_peer *peer = &cluster->peer[id];
         if (peer->process.alive && peer->page.role == CANDIDATE && peer->page.term == term)
             return id;
@@ -312,10 +312,10 @@ void paint_wide_logs(const struct area *area, const struct model *model, const s
     const struct cluster_state *cluster = &model->cluster;
     bool is_short = is_short_figure(model, view), has_watched = strip_watched_peer(view) != 0;
     uint32_t watched = find_watched(model, view);
-    peer_set shown = peers_up_to(cluster->peers);
+    peer_set shown = peers_up_to(cluster->slots);
     /* the rows for the indexes and, if there is room, for the messages of a repair */
-    int reserved = 1 + (has_watched && area->rows > 2 * (int)cluster->peers + 1);
-    if (area->rows <= TALL_ROWS * (int)cluster->peers &&
+    int reserved = 1 + (has_watched && area->rows > 2 * (int)cluster->slots + 1);
+    if (area->rows <= TALL_ROWS * (int)cluster->slots &&
         is_repaired_first(cluster, watched)) { /* make room for large cells and the messages */
         shown = peer_bit(cluster->leader) | peer_bit(watched);
         put_text(area, 0, 1, INK_QUIET, "showing only the leader and peer %u", watched);
@@ -327,19 +327,19 @@ void paint_wide_logs(const struct area *area, const struct model *model, const s
     int rows = cell_rows(area, peers, pitch, is_short);
     peer_set walls = is_short && pitch >= TALL_ROWS ? find_walls(cluster) : 0;
     /* roles and votes are in the row of their peer */
-    bool has_ballots = has_watched && peers == (int)cluster->peers;
+    bool has_ballots = has_watched && peers == (int)cluster->slots;
     struct cells cells = choose_cells(area->columns, model, view, has_ballots);
     if (is_repaired_first(cluster, watched))
         cells.dimmed = ~(peer_bit(cluster->leader) | peer_bit(watched));
     int y = MAX_OF(area->rows - 2 - pitch * peers, 0) / 2;
-    if (peers < (int)cluster->peers) y = MAX_OF(y, 1); /* below the note */
+    if (peers < (int)cluster->slots) y = MAX_OF(y, 1); /* below the note */
     uint64_t end = is_short ? find_figure_end(model) : cluster->log_end;
     paint_indexes(area, y++, &cells, end);
     struct area logs = area_part(area, y + rows / 2, 0, area->rows - y - rows / 2, area->columns);
     struct area unused = wide_cell_of(&logs, &cells, end + 1);
     if (is_short) paint_outcome(&unused, model);
     struct area marks[PEER_MAX + 1] = { 0 };
-    for (uint32_t id = 1; id <= cluster->peers; id++) {
+    for (uint32_t id = 1; id <= cluster->slots; id++) {
         if (!peer_in(shown, id)) continue;
         struct area row = area_part(area, y, 0, rows, area->columns);
         struct area state = area_part(area, y + rows / 2, LEFT, 2, STATE_COLUMNS - 1);
@@ -357,13 +357,13 @@ void paint_wide_logs(const struct area *area, const struct model *model, const s
         y += pitch;
     }
     /* the marks come last, because they may cover the upper edge of the next log */
-    for (uint32_t id = 1; id <= cluster->peers; id++) {
+    for (uint32_t id = 1; id <= cluster->slots; id++) {
         if (!peer_in(shown, id)) continue;
         if (cells.has_commands) paint_overwritten(&marks[id], &cells, rows > 1, model, view, id);
         if (!is_short && !has_watched) paint_role(&marks[id], model, id);
         if (has_watched ? id == watched : !is_short) paint_marks(&marks[id], &cells, cluster, id);
     }
-    if (watched == 0 || watched > cluster->peers || y >= area->rows) return;
+    if (watched == 0 || watched > cluster->slots || y >= area->rows) return;
     struct area last = area_part(area, y + (y + 1 < area->rows), 0, 1, area->columns);
     paint_repair(&last, &marks[watched], &cells, model, watched);
 }
@@ -390,14 +390,14 @@ void paint_big_logs(const struct area *pane, const struct model *model, const st
                            .has_commands = true,
                            .has_labels = true,
                            .named = highlight_index(view) };
-    int peers = (int)cluster->peers;
+    int peers = (int)cluster->slots;
     peer_set walls = find_walls(cluster);
     /* the indexes, the legend and each wall need a row */
     int spare = area->rows - 2 - (int)peer_count(walls), pitch = MIN_OF(spare / peers, PITCH_MAX);
     int rows = pitch < TALL_ROWS ? 1 : MIN_OF(pitch, LARGE_CELL_ROWS + 1);
     int y = (spare - pitch * peers) / 2;
     paint_indexes(area, y++, &cells, cluster->log_end);
-    for (uint32_t id = 1; id <= cluster->peers; id++) {
+    for (uint32_t id = 1; id <= cluster->slots; id++) {
         struct area row = area_part(area, y + (pitch - rows) / 2, 0, rows, area->columns);
         struct area card = area_part(&row, 0, 1, rows, LOG_CARD_COLUMNS);
         struct area below = area_part(area, y + 1, 0, 1, area->columns);
@@ -425,7 +425,7 @@ void paint_big_logs(const struct area *pane, const struct model *model, const st
 /* Return true if a visible entry is in brackets. */
 static bool shows_uncommitted(const struct cluster_state *cluster, const struct cells *cells)
 {
-    for (uint32_t id = 1; id <= cluster->peers; id++) {
+    for (uint32_t id = 1; id <= cluster->slots; id++) {
         const struct status_page *page = &cluster->peer[id].page;
         if (page->last_index > page->commit_index && page->last_index >= cells->first) return true;
     }
@@ -440,7 +440,7 @@ void paint_side_logs(const struct area *box, const struct model *model, const st
                                      : put_box(box, INK_FAINT);
     const struct area *area = &inside;
     uint64_t log_end = model->cluster.log_end;
-    int peers = (int)model->cluster.peers, pitch = MAX_OF(MIN_OF((area->rows - 1) / peers, 3), 1);
+    int peers = (int)model->cluster.slots, pitch = MAX_OF(MIN_OF((area->rows - 1) / peers, 3), 1);
     int y = MAX_OF(area->rows - 1 - pitch * peers, 0) / 2;
     const char *empty = state_knows(&model->cluster, STATE_LOG) ? "no entries" : "not reported";
     put_title(box, 1, pane_titles[PANE_LOG], log_end == 0 ? empty : NULL);
@@ -452,7 +452,7 @@ void paint_side_logs(const struct area *box, const struct model *model, const st
     y++;
     if (shows_uncommitted(&model->cluster, &cells))
         put_if_fits(box, box->rows - 1, 1, INK_TITLE, "[ ] awaiting commit");
-    for (uint32_t id = 1; id <= model->cluster.peers && y < area->rows; id++, y += pitch) {
+    for (uint32_t id = 1; id <= model->cluster.slots && y < area->rows; id++, y += pitch) {
         struct area row = area_part(area, y, 0, 1, area->columns);
         paint_log(&row, &cells, model, view, id);
         row = area_part(area, y + 1, 0, pitch > 1, area->columns);

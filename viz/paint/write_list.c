@@ -126,7 +126,7 @@ bool paint_pause_reason(const struct area *area, const struct model *model, cons
 {
     const struct cluster_state *cluster = &model->cluster;
     bool has_paused = false, has_running = false;
-    for (uint32_t id = 1; id <= cluster->peers; id++) {
+    for (uint32_t id = 1; id <= cluster->slots; id++) {
         has_paused |= cluster->peer[id].process.alive && cluster->peer[id].process.paused;
         has_running |= cluster->peer[id].process.alive && !cluster->peer[id].process.paused;
     }

@@ -41,7 +41,7 @@ static bool votes_are_in_flight(const struct cluster_state *cluster)
     for (uint32_t i = 0; i < MIN_OF(cluster->in_flight.count, IN_FLIGHT_MAX); i++) {
         const struct message_event *sent = &cluster->in_flight.transit[i].sent;
         if ((sent->kind != MESSAGE_VOTE_REQUEST && sent->kind != MESSAGE_VOTE_REPLY) ||
-            sent->to > cluster->peers)
+            sent->to > cluster->slots)
             continue;
         if (cluster->peer[sent->to].process.alive && !cluster->peer[sent->to].process.paused)
             return true;
@@ -56,7 +56,7 @@ static enum moment find_news(struct auto_stop *stop, const struct cluster_state 
     /* a split vote looks unfinished until the candidates have their replies */
     peer_set split = votes_are_in_flight(cluster) ? 0 : summary_split_vote(cluster, &split_term);
     enum moment news = NO_MOMENT;
-    for (uint32_t id = 1; id <= cluster->peers; id++) {
+    for (uint32_t id = 1; id <= cluster->slots; id++) {
         const struct status_page *page = &cluster->peer[id].page;
         if (page->role != CANDIDATE && page->role != LEADER) continue;
         enum moment moment = page->role == LEADER ? NEW_LEADER

@@ -119,7 +119,7 @@ const char *strip_violation_title(const struct view *view, const struct model *m
                                   const char *title)
 {
     uint64_t index = model->cluster.log_end;
-    for (uint32_t id = 1; id <= model->cluster.peers && strip_is_active(view); id++) {
+    for (uint32_t id = 1; id <= model->cluster.slots && strip_is_active(view); id++) {
         uint64_t term = entries_overwritten_term(model, id, index);
         if (term != 0 && entries_was_committed(model, index, term)) return "write lost";
     }
@@ -138,7 +138,7 @@ static void select_subject(struct view *view, const struct model *model)
     static const char phrase[] = "Watch peer ";
     const char *found = strstr(strip_shown(&view->strip)->page.text, phrase);
     uint64_t id = found != NULL ? strtoul(found + strlen(phrase), NULL, 10) : 0;
-    if (id == 0 || id > model->cluster.peers) return;
+    if (id == 0 || id > model->cluster.slots) return;
     view->selected = (uint32_t)id;
     view->link_to = 0;
 }

@@ -3,6 +3,7 @@
 
 #include "base/text.h"
 #include "record/apply_event.h"
+#include "viz/model/replay.h"
 #include "viz/view/speed.h"
 
 #include <ctype.h>
@@ -52,7 +53,7 @@ bool past_show_failure(struct view *view, const struct recording *recording)
     const char *index = strstr(recording_get_header(recording)->violation, " index ");
     const char *peer = strstr(recording_get_header(recording)->violation, " peer ");
     uint64_t id = peer != NULL ? strtoull(peer + strlen(" peer "), NULL, 10) : 0;
-    if (id >= 1 && id <= recording_get_header(recording)->peers) {
+    if (id >= 1 && id <= recording_get_header(recording)->slots) {
         view->selected = (uint32_t)id;
         view->link_to = 0;
     }
@@ -77,7 +78,7 @@ static void fill_timeline(const struct recording *recording, uint64_t shortest_n
     if (first == end) return;
     struct model *model = recording_model(recording);
     recording_show(recording, first, model);
-    for (uint32_t id = 1; id <= model->cluster.peers; id++) {
+    for (uint32_t id = 1; id <= model->cluster.slots; id++) {
         struct model_peer *peer = &model->cluster.peer[id];
         /* a dashboard that attaches later may have missed the peer's start */
         if (peer->process.starts == 0) peer->process.alive = peer->published = true;

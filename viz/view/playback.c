@@ -6,6 +6,7 @@
 #include "viz/model/lag.h"
 #include "viz/model/lost_entry.h"
 #include "viz/model/proof_steps.h"
+#include "viz/model/replay.h"
 #include "viz/model/stuck_entry.h"
 #include "viz/view/past.h"
 #include "viz/view/speed.h"
@@ -184,7 +185,7 @@ static void show_new_timers(const struct view *view, struct model *past)
     struct trace_event event;
     for (uint64_t at = view->at + 1;
          at < view->at + TURN_EVENTS && recording_event(past->recording, at, &event); at++) {
-        if (event.kind != TRACE_TIMER_RESET || event.self > past->cluster.peers) continue;
+        if (event.kind != TRACE_TIMER_RESET || event.self > past->cluster.slots) continue;
         struct status_page *page = &past->cluster.peer[event.self].page;
         if (page->role != FOLLOWER || page->timer_deadline_ns != TIME_NEVER) continue;
         page->timer_deadline_ns = event.deadline_ns;

@@ -12,15 +12,15 @@ static peer_set side_of(const struct cluster_state *cluster, uint32_t peer)
     uint32_t count = summary_partition(cluster, groups);
     for (uint32_t i = 0; i < count; i++)
         if (peer_in(groups[i], peer)) return groups[i];
-    return peers_up_to(cluster->peers);
+    return peers_up_to(cluster->slots);
 }
 
 bool side_has_majority(const struct cluster_state *cluster, peer_set side)
 {
     uint32_t alive = 0;
-    for (uint32_t id = 1; id <= cluster->peers; id++)
+    for (uint32_t id = 1; id <= cluster->slots; id++)
         alive += peer_in(side, id) && cluster->peer[id].process.alive;
-    return 2 * alive > cluster->peers;
+    return 2 * alive > cluster->slots;
 }
 
 static bool has_leader(const struct cluster_state *cluster, uint32_t peer)
@@ -84,7 +84,7 @@ void side_describe(struct out *out, const struct cluster_state *cluster, uint32_
         out_add(out, "goes to %sleader %u in the ",
                 summary_is_stale_leader(cluster, receiver) ? "stale " : "", receiver);
     else out_add(out, "goes to the ");
-    out_add(out, "%s (", 2 * peer_count(side) > cluster->peers ? "majority" : "minority");
+    out_add(out, "%s (", 2 * peer_count(side) > cluster->slots ? "majority" : "minority");
     out_peers(out, side);
     out_add(out, ")");
     if (has_leader(cluster, peer)) return;
@@ -99,10 +99,10 @@ bool side_predict(struct out *out, const struct cluster_state *cluster, const ch
     char copy[LINE_MAX_BYTES];
     snprintf(copy, sizeof(copy), "%s", line);
     if (cluster->leader == 0 ||
-        command_parse_line(copy, cluster->peers, &command, &error) != ERR_OK ||
+        command_parse_line(copy, cluster->slots, &command, &error) != ERR_OK ||
         command.verb != VERB_PARTITION)
         return false;
-    peer_set rest = peers_up_to(cluster->peers), own = 0;
+    peer_set rest = peers_up_to(cluster->slots), own = 0;
     bool has_majority = false;
     for (uint32_t i = 0; i < command.groups; i++) rest &= ~command.group[i].peers;
     for (uint32_t i = 0; i < command.groups; i++) {

@@ -120,10 +120,10 @@ static struct largest_fault find_largest(enum slider slider, const struct model 
                                          const struct view *view)
 {
     struct largest_fault largest = { 0 };
-    for (uint32_t from = 1; from <= model->cluster.peers; from++) {
+    for (uint32_t from = 1; from <= model->cluster.slots; from++) {
         if (!sliders[slider].is_on_links && peer_in(view_targets(view), from))
             add_target(&largest, peer_value(slider, &model->cluster.peer[from]), from, 0);
-        for (uint32_t to = 1; sliders[slider].is_on_links && to <= model->cluster.peers; to++)
+        for (uint32_t to = 1; sliders[slider].is_on_links && to <= model->cluster.slots; to++)
             if (from != to && is_target_link(view, from, to))
                 add_target(&largest, link_value(slider, &model->cluster.link[from][to].rule), from,
                            to);
@@ -162,7 +162,7 @@ bool slider_describe_others(enum slider slider, const struct model *model, const
     struct largest_fault largest = { 0 };
     peer_set peers = 0;
     char value[32];
-    for (uint32_t id = 1; id <= model->cluster.peers && !sliders[slider].is_on_links; id++) {
+    for (uint32_t id = 1; id <= model->cluster.slots && !sliders[slider].is_on_links; id++) {
         int64_t fault = peer_value(slider, &model->cluster.peer[id]);
         if (fault == 0 || peer_in(view_targets(view), id)) continue;
         peers |= peer_bit(id);

@@ -46,7 +46,7 @@ const char *verb_line_example(enum verb verb)
 
 bool verb_line_suggest(const struct view *view, const struct model *model, char *text, size_t size)
 {
-    uint32_t peers = model->cluster.peers;
+    uint32_t peers = model->cluster.slots;
     uint32_t leader = model->cluster.leader;
     const wchar_t *typed = view->prompt.sign == L':' ? view->prompt.text : L"";
     if (wcscmp(typed, L"load") == 0 || wcscmp(typed, L"load ") == 0) {

@@ -24,7 +24,7 @@ void view_init(struct view *view, const struct model *model, struct theme theme)
 
 void view_select_peer(struct view *view, const struct model *model, uint32_t peer)
 {
-    if (peer < 1 || peer > model->cluster.peers) return;
+    if (peer < 1 || peer > model->cluster.slots) return;
     if (view->marks_used) view->marked = 0;
     view->marks_used = false;
     view->selected = peer;
@@ -34,13 +34,13 @@ void view_select_peer(struct view *view, const struct model *model, uint32_t pee
 
 void view_limit_selection(struct view *view, const struct model *model)
 {
-    if (view->selected > model->cluster.peers) view->selected = 1;
-    if (view->link_to > model->cluster.peers || view->link_to == view->selected) view->link_to = 0;
+    if (view->selected > model->cluster.slots) view->selected = 1;
+    if (view->link_to > model->cluster.slots || view->link_to == view->selected) view->link_to = 0;
 }
 
 void view_move_peer(struct view *view, const struct model *model, int rows)
 {
-    int peers = (int)model->cluster.peers, to = ((int)view->selected - 1 + rows) % peers;
+    int peers = (int)model->cluster.slots, to = ((int)view->selected - 1 + rows) % peers;
     view_select_peer(view, model, (uint32_t)(to < 0 ? to + peers : to) + 1);
 }
 

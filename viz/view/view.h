@@ -5,7 +5,7 @@
 #ifndef VIZ_VIEW_VIEW_H
 #define VIZ_VIEW_VIEW_H
 
-#include "base/pane.h"
+#include "fault/plan/pane.h"
 #include "viz/model/explanation.h"
 #include "viz/model/model.h"
 #include "viz/model/writes.h"

@@ -1,7 +1,8 @@
-/* base/pane.h - the names of the dashboard's panes. In a plan, `say ... on log` opens the log pane.
+/* fault/plan/pane.h - the names of the dashboard's panes.
+ * In a plan, `say ... on log` opens the log pane.
  * Leaves drawing to viz/paint/panes.c, which has a row for each pane. */
-#ifndef BASE_PANE_H
-#define BASE_PANE_H
+#ifndef FAULT_PLAN_PANE_H
+#define FAULT_PLAN_PANE_H
 
 /* Each row is X(name, title). The rows are in the order in which Tab selects the panes. */
 #define PANE_LIST(X)                                                                               \

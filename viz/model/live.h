@@ -1,0 +1,33 @@
+/* viz/model/live.h - updates a model from a live cluster, once per frame.
+ * Owns   the decision to skip events under load, and the rate of commits.
+ * Leaves reading shared memory to record/reader.h, and the content to viz/model/model.h.
+ * Always (RD3) the cost of a read is bounded: under load, routine events are counted, not added
+ *        (RD4) a reader that was stopped for a moment catches up, unless the cluster is busy. */
+#ifndef VIZ_MODEL_LIVE_H
+#define VIZ_MODEL_LIVE_H
+
+#include "record/reader.h"
+#include "viz/model/model.h"
+
+enum { RATE_SAMPLES = 32 };
+
+struct live_model {
+    struct reader reader;
+    struct model *model; /* owned */
+    bool is_busy;        /* the last read found thousands of events per second */
+    bool is_overloaded;  /* it found so many that it skipped the messages */
+    uint64_t read_ns;    /* real time of the last read; 0: never */
+    struct rate {        /* samples of a counter from the last second of real time */
+        uint32_t count, next;
+        uint64_t time_ns[RATE_SAMPLES], value[RATE_SAMPLES];
+    } commits;
+};
+
+/* Create an empty model of the cluster in `region`. Aborts if out of memory. */
+struct live_model *live_model_new(const struct region *region);
+/* Free `live` and its model. NULL is allowed. */
+void live_model_free(struct live_model *live);
+/* Update the model from shared memory. `now_ns` is real time. Never blocks. */
+void live_model_read(struct live_model *live, uint64_t now_ns);
+
+#endif
