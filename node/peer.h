@@ -27,6 +27,7 @@
 #include "node/kv.h"
 #include "node/log_sum.h"
 #include "node/network/net.h"
+#include "node/peer_status.h"
 #include "node/storage/disk.h"
 #include "node/storage/log_cache.h"
 #include "shm/control_page.h"
@@ -152,5 +153,20 @@ bool peer_has_unsaved_state(const struct peer *peer);
 void peer_close(struct peer *peer);
 /* Return the size of this peer's stored log, excluding its snapshot. */
 uint64_t peer_log_bytes(const struct peer *peer);
+
+static inline struct peer_status peer_status(const struct peer *peer)
+{
+    const struct raft *raft = &peer->raft;
+    return (struct peer_status){ .self = raft->config.self,
+                                 .role = raft->role,
+                                 .leader = raft->leader,
+                                 .term = raft->current_term,
+                                 .log = raft->log,
+                                 .durable_index = raft->durable_index,
+                                 .commit_index = raft->commit_index,
+                                 .last_applied = raft->last_applied,
+                                 .state_hash = peer->applied_sum.hash,
+                                 .configuration = raft->configuration };
+}
 
 #endif

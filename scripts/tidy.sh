@@ -67,6 +67,9 @@ grep -nE '\b(x?(malloc|calloc|realloc|reallocarray|strn?dup)|array_reserve|free|
 for name in $(grep -ohE 'oracle_report\([^"]*"[A-Z0-9]+"' sim/*.c | grep -oE '[A-Z0-9]+"$' | tr -d '"' | sort -u); do
     grep -q "^    X($name, " base/raft_types.h || echo "sim: $name is not in FAILURE_LIST (base/raft_types.h)"
 done >>"$found"
+# Only the core assigns to the members of struct raft.
+grep -nE '(\braft->|(peer|exec)->raft\.|machine->peer\.raft\.)[][a-z_.]+ ?([-+|&]?= |\+\+|--)' \
+    $(echo "$files" | grep -vE '^(tests|node/core)/') | sed 's|^|only node/core changes struct raft: |' >>"$found"
 # Only one file uses futexes, and only one writes to the terminal.
 grep -ln 'SYS_futex' $files | grep -vE '^(shm/doorbell.c|ctl/bench/bench_lower_bounds.c|tests/)' | sed 's|$|: futexes belong to shm/doorbell.c|' >>"$found"
 grep -n 'doupdate()' viz/*.c viz/*/*.c | grep -v '\* ' | sed -n '2,$p' | sed 's|$|: a second doupdate|' >>"$found"

@@ -84,6 +84,7 @@ void machine_crash_in_turn(struct machine *machine)
 static bool reach_kill_point(void *context, enum kill_point point)
 {
     struct machine *machine = context;
+    if (!machine->up) return false; /* it is still starting */
     if (machine->has_crashed || machine->crash_at != (uint32_t)point) return machine->has_crashed;
     machine->world->counts[COUNT_KILLS_IN_TURN]++;
     machine->world->counts[COUNT_KILLED_BEFORE_SEND + point - KILL_BEFORE_SEND]++;
@@ -164,7 +165,7 @@ static void check_stable(struct machine *machine, const struct trace_event *even
     if (!times_out || world->healthy_since_ns == TIME_NEVER) return;
     if (world->now_ns - since_ns < HEALTHY_TIMEOUTS * world->config.raft.election_max_ns) return;
     const struct machine *leader = &world->machines[world->elected_peer];
-    if (!leader->up || leader->peer.raft.role != LEADER || leader == machine) return;
+    if (!leader->up || machine_status(leader).role != LEADER || leader == machine) return;
     if (leader->paused_ns > world->now_ns) return;
     oracle_report(&world->oracle, "ST",
                   "peer %u times out in term %llu despite %llu fault-free ms under leader %u",
@@ -313,9 +314,11 @@ static void publish_turn(struct machine *machine)
     if (world->user_nodes != NULL) return; /* each report was checked when it arrived */
 
     publish_events(machine, peer->update.trace_count);
-    oracle_check_commits(&world->oracle, peer, machine->commit_seen);
-    oracle_check_state(&world->oracle, peer);
-    machine->commit_seen = peer->raft.commit_index;
+
+    struct peer_status status = peer_status(peer);
+    oracle_check_commits(&world->oracle, &status, machine->commit_seen);
+    oracle_check_state(&world->oracle, &status);
+    machine->commit_seen = status.commit_index;
     machine_check_match(machine);
 }
 
@@ -341,16 +344,16 @@ static uint64_t run_turn(struct machine *machine, uint64_t local_ns)
         world->running = 0;
         return next_ns;
     }
-    bool was_leader = machine->peer.raft.role == LEADER;
+    bool was_leader = machine_status(machine).role == LEADER;
     virtual_nodes_set_disk(world->user_nodes, machine->id, machine->disk_errno,
                            machine->crash_at == KILL_BEFORE_WRITE);
-    uint64_t due_ns = virtual_nodes_turn(world->user_nodes, &machine->peer, local_ns);
+    uint64_t due_ns = virtual_nodes_turn(world->user_nodes, machine->id, local_ns);
     if (virtual_nodes_has_died(world->user_nodes, machine->id) && !machine->has_crashed) {
         world->counts[COUNT_WRITES_FAILED]++;
         world->counts[COUNT_KILLS_IN_TURN]++;
         machine_crash_in_turn(machine);
     }
-    machine->depositions += was_leader && machine->peer.raft.role != LEADER;
+    machine->depositions += was_leader && machine_status(machine).role != LEADER;
     const char *problem = virtual_nodes_problem(world->user_nodes);
     if (problem != NULL) oracle_report(&world->oracle, FAILURE_NODE, "%s", problem);
     return due_ns;
@@ -376,8 +379,7 @@ static void take_turn(struct machine *machine)
         publish_events(machine, machine->events_before_crash);
         /* Check the newly committed entries even though no other peer knows about them yet, because
          * a snapshot may already contain them. */
-        if (world->user_nodes == NULL)
-            oracle_check_commits(&world->oracle, peer, machine->commit_seen);
+        if (world->user_nodes == NULL) machine_check_commits(machine);
         if (!machine->has_found_damage) machine->world->counts[COUNT_KILLS]++;
         machine_kill(machine);
         return;
@@ -416,12 +418,15 @@ void machine_run(struct machine *machine)
     publish_turn(machine);
 }
 
-static err_t start_node(struct machine *machine, const struct peer_config *config,
-                        uint64_t local_ns, uint64_t random)
+static err_t start_node(struct machine *machine, uint64_t local_ns, uint64_t random)
 {
     struct world *world = machine->world;
-    struct mirror_config mirror = { config, machine_net(machine), machine_node_observer(machine) };
-    err_t err = virtual_nodes_start(world->user_nodes, &machine->peer, &mirror, local_ns, random);
+    struct virtual_node_config config = { .mirror = { machine->id, world->peers,
+                                                      machine_node_observer(machine) },
+                                          .net = machine_net(machine),
+                                          .on_kill_point = reach_kill_point,
+                                          .context = machine };
+    err_t err = virtual_nodes_start(world->user_nodes, &config, local_ns, random);
 
     for (uint32_t to = 1; to <= world->peers; to++)
         network_link(&world->network, machine->id, to)->state.keeps_order =
@@ -449,7 +454,7 @@ void machine_start(struct machine *machine)
     machine->commit_seen = 0;
     err_t err = world->user_nodes == NULL
                     ? peer_open(&machine->peer, &config, &disk, &net, local_ns, random)
-                    : start_node(machine, &config, local_ns, random);
+                    : start_node(machine, local_ns, random);
     if (err != ERR_OK) {
         struct trace_event died = death_by_damage(machine);
         if (world->user_nodes == NULL) world_publish_event(world, &died);

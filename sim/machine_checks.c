@@ -73,6 +73,12 @@ static void check_limits(struct machine *machine, bool was_failing)
     if (raft->last_applied < raft->commit_index) world->counts[COUNT_APPLY_FULL]++;
 }
 
+void machine_check_commits(const struct machine *machine)
+{
+    struct peer_status status = machine_status(machine);
+    oracle_check_commits(&machine->world->oracle, &status, machine->commit_seen);
+}
+
 void machine_check_match(struct machine *machine)
 {
     const struct raft *raft = &machine->peer.raft;

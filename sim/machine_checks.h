@@ -12,5 +12,7 @@ void machine_check_turn(struct machine *machine, uint64_t local_ns, uint64_t due
                         bool was_failing);
 /* Report each changed match index to the oracle. */
 void machine_check_match(struct machine *machine);
+/* Check the entries that the peer has committed since its last complete turn. */
+void machine_check_commits(const struct machine *machine);
 
 #endif

@@ -2,6 +2,8 @@
  * the oracle and to observers. */
 #include "sim/machine_internal.h"
 
+#include "sim/machine_checks.h"
+
 #include <stdlib.h>
 #include <string.h>
 
@@ -105,7 +107,7 @@ void machine_send(struct machine *machine, struct encoded_packet *encoded)
     const struct frame *frame = (const struct frame *)(const void *)encoded->bytes;
     /* check the commits now, because the peer may still crash during this turn */
     if (frame->kind == MESSAGE_CLIENT_REPLY && world->user_nodes == NULL)
-        oracle_check_commits(&world->oracle, &machine->peer, machine->commit_seen);
+        machine_check_commits(machine);
     oracle_check_sent(&world->oracle, frame);
     world_hash_event(world, frame->checksum);
     struct message_event message = { .event = TRACE_SENT,

@@ -63,17 +63,18 @@ static void check_report(void *context, const struct mirror *mirror,
                       machine->id, U(log->last), INDEX_MAX);
     if (oracle->violated != NULL || !reporter_has_log(&mirror->reporter)) return;
 
+    struct peer_status status = mirror_status(mirror);
     bool is_replaced = effect->is_new_log || effect->log.snapshot.index != 0;
     if (is_replaced && log->base > 0)
-        oracle_write_node_snapshot(oracle, &machine->peer.raft,
+        oracle_write_node_snapshot(oracle, &status,
                                    (struct entry_id){ node_log_term(log, log->base), log->base });
     if (oracle->violated != NULL) return;
 
     uint64_t from = effect->log.added_from != 0 ? effect->log.added_from : log->last + 1;
     if (is_replaced) from = find_unreported_write(oracle, machine->id, log);
     write_state(machine, mirror, from);
-    oracle_check_commits(oracle, &machine->peer, machine->commit_seen);
-    machine->commit_seen = machine->peer.raft.commit_index;
+    oracle_check_commits(oracle, &status, machine->commit_seen);
+    machine->commit_seen = status.commit_index;
 }
 
 static void publish_event(void *context, const struct trace_event *event)

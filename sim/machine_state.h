@@ -11,7 +11,7 @@
 struct machine {
     struct world *world;
     uint32_t id;
-    struct peer peer;
+    struct peer peer;                  /* unused if the machine runs a user's node */
     struct snapshot_memory *snapshots; /* the peer's snapshots */
     struct bug_hooks *hooks;           /* the hooks that inject a bug, or NULL if there is none */
     bool up;
@@ -57,5 +57,12 @@ struct machine {
     uint64_t bytes_sent[PEER_MAX + 1], bytes_read; /* bytes sent and read during the current turn */
     struct wire_scratch *scratch;
 };
+
+/* Return the state of the peer or the user's node on a machine that is up. */
+static inline struct peer_status machine_status(const struct machine *machine)
+{
+    const struct virtual_nodes *nodes = machine->world->user_nodes;
+    return nodes != NULL ? virtual_nodes_status(nodes, machine->id) : peer_status(&machine->peer);
+}
 
 #endif

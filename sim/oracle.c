@@ -330,18 +330,18 @@ void oracle_check_event(struct oracle *oracle, const struct trace_event *event)
 /* ---- commits ---- */
 
 /* If the newest leader has a higher term, check that it also has the entry. */
-static void check_newest_leader(struct oracle *oracle, const struct raft *raft, uint64_t index,
-                                uint64_t term)
+static void check_newest_leader(struct oracle *oracle, const struct peer_status *peer,
+                                uint64_t index, uint64_t term)
 {
     uint64_t newest = oracle->newest_term;
     uint32_t leader = newest < oracle->leader_capacity ? oracle->leaders[newest] : 0;
-    if (leader == 0 || newest <= raft->current_term) return;
+    if (leader == 0 || newest <= peer->term) return;
     /* this peer has moved on to a later term, so another leader may have changed its log */
     if (oracle->disks[leader].term != newest) return;
     if (stored_term(&oracle->disks[leader], index) == term) return;
     oracle_report(oracle, "LC", "peer %u commits %s, but peer %u leads term %llu and has %s",
-                  raft->config.self, describe_index(&oracle->committed, index).text, leader,
-                  U(newest), describe_index(&oracle->disks[leader], index).text);
+                  peer->self, describe_index(&oracle->committed, index).text, leader, U(newest),
+                  describe_index(&oracle->disks[leader], index).text);
 }
 
 /* Return true if a user's node may commit without a quorum: libraries start with committed entries
@@ -351,12 +351,12 @@ static bool is_bootstrapping(const struct oracle *oracle)
     return oracle->has_user_nodes && (oracle->newest_term == 0 || oracle->known_entries == NULL);
 }
 
-/* Record that `index` is committed; `raft` is the first peer to commit it. Check that a
+/* Record that `index` is committed; `peer` is the first peer to commit it. Check that a
  * majority has the entry on disk, and apply the entry to the model. */
-static void commit_entry(struct oracle *oracle, const struct raft *raft, uint64_t index,
+static void commit_entry(struct oracle *oracle, const struct peer_status *peer, uint64_t index,
                          uint64_t term)
 {
-    uint32_t id = raft->config.self, holder = id;
+    uint32_t id = peer->self, holder = id;
     peer_set stored_on = 0;
     for (uint32_t i = 1; i <= oracle->peers; i++) {
         if (index > oracle->disks[i].count || stored_term(&oracle->disks[i], index) != term)
@@ -389,7 +389,7 @@ static void commit_entry(struct oracle *oracle, const struct raft *raft, uint64_
                       describe_index(disk, index).text, holder, describe_index(disk, differs).text,
                       describe_commit(oracle, differs).text);
     }
-    check_newest_leader(oracle, raft, index, term);
+    check_newest_leader(oracle, peer, index, term);
     struct kv_command command;
     if (!command_outcomes_commit(&oracle->outcomes, entry, &command))
         oracle_report(oracle, "X1",
@@ -397,7 +397,7 @@ static void commit_entry(struct oracle *oracle, const struct raft *raft, uint64_
                       U(command.client), U(command.sequence), describe_entry(index, entry).text);
     oracle->commits =
         array_reserve(oracle->commits, &oracle->commit_capacity, index, sizeof(*oracle->commits));
-    oracle->commits[index].term = raft->current_term;
+    oracle->commits[index].term = peer->term;
     oracle->commits[index].state_hash =
         oracle->commits[index - 1].state_hash + entry_hash(index, entry);
 }
@@ -416,9 +416,10 @@ static const struct disk_contents *find_holder(const struct oracle *oracle, stru
 }
 
 /* A snapshot claims that its entries are committed, even if no node has reported that. */
-static void commit_snapshot(struct oracle *oracle, const struct raft *raft, struct entry_id last)
+static void commit_snapshot(struct oracle *oracle, const struct peer_status *peer,
+                            struct entry_id last)
 {
-    struct disk_contents *own = &oracle->disks[raft->config.self];
+    struct disk_contents *own = &oracle->disks[peer->self];
     const struct disk_contents *holder = find_holder(oracle, last);
     if (holder == NULL && (is_bootstrapping(oracle) || oracle->peers == 1)) {
         const struct entry unknown = { .term = last.term, .kind = ENTRY_TEXT };
@@ -429,44 +430,43 @@ static void commit_snapshot(struct oracle *oracle, const struct raft *raft, stru
 
     while (holder != NULL && oracle->committed.count < last.index && oracle->violated == NULL) {
         uint64_t index = oracle->committed.count + 1;
-        commit_entry(oracle, raft, index, stored_term(holder, index));
+        commit_entry(oracle, peer, index, stored_term(holder, index));
     }
 }
 
-void oracle_write_node_snapshot(struct oracle *oracle, const struct raft *raft,
+void oracle_write_node_snapshot(struct oracle *oracle, const struct peer_status *peer,
                                 struct entry_id last)
 {
-    if (last.index > oracle->committed.count) commit_snapshot(oracle, raft, last);
+    if (last.index > oracle->committed.count) commit_snapshot(oracle, peer, last);
     if (last.term == 0) last.term = stored_term(&oracle->committed, last.index);
 
     struct snapshot_id id = { .last = last };
     if (last.index <= oracle->committed.count) id.hash = oracle->commits[last.index].state_hash;
-    oracle_write_snapshot(oracle, raft->config.self, &id, 0);
+    oracle_write_snapshot(oracle, peer->self, &id, 0);
 }
 
-void oracle_check_commits(struct oracle *oracle, const struct peer *peer, uint64_t before)
+void oracle_check_commits(struct oracle *oracle, const struct peer_status *peer, uint64_t before)
 {
-    const struct raft *raft = &peer->raft;
-    uint32_t id = raft->config.self;
-    if (raft->commit_index < before)
+    uint32_t id = peer->self;
+    if (peer->commit_index < before)
         oracle_report(oracle, "CM", "the commit index of peer %u decreased from %llu to %llu", id,
-                      U(before), U(raft->commit_index));
+                      U(before), U(peer->commit_index));
     /* [R §5.4.2] "only log entries from the leader's current term are committed by counting". For a
      * user's node, check/safety.h checks this. */
-    uint64_t last = log_term(&raft->log, raft->commit_index);
-    if (raft->role == LEADER && raft->commit_index > before && last != raft->current_term &&
-        raft->commit_index > oracle->committed.count && !oracle->has_user_nodes)
+    uint64_t last = log_term(&peer->log, peer->commit_index);
+    if (peer->role == LEADER && peer->commit_index > before && last != peer->term &&
+        peer->commit_index > oracle->committed.count && !oracle->has_user_nodes)
         oracle_report(
             oracle, "CQ",
             "peer %u leads term %llu, but commits index %llu of term %llu by counting replicas", id,
-            U(raft->current_term), U(raft->commit_index), U(last));
-    for (uint64_t i = before + 1; i <= raft->commit_index && oracle->violated == NULL; i++) {
+            U(peer->term), U(peer->commit_index), U(last));
+    for (uint64_t i = before + 1; i <= peer->commit_index && oracle->violated == NULL; i++) {
         /* a user's node may commit an entry and compact it away in the same turn */
-        bool is_compacted = i < raft->log.first_index;
+        bool is_compacted = i < peer->log.first_index;
         if (is_compacted && i <= oracle->committed.count)
             continue; /* oracle_write_snapshot() checks compacted entries */
-        uint64_t term = is_compacted ? stored_term(&oracle->disks[id], i) : log_term(&raft->log, i);
-        if (i > oracle->committed.count) commit_entry(oracle, raft, i, term);
+        uint64_t term = is_compacted ? stored_term(&oracle->disks[id], i) : log_term(&peer->log, i);
+        if (i > oracle->committed.count) commit_entry(oracle, peer, i, term);
         else if (term != stored_term(&oracle->committed, i))
             oracle_report(oracle, "SM",
                           "peer %u commits an entry of term %llu at index %llu, but an entry of %s "
@@ -476,20 +476,18 @@ void oracle_check_commits(struct oracle *oracle, const struct peer *peer, uint64
     }
 }
 
-void oracle_check_state(struct oracle *oracle, const struct peer *peer)
+void oracle_check_state(struct oracle *oracle, const struct peer_status *peer)
 {
-    const struct raft *raft = &peer->raft;
-    if (oracle->violated != NULL || raft->last_applied == 0) return;
-    uint64_t index = raft->last_applied;
-    if (index > raft->commit_index)
+    if (oracle->violated != NULL || peer->last_applied == 0) return;
+    uint64_t index = peer->last_applied;
+    if (index > peer->commit_index)
         oracle_report(oracle, "SM", "peer %u has applied index %llu, but its commit index is %llu",
-                      raft->config.self, U(index), U(raft->commit_index));
-    else if (peer->applied_sum.hash != oracle->commits[index].state_hash)
-        oracle_report(oracle, "SM",
-                      "after %s, peer %u has state %08llx, but the committed log gives %08llx",
-                      describe_index(&oracle->committed, index).text, raft->config.self,
-                      U(peer->applied_sum.hash & UINT32_MAX),
-                      U(oracle->commits[index].state_hash & UINT32_MAX));
+                      peer->self, U(index), U(peer->commit_index));
+    else if (peer->state_hash != oracle->commits[index].state_hash)
+        oracle_report(
+            oracle, "SM", "after %s, peer %u has state %08llx, but the committed log gives %08llx",
+            describe_index(&oracle->committed, index).text, peer->self,
+            U(peer->state_hash & UINT32_MAX), U(oracle->commits[index].state_hash & UINT32_MAX));
 }
 
 void oracle_check_match(struct oracle *oracle, const struct raft *leader, uint32_t id,

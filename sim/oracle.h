@@ -75,7 +75,7 @@ void oracle_write(struct oracle *oracle, uint32_t id, const struct disk_save *sa
 void oracle_write_snapshot(struct oracle *oracle, uint32_t id, const struct snapshot_id *snapshot,
                            uint64_t content);
 /* The same for a user's node, whose snapshot is opaque. `last.term` is 0 if it is unknown. */
-void oracle_write_node_snapshot(struct oracle *oracle, const struct raft *raft,
+void oracle_write_node_snapshot(struct oracle *oracle, const struct peer_status *peer,
                                 struct entry_id last);
 /* Check a packet that a peer is sending. */
 void oracle_check_sent(struct oracle *oracle, const struct frame *frame);
@@ -83,9 +83,9 @@ void oracle_check_sent(struct oracle *oracle, const struct frame *frame);
 void oracle_check_event(struct oracle *oracle, const struct trace_event *event);
 /* Check the entries that a running peer considers committed. `before` is its previous commit
  * index. */
-void oracle_check_commits(struct oracle *oracle, const struct peer *peer, uint64_t before);
+void oracle_check_commits(struct oracle *oracle, const struct peer_status *peer, uint64_t before);
 /* Check the applied state of a peer. */
-void oracle_check_state(struct oracle *oracle, const struct peer *peer);
+void oracle_check_state(struct oracle *oracle, const struct peer_status *peer);
 /* Check a leader's match index for peer `id`. `before` is the previous value. */
 void oracle_check_match(struct oracle *oracle, const struct raft *leader, uint32_t id,
                         uint64_t before);

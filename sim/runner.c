@@ -3,6 +3,7 @@
 #include "sim/runner.h"
 
 #include "node/peer_config.h"
+#include "sim/machine_checks.h"
 #include "sim/sim_backend.h"
 
 #include <setjmp.h>
@@ -49,7 +50,7 @@ static void copy_counts(const struct world *world, struct sim_outcome *outcome)
     uint64_t commits = world->oracle.committed.count;
     for (uint32_t id = 1; id <= world->peers; id++)
         if (world->machines[id].up)
-            commits = MAX_OF(commits, world->machines[id].peer.raft.commit_index);
+            commits = MAX_OF(commits, machine_status(&world->machines[id]).commit_index);
     outcome->counts[COUNT_COMMITS] = commits;
 }
 
@@ -96,7 +97,7 @@ static void prefer_violation_to_check(struct sim_outcome *outcome)
     struct oracle *oracle = &run.world.oracle;
     for (uint32_t id = 1; id <= run.world.peers; id++) {
         const struct machine *machine = &run.world.machines[id];
-        if (machine->up) oracle_check_commits(oracle, &machine->peer, machine->commit_seen);
+        if (machine->up) machine_check_commits(machine);
     }
     snprintf(check, sizeof(check), "%.500s", outcome->failure);
     if (run.world.running != 0)

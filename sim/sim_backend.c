@@ -78,13 +78,14 @@ static void view(void *state, struct cluster_view *view)
     const struct world *world = ((const struct sim_backend *)state)->world;
     *view = (struct cluster_view){ .slots = world->peers, .leader = world_leader(world) };
     for (uint32_t id = 1; id <= world->peers; id++) {
-        const struct peer *peer = world_peer(world, id);
-        if (peer == NULL) continue;
+        if (!world->machines[id].up) continue;
+
+        struct peer_status status = machine_status(&world->machines[id]);
         view->alive |= peer_bit(id);
         if (view->leader == PEER_NONE || view->leader == id)
-            configuration_keep_newer(&view->configuration, &peer->raft.configuration);
-        if (peer->raft.role == CANDIDATE) view->candidates |= peer_bit(id);
-        if (peer->raft.role == LEADER) view->leaders |= peer_bit(id);
+            configuration_keep_newer(&view->configuration, &status.configuration);
+        if (status.role == CANDIDATE) view->candidates |= peer_bit(id);
+        if (status.role == LEADER) view->leaders |= peer_bit(id);
         if (world_is_paused(world, id)) view->paused |= peer_bit(id);
     }
 }
@@ -357,21 +358,22 @@ static void observe(void *state, struct expect_view *view)
         if (machine_has_pending_kill(&world->machines[id])) view->kill_pending |= peer_bit(id);
         if (peer == NULL) view->dead |= peer_bit(id);
         if (peer == NULL || world_is_paused(world, id)) continue;
-        const struct raft *raft = &peer->raft;
-        struct entry_id last = log_last(&raft->log);
+
+        struct peer_status status = machine_status(&world->machines[id]);
+        struct entry_id last = log_last(&status.log);
         view->live |= peer_bit(id);
         if (peer->disk_errno != 0) view->failed_disks |= peer_bit(id);
-        view->peer[id] = (struct expect_peer){ .role = raft->role,
-                                               .leader = raft->leader,
-                                               .term = raft->current_term,
-                                               .first_index = raft->log.first_index,
+        view->peer[id] = (struct expect_peer){ .role = status.role,
+                                               .leader = status.leader,
+                                               .term = status.term,
+                                               .first_index = status.log.first_index,
                                                .last_index = last.index,
                                                .last_term = last.term,
-                                               .durable_index = raft->durable_index,
-                                               .commit_index = raft->commit_index,
-                                               .last_applied = raft->last_applied,
-                                               .state_hash = peer->applied_sum.hash,
-                                               .configuration = raft->configuration };
+                                               .durable_index = status.durable_index,
+                                               .commit_index = status.commit_index,
+                                               .last_applied = status.last_applied,
+                                               .state_hash = status.state_hash,
+                                               .configuration = status.configuration };
         hide_pending_write(&world->machines[id], &view->peer[id]);
     }
     expect_view_infer(view);

@@ -115,10 +115,12 @@ uint32_t world_leader(const struct world *world)
     uint32_t leader = 0;
     uint64_t term = 0;
     for (uint32_t id = 1; id <= world->peers; id++) {
-        const struct raft *raft = &world->machines[id].peer.raft;
-        if (!world->machines[id].up || raft->role != LEADER || raft->current_term < term) continue;
+        if (!world->machines[id].up) continue;
+
+        struct peer_status status = machine_status(&world->machines[id]);
+        if (status.role != LEADER || status.term < term) continue;
         leader = id;
-        term = raft->current_term;
+        term = status.term;
     }
     return leader;
 }

@@ -43,7 +43,7 @@ void world_pause(struct world *world, uint32_t id, uint64_t until_ns);
 /* Return a number that increases whenever messages between a client's endpoint and a peer may have
  * been lost, or the peer may have forgotten its pending requests. */
 uint64_t world_count_losses(const struct world *world, uint32_t endpoint, uint32_t id);
-/* Return a peer, or NULL if it is down. */
+/* Return a peer, or NULL if it is down. For the state of a user's node, use machine_status. */
 const struct peer *world_peer(const struct world *world, uint32_t id);
 bool world_is_paused(const struct world *world, uint32_t id);
 /* Return the running leader with the highest term, or 0. */

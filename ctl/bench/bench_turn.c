@@ -96,19 +96,18 @@ err_t bench_turn(const struct bench *bench, struct figures *figures)
     err_t err = virtual_nodes_open("echo '" INIT_OK "'; " LOOP, &nodes);
     if (err != ERR_OK) return err;
 
-    struct peer *peer = xcalloc(1, sizeof(*peer));
-    struct peer_config config = { .raft = { .self = 1, .slots = 1 } };
-    struct mirror_config mirror = { .peer = &config,
-                                    .net.receive = receive_nothing,
-                                    .observer.on_event = ignore_event };
+    struct virtual_node_config config = {
+        .mirror = { .self = 1, .slots = 1, .observer.on_event = ignore_event },
+        .net.receive = receive_nothing
+    };
     virtual_nodes_begin(nodes, true);
-    err = virtual_nodes_start(nodes, peer, &mirror, 0, 0);
+    err = virtual_nodes_start(nodes, &config, 0, 0);
 
     struct samples *samples = samples_new();
     uint64_t started_ns = real_now_ns(), due_ns = NS_PER_MS;
     for (int i = 0; i < TURNS && err == ERR_OK; i++) {
         uint64_t before_ns = real_now_ns();
-        due_ns = virtual_nodes_turn(nodes, peer, due_ns);
+        due_ns = virtual_nodes_turn(nodes, 1, due_ns);
         samples_add(samples, real_now_ns() - before_ns);
 
         const char *problem = virtual_nodes_problem(nodes);
@@ -117,6 +116,5 @@ err_t bench_turn(const struct bench *bench, struct figures *figures)
     summarize(samples, started_ns, figures);
 
     virtual_nodes_close(nodes);
-    free(peer);
     return err;
 }

@@ -64,8 +64,7 @@ struct incoming_snapshot { /* a snapshot being received from a leader */
     bool storing; /* true while the host is storing a chunk; other chunks are ignored meanwhile */
 };
 
-/* Hosts can read this struct, but only node/core changes it. There is one exception: for a user's
- * node, the simulator copies the reported state into it (node/external/mirror.h). */
+/* Hosts can read this struct, but only node/core changes it. */
 struct raft {
     struct raft_config config;
     /* persistent state [R Fig.2] */

@@ -2,6 +2,8 @@
  * sim/explore/state.h. */
 #include "sim/explore/state.h"
 
+#include "node/core/restore.h"
+
 #include <stddef.h>
 #include <string.h>
 
@@ -47,33 +49,30 @@ uint64_t whole_log(const struct state *state, uint32_t id, const struct log *log
 void state_load(const struct state *state, uint32_t id, struct raft *raft)
 {
     uint64_t word = state->peer[id - 1], leadership = state->leadership[id - 1];
-    raft->config.self = id;
-    raft->configuration = configuration_initial(raft->config.slots);
-    raft->current_term = FIELD_GET(word, TERM);
-    raft->voted_for = (uint32_t)FIELD_GET(word, VOTED);
-    load_log(word >> LOG_AT, snapshot_end(state, id), &raft->log);
-    raft->incoming_snapshot = (struct incoming_snapshot){ 0 };
-    raft->role = (enum role)FIELD_GET(word, ROLE);
-    raft->leader = (uint32_t)FIELD_GET(word, LEADER);
-    raft->commit_index = FIELD_GET(word, COMMIT);
-    raft->last_applied = FIELD_GET(word, APPLIED);
-    raft->durable_index = raft->log.last_index; /* the whole log is on disk (SA3) */
-    raft->votes = FIELD_GET(leadership, VOTES) << 1;
-    raft->now_ns = raft->random = raft->timer_started_ns = 0;
-    raft->election_deadline_ns = raft->role == LEADER ? TIME_NEVER : NS_PER_S;
-    raft->heartbeat_deadline_ns = raft->role == LEADER ? 1 : TIME_NEVER;
-    raft->notify_deadline_ns = TIME_NEVER;
-    raft->proposed_from = 0;
-    if (raft->role != LEADER) return;
-    for (uint32_t to = 1; to <= raft->config.slots; to++) {
+    struct follower followers[PEER_MAX + 1];
+    struct raft_image image = { .self = id,
+                                .voted_for = (uint32_t)FIELD_GET(word, VOTED),
+                                .leader = (uint32_t)FIELD_GET(word, LEADER),
+                                .role = (enum role)FIELD_GET(word, ROLE),
+                                .term = FIELD_GET(word, TERM),
+                                .commit_index = FIELD_GET(word, COMMIT),
+                                .last_applied = FIELD_GET(word, APPLIED),
+                                .log = raft->log,
+                                .configuration = configuration_initial(raft->config.slots),
+                                .votes = FIELD_GET(leadership, VOTES) << 1,
+                                .followers = followers };
+    load_log(word >> LOG_AT, snapshot_end(state, id), &image.log);
+
+    for (uint32_t to = 1; image.role == LEADER && to <= raft->config.slots; to++) {
         uint64_t progress = leadership >> (FOLLOWER_AT + FOLLOWER_BITS * (to - 1));
-        raft->followers[to] = (struct follower){
+        followers[to] = (struct follower){
             .next_index = to == id ? 1 : FIELD_GET(progress, NEXT),
             .match_index = to == id ? 0 : FIELD_GET(progress, MATCH),
             .probing = FIELD_GET(progress, PROBING),
             .waiting = FIELD_GET(progress, WAITING),
         };
     }
+    raft_restore(raft, &image);
 }
 
 void state_store(struct state *state, uint32_t id, const struct raft *raft)

@@ -137,7 +137,7 @@ static inline uint32_t leader_of(const struct state *state, uint32_t term)
  * flight. */
 void state_init(struct state *state, uint32_t peers, const uint32_t budgets[BUDGET_COUNT]);
 
-/* Copy peer `id` from the state to `raft`. Its config must be set, except for `self`, and raft->log
+/* Copy peer `id` from the state to `raft`. It must have been initialized, and raft->log
  * must have room for STATE_ENTRIES + 1 runs. A leader's heartbeats are due when now_ns is at least
  * 1. No other timer expires by itself. */
 void state_load(const struct state *state, uint32_t id, struct raft *raft);

@@ -21,7 +21,9 @@ void executor_init(struct executor *exec, const struct bounds *bounds, const str
     memset(exec, 0, sizeof(*exec));
     exec->bounds = *bounds;
     exec->rules = *rules;
-    exec->raft.config = (struct raft_config){
+
+    struct raft_config config = {
+        .self = 1,
         .slots = bounds->peers,
         .election_min_ns = NS_PER_S,
         .election_max_ns = NS_PER_S,
@@ -31,7 +33,9 @@ void executor_init(struct executor *exec, const struct bounds *bounds, const str
         .noop_on_election = bounds->noop,
         .rules = &exec->rules,
     };
-    log_init(&exec->raft.log, exec->runs, COUNT(exec->runs));
+    struct log log;
+    log_init(&log, exec->runs, COUNT(exec->runs));
+    raft_init(&exec->raft, &config, 0, PEER_NONE, &log, 0, 0);
 }
 
 /* ---- possible events ---- */

@@ -61,22 +61,17 @@ static void send_report(struct fuzz_input *input, struct mirror *mirror, uint32_
 
     mirror_apply_report(mirror, &report, PEER_NONE);
     CHECK(log->base < log->first && log->first <= log->last + 1); /* NL3 */
-    if (mirror->reporter.has_state) CHECK(log_last(&mirror->peer->raft.log).index == log->last);
+    struct peer_status status = mirror_status(mirror);
+    if (mirror->reporter.has_state) CHECK(log_last(&status.log).index == log->last);
 }
 
 static void start(struct machine *machine, struct mirror *mirror, struct log_hashes *hashes)
 {
-    struct peer_config peer = machine->world->config;
-    peer.raft.self = machine->id;
     machine->commit_seen = 0;
-    struct mirror_config config = { .peer = &peer, .observer = machine_node_observer(machine) };
-    mirror_open(mirror, &machine->peer, &config, hashes);
-}
-
-static void stop(struct mirror *mirror)
-{
-    mirror_close(mirror);
-    peer_close(mirror->peer);
+    struct mirror_config config = { .self = machine->id,
+                                    .slots = machine->world->peers,
+                                    .observer = machine_node_observer(machine) };
+    mirror_open(mirror, &config, hashes);
 }
 
 void fuzz_reports(const uint8_t *bytes, size_t length)
@@ -96,13 +91,13 @@ void fuzz_reports(const uint8_t *bytes, size_t length)
         uint8_t choice = input_byte(&input);
         uint32_t id = choice % peers + 1;
         if (choice >= 232) {
-            stop(&mirrors[id]);
+            mirror_close(&mirrors[id]);
             start(&world.machines[id], &mirrors[id], hashes);
         }
         send_report(&input, &mirrors[id], peers);
     }
 
-    for (uint32_t id = 1; id <= peers; id++) stop(&mirrors[id]);
+    for (uint32_t id = 1; id <= peers; id++) mirror_close(&mirrors[id]);
     world_close(&world);
     log_hashes_free(hashes);
 }

@@ -1,0 +1,23 @@
+/* node/core/restore.h - puts a peer into a state that it has been in before, volatile parts
+ * included. The exhaustive search uses this to continue from any of its states. */
+#ifndef NODE_CORE_RESTORE_H
+#define NODE_CORE_RESTORE_H
+
+#include "node/core/raft.h"
+
+/* A peer between two turns: its whole log is on disk, and it is not receiving a snapshot. */
+struct raft_image {
+    uint32_t self, voted_for, leader;
+    enum role role;
+    uint64_t term, commit_index, last_applied;
+    struct log log; /* the host owns the runs */
+    struct configuration configuration;
+    peer_set votes;
+    const struct follower *followers; /* by peer; only a leader needs them */
+};
+
+/* Replace the state of an initialized peer, and set its clock to 0. A leader's heartbeats are due
+ * at time 1. Other peers time out at election_max_ns. */
+void raft_restore(struct raft *raft, const struct raft_image *image);
+
+#endif

@@ -1,0 +1,21 @@
+/* node/peer_status.h - the state of a running peer, as the simulator's checkers see it.
+ * Leaves filling it to node/peer.h for Ringside's own node, and to node/external/mirror.h for a
+ *        user's node. */
+#ifndef NODE_PEER_STATUS_H
+#define NODE_PEER_STATUS_H
+
+#include "base/configuration.h"
+#include "node/core/log.h"
+
+struct peer_status {
+    uint32_t self;
+    enum role role;
+    uint32_t leader; /* 0 if it is unknown */
+    uint64_t term;
+    struct log log; /* borrows the peer's runs, so it is valid only until the peer continues */
+    uint64_t durable_index, commit_index, last_applied;
+    uint64_t state_hash; /* of all applied entries */
+    struct configuration configuration;
+};
+
+#endif
