@@ -94,43 +94,50 @@ uint64_t message_event_last_index(const struct message_event *append)
     return append->prev_index + append->count;
 }
 
-void message_event_text(const struct message_event *message_event, char *text, size_t size)
+void message_event_describe(struct spans *spans, const struct message_event *message_event)
 {
-    struct out out = { text, size, 0 };
+    struct out *out = spans_next(spans, (struct span){ 0 });
     uint64_t prev = message_event->prev_index, last = message_event_last_index(message_event);
     bool granted = message_event->granted;
     switch (message_event->kind) {
     case MESSAGE_VOTE_REQUEST:
-        out_add(&out, "vote? term %llu, log ends at %llu term %llu", U(message_event->term),
-                U(prev), U(message_event->prev_term));
+        out_add(out, "vote? term %llu", U(message_event->term));
+        spans_add(spans, SPAN_MORE, ", log ends at %llu term %llu", U(prev),
+                  U(message_event->prev_term));
         return;
-    case MESSAGE_NODE: out_node_message(&out, message_event); return;
-    case MESSAGE_VOTE_REPLY: out_add(&out, granted ? "vote" : "no vote"); break;
+    case MESSAGE_NODE: out_node_message(out, message_event); return;
+    case MESSAGE_VOTE_REPLY: out_add(out, granted ? "vote" : "no vote"); break;
     case MESSAGE_APPEND_REQUEST:
-        if (message_event->count == 0) out_add(&out, "heartbeat");
-        else out_add(&out, "append %llu", U(prev + 1));
-        if (message_event->count > 1) out_add(&out, "..%llu", U(last));
+        if (message_event->count == 0) out_add(out, "heartbeat");
+        else out_add(out, "append %llu", U(prev + 1));
+        if (message_event->count > 1) out_add(out, "..%llu", U(last));
         break;
     case MESSAGE_APPEND_REPLY:
         if (message_event->prev_term == PREV_TERM_UNCHECKED) {
-            out_add(&out, "rejected: the term is now %llu", U(message_event->term));
+            out_add(out, "rejected: the term is now %llu", U(message_event->term));
             return;
         }
-        if (message_event->is_from_node) out_add(&out, granted ? "ack" : "rejected");
+        if (message_event->is_from_node) out_add(out, granted ? "ack" : "rejected");
         else
-            out_add(&out, granted ? "ack up to %llu" : "no match at %llu",
-                    U(granted ? last : prev));
+            out_add(out, granted ? "ack up to %llu" : "no match at %llu", U(granted ? last : prev));
         break;
     case MESSAGE_SNAPSHOT_REQUEST:
-        out_add(&out, "snapshot up to %llu", U(prev));
-        if (message_event->count == 0) out_add(&out, " (heartbeat)");
+        out_add(out, "snapshot up to %llu", U(prev));
+        if (message_event->count == 0) out_add(out, " (heartbeat)");
         break;
     case MESSAGE_SNAPSHOT_REPLY:
-        out_add(&out, granted ? "has snapshot up to %llu" : "next chunk of snapshot %llu", U(prev));
+        out_add(out, granted ? "has snapshot up to %llu" : "next chunk of snapshot %llu", U(prev));
         break;
-    default: out_add(&out, "%s", message_kind_name(message_event->kind));
+    default: out_add(out, "%s", message_kind_name(message_event->kind));
     }
-    out_add(&out, ", term %llu", U(message_event->term));
+    spans_add(spans, SPAN_WHY, ", term %llu", U(message_event->term));
+}
+
+void message_event_text(const struct message_event *message_event, char *text, size_t size)
+{
+    struct spans spans = { 0 };
+    message_event_describe(&spans, message_event);
+    spans_text(&spans, SPAN_ALL, text, size);
 }
 
 void message_event_full_text(const struct message_event *message_event, char *text, size_t size)

@@ -10,6 +10,7 @@
 #define BASE_MESSAGE_EVENT_H
 
 #include "base/raft_types.h"
+#include "base/spans.h"
 #include "base/trace_event.h"
 
 /* The prev_term of an append reply that rejects the request's term, without comparing the logs. */
@@ -50,6 +51,8 @@ bool message_event_decode(const struct trace_event *event, struct message_event 
 /* Describe the message briefly: "append 3..5, term 2". The description is the same for every event
  * of a message. It is null-terminated and truncated to `size` bytes. */
 void message_event_text(const struct message_event *message_event, char *text, size_t size);
+/* Add the same text to a line that will be fitted. */
+void message_event_describe(struct spans *spans, const struct message_event *message_event);
 /* Describe all fields, using their names from the paper [R Fig.2]. The result is null-terminated
  * and truncated to `size` bytes. */
 void message_event_full_text(const struct message_event *message_event, char *text, size_t size);

@@ -110,6 +110,12 @@ static bool is_bare_word(const char *word)
     return true;
 }
 
+void out_entries(struct out *out, uint64_t first, uint64_t last)
+{
+    if (last == first) out_add(out, "entry %llu", U(first));
+    else out_add(out, "entries %llu..%llu", U(first), U(last));
+}
+
 void out_peers(struct out *out, peer_set peers)
 {
     const char *separator = "";

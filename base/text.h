@@ -35,6 +35,8 @@ void out_decimal(struct out *out, uint64_t value, uint64_t scale);
 void out_time(struct out *out, uint64_t ns);
 /* Print the peer IDs, such as "1 3 5". */
 void out_peers(struct out *out, peer_set peers);
+/* Print "entry 3" or "entries 3..5". */
+void out_entries(struct out *out, uint64_t first, uint64_t last);
 /* Print a string as a single word. Add quotes and escapes only if necessary. */
 void out_word(struct out *out, const char *word);
 /* Print the string packed into `count` 64-bit words, up to its first null byte. Characters other

@@ -17,23 +17,29 @@ enum topic topic_find(const char *name)
     return TOPIC_COUNT;
 }
 
-static const struct {
-    const char *name;
-    enum topic topic;
-} events[] = {
-#define TRACE_ROW(name, topic, text) { #name, TOPIC_##topic },
-    TRACE_LIST(TRACE_ROW)
+const struct trace_row *trace_row(uint32_t kind)
+{
+#define TRACE_ROW(name, topic, weight, merging, traits, text)                                      \
+    { #name, TOPIC_##topic, WEIGHT_##weight, MERGE_##merging, traits, text },
+    static const struct trace_row rows[] = { TRACE_LIST(TRACE_ROW) };
 #undef TRACE_ROW
-};
+    static const struct trace_row unknown = { .name = "?", .topic = TOPIC_COUNT, .text = "?" };
+    return kind < COUNT(rows) ? &rows[kind] : &unknown;
+}
+
+bool trace_has(uint32_t kind, enum trait trait)
+{
+    return (trace_row(kind)->traits & trait) != 0;
+}
 
 const char *trace_kind_name(uint32_t kind)
 {
-    return kind < COUNT(events) ? events[kind].name : "?";
+    return trace_row(kind)->name;
 }
 
 enum topic trace_topic(uint32_t kind)
 {
-    return kind < COUNT(events) ? events[kind].topic : TOPIC_COUNT;
+    return trace_row(kind)->topic;
 }
 
 bool trace_is_operation(uint32_t kind)
@@ -43,15 +49,12 @@ bool trace_is_operation(uint32_t kind)
 
 bool trace_is_hidden(uint32_t kind)
 {
-    return kind == TRACE_WRITING || kind == TRACE_STORED || kind == TRACE_PROMISED ||
-           kind == TRACE_ON_DISK || kind == TRACE_LOADED || kind == TRACE_RULE ||
-           kind == TRACE_TIMER_RESET || kind == TRACE_CALLED || kind == TRACE_ANSWERED;
+    return trace_has(kind, IS_HIDDEN);
 }
 
 bool trace_is_routine(uint32_t kind)
 {
-    return kind == TRACE_APPENDED || kind == TRACE_PROPOSED || kind == TRACE_COMMITTED ||
-           kind == TRACE_COMMIT_LEARNED || kind == TRACE_APPLIED;
+    return trace_row(kind)->merging == MERGE_RANGE;
 }
 
 bool trace_is_frequent(uint32_t kind)

@@ -31,116 +31,171 @@ const char *topic_name(enum topic topic);
 /* Return the topic called `name`, or TOPIC_COUNT if there is none. */
 enum topic topic_find(const char *name);
 
-/* X(name, topic, text): the kinds of trace events. `text` can contain these placeholders, which
- * trace_event_text() fills:
- *   {self} {other} {term} {a} {b} {c} {d}  the event's fields; also {extra}
- *   {a.ms}                                 nanoseconds, shown as milliseconds
- *   {a.time}                               nanoseconds, shown as in a command: "30ms"
- *   {a.x}                                  a rate in parts per million, shown as a factor
- *   {a.skew}                               a clock rate, shown as a deviation in percent
- *   {a.hex}                                a hash
- *   {a.votes}                              "1 vote" or "2 votes"
- *   {a.invariant}                          an invariant
- *   {others}                               the peers that trace_others() returns: "2 3 4"
- *   {entries}, {clients}                   "entry 3", "a client" or "entries 3..5", "clients"
- *   {timeout}                              " after waiting 170 ms for a leader" (c), or "" if the
- *                                          election was requested. A retry has "a majority"
- *   {sender}                               " (message from peer 2)", or "" if that is unknown
- *   {vote}                                 "its own vote" or "vote from 2"
- *   {stored_vote}                          "a vote for 2" or "no vote"
- *   {votes}                                ": 3 of 5 votes suffice", or "" if that is unknown
- *   {death}                                "signal 9", or "exit code 1" if there was no signal
- *   {line}                                 " at line 7", or "" if the plan's line is unknown
- *   {message}                              the message (message_event_text)
- *   {problem}                              `extra` (base/node_problem.h)
- *   {characters}                           text in a..d
- *   {command}                              text in term and a..d (trace_event_set_command)
- * The text of each rejection event includes the reason. base/message_event.h describes the fields
- * of SENT and the kinds after it. Those events are stored in a separate trace. */
+/* How much an event matters in an explanation. A long one loses its lightest steps. */
+enum weight { WEIGHT_FILLER, WEIGHT_DETAIL, WEIGHT_CONTEXT, WEIGHT_MAIN, WEIGHT_KEY, WEIGHT_CAUSE };
+
+/* Which events of one kind can share a line in a list of events. */
+enum merging {
+    MERGE_EQUAL,   /* only those with equal fields */
+    MERGE_OWN,     /* also those of one peer in one term; the line shows the last one */
+    MERGE_COUNTED, /* all, because they can occur for every message; the line counts them */
+    MERGE_RANGE    /* normal replication in one term; the line shows a range of indexes */
+};
+
+enum trait {
+    IS_HIDDEN = 1 << 0,  /* it is only for checkers and recordings */
+    IS_MINOR = 1 << 1,   /* a summary omits it */
+    IS_MAJOR = 1 << 2,   /* it can change the state of the whole cluster */
+    IS_PROBLEM = 1 << 3, /* something is rejected, lost or deleted */
+    IS_ACTION = 1 << 4,  /* it is a command of the user or the plan */
+    IS_CHORUS = 1 << 5   /* if several peers do the same, an explanation has one step for them */
+};
+
+#define TEXT_REJECTS_VOTE "reject{s} [long?vote request[to_many?s] from|peer[to_many?s]] {others}"
+#define TEXT_REJECTS_APPEND "reject{s} [long?append request from|peer] {other}"
+#define TEXT_STALE_TERM "[why?: stale term {a}][more?, current term is {term}]"
+#define TEXT_STORED_VOTE "[other?a vote for {other}|no vote]"
+
+/* X(name, topic, weight, merging, traits, text): the kinds of events. Traces, panes, web pages and
+ * explanations all take their wording from here. base/trace_text.h explains the notation of `text`.
+ * base/message_event.h describes the fields of SENT .. LOST_DEAD, which have a separate trace. */
 #define TRACE_LIST(X)                                                                              \
-    X(STARTED, FAULT, "starts: incarnation {a}, term {term}, log ends at index {b} (term {c})")    \
-    X(TIMEOUT_FORCED, TIMER, "starts an election on request")                                      \
-    X(BECAME_FOLLOWER, TERM, "becomes follower in term {term}")                                    \
-    X(BECAME_CANDIDATE, VOTE, "becomes candidate in term {term}{timeout}, and votes for itself")   \
-    X(BECAME_LEADER, LEAD, "becomes leader of term {term}{votes}")                                 \
-    X(TERM_SEEN, TERM, "updates term from {a} to {term}{sender}")                                  \
-    X(STEPPED_DOWN, LEAD, "steps down as leader of term {a}: peer {other} has term {term}")        \
-    X(LEADER_KNOWN, LEAD, "follows {other} in term {term}")                                        \
-    X(VOTE_GRANTED, VOTE, "votes for {other} in term {term}")                                      \
-    X(VOTE_REJECTED_TERM, VOTE,                                                                    \
-      "rejects vote request from {other}: stale term {a}, current term is {term}")                 \
-    X(VOTE_REJECTED_VOTED, VOTE,                                                                   \
-      "rejects vote request from {other}: already voted for {a} (term {term})")                    \
-    X(VOTE_REJECTED_LOG, VOTE,                                                                     \
-      "rejects vote request from {other}{behind} (it ends at index {b}, "                          \
-      "term {a}; this log at index {d}, term {c})")                                                \
-    X(VOTE_COUNTED, VOTE, "receives {vote} (has {a.votes}, needs {b})")                            \
-    X(VOTE_LATE, VOTE, "receives vote from {other} after winning the election")                    \
-    X(VOTE_REJECTION_RECEIVED, VOTE, "gets no vote from {other} in term {term}")                   \
-    X(VOTE_STALE, VOTE, "ignores vote from {other}: stale term {a}, current term is {term}")       \
-    X(APPENDED, APPEND, "appends {entries} from leader {other}")                                   \
-    X(PROPOSED, APPEND, "appends {entries} from {clients}")                                        \
-    X(TRUNCATED, APPEND, "deletes {entries}: {conflict}")                                          \
-    X(APPEND_REJECTED_TERM, APPEND,                                                                \
-      "rejects append request from {other}: stale term {a}, current term is {term}")               \
-    X(APPEND_REJECTED_SHORT, APPEND,                                                               \
-      "rejects append request from {other}: lacks entry {a}, because its own log ends at {b}")     \
-    X(APPEND_REJECTED_PREV, APPEND,                                                                \
-      "rejects append request from {other}: entry {a} has term {c}, not {b}")                      \
-    X(BACKED_OFF, APPEND, "moves next index for {other} back from {a} to {b}")                     \
-    X(MATCH_BACK, APPEND, "moves match index for {other} back from {a} to {b}")                    \
-    X(COMMITTED, COMMIT, "commits up to {a}")                                                      \
-    X(COMMIT_LEARNED, COMMIT, "advances commit index to {a}")                                      \
-    X(APPLIED, COMMIT, "applies entries up to {a} (state {b.hex})")                                \
-    X(SNAPSHOT_TAKEN, SNAPSHOT, "takes a snapshot up to entry {a} (term {b}, hash {c.hex})")       \
-    X(COMPACTED, SNAPSHOT, "deletes log entries up to {a}, which are in its snapshot")             \
-    X(SNAPSHOT_SENDING, SNAPSHOT,                                                                  \
-      "sends a snapshot to {other}: it needs entry {a}, but the log starts at {b}")                \
-    X(SNAPSHOT_RECEIVED, SNAPSHOT, "has received {a}% of a snapshot from {other}")                 \
-    X(SNAPSHOT_FAILED, SNAPSHOT, "cannot write a snapshot ({a.errno}); will retry")                \
-    X(SNAPSHOT_INSTALLED, SNAPSHOT,                                                                \
-      "installs a snapshot up to entry {a} (term {b}, hash {c.hex})")                              \
-    X(DISK_FAILED, DISK, "cannot write to disk ({a.errno}); will wait until a write succeeds")     \
-    X(DISK_RESUMED, DISK, "writes to disk again after {a.ms} ms")                                  \
-    X(LOADED, DISK, "loads {entries} of term {c} from disk")                                       \
-    X(WRITING, DISK,                                                                               \
-      "starts writing to disk: if killed mid-write, the changes that follow may be lost")          \
-    X(STORED, DISK, "has stored term {term}, {stored_vote}, log up to {b} of term {c} ({d.hex})")  \
-    X(ON_DISK, DISK, "has term {term} and {stored_vote} on its disk")                              \
-    X(PROMISED, DISK, "sends promises for term {term}: {stored_vote}, log up to {a}")              \
-    X(DROPPED_LOSS, DROP, "loses a message from {other} (lossy link)")                             \
-    X(DROPPED_CUT, DROP, "loses a message from {other} (link is cut)")                             \
-    X(DROPPED_CORRUPT, DROP, "loses a message from {other}: wrong checksum")                       \
-    X(DROPPED_FULL, DROP, "cannot send to {other}: the ring is full")                              \
-    X(DUPLICATED, DROP, "receives a message from {other} twice (duplicated)")                      \
-    X(KILLED, FAULT, "kills {other} (SIGKILL)")                                                    \
-    X(PAUSED, FAULT, "pauses {other} (SIGSTOP)")                                                   \
-    X(RESUMED, FAULT, "resumes {other} (SIGCONT)")                                                 \
-    X(RESTARTED, FAULT, "restarts {other}")                                                        \
-    X(DIED, FAULT, "detects that {other} has died: {death}")                                       \
-    X(LINKS_CHANGED, FAULT, "{command}")                                                           \
-    X(INJECTED, FAULT, "{command}")                                                                \
-    X(CLOCK_RATE, FAULT, "sets the cluster clock to {a.x}")                                        \
-    X(SLOW_DISK, FAULT, "slow-disk {a.time} on {others}")                                          \
-    X(SKEWED, FAULT, "skew {a.skew} on {other}")                                                   \
-    X(UNSAFE, FAULT, "UNSAFE: {a.invariant}")                                                      \
-    X(PLAN_STEP, PLAN, "line {extra}: {command}")                                                  \
-    X(PLAN_FAILED, FAULT, "PLAN FAILED{line}: {command}")                                          \
-    X(CALLED, PLAN, "client calls {command} (operation {extra})")                                  \
-    X(ANSWERED, PLAN, "answers {command} (operation {extra})")                                     \
-    X(CONFLICTING, PLAN, "answers {command} (operation {extra})")                                  \
-    X(RULE, LINK, "sets the rule of link {other} > {a}")                                           \
-    X(TIMER_RESET, RESET, "resets its election timer: next timeout at {a.ms} ms")                  \
-    X(SENT, MESSAGE, "sends to {other}: {message}")                                                \
-    X(HELD, MESSAGE, "link {other} > {self} delays a message: {message}")                          \
-    X(RECEIVED, MESSAGE, "receives from {other}: {message}")                                       \
-    X(LOST_LOSS, MESSAGE, "loses a message from {other} (lossy link): {message}")                  \
-    X(LOST_CUT, MESSAGE, "loses a message from {other} (link is cut): {message}")                  \
-    X(LOST_CORRUPT, MESSAGE, "loses a message from {other} with a wrong checksum: {message}")      \
-    X(LOST_FULL, MESSAGE, "cannot send to {other}, the ring is full: {message}")                   \
-    X(LOST_DEAD, MESSAGE, "is down and loses a message from {other}: {message}")                   \
-    X(NODE_PROBLEM, FAULT, "{problem}: {characters}")
-#define TRACE_ENUM(name, topic, text) TRACE_##name,
+    X(STARTED, FAULT, CONTEXT, EQUAL, IS_MAJOR,                                                    \
+      "[trace?starts: incarnation {a}, term {term}, log ends at index {b} (term {c})|"             \
+      "start{s} in [unreported?an unknown state|term {term}]"                                      \
+      "[b?[why?[long? with entries up to|, last entry] {b}]]"                                      \
+      "[other?[why?, [long?with a vote for|voted] {other}]|[term?[why?, [long?with ]no vote]]]]")  \
+    X(TIMEOUT_FORCED, TIMER, CONTEXT, OWN, 0,                                                      \
+      "[trace?starts an election on request|"                                                      \
+      "{is} forced to time out by a command[why?: timeout {peers}]]")                              \
+    X(BECAME_FOLLOWER, TERM, CONTEXT, EQUAL, 0, "become{s} follower in term {term}")               \
+    X(BECAME_CANDIDATE, VOTE, DETAIL, OWN, IS_MAJOR,                                               \
+      "[c?[long?become{s}|time{s} out, now]|become{s}] *candidate[many?s]* in term {term}"         \
+      "[c?[long? after waiting {c.whole_ms} ms for a [extra?majority|leader]]]"                    \
+      "[more?, and [many?each ]votes for itself]")                                                 \
+    X(BECAME_LEADER, LEAD, MAIN, EQUAL, IS_MAJOR,                                                  \
+      "become{s} *leader* of term {term}[a?[why?: {a} of {b} votes suffice]]")                     \
+    X(TERM_SEEN, TERM, CONTEXT, EQUAL, IS_MINOR,                                                   \
+      "update{s} term from {a} to {term}[other?[why? (message from peer {other})]]")               \
+    X(STEPPED_DOWN, LEAD, CONTEXT, EQUAL, IS_MAJOR,                                                \
+      "*step{s} down*[long? as leader of term {a}][why?: peer {other} has term {term}]")           \
+    X(LEADER_KNOWN, LEAD, CONTEXT, EQUAL, IS_MINOR, "follow{s} {other} in term {term}")            \
+    X(VOTE_GRANTED, VOTE, CONTEXT, OWN, IS_CHORUS,                                                 \
+      "vote{s} for [story?peer ]{other} in term {term}")                                           \
+    X(VOTE_REJECTED_TERM, VOTE, CONTEXT, OWN, IS_PROBLEM, TEXT_REJECTS_VOTE TEXT_STALE_TERM)       \
+    X(VOTE_REJECTED_VOTED, VOTE, CONTEXT, OWN, IS_PROBLEM,                                         \
+      TEXT_REJECTS_VOTE "[why?: [long?already ]voted for {a}][more? (term {term})]")               \
+    X(VOTE_REJECTED_LOG, VOTE, CONTEXT, OWN, IS_PROBLEM | IS_CHORUS,                               \
+      TEXT_REJECTS_VOTE                                                                            \
+      "[why?[newer?, although {other}'s log is newer|: {other}'s log is behind]]"                  \
+      "[more? (it ends at index {b}, term {a}; this log at index {d}, term {c})]")                 \
+    X(VOTE_COUNTED, VOTE, FILLER, OWN, IS_MINOR,                                                   \
+      "receive{s} [own?its own vote|vote from {other}][old_vote? for term {c} in term {term}]"     \
+      "[why? (has [long?{a.votes}|{a}], needs {b})]")                                              \
+    X(VOTE_LATE, VOTE, CONTEXT, OWN, 0,                                                            \
+      "receive{s} vote from {other} [long?after winning the election|too late]")                   \
+    X(VOTE_REJECTION_RECEIVED, VOTE, CONTEXT, OWN, IS_PROBLEM | IS_MAJOR,                          \
+      "get{s} no vote from {other} in term {term}")                                                \
+    X(VOTE_STALE, VOTE, CONTEXT, OWN, 0, "ignore{s} vote from {other}" TEXT_STALE_TERM)            \
+    X(APPENDED, APPEND, DETAIL, RANGE, IS_MINOR,                                                   \
+      "append{s} [range?{range}|{entries}] from leader {other}")                                   \
+    X(PROPOSED, APPEND, MAIN, RANGE, 0,                                                            \
+      "append{s} [range?{range}|{entries}]"                                                        \
+      "[story?[commands? ({commands})] in term {term}|[long? from [single?a client|clients]]"      \
+      "[commands?[single?: {commands}|[why?: {commands}]]]]")                                      \
+    X(TRUNCATED, APPEND, MAIN, OWN, IS_PROBLEM | IS_MAJOR,                                         \
+      "delete{s} {entries}[commands?[story? ({commands})|[why? ({commands})]]]"                    \
+      "[why?[long?: [own?no other peer asked for this|conflict[more? with leader {other}]]]]")     \
+    X(APPEND_REJECTED_TERM, APPEND, CONTEXT, OWN, IS_PROBLEM | IS_MINOR | IS_CHORUS,               \
+      TEXT_REJECTS_APPEND TEXT_STALE_TERM)                                                         \
+    X(APPEND_REJECTED_SHORT, APPEND, CONTEXT, OWN, IS_PROBLEM | IS_MINOR,                          \
+      TEXT_REJECTS_APPEND "[why?: lacks entry {a}][more?, because its own log ends at {b}]")       \
+    X(APPEND_REJECTED_PREV, APPEND, CONTEXT, OWN, IS_PROBLEM,                                      \
+      TEXT_REJECTS_APPEND "[why?: entry {a} has term {c}, not {b}]")                               \
+    X(BACKED_OFF, APPEND, CONTEXT, OWN, IS_MINOR,                                                  \
+      "move{s} next index for {other} back from {a} to {b}")                                       \
+    X(MATCH_BACK, APPEND, CONTEXT, OWN, 0, "move{s} match index for {other} back from {a} to {b}") \
+    X(COMMITTED, COMMIT, MAIN, RANGE, 0, "commit{s} [range?{range}|up to [story?entry ]{a}]")      \
+    X(COMMIT_LEARNED, COMMIT, CONTEXT, RANGE, IS_MINOR,                                            \
+      "[range?learn{s} of commits {range}|advance{s} commit index to {a}]")                        \
+    X(APPLIED, COMMIT, CONTEXT, RANGE, IS_MINOR,                                                   \
+      "[many?apply|applies] [range?{range}|entries up to {a}][trace? (state {b.hex})]")            \
+    X(SNAPSHOT_TAKEN, SNAPSHOT, CONTEXT, OWN, 0,                                                   \
+      "take{s} a snapshot up to entry {a}[more? (term {b}, hash {c.hex})]")                        \
+    X(COMPACTED, SNAPSHOT, CONTEXT, OWN, 0,                                                        \
+      "delete{s} log entries up to {a}[why?, which are in its snapshot]")                          \
+    X(SNAPSHOT_SENDING, SNAPSHOT, CONTEXT, OWN, 0,                                                 \
+      "send{s} a snapshot to {other}[why?: it needs entry {a}][more?, but the log starts at {b}]") \
+    X(SNAPSHOT_RECEIVED, SNAPSHOT, CONTEXT, OWN, 0,                                                \
+      "[many?have|has] received {a}% of a snapshot from {other}")                                  \
+    X(SNAPSHOT_FAILED, SNAPSHOT, CONTEXT, OWN, 0,                                                  \
+      "cannot write a snapshot[why? ({a.errno})][more?; will retry]")                              \
+    X(SNAPSHOT_INSTALLED, SNAPSHOT, CONTEXT, OWN, 0,                                               \
+      "install{s} a snapshot up to entry {a}[more? (term {b}, hash {c.hex})]")                     \
+    X(DISK_FAILED, DISK, CONTEXT, OWN, IS_PROBLEM,                                                 \
+      "cannot write to disk[why? ({a.errno})][more?; will wait until a write succeeds]")           \
+    X(DISK_RESUMED, DISK, CONTEXT, OWN, 0, "write{s} to disk again after {a.ms} ms")               \
+    X(LOADED, DISK, CONTEXT, OWN, IS_HIDDEN, "loads {entries} of term {c} from disk")              \
+    X(WRITING, DISK, CONTEXT, OWN, IS_HIDDEN,                                                      \
+      "starts writing to disk[why?: if killed mid-write, the changes that follow may be lost]")    \
+    X(STORED, DISK, CONTEXT, OWN, IS_HIDDEN,                                                       \
+      "has stored term {term}, " TEXT_STORED_VOTE                                                  \
+      "[why?, log up to {b} of term {c}][more? ({d.hex})]")                                        \
+    X(ON_DISK, DISK, CONTEXT, OWN, IS_HIDDEN,                                                      \
+      "has term {term} and " TEXT_STORED_VOTE " on its disk")                                      \
+    X(PROMISED, DISK, CONTEXT, OWN, IS_HIDDEN,                                                     \
+      "sends promises for term {term}[why?: " TEXT_STORED_VOTE ", log up to {a}]")                 \
+    X(DROPPED_LOSS, DROP, CONTEXT, COUNTED, IS_PROBLEM | IS_MINOR,                                 \
+      "lose{s} {messages} from {other}[why? (lossy link)]")                                        \
+    X(DROPPED_CUT, DROP, CONTEXT, COUNTED, IS_PROBLEM | IS_MINOR,                                  \
+      "lose{s} {messages} from {other}[why? (link is cut)]")                                       \
+    X(DROPPED_CORRUPT, DROP, CONTEXT, COUNTED, IS_PROBLEM | IS_MINOR,                              \
+      "lose{s} {messages} from {other}[why?: wrong checksum]")                                     \
+    X(DROPPED_FULL, DROP, CONTEXT, COUNTED, IS_PROBLEM | IS_MINOR,                                 \
+      "cannot send [repeated?{messages} ]to {other}[why?: the ring is full]")                      \
+    X(DUPLICATED, DROP, CONTEXT, COUNTED, IS_PROBLEM | IS_MINOR,                                   \
+      "receive{s} {messages} from {other} twice[why? (duplicated)]")                               \
+    X(KILLED, FAULT, MAIN, EQUAL, IS_MAJOR | IS_ACTION,                                            \
+      "[trace?kills {other} (SIGKILL)|[a?power-cut|kill] {other}]")                                \
+    X(PAUSED, FAULT, MAIN, EQUAL, IS_MAJOR | IS_ACTION,                                            \
+      "[trace?pauses {other} (SIGSTOP)|pause {other}]")                                            \
+    X(RESUMED, FAULT, MAIN, EQUAL, IS_MAJOR | IS_ACTION,                                           \
+      "[trace?resumes {other} (SIGCONT)|resume {other}]")                                          \
+    X(RESTARTED, FAULT, MAIN, EQUAL, IS_MAJOR | IS_ACTION, "restart[trace?s] {other}")             \
+    X(DIED, FAULT, MAIN, EQUAL, IS_MAJOR,                                                          \
+      "[trace?detects that|peer] {other} has died[why?: {death}]")                                 \
+    X(LINKS_CHANGED, FAULT, MAIN, EQUAL, IS_MAJOR | IS_ACTION,                                     \
+      "{command}[trace?|[other?[why? (peer {other})]]]")                                           \
+    X(INJECTED, FAULT, MAIN, EQUAL, IS_MAJOR | IS_ACTION, "{command}")                             \
+    X(CLOCK_RATE, FAULT, MAIN, EQUAL, IS_ACTION,                                                   \
+      "[trace?sets the cluster clock to {a.x}|[a?run the clock at {a.x}|stop the clock]]")         \
+    X(SLOW_DISK, FAULT, MAIN, EQUAL, IS_MAJOR | IS_ACTION, "slow-disk {a.time} on {others}")       \
+    X(SKEWED, FAULT, MAIN, EQUAL, IS_MAJOR | IS_ACTION, "skew {a.skew} on {other}")                \
+    X(UNSAFE, FAULT, MAIN, EQUAL, IS_MAJOR, "UNSAFE: {a.failure}[more? ({a.rule})]")               \
+    X(PLAN_STEP, PLAN, MAIN, EQUAL, IS_MAJOR, "line {extra}: *{command}*")                         \
+    X(PLAN_FAILED, FAULT, MAIN, EQUAL, IS_MAJOR,                                                   \
+      "PLAN FAILED[extra? at line {extra}][why?: {command}]")                                      \
+    X(CALLED, PLAN, FILLER, EQUAL, IS_HIDDEN, "client calls {command}[more? (operation {extra})]") \
+    X(ANSWERED, PLAN, CONTEXT, EQUAL, IS_HIDDEN, "answers {command}[more? (operation {extra})]")   \
+    X(CONFLICTING, PLAN, MAIN, EQUAL, IS_MAJOR, "answers {command}[more? (operation {extra})]")    \
+    X(RULE, LINK, MAIN, OWN, IS_HIDDEN, "sets the rule of link {other} > {a}")                     \
+    X(TIMER_RESET, RESET, CONTEXT, OWN, IS_HIDDEN,                                                 \
+      "resets its election timer[why?: next timeout at {a.ms} ms]")                                \
+    X(SENT, MESSAGE, CONTEXT, OWN, 0, "sends to {other}: {message}")                               \
+    X(HELD, MESSAGE, CONTEXT, OWN, 0, "link {other} > {self} delays a message[why?: {message}]")   \
+    X(RECEIVED, MESSAGE, FILLER, OWN, 0, "receives from {other}: {message}")                       \
+    X(LOST_LOSS, MESSAGE, CONTEXT, OWN, 0,                                                         \
+      "loses a message from {other}[why? (lossy link)][more?: {message}]")                         \
+    X(LOST_CUT, MESSAGE, CONTEXT, OWN, 0,                                                          \
+      "loses a message from {other}[why? (link is cut)][more?: {message}]")                        \
+    X(LOST_CORRUPT, MESSAGE, CONTEXT, OWN, 0,                                                      \
+      "loses a message from {other} with a wrong checksum[more?: {message}]")                      \
+    X(LOST_FULL, MESSAGE, CONTEXT, OWN, 0,                                                         \
+      "cannot send to {other}[why?, the ring is full][more?: {message}]")                          \
+    X(LOST_DEAD, MESSAGE, CONTEXT, OWN, 0,                                                         \
+      "is down and loses a message from {other}[more?: {message}]")                                \
+    X(NODE_PROBLEM, FAULT, CONTEXT, EQUAL, IS_MAJOR, "{problem}[why?: {characters}]")
+#define TRACE_ENUM(name, ...) TRACE_##name,
 enum trace_kind { TRACE_LIST(TRACE_ENUM) TRACE_KIND_COUNT };
 #undef TRACE_ENUM
 
@@ -274,6 +329,18 @@ struct trace_event {
 _Static_assert(sizeof(struct trace_event) == 56,
                "an event plus its sequence number must be 64 bytes");
 
+/* A row of TRACE_LIST. */
+struct trace_row {
+    const char *name;
+    enum topic topic;
+    enum weight weight;
+    enum merging merging;
+    unsigned traits;
+    const char *text;
+};
+/* Return the row of a kind. All unknown kinds share a row with the text "?". */
+const struct trace_row *trace_row(uint32_t kind);
+bool trace_has(uint32_t kind, enum trait trait);
 /* returns "VOTE_GRANTED", for example, or "?" for an unknown kind */
 const char *trace_kind_name(uint32_t kind);
 enum topic trace_topic(uint32_t kind);
@@ -293,6 +360,11 @@ static inline peer_set trace_others(const struct trace_event *event)
 {
     if (event->kind == TRACE_SLOW_DISK && event->disks != 0) return event->disks;
     return peer_bit(event->other <= PEER_MAX ? event->other : 0);
+}
+/* Return the highest log index that an event with MERGE_RANGE refers to. */
+static inline uint64_t trace_last_index(const struct trace_event *event)
+{
+    return trace_topic(event->kind) == TOPIC_COMMIT ? event->index : event->last_index;
 }
 /* Return how much an event adds to the counter of its kind: 1, or the number of slow disks. */
 static inline uint32_t trace_weight(const struct trace_event *event)

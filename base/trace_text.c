@@ -43,105 +43,6 @@ struct trace_event plan_failed_event(uint32_t line, const char *failure)
     return event;
 }
 
-/* Print the value of a non-numeric placeholder. Return false if there is no such
- * placeholder. */
-static bool out_text_placeholder(struct out *out, const struct trace_event *event, const char *name)
-{
-    char text[128] = "?";
-    uint64_t words[] = { event->term, event->a, event->b, event->c, event->d };
-    struct message_event message;
-    bool is_single = event->a == event->b;
-    if (strcmp(name, "clients") == 0) {
-        out_add(out, is_single ? "a client" : "clients");
-    } else if (strcmp(name, "entries") == 0) {
-        out_add(out, "%s %llu", is_single ? "entry" : "entries", U(event->a));
-        if (!is_single) out_add(out, "..%llu", U(event->b));
-    } else if (strcmp(name, "others") == 0) {
-        out_peers(out, trace_others(event));
-    } else if (strcmp(name, "timeout") == 0) {
-        if (event->c > 0)
-            out_add(out, " after waiting %.0f ms for a %s", (double)event->c / 1e6,
-                    event->extra != 0 ? "majority" : "leader");
-    } else if (strcmp(name, "sender") == 0) {
-        if (event->other != PEER_NONE) out_add(out, " (message from peer %u)", event->other);
-    } else if (strcmp(name, "vote") == 0) {
-        if (event->other == event->self) out_add(out, "its own vote");
-        else out_add(out, "vote from %u", event->other);
-        if (event->vote_term != 0 && event->vote_term != event->term)
-            out_add(out, " for term %llu in term %llu", U(event->vote_term), U(event->term));
-        /* users' nodes do not report how many votes they have */
-    } else if (strcmp(name, "votes") == 0) {
-        if (event->a > 0) out_add(out, ": %llu of %llu votes suffice", U(event->a), U(event->b));
-    } else if (strcmp(name, "conflict") == 0) {
-        if (event->other == event->self) out_add(out, "no other peer asked for this");
-        else out_add(out, "conflict with leader %u", event->other);
-    } else if (strcmp(name, "behind") == 0) { /* a peer with a bug can reject a newer log */
-        bool is_newer = event->a != event->c ? event->a > event->c : event->b > event->d;
-        out_add(out, is_newer ? ", although %u's log is newer" : ": %u's log is behind",
-                event->other);
-    } else if (strcmp(name, "stored_vote") == 0) {
-        out_add(out, event->other != PEER_NONE ? "a vote for %u" : "no vote", event->other);
-    } else if (strcmp(name, "problem") == 0) {
-        out_add(out, "%s", node_problem_text(event->extra));
-    } else if (strcmp(name, "characters") == 0) {
-        out_characters(out, words + 1, COUNT(words) - 1);
-    } else if (strcmp(name, "command") == 0) {
-        out_characters(out, words, COUNT(words));
-    } else if (strcmp(name, "line") == 0) {
-        if (event->extra > 0) out_add(out, " at line %u", event->extra);
-    } else if (strcmp(name, "death") == 0) {
-        if (event->a == 0 && event->b == BRIDGE_EXIT) out_add(out, "its program failed");
-        else if (event->a == 0 && event->b == PEER_EXIT_DAMAGED)
-            out_add(out, "its disk is damaged");
-        else
-            out_add(out, event->a != 0 ? "signal %llu" : "exit code %llu",
-                    U(event->a != 0 ? event->a : event->b));
-    } else if (strcmp(name, "message") == 0) {
-        if (message_event_decode(event, &message)) message_event_text(&message, text, sizeof(text));
-        out_add(out, "%s", text);
-    } else {
-        return false;
-    }
-    return true;
-}
-
-/* Print the value of a numeric placeholder, such as "a.ms". Return false if there is no such
- * placeholder. */
-static bool out_number_placeholder(struct out *out, const struct trace_event *event,
-                                   const char *name)
-{
-    const struct {
-        const char *name;
-        uint64_t value;
-    } fields[] = {
-        { "self", event->self }, { "other", event->other }, { "extra", event->extra },
-        { "term", event->term }, { "a", event->a },         { "b", event->b },
-        { "c", event->c },       { "d", event->d },
-    };
-    size_t length = strcspn(name, "."), i = 0;
-    while (i < COUNT(fields) &&
-           (strlen(fields[i].name) != length || strncmp(fields[i].name, name, length) != 0))
-        i++;
-    if (i == COUNT(fields)) return false;
-    uint64_t value = fields[i].value;
-    const char *unit = name + length;
-    if (strcmp(unit, ".invariant") == 0) {
-        char rule[sizeof(value) + 1] = "";
-        memcpy(rule, &value, sizeof(value));
-        const struct failure_kind *kind = failure_find(rule);
-        out_add(out, "%s (rule %s: %s)", kind->title, kind->name, kind->text);
-    } else if (strcmp(unit, ".ms") == 0) out_add(out, "%.1f", (double)value / 1e6);
-    else if (strcmp(unit, ".time") == 0) out_time(out, value);
-    else if (strcmp(unit, ".errno") == 0) out_add(out, "%s", errno_name(value));
-    else if (strcmp(unit, ".x") == 0) out_add(out, "%gx", (double)value / PPM);
-    else if (strcmp(unit, ".skew") == 0) out_add(out, "%+g%%", ((double)value / PPM - 1) * 100);
-    else if (strcmp(unit, ".hex") == 0) out_add(out, "%08llx", U(value & UINT32_MAX));
-    else if (strcmp(unit, ".votes") == 0)
-        out_add(out, "%llu vote%s", U(value), value == 1 ? "" : "s");
-    else out_add(out, "%llu", U(value));
-    return true;
-}
-
 const char *errno_name(uint64_t error)
 {
     const char *name = strerrorname_np((int)MIN_OF(error, 4096));
@@ -154,56 +55,223 @@ const char *node_problem_text(unsigned problem)
     return problem < COUNT(texts) ? texts[problem] : "?";
 }
 
-/* Replace the first occurrence of `old`, if there is one. */
-static void replace_first(char *text, size_t size, const char *old, const char *new)
+/* ---- the narrator ---- */
+
+/* A name in the text of an event. It is not null-terminated. */
+struct name {
+    const char *text;
+    size_t length;
+};
+
+/* Read a name, and skip the character that ends it. */
+static struct name read_name(const char **text)
 {
-    char rest[512];
-    char *at = strstr(text, old);
-    if (at == NULL) return;
-    snprintf(rest, sizeof(rest), "%s", at + strlen(old));
-    snprintf(at, size - (size_t)(at - text), "%s%s", new, rest);
+    struct name name = { *text, strcspn(*text, ".?}") };
+    CHECK(name.text[name.length] != '\0');
+    *text += name.length + 1;
+    return name;
 }
 
-void trace_text_make_plural(char *text, size_t size)
+static bool is(struct name name, const char *word)
 {
-    static const char *const endings[][2] = {
-        { "is", "are" }, { "has", "have" }, { "ies", "y" }, { "s", "" }
-    };
-    replace_first(text, size, "becomes candidate", "become candidates");
-    replace_first(text, size, "votes for itself", "each votes for itself");
-    size_t length = strcspn(text, " :");
-    for (size_t i = 0; i < COUNT(endings); i++) {
-        size_t ending = strlen(endings[i][0]);
-        if (length < ending || strncmp(text + length - ending, endings[i][0], ending) != 0)
-            continue;
-        replace_first(text + length - ending, size - length + ending, endings[i][0], endings[i][1]);
-        return;
+    return strncmp(word, name.text, name.length) == 0 && word[name.length] == '\0';
+}
+
+static uint64_t value_of(const struct narration *narration, struct name name)
+{
+    const struct trace_event *event = narration->event;
+    if (is(name, "a")) return event->a;
+    if (is(name, "b")) return event->b;
+    if (is(name, "c")) return event->c;
+    if (is(name, "d")) return event->d;
+    if (is(name, "self")) return event->self;
+    if (is(name, "other")) return event->other;
+    if (is(name, "extra")) return event->extra;
+    if (is(name, "term")) return event->term;
+
+    if (is(name, "own")) return event->other == event->self;
+    if (is(name, "single")) return event->first_index == event->last_index;
+    if (is(name, "unreported")) return event->log_hash == UNREPORTED;
+    if (is(name, "old_vote")) return event->vote_term != 0 && event->vote_term != event->term;
+    if (is(name, "newer")) /* a peer with a bug can reject a newer log */
+        return event->a != event->c ? event->a > event->c : event->b > event->d;
+
+    if (is(name, "trace")) return narration->voice == VOICE_TRACE;
+    if (is(name, "story")) return narration->voice == VOICE_STORY;
+    if (is(name, "many")) return peer_count(narration->peers) > 1;
+    if (is(name, "to_many")) return peer_count(narration->others) > 1;
+    if (is(name, "repeated")) return narration->count > 1;
+    if (is(name, "range")) return narration->range_ns;
+    CHECK(is(name, "commands"));
+    return narration->commands != NULL && narration->commands[0] != '\0';
+}
+
+static void put_death(struct out *out, const struct trace_event *event)
+{
+    if (event->signal_number != 0) out_add(out, "signal %llu", U(event->signal_number));
+    else if (event->b == BRIDGE_EXIT) out_add(out, "its program failed");
+    else if (event->b == PEER_EXIT_DAMAGED) out_add(out, "its disk is damaged");
+    else out_add(out, "exit code %llu", U(event->b));
+}
+
+static void put_message(struct out *out, const struct trace_event *event)
+{
+    char text[128] = "?";
+    struct message_event message;
+    if (message_event_decode(event, &message)) message_event_text(&message, text, sizeof(text));
+    out_add(out, "%s", text);
+}
+
+/* Return false if there is no phrase with this name. */
+static bool put_phrase(struct out *out, const struct narration *narration, struct name name)
+{
+    const struct trace_event *event = narration->event;
+    const uint64_t words[] = { event->a, event->b, event->c, event->d };
+    char command[TRACE_COMMAND_MAX + 1];
+    bool is_plural = peer_count(narration->peers) > 1;
+
+    if (is(name, "s")) out_add(out, "%s", is_plural ? "" : "s");
+    else if (is(name, "is")) out_add(out, is_plural ? "are" : "is");
+    else if (is(name, "peers")) out_peers(out, narration->peers);
+    else if (is(name, "others")) out_peers(out, narration->others | trace_others(event));
+    else if (is(name, "entries")) out_entries(out, event->first_index, event->last_index);
+    else if (is(name, "range"))
+        out_add(out, "%llu..%llu in %.1f s", U(narration->first_index), U(trace_last_index(event)),
+                (double)narration->range_ns / NS_PER_S);
+    else if (is(name, "commands")) out_add(out, "%s", narration->commands);
+    else if (is(name, "messages"))
+        out_add(out, narration->count > 1 ? "%llu messages" : "a message", U(narration->count));
+    else if (is(name, "message")) put_message(out, event);
+    else if (is(name, "death")) put_death(out, event);
+    else if (is(name, "problem")) out_add(out, "%s", node_problem_text(event->extra));
+    else if (is(name, "characters")) out_characters(out, words, COUNT(words));
+    else if (is(name, "command")) out_add(out, "%s", trace_event_command(event, command));
+    else return false;
+    return true;
+}
+
+static const struct failure_kind *failure_of(uint64_t value)
+{
+    char rule[sizeof(value) + 1] = "";
+    memcpy(rule, &value, sizeof(value));
+    return failure_find(rule);
+}
+
+/* Times are in nanoseconds, and rates in parts per million. */
+static void put_number(struct out *out, uint64_t value, struct name unit)
+{
+    if (is(unit, "ms")) out_add(out, "%.1f", (double)value / NS_PER_MS);
+    else if (is(unit, "whole_ms")) out_add(out, "%.0f", (double)value / NS_PER_MS);
+    else if (is(unit, "time")) out_time(out, value);
+    else if (is(unit, "errno")) out_add(out, "%s", errno_name(value));
+    else if (is(unit, "x")) out_add(out, "%gx", (double)value / PPM);
+    else if (is(unit, "skew")) out_add(out, "%+g%%", ((double)value / PPM - 1) * 100);
+    else if (is(unit, "hex")) out_add(out, "%08llx", U(value & UINT32_MAX));
+    else if (is(unit, "failure")) out_add(out, "%s", failure_of(value)->title);
+    else if (is(unit, "rule"))
+        out_add(out, "rule %s: %s", failure_of(value)->name, failure_of(value)->text);
+    else {
+        CHECK(is(unit, "votes"));
+        out_add(out, "%llu vote%s", U(value), value == 1 ? "" : "s");
     }
+}
+
+/* Write the value whose name begins at `text`. */
+static void put_value(struct out *out, const struct narration *narration, const char *text)
+{
+    struct name name = read_name(&text);
+    if (text[-1] == '.') put_number(out, value_of(narration, name), read_name(&text));
+    else if (!put_phrase(out, narration, name)) out_add(out, "%llu", U(value_of(narration, name)));
+}
+
+/* One side of a choice, inside all the choices that surround it. */
+struct branch {
+    struct span span;
+    bool is_skipped;
+};
+
+static struct branch enter(struct branch branch, const struct narration *narration,
+                           struct name condition, bool is_yes)
+{
+    detail_set detail = is(condition, "why")    ? SPAN_WHY
+                        : is(condition, "long") ? SPAN_LONG
+                        : is(condition, "more") ? SPAN_MORE
+                                                : 0;
+
+    if (detail == 0) branch.is_skipped |= (value_of(narration, condition) != 0) != is_yes;
+    else if (narration->is_bare && detail != SPAN_LONG) branch.is_skipped |= is_yes;
+    else if (is_yes) branch.span.with |= detail;
+    else branch.span.without |= detail;
+    return branch;
+}
+
+static void expand(struct spans *spans, const struct narration *narration, const char *text)
+{
+    enum { DEPTH_MAX = 8 };
+    struct branch now = { 0 }, outer[DEPTH_MAX];
+    struct name conditions[DEPTH_MAX];
+    int depth = 0;
+
+    for (;;) {
+        int length = (int)strcspn(text, "{[|]*");
+        if (length > 0 && !now.is_skipped)
+            out_add(spans_next(spans, now.span), "%.*s", length, text);
+        text += length;
+
+        switch (*text++) {
+        case '{':
+            if (!now.is_skipped) put_value(spans_next(spans, now.span), narration, text);
+            text += strcspn(text, "}") + 1;
+            break;
+        case '[':
+            CHECK(depth < DEPTH_MAX);
+            outer[depth] = now;
+            conditions[depth] = read_name(&text);
+            now = enter(now, narration, conditions[depth++], true);
+            break;
+        case '|':
+            CHECK(depth > 0);
+            now = enter(outer[depth - 1], narration, conditions[depth - 1], false);
+            break;
+        case ']':
+            CHECK(depth > 0);
+            now = outer[--depth];
+            break;
+        case '*': now.span.style ^= STYLE_KEY_WORD; break;
+        default: CHECK(depth == 0); return;
+        }
+    }
+}
+
+void narrate(struct spans *spans, const struct narration *narration)
+{
+    const struct failure_kind *ignored = trace_ignored_rule(narration->event);
+    if (ignored != NULL && narration->voice != VOICE_TRACE) {
+        spans_add(spans, SPAN_ALWAYS, "%s is broken", failure_rule_name(ignored));
+        spans_add(spans, SPAN_WHY, "; the run continues to show the harm");
+    } else expand(spans, narration, trace_row(narration->event->kind)->text);
+}
+
+void narrate_in_full(struct out *out, const struct narration *narration)
+{
+    struct spans spans = { 0 };
+    narrate(&spans, narration);
+    out_add(out, "%s", spans_text(&spans, SPAN_ALL, (char[SPANS_BYTES]){ 0 }, SPANS_BYTES));
 }
 
 size_t trace_event_text(const struct trace_event *event, char *text, size_t size)
 {
-/* The strings are parenthesized because some are concatenated literals. */
-#define TRACE_TEXT(name, topic, text) (text),
-    static const char *const texts[] = { TRACE_LIST(TRACE_TEXT) };
-#undef TRACE_TEXT
     CHECK(size > 0);
     struct out out = { text, size, 0 };
-    const char *rest = event->kind < COUNT(texts) ? texts[event->kind] : "?";
-    for (const char *open; (open = strchr(rest, '{')) != NULL; rest = strchr(open, '}') + 1) {
-        char name[16];
-        out_add(&out, "%.*s", (int)(open - rest), rest);
-        snprintf(name, sizeof(name), "%.*s", (int)strcspn(open + 1, "}"), open + 1);
-        CHECK(out_text_placeholder(&out, event, name) || out_number_placeholder(&out, event, name));
-    }
-    out_add(&out, "%s", rest);
+    narrate_in_full(&out, &(struct narration){ .event = event, .voice = VOICE_TRACE });
     return MIN_OF(out.length, size - 1);
 }
 
 const char *trace_event_command(const struct trace_event *event, char text[TRACE_COMMAND_MAX + 1])
 {
+    const uint64_t words[] = { event->term, event->a, event->b, event->c, event->d };
     text[0] = '\0';
-    out_text_placeholder(&(struct out){ text, TRACE_COMMAND_MAX + 1, 0 }, event, "command");
+    out_characters(&(struct out){ text, TRACE_COMMAND_MAX + 1, 0 }, words, COUNT(words));
     return text;
 }
 
@@ -222,7 +290,7 @@ const struct failure_kind *trace_ignored_rule(const struct trace_event *event)
 {
     char command[TRACE_COMMAND_MAX + 1];
     if (event->kind != TRACE_INJECTED) return NULL;
-    trace_event_text(event, command, sizeof(command));
+    trace_event_command(event, command);
     if (strncmp(command, IGNORED_RULE, strlen(IGNORED_RULE)) != 0) return NULL;
     return failure_find(command + strlen(IGNORED_RULE));
 }

@@ -1,17 +1,45 @@
-/* base/trace_text.h - describes a trace event in one sentence, such as "votes for 2 in term 5".
- * Leaves the description of each kind of event to TRACE_LIST in base/trace_event.h. */
+/* base/trace_text.h - the narrator, which describes an event: "votes for 2 in term 5".
+ * Owns   the notation of the texts in TRACE_LIST (base/trace_event.h):
+ *          {a} {a.ms}    a value, with an optional unit: a field of the event, or a phrase such as
+ *                        {entries}. {s} and {is} agree with the number of peers in the subject
+ *          [a?yes|no]    a choice that depends on whether a value is not 0. "|no" is optional
+ *          [why?text]    a detail that needs room: `why`, `long` or `more` (base/spans.h).
+ *                        [long?text|short text] has a short form
+ *          *words*       the key words, which may get a color. The default is the first word
+ *        In trace_text.c, value_of, put_phrase and put_number list the names.
+ * Leaves the subject, and reasons that the event does not contain, to the caller. */
 #ifndef BASE_TRACE_TEXT_H
 #define BASE_TRACE_TEXT_H
 
 #include "base/raft_types.h"
+#include "base/spans.h"
 #include "base/trace_event.h"
+
+enum voice {
+    VOICE_SCREEN, /* for panes and pictures; commands appear as a user would type them */
+    VOICE_TRACE,  /* for traces, with the fields that matter only for debugging */
+    VOICE_STORY   /* for the sentences of an explanation */
+};
+enum { STYLE_KEY_WORD = 1 }; /* the style of a span with key words */
+
+/* An event, or several merged ones. All members except `event` are optional. */
+struct narration {
+    const struct trace_event *event;
+    enum voice voice;
+    bool is_bare;           /* omit the reason and the remarks, because the caller has its own */
+    peer_set peers, others; /* the peers that report the events, and the peers that they mention */
+    uint64_t count;         /* the number of events */
+    uint64_t first_index, range_ns; /* if `range_ns` is not 0, a range and its duration */
+    const char *commands;           /* those of the entries that are proposed or deleted */
+};
+/* Add a description without a subject. The event may contain any bytes. */
+void narrate(struct spans *spans, const struct narration *narration);
+/* Do the same, with all details. */
+void narrate_in_full(struct out *out, const struct narration *narration);
 
 /* Describe the event without its time and peer. The result is null-terminated and truncated to
  * `size` bytes. Return its length. */
 size_t trace_event_text(const struct trace_event *event, char *text, size_t size);
-/* Change an event's description from singular to plural, for several peers: "votes for 2" becomes
- * "vote for 2". */
-void trace_text_make_plural(char *text, size_t size);
 /* Store up to 32 bytes of a string in an event, for the placeholder {characters}. */
 void trace_event_set_characters(struct trace_event *event, const char *text);
 /* Store a command in an event, for the placeholder {command}. If it is longer than

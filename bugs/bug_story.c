@@ -35,7 +35,7 @@ static const struct embedded {
 
 /* In bugs/stories.txt, a story begins with the line "# name", and empty lines separate its
  * paragraphs. */
-bool bug_story(const struct bug *bug, struct span *story, struct span *source)
+bool bug_story(const struct bug *bug, struct excerpt *story, struct excerpt *source)
 {
     char heading[64];
     int length = snprintf(heading, sizeof(heading), "\n# %s\n", bug->name);
@@ -49,15 +49,15 @@ bool bug_story(const struct bug *bug, struct span *story, struct span *source)
     for (const char *at = begin; at + 1 < end; at++)
         if (at[0] == '\n' && at[1] == '\n') paragraph = at;
     if (paragraph == NULL) return false;
-    *story = (struct span){ begin, (size_t)(paragraph - begin) };
-    *source = (struct span){ paragraph + 2, (size_t)(end - paragraph - 2) };
+    *story = (struct excerpt){ begin, (size_t)(paragraph - begin) };
+    *source = (struct excerpt){ paragraph + 2, (size_t)(end - paragraph - 2) };
     return true;
 }
 
 /* ---- plans ---- */
 
 /* In the embedded file, each plan begins after a line "==> path <==". */
-struct span bug_plan(const struct bug *bug)
+struct excerpt bug_plan(const struct bug *bug)
 {
     char heading[96];
     int length = snprintf(heading, sizeof(heading), "==> plans/bugs/%s <==\n", bug->plan);
@@ -65,13 +65,13 @@ struct span bug_plan(const struct bug *bug)
     CHECK(begin != NULL);
     begin += length;
     const char *next = strstr(begin, "\n==> ");
-    return (struct span){ begin, next != NULL ? (size_t)(next - begin) : strlen(begin) };
+    return (struct excerpt){ begin, next != NULL ? (size_t)(next - begin) : strlen(begin) };
 }
 
 /* ---- code ---- */
 
 /* A function definition begins in the first column, and ends at the next "}" in that column. */
-bool source_function(const char *file, const char *name, struct span *code)
+bool source_function(const char *file, const char *name, struct excerpt *code)
 {
     char call[64];
     const char *text = "";
@@ -85,7 +85,7 @@ bool source_function(const char *file, const char *name, struct span *code)
         if (begin[0] < 'a' || begin[0] > 'z') continue;             /* skip calls and comments */
         if (memchr(at, ';', (size_t)(body - at)) != NULL) continue; /* skip declarations */
         while (begin > text + 1 && (begin[-1] != '\n' || begin[-2] != '\n')) begin--;
-        *code = (struct span){ begin, (size_t)(strstr(body, "\n}") + 2 - begin) };
+        *code = (struct excerpt){ begin, (size_t)(strstr(body, "\n}") + 2 - begin) };
         return true;
     }
     return false;
@@ -96,7 +96,7 @@ void code_file(const char *code, char *file, size_t size)
     snprintf(file, size, "%.*s", (int)strcspn(code, " "), code);
 }
 
-bool code_next(const char *code, const char **at, struct span *function)
+bool code_next(const char *code, const char **at, struct excerpt *function)
 {
     char file[64], name[64];
     if (*at == NULL) return false;

@@ -34,7 +34,7 @@ static void print_table(void)
 static char *join_functions(const char *code, size_t *bytes)
 {
     char *text = NULL;
-    struct span function;
+    struct excerpt function;
     FILE *file = open_memstream(&text, bytes);
     CHECK(file != NULL);
     for (const char *at = code; code_next(code, &at, &function);)
@@ -73,7 +73,7 @@ static void describe_plan(const struct bug *bug)
 {
     struct parse_error error;
     struct plan plan;
-    struct span text = bug_plan(bug);
+    struct excerpt text = bug_plan(bug);
     CHECK(plan_parse(text.text, text.bytes, &plan, &error) == ERR_OK);
     printf("\n--play shows a run with %u peers. Its peer numbers, terms and steps can differ\n"
            "from the schedule above. --plan describes that run.\n",
@@ -86,7 +86,7 @@ static void describe_plan(const struct bug *bug)
 
 static void print_bug(const struct bug *bug)
 {
-    struct span story, source;
+    struct excerpt story, source;
     bool is_found = bug_story(bug, &story, &source);
     CHECK(is_found);
     printf("%s: %s\n\nWhat breaks:\n", bug->name, bug->title);
@@ -117,7 +117,7 @@ static err_t check_option(const struct bug *bug, const char *option, bool is_jso
 
 static int print_plan(const struct bug *bug)
 {
-    struct span plan = bug_plan(bug);
+    struct excerpt plan = bug_plan(bug);
     fwrite(plan.text, 1, plan.bytes, stdout);
     return EXIT_OK;
 }
@@ -133,7 +133,7 @@ static int play_plan(const struct bug *bug, const struct dashboard_options *dash
 
 /* ---- JSON output ---- */
 
-static json_t *span_json(struct span span)
+static json_t *span_json(struct excerpt span)
 {
     return json_stringn(span.text, span.bytes);
 }
@@ -149,7 +149,7 @@ static json_t *code_json(const char *code)
 
 static void print_json(const struct bug *bug)
 {
-    struct span story, source;
+    struct excerpt story, source;
     char number[16];
     bool is_found = bug_story(bug, &story, &source);
     CHECK(is_found);

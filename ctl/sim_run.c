@@ -209,7 +209,7 @@ static bool run_bug_plan(const struct bug *bug, struct plan *plan, struct sim_ou
                          struct sim_outcome *harm)
 {
     struct parse_error error;
-    struct span text = bug_plan(bug);
+    struct excerpt text = bug_plan(bug);
     CHECK(plan_parse(text.text, text.bytes, plan, &error) == ERR_OK);
     runner_run(&(struct runner_config){ .bug = bug }, plan, NULL, failed);
     return failed->end == PLAN_UNSAFE && find_harm(bug, plan, failed, harm);

@@ -143,8 +143,8 @@ bool entries_list_proposed(const struct entry_texts *texts, const struct trace_e
     struct proposed found = find_proposed(texts, event);
     struct out out = { text, size, 0 };
     if (!found.is_complete) {
-        out_add(&out, "...%s%s", found.write_count > 0 ? ", " : "",
-                found.write_count > 0 ? found.writes[0] : "");
+        text[0] = '\0';
+        if (found.write_count > 0) out_add(&out, "..., %s", found.writes[0]);
         return false;
     }
     for (uint32_t i = found.write_count; i > 0; i--)

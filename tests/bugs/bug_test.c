@@ -55,7 +55,7 @@ static void bugs_name_known_invariants(void **state)
     }
 }
 
-static size_t sentences(struct span text)
+static size_t sentences(struct excerpt text)
 {
     size_t count = 0;
     for (size_t i = 0; i < text.bytes; i++) {
@@ -69,7 +69,7 @@ static void every_bug_has_a_story(void **state)
 {
     UNUSED(state);
     for (size_t i = 0; i < bug_count; i++) {
-        struct span story, source;
+        struct excerpt story, source;
         if (!bug_story(&bugs[i], &story, &source)) fail_msg("%s has no story", bugs[i].name);
         if (sentences(story) < 3) fail_msg("the story of %s is too short", bugs[i].name);
         if (memmem(story.text, story.bytes, "§", 2) == NULL &&
@@ -84,7 +84,7 @@ static void every_bug_has_a_story(void **state)
 static size_t count_functions(const struct bug *bug, const char *code)
 {
     size_t count = 0;
-    struct span function;
+    struct excerpt function;
     const char *at = code;
     while (code_next(code, &at, &function)) {
         count++;
@@ -103,7 +103,7 @@ static void code_of_every_bug_is_found(void **state)
         assert_true(count_functions(&bugs[i], bugs[i].right) > 0);
         assert_true(count_functions(&bugs[i], bugs[i].wrong) > 0);
     }
-    struct span code;
+    struct excerpt code;
     assert_true(source_function("bugs/wrong_rules.c", "any_vote_counts", &code));
     const char begin[] = "/* Wrong idea: a granted vote always counts. */\nbool any_vote_counts(";
     assert_memory_equal(code.text, begin, sizeof(begin) - 1);

@@ -357,11 +357,11 @@ static void events_with_different_numbers_are_no_repetitions(void **state)
     struct sentence sentence;
     feed_add(&model->feed, &event);
     feed_add(&model->feed, &event);
-    sentence_make(&sentence, model->feed.lines, model);
+    sentence_make(&sentence, model->feed.lines, model, (struct sentence_form){ 0 });
     assert_contains(sentence.text, "from 9 to 8, 2 times");
     event.b = 5;
     feed_add(&model->feed, &event);
-    sentence_make(&sentence, model->feed.lines, model);
+    sentence_make(&sentence, model->feed.lines, model, (struct sentence_form){ 0 });
     assert_contains(sentence.text, "from 9 to 5 (last of 3)");
     model_free(model);
 }

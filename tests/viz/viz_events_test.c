@@ -233,10 +233,10 @@ static void deletion_lists_only_the_commands_of_the_user(void **state)
     for (size_t i = 0; i < COUNT(entries); i++) entries_add(&texts, 1, &entries[i]);
     line.event.first_index = line.event.entry_term = 1;
     line.event.last_index = 4;
-    sentence_make(&sentence, &line, model);
+    sentence_make(&sentence, &line, model, (struct sentence_form){ 0 });
     assert_non_null(strstr(sentence.text, "1..4 (put a 1, ...): "));
     line.event.last_index = 3;
-    sentence_make(&sentence, &line, model);
+    sentence_make(&sentence, &line, model, (struct sentence_form){ 0 });
     assert_non_null(strstr(sentence.text, "1..3: "));
     free(model);
 }
@@ -280,7 +280,8 @@ static void short_isolation_also_deposes_the_leader(void **state)
                 feed_add(&model->feed, &events[i]);
         assert_int_equal(sentence_latest_deposition(&model->feed) != NULL, is_healed);
         struct sentence sentence;
-        sentence_make(&sentence, sentence_latest_line(&model->feed), model);
+        sentence_make(&sentence, sentence_latest_line(&model->feed), model,
+                      (struct sentence_form){ 0 });
         assert_string_equal(strchr(sentence.text, ':'), is_healed
                                                             ? ": its higher term deposed leader 1"
                                                             : ": first to get the 3 votes needed");

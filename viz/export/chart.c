@@ -33,10 +33,11 @@ static void text_row(struct chart *chart, const struct space_time_row *row)
     for (int x = 0; x < (int)chart->state.slots * width; x++)
         put_utf8(chart->file,
                  cells[x].glyph == GLYPH_COUNT ? L' ' : glyph_char(&theme, cells[x].glyph));
-    space_time_text(row, text, sizeof(text));
-    if (is_proof)
-        space_time_add_fields(&(struct out){ text, sizeof(text), strlen(text) }, &row->event,
-                              row->is_probe);
+
+    struct spans spans = { 0 };
+    space_time_describe(&spans, row, false, NULL);
+    if (is_proof) space_time_add_fields(&spans, &row->event, row->is_probe);
+    spans_text(&spans, ~SPAN_FIELD_NAMES, text, sizeof(text));
     put_utf8(chart->file, is_proof ? glyph_char(&theme, GLYPH_PROOF) : L' ');
     fprintf(chart->file, "%s\n", text);
 }

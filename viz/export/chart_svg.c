@@ -71,10 +71,11 @@ static void draw_lanes(struct chart *chart)
 static void draw_text(struct chart *chart, const struct space_time_row *row, uint64_t number)
 {
     char text[512];
-    space_time_text(row, text, sizeof(text));
-    space_time_add_fields(&(struct out){ text, sizeof(text), strlen(text) }, &row->event,
-                          row->is_probe);
-    text_shorten(text, TEXT_CHARACTERS);
+    struct spans spans = { 0 };
+    space_time_describe(&spans, row, false, NULL);
+    space_time_add_fields(&spans, &row->event, row->is_probe);
+    spans_text(&spans, spans_fit(&spans, TEXT_CHARACTERS) & ~SPAN_FIELD_NAMES, text, sizeof(text));
+
     unsigned long long y = row_y(number) + 4;
     char time[32];
     if (proof_contains(&chart->proof, &row->event, row->peers))

@@ -14,15 +14,6 @@ static const uint64_t SHARED_WINDOW_NS = 25 * NS_PER_MS;
  * with 63 peers. */
 enum { MERGE_SEARCH_LINES = 96 };
 
-bool feed_is_problem(uint32_t kind)
-{
-    return kind == TRACE_VOTE_REJECTED_TERM || kind == TRACE_VOTE_REJECTED_VOTED ||
-           kind == TRACE_VOTE_REJECTED_LOG || kind == TRACE_VOTE_REJECTION_RECEIVED ||
-           kind == TRACE_APPEND_REJECTED_TERM || kind == TRACE_APPEND_REJECTED_SHORT ||
-           kind == TRACE_APPEND_REJECTED_PREV || kind == TRACE_TRUNCATED ||
-           kind == TRACE_DISK_FAILED || trace_topic(kind) == TOPIC_DROP;
-}
-
 bool feed_is_milestone(uint32_t kind)
 {
     enum topic topic = trace_topic(kind);
@@ -60,12 +51,16 @@ static bool is_same_rejection(const struct trace_event *x, const struct trace_ev
 static bool is_variation(const struct feed_line *line, const struct trace_event *event)
 {
     if (line->event.kind != event->kind) return false;
-    if (line->event.term != event->term && trace_topic(event->kind) != TOPIC_DROP) return false;
     if (line->event.other != event->other && !is_same_rejection(&line->event, event)) return false;
-    if (feed_is_milestone(event->kind) || trace_topic(event->kind) == TOPIC_TERM) return false;
-    if (trace_is_routine(event->kind) && event->time_ns > line->event.time_ns + MERGE_WINDOW_NS)
-        return false; /* separate writes keep their order: append, commit, append, commit (FD1) */
-    return trace_is_frequent(event->kind) || line->peers == peer_bit(event->self);
+
+    bool is_same_term = line->event.term == event->term;
+    switch (trace_row(event->kind)->merging) {
+    case MERGE_OWN: return is_same_term && line->peers == peer_bit(event->self);
+    case MERGE_RANGE: /* separate writes keep their order: append, commit, append, commit (FD1) */
+        return is_same_term && event->time_ns <= line->event.time_ns + MERGE_WINDOW_NS;
+    case MERGE_COUNTED: return true;
+    default: return false;
+    }
 }
 
 /* Return true if the event must stay below the line, because the same peer reported both (FD5). */
@@ -94,12 +89,6 @@ static struct feed_line *find_line(struct feed *feed, const struct trace_event *
     return NULL;
 }
 
-/* Return the highest log index that a routine event refers to. */
-static uint64_t last_index_of(const struct trace_event *event)
-{
-    return trace_topic(event->kind) == TOPIC_COMMIT ? event->index : event->last_index;
-}
-
 /* Merge an event into a line. Return true if the line's time has changed. If a peer only repeats
  * another peer's event, the line keeps its time, so that causes stay above their effects (FD1). */
 static bool merge_event(struct feed_line *line, const struct trace_event *event)
@@ -115,9 +104,9 @@ static bool merge_event(struct feed_line *line, const struct trace_event *event)
     line->first_index = MIN_OF(line->first_index, event->a);
     line->has_variations |= !has_equal_values(&line->event, event);
     /* A line for a routine event lists only the peers that have reached its last entry. */
-    if (trace_is_routine(event->kind) && last_index_of(event) < last_index_of(&line->event))
+    if (trace_is_routine(event->kind) && trace_last_index(event) < trace_last_index(&line->event))
         return false;
-    if (trace_is_routine(event->kind) && last_index_of(event) > last_index_of(&line->event))
+    if (trace_is_routine(event->kind) && trace_last_index(event) > trace_last_index(&line->event))
         line->peers = 0;
     line->event = *event;
     line->event.time_ns = time_ns;
@@ -420,70 +409,9 @@ uint32_t feed_deposer(const struct feed *feed, const struct trace_event *step_do
 
 /* ---- descriptions ---- */
 
-static void describe(struct out *out, const struct trace_event *event)
-{
-    const struct failure_kind *ignored = trace_ignored_rule(event);
-    if (ignored != NULL) {
-        out_add(out, "%s is broken; the run continues to show the harm",
-                failure_rule_name(ignored));
-        return;
-    }
-    switch (event->kind) {
-    case TRACE_KILLED:
-    case TRACE_PAUSED:
-    case TRACE_RESUMED:
-    case TRACE_RESTARTED: out_add(out, "%s%u", typed_verb(event), event->other); break;
-    case TRACE_CLOCK_RATE:
-        if (event->a == 0) out_add(out, "stop the clock");
-        else out_add(out, "run the clock at %gx", (double)event->a / PPM);
-        break;
-    case TRACE_DIED:
-        out_add(out, "peer %u has died: ", event->other);
-        if (event->signal_number != 0) out_add(out, "signal %llu", U(event->signal_number));
-        else out_add(out, "exit code %llu", U(event->b));
-        break;
-    case TRACE_STARTED:
-        if (event->log_hash == UNREPORTED) out_add(out, "starts in an unknown state");
-        else out_add(out, "starts in term %llu", U(event->term));
-        if (event->last_index > 0) out_add(out, " with entries up to %llu", U(event->last_index));
-        if (event->other != PEER_NONE) out_add(out, ", with a vote for %u", event->other);
-        else if (event->term > 0) out_add(out, ", with no vote");
-        break;
-    case TRACE_TIMEOUT_FORCED: out_add(out, "is forced to time out by a command"); break;
-    case TRACE_APPLIED: out_add(out, "applies entries up to %llu", U(event->applied_index)); break;
-    default: trace_event_text(event, out->text, out->size); break;
-    }
-}
-
 void feed_describe(struct out *out, const struct trace_event *event, peer_set peers)
 {
-    char text[320];
-    describe(&(struct out){ text, sizeof(text), 0 }, event);
-    if (peer_count(peers) > 1) trace_text_make_plural(text, sizeof(text));
-    out_add(out, "%s", text);
-    if (event->kind != TRACE_TIMEOUT_FORCED) return;
-    out_add(out, ": timeout ");
-    out_peers(out, peers);
-}
-
-bool feed_describe_range(struct out *out, const struct feed_line *line)
-{
-    uint64_t last = last_index_of(&line->event), end_ns = line->event.time_ns;
-    uint32_t kind = line->event.kind;
-    if (!trace_is_routine(kind) || line->count < 2 || line->first_index >= last) return false;
-    if (end_ns < line->first_ns + NS_PER_S / 10) return false;
-    out->length = 0;
-    out_add(out, "%s %llu..%llu in %.1f s",
-            kind == TRACE_APPLIED          ? "applies"
-            : kind == TRACE_COMMITTED      ? "commits"
-            : kind == TRACE_COMMIT_LEARNED ? "learns of commits"
-                                           : "appends",
-            U(line->first_index), U(last), (double)(end_ns - line->first_ns) / NS_PER_S);
-    if (kind == TRACE_PROPOSED) out_add(out, " from clients");
-    if (kind == TRACE_APPENDED) out_add(out, " from leader %u", line->event.other);
-    if (peer_count(line->peers) > 1) trace_text_make_plural(out->text, out->size);
-    out->length = strlen(out->text);
-    return true;
+    narrate_in_full(out, &(struct narration){ .event = event, .peers = peers });
 }
 
 void feed_list_peers(struct out *out, peer_set peers)
@@ -505,7 +433,5 @@ const char *feed_label(uint32_t kind)
 {
     if (kind == TRACE_PLAN_STEP) return "plan";
     if (kind == TRACE_ANSWERED || kind == TRACE_CONFLICTING) return "cluster";
-    return verb_of(kind) != NULL || kind == TRACE_LINKS_CHANGED || kind == TRACE_INJECTED
-               ? "action:"
-               : "";
+    return trace_has(kind, IS_ACTION) ? "action:" : "";
 }

@@ -62,16 +62,10 @@ uint64_t feed_own_time(const struct feed_line *line, uint32_t peer);
 /* Return true if this kind of event is a fault or a step of the plan, or changes which peer
  * leads. */
 bool feed_is_milestone(uint32_t kind);
-/* Return true if this kind of event is a rejection, a lost message, a deletion of conflicting
- * entries, or a disk error. */
-bool feed_is_problem(uint32_t kind);
 
 /* Describe an event that `peers` have reported, without the details that matter only in a trace.
  * Commands appear as a user would type them. */
 void feed_describe(struct out *out, const struct trace_event *event, peer_set peers);
-/* If a line stands for routine events that took a while, replace the text with their range and
- * duration, such as "commits 206..518 in 6.1 s". Otherwise, return false. */
-bool feed_describe_range(struct out *out, const struct feed_line *line);
 /* Write peers as a list with ranges, such as "1,3-5". */
 void feed_list_peers(struct out *out, peer_set peers);
 /* Return the label for an event that no single peer reports: "plan", "cluster", "action:" or "". */

@@ -121,15 +121,11 @@ static void explain_event(struct out *out, const struct proof_walk *walk, uint32
         out_add(out, "commits up to entry %llu", U(event->index));
     else if (event->kind == TRACE_PROPOSED) put_proposal(out, walk, event);
     else feed_describe(out, event, peer_bit(event->self));
-    if (event->kind == TRACE_LINKS_CHANGED && event->other != 0)
-        out_add(out, " (peer %u)", event->other);
+
     out_add(out, ".");
 }
 
 /* ---- steps ---- */
-
-/* How much a step matters. A long story loses its lightest steps. */
-enum weight { FILLER, DETAIL, CONTEXT, MAIN, KEY, CAUSE };
 
 struct story {
     struct proof_walk walk;
@@ -151,22 +147,23 @@ static enum weight weigh(const struct story *story, uint32_t row)
     const struct trace_event *next = row + 1 < proof->count ? &proof->row[row + 1].event : NULL;
     switch (event->kind) {
     case TRACE_VOTE_COUNTED:
-    case TRACE_CALLED: return FILLER;
-    case TRACE_RECEIVED: return next == NULL ? MAIN : FILLER;
+    case TRACE_CALLED: return WEIGHT_FILLER;
+    case TRACE_RECEIVED: return next == NULL ? WEIGHT_MAIN : WEIGHT_FILLER;
     case TRACE_APPENDED:
-    case TRACE_BECAME_CANDIDATE: return DETAIL;
+    case TRACE_BECAME_CANDIDATE: return WEIGHT_DETAIL;
     case TRACE_COMMITTED: /* the failure repeats the last commit */
-        return next == NULL && proof->index != 0 ? FILLER : MAIN;
+        return next == NULL && proof->index != 0 ? WEIGHT_FILLER : WEIGHT_MAIN;
     case TRACE_KILLED:
     case TRACE_DIED:
-        if (event->kind == TRACE_KILLED && event->is_power_cut) return MAIN;
-        return next != NULL && next->kind == TRACE_STARTED && next->self == event->other ? FILLER
-                                                                                         : MAIN;
-    case TRACE_BECAME_LEADER: return row == 0 ? DETAIL : MAIN;
+        if (event->kind == TRACE_KILLED && event->is_power_cut) return WEIGHT_MAIN;
+        return next != NULL && next->kind == TRACE_STARTED && next->self == event->other
+                   ? WEIGHT_FILLER
+                   : WEIGHT_MAIN;
+    case TRACE_BECAME_LEADER: return row == 0 ? WEIGHT_DETAIL : WEIGHT_MAIN;
     case TRACE_PROPOSED:
     case TRACE_TRUNCATED:
-    case TRACE_CONFLICTING: return MAIN;
-    default: return event->self == 0 ? MAIN : CONTEXT;
+    case TRACE_CONFLICTING: return WEIGHT_MAIN;
+    default: return event->self == 0 ? WEIGHT_MAIN : WEIGHT_CONTEXT;
     }
 }
 
@@ -178,7 +175,9 @@ static void explain_mistake(struct story *story, struct out *out, const struct m
     if (is_repeated) out_add(out, "This is the same mistake again.");
     else out_add(out, "Raft requires that %s", mistake->rule->demand);
     out->text[0] = (char)toupper((unsigned char)out->text[0]);
-    story->weight[story->steps->count - 1] = is_cause ? CAUSE : is_repeated ? CONTEXT : KEY;
+    story->weight[story->steps->count - 1] = is_cause      ? WEIGHT_CAUSE
+                                             : is_repeated ? WEIGHT_CONTEXT
+                                                           : WEIGHT_KEY;
     story->steps->step[story->steps->count - 1].is_cause = is_cause;
     if (!is_cause) return;
     story->cause = *mistake;
@@ -204,7 +203,7 @@ static bool merge(struct story *story, const struct space_time_row *row,
     if (ignored != NULL && story->cause.rule != NULL &&
         event->time_ns <= last->time_ns + NS_PER_MS) {
         out_add(&out, " %s is broken.", failure_rule_name(ignored));
-        *weight = MAX_OF(*weight, KEY);
+        *weight = MAX_OF(*weight, WEIGHT_KEY);
     } else if (is_repeated)
         out_add(&out, " Peer %u %s.", event->self,
                 rule != NULL ? "makes the same mistake" : "does the same");
@@ -237,11 +236,11 @@ static void add_row(struct story *story, uint32_t row)
     if ((is_lost && lost[0] == '\0') || merge(story, &proof->row[row], mistake.rule)) return;
     story->last = event;
     story->last_rule = mistake.rule;
-    story->weight[story->steps->count] = is_lost ? MAIN : weigh(story, row);
-    if (is_wrong && !story->has_wrong_reply) story->weight[story->steps->count] = KEY;
+    story->weight[story->steps->count] = is_lost ? WEIGHT_MAIN : weigh(story, row);
+    if (is_wrong && !story->has_wrong_reply) story->weight[story->steps->count] = WEIGHT_KEY;
     story->has_wrong_reply |= is_wrong;
     if (event == story->walk.loss && !is_mistake) { /* the loss must not displace its reasons */
-        story->weight[story->steps->count] = KEY;
+        story->weight[story->steps->count] = WEIGHT_KEY;
         story->count_max++;
     }
     if (event->kind == TRACE_BECAME_LEADER) step.win_at = step.position;
@@ -268,7 +267,7 @@ static void remove_details(struct story *story, uint32_t count)
     for (uint32_t i = 1; i < steps->count; i++) /* keep the event that leads to the cause */
         if (steps->step[i].is_cause &&
             strstr(steps->step[i - 1].text, " receives AppendEntries") != NULL)
-            story->weight[i - 1] = KEY;
+            story->weight[i - 1] = WEIGHT_KEY;
     while (steps->count > count) {
         uint32_t lightest = 0;
         for (uint32_t i = 1; i < steps->count; i++)
@@ -376,7 +375,7 @@ static void add_fault(struct story *story)
         memcpy(story->steps->step[i].text, text, sizeof(text));
         return;
     }
-    story->weight[story->steps->count - 1] = CAUSE; /* keep the failure */
+    story->weight[story->steps->count - 1] = WEIGHT_CAUSE; /* keep the failure */
     remove_details(story, story->count_max - 1);
     out = explanation_add_step(story->steps, recording, step);
     out_add(&out, "%s", text);

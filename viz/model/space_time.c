@@ -24,8 +24,7 @@ bool space_time_has_row(uint32_t kind)
 {
     if (trace_is_operation(kind)) return true;
     return !trace_is_hidden(kind) && kind != TRACE_PLAN_STEP && kind != TRACE_HELD &&
-           kind != TRACE_DROPPED_LOSS && kind != TRACE_DROPPED_CUT && kind != TRACE_DROPPED_FULL &&
-           kind != TRACE_DROPPED_CORRUPT && kind != TRACE_DUPLICATED;
+           trace_topic(kind) != TOPIC_DROP;
 }
 
 bool space_time_is_rare(const struct trace_event *event)
@@ -318,72 +317,96 @@ void space_time_message_text(const struct message_event *message, bool is_probe,
     else message_event_text(message, text, size);
 }
 
-/* Change "append 1, term 4" to "append 1 of term 2, in term 4" if an entry is of an older term. */
-static void add_entry_terms(const struct space_time_row *row, uint64_t term, char *text,
-                            size_t size)
+/* Write "append 1 of term 2, in term 4" for a request with entries of an older term. */
+static void add_old_entries(struct spans *spans, const struct space_time_row *row,
+                            const struct message_event *message)
 {
-    if (row->first_term == 0 || row->last_term == 0 || row->first_term == term) return;
-    struct out out = { text, size, strcspn(text, ",") };
-    if (row->first_term == row->last_term) out_add(&out, " of term %llu", U(row->first_term));
-    else out_add(&out, " of terms %llu..%llu", U(row->first_term), U(row->last_term));
-    out_add(&out, ", in term %llu", U(term));
+    struct out *out = spans_next(spans, (struct span){ 0 });
+    out_add(out, "append %llu", U(message->prev_index + 1));
+    if (message->count > 1) out_add(out, "..%llu", U(message_event_last_index(message)));
+
+    if (row->first_term == row->last_term) out_add(out, " of term %llu", U(row->first_term));
+    else out_add(out, " of terms %llu..%llu", U(row->first_term), U(row->last_term));
+    spans_add(spans, SPAN_WHY, ", in term %llu", U(message->term));
 }
 
-static void describe(const struct space_time_row *row, bool is_for_screen, char *text, size_t size)
+static void describe_message(struct spans *spans, const struct space_time_row *row,
+                             const struct message_event *message, bool is_for_screen)
 {
-    struct out out = { .text = text, .size = size };
+    bool is_sent = message->event == TRACE_SENT, has_several = peer_count(row->peers) > 1;
+    bool is_parallel = is_sent && has_several && message->kind == MESSAGE_VOTE_REQUEST;
+    struct out *out = spans_next(spans, (struct span){ 0 });
+    out_add(out, "%u > ", message->from);
+    feed_list_peers(out, is_sent || has_several ? row->peers : peer_bit(message->to));
+    out_add(out, is_for_screen && is_parallel ? " at once: " : " ");
+
+    bool has_old_entries =
+        row->first_term != 0 && row->last_term != 0 && row->first_term != message->term;
+    if (row->is_probe) out_add(out, "probe, term %llu", U(message->term));
+    else if (is_for_screen && has_old_entries) add_old_entries(spans, row, message);
+    else message_event_describe(spans, message);
+    if (is_sent) return;
+
+    out = spans_next(spans, (struct span){ .with = SPAN_WHY | SPAN_LONG });
+    if (row->is_copy) out_add(out, ", again");
+    if (message->event == TRACE_LOST_LOSS) out_add(out, ": lost");
+    else if (message->event == TRACE_LOST_CUT) out_add(out, ": the link is cut");
+    else if (message->event == TRACE_LOST_CORRUPT) out_add(out, ": corrupted");
+    else if (message->event == TRACE_LOST_FULL) out_add(out, ": the ring is full");
+    else if (message->event == TRACE_LOST_DEAD) out_add(out, ": peer %u is down", message->to);
+    else if (!is_for_screen && message->time_ns > message->detail)
+        out_add(out, ", %.2f ms", (double)(message->time_ns - message->detail) / 1e6);
+}
+
+void space_time_describe(struct spans *spans, const struct space_time_row *row, bool is_for_screen,
+                         const char *commands)
+{
+    const struct trace_event *event = &row->event;
     struct message_event message;
-    char description[256];
-    if (!message_event_decode(&row->event, &message)) {
-        if (peer_in(row->peers, 0) && trace_ignored_rule(&row->event) == NULL)
-            out_add(&out, "%s", feed_label(row->event.kind));
-        feed_list_peers(&out, row->peers);
-        if (out.length > 0) out_add(&out, " ");
-        feed_describe(&out, &row->event, row->peers);
-        if (row->event.kind == TRACE_LINKS_CHANGED && row->event.other != 0)
-            out_add(&out, " (peer %u)", row->event.other);
+    if (message_event_decode(event, &message)) {
+        describe_message(spans, row, &message, is_for_screen);
         return;
     }
-    space_time_message_text(&message, row->is_probe, description, sizeof(description));
-    if (is_for_screen) add_entry_terms(row, message.term, description, sizeof(description));
-    out_add(&out, "%u > ", message.from);
-    if (message.event == TRACE_SENT || peer_count(row->peers) > 1)
-        feed_list_peers(&out, row->peers);
-    else out_add(&out, "%u", message.to);
-    if (is_for_screen && message.event == TRACE_SENT && message.kind == MESSAGE_VOTE_REQUEST &&
-        peer_count(row->peers) > 1)
-        out_add(&out, " at once:");
-    out_add(&out, " %s", description);
-    if (message.event == TRACE_SENT) return;
-    if (row->is_copy) out_add(&out, ", again");
-    if (message.event == TRACE_LOST_LOSS) out_add(&out, ": lost");
-    else if (message.event == TRACE_LOST_CUT) out_add(&out, ": the link is cut");
-    else if (message.event == TRACE_LOST_CORRUPT) out_add(&out, ": corrupted");
-    else if (message.event == TRACE_LOST_FULL) out_add(&out, ": the ring is full");
-    else if (message.event == TRACE_LOST_DEAD) out_add(&out, ": peer %u is down", message.to);
-    else if (!is_for_screen && message.time_ns > message.detail)
-        out_add(&out, ", %.2f ms", (double)(message.time_ns - message.detail) / 1e6);
+
+    struct out *out = spans_next(spans, (struct span){ 0 });
+    if (peer_in(row->peers, 0) && trace_ignored_rule(event) == NULL)
+        out_add(out, "%s", feed_label(event->kind));
+    feed_list_peers(out, row->peers);
+    if (out->length > 0) out_add(out, " ");
+
+    /* another part of the screen has the rule */
+    bool is_bare = is_for_screen && event->kind == TRACE_UNSAFE;
+    narrate(spans, &(struct narration){ event, .is_bare = is_bare, .peers = row->peers,
+                                        .commands = commands });
 }
 
 void space_time_text(const struct space_time_row *row, char *text, size_t size)
 {
-    describe(row, false, text, size);
+    struct spans spans = { 0 };
+    space_time_describe(&spans, row, false, NULL);
+    spans_text(&spans, SPAN_ALL, text, size);
 }
 
-void space_time_screen_text(const struct space_time_row *row, char *text, size_t size)
+void space_time_add_fields(struct spans *spans, const struct trace_event *event, bool is_probe)
 {
-    describe(row, true, text, size);
-}
-
-void space_time_add_fields(struct out *out, const struct trace_event *event, bool is_probe)
-{
+    const struct span plain = { .with = SPAN_MORE, .without = SPAN_PREV_NAMES };
     struct message_event message;
     if (!message_event_decode(event, &message) || message.kind != MESSAGE_APPEND_REQUEST) return;
     if (message.event != TRACE_SENT && message.event != TRACE_RECEIVED) return;
-    if (message.prev_index == 0) out_add(out, " (start of the log");
-    else
-        out_add(out, is_probe ? " (has entry %llu of term %llu?" : " (after %llu of term %llu",
+
+    if (message.prev_index == 0) spans_add(spans, SPAN_MORE, " (start of the log");
+    else {
+        spans_add(spans, SPAN_MORE | SPAN_PREV_NAMES, " (prevLogIndex %llu, prevLogTerm %llu",
+                  U(message.prev_index), U(message.prev_term));
+        out_add(spans_next(spans, plain),
+                is_probe ? " (has entry %llu of term %llu?" : " (after %llu of term %llu",
                 U(message.prev_index), U(message.prev_term));
-    if (message.event == TRACE_SENT) out_add(out, ", commit %llu", U(message.detail));
-    out_add(out, ")");
+    }
+
+    if (message.event == TRACE_SENT) {
+        spans_add(spans, SPAN_MORE | SPAN_COMMIT_NAME, ", leaderCommit %llu", U(message.detail));
+        out_add(spans_next(spans, (struct span){ SPAN_MORE, .without = SPAN_COMMIT_NAME }),
+                ", commit %llu", U(message.detail));
+    }
+    spans_add(spans, SPAN_MORE, ")");
 }

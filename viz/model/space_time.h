@@ -83,12 +83,18 @@ bool space_time_is_replication(const struct space_time_row *row);
 bool space_time_is_user_write(const struct space_time_row *row);
 /* Return the receivers of the row's message. */
 peer_set space_time_receivers(const struct space_time_row *row);
-/* Describe the row's event, for example "3 becomes leader of term 4 ...". */
+/* Describe the row's event in empty `spans`, such as "3 votes for 1 in term 4". The screen omits
+ * flight times, and has the terms of entries that are older than their request [R §5.4.2].
+ * `commands` are those of the event's entries, or NULL. */
+void space_time_describe(struct spans *spans, const struct space_time_row *row, bool is_for_screen,
+                         const char *commands);
+/* Write the description for an export, with all details. */
 void space_time_text(const struct space_time_row *row, char *text, size_t size);
-/* Describe the event as the dashboard does: without a flight time, and with the terms of entries
- * that are older than their request, as in "1 > 3 append 1 of term 2, in term 4" [R §5.4.2]. */
-void space_time_screen_text(const struct space_time_row *row, char *text, size_t size);
-/* If the event is an append request, add the fields that its receiver checks [R §5.3]. */
-void space_time_add_fields(struct out *out, const struct trace_event *event, bool is_probe);
+/* If the event is an append request, add the fields that its receiver checks [R §5.3]. With these
+ * details, they have their names from Figure 2: */
+#define SPAN_PREV_NAMES SPAN_DETAIL(4)
+#define SPAN_COMMIT_NAME SPAN_DETAIL(5)
+#define SPAN_FIELD_NAMES (SPAN_PREV_NAMES | SPAN_COMMIT_NAME)
+void space_time_add_fields(struct spans *spans, const struct trace_event *event, bool is_probe);
 
 #endif

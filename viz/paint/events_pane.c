@@ -41,34 +41,32 @@ static void add_progress(struct progress *progress, uint64_t index, peer_set pee
  * many of them into one line. */
 static bool can_be_hidden(uint32_t kind)
 {
-    return trace_is_frequent(kind) && kind != TRACE_PROPOSED && kind != TRACE_COMMITTED;
+    return trace_is_frequent(kind) && trace_has(kind, IS_MINOR);
 }
 
-/* Return true if a line only describes a minor step of an election or of replication. */
-static bool is_detail(const struct feed_line *line)
-{
-    uint32_t kind = line->event.kind;
-    return can_be_hidden(kind) || kind == TRACE_TERM_SEEN || kind == TRACE_VOTE_COUNTED ||
-           kind == TRACE_LEADER_KNOWN || kind == TRACE_BACKED_OFF ||
-           kind == TRACE_APPEND_REJECTED_TERM || kind == TRACE_APPEND_REJECTED_SHORT;
-}
+/* A line that stands for several lines of the feed. */
+struct range {
+    struct feed_line line;
+    char commands[SENTENCE_MAX]; /* such as ": put a 1", or "" */
+};
 
-/* Combine the routine events of a busy cluster into one sentence. They are at the end of `lines`.
+/* Combine the routine events of a busy cluster into one range. They are at the end of `lines`.
  * Return the number of combined lines, or 0 if there are so few events that each can be shown.
  * With `skips_details`, lost messages and log repairs do not split the range. */
-static uint32_t combine_routine(struct sentence *sentence, const struct feed_line *lines,
-                                uint32_t count, const struct entry_texts *texts, bool skips_details)
+static uint32_t combine_routine(struct range *range, const struct feed_line *lines, uint32_t count,
+                                const struct entry_texts *texts, bool skips_details)
 {
-    struct out out = { sentence->text, sizeof(sentence->text), 0 };
     struct trace_event proposed = { 0 };
     char commands[SENTENCE_MAX / 2];
     struct progress appended = { 0 }, committed = { 0 };
     struct feed_line commits = { 0 }, appends = { 0 }; /* all commits, and the newest append */
     uint64_t events = 0;
     uint32_t combined = 0;
+
     for (; combined < count; combined++) {
         const struct feed_line *line = &lines[count - 1 - combined];
-        if (skips_details && combined > 0 && is_detail(line) && !trace_is_routine(line->event.kind))
+        if (skips_details && combined > 0 && trace_has(line->event.kind, IS_MINOR) &&
+            !trace_is_routine(line->event.kind))
             continue;
         if (!trace_is_routine(line->event.kind)) break;
         /* the sentence has the time of the newest line, so an old index would be misleading */
@@ -87,36 +85,33 @@ static uint32_t combine_routine(struct sentence *sentence, const struct feed_lin
         if (appends.count == 0) appends = *line;
     }
     if (events < BUSY_EVENTS || (committed.peers | appended.peers) == 0) return 0;
-    uint64_t highest = committed.peers != 0 ? committed.index : appended.index;
-    sentence->peers = committed.peers != 0 ? committed.peers : appended.peers;
+
     /* without a recent commit, show the range of the appended entries */
-    struct feed_line range = committed.peers != 0 ? commits : appends;
-    if (committed.peers != 0) range.event.index = highest;
-    else range.event.last_index = highest;
-    range.peers = sentence->peers;
-    if (!feed_describe_range(&out, &range))
-        out_add(&out, "%s%s entries up to %" PRIu64, committed.peers != 0 ? "commit" : "append",
-                peer_count(sentence->peers) > 1 ? "" : "s", highest);
+    bool has_commit = committed.peers != 0;
+    uint64_t highest = has_commit ? committed.index : appended.index;
+    *range = (struct range){ .line = has_commit ? commits : appends };
+    range->line.peers = has_commit ? committed.peers : appended.peers;
+    if (has_commit) range->line.event.index = highest;
+    else range->line.event.last_index = highest;
+
     proposed.last_index = MIN_OF(proposed.last_index, highest); /* omit uncommitted commands */
     const char *newest = entries_text(texts, proposed.self, proposed.last_index, proposed.term);
     /* one command of the load would seem to describe the whole range */
     if (proposed.self != 0 && proposed.first_index <= highest && newest != NULL &&
         !entries_is_load(newest) &&
         entries_list_proposed(texts, &proposed, commands, sizeof(commands)))
-        out_add(&out, ": %s", commands);
-    sentence->time_ns = lines[count - 1].event.time_ns;
-    sentence->kind = committed.peers != 0 ? TRACE_COMMITTED : lines[count - 1].event.kind;
-    sentence->ink = INK_QUIET;
-    sentence->is_proof = false;
+        snprintf(range->commands, sizeof(range->commands), ": %s", commands);
     return combined;
 }
 
-static bool matches_filter(const struct sentence *sentence, const struct feed_line *line,
-                           const struct model *model, const wchar_t *filter)
+static bool matches_filter(const struct feed_line *line, const struct model *model,
+                           const wchar_t *filter)
 {
-    char all[SENTENCE_MAX + 64], subject[SUBJECT_MAX];
-    snprintf(all, sizeof(all), "%s%s %s", sentence_subject(sentence, model, subject),
-             sentence->text, topic_name(trace_topic(sentence->kind)));
+    char all[SENTENCE_MAX + 64];
+    struct sentence sentence;
+    sentence_make(&sentence, line, model, (struct sentence_form){ .has_subject = true });
+    snprintf(all, sizeof(all), "%s %s", sentence.text, topic_name(trace_topic(sentence.kind)));
+
     /* a fault in a plan that names no peer changes links */
     bool changes_links = line->is_fault_step && line->others == peer_bit(0);
     uint32_t kind = changes_links ? TRACE_LINKS_CHANGED : line->event.kind;
@@ -191,7 +186,7 @@ static bool explains_failure(const struct feed_line *line, const struct model *m
         return strcmp(rule, "ES") == 0 || strcmp(rule, "V1") == 0;
     if (kind == TRACE_PROPOSED) return line->count == 1 || count_later(line, &model->feed) == 0;
     if (kind == TRACE_BECAME_CANDIDATE) return count_later(line, &model->feed) < 2;
-    return sentence_is_major(kind) && kind != TRACE_LEADER_KNOWN;
+    return trace_has(kind, IS_MAJOR);
 }
 
 /* Return how many rows minor events may use. If a plan has just failed, leave room for the faults
@@ -261,26 +256,32 @@ static bool is_command(const struct sentence *sentence)
     return sentence->peers == peer_bit(0) && sentence->ink != INK_BAD;
 }
 
-/* Shorten a sentence to one row if possible, put its subject in front, and count its rows. */
-static void fit_sentence(struct sentence *sentence, const struct area *area,
+/* Describe a line, or the range that ends with it, in one row if possible. `range` may be NULL. */
+static void fit_sentence(struct sentence *sentence, const struct feed_line *line,
+                         const struct range *range, const struct area *area,
                          const struct model *model, const struct view *view)
 {
-    char subject[SUBJECT_MAX];
+    uint32_t kind = line->event.kind;
     int width = area->columns - indent_of(&model->feed) - 1;
-    int length = (int)strlen(sentence_subject(sentence, model, subject));
-    /* a side pane omits the reason for a win */
-    bool explains_win =
-        !is_summary(view) && sentence->kind == TRACE_BECAME_LEADER && area->rows >= ROOMY_ROWS;
-    int rows = explains_win ? 2 : 1;
-    if (is_summary(view) && sentence->ink != INK_BAD)
-        sentence_abbreviate(sentence, (size_t)MAX_OF(width - length, 1));
-    if ((!view->zoom || area->rows < ROOMY_ROWS) && sentence->ink != INK_BAD)
-        sentence_shorten(sentence, sentence->kind, (size_t)MAX_OF(rows * width - length, 1));
-    if (sentence->ink == INK_BAD && !view->zoom)
-        sentence_split_failure(sentence, model,
-                               view->pane == PANE_EVENTS ? PART_DETAILS : PART_TITLE);
-    sentence_add_subject(sentence, model);
+    bool is_roomy = area->rows >= ROOMY_ROWS;
+    struct sentence_form form = { .width = view->zoom && is_roomy ? 0 : width,
+                                  .has_subject = true,
+                                  .counts_survivors = true };
+    if (!view->zoom) form.part = view->pane == PANE_EVENTS ? PART_DETAILS : PART_TITLE;
+
+    if (trace_has(kind, IS_PROBLEM) && !trace_is_frequent(kind))
+        form.needed = is_summary(view) ? SPAN_WHY : SPAN_WHY | SPAN_LONG;
+    if (kind == TRACE_BECAME_LEADER && is_roomy && !is_summary(view)) form.needed = SPAN_MORE;
+    if (kind == TRACE_COMMITTED && is_summary(view)) form.reason = ""; /* it is always the same */
+    if (range != NULL) form.reason = range->commands;
+
+    sentence_make(sentence, range != NULL ? &range->line : line, model, form);
     sentence->rows = sentence_rows(sentence->text, (size_t)width);
+    if (range == NULL) return;
+
+    sentence->time_ns = line->event.time_ns;
+    sentence->ink = INK_QUIET;
+    sentence->is_proof = false;
 }
 
 /* Fill `list` with the newest events. Minor events get at most `minor_room` rows. */
@@ -298,6 +299,7 @@ static void collect_events(struct event_list *list, const struct area *area,
     int kind_rows[TRACE_KIND_COUNT + 1] = { 0 }; /* number of rows used by each kind of event */
     list->count = list->rows = list->minor_rows = 0;
     list->hides_minor = false;
+
     for (uint32_t i = model->feed.count;
          i > 0 && list->rows < area->rows && list->count < (int)COUNT(list->sentences);
          i -= combined) {
@@ -309,31 +311,32 @@ static void collect_events(struct event_list *list, const struct area *area,
         if (is_omitted(line, view)) continue;
         int *same_kind = &kind_rows[MIN_OF(line->event.kind, TRACE_KIND_COUNT)];
         if (!filtered && *same_kind >= room_for_kind(view, line->event.kind, area->rows)) continue;
+
+        struct range range;
         uint32_t routine =
             filtered ? 0
-                     : combine_routine(sentence, model->feed.lines, i, model->texts, skips_details);
-        bool is_quiet = minor && (is_detail(line) || is_part_of_split(line, &model->feed)),
+                     : combine_routine(&range, model->feed.lines, i, model->texts, skips_details);
+        bool is_quiet = minor && (trace_has(line->event.kind, IS_MINOR) ||
+                                  is_part_of_split(line, &model->feed)),
              is_current = is_stepping && i == model->feed.count;
         combined = MAX_OF(routine, 1);
         /* under load, keep only the newest of consecutive summary lines, but omit no commits */
         bool is_minor_step = routine > 0 ? list->count > 0 && trace_is_routine(sentence[-1].kind) &&
-                                               sentence->kind != TRACE_COMMITTED
+                                               range.line.event.kind != TRACE_COMMITTED
                                          : is_quiet && !is_current;
         if (is_minor_step && is_summary(view)) continue;
-        if (routine == 0) sentence_make(sentence, line, model);
-        if (filtered && !matches_filter(sentence, line, model, view->filter)) continue;
+        if (filtered && !matches_filter(line, model, view->filter)) continue;
         if (skip > 0 && skip-- > 0) continue;
+
+        fit_sentence(sentence, line, routine > 0 ? &range : NULL, area, model, view);
         if (sentence->ink == INK_PLAIN && minor &&
             (is_quiet || sentence->kind == TRACE_VOTE_GRANTED))
             sentence->ink = INK_QUIET;
-        if (sentence->kind == TRACE_COMMITTED && routine == 0 && is_summary(view))
-            text_shorten(sentence->text, 0); /* the reason is the same for every commit */
-        if (line->event.kind == TRACE_KILLED) sentence_add_survivors(sentence, line, model);
-        fit_sentence(sentence, area, model, view);
         if (minor && minor_room < area->rows && list->minor_rows + sentence->rows > minor_room) {
             list->hides_minor = true;
             continue;
         }
+
         *same_kind += sentence->rows;
         if (frequent) frequent_rows -= sentence->rows;
         if (minor) list->minor_rows += sentence->rows;

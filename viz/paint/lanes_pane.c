@@ -92,7 +92,10 @@ static bool matches_filter(const struct space_time_row *row, const wchar_t *filt
 {
     char text[256];
     struct filtered_row filtered = { text, row->event.kind, row->peers, trace_others(&row->event) };
-    space_time_screen_text(row, text, sizeof(text));
+    struct spans spans = { 0 };
+    space_time_describe(&spans, row, true, NULL);
+    spans_text(&spans, SPAN_ALL, text, sizeof(text));
+
     if (row->event.kind == TRACE_SENT) {
         filtered.reporters = peer_bit(row->event.self);
         filtered.others = space_time_receivers(row);

@@ -31,17 +31,16 @@ static bool has_subject(const struct trace_event *event)
     return event->self != 0 ? event->kind != TRACE_HELD : event->kind == TRACE_PLAN_STEP;
 }
 
-/* Draw a failure across the whole area. If it does not fit, omit the rule. */
-static void paint_failure(const struct area *area, char *text)
+/* Draw a sentence across the whole area, and mark it if its end is cut off. */
+static void paint_wrapped(const struct area *area, const struct sentence *sentence)
 {
-    size_t width = (size_t)area->columns - 2;
-    char *rule = strstr(text, ". Rule ");
-    if (rule != NULL && sentence_rows(text, width) > area->rows) *rule = '\0';
-    const char *rest = text;
+    int width = area->columns - 2;
+    const char *rest = sentence->text;
+
     for (int y = 0, length; y < area->rows && *rest != '\0'; y++) {
-        const char *row = text_wrap_next(&rest, width, &length);
-        if (y + 1 == area->rows && *rest != '\0') length = (int)width; /* fill the last row */
-        put_text(area, y, 1, INK_DEAD, "%.*s", length, row);
+        const char *row = text_wrap_next(&rest, (size_t)width, &length);
+        if (y + 1 == area->rows && *rest != '\0') length = width; /* fill the last row */
+        put_sentence(area, y, 1, sentence, row, length);
     }
     if (*rest != '\0')
         put_glyph(area, area->rows - 1, area->columns - 1, INK_QUIET, GLYPH_MORE_RIGHT);
@@ -64,9 +63,9 @@ static bool is_failure_listed(const struct model *model, const struct view *view
 static void make_sentence(struct sentence *sentence, const struct feed_line *line,
                           const struct model *model, const struct view *view)
 {
-    sentence_make(sentence, line, model);
-    if (sentence->ink == INK_BAD && is_failure_listed(model, view))
-        sentence_split_failure(sentence, model, PART_RULE);
+    struct sentence_form form = { .has_subject = has_subject(&line->event),
+                                  .part = is_failure_listed(model, view) ? PART_RULE : PART_ALL };
+    sentence_make(sentence, line, model, form);
 }
 
 /* Return the line that paint_latest shows, or NULL. A recorded event is copied to `recorded`. */
@@ -93,9 +92,8 @@ int latest_rows(int columns, const struct model *model, const struct view *view)
     const struct feed_line *line = shown_line(model, view, &recorded);
     struct sentence sentence;
     if (line == NULL) return 1;
-    sentence_make(&sentence, line, model);
-    char *rule = strstr(sentence.text, ". Rule ");
-    if (rule != NULL) *rule = '\0';
+
+    sentence_make(&sentence, line, model, (struct sentence_form){ 0 });
     return sentence.ink == INK_BAD
                ? sentence_rows(sentence.text, (size_t)(columns - TIME_WIDTH - 3))
                : 1;
@@ -115,9 +113,13 @@ void paint_latest(const struct area *area, const struct model *model, const stru
                     ? 0
                     : put_text(area, 0, 1, INK_QUIET, "%s", text_time(sentence.time_ns, text));
         struct area rest = area_part(area, 0, x, area->rows, area->columns - x);
-        paint_failure(&rest, sentence.text);
+        bool is_too_long = sentence_rows(sentence.text, (size_t)rest.columns - 2) > rest.rows;
+        if (is_too_long && !is_failure_listed(model, view))
+            sentence_make(&sentence, line, model, (struct sentence_form){ .part = PART_DETAILS });
+        paint_wrapped(&rest, &sentence);
         return;
     }
+
     int x = 1;
     if (line == &recorded)
         x = put_text(area, 0, x, INK_TITLE, "event %" PRIu64 " of %" PRIu64 " ", view->at,
@@ -126,13 +128,11 @@ void paint_latest(const struct area *area, const struct model *model, const stru
         x = put_text(area, 0, x, INK_STRONG,
                      area->columns >= LONG_LABEL_COLUMNS ? " latest event  " : "latest ");
     x = put_text(area, 0, x, INK_QUIET, "%s ", text_time(sentence.time_ns, text));
-    if (line->event.kind == TRACE_KILLED && line != &recorded)
-        sentence_add_survivors(&sentence, line, model);
-    int room = area->columns - x;
-    if (has_subject(&line->event)) room -= (int)strlen(sentence_subject(&sentence, model, text));
-    sentence_abbreviate(&sentence, (size_t)MAX_OF(room, 1));
-    sentence_shorten_text(sentence.text, line->event.kind, (size_t)MAX_OF(room, 1));
-    if (has_subject(&line->event)) sentence_add_subject(&sentence, model);
+
+    struct sentence_form form = { .width = MAX_OF(area->columns - x, 1),
+                                  .has_subject = has_subject(&line->event),
+                                  .counts_survivors = line != &recorded };
+    sentence_make(&sentence, line, model, form);
     if (put_sentence(area, 0, x, &sentence, sentence.text, (int)strlen(sentence.text)) >
         area->columns)
         put_glyph(area, 0, area->columns - 1, INK_QUIET, GLYPH_MORE_RIGHT);
@@ -163,16 +163,5 @@ void paint_current_event(const struct area *box, const struct model *model, cons
                  recording_end(model->recording) - 1);
     else if (sentence.ink == INK_BAD) snprintf(title, sizeof(title), "failure");
     put_title(box, 1, title, text_time(sentence.time_ns, time));
-    if (sentence.ink == INK_BAD) {
-        paint_failure(&inside, sentence.text);
-        return;
-    }
-    if (has_subject(&line->event)) sentence_add_subject(&sentence, model);
-    const char *rest = sentence.text;
-    for (int y = 0, length; y < inside.rows && *rest != '\0'; y++) {
-        const char *part = text_wrap_next(&rest, (size_t)inside.columns - 2, &length);
-        put_sentence(&inside, y, 1, &sentence, part, length);
-    }
-    if (*rest != '\0')
-        put_glyph(&inside, inside.rows - 1, inside.columns - 1, INK_QUIET, GLYPH_MORE_RIGHT);
+    paint_wrapped(&inside, &sentence);
 }

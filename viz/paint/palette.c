@@ -152,7 +152,7 @@ enum ink ink_of_event(uint32_t kind)
     if (kind == TRACE_BECAME_LEADER) return INK_LEADER;
     if (kind == TRACE_BECAME_CANDIDATE) return INK_CANDIDATE;
     if (trace_is_frequent(kind) && kind != TRACE_PROPOSED) return INK_QUIET;
-    if (feed_is_problem(kind) || kind == TRACE_STEPPED_DOWN || kind == TRACE_CONFLICTING)
+    if (trace_has(kind, IS_PROBLEM) || kind == TRACE_STEPPED_DOWN || kind == TRACE_CONFLICTING)
         return INK_WARN;
     if (trace_topic(kind) == TOPIC_FAULT && kind != TRACE_STARTED) return INK_FAULT;
     return INK_PLAIN;

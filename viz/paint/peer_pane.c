@@ -214,7 +214,7 @@ static void paint_problems(struct rows *rows, const struct model *model, uint32_
     for (uint32_t i = model->feed.count; i > 0 && shown < PROBLEMS; i--) {
         const struct feed_line *line = &model->feed.lines[i - 1];
         char text[256], time[32];
-        if (!peer_in(line->peers, id) || !feed_is_problem(line->event.kind)) continue;
+        if (!peer_in(line->peers, id) || !trace_has(line->event.kind, IS_PROBLEM)) continue;
         trace_event_text(&line->event, text, sizeof(text));
         row_begin(rows, shown++ == 0 ? "problems" : "");
         row_add(rows, INK_QUIET, "%s ", text_time(feed_own_time(line, id), time));
@@ -253,15 +253,14 @@ static void paint_own_events(struct rows *rows, const struct model *model, uint3
         struct feed_line own = *lines[i];
         own.count /= peer_count(own.peers);
         own.peers = peer_bit(id);
-        sentence_make(&sentence, &own, model);
         row_begin(rows, label);
         label = "";
         row_add(rows, INK_QUIET, "%*s  ", time_width,
                 text_brief_time(feed_own_time(&own, id), time));
-        size_t width = (size_t)MAX_OF(rows->area->columns - rows->x - 1, 1);
-        sentence_abbreviate(&sentence, width);
-        sentence_shorten_text(sentence.text, sentence.kind, width);
-        row_add(rows, feed_is_problem(sentence.kind) ? INK_WARN : INK_PLAIN, "%s", sentence.text);
+        int width = MAX_OF(rows->area->columns - rows->x - 1, 1);
+        sentence_make(&sentence, &own, model, (struct sentence_form){ .width = width });
+        row_add(rows, trace_has(sentence.kind, IS_PROBLEM) ? INK_WARN : INK_PLAIN, "%s",
+                sentence.text);
     }
 }
 
