@@ -7,9 +7,9 @@
 #include <string.h>
 #include <time.h>
 
-static void (*failure_handler)(const char *file, int line, const char *condition);
+static void (*failure_handler)(const struct failed_check *check);
 
-void check_set_handler(void (*handler)(const char *file, int line, const char *condition))
+void check_set_handler(void (*handler)(const struct failed_check *check))
 {
     failure_handler = handler;
 }
@@ -28,21 +28,30 @@ static bool is_out_of_memory(const char *condition)
     return errno == ENOMEM && strstr(condition, " != NULL") != NULL;
 }
 
-void check_format(const char *file, int line, const char *condition, char *text, size_t size)
+void check_format(const struct failed_check *check, char *text, size_t size)
 {
-    if (is_out_of_memory(condition)) snprintf(text, size, "out of memory at %s:%d", file, line);
-    else snprintf(text, size, "internal error at %s:%d: CHECK failed: %s", file, line, condition);
+    if (is_out_of_memory(check->condition))
+        snprintf(text, size, "out of memory at %s:%d", check->file, check->line);
+    else
+        snprintf(text, size, "internal error at %s:%d: CHECK failed: %s", check->file, check->line,
+                 check->condition);
 }
 
 _Noreturn void check_failed(const char *file, int line, const char *condition)
 {
+    check_abort(&(struct failed_check){ file, line, condition, 0 });
+}
+
+_Noreturn void check_abort(const struct failed_check *check)
+{
     char text[512];
     int saved_errno = errno;
-    if (failure_handler != NULL) failure_handler(file, line, condition);
-    check_format(file, line, condition, text, sizeof(text));
+    if (failure_handler != NULL) failure_handler(check);
+
+    check_format(check, text, sizeof(text));
     fprintf(stderr, "ringside: %s%s\n", message_prefix, text);
     errno = saved_errno;
-    if (is_out_of_memory(condition))
+    if (is_out_of_memory(check->condition))
         fprintf(stderr, "ringside: check the available memory with: ulimit -v; free -m\n");
     else if (active_bug != NULL)
         fprintf(stderr, "ringside: this is caused by the bug %s, which is switched on\n",

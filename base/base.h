@@ -12,9 +12,6 @@
  * are active in all builds. Use a separate CHECK for each condition, so that the message identifies
  * it. */
 #define CHECK(condition) ((condition) ? (void)0 : check_failed(__FILE__, __LINE__, #condition))
-/* Abort if a condition on Raft's state is false. `meaning` tells the user what has gone wrong. */
-#define CHECK_RAFT(condition, meaning)                                                             \
-    ((condition) ? (void)0 : check_failed(__FILE__, __LINE__, meaning " (" #condition ")"))
 #define COUNT(array) (sizeof(array) / sizeof((array)[0]))
 #define MIN_OF(a, b) ((a) < (b) ? (a) : (b))
 #define MAX_OF(a, b) ((a) > (b) ? (a) : (b))
@@ -28,16 +25,24 @@
 #define TIME_NEVER UINT64_MAX /* a deadline that is never reached */
 #define PPM 1000000u          /* parts per million, for probabilities and clock rates */
 
+struct failed_check {
+    const char *file;
+    int line;
+    const char *condition;
+    uint32_t reason; /* of a CHECK_RAFT (base/violation.h), or 0 */
+};
+/* Call the handler, print a message and abort. */
+_Noreturn void check_abort(const struct failed_check *check);
 _Noreturn void check_failed(const char *file, int line, const char *condition);
 /* Write the message for a failed CHECK: "internal error at base/base.c:12: CHECK failed: count >
  * 0". */
-void check_format(const char *file, int line, const char *condition, char *text, size_t size);
+void check_format(const struct failed_check *check, char *text, size_t size);
 /* Set the prefix for failed-CHECK messages, such as "peer 3: ", and the name of the bug they should
  * mention (NULL for none). Neither string is copied. */
 void check_set_context(const char *name, const char *bug);
 /* Set a function to call before a failed CHECK aborts. The handler can longjmp to avoid the abort.
  * The bug museum uses this because it deliberately runs buggy code. NULL removes the handler. */
-void check_set_handler(void (*handler)(const char *file, int line, const char *condition));
+void check_set_handler(void (*handler)(const struct failed_check *check));
 
 /* Wrappers that abort if out of memory. The error message contains the caller's file and line. */
 #define xmalloc(bytes) check_allocated(malloc(bytes), __FILE__, __LINE__)

@@ -1,4 +1,4 @@
-/* base/raft_types.h - roles, message kinds, entry kinds and invariants.
+/* base/raft_types.h - roles, message kinds and entry kinds.
  * Owns   their names and descriptions. The core, the log, the dashboard and the checkers all use
  *        them.
  * Leaves the Raft algorithm to node/core. */
@@ -67,69 +67,5 @@ struct entry { /* a log entry, which does not own its payload */
 struct term_run { /* consecutive log entries with the same term */
     uint64_t first_index, term;
 };
-
-/* X(name, title, text): the invariants that the checkers verify. `title` says in a few words what
- * went wrong, and `text` states the rule. A name is always shown with its title or text. */
-#define SAFETY_RULE_LIST(X)                                                                        \
-    X(ES, "invalid leader", "each term has at most one leader, elected by a majority")             \
-    X(V1, "vote changed", "a peer votes at most once in a term, even if it restarts")              \
-    X(TM, "term decreased", "a peer's term never decreases")                                       \
-    X(LA, "leader lost entries", "a leader never changes or deletes entries of its own log")       \
-    X(LM, "logs do not match",                                                                     \
-      "if two logs have the same entry, they are identical up to that entry")                      \
-    X(LC, "leader lacks an entry", "a new leader has every entry that was committed before")       \
-    X(SM, "peers diverge", "all peers apply the same entries in the same order, each entry once")  \
-    X(SN, "wrong snapshot",                                                                        \
-      "a snapshot is equal to the entries it replaces, and never rolls a peer back")               \
-    X(CM, "commit undone",                                                                         \
-      "the commit index never decreases, and committed entries are never deleted")                 \
-    X(CQ, "early commit",                                                                          \
-      "a leader directly commits only entries of its own term that a majority has stored")         \
-    X(MI, "wrong match index",                                                                     \
-      "a leader's match index for a follower is correct and never decreases")                      \
-    X(PR, "sent before stored",                                                                    \
-      "a peer stores its term, vote and entries before it sends messages that rely on them")       \
-    X(LZ, "not linearizable",                                                                      \
-      "each write takes effect once, and a read sees every write completed before it")             \
-    X(X1, "failed command ran", "a command that failed never takes effect")                        \
-    X(ST, "needless election",                                                                     \
-      "no peer starts an election while the leader works and can be reached")                      \
-    X(NR, "reports conflict", "a node's state reports do not contradict each other")
-/* Other failures that can appear in a verdict. FAILURE_LV is the string "LV". */
-#define FAILURE_LIST(X)                                                                            \
-    X(LV, "unmet expectation", "an expectation of the plan was not met")                           \
-    X(AK, "write lost", "a command that was reported as successful is not committed")              \
-    X(AN, "request rejected", "a peer rejected a valid request as invalid or stale")               \
-    X(PE, "clients left waiting", "clients wait for a peer that is not the leader")                \
-    X(SE, "entries not sent", "a leader has not sent entries that it counts as sent")              \
-    X(SP, "busy loop", "a peer has nothing to do, but does not sleep")                             \
-    X(U3, "failed disk ignored", "a peer receives messages while it cannot write to its disk")     \
-    X(BO, "turn too large", "a peer sent or read too many bytes in one turn")                      \
-    X(FR, "message too large", "a peer sent too many bytes in one message")                        \
-    X(ME, "too much memory", "a peer keeps too many bytes of entries in memory")                   \
-    X(JOURNAL, "journal differs", "the real journal does not contain what was written")            \
-    X(NODE, "protocol error", "your own node broke the protocol")                                  \
-    X(W3, "not deterministic", "two runs with the same seed differ")                               \
-    X(CHECK, "internal error", "an internal check of Ringside failed")                             \
-    X(CRASH, "simulator crashed", "the simulator crashed")                                         \
-    X(HANG, "simulator hung", "the simulator made no progress")
-#define FAILURE_DECLARATION(name, title, text) extern const char FAILURE_##name[];
-FAILURE_LIST(FAILURE_DECLARATION)
-#undef FAILURE_DECLARATION
-
-/* Encode an invariant's name (at most 8 characters) as a number, for a field of a trace event. */
-uint64_t invariant_encode(const char *name);
-/* Return the row for the invariant or failure called `name`, ignoring anything from the first colon
- * on. If there is no match, return a placeholder row. */
-struct failure_kind {
-    const char *name, *title, *text;
-    bool is_rule; /* `text` states a requirement; otherwise, it describes the failure */
-};
-const struct failure_kind *failure_find(const char *name);
-/* Return the name of a rule, as the subject of a sentence: "Election Safety" [R Fig.3] or "The
- * commit rule". */
-const char *failure_rule_name(const struct failure_kind *kind);
-/* Describe a failure: "CQ: early commit: `how`". Return `text`. */
-const char *failure_print(const char *name, const char *how, char *text, size_t size);
 
 #endif

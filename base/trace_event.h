@@ -239,8 +239,7 @@ enum commit_flag {
  *                  each peer, which is in `other`
  *   DIED           signal_number: 0 if the peer exited, and b is its exit code. by_command: 1 if a
  *                  command killed it with this signal
- *   UNSAFE         answer_ns: the time of the wrong answer if the rule is LZ, or 0 if unknown.
- *                  c, d: the numbers of up to four operations that prove it, 32 bits each
+ *   UNSAFE         marks the time of a violation, whose facts are stored outside the trace
  *   CALLED, ANSWERED  the supervisor writes them for its own operations. `other` is the peer that
  *                  the client tries first (0 if unknown), or the peer that has answered.
  *                  Recordings have the latter in `self` (record/reader.c). Recordings of
@@ -284,6 +283,7 @@ struct trace_event {
         uint64_t signal_number; /* for DIED events */
         uint64_t is_power_cut;  /* for KILLED events */
         uint64_t to;            /* for RULE events */
+        uint64_t failure;       /* the enum failure_kind of UNSAFE events */
     };
     union {
         uint64_t b;
@@ -300,7 +300,6 @@ struct trace_event {
         uint64_t votes_needed;         /* for VOTE_COUNTED events */
         uint64_t reset_ns;             /* for TIMER_RESET events */
         uint64_t delay_min_ns;         /* for RULE events */
-        uint64_t answer_ns;            /* for UNSAFE events */
         uint64_t by_command;           /* for DIED events */
         uint64_t disks;                /* for SLOW_DISK events */
     };

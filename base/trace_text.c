@@ -29,20 +29,6 @@ void trace_event_set_command(struct trace_event *event, const char *command)
     trace_event_set_characters(event, text + sizeof(event->term));
 }
 
-const char *plan_failure_reason(const char *failure)
-{
-    const char *statement = strncmp(failure, "line ", 5) == 0 ? strstr(failure, ": ") : NULL;
-    const char *reason = statement != NULL ? strstr(statement + 2, ": ") : NULL;
-    return reason != NULL ? reason + 2 : failure;
-}
-
-struct trace_event plan_failed_event(uint32_t line, const char *failure)
-{
-    struct trace_event event = { .kind = TRACE_PLAN_FAILED, .extra = line };
-    trace_event_set_command(&event, plan_failure_reason(failure));
-    return event;
-}
-
 const char *errno_name(uint64_t error)
 {
     const char *name = strerrorname_np((int)MIN_OF(error, 4096));
@@ -150,13 +136,6 @@ static bool put_phrase(struct out *out, const struct narration *narration, struc
     return true;
 }
 
-static const struct failure_kind *failure_of(uint64_t value)
-{
-    char rule[sizeof(value) + 1] = "";
-    memcpy(rule, &value, sizeof(value));
-    return failure_find(rule);
-}
-
 /* Times are in nanoseconds, and rates in parts per million. */
 static void put_number(struct out *out, uint64_t value, struct name unit)
 {
@@ -167,9 +146,10 @@ static void put_number(struct out *out, uint64_t value, struct name unit)
     else if (is(unit, "x")) out_add(out, "%gx", (double)value / PPM);
     else if (is(unit, "skew")) out_add(out, "%+g%%", ((double)value / PPM - 1) * 100);
     else if (is(unit, "hex")) out_add(out, "%08llx", U(value & UINT32_MAX));
-    else if (is(unit, "failure")) out_add(out, "%s", failure_of(value)->title);
+    else if (is(unit, "failure")) out_add(out, "%s", failure_title((enum failure_kind)value));
     else if (is(unit, "rule"))
-        out_add(out, "rule %s: %s", failure_of(value)->name, failure_of(value)->text);
+        out_add(out, "%s: %s", failure_name((enum failure_kind)value),
+                failure_text((enum failure_kind)value));
     else {
         CHECK(is(unit, "votes"));
         out_add(out, "%llu vote%s", U(value), value == 1 ? "" : "s");
@@ -245,8 +225,8 @@ static void expand(struct spans *spans, const struct narration *narration, const
 
 void narrate(struct spans *spans, const struct narration *narration)
 {
-    const struct failure_kind *ignored = trace_ignored_rule(narration->event);
-    if (ignored != NULL && narration->voice != VOICE_TRACE) {
+    enum failure_kind ignored = trace_ignored_rule(narration->event);
+    if (ignored != FAILURE_NONE && narration->voice != VOICE_TRACE) {
         spans_add(spans, SPAN_ALWAYS, "%s is broken", failure_rule_name(ignored));
         spans_add(spans, SPAN_WHY, "; the run continues to show the harm");
     } else expand(spans, narration, trace_row(narration->event->kind)->text);
@@ -275,22 +255,16 @@ const char *trace_event_command(const struct trace_event *event, char text[TRACE
     return text;
 }
 
-#define IGNORED_RULE "ignore broken rule "
-
-struct trace_event ignored_rule_event(const char *rule, uint64_t time_ns)
+struct trace_event ignored_rule_event(enum failure_kind rule, uint64_t time_ns)
 {
-    struct trace_event event = { .time_ns = time_ns, .kind = TRACE_INJECTED };
-    char command[TRACE_COMMAND_MAX];
-    snprintf(command, sizeof(command), IGNORED_RULE "%.16s", rule);
+    struct trace_event event = { .time_ns = time_ns, .kind = TRACE_INJECTED, .extra = rule };
+    char command[TRACE_COMMAND_MAX + 1];
+    snprintf(command, sizeof(command), "ignore broken rule %s", failure_name(rule));
     trace_event_set_command(&event, command);
     return event;
 }
 
-const struct failure_kind *trace_ignored_rule(const struct trace_event *event)
+enum failure_kind trace_ignored_rule(const struct trace_event *event)
 {
-    char command[TRACE_COMMAND_MAX + 1];
-    if (event->kind != TRACE_INJECTED) return NULL;
-    trace_event_command(event, command);
-    if (strncmp(command, IGNORED_RULE, strlen(IGNORED_RULE)) != 0) return NULL;
-    return failure_find(command + strlen(IGNORED_RULE));
+    return event->kind == TRACE_INJECTED ? event->extra : FAILURE_NONE;
 }

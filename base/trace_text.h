@@ -11,6 +11,7 @@
 #ifndef BASE_TRACE_TEXT_H
 #define BASE_TRACE_TEXT_H
 
+#include "base/failure.h"
 #include "base/raft_types.h"
 #include "base/spans.h"
 #include "base/trace_event.h"
@@ -50,14 +51,10 @@ void trace_event_set_command(struct trace_event *event, const char *command);
 /* Write the command that is stored in an event to `text`, and return `text`. */
 const char *trace_event_command(const struct trace_event *event, char text[TRACE_COMMAND_MAX + 1]);
 
-/* Return the reason for a plan's failure: "no leader" for "line 4: expect leader: no leader". */
-const char *plan_failure_reason(const char *failure);
-/* Return the event for a plan that failed at `line` (0 if the line is unknown). */
-struct trace_event plan_failed_event(uint32_t line, const char *failure);
 /* Return the event that marks where the simulator continued although `rule` was broken. */
-struct trace_event ignored_rule_event(const char *rule, uint64_t time_ns);
-/* If `event` is from ignored_rule_event, return its rule. Otherwise, return NULL. */
-const struct failure_kind *trace_ignored_rule(const struct trace_event *event);
+struct trace_event ignored_rule_event(enum failure_kind rule, uint64_t time_ns);
+/* If `event` is from ignored_rule_event, return its rule. Otherwise, return FAILURE_NONE. */
+enum failure_kind trace_ignored_rule(const struct trace_event *event);
 /* Return the name of an errno value, such as "EIO", or "an error" if it has none. */
 const char *errno_name(uint64_t error);
 

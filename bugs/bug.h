@@ -10,6 +10,7 @@
 #ifndef BUGS_BUG_H
 #define BUGS_BUG_H
 
+#include "base/failure.h"
 #include "bugs/bug_hooks.h"
 
 #define BUG_GROUP_LIST(X)                                                                          \
@@ -30,9 +31,8 @@ struct bug {
     char form;         /* a letter that distinguishes variants with the same number, or 0 */
     const char *name;  /* for example "stale-vote-reply" */
     const char *title; /* a one-line description */
-    /* the invariants that the bug violates, most likely first, such as "ES V1" */
-    const char *breaks;
-    const char *plan; /* the file in plans/bugs that reproduces the bug */
+    enum failure_kind breaks[3]; /* most likely first; unused elements are FAILURE_NONE */
+    const char *plan;            /* the file in plans/bugs that reproduces the bug */
     /* locations of the correct and the buggy code: a file name, a space, then one or two
      * comma-separated function names */
     const char *right, *wrong;

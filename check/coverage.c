@@ -1,32 +1,34 @@
 /* check/coverage.c - the members of a state report that each safety rule needs. */
 #include "check/coverage.h"
 
+#include "base/failure.h"
+
 #include <jansson.h>
 #include <string.h>
 
 static const char *const member_names[] = { STATE_MEMBER_LIST(ROW_VALUE) };
 
 static const struct rule {
-    const char *name;
+    enum failure_kind kind;
     const char *part; /* NULL if the row covers the whole rule */
     uint32_t needs;   /* besides `term`, which all rules need */
     bool is_impossible;
 } rules[] = {
-    { "ES", "one leader", .needs = STATE_BIT(ROLE) },
-    { "ES", "votes", .needs = STATE_BIT(ROLE) | STATE_BIT(VOTED_FOR) },
-    { "V1", .needs = STATE_BIT(VOTED_FOR) },
-    { "TM", .needs = 0 },
-    { "LA", .needs = STATE_BIT(ROLE) | STATE_BIT(LOG) },
-    { "LM", .needs = STATE_BIT(ENTRIES) },
-    { "LC", .needs = STATE_BIT(ROLE) | STATE_BIT(COMMIT) | STATE_BIT(LOG) },
-    { "SM", .needs = STATE_BIT(APPLIED) | STATE_BIT(ENTRIES) },
-    { "CM", .needs = STATE_BIT(COMMIT) | STATE_BIT(LOG) },
-    { "CQ", .needs = STATE_BIT(ROLE) | STATE_BIT(COMMIT) | STATE_BIT(LOG) },
-    { "PR", "restarts", .needs = STATE_BIT(VOTED_FOR) | STATE_BIT(LOG) },
-    { "PR", "messages", .is_impossible = true },
-    { "MI", .is_impossible = true },
-    { "SN", "contents", .is_impossible = true },
-    { "ST", .is_impossible = true },
+    { FAILURE_ELECTION_SAFETY, "one leader", .needs = STATE_BIT(ROLE) },
+    { FAILURE_ELECTION_SAFETY, "votes", .needs = STATE_BIT(ROLE) | STATE_BIT(VOTED_FOR) },
+    { FAILURE_ONE_VOTE, .needs = STATE_BIT(VOTED_FOR) },
+    { FAILURE_MONOTONIC_TERM, .needs = 0 },
+    { FAILURE_LEADER_APPEND_ONLY, .needs = STATE_BIT(ROLE) | STATE_BIT(LOG) },
+    { FAILURE_LOG_MATCHING, .needs = STATE_BIT(ENTRIES) },
+    { FAILURE_LEADER_COMPLETENESS, .needs = STATE_BIT(ROLE) | STATE_BIT(COMMIT) | STATE_BIT(LOG) },
+    { FAILURE_STATE_MACHINE_SAFETY, .needs = STATE_BIT(APPLIED) | STATE_BIT(ENTRIES) },
+    { FAILURE_COMMIT_DURABILITY, .needs = STATE_BIT(COMMIT) | STATE_BIT(LOG) },
+    { FAILURE_COMMIT_QUORUM, .needs = STATE_BIT(ROLE) | STATE_BIT(COMMIT) | STATE_BIT(LOG) },
+    { FAILURE_STORE_FIRST, "restarts", .needs = STATE_BIT(VOTED_FOR) | STATE_BIT(LOG) },
+    { FAILURE_STORE_FIRST, "messages", .is_impossible = true },
+    { FAILURE_MATCH_INDEX, .is_impossible = true },
+    { FAILURE_SNAPSHOT_MATCHING, "contents", .is_impossible = true },
+    { FAILURE_LEADER_STABILITY, .is_impossible = true },
 };
 
 uint32_t coverage_missing(struct coverage coverage, uint32_t needs)
@@ -81,7 +83,7 @@ static void name_rules(struct out *out, struct coverage coverage, bool are_impos
             are_impossible ? rule->is_impossible : missing_for_rule(coverage, rule) != 0;
         if (!is_named) continue;
 
-        out_add(out, "%s%s", separator, rule->name);
+        out_add(out, "%s%s", separator, failure_name(rule->kind));
         if (rule->part != NULL) out_add(out, " (%s)", rule->part);
         separator = ", ";
     }
@@ -124,8 +126,9 @@ void coverage_to_json(struct coverage coverage, json_t *object)
         if (missing == 0 && !rule->is_impossible) continue;
 
         json_t *needs = rule->is_impossible ? json_null() : members_json(missing);
-        json_array_append_new(unchecked, json_pack("{s:s, s:s*, s:o}", "rule", rule->name, "part",
-                                                   rule->part, "needs", needs));
+        json_array_append_new(unchecked,
+                              json_pack("{s:s, s:s*, s:o}", "rule", failure_name(rule->kind),
+                                        "part", rule->part, "needs", needs));
     }
     json_object_set_new(object, "reported", members_json(coverage.reported));
     json_object_set_new(object, "unchecked", unchecked);

@@ -15,7 +15,7 @@ struct coverage {
 };
 _Static_assert(STATE_MEMBER_COUNT <= 16, "each member has a bit");
 
-enum { COVERAGE_TEXT = 320 };
+enum { COVERAGE_TEXT = 640 };
 
 /* Return the members of `needs` that were never reported. `entries` also counts as `log`.
  * Without `entries`, `log` needs `last`. */

@@ -2,8 +2,6 @@
  * rule about terms, votes, commits and states. */
 #include "check/safety_internal.h"
 
-#include <stdarg.h>
-#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -40,19 +38,15 @@ void safety_free(struct safety *safety)
     free(safety);
 }
 
-bool report_violation(struct safety *safety, const char *invariant, const struct trace_event *first,
-                      const char *format, ...)
+bool report_violation(struct safety *safety, const struct trace_event *first,
+                      const struct violation *violation)
 {
-    struct violation *violation = safety->violation;
-    va_list arguments;
     if (safety->is_violated) return true;
+
     safety->is_violated = true;
-    violation->invariant = invariant;
-    violation->first = *first;
-    violation->second = *safety->event;
-    va_start(arguments, format);
-    vsnprintf(violation->text, sizeof(violation->text), format, arguments);
-    va_end(arguments);
+    *safety->violation = *violation;
+    safety->violation->first = *first;
+    safety->violation->second = *safety->event;
     return true;
 }
 
@@ -90,9 +84,10 @@ static bool check_term(struct safety *safety, const struct trace_event *event)
     peer->is_term_known = true;
     peer->term = *event;
     if (!known || event->term >= before.term) return false;
-    return report_violation(
-        safety, "TM", &before, "the term of peer %u went back from %llu to %llu%s", event->self,
-        U(before.term), U(event->term), event->kind == TRACE_STARTED ? " after a restart" : "");
+    struct violation violation = VIOLATION(TERM_DECREASED, .peer = event->self, .term = before.term,
+                                           .other_term = event->term);
+    if (event->kind == TRACE_STARTED) violation.reason = VIOLATION_TERM_FORGOTTEN;
+    return report_violation(safety, &before, &violation);
 }
 
 static bool check_election(struct safety *safety, const struct trace_event *event)
@@ -101,15 +96,11 @@ static bool check_election(struct safety *safety, const struct trace_event *even
     struct leadership *leadership = find_or_add_leadership(safety, event->term);
     if (leadership->leader.self == 0) leadership->leader = *event;
     if (leadership->leader.self != event->self)
-        return report_violation(safety, "ES", &leadership->leader,
-                                "peer %u and peer %u both became leader of term %llu",
-                                leadership->leader.self, event->self, U(event->term));
+        return REPORT(safety, &leadership->leader, TWO_WINNERS, .peer = leadership->leader.self,
+                      .other = event->self, .term = event->term);
     if (event->votes > event->voters / 2) return false;
-    return report_violation(
-        safety, "ES", event,
-        "peer %u became leader of term %llu with %llu vote%s; %llu of %llu are needed", event->self,
-        U(event->term), U(event->votes), event->votes == 1 ? "" : "s", U(event->voters / 2 + 1),
-        U(event->voters));
+    return REPORT(safety, event, TOO_FEW_VOTES, .peer = event->self, .term = event->term,
+                  .count = event->votes, .needed = event->voters / 2 + 1, .total = event->voters);
 }
 
 /* Return the peer that the event reports a vote for, or PEER_NONE if there is no vote. */
@@ -128,10 +119,8 @@ static bool check_vote(struct safety *safety, const struct trace_event *event)
     if (voted_for == PEER_NONE && event->kind != TRACE_STARTED) return false;
     HASH_FIND(hh, safety->votes, &key, sizeof(key), vote);
     if (vote != NULL && voted_for == PEER_NONE)
-        return report_violation(
-            safety, "V1", &vote->event,
-            "peer %u voted for %u in term %llu, but has no vote after a restart", event->self,
-            vote_of(&vote->event), U(event->term));
+        return REPORT(safety, &vote->event, VOTE_FORGOTTEN, .peer = event->self,
+                      .vote = vote_of(&vote->event), .term = event->term);
     if (voted_for == PEER_NONE) return false;
     if (vote == NULL) {
         vote = xcalloc(1, sizeof(*vote));
@@ -142,9 +131,8 @@ static bool check_vote(struct safety *safety, const struct trace_event *event)
         HASH_ADD(hh, safety->votes, key, sizeof(vote->key), vote);
     }
     if (vote_of(&vote->event) == voted_for) return false;
-    return report_violation(safety, "V1", &vote->event,
-                            "peer %u voted for %u and for %u in term %llu", event->self,
-                            vote_of(&vote->event), voted_for, U(event->term));
+    return REPORT(safety, &vote->event, VOTED_TWICE, .peer = event->self,
+                  .vote = vote_of(&vote->event), .other_vote = voted_for, .term = event->term);
 }
 
 static bool check_append_only(struct safety *safety, const struct trace_event *event)
@@ -153,10 +141,9 @@ static bool check_append_only(struct safety *safety, const struct trace_event *e
     struct leadership *leadership = NULL;
     HASH_FIND(hh, safety->leaderships, &event->term, sizeof(event->term), leadership);
     if (leadership == NULL || leadership->leader.self != event->self) return false;
-    return report_violation(safety, "LA", &leadership->leader,
-                            "peer %u leads term %llu, but deletes index %llu..%llu of its log",
-                            event->self, U(event->term), U(event->first_index),
-                            U(event->last_index));
+    return REPORT(safety, &leadership->leader, LEADER_DELETES, .peer = event->self,
+                  .term = event->term, .index = event->first_index,
+                  .last_index = event->last_index);
 }
 
 static bool check_commit_index(struct safety *safety, const struct trace_event *event)
@@ -166,19 +153,16 @@ static bool check_commit_index(struct safety *safety, const struct trace_event *
     if (event->kind == TRACE_TRUNCATED && event->first_index <= peer->committed.index) {
         struct trace_event committed = peer->committed;
         peer->committed.index = event->first_index - (event->first_index > 0);
-        return report_violation(
-            safety, "CM", &committed,
-            "peer %u deletes index %llu..%llu, but knew that index %llu was committed", event->self,
-            U(event->first_index), U(event->last_index), U(committed.index));
+        return REPORT(safety, &committed, DELETES_KNOWN_COMMIT, .peer = event->self,
+                      .index = event->first_index, .last_index = event->last_index,
+                      .other_index = committed.index);
     }
     if ((event->kind == TRACE_STORED || event->kind == TRACE_STARTED) &&
         event->last_index < peer->committed.index) {
         struct trace_event committed = peer->committed;
         peer->committed.index = event->last_index;
-        return report_violation(
-            safety, "CM", &committed,
-            "peer %u knew that index %llu was committed, but its log on disk ends at %llu",
-            event->self, U(committed.index), U(event->last_index));
+        return REPORT(safety, &committed, COMMIT_NOT_ON_DISK, .peer = event->self,
+                      .index = committed.index, .last_index = event->last_index);
     }
     if (event->kind != TRACE_COMMITTED && event->kind != TRACE_COMMIT_LEARNED) return false;
     struct trace_event before = peer->commit;
@@ -188,9 +172,8 @@ static bool check_commit_index(struct safety *safety, const struct trace_event *
     if (event->index > peer->committed.index && !(event->extra & COMMIT_NOT_DURABLE))
         peer->committed = *event;
     if (!known || event->index >= before.index) return false;
-    return report_violation(safety, "CM", &before,
-                            "the commit index of peer %u decreased from %llu to %llu", event->self,
-                            U(before.index), U(event->index));
+    return REPORT(safety, &before, COMMIT_DECREASED, .peer = event->self, .index = before.index,
+                  .other_index = event->index);
 }
 
 /* Between restarts, a peer must apply only committed entries, in order and exactly once. */
@@ -200,14 +183,12 @@ static bool check_apply_order(struct safety *safety, const struct trace_event *b
     const struct observed_peer *peer = &safety->peers[event->self];
     if (!peer->has_all_events) return false;
     if (event->applied_index <= before->applied_index)
-        return report_violation(safety, "SM", before,
-                                "peer %u applies index %llu, but has already applied index %llu",
-                                event->self, U(event->applied_index), U(before->applied_index));
+        return REPORT(safety, before, APPLIES_AGAIN, .peer = event->self,
+                      .index = event->applied_index, .other_index = before->applied_index);
     uint64_t committed = peer->is_commit_known ? peer->commit.index : 0;
     if (event->applied_index <= committed) return false;
-    return report_violation(safety, "SM", peer->is_commit_known ? &peer->commit : &peer->term,
-                            "peer %u applies index %llu, but its commit index is %llu", event->self,
-                            U(event->applied_index), U(committed));
+    return REPORT(safety, peer->is_commit_known ? &peer->commit : &peer->term, APPLIES_UNCOMMITTED,
+                  .peer = event->self, .index = event->applied_index, .other_index = committed);
 }
 
 static bool check_applied_state(struct safety *safety, const struct trace_event *event)
@@ -226,11 +207,9 @@ static bool check_applied_state(struct safety *safety, const struct trace_event 
     if (slot->applied_index != event->applied_index || slot->state_hash == event->state_hash ||
         slot->state_hash == 0 || event->state_hash == 0)
         return false;
-    return report_violation(
-        safety, "SM", slot,
-        "peers %u and %u applied index %llu, but have different states: %08llx and %08llx",
-        slot->self, event->self, U(event->applied_index), U(slot->state_hash & UINT32_MAX),
-        U(event->state_hash & UINT32_MAX));
+    return REPORT(safety, slot, STATES_DIFFER, .peer = slot->self, .other = event->self,
+                  .index = event->applied_index, .hash = slot->state_hash,
+                  .other_hash = event->state_hash);
 }
 
 /* Save the durable state of peer `id`, because its next events are not durable yet (Y4). */

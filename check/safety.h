@@ -1,32 +1,36 @@
 /* check/safety.h - checks Raft's safety rules against the trace events of all peers, beginning when
  * the cluster starts.
- * Owns   ES each term has at most one leader, elected by a majority of votes [R §5.2]
- *        V1 a peer votes at most once per term, including for itself and after restarts [R §5.2]
- *        TM a peer's term never decreases, not even after a restart [R Fig.2]
- *        LA a leader does not delete entries from its own log [R §5.3]
- *        CM a peer's commit index never decreases while it runs, and entries that it knew to be
- *           committed stay on its disk, even after restarts [R §5.4]
- *        SM peers that applied the same index have the same state [R §5.4.3]; while it runs, a peer
- *           applies each index once, in order, and only if it knows that the entry is committed
- *        LM logs that end with the same index and term are equal [R §5.3]; logs are compared after
- *           each write and after each restart
- *        SN a snapshot is equal to other snapshots and logs that end with the same index and term
- *        LC a new leader's log can contain everything that was committed in earlier terms [R
- *           §5.4.1]
- *        CQ a leader commits only entries of its own term that a majority has, and counts itself
- *           only for entries that it has stored [R §5.4.2]; all these peers keep the entry in
- *           later terms
- *        MI within a term, a leader never lowers its match index for a follower [R Fig.2]
- *        PR everything that a peer promises (a vote, its candidacy, an acknowledgment, a term) is
- *           on its disk before the message is sent, and still there after a restart [R §5.1,
- *           Fig.2]
- *        NR the state reports of a user's node (--node) do not contradict each other.
+ * Owns   election-safety: each term has at most one leader, elected by a majority of votes [R §5.2]
+ *        one-vote: a peer votes at most once per term, including for itself and after restarts
+ *          [R §5.2]
+ *        monotonic-term: a peer's term never decreases, not even after a restart [R Fig.2]
+ *        leader-append-only: a leader does not delete entries from its own log [R §5.3]
+ *        commit-durability: a peer's commit index never decreases while it runs, and entries that
+ *          it knew to be committed stay on its disk, even after restarts [R §5.4]
+ *        state-machine-safety: peers that applied the same index have the same state [R §5.4.3];
+ *          while it runs, a peer applies each index once, in order, and only if it knows that the
+ *          entry is committed
+ *        log-matching: logs that end with the same index and term are equal [R §5.3]; logs are
+ *          compared after each write and after each restart
+ *        snapshot-matching: a snapshot is equal to other snapshots and logs that end with the same
+ *          index and term
+ *        leader-completeness: a new leader's log can contain everything that was committed in
+ *          earlier terms [R §5.4.1]
+ *        commit-quorum: a leader commits only entries of its own term that a majority has, and
+ *          counts itself only for entries that it has stored [R §5.4.2]; all these peers keep the
+ *          entry in later terms
+ *        match-index: within a term, a leader never lowers its match index for a follower [R Fig.2]
+ *        store-first: everything that a peer promises (a vote, its candidacy, an acknowledgment, a
+ *          term) is on its disk before the message is sent, and still there after a restart
+ *          [R §5.1, Fig.2]
+ *        consistent-reports: the state reports of a user's node (--node) do not contradict each
+ *          other.
  * Leaves reading the events to its callers, and some rules to sim/oracle.h, which sees disks and
  *        messages in their real order: a majority has an entry when it is committed, a match index
- *        was acknowledged, and all entries are equal (LM above compares only the ends of logs).
- *        Those rules cannot be checked here, because events from different peers are not
- *        ordered. It also does not require that a term lasts while its leader reaches a
- *        majority (ST), because Raft without pre-vote does not promise it.
+ *        was acknowledged, and all entries are equal (log-matching above compares only the ends of
+ *        logs). Those rules cannot be checked here, because events from different peers are not
+ *        ordered. It also does not require that a term lasts while its leader reaches a majority
+ *        (leader-stability), because Raft without pre-vote does not promise it.
  * Always (Y1) the cost per event does not grow with the log. Elections are kept forever, but only
  *             the newest applied indexes and log ends are kept (SAFETY_APPLIED_MAX, and two for
  *             each index modulo 16384)
@@ -45,17 +49,12 @@
 #ifndef CHECK_SAFETY_H
 #define CHECK_SAFETY_H
 
-#include "base/trace_event.h"
+#include "base/violation.h"
 
 #define SAFETY_APPLIED_MAX 65536u
 
 struct safety;
-struct violation {
-    const char *invariant; /* name of the violated invariant, such as "ES" */
-    /* The two contradicting events. They are equal if an event contradicts itself. */
-    struct trace_event first, second;
-    char text[400]; /* one sentence that describes both events */
-};
+
 /* Return a new checker, or NULL if out of memory. */
 struct safety *safety_new(void);
 void safety_free(struct safety *safety);

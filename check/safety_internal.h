@@ -88,22 +88,23 @@ struct safety {
 /* ---- defined in safety.c ---- */
 /* Report that the current event contradicts `first`. Only the first violation of an event counts.
  * Return true. */
-__attribute__((format(printf, 4, 5))) bool report_violation(struct safety *safety,
-                                                            const char *invariant,
-                                                            const struct trace_event *first,
-                                                            const char *format, ...);
+bool report_violation(struct safety *safety, const struct trace_event *first,
+                      const struct violation *violation);
+#define REPORT(safety, first, ...) report_violation(safety, first, &VIOLATION(__VA_ARGS__))
 /* Return the leadership record of this term. Create it if it does not exist. */
 struct leadership *find_or_add_leadership(struct safety *safety, uint64_t term);
 
 /* Fill in details missing from the event of a user's node, using other nodes' reports (Y6). Defined
  * in safety_node.c. */
 void complete_event(const struct safety *safety, struct trace_event *event);
-/* Check rule CM: a node keeps a committed entry, even before it learns of the commit [R §5.4]. */
+/* Check commit-durability: a node keeps a committed entry, even before it learns of the commit
+ * [R §5.4]. */
 bool check_node_keeps_commits(struct safety *safety, const struct trace_event *event);
-/* Check rules CQ and SM for the commit index of a node that is not the leader. */
+/* Check commit-quorum and state-machine-safety for the commit index of a node that is not the
+ * leader. */
 bool check_learned_commit(struct safety *safety, const struct trace_event *event);
-/* Check rule NR: report a contradiction that the bridge (node/external/bridge.h) found in a node's
- * reports. */
+/* Check consistent-reports: report a contradiction that the bridge (node/external/bridge.h) found
+ * in a node's reports. */
 bool check_node_report(struct safety *safety, const struct trace_event *event);
 
 /* Each of these functions checks one rule, and remembers the events that it needs later. They are

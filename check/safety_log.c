@@ -1,5 +1,4 @@
 /* check/safety_log.c - checks what peers store and promise, and what leaders assume about it. */
-#include "check/describe_entry.h"
 #include "check/safety_internal.h"
 
 static bool has_disk_state(const struct trace_event *event)
@@ -7,58 +6,48 @@ static bool has_disk_state(const struct trace_event *event)
     return event->kind == TRACE_STORED || event->kind == TRACE_STARTED;
 }
 
-/* Check rule PR: a restarted peer still has the state that it had stored. The events of its last
- * turn may be missing, so allow for any change that turn could have made. */
+/* Check store-first: a restarted peer still has the state that it had stored. The events of its
+ * last turn may be missing, so allow for any change that turn could have made. */
 bool check_restored_state(struct safety *safety, const struct trace_event *event)
 {
     const struct observed_disk *disk = &safety->disks[event->self];
     const struct trace_event before = disk->event;
     if (event->kind != TRACE_STARTED || !disk->known) return false;
     if (event->term < before.term)
-        return report_violation(safety, "PR", &before,
-                                "peer %u had stored term %llu, but restarted with term %llu",
-                                event->self, U(before.term), U(event->term));
+        return REPORT(safety, &before, TERM_NOT_RESTORED, .peer = event->self, .term = before.term,
+                      .other_term = event->term);
     if (event->term > before.term) return false;
     if (before.other != PEER_NONE && event->other != before.other)
-        return report_violation(
-            safety, "PR", &before,
-            "peer %u had stored its vote for %u in term %llu, but restarted with %s", event->self,
-            before.other, U(event->term), describe_vote(event->other).text);
+        return REPORT(safety, &before, VOTE_NOT_RESTORED, .peer = event->self, .term = event->term,
+                      .vote = before.other, .other_vote = event->other);
     if (before.last_term == before.term && event->last_index < before.last_index)
-        return report_violation(safety, "PR", &before,
-                                "peer %u had stored its log up to index %llu, but restarted with a "
-                                "log up to index %llu",
-                                event->self, U(before.last_index), U(event->last_index));
+        return REPORT(safety, &before, LOG_NOT_RESTORED, .peer = event->self,
+                      .index = before.last_index, .last_index = event->last_index);
     return false;
 }
 
-/* Check rule PR: a message promises only what is on the sender's disk. */
+/* Check store-first: a message promises only what is on the sender's disk. */
 bool check_promise(struct safety *safety, const struct trace_event *event)
 {
     const struct observed_disk *disk = &safety->disks[event->self];
     const struct trace_event stored = disk->event;
     if (event->kind != TRACE_PROMISED || !disk->known) return false;
     if (event->term > stored.term)
-        return report_violation(safety, "PR", &stored,
-                                "peer %u sends term %llu, but has stored term %llu", event->self,
-                                U(event->term), U(stored.term));
+        return REPORT(safety, &stored, TERM_NOT_STORED, .peer = event->self, .term = event->term,
+                      .other_term = stored.term);
     /* the peer has already stored a later term in the same turn */
     if (event->term < stored.term) return false;
     if (event->other != PEER_NONE && event->other != stored.other)
-        return report_violation(safety, "PR", &stored,
-                                "peer %u promises its vote to %u in term %llu, but has stored %s",
-                                event->self, event->other, U(event->term),
-                                describe_vote(stored.other).text);
+        return REPORT(safety, &stored, PROMISE_NOT_STORED, .peer = event->self, .term = event->term,
+                      .vote = event->other, .other_vote = stored.other);
     if (event->index > stored.last_index)
-        return report_violation(safety, "PR", &stored,
-                                "peer %u acknowledges its log up to index %llu, but has stored it "
-                                "only up to index %llu",
-                                event->self, U(event->index), U(stored.last_index));
+        return REPORT(safety, &stored, LOG_NOT_STORED, .peer = event->self, .index = event->index,
+                      .last_index = stored.last_index);
     return false;
 }
 
-/* Check rule CQ: a leader commits only entries of its own term that it knows to be on a majority of
- * peers. */
+/* Check commit-quorum: a leader commits only entries of its own term that it knows to be on a
+ * majority of peers. */
 bool check_commit_quorum(struct safety *safety, const struct trace_event *event)
 {
     const struct observed_disk *disk = &safety->disks[event->self];
@@ -68,22 +57,16 @@ bool check_commit_quorum(struct safety *safety, const struct trace_event *event)
     uint32_t peers = (uint32_t)MIN_OF(event->peers, (uint64_t)PEER_MAX);
     uint32_t holder_count = peer_count(event->holders & peers_up_to(peers));
     if (event->index_term != event->term)
-        return report_violation(
-            safety, "CQ", first,
-            "peer %u leads term %llu, but commits index %llu of term %llu by counting replicas",
-            event->self, U(event->term), U(event->index), U(event->index_term));
+        return REPORT(safety, first, COMMITS_OLD_TERM, .peer = event->self, .term = event->term,
+                      .index = event->index, .other_term = event->index_term);
     if (holder_count <= peers / 2)
-        return report_violation(
-            safety, "CQ", first,
-            "peer %u commits index %llu, but only %u of %u peers are known to have it", event->self,
-            U(event->index), holder_count, peers);
+        return REPORT(safety, first, TOO_FEW_HOLDERS, .peer = event->self, .index = event->index,
+                      .count = holder_count, .total = peers);
     if (peer_in(event->holders, event->self) && disk->known &&
         disk->event.last_index < event->index) {
         const struct trace_event stored = disk->event;
-        return report_violation(safety, "CQ", &stored,
-                                "peer %u commits index %llu and counts itself, but has stored its "
-                                "log only up to index %llu",
-                                event->self, U(event->index), U(stored.last_index));
+        return REPORT(safety, &stored, COUNTS_OWN_MEMORY, .peer = event->self,
+                      .index = event->index, .last_index = stored.last_index);
     }
     return false;
 }
@@ -93,12 +76,9 @@ bool check_commit_quorum(struct safety *safety, const struct trace_event *event)
 static bool report_missing_entry(struct safety *safety, const struct trace_event *disk,
                                  const struct trace_event *commit)
 {
-    return report_violation(
-        safety, "CQ", disk == safety->event ? commit : disk,
-        "peer %u committed index %llu in term %llu and assumed that peer %u had it, but the log of "
-        "peer %u ended at index %llu in term %llu",
-        commit->self, U(commit->index), U(commit->term), disk->self, disk->self,
-        U(disk->last_index), U(disk->term));
+    return REPORT(safety, disk == safety->event ? commit : disk, COUNTS_MISSING_COPY,
+                  .peer = commit->self, .index = commit->index, .term = commit->term,
+                  .other = disk->self, .last_index = disk->last_index, .other_term = disk->term);
 }
 
 /* Record that peer `id` was counted toward a commit. It must have the entry in every later term. */
@@ -121,9 +101,9 @@ static bool record_counted_peer(struct safety *safety, uint32_t id,
     return report_missing_entry(safety, &disk->lowest, commit);
 }
 
-/* Check rule CQ: a peer that was counted toward a commit has the entry. The check waits until the
- * peer has reached a later term, because within the term of the commit, the peer's events may be
- * older than its acknowledgment (Y3). */
+/* Check commit-quorum: a peer that was counted toward a commit has the entry. The check waits until
+ * the peer has reached a later term, because within the term of the commit, the peer's events may
+ * be older than its acknowledgment (Y3). */
 bool check_counted_peers(struct safety *safety, const struct trace_event *event)
 {
     if (event->kind == TRACE_COMMITTED) {
@@ -157,18 +137,16 @@ static bool report_incomplete_leader(struct safety *safety, const struct leaders
                                      const struct trace_event *commit)
 {
     const struct trace_event *first = safety->event == commit ? &leadership->leader : commit;
-    return report_violation(safety, "LC", first,
-                            "peer %u became leader of term %llu, but its log lacked index %llu "
-                            "term %llu, which peer %u "
-                            "committed in term %llu; the log ended at index %llu term %llu",
-                            leadership->leader.self, U(leadership->term), U(commit->index),
-                            U(commit->index_term), commit->self, U(commit->term),
-                            U(leadership->leader.leader_last_index),
-                            U(leadership->leader.leader_last_term));
+    return REPORT(safety, first, WINNER_LOG_TOO_OLD, .peer = leadership->leader.self,
+                  .term = leadership->term,
+                  .entry = { .index = commit->index, .term = commit->index_term },
+                  .other = commit->self, .other_term = commit->term,
+                  .other_entry = { .index = leadership->leader.leader_last_index,
+                                   .term = leadership->leader.leader_last_term });
 }
 
-/* Check rule LC: a new leader has all entries that were committed in earlier terms. The election
- * and the commit can be reported in either order. */
+/* Check leader-completeness: a new leader has all entries that were committed in earlier terms. The
+ * election and the commit can be reported in either order. */
 bool check_leader_completeness(struct safety *safety, const struct trace_event *event)
 {
     if (event->kind == TRACE_COMMITTED) {
@@ -211,7 +189,8 @@ static struct log_end log_end_of(const struct trace_event *event)
     return (struct log_end){ 0 };
 }
 
-/* Check rules LM and SN: logs and snapshots with the same last index and term are equal. */
+/* Check log-matching and snapshot-matching: logs and snapshots with the same last index and term
+ * are equal. */
 bool check_log_matching(struct safety *safety, const struct trace_event *event)
 {
     const struct log_end end = log_end_of(event);
@@ -224,11 +203,11 @@ bool check_log_matching(struct safety *safety, const struct trace_event *event)
         if (ends[i].hash == end.hash) return false;
         slots[i] = *event; /* compare later events with the newer one (Y2) */
         bool logs = !is_snapshot(event) && !is_snapshot(&other);
-        return report_violation(safety, logs ? "LM" : "SN", &other,
-                                "the entries up to index %llu term %llu differ: peer %u had hash "
-                                "%08llx, and peer %u has %08llx",
-                                U(end.index), U(end.term), other.self, U(ends[i].hash & UINT32_MAX),
-                                event->self, U(end.hash & UINT32_MAX));
+        struct violation violation =
+            VIOLATION(LOG_HASHES_DIFFER, .index = end.index, .term = end.term, .peer = other.self,
+                      .hash = ends[i].hash, .other = event->self, .other_hash = end.hash);
+        if (!logs) violation.reason = VIOLATION_SNAPSHOT_HASH_DIFFERS;
+        return report_violation(safety, &other, &violation);
     }
     /* make room by evicting a log end recorded for a different index or, failing that, the one with
      * the lower term */
@@ -238,16 +217,16 @@ bool check_log_matching(struct safety *safety, const struct trace_event *event)
     return false;
 }
 
-/* Check rule MI: within a term, a leader never lowers its match index for a follower [R Fig.2]. */
+/* Check match-index: within a term, a leader never lowers its match index for a follower
+ * [R Fig.2]. */
 bool check_match_index(struct safety *safety, const struct trace_event *event)
 {
     if (event->kind != TRACE_MATCH_BACK) return false;
     const struct leadership *leadership = find_or_add_leadership(safety, event->term);
     const struct trace_event *first = leadership->leader.self != 0 ? &leadership->leader : event;
-    return report_violation(
-        safety, "MI", first,
-        "peer %u leads term %llu and moves match_index of peer %u back from %llu to %llu",
-        event->self, U(event->term), event->other, U(event->old_index), U(event->new_index));
+    return REPORT(safety, first, MATCH_DECREASED, .peer = event->self, .term = event->term,
+                  .other = event->other, .index = event->old_index,
+                  .other_index = event->new_index);
 }
 
 void remember_disk(struct safety *safety, const struct trace_event *event)

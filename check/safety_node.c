@@ -75,10 +75,10 @@ bool check_node_keeps_commits(struct safety *safety, const struct trace_event *e
     if (commit.index <= (has_restarted ? event->last_index : event->first_index - 1)) return false;
 
     safety->held[event->self].index = 0; /* report this violation only once (Y2) */
-    return report_violation(safety, "CM", &commit,
-                            "peer %u %s index %llu, but it was committed in term %llu", event->self,
-                            has_restarted ? "restarts without" : "deletes", U(commit.index),
-                            U(commit.term));
+    struct violation violation = VIOLATION(DELETES_HELD_ENTRY, .peer = event->self,
+                                           .index = commit.index, .term = commit.term);
+    if (has_restarted) violation.reason = VIOLATION_FORGETS_HELD_ENTRY;
+    return report_violation(safety, &commit, &violation);
 }
 
 /* Return true if a leader of a later term has committed an own entry at or before this index. */
@@ -99,10 +99,9 @@ bool check_learned_commit(struct safety *safety, const struct trace_event *event
     if (event->kind == TRACE_COMMITTED || event->peers == 0 || safety->newest == NULL) return false;
 
     if (is_superseded(safety->committing, event))
-        return report_violation(
-            safety, "SM", &safety->committing->commit,
-            "peer %u commits index %llu of term %llu, which conflicts with a commit of term %llu",
-            event->self, U(event->index), U(event->index_term), U(safety->committing->term));
+        return REPORT(safety, &safety->committing->commit, COMMITS_SUPERSEDED, .peer = event->self,
+                      .index = event->index, .term = event->index_term,
+                      .other_term = safety->committing->term);
 
     uint32_t peers = (uint32_t)MIN_OF(event->peers, PEER_MAX), holders = 0;
     for (uint32_t id = 1; id <= peers; id++)
@@ -110,10 +109,8 @@ bool check_learned_commit(struct safety *safety, const struct trace_event *event
             !safety->disks[id].known || may_have_entry(safety, id, event->index, event->index_term);
     if (!is_new || holders > peers / 2) return false;
 
-    return report_violation(
-        safety, "CQ", event,
-        "peer %u commits index %llu, but only %u of %u peers are known to have it", event->self,
-        U(event->index), holders, peers);
+    return REPORT(safety, event, TOO_FEW_HOLDERS, .peer = event->self, .index = event->index,
+                  .count = holders, .total = peers);
 }
 
 bool check_node_report(struct safety *safety, const struct trace_event *event)
@@ -121,5 +118,6 @@ bool check_node_report(struct safety *safety, const struct trace_event *event)
     char text[128];
     if (event->kind != TRACE_NODE_PROBLEM || event->extra != PROBLEM_FALSE_REPORT) return false;
     trace_event_text(event, text, sizeof(text));
-    return report_violation(safety, "NR", event, "peer %u %s", event->self, text);
+    return report_violation(
+        safety, event, violation_set_detail(&VIOLATION(FALSE_REPORT, .peer = event->self), text));
 }

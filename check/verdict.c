@@ -209,21 +209,30 @@ static void write_reason(const struct report *report, const struct reason *reaso
             fprintf(file, " had written it, and nothing had changed it");
         break;
     }
-    fprintf(file, "\n");
 }
 
 /* ---- the verdict ---- */
+
+static void write_summary(const struct report *report, const struct linearizable_result *result)
+{
+    fprintf(report->file, "key");
+    write_text(report->file, result->key);
+    fprintf(report->file, ":");
+    if (result->reason.kind != REASON_NONE) write_reason(report, &result->reason);
+    else
+        fprintf(report->file, " no order explains these %zu operations",
+                result->counterexample_count);
+}
 
 static void write_contradiction(FILE *file, const struct history *history,
                                 const struct linearizable_result *result)
 {
     struct report report = { file, history, origin_of(history), 0 };
     report.decimals = decimals_of(&report, result);
-    fprintf(file, "not linearizable: key");
-    write_text(file, result->key);
-    fprintf(file, ":");
-    if (result->reason.kind != REASON_NONE) write_reason(&report, &result->reason);
-    else fprintf(file, " no order explains these %zu operations\n", result->counterexample_count);
+    fprintf(file, "not linearizable: ");
+    write_summary(&report, result);
+    fprintf(file, "\n");
+
     if (omitted_count(result) > 0)
         fprintf(file, "  %zu earlier operations\n", omitted_count(result));
     for (size_t i = omitted_count(result); i < result->counterexample_count; i++)
@@ -250,28 +259,43 @@ static void write_empty(FILE *file, const struct history *history)
                 history->count - failed, failed);
 }
 
-/* Return the event for a history that is not linearizable. If there is no simple reason, blame the
- * last answer in the counterexample. */
-static struct trace_event violation_of(const struct history *history,
-                                       const struct linearizable_result *result)
+/* Return the violation in a history that is not linearizable. If there is no simple reason, blame
+ * the last answer in the counterexample. */
+static struct violation violation_of(const struct history *history,
+                                     const struct linearizable_result *result)
 {
-    struct trace_event event = { .kind = TRACE_UNSAFE, .a = invariant_encode("LZ") };
+    const struct reason *reason = &result->reason;
+    struct violation violation = { .reason = VIOLATION_WRONG_ANSWER };
+    FILE *detail = fmemopen(violation.detail, sizeof(violation.detail) - 1, "w");
+    CHECK(detail != NULL);
+    write_summary(&(struct report){ detail, history, origin_of(history), 0 }, result);
+    fclose(detail);
+
+    if (reason->kind == REASON_OVERWRITTEN || reason->kind == REASON_APPEND_LOST)
+        violation.missed_operation = (uint64_t)(reason->other - history->operations) + 1;
+    if (reason->kind == REASON_APPEND_REPEATED) {
+        violation.reason = VIOLATION_APPEND_REPEATED;
+        snprintf(violation.subject, sizeof(violation.subject), "%.*s", VALUE_SHOWN,
+                 reason->other->value);
+        text_make_printable(violation.subject);
+    }
+    if (!history->has_origin) return violation;
+
     uint64_t last_ns = history->origin_ns;
-    if (result->verdict != LINEARIZABLE_NO || !history->has_origin) return event;
     for (size_t i = 0; i < result->counterexample_count; i++) {
         const struct operation *operation = &history->operations[result->counterexample[i]];
         if (operation->status == HISTORY_OK) last_ns = MAX_OF(last_ns, operation->return_ns);
-        event.d = event.d << 32 | event.c >> 32; /* keep the last four operation numbers */
-        event.c = event.c << 32 | (uint32_t)(result->counterexample[i] + 1);
+        violation.operations[i % COUNT(violation.operations)] =
+            (uint32_t)(result->counterexample[i] + 1);
     }
-    if (result->reason.kind != REASON_NONE) last_ns = result->reason.subject->return_ns;
-    event.answer_ns = last_ns - history->origin_ns;
-    return event;
+    if (reason->kind != REASON_NONE) last_ns = reason->subject->return_ns;
+    violation.answer_ns = last_ns - history->origin_ns;
+    return violation;
 }
 
 enum linearizable_verdict verdict_write(FILE *file, const struct history *history,
                                         const struct linearizable_limits *limits,
-                                        struct trace_event *violation)
+                                        struct violation *violation)
 {
     struct linearizable_result result;
     linearizable_check(history, limits, &result);
@@ -282,7 +306,8 @@ enum linearizable_verdict verdict_write(FILE *file, const struct history *histor
     if (result.verdict == LINEARIZABLE_EMPTY) write_empty(file, history);
     if (result.verdict == LINEARIZABLE_UNDECIDED) write_undecided(file, &result);
     if (result.verdict == LINEARIZABLE_NO) write_contradiction(file, history, &result);
-    if (violation != NULL) *violation = violation_of(history, &result);
+    if (violation != NULL && result.verdict == LINEARIZABLE_NO)
+        *violation = violation_of(history, &result);
     free(result.counterexample);
     return result.verdict;
 }

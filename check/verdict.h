@@ -4,14 +4,14 @@
 #ifndef CHECK_VERDICT_H
 #define CHECK_VERDICT_H
 
-#include "base/trace_event.h"
+#include "base/violation.h"
 #include "check/linearizable.h"
 
 /* Check the history and write the verdict, for example "120 operations on 4 keys are linearizable".
- * Return the verdict. Unless `violation` is NULL, set it to the UNSAFE event that reports the
+ * Return the verdict. Unless `violation` is NULL, fill it with the
  * wrong answer, if there is one. */
 enum linearizable_verdict verdict_write(FILE *file, const struct history *history,
                                         const struct linearizable_limits *limits,
-                                        struct trace_event *violation);
+                                        struct violation *violation);
 
 #endif

@@ -18,12 +18,12 @@ struct job {
     const struct linearizable_limits *limits;
 };
 
-/* Write the checker's report, followed by the event for a violation. Return the verdict, which
+/* Write the checker's report, followed by the violation. Return the verdict, which
  * becomes the exit code. */
 static int run_check(void *context)
 {
     const struct job *job = context;
-    struct trace_event violation;
+    struct violation violation = { 0 };
     FILE *file = fdopen(job->report_fd, "w");
     if (file == NULL) return LINEARIZABLE_UNDECIDED;
     enum linearizable_verdict verdict = verdict_write(file, job->history, job->limits, &violation);
@@ -43,11 +43,11 @@ err_t checker_process_start(struct checker_process *checker, const struct histor
     return err;
 }
 
-static char *read_report(int fd, struct trace_event *violation)
+static char *read_report(int fd, struct violation *violation)
 {
     off_t length = lseek(fd, -(off_t)sizeof(*violation), SEEK_END);
     if (read(fd, violation, sizeof(*violation)) != sizeof(*violation))
-        *violation = (struct trace_event){ 0 };
+        *violation = (struct violation){ 0 };
     char *report = xcalloc(1, (size_t)MAX_OF(length, 0) + 1);
     if (length > 0 && pread(fd, report, (size_t)length, 0) != length) report[0] = '\0';
     return report;

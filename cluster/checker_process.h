@@ -8,14 +8,14 @@
 #ifndef CLUSTER_CHECKER_PROCESS_H
 #define CLUSTER_CHECKER_PROCESS_H
 
-#include "base/trace_event.h"
+#include "base/violation.h"
 #include "check/linearizable.h"
 #include <sys/types.h>
 
 struct checker_process {
     pid_t pid; /* 0 if no check is running */
     int report_fd;
-    struct trace_event violation; /* the wrong answer that the last check found (verdict_write) */
+    struct violation violation; /* the wrong answer that the last check found (verdict_write) */
 };
 
 /* Start checking `history`. The caller may modify the history while the check runs. */

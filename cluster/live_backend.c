@@ -249,6 +249,7 @@ static bool check_history(void *state, struct verdict *verdict)
     }
     verdict->err = checker_process_poll(&live->checker, &verdict->linearizable, &verdict->report);
     if (verdict->err == ERR_EMPTY) return false;
+    verdict->violation = live->checker.violation;
     live->check_state = CHECK_IDLE;
     return true;
 }
@@ -295,19 +296,17 @@ static void trace_step(void *state, struct trace_event *event)
     trace_write(region_trace(cluster->region, SUPERVISOR), event);
 }
 
-static uint64_t record_failure(void *state, const char *invariant, uint32_t line,
-                               const char *reason)
+static uint64_t record_failure(void *state, const struct violation *violation)
 {
     const struct live_backend *live = state;
     struct cluster *cluster = live->supervisor->cluster;
-    bool unsafe = strcmp(invariant, FAILURE_LV) != 0;
     /* the trace already contains an event for the violation */
     if (live->supervisor->violated) return live->supervisor->violated_ns;
-    cluster->page.violations += unsafe;
-    snprintf(cluster->page.first_violation, sizeof(cluster->page.first_violation), "%s: %s",
-             invariant, reason);
+
+    struct trace_event event = violation_event(violation);
+    cluster->page.violations += event.kind == TRACE_UNSAFE;
+    cluster->page.first_violation = *violation;
     cluster_publish_page(cluster);
-    struct trace_event event = unsafe ? live->checker.violation : plan_failed_event(line, reason);
     trace_step(state, &event);
     return event.time_ns;
 }

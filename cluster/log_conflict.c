@@ -2,10 +2,8 @@
  * entries of one log and compares them with the other. */
 #include "cluster/log_conflict.h"
 
-#include "check/describe_entry.h"
+#include "node/entry_text.h"
 
-#include <stdio.h>
-#include <string.h>
 #include <xxhash.h>
 
 enum { COMPARED_MAX = 16384 };
@@ -14,7 +12,7 @@ struct comparison {
     uint64_t first, last;          /* range of entries to compare */
     uint64_t hashes[COMPARED_MAX]; /* hashes of the first log's entries */
     uint64_t index;                /* index of the first difference, or 0 if there is none yet */
-    struct description entry;
+    struct named_entry entry;
 };
 
 static uint64_t hash_entry(const struct entry *entry)
@@ -34,14 +32,14 @@ static bool compare_entry(void *context, uint64_t index, const struct entry *ent
     struct comparison *comparison = context;
     if (comparison->hashes[index - comparison->first] == hash_entry(entry)) return true;
     comparison->index = index;
-    comparison->entry = describe_entry(index, entry);
+    comparison->entry = entry_name(index, entry);
     return false;
 }
 
-static bool store_text(void *context, uint64_t index, const struct entry *entry)
+static bool store_name(void *context, uint64_t index, const struct entry *entry)
 {
-    struct description *description = context;
-    *description = describe_entry(index, entry);
+    struct named_entry *named = context;
+    *named = entry_name(index, entry);
     return true;
 }
 
@@ -64,21 +62,24 @@ void log_conflict_describe(const struct cluster *cluster, struct violation *viol
 {
     static struct comparison comparison; /* static, because it is too large for the stack */
     struct disk a, b;
-    struct description entry_a = { "" };
+    struct named_entry entry_a = { 0 };
     uint32_t first = violation->first.self, second = violation->second.self;
     comparison.index = 0;
     if (first == 0 || second == 0 || first == second) return;
+    if (violation->entry.index != 0) return; /* it already names its entries */
+
     if (cluster_open_disk(cluster, first, &a) != ERR_OK) return;
     if (cluster_open_disk(cluster, second, &b) == ERR_OK) {
         find_difference(&a, &b, &comparison);
         if (comparison.index != 0)
-            a.read(a.state, comparison.index, comparison.index, store_text, &entry_a);
+            a.read(a.state, comparison.index, comparison.index, store_name, &entry_a);
         b.close(b.state);
     }
     a.close(a.state);
-    size_t length = strlen(violation->text);
-    if (entry_a.text[0] != '\0')
-        snprintf(violation->text + length, sizeof(violation->text) - length,
-                 "; peer %u has %s, peer %u has %s", first, entry_a.text, second,
-                 comparison.entry.text);
+    if (entry_a.index == 0) return;
+
+    violation->entry = entry_a;
+    violation->entry.holder = first;
+    violation->other_entry = comparison.entry;
+    violation->other_entry.holder = second;
 }

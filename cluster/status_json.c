@@ -178,8 +178,8 @@ static json_t *link_json(const struct cluster *cluster, uint32_t from, uint32_t 
 static json_t *violation_json(const struct supervisor *supervisor)
 {
     if (!supervisor->violated) return json_null();
-    return json_pack("{s:s,s:s}", "invariant", supervisor->violation.invariant, "text",
-                     supervisor->violation.text);
+    return json_pack("{s:s,s:s}", "invariant", failure_name(violation_kind(&supervisor->violation)),
+                     "text", violation_describe(&supervisor->violation).text);
 }
 
 /* Return the state of the running lesson, or NULL. */
@@ -306,7 +306,7 @@ void status_print(json_t *status, FILE *file)
             integer(status, "pid"));
     const char *rule = json_string_value(json_object_get(violation, "invariant"));
     if (rule != NULL)
-        fprintf(file, "%s: %s: %s\n", rule, failure_find(rule)->title,
+        fprintf(file, "%s: %s: %s\n", rule, failure_title(failure_find(rule)),
                 json_string_value(json_object_get(violation, "text")));
     fprintf(file, "peer  pid      state      term  vote  leader  last  durable  commit  applied\n");
     json_array_foreach (json_object_get(status, "peers"), index, peer) {

@@ -24,10 +24,7 @@ static int signal_fd = -1;
 
 static void publish_violation(struct supervisor *supervisor)
 {
-    const struct violation *violation = &supervisor->violation;
-    struct cluster_page *page = &supervisor->cluster->page;
-    snprintf(page->first_violation, sizeof(page->first_violation), "%s: %s", violation->invariant,
-             violation->text);
+    supervisor->cluster->page.first_violation = supervisor->violation;
     cluster_publish_page(supervisor->cluster);
 }
 
@@ -38,9 +35,8 @@ static void on_violation(void *context, const struct violation *violation)
     supervisor->violated = true;
     supervisor->violation = *violation;
     publish_violation(supervisor);
-    supervisor->violated_ns =
-        cluster_add_event(supervisor->cluster, TRACE_UNSAFE, violation->second.self,
-                          invariant_encode(violation->invariant), 0);
+    supervisor->violated_ns = cluster_add_event(
+        supervisor->cluster, TRACE_UNSAFE, violation->second.self, violation_kind(violation), 0);
 }
 
 static void on_trace_event(void *context, const struct trace_event *event)

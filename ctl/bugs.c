@@ -53,19 +53,21 @@ static void print_code(const char *title, const char *code)
     free(text);
 }
 
-/* Print each rule or failure in a list such as "ES V1", with its name and its meaning. */
-static void print_broken_rules(const char *codes)
+/* Print the name and the meaning of each rule that the bug breaks. */
+static void print_broken_rules(const struct bug *bug)
 {
-    char code[16];
-    for (int length; sscanf(codes, "%15s%n", code, &length) == 1; codes += length) {
-        const struct failure_kind *kind = failure_find(code);
-        const char *name = failure_rule_name(kind);
-        /* some rules have no name of their own */
-        if (!kind->is_rule || strcmp(name, failure_rule_name(failure_find(FAILURE_LV))) == 0)
-            printf("  %c%s", toupper((unsigned char)kind->title[0]), kind->title + 1);
-        else printf("  %s", name);
-        printf(" (%s)\n    %s\n", kind->name, kind->text);
-    }
+    for (size_t i = 0; i < COUNT(bug->breaks) && bug->breaks[i] != FAILURE_NONE; i++)
+        printf("  %s\n    %s\n", failure_name(bug->breaks[i]), failure_text(bug->breaks[i]));
+}
+
+/* Return the names of those rules, separated by spaces. */
+static json_t *broken_rules_json(const struct bug *bug)
+{
+    char names[128] = "";
+    struct out out = { names, sizeof(names), 0 };
+    for (size_t i = 0; i < COUNT(bug->breaks) && bug->breaks[i] != FAILURE_NONE; i++)
+        out_add(&out, "%s%s", i > 0 ? " " : "", failure_name(bug->breaks[i]));
+    return json_string(names);
 }
 
 /* Say how the run that --play shows differs from the story and from a default cluster. */
@@ -90,7 +92,7 @@ static void print_bug(const struct bug *bug)
     bool is_found = bug_story(bug, &story, &source);
     CHECK(is_found);
     printf("%s: %s\n\nWhat breaks:\n", bug->name, bug->title);
-    print_broken_rules(bug->breaks);
+    print_broken_rules(bug);
     printf("\nSee it fail:    ringside bugs %s --play\n", bug->name);
     printf("Run it live:    ringside up --bug %s\n"
            "Read the code:  ringside bugs %s --code\n",
@@ -159,7 +161,7 @@ static void print_json(const struct bug *bug)
                         bug->number != 0 ? json_string(bug_number(bug, number)) : json_null());
     json_object_set_new(json, "group", json_string(bug_group_name(bug->group)));
     json_object_set_new(json, "title", json_string(bug->title));
-    json_object_set_new(json, "breaks", json_string(bug->breaks));
+    json_object_set_new(json, "breaks", broken_rules_json(bug));
     json_object_set_new(json, "story", span_json(story));
     json_object_set_new(json, "source", span_json(source));
     json_object_set_new(json, "plan", json_string(bug->plan));

@@ -44,8 +44,7 @@ struct running_lesson {
     const struct step *step;
     uint64_t plan_rate_ppm; /* the clock rate that the plan has set last */
     /* the backend's own record_failure, which this module wraps */
-    uint64_t (*record_failure)(void *state, const char *invariant, uint32_t line,
-                               const char *description);
+    uint64_t (*record_failure)(void *state, const struct violation *violation);
     pid_t dashboard;
     int code; /* the dashboard's exit code */
 };
@@ -206,12 +205,11 @@ static err_t execute(void *state, const struct command *command, struct command_
 }
 
 /* Record only violations of safety rules: in a lesson about a bug, expectations fail on purpose. */
-static uint64_t record_failure(void *state, const char *invariant, uint32_t line,
-                               const char *description)
+static uint64_t record_failure(void *state, const struct violation *violation)
 {
     struct running_lesson *lesson = state;
-    if (strcmp(invariant, FAILURE_LV) == 0) return lesson->live.cluster_ns;
-    return lesson->record_failure(state, invariant, line, description);
+    if (violation_kind(violation) == FAILURE_UNMET_EXPECTATION) return lesson->live.cluster_ns;
+    return lesson->record_failure(state, violation);
 }
 
 /* Hide a violation from the interpreter until the last step, so that the lesson can go on and show

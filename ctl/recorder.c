@@ -82,7 +82,7 @@ static void poll_live(void *state, uint64_t now_ns)
 
 static void end_live(void *state)
 {
-    recorder_end(state, NULL, NULL);
+    recorder_end(state, NULL);
 }
 
 err_t recorder_open_live(struct recorder *recorder, struct supervisor *supervisor,
@@ -195,18 +195,17 @@ static void insert_operations(struct recorder *recorder)
 {
     struct recording *recording = recorder->recording;
     struct trace_event *events = recorder->operations, first = { 0 }, unsafe = { 0 };
+    const struct violation *violation = recording_violation(recording);
     size_t count = recorder->operation_count;
     if (events == NULL) events = recorder->operations = xcalloc(1, sizeof(*events));
     uint64_t at = recording_find(recording, recording_first(recording), false, STOP_UNSAFE);
     recording_event(recording, recording_first(recording), &first);
     recording_event(recording, at, &unsafe);
     for (size_t i = 0; i < count; i++) {
-        uint32_t number = events[i].extra;
-        bool is_in_violation = number == (uint32_t)unsafe.c || number == unsafe.c >> 32 ||
-                               number == (uint32_t)unsafe.d || number == unsafe.d >> 32;
+        bool is_in_violation = violation_names_operation(violation, events[i].extra);
         if (is_in_violation && events[i].kind == TRACE_ANSWERED) events[i].kind = TRACE_CONFLICTING;
     }
-    unsafe.time_ns = unsafe.answer_ns;
+    unsafe.time_ns = violation->answer_ns;
     if (unsafe.time_ns > first.time_ns) events[count++] = unsafe;
     else at = recording_end(recording);
     qsort(events, count, sizeof(*events), compare_by_time);
@@ -215,18 +214,15 @@ static void insert_operations(struct recorder *recorder)
 
 /* ---- finishing and saving ---- */
 
-void recorder_end(struct recorder *recorder, const char *invariant, const char *description)
+void recorder_end(struct recorder *recorder, const struct violation *violation)
 {
-    char sentence[VIOLATION_TEXT];
     flush_batch(recorder);
     if (recorder->reader != NULL) {
         recorder_read(recorder, real_now_ns());
-        recording_set_violation(recorder->recording, recorder->state->page.first_violation);
+        violation = &recorder->state->page.first_violation;
     }
+    if (violation != NULL) recording_set_violation(recorder->recording, violation);
     insert_operations(recorder);
-    if (invariant == NULL) return;
-    snprintf(sentence, sizeof(sentence), "%s: %s", invariant, description);
-    recording_set_violation(recorder->recording, sentence);
 }
 
 void recorder_save(const struct recorder *recorder, const char *chosen,

@@ -53,10 +53,10 @@ void recorder_add_entry(struct recorder *recorder, uint32_t peer, uint64_t index
 /* Add the calls and answers of all client operations, if their cluster times are known. Call this
  * at most once, before recorder_end. */
 void recorder_add_history(struct recorder *recorder, const struct history *history);
-/* Finish the recording. For a live cluster, supervisor_close does this. `invariant` and
- * `description` say why a simulated run failed. Pass NULL for both if the run passed, or if the
- * cluster is live, since it publishes its own violation. */
-void recorder_end(struct recorder *recorder, const char *invariant, const char *description);
+/* Finish the recording. For a live cluster, supervisor_close does this. `violation`
+ * says why a simulated run failed. Pass NULL if the cluster is live, since it publishes its own
+ * violation. */
+void recorder_end(struct recorder *recorder, const struct violation *violation);
 /* Save the recording of a failed run to a new file, and store the file's name in `path`. If the
  * user has chosen a file, just copy `chosen` to `path`; recorder_close saves the recording there
  * later. Call recorder_end first. */

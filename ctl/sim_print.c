@@ -8,39 +8,29 @@
 #include <string.h>
 #include <unistd.h>
 
-void sim_print_rule(const char *invariant, struct tap *tap)
+void sim_print_reason(const char *label, enum failure_kind kind, const char *failure,
+                      struct tap *tap)
 {
-    const struct failure_kind *kind = failure_find(invariant);
-    const char *name = failure_rule_name(kind);
-    if (tap_is_terminal(tap) || !kind->is_rule) return;
-    bool has_article = text_begins_with_word(name, "The") || text_begins_with_word(name, "A");
-    tap_comment(tap, "%s (%c%s) requires that %s", kind->name,
-                has_article ? tolower(name[0]) : name[0], name + 1, kind->text);
-}
+    bool is_piped = !tap_is_terminal(tap);
+    if (is_piped && failure_is_rule(kind))
+        tap_comment(tap, "%s requires that %s", failure_name(kind), failure_text(kind));
 
-/* Describe a failure. A terminal gets no abbreviation of the rule. */
-static void print_reason(const char *label, const char *invariant, const char *failure,
-                         struct tap *tap)
-{
-    char text[1100];
-    size_t length = strlen(invariant);
-    sim_print_rule(invariant, tap);
-    failure_print(invariant, failure, text, sizeof(text));
-    bool omits_name = tap_is_terminal(tap) && strncmp(text, invariant, length) == 0 &&
-                      strncmp(text + length, ": ", 2) == 0;
-    tap_comment(tap, "%s: %s", label, omits_name ? text + length + 2 : text);
+    char rule[64] = "";
+    bool names_line = kind == FAILURE_UNMET_EXPECTATION || kind == FAILURE_LINEARIZABILITY;
+    failure_add_label(&(struct out){ rule, sizeof(rule), 0 }, kind, is_piped && !names_line);
+    tap_comment(tap, "%s: %s%s", label, rule, failure);
 }
 
 void sim_print_failure(const struct sim_outcome *outcome, struct tap *tap)
 {
-    print_reason("failed", outcome->invariant, outcome->failure, tap);
+    sim_print_reason("failed", violation_kind(&outcome->violation), outcome->failure, tap);
 }
 
 void sim_print_seed(const struct sim_failure *failure, struct tap *tap)
 {
     char label[32];
     snprintf(label, sizeof(label), "seed %llu", U(failure->seed));
-    print_reason(label, failure->invariant, failure->failure, tap);
+    sim_print_reason(label, failure->kind, failure->failure, tap);
 }
 
 /* In a terminal, the recording replaces the trace. */
@@ -90,8 +80,8 @@ static void print_fields(const struct bug *bug, const struct plan *plan,
     tap_yaml_begin(tap);
     bool is_complete = run_summary_yaml(&fields, tap);
     if (outcome->failure[0] != '\0') {
-        tap_yaml_text(tap, "invariant", outcome->invariant);
-        tap_yaml_text(tap, "invariant_text", failure_find(outcome->invariant)->text);
+        tap_yaml_text(tap, "invariant", failure_name(violation_kind(&outcome->violation)));
+        tap_yaml_text(tap, "invariant_text", failure_text(violation_kind(&outcome->violation)));
     }
     snprintf(hash, sizeof(hash), "%016llx", U(outcome->hash));
     tap_yaml_text(tap, "hash", hash);

@@ -26,7 +26,8 @@ void sim_print_files(const struct shared_options *files, const struct artifacts 
                      struct tap *tap);
 /* Print the command that opens the recording, if there is one. */
 void sim_print_recording(const struct artifacts *artifacts, struct tap *tap);
-/* In a pipe, explain the code of a safety rule, such as CQ. A terminal gets no codes. */
-void sim_print_rule(const char *invariant, struct tap *tap);
+/* Print a failure after `label`. In a pipe, also name and state the broken rule. */
+void sim_print_reason(const char *label, enum failure_kind kind, const char *failure,
+                      struct tap *tap);
 
 #endif

@@ -92,8 +92,9 @@ static void run_seed(const struct sim_range *range, uint64_t seed, struct sim_ou
 static void report_failure(int fd, uint64_t seed, const struct sim_outcome *outcome)
 {
     struct sim_failure failure = { .seed = seed, .end = outcome->end };
-    memcpy(failure.invariant, outcome->invariant, sizeof(failure.invariant));
-    memcpy(failure.failure, outcome->failure, sizeof(failure.failure));
+    failure.kind = violation_kind(&outcome->violation);
+    snprintf(failure.failure, sizeof(failure.failure), "%s",
+             violation_describe(&outcome->violation).text);
     /* the struct is smaller than PIPE_BUF, so the write is atomic */
     ssize_t written = write(fd, &failure, sizeof(failure));
     CHECK(written == sizeof(failure));
@@ -200,8 +201,7 @@ static void handle_exit(struct range_run *run, uint32_t job, int status)
     run->pids[job] = 0;
     if (!WIFSIGNALED(status) && WEXITSTATUS(status) == 0) return;
     bool hung = WIFSIGNALED(status) && WTERMSIG(status) == SIGALRM;
-    snprintf(failure.invariant, sizeof(failure.invariant), "%s",
-             hung ? FAILURE_HANG : FAILURE_CRASH);
+    failure.kind = hung ? FAILURE_SIMULATOR_HUNG : FAILURE_SIMULATOR_CRASHED;
     if (hung) snprintf(failure.failure, sizeof(failure.failure), "the seed did not finish in time");
     else if (WIFSIGNALED(status))
         snprintf(failure.failure, sizeof(failure.failure), "the simulator died: %s",

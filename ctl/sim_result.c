@@ -59,12 +59,9 @@ static void print_totals(const struct sim_result *result, bool is_brief, struct 
     for (size_t i = 0; i < MIN_OF(result->failure_count, (size_t)SHOWN_MAX); i++) {
         const struct sim_failure *failure = &result->failures[i];
         struct out out = { text, sizeof(text), 0 };
-        const char *title = failure_find(failure->invariant)->title;
-        const char *repeated = strstr(failure->failure, "not linearizable: ");
         out_add(&out, "seed %llu: ", U(failure->seed));
-        if (!is_terminal) out_add(&out, "%s: ", failure->invariant);
-        out_add(&out, "%s: %s", title,
-                repeated != NULL ? strchr(repeated, ':') + 2 : failure->failure);
+        failure_add_label(&out, failure->kind, !is_terminal);
+        out_add(&out, "%s", failure->failure);
         tap_yaml_text(tap, i == 0 ? "failure" : "also", text);
     }
     if (result->bug[0] != '\0') tap_yaml_text(tap, "bug", result->bug);
@@ -96,9 +93,10 @@ static json_t *pack_failures(const struct sim_result *result)
     json_t *array = json_array();
     for (size_t i = 0; i < result->failure_count; i++) {
         const struct sim_failure *failure = &result->failures[i];
-        json_array_append_new(array, json_pack("{sI,sb,ss,ss}", "seed", (json_int_t)failure->seed,
-                                               "safety", failure->end == PLAN_UNSAFE, "invariant",
-                                               failure->invariant, "failure", failure->failure));
+        json_array_append_new(array,
+                              json_pack("{sI,sb,ss,ss}", "seed", (json_int_t)failure->seed,
+                                        "safety", failure->end == PLAN_UNSAFE, "invariant",
+                                        failure_name(failure->kind), "failure", failure->failure));
     }
     return array;
 }
@@ -143,7 +141,7 @@ static bool unpack_failures(struct sim_result *result, json_t *array)
             return false;
         failure.seed = (uint64_t)seed;
         failure.end = safety ? PLAN_UNSAFE : PLAN_UNMET;
-        snprintf(failure.invariant, sizeof(failure.invariant), "%s", invariant);
+        failure.kind = failure_find(invariant);
         snprintf(failure.failure, sizeof(failure.failure), "%s", text);
         sim_result_add_failure(result, &failure);
     }

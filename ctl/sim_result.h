@@ -9,7 +9,8 @@
 struct sim_failure {
     uint64_t seed;
     enum interpreter_end end;
-    char invariant[16], failure[1024];
+    enum failure_kind kind;
+    char failure[VIOLATION_TEXT];
 };
 struct sim_result {
     uint64_t from, to;      /* first and last seed of the whole range */

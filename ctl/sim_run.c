@@ -50,8 +50,8 @@ static void record_event(void *context, const struct trace_event *event)
     struct output *output = context;
     if (output->ignored != NULL && event->time_ns > output->ignored->end_ns) {
         /* 1 ns later, so that the mark follows the events that broke the rule */
-        struct trace_event mark =
-            ignored_rule_event(output->ignored->invariant, output->ignored->end_ns + 1);
+        struct trace_event mark = ignored_rule_event(violation_kind(&output->ignored->violation),
+                                                     output->ignored->end_ns + 1);
         recorder_add_event(&output->recorder, &mark);
         output->ignored = NULL;
     }
@@ -85,12 +85,6 @@ static void write_operations(void *context, const struct history *history)
     if (output->history_path == NULL) return;
     output->err = history_save(history, output->history_path);
     if (output->err != ERR_OK) err_prefix(output->err, "--history");
-}
-
-/* Return the violated invariant, or NULL if the run did not fail. */
-static const char *violated_invariant(const struct sim_outcome *outcome)
-{
-    return outcome->end != PLAN_DONE ? outcome->invariant : NULL;
 }
 
 /* If the peers run a user's node, start logging their messages to a new file. Otherwise, return
@@ -178,7 +172,7 @@ static err_t save_artifacts(const struct sim_options *options, const struct plan
         virtual_nodes_log(config.user_nodes, NULL, false);
         artifact_close(messages, artifacts->logs);
     }
-    recorder_end(&output.recorder, violated_invariant(outcome), outcome->failure);
+    recorder_end(&output.recorder, &outcome->violation);
     if (ignored == NULL) recorder_save(&output.recorder, record_path, artifacts->recording);
     else save_harm(output.recorder.recording, record_path, artifacts->recording);
     err = recorder_close(&output.recorder, files->record_path);
@@ -189,7 +183,8 @@ static err_t save_artifacts(const struct sim_options *options, const struct plan
  * would fail the same way. */
 static bool failed_at_start(const struct sim_outcome *outcome)
 {
-    return strcmp(outcome->invariant, FAILURE_NODE) == 0 && outcome->counts[COUNT_VIRTUAL_MS] == 0;
+    return violation_kind(&outcome->violation) == FAILURE_PROTOCOL_ERROR &&
+           outcome->counts[COUNT_VIRTUAL_MS] == 0;
 }
 
 /* ---- harm ---- */
@@ -201,7 +196,7 @@ static bool find_harm(const struct bug *bug, const struct plan *plan,
 {
     runner_run(&(struct runner_config){ .bug = bug, .reports_only_harm = true }, plan, NULL, harm);
     return harm->end != PLAN_DONE && strcmp(harm->failure, failed->failure) != 0 &&
-           strcmp(harm->invariant, FAILURE_CHECK) != 0;
+           violation_kind(&harm->violation) != FAILURE_INTERNAL_ERROR;
 }
 
 /* Parse and run a bug's plan. Return true if it causes harm. */
@@ -243,22 +238,21 @@ static void record_harm(const struct sim_options *options, const struct plan *pl
 
 static void print_harm(const struct bug *bug, const struct harm *harm, struct tap *tap)
 {
-    char text[1100];
     if (bug == NULL || !harm->is_searched) return;
     if (tap_is_terminal(tap)) {
         if (harm->files.recording[0] != '\0')
             tap_comment(tap, "a second recording, %s, continues to the harm: %s",
-                        harm->files.recording, failure_find(harm->outcome.invariant)->title);
+                        harm->files.recording,
+                        failure_title(violation_kind(&harm->outcome.violation)));
         return;
     }
     if (harm->files.recording[0] == '\0') {
         if (harm->outcome.end == PLAN_DONE) print_no_harm(bug, tap);
         return;
     }
-    sim_print_rule(harm->outcome.invariant, tap);
-    failure_print(harm->outcome.invariant, harm->outcome.failure, text, sizeof(text));
-    tap_comment(tap, "harm, %s: %s",
-                harm->plan[0] != '\0' ? "with another plan" : "if the run continues", text);
+    sim_print_reason(harm->plan[0] != '\0' ? "harm, with another plan"
+                                           : "harm, if the run continues",
+                     violation_kind(&harm->outcome.violation), harm->outcome.failure, tap);
     if (harm->plan[0] != '\0')
         tap_comment(tap, "smallest plan with harm: ringside sim --bug %s %s", bug->name,
                     harm->plan);
@@ -385,7 +379,7 @@ static void finish_recorder(struct output *output, const struct sim_options *opt
                             const struct sim_outcome *outcome)
 {
     add_harm_file(output->recorder.recording, options->harm_path);
-    recorder_end(&output->recorder, violated_invariant(outcome), outcome->failure);
+    recorder_end(&output->recorder, &outcome->violation);
     err_t err = recorder_close(&output->recorder, options->shared.record_path);
     if (output->err == ERR_OK) output->err = err;
 }
@@ -505,9 +499,9 @@ static err_t print_first_failure(const struct sim_options *options, const struct
                                  uint64_t until_ns, struct tap *tap)
 {
     /* a nondeterministic seed (W3) cannot be reproduced, and has already run twice */
-    bool is_random = strcmp(failure->invariant, FAILURE_W3) == 0;
-    bool can_rerun = !is_random && strcmp(failure->invariant, FAILURE_CRASH) != 0 &&
-                     strcmp(failure->invariant, FAILURE_HANG) != 0;
+    bool is_random = failure->kind == FAILURE_NOT_DETERMINISTIC;
+    bool can_rerun = !is_random && failure->kind != FAILURE_SIMULATOR_CRASHED &&
+                     failure->kind != FAILURE_SIMULATOR_HUNG;
     struct plan seeded = { 0 };
     err_t err = ERR_OK;
     if (plan != NULL) seeded = *plan;

@@ -147,8 +147,8 @@ char *sim_shrink_to_harm(const struct sim_range *range, uint64_t until_ns, uint6
         CHECK(plan_parse(text, strlen(text), &plan, &error) == ERR_OK);
         runner_run(&config, &plan, NULL, &harm);
         /* a run also stops at a broken rule or check if it cannot continue */
-        if (harm.end == PLAN_UNSAFE && strcmp(harm.invariant, FAILURE_CHECK) != 0 &&
-            strcmp(harm.invariant, "CQ") != 0)
+        if (harm.end == PLAN_UNSAFE && violation_kind(&harm.violation) != FAILURE_INTERNAL_ERROR &&
+            violation_kind(&harm.violation) != FAILURE_COMMIT_QUORUM)
             smallest = shrink_plan(&config, &correct, text, &harm, RUNS_MAX);
         plan_free(&plan);
         free(text);

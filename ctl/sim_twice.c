@@ -60,8 +60,7 @@ void sim_twice(const struct runner_config *config, const struct plan *plan,
     free(first_log);
     free(second_log);
     if (difference[0] == '\0') return;
-    outcome->end = PLAN_UNSAFE;
-    snprintf(outcome->invariant, sizeof(outcome->invariant), "%s", FAILURE_W3);
-    snprintf(outcome->failure, sizeof(outcome->failure), "two runs with the same seed differ: %s",
-             difference);
+
+    struct violation violation = { .reason = VIOLATION_RUNS_DIFFER };
+    runner_set_violation(outcome, violation_set_detail(&violation, difference));
 }

@@ -6,7 +6,7 @@
 
 #include "sim/runner.h"
 
-/* Run the plan twice. If the runs differ, `outcome` reports the failure "W3" and describes the
+/* Run the plan twice. If the runs differ, `outcome` reports not-deterministic and describes the
  * first difference. Otherwise, it is the outcome of the second run. */
 void sim_twice(const struct runner_config *config, const struct plan *plan,
                struct sim_outcome *outcome);

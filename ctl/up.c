@@ -132,8 +132,9 @@ static int supervise(struct up *up, struct supervisor *supervisor)
     if (dashboard > 0) dashboard_stop(dashboard);
     if (supervisor->violated) {
         const struct violation *violation = &supervisor->violation;
-        fprintf(stderr, "ringside up: safety was violated: %s: %s: %s\n", violation->invariant,
-                failure_find(violation->invariant)->title, violation->text);
+        fprintf(stderr, "ringside up: safety was violated: %s: %s: %s\n",
+                failure_name(violation_kind(violation)), failure_title(violation_kind(violation)),
+                violation_describe(violation).text);
         code = EXIT_UNSAFE;
     }
     return code;

@@ -95,6 +95,15 @@ size_t entry_text(const struct entry *entry, char *text, size_t size)
     return mark_truncation(&out);
 }
 
+struct named_entry entry_name(uint64_t index, const struct entry *entry)
+{
+    struct named_entry named = { .index = index,
+                                 .term = entry->term,
+                                 .is_noop = entry->kind == ENTRY_NOOP };
+    entry_text(entry, named.command, sizeof(named.command));
+    return named;
+}
+
 size_t kv_item_text(const struct kv_item *item, char *text, size_t size)
 {
     struct out out = { text, size, 0 };

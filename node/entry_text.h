@@ -9,6 +9,7 @@
 #define NODE_ENTRY_TEXT_H
 
 #include "base/raft_types.h"
+#include "base/violation.h"
 #include "node/kv.h"
 
 /* entry_text() and kv_item_text() write at most `size` bytes (at least 1) including a null byte,
@@ -17,6 +18,8 @@
 /* Describe an entry: "put color red" or "noop". Bytes that are not a key-value command are quoted:
  * "hello". Text from a user's node (ENTRY_TEXT) is not quoted. */
 size_t entry_text(const struct entry *entry, char *text, size_t size);
+/* Return the entry at `index` as a violation names it. */
+struct named_entry entry_name(uint64_t index, const struct entry *entry);
 /* Describe a key and its value: color=red. */
 size_t kv_item_text(const struct kv_item *item, char *text, size_t size);
 

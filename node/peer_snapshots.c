@@ -1,5 +1,6 @@
 /* node/peer_snapshots.c - the part of a turn that takes and receives snapshots [R §7]. All
  * writing happens in the background, and later turns process the results. */
+#include "base/violation.h"
 #include "node/core/rules.h"
 #include "node/peer_internal.h"
 
@@ -89,7 +90,7 @@ void peer_snapshots_take(struct peer *peer)
 static void release_entries(struct peer *peer)
 {
     uint64_t index = peer->raft.log.first_index - 1;
-    CHECK(index <= peer->snapshot.last.index);
+    CHECK_RAFT(index <= peer->snapshot.last.index, COMPACTS_PAST_SNAPSHOT);
     peer->disk.release(peer->disk.state, index);
 }
 

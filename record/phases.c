@@ -30,7 +30,7 @@ static struct phase_command command_of(const struct trace_event *event)
     case TRACE_INJECTED:
     case TRACE_LINKS_CHANGED:
     case TRACE_SLOW_DISK:
-        if (trace_ignored_rule(event) == NULL)
+        if (trace_ignored_rule(event) == FAILURE_NONE)
             trace_event_text(event, command.text, sizeof(command.text));
         break;
     default:

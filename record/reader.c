@@ -102,7 +102,7 @@ void reader_read_pages(struct reader *reader, uint64_t now_ns)
 
     struct cluster_page page;
     if (latch_read(region_cluster_page(reader->region), &page, CLUSTER_PAGE_WORDS, NULL)) {
-        page.first_violation[sizeof(page.first_violation) - 1] = '\0';
+        violation_sanitize(&page.first_violation);
         cluster->page = page;
     }
 

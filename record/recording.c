@@ -116,7 +116,7 @@ void recording_header_init_state(const struct recording_header *header, struct c
     state->election_max_ns = header->election_max_ns;
     memcpy(state->name, header->name, sizeof(state->name));
     memcpy(state->bug, header->bug, sizeof(state->bug));
-    memcpy(state->page.first_violation, header->violation, sizeof(state->page.first_violation));
+    state->page.first_violation = header->violation;
     state->clock.rate_ppm = PPM;
 }
 
@@ -206,9 +206,19 @@ const struct lesson_page *recording_page(const struct recording *recording, uint
     return &recording->pages[number].page;
 }
 
-void recording_set_violation(struct recording *recording, const char *sentence)
+void recording_set_violation(struct recording *recording, const struct violation *violation)
 {
-    snprintf(recording->header.violation, VIOLATION_TEXT, "%s", sentence);
+    recording->header.violation = *violation;
+}
+
+const struct violation *recording_violation(const struct recording *recording)
+{
+    return &recording->header.violation;
+}
+
+enum failure_kind recording_failure(const struct recording *recording)
+{
+    return violation_kind(&recording->header.violation);
 }
 
 const struct recording_header *recording_get_header(const struct recording *recording)

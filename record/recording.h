@@ -22,9 +22,8 @@
 struct recording_header {
     uint32_t slots;
     uint64_t seed, election_min_ns, election_max_ns, heartbeat_ns;
-    char name[64], bug[32]; /* all strings are NUL-terminated */
-    /* the first safety violation, such as "CQ: peer 1 ..."; "": none. Must be the last member */
-    char violation[VIOLATION_TEXT];
+    char name[64], bug[32];     /* all strings are NUL-terminated */
+    struct violation violation; /* why the run failed */
 };
 /* Events at which a search stops. STOP_ANY: every event. STOP_EVENT: every event except sent,
  * received and lost messages, because even an idle cluster constantly sends messages. STOP_RARE:
@@ -51,7 +50,10 @@ struct entry_texts *recording_texts(const struct recording *recording);
 /* Return true if Ringside's own peers have won an election without appending a noop. */
 bool recording_omits_noops(const struct recording *recording);
 /* Store the first safety violation in the recording's header. */
-void recording_set_violation(struct recording *recording, const char *sentence);
+void recording_set_violation(struct recording *recording, const struct violation *violation);
+/* Return that violation. Its reason is VIOLATION_NONE if the run has not failed. */
+const struct violation *recording_violation(const struct recording *recording);
+enum failure_kind recording_failure(const struct recording *recording);
 /* Append `length` bytes to the reproducer, which tells how to repeat the run. Its first line is a
  * shell command whose last word is the name of a plan file. The other lines are that file. */
 void recording_add_reproducer(struct recording *recording, const char *text, size_t length);

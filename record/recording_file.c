@@ -1,7 +1,8 @@
 /* record/recording_file.c - saves and loads recordings. A file has a header, followed by
- * sections with lengths and checksums. A section contains a keyframe, some events, or commands of
- * log entries. Sections are small, so that a truncated file loses little. Files use the machine's
- * own representation of numbers, and loading fails on a machine with a different one. */
+ * sections with lengths and checksums. A section contains a keyframe, some events, commands of
+ * log entries, or the reproducer. Sections are small, so that a truncated file loses little. Files
+ * use the machine's own representation of numbers, and loading fails on a machine with a different
+ * one. */
 #include "record/recording_internal.h"
 
 #include "record/entry_texts.h"
@@ -15,25 +16,16 @@
 #include <unistd.h>
 #include <xxhash.h>
 
-enum { FILE_VERSION = 5, SECTION_ITEMS = 128 /* events or commands per section */ };
-enum section_kind { SECTION_KEYFRAME = 1, SECTION_EVENTS, SECTION_TEXTS };
-/* The reproducer, and the part of the failure's text that does not fit in the header, are stored in
- * pieces, as commands that have these indexes and are on no peer. Older readers skip such commands,
- * but would reject a new kind of section or a longer header. */
-#define REPRODUCER_INDEX UINT64_MAX
-#define VIOLATION_INDEX (UINT64_MAX - 1)
-enum {
-    HEADER_VIOLATION_LENGTH = 255,
-    HEADER_BYTES = offsetof(struct recording_header, violation) + HEADER_VIOLATION_LENGTH + 1
-};
+enum { FILE_VERSION = 6, SECTION_ITEMS = 128 /* events or commands per section */ };
+enum section_kind { SECTION_KEYFRAME = 1, SECTION_EVENTS, SECTION_TEXTS, SECTION_REPRODUCER };
 static const char magic[16] = "ringside record";
 
 struct file_header {
     char magic[16];
     uint32_t version, byte_order; /* `byte_order` is the number 1 in the writer's byte order */
     uint64_t layout_hash;         /* hash of the data layout (layout_hash) */
-    char header[HEADER_BYTES];    /* the start of struct recording_header */
-    uint64_t hash;                /* hash of all preceding members */
+    struct recording_header header;
+    uint64_t hash; /* hash of all preceding members */
 };
 struct section {
     uint32_t kind, reserved;
@@ -44,11 +36,11 @@ struct section {
  * differs, a different version of the program wrote the file. */
 static uint64_t layout_hash(void)
 {
-    const size_t sizes[] = {
-        sizeof(struct trace_event), sizeof(struct model_peer),    sizeof(struct transit),
-        sizeof(struct entry_text),  sizeof(struct keyframe_link), TRACE_KIND_COUNT,
-        MESSAGE_KIND_COUNT
-    };
+    const size_t sizes[] = { sizeof(struct trace_event),   sizeof(struct model_peer),
+                             sizeof(struct transit),       sizeof(struct entry_text),
+                             sizeof(struct keyframe_link), TRACE_KIND_COUNT,
+                             MESSAGE_KIND_COUNT,           sizeof(struct recording_header),
+                             VIOLATION_REASON_COUNT,       FAILURE_KIND_COUNT };
     uint64_t hash = XXH3_64bits(sizes, sizeof(sizes));
     for (uint32_t kind = 0; kind < TRACE_KIND_COUNT; kind++)
         hash = XXH3_64bits_withSeed(trace_kind_name(kind), strlen(trace_kind_name(kind)), hash);
@@ -96,31 +88,17 @@ static bool put_texts(FILE *file, const struct entry_texts *texts)
     return ok && (count == 0 || put_section(file, SECTION_TEXTS, batch, count * sizeof(batch[0])));
 }
 
-static bool put_pieces(FILE *file, uint64_t index, const char *text)
-{
-    struct entry_text piece;
-    const size_t room = sizeof(piece.entry.text) - 1, length = strlen(text);
-    for (size_t at = 0; at < length; at += room) {
-        memset(&piece, 0, sizeof(piece));
-        piece.entry.index = index;
-        memcpy(piece.entry.text, text + at, MIN_OF(length - at, room));
-        if (!put_section(file, SECTION_TEXTS, &piece, sizeof(piece))) return false;
-    }
-    return true;
-}
-
 bool recording_write(const struct recording *recording, FILE *file)
 {
     struct file_header header = { .version = FILE_VERSION,
                                   .byte_order = 1,
                                   .layout_hash = layout_hash() };
-    const char *violation = recording->header.violation;
-    memcpy(header.header, &recording->header, HEADER_BYTES - 1);
+    const char *reproducer = recording_reproducer(recording);
+    header.header = recording->header;
     memcpy(header.magic, magic, sizeof(header.magic));
     header.hash = XXH3_64bits(&header, offsetof(struct file_header, hash));
     if (!write_bytes(file, &header, sizeof(header)) ||
-        !put_pieces(file, REPRODUCER_INDEX, recording_reproducer(recording)) ||
-        !put_pieces(file, VIOLATION_INDEX, violation + strnlen(violation, HEADER_VIOLATION_LENGTH)))
+        !put_section(file, SECTION_REPRODUCER, reproducer, strlen(reproducer)))
         return false;
     for (uint32_t i = 0; i < recording->count; i++)
         if (!put_block(file, recording->blocks[i])) return false;
@@ -221,12 +199,12 @@ static err_t read_header(struct input *input, struct recording_header *found)
         return err_set(ERR_VERSION,
                        "the recording was written by a different version of Ringside, or "
                        "on a different kind of machine");
-    memcpy(found, header.header, HEADER_BYTES);
+    *found = header.header;
+    violation_sanitize(&found->violation);
     if (header.hash != XXH3_64bits(&header, offsetof(struct file_header, hash)) ||
         found->slots < 1 || found->slots > PEER_MAX ||
         memchr(found->name, '\0', sizeof(found->name)) == NULL ||
-        memchr(found->bug, '\0', sizeof(found->bug)) == NULL ||
-        memchr(found->violation, '\0', HEADER_VIOLATION_LENGTH + 1) == NULL)
+        memchr(found->bug, '\0', sizeof(found->bug)) == NULL)
         return err_set(ERR_CORRUPT, "the recording is damaged: invalid header");
     return ERR_OK;
 }
@@ -306,13 +284,6 @@ static bool read_texts(struct recording *recording, const uint8_t *bytes, uint64
     for (; size > 0; bytes += sizeof(text), size -= sizeof(text)) {
         memcpy(&text, bytes, sizeof(text));
         if (text.entry.index == 0) return false;
-        size_t length = strnlen(text.entry.text, sizeof(text.entry.text));
-        char *violation = recording->header.violation;
-        if (text.entry.index == REPRODUCER_INDEX && text.peers == 0)
-            recording_add_reproducer(recording, text.entry.text, length);
-        if (text.entry.index == VIOLATION_INDEX && text.peers == 0)
-            strncat(violation, text.entry.text,
-                    MIN_OF(length, VIOLATION_TEXT - 1 - strlen(violation)));
         for (uint32_t peer = 1; peer <= PEER_MAX; peer++)
             if (peer_in(text.peers, peer)) entries_add(recording->texts, peer, &text.entry);
     }
@@ -335,6 +306,10 @@ err_t recording_read(const void *bytes, size_t size, struct recording **recordin
     while (!damaged && read_section(&input, &section, &body, is_truncated, &damaged)) {
         if (section.kind == SECTION_EVENTS) {
             damaged = !read_events(recording, &keyframe, body, section.bytes);
+            continue;
+        }
+        if (section.kind == SECTION_REPRODUCER) {
+            recording_add_reproducer(recording, body, section.bytes);
             continue;
         }
         if (section.kind == SECTION_TEXTS) {

@@ -21,12 +21,12 @@ now() { date +%s.%N; }
 since() { echo "$1 $(now)" | awk '{ printf "%.1f", $2 - $1 }'; }
 # Print the violated invariant from the TAP output of `ringside run`.
 invariant() {
-    sed -n 's/^  failure: "safety \([A-Z0-9]*\): .*/\1/p; s/^  failure: ".*: not linearizable.*/LZ/p; s/^  failure: "line .*/LV/p; s/^  failure: ".*\(CHECK\|died: \).*/CHECK/p' | head -n 1
+    sed -n 's/^  failure: "\([a-z-]*\): .*/\1/p; s/^  failure: ".*: not linearizable.*/linearizability/p; s/^  failure: "line .*/unmet-expectation/p; s/^  failure: ".*\(CHECK\|died: \).*/internal-error/p' | head -n 1
 }
 
 # Print the violated invariant and the number of seeds from the TAP output of `ringside sim`.
 seeds_needed() {
-    sed -n 's/^  failure: "seed \([0-9]*\): \([A-Z0-9]*\): .*/\2, \1 seeds/p' | head -n 1
+    sed -n 's/^  failure: "seed \([0-9]*\): \([a-z-]*\): .*/\2, \1 seeds/p' | head -n 1
 }
 
 explore() { # exploration runs only the core, so it cannot find bugs in the event loop
@@ -34,7 +34,7 @@ explore() { # exploration runs only the core, so it cannot find bugs in the even
     begun=$(now)
     out=$(timeout "$EXPLORE_S" "$ringside" explore --bug "$1" --drops 0 --depth 14 2>/dev/null)
     code=$?
-    violation=$(printf '%s\n' "$out" | sed -n 's/^Shortest violation of \([A-Z0-9]*\) (\([0-9]* events\)).*/\1, \2/p')
+    violation=$(printf '%s\n' "$out" | sed -n 's/^Shortest violation of \([a-z-]*\) (\([0-9]* events\)).*/\1, \2/p')
     if [ $code -eq 3 ]; then echo "$violation, $(since "$begun") s"; else echo "-"; fi
 }
 plan_of() { "$ringside" bugs --json | grep "^{\"name\":\"$1\"" | sed -n 's/.*"plan":"\([^"]*\)".*/\1/p'; }
@@ -59,7 +59,7 @@ plan() {
     echo "${what:-exit $code}"
 }
 
-printf '%-26s %-24s %-26s %-18s %-14s %s\n' bug explore 'random seeds' 'plan, simulated' 'plan, real' 'without the bug'
+printf '%-26s %-39s %-40s %-30s %-20s %s\n' bug explore 'random seeds' 'plan, simulated' 'plan, real' 'without the bug'
 for name in $names; do
     plan=$(plan_of "$name")
     in_core=$(explore "$name")
@@ -72,6 +72,6 @@ for name in $names; do
     [ "$simulated" != - ] || [ "$real" != - ] || verdict=1
     [ "$without" = passes ] || verdict=1
     [ "$random" != - ] || verdict=1
-    printf '%-26s %-24s %-26s %-18s %-14s %s\n' "$name" "$in_core" "$random" "$simulated" "$real" "$without"
+    printf '%-26s %-39s %-40s %-30s %-20s %s\n' "$name" "$in_core" "$random" "$simulated" "$real" "$without"
 done
 exit $verdict

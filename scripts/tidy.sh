@@ -32,7 +32,7 @@ may_include node 'base/|shm/|node/(core|storage|network)/|node/[a-z_]+\.h'
 may_include node/client 'base/|node/(kv|network/[a-z_]+)\.h|node/client/'
 may_include node/external 'base/|shm/|node/'
 may_include check/search 'base/|check/history\.h|check/search/'
-may_include check 'base/|node/entry_text\.h|check/'
+may_include check 'base/|check/'
 may_include fault 'base/|check/|fault/[a-z_]+\.h'
 may_include fault/plan 'base/|check/|fault/'
 may_include sim/explore 'base/|node/core/|sim/explore/'
@@ -54,7 +54,7 @@ grep -E '^#include "' $(echo "$files" | grep -vE '^(tests|node/core)/') |
     sed 's/^tsort: -: .*/these modules include each other:/; s/^tsort:/ /' >>"$found"
 # Each invariant has a unique tag, such as (K3) or (CL3), and is defined in the first comment of a header.
 awk 'FNR == 1 { in_head = defines }
-     { gsub(/"[^"]*"/, "") # messages contain the names of safety rules, such as (V1)
+     { gsub(/"[^"]*"/, "") # messages name keys, such as (F7)
        for (rest = $0; match(rest, /\([A-Z][A-Z]?[0-9]\)/); rest = substr(rest, RSTART + RLENGTH)) {
            tag = substr(rest, RSTART, RLENGTH)
            if (in_head && defined[tag]++) print FILENAME ":" FNR ": " tag " is defined twice"
@@ -63,10 +63,6 @@ awk 'FNR == 1 { in_head = defines }
 # The core does not read clocks, allocate memory, draw random numbers or print.
 grep -nE '\b(x?(malloc|calloc|realloc|reallocarray|strn?dup)|array_reserve|free|printf|fprintf|clock_gettime|real_now_ns|rand|getrandom|time)\(' node/core/*.c |
     sed 's|^|the core is pure: |' >>"$found"
-# The simulator reports only invariants, and failures in FAILURE_LIST. docs/verdicts.md describes both.
-for name in $(grep -ohE 'oracle_report\([^"]*"[A-Z0-9]+"' sim/*.c | grep -oE '[A-Z0-9]+"$' | tr -d '"' | sort -u); do
-    grep -q "^    X($name, " base/raft_types.h || echo "sim: $name is not in FAILURE_LIST (base/raft_types.h)"
-done >>"$found"
 # Only the core assigns to the members of struct raft.
 grep -nE '(\braft->|(peer|exec)->raft\.|machine->peer\.raft\.)[][a-z_.]+ ?([-+|&]?= |\+\+|--)' \
     $(echo "$files" | grep -vE '^(tests|node/core)/') | sed 's|^|only node/core changes struct raft: |' >>"$found"

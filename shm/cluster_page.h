@@ -3,7 +3,7 @@
 #ifndef SHM_CLUSTER_PAGE_H
 #define SHM_CLUSTER_PAGE_H
 
-#include "base/base.h"
+#include "base/violation.h"
 
 enum { LOAD_SAMPLES = 128 };
 /* What the clients of all loads have measured, in cluster time. */
@@ -14,7 +14,6 @@ struct load_report {
     uint32_t latency_us[LOAD_SAMPLES];
 };
 
-#define VIOLATION_TEXT 1056 /* the name of a rule, and the 1024 bytes of a failure */
 struct cluster_page {
     uint64_t violations; /* number of safety violations so far */
     uint64_t checked;    /* number of trace events that the safety checker has read */
@@ -25,8 +24,7 @@ struct cluster_page {
     uint64_t load_per_s; /* the load's target rate, or 0 if it runs at full speed */
     uint64_t holding;    /* 1 if the user delivers messages manually, otherwise 0 */
     struct load_report load;
-    /* the first violation: "CQ: peer 1 commits ...", null-terminated */
-    char first_violation[VIOLATION_TEXT];
+    struct violation first_violation;
 };
 #define CLUSTER_PAGE_WORDS (sizeof(struct cluster_page) / sizeof(uint64_t))
 _Static_assert(sizeof(struct cluster_page) % sizeof(uint64_t) == 0,

@@ -167,10 +167,8 @@ static void check_stable(struct machine *machine, const struct trace_event *even
     const struct machine *leader = &world->machines[world->elected_peer];
     if (!leader->up || machine_status(leader).role != LEADER || leader == machine) return;
     if (leader->paused_ns > world->now_ns) return;
-    oracle_report(&world->oracle, "ST",
-                  "peer %u times out in term %llu despite %llu fault-free ms under leader %u",
-                  machine->id, U(event->term), U((world->now_ns - since_ns) / NS_PER_MS),
-                  leader->id);
+    ORACLE_REPORT(&world->oracle, NEEDLESS_TIMEOUT, .peer = machine->id, .term = event->term,
+                  .count = (world->now_ns - since_ns) / NS_PER_MS, .other = leader->id);
 }
 
 void machine_publish_event(struct machine *machine, struct trace_event event)
@@ -355,7 +353,9 @@ static uint64_t run_turn(struct machine *machine, uint64_t local_ns)
     }
     machine->depositions += was_leader && machine_status(machine).role != LEADER;
     const char *problem = virtual_nodes_problem(world->user_nodes);
-    if (problem != NULL) oracle_report(&world->oracle, FAILURE_NODE, "%s", problem);
+    if (problem != NULL)
+        oracle_report(&world->oracle,
+                      violation_set_detail(&VIOLATION(NODE_PROBLEM, .peer = machine->id), problem));
     return due_ns;
 }
 

@@ -17,9 +17,8 @@ static void check_pending(struct machine *machine)
     const struct peer *peer = &machine->peer;
     if (peer->raft.role == LEADER || peer->pending_replies.count == 0 || peer->disk_errno != 0)
         return;
-    oracle_report(&machine->world->oracle, FAILURE_PE,
-                  "peer %u is not the leader, but %u clients wait for it", machine->id,
-                  peer->pending_replies.count);
+    ORACLE_REPORT(&machine->world->oracle, CLIENTS_WAIT, .peer = machine->id,
+                  .count = peer->pending_replies.count);
 }
 
 /* Report a peer that busy-loops instead of sleeping when it has nothing to do. */
@@ -29,8 +28,7 @@ static void check_sleeps(struct machine *machine, uint64_t local_ns, uint64_t du
     bool past = due_ns < local_ns || (due_ns == local_ns && peer->disk_errno != 0);
     bool idle = !machine->has_saved && !machine->has_received && peer->update.trace_count == 0;
     if (due_ns == 0 ? idle : past)
-        oracle_report(&machine->world->oracle, FAILURE_SP,
-                      "peer %u has nothing to do, but does not sleep", machine->id);
+        ORACLE_REPORT(&machine->world->oracle, BUSY_LOOP, .peer = machine->id);
 }
 
 /* Check that a leader has actually sent all entries before each follower's next_index, and has
@@ -43,12 +41,11 @@ static void check_sent(struct machine *machine)
     for (uint32_t id = 1; id <= raft->config.slots; id++) {
         if (machine->last_sent_index[id] == TIME_NEVER || raft->followers[id].probing) continue;
         if (machine->bytes_sent[id] > SENT_MAX)
-            oracle_report(&machine->world->oracle, FAILURE_BO,
-                          "peer %u sends %llu bytes in one turn", machine->id,
-                          U(machine->bytes_sent[id]));
+            ORACLE_REPORT(&machine->world->oracle, SENDS_TOO_MUCH, .peer = machine->id,
+                          .count = machine->bytes_sent[id]);
         if (machine->last_sent_index[id] + 1 != raft->followers[id].next_index)
-            oracle_report(&machine->world->oracle, FAILURE_SE,
-                          "peer %u has not sent all entries to peer %u", machine->id, id);
+            ORACLE_REPORT(&machine->world->oracle, ENTRIES_NOT_SENT, .peer = machine->id,
+                          .other = id);
     }
 }
 
@@ -59,16 +56,15 @@ static void check_limits(struct machine *machine, bool was_failing)
     const struct peer *peer = &machine->peer;
     const struct raft *raft = &peer->raft;
     if (was_failing && machine->has_received)
-        oracle_report(&world->oracle, FAILURE_U3, "peer %u cannot write, but receives packets",
-                      machine->id);
+        ORACLE_REPORT(&machine->world->oracle, FAILED_DISK_IGNORED, .peer = machine->id);
     uint64_t needed = MIN_OF(raft->last_applied, raft->durable_index) + 1;
     if (peer->disk_errno == 0 && peer->log_cache.first_index < needed &&
         peer->log_cache.bytes > peer->config.cache_bytes)
-        oracle_report(&world->oracle, FAILURE_ME, "peer %u caches %llu bytes of entries",
-                      machine->id, U(peer->log_cache.bytes));
+        ORACLE_REPORT(&machine->world->oracle, CACHE_TOO_LARGE, .peer = machine->id,
+                      .count = peer->log_cache.bytes);
     if (!machine->has_truncated && machine->bytes_read > SENT_MAX * world->peers + APPLIED_MAX)
-        oracle_report(&world->oracle, FAILURE_BO, "peer %u reads %llu bytes in one turn",
-                      machine->id, U(machine->bytes_read));
+        ORACLE_REPORT(&machine->world->oracle, READS_TOO_MUCH, .peer = machine->id,
+                      .count = machine->bytes_read);
     if (peer->disk_errno == 0 && machine->inbox.count > 0) world->counts[COUNT_TURN_FULL]++;
     if (raft->last_applied < raft->commit_index) world->counts[COUNT_APPLY_FULL]++;
 }

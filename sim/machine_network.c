@@ -92,13 +92,12 @@ static void check_append(struct machine *machine, const struct packet *packet)
         uint64_t sent = i == 0 ? frame->raft.prev.term : packet->entries[i - 1].term;
         if (i > 0) bytes += packet->entries[i - 1].bytes;
         if (sent != own)
-            oracle_report(&machine->world->oracle, "LM",
-                          "peer %u sends index %llu term %llu, but its log has term %llu there",
-                          machine->id, U(index), U(sent), U(own));
+            ORACLE_REPORT(&machine->world->oracle, SENDS_WRONG_ENTRY, .peer = machine->id,
+                          .index = index, .term = sent, .other_term = own);
     }
     if (frame->count > 1 && bytes > WIRE_BYTES_SOFT)
-        oracle_report(&machine->world->oracle, FAILURE_FR, "peer %u sends %llu bytes in one frame",
-                      machine->id, U(bytes));
+        ORACLE_REPORT(&machine->world->oracle, FRAME_TOO_LARGE, .peer = machine->id,
+                      .count = bytes);
 }
 
 void machine_send(struct machine *machine, struct encoded_packet *encoded)

@@ -58,17 +58,16 @@ static void check_report(void *context, const struct mirror *mirror,
     struct oracle *oracle = &machine->world->oracle;
     const struct node_log *log = &mirror->reporter.log;
     if (log->last > INDEX_MAX)
-        oracle_report(oracle, FAILURE_NODE,
-                      "node n%u reports index %llu; the simulator accepts indexes up to %u",
-                      machine->id, U(log->last), INDEX_MAX);
-    if (oracle->violated != NULL || !reporter_has_log(&mirror->reporter)) return;
+        ORACLE_REPORT(oracle, INDEX_TOO_HIGH, .peer = machine->id, .index = log->last,
+                      .last_index = INDEX_MAX);
+    if (oracle->violated || !reporter_has_log(&mirror->reporter)) return;
 
     struct peer_status status = mirror_status(mirror);
     bool is_replaced = effect->is_new_log || effect->log.snapshot.index != 0;
     if (is_replaced && log->base > 0)
         oracle_write_node_snapshot(oracle, &status,
                                    (struct entry_id){ node_log_term(log, log->base), log->base });
-    if (oracle->violated != NULL) return;
+    if (oracle->violated) return;
 
     uint64_t from = effect->log.added_from != 0 ? effect->log.added_from : log->last + 1;
     if (is_replaced) from = find_unreported_write(oracle, machine->id, log);

@@ -3,11 +3,8 @@
 #include "sim/oracle.h"
 
 #include "base/hash_table.h"
-#include "base/text.h"
-#include "check/describe_entry.h"
+#include "node/entry_text.h"
 
-#include <stdarg.h>
-#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -49,31 +46,27 @@ void oracle_close(struct oracle *oracle)
     memset(oracle, 0, sizeof(*oracle));
 }
 
-static bool is_harm(const char *invariant)
+static bool is_harm(enum failure_kind kind)
 {
-    return strcmp(invariant, "ES") == 0 || strcmp(invariant, "SM") == 0 ||
-           strcmp(invariant, "X1") == 0 || strcmp(invariant, FAILURE_AK) == 0;
+    return kind == FAILURE_ELECTION_SAFETY || kind == FAILURE_STATE_MACHINE_SAFETY ||
+           kind == FAILURE_DEFINITE_FAILURE || kind == FAILURE_WRITE_LOST;
 }
 
-void oracle_report(struct oracle *oracle, const char *invariant, const char *format, ...)
+void oracle_report(struct oracle *oracle, const struct violation *violation)
 {
-    if (oracle->violated != NULL || (oracle->reports_only_harm && !is_harm(invariant))) return;
-    va_list arguments;
-    oracle->violated = invariant;
-    va_start(arguments, format);
-    vsnprintf(oracle->text, sizeof(oracle->text), format, arguments);
-    va_end(arguments);
+    bool is_ignored = oracle->reports_only_harm && !is_harm(violation_kind(violation));
+    if (oracle->violated || is_ignored) return;
+
+    oracle->violated = true;
+    oracle->violation = *violation;
 }
 
-/* ---- descriptions of entries for error messages ---- */
+/* ---- the entries that violations name ---- */
 
-static struct description describe_index(const struct disk_contents *disk, uint64_t index)
+static struct named_entry name_index(const struct disk_contents *disk, uint64_t index)
 {
-    struct description description;
-    if (index >= 1 && index <= disk->count)
-        return describe_entry(index, &disk->log[index - 1].entry);
-    snprintf(description.text, sizeof(description.text), "no index %llu", U(index));
-    return description;
+    if (index >= 1 && index <= disk->count) return entry_name(index, &disk->log[index - 1].entry);
+    return (struct named_entry){ .index = index, .is_absent = true };
 }
 
 /* Return the first index at which two logs differ. If one log is a prefix of the other, this is the
@@ -85,16 +78,6 @@ static uint64_t first_difference(const struct disk_contents *a, const struct dis
            a->log[index - 1].prefix_hash == b->log[index - 1].prefix_hash)
         index++;
     return index;
-}
-
-/* Return a string such as "index 7 term 3 (put color red) was committed in term 4". */
-static struct description describe_commit(const struct oracle *oracle, uint64_t index)
-{
-    struct description description = describe_index(&oracle->committed, index);
-    size_t length = strlen(description.text);
-    snprintf(description.text + length, sizeof(description.text) - length,
-             " was committed in term %llu", U(oracle->commits[index].term));
-    return description;
 }
 
 /* ---- disks ---- */
@@ -109,15 +92,17 @@ static void report_different_logs(struct oracle *oracle, uint32_t id,
     bool still_stored =
         end <= theirs->count && theirs->log[end - 1].prefix_hash == known->prefix_hash;
     if (still_stored && index < end)
-        oracle_report(oracle, "LM",
-                      "peer %u has %s, and peer %u has %s, but both have index %llu term %llu", id,
-                      describe_index(ours, index).text, known->peer,
-                      describe_index(theirs, index).text, U(end), U(known->id.term));
+        ORACLE_REPORT(oracle, PREFIXES_DIFFER, .peer = id, .entry = name_index(ours, index),
+                      .other = known->peer, .other_entry = name_index(theirs, index),
+                      .other_index = end, .term = known->id.term);
     else
-        oracle_report(oracle, "LM", "peer %u stores %s, but peer %u stored %s%s", id,
-                      describe_index(ours, end).text, known->peer,
-                      describe_entry(end, &known->entry).text,
-                      still_stored ? "" : ", or had other entries before it");
+        oracle_report(oracle,
+                      &(struct violation){ .reason = still_stored ? VIOLATION_ENTRIES_DIFFER
+                                                                  : VIOLATION_OLD_ENTRY_DIFFERS,
+                                           .peer = id,
+                                           .entry = name_index(ours, end),
+                                           .other = known->peer,
+                                           .other_entry = entry_name(end, &known->entry) });
 }
 
 static void check_log_matching(struct oracle *oracle, uint32_t id, struct entry_id at,
@@ -140,17 +125,14 @@ static void write_vote(struct oracle *oracle, uint32_t id, const struct disk_sav
 {
     struct disk_contents *disk = &oracle->disks[id];
     if (save->term < disk->term)
-        oracle_report(oracle, "TM", "peer %u stores term %llu, but had stored term %llu", id,
-                      U(save->term), U(disk->term));
+        ORACLE_REPORT(oracle, OLD_TERM_STORED, .peer = id, .term = save->term,
+                      .other_term = disk->term);
     bool has_voted = save->term == disk->term && disk->voted_for != 0;
     if (has_voted && save->voted_for == 0)
-        oracle_report(oracle, "V1",
-                      "peer %u had stored a vote for %u in term %llu, but now erases it", id,
-                      disk->voted_for, U(save->term));
+        ORACLE_REPORT(oracle, VOTE_ERASED, .peer = id, .vote = disk->voted_for, .term = save->term);
     else if (has_voted && save->voted_for != disk->voted_for)
-        oracle_report(oracle, "V1",
-                      "peer %u had stored a vote for %u in term %llu, but now stores a vote for %u",
-                      id, disk->voted_for, U(save->term), save->voted_for);
+        ORACLE_REPORT(oracle, VOTE_REPLACED, .peer = id, .vote = disk->voted_for,
+                      .term = save->term, .other_vote = save->voted_for);
     disk->term = save->term;
     disk->voted_for = save->voted_for;
 }
@@ -168,18 +150,16 @@ static void truncate_log(struct oracle *oracle, uint32_t id, const struct disk_s
     uint64_t from = save->truncate_from;
     bool replaced = save->count > 0;
     if (from > disk->count + 1)
-        oracle_report(oracle, "LM",
-                      "peer %u deletes entries from index %llu, but its log ends at %llu", id,
-                      U(from), U(disk->count));
+        ORACLE_REPORT(oracle, DELETES_PAST_END, .peer = id, .index = from,
+                      .last_index = disk->count);
     for (uint64_t i = from; i <= MIN_OF(committed->count, disk->count); i++) {
         bool is_rewritten =
             i - from < save->count && save->entries[i - from].term == stored_term(disk, i);
         bool may_be_overwritten = replaced && oracle->commits[i].term > term;
         if (stored_term(committed, i) == stored_term(disk, i) && !is_rewritten &&
             !may_be_overwritten)
-            oracle_report(oracle, "CM",
-                          "peer %u deletes %s in term %llu, but it was committed in term %llu", id,
-                          describe_index(disk, i).text, U(disk->term), U(oracle->commits[i].term));
+            ORACLE_REPORT(oracle, DELETES_COMMITTED, .peer = id, .entry = name_index(disk, i),
+                          .term = disk->term, .other_term = oracle->commits[i].term);
     }
     disk->count = MIN_OF(disk->count, from - 1);
 }
@@ -193,8 +173,8 @@ void oracle_write(struct oracle *oracle, uint32_t id, const struct disk_save *sa
     if (save->has_term_and_vote) write_vote(oracle, id, save);
     if (save->truncate_from != 0) truncate_log(oracle, id, save, term);
     if (save->count > 0 && save->first_index != disk->count + 1)
-        oracle_report(oracle, "LM", "peer %u stores index %llu, but its log ends at %llu", id,
-                      U(save->first_index), U(disk->count));
+        ORACLE_REPORT(oracle, STORES_PAST_END, .peer = id, .index = save->first_index,
+                      .last_index = disk->count);
     for (uint32_t i = 0; i < save->count; i++) {
         disk_contents_append(disk, &oracle->entry_pool, &save->entries[i]);
         check_log_matching(oracle, id, (struct entry_id){ save->entries[i].term, disk->count },
@@ -218,8 +198,8 @@ void oracle_write_snapshot(struct oracle *oracle, uint32_t id, const struct snap
     struct disk_contents *disk = &oracle->disks[id];
     uint64_t index = snapshot->last.index;
     if (index > oracle->committed.count) {
-        oracle_report(oracle, "SN", "peer %u has a snapshot up to %llu, but only %llu is committed",
-                      id, U(index), U(oracle->committed.count));
+        ORACLE_REPORT(oracle, SNAPSHOT_UNCOMMITTED, .peer = id, .index = index,
+                      .other_index = oracle->committed.count);
         return;
     }
     struct commit *commit = &oracle->commits[index];
@@ -227,8 +207,8 @@ void oracle_write_snapshot(struct oracle *oracle, uint32_t id, const struct snap
     uint64_t term = stored_term(&oracle->committed, index);
     if (snapshot->last.term != term || snapshot->hash != commit->state_hash ||
         commit->snapshot_hash != content)
-        oracle_report(oracle, "SN", "peer %u has a wrong snapshot up to index %llu term %llu", id,
-                      U(index), U(snapshot->last.term));
+        ORACLE_REPORT(oracle, WRONG_SNAPSHOT, .peer = id, .index = index,
+                      .term = snapshot->last.term);
     if (index > disk->count || stored_term(disk, index) != term) restore_log(oracle, disk, index);
 }
 
@@ -240,8 +220,8 @@ static void check_leader(struct oracle *oracle, const struct frame *frame)
     uint8_t *leader = &oracle->leaders[frame->term];
     if (*leader == 0) *leader = frame->from;
     if (*leader != frame->from)
-        oracle_report(oracle, "ES", "peer %u and peer %u both lead term %llu", *leader, frame->from,
-                      U(frame->term));
+        ORACLE_REPORT(oracle, TWO_LEADERS, .peer = *leader, .other = frame->from,
+                      .term = frame->term);
 }
 
 static void check_vote(struct oracle *oracle, const struct frame *frame, uint32_t candidate)
@@ -251,15 +231,15 @@ static void check_vote(struct oracle *oracle, const struct frame *frame, uint32_
     votes->candidate = array_reserve(votes->candidate, &votes->capacity, frame->term, 1);
     if (votes->candidate[frame->term] == 0) votes->candidate[frame->term] = (uint8_t)candidate;
     if (votes->candidate[frame->term] != candidate)
-        oracle_report(oracle, "V1", "peer %u votes for %u and for %u in term %llu", frame->from,
-                      votes->candidate[frame->term], candidate, U(frame->term));
+        ORACLE_REPORT(oracle, VOTED_TWICE, .peer = frame->from, .term = frame->term,
+                      .vote = votes->candidate[frame->term], .other_vote = candidate);
     if (disk->term != frame->term) return;
     if (disk->voted_for != candidate)
-        oracle_report(oracle, "PR", "peer %u votes for %u in term %llu, but its disk has %s",
-                      frame->from, candidate, U(frame->term), describe_vote(disk->voted_for).text);
+        ORACLE_REPORT(oracle, VOTE_NOT_STORED, .peer = frame->from, .term = frame->term,
+                      .vote = candidate, .other_vote = disk->voted_for);
     else if (disk->unsynced_vote)
-        oracle_report(oracle, "PR", "peer %u votes for %u in term %llu before the vote is synced",
-                      frame->from, candidate, U(frame->term));
+        ORACLE_REPORT(oracle, VOTE_NOT_SYNCED, .peer = frame->from, .term = frame->term,
+                      .vote = candidate);
 }
 
 static void check_acknowledgment(struct oracle *oracle, const struct frame *frame)
@@ -270,27 +250,22 @@ static void check_acknowledgment(struct oracle *oracle, const struct frame *fram
     uint64_t match = frame->raft.match_index;
     struct entry_id prev = frame->raft.prev;
     if (match > disk->count)
-        oracle_report(oracle, "PR",
-                      "peer %u acknowledges its log up to index %llu, but has stored it only up to "
-                      "index %llu",
-                      frame->from, U(match), U(disk->count));
+        ORACLE_REPORT(oracle, LOG_NOT_STORED, .peer = frame->from, .index = match,
+                      .last_index = disk->count);
     if (stored_term(disk, prev.index) != prev.term)
-        oracle_report(oracle, "PR",
-                      "peer %u acknowledges entries after index %llu term %llu, but has stored %s",
-                      frame->from, U(prev.index), U(prev.term),
-                      describe_index(disk, prev.index).text);
+        ORACLE_REPORT(oracle, OTHER_LOG_STORED, .peer = frame->from, .index = prev.index,
+                      .term = prev.term, .entry = name_index(disk, prev.index));
     if (match >= disk->unsynced_from)
-        oracle_report(oracle, "PR",
-                      "peer %u acknowledges its log up to index %llu, but index %llu is not synced",
-                      frame->from, U(match), U(disk->unsynced_from));
+        ORACLE_REPORT(oracle, LOG_NOT_SYNCED, .peer = frame->from, .index = match,
+                      .other_index = disk->unsynced_from);
 }
 
 void oracle_check_sent(struct oracle *oracle, const struct frame *frame)
 {
     if (!message_is_raft(frame->kind)) return;
     if (frame->term > oracle->disks[frame->from].term)
-        oracle_report(oracle, "PR", "peer %u sends term %llu, but has stored term %llu",
-                      frame->from, U(frame->term), U(oracle->disks[frame->from].term));
+        ORACLE_REPORT(oracle, TERM_NOT_STORED, .peer = frame->from, .term = frame->term,
+                      .other_term = oracle->disks[frame->from].term);
     if (frame->kind == MESSAGE_APPEND_REQUEST) check_leader(oracle, frame);
     if (frame->kind == MESSAGE_VOTE_REQUEST) check_vote(oracle, frame, frame->from);
     if (frame->kind == MESSAGE_VOTE_REPLY && frame->flag) check_vote(oracle, frame, frame->to);
@@ -298,8 +273,8 @@ void oracle_check_sent(struct oracle *oracle, const struct frame *frame)
 }
 
 /* [R §5.4] "if a log entry is committed in a given term, then that entry will be present in the
- * logs of the leaders for all higher-numbered terms". Because of (LM), a leader that has the last
- * committed entry has all of them. */
+ * logs of the leaders for all higher-numbered terms". Because of Log Matching, a leader that has
+ * the last committed entry has all of them. */
 static void check_leader_completeness(struct oracle *oracle, const struct trace_event *event)
 {
     const struct disk_contents *committed = &oracle->committed, *disk = &oracle->disks[event->self];
@@ -314,9 +289,9 @@ static void check_leader_completeness(struct oracle *oracle, const struct trace_
     while (last > 0 && oracle->commits[last].term >= event->term) last--;
     uint64_t term = stored_term(committed, last);
     if (last > 0 && stored_term(disk, last) != term)
-        oracle_report(oracle, "LC", "peer %u became leader of term %llu with %s, but %s",
-                      event->self, U(event->term), describe_index(disk, last).text,
-                      describe_commit(oracle, last).text);
+        ORACLE_REPORT(oracle, WINNER_LACKS_ENTRY, .peer = event->self, .term = event->term,
+                      .entry = name_index(disk, last), .other_entry = name_index(committed, last),
+                      .other_term = oracle->commits[last].term);
 }
 
 void oracle_check_event(struct oracle *oracle, const struct trace_event *event)
@@ -324,7 +299,7 @@ void oracle_check_event(struct oracle *oracle, const struct trace_event *event)
     struct violation violation;
     check_leader_completeness(oracle, event);
     if (!oracle->reports_only_harm && safety_check_event(oracle->safety, event, &violation))
-        oracle_report(oracle, violation.invariant, "%s", violation.text);
+        oracle_report(oracle, &violation);
 }
 
 /* ---- commits ---- */
@@ -339,9 +314,9 @@ static void check_newest_leader(struct oracle *oracle, const struct peer_status 
     /* this peer has moved on to a later term, so another leader may have changed its log */
     if (oracle->disks[leader].term != newest) return;
     if (stored_term(&oracle->disks[leader], index) == term) return;
-    oracle_report(oracle, "LC", "peer %u commits %s, but peer %u leads term %llu and has %s",
-                  peer->self, describe_index(&oracle->committed, index).text, leader, U(newest),
-                  describe_index(&oracle->disks[leader], index).text);
+    ORACLE_REPORT(oracle, LEADER_LACKS_ENTRY, .peer = peer->self,
+                  .entry = name_index(&oracle->committed, index), .other = leader, .term = newest,
+                  .other_entry = name_index(&oracle->disks[leader], index));
 }
 
 /* Return true if a user's node may commit without a quorum: libraries start with committed entries
@@ -369,14 +344,8 @@ static void commit_entry(struct oracle *oracle, const struct peer_status *peer, 
     if (stored_on == 0) oracle->reports_only_harm = false;
     uint32_t quorum = is_bootstrapping(oracle) ? 1 : oracle->peers / 2 + 1;
     if (peer_count(stored_on) < quorum && !oracle->reports_only_harm) {
-        struct description holders;
-        struct out out = { .text = holders.text, .size = sizeof(holders.text) };
-        out_peers(&out, stored_on);
-        oracle_report(
-            oracle, "CQ",
-            "peer %u commits index %llu term %llu, but only %u of %u peers have it on disk: %s", id,
-            U(index), U(term), peer_count(stored_on), oracle->peers,
-            stored_on != 0 ? holders.text : "none");
+        ORACLE_REPORT(oracle, TOO_FEW_DISKS, .peer = id, .index = index, .term = term,
+                      .count = peer_count(stored_on), .total = oracle->peers, .peers = stored_on);
         return;
     }
     struct disk_contents *committed = &oracle->committed, *disk = &oracle->disks[holder];
@@ -384,17 +353,16 @@ static void commit_entry(struct oracle *oracle, const struct peer_status *peer, 
     disk_contents_append(committed, &oracle->entry_pool, entry);
     if (disk->log[index - 1].prefix_hash != committed->log[index - 1].prefix_hash) {
         uint64_t differs = first_difference(committed, disk);
-        oracle_report(oracle, "SM",
-                      "peer %u commits %s, but before this entry, peer %u has %s, and %s", id,
-                      describe_index(disk, index).text, holder, describe_index(disk, differs).text,
-                      describe_commit(oracle, differs).text);
+        ORACLE_REPORT(oracle, COMMITS_WRONG_PREFIX, .peer = id, .index = index, .term = term,
+                      .other = holder, .entry = name_index(disk, differs),
+                      .other_entry = name_index(committed, differs),
+                      .other_term = oracle->commits[differs].term);
     }
     check_newest_leader(oracle, peer, index, term);
     struct kv_command command;
     if (!command_outcomes_commit(&oracle->outcomes, entry, &command))
-        oracle_report(oracle, "X1",
-                      "client %llu was told that command %llu failed, but %s is committed",
-                      U(command.client), U(command.sequence), describe_entry(index, entry).text);
+        ORACLE_REPORT(oracle, COMMITS_FAILED_COMMAND, .client = command.client,
+                      .command = command.sequence, .entry = entry_name(index, entry));
     oracle->commits =
         array_reserve(oracle->commits, &oracle->commit_capacity, index, sizeof(*oracle->commits));
     oracle->commits[index].term = peer->term;
@@ -428,7 +396,7 @@ static void commit_snapshot(struct oracle *oracle, const struct peer_status *pee
         holder = own;
     }
 
-    while (holder != NULL && oracle->committed.count < last.index && oracle->violated == NULL) {
+    while (holder != NULL && oracle->committed.count < last.index && !oracle->violated) {
         uint64_t index = oracle->committed.count + 1;
         commit_entry(oracle, peer, index, stored_term(holder, index));
     }
@@ -449,18 +417,16 @@ void oracle_check_commits(struct oracle *oracle, const struct peer_status *peer,
 {
     uint32_t id = peer->self;
     if (peer->commit_index < before)
-        oracle_report(oracle, "CM", "the commit index of peer %u decreased from %llu to %llu", id,
-                      U(before), U(peer->commit_index));
+        ORACLE_REPORT(oracle, COMMIT_DECREASED, .peer = id, .index = before,
+                      .other_index = peer->commit_index);
     /* [R §5.4.2] "only log entries from the leader's current term are committed by counting". For a
      * user's node, check/safety.h checks this. */
     uint64_t last = log_term(&peer->log, peer->commit_index);
     if (peer->role == LEADER && peer->commit_index > before && last != peer->term &&
         peer->commit_index > oracle->committed.count && !oracle->has_user_nodes)
-        oracle_report(
-            oracle, "CQ",
-            "peer %u leads term %llu, but commits index %llu of term %llu by counting replicas", id,
-            U(peer->term), U(peer->commit_index), U(last));
-    for (uint64_t i = before + 1; i <= peer->commit_index && oracle->violated == NULL; i++) {
+        ORACLE_REPORT(oracle, COMMITS_OLD_TERM, .peer = id, .term = peer->term,
+                      .index = peer->commit_index, .other_term = last);
+    for (uint64_t i = before + 1; i <= peer->commit_index && !oracle->violated; i++) {
         /* a user's node may commit an entry and compact it away in the same turn */
         bool is_compacted = i < peer->log.first_index;
         if (is_compacted && i <= oracle->committed.count)
@@ -468,26 +434,22 @@ void oracle_check_commits(struct oracle *oracle, const struct peer_status *peer,
         uint64_t term = is_compacted ? stored_term(&oracle->disks[id], i) : log_term(&peer->log, i);
         if (i > oracle->committed.count) commit_entry(oracle, peer, i, term);
         else if (term != stored_term(&oracle->committed, i))
-            oracle_report(oracle, "SM",
-                          "peer %u commits an entry of term %llu at index %llu, but an entry of %s "
-                          "is already committed there",
-                          id, U(term), U(i),
-                          strstr(describe_index(&oracle->committed, i).text, "term "));
+            ORACLE_REPORT(oracle, COMMITS_SECOND_ENTRY, .peer = id, .term = term, .index = i,
+                          .entry = name_index(&oracle->committed, i));
     }
 }
 
 void oracle_check_state(struct oracle *oracle, const struct peer_status *peer)
 {
-    if (oracle->violated != NULL || peer->last_applied == 0) return;
+    if (oracle->violated || peer->last_applied == 0) return;
     uint64_t index = peer->last_applied;
     if (index > peer->commit_index)
-        oracle_report(oracle, "SM", "peer %u has applied index %llu, but its commit index is %llu",
-                      peer->self, U(index), U(peer->commit_index));
+        ORACLE_REPORT(oracle, APPLIES_UNCOMMITTED, .peer = peer->self, .index = index,
+                      .other_index = peer->commit_index);
     else if (peer->state_hash != oracle->commits[index].state_hash)
-        oracle_report(
-            oracle, "SM", "after %s, peer %u has state %08llx, but the committed log gives %08llx",
-            describe_index(&oracle->committed, index).text, peer->self,
-            U(peer->state_hash & UINT32_MAX), U(oracle->commits[index].state_hash & UINT32_MAX));
+        ORACLE_REPORT(oracle, WRONG_STATE, .peer = peer->self,
+                      .entry = name_index(&oracle->committed, index), .hash = peer->state_hash,
+                      .other_hash = oracle->commits[index].state_hash);
 }
 
 void oracle_check_match(struct oracle *oracle, const struct raft *leader, uint32_t id,
@@ -498,16 +460,14 @@ void oracle_check_match(struct oracle *oracle, const struct raft *leader, uint32
     /* the leader no longer has this entry, so its term is unknown */
     if (match + 1 < leader->log.first_index) return;
     if (match < before)
-        oracle_report(oracle, "MI", "leader %u moves match_index of peer %u back from %llu to %llu",
-                      leader->config.self, id, U(before), U(match));
+        ORACLE_REPORT(oracle, MATCH_DECREASED, .peer = leader->config.self,
+                      .term = leader->current_term, .other = id, .index = before,
+                      .other_index = match);
     /* a newer leader may have replaced the follower's entry */
     if (disk->term > leader->current_term) return;
     if (stored_term(disk, match) != term)
-        oracle_report(oracle, "MI",
-                      "leader %u has match_index %llu for peer %u, where its own entry has term "
-                      "%llu, but peer %u has %s",
-                      leader->config.self, U(match), id, U(term), id,
-                      describe_index(disk, match).text);
+        ORACLE_REPORT(oracle, MATCH_WRONG, .peer = leader->config.self, .other = id, .index = match,
+                      .term = term, .entry = name_index(disk, match));
 }
 
 /* Return the index of a client's command in the committed log, or 0 if it is not there. */
@@ -526,19 +486,16 @@ static uint64_t find_command(const struct oracle *oracle, uint64_t session, uint
 void oracle_check_success(struct oracle *oracle, uint64_t session, uint64_t sequence)
 {
     if (!command_outcomes_is_committed(&oracle->outcomes, session, sequence))
-        oracle_report(oracle, FAILURE_AK,
-                      "client %llu is told that command %llu succeeded, but the committed log, up "
-                      "to index %llu, does not have it",
-                      U(session), U(sequence), U(oracle->committed.count));
+        ORACLE_REPORT(oracle, WRITE_LOST, .client = session, .command = sequence,
+                      .index = oracle->committed.count);
 }
 
 void oracle_check_failure(struct oracle *oracle, uint64_t session, uint64_t sequence)
 {
     if (!command_outcomes_refuse(&oracle->outcomes, session, sequence))
-        oracle_report(
-            oracle, "X1", "client %llu is told that command %llu failed, but %s is committed",
-            U(session), U(sequence),
-            describe_index(&oracle->committed, find_command(oracle, session, sequence)).text);
+        ORACLE_REPORT(oracle, FAILS_COMMITTED_COMMAND, .client = session, .command = sequence,
+                      .entry =
+                          name_index(&oracle->committed, find_command(oracle, session, sequence)));
 }
 
 void oracle_check_applied(struct oracle *oracle, uint32_t id, uint64_t index,
@@ -552,8 +509,8 @@ void oracle_check_applied(struct oracle *oracle, uint32_t id, uint64_t index,
         if (ours == NULL || reported->term != ours->term || reported->kind != ours->kind ||
             reported->bytes != ours->bytes ||
             memcmp(reported->data, ours->data, reported->bytes) != 0)
-            oracle_report(oracle, "SM", "peer %u applied %s, but the committed log has %s", id,
-                          describe_entry(index, reported).text,
-                          describe_index(&oracle->committed, index).text);
+            ORACLE_REPORT(oracle, APPLIES_WRONG_ENTRY, .peer = id,
+                          .entry = entry_name(index, reported),
+                          .other_entry = name_index(&oracle->committed, index));
     }
 }

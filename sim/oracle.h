@@ -2,22 +2,24 @@
  * peers report.
  * Owns   the committed log and the verdict. The simulator reports every write, message, commit,
  *        applied entry and reply in the order in which they happen. Checks:
- *        LM entries with the same index and term are identical on all disks, and so are all
- *           entries before them
- *        CQ when an entry is committed, it is synced on a majority of disks, and it belongs to
- *           the leader's term
- *        CM from the term in which an entry is committed, no peer deletes it
- *        LC a new leader has all committed entries
- *        SM all peers commit and apply the same entries, and reach the same state as a model
- *        PR when a message is sent, everything that it promises is synced on the sender's disk
- *        MI a leader's match index for a follower never decreases, and the follower has these
- *           entries
- *        ES each term has at most one leader (checked for every message)
- *        V1 a peer votes at most once per term (checked for every message)
- *        SN a snapshot matches the committed entries that it replaces, and all snapshots at the
- *           same index are equal
- *        AK a command that was reported as successful is committed
- *        X1 a command that was reported as failed is never committed
+ *        log-matching: entries with the same index and term are identical on all disks, and so are
+ *          all entries before them
+ *        commit-quorum: when an entry is committed, it is synced on a majority of disks, and it
+ *          belongs to the leader's term
+ *        commit-durability: from the term in which an entry is committed, no peer deletes it
+ *        leader-completeness: a new leader has all committed entries
+ *        state-machine-safety: all peers commit and apply the same entries, and reach the same
+ *          state as a model
+ *        store-first: when a message is sent, everything that it promises is synced on the sender's
+ *          disk
+ *        match-index: a leader's match index for a follower never decreases, and the follower has
+ *          these entries
+ *        election-safety: each term has at most one leader (checked for every message)
+ *        one-vote: a peer votes at most once per term (checked for every message)
+ *        snapshot-matching: a snapshot matches the committed entries that it replaces, and all
+ *          snapshots at the same index are equal
+ *        write-lost: a command that was reported as successful is committed
+ *        definite-failure: a command that was reported as failed is never committed
  *        and everything that check/safety.h checks.
  * Leaves running the peers to sim/world.h, and storing their data to sim/disk_contents.h.
  * Always (OR1) the cost per event does not grow with the log. */
@@ -57,17 +59,16 @@ struct oracle {
     /* Report only visible damage: two leaders, conflicting committed entries, or a wrong reply to a
      * client. */
     bool reports_only_harm;
-    bool has_user_nodes;  /* true if all knowledge comes from state reports (sim/machine_node.c) */
-    const char *violated; /* the first violated invariant, or NULL if there is none */
-    char text[512];       /* a message that describes the violation */
+    bool has_user_nodes; /* true if all knowledge comes from state reports (sim/machine_node.c) */
+    bool violated;
+    struct violation violation; /* the first one */
 };
 
 void oracle_open(struct oracle *oracle, uint32_t peers);
 void oracle_close(struct oracle *oracle);
 /* Report a violation. Only the first one is kept. */
-__attribute__((format(printf, 3, 4))) void oracle_report(struct oracle *oracle,
-                                                         const char *invariant, const char *format,
-                                                         ...);
+void oracle_report(struct oracle *oracle, const struct violation *violation);
+#define ORACLE_REPORT(oracle, ...) oracle_report(oracle, &VIOLATION(__VA_ARGS__))
 /* Record a write by peer `id`, and check it. */
 void oracle_write(struct oracle *oracle, uint32_t id, const struct disk_save *save);
 /* Record that a peer's current snapshot includes all entries up to snapshot->last, even if its

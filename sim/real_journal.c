@@ -40,8 +40,8 @@ static void retire(struct real_journal *journal)
 
 static void report_error(struct real_journal *journal)
 {
-    oracle_report(&journal->world->oracle, FAILURE_JOURNAL, "peer %u: %s", journal->config.peer,
-                  err_context());
+    struct violation violation = VIOLATION(JOURNAL_DIFFERS, .peer = journal->config.peer);
+    oracle_report(&journal->world->oracle, violation_set_detail(&violation, err_context()));
     retire(journal);
 }
 

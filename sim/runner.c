@@ -27,18 +27,25 @@ static struct {
     struct sim_outcome *outcome;
 } check_jump;
 
-static void handle_failed_check(const char *file, int line, const char *condition)
+static void handle_failed_check(const struct failed_check *check)
 {
     check_set_handler(NULL); /* if another CHECK fails, the simulator itself has a bug */
     struct sim_outcome *outcome = check_jump.outcome;
     outcome->end = PLAN_UNSAFE;
-    snprintf(outcome->invariant, sizeof(outcome->invariant), "%s", FAILURE_CHECK);
-    check_format(file, line, condition, outcome->failure, sizeof(outcome->failure));
-    snprintf(outcome->subject, sizeof(outcome->subject), "%s:%d: %.200s", file, line, condition);
+    outcome->violation = violation_from_check(check, PEER_NONE);
+    snprintf(outcome->subject, sizeof(outcome->subject), "%s:%d: %.200s", check->file, check->line,
+             check->condition);
     longjmp(check_jump.buffer, 1);
 }
 
 /* ---- results ---- */
+
+void runner_set_violation(struct sim_outcome *outcome, const struct violation *violation)
+{
+    outcome->end = PLAN_UNSAFE;
+    outcome->violation = *violation;
+    snprintf(outcome->failure, sizeof(outcome->failure), "%s", violation_describe(violation).text);
+}
 
 static void copy_counts(const struct world *world, struct sim_outcome *outcome)
 {
@@ -66,19 +73,13 @@ static void collect_results(const struct runner_config *config, struct sim_backe
     snprintf(outcome->failure, sizeof(outcome->failure), "%s", result->failure);
     outcome->summary = result->summary;
     copy_counts(world, outcome);
-    if (outcome->end == PLAN_UNMET && oracle->violated == NULL && result->failed != NULL) {
+    if (outcome->end == PLAN_UNMET && !oracle->violated && result->failed != NULL) {
         outcome->line = result->failed->line;
         step_print(result->failed, outcome->subject, sizeof(outcome->subject));
     }
-    const char *invariant = outcome->end == PLAN_UNMET    ? FAILURE_LV
-                            : outcome->end == PLAN_UNSAFE ? "LZ"
-                                                          : "";
-    if (oracle->violated != NULL) {
-        invariant = oracle->violated;
-        outcome->end = PLAN_UNSAFE;
-        snprintf(outcome->failure, sizeof(outcome->failure), "%s", oracle->text);
-    }
-    snprintf(outcome->invariant, sizeof(outcome->invariant), "%s", invariant);
+    outcome->violation = result->violation;
+    if (oracle->violated) runner_set_violation(outcome, &oracle->violation);
+
     if (config->each_history != NULL)
         config->each_history(config->observer.context, &backend->workload.history);
 }
@@ -93,20 +94,21 @@ static struct { /* static, because longjmp() makes local variables undefined */
  * In that case, report the violation instead of the failed CHECK. Otherwise, name the peer. */
 static void prefer_violation_to_check(struct sim_outcome *outcome)
 {
-    char check[512];
     struct oracle *oracle = &run.world.oracle;
     for (uint32_t id = 1; id <= run.world.peers; id++) {
         const struct machine *machine = &run.world.machines[id];
         if (machine->up) machine_check_commits(machine);
     }
-    snprintf(check, sizeof(check), "%.500s", outcome->failure);
-    if (run.world.running != 0)
-        snprintf(outcome->failure, sizeof(outcome->failure), "peer %u stopped: %s",
-                 run.world.running, check);
-    if (oracle->violated == NULL) return;
-    snprintf(outcome->invariant, sizeof(outcome->invariant), "%s", oracle->violated);
-    outcome->subject[0] = '\0';
-    snprintf(outcome->failure, sizeof(outcome->failure), "%s (%.400s)", oracle->text, check);
+
+    struct violation violation = outcome->violation;
+    violation.peer = run.world.running;
+    if (oracle->violated) {
+        violation = oracle->violation;
+        if (violation.detail[0] == '\0')
+            violation_set_detail(&violation, outcome->violation.detail);
+        outcome->subject[0] = '\0';
+    }
+    runner_set_violation(outcome, &violation);
 }
 
 static void open_run(const struct runner_config *config, const struct plan *plan, struct tap *tap)
@@ -140,7 +142,7 @@ static void open_run(const struct runner_config *config, const struct plan *plan
 static void run_until(uint64_t plan_ns)
 {
     uint64_t watch_ns = interpreter_watch_leader(run.interpreter);
-    while (watch_ns < plan_ns && run.world.oracle.violated == NULL) {
+    while (watch_ns < plan_ns && !run.world.oracle.violated) {
         sim_backend_run(&run.backend, watch_ns);
         watch_ns = interpreter_watch_leader(run.interpreter);
     }
@@ -174,7 +176,7 @@ void runner_run(const struct runner_config *config, const struct plan *plan, str
         }
     } else { /* a CHECK failed, which becomes the run's verdict (RN1) */
         prefer_violation_to_check(outcome);
-        run.backend.backend.record_failure(&run.backend, outcome->invariant, 0, outcome->failure);
+        run.backend.backend.record_failure(&run.backend, &outcome->violation);
         copy_counts(&run.world, outcome);
         outcome->hash = run.world.hash;
     }

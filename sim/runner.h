@@ -33,12 +33,10 @@ struct runner_config {
 };
 struct sim_outcome {
     enum interpreter_end end;
-    /* the violated invariant, such as "ES"; or "LZ" if the history is not linearizable, "LV" if an
-     * expectation was not met, or "CHECK" if a CHECK failed */
-    char invariant[16];
-    char failure[1024]; /* the failure message, or "" if the run passed */
-    char subject[256];  /* a short description of what failed: the plan line or the CHECK */
-    uint32_t line;      /* line number of the statement that failed, or 0 if there is none */
+    struct violation violation; /* why the run failed */
+    char failure[1024];         /* the failure message, or "" if the run passed */
+    char subject[256];          /* a short description of what failed: the plan line or the CHECK */
+    uint32_t line; /* line number of the statement that failed, or 0 if there is none */
     enum linearizable_verdict linearizable;
     bool checked; /* true if a history was checked */
     uint64_t hash;
@@ -50,6 +48,8 @@ struct sim_outcome {
 /* Run a plan. Write test points and comments to `tap`, unless it is NULL. */
 void runner_run(const struct runner_config *config, const struct plan *plan, struct tap *tap,
                 struct sim_outcome *outcome);
+/* Make the outcome unsafe because of `violation`. */
+void runner_set_violation(struct sim_outcome *outcome, const struct violation *violation);
 /* Run a user's nodes briefly to learn their traits. If they fail, the first real run says so. */
 struct node_traits runner_probe(struct virtual_nodes *nodes);
 

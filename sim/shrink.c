@@ -45,7 +45,7 @@ static char *print_plan(const struct plan *plan)
 
 static bool same_failure(const struct sim_outcome *a, const struct sim_outcome *b)
 {
-    return a->end == b->end && strcmp(a->invariant, b->invariant) == 0 &&
+    return a->end == b->end && violation_kind(&a->violation) == violation_kind(&b->violation) &&
            strcmp(a->subject, b->subject) == 0;
 }
 
@@ -179,7 +179,8 @@ static bool is_real_failure(struct shrink *shrink, const struct plan *plan,
     if (shrink->correct != NULL) {
         struct sim_outcome correct;
         shrink->runs_left -= shrink->runs_left > 0;
-        if (shrink->config.user_nodes != NULL && strcmp(outcome->invariant, FAILURE_LV) == 0)
+        if (shrink->config.user_nodes != NULL &&
+            violation_kind(&outcome->violation) == FAILURE_UNMET_EXPECTATION)
             return allows_progress(shrink, plan, outcome->line);
 
         runner_run(shrink->correct, plan, NULL, &correct);

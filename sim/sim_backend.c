@@ -282,7 +282,7 @@ static void check_operations(struct sim_backend *backend, struct verdict *verdic
         add_pending(history, &workload->clients[i]);
     FILE *file = open_memstream(&verdict->report, &bytes);
     CHECK(file != NULL);
-    verdict->linearizable = verdict_write(file, history, &limits, &backend->wrong_answer);
+    verdict->linearizable = verdict_write(file, history, &limits, &verdict->violation);
     CHECK(fclose(file) == 0);
     history->count = completed;
 }
@@ -301,21 +301,13 @@ static const struct violation *get_violation(void *state)
 {
     struct sim_backend *backend = state;
     const struct oracle *oracle = &backend->world->oracle;
-    if (oracle->violated == NULL) return NULL;
-    backend->violation = (struct violation){ .invariant = oracle->violated };
-    snprintf(backend->violation.text, sizeof(backend->violation.text), "%.399s", oracle->text);
-    return &backend->violation;
+    return oracle->violated ? &oracle->violation : NULL;
 }
 
-static uint64_t record_failure(void *state, const char *invariant, uint32_t line,
-                               const char *reason)
+static uint64_t record_failure(void *state, const struct violation *violation)
 {
     struct sim_backend *backend = state;
-    struct trace_event event = plan_failed_event(line, reason);
-    if (strcmp(invariant, "LZ") == 0) event = backend->wrong_answer;
-    else if (strcmp(invariant, FAILURE_LV) != 0)
-        event = (struct trace_event){ .kind = TRACE_UNSAFE, .a = invariant_encode(invariant) };
-    if (strcmp(invariant, FAILURE_CHECK) == 0) event.other = (uint8_t)backend->world->running;
+    struct trace_event event = violation_event(violation);
     trace(backend, &event);
     return backend->world->now_ns;
 }
@@ -396,8 +388,8 @@ static const struct cluster_driver driver = {
     .load = load,
 };
 
-/* Execute a command, and record whether the cluster is healthy afterwards. Stability (ST in
- * sim/world.h) is checked only while there are no faults. */
+/* Execute a command, and record whether the cluster is healthy afterwards. Stability
+ * (leader-stability in sim/world.h) is checked only while there are no faults. */
 static err_t execute(void *state, const struct command *command, struct command_effect *effect)
 {
     struct sim_backend *backend = state;

@@ -17,10 +17,7 @@ struct sim_backend {
     struct workload workload;
     struct link_table table; /* rules for the links between peers */
     struct rng rng;          /* source of random numbers for selectors such as `random` */
-    struct violation violation;
-    /* the wrong answer found by the last history check (verdict_write) */
-    struct trace_event wrong_answer;
-    uint64_t offset_ns; /* difference between the plan's clock and the world's clock */
+    uint64_t offset_ns;      /* difference between the plan's clock and the world's clock */
     /* rate of the cluster clock: 0 stops it; other rates do not change its speed */
     uint64_t rate_ppm;
     uint64_t stopped_since_ns; /* time on the plan's clock at which the cluster clock stopped */

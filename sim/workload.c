@@ -234,9 +234,11 @@ static void handle_result(struct workload *workload, const struct client_result 
     client->unanswered = result->unanswered;
     client->failure_reason = client_result_reason(result);
     bool can_expire = workload->sessions > KV_SESSIONS;
-    if (result->reply == REPLY_BAD || (result->reply == REPLY_STALE && !can_expire))
-        oracle_report(&workload->world->oracle, FAILURE_AN, "a peer answers client %u: %s",
-                      client->endpoint->id, reply_text(result->reply));
+    if (result->reply == REPLY_BAD || (result->reply == REPLY_STALE && !can_expire)) {
+        struct violation violation = VIOLATION(REQUEST_REJECTED, .client = client->endpoint->id);
+        oracle_report(&workload->world->oracle,
+                      violation_set_detail(&violation, reply_text(result->reply)));
+    }
     switch (result->status) {
     case RESULT_OK: end_successful(workload, client, result); break;
     case RESULT_FAIL: end_failed(workload, client, result); break;

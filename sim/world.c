@@ -32,7 +32,7 @@ uint64_t world_next_ns(const struct world *world)
 
 void world_run(struct world *world, uint64_t until_ns)
 {
-    while (world->oracle.violated == NULL) {
+    while (!world->oracle.violated) {
         uint64_t next_ns = world->clients.due_ns,
                  arrival_ns = delay_queue_due_ns(&world->network.queue);
         struct machine *turn = NULL;
@@ -50,7 +50,7 @@ void world_run(struct world *world, uint64_t until_ns)
         else if (turn != NULL) machine_run(turn);
         else world->clients.wake(world->clients.state);
     }
-    if (world->oracle.violated == NULL) world->now_ns = MAX_OF(world->now_ns, until_ns);
+    if (!world->oracle.violated) world->now_ns = MAX_OF(world->now_ns, until_ns);
 }
 
 void world_send(struct world *world, struct packet *packet)

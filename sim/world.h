@@ -3,9 +3,9 @@
  * Owns   the order of turns, and the faults that the caller requests.
  * Leaves the schedule of faults to the caller, the turn of one peer to sim/machine.h, packets in
  *        flight to sim/network.h, clients to sim/workload.h, and the verdict to sim/oracle.h.
- * Checks (ST) no follower times out once the cluster has had no fault and the same leader
- *        for several election timeouts. Raft guarantees no more than this, because a disconnected
- *        peer rejoins with a higher term (pre-vote [T §9.6] would prevent that).
+ * Checks (leader-stability) no follower times out once the cluster has had no fault and the same
+ * leader for several election timeouts. Raft guarantees no more than this, because a disconnected
+ * peer rejoins with a higher term (pre-vote [T §9.6] would prevent that).
  * Always (W2) a peer that crashes, even during a turn or a slow write, keeps only its disk;
  *             messages that it had sent stay in flight, and nothing that it does later has an
  *             effect

@@ -181,14 +181,15 @@ static struct model *current_model(struct scene *scene, struct view *view)
 }
 
 /* Return a message that tells the user how to find the cause of a failure. */
-static const char *failure_hint(const struct trace_event *event, const struct view *view)
+static const char *failure_hint(const struct trace_event *event, const struct violation *violation,
+                                const struct view *view)
 {
-    if (event->kind == TRACE_UNSAFE && event->a == invariant_encode("LZ") &&
-        event->answer_ns != event->time_ns)
+    if (event->kind == TRACE_UNSAFE && event->failure == FAILURE_LINEARIZABILITY &&
+        violation->answer_ns != event->time_ns)
         return "the history check failed here; to see an operation, type its time, e.g. :1.5s";
-    if (event->kind == TRACE_UNSAFE && event->a == invariant_encode("LZ"))
+    if (event->kind == TRACE_UNSAFE && event->failure == FAILURE_LINEARIZABILITY)
         return "this is the failure; v explains it, the lanes (F7) show the calls and answers";
-    if (event->kind == TRACE_UNSAFE && event->a == invariant_encode("PR") && view->entry == 0)
+    if (event->kind == TRACE_UNSAFE && event->failure == FAILURE_STORE_FIRST && view->entry == 0)
         return "this is the failure; v explains it, F6 shows the term and vote on disk";
     return "this is the failure; v explains it step by step";
 }
@@ -207,8 +208,7 @@ static bool is_at_failure(const struct recording *recording, const struct viz_op
 static void open_explanation(struct view *view, const struct recording *recording)
 {
     const struct explanation *steps = &view->playback.explanation;
-    if (recording_get_header(recording)->violation[0] == '\0' || !playback_explain(view, recording))
-        return;
+    if (recording_failure(recording) == FAILURE_NONE || !playback_explain(view, recording)) return;
     if (!steps->has_summary && view->continues_at == 0) playback_show_step(view, steps->count - 1);
     view_show_pane(view, PANE_CLUSTER);
     view->message[0] = L'\0';
@@ -234,8 +234,10 @@ static void open_replay(struct view *view, const struct scene *scene,
     view_show_pane(view, PANE_EVENTS);
     /* Hide routine events. A plan often polls with many reads before it fails, and replication
      * would push the operations of a non-linearizable history off the screen. */
-    view->hide_routine = event.kind == TRACE_PLAN_FAILED || event.a == invariant_encode("LZ");
-    view_show_message(view, true, failure_hint(&event, view));
+    view->hide_routine =
+        event.kind == TRACE_PLAN_FAILED || event.failure == FAILURE_LINEARIZABILITY;
+    view_show_message(view, true,
+                      failure_hint(&event, recording_violation(scene->recording), view));
 }
 
 static void read_cluster(struct scene *scene, struct view *view)
@@ -250,9 +252,9 @@ static void read_cluster(struct scene *scene, struct view *view)
         timeline->seen_ns = scene->live->now_ns;
     }
     /* the past and saved recordings also need the description of a violation */
-    const char *violation = scene->live->cluster.page.first_violation;
+    const struct violation *violation = &scene->live->cluster.page.first_violation;
     recording_set_violation(scene->recording, violation);
-    memcpy(scene->past->cluster.page.first_violation, violation, VIOLATION_TEXT);
+    scene->past->cluster.page.first_violation = *violation;
     strip_update(view, scene->live);
     commands_track_writes(view, scene->live);
     commands_track_election(view, scene->live);

@@ -32,7 +32,8 @@ err_t bench_commit(const struct bench *bench, struct figures *figures)
     figures->p99_us = samples_percentile(run.load->samples, 99);
     figures->rss_kib = (double)process_rss_kib(supervisor->cluster->children[run.leader].pid);
     if (supervisor->violated)
-        err = err_set(ERR_SYSTEM, "safety was violated: %s", supervisor->violation.text);
+        err = err_set(ERR_SYSTEM, "safety was violated: %s",
+                      violation_describe(&supervisor->violation).text);
     else if (atomic_load(&run.load->failure_count) > 0 || supervisor->stop)
         err = err_set(ERR_SYSTEM, "operations failed, or the run was interrupted");
     bench_cluster_close(&run);

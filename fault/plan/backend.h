@@ -35,6 +35,7 @@ struct verdict {
     /* a description of the verdict, which the caller must free; can be NULL if the history is
      * linearizable */
     char *report;
+    struct violation violation; /* valid if the history is not linearizable */
 };
 
 struct backend {
@@ -58,8 +59,8 @@ struct backend {
     /* Stop the load, wait for its outstanding operations, and check the history of all operations
      * so far. Return false until the check is done. The next call then starts another check. */
     bool (*check_history)(void *state, struct verdict *verdict);
-    /* Return the first violation of a safety rule, or NULL. If its events have `self` set to 0,
-     * only its `text` is valid. The interpreter calls this on every poll. */
+    /* Return the first violation of a safety rule, or NULL.  The interpreter calls this on every
+     * poll. */
     const struct violation *(*get_violation)(void *state);
     /* Return a message about the first peer that died without being killed, or NULL. The
      * interpreter calls this on every poll. The function pointer is NULL if peers cannot die this
@@ -76,10 +77,9 @@ struct backend {
     /* Set the time of an event for a step of the plan, and add the event to the trace. The function
      * pointer is NULL if the plan is hidden from the user. */
     void (*trace_step)(void *state, struct trace_event *event);
-    /* Add an event for a failure, so that the recording opens at this event. `invariant` is "LV" if
-     * the expectation on line `line` was not met. Return the time of the event. */
-    uint64_t (*record_failure)(void *state, const char *invariant, uint32_t line,
-                               const char *failure);
+    /* Add an event for a failure, so that the recording opens at this event.  Return the time of
+     * the event. */
+    uint64_t (*record_failure)(void *state, const struct violation *violation);
 };
 
 #endif

@@ -267,7 +267,7 @@ static void report_verdict(struct interpreter *run, const struct step *step,
     snprintf(first_line, sizeof(first_line), "%.*s", (int)strcspn(report, "\n"), report);
     if (step != NULL) interpreter_name_step(run, step, name, sizeof(name));
     if (verdict->err != ERR_OK) {
-        interpreter_fail(run, PLAN_UNMET, FAILURE_LV, name, first_line);
+        interpreter_fail(run, name, first_line);
         return;
     }
     if (verdict->linearizable == LINEARIZABLE_YES) {
@@ -275,8 +275,8 @@ static void report_verdict(struct interpreter *run, const struct step *step,
         return;
     }
     if (verdict->linearizable == LINEARIZABLE_NO)
-        interpreter_fail(run, PLAN_UNSAFE, "LZ", name, first_line);
-    else if (step != NULL) interpreter_fail(run, PLAN_UNMET, FAILURE_LV, name, first_line);
+        interpreter_fail_unsafe(run, name, &verdict->violation);
+    else if (step != NULL) interpreter_fail_step(run, step, first_line);
     if (run->tap != NULL) tap_comment(run->tap, "%s", report);
 }
 
@@ -482,9 +482,10 @@ static void comment_event(struct interpreter *run, const char *label,
 static void end_unsafe(struct interpreter *run, const struct violation *violation)
 {
     char name[64];
-    snprintf(name, sizeof(name), "safety %s: %s", violation->invariant,
-             failure_find(violation->invariant)->title);
-    interpreter_fail(run, PLAN_UNSAFE, violation->invariant, name, violation->text);
+    enum failure_kind kind = violation_kind(violation);
+    snprintf(name, sizeof(name), "%s: %s", failure_name(kind), failure_title(kind));
+    interpreter_fail_unsafe(run, name, violation);
+
     if (run->tap != NULL && violation->second.self != 0) {
         comment_event(run, "first", &violation->first);
         comment_event(run, "second", &violation->second);
@@ -494,7 +495,7 @@ static void end_unsafe(struct interpreter *run, const struct violation *violatio
 
 static void end_crashed(struct interpreter *run, const char *crash)
 {
-    interpreter_fail(run, PLAN_UNMET, FAILURE_LV, "no peer exits unexpectedly", crash);
+    interpreter_fail(run, "no peer exits unexpectedly", crash);
     end_round(run, 0);
     run->phase = PHASE_HISTORY;
 }
@@ -534,23 +535,20 @@ static void decide_result(struct interpreter *run)
     if (run->result.end != PLAN_RUNNING) return;
     run->result.end = PLAN_DONE;
     if (plan_is_empty(run->plan)) {
-        interpreter_fail(run, PLAN_UNMET, FAILURE_LV, "nothing was tested",
-                         "the plan has no commands and no expectations");
+        interpreter_fail(run, "nothing was tested", "the plan has no commands and no expectations");
         return;
     }
     run->backend->observe(run->backend->state, &view);
     if (run->may_lack_election || view.counts.term > 0) return;
 
     uint32_t missing = coverage_missing(view.coverage, STATE_BIT(TERM) | STATE_BIT(ROLE));
-    if (missing == 0)
-        interpreter_fail(run, PLAN_UNMET, FAILURE_LV, "nothing was tested",
-                         "no leader was ever elected");
+    if (missing == 0) interpreter_fail(run, "nothing was tested", "no leader was ever elected");
     else if (!run->result.checked || run->result.linearizable != LINEARIZABLE_YES) {
         char reason[MESSAGE_SIZE];
         struct out out = { reason, sizeof(reason), 0 };
         out_add(&out, "no operation succeeded, and ");
         expect_add_unreported(&out, missing);
-        interpreter_fail(run, PLAN_UNMET, FAILURE_LV, "nothing was tested", reason);
+        interpreter_fail(run, "nothing was tested", reason);
     }
 }
 

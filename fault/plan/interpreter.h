@@ -37,6 +37,7 @@ struct interpreter_result {
     enum interpreter_end end;
     /* the first failure, such as "line 12: expect no leader: peer 1 ...", or "" if there is none */
     char failure[1024];
+    struct violation violation; /* the same failure as a value */
     /* the step that was running when the plan failed, or NULL if there is none */
     const struct step *failed;
     struct run_summary summary;

@@ -69,8 +69,9 @@ void interpreter_name_step(const struct interpreter *run, const struct step *ste
                            size_t size);
 /* Report that the test point `name` has failed. The first failure of the most serious kind
  * determines the result. */
-void interpreter_fail(struct interpreter *run, enum interpreter_end end, const char *invariant,
-                      const char *name, const char *cause);
+void interpreter_fail(struct interpreter *run, const char *name, const char *reason);
+void interpreter_fail_unsafe(struct interpreter *run, const char *name,
+                             const struct violation *violation);
 void interpreter_fail_step(struct interpreter *run, const struct step *step, const char *reason);
 /* Add an event for a step to the trace, such as "line 4: put x 1: ok". `result` may be NULL. */
 void interpreter_trace_step(const struct interpreter *run, const struct step *step,

@@ -7,16 +7,22 @@
 
 #include <string.h>
 
-void interpreter_name_step(const struct interpreter *run, const struct step *step, char *text,
-                           size_t size)
+static void add_statement(struct out *out, const struct interpreter *run, const struct step *step)
 {
     char statement[512];
     step_print(step, statement, sizeof(statement));
-    struct out out = { text, size, 0 };
-    out_add(&out, "line %u: %s", step->line, statement);
+    out_add(out, "%s", statement);
     for (uint32_t depth = 1; depth <= run->depth; depth++)
-        out_add(&out, "%s%llu%s", depth == 1 ? " (round " : ".", U(run->rounds[depth].number),
+        out_add(out, "%s%llu%s", depth == 1 ? " (round " : ".", U(run->rounds[depth].number),
                 depth == run->depth ? ")" : "");
+}
+
+void interpreter_name_step(const struct interpreter *run, const struct step *step, char *text,
+                           size_t size)
+{
+    struct out out = { text, size, 0 };
+    out_add(&out, "line %u: ", step->line);
+    add_statement(&out, run, step);
 }
 
 void interpreter_trace_step(const struct interpreter *run, const struct step *step,
@@ -40,8 +46,8 @@ static double seconds(uint64_t cluster_ns)
     return (double)ms / 1e3;
 }
 
-void interpreter_fail(struct interpreter *run, enum interpreter_end end, const char *invariant,
-                      const char *name, const char *cause)
+static void report_failure(struct interpreter *run, const char *name, const char *cause,
+                           const struct violation *violation)
 {
     char reason[sizeof(run->result.failure)];
     struct out out = { reason, sizeof(reason), 0 };
@@ -51,29 +57,49 @@ void interpreter_fail(struct interpreter *run, enum interpreter_end end, const c
 
     const struct step *step = interpreter_current_step(run);
     struct interpreter_result *result = &run->result;
+    bool is_unmet = violation_kind(violation) == FAILURE_UNMET_EXPECTATION;
+    enum interpreter_end end = is_unmet ? PLAN_UNMET : PLAN_UNSAFE;
     if (end > result->end) {
         struct out failure = { result->failure, sizeof(result->failure), 0 };
         out_add(&failure, "%s: %s", name, reason);
         result->failed = step;
+        result->end = end;
+        result->violation = *violation;
+        if (violation->line == 0 && step != NULL) result->violation.line = step->line;
+        if (is_unmet) violation_set_detail(&result->violation, reason);
     }
-    result->end = MAX_OF(result->end, end);
-    uint64_t at_ns = run->backend->record_failure(run->backend->state, invariant,
-                                                  step != NULL ? step->line : 0, result->failure);
+
+    uint64_t at_ns = run->backend->record_failure(run->backend->state, &result->violation);
     if (run->tap == NULL) return;
-    if (tap_is_terminal(run->tap) && strncmp(name, "safety ", strlen("safety ")) == 0)
-        tap_point(run->tap, false, "safety: %s", failure_find(invariant)->title);
-    else tap_point(run->tap, false, "%s", name);
+
+    tap_point(run->tap, false, "%s", name);
     tap_yaml_begin(run->tap);
     tap_yaml_text(run->tap, "seen", reason);
     fprintf(run->tap->file, "%*s  at: %.3f\n", run->tap->indent, "", seconds(at_ns));
     tap_yaml_end(run->tap);
 }
 
+void interpreter_fail(struct interpreter *run, const char *name, const char *reason)
+{
+    struct violation violation = { .reason = VIOLATION_RUN_FAILED };
+    snprintf(violation.subject, sizeof(violation.subject), "%s", name);
+    report_failure(run, name, reason, &violation);
+}
+
+void interpreter_fail_unsafe(struct interpreter *run, const char *name,
+                             const struct violation *violation)
+{
+    report_failure(run, name, violation_describe(violation).text, violation);
+}
+
 void interpreter_fail_step(struct interpreter *run, const struct step *step, const char *reason)
 {
     char name[640];
     interpreter_name_step(run, step, name, sizeof(name));
-    interpreter_fail(run, PLAN_UNMET, FAILURE_LV, name, reason);
+
+    struct violation violation = VIOLATION(STEP_FAILED, .line = step->line);
+    add_statement(&(struct out){ violation.subject, sizeof(violation.subject), 0 }, run, step);
+    report_failure(run, name, reason, &violation);
 }
 
 /* Return true if the cluster has had enough time to elect its first leader. */

@@ -2,6 +2,8 @@
  * run first, because most queries concern the end of the log. */
 #include "node/core/log.h"
 
+#include "base/violation.h"
+
 #include <string.h>
 
 void log_init(struct log *log, struct term_run *memory, uint32_t capacity)
@@ -76,7 +78,7 @@ void log_append(struct log *log, uint64_t term)
 
 void log_truncate(struct log *log, uint64_t from)
 {
-    CHECK(from >= log->first_index);
+    CHECK_RAFT(from >= log->first_index, REPLACES_COMPACTED);
     CHECK(from <= log->last_index + 1);
     while (log->count > 0 && log->runs[log->count - 1].first_index >= from) log->count--;
     log->last_index = from - 1;

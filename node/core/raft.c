@@ -2,6 +2,8 @@
  * I1..I6 before and after each step, and become_follower checks the term (I7). */
 #include "node/core/internal.h"
 
+#include "base/violation.h"
+
 #include <string.h>
 
 /* ---- small helpers ---- */
@@ -312,28 +314,20 @@ void update_reset(struct update *update)
 void raft_check(const struct raft *raft)
 {
     const struct log *log = &raft->log;
-    CHECK_RAFT(log->first_index - 1 <= raft->last_applied,
-               "the peer deleted an entry that it has not applied"); /* (I1) */
-    CHECK_RAFT(raft->last_applied <= raft->commit_index,
-               "the peer applied an uncommitted entry"); /* (I1) */
-    CHECK_RAFT(raft->commit_index <= log->last_index,
-               "the peer committed an entry that it does not have"); /* (I1) */
-    CHECK_RAFT(raft->durable_index <= log->last_index,
-               "an entry on the disk is missing from the log"); /* (I2) */
-    CHECK_RAFT(log_last(log).term <= raft->current_term,
-               "the peer has an entry from a term that it has not reached"); /* (I3) */
+    CHECK_RAFT(log->first_index - 1 <= raft->last_applied, COMPACTED_UNAPPLIED); /* (I1) */
+    CHECK_RAFT(raft->last_applied <= raft->commit_index, APPLIED_PAST_COMMIT);   /* (I1) */
+    CHECK_RAFT(raft->commit_index <= log->last_index, COMMIT_PAST_LOG);          /* (I1) */
+    CHECK_RAFT(raft->durable_index <= log->last_index, DISK_PAST_LOG);           /* (I2) */
+    CHECK_RAFT(log_last(log).term <= raft->current_term, ENTRY_FROM_FUTURE);     /* (I3) */
     if (raft->role == FOLLOWER) return;
-    CHECK_RAFT(raft->voted_for == raft->config.self,
-               "a candidate or leader has not voted for itself"); /* (I4) */
+    CHECK_RAFT(raft->voted_for == raft->config.self, NO_OWN_VOTE); /* (I4) */
     uint32_t leader = raft->role == LEADER ? raft->config.self : PEER_NONE;
-    CHECK_RAFT(raft->leader == leader, "a candidate or leader follows another leader"); /* (I6) */
+    CHECK_RAFT(raft->leader == leader, FOLLOWS_RIVAL); /* (I6) */
     if (raft->role != LEADER) return;
     /* each follower's indexes are in range (I5) */
     for (uint32_t id = 1; id <= raft->config.slots; id++) {
         const struct follower *follower = &raft->followers[id];
-        CHECK_RAFT(follower->match_index < follower->next_index,
-                   "the leader would send an entry that the follower already has");
-        CHECK_RAFT(follower->next_index <= log->last_index + 1,
-                   "the leader would send an entry that it does not have");
+        CHECK_RAFT(follower->match_index < follower->next_index, NEXT_BEFORE_MATCH);
+        CHECK_RAFT(follower->next_index <= log->last_index + 1, NEXT_PAST_LOG);
     }
 }

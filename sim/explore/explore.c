@@ -38,11 +38,11 @@ struct state_search {
 static jmp_buf *check_jump;
 static struct executor *checked_executor;
 
-static void handle_failed_check(const char *file, int line, const char *condition)
+static void handle_failed_check(const struct failed_check *check)
 {
     /* a failed CHECK outside the core is a bug in the search itself */
-    if (check_jump == NULL || strncmp(file, "node/core/", 10) != 0) return;
-    report_failed_check(checked_executor, file, line, condition);
+    if (check_jump == NULL || strncmp(check->file, "node/core/", 10) != 0) return;
+    report_failed_check(checked_executor, check);
     longjmp(*check_jump, 1);
 }
 

@@ -52,7 +52,7 @@ struct explore_result {
     /* number of events that elected a leader, and number of events that advanced a commit index */
     uint64_t elections, commits;
     uint64_t bytes, elapsed_ns;
-    struct finding finding; /* set for EXPLORED_VIOLATION */
+    struct violation finding; /* set for EXPLORED_VIOLATION */
     struct action actions[EXPLORE_DEPTH_MAX];
 };
 /* Run a search. Return ERR_INPUT if the options are invalid, and ERR_SYSTEM if out of memory. Only

@@ -71,9 +71,12 @@ void explore_describe(FILE *file, const struct explore_options *options,
     struct state before, after;
     executor_init(&exec, &options->bounds, &options->rules);
     state_init(&before, options->bounds.peers, options->bounds.budgets);
-    fprintf(file, "Shortest violation of %s (%u events): %s\n", result->finding.invariant,
-            result->depth, failure_find(result->finding.invariant)->title);
-    fprintf(file, "  %s\n  %s\n\n", result->finding.first, result->finding.second);
+
+    enum failure_kind kind = violation_kind(&result->finding);
+    fprintf(file, "Shortest violation of %s (%u events): %s\n", failure_name(kind), result->depth,
+            failure_title(kind));
+    fprintf(file, "  %s\n\n", violation_describe(&result->finding).text);
+
     for (uint32_t i = 0; i < result->depth; i++) {
         enum executed executed = explore_execute(&exec, &before, result->actions[i], &after);
         CHECK((executed == EXECUTED_VIOLATION) == (i + 1 == result->depth));

@@ -266,9 +266,9 @@ static void write_plan(struct plan_writer *writer, const char *bug)
     const struct explore_result *result = writer->result;
     const struct bounds *bounds = &writer->options->bounds;
     uint64_t end_us = writer->at_us[result->depth - 1] + SLOT_US;
-    fprintf(writer->file, "# Shortest violation of %s (%u events):\n# %s,\n# %s.\n",
-            result->finding.invariant, result->depth, result->finding.first,
-            result->finding.second);
+    fprintf(writer->file, "# Shortest violation of %s (%u events):\n# %s.\n",
+            failure_name(violation_kind(&result->finding)), result->depth,
+            violation_describe(&result->finding).text);
     if (bug != NULL) fprintf(writer->file, "# Run with --bug %s to reproduce it.\n", bug);
     fprintf(writer->file, "cluster %u seed 1 preset %s\n\n", bounds->peers,
             bounds->noop ? "fast" : "lab");

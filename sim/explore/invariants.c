@@ -1,9 +1,6 @@
 /* sim/explore/invariants.c - checks the invariants on states that are packed into 64-bit words. */
 #include "sim/explore/invariants.h"
 
-#include <stdarg.h>
-#include <stdio.h>
-
 struct turn_view { /* peer `id` before and after its turn */
     const struct state *before;
     struct state *after;
@@ -12,27 +9,20 @@ struct turn_view { /* peer `id` before and after its turn */
     uint64_t old_log, log;       /* logs as words */
     uint32_t old_term, term;
     uint32_t old_commit, commit;
-    struct finding *finding;
+    struct violation *finding;
 };
 
-static bool set_violation(struct finding *finding, const char *invariant)
+/* Store a violation. The result is false, which the check returns. */
+#define FOUND(finding, ...) (*(finding) = VIOLATION(__VA_ARGS__), false)
+
+static struct named_entry name_index(uint64_t log, uint32_t index)
 {
-    finding->invariant = invariant;
-    return false;
+    return (struct named_entry){ .index = index, .term = log_word_term(log, index) };
 }
 
-__attribute__((format(printf, 2, 3))) static void format_finding(char *text, const char *format,
-                                                                 ...)
-{
-    va_list arguments;
-    va_start(arguments, format);
-    vsnprintf(text, sizeof(((struct finding *)NULL)->first), format, arguments);
-    va_end(arguments);
-}
+/* ---- votes ---- */
 
-/* ---- V1 ---- */
-
-bool check_send(struct state *after, uint64_t message, struct finding *finding)
+bool check_send(struct state *after, uint64_t message, struct violation *finding)
 {
     uint32_t kind = (uint32_t)FIELD_GET(message, KIND), from = (uint32_t)FIELD_GET(message, FROM);
     uint32_t vote;
@@ -48,9 +38,8 @@ bool check_send(struct state *after, uint64_t message, struct finding *finding)
         return true;
     }
     uint32_t term = (uint32_t)FIELD_GET(message, SENT_TERM);
-    format_finding(finding->first, "peer %u has voted for %u in term %u", from, promised, term);
-    format_finding(finding->second, "peer %u votes for %u in term %u", from, vote, term);
-    return set_violation(finding, "V1");
+    return FOUND(finding, VOTED_TWICE, .peer = from, .term = term, .vote = promised,
+                 .other_vote = vote);
 }
 
 /* ---- one peer's term, log and commit_index ---- */
@@ -80,39 +69,27 @@ static bool check_deletions(const struct turn_view *turn)
     uint64_t deleted = (turn->old_log ^ turn->log) & log_word_mask(log_word_length(turn->old_log));
     if (deleted == 0) return true;
     uint32_t from = first_difference(deleted), known = (uint32_t)FIELD_GET(turn->old_word, KNOWN);
-    format_finding(turn->finding->second, "peer %u deletes its entries %u..%u in term %u", turn->id,
-                   from, log_word_length(turn->old_log), turn->term);
-    if (from <= known) {
-        format_finding(turn->finding->first, "peer %u knew that entries up to %u are committed",
-                       turn->id, known);
-        return set_violation(turn->finding, "CM");
-    }
+    if (from <= known)
+        return FOUND(turn->finding, DELETES_KNOWN_COMMIT, .peer = turn->id, .index = from,
+                     .last_index = log_word_length(turn->old_log), .other_index = known);
     if (FIELD_GET(turn->old_word, ROLE) == LEADER && FIELD_GET(turn->new_word, ROLE) == LEADER &&
-        turn->term == turn->old_term) {
-        format_finding(turn->finding->first, "peer %u already led term %u", turn->id, turn->term);
-        return set_violation(turn->finding, "LA");
-    }
+        turn->term == turn->old_term)
+        return FOUND(turn->finding, LEADER_DELETES, .peer = turn->id, .term = turn->term,
+                     .index = from, .last_index = log_word_length(turn->old_log));
     uint32_t lost = first_committed_entry(turn, from);
     if (lost == 0) return true;
-    format_finding(turn->finding->first, "entry %u of term %u was committed in term %u or earlier",
-                   lost, log_word_term(turn->old_log, lost), turn->term);
-    return set_violation(turn->finding, "CM");
+    return FOUND(turn->finding, DELETES_OLD_COMMIT, .peer = turn->id, .term = turn->term,
+                 .entry = name_index(turn->old_log, lost));
 }
 
 static bool check_own_state(const struct turn_view *turn)
 {
-    if (turn->term < turn->old_term) {
-        format_finding(turn->finding->first, "peer %u was in term %u", turn->id, turn->old_term);
-        format_finding(turn->finding->second, "peer %u is in term %u", turn->id, turn->term);
-        return set_violation(turn->finding, "TM");
-    }
-    if (turn->commit < turn->old_commit) {
-        format_finding(turn->finding->first, "commit_index of peer %u was %u", turn->id,
-                       turn->old_commit);
-        format_finding(turn->finding->second, "commit_index of peer %u is %u", turn->id,
-                       turn->commit);
-        return set_violation(turn->finding, "CM");
-    }
+    if (turn->term < turn->old_term)
+        return FOUND(turn->finding, TERM_DECREASED, .peer = turn->id, .term = turn->old_term,
+                     .other_term = turn->term);
+    if (turn->commit < turn->old_commit)
+        return FOUND(turn->finding, COMMIT_DECREASED, .peer = turn->id, .index = turn->old_commit,
+                     .other_index = turn->commit);
     return turn->old_log == turn->log || check_deletions(turn);
 }
 
@@ -127,13 +104,10 @@ static bool check_logs_match(const struct turn_view *turn)
         uint32_t first = first_difference(difference);
         for (uint32_t i = first + 1; i <= last; i++) {
             if ((difference >> (4 * (i - 1)) & 15) != 0) continue;
-            format_finding(turn->finding->first,
-                           "entry %u has term %u on peer %u, but term %u on peer %u", first,
-                           log_word_term(theirs, first), other, log_word_term(turn->log, first),
-                           turn->id);
-            format_finding(turn->finding->second, "entry %u has term %u on both peers", i,
-                           log_word_term(turn->log, i));
-            return set_violation(turn->finding, "LM");
+            return FOUND(turn->finding, PREFIXES_DIFFER, .peer = turn->id,
+                         .entry = name_index(turn->log, first), .other = other,
+                         .other_entry = name_index(theirs, first), .other_index = i,
+                         .term = log_word_term(turn->log, i));
         }
     }
     return true;
@@ -141,14 +115,12 @@ static bool check_logs_match(const struct turn_view *turn)
 
 /* ---- leaders ---- */
 
-bool check_one_leader(struct state *after, uint32_t id, uint32_t term, struct finding *finding)
+bool check_one_leader(struct state *after, uint32_t id, uint32_t term, struct violation *finding)
 {
     uint32_t known = leader_of(after, term);
     if (known == 0) after->leaders |= (uint64_t)id << (3 * (term - 1));
     if (known == 0 || known == id) return true;
-    format_finding(finding->first, "peer %u became leader of term %u", known, term);
-    format_finding(finding->second, "peer %u also becomes leader of term %u", id, term);
-    return set_violation(finding, "ES");
+    return FOUND(finding, TWO_WINNERS, .peer = known, .other = id, .term = term);
 }
 
 static bool check_new_leader(const struct turn_view *turn)
@@ -159,12 +131,8 @@ static bool check_new_leader(const struct turn_view *turn)
         uint32_t commit_term = log_word_term(turn->before->commit_terms, i);
         if (commit_term >= turn->term || log_word_term(committed, i) == log_word_term(turn->log, i))
             continue;
-        format_finding(turn->finding->first, "entry %u of term %u was committed before term %u", i,
-                       log_word_term(committed, i), turn->term);
-        format_finding(turn->finding->second,
-                       "peer %u becomes leader of term %u, but its entry %u has term %u", turn->id,
-                       turn->term, i, log_word_term(turn->log, i));
-        return set_violation(turn->finding, "LC");
+        return FOUND(turn->finding, WINNER_LACKS_OLD_ENTRY, .peer = turn->id, .term = turn->term,
+                     .entry = name_index(committed, i));
     }
     return true;
 }
@@ -174,7 +142,7 @@ static uint32_t match_index_of(uint64_t leadership, uint32_t to)
     return (uint32_t)FIELD_GET(leadership >> (FOLLOWER_AT + FOLLOWER_BITS * (to - 1)), MATCH);
 }
 
-/* Check invariant MI for one leader and one follower. */
+/* Check match-index for one leader and one follower. */
 static bool check_match(const struct turn_view *turn, uint32_t leader, uint32_t follower)
 {
     uint64_t ours = turn->after->peer[leader - 1], theirs = turn->after->peer[follower - 1];
@@ -182,11 +150,8 @@ static bool check_match(const struct turn_view *turn, uint32_t leader, uint32_t 
     if (match == 0 || FIELD_GET(ours, TERM) != FIELD_GET(theirs, TERM)) return true;
     uint64_t difference = (ours ^ theirs) >> LOG_AT & log_word_mask(match);
     if (difference == 0) return true;
-    format_finding(turn->finding->first, "leader %u has match_index %u for peer %u", leader, match,
-                   follower);
-    format_finding(turn->finding->second, "peer %u does not have the leader's entry %u", follower,
-                   first_difference(difference));
-    return set_violation(turn->finding, "MI");
+    return FOUND(turn->finding, MATCH_HAS_GAP, .peer = leader, .other = follower, .index = match,
+                 .other_index = first_difference(difference));
 }
 
 static bool check_matches(const struct turn_view *turn)
@@ -203,11 +168,8 @@ static bool check_matches(const struct turn_view *turn)
         uint32_t old_match = match_index_of(turn->before->leadership[turn->id - 1], other);
         uint32_t new_match = match_index_of(turn->after->leadership[turn->id - 1], other);
         if (new_match >= old_match) continue;
-        format_finding(turn->finding->first, "leader %u had match_index %u for peer %u", turn->id,
-                       old_match, other);
-        format_finding(turn->finding->second, "leader %u has match_index %u for peer %u", turn->id,
-                       new_match, other);
-        return set_violation(turn->finding, "MI");
+        return FOUND(turn->finding, MATCH_DECREASED, .peer = turn->id, .term = turn->term,
+                     .other = other, .index = old_match, .other_index = new_match);
     }
     return true;
 }
@@ -217,35 +179,26 @@ static bool check_matches(const struct turn_view *turn)
 static bool check_leader_commits(const struct turn_view *turn)
 {
     uint32_t entry_term = log_word_term(turn->log, turn->commit), replicas = 0;
-    if (entry_term != turn->term) {
-        format_finding(turn->finding->first, "peer %u leads term %u", turn->id, turn->term);
-        format_finding(turn->finding->second, "peer %u commits up to entry %u, which has term %u",
-                       turn->id, turn->commit, entry_term);
-        return set_violation(turn->finding, "CQ");
-    }
+    if (entry_term != turn->term)
+        return FOUND(turn->finding, COMMITS_OLD_TERM, .peer = turn->id, .term = turn->term,
+                     .index = turn->commit, .other_term = entry_term);
     for (uint32_t i = 0; i < turn->peers; i++)
         if (log_word_term(turn->after->peer[i] >> LOG_AT, turn->commit) == entry_term) replicas++;
     if (replicas > turn->peers / 2) return true;
-    format_finding(turn->finding->first, "entry %u of term %u is on %u of %u disks", turn->commit,
-                   entry_term, replicas, turn->peers);
-    format_finding(turn->finding->second, "peer %u, leader of term %u, commits it", turn->id,
-                   turn->term);
-    return set_violation(turn->finding, "CQ");
+    return FOUND(turn->finding, TOO_FEW_HOLDERS, .peer = turn->id, .index = turn->commit,
+                 .count = replicas, .total = turn->peers);
 }
 
-/* Check invariant SM, and add new entries to the committed log. */
+/* Check state-machine-safety, and add new entries to the committed log. */
 static bool check_commits(const struct turn_view *turn)
 {
     struct state *after = turn->after;
     for (uint32_t i = 1; i <= turn->commit; i++) {
         uint32_t term = log_word_term(turn->log, i), known = log_word_term(committed_log(after), i);
         uint32_t commit_term = log_word_term(after->commit_terms, i), shift = 4 * (i - 1);
-        if (known != 0 && known != term) {
-            format_finding(turn->finding->first, "entry %u of term %u was committed", i, known);
-            format_finding(turn->finding->second, "peer %u commits and applies entry %u of term %u",
-                           turn->id, i, term);
-            return set_violation(turn->finding, "SM");
-        }
+        if (known != 0 && known != term)
+            return FOUND(turn->finding, COMMITS_SECOND_ENTRY, .peer = turn->id, .term = term,
+                         .index = i, .entry = name_index(committed_log(after), i));
         after->committed |= (uint64_t)term << shift;
         if (known != 0 && commit_term <= turn->term) continue;
         after->commit_terms &= ~((uint64_t)15 << shift);
@@ -268,7 +221,7 @@ static void forget_history(const struct turn_view *turn)
 }
 
 bool check_turn(const struct state *before, struct state *after, uint32_t peers, uint32_t id,
-                struct finding *finding)
+                struct violation *finding)
 {
     uint64_t old_word = before->peer[id - 1], new_word = after->peer[id - 1];
     struct turn_view turn = { .before = before,

@@ -229,21 +229,17 @@ enum executed execute_action(struct executor *exec, const struct state *before,
     return take_turn(exec, before, action, action.target, &input, after);
 }
 
-void report_failed_check(struct executor *exec, const char *file, int line, const char *condition)
+void report_failed_check(struct executor *exec, const struct failed_check *check)
 {
     const struct raft *raft = &exec->raft;
-    struct finding *finding = &exec->finding;
+    struct violation *finding = &exec->finding;
     uint32_t id = raft->config.self;
     uint64_t old_commit = FIELD_GET(exec->before->peer[id - 1], COMMIT);
-    snprintf(finding->first, sizeof(finding->first), "CHECK failed: %s", condition);
-    snprintf(finding->second, sizeof(finding->second), "at peer %u (%s:%d)", id, file, line);
-    finding->invariant = FAILURE_CHECK;
-    if (raft->commit_index >= old_commit) return;
-    finding->invariant = "CM";
-    snprintf(finding->first, sizeof(finding->first), "commit_index of peer %u was %u", id,
-             (uint32_t)old_commit);
-    snprintf(finding->second, sizeof(finding->second), "commit_index of peer %u is %u (%s:%d)", id,
-             (uint32_t)raft->commit_index, file, line);
+
+    if (raft->commit_index >= old_commit) *finding = violation_from_check(check, id);
+    else
+        *finding = VIOLATION(COMMIT_DECREASED, .peer = id, .index = old_commit,
+                             .other_index = raft->commit_index);
 }
 
 /* ---- enumerating the sets of lost messages ---- */

@@ -67,7 +67,7 @@ struct executor { /* working memory for a peer's turn; each thread needs its own
     struct raft raft;
     struct update update;
     struct term_run runs[STATE_ENTRIES + 2];
-    struct finding finding;
+    struct violation finding;
     const struct state *before; /* the state before the current turn */
 };
 void executor_init(struct executor *exec, const struct bounds *bounds, const struct rules *rules);
@@ -86,8 +86,8 @@ enum executed execute_action(struct executor *exec, const struct state *before,
                              struct action action, struct state *after);
 
 /* Fill exec->finding after a CHECK in the core has failed during a turn. If commit_index has
- * decreased, report CM instead of the CHECK. */
-void report_failed_check(struct executor *exec, const char *file, int line, const char *condition);
+ * decreased, report commit-durability instead of the CHECK. */
+void report_failed_check(struct executor *exec, const struct failed_check *check);
 
 /* Enumerate the ways to drop messages when too many are in flight (A5). `lost` is a bit mask of
  * the messages in `after`. losses_first() returns the first mask, or 0 if nothing has to be lost.

@@ -38,12 +38,7 @@ static void each_bug_is_described(void **state)
         struct output output = RUN("bugs", bugs[i].name);
         assert_int_equal(output.code, 0);
         assert_contains(output.out, bugs[i].title);
-        char code[16], name[20];
-        const char *codes = bugs[i].breaks;
-        for (int length; sscanf(codes, "%15s%n", code, &length) == 1; codes += length) {
-            snprintf(name, sizeof(name), " (%s)\n", code);
-            assert_contains(output.out, name);
-        }
+        assert_contains(output.out, failure_text(bugs[i].breaks[0]));
         assert_contains(output.out, "Source: ");
         assert_contains(output.out, " --play\n");
         assert_null(strstr(output.out, "right ("));
@@ -60,10 +55,9 @@ static void rules_are_explained(void **state)
     assert_contains(
         RUN("bugs").out,
         "\n  vote-forgotten             a peer forgets its vote when its role changes\n");
-    assert_contains(RUN("bugs", "28").out,
-                    "\n  The commit rule (CQ)\n    a leader directly commits only");
-    assert_null(strstr(RUN("bugs", "28").out, "(V1)"));
-    assert_contains(RUN("bugs", "27").out, "\n  Commit undone (CM)\n");
+    assert_contains(RUN("bugs", "28").out, "\n  commit-quorum\n    a leader directly commits only");
+    assert_null(strstr(RUN("bugs", "28").out, "  one-vote\n"));
+    assert_contains(RUN("bugs", "27").out, "\n  commit-durability\n");
 }
 
 static void printed_plans_reproduce_their_bugs(void **state)
@@ -136,11 +130,11 @@ static void plans_show_the_harm_of_their_bugs(void **state)
 {
     UNUSED(state);
     static const char *const rows[][3] = {
-        { "vote-not-stored", "PR", "peer 1 and peer 2 both lead term 2" },
-        { "term-not-stored", "PR", "peer 1 and peer 2 both lead term 2" },
-        { "vote-forgotten", "V1", "peer 1 and peer 2 both lead term 2" },
-        { "commit-by-counting", "CQ", "commits an entry of term 3 at index 1" },
-        { "sync-rpc", "ST", "no leader: " },
+        { "vote-not-stored", "store-first", "peer 1 and peer 2 both lead term 2" },
+        { "term-not-stored", "store-first", "peer 1 and peer 2 both lead term 2" },
+        { "vote-forgotten", "one-vote", "peer 1 and peer 2 both lead term 2" },
+        { "commit-by-counting", "commit-quorum", "commits an entry of term 3 at index 1" },
+        { "sync-rpc", "leader-stability", "no leader: " },
     };
     for (size_t i = 0; i < COUNT(rows); i++) {
         const char *plan = sandbox_file("a.plan", RUN("bugs", rows[i][0], "--plan").out);

@@ -37,24 +37,6 @@ static void names_and_numbers_are_unique(void **state)
     assert_ptr_equal(bug_find("4"), bug_find("term-not-stored"));
 }
 
-static const char *const invariants[] = { "ES", "V1", "TM", "LA", "LM", "LC", "SM", "CM",
-                                          "CQ", "MI", "PR", "LZ", "X1", "LV", "ST", "CHECK" };
-
-static void bugs_name_known_invariants(void **state)
-{
-    UNUSED(state);
-    for (size_t i = 0; i < bug_count; i++) {
-        char words[64], *rest = words;
-        snprintf(words, sizeof(words), "%s", bugs[i].breaks);
-        for (char *word; (word = strsep(&rest, " ")) != NULL;) {
-            bool known = false;
-            for (size_t n = 0; n < COUNT(invariants); n++)
-                known |= strcmp(word, invariants[n]) == 0;
-            if (!known) fail_msg("%s lists an unknown invariant: '%s'", bugs[i].name, word);
-        }
-    }
-}
-
 static size_t sentences(struct excerpt text)
 {
     size_t count = 0;
@@ -546,7 +528,6 @@ int main(void)
 {
     static const struct CMUnitTest fixed[] = {
         cmocka_unit_test(names_and_numbers_are_unique),
-        cmocka_unit_test(bugs_name_known_invariants),
         cmocka_unit_test(every_bug_has_a_story),
         cmocka_unit_test(code_of_every_bug_is_found),
         cmocka_unit_test(every_bug_has_a_plan),

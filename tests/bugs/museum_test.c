@@ -72,7 +72,7 @@ static void plan_reproduces_bug(const struct bug *bug)
         runner_run(&(struct runner_config){ .bug = bug }, &plan, NULL, &wrong);
     }
     print_message("%-24s plan %4u: %s: %.100s\n", bug->name, (unsigned)(plan.seed - first),
-                  wrong.invariant, wrong.failure);
+                  failure_name(violation_kind(&wrong.violation)), wrong.failure);
     plan_free(&plan);
     if (wrong.end == PLAN_DONE) fail_msg("the plan %s did not find its bug", path);
 }

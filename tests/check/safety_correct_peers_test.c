@@ -195,8 +195,9 @@ static void correct_peers_are_safe_for_any_order_of_events(void **state)
             while (is_behind(seed % 2 == 0 ? QUEUE_MAX / 2 : 3) && next_event(&event)) {
                 kinds[event.kind]++;
                 if (safety_check_event(safety, &event, &violation))
-                    fail_msg("seed %u: %s: %s", (unsigned)seed, violation.invariant,
-                             violation.text);
+                    fail_msg("seed %u: %s: %s", (unsigned)seed,
+                             failure_name(violation_kind(&violation)),
+                             violation_describe(&violation).text);
             }
         }
         assert_true(kinds[TRACE_COMMITTED] > 100);
@@ -221,7 +222,8 @@ static void long_run_needs_little_memory(void **state)
         do_random_step();
         uint64_t begin_ns = real_now_ns();
         for (; is_behind(9) && next_event(&event); i++)
-            if (safety_check_event(safety, &event, &violation)) fail_msg("%s", violation.text);
+            if (safety_check_event(safety, &event, &violation))
+                fail_msg("%s", violation_describe(&violation).text);
         spent_ns += real_now_ns() - begin_ns;
     }
     printf("1000000 events in %.0f ms\n", (double)spent_ns / (double)NS_PER_MS);
@@ -230,7 +232,7 @@ static void long_run_needs_little_memory(void **state)
         .self = 6, .kind = TRACE_APPLIED, .term = 1001, .a = index, .b = 1
     };
     assert_true(safety_check_event(safety, &wrong, &violation));
-    assert_string_equal(violation.invariant, "SM");
+    assert_string_equal(failure_name(violation_kind(&violation)), "state-machine-safety");
     safety_free(safety);
 }
 
@@ -257,7 +259,8 @@ static void missed_events_cause_no_violation(void **state)
                 continue;
             }
             if (safety_check_event(safety, &event, &violation))
-                fail_msg("%s: %s", violation.invariant, violation.text);
+                fail_msg("%s: %s", failure_name(violation_kind(&violation)),
+                         violation_describe(&violation).text);
         }
     }
     assert_true(missed > 1000);
@@ -268,7 +271,7 @@ static void missed_events_cause_no_violation(void **state)
     safety_events_missed(safety, 1);
     two.other = 3;
     assert_true(safety_check_event(safety, &two, &violation));
-    assert_string_equal(violation.invariant, "V1");
+    assert_string_equal(failure_name(violation_kind(&violation)), "one-vote");
     safety_free(safety);
 }
 

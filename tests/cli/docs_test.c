@@ -1,6 +1,7 @@
 /* tests/cli/docs_test.c - checks that the documents match the program: verbs, the plan language,
  * presets, topics and pictures. These tests fail if a table in the code changes and the documents
  * are not updated. REWRITE=1 regenerates the tables of verbs and plan statements. */
+#include "base/failure.h"
 #include "base/preset.h"
 #include "base/raft_types.h"
 #include "base/trace_event.h"
@@ -165,12 +166,12 @@ static void documents_list_every_invariant_and_failure(void **state)
 {
     UNUSED(state);
     char *verdicts = file_read_text("docs/verdicts.md");
-#define INVARIANT_CHECK(name, title, text)                                                         \
-    if (strstr(verdicts, "| " #name " | " title " | " text " |") == NULL)                          \
-        fail_msg("docs/verdicts.md lacks this row: | %s | %s | %s |", #name, title, text);
-    SAFETY_RULE_LIST(INVARIANT_CHECK)
-    FAILURE_LIST(INVARIANT_CHECK)
-#undef INVARIANT_CHECK
+    for (enum failure_kind kind = FAILURE_NONE + 1; kind < FAILURE_KIND_COUNT; kind++) {
+        char row[256];
+        snprintf(row, sizeof(row), "| %s | %s | %s |", failure_name(kind), failure_title(kind),
+                 failure_text(kind));
+        if (strstr(verdicts, row) == NULL) fail_msg("docs/verdicts.md lacks this row: %s", row);
+    }
     free(verdicts);
 }
 

@@ -252,7 +252,7 @@ static void exports_mark_the_proof(void **state)
     RUN("sim", "--bug", "stale-vote-reply", "--record", path, "plans/bugs/stale-vote-reply.plan");
     const char *text = RUN("play", path, "--lanes", "-", "--from", "2.9s").out;
     assert_contains(text, "▌2 votes for 1 in term 3");
-    assert_contains(text, "▌ marks the proof of ES: ");
+    assert_contains(text, "▌ marks the proof of election-safety: ");
     text = RUN("play", path, "--lanes", "-", "--format", "svg", "--from", "3.4s").out;
     assert_contains(text, "<title>proof of the failure</title>");
     assert_contains(text, " --bug stale-vote-reply stale-vote-reply.plan</text>");
@@ -424,7 +424,7 @@ static void screens_name_the_rule_and_both_leaders(void **state)
     frame = RUN("play", harm_of("longer-log-wins"), "--dump", "events", "--size", "160x50").out;
     assert_contains(frame, "  Leader Completeness is broken; the run continues");
     assert_null(strstr(frame, "action: Leader"));
-    assert_null(strstr(frame, "Rule SM"));
+    assert_null(strstr(frame, "Rule state-machine-safety"));
     /* next to another pane, the ignored rule must not take the title of the later failure */
     frame = RUN("play", harm_of("longer-log-wins"), "--dump", "cluster", "--size", "160x50").out;
     assert_contains(frame, "  Leader Completeness is broken");

@@ -21,10 +21,11 @@ static void failure_ends_with_what_correct_raft_does(void **state)
     /* without a cause, only a broken property gets such a step */
     struct proof proof = { .end = 1 };
     steps.count = 0;
-    recording_set_violation(recording, "LV: line 1: wait leader");
+    recording_set_violation(recording,
+                            &VIOLATION(STEP_FAILED, .line = 1, .subject = "wait leader"));
     proof_add_remedy(&steps, recording, &proof, NULL);
     assert_int_equal(steps.count, 0);
-    recording_set_violation(recording, "ES: peer 1 and peer 2 both lead term 2");
+    recording_set_violation(recording, &VIOLATION(TWO_LEADERS, .peer = 1, .other = 2, .term = 2));
     proof_add_remedy(&steps, recording, &proof, NULL);
     assert_non_null(strstr(steps.step[0].text, "at most one leader (section 5.2)."));
     for (size_t i = 0; i < MUST_COUNT; i++) { /* no text may lose its section */
@@ -88,23 +89,23 @@ static void y_shows_the_cause_in_the_lanes_and_returns(void **state)
     replay_close(&replay);
 }
 
-static void file_keeps_the_whole_failure_text(void **state)
+static void every_violation_is_saved_and_has_a_text(void **state)
 {
     UNUSED(state);
-    static const int lengths[] = { 4, 255, 256, VIOLATION_TEXT - 1 };
-    for (size_t i = 0; i < COUNT(lengths); i++) {
+    for (uint32_t reason = 0; reason < VIOLATION_REASON_COUNT; reason++) {
         struct recording *saved = recording_new(&(struct recording_header){ .slots = 3 }, 0, 0);
         struct recording *loaded;
-        char text[VIOLATION_TEXT], *bytes;
+        struct violation violation = { .reason = reason, .peer = 2, .index = 7, .detail = "why" };
+        char *bytes;
         size_t size;
         bool is_truncated;
-        snprintf(text, sizeof(text), "%*s", lengths[i], "end");
-        recording_set_violation(saved, text);
+        recording_set_violation(saved, &violation);
         FILE *file = open_memstream(&bytes, &size);
         assert_true(recording_write(saved, file));
         fclose(file);
         assert_int_equal(recording_read(bytes, size, &loaded, &is_truncated), ERR_OK);
-        assert_string_equal(recording_get_header(loaded)->violation, text);
+        assert_memory_equal(recording_violation(loaded), &violation, sizeof(violation));
+        assert_null(strpbrk(violation_describe(&violation).text, "{}"));
         recording_free(saved);
         recording_free(loaded);
         free(bytes);
@@ -118,7 +119,7 @@ int main(void)
         cmocka_unit_test(header_says_when_the_mistake_is_made),
         cmocka_unit_test(summary_of_a_stale_read_quotes_the_answer),
         cmocka_unit_test(y_shows_the_cause_in_the_lanes_and_returns),
-        cmocka_unit_test(file_keeps_the_whole_failure_text),
+        cmocka_unit_test(every_violation_is_saved_and_has_a_text),
     };
     frames_open();
     int failed = cmocka_run_group_tests_name("explanations of failures", tests, NULL, NULL);

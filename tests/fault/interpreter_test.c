@@ -142,13 +142,10 @@ static void fake_trace_step(void *state, struct trace_event *event)
     strcat(fake.steps, "\n");
 }
 
-static uint64_t fake_record_failure(void *state, const char *invariant, uint32_t line,
-                                    const char *how)
+static uint64_t fake_record_failure(void *state, const struct violation *violation)
 {
     UNUSED(state);
-    UNUSED(line);
-    UNUSED(how);
-    UNUSED(invariant);
+    UNUSED(violation);
     return fake.now_ns;
 }
 
@@ -351,13 +348,13 @@ static void refused_command_fails_the_plan(void **state)
 static void safety_violation_ends_a_wait(void **state)
 {
     UNUSED(state);
-    fake.violation.invariant = "ES";
-    snprintf(fake.violation.text, sizeof(fake.violation.text), "two leaders");
+    fake.violation = VIOLATION(TWO_LEADERS, .peer = 1, .other = 2, .term = 3);
     fake.violated_ns = 1; /* the violation happens before the first wake time */
     fake.linearizable = LINEARIZABLE_NO;
     play("cluster 1\nput a b\nwait 1h\n");
     assert_int_equal(played.end, PLAN_UNSAFE);
-    assert_string_equal(played.failure, "safety ES: invalid leader: two leaders");
+    assert_string_equal(played.failure,
+                        "election-safety: invalid leader: peer 1 and peer 2 both lead term 3");
     assert_int_equal(fake.checked, 0);
 }
 
@@ -365,12 +362,12 @@ static void safety_violation_ends_a_wait(void **state)
 static void last_step_can_violate_safety(void **state)
 {
     UNUSED(state);
-    fake.violation.invariant = "ES";
-    snprintf(fake.violation.text, sizeof(fake.violation.text), "two leaders");
+    fake.violation = VIOLATION(TWO_LEADERS, .peer = 1, .other = 2, .term = 3);
     fake.violated_by = "kill 1";
     play("cluster 1\nkill 1\n");
     assert_int_equal(played.end, PLAN_UNSAFE);
-    assert_string_equal(played.failure, "safety ES: invalid leader: two leaders");
+    assert_string_equal(played.failure,
+                        "election-safety: invalid leader: peer 1 and peer 2 both lead term 3");
 }
 
 static void crash_ends_the_plan_with_a_failure(void **state)

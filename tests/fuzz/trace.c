@@ -22,8 +22,8 @@ static void on_event(void *context, const struct trace_event *event)
 static void on_violation(void *context, const struct violation *violation)
 {
     UNUSED(context);
-    CHECK(violation->invariant != NULL);
-    CHECK(strlen(violation->text) < sizeof(violation->text));
+    CHECK(failure_is_rule(violation_kind(violation)));
+    CHECK(violation_describe(violation).text[0] != '\0');
 }
 
 /* Write a valid event with small numbers, so that many events refer to the same entries. */

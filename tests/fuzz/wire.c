@@ -36,11 +36,9 @@ struct fake_peer {
 static struct fake_peer fake;
 static jmp_buf failed_check;
 
-static void on_check(const char *file, int line, const char *condition)
+static void on_check(const struct failed_check *check)
 {
-    UNUSED(line);
-    UNUSED(condition);
-    if (strncmp(file, "node/core/", 10) == 0) longjmp(failed_check, 1);
+    if (strncmp(check->file, "node/core/", 10) == 0) longjmp(failed_check, 1);
 }
 
 /* ---- the disk ---- */

@@ -17,7 +17,7 @@ __attribute__((format(printf, 3, 4))) static void report_violation(struct core_c
                                                                    const char *invariant,
                                                                    const char *format, ...)
 {
-    if (checker->violated != NULL) return;
+    if (checker->violated) return;
     checker->violated = invariant;
     va_list arguments;
     va_start(arguments, format);
@@ -48,8 +48,8 @@ static uint32_t count_disks(const struct core_checker *checker, const struct tes
     return count;
 }
 
-/* Check invariant LM: two logs that share an entry with the same index and term are identical up to
- * that entry. */
+/* Check invariant log-matching: two logs that share an entry with the same index and term are
+ * identical up to that entry. */
 static void check_log(struct core_checker *checker, uint32_t id, const struct test_log *log,
                       uint64_t from)
 {
@@ -66,7 +66,7 @@ static void check_log(struct core_checker *checker, uint32_t id, const struct te
             HASH_ADD(hh, checker->known, id, sizeof(known->id), known);
         } else if (known->prefix_hash != entry->prefix_hash) {
             report_violation(
-                checker, "LM",
+                checker, "log-matching",
                 "peer %u has entry %llu of term %llu, but another log with this entry is "
                 "different before it",
                 id, U(index), U(entry->term));
@@ -74,7 +74,7 @@ static void check_log(struct core_checker *checker, uint32_t id, const struct te
     }
 }
 
-/* Check invariants ES and LC when a peer becomes leader. */
+/* Check invariants election-safety and leader-completeness when a peer becomes leader. */
 static void check_leader(struct core_checker *checker, const struct raft *raft,
                          const struct test_log *log)
 {
@@ -82,8 +82,9 @@ static void check_leader(struct core_checker *checker, const struct raft *raft,
     uint32_t *leader = element_at(&checker->leaders, &checker->leader_count, raft->current_term);
     if (*leader == id) return;
     if (*leader != 0) {
-        report_violation(checker, "ES", "peer %u leads term %llu, but peer %u has already led it",
-                         id, U(raft->current_term), *leader);
+        report_violation(checker, "election-safety",
+                         "peer %u leads term %llu, but peer %u has already led it", id,
+                         U(raft->current_term), *leader);
         return;
     }
     *leader = id;
@@ -94,14 +95,15 @@ static void check_leader(struct core_checker *checker, const struct raft *raft,
         if (checker->committed_in[index - 1] >= raft->current_term) continue;
         if (!test_log_matches(&checker->committed, log, index))
             report_violation(
-                checker, "LC",
+                checker, "leader-completeness",
                 "peer %u leads term %llu without entry %llu, which was committed in term %llu", id,
                 U(raft->current_term), U(index), U(checker->committed_in[index - 1]));
         break; /* if this entry matches, so do all earlier ones */
     }
 }
 
-/* Check invariants LA and MI, which apply only as long as a peer leads the same term. */
+/* Check invariants leader-append-only and match-index, which apply only as long as a peer leads the
+ * same term. */
 static void check_leading(struct core_checker *checker, const struct raft *raft,
                           const struct test_log *log, uint64_t changed)
 {
@@ -109,42 +111,45 @@ static void check_leading(struct core_checker *checker, const struct raft *raft,
     struct core_checker_peer *previous = &checker->peer[self];
     bool is_same_leadership = previous->was_leader && previous->term == raft->current_term;
     if (is_same_leadership && (changed <= previous->length || log->count < previous->length))
-        report_violation(checker, "LA", "peer %u leads term %llu and changes its own entry %llu",
-                         self, U(raft->current_term), U(changed));
+        report_violation(checker, "leader-append-only",
+                         "peer %u leads term %llu and changes its own entry %llu", self,
+                         U(raft->current_term), U(changed));
     for (uint32_t id = 1; id <= checker->peers; id++) {
         uint64_t match = raft->followers[id].match_index,
                  before = is_same_leadership ? previous->match[id] : 0;
         previous->match[id] = match;
         if (id == self || match == before) continue;
         if (match < before)
-            report_violation(checker, "MI",
+            report_violation(checker, "match-index",
                              "peer %u moves match_index of peer %u back from %llu to %llu", self,
                              id, U(before), U(match));
         /* a follower that has seen a later term may have deleted these entries */
         const struct core_disk *disk = &checker->disks[id];
         if (disk->term == raft->current_term && !test_log_matches(&disk->log, log, match))
-            report_violation(checker, "MI",
+            report_violation(checker, "match-index",
                              "peer %u wrongly assumes that peer %u has its log up to %llu", self,
                              id, U(match));
     }
 }
 
-/* Check invariant CQ when a leader advances its commit index. */
+/* Check invariant commit-quorum when a leader advances its commit index. */
 static void check_quorum(struct core_checker *checker, const struct raft *raft,
                          const struct test_log *log)
 {
     uint64_t index = raft->commit_index;
     if (log->entries[index - 1].term != raft->current_term)
         report_violation(
-            checker, "CQ", "peer %u leads term %llu and commits entry %llu of term %llu",
+            checker, "commit-quorum", "peer %u leads term %llu and commits entry %llu of term %llu",
             raft->config.self, U(raft->current_term), U(index), U(log->entries[index - 1].term));
     uint32_t holders = count_disks(checker, log, index);
     if (2 * holders <= checker->peers)
-        report_violation(checker, "CQ", "peer %u commits entry %llu, which is on %u of %u disks",
+        report_violation(checker, "commit-quorum",
+                         "peer %u commits entry %llu, which is on %u of %u disks",
                          raft->config.self, U(index), holders, checker->peers);
 }
 
-/* Check invariants CM, CQ and SM when a peer's commit index changes. */
+/* Check invariants commit-durability, commit-quorum and state-machine-safety when a peer's commit
+ * index changes. */
 static void check_commit(struct core_checker *checker, const struct raft *raft,
                          const struct test_log *log)
 {
@@ -153,7 +158,7 @@ static void check_commit(struct core_checker *checker, const struct raft *raft,
     uint64_t index = raft->commit_index;
     if (index == previous->commit_index) return;
     if (index < previous->commit_index || index > log->count) {
-        report_violation(checker, "CM",
+        report_violation(checker, "commit-durability",
                          "peer %u moves its commit index from %llu to %llu; its log ends at %llu",
                          self, U(previous->commit_index), U(index), U(log->count));
         return;
@@ -162,12 +167,12 @@ static void check_commit(struct core_checker *checker, const struct raft *raft,
     if (raft->role == LEADER) check_quorum(checker, raft, log);
     struct test_log *committed = &checker->committed;
     if (!test_log_matches(committed, log, MIN_OF(index, committed->count)))
-        report_violation(checker, "SM",
+        report_violation(checker, "state-machine-safety",
                          "peer %u commits up to %llu, but its log differs from the committed one",
                          self, U(index));
     if (index <= committed->count) return;
     if (raft->role != LEADER)
-        report_violation(checker, "SM",
+        report_violation(checker, "state-machine-safety",
                          "peer %u commits entry %llu, but no leader has committed it", self,
                          U(index));
     if (index > checker->committed_in_count) {
@@ -186,7 +191,7 @@ void core_checker_stepped(struct core_checker *checker, const struct raft *raft,
 {
     struct core_checker_peer *previous = &checker->peer[raft->config.self];
     if (raft->current_term < previous->term)
-        report_violation(checker, "TM", "peer %u goes from term %llu back to %llu",
+        report_violation(checker, "monotonic-term", "peer %u goes from term %llu back to %llu",
                          raft->config.self, U(previous->term), U(raft->current_term));
     check_log(checker, raft->config.self, log, changed);
     if (raft->role == LEADER) {
@@ -199,32 +204,33 @@ void core_checker_stepped(struct core_checker *checker, const struct raft *raft,
     previous->length = log->count;
 }
 
-/* Check invariant CQ: each committed entry remains on a majority of disks. */
+/* Check invariant commit-quorum: each committed entry remains on a majority of disks. */
 void core_checker_saved(struct core_checker *checker, uint32_t id, uint64_t from)
 {
     for (uint64_t index = from; index >= 1 && index <= checker->committed.count; index++) {
         uint32_t holders = count_disks(checker, &checker->committed, index);
         if (2 * holders <= checker->peers)
             report_violation(
-                checker, "CQ",
+                checker, "commit-quorum",
                 "after a write by peer %u, committed entry %llu is on only %u of %u disks", id,
                 U(index), holders, checker->peers);
     }
 }
 
-/* Check invariants V1 and PR when peer `id` sends its vote for `candidate` in `term`. */
+/* Check invariants one-vote and store-first when peer `id` sends its vote for `candidate` in
+ * `term`. */
 static void check_vote(struct core_checker *checker, uint32_t id, uint32_t candidate, uint64_t term)
 {
     struct core_checker_peer *peer = &checker->peer[id];
     uint32_t *vote = element_at(&peer->votes, &peer->vote_count, term);
     if (*vote != 0 && *vote != candidate)
-        report_violation(checker, "V1",
+        report_violation(checker, "one-vote",
                          "peer %u votes for %u in term %llu, but has already voted for %u", id,
                          candidate, U(term), *vote);
     *vote = candidate;
     const struct core_disk *disk = &checker->disks[id];
     if (disk->term == term && disk->voted_for != candidate)
-        report_violation(checker, "PR",
+        report_violation(checker, "store-first",
                          "peer %u votes for %u in term %llu, but has not stored the vote", id,
                          candidate, U(term));
 }
@@ -233,15 +239,16 @@ void core_checker_sent(struct core_checker *checker, const struct message *messa
 {
     const struct core_disk *disk = &checker->disks[message->from];
     if (disk->term < message->term)
-        report_violation(checker, "PR", "peer %u sends term %llu, but has stored term %llu",
-                         message->from, U(message->term), U(disk->term));
+        report_violation(checker, "store-first",
+                         "peer %u sends term %llu, but has stored term %llu", message->from,
+                         U(message->term), U(disk->term));
     if (message->kind == MESSAGE_VOTE_REQUEST) /* a candidate votes for itself */
         check_vote(checker, message->from, message->from, message->term);
     if (message->kind == MESSAGE_VOTE_REPLY && message->granted)
         check_vote(checker, message->from, message->to, message->term);
     if (message->kind != MESSAGE_APPEND_REPLY || !message->success) return;
     if (disk->term == message->term && disk->log.count < message->match_index)
-        report_violation(checker, "PR",
+        report_violation(checker, "store-first",
                          "peer %u acknowledges entry %llu, but its disk ends at %llu",
                          message->from, U(message->match_index), U(disk->log.count));
 }
@@ -251,12 +258,13 @@ void core_checker_applied(struct core_checker *checker, uint32_t id, const struc
 {
     struct core_checker_peer *previous = &checker->peer[id];
     if (index < previous->applied)
-        report_violation(checker, "SM", "peer %u applies entry %llu after entry %llu", id, U(index),
+        report_violation(checker, "state-machine-safety",
+                         "peer %u applies entry %llu after entry %llu", id, U(index),
                          U(previous->applied));
     previous->applied = index;
     if (!test_log_matches(&checker->committed, log, index))
         report_violation(
-            checker, "SM",
+            checker, "state-machine-safety",
             "peer %u applies entries up to %llu, but they differ from the committed ones", id,
             U(index));
 }

@@ -1,18 +1,20 @@
 /* tests/harness/core_checker.h - checks safety over the whole history of a cluster of cores.
  * Owns   the verdict. The checker sees each peer's log, disk, messages and applied entries, and
  *        checks:
- *          ES a term has at most one leader
- *          V1 a peer votes at most once in a term, even if it restarts
- *          TM a peer's term never decreases while the peer runs
- *          LA a leader never overwrites or deletes its own entries
- *          LM logs that have an entry with the same index and term are equal up to that entry
- *          LC a new leader has all entries that were committed in earlier terms
- *          CM the commit index never decreases
- *          SM committed and applied entries are the same on all peers
- *          CQ a leader commits an entry of its own term only after a majority has stored it, and
- *             a majority always keeps it
- *          MI match_index only grows, and the follower has stored the entries up to it
- *          PR a peer stores its term, vote and entries before it sends messages that rely on them
+ *          election-safety: a term has at most one leader
+ *          one-vote: a peer votes at most once in a term, even if it restarts
+ *          monotonic-term: a peer's term never decreases while the peer runs
+ *          leader-append-only: a leader never overwrites or deletes its own entries
+ *          log-matching: logs that have an entry with the same index and term are equal up to that
+ *            entry
+ *          leader-completeness: a new leader has all entries that were committed in earlier terms
+ *          commit-durability: the commit index never decreases
+ *          state-machine-safety: committed and applied entries are the same on all peers
+ *          commit-quorum: a leader commits an entry of its own term only after a majority has
+ *            stored it, and a majority always keeps it
+ *          match-index: match_index only grows, and the follower has stored the entries up to it
+ *          store-first: a peer stores its term, vote and entries before it sends messages that rely
+ *            on them
  * Leaves running the peers to tests/harness/cores.h. Shares no code with the rules in node/core. */
 #ifndef TESTS_HARNESS_CORE_CHECKER_H
 #define TESTS_HARNESS_CORE_CHECKER_H

@@ -202,7 +202,7 @@ static bool execute_update(struct cores *cores, uint32_t id)
     if (apply_to != 0) {
         core_checker_applied(&cores->checker, id, &core->log, apply_to);
         /* after a violation, stop before a CHECK in the core fails */
-        if (cores->checker.violated != NULL) return false;
+        if (cores->checker.violated) return false;
         step(cores, id, INPUT_APPLIED, apply_to, NULL);
     }
     return saves || after_write_count > 0 || apply_to != 0;

@@ -26,7 +26,9 @@ static void check_safety(struct lab_sim *sim)
 {
     const struct oracle *oracle = &sim->world.oracle;
     if (sim->error[0] != '\0') lab_fail(&sim->lab, "%s", sim->error);
-    if (oracle->violated != NULL) lab_fail(&sim->lab, "%s: %s", oracle->violated, oracle->text);
+    if (oracle->violated)
+        lab_fail(&sim->lab, "%s: %s", failure_name(violation_kind(&oracle->violation)),
+                 violation_describe(&oracle->violation).text);
 }
 
 static uint64_t now(struct lab *lab)
@@ -256,11 +258,11 @@ static const struct lab_backend backend = { .timeout_factor = 1,
 
 static struct lab *running; /* the test to abort if a CHECK fails */
 
-static void on_failed_check(const char *file, int line, const char *condition)
+static void on_failed_check(const struct failed_check *check)
 {
     /* a second failed CHECK means that the test itself is wrong, so let it abort */
     check_set_handler(NULL);
-    lab_fail(running, "%s:%d: CHECK failed: %s", file, line, condition);
+    lab_fail(running, "%s:%d: CHECK failed: %s", check->file, check->line, check->condition);
 }
 
 static void open_world(struct lab_sim *sim, const struct lab_test *test, uint64_t seed,

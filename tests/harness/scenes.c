@@ -471,8 +471,8 @@ struct model *scene_unsafe(void)
     set_role(model, 3, LEADER, 4, 3, 0x2a);
     struct preview_page preview = { .entries = { { 14, 4, "put color blue" } } };
     entries_add_page(model->texts, 3, &preview);
-    strcpy(model->cluster.page.first_violation, "ES: peers 2 and 3 both lead term 4");
-    add_event(model, 3000, 0, TRACE_UNSAFE, 3, 4, invariant_encode("ES"), 0, 0, 0);
+    model->cluster.page.first_violation = VIOLATION(TWO_LEADERS, .peer = 2, .other = 3, .term = 4);
+    add_event(model, 3000, 0, TRACE_UNSAFE, 3, 4, FAILURE_ELECTION_SAFETY, 0, 0, 0);
     return model;
 }
 
@@ -492,9 +492,10 @@ struct model *scene_failed(void)
         add_event(model, ms, self, TRACE_VOTE_COUNTED, other, term, 2, 3, 0, 0);
         add_event(model, ms, 5, TRACE_DROPPED_CUT, self, 4, 0, 0, 0, 0);
     }
-    strcpy(model->cluster.page.first_violation,
-           "LV: line 7: expect leader within 3s: no leader: 1 candidate in term 23, 1 candidate in "
-           "term 24, 3 followers in term 24");
+    model->cluster.page.first_violation =
+        VIOLATION(STEP_FAILED, .line = 7, .subject = "expect leader within 3s",
+                  .detail = "no leader: 1 candidate in term 23, 1 candidate in term 24, "
+                            "3 followers in term 24");
     add_event(model, 6000, 0, TRACE_PLAN_FAILED, 0, 0, 7, 0, 0, 0);
     return model;
 }

@@ -497,7 +497,7 @@ static bool run_line(struct script *script, const char *line, size_t length)
         if (!commands[i].run(script, &rest)) return false;
         const char *extra = next_word(&rest);
         if (extra != NULL) return fail(script, "unexpected word '%s'", extra);
-        if (script->cores->checker.violated == NULL) return true;
+        if (!script->cores->checker.violated) return true;
         snprintf(script->error, script->error_size, "UNSAFE (%s): %s",
                  script->cores->checker.violated, script->cores->checker.text);
         return false;

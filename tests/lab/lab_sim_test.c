@@ -118,11 +118,11 @@ static struct bug_row {
 } bug_rows[] = {
     { "sync-rpc", "TestReElection2A", "expected one leader, got none" },
     { "both-must-be-newer", "TestBackup2B", "one(" }, /* no agreement is reached */
-    { "longer-log-wins", "TestRejoin2B", "LC: " },
-    { "truncation-not-synced", "TestPersist22C", "PR: " },
-    { "commit-by-counting", "TestFigure82C", "CQ: " },
-    { "conflict-by-leader-term", "TestFigure8Unreliable2C", "CM: " },
-    { "rollback-on-step-down", "TestUnreliableChurn2C", "CM: " },
+    { "longer-log-wins", "TestRejoin2B", "leader-completeness: " },
+    { "truncation-not-synced", "TestPersist22C", "store-first: " },
+    { "commit-by-counting", "TestFigure82C", "commit-quorum: " },
+    { "conflict-by-leader-term", "TestFigure8Unreliable2C", "commit-durability: " },
+    { "rollback-on-step-down", "TestUnreliableChurn2C", "commit-durability: " },
 };
 
 static void bug_is_caught(void **state)

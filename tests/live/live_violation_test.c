@@ -132,20 +132,20 @@ static void violation_pauses_all_peers(void **state)
     WAIT_UNTIL(!is_safe());
     assert_true(all_paused());
     snprintf(part, sizeof(part), "the term of peer %u went back", restored);
-    reports("TM", part);
+    reports("monotonic-term", part);
     struct output status = RUN("status", "--name", cluster.name);
     assert_contains(status.out, "UNSAFE");
-    assert_contains(status.out, "TM: term decreased: the term of peer ");
+    assert_contains(status.out, "monotonic-term: term decreased: the term of peer ");
     assert_contains(RUN("watch", "--dump", "--name", cluster.name).out, "UNSAFE");
     /* the peers resume, but the status still reports the violation */
     control_do(&cluster.control, "resume all");
     WAIT_UNTIL(ringside_leader(&cluster, 0) != 0);
     control_do(&cluster.control, "put c d");
     assert_false(all_paused());
-    reports("TM", part);
+    reports("monotonic-term", part);
     assert_int_equal(ringside_down(&cluster), 3);
-    assert_true(
-        program_has_printed(cluster.program.err, "safety was violated: TM: term decreased: "));
+    assert_true(program_has_printed(cluster.program.err,
+                                    "safety was violated: monotonic-term: term decreased: "));
 }
 
 static void lanes_show_operations(void **state)

@@ -400,10 +400,10 @@ static void terminal_gets_no_counters_or_abbreviations_after_a_failure(void **st
     assert_contains(text, ".rec, continues to the harm: peers diverge\r\n# to see why: ");
     assert_null(strstr(strstr(text, "ringside play") + 1, "ringside play"));
     assert_contains(text, "\n# failed: early commit: peer 1 leads term 4");
-    assert_null(strstr(text, "CQ"));
+    assert_null(strstr(text, "commit-quorum"));
     assert_null(strstr(text, "elections: "));
     run(words);
-    assert_contains(out, "\n  invariant: \"CQ\"\n");
+    assert_contains(out, "\n  invariant: \"commit-quorum\"\n");
 }
 
 static void passing_run_says_that_its_bug_was_on(void **state)
@@ -452,7 +452,7 @@ static void last_line_names_the_recording_of_the_shrunk_plan(void **state)
     const char *rest =
         strstr(RUN("sim", "--shrink", "--bug", "vote-not-stored", plan).out, "the same way");
     assert_non_null(rest);
-    assert_contains(rest, "\n# failed: PR: sent before stored: ");
+    assert_contains(rest, "\n# failed: store-first: sent before stored: ");
     const char *recording = value_after(rest, "\n# recording: ringside play ");
     assert_string_equal(strstr(rest, recording) + strlen(recording), "\n");
     const char *frame = RUN("play", recording, "--dump").out;
@@ -485,7 +485,7 @@ static const struct message_row {
     { "sim: a forgotten vote is not reported as a vote for 0",
       "sim",
       "vote-forgotten",
-      { "V1: vote changed: peer ", " had stored a vote for ", ", but now erases it" },
+      { "one-vote: vote changed: peer ", " had stored a vote for ", ", but now erases it" },
       "cluster 3 seed 1 preset lab\nwait leader\ndelay 50ms on 1 > 2\ndelay 50ms on 2 > 1\n"
       "delay 300ms on 2 > 3\ntimeout 1 2\nwait 800ms\n" },
     { "sim: a violation shows the entries of both peers",

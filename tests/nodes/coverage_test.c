@@ -31,12 +31,13 @@ static const struct row {
     const char *text;
 } rows[] = {
     { "full reports leave only the impossible rules", "", "leader", EXIT_OK,
-      "safe: \"yes\"\n  unchecked: \"PR (messages), MI," },
+      "safe: \"yes\"\n  unchecked: \"store-first (messages), match-index," },
     { "followers need not name the leader", "leader", "leader", EXIT_OK, "safe: \"yes\"" },
     { "commit replaces applied", "applied", "logs equal", EXIT_OK,
-      "unchecked: \"SM: the nodes must report `applied`;" },
+      "unchecked: \"state-machine-safety: the nodes must report `applied`;" },
     { "votes need voted_for", "voted_for", "leader", EXIT_OK,
-      "unchecked: \"ES (votes), V1, PR (restarts): the nodes must report `voted_for`;" },
+      "unchecked: \"election-safety (votes), one-vote, store-first (restarts): the nodes must "
+      "report `voted_for`;" },
     { "no leader needs roles", "role leader", "no leader", EXIT_UNMET, "not reported `role` (" },
     { "unknown logs are not equal", "entries last", "logs equal", EXIT_UNMET,
       "not reported `last` and `log` (" },
@@ -65,7 +66,8 @@ static void merged_seeds_keep_what_is_unknown(void **state)
                      EXIT_OK);
 
     struct output merged = RUN("sim", "--merge", json);
-    assert_contains(merged.out, "\"LC, SM, CM, CQ: the nodes must report `commit` and `applied`;");
+    assert_contains(merged.out, "\"leader-completeness, state-machine-safety, commit-durability, "
+                                "commit-quorum: the nodes must report `commit` and `applied`;");
     assert_contains(merged.out, "commits: null");
 }
 

@@ -32,12 +32,12 @@ static const struct script {
     { SCRIPTED "split-restart", NULL },
     { SCRIPTED "only-last-changes", NULL },
     { SCRIPTED "batched-votes", NULL },
-    { SCRIPTED "early-snapshot", "safety CQ" },
-    { SCRIPTED "wrong-snapshot", "safety SN" },
-    { SCRIPTED "differs-after-snapshot", "safety LM" },
-    { SCRIPTED "uncommitted-snapshot", "safety CQ" },
-    { SCRIPTED "counts-unsynced", "safety CQ" },
-    { SCRIPTED "loses-synced", "safety PR" },
+    { SCRIPTED "early-snapshot", "commit-quorum" },
+    { SCRIPTED "wrong-snapshot", "snapshot-matching" },
+    { SCRIPTED "differs-after-snapshot", "log-matching" },
+    { SCRIPTED "uncommitted-snapshot", "commit-quorum" },
+    { SCRIPTED "counts-unsynced", "commit-quorum" },
+    { SCRIPTED "loses-synced", "store-first" },
     { SCRIPTED "huge-index", "the simulator accepts indexes up to" },
 };
 
@@ -50,9 +50,9 @@ static void script_gets_its_verdict(void **state)
 
 static const struct script real_scripts[] = {
     { SCRIPTED "equal-after-snapshot", NULL },
-    { SCRIPTED "differs-after-snapshot", "safety LM" },
-    { SCRIPTED "deletes-committed", "safety CM" },
-    { SCRIPTED "follower-commits", "safety CQ" },
+    { SCRIPTED "differs-after-snapshot", "log-matching" },
+    { SCRIPTED "deletes-committed", "commit-durability" },
+    { SCRIPTED "follower-commits", "commit-quorum" },
 };
 
 static void script_gets_its_verdict_in_real_time(void **state)

@@ -63,17 +63,19 @@ static void assert_cause(const char *sed_path, const char *recording_path)
 static void seeds_find_the_bug(void **state)
 {
     if (has_remark(*state, "# Needs seccomp")) skip_without_seccomp();
-    char sed[256], invariant[16], smallest[512], again[64];
+    char sed[256], invariant[32], smallest[512], again[64];
     snprintf(sed, sizeof(sed), "-f %s", (const char *)*state);
     const char *node = changed_template(sed);
     struct output found = RUN("sim", "--node", node, "--seeds", "1..500");
-    assert_int_equal(sscanf(value_after(found.out, "\"seed "), "%*u: %15[A-Z0-9]", invariant), 1);
-    if (strcmp(invariant, "NODE") == 0 || found.code < EXIT_UNMET) fail_msg("%s", found.out);
+    assert_int_equal(sscanf(value_after(found.out, "\"seed "), "%*u: %31[a-z-]", invariant), 1);
+    if (strcmp(invariant, "protocol-error") == 0 || found.code < EXIT_UNMET)
+        fail_msg("%s", found.out);
     const char *recording = value_after(found.out, "# recording: ringside play ");
     struct output frame = RUN("play", "--dump", "--size", "120x40", recording);
     /* look for the event, which says more than the verdict in the header */
-    if (strcmp(invariant, "LV") == 0) assert_contains(frame.out, "PLAN FAILED");
-    else if (strcmp(invariant, "TM") == 0) assert_contains(frame.out, "UNSAFE: the term of peer ");
+    if (strcmp(invariant, "unmet-expectation") == 0) assert_contains(frame.out, "PLAN FAILED");
+    else if (strcmp(invariant, "monotonic-term") == 0)
+        assert_contains(frame.out, "UNSAFE: the term of peer ");
     else if (strstr(frame.out, "UNSAFE: not linearizable: ") == NULL)
         assert_contains(frame.out, "UNSAFE: peer ");
 
@@ -82,7 +84,7 @@ static void seeds_find_the_bug(void **state)
     struct output repeated = RUN("sim", "--node", node, smallest);
     snprintf(again, sizeof(again), "\n  invariant: \"%s\"", invariant);
     assert_contains(repeated.out, again);
-    if (strcmp(invariant, "LV") == 0)
+    if (strcmp(invariant, "unmet-expectation") == 0)
         assert_int_equal(RUN("sim", "--node", TEMPLATE, "--seeds", "1..5", smallest).code, EXIT_OK);
 
     int lines = 0;
@@ -218,9 +220,8 @@ static void first_difference_is_named(void **state)
     const char *node = changed_template("'s/random.Random(seed)$/random.Random()/'");
     struct output output = RUN("sim", "--node", node, "--seeds", "1..1", "--twice");
     assert_int_equal(output.code, EXIT_UNSAFE);
-    assert_contains(
-        output.out,
-        "W3: not deterministic: two runs with the same seed differ: at 0 ms, n1 writes ");
+    assert_contains(output.out,
+                    "not-deterministic: two runs with the same seed differ: at 0 ms, n1 writes ");
     assert_contains(output.out, ", but in the second run at 0 ms, n1 writes ");
 }
 

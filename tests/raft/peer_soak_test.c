@@ -290,7 +290,7 @@ static void execute_action(struct soak *soak, enum action action)
 static void run_with_faults(struct soak *soak)
 {
     struct world *world = &soak->world;
-    while (world->oracle.violated == NULL && world->now_ns < soak->faults_end_ns) {
+    while (!world->oracle.violated && world->now_ns < soak->faults_end_ns) {
         world_run(world, world->now_ns + rng_range(&soak->rng, 1, 2 * soak->action_gap_ns));
         uint64_t draw = rng_range(&soak->rng, 0, soak->weights_sum - 1);
         uint32_t action = 0;
@@ -318,14 +318,15 @@ static void recover(struct soak *soak)
     heal_world(world);
     workload_read_all(&soak->workload);
     uint64_t begun_ns = world->now_ns, in_term = 0;
-    while (world->oracle.violated == NULL) {
+    while (!world->oracle.violated) {
         soak->recovery_ns = world->now_ns - begun_ns;
         if (workload_is_done(&soak->workload) && world_has_converged(world)) return;
         if (soak->recovery_ns > RECOVERY_MAX_NS)
-            oracle_report(&world->oracle, "LV",
-                          "the peers did not agree after the faults had ended: %s",
-                          workload_is_done(&soak->workload) ? "the peers differ"
-                                                            : "a client is still waiting");
+            oracle_report(&world->oracle,
+                          violation_set_detail(
+                              &VIOLATION(RUN_FAILED, .subject = "no recovery after the faults"),
+                              workload_is_done(&soak->workload) ? "the peers differ"
+                                                                : "a client is still waiting"));
         if (workload_is_done(&soak->workload)) propose_once(soak, &in_term);
         world_run(world, world->now_ns + 5 * NS_PER_MS);
     }
@@ -336,11 +337,11 @@ static void check_history(struct soak *soak)
     struct linearizable_result result;
     linearizable_check(&soak->workload.history, &limits, &result);
     if (result.verdict != LINEARIZABLE_YES)
-        oracle_report(&soak->world.oracle, "LI",
-                      "key %s is %s: %zu operations contradict each other",
-                      result.key == NULL ? "?" : result.key,
-                      result.verdict == LINEARIZABLE_NO ? "not linearizable" : "undecided",
-                      result.counterexample_count);
+        oracle_report(
+            &soak->world.oracle,
+            violation_set_detail(
+                &VIOLATION(RUN_FAILED, .subject = "a key is undecided or not linearizable"),
+                result.key == NULL ? "?" : result.key));
     free(result.counterexample);
 }
 
@@ -350,8 +351,9 @@ static const char *run(struct soak *soak, uint64_t seed)
     open_soak(soak, seed);
     run_with_faults(soak);
     recover(soak);
-    if (soak->world.oracle.violated == NULL) check_history(soak);
-    return soak->world.oracle.violated;
+    if (!soak->world.oracle.violated) check_history(soak);
+    return soak->world.oracle.violated ? failure_name(violation_kind(&soak->world.oracle.violation))
+                                       : NULL;
 }
 
 /* ---- the test ---- */
@@ -402,7 +404,9 @@ static void run_seeds(uint64_t first, uint64_t count, struct sum *sum)
     for (uint64_t seed = first; seed < first + count; seed++) {
         snprintf(context, sizeof(context), "seed %lu: ", (unsigned long)seed);
         const char *broken = run(&soak, seed);
-        if (broken != NULL) fail_msg("%s%s: %s", context, broken, soak.world.oracle.text);
+        if (broken != NULL)
+            fail_msg("%s%s: %s", context, broken,
+                     violation_describe(&soak.world.oracle.violation).text);
         add(sum, seed);
         close_soak(&soak);
     }

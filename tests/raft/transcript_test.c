@@ -99,10 +99,10 @@ static const struct mistake_row {
     { "a cluster without peers", "cluster 0\n",
       "expected a number of peers from 1 to 63 (line 1)" },
     { "logs on disk that Raft cannot produce", "cluster 2\ndisk 1 log 1 2\ndisk 2 log 2 2\n",
-      "UNSAFE (LM): peer 2 has entry 2 of term 2, but another log with this entry is "
+      "UNSAFE (log-matching): peer 2 has entry 2 of term 2, but another log with this entry is "
       "different before it (line 3)" },
     { "a disk that has lost an earlier vote", "cluster 3\ntimeout 2\ndeliver\ndisk 1\ntimeout 1\n",
-      "UNSAFE (V1): peer 1 votes for 1 in term 1, but has already voted for 2 (line 5)" },
+      "UNSAFE (one-vote): peer 1 votes for 1 in term 1, but has already voted for 2 (line 5)" },
 };
 
 static void mistake_is_reported(void **state)

@@ -36,14 +36,14 @@ static const struct invariant_row {
       { FOLLOWER, 3, "" },
       { FOLLOWER, 2, "" },
       { FOLLOWER, 3, "" },
-      "TM",
+      "monotonic-term",
       "",
       "" },
     { "a leader deletes entries",
       { LEADER, 2, "12" },
       { LEADER, 2, "1" },
       { FOLLOWER, 2, "" },
-      "LA",
+      "leader-append-only",
       "",
       "" },
     { "a former leader deletes entries",
@@ -57,7 +57,7 @@ static const struct invariant_row {
       { FOLLOWER, 3, "1" },
       { FOLLOWER, 3, "113" },
       { FOLLOWER, 3, "123" },
-      "LM",
+      "log-matching",
       "",
       "" },
     { "logs diverge",
@@ -71,7 +71,7 @@ static const struct invariant_row {
       { FOLLOWER, 3, "12" },
       { FOLLOWER, 3, "1" },
       { FOLLOWER, 3, "12" },
-      "CM",
+      "commit-durability",
       "12",
       "12" },
     { "a peer in an older term may delete an entry that was committed in a newer one",
@@ -85,7 +85,7 @@ static const struct invariant_row {
       { CANDIDATE, 3, "1" },
       { LEADER, 3, "1" },
       { FOLLOWER, 3, "12" },
-      "LC",
+      "leader-completeness",
       "12",
       "12" },
     { "a leader of an earlier term may lack entries from later terms",
@@ -100,7 +100,7 @@ static const struct invariant_row {
 static void violations_are_detected(void **state)
 {
     const struct invariant_row *row = *state;
-    struct finding finding;
+    struct violation finding;
     struct state before = { .committed = log_of(row->committed),
                             .commit_terms = log_of(row->since) };
     before.peer[0] = peer_of(row->was.role, row->was.term, row->was.log);
@@ -108,7 +108,8 @@ static void violations_are_detected(void **state)
     struct state after = before;
     after.peer[0] = peer_of(row->is.role, row->is.term, row->is.log);
     assert_int_equal(check_turn(&before, &after, 2, 1, &finding), row->invariant == NULL);
-    if (row->invariant != NULL) assert_string_equal(finding.invariant, row->invariant);
+    if (row->invariant != NULL)
+        assert_string_equal(failure_name(violation_kind(&finding)), row->invariant);
 }
 
 /* ---- states ---- */
@@ -204,7 +205,8 @@ static void random_states_are_consistent(void **state)
             if (count == 0) break;
             action = actions[rng_range(&rng, 0, count - 1)];
             enum executed executed = explore_execute(&exec, &now, action, &next);
-            if (executed == EXECUTED_VIOLATION) fail_msg("%s", exec.finding.second);
+            if (executed == EXECUTED_VIOLATION)
+                fail_msg("%s", violation_describe(&exec.finding).text);
             if (executed == EXECUTED_NOTHING) continue;
             assert_true(next.count <= bounds.messages);
             assert_state_holds(&symmetry, &exec, &next);

@@ -56,7 +56,7 @@ static void assert_violation(const struct explore_options *options, const char *
     struct parse_error error;
     run(options);
     assert_int_equal(result.end, EXPLORED_VIOLATION);
-    assert_string_equal(result.finding.invariant, invariant);
+    assert_string_equal(failure_name(violation_kind(&result.finding)), invariant);
     assert_int_equal(result.depth, depth);
     char *text = explore_plan(options, &result, "some-bug");
     assert_non_null(text);
@@ -76,19 +76,19 @@ static const struct depth_row {
     const char *invariant;
     uint32_t depth;
 } depth_rows[] = {
-    { "stale-vote-reply", "3 0 0 0 0 0", 3, 2, "ES", 7 },
-    { "stale-vote-reply", "3 0 0 0 0 0", 3, 10, "ES", 7 },
-    { "stale-vote-reply", "3 1 1 1 1 1", 3, 2, "ES", 7 },
-    { "truncate-on-overlap", "1 1 1 0 0 0", 3, 2, "CQ", 10 },
-    { "truncate-on-overlap", "1 1 1 0 0 0", 2, 2, "CQ", 10 },
-    { "truncate-on-overlap", "1 1 1 0 0 0", 3, 4, "CQ", 10 },
-    { "truncate-on-overlap", "1 0 1 0 1 0", 2, 2, "CQ", 10 },
-    { "commit-goes-back", "2 0 1 0 0 0", 3, 2, "CM", 12 },
-    { "commit-goes-back", "1 2 1 0 0 0", 2, 2, "CM", 12 },
-    { "commit-goes-back", "2 1 1 0 0 0", 3, 4, "CM", 12 },
-    { "commit-by-counting", "2 0 1 0 0 0", 3, 2, "CQ", 12 },
-    { "commit-by-counting", "2 1 1 0 0 0", 3, 4, "CQ", 12 },
-    { "snapshot-deletes-tail", "1 1 2 0 0 0 1", 3, 3, "CM", 18 },
+    { "stale-vote-reply", "3 0 0 0 0 0", 3, 2, "election-safety", 7 },
+    { "stale-vote-reply", "3 0 0 0 0 0", 3, 10, "election-safety", 7 },
+    { "stale-vote-reply", "3 1 1 1 1 1", 3, 2, "election-safety", 7 },
+    { "truncate-on-overlap", "1 1 1 0 0 0", 3, 2, "commit-quorum", 10 },
+    { "truncate-on-overlap", "1 1 1 0 0 0", 2, 2, "commit-quorum", 10 },
+    { "truncate-on-overlap", "1 1 1 0 0 0", 3, 4, "commit-quorum", 10 },
+    { "truncate-on-overlap", "1 0 1 0 1 0", 2, 2, "commit-quorum", 10 },
+    { "commit-goes-back", "2 0 1 0 0 0", 3, 2, "commit-durability", 12 },
+    { "commit-goes-back", "1 2 1 0 0 0", 2, 2, "commit-durability", 12 },
+    { "commit-goes-back", "2 1 1 0 0 0", 3, 4, "commit-durability", 12 },
+    { "commit-by-counting", "2 0 1 0 0 0", 3, 2, "commit-quorum", 12 },
+    { "commit-by-counting", "2 1 1 0 0 0", 3, 4, "commit-quorum", 12 },
+    { "snapshot-deletes-tail", "1 1 2 0 0 0 1", 3, 3, "commit-durability", 18 },
 };
 
 static void bug_is_found_at_the_expected_depth(void **state)
@@ -155,32 +155,36 @@ static const struct wrong_row {
     const char *invariant;
     uint32_t depth;
 } wrong_rows[] = {
-    { "a vote is forgotten", "2 0 0 0 0 0", { .vote_in_new_term = forget_vote }, "V1", 6 },
+    { "a vote is forgotten", "2 0 0 0 0 0", { .vote_in_new_term = forget_vote }, "one-vote", 6 },
     { "a leader may lack committed entries",
       "2 1 1 0 0 0",
       { .is_log_up_to_date = accept_any_log },
-      "LC",
+      "leader-completeness",
       11 },
     { "unverified entries are committed",
       "3 1 2 0 0 0",
       { .follower_commit_index = commit_unverified },
-      "SM",
+      "state-machine-safety",
       14 },
     { "match_index may decrease",
       "1 1 2 0 0 0",
       { .new_match_index = match_of_last_reply },
-      "MI",
+      "match-index",
       11 },
     { "the previous term is ignored",
       "3 1 2 0 0 0",
       { .prev_matches = ignore_previous_term },
-      "CQ",
+      "commit-quorum",
       13 },
-    { "one vote is a quorum", "2 0 0 0 0 0", { .is_quorum = any_vote_is_a_quorum }, "ES", 2 },
+    { "one vote is a quorum",
+      "2 0 0 0 0 0",
+      { .is_quorum = any_vote_is_a_quorum },
+      "election-safety",
+      2 },
     { "the follower acknowledges its whole log",
       "3 0 2 0 0 0",
       { .acknowledged_index = acknowledge_whole_log },
-      "CQ",
+      "commit-quorum",
       10 },
     { "entries are applied before they are committed",
       "1 0 1 0 0 0",
@@ -286,14 +290,13 @@ static const struct command_row {
     { "no elections", "--timeouts 0", EXIT_INPUT, "nothing was tested: no leader can be elected" },
     { "the depth limit is too low for an election", "--depth 2", EXIT_INPUT, "nothing was tested" },
     { "the search finds a bug", "--bug 6 --drops 0", EXIT_UNSAFE,
-      "Shortest violation of ES (7 events): invalid leader\n"
-      "  peer 1 became leader of term 2\n"
-      "  peer 2 also becomes leader of term 2\n\n"
+      "Shortest violation of election-safety (7 events): invalid leader\n"
+      "  peer 1 and peer 2 both became leader of term 2\n\n"
       "  1. peer 1 times out: becomes candidate in term 1" },
     { "the counterexample is written as a plan", "--bug stale-vote-reply --plan -", EXIT_UNSAFE,
       "\ncluster 3 seed 1 preset lab\n" },
     { "a bug is found with no-op entries enabled", "--bug commit-by-counting --noop --proposals 0",
-      EXIT_UNSAFE, "Shortest violation of CQ" },
+      EXIT_UNSAFE, "Shortest violation of commit-quorum" },
     { "an unknown bug", "--bug nothing", EXIT_INPUT, "unknown bug 'nothing'" },
     { "a bug outside the core", "--bug sync-rpc", EXIT_INPUT, "outside the Raft core" },
     { "too many peers", "-n 6", EXIT_INPUT,

@@ -24,10 +24,10 @@ static void pipe_ends_with_the_verdict_and_its_recording(void **state)
                 has_seeds ? "--seeds" : NULL, "1..1")
                 .out;
         int length = 0;
-        if (!has_seeds) assert_contains(out, "\n# SM (State Machine Safety) requires that ");
-        assert_contains(out, "\n# CQ (the commit rule) requires that a leader directly commits ");
-        assert_contains(out, "\n# failed: CQ: ");
-        out = strstr(out, "\n# failed: CQ: ");
+        if (!has_seeds) assert_contains(out, "\n# state-machine-safety requires that ");
+        assert_contains(out, "\n# commit-quorum requires that a leader directly commits ");
+        assert_contains(out, "\n# failed: commit-quorum: ");
+        out = strstr(out, "\n# failed: commit-quorum: ");
         sscanf(out, "\n%*[^\n]\n# recording: ringside play %*s\n%n", &length);
         assert_int_equal(length, strlen(out));
     }
@@ -41,7 +41,7 @@ static void deletion_after_a_commit_is_not_an_early_commit(void **state)
         sandbox_file("a.plan", "cluster 2 seed 9 preset lab\nload put 10/s keys 1 clients 4\n"
                                "at 0s reorder 47% on all\nat 228ms\n");
     assert_contains(RUN("sim", "--bug", "truncate-on-overlap", plan).out,
-                    "\n# failed: CM: commit undone: peer 2 deletes index 3 ");
+                    "\n# failed: commit-durability: commit undone: peer 2 deletes index 3 ");
 }
 
 static void early_stop_is_reported(void **state)
@@ -66,7 +66,7 @@ static void harm_gets_a_small_plan_of_its_own(void **state)
     const char *out = RUN("sim", "--seeds", "1..1", "--bug", "vote-not-stored", "--record",
                           sandbox_path("f.rec"), "plans/bugs/vote-not-stored.plan")
                           .out;
-    assert_contains(out, "\n# harm, with another plan: ES: ");
+    assert_contains(out, "\n# harm, with another plan: election-safety: ");
     assert_string_equal(value_after(out, " with harm: ringside sim --bug vote-not-stored "), plan);
     assert_string_equal(value_after(out, " of the harm: ringside play "), harm);
     assert_contains(RUN("play", harm, "--dump").out, " both lead term ");
@@ -81,7 +81,7 @@ static void shrunk_plan_names_the_seed_that_found_it(void **state)
     const char *path = sandbox_path("a.rec");
     struct output output =
         RUN("sim", "--seeds", "8..8", "--bug", "read-without-quorum", "--record", path);
-    assert_contains(output.out, "seed 8: LZ: not linearizable: key ");
+    assert_contains(output.out, "seed 8: linearizability: not linearizable: key ");
     assert_contains(output.out, "\n# at 3.03s  # run until this time\n");
     assert_contains(RUN("sim", "--bug", "read-without-quorum", sandbox_path("a-smallest.plan")).out,
                     "a read sees every write completed before it");

@@ -87,7 +87,7 @@ static void check_shrunk(const struct bug *bug, const char *text, const struct s
     run_text(text, bug, &wrong);
     run_text(text, NULL, &right);
     assert_int_equal(wrong.end, failed->end);
-    assert_string_equal(wrong.invariant, failed->invariant);
+    assert_int_equal(violation_kind(&wrong.violation), violation_kind(&failed->violation));
     assert_string_equal(wrong.subject, failed->subject);
     if (right.end != PLAN_DONE)
         fail_msg("the plan also fails without the bug: %s\n%s", right.failure, text);
@@ -221,7 +221,7 @@ static void stopped_search_returns_the_best_so_far(void **state)
     char *smaller = shrink_plan(&config, &correct, text, &failed, RUNS_MAX);
     assert_in_range(calls, 500, 700); /* the search stops soon after it has reached the limit */
     run_text(smaller, bug, &again);
-    assert_string_equal(again.invariant, failed.invariant);
+    assert_int_equal(violation_kind(&again.violation), violation_kind(&failed.violation));
     free(smaller);
     free(text);
 }

@@ -31,8 +31,7 @@ static void await(bool (*condition)(uint32_t id), uint32_t id, const char *text)
     while (!condition(id)) {
         if (world.now_ns >= end_ns) fail_msg("timed out waiting for: %s", text);
         world_run(&world, world_next_ns(&world));
-        if (world.oracle.violated != NULL)
-            fail_msg("%s: %s", world.oracle.violated, world.oracle.text);
+        if (world.oracle.violated) fail_msg("%s", violation_describe(&world.oracle.violation).text);
     }
 }
 #define AWAIT(condition, id) await(condition, id, #condition)

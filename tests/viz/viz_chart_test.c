@@ -44,7 +44,7 @@ static int simulate(void **state)
                                     .observer.each_message = keep,
                                     .observer.context = &kept };
     simulate_plan(&config, text, NULL, &outcome);
-    recorder_end(&kept, NULL, NULL);
+    recorder_end(&kept, NULL);
     return outcome.end != PLAN_DONE;
 }
 

@@ -61,8 +61,9 @@ static void text_end(struct chart *chart)
 {
     if (chart->space_time.rows > 0) text_row(chart, chart_row(chart, 0));
     if (chart->proof.count == 0) return;
-    text_replace_controls(chart->violation); /* recordings are untrusted */
-    fprintf(chart->file, "▌ marks the proof of %s\n", chart->violation);
+    fprintf(chart->file, "▌ marks the proof of %s: %s\n",
+            failure_name(violation_kind(&chart->violation)),
+            violation_describe(&chart->violation).text);
 }
 
 static const struct chart_format chart_text = { "text",     ".txt",     false,
@@ -221,8 +222,7 @@ void chart_recording(struct chart *chart, const struct recording *recording)
     chart->events = recording_first(recording);
     proof_of_recording(recording, &chart->proof);
     if (chart->path[0] != '\0') write_title(chart, recording);
-    snprintf(chart->violation, sizeof(chart->violation), "%s",
-             recording_get_header(recording)->violation);
+    chart->violation = *recording_violation(recording);
     for (uint64_t position = recording_first(recording); position < recording_end(recording);
          position++)
         if (recording_event(recording, position, &event)) chart_event(chart, &event);

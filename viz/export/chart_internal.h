@@ -35,7 +35,7 @@ struct chart {
     struct space_time space_time;
     /* The failure and its proof are empty if the chart is written while the cluster runs. */
     struct proof proof;
-    char violation[VIOLATION_TEXT];
+    struct violation violation;
     char title[256]; /* only for `svg`: the heading, or "" if a web page has its own */
     /* only for `chrome`: `written` is the number of events written so far */
     uint64_t events, sends, written;

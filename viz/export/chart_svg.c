@@ -204,20 +204,20 @@ static void put_paragraph(FILE *file, const char *attributes, const char *text, 
 /* Write the title and the verdict on the whole run, unless `file` is NULL. Return their height. */
 static int put_heading(FILE *file, const struct chart *chart, int width)
 {
-    const struct failure_kind *kind = failure_find(chart->violation);
-    const char *colon = strstr(chart->violation, ": ");
+    enum failure_kind kind = violation_kind(&chart->violation);
     char verdict[256] = "PLAN FAILED";
     int y = 0;
     if (chart->title[0] == '\0') return 0;
-    if (strcmp(kind->name, FAILURE_LV) != 0)
-        snprintf(verdict, sizeof(verdict), "UNSAFE: %s (%s: %s)", kind->title,
-                 failure_rule_name(kind), kind->text);
+    if (kind != FAILURE_UNMET_EXPECTATION)
+        snprintf(verdict, sizeof(verdict), "UNSAFE: %s (%s: %s)", failure_title(kind),
+                 failure_rule_name(kind), failure_text(kind));
     put_paragraph(file, "font-weight=\"bold\"", chart->title, width, &y);
-    if (colon == NULL)
+    if (kind == FAILURE_NONE)
         put_paragraph(file, "class=\"quiet\"", "No failure was recorded.", width, &y);
     else {
         put_paragraph(file, "class=\"bad\" font-weight=\"bold\"", verdict, width, &y);
-        put_paragraph(file, "class=\"plain\"", colon + 2, width, &y);
+        put_paragraph(file, "class=\"plain\"", violation_describe(&chart->violation).text, width,
+                      &y);
     }
     if (chart->proof.count > 0)
         put_paragraph(file, "class=\"quiet\"", "The shaded rows led to the failure.", width, &y);

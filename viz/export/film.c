@@ -156,14 +156,9 @@ static void paint_row(struct film *film, uint64_t back)
     film->frame.row = film->rows.rows - back;
     write_caption(row, film->frame.caption, sizeof(film->frame.caption));
     mark_write(film, row->event);
-    const char *violation = recording_get_header(film->recording)->violation,
-               *description = strstr(violation, ": ");
-    if (film->frame.mark == FILM_FAILURE && description != NULL) {
-        char *caption = film->frame.caption;
-        if (strncmp(violation, "LV: ", 4) == 0)
-            text_plan_failure(description + 2, caption, sizeof(film->frame.caption));
-        else snprintf(caption, sizeof(film->frame.caption), "UNSAFE: %.200s", description + 2);
-    }
+    if (film->frame.mark == FILM_FAILURE && recording_failure(film->recording) != FAILURE_NONE)
+        text_failure(&(struct out){ film->frame.caption, sizeof(film->frame.caption), 0 },
+                     recording_violation(film->recording));
     paint(film, row->event.time_ns);
     film->hold_ms = hold_ms[selection_detail_of(&row->event)];
     film->has_new_row = false;

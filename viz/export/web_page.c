@@ -251,8 +251,8 @@ static void put_title(FILE *file, const struct page *page)
     else put_source(file, recording);
     put_escaped(file, header->bug);
     if (origin != NULL) snprintf(end, sizeof(end), ", %.*s", (int)strcspn(origin, "\n"), origin);
-    else if (header->violation[0] != '\0')
-        snprintf(end, sizeof(end), ": %s", failure_find(header->violation)->title);
+    else if (header->violation.reason != VIOLATION_NONE)
+        snprintf(end, sizeof(end), ": %s", failure_title(violation_kind(&header->violation)));
     else put_topics(file, page->topics);
     put_escaped(file, end);
 }
@@ -269,10 +269,10 @@ static void put_summary(FILE *file, const struct recording *recording)
 /* Write the verdict on the whole recording. The verdict of a failed run leads to the failure. */
 static void put_verdict(FILE *file, const struct recording *recording)
 {
-    const char *violation = recording_get_header(recording)->violation;
+    const struct violation *violation = recording_violation(recording);
     uint64_t first = recording_first(recording), end = recording_end(recording);
     bool is_unsafe = recording_find(recording, first, false, STOP_UNSAFE) != end;
-    if (is_unsafe || violation[0] != '\0')
+    if (is_unsafe || violation->reason != VIOLATION_NONE)
         fprintf(file, "<button id=verdict data-do=failure title='Go to the failure: !'>%s</button>",
                 is_unsafe ? "Safety violated" : "Plan failed");
     else if (recording_end_state(recording)->page.missed > 0)
@@ -293,27 +293,26 @@ static void put_cause(FILE *file, const struct recording *recording)
 /* Write the statement that failed, if there is one, the cause and the reason. */
 static void put_failure(FILE *file, const struct recording *recording)
 {
-    const char *violation = recording_get_header(recording)->violation;
-    const char *colon = strstr(violation, ": ");
-    if (colon == NULL) return;
-    const char *description = colon + 2, *reason = plan_failure_reason(description);
+    const struct violation *violation = recording_violation(recording);
+    enum failure_kind kind = violation_kind(violation);
+    if (kind == FAILURE_NONE) return;
+
     char heading[VIOLATION_TEXT];
-    const struct failure_kind *kind = failure_find(violation);
-    const char *history = strstr(description, "not linearizable: ");
-    if (history != NULL && kind->is_rule) {
-        snprintf(heading, sizeof(heading), "%s", kind->title);
-        reason = history + strlen("not linearizable: ");
-    } else if (reason == description && kind->is_rule)
-        snprintf(heading, sizeof(heading), "%s is broken: %s", failure_rule_name(kind),
-                 kind->title);
-    else if (reason == description) snprintf(heading, sizeof(heading), "%s", kind->title);
-    else snprintf(heading, sizeof(heading), "%.*s", (int)(reason - description - 2), description);
+    struct out out = { heading, sizeof(heading), 0 };
+    bool is_step = violation->reason == VIOLATION_STEP_FAILED;
+    bool is_history = kind == FAILURE_LINEARIZABILITY;
+    if (failure_is_rule(kind) && !is_history)
+        out_add(&out, "%s is broken: ", failure_rule_name(kind));
+    if (is_step) out_add(&out, "line %u: %s", violation->line, violation->subject);
+    else out_add(&out, "%s", failure_title(kind));
+
     fputs("<h2>", file);
     put_escaped(file, heading);
     fputs("</h2>", file);
     put_cause(file, recording);
     fputs("<p>", file);
-    put_escaped(file, reason);
+    put_escaped(file,
+                is_step || is_history ? violation->detail : violation_describe(violation).text);
     fputs("</p>", file);
 }
 
@@ -322,7 +321,7 @@ static void put_failure(FILE *file, const struct recording *recording)
 static void put_explanation(FILE *file, const struct recording *recording, uint64_t to_ns)
 {
     struct explanation steps = { 0 };
-    bool has_failed = recording_get_header(recording)->violation[0] != '\0';
+    bool has_failed = recording_failure(recording) != FAILURE_NONE;
     if (!proof_explain(recording, &steps) && !has_failed) {
         struct recording *shown =
             recording_until(recording, recording_find_time(recording, to_ns) + 1);
@@ -354,12 +353,12 @@ static void put_ignored_rule(FILE *file, const struct recording *recording)
 {
     struct trace_event event;
     for (uint64_t at = recording_first(recording); recording_event(recording, at, &event); at++) {
-        const struct failure_kind *rule = trace_ignored_rule(&event);
-        if (rule == NULL) continue;
+        enum failure_kind rule = trace_ignored_rule(&event);
+        if (rule == FAILURE_NONE) continue;
         fprintf(file,
                 "<p>The command first reports an earlier failure: %s. It then continues "
                 "the run and saves this recording as the “recording of the harm”.</p>",
-                rule->title);
+                failure_title(rule));
         return;
     }
 }

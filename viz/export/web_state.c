@@ -248,9 +248,9 @@ void web_state_write(FILE *file, const struct model *model, const struct view *v
         json_array_insert_new(sentences, 1, json_string(stall));
     for (uint32_t id = 1; id <= cluster->slots; id++)
         json_array_append_new(peers, peer_json(model, view, id, first));
-    const struct failure_kind *broken = model_broken_rule(model);
+    enum failure_kind broken = model_broken_rule(model);
     bool has_gaps = cluster->page.missed > 0 || coverage_is_partial(state_coverage(cluster));
-    const char *verdict = broken != NULL ? "UNSAFE" : has_gaps ? "unverified" : "safe";
+    const char *verdict = broken != FAILURE_NONE ? "UNSAFE" : has_gaps ? "unverified" : "safe";
     json_t *state = json_pack("{s:o,s:s,s:b,s:I,s:o,s:o}", "summary", sentences, "verdict", verdict,
                               "onlyLogs", shows_only_logs(model, view), "first", (json_int_t)first,
                               "peers", peers, "messages", messages_json(model));
@@ -271,9 +271,9 @@ void web_state_write(FILE *file, const struct model *model, const struct view *v
     if (event->kind == TRACE_BECAME_CANDIDATE)
         json_object_set_new(state, "candidateTerm", json_integer((json_int_t)event->term));
     if (event->kind == TRACE_TIMEOUT_FORCED) json_object_set_new(state, "isForced", json_true());
-    if (broken != NULL)
+    if (broken != FAILURE_NONE)
         json_object_set_new(state, "violation",
-                            json_string(strip_violation_title(view, model, broken->title)));
+                            json_string(strip_violation_title(view, model, failure_title(broken))));
     json_dumpf(state, file, JSON_COMPACT | JSON_ENSURE_ASCII);
     json_decref(state);
 }

@@ -341,7 +341,7 @@ static void explain_safety(struct loss *loss, uint64_t position)
     recording_show(loss->recording, loss->first - 1, loss->model);
     uint32_t copies = peer_count(find_holders(loss, loss->index, loss->term));
     struct out out = begin_step(loss, position, loss->peers, 0);
-    if (recording_get_header(loss->recording)->violation[0] != '\0' ||
+    if (recording_failure(loss->recording) != FAILURE_NONE ||
         recording_end_state(loss->recording)->page.violations > 0) {
         out_add(&out, "A deletion is safe only if the entry was never committed. This run has "
                       "broken a safety rule.");

@@ -66,9 +66,9 @@ bool model_has_user_nodes(const struct model *model)
     return model->output[1].path[0] != '\0'; /* only they have a file for their output */
 }
 
-const struct failure_kind *model_broken_rule(const struct model *model)
+enum failure_kind model_broken_rule(const struct model *model)
 {
     const struct cluster_page *page = &model->cluster.page;
-    if (page->violations > 0) return failure_find(page->first_violation);
-    return model->position > model->proof.ignored_at ? model->proof.ignored : NULL;
+    if (page->violations > 0) return violation_kind(&page->first_violation);
+    return model->position > model->proof.ignored_at ? model->proof.ignored : FAILURE_NONE;
 }

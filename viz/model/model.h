@@ -60,7 +60,7 @@ bool model_is_stopped(const struct model *model);
 /* Return true if the model shows a live cluster of users' nodes (--node). */
 bool model_has_user_nodes(const struct model *model);
 /* Return the safety rule that has been broken at the moment that is shown, or NULL. */
-const struct failure_kind *model_broken_rule(const struct model *model);
+enum failure_kind model_broken_rule(const struct model *model);
 /* Add a line to the feed if this event has split the vote, or delete the line if a peer has become
  * the leader of that term. `after` is the state of the cluster after the event. */
 void model_detect_split_vote(struct model *model, const struct trace_event *event,

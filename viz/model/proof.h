@@ -7,6 +7,7 @@
 #ifndef VIZ_MODEL_PROOF_H
 #define VIZ_MODEL_PROOF_H
 
+#include "base/violation.h"
 #include "viz/model/space_time.h"
 
 enum { PROOF_MAX = 32 };
@@ -15,8 +16,8 @@ struct proof {
     uint64_t index; /* the log index that the violation names, or 0 */
     uint64_t end;   /* the position of the failure in the recording, or 0 */
     /* If the run continued past a broken rule to show the harm: that rule, and the position at
-     * which it was broken. Otherwise, NULL and 0. */
-    const struct failure_kind *ignored;
+     * which it was broken. Otherwise, FAILURE_NONE and 0. */
+    enum failure_kind ignored;
     uint64_t ignored_at;
     uint32_t count;
     struct space_time_row row[PROOF_MAX]; /* one event in each row, oldest first */

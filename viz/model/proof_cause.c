@@ -25,16 +25,9 @@ uint64_t suspect_find_last(const struct suspect *now, uint32_t kind, uint32_t se
     return 0;
 }
 
-static bool has_failed(const struct suspect *now, const char *rule)
+static bool has_failed(const struct suspect *now, enum failure_kind rule)
 {
-    return failure_find(recording_get_header(now->recording)->violation) == failure_find(rule) ||
-           now->proof->ignored == failure_find(rule);
-}
-
-static bool is_short_of_votes(const char *violation)
-{
-    return failure_find(violation) == failure_find("ES") &&
-           strstr(violation, " are needed") != NULL;
+    return recording_failure(now->recording) == rule || now->proof->ignored == rule;
 }
 
 /* Return true if the peer, a follower, resets its timer because of the message that it rejects. */
@@ -66,7 +59,7 @@ static const struct raft_rule *check_candidacy(const struct suspect *now)
     const struct trace_event *event = now->event;
     struct trace_event own, other;
     if (event->waited_ns == 0) return NULL;
-    if (has_failed(now, "ST") &&
+    if (has_failed(now, FAILURE_LEADER_STABILITY) &&
         suspect_find_last(now, TRACE_LEADER_KNOWN, event->self, 0, &own) != 0 &&
         own.other <= now->state->slots && now->state->peer[own.other].page.role == LEADER &&
         now->state->peer[own.other].process.alive && !now->state->peer[own.other].process.paused &&
@@ -114,7 +107,8 @@ static const struct raft_rule *check_vote(const struct suspect *now)
     if (suspect_find_last(now, TRACE_VOTE_GRANTED, vote->self, 0, &earlier) != 0 &&
         earlier.term == vote->term)
         first = earlier.other;
-    if (first != 0 && first != vote->other && (has_failed(now, "V1") || has_failed(now, "ES"))) {
+    if (first != 0 && first != vote->other &&
+        (has_failed(now, FAILURE_ONE_VOTE) || has_failed(now, FAILURE_ELECTION_SAFETY))) {
         out_add(now->out,
                 "peer %u votes for peer %u in term %llu, but has already voted for peer %u",
                 vote->self, vote->other, U(vote->term), first);
@@ -177,7 +171,7 @@ static const struct raft_rule *check_node_win(const struct suspect *now)
     const struct trace_event *win = now->event;
     struct trace_event event;
     struct message_event reply;
-    if (!is_short_of_votes(recording_get_header(now->recording)->violation)) return NULL;
+    if (recording_violation(now->recording)->reason != VIOLATION_TOO_FEW_VOTES) return NULL;
     uint64_t begin = suspect_find_last(now, TRACE_BECAME_CANDIDATE, win->self, 0, &event);
     for (uint64_t at = now->position;
          at > begin && recording_event(now->recording, --at, &event);) {
@@ -263,7 +257,7 @@ static const struct raft_rule *check_snapshot_ack(const struct suspect *now,
 {
     const struct status_page *page = &now->state->peer[ack->from].page;
     if (!page->knows_disk) return NULL; /* a user's node may report its snapshot late */
-    if (!has_failed(now, "MI") || page->last_index >= ack->prev_index) return NULL;
+    if (!has_failed(now, FAILURE_MATCH_INDEX) || page->last_index >= ack->prev_index) return NULL;
     out_add(now->out, "peer %u acknowledges a snapshot up to entry %llu, but has not stored it",
             ack->from, U(ack->prev_index));
     return &raft_rules[MUST_INSTALL_FIRST];
@@ -277,12 +271,13 @@ static const struct raft_rule *check_ack(const struct suspect *now)
     if (ack.kind == MESSAGE_SNAPSHOT_REPLY) return check_snapshot_ack(now, &ack);
     if (ack.kind != MESSAGE_APPEND_REPLY || message_event_last_index(&ack) < index) return NULL;
     /* if the leader commits at once, the checker reports the commit instead of the matchIndex */
-    if (!has_failed(now, "MI") && !has_failed(now, "CQ")) return NULL;
+    if (!has_failed(now, FAILURE_MATCH_INDEX) && !has_failed(now, FAILURE_COMMIT_QUORUM))
+        return NULL;
     uint64_t theirs = state_term_at(now->state, ack.from, index),
              own = state_term_at(now->state, ack.to, index);
     if (theirs == 0 || own == 0 || theirs == own || theirs > ack.term) return NULL;
     const struct raft_rule *rule = suspect_check_ack(now, &ack);
-    if (rule != NULL || !has_failed(now, "MI")) return rule;
+    if (rule != NULL || !has_failed(now, FAILURE_MATCH_INDEX)) return rule;
     out_add(now->out,
             "peer %u acknowledges leader %u's entry %llu, but has one of term %llu, not %llu",
             ack.from, ack.to, U(index), U(theirs), U(own));
@@ -323,11 +318,11 @@ static const struct raft_rule *check_data(const struct suspect *now)
 {
     const struct trace_event *read = now->event;
     const struct trace_event *write =
-        proof_missed_operation(now->proof, recording_get_header(now->recording)->violation);
+        proof_missed_operation(now->proof, recording_violation(now->recording));
     struct trace_event event = { 0 };
     struct suspect call = *now;
     char text[128];
-    if (write == NULL || now->proof->ignored != NULL) return NULL;
+    if (write == NULL || now->proof->ignored != FAILURE_NONE) return NULL;
     while (event.kind != TRACE_CALLED || event.extra != read->extra)
         if (call.position == 0 || !recording_event(now->recording, --call.position, &event))
             return NULL;
@@ -409,12 +404,10 @@ bool proof_find_mistake(const struct recording *recording, const struct proof *p
     return mistake->rule != NULL;
 }
 
-const struct trace_event *proof_missed_operation(const struct proof *proof, const char *violation)
+const struct trace_event *proof_missed_operation(const struct proof *proof,
+                                                 const struct violation *violation)
 {
-    static const char words[] = ", but operation ";
-    const char *at = strstr(violation, words);
-    if (at == NULL || strstr(at, " had already ") == NULL) return NULL;
-    unsigned long number = strtoul(at + strlen(words), NULL, 10);
+    uint64_t number = violation->missed_operation;
     for (uint32_t i = 0; i < proof->count; i++)
         if (proof->row[i].event.kind == TRACE_CONFLICTING && proof->row[i].event.extra == number)
             return &proof->row[i].event;
@@ -426,53 +419,55 @@ const struct raft_rule *proof_check_stop(const struct recording *recording,
 {
     struct trace_event event;
     if (!recording_event(recording, proof->end, &event) || event.kind != TRACE_UNSAFE ||
-        event.a != invariant_encode(FAILURE_CHECK) || event.other == 0)
+        event.failure != FAILURE_INTERNAL_ERROR || event.other == 0)
         return NULL;
     return suspect_check_stop(
         &(struct suspect){ recording, proof, &event, NULL, proof->end, 0, out, NULL });
 }
 
-const struct raft_rule *proof_violated_rule(const char *violation)
+const struct raft_rule *proof_violated_rule(const struct violation *violation)
 {
-    static const struct {
-        const char *name;
-        const struct raft_rule *rule;
-    } rules[] = {
-        { "PR", &raft_rules[MUST_STORE_FIRST] },         { "V1", &raft_rules[MUST_ONE_VOTE] },
-        { "CQ", &raft_rules[MUST_STORE_BEFORE_COMMIT] }, { "MI", &raft_rules[MUST_ACKNOWLEDGE] },
-        { "TM", &raft_rules[MUST_KEEP_TERM] },           { "LA", &raft_rules[MUST_APPEND_ONLY] },
-        { "CM", &raft_rules[MUST_KEEP_COMMITS] },        { "X1", &raft_rules[MUST_REPORT_UNKNOWN] },
-    };
-    const struct failure_kind *kind = failure_find(violation);
-    for (size_t i = 0; i < COUNT(rules); i++)
-        if (strcmp(kind->name, rules[i].name) == 0) return rules[i].rule;
-    if (is_short_of_votes(violation)) return &raft_rules[MUST_WIN_MAJORITY];
-    if (strcmp(kind->name, "SM") == 0 && strstr(violation, ", but its commit index is ") != NULL)
-        return &raft_rules[MUST_APPLY_COMMITTED];
-    if (strcmp(kind->name, "LZ") == 0 && strstr(violation, " contains it twice") != NULL)
-        return &raft_rules[MUST_EXECUTE_ONCE];
-    return NULL;
+    switch (violation->reason) {
+    case VIOLATION_TOO_FEW_VOTES: return &raft_rules[MUST_WIN_MAJORITY];
+    case VIOLATION_APPLIES_UNCOMMITTED: return &raft_rules[MUST_APPLY_COMMITTED];
+    case VIOLATION_APPEND_REPEATED: return &raft_rules[MUST_EXECUTE_ONCE];
+    default: break;
+    }
+
+    switch (violation_kind(violation)) {
+    case FAILURE_STORE_FIRST: return &raft_rules[MUST_STORE_FIRST];
+    case FAILURE_ONE_VOTE: return &raft_rules[MUST_ONE_VOTE];
+    case FAILURE_COMMIT_QUORUM: return &raft_rules[MUST_STORE_BEFORE_COMMIT];
+    case FAILURE_MATCH_INDEX: return &raft_rules[MUST_ACKNOWLEDGE];
+    case FAILURE_MONOTONIC_TERM: return &raft_rules[MUST_KEEP_TERM];
+    case FAILURE_LEADER_APPEND_ONLY: return &raft_rules[MUST_APPEND_ONLY];
+    case FAILURE_COMMIT_DURABILITY: return &raft_rules[MUST_KEEP_COMMITS];
+    case FAILURE_DEFINITE_FAILURE: return &raft_rules[MUST_REPORT_UNKNOWN];
+    default: return NULL;
+    }
 }
 
-const char *proof_risk(const char *violation)
+const char *proof_risk(const struct violation *violation)
 {
-    static const char *const risks[][2] = {
-        { "ES", "Another candidate could win the same term." },
-        { "V1", "With two votes from one peer, two leaders could win one term." },
-        { "TM", "The peer could vote twice in a term, and two leaders could win it." },
-        { "PR", "After a restart, the peer could vote twice, and two leaders could win one term." },
-        { "LC", "The leader could overwrite the committed entry on all peers." },
-        { "LM", "The peers could apply different commands." },
-        { "SN", "The peers could end up with different data." },
-        { "LA", "A write that a client saw succeed could be lost." },
-        { "CM", "A write that a client saw succeed could be lost." },
-        { "CQ", "A later leader could lack the entry and overwrite it." },
-        { "MI", "With a wrong matchIndex, a leader could commit too early or stall." },
+    static const char *const risks[FAILURE_KIND_COUNT] = {
+        [FAILURE_ELECTION_SAFETY] = "Another candidate could win the same term.",
+        [FAILURE_ONE_VOTE] = "With two votes from one peer, two leaders could win one term.",
+        [FAILURE_MONOTONIC_TERM] =
+            "The peer could vote twice in a term, and two leaders could win it.",
+        [FAILURE_STORE_FIRST] =
+            "After a restart, the peer could vote twice, and two leaders could win one term.",
+        [FAILURE_LEADER_COMPLETENESS] =
+            "The leader could overwrite the committed entry on all peers.",
+        [FAILURE_LOG_MATCHING] = "The peers could apply different commands.",
+        [FAILURE_SNAPSHOT_MATCHING] = "The peers could end up with different data.",
+        [FAILURE_LEADER_APPEND_ONLY] = "A write that a client saw succeed could be lost.",
+        [FAILURE_COMMIT_DURABILITY] = "A write that a client saw succeed could be lost.",
+        [FAILURE_COMMIT_QUORUM] = "A later leader could lack the entry and overwrite it.",
+        [FAILURE_MATCH_INDEX] =
+            "With a wrong matchIndex, a leader could commit too early or stall.",
     };
-    const char *name = failure_find(violation)->name;
-    if (strcmp(name, "PR") == 0 && strstr(violation, "index ") != NULL)
+    enum failure_kind kind = violation_kind(violation);
+    if (kind == FAILURE_STORE_FIRST && violation_index(violation) != 0)
         return "A leader could commit an entry that is not on this peer's disk.";
-    for (size_t i = 0; i < COUNT(risks); i++)
-        if (strcmp(name, risks[i][0]) == 0) return risks[i][1];
-    return NULL;
+    return risks[kind];
 }

@@ -25,11 +25,12 @@ const struct raft_rule *proof_check_stop(const struct recording *recording,
                                          const struct proof *proof, struct out *out);
 /* If the violation is a stale answer, return the earlier answer that it contradicts. Otherwise,
  * return NULL. */
-const struct trace_event *proof_missed_operation(const struct proof *proof, const char *violation);
+const struct trace_event *proof_missed_operation(const struct proof *proof,
+                                                 const struct violation *violation);
 /* Return the rule if the violation itself describes a mistake. Otherwise, return
  * NULL. */
-const struct raft_rule *proof_violated_rule(const char *violation);
+const struct raft_rule *proof_violated_rule(const struct violation *violation);
 /* Return a sentence about the harm that a violation could cause later, or NULL. */
-const char *proof_risk(const char *violation);
+const char *proof_risk(const struct violation *violation);
 
 #endif

@@ -307,36 +307,36 @@ const struct raft_rule *suspect_check_log(const struct suspect *now)
  * failed (in node/), and the last message. */
 const struct raft_rule *suspect_check_stop(const struct suspect *now)
 {
-    const char *text = recording_get_header(now->recording)->violation;
+    enum violation_reason reason = recording_violation(now->recording)->reason;
     uint32_t self = now->event->other;
     struct trace_event event;
     struct message_event last = { 0 };
     bool has_message = suspect_find_last(now, TRACE_RECEIVED, self, 0, &event) != 0 &&
                        event.time_ns >= now->event->time_ns && message_event_decode(&event, &last);
-    if (strstr(text, "last_applied <= raft->commit_index") != NULL) {
+    if (reason == VIOLATION_APPLIED_PAST_COMMIT) {
         out_add(now->out, "peer %u has applied an entry beyond its commit index", self);
         return &raft_rules[MUST_APPLY_COMMITTED];
     }
-    if (strstr(text, "match_index < follower->next_index") != NULL && has_message &&
-        last.kind == MESSAGE_APPEND_REPLY && !last.granted) {
+    if (reason == VIOLATION_NEXT_BEFORE_MATCH && has_message && last.kind == MESSAGE_APPEND_REPLY &&
+        !last.granted) {
         out_add(now->out,
                 "leader %u moves nextIndex back to an entry that peer %u has acknowledged", self,
                 last.from);
         return &raft_rules[MUST_KEEP_NEXT_INDEX];
     }
-    if (strstr(text, "from >= log->first_index") != NULL && has_message &&
+    if (reason == VIOLATION_REPLACES_COMPACTED && has_message &&
         last.kind == MESSAGE_APPEND_REQUEST) {
         out_add(now->out, "peer %u tries to replace entry %llu, which is already in its snapshot",
                 self, U(last.prev_index + 1));
         return &raft_rules[MUST_SKIP_COVERED];
     }
-    if (strstr(text, "index <= peer->snapshot.last.index") != NULL &&
+    if (reason == VIOLATION_COMPACTS_PAST_SNAPSHOT &&
         suspect_find_last(now, TRACE_SNAPSHOT_TAKEN, self, 0, &event) != 0 &&
         find_snapshot(now, self, 0, &last) != 0 && last.time_ns > event.time_ns &&
         last.prev_index < event.snapshot_index)
         return blame_old_snapshot(now, self, last.prev_index, event.snapshot_index);
     /* without a message, only the installation of a snapshot can shorten the log */
-    if (strstr(text, "commit_index <= log->last_index") != NULL && !has_message &&
+    if (reason == VIOLATION_COMMIT_PAST_LOG && !has_message &&
         find_snapshot(now, self, 0, &last) != 0) {
         out_add(now->out, "peer %u deletes committed entries when it installs a snapshot", self);
         return &raft_rules[MUST_KEEP_TAIL];

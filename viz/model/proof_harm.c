@@ -9,42 +9,38 @@
 #include <stdio.h>
 #include <string.h>
 
-void proof_add_violation(struct out *out, const char *violation, bool defines_noop)
+/* Write an entry's command as the other steps do. */
+static void simplify_command(struct named_entry *entry, bool defines_noop)
 {
-    const char *colon = strstr(violation, ": "), *text = colon != NULL ? colon + 2 : violation;
-    const char *history = strstr(text, "not linearizable: ");
-    if (history != NULL) text = history + strlen("not linearizable: ");
-    const char *key = history != NULL ? strstr(text, ": operation ") : NULL;
-    if (key != NULL) text = key + strlen(": ");
-    const char *append = strstr(text, " appended "), *once = strstr(text, " only once, and the ");
-    if (append != NULL && once > append) { /* the whole value is too long to be useful */
-        out_add(out, "a client%.*s once, but a read returns it twice", (int)(once - append),
-                append);
-        return;
-    }
-    const char *check = strstr(text, " (internal error at ");
-    const char *end = check != NULL ? check : text + strlen(text);
-    for (const char *at = text; at < end; at++) {
-        /* a command follows its entry's term, as in "index 4 term 2 (put x 1)" */
-        char command[64];
-        int length = 0;
-        if (sscanf(at, "term %*u (%n%63[^)])", &length, command) != 1) {
-            out_add(out, "%c", *at);
-            continue;
-        }
-        out_add(out, "%.*s", length, at);
-        explanation_command(out, command);
-        if (defines_noop && strcmp(command, "noop") == 0)
-            out_add(out, ", an entry without a command");
-        at = strchrnul(at, ')') - 1;
-    }
+    const struct named_entry original = *entry;
+    struct out out = { entry->command, sizeof(entry->command), 0 };
+    if (original.command[0] == '\0') return;
+
+    explanation_command(&out, original.command);
+    if (defines_noop && original.is_noop) out_add(&out, ", an entry without a command");
 }
 
-bool proof_is_harm(const struct proof *proof, const char *violation)
+void proof_add_violation(struct out *out, const struct violation *violation, bool defines_noop)
 {
-    const char *name = failure_find(violation)->name;
-    return proof->ignored != NULL || strcmp(name, "SM") == 0 || strcmp(name, "LZ") == 0 ||
-           strstr(violation, " both lead ") != NULL;
+    enum failure_kind kind = violation_kind(violation);
+    struct violation simple = *violation;
+    simplify_command(&simple.entry, defines_noop);
+    simplify_command(&simple.other_entry, defines_noop);
+    /* a CHECK that failed as a result is no cause */
+    if (failure_is_rule(kind) && kind != FAILURE_CONSISTENT_REPORTS) simple.detail[0] = '\0';
+
+    if (violation->reason == VIOLATION_APPEND_REPEATED) /* the whole value is too long to show */
+        out_add(out, "a client appended \"%s\" once, but a read returns it twice",
+                violation->subject);
+    else if (kind == FAILURE_LINEARIZABILITY) out_add(out, "%s", violation->detail);
+    else out_add(out, "%s", violation_describe(&simple).text);
+}
+
+bool proof_is_harm(const struct proof *proof, const struct violation *violation)
+{
+    enum failure_kind kind = violation_kind(violation);
+    return proof->ignored != FAILURE_NONE || kind == FAILURE_STATE_MACHINE_SAFETY ||
+           kind == FAILURE_LINEARIZABILITY || violation->reason == VIOLATION_TWO_LEADERS;
 }
 
 static void add_answer(struct out *out, const struct trace_event *answer)
@@ -56,7 +52,8 @@ static void add_answer(struct out *out, const struct trace_event *answer)
 }
 
 /* Write a stale answer and the answer that it contradicts. Return false if the proof lacks them. */
-static bool add_stale_answer(struct out *out, const struct proof *proof, const char *violation)
+static bool add_stale_answer(struct out *out, const struct proof *proof,
+                             const struct violation *violation)
 {
     const struct trace_event *missed = proof_missed_operation(proof, violation);
     if (missed == NULL) return false;
@@ -71,33 +68,28 @@ static bool add_stale_answer(struct out *out, const struct proof *proof, const c
     return true;
 }
 
-/* Write which command of the plan has failed, and return the reason. */
-static const char *add_failed_command(struct out *out, const char *violation)
+/* Write which command of the plan has failed. */
+static void add_failed_command(struct out *out, const struct violation *violation)
 {
-    int length = 0;
-    sscanf(violation, "LV: line %*u: %n", &length);
-    const char *command = violation + length, *end = strstr(command, ": ");
+    bool is_step = violation->reason == VIOLATION_STEP_FAILED;
     out_add(out, "the plan fails");
-    if (length == 0) return violation + strlen("LV");
-    if (end == NULL) end = command + strlen(command);
-    out_add(out, " at \"%.*s\"", (int)(end - command), command);
-    return end;
+    out_add(out, is_step ? " at \"%s\"" : ": %s", violation->subject);
 }
 
-void proof_explain_failure(struct out *out, const struct proof_walk *walk, const char *violation,
-                           bool defines_noop)
+void proof_explain_failure(struct out *out, const struct proof_walk *walk,
+                           const struct violation *violation, bool defines_noop)
 {
-    const struct failure_kind *kind = failure_find(violation);
-    if (kind->is_rule && proof_is_harm(walk->proof, violation)) out_add(out, "Harm: ");
-    if (strcmp(kind->name, FAILURE_LV) == 0) {
-        const char *reason = add_failed_command(out, violation);
-        out_add(out, "%s", reason);
+    enum failure_kind kind = violation_kind(violation);
+    if (failure_is_rule(kind) && proof_is_harm(walk->proof, violation)) out_add(out, "Harm: ");
+    if (kind == FAILURE_UNMET_EXPECTATION) {
+        add_failed_command(out, violation);
+        out_add(out, ": %s", violation->detail);
     } else if (!add_stale_answer(out, walk->proof, violation))
         proof_add_violation(out, violation, defines_noop);
     out_add(out, ".");
     out->text[0] = (char)toupper((unsigned char)out->text[0]);
     proof_add_lost_write(out, walk, "The write");
-    if (kind->is_rule) out_add(out, " %s is broken.", failure_rule_name(kind));
+    if (failure_is_rule(kind)) out_add(out, " %s is broken.", failure_rule_name(kind));
 }
 
 /* Return true if the last event of the proof commits an entry that another one has committed. */
@@ -113,10 +105,10 @@ static bool commits_again(const struct proof *proof)
     return false;
 }
 
-bool proof_add_risk(struct out *out, const struct proof *proof, const char *violation)
+bool proof_add_risk(struct out *out, const struct proof *proof, const struct violation *violation)
 {
     if (proof_is_harm(proof, violation) || proof_risk(violation) == NULL) return false;
-    if (strncmp(violation, "CQ", 2) == 0 && commits_again(proof))
+    if (violation_kind(violation) == FAILURE_COMMIT_QUORUM && commits_again(proof))
         out_add(out, " No harm follows here, because the entry was already committed. In another "
                      "run, a later "
                      "leader could overwrite it.");
@@ -124,23 +116,22 @@ bool proof_add_risk(struct out *out, const struct proof *proof, const char *viol
     return true;
 }
 
-void proof_add_harm(struct out *out, const struct proof_walk *walk, const char *violation,
-                    bool is_later)
+void proof_add_harm(struct out *out, const struct proof_walk *walk,
+                    const struct violation *violation, bool is_later)
 {
     const struct proof *proof = walk->proof;
-    const struct failure_kind *kind = failure_find(violation);
+    enum failure_kind kind = violation_kind(violation);
     if (proof_add_lost_write(out, walk,
                              is_later ? "Later, the committed write" : "Harm: the committed write"))
         return;
     out_add(out, is_later ? " Later, " : " Harm: ");
-    if (strstr(violation, " both lead ") != NULL) proof_add_violation(out, violation, false);
-    else if (strcmp(kind->name, "SM") == 0 && proof->index != 0)
+    if (violation->reason == VIOLATION_TWO_LEADERS) proof_add_violation(out, violation, false);
+    else if (kind == FAILURE_STATE_MACHINE_SAFETY && proof->index != 0)
         out_add(out, "the peers disagree about committed entry %llu", U(proof->index));
-    else if (strcmp(kind->name, "LZ") == 0) out_add(out, "a client gets a wrong answer");
-    else if (strcmp(kind->name, FAILURE_LV) == 0) add_failed_command(out, violation);
-    else if (strcmp(kind->name, "X1") == 0) out_add(out, "the client cannot trust an error");
-    else if (strcmp(kind->name, FAILURE_CHECK) == 0)
-        out_add(out, "the peer stops at an internal check");
-    else out_add(out, "%s", kind->title);
+    else if (kind == FAILURE_LINEARIZABILITY) out_add(out, "a client gets a wrong answer");
+    else if (kind == FAILURE_UNMET_EXPECTATION) add_failed_command(out, violation);
+    else if (kind == FAILURE_DEFINITE_FAILURE) out_add(out, "the client cannot trust an error");
+    else if (kind == FAILURE_INTERNAL_ERROR) out_add(out, "the peer stops at an internal check");
+    else out_add(out, "%s", failure_title(kind));
     out_add(out, ".");
 }

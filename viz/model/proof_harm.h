@@ -1,5 +1,4 @@
 /* viz/model/proof_harm.h - describes the failure at the end of a proof, and the harm that it does.
- * `violation` is the text in the recording's header, such as "ES: ...".
  * Leaves the events that lead to the failure to viz/model/proof_steps.h. */
 #ifndef VIZ_MODEL_PROOF_HARM_H
 #define VIZ_MODEL_PROOF_HARM_H
@@ -7,16 +6,16 @@
 #include "viz/model/proof_reasons.h"
 
 /* Write the description in a violation, without its rule and other details that are no cause. */
-void proof_add_violation(struct out *out, const char *violation, bool defines_noop);
+void proof_add_violation(struct out *out, const struct violation *violation, bool defines_noop);
 /* Return true if the failure is wrong data or a second leader, not only a rule that prevents it. */
-bool proof_is_harm(const struct proof *proof, const char *violation);
+bool proof_is_harm(const struct proof *proof, const struct violation *violation);
 /* Write the step about the failure. If `defines_noop` is set, say what a noop is. */
-void proof_explain_failure(struct out *out, const struct proof_walk *walk, const char *violation,
-                           bool defines_noop);
+void proof_explain_failure(struct out *out, const struct proof_walk *walk,
+                           const struct violation *violation, bool defines_noop);
 /* If the run ends at a broken rule, before any harm, say what could go wrong and return true. */
-bool proof_add_risk(struct out *out, const struct proof *proof, const char *violation);
+bool proof_add_risk(struct out *out, const struct proof *proof, const struct violation *violation);
 /* Append the harm in a few words. Set `is_later` if the screen shows an earlier moment. */
-void proof_add_harm(struct out *out, const struct proof_walk *walk, const char *violation,
-                    bool is_later);
+void proof_add_harm(struct out *out, const struct proof_walk *walk,
+                    const struct violation *violation, bool is_later);
 
 #endif

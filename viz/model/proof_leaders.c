@@ -55,7 +55,7 @@ bool proof_explain_lost_elections(struct out *out, const struct recording *recor
     uint64_t won = 0, last = 0;
     peer_set losers = 0;
     if (proof->row[row].event.kind != TRACE_BECAME_CANDIDATE ||
-        failure_find(header->violation) != failure_find(FAILURE_LV))
+        violation_kind(&header->violation) != FAILURE_UNMET_EXPECTATION)
         return false;
     for (uint64_t at = recording_first(recording);
          at < proof->end && recording_event(recording, at, &event); at++) {
@@ -133,8 +133,8 @@ static void describe_rival(struct out *out, const struct cluster_state *state, u
 uint32_t proof_explain_rival(struct out *out, const struct recording *recording,
                              const struct proof *proof)
 {
-    if (failure_find(recording_get_header(recording)->violation) != failure_find("CQ") ||
-        proof->count == 0 || proof->row[proof->count - 1].event.kind != TRACE_COMMITTED)
+    if (recording_failure(recording) != FAILURE_COMMIT_QUORUM || proof->count == 0 ||
+        proof->row[proof->count - 1].event.kind != TRACE_COMMITTED)
         return 0;
     struct model *model = recording_model(recording);
     recording_show(recording, proof->end, model);

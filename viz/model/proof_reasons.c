@@ -23,10 +23,9 @@ struct moment {
 
 /* ---- facts ---- */
 
-static bool breaks(const struct moment *now, const char *rule)
+static bool breaks(const struct moment *now, enum failure_kind rule)
 {
-    const char *violation = recording_get_header(now->walk->recording)->violation;
-    return strcmp(failure_find(violation)->name, rule) == 0;
+    return recording_failure(now->walk->recording) == rule;
 }
 
 static bool ends_before(const struct cluster_state *state, uint32_t peer, uint64_t index)
@@ -65,9 +64,10 @@ static void put_entry(const struct moment *now, const char *before, uint64_t ter
 static void explain_candidacy(const struct moment *now)
 {
     const struct cluster_state *state = now->state;
-    if (breaks(now, "ST"))
+    if (breaks(now, FAILURE_LEADER_STABILITY))
         out_add(now->out, " The leader's heartbeats should have prevented this timeout.");
-    else if (breaks(now, "PR") || breaks(now, "TM") || breaks(now, "V1"))
+    else if (breaks(now, FAILURE_STORE_FIRST) || breaks(now, FAILURE_MONOTONIC_TERM) ||
+             breaks(now, FAILURE_ONE_VOTE))
         out_add(now->out, " It must store the new term and its vote together, before it asks "
                           "for votes.");
     else if (state->leader != 0 && state->peer[state->leader].page.term < now->event->term)
@@ -87,9 +87,8 @@ static void explain_vote(const struct moment *now)
 static void explain_following(const struct moment *now)
 {
     uint64_t vote = now->state->peer[now->event->self].page.voted_for;
-    bool voted_twice =
-        now->walk->proof->ignored == failure_find("V1") ||
-        failure_find(recording_get_header(now->walk->recording)->violation) == failure_find("V1");
+    bool voted_twice = now->walk->proof->ignored == FAILURE_ONE_VOTE ||
+                       recording_failure(now->walk->recording) == FAILURE_ONE_VOTE;
     if (vote != 0 && voted_twice)
         out_add(now->out,
                 " It must keep its vote for peer %llu, because only a higher term clears a vote.",
@@ -183,7 +182,8 @@ static void explain_win(const struct moment *now)
         out_add(now->out, " It lacks entry %llu. That is allowed, because it is not committed.",
                 U(now->index));
     else if (now->index != 0) return;
-    else if (breaks(now, "ES")) out_add(now->out, " No other peer may win this term.");
+    else if (breaks(now, FAILURE_ELECTION_SAFETY))
+        out_add(now->out, " No other peer may win this term.");
     else if (find_earlier(now, TRACE_CONFLICTING, 0) != NULL)
         out_add(now->out, " Its answers must reflect all writes that earlier leaders confirmed.");
 }
@@ -202,10 +202,10 @@ static void explain_append(const struct moment *now)
         copies += other == term;
         if (other != term && other != 0) rival = id;
     }
-    if (now->event->kind == TRACE_APPENDED && breaks(now, "PR") &&
+    if (now->event->kind == TRACE_APPENDED && breaks(now, FAILURE_STORE_FIRST) &&
         now->row + 1 == now->walk->proof->count)
         out_add(now->out, " It must store entry %llu on disk before it acknowledges it.", U(index));
-    else if (now->event->kind == TRACE_APPENDED && breaks(now, "LM"))
+    else if (now->event->kind == TRACE_APPENDED && breaks(now, FAILURE_LOG_MATCHING))
         out_add(now->out, " Its log must now equal the leader's up to entry %llu.", U(index));
     else if (now->event->kind == TRACE_APPENDED)
         out_add(now->out, " Entry %llu of term %llu is now in %u of %u logs.", U(index), U(term),
@@ -294,7 +294,8 @@ static void explain_request(const struct moment *now, const struct message_event
     uint64_t own = state_term_at(now->state, request->to, request->prev_index);
     if (request->term < page->term)
         out_add(now->out, " It is already in term %llu, so it must reject this.", U(page->term));
-    else if (breaks(now, "ST")) out_add(now->out, " This is the last request before its timeout.");
+    else if (breaks(now, FAILURE_LEADER_STABILITY))
+        out_add(now->out, " This is the last request before its timeout.");
     else if (own != 0 && own != request->prev_term)
         out_add(
             now->out,
@@ -309,7 +310,8 @@ static void explain_request(const struct moment *now, const struct message_event
                 " This verifies the follower's log only up to index %llu, so it is no reason to %s "
                 "entry %llu.",
                 U(message_event_last_index(request)),
-                breaks(now, "MI") ? "acknowledge" : "commit or delete", U(now->index));
+                breaks(now, FAILURE_MATCH_INDEX) ? "acknowledge" : "commit or delete",
+                U(now->index));
     else if (now->index > request->prev_index)
         out_add(now->out, " The message carries the leader's entry %llu.", U(now->index));
 }
@@ -340,7 +342,7 @@ static void explain_commit(const struct moment *now)
     else if (term != 0 && newer != 0 && newer != term)
         out_add(now->out, " But leader %u already has a different entry %llu, of term %llu.",
                 state->leader, U(index), U(newer));
-    else if (!breaks(now, "CQ") || now->row + 1 < now->walk->proof->count)
+    else if (!breaks(now, FAILURE_COMMIT_QUORUM) || now->row + 1 < now->walk->proof->count)
         out_add(now->out, " Entry %llu is now committed, so every later leader must have it.",
                 U(index));
     if (earlier == 0) now->walk->committed_term = term;
@@ -361,9 +363,8 @@ static void explain_deletion(const struct moment *now)
 
 bool proof_add_lost_write(struct out *out, const struct proof_walk *walk, const char *subject)
 {
-    const char *violation = recording_get_header(walk->recording)->violation;
-    if (walk->loss == NULL || strstr(violation, " is already committed there") == NULL)
-        return false;
+    const struct violation *violation = recording_violation(walk->recording);
+    if (walk->loss == NULL || violation->reason != VIOLATION_COMMITS_SECOND_ENTRY) return false;
     const char *command = entries_text(recording_texts(walk->recording), walk->loss->self,
                                        walk->proof->index, walk->committed_term);
     if (command == NULL || strcmp(command, "noop") == 0 || text_begins_with_word(command, "get"))
@@ -398,7 +399,7 @@ static void explain_stop(const struct moment *now)
             stopped |= peer_bit(id);
     uint32_t running = now->state->slots - peer_count(stopped);
     if (now->event->kind == TRACE_KILLED && now->event->is_power_cut &&
-        now->walk->proof->ignored == failure_find("PR"))
+        now->walk->proof->ignored == FAILURE_STORE_FIRST)
         out_add(now->out, " Peer %u loses the writes that it has not synced.", now->event->other);
     if (peer_count(stopped) > 1) {
         out_add(now->out, " ");

@@ -1,8 +1,6 @@
 /* viz/model/proof_rules.c - the texts of the rules. Each fits in one step of an explanation. */
 #include "viz/model/proof_rules.h"
 
-#include <string.h>
-
 const struct raft_rule raft_rules[MUST_COUNT] = {
     [MUST_ONE_VOTE] = {
         "a peer votes only once in a term, even if it restarts (section 5.2).",
@@ -212,38 +210,41 @@ const struct raft_rule raft_rules[MUST_COUNT] = {
     },
 };
 
-static const char *find_general_remedy(const char *violation)
+static const char *find_general_remedy(const struct violation *violation)
 {
-    static const char *const remedies[][2] = {
-        { "ES", "a peer votes only once in a term, and a candidate needs a majority of that term's "
-                "votes. A term therefore has at most one leader (section 5.2)." },
-        { "LC", "a voter refuses a candidate with an older log, and a leader counts copies only "
-                "for entries of its own term. A new leader therefore has every committed entry "
-                "(section 5.4)." },
-        { "LM",
-          "a follower appends entries only if the index and term of the previous entry match the "
-          "leader's. Logs that share an entry are therefore equal up to it (section 5.3)." },
-        { "SM",
-          "every leader has all committed entries, and each peer applies only those, in log order. "
-          "All peers therefore apply the same command at each index (section 5.4.3)." },
-        { "SN", "a snapshot contains the result of exactly the committed entries that it replaces, "
-                "and the index and term of the last one (section 7)." },
-        { "ST", "the leader's heartbeats reset each follower's timer long before it runs out, so "
-                "no election starts while the leader can be reached (sections 5.2 and 5.6)." },
-        { "LZ", "a leader confirms a write only after it is committed, executes a retry only once, "
-                "and checks that it still leads before it answers a read (section 8)." },
+    static const char *const remedies[FAILURE_KIND_COUNT] = {
+        [FAILURE_ELECTION_SAFETY] =
+            "a peer votes only once in a term, and a candidate needs a majority of that term's "
+            "votes. A term therefore has at most one leader (section 5.2).",
+        [FAILURE_LEADER_COMPLETENESS] =
+            "a voter refuses a candidate with an older log, and a leader counts copies only "
+            "for entries of its own term. A new leader therefore has every committed entry "
+            "(section 5.4).",
+        [FAILURE_LOG_MATCHING] =
+            "a follower appends entries only if the index and term of the previous entry match the "
+            "leader's. Logs that share an entry are therefore equal up to it (section 5.3).",
+        [FAILURE_STATE_MACHINE_SAFETY] =
+            "every leader has all committed entries, and each peer applies only those, in log "
+            "order. "
+            "All peers therefore apply the same command at each index (section 5.4.3).",
+        [FAILURE_SNAPSHOT_MATCHING] =
+            "a snapshot contains the result of exactly the committed entries that it replaces, "
+            "and the index and term of the last one (section 7).",
+        [FAILURE_LEADER_STABILITY] =
+            "the leader's heartbeats reset each follower's timer long before it runs out, so "
+            "no election starts while the leader can be reached (sections 5.2 and 5.6).",
+        [FAILURE_LINEARIZABILITY] =
+            "a leader confirms a write only after it is committed, executes a retry only once, "
+            "and checks that it still leads before it answers a read (section 8).",
     };
-    for (size_t i = 0; i < COUNT(remedies); i++)
-        if (strcmp(failure_find(violation)->name, remedies[i][0]) == 0) return remedies[i][1];
-    return NULL;
+    return remedies[violation_kind(violation)];
 }
 
 void proof_add_remedy(struct explanation *steps, const struct recording *recording,
                       const struct proof *proof, const struct raft_rule *cause)
 {
-    const char *remedy = cause != NULL
-                             ? cause->remedy
-                             : find_general_remedy(recording_get_header(recording)->violation);
+    const char *remedy =
+        cause != NULL ? cause->remedy : find_general_remedy(recording_violation(recording));
     if (remedy == NULL) return;
     struct explanation_step step = { .position = proof->end, .index = proof->index };
     struct out out = explanation_add_step(steps, recording, step);

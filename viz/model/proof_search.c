@@ -1,4 +1,4 @@
-/* viz/model/proof_search.c - reads what a violation names, and searches the recording for it. */
+/* viz/model/proof_search.c - searches the recording for what a violation names. */
 #include "viz/model/proof_search.h"
 
 #include "base/text.h"
@@ -9,20 +9,7 @@
 #include "viz/model/replay.h"
 #include "viz/model/summary.h"
 
-#include <ctype.h>
-#include <stdlib.h>
 #include <string.h>
-
-/* Append the numbers that follow `word` in `text` to `numbers`. */
-static void read_numbers(const char *text, const char *word, uint64_t numbers[NAMED_MAX])
-{
-    size_t count = 0;
-    while (count < NAMED_MAX && numbers[count] != 0) count++;
-    while (count < NAMED_MAX && (text = strstr(text, word)) != NULL) {
-        text += strlen(word);
-        if (isdigit((unsigned char)*text)) numbers[count++] = strtoull(text, NULL, 10);
-    }
-}
 
 static bool is_named(const uint64_t numbers[NAMED_MAX], uint64_t number)
 {
@@ -31,9 +18,9 @@ static bool is_named(const uint64_t numbers[NAMED_MAX], uint64_t number)
     return false;
 }
 
-static bool is_rule(const struct search *search, const char *name)
+static bool is_rule(const struct search *search, enum failure_kind kind)
 {
-    return search->unsafe.a == invariant_encode(name);
+    return violation_kind(search->violation) == kind;
 }
 
 /* For each of the `followers`, add the last reply before position `at` that tells `leader` that
@@ -70,13 +57,6 @@ static void add_answered_request(struct search *search, uint64_t at)
     }
 }
 
-static bool is_about_operations(const struct search *search, const struct trace_event *event)
-{
-    uint64_t c = search->unsafe.c, d = search->unsafe.d;
-    const uint64_t operations[NAMED_MAX] = { (uint32_t)c, c >> 32, (uint32_t)d, d >> 32 };
-    return trace_is_operation(event->kind) && is_named(operations, event->extra);
-}
-
 /* Return true if the event is a step in the election of a leader that the violation names. */
 static bool is_about_election(const struct search *search, const struct trace_event *event)
 {
@@ -92,14 +72,14 @@ static bool is_about_vote(const struct search *search, const struct trace_event 
     return event->self == search->peer[0] && is_named(search->term, event->term) &&
            (event->kind == TRACE_VOTE_GRANTED || event->kind == TRACE_BECAME_CANDIDATE ||
             event->kind == TRACE_TERM_SEEN ||
-            (event->kind == TRACE_LEADER_KNOWN && is_rule(search, "V1")));
+            (event->kind == TRACE_LEADER_KNOWN && is_rule(search, FAILURE_ONE_VOTE)));
 }
 
 /* Return true if the event appends, commits or deletes the entry that the violation names, or
  * elects a leader in one of its terms. */
 static bool is_about_entry(struct search *search, const struct trace_event *event)
 {
-    uint64_t index = search->index[0];
+    uint64_t index = search->index;
     switch (event->kind) {
     case TRACE_PROPOSED:
     case TRACE_APPENDED:
@@ -116,8 +96,8 @@ static bool is_about_entry(struct search *search, const struct trace_event *even
         return true;
     case TRACE_BECAME_LEADER: return is_named(search->term, event->term);
     case TRACE_VOTE_GRANTED:
-        return is_rule(search, "LC") && is_named(search->peer, event->other) &&
-               event->term == MAX_OF(search->term[0], search->term[1]);
+        return is_rule(search, FAILURE_LEADER_COMPLETENESS) &&
+               is_named(search->peer, event->other) && event->term == search->term[0];
     case TRACE_SNAPSHOT_INSTALLED:
         return event->extra != 0 && event->snapshot_index < index &&
                peer_in(search->holders, event->self);
@@ -129,10 +109,12 @@ static bool is_about_entry(struct search *search, const struct trace_event *even
 static bool is_proof(struct search *search, const struct trace_event *event)
 {
     if (event->self > PEER_MAX) return false;
-    if (trace_ignored_rule(event) != NULL) return true;
-    if (is_rule(search, "LZ")) return is_about_operations(search, event);
-    if (is_rule(search, "ES")) return is_about_election(search, event);
-    return search->index[0] != 0 ? is_about_entry(search, event) : is_about_vote(search, event);
+    if (trace_ignored_rule(event) != FAILURE_NONE) return true;
+    if (is_rule(search, FAILURE_LINEARIZABILITY))
+        return trace_is_operation(event->kind) &&
+               violation_names_operation(search->violation, event->extra);
+    if (is_rule(search, FAILURE_ELECTION_SAFETY)) return is_about_election(search, event);
+    return search->index != 0 ? is_about_entry(search, event) : is_about_vote(search, event);
 }
 
 /* Add the last restart of peer `self` in positions from .. to - 1, and the death before it. */
@@ -210,8 +192,8 @@ static void search_recording(struct search *search)
         if (!recording_event(search->recording, at, &event) || !is_proof(search, &event)) continue;
         search_add(search, at);
         if (event.kind == TRACE_VOTE_COUNTED) add_vote(search, at, &event);
-        if (trace_ignored_rule(&event) == failure_find("LC")) add_election(search, at);
-        if (trace_ignored_rule(&event) == failure_find("LM")) add_last_appends(search, at);
+        if (trace_ignored_rule(&event) == FAILURE_LEADER_COMPLETENESS) add_election(search, at);
+        if (trace_ignored_rule(&event) == FAILURE_LOG_MATCHING) add_last_appends(search, at);
         /* if no leader asked for the deletion, the peer's own change of role caused it */
         if (event.kind == TRACE_TRUNCATED &&
             !search_add_last_request(search, at, event.self, event.term, event.first_index))
@@ -227,13 +209,15 @@ static void search_recording(struct search *search)
     for (size_t i = 0; i < NAMED_MAX && search->peer[i] != 0 && search->count > 0; i++)
         add_restart(search, search->found[0], search->end, search->peer[i]);
     /* for these rules, the follower's last append request is usually the cause */
-    if (is_rule(search, "ST") || is_rule(search, "CM") || is_rule(search, "SM"))
+    if (is_rule(search, FAILURE_LEADER_STABILITY) || is_rule(search, FAILURE_COMMIT_DURABILITY) ||
+        is_rule(search, FAILURE_STATE_MACHINE_SAFETY))
         search_add_last_request(search, search->end, search->peer[0], 0, UINT64_MAX);
-    if ((is_rule(search, "LM") || is_rule(search, "PR")) && search->index[0] != 0)
+    if ((is_rule(search, FAILURE_LOG_MATCHING) || is_rule(search, FAILURE_STORE_FIRST)) &&
+        search->index != 0)
         search_add_last_request(search, search->end, search->peer[0], 0,
-                                search->index[0] - is_rule(search, "LM"));
+                                search->index - is_rule(search, FAILURE_LOG_MATCHING));
     /* the second vote may belong to a term that has not been stored yet */
-    if (is_rule(search, "V1") && search->count > 0) {
+    if (is_rule(search, FAILURE_ONE_VOTE) && search->count > 0) {
         search_add_last(search, search->found[0], search->end, TRACE_BECAME_CANDIDATE,
                         search->peer[0], 0);
         search_add_last(search, search->found[0], search->end, TRACE_VOTE_GRANTED, search->peer[0],
@@ -279,33 +263,24 @@ static void search_disk_fault(struct search *search, uint64_t at)
     }
 }
 
-/* Add the acknowledgment that has just set the match_index that `text` describes, and the request
- * that it answers. */
-static void search_match_index(struct search *search, const char *text)
+static void search_violation(struct search *search)
 {
-    uint64_t leader[NAMED_MAX] = { 0 }, follower[NAMED_MAX] = { 0 };
-    read_numbers(text, "leader ", leader);
-    read_numbers(text, "peer ", leader);
-    read_numbers(text, " for peer ", follower);
-    read_numbers(text, " of peer ", follower);
-    if (follower[0] > PEER_MAX) return;
-    add_answered_request(
-        search, add_acks(search, search->end, leader[0], peer_bit((uint32_t)follower[0]), 0));
-}
+    const struct violation *violation = search->violation;
+    const uint64_t terms[NAMED_MAX] = { violation->term, violation->other_term,
+                                        violation->entry.term, violation->other_entry.term };
+    memcpy(search->term, terms, sizeof(terms));
+    search->peer[0] = violation->peer;
+    search->peer[1] = violation->other;
+    search->index = violation_index(violation);
 
-static void search_violation(struct search *search, const char *text)
-{
-    read_numbers(text, "peer ", search->peer);
-    read_numbers(text, "peers ", search->peer);
-    read_numbers(text, "leader ", search->peer);
-    read_numbers(text, "term ", search->term);
-    read_numbers(text, "index ", search->index);
-    read_numbers(text, " back from ", is_rule(search, "TM") ? search->term : search->index);
-    read_numbers(text, " decreased from ", search->index);
     search_recording(search);
-    if (is_rule(search, "LZ")) search_open_faults(search);
-    if (strstr(text, " has stored it only ") != NULL) search_disk_fault(search, search->end);
-    if (strstr(text, " match_index ") != NULL) search_match_index(search, text);
+    if (is_rule(search, FAILURE_LINEARIZABILITY)) search_open_faults(search);
+    if (violation->reason == VIOLATION_LOG_NOT_STORED) search_disk_fault(search, search->end);
+
+    /* add the acknowledgment that has just set the match index, and its request */
+    if (is_rule(search, FAILURE_MATCH_INDEX))
+        add_answered_request(
+            search, add_acks(search, search->end, violation->peer, peer_bit(violation->other), 0));
 }
 
 static void find_ignored_rule(const struct recording *recording, uint64_t end, struct proof *proof)
@@ -313,7 +288,7 @@ static void find_ignored_rule(const struct recording *recording, uint64_t end, s
     struct trace_event event;
     for (uint64_t at = end; at > 0 && recording_event(recording, --at, &event);) {
         proof->ignored = trace_ignored_rule(&event);
-        if (proof->ignored == NULL) continue;
+        if (proof->ignored == FAILURE_NONE) continue;
         proof->ignored_at = at;
         return;
     }
@@ -325,12 +300,12 @@ static void search_ignored_rule(struct search *search, const struct proof *proof
     struct trace_event mark, event;
     struct message_event reply;
     uint64_t at = proof->ignored_at;
-    if (proof->ignored == NULL || !recording_event(search->recording, at, &mark)) return;
+    if (proof->ignored == FAILURE_NONE || !recording_event(search->recording, at, &mark)) return;
     while (at > 0 && recording_event(search->recording, --at, &event) &&
            event.time_ns + 1 >= mark.time_ns) {
         if (event.kind == TRACE_ON_DISK && event.extra != 0)
             search_add_last(search, at, proof->ignored_at, TRACE_SENT, event.self, 0);
-        if (proof->ignored == failure_find("MI") && event.kind == TRACE_RECEIVED &&
+        if (proof->ignored == FAILURE_MATCH_INDEX && event.kind == TRACE_RECEIVED &&
             message_event_decode(&event, &reply) && reply.kind == MESSAGE_SNAPSHOT_REPLY) {
             search_add(search, at);
             search_add_last(search, 0, at, TRACE_SNAPSHOT_SENDING, reply.to, reply.from);
@@ -339,36 +314,38 @@ static void search_ignored_rule(struct search *search, const struct proof *proof
     }
 }
 
-/* Fill `proof` for the failure that `text` describes. Return false if its event is missing. */
-static bool find_proof(const struct recording *recording, const char *text, struct proof *proof)
+/* Fill `proof` for a violation. Return false if its event is missing. */
+static bool find_proof(const struct recording *recording, const struct violation *violation,
+                       struct proof *proof)
 {
-    struct search search = { .recording = recording };
-    bool is_plan = strncmp(text, "LV: ", strlen("LV: ")) == 0;
+    struct search search = { .recording = recording, .violation = violation };
+    bool is_plan = is_rule(&search, FAILURE_UNMET_EXPECTATION);
     search.end = recording_find(recording, recording_first(recording), false,
                                 is_plan ? STOP_PLAN_FAILED : STOP_UNSAFE);
     if (!recording_event(recording, search.end, &search.unsafe)) return false;
     if (is_plan) search_failed_plan(&search);
-    else if (is_rule(&search, FAILURE_CHECK)) search_failed_check(&search);
-    else search_violation(&search, text);
+    else if (is_rule(&search, FAILURE_INTERNAL_ERROR)) search_failed_check(&search);
+    else search_violation(&search);
     find_ignored_rule(recording, search.end, proof);
     search_ignored_rule(&search, proof);
     proof->end = search.end;
-    proof->index = search.index[0];
+    proof->index = search.index;
     make_rows(proof, &search);
     return true;
 }
 
 void proof_search(struct model *model)
 {
-    const char *text = model->cluster.page.first_violation;
-    if (model->proof.is_known || text[0] == '\0' || model->recording == NULL) return;
-    /* a live cluster publishes the text before the event */
-    model->proof.is_known = find_proof(model->recording, text, &model->proof) || model->past;
+    const struct violation *violation = &model->cluster.page.first_violation;
+    if (model->proof.is_known || violation->reason == VIOLATION_NONE || model->recording == NULL)
+        return;
+    /* a live cluster publishes the violation before the event */
+    model->proof.is_known = find_proof(model->recording, violation, &model->proof) || model->past;
 }
 
 void proof_of_recording(const struct recording *recording, struct proof *proof)
 {
-    const char *text = recording_get_header(recording)->violation;
+    const struct violation *violation = recording_violation(recording);
     *proof = (struct proof){ .is_known = true };
-    if (text[0] != '\0') find_proof(recording, text, proof);
+    if (violation->reason != VIOLATION_NONE) find_proof(recording, violation, proof);
 }

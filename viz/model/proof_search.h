@@ -1,6 +1,5 @@
 /* viz/model/proof_search.h - finds the proof of a violation or a failed plan in a recording.
- * Owns   the choice of events, based on the peers, terms and index that the violation's text names.
- *        The violation's event has no room for these numbers.
+ * Owns   the choice of events, based on the peers, terms and index that the violation names.
  * Always (PF1) the proof depends only on the recording, not on the moment that is shown. */
 #ifndef VIZ_MODEL_PROOF_SEARCH_H
 #define VIZ_MODEL_PROOF_SEARCH_H

@@ -8,10 +8,11 @@ enum { NAMED_MAX = 4 };
 
 struct search {
     const struct recording *recording;
+    const struct violation *violation;
     struct trace_event unsafe;
     uint64_t end; /* position of `unsafe` */
-    /* the numbers in the violation's text, in order of appearance; unused elements are 0 */
-    uint64_t peer[NAMED_MAX], term[NAMED_MAX], index[NAMED_MAX];
+    /* what the violation names, the main ones first; unused elements are 0 */
+    uint64_t peer[NAMED_MAX], term[NAMED_MAX], index;
     peer_set holders;   /* peers that have had an entry at the named index */
     peer_set committed; /* peers whose commit of the entry has been found */
     uint32_t count;

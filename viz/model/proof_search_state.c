@@ -90,7 +90,7 @@ static bool explains_plan(struct later_events *later, const struct trace_event *
     enum { LINK_COMMANDS = 4 };
     if (event->kind >= TRACE_KIND_COUNT || event->self > PEER_MAX || event->other > PEER_MAX)
         return false;
-    if (trace_ignored_rule(event) != NULL) return true;
+    if (trace_ignored_rule(event) != FAILURE_NONE) return true;
     peer_set peer = event->self != 0 ? peer_bit(event->self) : trace_others(event);
     char command[TRACE_COMMAND_MAX + 1];
     if (event->kind == TRACE_INJECTED &&

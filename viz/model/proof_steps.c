@@ -43,12 +43,12 @@ static bool add_unstored(struct out *out, const struct recording *recording, uin
 }
 
 static void explain_ignored_rule(struct out *out, const struct proof_walk *walk,
-                                 const struct failure_kind *kind)
+                                 enum failure_kind kind)
 {
     out_add(out, "%s is broken: ", failure_rule_name(kind));
-    if (strcmp(kind->name, "PR") != 0 ||
+    if (kind != FAILURE_STORE_FIRST ||
         !add_unstored(out, walk->recording, walk->proof->ignored_at, &walk->model->cluster))
-        out_add(out, "it requires that %s", kind->text);
+        out_add(out, "it requires that %s", failure_text(kind));
     out_add(out, ". The run goes on, so that the harm can be seen.");
 }
 
@@ -129,7 +129,7 @@ static void explain_event(struct out *out, const struct proof_walk *walk, uint32
 
 struct story {
     struct proof_walk walk;
-    const char *violation;
+    const struct violation *violation;
     struct explanation *steps;
     uint32_t count_max; /* the most steps, without the summary and the pointer to the harm */
     enum weight weight[EXPLANATION_STEPS];
@@ -190,7 +190,7 @@ static bool merge(struct story *story, const struct space_time_row *row,
                   const struct raft_rule *rule)
 {
     const struct trace_event *last = story->last, *event = &row->event;
-    const struct failure_kind *ignored = trace_ignored_rule(event);
+    enum failure_kind ignored = trace_ignored_rule(event);
     if (last == NULL) return false;
     struct explanation_step *step = &story->steps->step[story->steps->count - 1];
     enum weight *weight = &story->weight[story->steps->count - 1];
@@ -200,7 +200,7 @@ static bool merge(struct story *story, const struct space_time_row *row,
          event->kind == TRACE_APPEND_REJECTED_TERM) &&
         event->kind == last->kind && event->term == last->term && event->other == last->other &&
         rule == story->last_rule && event->self != last->self;
-    if (ignored != NULL && story->cause.rule != NULL &&
+    if (ignored != FAILURE_NONE && story->cause.rule != NULL &&
         event->time_ns <= last->time_ns + NS_PER_MS) {
         out_add(&out, " %s is broken.", failure_rule_name(ignored));
         *weight = MAX_OF(*weight, WEIGHT_KEY);
@@ -218,7 +218,7 @@ static void add_row(struct story *story, uint32_t row)
     const struct recording *recording = story->walk.recording;
     const struct proof *proof = story->walk.proof;
     const struct trace_event *event = &proof->row[row].event;
-    const struct failure_kind *ignored = trace_ignored_rule(event);
+    enum failure_kind ignored = trace_ignored_rule(event);
     struct explanation_step step = { .position = proof->row[row].position, .index = proof->index };
     struct message_event message;
     struct mistake mistake = { 0 };
@@ -226,7 +226,7 @@ static void add_row(struct story *story, uint32_t row)
     bool is_wrong = proof_add_reason(&(struct out){ reason, sizeof(reason), 0 }, &story->walk, row);
     /* a fault that cuts no peer off is only the background of a violation */
     if (event->kind == TRACE_LINKS_CHANGED && reason[0] == '\0' &&
-        failure_find(story->violation) != failure_find(FAILURE_LV))
+        violation_kind(story->violation) != FAILURE_UNMET_EXPECTATION)
         return;
     bool is_mistake = proof_find_mistake(recording, proof, row, story->walk.model, &mistake);
     char lost[EXPLANATION_TEXT] = "";
@@ -249,7 +249,7 @@ static void add_row(struct story *story, uint32_t row)
     struct out out = explanation_add_step(story->steps, recording, step);
     if (is_mistake) explain_mistake(story, &out, &mistake);
     else if (is_lost) out_add(&out, "%s", lost);
-    else if (ignored != NULL) explain_ignored_rule(&out, &story->walk, ignored);
+    else if (ignored != FAILURE_NONE) explain_ignored_rule(&out, &story->walk, ignored);
     else if (event->kind == TRACE_BECAME_LEADER) explain_election(&out, &story->walk, row);
     else if (message_event_decode(event, &message))
         proof_explain_message(&out, &story->walk, &message);
@@ -291,10 +291,11 @@ static bool mentions_noop(const struct explanation *steps)
 static bool repeats_cause(const struct story *story)
 {
     const struct proof *proof = story->walk.proof;
-    const char *name = failure_find(story->violation)->name;
+    enum failure_kind kind = violation_kind(story->violation);
     return story->cause.rule != NULL && story->cause_at == proof->row[proof->count - 1].position &&
            !proof_is_harm(proof, story->violation) &&
-           (strcmp(name, "ES") == 0 || strcmp(name, "V1") == 0 || strcmp(name, "CQ") == 0);
+           (kind == FAILURE_ELECTION_SAFETY || kind == FAILURE_ONE_VOTE ||
+            kind == FAILURE_COMMIT_QUORUM);
 }
 
 /* Add the failure. The violation itself may be the first mistake. */
@@ -302,7 +303,7 @@ static void add_failure(struct story *story)
 {
     const struct recording *recording = story->walk.recording;
     const struct proof *proof = story->walk.proof;
-    const struct failure_kind *kind = failure_find(story->violation);
+    enum failure_kind kind = violation_kind(story->violation);
     struct mistake own = { .rule = proof_violated_rule(story->violation) };
     struct out action = { own.action, sizeof(own.action), 0 };
     bool defines_noop = !mentions_noop(story->steps);
@@ -324,7 +325,7 @@ static void add_failure(struct story *story)
     else proof_explain_failure(&out, &story->walk, story->violation, defines_noop);
     if (story->cause.rule == NULL)
         proof_add_risk(&out, proof, story->violation); /* else the summary has it */
-    if (story->cause.rule == NULL && kind != failure_find(FAILURE_LV))
+    if (story->cause.rule == NULL && kind != FAILURE_UNMET_EXPECTATION)
         out_add(&out, " The recording does not show which peer made a mistake.");
 }
 
@@ -407,7 +408,7 @@ static void add_summary(struct story *story, uint32_t rival)
         proof_add_harm(&out, &story->walk, story->violation,
                        steps->step[steps->count - 1].position > summary.position);
     if (story->cause.rule == &raft_rules[MUST_COMMIT_OWN_TERM] &&
-        failure_find(story->violation) == failure_find("SM"))
+        violation_kind(story->violation) == FAILURE_STATE_MACHINE_SAFETY)
         out_add(&out, " This is Figure 8 of the Raft paper.");
     out_add(&out, " The next steps show how.");
     memmove(steps->step + 1, steps->step, steps->count++ * sizeof(summary));
@@ -420,7 +421,7 @@ static bool describe_proof(const struct recording *recording, const struct proof
                            struct explanation *steps, uint32_t count_max)
 {
     struct story story = { .walk = { recording, proof, recording_model(recording), 0, NULL },
-                           .violation = recording_get_header(recording)->violation,
+                           .violation = recording_violation(recording),
                            .steps = steps };
     char risk[EXPLANATION_TEXT] = "", name[NAME_MAX + 1];
     const char *harm = recording_harm_file(recording, name) ? name : NULL;

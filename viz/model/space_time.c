@@ -369,7 +369,7 @@ void space_time_describe(struct spans *spans, const struct space_time_row *row, 
     }
 
     struct out *out = spans_next(spans, (struct span){ 0 });
-    if (peer_in(row->peers, 0) && trace_ignored_rule(event) == NULL)
+    if (peer_in(row->peers, 0) && trace_ignored_rule(event) == FAILURE_NONE)
         out_add(out, "%s", feed_label(event->kind));
     feed_list_peers(out, row->peers);
     if (out->length > 0) out_add(out, " ");

@@ -175,15 +175,15 @@ static bool has_proven_fault(const struct proof *proof)
  * fault that caused them. For the same reason, only the newest writes of a load count. */
 static bool explains_failure(const struct feed_line *line, const struct model *model)
 {
-    const char *rule = failure_find(model->cluster.page.first_violation)->name;
+    enum failure_kind rule = violation_kind(&model->cluster.page.first_violation);
     uint32_t kind = line->event.kind;
     if (sentence_is_proof(line, model)) return true;
     /* later events must not push out the faults that are still in effect */
-    if (strcmp(rule, FAILURE_LV) == 0 && has_proven_fault(&model->proof))
+    if (rule == FAILURE_UNMET_EXPECTATION && has_proven_fault(&model->proof))
         return kind == TRACE_PLAN_FAILED;
     if (line->is_split_vote) return line->event.term + 1 >= model->cluster.term;
     if (kind == TRACE_VOTE_GRANTED || kind == TRACE_VOTE_COUNTED)
-        return strcmp(rule, "ES") == 0 || strcmp(rule, "V1") == 0;
+        return rule == FAILURE_ELECTION_SAFETY || rule == FAILURE_ONE_VOTE;
     if (kind == TRACE_PROPOSED) return line->count == 1 || count_later(line, &model->feed) == 0;
     if (kind == TRACE_BECAME_CANDIDATE) return count_later(line, &model->feed) < 2;
     return trace_has(kind, IS_MAJOR);

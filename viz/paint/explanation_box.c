@@ -92,16 +92,16 @@ static int paint_section(const struct area *area, int y, const char *heading, co
 static void paint_overview(const struct area *area, int y, const struct model *model,
                            const struct explanation *explanation)
 {
-    const struct failure_kind *kind = model_broken_rule(model);
-    if (kind == NULL) kind = failure_find(recording_get_header(model->recording)->violation);
+    enum failure_kind kind = model_broken_rule(model);
+    if (kind == FAILURE_NONE) kind = recording_failure(model->recording);
     char text[EXPLANATION_TEXT];
-    if (kind == failure_find("LZ")) { /* the picture has no clients */
+    if (kind == FAILURE_LINEARIZABILITY) { /* the picture has no clients */
         for (uint32_t i = 1; i < explanation->count; i++)
             if (text_begins_with_word(explanation->step[i].text, "Harm:"))
                 y = paint_section(area, y, "What the client saw", explanation->step[i].text);
     }
-    if (kind->is_rule) {
-        snprintf(text, sizeof(text), "%s: %s.", failure_rule_name(kind), kind->text);
+    if (failure_is_rule(kind)) {
+        snprintf(text, sizeof(text), "%s: %s.", failure_rule_name(kind), failure_text(kind));
         y = paint_section(area, y, "Broken rule", text);
     }
     uint32_t cause = explanation_find_cause(explanation);

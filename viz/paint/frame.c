@@ -168,7 +168,7 @@ static void paint_big_type(const struct layout *layout, const struct model *mode
     enum ink ink = cluster->leader == 0 ? INK_BADGE_CANDIDATE : badge_ink(model, cluster->leader);
     for (uint32_t id = 1; id <= cluster->slots; id++)
         if (peer_ink(model, id) == INK_STALE_LEADER) ink = INK_BADGE_STALE_LEADER;
-    if (header_violation(model) != NULL) ink = INK_BAR_BAD;
+    if (header_violation(model) != FAILURE_NONE) ink = INK_BAR_BAD;
     put_colors(&layout->header, 0, 0, layout->header.columns, ink);
     struct area slide = layout->pane;
     slide.is_big = true;

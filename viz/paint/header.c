@@ -93,11 +93,12 @@ static void add_load(struct header *header, const struct model *model)
             text_count((uint64_t)(model->commits_per_s + 0.5), text));
 }
 
-const struct failure_kind *header_violation(const struct model *model)
+enum failure_kind header_violation(const struct model *model)
 {
-    const struct failure_kind *broken = model_broken_rule(model);
+    enum failure_kind broken = model_broken_rule(model);
     /* the checker reports two leaders a moment after they appear */
-    if (broken == NULL && summary_rival_leaders(&model->cluster) != 0) return failure_find("ES");
+    if (broken == FAILURE_NONE && summary_rival_leaders(&model->cluster) != 0)
+        return FAILURE_ELECTION_SAFETY;
     return broken;
 }
 
@@ -114,11 +115,11 @@ static bool is_after_cause(const struct playback *playback)
 static void add_safety(struct header *header, const struct model *model, const struct view *view)
 {
     const struct cluster_page *cluster_page = &model->cluster.page;
-    const struct failure_kind *broken = header_violation(model);
+    enum failure_kind broken = header_violation(model);
     char count[32];
-    if (broken != NULL)
+    if (broken != FAILURE_NONE)
         add(header, 0, INK_BAR_BAD, " UNSAFE: %s ",
-            strip_violation_title(view, model, broken->title));
+            strip_violation_title(view, model, failure_title(broken)));
     else if (cluster_page->missed > 0)
         add(header, 0, INK_BAR_WARN, "unverified: %s missed",
             text_count(cluster_page->missed, count));
@@ -213,7 +214,7 @@ void paint_header(const struct area *area, const struct model *model, const stru
         width_up_to(&header, 2) > area->columns)
         snprintf(header.field[speed].text, SUMMARY_BYTES, "stopped");
     /* the first sentence matters more than the title of the violation */
-    if (model_broken_rule(model) != NULL && width_up_to(&header, 1) > area->columns)
+    if (model_broken_rule(model) != FAILURE_NONE && width_up_to(&header, 1) > area->columns)
         snprintf(header.field[safety].text, SUMMARY_BYTES, " UNSAFE ");
     int right = area->columns - fit(&header, area->columns), x = 1;
     for (size_t i = 0; i < header.count; i++) {

@@ -175,7 +175,7 @@ static int paint_row(const struct area *area, int y, const struct model *model,
     if (lane_is_violation(row, model)) ink = INK_BAD;
     else if (is_proof && ink == INK_QUIET) ink = INK_PLAIN;
     else if (!is_proof && ink != INK_BAD && model->proof.count > 0 &&
-             model_broken_rule(model) != NULL)
+             model_broken_rule(model) != FAILURE_NONE)
         ink = INK_QUIET; /* after a violation, only its proof stands out */
     for (int i = 0; i < rows; i++) {
         int indent = (i > 0) * WRAP_INDENT, length = (int)strlen(text);

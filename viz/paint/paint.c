@@ -285,13 +285,15 @@ const char *text_brief_time(uint64_t time_ns, char text[32])
     return brief;
 }
 
-void text_plan_failure(const char *description, char *text, size_t size)
+void text_failure(struct out *out, const struct violation *violation)
 {
-    const char *reason = plan_failure_reason(description), *statement = strstr(description, ": ");
-    if (reason == description) snprintf(text, size, "PLAN FAILED: %s", description);
+    bool is_unmet = violation_kind(violation) == FAILURE_UNMET_EXPECTATION;
+    if (violation->reason == VIOLATION_STEP_FAILED)
+        out_add(out, "PLAN FAILED at line %u: %s (%s)", violation->line, violation->detail,
+                violation->subject);
     else
-        snprintf(text, size, "PLAN FAILED at %.*s: %s (%.*s)", (int)(statement - description),
-                 description, reason, (int)(reason - statement - 4), statement + 2);
+        out_add(out, "%s: %s", is_unmet ? "PLAN FAILED" : "UNSAFE",
+                violation_describe(violation).text);
 }
 
 void text_shorten(char *text, size_t width)

@@ -196,9 +196,8 @@ const char *text_short(uint64_t number, char text[32]);
 const char *text_time(uint64_t cluster_ns, char text[32]);
 /* Format a time without leading zeros: "8.873" or "1:08.873". */
 const char *text_brief_time(uint64_t time_ns, char text[32]);
-/* Describe a plan's failure, with the reason first, in case the end is cut off: change "line 4:
- * expect leader: no leader" to "PLAN FAILED at line 4: no leader (expect leader)". */
-void text_plan_failure(const char *description, char *text, size_t size);
+/* Write "UNSAFE: " or "PLAN FAILED", and the reason. */
+void text_failure(struct out *out, const struct violation *violation);
 /* Omit details at the end until `text` fits in `width` columns, if possible. */
 void text_shorten(char *text, size_t width);
 /* Format the faults of a link as "drop 5% delay 1ms..20ms". Without faults, the result is "". */
@@ -229,8 +228,8 @@ void put_timer(const struct area *area, int y, int x, int width, enum ink ink, u
 struct layout layout_compute(const struct area *all, const struct model *model,
                              const struct view *view);
 void paint_header(const struct area *area, const struct model *model, const struct view *view);
-/* Return the violation that the header reports, or NULL. */
-const struct failure_kind *header_violation(const struct model *model);
+/* Return the violation that the header reports, or FAILURE_NONE. */
+enum failure_kind header_violation(const struct model *model);
 void paint_timeline(const struct area *area, const struct model *model, const struct view *view);
 /* Draw the table of peers. Return true if the table marks a changed value. */
 bool paint_peers(const struct layout *layout, const struct model *model, const struct view *view);

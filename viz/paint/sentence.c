@@ -32,16 +32,12 @@ void sentence_list_commands(struct out *out, const struct trace_event *event,
         entries_list_proposed(model->texts, event, out->text, out->size);
 }
 
-/* Return the reason for a safety violation or a failed plan, or NULL for other events. */
-static const char *failure_description(const struct trace_event *event, const char *violation)
+/* Return true if the event marks this violation. */
+static bool marks_violation(const struct trace_event *event, const struct violation *violation)
 {
-    char name[sizeof(uint64_t) + 1];
-    const char *description = strstr(violation, ": ");
-    if (description == NULL) return NULL;
-    snprintf(name, sizeof(name), "%.*s", (int)(description - violation), violation);
-    bool known = (event->kind == TRACE_UNSAFE && event->a == invariant_encode(name)) ||
-                 (event->kind == TRACE_PLAN_FAILED && strcmp(name, FAILURE_LV) == 0);
-    return known ? description + 2 : NULL;
+    enum failure_kind kind = violation_kind(violation);
+    if (event->kind == TRACE_PLAN_FAILED) return kind == FAILURE_UNMET_EXPECTATION;
+    return event->kind == TRACE_UNSAFE && kind != FAILURE_NONE && event->failure == kind;
 }
 
 /* Return why a peer died without being killed. Return NULL if it was killed or the reason is
@@ -55,42 +51,25 @@ static const char *death_reason_of(const struct trace_event *event, const struct
     return death_reason[0] != '\0' ? death_reason : NULL;
 }
 
-/* Write "PLAN FAILED at line 8: expect leader within 1s". */
-static void put_plan_headline(struct out *out, const char *description)
-{
-    const char *reason = plan_failure_reason(description);
-    out_add(out, "PLAN FAILED");
-    if (reason != description)
-        out_add(out, " at %.*s", (int)(reason - description - 2), description);
-}
-
 bool sentence_add_failure(struct spans *spans, const struct trace_event *event,
                           const struct model *model, enum failure_part part)
 {
-    const char *description = failure_description(event, model->cluster.page.first_violation);
-    if (description == NULL) return false;
+    const struct violation *violation = &model->cluster.page.first_violation;
+    if (!marks_violation(event, violation)) return false;
 
-    const struct failure_kind *kind = failure_find(model->cluster.page.first_violation);
-    /* omit the line of the plan, because it is not the cause of the violation */
-    const char *history = strstr(description, "not linearizable: ");
-    bool has_rule = strcmp(kind->name, FAILURE_CHECK) != 0;
-    bool has_details = part == PART_ALL || part == PART_DETAILS;
+    enum failure_kind kind = violation_kind(violation);
+    const char *rule = failure_rule_name(kind);
     struct out *out = spans_next(spans, (struct span){ 0 });
-    char text[SENTENCE_MAX];
+    if (part == PART_ALL || part == PART_DETAILS) text_failure(out, violation);
+    else if (violation->reason == VIOLATION_STEP_FAILED)
+        out_add(out, "PLAN FAILED at line %u: %s", violation->line, violation->subject);
+    else if (event->kind == TRACE_PLAN_FAILED) out_add(out, "PLAN FAILED");
+    else if (part == PART_RULE && failure_is_rule(kind))
+        out_add(out, "%s is broken. It requires that %s", rule, failure_text(kind));
+    else out_add(out, "UNSAFE: %s", failure_title(kind));
 
-    if (event->kind == TRACE_PLAN_FAILED) {
-        text_plan_failure(description, text, sizeof(text));
-        if (has_details) out_add(out, "%s", text);
-        else put_plan_headline(out, description);
-    } else if (has_details) {
-        out_add(out, "UNSAFE: %s", history != NULL ? history : description);
-        if (part == PART_ALL && has_rule && history == NULL)
-            spans_add(spans, SPAN_WHY, ". %s %s %s", failure_rule_name(kind),
-                      kind->is_rule ? "requires that" : "is broken:", kind->text);
-    } else if (part == PART_RULE && has_rule)
-        out_add(out, "%s is broken%s %s", failure_rule_name(kind),
-                kind->is_rule ? ". It requires that" : ":", kind->text);
-    else out_add(out, "UNSAFE: %s", kind->title);
+    bool states_rule = part == PART_ALL && failure_is_rule(kind) && kind != FAILURE_LINEARIZABILITY;
+    if (states_rule) spans_add(spans, SPAN_WHY, ". %s requires that %s", rule, failure_text(kind));
     return true;
 }
 
@@ -330,7 +309,7 @@ void sentence_make(struct sentence *sentence, const struct feed_line *line,
                            .ink = line->is_fault_step ? INK_FAULT : ink_of_event(event->kind),
                            .is_proof = sentence_is_proof(line, model) };
     if (line->repairs > 0) sentence->ink = INK_QUIET;
-    if (trace_ignored_rule(event) != NULL) {
+    if (trace_ignored_rule(event) != FAILURE_NONE) {
         sentence->peers = 0; /* a broken rule is not an action of the user */
         sentence->ink = INK_BAD;
     }

@@ -107,7 +107,7 @@ static void mark_ignored_rule(struct columns *columns)
 {
     const struct proof *proof = &columns->model->proof;
     int x = columns->count - 1;
-    if (proof->ignored == NULL || x < 0) return;
+    if (proof->ignored == FAILURE_NONE || x < 0) return;
     while (x > 0 && columns->cell[x].position > proof->ignored_at) x--;
     columns->cell[x].failure = TIMELINE_UNSAFE;
 }

@@ -50,14 +50,14 @@ bool past_show_failure(struct view *view, const struct recording *recording)
     uint64_t found = find_failure(recording);
     if (found == recording_end(recording)) return false;
     past_show(view, recording, found);
-    const char *index = strstr(recording_get_header(recording)->violation, " index ");
-    const char *peer = strstr(recording_get_header(recording)->violation, " peer ");
-    uint64_t id = peer != NULL ? strtoull(peer + strlen(" peer "), NULL, 10) : 0;
+
+    const struct violation *violation = recording_violation(recording);
+    uint32_t id = violation->peer;
     if (id >= 1 && id <= recording_get_header(recording)->slots) {
-        view->selected = (uint32_t)id;
+        view->selected = id;
         view->link_to = 0;
     }
-    if (index != NULL) view->entry = strtoull(index + strlen(" index "), NULL, 10);
+    if (violation_index(violation) != 0) view->entry = violation_index(violation);
     return true;
 }
 

@@ -1,0 +1,173 @@
+/* base/violation.c - fills in the texts of VIOLATION_LIST. */
+#include "base/violation.h"
+
+#include "base/control_character.h"
+#include "base/trace_text.h"
+
+#include <stdio.h>
+#include <string.h>
+
+#define REASON_ROW(reason, kind, text) { FAILURE_##kind, text },
+static const struct {
+    enum failure_kind kind;
+    const char *text;
+} reasons[] = { { FAILURE_NONE, "" }, VIOLATION_LIST(REASON_ROW) };
+
+/* ---- making violations ---- */
+
+_Noreturn void violation_abort(const char *file, int line, const char *condition,
+                               enum violation_reason reason)
+{
+    char text[256];
+    snprintf(text, sizeof(text), "%s (%s)", reasons[reason].text, condition);
+    check_abort(&(struct failed_check){ file, line, text, reason });
+}
+
+struct violation violation_from_check(const struct failed_check *check, uint32_t peer)
+{
+    struct violation violation = VIOLATION(CHECK_FAILED, .peer = peer);
+    if (check->reason != VIOLATION_NONE) violation.reason = check->reason;
+    check_format(check, violation.detail, sizeof(violation.detail));
+    return violation;
+}
+
+struct violation *violation_set_detail(struct violation *violation, const char *text)
+{
+    snprintf(violation->detail, sizeof(violation->detail), "%s", text);
+    return violation;
+}
+
+static void sanitize(char *text, size_t size)
+{
+    text[size - 1] = '\0';
+    text_replace_controls(text);
+}
+
+void violation_sanitize(struct violation *violation)
+{
+    if (violation->reason >= VIOLATION_REASON_COUNT) violation->reason = VIOLATION_NONE;
+    if (violation->peer > PEER_MAX) violation->peer = PEER_NONE;
+    if (violation->other > PEER_MAX) violation->other = PEER_NONE;
+
+    sanitize(violation->entry.command, sizeof(violation->entry.command));
+    sanitize(violation->other_entry.command, sizeof(violation->other_entry.command));
+    sanitize(violation->subject, sizeof(violation->subject));
+    sanitize(violation->detail, sizeof(violation->detail));
+}
+
+/* ---- facts ---- */
+
+enum failure_kind violation_kind(const struct violation *violation)
+{
+    return reasons[violation->reason].kind;
+}
+
+uint64_t violation_index(const struct violation *violation)
+{
+    return violation->index != 0 ? violation->index : violation->entry.index;
+}
+
+bool violation_names_operation(const struct violation *violation, uint32_t number)
+{
+    for (size_t i = 0; i < COUNT(violation->operations); i++)
+        if (number != 0 && violation->operations[i] == number) return true;
+    return false;
+}
+
+struct trace_event violation_event(const struct violation *violation)
+{
+    enum failure_kind kind = violation_kind(violation);
+    if (kind == FAILURE_UNMET_EXPECTATION) {
+        struct trace_event event = { .kind = TRACE_PLAN_FAILED, .extra = violation->line };
+        trace_event_set_command(&event, violation->detail);
+        return event;
+    }
+
+    uint32_t peer = kind == FAILURE_INTERNAL_ERROR ? violation->peer : violation->second.self;
+    return (struct trace_event){ .kind = TRACE_UNSAFE, .other = (uint8_t)peer, .failure = kind };
+}
+
+/* ---- text ---- */
+
+static void add_entry(struct out *out, const struct named_entry *entry, const char *format)
+{
+    if (entry->is_absent) {
+        out_add(out, "no index %llu", U(entry->index));
+        return;
+    }
+
+    if (strcmp(format, "term") != 0) out_add(out, "index %llu ", U(entry->index));
+    out_add(out, "term %llu", U(entry->term));
+    if (entry->command[0] != '\0') out_add(out, " (%s)", entry->command);
+}
+
+static void add_number(struct out *out, uint64_t value, const char *format)
+{
+    if (strcmp(format, "hex") == 0) out_add(out, "%08llx", U(value & UINT32_MAX));
+    else if (strcmp(format, "votes") == 0)
+        out_add(out, "%llu vote%s", U(value), value == 1 ? "" : "s");
+    else if (strcmp(format, "vote") == 0)
+        out_add(out, value != PEER_NONE ? "a vote for %llu" : "no vote", U(value));
+    else if (strcmp(format, "set") != 0) out_add(out, "%llu", U(value));
+    else if (value != 0) out_peers(out, value);
+    else out_add(out, "none");
+}
+
+static uint64_t find_number(const struct violation *violation, const char *name)
+{
+#define MEMBER(member)                                                                             \
+    {                                                                                              \
+#member, violation->member                                                                 \
+    }
+    const struct {
+        const char *name;
+        uint64_t value;
+    } members[] = {
+        MEMBER(line),   MEMBER(peer),       MEMBER(other), MEMBER(vote),        MEMBER(other_vote),
+        MEMBER(term),   MEMBER(other_term), MEMBER(index), MEMBER(other_index), MEMBER(last_index),
+        MEMBER(count),  MEMBER(needed),     MEMBER(total), MEMBER(hash),        MEMBER(other_hash),
+        MEMBER(client), MEMBER(command),    MEMBER(peers),
+    };
+#undef MEMBER
+
+    for (size_t i = 0; i < COUNT(members); i++)
+        if (strcmp(name, members[i].name) == 0) return members[i].value;
+    check_failed(__FILE__, __LINE__, "each placeholder names a member");
+}
+
+static void expand(struct out *out, const struct violation *violation, const char *text)
+{
+    for (const char *open; (open = strchr(text, '{')) != NULL; text = strchr(open, '}') + 1) {
+        char name[16] = "", format[8] = "";
+        sscanf(open, "{%15[a-z_].%7[a-z]", name, format);
+        out_add(out, "%.*s", (int)(open - text), text);
+
+        if (strcmp(name, "subject") == 0) out_add(out, "%s", violation->subject);
+        else if (strcmp(name, "detail") == 0) out_add(out, "%s", violation->detail);
+        else if (strcmp(name, "entry") == 0) add_entry(out, &violation->entry, format);
+        else if (strcmp(name, "other_entry") == 0) add_entry(out, &violation->other_entry, format);
+        else add_number(out, find_number(violation, name), format);
+    }
+    out_add(out, "%s", text);
+}
+
+struct violation_text violation_describe(const struct violation *violation)
+{
+    struct violation_text result;
+    struct out out = { result.text, sizeof(result.text), 0 };
+    const char *text = reasons[violation->reason].text;
+    if (violation_kind(violation) == FAILURE_INTERNAL_ERROR) /* the detail includes the text */
+        text = violation->peer != PEER_NONE ? "peer {peer} stopped: {detail}" : "{detail}";
+    expand(&out, violation, text);
+
+    if (violation->entry.holder != PEER_NONE) {
+        out_add(&out, "; peer %u has ", violation->entry.holder);
+        add_entry(&out, &violation->entry, "");
+        out_add(&out, ", peer %u has ", violation->other_entry.holder);
+        add_entry(&out, &violation->other_entry, "");
+    }
+
+    bool has_remark = violation->detail[0] != '\0' && strstr(text, "{detail}") == NULL;
+    if (has_remark) out_add(&out, " (%s)", violation->detail);
+    return result;
+}
