@@ -202,7 +202,10 @@ static void apply_peer_event(struct cluster_state *state, const struct trace_eve
     struct model_peer *peer = &state->peer[event->self];
     struct status_page *page = &peer->page;
     switch (event->kind) {
-    case TRACE_STARTED: apply_start(peer, event); break;
+    case TRACE_STARTED:
+        if (!peer->published) page->configuration = configuration_initial(state->slots);
+        apply_start(peer, event);
+        break;
     case TRACE_TERM_SEEN: update_term(peer, event); break;
     case TRACE_BECAME_FOLLOWER: become_follower(peer); break;
     case TRACE_BECAME_CANDIDATE: become_candidate(page, event); break;

@@ -116,7 +116,7 @@ static void update_leader(struct numbers *numbers, const struct cluster_state *s
         view.peer[id].role = (enum role)peer->page.role;
         view.peer[id].leader = (uint32_t)peer->page.leader;
         view.peer[id].term = peer->page.term;
-        view.peer[id].configuration = configuration_initial(state->slots);
+        view.peer[id].configuration = state_configuration(state, id);
         if (peer->page.role == LEADER) view.counts.term = MAX_OF(view.counts.term, peer->page.term);
     }
     for (uint32_t a = 1; a <= state->slots; a++)

@@ -44,13 +44,98 @@ peer_set state_rejections(const struct model_peer *peer)
     return peer->vote_term == peer->page.term ? peer->rejections & ~state_votes(peer) : 0;
 }
 
+/* Pages are untrusted, and a peer that has not joined has no voters. */
+static bool has_configuration(const struct cluster_state *state, uint32_t id)
+{
+    if (id < 1 || id > state->slots) return false;
+    return (state->peer[id].page.configuration.voters & peers_up_to(state->slots)) != 0;
+}
+
+/* Return the peer whose configuration stands for the cluster's, or 0. */
+static uint32_t best_informed_peer(const struct cluster_state *state)
+{
+    if (has_configuration(state, state->leader)) return state->leader;
+
+    uint32_t best = 0;
+    for (uint32_t id = 1; id <= state->slots; id++) {
+        bool is_newer =
+            state->peer[id].page.configuration.index > state->peer[best].page.configuration.index;
+        if (has_configuration(state, id) && (best == 0 || is_newer)) best = id;
+    }
+    return best;
+}
+
+struct configuration state_configuration(const struct cluster_state *state, uint32_t id)
+{
+    if (!has_configuration(state, id)) id = best_informed_peer(state);
+    if (id == 0) return configuration_initial(state->slots);
+
+    struct configuration configuration = state->peer[id].page.configuration;
+    configuration.voters &= peers_up_to(state->slots);
+    configuration.old_voters &= peers_up_to(state->slots);
+    configuration.learners &= peers_up_to(state->slots);
+    return configuration;
+}
+
+peer_set state_voters(const struct cluster_state *state, uint32_t id)
+{
+    struct configuration configuration = state_configuration(state, id);
+    return configuration_voters(&configuration);
+}
+
+bool state_has_quorum(const struct cluster_state *state, uint32_t id, peer_set set)
+{
+    struct configuration configuration = state_configuration(state, id);
+    return configuration_has_quorum(&configuration, set);
+}
+
+uint32_t state_shortfall(const struct cluster_state *state, uint32_t id, peer_set set)
+{
+    struct configuration configuration = state_configuration(state, id);
+    return configuration_shortfall(&configuration, set);
+}
+
+peer_set state_alive(const struct cluster_state *state)
+{
+    peer_set set = 0;
+    for (uint32_t id = 1; id <= state->slots; id++)
+        if (state->peer[id].process.alive) set |= peer_bit(id);
+    return set;
+}
+
+peer_set state_running(const struct cluster_state *state)
+{
+    peer_set set = 0;
+    for (uint32_t id = 1; id <= state->slots; id++)
+        if (state->peer[id].process.alive && !state->peer[id].process.paused) set |= peer_bit(id);
+    return set;
+}
+
+peer_set state_linked(const struct cluster_state *state, uint32_t id)
+{
+    peer_set set = 0;
+    for (uint32_t other = 1; other <= state->slots; other++)
+        if (state_is_linked(state, id, other)) set |= peer_bit(other);
+    return set;
+}
+
+peer_set state_holders(const struct cluster_state *state, uint64_t index, uint64_t term)
+{
+    peer_set set = 0;
+    for (uint32_t id = 1; id <= state->slots; id++)
+        if (state_term_at(state, id, index) == term) set |= peer_bit(id);
+    return set;
+}
+
 bool state_is_outdated(const struct cluster_state *state, uint32_t id)
 {
-    uint32_t newer = 0;
-    for (uint32_t other = 1; other <= state->slots; other++)
-        newer += state->peer[other].published &&
-                 state->peer[other].page.term > state->peer[id].page.term;
-    return 2 * newer > state->slots;
+    peer_set newer = 0;
+    for (uint32_t other = 1; other <= state->slots; other++) {
+        const struct model_peer *peer = &state->peer[other];
+        if (peer->published && peer->page.term > state->peer[id].page.term)
+            newer |= peer_bit(other);
+    }
+    return state_has_quorum(state, id, newer);
 }
 
 void state_derive(struct cluster_state *state)

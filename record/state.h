@@ -73,7 +73,25 @@ const char *state_number(const struct model_peer *peer, enum state_member member
                          char text[32]);
 /* Update `leader` and `last_leader_ns`. Call it after applying each event. */
 void state_track_leader(struct cluster_state *state, const struct trace_event *event);
-/* Return true if a majority of the peers, dead or alive, is in a newer term than `id`. If this peer
+
+/* Return the configuration of peer `id`, without peers that have no slot. If `id` is not a peer, or
+ * the peer has not joined yet, return the leader's, or else the newest one. It is never empty. */
+struct configuration state_configuration(const struct cluster_state *state, uint32_t id);
+/* Return the peers whose votes count in state_configuration(state, id). */
+peer_set state_voters(const struct cluster_state *state, uint32_t id);
+/* Return true if `set` is a quorum of state_configuration(state, id). */
+bool state_has_quorum(const struct cluster_state *state, uint32_t id, peer_set set);
+/* Return how many peers `set` lacks to be such a quorum. */
+uint32_t state_shortfall(const struct cluster_state *state, uint32_t id, peer_set set);
+/* Return the peers whose processes exist, and those that are also not paused. */
+peer_set state_alive(const struct cluster_state *state);
+peer_set state_running(const struct cluster_state *state);
+/* Return `id` and the peers, dead or alive, to which its links work in both directions. */
+peer_set state_linked(const struct cluster_state *state, uint32_t id);
+/* Return the peers whose logs have this entry. */
+peer_set state_holders(const struct cluster_state *state, uint64_t index, uint64_t term);
+
+/* Return true if a quorum of the peers, dead or alive, is in a newer term than `id`. If this peer
  * leads, it can no longer commit entries [R §5.1]. */
 bool state_is_outdated(const struct cluster_state *state, uint32_t id);
 /* Return the label of a cause, such as "ring full". */

@@ -63,6 +63,12 @@ awk 'FNR == 1 { in_head = defines }
 # The core does not read clocks, allocate memory, draw random numbers or print.
 grep -nE '\b(x?(malloc|calloc|realloc|reallocarray|strn?dup)|array_reserve|free|printf|fprintf|clock_gettime|real_now_ns|rand|getrandom|time)\(' node/core/*.c |
     sed 's|^|the core is pure: |' >>"$found"
+# Majorities come from base/configuration.h. The checkers have their own definition, and the museum has wrong ones.
+# Mark other arithmetic of the same shape with the comment "not a quorum".
+size='(slots|peers|voters|peers\.length)\b'
+grep -nE "$size\)? / 2 \+ 1|[<>]=? \(?[a-z_>.-]*$size( - 1\))? / 2|(\b2 \* [a-z_>.()-]+|\* 2) [<>]=? [a-z_>.(-]*$size" \
+    $(echo "$files" | grep -E '^(record|viz|cluster|fault)/') viz/export/*.js | grep -v 'not a quorum' |
+    sed 's|^|use base/configuration.h for majorities: |' >>"$found"
 # Only the core assigns to the members of struct raft.
 grep -nE '(\braft->|(peer|exec)->raft\.|machine->peer\.raft\.)[][a-z_.]+ ?([-+|&]?= |\+\+|--)' \
     $(echo "$files" | grep -vE '^(tests|node/core)/') | sed 's|^|only node/core changes struct raft: |' >>"$found"

@@ -34,7 +34,7 @@ function placeOf(id, count, ring) {
 }
 
 /* Draw one mark for each peer: a dot for a vote, a cross for a rejection, or else a circle. */
-const drawVotes = votes => at(-12, 20, "votes", ...[...votes].map((vote, i) => at(Math.min(12, 70 / votes.length) * i, 0, vote === "y" ? "yes" : "",
+const drawVotes = votes => at(-12, 20, "votes", ...[...votes].map((vote, i) => vote === "-" ? "" : at(Math.min(12, 70 / votes.length) * i, 0, vote === "y" ? "yes" : "",
   vote === "n" ? make("path", { d: "M-3.5-3.5l7 7m0-7l-7 7" }) : make("circle", { r: 3.6 }))));
 
 function drawTimer(steps, y) {
@@ -60,7 +60,7 @@ function drawPeer(peer, id, [x, y], scale, isLesson) {
     peer.fault ? pill(0, CARD.height / 2 + 6, "fault", peer.fault) : "");
 }
 
-const sideName = (group, count) => 2 * group.length > count ? "majority" : "minority";
+const sideName = side => side.every(peer => peer.inMinority) ? "minority" : "majority";
 
 /* Return the peers in clockwise order. They keep their places unless the sides of a partition would overlap. */
 function seatsOf(groups, count) {
@@ -80,8 +80,9 @@ function hullOf(points) {
 }
 
 /* Draw a tinted region around one side of a partition. Its name is on the outside of the ring. */
-function drawSide(group, count, ring) {
-  const places = group.map(id => placeOf(id, count, ring)).sort((a, b) => a[1] - b[1]), name = sideName(group, count);
+function drawSide(group, peers, ring) {
+  const count = peers.length, name = sideName(group.map(id => peers[id - 1]));
+  const places = group.map(id => placeOf(id, count, ring)).sort((a, b) => a[1] - b[1]);
   const dx = ring.card * CARD.width / 2 - 8, dy = ring.card * CARD.height / 2 - 8;
   const corners = places.flatMap(([x, y]) => [[x - dx, y - dy], [x + dx, y - dy], [x - dx, y + dy], [x + dx, y + dy]]);
   const isAbove = places[0][1] + places.at(-1)[1] < ring.height - 1, [x, y] = places.at(isAbove ? 0 : -1);
@@ -141,7 +142,7 @@ function drawRing({ peers, messages, named, groups, isLesson }, shape, isNarrow)
     } else if (from < to && !isCut(from, to) && !isUsed(to, from) && ![from, to].some(id => peers[id - 1].role.startsWith("dead")))
       lines.unshift(link.line(isFaulty(from, to) || isFaulty(to, from) ? "idle faulty" : "idle"));
   }
-  const sides = [...groups].sort((a, b) => b.length - a.length).map(group => drawSide(group, count, ring));
+  const sides = [...groups].sort((a, b) => b.length - a.length).map(group => drawSide(group, peers, ring));
   const outlines = peers.flatMap((_, i) => named?.peers.includes(i + 1) ?
     at(...placeOf(i + 1, count, ring), "named", box(ring.card * CARD.width + 9, ring.card * CARD.height + 9, 16)) : []);
   const cards = peers.map((_, i) => placeOf(i + 1, count, ring))
@@ -267,7 +268,7 @@ function drawLogs(state, minimum, isNarrow) {
       peer.endsAt >= 0 ? label(size.name + 10, 0, "note start", peer.endsAt ? `← log ends at index ${peer.endsAt}` : "log is empty") : "")),
     ...walls.map(id => at(0, yOf(id) + (size.row + WALL) / 2, "wall", make("path", { d: `M0 0H${right}` }),
       pill(size.name / 2, 0, "", "partition"), walls.length > 1 ? "" : pill((size.name + right) / 2, 0, "",
-        `↑ ${sideName(peers.slice(0, id), peers.length)} ↓ ${sideName(peers.slice(id), peers.length)}`))),
+        `↑ ${sideName(peers.slice(0, id))} ↓ ${sideName(peers.slice(id))}`))),
     ...probed, ...outlines, repair ? at(0, yOf(repair.peer), "marks", ...drawMarks(repair, xOf, size)) : "");
 }
 

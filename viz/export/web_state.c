@@ -4,11 +4,13 @@
 #include "viz/export/cells.h"
 #include "viz/export/film.h"
 #include "viz/model/entries.h"
+#include "viz/model/quorum_text.h"
 #include "viz/model/repair.h"
 #include "viz/model/summary.h"
 #include "viz/paint/message_position.h"
 #include "viz/paint/paint.h"
 #include "viz/view/lesson_strip.h"
+#include "viz/view/sides.h"
 
 #include <jansson.h>
 
@@ -36,15 +38,19 @@ static int column_of(uint64_t index, uint64_t first)
 }
 
 /* Return one character for each peer: y if it has voted for the candidate, n if it has rejected the
- * candidate, and ? if it has not answered. */
-static json_t *votes_json(const struct model_peer *candidate, uint32_t peers)
+ * candidate, ? if it has not answered, and - if its vote does not count. */
+static json_t *votes_json(const struct cluster_state *cluster, uint32_t candidate)
 {
-    char votes[8 * sizeof(peer_set)];
-    for (uint32_t id = 1; id <= peers; id++)
-        votes[id - 1] = peer_in(state_votes(candidate), id)        ? 'y'
-                        : peer_in(state_rejections(candidate), id) ? 'n'
-                                                                   : '?';
-    return json_stringn(votes, peers);
+    const struct model_peer *peer = &cluster->peer[candidate];
+    peer_set voters = state_voters(cluster, candidate);
+    char votes[PEER_MAX];
+
+    for (uint32_t id = 1; id <= cluster->slots; id++)
+        votes[id - 1] = !peer_in(voters, id)                  ? '-'
+                        : peer_in(state_votes(peer), id)      ? 'y'
+                        : peer_in(state_rejections(peer), id) ? 'n'
+                                                              : '?';
+    return json_stringn(votes, cluster->slots);
 }
 
 /* Return the entry that a peer has overwritten at an index as [name, was committed], or null. */
@@ -142,7 +148,9 @@ static json_t *peer_json(const struct model *model, const struct view *view, uin
     if (state_timer_left_ppm(cluster, id, &left_ppm) && !peer->process.paused)
         json_object_set_new(json, "timer", json_integer(left_ppm / (PPM / TIMER_STEPS)));
     if (peer->page.role != FOLLOWER && peer->page.votes != 0)
-        json_object_set_new(json, "votes", votes_json(peer, cluster->slots));
+        json_object_set_new(json, "votes", votes_json(cluster, id));
+    if (!state_has_quorum(cluster, id, side_of(cluster, id)))
+        json_object_set_new(json, "inMinority", json_true());
     if (peer->process.alive && state_chosen_candidate(cluster, id) != 0)
         json_object_set_new(json, "chosen", json_integer(state_chosen_candidate(cluster, id)));
     if (peer->page.role == LEADER && entries_has_client_entry(model, id))
@@ -150,11 +158,13 @@ static json_t *peer_json(const struct model *model, const struct view *view, uin
     /* a card has little room, so it shows the commit index only if the plan asks for it */
     if (strip_is_active(view) && view->strip.lesson.shows_commit)
         json_object_set_new(json, "commitIndex", json_integer((json_int_t)peer->page.commit_index));
-    uint32_t known = strip_is_active(view) ? entries_known_copies(model, id) : 0;
+    peer_set known = strip_is_active(view) ? entries_known_copies(model, id) : 0;
     if (known > 0)
-        json_object_set_new(json, "ok",
-                            known == 1 ? json_string("no ok yet")
-                                       : json_sprintf("%u of %u ok", known, cluster->slots));
+        json_object_set_new(
+            json, "ok",
+            peer_count(known) == 1
+                ? json_string("no ok yet")
+                : json_sprintf("%s ok", quorum_short_share(cluster, id, known).text));
     if (peer->page.last_index < first && first > 1)
         json_object_set_new(json, "endsAt", json_integer((json_int_t)peer->page.last_index));
     if (shows_only_logs(model, view)) add_details(json, model, id, first);

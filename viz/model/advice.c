@@ -41,19 +41,21 @@ struct slow_disks {
 static struct slow_disks find_slow_disks(const struct cluster_state *cluster)
 {
     struct slow_disks disks = { 0 };
-    uint32_t fast = 0; /* peers that can acknowledge an entry quickly */
+    peer_set fast = 0; /* peers that can acknowledge an entry quickly */
     for (uint32_t id = 1; id <= cluster->slots; id++) {
         const struct model_peer *peer = &cluster->peer[id];
         uint64_t added_ns = peer->control_page.slow_disk_ns;
         if (!peer->process.alive || peer->process.paused) continue;
         if (added_ns <= cluster->election_min_ns / SAFE_FACTOR) {
-            fast += peer->page.disk_errno == 0 && state_is_linked(cluster, cluster->leader, id);
+            if (peer->page.disk_errno == 0 && state_is_linked(cluster, cluster->leader, id))
+                fast |= peer_bit(id);
             continue;
         }
         disks.peers |= peer_bit(id);
         disks.longest_ms = MAX_OF(disks.longest_ms, (double)added_ns / 1e6);
     }
-    disks.are_needed = 2 * fast <= cluster->slots || peer_in(disks.peers, cluster->leader);
+    disks.are_needed =
+        !state_has_quorum(cluster, cluster->leader, fast) || peer_in(disks.peers, cluster->leader);
     return disks;
 }
 

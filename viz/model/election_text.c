@@ -1,6 +1,7 @@
 /* viz/model/election_text.c - the sentences that explain an election [R §5.2]. */
 #include "viz/model/election_internal.h"
 
+#include "viz/model/quorum_text.h"
 #include "viz/model/summary.h"
 
 #include <ctype.h>
@@ -91,21 +92,21 @@ static void put_delays(struct out *out, const struct cluster_state *state, peer_
     peer_set stopped = election_stopped_peers(state);
     for (uint32_t id = 1; id <= state->slots; id++) {
         uint64_t link_ns = 0, disk_ns = 0, own_ns = state->peer[id].control_page.slow_disk_ns;
-        uint32_t timely = 1;
+        peer_set timely = peer_bit(id), voters = state_voters(state, id) & ~stopped;
         if (!peer_in(candidates & ~stopped, id)) continue;
         for (uint32_t voter = 1; voter <= state->slots; voter++) {
             uint64_t request_ns = state->link[id][voter].rule.delay_max_ns;
             uint64_t reply_ns = state->link[voter][id].rule.delay_max_ns;
             uint64_t write_ns = state->peer[voter].control_page.slow_disk_ns;
-            if (voter == id || peer_in(stopped, voter)) continue;
+            if (voter == id || !peer_in(voters, voter)) continue;
             if (own_ns + request_ns + write_ns + reply_ns < state->election_min_ns) {
-                timely++;
+                timely |= peer_bit(voter);
                 continue;
             }
             link_ns = MAX_OF(link_ns, request_ns > reply_ns ? request_ns : reply_ns);
             disk_ns = MAX_OF(disk_ns, own_ns > write_ns ? own_ns : write_ns);
         }
-        if (2 * timely > state->slots || link_ns + disk_ns == 0) continue;
+        if (state_has_quorum(state, id, timely) || link_ns + disk_ns == 0) continue;
         out_add(out, " %s by up to %g ms, so a candidate can time out before its votes arrive.",
                 link_ns >= disk_ns ? "Links delay messages" : "Slow disks delay writes",
                 (double)MAX_OF(link_ns, disk_ns) / NS_PER_MS);
@@ -177,9 +178,9 @@ static void put_missing_votes(struct out *out, const struct group *group)
 static void explain_outcome(struct out *out, const struct group *group,
                             const struct cluster_state *state)
 {
-    uint32_t needed = state->slots / 2 + 1;
+    uint32_t needed = state_shortfall(state, group->event.self, 0);
     peer_set stopped = election_stopped_peers(state);
-    bool has_majority = state->slots - peer_count(stopped) >= needed;
+    bool has_majority = state_has_quorum(state, group->event.self, ~stopped);
     bool are_cut_off = true;
     for (uint32_t id = 1; id <= state->slots; id++)
         are_cut_off &= !peer_in(group->peers, id) || summary_cut_off(state, id) != NULL;
@@ -332,7 +333,7 @@ static void put_advantage(struct out *out, const struct groups *groups,
                     "also tried, but have not stored their votes.");
     } else if (rivals != 0 && !is_unfair)
         out_add(out, " It won because its request reached its voters first.");
-    else if (rivals == 0 && state->slots > 1)
+    else if (rivals == 0 && peer_count(state_voters(state, win->self)) > 1)
         out_add(out, " It won because it timed out first%s.",
                 election_bystanders(state) != 0 ? " on its side"
                 : is_retry                      ? " this time"
@@ -343,8 +344,10 @@ static void explain_win(struct out *out, const struct groups *groups, const stru
                         const struct cluster_state *state)
 {
     out_add(out, "Peer %u wins term %llu", win->self, U(win->term));
-    if (2 * win->votes > state->slots)
-        out_add(out, " once it has %llu of %u votes, a majority", U(win->votes), state->slots);
+    peer_set votes = win->self <= state->slots ? state->peer[win->self].page.votes : 0;
+    if (state_has_quorum(state, win->self, votes))
+        out_add(out, " once it has %s votes, a majority",
+                quorum_share(state, win->self, votes).text);
     out_add(out, ".");
     put_advantage(out, groups, win, state);
     out_add(out, " The new leader %ssends heartbeats, which reset the timers.",

@@ -131,19 +131,20 @@ bool entries_has_client_entry(const struct model *model, uint32_t peer)
     return text != NULL && strcmp(text, entry_kind_name(ENTRY_NOOP)) != 0;
 }
 
-uint32_t entries_known_copies(const struct model *model, uint32_t leader)
+peer_set entries_known_copies(const struct model *model, uint32_t leader)
 {
     const struct cluster_state *cluster = &model->cluster;
     const struct status_page *page = &cluster->peer[leader].page;
-    uint32_t known = 0, copies = 0;
+    peer_set known = peer_bit(leader);
     if (!cluster->peer[leader].process.alive || page->role != LEADER ||
         !entries_has_client_entry(model, leader))
         return 0;
     for (uint32_t id = 1; id <= cluster->slots; id++) {
-        known += id == leader || page->followers[id].match_index >= page->last_index;
-        copies += state_term_at(cluster, id, page->last_index) == page->last_term;
+        if (page->followers[id].match_index >= page->last_index) known |= peer_bit(id);
     }
-    return known < copies ? known : 0;
+
+    peer_set copies = state_holders(cluster, page->last_index, page->last_term);
+    return peer_count(known) < peer_count(copies) ? known : 0;
 }
 
 /* Compare two items by their keys, so that k2 comes before k10. */

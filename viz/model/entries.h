@@ -14,9 +14,9 @@ uint32_t entries_sorted_items(const struct entry_texts *texts, uint32_t id,
 bool entries_has_noop(const struct model *model, uint64_t index);
 /* Return true if a peer's log has a client entry from the peer's current term. */
 bool entries_has_client_entry(const struct model *model, uint32_t peer);
-/* Return how many peers a leader knows to have its newest client entry, including itself. Return 0
+/* Return the peers that a leader knows to have its newest client entry, including itself. Return 0
  * if there is no such entry, or if the leader already knows about every copy. */
-uint32_t entries_known_copies(const struct model *model, uint32_t leader);
+peer_set entries_known_copies(const struct model *model, uint32_t leader);
 
 /* Return the index of the last entry whose command is known. Under load, it lags behind the end of
  * the log, because peers publish commands less often than log positions. */

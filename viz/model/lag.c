@@ -21,11 +21,11 @@ struct lag {
 static bool is_slowed(const struct cluster_state *now, uint32_t id)
 {
     const struct model_link *links = now->link[now->leader];
-    uint32_t faster = 0;
+    peer_set faster = peer_bit(now->leader);
     for (uint32_t other = 1; other <= now->slots; other++)
-        faster +=
-            other != now->leader && links[other].rule.delay_max_ns < links[id].rule.delay_max_ns;
-    return now->peer[id].control_page.slow_disk_ns > 0 || faster >= now->slots / 2;
+        if (links[other].rule.delay_max_ns < links[id].rule.delay_max_ns) faster |= peer_bit(other);
+    return now->peer[id].control_page.slow_disk_ns > 0 ||
+           state_has_quorum(now, now->leader, faster);
 }
 
 /* Return true if peer `id` is stuck, and fill `lag`. A peer that has never heard from the leader

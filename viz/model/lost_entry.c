@@ -3,6 +3,7 @@
 
 #include "base/text.h"
 #include "viz/model/entries.h"
+#include "viz/model/quorum_text.h"
 #include "viz/model/replay.h"
 #include "viz/model/summary.h"
 
@@ -128,11 +129,8 @@ static void explain_step_down(struct loss *loss, const struct trace_event *event
 /* Return true if a majority is running and can exchange messages with `leader`. */
 static bool reaches_majority(const struct cluster_state *state, uint32_t leader)
 {
-    uint32_t count = 0;
-    for (uint32_t id = 1; id <= state->slots && leader <= state->slots; id++)
-        count += state->peer[id].process.alive && !state->peer[id].process.paused &&
-                 state_is_linked(state, leader, id);
-    return 2 * count > state->slots;
+    if (leader > state->slots) return false;
+    return state_has_quorum(state, leader, state_running(state) & state_linked(state, leader));
 }
 
 static void explain_rival(struct loss *loss, uint64_t position)
@@ -336,10 +334,13 @@ static uint64_t explain_repair(struct loss *loss, uint64_t position)
  * only about the deleted entries. */
 static void explain_safety(struct loss *loss, uint64_t position)
 {
-    uint32_t peers = loss->model->cluster.slots;
+    const struct cluster_state *state = &loss->model->cluster;
     bool is_single = loss->deletion.last_index <= loss->index;
     recording_show(loss->recording, loss->first - 1, loss->model);
-    uint32_t copies = peer_count(find_holders(loss, loss->index, loss->term));
+    peer_set copies = find_holders(loss, loss->index, loss->term);
+    bool is_minority = copies != 0 && !state_has_quorum(state, loss->deletion.self, copies);
+    struct quorum_text share = quorum_share(state, loss->deletion.self, copies);
+
     struct out out = begin_step(loss, position, loss->peers, 0);
     if (recording_failure(loss->recording) != FAILURE_NONE ||
         recording_end_state(loss->recording)->page.violations > 0) {
@@ -348,8 +349,7 @@ static void explain_safety(struct loss *loss, uint64_t position)
         return;
     }
     out_add(&out, is_single ? "The deleted entry " : "The deleted entries ");
-    if (copies > 0 && 2 * copies <= peers)
-        out_add(&out, "reached only %u of %u peers and ", copies, peers);
+    if (is_minority) out_add(&out, "reached only %s peers and ", share.text);
     out_add(&out,
             "%s never committed, so no client got \"ok\" for %s. That makes the loss safe: Raft "
             "keeps every write that it has confirmed, and a client without an \"ok\" can retry.",

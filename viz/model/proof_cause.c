@@ -8,6 +8,7 @@
 #include "viz/model/explanation.h"
 #include "viz/model/proof_cause_internal.h"
 #include "viz/model/proof_reasons.h"
+#include "viz/model/quorum_text.h"
 #include "viz/model/replay.h"
 #include "viz/model/summary.h"
 
@@ -192,9 +193,11 @@ static const struct raft_rule *check_win(const struct suspect *now)
 {
     const struct trace_event *win = now->event;
     if (win->votes == 0) return check_node_win(now);
-    if (2 * win->votes > now->state->slots) return NULL;
-    out_add(now->out, "peer %u becomes leader of term %llu with only %llu of %u votes", win->self,
-            U(win->term), U(win->votes), now->state->slots);
+
+    peer_set votes = now->state->peer[win->self].page.votes;
+    if (state_has_quorum(now->state, win->self, votes)) return NULL;
+    out_add(now->out, "peer %u becomes leader of term %llu with only %s votes", win->self,
+            U(win->term), quorum_share(now->state, win->self, votes).text);
     return &raft_rules[MUST_WIN_MAJORITY];
 }
 
@@ -295,7 +298,7 @@ static bool answers_alone(const struct suspect *now)
     if (suspect_find_last(now, TRACE_RECEIVED, now->event->self, 0, &event) == 0) return false;
     for (uint64_t at = now->position; at > 0 && recording_event(now->recording, --at, &event);) {
         if (event.kind == TRACE_CALLED && event.extra == now->event->extra)
-            return 2 * peer_count(heard) <= now->state->slots;
+            return !state_has_quorum(now->state, now->event->self, heard);
         if (event.self != now->event->self) continue;
         if (event.kind == TRACE_COMMITTED) break;
         if (event.kind == TRACE_RECEIVED && event.other <= PEER_MAX) heard |= peer_bit(event.other);

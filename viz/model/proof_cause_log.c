@@ -3,6 +3,7 @@
 
 #include "viz/model/entries.h"
 #include "viz/model/explanation.h"
+#include "viz/model/quorum_text.h"
 
 #include <string.h>
 
@@ -130,7 +131,7 @@ static const struct raft_rule *check_append(const struct suspect *now)
 static const struct raft_rule *check_commit(const struct suspect *now)
 {
     const struct trace_event *commit = now->event;
-    uint32_t holders = peer_count(commit->holders | peer_bit(commit->self));
+    peer_set holders = commit->holders | peer_bit(commit->self);
     if (commit->index_term != 0 && commit->index_term < commit->term) {
         out_add(now->out, "leader %u of term %llu commits entry %llu", commit->self,
                 U(commit->term), U(commit->index));
@@ -139,9 +140,9 @@ static const struct raft_rule *check_commit(const struct suspect *now)
         out_add(now->out, " of term %llu by counting copies", U(commit->index_term));
         return &raft_rules[MUST_COMMIT_OWN_TERM];
     }
-    if (commit->holders == 0 || 2 * holders > now->state->slots) return NULL;
-    out_add(now->out, "leader %u commits entry %llu, although it knows of only %u of %u copies",
-            commit->self, U(commit->index), holders, now->state->slots);
+    if (commit->holders == 0 || state_has_quorum(now->state, commit->self, holders)) return NULL;
+    out_add(now->out, "leader %u commits entry %llu, although it knows of only %s copies",
+            commit->self, U(commit->index), quorum_share(now->state, commit->self, holders).text);
     return &raft_rules[MUST_COMMIT_MAJORITY];
 }
 

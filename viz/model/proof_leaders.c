@@ -1,6 +1,7 @@
 /* viz/model/proof_leaders.c - finds past elections in the events, and possible ones in the logs. */
 #include "viz/model/proof_leaders.h"
 
+#include "viz/model/quorum_text.h"
 #include "viz/model/replay.h"
 #include "viz/model/summary.h"
 
@@ -54,6 +55,7 @@ bool proof_explain_lost_elections(struct out *out, const struct recording *recor
     struct trace_event event;
     uint64_t won = 0, last = 0;
     peer_set losers = 0;
+    uint32_t candidate = proof->row[row].event.self;
     if (proof->row[row].event.kind != TRACE_BECAME_CANDIDATE ||
         violation_kind(&header->violation) != FAILURE_UNMET_EXPECTATION)
         return false;
@@ -74,7 +76,8 @@ bool proof_explain_lost_elections(struct out *out, const struct recording *recor
     summary_name_peers(out, losers);
     out_add(out, " lose%s %llu elections in terms %llu-%llu.", peer_count(losers) == 1 ? "s" : "",
             U(last - won), U(won + 1), U(last));
-    out_add(out, " A candidate needs %u of %u votes.", header->slots / 2 + 1, header->slots);
+    out_add(out, " A candidate needs %s votes.",
+            quorum_needed(recording_end_state(recording), candidate).text);
     return true;
 }
 
@@ -102,8 +105,8 @@ static uint32_t find_rival(const struct cluster_state *state, uint32_t leader, u
     for (uint32_t id = 1; id <= state->slots && committed != 0; id++) {
         uint64_t term = state_term_at(state, id, index);
         bool lacks = state->peer[id].page.last_index < index || (term != 0 && term != committed);
-        if (lacks && state->peer[id].published &&
-            2 * (peer_count(find_voters(state, id)) + 1) > state->slots)
+        if (lacks && state->peer[id].published && peer_in(state_voters(state, id), id) &&
+            state_has_quorum(state, id, find_voters(state, id) | peer_bit(id)))
             return id;
     }
     return 0;
@@ -113,17 +116,15 @@ static void describe_rival(struct out *out, const struct cluster_state *state, u
                            uint32_t rival, uint64_t index)
 {
     char names[EXPLANATION_TEXT] = "";
-    peer_set voters = find_voters(state, rival);
+    peer_set voters = find_voters(state, rival) & state_voters(state, rival);
     uint64_t term = state->peer[rival].page.last_term, newest = 0;
-    uint32_t copies = 0;
+    peer_set copies = state_holders(state, index, state_term_at(state, leader, index));
     for (uint32_t id = 1; id <= state->slots; id++) {
         if (peer_in(voters, id)) newest = MAX_OF(newest, state->peer[id].page.last_term);
-        copies += state_term_at(state, id, index) == state_term_at(state, leader, index);
     }
     summary_name_peers(&(struct out){ names, sizeof(names), 0 }, voters);
-    out_add(out,
-            "Risk: entry %llu is on %u of %u peers, but peer %u could still win and overwrite it. ",
-            U(index), copies, state->slots, rival);
+    out_add(out, "Risk: entry %llu is on %s peers, but peer %u could still win and overwrite it. ",
+            U(index), quorum_share(state, leader, copies).text, rival);
     out_add(out, "%s would vote for peer %u: ", names, rival);
     if (term > newest)
         out_add(out, "its log ends in a later term (%llu > %llu).", U(term), U(newest));

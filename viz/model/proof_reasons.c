@@ -5,6 +5,7 @@
 #include "base/trace_text.h"
 #include "viz/model/entries.h"
 #include "viz/model/explanation.h"
+#include "viz/model/quorum_text.h"
 #include "viz/model/replay.h"
 #include "viz/model/summary.h"
 
@@ -31,11 +32,6 @@ static bool breaks(const struct moment *now, enum failure_kind rule)
 static bool ends_before(const struct cluster_state *state, uint32_t peer, uint64_t index)
 {
     return state->peer[peer].published && state->peer[peer].page.last_index < index;
-}
-
-static uint32_t majority(const struct moment *now)
-{
-    return now->state->slots / 2 + 1;
 }
 
 /* Return the last earlier event of a kind in the proof, or NULL. If `self` is not 0, that peer
@@ -73,8 +69,8 @@ static void explain_candidacy(const struct moment *now)
     else if (state->leader != 0 && state->peer[state->leader].page.term < now->event->term)
         out_add(now->out, " Leader %u must step down if it sees this term.", state->leader);
     else
-        out_add(now->out, " It sends RequestVote and needs %u of %u votes.", majority(now),
-                state->slots);
+        out_add(now->out, " It sends RequestVote and needs %s votes.",
+                quorum_needed(state, now->event->self).text);
 }
 
 static void explain_vote(const struct moment *now)
@@ -195,11 +191,10 @@ static void explain_append(const struct moment *now)
     const struct cluster_state *state = now->state;
     uint64_t index = now->index != 0 ? now->index : now->event->last_index;
     uint64_t term = state_term_at(state, now->event->self, index);
-    uint32_t copies = 0, rival = 0;
+    uint32_t rival = 0;
     if (term == 0) return;
     for (uint32_t id = 1; id <= state->slots; id++) {
         uint64_t other = state_term_at(state, id, index);
-        copies += other == term;
         if (other != term && other != 0) rival = id;
     }
     if (now->event->kind == TRACE_APPENDED && breaks(now, FAILURE_STORE_FIRST) &&
@@ -208,8 +203,8 @@ static void explain_append(const struct moment *now)
     else if (now->event->kind == TRACE_APPENDED && breaks(now, FAILURE_LOG_MATCHING))
         out_add(now->out, " Its log must now equal the leader's up to entry %llu.", U(index));
     else if (now->event->kind == TRACE_APPENDED)
-        out_add(now->out, " Entry %llu of term %llu is now in %u of %u logs.", U(index), U(term),
-                copies, state->slots);
+        out_add(now->out, " Entry %llu of term %llu is now in %s logs.", U(index), U(term),
+                quorum_share(state, now->event->self, state_holders(state, index, term)).text);
     else if (rival != 0)
         out_add(now->out,
                 " Peer %u has a different entry %llu, of term %llu. Only one of them may ever be "
@@ -322,23 +317,24 @@ static void explain_commit(const struct moment *now)
     const struct cluster_state *state = now->state;
     uint64_t index = now->index, earlier = now->walk->committed_term, term = now->old_term;
     uint64_t newer = state_term_at(state, state->leader, index); /* the newest leader's entry */
-    uint32_t lacking = 0;
+    peer_set lacking = 0;
     if (index == 0) {
         out_add(now->out, " Up to this point, the cluster makes progress.");
         return;
     }
     for (uint32_t id = 1; id <= state->slots; id++) {
         uint64_t other = state_term_at(state, id, index);
-        lacking += ends_before(state, id, index) || (other != 0 && term != 0 && other != term);
+        bool conflicts = other != 0 && term != 0 && other != term;
+        if (conflicts || ends_before(state, id, index)) lacking |= peer_bit(id);
     }
     if (earlier != 0 && term != 0 && term != earlier)
         out_add(now->out, " Its entry %llu is of term %llu, but the committed one is of term %llu.",
                 U(index), U(term), U(earlier));
     else if (commit->kind == TRACE_COMMIT_LEARNED)
         out_add(now->out, " It now knows that entry %llu must never change.", U(index));
-    else if (state->slots - lacking < majority(now))
-        out_add(now->out, " But entry %llu is in only %u of %u logs.", U(index),
-                state->slots - lacking, state->slots);
+    else if (!state_has_quorum(state, commit->self, ~lacking))
+        out_add(now->out, " But entry %llu is in only %s logs.", U(index),
+                quorum_share(state, commit->self, ~lacking).text);
     else if (term != 0 && newer != 0 && newer != term)
         out_add(now->out, " But leader %u already has a different entry %llu, of term %llu.",
                 state->leader, U(index), U(newer));
@@ -393,11 +389,8 @@ static void explain_operation(const struct moment *now)
 
 static void explain_stop(const struct moment *now)
 {
-    peer_set stopped = 0;
-    for (uint32_t id = 1; id <= now->state->slots; id++)
-        if (!now->state->peer[id].process.alive || now->state->peer[id].process.paused)
-            stopped |= peer_bit(id);
-    uint32_t running = now->state->slots - peer_count(stopped);
+    peer_set running = state_running(now->state);
+    peer_set stopped = peers_up_to(now->state->slots) & ~running;
     if (now->event->kind == TRACE_KILLED && now->event->is_power_cut &&
         now->walk->proof->ignored == FAILURE_STORE_FIRST)
         out_add(now->out, " Peer %u loses the writes that it has not synced.", now->event->other);
@@ -406,8 +399,9 @@ static void explain_stop(const struct moment *now)
         summary_name_peers(now->out, stopped);
         out_add(now->out, " are now stopped.");
     }
-    out_add(now->out, " That leaves %u of %u peers, which is %s a majority.", running,
-            now->state->slots, running >= majority(now) ? "still" : "not");
+    out_add(now->out, " That leaves %s peers, which is %s a majority.",
+            quorum_share(now->state, PEER_NONE, running).text,
+            state_has_quorum(now->state, PEER_NONE, running) ? "still" : "not");
 }
 
 static void explain_links(const struct moment *now)

@@ -106,6 +106,9 @@ void recording_show(const struct recording *recording, uint64_t position, struct
     position = MIN_OF(MAX_OF(position, first), end - 1);
     model->cluster.time_ns = model->position_ns; /* undo recording_advance */
 
+    /* events do not update these counts, so old ones must not reach the baseline (RC2) */
+    for (uint32_t id = 1; id <= model->cluster.slots; id++) model->cluster.peer[id].page.held = 0;
+
     bool is_just_ahead =
         model->position <= position + 1 && position + 1 - model->position <= APPLY_AHEAD_MAX;
     if (!is_just_ahead || model->position < first) rewind_model(recording, position, model);

@@ -2,6 +2,7 @@
  * have not confirmed it by their faults. */
 #include "viz/model/stuck_entry.h"
 
+#include "viz/model/quorum_text.h"
 #include "viz/model/replay.h"
 #include "viz/model/summary.h"
 
@@ -56,13 +57,15 @@ static enum cause find_cause(const struct cluster_state *now, uint32_t leader, u
     return delay_ns > 0 ? DELAYED : CAUSES;
 }
 
-/* Fill `copies` and `hindered`. Return the number of peers that can still confirm the entry. */
-static uint32_t sort_peers(struct stuck_entry *entry)
+/* Fill `copies` and `hindered`. Return the voters that can still confirm the entry. */
+static peer_set sort_peers(struct stuck_entry *entry)
 {
     const struct cluster_state *now = entry->now;
     const struct status_page *leader = &now->peer[entry->leader].page;
-    uint32_t able = now->slots;
+    peer_set able = state_voters(now, entry->leader);
     for (uint32_t id = 1; id <= now->slots; id++) {
+        if (!peer_in(able, id)) continue;
+
         bool has_copy = state_term_at(now, id, entry->index) == entry->term &&
                         now->peer[id].page.durable_index >= entry->index;
         if (has_copy) entry->copies |= peer_bit(id);
@@ -70,7 +73,7 @@ static uint32_t sort_peers(struct stuck_entry *entry)
             continue;
         enum cause cause = find_cause(now, entry->leader, id);
         if (cause != CAUSES) entry->hindered[cause] |= peer_bit(id);
-        able -= cause < LOSSY;
+        if (cause < LOSSY) able &= ~peer_bit(id);
     }
     return able;
 }
@@ -83,15 +86,15 @@ static bool has_slow_disk(const struct cluster_state *now, uint32_t id)
 bool stuck_entry_has_fast_majority(const struct cluster_state *now, uint32_t leader)
 {
     enum { SHORT_DELAYS_PER_TIMEOUT = 20 };
-    uint32_t fast = 1;
+    peer_set fast = peer_bit(leader);
     for (uint32_t id = 1; id <= now->slots; id++) {
         if (id == leader) continue;
         enum cause cause = find_cause(now, leader, id);
-        fast += cause == CAUSES ||
-                (cause == DELAYED &&
-                 round_trip_ns(now, leader, id) <= now->election_min_ns / SHORT_DELAYS_PER_TIMEOUT);
+        bool is_near =
+            round_trip_ns(now, leader, id) <= now->election_min_ns / SHORT_DELAYS_PER_TIMEOUT;
+        if (cause == CAUSES || (cause == DELAYED && is_near)) fast |= peer_bit(id);
     }
-    return !has_slow_disk(now, leader) && 2 * fast > now->slots;
+    return !has_slow_disk(now, leader) && state_has_quorum(now, leader, fast);
 }
 
 /* Return true if a command has changed links or disks after the position `after`. */
@@ -122,9 +125,9 @@ static bool find_entry(const struct recording *recording, const struct cluster_s
         appended_ns = event.time_ns;
     }
     if (entry->appended_at <= after) return false;
-    uint32_t able = sort_peers(entry);
+    bool can_commit = state_has_quorum(now, leader, sort_peers(entry));
     uint64_t patience_ns = state_has_timers(now) ? now->election_min_ns : NS_PER_S;
-    if (2 * able <= now->slots || appended_ns + patience_ns <= now->time_ns) return true;
+    if (!can_commit || appended_ns + patience_ns <= now->time_ns) return true;
     /* under load, some entry is always waiting, so old faults must not hide a later election */
     entry->is_only_slow =
         !stuck_entry_has_fast_majority(now, leader) && has_new_fault(recording, after);
@@ -137,21 +140,21 @@ static bool find_entry(const struct recording *recording, const struct cluster_s
 static void describe_append(struct out *out, const struct recording *recording,
                             const struct stuck_entry *entry)
 {
-    uint32_t peers = entry->now->slots;
     out_add(out, "Leader %u appends entry %llu", entry->leader, U(entry->index));
     explanation_value(out, recording, entry->leader, entry->index, entry->term);
     out_add(out,
-            ". It may commit the entry only when it knows that a majority (%u of %u) has it on "
+            ". It may commit the entry only when it knows that a majority (%s) has it on "
             "disk (section 5.3).",
-            peers / 2 + 1, peers);
+            quorum_needed(entry->now, entry->leader).text);
 }
 
 static void describe_causes(struct out *out, const struct stuck_entry *entry)
 {
-    uint32_t copies = peer_count(entry->copies), peers = entry->now->slots;
+    bool has_quorum = state_has_quorum(entry->now, entry->leader, entry->copies);
     peer_set hindered = 0;
-    out_add(out, "The entry is on %u of %u disks%s.", copies, peers,
-            2 * copies > peers ? ", but the leader is still waiting" : "");
+    out_add(out, "The entry is on %s disks%s.",
+            quorum_share(entry->now, entry->leader, entry->copies).text,
+            has_quorum ? ", but the leader is still waiting" : "");
     for (enum cause cause = 0; cause < CAUSES; cause++) {
         if (entry->hindered[cause] == 0) continue;
         hindered |= entry->hindered[cause];

@@ -3,6 +3,7 @@
 #include "viz/model/summary.h"
 
 #include "base/text.h"
+#include "viz/model/quorum_text.h"
 
 #include <inttypes.h>
 #include <stdio.h>
@@ -24,10 +25,7 @@ static peer_set connected_peers(const struct cluster_state *state, uint32_t id)
 /* Return true if a peer can exchange messages with a majority over its links. */
 static bool can_reach_majority(const struct cluster_state *state, uint32_t id)
 {
-    uint32_t linked = 0;
-    for (uint32_t other = 1; other <= state->slots; other++)
-        linked += state_is_linked(state, id, other);
-    return 2 * linked > state->slots;
+    return state_has_quorum(state, id, state_linked(state, id));
 }
 
 /* The ways in which cut links can separate a peer from the majority. */
@@ -42,12 +40,14 @@ static const char *const cut_texts[CUT_COUNT][2] = {
 /* Return the way in which peer `id` is separated. It must not be able to reach a majority. */
 static enum cut cut_of(const struct cluster_state *state, uint32_t id)
 {
-    uint32_t receivers = 0, senders = 0;
+    peer_set receivers = peer_bit(id), senders = peer_bit(id);
     for (uint32_t other = 1; other <= state->slots; other++) {
-        receivers += other == id || !link_rule_blocks(&state->link[id][other].rule);
-        senders += other == id || !link_rule_blocks(&state->link[other][id].rule);
+        if (!link_rule_blocks(&state->link[id][other].rule)) receivers |= peer_bit(other);
+        if (!link_rule_blocks(&state->link[other][id].rule)) senders |= peer_bit(other);
     }
-    bool sends = 2 * receivers > state->slots, receives = 2 * senders > state->slots;
+
+    bool sends = state_has_quorum(state, id, receivers);
+    bool receives = state_has_quorum(state, id, senders);
     return sends == receives ? CUT_BOTH : sends ? CUT_RECEIVE : CUT_SEND;
 }
 
@@ -135,14 +135,16 @@ const char *summary_peer(const struct cluster_state *state, uint32_t id)
 
 const char *summary_cut_off(const struct cluster_state *state, uint32_t id)
 {
-    uint32_t cuts = 0, mutual = 0;
+    peer_set cuts = 0, mutual = 0;
     for (uint32_t from = 1; from <= state->slots; from++) {
         if (from == id || !state->link[from][id].rule.cut) continue;
-        cuts++;
-        mutual += state->link[id][from].rule.cut;
+        cuts |= peer_bit(from);
+        if (state->link[id][from].rule.cut) mutual |= peer_bit(from);
     }
-    if (2 * cuts < state->slots) return NULL;
-    return mutual < cuts ? "links cut" : cuts + 1 == state->slots ? "isolated" : "minority";
+
+    if (state_has_quorum(state, id, ~cuts)) return NULL;
+    if (mutual != cuts) return "links cut";
+    return peer_count(cuts) + 1 == state->slots ? "isolated" : "minority";
 }
 
 /* ---- sentences ---- */
@@ -183,12 +185,11 @@ static void describe(struct summary *summary, peer_set peers, const char *one, c
  * succeeding. */
 static bool is_split(const struct cluster_state *state, peer_set working)
 {
-    uint32_t largest = 0;
     for (uint32_t id = 1; id <= state->slots; id++) {
-        if (peer_in(working, id))
-            largest = MAX_OF(largest, peer_count(working & connected_peers(state, id)));
+        if (!peer_in(working & state_voters(state, PEER_NONE), id)) continue;
+        if (state_has_quorum(state, id, working & connected_peers(state, id))) return false;
     }
-    return 2 * largest <= state->slots && 2 * peer_count(working) > state->slots;
+    return state_has_quorum(state, PEER_NONE, working);
 }
 
 /* Describe the leader, or explain why there is none. `working` peers can take part in elections,
@@ -197,7 +198,9 @@ static void describe_leader(struct summary *summary, const struct cluster_state 
                             peer_set working, uint32_t waiting)
 {
     const struct model_peer *leader = &state->peer[state->leader];
-    bool has_majority = 2 * peer_count(working) > state->slots, split = is_split(state, working);
+    bool has_majority = state_has_quorum(state, state->leader, working);
+    bool has_other_voters = state_voters(state, state->leader) != peer_bit(state->leader);
+    bool split = is_split(state, working);
     struct out out = begin_sentence(summary);
     char cut[32];
     snprintf(cut, sizeof(cut), ", but %s", cut_texts[cut_of(state, state->leader)][0]);
@@ -211,14 +214,14 @@ static void describe_leader(struct summary *summary, const struct cluster_state 
                 leader->process.paused                      ? ", but is paused"
                 : split                                     ? ", but no majority can communicate"
                 : !can_reach_majority(state, state->leader) ? cut
-                : !has_majority && state->slots > 1         ? ", but has no majority"
+                : !has_majority && has_other_voters         ? ", but has no majority"
                                                             : "");
     else if (waiting > 0) out_add(&out, "The peers are starting.");
     else if (working == 0) out_add(&out, "No peer is working.");
     else if (!state_knows(state, STATE_ROLE)) out_add(&out, "The leader is unknown.");
     else if (!has_majority)
-        out_add(&out, "No leader: only %u of %u peers are working.", peer_count(working),
-                state->slots);
+        out_add(&out, "No leader: only %s peers are working.",
+                quorum_share(state, PEER_NONE, working).text);
     else if (split) out_add(&out, "No leader: no majority can communicate.");
     else if (summary_leaders(state) != 0)
         out_add(&out, "Term %" PRIu64 " has no leader.", state->term);
@@ -339,11 +342,9 @@ static bool can_win(const struct cluster_state *state, uint32_t id)
 {
     const struct model_peer *peer = &state->peer[id];
     peer_set open = connected_peers(state, id) & ~state_rejections(peer);
-    uint32_t votes = 0;
     for (uint32_t other = 1; other <= state->slots; other++)
-        votes +=
-            peer_in(peer->page.votes, other) || (is_alive(state, other) && peer_in(open, other));
-    return 2 * votes > state->slots;
+        if (!is_alive(state, other)) open &= ~peer_bit(other);
+    return state_has_quorum(state, id, peer->page.votes | open);
 }
 
 /* If no leader is working, return the candidates in the newest term that has any. */
@@ -409,7 +410,7 @@ static void describe_election(struct summary *summary, const struct cluster_stat
         out_add(&out, "The vote in term %llu is split", U(term));
         put_votes(&out, state, candidates, term);
         out_add(&out, ".");
-        if (state->leader != 0 || 2 * peer_count(working) <= state->slots)
+        if (state->leader != 0 || !state_has_quorum(state, PEER_NONE, working))
             describe_leader(summary, state, working, waiting);
         return;
     }

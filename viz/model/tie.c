@@ -1,23 +1,23 @@
 /* viz/model/tie.c - chooses the candidates of a split vote, and divides the voters between them. */
 #include "viz/model/tie.h"
 
-/* Return the live peers that can exchange messages with peer `id`, including that peer. */
+/* Return the live voters that can exchange messages with voter `id`, including that peer. */
 static peer_set reach_of(const struct cluster_state *state, uint32_t id)
 {
-    peer_set reach = 0;
-    for (uint32_t other = 1; other <= state->slots && state->peer[id].process.alive; other++) {
-        if (state->peer[other].process.alive && state_is_linked(state, id, other))
-            reach |= peer_bit(other);
-    }
-    return reach;
+    peer_set voters = state_voters(state, PEER_NONE) & state_alive(state);
+    return peer_in(voters, id) ? voters & state_linked(state, id) : 0;
 }
 
 /* Return the reason why these peers' votes cannot be controlled, or NULL. */
 static const char *find_obstacle(const struct cluster_state *state, peer_set voters)
 {
-    if (state->slots == 1) return "no split vote: a single peer always wins";
-    if (2 * peer_count(voters) <= state->slots)
+    struct configuration configuration = state_configuration(state, PEER_NONE);
+    if (configuration_is_joint(&configuration))
+        return "no split vote: the membership is changing; try again";
+    if (peer_count(configuration.voters) == 1) return "no split vote: a single peer always wins";
+    if (!configuration_has_quorum(&configuration, voters))
         return "no split vote: no candidate can reach a majority, so every election fails";
+
     for (uint32_t id = 1; id <= state->slots; id++) {
         if (!peer_in(voters, id)) continue;
         if (state->peer[id].process.paused)

@@ -5,6 +5,7 @@
 #include "base/trace_text.h"
 #include "record/recording.h"
 #include "viz/model/entries.h"
+#include "viz/model/quorum_text.h"
 #include "viz/model/summary.h"
 
 #include <stdio.h>
@@ -98,17 +99,18 @@ static bool has_entry(const struct cluster_state *cluster, uint32_t peer, const 
     return state_entry(cluster, peer, write->index, &term) == ENTRY_PRESENT && term == write->term;
 }
 
-/* Return the number of copies. Add those that wait for a faulty disk to *stalled instead. */
-static uint32_t count_copies(const struct cluster_state *cluster, const struct write *write,
-                             uint32_t *stalled)
+/* Return the peers that have a copy. Add those that wait for a faulty disk to *stalled instead. */
+static peer_set find_copies(const struct cluster_state *cluster, const struct write *write,
+                            peer_set *stalled)
 {
-    uint32_t copies = 0;
+    peer_set copies = 0;
     for (uint32_t id = 1; id <= cluster->slots; id++) {
         const struct model_peer *peer = &cluster->peer[id];
         /* a dead peer has lost the entries that were only in its memory */
         if (!peer->process.alive && peer->page.durable_index < write->index) continue;
-        if (state_is_entry_stalled(peer, write->index)) *stalled += has_entry(cluster, id, write);
-        else copies += has_entry(cluster, id, write);
+        if (!has_entry(cluster, id, write)) continue;
+        if (state_is_entry_stalled(peer, write->index)) *stalled |= peer_bit(id);
+        else copies |= peer_bit(id);
     }
     return copies;
 }
@@ -163,21 +165,23 @@ static void describe_waiting(struct write *write, const struct model *model)
 {
     const struct cluster_state *cluster = &model->cluster;
     struct out out = { write->status, sizeof(write->status), 0 };
-    uint32_t stalled = 0;
-    uint32_t copies = count_copies(cluster, write, &stalled), needed = cluster->slots / 2 + 1;
-    bool is_disk_needed = copies < needed || cluster->slots == 1 ||
+    peer_set voters = state_voters(cluster, write->peer), stalled = 0;
+    peer_set copies = find_copies(cluster, write, &stalled) & voters;
+    uint32_t missing = state_shortfall(cluster, write->peer, copies);
+
+    bool is_disk_needed = missing > 0 || peer_count(voters) == 1 ||
                           cluster->peer[cluster->leader].page.disk_errno != 0;
     const char *reason = "";
-    if (copies + stalled >= needed)
+    if (state_has_quorum(cluster, write->peer, copies | stalled))
         reason = cluster->leader == 0 ? " for a leader"
                  : is_disk_needed     ? " for a disk"
                                       : " for replies";
     if (write->index == 0) describe_unstored(&out, write, cluster);
     else {
-        out_add(&out, "waiting%s: entry %llu is on %u of %u peers", reason, U(write->index), copies,
-                cluster->slots);
-        if (copies < needed) out_add(&out, ", but needs %u", needed);
-        if (copies < needed && !state_has_timers(cluster)) out_add(&out, "; no retries");
+        out_add(&out, "waiting%s: entry %llu is on %s peers", reason, U(write->index),
+                quorum_share(cluster, write->peer, copies).text);
+        if (missing > 0) out_add(&out, ", but needs %u", peer_count(copies) + missing);
+        if (missing > 0 && !state_has_timers(cluster)) out_add(&out, "; no retries");
     }
 }
 

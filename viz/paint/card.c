@@ -1,6 +1,7 @@
 /* viz/paint/card.c - draws a peer as a card: a header with its number and role, and below that its
  * term, its votes and its timer. With 256 colors, a card is filled. Otherwise it has an outline. */
 #include "viz/model/entries.h"
+#include "viz/model/quorum_text.h"
 #include "viz/model/summary.h"
 #include "viz/paint/diagram.h"
 #include "viz/view/lesson_strip.h"
@@ -195,12 +196,13 @@ static bool paint_replicas(const struct card *card, const struct area *body, int
     const struct model_peer *peer = &cluster->peer[card->id];
     uint64_t index = MIN_OF(peer->page.commit_index + 1, peer->page.last_index);
     uint64_t term = state_term_at(cluster, card->id, index);
-    uint32_t count = 0, known = entries_known_copies(card->model, card->id);
+    peer_set copies = state_holders(cluster, index, term) & state_voters(cluster, card->id);
+    peer_set known = entries_known_copies(card->model, card->id);
     if (!peer->process.alive || peer->page.role != LEADER || term == 0 || card->is_busy)
         return false;
     for (uint32_t id = 1; id <= cluster->slots; id++)
-        count += state_term_at(cluster, id, index) == term &&
-                 !state_is_entry_stalled(&cluster->peer[id], index);
+        if (state_is_entry_stalled(&cluster->peer[id], index)) copies &= ~peer_bit(id);
+    uint32_t count = peer_count(copies);
     if (count == 0) return false; /* the entry is on no disk */
     if (!state_peer_knows(peer, STATE_COMMIT)) return false;
     bool is_pending = index > peer->page.commit_index;
@@ -215,9 +217,12 @@ static bool paint_replicas(const struct card *card, const struct area *body, int
     if (has_two_rows) {
         put_text(body, y - 1, 0, ink, "entry %" PRIu64 " is on", index);
         /* a majority alone would suggest that the entry is committed */
-        if (is_pending && 2 * count > cluster->slots && known != 0 && 2 * known <= cluster->slots)
+        bool lacks_replies = known != 0 && !state_has_quorum(cluster, card->id, known);
+        if (is_pending && lacks_replies && state_has_quorum(cluster, card->id, copies))
             put_text(body, y, 0, ink, "%u peers, unacked", count);
-        else put_text(body, y, 0, ink, "%u of %u peers", count, cluster->slots);
+        else
+            put_text(body, y, 0, ink, "%s peers",
+                     quorum_short_share(cluster, card->id, copies).text);
     } else if (width <= body->columns) put_text(body, y, 0, ink, "%s", text);
     return has_two_rows || width <= body->columns;
 }
@@ -226,12 +231,12 @@ static bool paint_replicas(const struct card *card, const struct area *body, int
  * still missing. Return false if there is no such count. */
 static bool paint_replies(const struct card *card, const struct area *body, int y, int x)
 {
-    uint32_t known = entries_known_copies(card->model, card->id);
+    peer_set known = entries_known_copies(card->model, card->id);
     if (known == 0 || !card->is_still || !strip_is_active(card->view)) return false;
-    if (known == 1) put_if_fits(body, y, x, INK_STRONG, "no ok yet");
+    if (peer_count(known) == 1) put_if_fits(body, y, x, INK_STRONG, "no ok yet");
     else /* after the term, the count would run into its number */
-        put_if_fits(body, y, x, INK_STRONG, x > 0 ? "ok %u of %u" : "%u of %u ok", known,
-                    card->model->cluster.slots);
+        put_if_fits(body, y, x, INK_STRONG, x > 0 ? "ok %s" : "%s ok",
+                    quorum_short_share(&card->model->cluster, card->id, known).text);
     return true;
 }
 
@@ -263,11 +268,11 @@ static bool paint_votes(const struct card *card, const struct area *body, int y,
     int invalid = (int)highlight_invalid_voter(card->view, card->model, card->id);
     if (invalid != 0 && peers <= width)
         put_glyph(body, y, x + pitch * (invalid - 1), INK_BAD, GLYPH_VOTE_INVALID);
-    uint32_t votes = peer_count(state_votes(peer)), needed = cluster->slots / 2 + 1;
-    int length = votes < needed ? snprintf(count, sizeof(count), "%u to go", needed - votes)
-                                : snprintf(count, sizeof(count),
-                                           peer->page.role == LEADER ? "elected" : "enough");
-    bool has_own_row = votes < needed && body->is_big && body->rows > SMALL_CARD_ROWS;
+    uint32_t missing = state_shortfall(cluster, card->id, state_votes(peer));
+    int length = missing > 0 ? snprintf(count, sizeof(count), "%u to go", missing)
+                             : snprintf(count, sizeof(count),
+                                        peer->page.role == LEADER ? "elected" : "enough");
+    bool has_own_row = missing > 0 && body->is_big && body->rows > SMALL_CARD_ROWS;
     if (!has_own_row && has_room_after_votes(card, width, length))
         put_text(body, y, body->columns - length, INK_PLAIN, "%s", count);
     return true;
@@ -401,9 +406,9 @@ static void paint_big_role(const struct card *card, const struct area *body)
 static void paint_vote_count(const struct card *card, const struct area *body, int y)
 {
     const struct model_peer *peer = &card->model->cluster.peer[card->id];
-    uint32_t votes = peer_count(state_votes(peer)), needed = card->model->cluster.slots / 2 + 1;
+    uint32_t missing = state_shortfall(&card->model->cluster, card->id, state_votes(peer));
     struct area row = area_part(body, y, -1, 1, body->columns + 1 + PADDING);
-    if (votes < needed) put_if_fits(&row, 0, 0, INK_PLAIN, " needs %u more", needed - votes);
+    if (missing > 0) put_if_fits(&row, 0, 0, INK_PLAIN, " needs %u more", missing);
 }
 
 /* Draw the role, the term, the votes or the label, and the timer. Each has the same row on all

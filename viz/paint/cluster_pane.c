@@ -130,7 +130,8 @@ static int paint_vote_legend(const struct area *area, int x, const struct model 
     for (uint32_t id = 1; id <= cluster->slots; id++) {
         const struct model_peer *peer = &cluster->peer[id];
         if (!card_shows_votes(model, view, id)) continue;
-        bool is_missing = peer_count(state_votes(peer) | state_rejections(peer)) < cluster->slots;
+        peer_set answered = state_votes(peer) | state_rejections(peer);
+        bool is_missing = (state_voters(cluster, id) & ~answered) != 0;
         yes = true;
         if (highlight_invalid_voter(view, model, id) != 0)
             x = put_symbol(area, y, x, INK_BAD, GLYPH_VOTE_INVALID, "invalid vote");

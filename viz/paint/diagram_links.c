@@ -128,7 +128,7 @@ static bool mostly_has_rule(const struct diagram *diagram, uint32_t id, bool is_
         if (!diagram_is_faulty(diagram, from, to)) return false;
         same += have_same_faults(rule, diagram_rule(diagram, from, to));
     }
-    return !rule->cut && 2 * same >= peers - 1;
+    return !rule->cut && 2 * same >= peers - 1; /* not a quorum */
 }
 
 /* If all links of a peer have the same faults, label the peer instead of each link. */

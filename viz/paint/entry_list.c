@@ -3,6 +3,7 @@
 #include "viz/paint/paint.h"
 
 #include "viz/model/entries.h"
+#include "viz/model/quorum_text.h"
 #include "viz/view/log_selection.h"
 
 #include <inttypes.h>
@@ -57,7 +58,8 @@ static int sets_column(const struct area *area, const struct model *model)
 static void put_set(const struct area *area, int y, int x, const struct model *model, peer_set set)
 {
     if (model->cluster.slots > DIGITS_MAX) {
-        put_text(area, y, x, INK_PLAIN, "%u/%u", peer_count(set), model->cluster.slots);
+        put_text(area, y, x, INK_PLAIN, "%s",
+                 quorum_fraction(&model->cluster, PEER_NONE, set).text);
         return;
     }
     for (uint32_t id = 1; id <= model->cluster.slots; id++, x += peer_columns(area, model)) {

@@ -5,6 +5,7 @@
 #include "base/text.h"
 #include "base/trace_text.h"
 #include "fault/command.h"
+#include "viz/model/quorum_text.h"
 
 #include <inttypes.h>
 #include <string.h>
@@ -99,15 +100,16 @@ void put_votes(const struct area *area, int y, int x, int width, const struct mo
     const struct model_peer *peer = &model->cluster.peer[id];
     bool leads = peer->page.role == LEADER;
     if (peer->page.role != CANDIDATE && !leads) return;
-    peer_set votes = state_votes(peer) & peers_up_to(model->cluster.slots);
+    peer_set votes = state_votes(peer), voters = state_voters(&model->cluster, id);
     peer_set rejections = state_rejections(peer);
     /* the votes of a stale leader no longer count */
     bool stale = summary_is_stale_leader(&model->cluster, id);
     if ((int)model->cluster.slots > width) {
-        put_text(area, y, x, INK_PLAIN, "%u/%u", peer_count(votes), model->cluster.slots);
+        put_text(area, y, x, INK_PLAIN, "%s", quorum_fraction(&model->cluster, id, votes).text);
         return;
     }
     for (uint32_t i = 1; i <= model->cluster.slots; i++) {
+        if (!peer_in(voters, i)) continue;
         bool yes = peer_in(votes, i), no = peer_in(rejections, i);
         enum ink ink = stale ? INK_QUIET : yes ? INK_GOOD : no ? INK_DEAD : INK_QUIET;
         enum glyph glyph = yes ? GLYPH_VOTE_YES : no ? GLYPH_VOTE_NO : GLYPH_VOTE_OPEN;
@@ -146,9 +148,12 @@ static void paint_term(const struct cell *cell)
 static void paint_votes(const struct cell *cell, int room)
 {
     const struct model_peer *peer = cell->peer;
-    uint32_t peers = cell->model->cluster.slots, yes = peer_count(state_votes(peer));
-    uint32_t no = peer_count(state_rejections(peer));
-    char words[32];
+    const struct cluster_state *cluster = &cell->model->cluster;
+    peer_set voters = state_voters(cluster, cell->id);
+    struct quorum_text share = quorum_short_share(cluster, cell->id, state_votes(peer));
+    uint32_t peers = cluster->slots, yes = peer_count(state_votes(peer) & voters);
+    uint32_t no = peer_count(state_rejections(peer) & voters);
+    char words[64];
     if (yes == 0) return; /* users' nodes do not report their votes */
     int length = snprintf(words, sizeof(words), "%u yes", yes);
     if (no > 0 && 2 * (int)peers + length + (int)strlen(" 1 no") <= room)
@@ -158,10 +163,10 @@ static void paint_votes(const struct cell *cell, int room)
         return;
     }
     if (peer->page.role == LEADER)
-        length =
-            snprintf(words, sizeof(words), "%u of %u vote%s", yes, peers, peers > 1 ? "s" : "");
+        length = snprintf(words, sizeof(words), "%s vote%s", share.text,
+                          peer_count(voters) > 1 ? "s" : "");
     if (peer->page.role == LEADER && 2 * (int)peers + length > room)
-        length = snprintf(words, sizeof(words), "%u of %u", yes, peers);
+        length = snprintf(words, sizeof(words), "%s", share.text);
     int pitch = 2 * (int)peers + length <= room ? 2 : 1, x = pitch * ((int)peers - 1) + 2;
     put_votes(cell->area, cell->y, cell->x, cell->width, cell->model, cell->id, pitch);
     if (x + length <= room) put_text(cell->area, cell->y, cell->x + x, INK_QUIET, "%s", words);

@@ -213,7 +213,7 @@ static bool try_size(struct placement *placement, const uint32_t *order, uint32_
     struct rectangle grid = { 0, 0, area->rows - (area->rows > 3 * size->rows + 3), area->columns };
     if (place_grid(placement, order, peers, grid, size)) return true;
     /* cards need a free row between all levels, for the wires and walls */
-    int levels = peers == 4 ? 2 : (int)peers / 2 + 1;
+    int levels = peers == 4 ? 2 : (int)peers / 2 + 1; /* not a quorum */
     if (size->rows > SMALL_CARD_ROWS && (peers == 5 || levels * (size->rows + 1) > area->rows))
         return false;
     return place_evenly(placement, order, peers, all, size) >= gap;

@@ -4,6 +4,7 @@
 #include "base/trace_text.h"
 #include "record/entry_texts.h"
 #include "viz/model/entries.h"
+#include "viz/model/quorum_text.h"
 
 #include <signal.h>
 #include <string.h>
@@ -127,13 +128,12 @@ static bool add_result(struct spans *spans, const struct feed_line *line, const 
     const struct trace_event *event = &line->event;
     const struct span key_words = { .style = STYLE_KEY_WORD };
     uint64_t took_ns = event->time_ns - line->first_ns;
-    uint32_t peers = model->cluster.slots;
 
     if (line->is_split_vote) {
         out_add(spans_next(spans, key_words), "split the vote");
         spans_add(spans, SPAN_ALWAYS, " in term %llu", U(event->term));
-        spans_add(spans, SPAN_WHY | SPAN_LONG, ": none of them can get %u of %u votes",
-                  peers / 2 + 1, peers);
+        spans_add(spans, SPAN_WHY | SPAN_LONG, ": none of them can get %s votes",
+                  quorum_needed(&model->cluster, event->self).text);
         out_add(spans_next(spans, (struct span){ SPAN_WHY, .without = SPAN_LONG }),
                 ": no majority");
     } else if (line->ends_candidacy) {
@@ -213,9 +213,10 @@ static peer_set alive_after(const struct feed_line *line, const struct model *mo
 static void add_survivors(struct spans *spans, const struct feed_line *line,
                           const struct model *model)
 {
-    uint32_t alive = peer_count(alive_after(line, model)), peers = model->cluster.slots;
-    spans_add(spans, SPAN_WHY, ": %u of %u left", alive, peers);
-    if (2 * alive <= peers) spans_add(spans, SPAN_MORE, ", not a majority");
+    peer_set alive = alive_after(line, model);
+    spans_add(spans, SPAN_WHY, ": %s left", quorum_share(&model->cluster, PEER_NONE, alive).text);
+    if (!state_has_quorum(&model->cluster, PEER_NONE, alive))
+        spans_add(spans, SPAN_MORE, ", not a majority");
 }
 
 /* Return the duration of routine events that took a while, or else 0. */

@@ -6,7 +6,7 @@
 #include <string.h>
 
 /* Return the peers on the side of `peer`. Without a partition, return all peers. */
-static peer_set side_of(const struct cluster_state *cluster, uint32_t peer)
+peer_set side_of(const struct cluster_state *cluster, uint32_t peer)
 {
     peer_set groups[PEER_MAX];
     uint32_t count = summary_partition(cluster, groups);
@@ -17,10 +17,7 @@ static peer_set side_of(const struct cluster_state *cluster, uint32_t peer)
 
 bool side_has_majority(const struct cluster_state *cluster, peer_set side)
 {
-    uint32_t alive = 0;
-    for (uint32_t id = 1; id <= cluster->slots; id++)
-        alive += peer_in(side, id) && cluster->peer[id].process.alive;
-    return 2 * alive > cluster->slots;
+    return state_has_quorum(cluster, PEER_NONE, side & state_alive(cluster));
 }
 
 static bool has_leader(const struct cluster_state *cluster, uint32_t peer)
@@ -84,7 +81,7 @@ void side_describe(struct out *out, const struct cluster_state *cluster, uint32_
         out_add(out, "goes to %sleader %u in the ",
                 summary_is_stale_leader(cluster, receiver) ? "stale " : "", receiver);
     else out_add(out, "goes to the ");
-    out_add(out, "%s (", 2 * peer_count(side) > cluster->slots ? "majority" : "minority");
+    out_add(out, "%s (", state_has_quorum(cluster, receiver, side) ? "majority" : "minority");
     out_peers(out, side);
     out_add(out, ")");
     if (has_leader(cluster, peer)) return;

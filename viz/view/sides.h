@@ -27,5 +27,7 @@ void side_describe(struct out *out, const struct cluster_state *cluster, uint32_
 /* Say what the command in `line` would mean for the leader. Return false if it is not a complete
  * partition, or if there is no leader. */
 bool side_predict(struct out *out, const struct cluster_state *cluster, const char *line);
+/* Return the side of the partition that contains `peer`, or all peers if there is no partition. */
+peer_set side_of(const struct cluster_state *cluster, uint32_t peer);
 
 #endif

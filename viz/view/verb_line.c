@@ -44,6 +44,13 @@ const char *verb_line_example(enum verb verb)
     return verb == VERB_DROP || verb == VERB_DUP || verb == VERB_CORRUPT ? "30%" : NULL;
 }
 
+/* Add a voter to `minority` if the other peers remain a quorum. */
+static void grow_minority(const struct cluster_state *state, peer_set *minority, uint32_t id)
+{
+    peer_set larger = *minority | (peer_bit(id) & state_voters(state, PEER_NONE));
+    if (state_has_quorum(state, PEER_NONE, ~larger)) *minority = larger;
+}
+
 bool verb_line_suggest(const struct view *view, const struct model *model, char *text, size_t size)
 {
     uint32_t peers = model->cluster.slots;
@@ -62,10 +69,11 @@ bool verb_line_suggest(const struct view *view, const struct model *model, char 
     uint32_t first = is_selected_first ? view->selected : leader;
     peer_set minority = peer_bit(first);
     /* dead peers come first, so that the other side keeps a running majority */
-    for (uint32_t id = 1; id <= peers && peer_count(minority) < (peers - 1) / 2; id++)
-        if (!model->cluster.peer[id].process.alive) minority |= peer_bit(id);
-    for (uint32_t i = 1; peer_count(minority) < (peers - 1) / 2; i++)
-        minority |= peer_bit((first - 1 + i) % peers + 1);
+    for (uint32_t id = 1; id <= peers; id++)
+        if (!model->cluster.peer[id].process.alive) grow_minority(&model->cluster, &minority, id);
+    for (uint32_t i = 1; i < peers; i++)
+        grow_minority(&model->cluster, &minority, (first - 1 + i) % peers + 1);
+
     struct out out = { text, size, 0 };
     out_peers(&out, minority);
     out_add(&out, peers < 10 ? " | " : " | rest");
