@@ -120,12 +120,17 @@ static uint64_t publish(struct main_loop *loop, uint64_t real_ns)
                            region_preview_page(loop->region, loop->config->self), real_ns);
 }
 
+static uint64_t event_time(const struct main_loop *loop)
+{
+    return MAX_OF(loop->turn_ns, ring_net_time(loop->net));
+}
+
 /* Publish the current turn's events that have not been published yet (see U4 in node/peer.h). */
 static void publish_events(struct main_loop *loop)
 {
     struct trace *trace = region_trace(loop->region, loop->config->self);
     const struct update *update = &loop->peer.update;
-    struct trace_event writing = { .time_ns = loop->turn_ns,
+    struct trace_event writing = { .time_ns = event_time(loop),
                                    .kind = TRACE_WRITING,
                                    .self = (uint8_t)loop->config->self,
                                    .term = loop->peer.raft.current_term };
@@ -133,7 +138,7 @@ static void publish_events(struct main_loop *loop)
         trace_write(trace, &writing);
     for (; loop->events_published < update->trace_count; loop->events_published++) {
         struct trace_event traced = update->trace[loop->events_published];
-        traced.time_ns = loop->turn_ns;
+        traced.time_ns = event_time(loop);
         if (traced.kind == TRACE_STARTED) traced.incarnation = loop->config->incarnation;
         if (traced.kind == TRACE_TIMER_RESET) {
             traced.deadline_ns = clock_when(&loop->skew, traced.deadline_ns);
@@ -167,7 +172,7 @@ static void report_disk(struct main_loop *loop, uint64_t term, uint32_t vote)
     loop->page.disk_term = term;
     loop->page.disk_vote = vote;
     trace_write(region_trace(loop->region, loop->config->self),
-                &(struct trace_event){ .time_ns = loop->turn_ns,
+                &(struct trace_event){ .time_ns = event_time(loop),
                                        .kind = TRACE_ON_DISK,
                                        .self = (uint8_t)loop->config->self,
                                        .other = (uint8_t)vote,

@@ -120,11 +120,23 @@ static void net_flush(void *state)
 
 /* ---- receiving ---- */
 
+/* A message can be sent after the receiver's turn has begun. Advance the time of the turn's events,
+ * so that the effects of the message follow its arrival (TE2). */
+static void advance_past(struct ring_net *net, uint64_t sent_ns)
+{
+    struct clock_state clock;
+    if (sent_ns <= net->traffic.now_ns || !clock_read(region_clock(net->region), &clock)) return;
+
+    uint64_t arrival_ns = MIN_OF(sent_ns + 1, clock_time_at(&clock, real_now_ns()));
+    net->traffic.now_ns = MAX_OF(net->traffic.now_ns, arrival_ns);
+}
+
 /* Decode a message from a peer. Return false if it is damaged. */
 static bool decode_message(struct ring_net *net, uint32_t from, const void *bytes, size_t length,
                            struct packet *packet)
 {
     if (wire_decode(bytes, length, from, net->self, &net->scratch, packet) == ERR_OK) {
+        advance_past(net, packet->frame.sent_ns);
         traffic_received(&net->traffic, from, &packet->frame);
         return true;
     }
@@ -234,6 +246,11 @@ void ring_net_begin_turn(struct ring_net *net, uint64_t now_ns)
         if (!link_rule_is_valid(&rule)) rule = (struct link_rule){ 0 };
         set_rule(net, link, &rule);
     }
+}
+
+uint64_t ring_net_time(const struct ring_net *net)
+{
+    return net->traffic.now_ns;
 }
 
 void ring_net_execute_commands(struct ring_net *net, const struct control_page *page, bool is_first)

@@ -27,6 +27,8 @@ struct net ring_net_interface(struct ring_net *net);
 void ring_net_listen(struct ring_net *net);
 /* Begin a turn at cluster time `now_ns`, and read the link rules that have changed. */
 void ring_net_begin_turn(struct ring_net *net, uint64_t now_ns);
+/* Return the cluster time for the turn's events. It advances if a newer message is received. */
+uint64_t ring_net_time(const struct ring_net *net);
 /* Execute the message commands on the control page. `is_first` is true in the first turn of an
  * incarnation (see held_messages_execute). */
 void ring_net_execute_commands(struct ring_net *net, const struct control_page *page,
