@@ -1,38 +1,65 @@
 /* viz/paint/header.c - the first line: the state of the cluster, its safety and its clock. */
 #include "viz/model/summary.h"
-#include "viz/paint/paint.h"
+#include "viz/paint/bar.h"
 #include "viz/view/lesson_strip.h"
 
 #include <stdarg.h>
 #include <stdio.h>
 #include <string.h>
 
-/* A field of the header. If there is not enough room, the fields with the highest ranks are
- * omitted. Safety has rank 0 and is always shown. */
-struct header_field {
-    int rank;
-    enum ink ink;
-    char text[SUMMARY_BYTES];
-};
-enum { FIELDS_MAX = SUMMARY_SENTENCES + 9, FIELD_GAP = 3, LAST_SENTENCE_RANK = 9, RANK_MAX = 12 };
-struct header {
-    /* number of fields; the first `sentences` fields are on the left, and all others on the
-     * right */
-    size_t count, sentences;
-    struct header_field field[FIELDS_MAX];
+/* The optional parts of the header, most important first. Safety is always shown. */
+enum rank {
+    RANK_FIRST_SENTENCE,
+    RANK_LABEL,
+    RANK_STEP_TIME,
+    RANK_VIOLATION_TITLE,
+    RANK_BUG,
+    RANK_MODE,
+    RANK_MODE_IN_FULL,
+    RANK_LOAD,
+    RANK_SPEED,
+    RANK_SECOND_SENTENCE,
+    RANK_TIME,
+    RANK_SENTENCES,
+    RANK_STALL = RANK_SENTENCES + SUMMARY_SENTENCES,
+    RANK_MILLISECONDS,
+    RANK_COMMITS,
+    RANK_NAME,
+    RANK_ALWAYS
 };
 
-static void __attribute__((format(printf, 4, 5)))
-add(struct header *header, int rank, enum ink ink, const char *format, ...)
+struct header {
+    struct bar bar;
+    wchar_t dot;
+};
+
+/* Begin a span that is shown with the details of two ranks, and return the buffer for its text. */
+static struct out *begin(struct header *header, enum rank rank, enum rank other, enum ink ink)
 {
-    CHECK(header->count < FIELDS_MAX);
-    struct header_field *field = &header->field[header->count++];
+    header->bar.item = (SPAN_DETAIL(rank) | SPAN_DETAIL(other)) & ~SPAN_DETAIL(RANK_ALWAYS);
+    return spans_next(&header->bar.spans, (struct span){ header->bar.item, .style = ink });
+}
+
+/* Add a field on the right, and the dot after it. The last dot is beyond the edge of the screen. */
+static void __attribute__((format(printf, 4, 5)))
+add(struct header *header, enum rank rank, enum ink ink, const char *format, ...)
+{
+    char text[SUMMARY_BYTES];
     va_list arguments;
-    field->rank = rank;
-    field->ink = ink;
     va_start(arguments, format);
-    vsnprintf(field->text, sizeof(field->text), format, arguments);
+    vsnprintf(text, sizeof(text), format, arguments);
     va_end(arguments);
+
+    out_add(begin(header, rank, rank, ink), "%s", text);
+    bar_add(&header->bar, INK_BAR, " ");
+    bar_add_symbol(&header->bar, INK_BAR_QUIET, header->dot);
+    bar_add(&header->bar, INK_BAR, " ");
+}
+
+static void add_sentence(struct header *header, enum rank rank, enum ink ink, const char *text)
+{
+    out_add(begin(header, rank, rank, ink), "%s", text);
+    bar_add(&header->bar, INK_BAR, " ");
 }
 
 /* Add the state of the cluster in sentences. */
@@ -42,15 +69,17 @@ static void add_summary(struct header *header, const struct cluster_state *clust
     uint64_t term;
     bool is_led = cluster->leader != 0 && summary_rival_leaders(cluster) == 0 &&
                   summary_split_vote(cluster, &term) == 0;
+    enum ink ink = is_led                                ? INK_BAR_STRONG
+                   : summary_rival_leaders(cluster) != 0 ? INK_BAR_WARN
+                                                         : INK_BAR_ELECTION;
+
     summary_write(cluster, &summary);
-    for (uint32_t i = 0; i < summary.count; i++)
-        add(header, i == 0 ? 1 : 3 + (int)i,
-            i > 0                                 ? INK_BAR
-            : is_led                              ? INK_BAR_STRONG
-            : summary_rival_leaders(cluster) != 0 ? INK_BAR_WARN
-                                                  : INK_BAR_ELECTION,
-            "%s", summary.sentence[i]);
-    header->sentences = summary.count;
+    for (uint32_t i = 0; i < summary.count; i++) {
+        enum rank rank = i == 0   ? RANK_FIRST_SENTENCE
+                         : i == 1 ? RANK_SECOND_SENTENCE
+                                  : RANK_SENTENCES + i;
+        add_sentence(header, rank, i == 0 ? ink : INK_BAR, summary.sentence[i]);
+    }
 }
 
 /* Add a sentence if the leader seems healthy, but its entries have been waiting for a while. */
@@ -59,25 +88,29 @@ static void add_stall(struct header *header, const struct model *model)
     char text[64];
     struct out out = { text, sizeof(text), 0 };
     if (!numbers_describe_stall(&out, &model->numbers, &model->cluster)) return;
-    add(header, LAST_SENTENCE_RANK, INK_BAR_WARN, "%s", text);
-    header->sentences++;
+    add_sentence(header, RANK_STALL, INK_BAR_WARN, text);
 }
 
 /* Add the speed of the clock, or of playback. */
 static void add_speed(struct header *header, const struct model *model, const struct view *view)
 {
     double rate = (double)view->playback.rate_ppm / PPM;
-    if (view->past && view->playback.explanation.count > 0) add(header, 0, INK_BAR_WARN, "EXPLAIN");
+    if (view->past && view->playback.explanation.count > 0)
+        add(header, RANK_ALWAYS, INK_BAR_WARN, "EXPLAIN");
     else if (view->past && view->playback.on && view->playback.slow_ppm < PPM)
-        add(header, 2, INK_BAR_WARN, "playing %gx, messages slower", rate);
-    else if (view->past && view->playback.on) add(header, 2, INK_BAR_WARN, "playing %gx", rate);
-    else if (view->past) add(header, 2, INK_BAR_WARN, "%s", view->replay ? "recorded" : "PAST");
+        add(header, RANK_MODE, INK_BAR_WARN, "playing %gx, messages slower", rate);
+    else if (view->past && view->playback.on)
+        add(header, RANK_MODE, INK_BAR_WARN, "playing %gx", rate);
+    else if (view->past)
+        add(header, RANK_MODE, INK_BAR_WARN, "%s", view->replay ? "recorded" : "PAST");
     else if (model->cluster.page.holding != 0)
-        add(header, 2, INK_BAR_WARN, "%s",
+        add(header, RANK_MODE, INK_BAR_WARN, "%s",
             model->cluster.clock.rate_ppm == 0 ? "step mode" : "messages held");
-    else if (model->cluster.clock.rate_ppm == 0) add(header, 2, INK_BAR_WARN, "clock stopped");
-    else if (model->cluster.clock.rate_ppm != PPM)
-        add(header, 3, INK_BAR, "clock %gx", (double)model->cluster.clock.rate_ppm / PPM);
+    else if (model->cluster.clock.rate_ppm == 0) {
+        out_add(begin(header, RANK_MODE, RANK_MODE_IN_FULL, INK_BAR_WARN), "clock ");
+        add(header, RANK_MODE, INK_BAR_WARN, "stopped");
+    } else if (model->cluster.clock.rate_ppm != PPM)
+        add(header, RANK_SPEED, INK_BAR, "clock %gx", (double)model->cluster.clock.rate_ppm / PPM);
 }
 
 static void add_load(struct header *header, const struct model *model)
@@ -85,11 +118,11 @@ static void add_load(struct header *header, const struct model *model)
     char text[32];
     bool is_on = model->cluster.page.load_on != 0;
     uint64_t per_s = model->cluster.page.load_per_s;
-    if (is_on && per_s > 0) add(header, 3, INK_BAR, "load %s/s", text_count(per_s, text));
-    else if (is_on) add(header, 3, INK_BAR, "load on");
+    if (is_on && per_s > 0) add(header, RANK_LOAD, INK_BAR, "load %s/s", text_count(per_s, text));
+    else if (is_on) add(header, RANK_LOAD, INK_BAR, "load on");
     if (!state_knows(&model->cluster, STATE_COMMIT)) return;
     if (!model_is_stopped(model) && (is_on || model->commits_per_s >= 2))
-        add(header, 11, INK_BAR_QUIET, "%s commits/s",
+        add(header, RANK_COMMITS, INK_BAR_QUIET, "%s commits/s",
             text_count((uint64_t)(model->commits_per_s + 0.5), text));
 }
 
@@ -117,17 +150,21 @@ static void add_safety(struct header *header, const struct model *model, const s
     const struct cluster_page *cluster_page = &model->cluster.page;
     enum failure_kind broken = header_violation(model);
     char count[32];
-    if (broken != FAILURE_NONE)
-        add(header, 0, INK_BAR_BAD, " UNSAFE: %s ",
-            strip_violation_title(view, model, failure_title(broken)));
-    else if (cluster_page->missed > 0)
-        add(header, 0, INK_BAR_WARN, "unverified: %s missed",
+    if (broken != FAILURE_NONE) {
+        out_add(begin(header, RANK_ALWAYS, RANK_ALWAYS, INK_BAR_BAD), " UNSAFE");
+        out_add(begin(header, RANK_ALWAYS, RANK_VIOLATION_TITLE, INK_BAR_BAD), ": %s",
+                strip_violation_title(view, model, failure_title(broken)));
+        add(header, RANK_ALWAYS, INK_BAR_BAD, " ");
+    } else if (cluster_page->missed > 0)
+        add(header, RANK_ALWAYS, INK_BAR_WARN, "unverified: %s missed",
             text_count(cluster_page->missed, count));
-    else if (is_after_cause(&view->playback)) add(header, 0, INK_BAR_WARN, "mistake made");
-    else if (!state_knows(&model->cluster, STATE_TERM)) add(header, 0, INK_BAR_WARN, "unchecked");
+    else if (is_after_cause(&view->playback))
+        add(header, RANK_ALWAYS, INK_BAR_WARN, "mistake made");
+    else if (!state_knows(&model->cluster, STATE_TERM))
+        add(header, RANK_ALWAYS, INK_BAR_WARN, "unchecked");
     else if (coverage_is_partial(state_coverage(&model->cluster)))
-        add(header, 0, INK_BAR_WARN, "partly checked");
-    else add(header, 0, INK_BAR_GOOD, "safe");
+        add(header, RANK_ALWAYS, INK_BAR_WARN, "partly checked");
+    else add(header, RANK_ALWAYS, INK_BAR_GOOD, "safe");
 }
 
 static bool has_plan_failed(const struct feed *feed)
@@ -137,89 +174,48 @@ static bool has_plan_failed(const struct feed *feed)
     return false;
 }
 
-/* Return the width that the header needs for all fields up to a rank. */
-static int width_up_to(const struct header *header, int rank)
+/* Add the time, or the number of the event if the timeline counts events. */
+static void add_time(struct header *header, const struct model *model, const struct view *view)
 {
-    int width = 1;
-    for (size_t i = 0; i < header->count; i++)
-        if (header->field[i].rank <= rank)
-            width += (int)strlen(header->field[i].text) + (i < header->sentences ? 1 : FIELD_GAP);
-    return width;
-}
-
-/* Add the time, or the number of the event if the timeline counts events. A live cluster omits the
- * milliseconds if a sentence needs the room. An explanation omits them only if that is enough. */
-static void add_time(struct header *header, const struct model *model, const struct view *view,
-                     int columns)
-{
-    char text[64];
-    text_time(model->cluster.time_ns, text);
-    if (model->timeline.events > 0)
-        snprintf(text, sizeof(text), "event %llu of %llu", U(view->at),
-                 U(recording_end(model->recording) - 1));
+    uint64_t ms = model->cluster.time_ns / NS_PER_MS;
     bool is_explaining = view->playback.explanation.count > 0;
-    int room = columns - width_up_to(header, view->past ? 4 : LAST_SENTENCE_RANK) - FIELD_GAP;
-    int whole = (int)strcspn(text, ".");
-    if ((int)strlen(text) > room && (!view->past || (is_explaining && whole <= room)))
-        text[whole] = '\0';
-    add(header, !view->past ? 4 : is_explaining, INK_BAR_QUIET, "%s", text);
-}
+    enum rank rank = !view->past ? RANK_TIME : is_explaining ? RANK_STEP_TIME : RANK_ALWAYS;
+    enum rank ms_rank = !view->past ? RANK_MILLISECONDS : is_explaining ? RANK_TIME : RANK_ALWAYS;
 
-/* Keep as many fields as fit, lowest rank first. Return the width of the fields on the right. */
-static int fit(struct header *header, int columns)
-{
-    bool kept[FIELDS_MAX] = { false };
-    int used = 1, right = 0;
-    size_t count = 0, sentences = 0;
-    for (int rank = 0; rank <= RANK_MAX; rank++)
-        for (size_t i = 0; i < header->count; i++) {
-            int width =
-                (int)strlen(header->field[i].text) + (i < header->sentences ? 1 : FIELD_GAP);
-            if (header->field[i].rank != rank || (rank > 0 && used + width > columns)) continue;
-            kept[i] = true;
-            used += width;
-        }
-    for (size_t i = 0; i < header->count; i++) {
-        if (!kept[i]) continue;
-        if (i < header->sentences) sentences++;
-        else right += (int)strlen(header->field[i].text) + FIELD_GAP;
-        header->field[count++] = header->field[i];
+    if (model->timeline.events > 0) {
+        add(header, rank, INK_BAR_QUIET, "event %llu of %llu", U(view->at),
+            U(recording_end(model->recording) - 1));
+        return;
     }
-    header->count = count;
-    header->sentences = sentences;
-    return right;
+    out_add(begin(header, rank, rank, INK_BAR_QUIET), "%02llu:%02llu", U(ms / 60000),
+            U(ms / 1000 % 60));
+    out_add(begin(header, rank, ms_rank, INK_BAR_QUIET), ".%03llu", U(ms % 1000));
+    add(header, rank, INK_BAR_QUIET, "%s", "");
 }
 
 void paint_header(const struct area *area, const struct model *model, const struct view *view)
 {
-    struct header header = { 0 };
-    put_fill(area, 0, 0, area->columns, INK_BAR, L' ');
+    struct header header = { .dot = glyph_char(area->theme, GLYPH_DOT) };
     add_summary(&header, &model->cluster);
     bool in_lesson = view->strip.count > 0;
     if (!in_lesson) add_stall(&header, model);
+    add_sentence(&header, RANK_ALWAYS, INK_BAR, " ");
+
+    header.bar.right = header.bar.spans.count;
     if (strcmp(model->cluster.name, "main") != 0 && !in_lesson)
-        add(&header, 12, INK_BAR_QUIET, "%.*s", 40, model->cluster.name);
-    if (model->cluster.bug[0] != '\0') add(&header, 2, INK_BAR_WARN, "bug %s", model->cluster.bug);
+        add(&header, RANK_NAME, INK_BAR_QUIET, "%.*s", 40, model->cluster.name);
+    if (model->cluster.bug[0] != '\0')
+        add(&header, RANK_BUG, INK_BAR_WARN, "bug %s", model->cluster.bug);
     const char *label = in_lesson ? strip_shown(&view->strip)->page.label : "";
-    if (label[0] != '\0') add(&header, 1, INK_BAR_GOOD, "%s", label);
+    if (label[0] != '\0') add(&header, RANK_LABEL, INK_BAR_GOOD, "%s", label);
     if (!in_lesson) add_load(&header, model);
-    size_t speed = header.count;
     add_speed(&header, model, view);
-    size_t safety = header.count;
     add_safety(&header, model, view);
     /* A failed expectation does not violate safety. Lessons explain their failures themselves. */
-    if (has_plan_failed(&model->feed) && !in_lesson) add(&header, 0, INK_BAR_BAD, " PLAN FAILED ");
-    add_time(&header, model, view, area->columns);
-    if (strcmp(header.field[speed].text, "clock stopped") == 0 &&
-        width_up_to(&header, 2) > area->columns)
-        snprintf(header.field[speed].text, SUMMARY_BYTES, "stopped");
-    /* the first sentence matters more than the title of the violation */
-    if (model_broken_rule(model) != FAILURE_NONE && width_up_to(&header, 1) > area->columns)
-        snprintf(header.field[safety].text, SUMMARY_BYTES, " UNSAFE ");
-    int right = area->columns - fit(&header, area->columns), x = 1;
-    for (size_t i = 0; i < header.count; i++) {
-        if (i == header.sentences) x = right + FIELD_GAP - 1;
-        else if (i > header.sentences) x = put_glyph(area, 0, x, INK_BAR_QUIET, GLYPH_DOT) + 1;
-        x = put_text(area, 0, x, header.field[i].ink, "%s", header.field[i].text) + 1;
-    }
+    if (has_plan_failed(&model->feed) && !in_lesson)
+        add(&header, RANK_ALWAYS, INK_BAR_BAD, " PLAN FAILED ");
+    add_time(&header, model, view);
+
+    put_fill(area, 0, 0, area->columns, INK_BAR, L' ');
+    put_bar(area, 0, 1, area->columns + 2, &header.bar);
 }

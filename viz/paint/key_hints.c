@@ -1,6 +1,7 @@
 /* viz/paint/key_hints.c - the keys on the screen. Each key has one place. The keys that select a
  * peer are above the peers, those that act on it are below their box if they have one, and all
  * others are in the last row. */
+#include "viz/paint/bar.h"
 #include "viz/paint/panes.h"
 #include "viz/view/key_table.h"
 #include "viz/view/lesson_strip.h"
@@ -16,33 +17,52 @@ enum { QUIT_COLUMNS = 9 };   /* the end of the last row is reserved for the key 
 enum { TIGHT_COLUMNS = 82 }; /* narrower screens cannot show both ": command" and "S step" */
 enum { WIDE_COLUMNS = 150 }; /* wider screens have room for all keys */
 
-/* A row that is filled from left to right. Keys that don't fit are omitted. */
+/* A row of keys, most important first. Each has a space on both sides, which hides a box's edge. */
 struct key_bar {
     const struct area *area;
     const struct model *model;
     const struct view *view;
-    int x;
     enum ink key_ink, label_ink;
     bool is_listed[128]; /* for each ASCII key, whether it has been added */
+    struct bar row;
 };
 
 /* ---- single keys ---- */
 
-static void begin_row(struct key_bar *bar, const struct area *area)
+/* Draw the keys that fit, with the first one at column x. */
+static void paint_row(const struct key_bar *bar, int x)
 {
-    *bar = (struct key_bar){ area, bar->model, bar->view, 1, INK_BAR_STRONG, INK_BAR_QUIET, { 0 } };
-    put_fill(area, 0, 0, area->columns, INK_BAR, L' ');
+    put_bar(bar->area, 0, x - 1, bar->area->columns + 1, &bar->row);
+}
+
+static void begin_hint(struct key_bar *bar)
+{
+    bar_next(&bar->row);
+    bar_add(&bar->row, bar->label_ink, " ");
+}
+
+static void add_label(struct key_bar *bar, const char *label, struct hit hit)
+{
+    bar_add(&bar->row, bar->label_ink, " %s ", label);
+    bar_set_hit(&bar->row, hit);
+}
+
+/* Add a key that is an arrow or a single character. */
+static void add_name(struct key_bar *bar, enum view_key key)
+{
+    bool is_left = key == VIEW_EVENT_BACK, is_arrow = is_left || key == VIEW_EVENT;
+    if (!is_arrow) bar_add(&bar->row, bar->key_ink, "%c", key_rows[key].shown[0]);
+    else if (bar->area->theme->ascii) bar_add(&bar->row, bar->key_ink, is_left ? "left" : " right");
+    else bar_add_symbol(&bar->row, bar->key_ink, is_left ? L'←' : L'→');
+    bar_set_hit(&bar->row, key_hit(key));
 }
 
 static void add_hint(struct key_bar *bar, const char *key, const char *label, struct hit hit)
 {
-    int width = (int)(strlen(key) + 1 + strlen(label));
-    if (bar->x + width > bar->area->columns) return;
-    put_hit(bar->area, 0, bar->x, 1, width, hit);
-    /* the spaces hide the edge of a box */
-    put_fill(bar->area, 0, bar->x - 1, width + 2, bar->label_ink, L' ');
-    bar->x = put_text(bar->area, 0, bar->x, bar->key_ink, "%s", key);
-    bar->x = put_text(bar->area, 0, bar->x, bar->label_ink, " %s", label) + GAP;
+    begin_hint(bar);
+    bar_add(&bar->row, bar->key_ink, "%s", key);
+    bar_set_hit(&bar->row, hit);
+    add_label(bar, label, hit);
 }
 
 static void add_view_key(struct key_bar *bar, enum view_key key, const char *label)
@@ -54,30 +74,18 @@ static void add_view_key(struct key_bar *bar, enum view_key key, const char *lab
 static void add_pair(struct key_bar *bar, enum view_key back, enum view_key forward,
                      const char *label)
 {
-    const struct area *area = bar->area;
-    const enum view_key keys[] = { back, forward };
-    bool has_arrows = back == VIEW_EVENT_BACK && !area->theme->ascii;
-    int width = back == VIEW_EVENT_BACK && !has_arrows ? (int)strlen("left right ") : 3;
-    if (bar->x + width + (int)strlen(label) > area->columns) return;
-    for (size_t i = 0; i < COUNT(keys); i++) {
-        const char *shown = key_rows[keys[i]].shown;
-        int x = bar->x, length = (int)strcspn(shown, " ");
-        if (has_arrows) bar->x = put_char(area, 0, x, INK_BAR_STRONG, i == 0 ? L'←' : L'→');
-        else
-            bar->x = put_text(area, 0, x, INK_BAR_STRONG, "%.*s", length, shown) +
-                     (length > 1 && i == 0);
-        put_hit(area, 0, x, 1, bar->x - x, key_hit(keys[i]));
-    }
-    bar->x = put_text(area, 0, bar->x, INK_BAR_QUIET, " %s", label) + GAP;
+    begin_hint(bar);
+    add_name(bar, back);
+    add_name(bar, forward);
+    add_label(bar, label, key_hit(forward));
 }
 
 /* Add only the left arrow, because no event follows the present. */
 static void add_look_back(struct key_bar *bar)
 {
-    int x = bar->x;
-    bool is_ascii = bar->area->theme->ascii;
-    add_hint(bar, is_ascii ? "left" : " ", "look back", key_hit(VIEW_EVENT_BACK));
-    if (!is_ascii && bar->x > x) put_char(bar->area, 0, x, bar->key_ink, L'←');
+    begin_hint(bar);
+    add_name(bar, VIEW_EVENT_BACK);
+    add_label(bar, "look back", key_hit(VIEW_EVENT_BACK));
 }
 
 /* Return true if a verb can affect one of the peers or the links. */
@@ -167,11 +175,20 @@ static void add_keys(struct key_bar *bar, const char *keys)
     }
 }
 
+static int width_of(const struct key_bar *bar)
+{
+    return spans_width(&bar->row.spans, SPAN_ALL);
+}
+
 /* Leave room for the longest text of the slot that began at column x, so that later keys stay in
  * place. */
 static void end_slot(struct key_bar *bar, int x, const char *longest)
 {
-    if (bar->x > x) bar->x = MAX_OF(bar->x, x + (int)strlen(longest) + GAP);
+    int used = width_of(bar) - x, spare = (int)strlen(longest) + GAP - used;
+    if (used == 0 || spare <= 0) return;
+
+    bar_next(&bar->row);
+    bar_add(&bar->row, bar->label_ink, "%*s", spare, "");
 }
 
 /* ---- groups of keys ---- */
@@ -187,10 +204,15 @@ static void add_peer_keys(struct key_bar *bar)
     enum ink ink = marked ? INK_BADGE_PAUSED : badge_ink(bar->model, view->selected);
     out_peers(&out, view_targets(view));
     if (marked) out_add(&out, " marked ");
-    if (bar->x + 1 + (int)(out.length + strlen(" K kill")) > bar->area->columns) return;
-    bar->x = put_glyph(bar->area, 0, bar->x, ink, marked ? GLYPH_MARKED : GLYPH_SELECTED);
-    bar->x = put_text(bar->area, 0, bar->x, ink, "%s", peers) + 1;
-    int x = bar->x;
+
+    detail_set previous = bar->row.item;
+    begin_hint(bar);
+    bar_add_symbol(&bar->row, ink,
+                   glyph_char(bar->area->theme, marked ? GLYPH_MARKED : GLYPH_SELECTED));
+    bar_add(&bar->row, ink, "%s", peers);
+    bar->row.item = previous; /* the first key becomes part of the same item */
+
+    int x = width_of(bar);
     add_keys(bar, marked ? "PTKIrc" : "rKcI");
     /* a lesson hides H, which would leave a gap after an isolated peer's keys */
     if (!lesson_owns_faults(view)) end_slot(bar, x, "K kill  I isolate");
@@ -212,7 +234,7 @@ static void add_common_keys(struct key_bar *bar, bool has_room)
 {
     const struct cluster_state *cluster = &bar->model->cluster;
     add_keys(bar, "w");
-    int x = bar->x;
+    int x = width_of(bar);
     bool needs_heal =
         !state_is_faultless(cluster) && bar->view->marked == 0 && !lesson_owns_faults(bar->view);
     add_keys(bar, needs_heal && !has_room && !bar->is_listed['H'] ? "H" : "P");
@@ -222,7 +244,7 @@ static void add_common_keys(struct key_bar *bar, bool has_room)
         add_hint(bar, "H", verb_rows[VERB_HEAL].word, (struct hit){ HIT_KEY, 'H', 0 });
     add_keys(bar, "v:");
     if (strip_is_on_earlier_page(bar->view)) return; /* Space would play the recording */
-    x = bar->x;
+    x = width_of(bar);
     add_view_key(bar, VIEW_CLOCK, cluster->clock.rate_ppm == 0 ? "run" : "freeze");
     end_slot(bar, x, "space freeze");
 }
@@ -230,15 +252,13 @@ static void add_common_keys(struct key_bar *bar, bool has_room)
 /* Add the keys for the speed and for big type at the right end of the row, if they fit. */
 static void add_right_keys(struct key_bar *bar, bool has_speed)
 {
-    int big_x = bar->area->columns - (int)strlen("b big");
-    int speed_x = big_x - GAP - (int)strlen("-+ speed");
-    if (has_speed && bar->x <= speed_x) {
-        bar->x = speed_x;
-        add_pair(bar, VIEW_SLOWER, VIEW_FASTER, "speed");
-    }
-    if (bar->x > big_x || bar->view->big_type) return;
-    bar->x = big_x;
-    add_view_key(bar, VIEW_BIG_TYPE, "big");
+    detail_set previous = bar->row.item;
+    bar->row.right = bar->row.spans.count;
+    bar_next(&bar->row); /* this rank is for the second key, which matters more */
+    if (has_speed) add_pair(bar, VIEW_SLOWER, VIEW_FASTER, "speed");
+
+    bar->row.item = previous;
+    if (!bar->view->big_type) add_view_key(bar, VIEW_BIG_TYPE, "big");
 }
 
 /* ---- rows ---- */
@@ -247,16 +267,16 @@ static void add_right_keys(struct key_bar *bar, bool has_speed)
 static void paint_selection_keys(struct area edge, int x, const struct model *model,
                                  const struct view *view)
 {
-    struct key_bar bar = { &edge, model, view, x, INK_KEY, INK_TITLE, { 0 } };
+    struct key_bar bar = { &edge, model, view, .key_ink = INK_KEY, .label_ink = INK_TITLE };
     char digits[16];
-    if (bar.x + (int)strlen("1-5 select  g leader") > edge.columns || model->cluster.slots == 1)
-        return;
+    if (x + (int)strlen("1-5 select  g leader") > edge.columns || model->cluster.slots == 1) return;
     snprintf(digits, sizeof(digits), "1-%u", MIN_OF(model->cluster.slots, 9));
     add_hint(&bar, digits, "select", key_hit(VIEW_DIGITS));
     add_view_key(&bar, VIEW_LEADER, "leader");
     /* Ringside cannot force a timeout on a user's node */
     if (view->pane == PANE_CLUSTER && !strip_is_active(view) && !model_has_user_nodes(model))
         add_keys(&bar, "V");
+    paint_row(&bar, x);
 }
 
 /* Draw the keys that act on the selected peer on the lower edge of a box, up to column `end`. */
@@ -264,13 +284,14 @@ static void paint_peer_keys(const struct area *box, int end, const struct model 
                             const struct view *view)
 {
     struct area edge = area_part(box, box->rows - 1, 0, 1, end);
-    struct key_bar bar = { &edge, model, view, 1, INK_KEY, INK_TITLE, { 0 } };
+    struct key_bar bar = { &edge, model, view, .key_ink = INK_KEY, .label_ink = INK_TITLE };
     char text[PEER_MAX * 3 + 16];
     struct out out = { text, sizeof(text), 0 };
     out_add(&out, view->marked != 0 ? " marked " : " peer ");
     out_peers(&out, view_targets(view));
-    bar.x = put_if_fits(&edge, 0, 1, INK_PLAIN, "%s: ", text);
+
     add_keys(&bar, view->marked != 0 ? "TKIrcZ" : "rKcIZT");
+    paint_row(&bar, put_if_fits(&edge, 0, 1, INK_PLAIN, "%s: ", text));
 }
 
 /* Draw keys on the edges of the boxes. Return true if they include the selected peer's keys. */
@@ -318,7 +339,7 @@ static void add_playback_keys(struct key_bar *bar)
     if (explains)
         add_pair(bar, VIEW_EVENT_BACK, VIEW_EVENT, has_cause ? "steps" : "previous or next step");
     if (has_cause) add_view_key(bar, VIEW_CAUSE, shows_cause ? "diagram" : "show messages");
-    int x = bar->x;
+    int x = width_of(bar);
     add_view_key(bar, VIEW_CLOCK, bar->view->playback.on ? "stop" : play);
     end_slot(bar, x, explains && !has_cause ? "space play all" : "space play");
     if (bar->view->harm != HARM_NONE)
@@ -355,23 +376,26 @@ static void add_big_type_keys(struct key_bar *bar)
 
 void paint_keys(const struct layout *layout, const struct model *model, const struct view *view)
 {
-    struct key_bar bar = { .model = model, .view = view };
     bool is_playback = view->past && model->recording != NULL && !strip_is_on_earlier_page(view);
     bool has_boxes = !view->help || view->help_top == 0;
     bool has_peer_keys = !is_playback && has_boxes && paint_edge_keys(layout, model, view);
     if (view->prompt.open) return;
     struct area row = layout->bottom;
     bool is_wide = row.columns >= LONG_LABEL_COLUMNS;
-    begin_row(&bar, &row);
-    bar.x = row.columns - QUIT_COLUMNS + GAP;
-    add_keys(&bar, "q");
+    struct key_bar bar = { &row, model, view, .key_ink = INK_BAR_STRONG,
+                           .label_ink = INK_BAR_QUIET },
+                   quit = bar;
+    put_fill(&row, 0, 0, row.columns, INK_BAR, L' ');
+    add_keys(&quit, "q");
+    paint_row(&quit, row.columns - QUIT_COLUMNS + GAP);
     row.columns -= QUIT_COLUMNS;
-    bar.x = 1;
+
     add_keys(&bar, "?");
     if (view->big_type) add_big_type_keys(&bar);
     if (is_playback) {
         add_playback_keys(&bar);
         if (is_wide) add_right_keys(&bar, false);
+        paint_row(&bar, 1);
         return;
     }
     if (strip_is_active(view)) add_pair(&bar, VIEW_EVENT_BACK, VIEW_EVENT, "page");
@@ -384,4 +408,5 @@ void paint_keys(const struct layout *layout, const struct model *model, const st
     if (!strip_is_active(view)) add_keys(&bar, "S");
     if (layout->bottom.columns >= WIDE_COLUMNS) add_keys(&bar, "SR");
     if (is_wide) add_right_keys(&bar, true);
+    paint_row(&bar, 1);
 }

@@ -5,6 +5,7 @@
 #include "viz/view/filter.h"
 #include "viz/view/lesson_strip.h"
 
+#include "viz/paint/bar.h"
 #include <string.h>
 
 enum { TIME_WIDTH = 11, ROOMY_SENTENCE = 48, LANE_MIN = 2, LANE_ROOMY = 10 };
@@ -246,17 +247,22 @@ static bool is_similar_rejection(const struct trace_event *older, const struct t
            !b.granted;
 }
 
-/* Under load, one lost request causes many rejections, which would push it off the screen. If `row`
- * is like a newer rejection with no such loss between them, add it to that row and return true. */
-static bool fold_rejection(struct shown_rows *shown, const struct space_time_row *row)
+/* Under load, one lost request causes many rejections, which would push it off the screen. If 
+ * `older` is like a newer rejection with no such loss between them, remove that one and count it.
+ * The oldest rejection stays, because it must be above the change of nextIndex that it causes. */
+static void fold_rejection(struct shown_rows *shown, struct shown_row *older)
 {
-    if (row->is_cause) return false;
+    if (older->row.is_cause) return;
+
     for (int i = shown->count - 1; i >= 0 && !shown->at[i].row.is_cause; i--) {
-        if (!is_similar_rejection(&row->event, &shown->at[i].row.event)) continue;
-        shown->at[i].times++;
-        return true;
+        if (!is_similar_rejection(&older->row.event, &shown->at[i].row.event)) continue;
+
+        older->times += shown->at[i].times;
+        shown->fresh -= i < shown->fresh && shown->fresh > 1;
+        shown->count--;
+        memmove(shown->at + i, shown->at + i + 1, (size_t)(shown->count - i) * sizeof(*older));
+        return;
     }
-    return false;
 }
 
 /* Get the row at `age`. An arrow also stands for the sending of a prompt message, so add its
@@ -359,7 +365,7 @@ static void choose_rows(struct shown_rows *shown, const struct model *model,
             continue;
         bool is_fresh = shown->is_sample ? is_sampled[age] : shown->count < shown->fresh;
         if (is_limited && !is_fresh && is_hidden(row, model, view, true)) continue;
-        if (folds_rejections && fold_rejection(shown, row)) continue;
+        if (folds_rejections) fold_rejection(shown, &next);
         if (skip > 0 && skip-- > 0) continue;
         if (shown->count >= rows) break;
         int before = view->filter[0] == L'\0' ? proof_before(&model->proof, row) : 0;
@@ -426,11 +432,14 @@ static struct area paint_glossary(const struct area *area, const struct model *m
     bool has_proof = model->proof.count > 0;
     if (area->rows < GLOSSARY_ROWS || view->pane != PANE_LANES || has_own_names || has_proof)
         return *area;
-    for (int i = 0, x = 1, y = area->rows - 1; i < (int)COUNT(words); i++) {
-        if (x + (int)(strlen(words[i][0]) + strlen(words[i][1])) >= area->columns) break;
-        x = put_text(area, y, x, INK_PLAIN, "%s ", words[i][0]);
-        x = put_text(area, y, x, INK_QUIET, "%s", words[i][1]) + 3;
+
+    struct bar bar = { 0 };
+    for (size_t i = 0; i < COUNT(words); i++) {
+        bar_next(&bar);
+        bar_add(&bar, INK_PLAIN, i == 0 ? "%s " : "   %s ", words[i][0]);
+        bar_add(&bar, INK_QUIET, "%s", words[i][1]);
     }
+    put_bar(area, area->rows - 1, 1, area->columns, &bar);
     return area_part(area, 0, 0, area->rows - 1, area->columns);
 }
 

@@ -83,23 +83,6 @@ int put_if_fits(const struct area *area, int y, int x, enum ink ink, const char 
     return x + width > area->columns ? x : put_text(area, y, x, ink, "%s", text) + 1;
 }
 
-void put_legend(const struct area *area, int y, const char *legend)
-{
-    for (int x = 1; *legend != '\0';) {
-        const char *end = strstr(legend, "  ");
-        int length = end != NULL ? (int)(end - legend) : (int)strlen(legend);
-        x = put_if_fits(area, y, x, INK_QUIET, "%.*s", length, legend) + 1;
-        for (legend += length; *legend == ' ';) legend++;
-    }
-}
-
-int put_symbol(const struct area *area, int y, int x, enum ink ink, enum glyph glyph,
-               const char *meaning)
-{
-    if (x + 2 + (int)strlen(meaning) > area->columns) return x;
-    return put_text(area, y, put_glyph(area, y, x, ink, glyph), INK_TITLE, " %s  ", meaning);
-}
-
 int put_drawn_symbols(const struct area *area, int y, int x, const struct symbol *symbols,
                       size_t count)
 {

@@ -106,8 +106,6 @@ int put_number(const struct area *area, int y, int x, enum ink ink, int width, u
  * nothing was drawn. */
 int put_if_fits(const struct area *area, int y, int x, enum ink ink, const char *format, ...)
     __attribute__((format(printf, 5, 6)));
-/* Draw the parts of a legend that fit. Two spaces separate the parts. */
-void put_legend(const struct area *area, int y, const char *legend);
 /* Draw a symbol and its meaning, if both fit. Return the column for the next symbol. */
 int put_symbol(const struct area *area, int y, int x, enum ink ink, enum glyph glyph,
                const char *meaning);
