@@ -74,7 +74,7 @@ enum trait {
       "[c?[long? after waiting {c.whole_ms} ms for a [extra?majority|leader]]]"                    \
       "[more?, and [many?each ]votes for itself]")                                                 \
     X(BECAME_LEADER, LEAD, MAIN, EQUAL, IS_MAJOR,                                                  \
-      "become{s} *leader* of term {term}[a?[why?: {a} of {b} votes suffice]]")                     \
+      "[story?win{s}|become{s} *leader* of] term {term}[a?[why?: {a} of {b} votes suffice]]")      \
     X(TERM_SEEN, TERM, CONTEXT, EQUAL, IS_MINOR,                                                   \
       "update{s} term from {a} to {term}[other?[why? (message from peer {other})]]")               \
     X(STEPPED_DOWN, LEAD, CONTEXT, EQUAL, IS_MAJOR,                                                \
@@ -96,7 +96,7 @@ enum trait {
       "receive{s} vote from {other} [long?after winning the election|too late]")                   \
     X(VOTE_REJECTION_RECEIVED, VOTE, CONTEXT, OWN, IS_PROBLEM | IS_MAJOR,                          \
       "get{s} no vote from {other} in term {term}")                                                \
-    X(VOTE_STALE, VOTE, CONTEXT, OWN, 0, "ignore{s} vote from {other}" TEXT_STALE_TERM)            \
+    X(VOTE_STALE, VOTE, MAIN, OWN, 0, "ignore{s} vote from {other}" TEXT_STALE_TERM)               \
     X(APPENDED, APPEND, DETAIL, RANGE, IS_MINOR,                                                   \
       "append{s} [range?{range}|{entries}] from leader {other}")                                   \
     X(PROPOSED, APPEND, MAIN, RANGE, 0,                                                            \

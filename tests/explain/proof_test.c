@@ -294,10 +294,10 @@ static void steps_explain_a_violation_and_its_harm(void **state)
     assert_steps(
         path,
         (const char *[]){
-            "Peer 2 could still win and overwrite the entry.", "\nPeer 1 becomes leader of term 2.",
+            "Peer 2 could still win and overwrite the entry.", "\nPeer 1 wins term 2.",
             "\nPeer 1 appends entry 1 (\"apple\") from a client in term 2",
             "but leader 1 is cut off.",
-            "\nLeader 1 is cut off from the majority. Peer 2 becomes leader of term 3",
+            "\nLeader 1 is cut off from the majority. Peer 2 wins term 3",
             "followers that lack it.", "\nPeer 3 tells peer 1 that their logs match",
             "must not count this copy",
             "Cause: leader 1 of term 4 commits entry 1 (\"apple\") of term 2",
@@ -333,7 +333,7 @@ static void steps_say_why_each_event_matters(void **state)
           { "\nFault: delay 500ms on 2 > 1. In term 3, peer 2 will send a reply to RequestVote",
             "already in term 4, so it must ignore this reply",
             "Cause: peer 1 is in term 4, but counts peer 2's", "But peer 1 has already won" } },
-        { "half-is-enough", { "Cause: peer 2 becomes leader of term 1 with only 2 of 4 votes" } },
+        { "half-is-enough", { "Cause: peer 2 wins term 1 with only 2 of 4 votes" } },
         { "longer-log-wins",
           { "Cause: peer 3 votes for peer 1, whose log is longer but older", "last terms first",
             "only in a tie (section 5.4.1)", "Leader Completeness is broken" } },
@@ -545,7 +545,7 @@ static void failed_plan_shows_why_the_leader_stepped_down(void **state)
                                "expect elections < 1 for 3s\n"));
     assert_steps(path, (const char *[]){ "cut rest > 2", "Peer 2 becomes candidate in term 2",
                                          " steps down as leader of term 1: peer 2 has term 2",
-                                         " becomes leader of term ", NULL });
+                                         " wins term ", NULL });
     const char *frame = RUN("play", path, "--dump", "--size", "80x24").out;
     assert_contains(frame, " steps down");
     assert_contains(frame, " hidden: routine (f detail), minor (z zoom)");

@@ -78,7 +78,7 @@ static void check_peers(const struct claims *claims)
         EXPECT(claims, !leads(now, n[0]));
     if (says(claims, "The heartbeats of leader # do not", n)) EXPECT(claims, leads(now, n[0]));
     if (says(claims, "Leader # is dead", n)) EXPECT(claims, !now->peer[n[0]].process.alive);
-    if (says(claims, "eer # becomes leader of term #", n))
+    if (says(claims, "eer # wins term #", n))
         EXPECT(claims, leads(now, n[0]) && now->peer[n[0]].page.term == n[1]);
     for (uint32_t id = 1; id <= now->slots; id++) count += is_running(now, id);
     if (says(claims, "That leaves # of # peers", n)) {
@@ -138,7 +138,7 @@ static void check_voters(const struct claims *claims, const struct recording *re
     peer_set named = 0, granted = 0;
     struct trace_event event;
     const char *end = strstr(claims->text, " voted for it,");
-    if (end != NULL && says(claims, "eer # becomes leader of term #", n + 1)) {
+    if (end != NULL && says(claims, "eer # wins term #", n + 1)) {
         for (const char *at = end; *at != '.'; at--)
             if (at[-1] == ' ') named |= explanation_peer((uint32_t)strtoul(at, NULL, 10));
         EXPECT(claims, named != 0);
@@ -377,6 +377,30 @@ static void step_shows_where_a_vote_must_be_kept(void **state)
     recording_free(recording);
 }
 
+static bool has_step_about(const struct recording *recording, const struct explanation *steps,
+                           enum trace_kind kind)
+{
+    struct trace_event event;
+    for (uint32_t i = 0; i < steps->count; i++)
+        if (recording_event(recording, steps->step[i].position, &event) && event.kind == kind)
+            return true;
+    return false;
+}
+
+static void late_votes_are_not_explained_as_split_votes(void **state)
+{
+    UNUSED(state);
+    RUN("sim", "--record", sandbox_path("a.rec"),
+        sandbox_file("a.plan", "cluster 3 seed 1\ndelay 200ms\nexpect leader within 3s\n"));
+    struct recording *recording = load_recording(sandbox_path("a.rec"));
+    struct explanation steps;
+
+    assert_true(proof_explain(recording, &steps));
+    assert_true(has_step_about(recording, &steps, TRACE_VOTE_STALE));
+    assert_false(has_step_about(recording, &steps, TRACE_VOTE_REJECTED_VOTED));
+    recording_free(recording);
+}
+
 int main(void)
 {
     const struct CMUnitTest fixed[] = {
@@ -392,9 +416,17 @@ int main(void)
         cmocka_unit_test(events_with_different_numbers_are_no_repetitions),
         IN_SANDBOX_FAILED(step_shows_where_a_vote_must_be_kept),
     };
-    GROUP_TESTS(fixed);
-    if (is_long_run())
-        group_add_test(
-            &(struct CMUnitTest)IN_SANDBOX_FAILED(steps_of_bug_plans_are_true_with_other_seeds));
-    return group_run("proof_truth");
+    IN_SANDBOX_FAILED(late_votes_are_not_explained_as_split_votes),
+        IN_SANDBOX_FAILED(steps_name_the_index_at_which_the_logs_diverge),
+        IN_SANDBOX_FAILED(wrong_ack_is_the_cause_of_an_early_commit),
+        IN_SANDBOX_FAILED(fault_of_every_gets_no_other_plan_line),
+        IN_SANDBOX_FAILED(merged_commits_keep_their_range),
+        cmocka_unit_test(events_with_different_numbers_are_no_repetitions),
+        IN_SANDBOX_FAILED(step_shows_where_a_vote_must_be_kept),
+};
+GROUP_TESTS(fixed);
+if (is_long_run())
+    group_add_test(&(struct CMUnitTest)
+                       IN_SANDBOX_FAILED(steps_of_bug_plans_are_true_with_other_seeds));
+return group_run("proof_truth");
 }

@@ -31,7 +31,6 @@ static void failure_ends_with_what_correct_raft_does(void **state)
     for (size_t i = 0; i < MUST_COUNT; i++) { /* no text may lose its section */
         steps.count = 0;
         proof_add_remedy(&steps, recording, &proof, &raft_rules[i]);
-        explanation_shorten(&steps);
         assert_string_equal(steps.step[0].text + strlen("In correct Raft, "), raft_rules[i].remedy);
     }
     recording_free(recording);

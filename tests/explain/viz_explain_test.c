@@ -327,19 +327,6 @@ static void refusal_of_a_newer_log_is_a_mistake(void **state)
     recording_free(recording);
 }
 
-static void long_step_loses_its_last_sentences(void **state)
-{
-    UNUSED(state);
-    struct explanation steps = { .count = 2 };
-    struct out out = { steps.step[0].text, EXPLANATION_TEXT, 0 };
-    for (int i = 0; i < 30; i++) out_add(&out, "It is long. ");
-    out = (struct out){ steps.step[1].text, EXPLANATION_TEXT, 0 };
-    for (int i = 0; i < 70; i++) out_add(&out, "word ");
-    explanation_shorten(&steps);
-    assert_string_equal(steps.step[0].text + 18 * strlen("It is long. "), "It is long.");
-    assert_string_equal(steps.step[1].text + 43 * strlen("word "), "word...");
-}
-
 static void step_highlights_its_peers_and_its_index(void **state)
 {
     UNUSED(state);
@@ -473,7 +460,6 @@ int main(void)
         cmocka_unit_test(all_lost_writes_are_named),
         cmocka_unit_test(lost_write_ends_when_the_repair_is_complete),
         cmocka_unit_test(refusal_of_a_newer_log_is_a_mistake),
-        cmocka_unit_test(long_step_loses_its_last_sentences),
         cmocka_unit_test(step_highlights_its_peers_and_its_index),
         cmocka_unit_test(win_outranks_a_late_candidacy),
         cmocka_unit_test(latest_event_offers_the_explanation),

@@ -85,7 +85,7 @@ static void n_opens_the_harm_and_goes_back(void **state)
     press_until(&terminal, "\033[C\f", "press n.");
     press_until(&terminal, "n\f", "What happens next: the harm");
     press_until(&terminal, "\f", "Step 1 of 4");
-    press_until(&terminal, "\f", "Peer 2 becomes leader of term 5.");
+    press_until(&terminal, "\f", "Peer 2 wins term 5.");
     press_until(&terminal, "y\f", "arrived");
     press_until(&terminal, "n\f", "Step 8 of 9");
     press_until(&terminal, "n\033[Hq", "a-harm.rec --at 0");

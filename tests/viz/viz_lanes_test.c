@@ -7,6 +7,7 @@
 #include "tests/harness/scenes.h"
 
 #include "base/trace_text.h"
+#include "tests/harness/stories.h"
 #include "viz/paint/space_time_cells.h"
 
 /* An event of an append request from leader 2. The request that is sent after n ms has entry n. */
@@ -127,8 +128,12 @@ static void loss_that_causes_a_rejection_outlasts_routine_rows(void **state)
                                      .b = 6 };
     for (uint32_t ms = 7; ms <= 8; ms++)
         add_step(model, (struct step){ TRACE_LOST_LOSS, 1, ms, ms });
-    for (; rejection.prev_index < 28; rejection.prev_index++)
+    struct trace_event back_off = { rejection.time_ns, TRACE_BACKED_OFF, 2,     1,
+                                    .term = 4,         .a = 99,          .b = 7 };
+    for (; rejection.prev_index < 28; rejection.prev_index++) {
         model_event(model, &rejection, &model->cluster, 0);
+        if (rejection.prev_index == 8) model_event(model, &back_off, &model->cluster, 0);
+    }
     model->commits_per_s = 200;
     for (uint32_t ms = 10; ms < 10 + SPACE_TIME_ROWS; ms++)
         add_step(model, (struct step)ARRIVED(3, ms, ms));
@@ -136,7 +141,8 @@ static void loss_that_causes_a_rejection_outlasts_routine_rows(void **state)
     char *frame = frame_text(model, view, 80, 24);
     assert_non_null(strstr(frame, "2 > 1 append 7, term 4: lost"));
     assert_null(strstr(frame, "2 > 1 append 8"));
-    assert_non_null(strstr(frame, "lacks entry 27 x20"));
+    /* the folded rejections stay above their effect */
+    assert_phrases(frame, (const char *[]){ "lacks entry 8 x20", "from 99 to 7", NULL });
     free(frame);
     free(view);
     free(model);
@@ -369,7 +375,7 @@ static void lost_write_has_the_same_name_in_every_pane(void **state)
     write->index = model->cluster.peer[1].page.last_index;
     model->cluster.time_ns += NS_PER_S;
     writes_update(&view->writes, model);
-    assert_memory_equal(write->status, "lost: ", strlen("lost: "));
+    assert_true(write->is_lost);
     writes_dismiss(&view->writes);
     static const char *const rows[][2] = {
         { "\xf7", "put x 1 (operation 1): no answer" },

@@ -429,24 +429,6 @@ static void two_writes_do_not_cover_the_timeline(void **state)
     free(model);
 }
 
-static void long_texts_lose_details_at_the_end(void **state)
-{
-    UNUSED(state);
-    static const struct {
-        size_t width;
-        const char *text;
-    } rows[] = { { 50, "deletes entry 4 (put a 1, put b 2): conflict" },
-                 { 40, "deletes entry 4 (put a 1, put b 2)" },
-                 { 30, "deletes entry 4" },
-                 { 10, "deletes entry 4" } };
-    for (size_t i = 0; i < COUNT(rows); i++) {
-        char text[64];
-        snprintf(text, sizeof(text), "%s", rows[0].text);
-        text_shorten(text, rows[i].width);
-        assert_string_equal(text, rows[i].text);
-    }
-}
-
 /* Long timeouts, such as the hours in the `hand` preset, are shown in minutes. */
 static void long_timers_are_in_minutes(void **state)
 {
@@ -476,7 +458,6 @@ int main(void)
                                              steady_writes_leave_room_for_the_election),
                                          cmocka_unit_test(writes_and_faults_move_no_pane),
                                          cmocka_unit_test(two_writes_do_not_cover_the_timeline),
-                                         cmocka_unit_test(long_texts_lose_details_at_the_end),
                                          cmocka_unit_test(long_timers_are_in_minutes) };
     GROUP_ROWS(scenes, name, scene_fits_every_screen);
     frames_open();

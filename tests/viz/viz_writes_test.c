@@ -10,6 +10,8 @@
 #include "viz/model/entries.h"
 #include "viz/model/writes.h"
 
+#define TEXT_OF(spans) spans_text(&(spans), SPAN_ALL, (char[SPANS_BYTES]){ 0 }, SPANS_BYTES)
+
 /* Append an entry of this term to the log of peer `id`. */
 static void append(struct model *model, uint32_t id, uint64_t term, const char *text)
 {
@@ -95,16 +97,16 @@ static void outcome_of_write_is_shown(void **state)
     model->now_ns += NS_PER_S;
     writes_update(&writes, model);
     assert_true(write->visible);
-    assert_string_equal(write->status, row->waits);
+    assert_string_equal(TEXT_OF(write->status), row->waits);
     if (row->committed_term != 0) {
         append(model, 3, row->committed_term, row->committed_term == 4 ? "put a b" : "noop");
         model->cluster.peer[3].page.commit_index = 16;
     }
     writes_update(&writes, model);
-    assert_string_equal(write->status, row->parted);
+    assert_string_equal(TEXT_OF(write->status), row->parted);
     if (row->committed_term != 0) model->cluster.peer[1].page = model->cluster.peer[3].page;
     writes_update(&writes, model);
-    assert_string_equal(write->status, row->healed);
+    assert_string_equal(TEXT_OF(write->status), row->healed);
     assert_true(write->visible);
     model->now_ns += 60 * NS_PER_S;
     writes_update(&writes, model);
@@ -126,17 +128,19 @@ static void write_stays_visible_when_its_client_gives_up(void **state)
     writes_update(&writes, model);
     assert_true(writes_reply(&writes, model, reply, false));
     writes_update(&writes, model);
-    assert_string_equal(write->status, "waiting: entry 16 is on 1 of 5 peers, but needs 3");
+    assert_string_equal(TEXT_OF(write->status),
+                        "waiting: entry 16 is on 1 of 5 peers, but needs 3");
     assert_false(writes_reply(&writes, model, reply, false)); /* the reply to another write */
     for (uint32_t id = 2; id <= 3; id++) append(model, id, 4, "put a b");
     writes_update(&writes, model);
-    assert_string_equal(write->status, "waiting for a leader: entry 16 is on 3 of 5 peers");
+    assert_string_equal(TEXT_OF(write->status),
+                        "waiting for a leader: entry 16 is on 3 of 5 peers");
     model->cluster.leader = 1;
     writes_update(&writes, model);
-    assert_string_equal(write->status, "waiting for replies: entry 16 is on 3 of 5 peers");
+    assert_string_equal(TEXT_OF(write->status), "waiting for replies: entry 16 is on 3 of 5 peers");
     model->cluster.peer[2].page.commit_index = 16;
     writes_update(&writes, model);
-    assert_string_equal(write->status, "no answer in time, but committed as entry 16");
+    assert_string_equal(TEXT_OF(write->status), "no answer in time, but committed as entry 16");
     free(model);
 }
 
@@ -157,13 +161,15 @@ static void write_is_not_lost_if_another_leader_has_it(void **state)
     model->cluster.peer[3].page.commit_index = 16;
     writes_update(&writes, model);
     assert_int_equal(write->state, WRITE_UNANSWERED);
-    assert_string_equal(write->status, "no answer in time; the command may or may not take effect");
+    assert_string_equal(TEXT_OF(write->status),
+                        "no answer in time; the command may or may not take effect");
     append(model, 3, 5, "put a b");
     writes_update(&writes, model);
-    assert_string_equal(write->status, "waiting: entry 17 is on 1 of 5 peers, but needs 3");
+    assert_string_equal(TEXT_OF(write->status),
+                        "waiting: entry 17 is on 1 of 5 peers, but needs 3");
     model->cluster.peer[3].page.commit_index = 17;
     writes_update(&writes, model);
-    assert_string_equal(write->status, "no answer in time, but committed as entry 17");
+    assert_string_equal(TEXT_OF(write->status), "no answer in time, but committed as entry 17");
     free(model);
 }
 
@@ -181,14 +187,15 @@ static void write_can_be_committed_after_its_client_gives_up(void **state)
         writes_update(&writes, model);
         assert_true(writes_reply(&writes, model, reply, false));
         assert_int_equal(writes.write[i].state, WRITE_UNANSWERED);
-        assert_string_equal(writes.write[i].status, reply + strlen("put a b: "));
+        assert_string_equal(TEXT_OF(writes.write[i].status), reply + strlen("put a b: "));
     }
     append(model, 2, 4, "put a b");
     model->cluster.peer[2].page.commit_index = 16;
     writes_update(&writes, model);
     assert_string_equal(writes.write[0].line, "");
     assert_int_equal(writes.write[1].state, WRITE_DONE);
-    assert_string_equal(writes.write[1].status, "no answer in time, but committed as entry 16");
+    assert_string_equal(TEXT_OF(writes.write[1].status),
+                        "no answer in time, but committed as entry 16");
     free(model);
 }
 
@@ -233,7 +240,7 @@ static void paused_leader_is_named(void **state)
     model->cluster.peer[2].process.paused = 1;
     writes_add(&writes, model, "put a b", 0);
     writes_update(&writes, model);
-    assert_string_equal(writes.write[0].status, "waiting: leader 2 is paused");
+    assert_string_equal(TEXT_OF(writes.write[0].status), "waiting: leader 2 is paused");
     free(model);
 }
 
@@ -249,7 +256,7 @@ static void reply_is_shown_in_the_row_of_its_write(void **state)
         assert_int_equal(
             writes_reply(&writes, model, "put a b: no leader was found in time", false), slow);
     }
-    assert_string_equal(writes.write[1].status, "no leader was found in time");
+    assert_string_equal(TEXT_OF(writes.write[1].status), "no leader was found in time");
     free(model);
 }
 
@@ -260,7 +267,7 @@ static void follower_names_its_leader(void **state)
     struct writes writes = { 0 };
     writes_add(&writes, model, "put a b on 1", 1);
     assert_true(writes_reply(&writes, model, "put a b on 1: the peer is not the leader", false));
-    assert_non_null(strstr(writes.write[0].status, "try \"on 2\""));
+    assert_non_null(strstr(TEXT_OF(writes.write[0].status), "try \"on 2\""));
     free(model);
 }
 
@@ -297,28 +304,19 @@ static void writes_that_changed_last_are_shown(void **state)
 
 static void two_writes_are_shortened_and_a_loss_offers_v(void **state)
 {
-    static const struct {
-        const char *older, *newer, *shown;
-    } rows[] = {
-        { "waiting: entry 4 is on 2 of 5 peers, but needs 3", "committed (leader 3, entry 5)",
-          "\n a=1 to peer 1: waiting: on 2 of 5 peers, needs 3 | a=2 to peer 3: committed\n" },
-        { "lost: a new leader replaced its uncommitted entry 4",
-          "no answer in time, but committed as entry 5",
-          "\n a=1 to peer 1: lost | a=2 to peer 3: committed                       v explain\n" },
-    };
     UNUSED(state);
     struct model *model = scene_steady();
     struct view *view = new_view(model, true);
     struct write *write = view->writes.write;
-    write[0] = (struct write){ .line = "put a 1 on 1", .visible = true };
+    write[0] = (struct write){ .line = "put a 1 on 1", .visible = true, .is_lost = true };
     write[1] = (struct write){ .line = "put a 2 on 3", .visible = true, .state = WRITE_DONE };
-    for (size_t i = 0; i < COUNT(rows); i++) {
-        snprintf(write[0].status, sizeof(write->status), "%s", rows[i].older);
-        snprintf(write[1].status, sizeof(write->status), "%s", rows[i].newer);
-        char *text = frame_text(model, view, 80, 24);
-        if (strstr(text, rows[i].shown) == NULL) fail_msg("no '%s' in\n%s", rows[i].shown, text);
-        free(text);
-    }
+    spans_either(&write[0].status, SPAN_WHY, "lost for a long reason", "lost");
+    spans_either(&write[1].status, SPAN_WHY, "committed as entry 5", "committed");
+
+    char *text = frame_text(model, view, 80, 24);
+    assert_non_null(strstr(text, ": lost for a long reason | a=2 to peer 3: committed  "));
+    assert_non_null(strstr(text, " v explain\n"));
+    free(text);
     free(view);
     free(model);
 }
@@ -432,16 +430,16 @@ static void write_waits_for_a_failed_disk(void **state)
     model->cluster.peer[2].page.disk_errno = EIO;
     model->now_ns += NS_PER_S;
     writes_update(&writes, model);
-    assert_string_equal(writes.write[0].status,
+    assert_string_equal(TEXT_OF(writes.write[0].status),
                         "waiting for a disk: entry 16 is on 2 of 5 peers, but needs 3");
     model->cluster.peer[3].control_page.slow_disk_ns = NS_PER_S;
     writes_update(&writes, model);
-    assert_string_equal(writes.write[0].status,
+    assert_string_equal(TEXT_OF(writes.write[0].status),
                         "waiting for a disk: entry 16 is on 1 of 5 peers, but needs 3");
     model->cluster.peer[3].page.durable_index = 16;
     model->cluster.peer[2].process.alive = false;
     writes_update(&writes, model);
-    assert_string_equal(writes.write[0].status,
+    assert_string_equal(TEXT_OF(writes.write[0].status),
                         "waiting: entry 16 is on 2 of 5 peers, but needs 3");
     free(model);
 }

@@ -533,7 +533,6 @@ bool election_explain(const struct recording *recording, struct explanation *ste
     steps->count = 0;
     steps->has_summary = false;
     if (find_extent(recording, model, &extent)) add_steps(steps, recording, &extent, model);
-    explanation_shorten(steps);
     model_free(model);
     return steps->count > 0;
 }

@@ -4,6 +4,7 @@
 #include "viz/model/quorum_text.h"
 #include "viz/model/summary.h"
 
+#include "base/trace_text.h"
 #include <ctype.h>
 
 /* Write "Peer 2 " and `one`, or "Peers 1, 2 and 4 " and `several`. */
@@ -120,8 +121,11 @@ static void explain_candidacy(struct out *out, const struct group *group,
                               const struct cluster_state *state)
 {
     peer_set stalled = group->peers & stalled_peers(state);
-    put_subject(out, group->peers, "times out. It", "time out. Each");
-    out_add(out, " becomes a candidate in term %llu", U(group->event.term));
+    struct trace_event event = group->event;
+    event.waited_ns = 0; /* each peer has waited for a different time */
+
+    put_subject(out, group->peers, "times out. It ", "time out. Each ");
+    explanation_verb(out, &event, 0);
     if (stalled == 0) {
         out_add(out, ", votes for itself and asks the others for their votes (RequestVote).");
         return;
@@ -195,7 +199,8 @@ static void explain_outcome(struct out *out, const struct group *group,
         put_votes(out, state, group->event.term);
         if (!has_majority) out_add(out, " Too few peers are working for any candidate to win.");
         else if (election_has_random_timers(state))
-            out_add(out, " The new timers are random, so one will probably be first next time.");
+            explanation_remark(
+                out, "The new timers are random, so one will probably be first next time.");
         return;
     } else {
         put_subject(out, group->peers, "has", "each have");
@@ -216,7 +221,7 @@ static void explain_outcome(struct out *out, const struct group *group,
     if (has_majority && !are_cut_off) put_delays(out, state, group->peers);
     put_missing_votes(out, group);
     if ((group->peers & stopped) == 0)
-        out_add(out, " A candidate that does not win tries again at its next timeout.");
+        explanation_remark(out, "A candidate that does not win tries again at its next timeout.");
 }
 
 /* Name the candidates that the first peer refuses. The others may refuse different ones. */
@@ -224,8 +229,10 @@ static void explain_used_vote(struct out *out, const struct group *group)
 {
     const struct trace_event *event = &group->event;
     peer_set others = group->peers & ~peer_bit(event->self);
-    out_add(out, "Peer %u refuses to vote for ", event->self);
-    election_name_peers(out, group->refused);
+
+    out_add(out, "Peer %u ", event->self);
+    narrate_in_full(
+        out, &(struct narration){ event, VOICE_STORY, .is_bare = true, .others = group->refused });
     out_add(out, ": a peer has one vote per term, and it has voted for ");
     if (event->voted_for == event->self) out_add(out, "itself");
     else out_add(out, "%llu", U(event->voted_for));
@@ -233,7 +240,7 @@ static void explain_used_vote(struct out *out, const struct group *group)
     if (others == 0) return;
     out_add(out, " ");
     put_subject(out, others, "has", "have");
-    out_add(out, " also voted, and refuse%s other candidates.", peer_count(others) == 1 ? "s" : "");
+    out_add(out, " also voted, and reject%s other candidates.", peer_count(others) == 1 ? "s" : "");
 }
 
 static void explain_refusal(struct out *out, const struct group *group)
@@ -243,22 +250,21 @@ static void explain_refusal(struct out *out, const struct group *group)
         explain_used_vote(out, group);
         return;
     }
-    put_subject(out, group->peers, "refuses", "refuse");
+
+    explanation_event(out, event, group->peers);
     if (event->kind == TRACE_VOTE_REJECTED_TERM)
-        out_add(out, " to vote for %u: %u asks in term %llu, but term %llu has already begun.",
-                event->other, event->other, U(event->stale_term), U(event->term));
+        out_add(out, ": %u asks in term %llu, but term %llu has already begun.", event->other,
+                U(event->stale_term), U(event->term));
     else if (election_is_wrong_refusal(event))
         out_add(out,
-                " to vote for %u, although %u's log is up to date (it ends at index %llu, term "
+                ", although %u's log is up to date (it ends at index %llu, term "
                 "%llu). That is a mistake: the last terms must be compared first (section 5.4.1).",
-                event->other, event->other, U(event->candidate_last_index),
-                U(event->candidate_last_term));
+                event->other, U(event->candidate_last_index), U(event->candidate_last_term));
     else
         out_add(out,
-                " to vote for %u: %u's log is behind (it ends at index %llu, term %llu), and a "
+                ": %u's log is behind (it ends at index %llu, term %llu), and a "
                 "leader must have every committed entry.",
-                event->other, event->other, U(event->candidate_last_index),
-                U(event->candidate_last_term));
+                event->other, U(event->candidate_last_index), U(event->candidate_last_term));
 }
 
 static void explain_step_down(struct out *out, const struct groups *groups,
@@ -275,7 +281,8 @@ static void explain_step_down(struct out *out, const struct groups *groups,
                 "Peer %u's failed elections have raised its term, which now reaches leader %u. ",
                 deposer, event->self);
     }
-    put_subject(out, group->peers, "steps down", "step down");
+
+    explanation_event(out, event, group->peers);
     out_add(out, ": a leader that sees a higher term (%llu) becomes a follower.", U(event->term));
 }
 
@@ -301,7 +308,7 @@ void election_explain_early_answers(struct out *out, const struct recording *rec
         if (event.kind == TRACE_STEPPED_DOWN)
             out_add(out, " Leader %u sees this higher term and steps down.", event.self);
     }
-    if (has_answer) out_add(out, " Some peers have already replied.");
+    if (has_answer) explanation_remark(out, "Some peers have already replied.");
 }
 
 /* Say why this peer has won, and not another one. */
@@ -343,7 +350,7 @@ static void put_advantage(struct out *out, const struct groups *groups,
 static void explain_win(struct out *out, const struct groups *groups, const struct trace_event *win,
                         const struct cluster_state *state)
 {
-    out_add(out, "Peer %u wins term %llu", win->self, U(win->term));
+    explanation_event(out, win, 0);
     peer_set votes = win->self <= state->slots ? state->peer[win->self].page.votes : 0;
     if (state_has_quorum(state, win->self, votes))
         out_add(out, " once it has %s votes, a majority",
@@ -414,16 +421,15 @@ void election_explain_group(struct out *out, const struct groups *groups, const 
     switch (event->kind) {
     case TRACE_BECAME_CANDIDATE: explain_candidacy(out, group, state); break;
     case TRACE_VOTE_GRANTED:
-        put_subject(out, group->peers, "votes", "vote");
-        out_add(out, " for %u", event->other);
+        explanation_event(out, event, group->peers);
         /* a bug or a user's node may ignore the reasons */
         if (state->bug[0] != '\0' || has_newer_log(state, group->peers, event->other))
             out_add(out, ".");
         else
             out_add(out,
-                    ": %s not voted for another peer in term %llu, and %u's log is at least as "
+                    ": %s not voted for another peer, and %u's log is at least as "
                     "up to date as %s.",
-                    is_single ? "it has" : "they have", U(event->term), event->other,
+                    is_single ? "it has" : "they have", event->other,
                     is_single ? "its own" : "theirs");
         put_open_votes(out, group, state);
         break;

@@ -3,9 +3,9 @@
 
 #include "viz/model/entries.h"
 
-#include <ctype.h>
+#include "base/trace_text.h"
+#include "viz/model/summary.h"
 #include <stdio.h>
-#include <stdlib.h>
 #include <string.h>
 
 struct out explanation_add_step(struct explanation *explanation, const struct recording *recording,
@@ -14,10 +14,13 @@ struct out explanation_add_step(struct explanation *explanation, const struct re
     CHECK(explanation->count < EXPLANATION_STEPS);
     struct explanation_step *steps = explanation->step;
     struct trace_event event = { 0 };
+
     uint32_t at = explanation->count++;
     for (; at > 0 && steps[at - 1].position > step.position; at--) steps[at] = steps[at - 1];
     recording_event(recording, step.position, &event);
     steps[at] = step;
+    explanation->newest = at;
+
     steps[at].time_ns = MAX_OF(step.time_ns, event.time_ns);
     /* the events of different peers can be recorded slightly out of order; a summary comes
      * first, but shows a later moment */
@@ -35,91 +38,101 @@ uint32_t explanation_find_cause(const struct explanation *explanation)
     return cause;
 }
 
-size_t explanation_keep_name(const char *text, size_t end)
+void explanation_trim(struct explanation *explanation, uint32_t count)
 {
-    static const char *const words[] = { "peer", "peers", "leader", "candidate", "entry", "entries",
-                                         "term", "terms", "index",  "section",   "figure" };
-    if (text[end] != ' ' || !isdigit((unsigned char)text[end + 1])) return end;
-    const char *space = memrchr(text, ' ', end);
-    if (space == NULL || space == text) return end;
-    const char *word = space + 1 + (space[1] == '(');
-    size_t length = (size_t)(text + end - word);
-    for (size_t i = 0; i < COUNT(words); i++)
-        if (strlen(words[i]) == length && strncasecmp(word, words[i], length) == 0)
-            return (size_t)(space - text);
-    return end;
-}
+    struct explanation_step *steps = explanation->step;
+    while (explanation->count > count) {
+        uint32_t lightest = 0;
+        for (uint32_t i = 1; i < explanation->count; i++)
+            if (steps[i].weight <= steps[lightest].weight) lightest = i;
 
-/* Return how many bytes of a step fit in three rows of the smallest screen. */
-static size_t fitting_bytes(const char *text)
-{
-    enum { ROWS = 3, COLUMNS = 78 };
-    size_t at = 0, length = strlen(text);
-    for (size_t row = 0; row < ROWS; row++) {
-        size_t end = at + COLUMNS;
-        if (end >= length) return length;
-        while (end > at && text[end] != ' ') end--;
-        at += explanation_keep_name(text + at, end - at) + 1;
+        explanation->count--;
+        for (uint32_t i = lightest; i < explanation->count; i++) steps[i] = steps[i + 1];
     }
-    return at - 1;
 }
 
-static bool join(struct explanation_step *step, const char *first, const char *second)
+bool explanation_remark(struct out *out, const char *text)
 {
-    char joined[EXPLANATION_TEXT] = "";
-    out_add(&(struct out){ joined, sizeof(joined), 0 }, "%s %s", first, second);
-    if (joined[fitting_bytes(joined)] != '\0') return false;
-    memcpy(step->text, joined, sizeof(joined));
+    enum { READABLE_BYTES = 224 }; /* about three lines of a book */
+    if (out->length + strlen(text) >= READABLE_BYTES) return false;
+
+    out_add(out, " %s", text);
     return true;
 }
 
 bool explanation_append(struct explanation_step *step, const char *text)
 {
-    return join(step, step->text, text);
+    return explanation_remark(&(struct out){ step->text, sizeof(step->text), strlen(step->text) },
+                              text);
 }
 
 bool explanation_prepend(struct explanation_step *step, const char *text)
 {
-    return join(step, text, step->text);
+    struct explanation_step joined = *step;
+    snprintf(joined.text, sizeof(joined.text), "%s", text);
+    if (!explanation_append(&joined, step->text)) return false;
+
+    *step = joined;
+    return true;
 }
 
-void explanation_shorten(struct explanation *explanation)
+void explanation_mention(struct explanation *explanation, const char *command)
 {
-    for (uint32_t i = 0; i < explanation->count; i++) {
-        char *text = explanation->step[i].text;
-        size_t room = fitting_bytes(text), end = room;
-        if (text[room] == '\0' || room < strlen("...")) continue;
-        while (end > 0 && !(text[end] == ' ' && strchr(".;", text[end - 1]) != NULL)) end--;
-        if (end > 0) memcpy(text + end - 1, ".", sizeof("."));
-        else {
-            for (end = room - strlen("..."); end > 0 && text[end] != ' ';) end--;
-            memcpy(text + end, "...", sizeof("..."));
-        }
-    }
+    unsigned *mentions = &explanation->step[explanation->newest].mentions;
+    if (command == NULL) return;
+
+    if (strcmp(command, "noop") == 0) *mentions |= MENTION_NOOP;
+    if (command[entries_shown_length(command)] != '\0') *mentions |= MENTION_LOAD_VALUE;
 }
 
-void explanation_define_value(struct explanation *explanation)
+static void define(struct explanation *explanation, enum mention term, const char *definition)
 {
+    unsigned mentions = 0;
     for (uint32_t i = explanation->has_summary; i < explanation->count; i++) {
-        char *text = explanation->step[i].text, client[12], request[24], end = '\0';
-        const char *at = text;
-        while ((at = strchr(at, 'c')) != NULL &&
-               (sscanf(at, "c%11[0-9]-%23[0-9]%c", client, request, &end) != 3 || end != ';'))
-            at++;
-        if (at == NULL) continue;
-        char sentence[128];
-        snprintf(sentence, sizeof(sentence),
-                 "The load gives each write a unique value, such as \"c%s-%s;\".", client, request);
-        if (explanation_append(&explanation->step[i], sentence)) return;
+        mentions |= explanation->step[i].mentions;
+        if ((mentions & term) != 0 && explanation_append(&explanation->step[i], definition)) return;
     }
+}
+
+void explanation_define_terms(struct explanation *explanation)
+{
+    define(explanation, MENTION_NOOP, "A noop is the empty entry that a new leader appends.");
+    define(explanation, MENTION_LOAD_VALUE, "The load gives each write a unique value.");
+}
+
+void explanation_verb(struct out *out, const struct trace_event *event, peer_set peers)
+{
+    narrate_in_full(out,
+                    &(struct narration){ event, VOICE_STORY, .is_bare = true, .peers = peers });
+}
+
+void explanation_event(struct out *out, const struct trace_event *event, peer_set peers)
+{
+    summary_name_peers(out, peers != 0 ? peers : explanation_peer(event->self));
+    out_add(out, " ");
+    explanation_verb(out, event, peers);
+}
+
+void explanation_proposal(struct out *out, struct explanation *explanation,
+                          const struct recording *recording, uint32_t leader, uint64_t index,
+                          uint64_t term)
+{
+    struct trace_event event = {
+        .kind = TRACE_PROPOSED, .term = term, .first_index = index, .last_index = index
+    };
+    const char *command = entries_text(recording_texts(recording), leader, index, term);
+    char text[64] = "";
+    if (command != NULL) explanation_command(&(struct out){ text, sizeof(text), 0 }, command);
+
+    narrate_in_full(out, &(struct narration){ &event, VOICE_STORY, .commands = text });
+    explanation_mention(explanation, command);
 }
 
 void explanation_command(struct out *out, const char *command)
 {
     enum { BYTES_MAX = 24 };
     int length = (int)strnlen(command, BYTES_MAX), key = 0, value = 0;
-    const char *padding = strstr(command, ";~"); /* the load fills its values with ~ */
-    if (padding != NULL) length = MIN_OF(length, (int)(padding + 1 - command));
+    length = MIN_OF(length, entries_shown_length(command) + 1); /* omit the padding of the load */
     while (length > 0 && (command[length] & 0xc0) == 0x80) length--; /* keep characters whole */
     bool is_cut = command[length] != '\0', is_quoted = command[0] == '"';
     if (text_begins_with_word(command, "put")) sscanf(command, "put %n%*s %n", &key, &value);
@@ -145,14 +158,4 @@ void explanation_value(struct out *out, const struct recording *recording, uint3
 peer_set explanation_peer(uint32_t id)
 {
     return id >= 1 && id <= PEER_MAX ? peer_bit(id) : 0;
-}
-
-peer_set explanation_named_peers(const char *text)
-{
-    static const char *const words[] = { "peer ", "peers ", "leader " };
-    peer_set peers = 0;
-    for (size_t i = 0; i < COUNT(words); i++)
-        for (const char *at = text; (at = strcasestr(at, words[i])) != NULL; at++)
-            peers |= explanation_peer((uint32_t)strtoul(at + strlen(words[i]), NULL, 10));
-    return peers;
 }

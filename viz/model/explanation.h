@@ -1,15 +1,18 @@
-/* viz/model/explanation.h - a few moments of a recording, each with a text that explains it.
- * Owns   struct explanation, and the order of its steps.
- * Leaves the choice of moments and their texts to viz/model/election.h, viz/model/lost_entry.h,
- *        viz/model/stuck_entry.h, viz/model/lag.h and viz/model/proof_steps.h, and playing the
- *        steps to viz/view/playback.h. */
+/* viz/model/explanation.h - builds a story: a few moments of a recording, each with a text.
+ * Owns   the order of the steps, which of them a long story loses, and where terms are defined.
+ * Leaves the wording of events to base/trace_text.h, and playing the steps to viz/view/playback.h.
+ *        The explainers choose the moments and attach reasons: election.h, lost_entry.h,
+ *        stuck_entry.h, lag.h and proof_steps.h. */
 #ifndef VIZ_MODEL_EXPLANATION_H
 #define VIZ_MODEL_EXPLANATION_H
 
 #include "base/text.h"
 #include "viz/model/model.h"
 
-enum { EXPLANATION_STEPS = PROOF_MAX + 2, EXPLANATION_TEXT = 384 };
+enum { EXPLANATION_STEPS = PROOF_MAX + 2, EXPLANATION_TEXT = 512 };
+
+/* What a step can mention, besides peers and an index. */
+enum mention { MENTION_NOOP = 1, MENTION_LOAD_VALUE = 2, MENTION_FAULT = 4 };
 
 struct explanation_step {
     uint64_t position, time_ns; /* the last event before the moment, and the moment's time */
@@ -20,11 +23,15 @@ struct explanation_step {
     uint64_t deleted_term;      /* the term of that entry */
     uint64_t win_at;            /* the position of the election win that the step is about, or 0 */
     bool is_cause;              /* a peer makes the mistake that leads to the failure */
+    bool is_failure;            /* the step states the violation */
+    enum weight weight;
+    unsigned mentions; /* enum mention */
     char text[EXPLANATION_TEXT];
 };
 struct explanation {
     char title[64]; /* such as "How peer 4 won term 2" */
     uint32_t count;
+    uint32_t newest;  /* the step that was added last */
     bool has_summary; /* the first step sums up the others, and shows the moment of the cause */
     /* for each deleter, the number of later entries of the same term that it also deletes */
     uint64_t also_deleted[PEER_MAX + 1];
@@ -37,19 +44,29 @@ struct out explanation_add_step(struct explanation *explanation, const struct re
                                 struct explanation_step step);
 /* Return the number of the step with the cause. The explanation must have one. */
 uint32_t explanation_find_cause(const struct explanation *explanation);
-/* Return the offset at which to break a row of `text`: `end`, which is the offset of a space, or
- * the previous space if a break at `end` would split a name such as "peer 5". */
-size_t explanation_keep_name(const char *text, size_t end);
-/* Put `text` after the text of a step. Return false and change nothing if the step would take more
- * than three rows of 80 columns. */
+/* Remove the lightest steps until at most `count` remain. Of equal steps, remove the last. */
+void explanation_trim(struct explanation *explanation, uint32_t count);
+/* Add an optional sentence after a step's text. Return false and change nothing if the step would
+ * take too long to read. */
 bool explanation_append(struct explanation_step *step, const char *text);
 /* Do the same, but put `text` before the text of the step. */
 bool explanation_prepend(struct explanation_step *step, const char *text);
-/* Remove the last sentences of each step that would take more than three rows of 80 columns. */
-void explanation_shorten(struct explanation *explanation);
-/* Say where a value such as "c3-4;" comes from, in the first step after the summary that has
- * one and has room for another sentence. */
-void explanation_define_value(struct explanation *explanation);
+/* Do the same for the step that is being written to `out`. */
+bool explanation_remark(struct out *out, const char *text);
+/* Note that the newest step shows a command, which may be NULL. */
+void explanation_mention(struct explanation *explanation, const char *command);
+/* Define the noop and the load's values, as soon after their first mention as there is room. */
+void explanation_define_terms(struct explanation *explanation);
+
+/* Write what `peers` do, without a subject or a reason: "vote for peer 2 in term 3". If `peers` is
+ * 0, it stands for the event's own peer. */
+void explanation_verb(struct out *out, const struct trace_event *event, peer_set peers);
+/* Do the same at the start of a sentence: "Peers 1 and 4 vote for peer 2 in term 3". */
+void explanation_event(struct out *out, const struct trace_event *event, peer_set peers);
+/* Write "appends entry 3 (x=1) in term 2" for the newest step. */
+void explanation_proposal(struct out *out, struct explanation *explanation,
+                          const struct recording *recording, uint32_t leader, uint64_t index,
+                          uint64_t term);
 /* Write a put as "x=1", as the log cells do, and other commands in quotes. Shorten a long one. */
 void explanation_command(struct out *out, const char *command);
 /* Write " (x=1)" for an entry of `peer`, or nothing if its command is unknown. */
@@ -57,8 +74,5 @@ void explanation_value(struct out *out, const struct recording *recording, uint3
                        uint64_t index, uint64_t term);
 /* Return the set that contains peer `id`, or the empty set if an untrusted ID is invalid. */
 peer_set explanation_peer(uint32_t id);
-/* Return the peers that a text names, as in "peer 2" or "Leader 3". A violation has no other record
- * of its peers. */
-peer_set explanation_named_peers(const char *text);
 
 #endif

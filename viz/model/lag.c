@@ -151,7 +151,6 @@ static void add_steps(struct explanation *steps, const struct recording *recordi
     if (!describe_blockage(&out, lag)) describe_slowdown(&out, lag);
     out = explanation_add_step(steps, recording, step);
     describe_outlook(&out, lag);
-    explanation_shorten(steps);
 }
 
 bool lag_explain(const struct recording *recording, uint32_t preferred, struct explanation *steps)

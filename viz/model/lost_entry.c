@@ -7,6 +7,7 @@
 #include "viz/model/replay.h"
 #include "viz/model/summary.h"
 
+#include "base/trace_text.h"
 #include <string.h>
 
 enum { NAMED_MAX = 3 }; /* a longer series of entries is written as a range */
@@ -41,36 +42,41 @@ static struct out begin_step(struct loss *loss, uint64_t position, peer_set peer
 /* Write "entry 3 (x=1)" for an entry that a peer has at the moment that the model shows. */
 static void put_entry(struct out *out, const struct loss *loss, uint32_t peer, uint64_t index)
 {
-    out_add(out, "entry %llu", U(index));
-    explanation_value(out, loss->recording, peer, index,
-                      state_term_at(&loss->model->cluster, peer, index));
+    uint64_t term = state_term_at(&loss->model->cluster, peer, index);
+    out_entries(out, index, index);
+    explanation_value(out, loss->recording, peer, index, term);
+    explanation_mention(loss->steps,
+                        entries_text(recording_texts(loss->recording), peer, index, term));
 }
 
-static void put_range(struct out *out, uint64_t first, uint64_t last)
+/* Write that `peers` append or delete entries, with commands such as "x=1, y=2 and 5 more". The
+ * event's peer must have the entries at the moment that the model shows. */
+static void put_lost(struct out *out, const struct loss *loss, const struct trace_event *event,
+                     peer_set peers)
 {
-    if (last <= first) out_add(out, "entry %llu", U(first));
-    else out_add(out, "entries %llu..%llu", U(first), U(last));
-}
+    char text[EXPLANATION_TEXT] = "";
+    struct out list = { text, sizeof(text), 0 };
+    uint64_t count = MAX_OF(event->last_index, event->first_index) - event->first_index + 1,
+             named = 0;
 
-/* Write "entries 3..5 (x=1, y=2, z=3)" or "entries 3..9 (x=1, y=2 and 5 more)" for the entries that
- * a peer has at the moment that the model shows. */
-static void put_lost(struct out *out, const struct loss *loss, uint32_t peer, uint64_t first,
-                     uint64_t last)
-{
-    uint64_t count = MAX_OF(last, first) - first + 1, named = 0;
-    put_range(out, first, last);
     for (; named < (count > NAMED_MAX ? NAMED_MAX - 1 : count); named++) {
-        uint64_t index = first + named;
-        const char *command = entries_text(recording_texts(loss->recording), peer, index,
-                                           state_term_at(&loss->model->cluster, peer, index));
+        uint64_t index = event->first_index + named;
+        const char *command =
+            entries_text(recording_texts(loss->recording), event->self, index,
+                         state_term_at(&loss->model->cluster, event->self, index));
         if (command == NULL) break;
-        out_add(out, named == 0 ? " (" : ", ");
-        explanation_command(out, command);
+
         /* the final ; of a generated value would look like a separator */
-        if (count > 1 && out->text[out->length - 1] == ';') out->text[--out->length] = '\0';
+        char shown[64];
+        snprintf(shown, sizeof(shown), "%.*s", entries_shown_length(command), command);
+        if (named > 0) out_add(&list, ", ");
+        explanation_command(&list, count > 1 ? shown : command);
+        explanation_mention(loss->steps, command);
     }
-    if (named > 0 && named < count) out_add(out, " and %llu more", U(count - named));
-    if (named > 0) out_add(out, ")");
+    if (named > 0 && named < count) out_add(&list, " and %llu more", U(count - named));
+
+    narrate_in_full(out, &(struct narration){ event, VOICE_STORY, .is_bare = true, .peers = peers,
+                                              .commands = text });
 }
 
 /* Explain all writes of the old leader at once. `event` is the last of them. */
@@ -78,9 +84,13 @@ static void explain_writes(struct loss *loss, const struct trace_event *event, u
 {
     struct out out = begin_step(loss, position, explanation_peer(event->self), loss->index);
     const char *them = event->last_index > loss->index ? "them" : "it";
-    out_add(&out, "Leader %u appends ", event->self);
-    put_lost(&out, loss, event->self, loss->index, event->last_index);
-    out_add(&out, " in term %llu. ", U(loss->term));
+    struct trace_event writes = *event;
+    writes.first_index = loss->index;
+
+    out_add(&out, "Leader %u ", event->self);
+    put_lost(&out, loss, &writes, 0);
+    out_add(&out, ". ");
+
     if (summary_cut_off(&loss->model->cluster, event->self) != NULL)
         out_add(&out, "It cannot commit %s, because it is cut off from the majority.", them);
     else if (state_is_outdated(&loss->model->cluster, event->self))
@@ -99,7 +109,9 @@ static void explain_win(struct loss *loss, const struct trace_event *event, uint
         out_add(&out, "Leader %u is cut off from the majority. ", old);
     else if (old != 0 && loss->model->cluster.peer[old].page.disk_errno != 0)
         out_add(&out, "Leader %u's disk has failed, so it sends no heartbeats. ", old);
-    out_add(&out, "Peer %u wins term %llu.", event->self, U(event->term));
+
+    explanation_event(&out, event, 0);
+    out_add(&out, ".");
     if (old != 0)
         out_add(&out, " Peer %u has not heard of the new term, so it still acts as a leader.", old);
 }
@@ -120,10 +132,11 @@ static void explain_step_down(struct loss *loss, const struct trace_event *event
     struct out out = begin_step(loss, position, explanation_peer(event->self), 0);
     if (state_is_faultless(&loss->model->cluster) && follows_link_change(loss->recording, position))
         out_add(&out, "All links work now. ");
-    out_add(&out, "Leader %u of term %llu sees the higher term %llu", event->self,
-            U(event->old_term), U(event->term));
+
+    explanation_event(&out, event, 0);
+    out_add(&out, ": it sees the higher term %llu", U(event->term));
     if (event->other != PEER_NONE) out_add(&out, " in a message from peer %u", event->other);
-    out_add(&out, ", so it steps down.");
+    out_add(&out, ".");
 }
 
 /* Return true if a majority is running and can exchange messages with `leader`. */
@@ -137,9 +150,10 @@ static void explain_rival(struct loss *loss, uint64_t position)
 {
     const struct trace_event *event = &loss->rival;
     struct out out = begin_step(loss, position, explanation_peer(event->self), event->last_index);
-    out_add(&out, "The new leader, peer %u, appends ", event->self);
-    put_entry(&out, loss, event->self, event->last_index);
-    out_add(&out, " in term %llu.", U(event->term));
+    out_add(&out, "The new leader, peer %u, ", event->self);
+    explanation_proposal(&out, loss->steps, loss->recording, event->self, event->last_index,
+                         event->term);
+    out_add(&out, ".");
     if (reaches_majority(&loss->model->cluster, event->self))
         out_add(&out, " It can reach a majority, so it can commit this entry.");
 }
@@ -233,11 +247,14 @@ static void put_other_deleters(struct out *out, const struct loss *loss)
         named |= same;
         out_add(out, " ");
         summary_name_peers(out, same);
-        out_add(out, " also delete%s ", peer_count(same) == 1 ? "s" : "");
+        out_add(out, " also ");
+
+        struct trace_event event = { 0 };
+        recording_event(loss->recording, own->position, &event);
         recording_show(loss->recording, own->position - 1, loss->model);
         if (peer_in(loss->peers, id) && own->last <= loss->deletion.last_index)
-            put_range(out, own->first, own->last);
-        else put_lost(out, loss, id, own->first, own->last);
+            explanation_verb(out, &event, same);
+        else put_lost(out, loss, &event, same);
         out_add(out, ".");
     }
 }
@@ -261,8 +278,8 @@ static void explain_deletion(struct loss *loss)
         put_entry(&out, loss, leader, loss->index);
         out_add(&out, " from term %llu. Same index, different term: ", U(term));
     }
-    out_add(&out, "%s %u deletes ", out.length > 0 ? "peer" : "Peer", loss->deletion.self);
-    put_lost(&out, loss, loss->deletion.self, loss->index, loss->deletion.last_index);
+    out_add(&out, "%s %u ", out.length > 0 ? "peer" : "Peer", loss->deletion.self);
+    put_lost(&out, loss, &loss->deletion, 0);
     out_add(&out, " and takes the current leader's entries.");
     put_other_deleters(&out, loss);
 }
@@ -365,25 +382,18 @@ static void put_title(const struct loss *loss)
     out_add(&out, "Why ");
     if (is_single && command != NULL && strcmp(command, "noop") != 0)
         explanation_command(&out, command);
-    else put_range(&out, loss->index, loss->deletion.last_index);
+    else out_entries(&out, loss->index, loss->deletion.last_index);
     out_add(&out, is_single ? " was lost" : " were lost");
-}
-
-/* Define the noop in the first step that mentions one and has room for another sentence. */
-static void define_noop(struct explanation *steps)
-{
-    for (struct explanation_step *step = steps->step; step < steps->step + steps->count; step++)
-        if (strstr(step->text, "a noop") != NULL &&
-            explanation_append(step, "A noop is the empty entry that a new leader appends."))
-            return;
 }
 
 /* Give the reason for the "refused" arrows in each step that shows them and has room. */
 static void explain_refusals(struct loss *loss, struct explanation_step *step)
 {
     const struct in_flight *in_flight = &loss->model->cluster.in_flight;
+    if (step->position == loss->rejection) return; /* that step has the reason */
+
     recording_show(loss->recording, step->position, loss->model);
-    for (uint32_t i = 0; i <= in_flight->count && strstr(step->text, "refused") == NULL; i++) {
+    for (uint32_t i = 0; i <= in_flight->count; i++) {
         /* the message that has just arrived is also drawn */
         if (i == in_flight->count && in_flight->ended_count == 0) return;
         const struct message_event *reply =
@@ -396,6 +406,7 @@ static void explain_refusals(struct loss *loss, struct explanation_step *step)
                            reply->to == loss->deletion.other
                                ? "A request is refused if it does not match the follower's log."
                                : "Requests from the old term are refused.");
+        return;
     }
 }
 
@@ -459,11 +470,10 @@ bool lost_entry_explain(const struct recording *recording, struct explanation *s
     explain_rejection(&loss);
     explain_deletion(&loss);
     explain_safety(&loss, explain_repair(&loss, find_replacement(&loss)));
+
     put_title(&loss);
-    define_noop(steps);
+    explanation_define_terms(steps);
     for (uint32_t i = 0; i < steps->count; i++) explain_refusals(&loss, &steps->step[i]);
-    explanation_define_value(steps);
-    explanation_shorten(steps);
     model_free(loss.model);
     return true;
 }

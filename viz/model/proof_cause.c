@@ -180,10 +180,11 @@ static const struct raft_rule *check_node_win(const struct suspect *now)
             reply.to != win->self || reply.kind != MESSAGE_VOTE_REPLY || !reply.granted ||
             reply.term >= win->term)
             continue;
-        out_add(now->out,
-                "peer %u wins term %llu without a majority, after it receives peer %u's vote from "
-                "term %llu",
-                win->self, U(win->term), reply.from, U(reply.term));
+
+        out_add(now->out, "peer %u ", win->self);
+        explanation_verb(now->out, win, 0);
+        out_add(now->out, " without a majority, after it receives peer %u's vote from term %llu",
+                reply.from, U(reply.term));
         return &raft_rules[MUST_IGNORE_OLD_VOTES];
     }
     return NULL;
@@ -196,8 +197,10 @@ static const struct raft_rule *check_win(const struct suspect *now)
 
     peer_set votes = now->state->peer[win->self].page.votes;
     if (state_has_quorum(now->state, win->self, votes)) return NULL;
-    out_add(now->out, "peer %u becomes leader of term %llu with only %s votes", win->self,
-            U(win->term), quorum_share(now->state, win->self, votes).text);
+
+    out_add(now->out, "peer %u ", win->self);
+    explanation_verb(now->out, win, 0);
+    out_add(now->out, " with only %s votes", quorum_share(now->state, win->self, votes).text);
     return &raft_rules[MUST_WIN_MAJORITY];
 }
 

@@ -221,7 +221,7 @@ void proof_add_healing(struct explanation_step *step, const struct proof_walk *w
     explanation_prepend(step, text);
 }
 
-void proof_explain_vacancy(struct out *out, const struct proof_walk *walk, uint64_t from,
+bool proof_explain_vacancy(struct out *out, const struct proof_walk *walk, uint64_t from,
                            uint64_t to)
 {
     struct trace_event old, event;
@@ -229,7 +229,8 @@ void proof_explain_vacancy(struct out *out, const struct proof_walk *walk, uint6
     if (at == 0 || !recording_event(walk->recording, from, &old) ||
         !recording_event(walk->recording, at, &event) ||
         proof_contains(walk->proof, &event, peer_bit(event.self)))
-        return;
+        return false;
+
     out_add(out, "Leader %u ", old.self);
     if (event.kind == TRACE_LINKS_CHANGED) out_add(out, "is cut off from the majority");
     else if (event.kind == TRACE_PAUSED) out_add(out, "is paused");
@@ -239,4 +240,5 @@ void proof_explain_vacancy(struct out *out, const struct proof_walk *walk, uint6
         out_add(out, "stepped down: peer %u had term %llu", event.other, U(event.term));
     else out_add(out, "stepped down");
     out_add(out, ". ");
+    return event.kind != TRACE_STEPPED_DOWN;
 }

@@ -18,8 +18,8 @@ uint64_t proof_explain_late(struct out *out, const struct recording *recording, 
 uint64_t proof_explain_open_fault(struct out *out, const struct recording *recording,
                                   uint64_t position);
 /* Write why the leader that won at position `from` did not prevent the win at `to`. Write nothing
- * if the reason is unknown or part of the proof. */
-void proof_explain_vacancy(struct out *out, const struct proof_walk *walk, uint64_t from,
+ * if the reason is unknown or part of the proof. Return true if a fault was named. */
+bool proof_explain_vacancy(struct out *out, const struct proof_walk *walk, uint64_t from,
                            uint64_t to);
 /* If the winner in `row` of the proof was cut off at the previous win, begin its step with the
  * links that have been healed since then, if there is room. */

@@ -10,22 +10,21 @@
 #include <string.h>
 
 /* Write an entry's command as the other steps do. */
-static void simplify_command(struct named_entry *entry, bool defines_noop)
+static void simplify_command(struct named_entry *entry)
 {
     const struct named_entry original = *entry;
     struct out out = { entry->command, sizeof(entry->command), 0 };
     if (original.command[0] == '\0') return;
 
     explanation_command(&out, original.command);
-    if (defines_noop && original.is_noop) out_add(&out, ", an entry without a command");
 }
 
-void proof_add_violation(struct out *out, const struct violation *violation, bool defines_noop)
+void proof_add_violation(struct out *out, const struct violation *violation)
 {
     enum failure_kind kind = violation_kind(violation);
     struct violation simple = *violation;
-    simplify_command(&simple.entry, defines_noop);
-    simplify_command(&simple.other_entry, defines_noop);
+    simplify_command(&simple.entry);
+    simplify_command(&simple.other_entry);
     /* a CHECK that failed as a result is no cause */
     if (failure_is_rule(kind) && kind != FAILURE_CONSISTENT_REPORTS) simple.detail[0] = '\0';
 
@@ -77,15 +76,14 @@ static void add_failed_command(struct out *out, const struct violation *violatio
 }
 
 void proof_explain_failure(struct out *out, const struct proof_walk *walk,
-                           const struct violation *violation, bool defines_noop)
+                           const struct violation *violation)
 {
     enum failure_kind kind = violation_kind(violation);
     if (failure_is_rule(kind) && proof_is_harm(walk->proof, violation)) out_add(out, "Harm: ");
     if (kind == FAILURE_UNMET_EXPECTATION) {
         add_failed_command(out, violation);
         out_add(out, ": %s", violation->detail);
-    } else if (!add_stale_answer(out, walk->proof, violation))
-        proof_add_violation(out, violation, defines_noop);
+    } else if (!add_stale_answer(out, walk->proof, violation)) proof_add_violation(out, violation);
     out_add(out, ".");
     out->text[0] = (char)toupper((unsigned char)out->text[0]);
     proof_add_lost_write(out, walk, "The write");
@@ -125,7 +123,7 @@ void proof_add_harm(struct out *out, const struct proof_walk *walk,
                              is_later ? "Later, the committed write" : "Harm: the committed write"))
         return;
     out_add(out, is_later ? " Later, " : " Harm: ");
-    if (violation->reason == VIOLATION_TWO_LEADERS) proof_add_violation(out, violation, false);
+    if (violation->reason == VIOLATION_TWO_LEADERS) proof_add_violation(out, violation);
     else if (kind == FAILURE_STATE_MACHINE_SAFETY && proof->index != 0)
         out_add(out, "the peers disagree about committed entry %llu", U(proof->index));
     else if (kind == FAILURE_LINEARIZABILITY) out_add(out, "a client gets a wrong answer");

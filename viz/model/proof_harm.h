@@ -6,12 +6,12 @@
 #include "viz/model/proof_reasons.h"
 
 /* Write the description in a violation, without its rule and other details that are no cause. */
-void proof_add_violation(struct out *out, const struct violation *violation, bool defines_noop);
+void proof_add_violation(struct out *out, const struct violation *violation);
 /* Return true if the failure is wrong data or a second leader, not only a rule that prevents it. */
 bool proof_is_harm(const struct proof *proof, const struct violation *violation);
-/* Write the step about the failure. If `defines_noop` is set, say what a noop is. */
+/* Write the step about the failure. */
 void proof_explain_failure(struct out *out, const struct proof_walk *walk,
-                           const struct violation *violation, bool defines_noop);
+                           const struct violation *violation);
 /* If the run ends at a broken rule, before any harm, say what could go wrong and return true. */
 bool proof_add_risk(struct out *out, const struct proof *proof, const struct violation *violation);
 /* Append the harm in a few words. Set `is_later` if the screen shows an earlier moment. */

@@ -7,6 +7,12 @@
 
 /* ---- leader changes ---- */
 
+static void put_win(struct out *out, const char *before, const struct trace_event *win)
+{
+    out_add(out, "%s peer %u ", before, win->self);
+    explanation_verb(out, win, 0);
+}
+
 /* Describe the wins between two steps. Return the position of the last one, or 0. */
 static uint64_t describe_wins(struct out *out, const struct recording *recording,
                               const struct explanation_step *from,
@@ -20,15 +26,13 @@ static uint64_t describe_wins(struct out *out, const struct recording *recording
         if (!recording_event(recording, at, &event) || event.kind != TRACE_BECAME_LEADER ||
             at == to->win_at)
             continue;
-        if (++count <= NAMED_MAX)
-            out_add(out, "%s peer %u wins term %llu", count == 1 ? "Later," : ", then", event.self,
-                    U(event.term));
+        if (++count <= NAMED_MAX) put_win(out, count == 1 ? "Later," : ", then", &event);
         win = event;
         last = at;
     }
     if (count > NAMED_MAX + 1) out_add(out, ". After %u more wins,", count - NAMED_MAX - 1);
     else if (count > NAMED_MAX) out_add(out, ", then");
-    if (count > NAMED_MAX) out_add(out, " peer %u wins term %llu", win.self, U(win.term));
+    if (count > NAMED_MAX) put_win(out, "", &win);
     out_add(out, ".");
     return last;
 }

@@ -101,6 +101,29 @@ static void explain_count(const struct moment *now)
         out_add(now->out, " The vote is from term %llu, so it counts.", U(vote->term));
 }
 
+/* Compare the round trip of a vote with the election timeout [R §5.6]. */
+static void explain_late_vote(const struct moment *now)
+{
+    const struct recording *recording = now->walk->recording;
+    const struct trace_event *vote = now->event;
+    struct trace_event event;
+
+    out_add(now->out, " The vote arrives too late");
+    for (uint64_t at = now->walk->proof->row[now->row].position;
+         at > 0 && recording_event(recording, --at, &event);) {
+        bool is_request = event.kind == TRACE_BECAME_CANDIDATE && event.self == vote->self &&
+                          event.term == vote->stale_term;
+        if (!is_request) continue;
+
+        out_add(now->out,
+                ": the round trip took %llu ms, and the election timeout is at most %llu ms",
+                U((vote->time_ns - event.time_ns) / NS_PER_MS),
+                U(recording_get_header(recording)->election_max_ns / NS_PER_MS));
+        break;
+    }
+    out_add(now->out, ".");
+}
+
 static bool logs_differ(const struct cluster_state *state, uint64_t index)
 {
     uint64_t known = 0;
@@ -446,6 +469,7 @@ static bool explain(const struct moment *now)
     case TRACE_VOTE_GRANTED: explain_vote(now); break;
     case TRACE_LEADER_KNOWN: explain_following(now); break;
     case TRACE_VOTE_COUNTED: explain_count(now); break;
+    case TRACE_VOTE_STALE: explain_late_vote(now); break;
     case TRACE_BECAME_LEADER: explain_win(now); break;
     case TRACE_PROPOSED:
     case TRACE_APPENDED: explain_append(now); break;

@@ -71,6 +71,7 @@ struct later_events {
     peer_set processes;              /* peers that were stopped or started */
     peer_set kind[TRACE_KIND_COUNT]; /* for each kind of event, the peers that it was about */
     uint32_t link_commands, elections;
+    bool are_votes_late;
     uint64_t write_term; /* the newest term in which a write was appended */
 };
 
@@ -125,8 +126,10 @@ static bool explains_plan(struct later_events *later, const struct trace_event *
     case TRACE_INJECTED: /* a command such as `fail-disk off` ends a fault */
         return is_first && strstr(trace_event_command(event, command), " off") == NULL;
     case TRACE_COMMITTED: return is_first;
+    case TRACE_VOTE_STALE: return is_first && later->are_votes_late;
+    case TRACE_VOTE_REJECTED_VOTED: /* if votes are late, an undivided vote would also fail */
+        return is_first_of_peer && later->elections == 0 && !later->are_votes_late;
     case TRACE_BECAME_CANDIDATE:
-    case TRACE_VOTE_REJECTED_VOTED:
     case TRACE_VOTE_REJECTED_LOG: return is_first_of_peer && later->elections == 0;
     case TRACE_APPEND_REJECTED_SHORT:
         return is_first_of_peer && is_stuck(later, peer) &&
@@ -181,9 +184,23 @@ static void add_cause(struct search *search, uint64_t at, const struct trace_eve
     }
 }
 
+/* Return true if, since the last win, most votes have arrived after their election had ended. */
+static bool are_votes_late(const struct search *search)
+{
+    struct trace_event event;
+    uint64_t late = 0, timely = 0;
+
+    for (uint64_t at = search->end; at > 0 && recording_event(search->recording, --at, &event);) {
+        if (event.kind == TRACE_BECAME_LEADER) break;
+        late += event.kind == TRACE_VOTE_STALE;
+        timely += event.kind == TRACE_VOTE_COUNTED && event.other != event.self;
+    }
+    return late > timely;
+}
+
 void search_failed_plan(struct search *search)
 {
-    struct later_events later = { 0 };
+    struct later_events later = { .are_votes_late = are_votes_late(search) };
     struct trace_event event;
     for (uint64_t at = search->end;
          at > 0 && search->count < PROOF_MAX && recording_event(search->recording, --at, &event);) {

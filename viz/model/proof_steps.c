@@ -53,7 +53,8 @@ static void explain_ignored_rule(struct out *out, const struct proof_walk *walk,
 }
 
 /* Describe an election, with the fault that led to it and the terms that it has skipped. */
-static void explain_election(struct out *out, const struct proof_walk *walk, uint32_t row)
+static void explain_election(struct out *out, struct explanation_step *step,
+                             const struct proof_walk *walk, uint32_t row)
 {
     const struct trace_event *win = &walk->proof->row[row].event;
     struct trace_event event, previous = { 0 }; /* the last win up to this term */
@@ -66,9 +67,12 @@ static void explain_election(struct out *out, const struct proof_walk *walk, uin
         previous_at = at;
     }
     bool has_previous = row > 0 && previous.self != 0 && previous_at < position;
-    if (has_previous && previous.self != win->self)
-        proof_explain_vacancy(out, walk, previous_at, position);
-    out_add(out, "Peer %u becomes leader of term %llu", win->self, U(win->term));
+    if (has_previous && previous.self != win->self &&
+        proof_explain_vacancy(out, walk, previous_at, position))
+        step->mentions |= MENTION_FAULT;
+    if (out->length > 0) step->peers |= explanation_peer(previous.self);
+
+    explanation_event(out, win, 0);
     if (has_previous && win->term == previous.term + 2)
         out_add(out, " (term %llu had no winner)", U(win->term - 1));
     else if (has_previous && win->term > previous.term + 2)
@@ -94,19 +98,8 @@ static void put_stale_leader(struct out *out, const struct cluster_state *state,
             peer_count(newest) == 1 ? "is" : "are", U(term), leader);
 }
 
-/* Of several new entries, name the one that the failure is about. */
-static void put_proposal(struct out *out, const struct proof_walk *walk,
-                         const struct trace_event *event)
-{
-    uint64_t index = MIN_OF(MAX_OF(walk->proof->index, event->first_index), event->last_index);
-    out_add(out, "appends entry %llu", U(index));
-    explanation_value(out, walk->recording, event->self, index, event->term);
-    if (event->first_index == event->last_index) out_add(out, " from a client");
-    else out_add(out, " and %llu more from clients", U(event->last_index - event->first_index));
-    out_add(out, " in term %llu", U(event->term));
-}
-
-static void explain_event(struct out *out, const struct proof_walk *walk, uint32_t row)
+static void explain_event(struct out *out, struct explanation *steps, const struct proof_walk *walk,
+                          uint32_t row)
 {
     const struct proof *proof = walk->proof;
     const struct trace_event *event = &proof->row[row].event;
@@ -114,14 +107,19 @@ static void explain_event(struct out *out, const struct proof_walk *walk, uint32
     else if (event->self != 0) out_add(out, "Peer %u ", event->self);
     else if (trace_is_operation(event->kind))
         out_add(out, event->kind == TRACE_CALLED ? "A " : "The cluster ");
-    else out_add(out, "Fault: ");
-    if (event->kind == TRACE_VOTE_GRANTED)
-        out_add(out, "votes for peer %u in term %llu", event->other, U(event->term));
-    else if (event->kind == TRACE_COMMITTED)
-        out_add(out, "commits up to entry %llu", U(event->index));
-    else if (event->kind == TRACE_PROPOSED) put_proposal(out, walk, event);
-    else feed_describe(out, event, peer_bit(event->self));
+    else {
+        out_add(out, "Fault: ");
+        steps->step[steps->newest].mentions |= MENTION_FAULT;
+    }
 
+    if (event->kind == TRACE_PROPOSED) { /* name only the entry that the failure is about */
+        uint64_t index = MIN_OF(MAX_OF(proof->index, event->first_index), event->last_index);
+        uint64_t more = event->last_index - event->first_index;
+        explanation_proposal(out, steps, walk->recording, event->self, index, event->term);
+        if (more > 0) out_add(out, ", and %llu more", U(more));
+    } else
+        narrate_in_full(
+            out, &(struct narration){ event, VOICE_STORY, .peers = explanation_peer(event->self) });
     out_add(out, ".");
 }
 
@@ -132,7 +130,7 @@ struct story {
     const struct violation *violation;
     struct explanation *steps;
     uint32_t count_max; /* the most steps, without the summary and the pointer to the harm */
-    enum weight weight[EXPLANATION_STEPS];
+    char harm_key;
     uint64_t cause_at;                 /* the position of the first mistake */
     struct mistake cause;              /* the first mistake; its rule is NULL until there is one */
     const struct trace_event *last;    /* the event of the last step */
@@ -140,31 +138,22 @@ struct story {
     bool has_wrong_reply;              /* a step shows a reply that must not be counted */
 };
 
+/* Adjust the weight of an event to its place in the proof. */
 static enum weight weigh(const struct story *story, uint32_t row)
 {
     const struct proof *proof = story->walk.proof;
     const struct trace_event *event = &proof->row[row].event;
     const struct trace_event *next = row + 1 < proof->count ? &proof->row[row + 1].event : NULL;
-    switch (event->kind) {
-    case TRACE_VOTE_COUNTED:
-    case TRACE_CALLED: return WEIGHT_FILLER;
-    case TRACE_RECEIVED: return next == NULL ? WEIGHT_MAIN : WEIGHT_FILLER;
-    case TRACE_APPENDED:
-    case TRACE_BECAME_CANDIDATE: return WEIGHT_DETAIL;
-    case TRACE_COMMITTED: /* the failure repeats the last commit */
-        return next == NULL && proof->index != 0 ? WEIGHT_FILLER : WEIGHT_MAIN;
-    case TRACE_KILLED:
-    case TRACE_DIED:
-        if (event->kind == TRACE_KILLED && event->is_power_cut) return WEIGHT_MAIN;
-        return next != NULL && next->kind == TRACE_STARTED && next->self == event->other
-                   ? WEIGHT_FILLER
-                   : WEIGHT_MAIN;
-    case TRACE_BECAME_LEADER: return row == 0 ? WEIGHT_DETAIL : WEIGHT_MAIN;
-    case TRACE_PROPOSED:
-    case TRACE_TRUNCATED:
-    case TRACE_CONFLICTING: return WEIGHT_MAIN;
-    default: return event->self == 0 ? WEIGHT_MAIN : WEIGHT_CONTEXT;
-    }
+    bool is_crash =
+        event->kind == TRACE_DIED || (event->kind == TRACE_KILLED && !event->is_power_cut);
+    bool restarts_next = next != NULL && next->kind == TRACE_STARTED && next->self == event->other;
+    bool is_repeated_by_failure =
+        event->kind == TRACE_COMMITTED && next == NULL && proof->index != 0;
+
+    if ((is_crash && restarts_next) || is_repeated_by_failure) return WEIGHT_FILLER;
+    if (event->kind == TRACE_RECEIVED && next == NULL) return WEIGHT_MAIN;
+    if (event->kind == TRACE_BECAME_LEADER && row == 0) return WEIGHT_DETAIL;
+    return trace_row(event->kind)->weight;
 }
 
 /* Write a mistake. The first one is the cause. */
@@ -175,9 +164,9 @@ static void explain_mistake(struct story *story, struct out *out, const struct m
     if (is_repeated) out_add(out, "This is the same mistake again.");
     else out_add(out, "Raft requires that %s", mistake->rule->demand);
     out->text[0] = (char)toupper((unsigned char)out->text[0]);
-    story->weight[story->steps->count - 1] = is_cause      ? WEIGHT_CAUSE
-                                             : is_repeated ? WEIGHT_CONTEXT
-                                                           : WEIGHT_KEY;
+    story->steps->step[story->steps->newest].weight = is_cause      ? WEIGHT_CAUSE
+                                                      : is_repeated ? WEIGHT_CONTEXT
+                                                                    : WEIGHT_KEY;
     story->steps->step[story->steps->count - 1].is_cause = is_cause;
     if (!is_cause) return;
     story->cause = *mistake;
@@ -193,21 +182,20 @@ static bool merge(struct story *story, const struct space_time_row *row,
     enum failure_kind ignored = trace_ignored_rule(event);
     if (last == NULL) return false;
     struct explanation_step *step = &story->steps->step[story->steps->count - 1];
-    enum weight *weight = &story->weight[story->steps->count - 1];
     struct out out = { step->text, sizeof(step->text), strlen(step->text) };
-    bool is_repeated =
-        (event->kind == TRACE_VOTE_GRANTED || event->kind == TRACE_VOTE_REJECTED_LOG ||
-         event->kind == TRACE_APPEND_REJECTED_TERM) &&
-        event->kind == last->kind && event->term == last->term && event->other == last->other &&
-        rule == story->last_rule && event->self != last->self;
+    bool is_repeated = trace_has(event->kind, IS_CHORUS) && event->kind == last->kind &&
+                       event->term == last->term && event->other == last->other &&
+                       rule == story->last_rule && event->self != last->self;
     if (ignored != FAILURE_NONE && story->cause.rule != NULL &&
         event->time_ns <= last->time_ns + NS_PER_MS) {
         out_add(&out, " %s is broken.", failure_rule_name(ignored));
-        *weight = MAX_OF(*weight, WEIGHT_KEY);
+        step->weight = MAX_OF(step->weight, WEIGHT_KEY);
     } else if (is_repeated)
         out_add(&out, " Peer %u %s.", event->self,
                 rule != NULL ? "makes the same mistake" : "does the same");
     else return false;
+
+    step->peers |= explanation_peer(event->self);
     step->position = row->position;
     step->time_ns = MAX_OF(step->time_ns, event->time_ns);
     return true;
@@ -234,57 +222,40 @@ static void add_row(struct story *story, uint32_t row)
         !is_mistake &&
         proof_explain_lost_elections(&(struct out){ lost, sizeof(lost), 0 }, recording, proof, row);
     if ((is_lost && lost[0] == '\0') || merge(story, &proof->row[row], mistake.rule)) return;
+
+    /* keep the request that leads to the cause */
+    bool follows_request = story->last != NULL && story->last->kind == TRACE_RECEIVED &&
+                           message_event_decode(story->last, &message) &&
+                           message.kind == MESSAGE_APPEND_REQUEST;
+    if (is_mistake && story->cause.rule == NULL && follows_request)
+        story->steps->step[story->steps->newest].weight = WEIGHT_KEY;
+
     story->last = event;
     story->last_rule = mistake.rule;
-    story->weight[story->steps->count] = is_lost ? WEIGHT_MAIN : weigh(story, row);
-    if (is_wrong && !story->has_wrong_reply) story->weight[story->steps->count] = WEIGHT_KEY;
+    step.weight = is_lost ? WEIGHT_MAIN : weigh(story, row);
+    if (is_wrong && !story->has_wrong_reply) step.weight = WEIGHT_KEY;
     story->has_wrong_reply |= is_wrong;
     if (event == story->walk.loss && !is_mistake) { /* the loss must not displace its reasons */
-        story->weight[story->steps->count] = WEIGHT_KEY;
+        step.weight = WEIGHT_KEY;
         story->count_max++;
     }
     if (event->kind == TRACE_BECAME_LEADER) step.win_at = step.position;
     /* a restarted peer reports its vote as the other peer */
     if (event->kind != TRACE_STARTED) step.peers = explanation_peer(event->other);
+    step.peers |= explanation_peer(event->self);
+
     struct out out = explanation_add_step(story->steps, recording, step);
+    struct explanation_step *added = &story->steps->step[story->steps->newest];
     if (is_mistake) explain_mistake(story, &out, &mistake);
     else if (is_lost) out_add(&out, "%s", lost);
     else if (ignored != FAILURE_NONE) explain_ignored_rule(&out, &story->walk, ignored);
-    else if (event->kind == TRACE_BECAME_LEADER) explain_election(&out, &story->walk, row);
+    else if (event->kind == TRACE_BECAME_LEADER) explain_election(&out, added, &story->walk, row);
     else if (message_event_decode(event, &message))
         proof_explain_message(&out, &story->walk, &message);
-    else explain_event(&out, &story->walk, row);
+    else explain_event(&out, story->steps, &story->walk, row);
     if (is_mistake || is_lost) return;
     out_add(&out, "%s", reason);
-    if (event->kind == TRACE_BECAME_LEADER)
-        proof_add_healing(&story->steps->step[story->steps->count - 1], &story->walk, row);
-}
-
-/* Remove the lightest steps until at most `count` remain. Of equal steps, remove the last. */
-static void remove_details(struct story *story, uint32_t count)
-{
-    struct explanation *steps = story->steps;
-    for (uint32_t i = 1; i < steps->count; i++) /* keep the event that leads to the cause */
-        if (steps->step[i].is_cause &&
-            strstr(steps->step[i - 1].text, " receives AppendEntries") != NULL)
-            story->weight[i - 1] = WEIGHT_KEY;
-    while (steps->count > count) {
-        uint32_t lightest = 0;
-        for (uint32_t i = 1; i < steps->count; i++)
-            if (story->weight[i] <= story->weight[lightest]) lightest = i;
-        steps->count--;
-        for (uint32_t i = lightest; i < steps->count; i++) {
-            steps->step[i] = steps->step[i + 1];
-            story->weight[i] = story->weight[i + 1];
-        }
-    }
-}
-
-static bool mentions_noop(const struct explanation *steps)
-{
-    for (uint32_t i = 0; i < steps->count; i++)
-        if (strstr(steps->step[i].text, "a noop") != NULL) return true;
-    return false;
+    if (event->kind == TRACE_BECAME_LEADER) proof_add_healing(added, &story->walk, row);
 }
 
 /* Return true if the violation would only repeat the cause, in the checker's words. */
@@ -306,7 +277,7 @@ static void add_failure(struct story *story)
     enum failure_kind kind = violation_kind(story->violation);
     struct mistake own = { .rule = proof_violated_rule(story->violation) };
     struct out action = { own.action, sizeof(own.action), 0 };
-    bool defines_noop = !mentions_noop(story->steps);
+
     if (repeats_cause(story)) {
         struct explanation_step *cause = &story->steps->step[story->steps->count - 1];
         out_add(&(struct out){ cause->text, sizeof(cause->text), strlen(cause->text) },
@@ -317,12 +288,22 @@ static void add_failure(struct story *story)
         cause->time_ns = MAX_OF(cause->time_ns, unsafe.time_ns);
         return;
     }
-    struct explanation_step step = { .position = proof->end, .index = proof->index };
+
+    const struct violation *violation = story->violation;
+    struct explanation_step step = { .position = proof->end,
+                                     .index = proof->index,
+                                     .is_failure = true,
+                                     .weight = WEIGHT_CAUSE,
+                                     .peers = explanation_peer(violation->peer) |
+                                              explanation_peer(violation->other) };
     struct out out = explanation_add_step(story->steps, recording, step);
-    if (own.rule != NULL) proof_add_violation(&action, story->violation, defines_noop);
+    explanation_mention(story->steps, violation->entry.command);
+    explanation_mention(story->steps, violation->other_entry.command);
+
+    if (own.rule != NULL) proof_add_violation(&action, story->violation);
     else own.rule = proof_check_stop(recording, proof, &action);
     if (story->cause.rule == NULL && own.rule != NULL) explain_mistake(story, &out, &own);
-    else proof_explain_failure(&out, &story->walk, story->violation, defines_noop);
+    else proof_explain_failure(&out, &story->walk, story->violation);
     if (story->cause.rule == NULL)
         proof_add_risk(&out, proof, story->violation); /* else the summary has it */
     if (story->cause.rule == NULL && kind != FAILURE_UNMET_EXPECTATION)
@@ -346,11 +327,8 @@ static uint64_t find_trigger(const struct story *story)
 
 static bool names_fault(const struct story *story)
 {
-    static const char *const words[] = { "Fault: ", " is cut off from ", " is paused. ",
-                                         " was killed. ", " has died. " };
     for (uint32_t i = 0; i < story->steps->count; i++)
-        for (size_t word = 0; word < COUNT(words); word++)
-            if (strstr(story->steps->step[i].text, words[word]) != NULL) return true;
+        if ((story->steps->step[i].mentions & MENTION_FAULT) != 0) return true;
     return false;
 }
 
@@ -376,22 +354,25 @@ static void add_fault(struct story *story)
         memcpy(story->steps->step[i].text, text, sizeof(text));
         return;
     }
-    story->weight[story->steps->count - 1] = WEIGHT_CAUSE; /* keep the failure */
-    remove_details(story, story->count_max - 1);
+
+    explanation_trim(story->steps, story->count_max - 1);
     out = explanation_add_step(story->steps, recording, step);
     out_add(&out, "%s", text);
 }
 
 /* Add the `risk`, which may be "", and point to the recording that continues to the harm. Its
  * `name` is NULL if there is no such recording. */
-static void add_outlook(struct story *story, const char *risk, const char *name)
+static void add_outlook(struct story *story, uint32_t rival, const char *risk, const char *name)
 {
     struct explanation_step step = { .position = story->walk.proof->end,
-                                     .index = story->walk.proof->index };
+                                     .index = story->walk.proof->index,
+                                     .peers = explanation_peer(rival) };
     struct out out = explanation_add_step(story->steps, story->walk.recording, step);
     out_add(&out, "%s", risk[0] != '\0' ? risk : "This recording ends at the first broken rule.");
     if (name == NULL) return;
-    out_add(&out, TO_SEE_HARM "run \"ringside play %s\".", name);
+
+    if (story->harm_key != '\0') out_add(&out, " To see the harm, press %c.", story->harm_key);
+    else out_add(&out, " To see the harm, run \"ringside play %s\".", name);
     text_make_printable(out.text);
 }
 
@@ -402,6 +383,8 @@ static void add_summary(struct story *story, uint32_t rival)
     struct explanation_step summary = steps->step[explanation_find_cause(steps)];
     struct out out = { summary.text, sizeof(summary.text), 0 };
     summary.is_cause = false;
+    summary.peers |= explanation_peer(rival);
+
     out_add(&out, "In short: %s.", story->cause.action);
     if (rival != 0) out_add(&out, " Peer %u could still win and overwrite the entry.", rival);
     else if (!proof_add_risk(&out, story->walk.proof, story->violation))
@@ -409,8 +392,8 @@ static void add_summary(struct story *story, uint32_t rival)
                        steps->step[steps->count - 1].position > summary.position);
     if (story->cause.rule == &raft_rules[MUST_COMMIT_OWN_TERM] &&
         violation_kind(story->violation) == FAILURE_STATE_MACHINE_SAFETY)
-        out_add(&out, " This is Figure 8 of the Raft paper.");
-    out_add(&out, " The next steps show how.");
+        explanation_remark(&out, "This is Figure 8 of the Raft paper.");
+    explanation_remark(&out, "The next steps show how.");
     memmove(steps->step + 1, steps->step, steps->count++ * sizeof(summary));
     steps->step[0] = summary;
 }
@@ -418,11 +401,12 @@ static void add_summary(struct story *story, uint32_t rival)
 /* Fill `steps`, with at most `count_max` steps about the events of the proof and the failure, and
  * one for the loss of a committed entry. Return false if the whole story is too long. */
 static bool describe_proof(const struct recording *recording, const struct proof *proof,
-                           struct explanation *steps, uint32_t count_max)
+                           struct explanation *steps, uint32_t count_max, char harm_key)
 {
     struct story story = { .walk = { recording, proof, recording_model(recording), 0, NULL },
                            .violation = recording_violation(recording),
-                           .steps = steps };
+                           .steps = steps,
+                           .harm_key = harm_key };
     char risk[EXPLANATION_TEXT] = "", name[NAME_MAX + 1];
     const char *harm = recording_harm_file(recording, name) ? name : NULL;
     uint32_t rival = proof_explain_rival(&(struct out){ risk, sizeof(risk), 0 }, recording, proof);
@@ -432,12 +416,12 @@ static bool describe_proof(const struct recording *recording, const struct proof
     for (uint32_t i = 0; i < proof->count; i++) add_row(&story, i);
     model_free(story.walk.model);
     uint32_t loss_steps = story.count_max + has_outlook - count_max;
-    remove_details(&story, story.count_max - !repeats_cause(&story));
+    explanation_trim(steps, story.count_max - !repeats_cause(&story));
     add_failure(&story);
     steps->has_summary = story.cause.rule != NULL;
     if (steps->has_summary) add_fault(&story);
     proof_add_leader_changes(steps, recording);
-    if (has_outlook) add_outlook(&story, risk, harm);
+    if (has_outlook) add_outlook(&story, rival, risk, harm);
     if (steps->has_summary) add_summary(&story, rival);
     bool fits = steps->count <= STORY_STEPS + 1 + loss_steps;
     proof_add_remedy(steps, recording, proof, story.cause.rule);
@@ -450,16 +434,20 @@ static bool describe_proof(const struct recording *recording, const struct proof
 
 bool proof_explain(const struct recording *recording, struct explanation *steps)
 {
+    return proof_explain_with_key(recording, steps, 0);
+}
+
+bool proof_explain_with_key(const struct recording *recording, struct explanation *steps,
+                            char harm_key)
+{
     struct proof proof;
     proof_of_recording(recording, &proof);
     if (proof.end == 0) return false;
     snprintf(steps->title, sizeof(steps->title), "Why the run failed");
     uint32_t count_max = STORY_STEPS; /* leader changes may need steps of their own */
-    while (!describe_proof(recording, &proof, steps, count_max) && count_max > STORY_STEPS / 2 + 1)
+    while (!describe_proof(recording, &proof, steps, count_max, harm_key) &&
+           count_max > STORY_STEPS / 2 + 1)
         count_max--;
-    explanation_define_value(steps);
-    explanation_shorten(steps);
-    for (uint32_t i = 0; i < steps->count; i++)
-        steps->step[i].peers |= explanation_named_peers(steps->step[i].text);
+    explanation_define_terms(steps);
     return true;
 }

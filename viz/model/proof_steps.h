@@ -12,7 +12,8 @@
  * rule or the unmet expectation, and what correct Raft does instead. Return false if the recording
  * contains no failure. */
 bool proof_explain(const struct recording *recording, struct explanation *steps);
-/* If another recording continues to the harm, one step ends with this text and a shell command. */
-#define TO_SEE_HARM " To see the harm, "
+/* Do the same, but offer a key instead of a shell command to see the harm, unless it is 0. */
+bool proof_explain_with_key(const struct recording *recording, struct explanation *steps,
+                            char harm_key);
 
 #endif

@@ -137,11 +137,11 @@ static bool find_entry(const struct recording *recording, const struct cluster_s
 
 /* ---- steps ---- */
 
-static void describe_append(struct out *out, const struct recording *recording,
-                            const struct stuck_entry *entry)
+static void describe_append(struct out *out, struct explanation *steps,
+                            const struct recording *recording, const struct stuck_entry *entry)
 {
-    out_add(out, "Leader %u appends entry %llu", entry->leader, U(entry->index));
-    explanation_value(out, recording, entry->leader, entry->index, entry->term);
+    out_add(out, "Leader %u ", entry->leader);
+    explanation_proposal(out, steps, recording, entry->leader, entry->index, entry->term);
     out_add(out,
             ". It may commit the entry only when it knows that a majority (%s) has it on "
             "disk (section 5.3).",
@@ -209,7 +209,7 @@ static void add_steps(struct explanation *steps, const struct recording *recordi
     snprintf(steps->title, sizeof(steps->title), "Why peer %u %s commit entry %llu", entry->leader,
              entry->is_only_slow ? "is slow to" : "cannot", U(entry->index));
     struct out out = explanation_add_step(steps, recording, step);
-    describe_append(&out, recording, entry);
+    describe_append(&out, steps, recording, entry);
     step.position = recording_end(recording) - 1;
     step.peers |= entry->copies;
     out = explanation_add_step(steps, recording, step);
@@ -217,8 +217,7 @@ static void add_steps(struct explanation *steps, const struct recording *recordi
     step.peers = peer_bit(entry->leader) | explanation_peer(entry->now->leader);
     out = explanation_add_step(steps, recording, step);
     describe_outlook(&out, entry);
-    explanation_define_value(steps);
-    explanation_shorten(steps);
+    explanation_define_terms(steps);
 }
 
 bool stuck_entry_explain(const struct recording *recording, struct explanation *steps)

@@ -147,6 +147,13 @@ static bool is_deleted(const struct cluster_state *cluster, const struct write *
            !has_entry(cluster, write->peer, write);
 }
 
+/* Clear the status, and return the buffer for its first span. */
+static struct out *begin_status(struct write *write)
+{
+    write->status = (struct spans){ 0 };
+    return spans_next(&write->status, (struct span){ 0 });
+}
+
 /* Say why no peer has an entry for the operation yet. */
 static void describe_unstored(struct out *out, const struct write *write,
                               const struct cluster_state *cluster)
@@ -164,7 +171,8 @@ static void describe_unstored(struct out *out, const struct write *write,
 static void describe_waiting(struct write *write, const struct model *model)
 {
     const struct cluster_state *cluster = &model->cluster;
-    struct out out = { write->status, sizeof(write->status), 0 };
+    struct out *out = begin_status(write);
+    struct spans *status = &write->status;
     peer_set voters = state_voters(cluster, write->peer), stalled = 0;
     peer_set copies = find_copies(cluster, write, &stalled) & voters;
     uint32_t missing = state_shortfall(cluster, write->peer, copies);
@@ -176,12 +184,19 @@ static void describe_waiting(struct write *write, const struct model *model)
         reason = cluster->leader == 0 ? " for a leader"
                  : is_disk_needed     ? " for a disk"
                                       : " for replies";
-    if (write->index == 0) describe_unstored(&out, write, cluster);
+    if (write->index == 0) describe_unstored(out, write, cluster);
     else {
-        out_add(&out, "waiting%s: entry %llu is on %s peers", reason, U(write->index),
-                quorum_share(cluster, write->peer, copies).text);
-        if (missing > 0) out_add(&out, ", but needs %u", peer_count(copies) + missing);
-        if (missing > 0 && !state_has_timers(cluster)) out_add(&out, "; no retries");
+        out_add(out, "waiting%s", reason);
+        spans_add(status, SPAN_WHY, ":");
+        spans_add(status, SPAN_LAST, " entry %llu is", U(write->index));
+        spans_add(status, SPAN_WHY, " on %s peers",
+                  quorum_share(cluster, write->peer, copies).text);
+        if (missing > 0) {
+            spans_add(status, SPAN_WHY | SPAN_LONG, ",");
+            spans_add(status, SPAN_LAST, " but");
+            spans_add(status, SPAN_WHY | SPAN_LONG, " needs %u", peer_count(copies) + missing);
+        }
+        if (missing > 0 && !state_has_timers(cluster)) spans_add(status, SPAN_MORE, "; no retries");
     }
 }
 
@@ -204,8 +219,10 @@ static void find_entry(struct write *write, const struct model *model)
 
 static void describe_commit(struct write *write)
 {
-    snprintf(write->status, sizeof(write->status), "%scommitted as entry %llu",
-             write->answered ? "no answer in time, but " : "", U(write->index));
+    begin_status(write);
+    if (write->answered) spans_add(&write->status, SPAN_MORE, "no answer in time, but ");
+    spans_add(&write->status, SPAN_ALWAYS, "committed");
+    spans_add(&write->status, SPAN_WHY, " as entry %llu", U(write->index));
 }
 
 /* Say that the outcome is unknown. The client has given up and a new leader has replaced the entry,
@@ -214,8 +231,8 @@ static void describe_unknown(struct write *write, uint64_t now_ns)
 {
     if (write->state == WRITE_UNANSWERED) return;
     set_outcome(write, WRITE_UNANSWERED, now_ns);
-    snprintf(write->status, sizeof(write->status),
-             "no answer in time; the command may or may not take effect");
+    out_add(begin_status(write), "no answer in time");
+    spans_add(&write->status, SPAN_WHY, "; the command may or may not take effect");
 }
 
 static void update(struct write *write, const struct model *model)
@@ -234,8 +251,10 @@ static void update(struct write *write, const struct model *model)
         describe_unknown(write, model->now_ns);
     } else if (conflict && write->index == 0 && has_one_peer) {
         set_outcome(write, WRITE_FAILED, model->now_ns);
-        snprintf(write->status, sizeof(write->status),
-                 "lost: a new leader replaced its uncommitted entry %llu", U(index));
+        out_add(begin_status(write), "lost");
+        write->is_lost = true;
+        spans_add(&write->status, SPAN_WHY, ": a new leader replaced its uncommitted entry %llu",
+                  U(index));
     } else {
         if (write->state != WRITE_WAITING) set_outcome(write, WRITE_WAITING, model->now_ns);
         describe_waiting(write, model);
@@ -294,10 +313,11 @@ static void suggest_leader(struct write *write, const struct cluster_state *clus
     uint32_t peer = (uint32_t)__builtin_ctzll(write->peers);
     uint64_t leader = cluster->peer[peer].page.leader;
     if (peer_count(write->peers) != 1 || leader == 0 ||
-        strstr(write->status, "is not the leader") == NULL)
+        strstr(write->status.text, "is not the leader") == NULL)
         return;
-    snprintf(write->status, sizeof(write->status),
-             "rejected: only leaders accept it; try \"on %llu\"", U(leader));
+    out_add(begin_status(write), "rejected");
+    spans_add(&write->status, SPAN_MORE, ": only leaders accept it");
+    spans_add(&write->status, SPAN_WHY, "; try \"on %llu\"", U(leader));
     write->state = WRITE_FAILED;
     write->visible = true;
 }
@@ -342,7 +362,9 @@ bool writes_reply(struct writes *writes, const struct model *model, const char *
         /* The client has given up. The entry may still be committed, or is known to be lost. */
         if (!done && (write->index != 0 || write->state == WRITE_FAILED)) return write->visible;
         set_outcome(write, done ? WRITE_DONE : WRITE_UNANSWERED, model->now_ns);
-        snprintf(write->status, sizeof(write->status), "%s", reply + strlen(write->line) + 2);
+        const char *answer = reply + strlen(write->line) + 2;
+        begin_status(write);
+        spans_either(&write->status, SPAN_WHY, answer, done ? "committed" : answer);
         if (!done) suggest_leader(write, &model->cluster);
         return write->visible;
     }

@@ -11,6 +11,7 @@
 #ifndef VIZ_MODEL_WRITES_H
 #define VIZ_MODEL_WRITES_H
 
+#include "base/spans.h"
 #include "viz/model/model.h"
 
 enum { WRITES = 8 };
@@ -21,7 +22,8 @@ struct write {
     enum write_state state;
     /* what has happened to the write so far, such as "waiting: entry 4 is on 2 of 5 peers, but
      * needs 3". A reply can be long, because it lists the peers that do not answer. */
-    char status[512];
+    struct spans status;
+    bool is_lost; /* a new leader has replaced its entry */
     bool visible; /* false: the write was answered so quickly that it is not shown */
     /* real time at which the write was sent, or at which its state last changed */
     uint64_t changed_ns;

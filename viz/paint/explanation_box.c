@@ -97,7 +97,7 @@ static void paint_overview(const struct area *area, int y, const struct model *m
     char text[EXPLANATION_TEXT];
     if (kind == FAILURE_LINEARIZABILITY) { /* the picture has no clients */
         for (uint32_t i = 1; i < explanation->count; i++)
-            if (text_begins_with_word(explanation->step[i].text, "Harm:"))
+            if (explanation->step[i].is_failure && !explanation->step[i].is_cause)
                 y = paint_section(area, y, "What the client saw", explanation->step[i].text);
     }
     if (failure_is_rule(kind)) {

@@ -6,6 +6,7 @@
 #include "base/trace_text.h"
 #include "fault/command.h"
 
+#include <ctype.h>
 #include <inttypes.h>
 #include <limits.h>
 #include <stdarg.h>
@@ -160,6 +161,22 @@ uint32_t first_visible(uint32_t chosen, uint32_t visible, uint32_t all)
     return MIN_OF(first, all - MIN_OF(visible, all) + 1);
 }
 
+/* Return `end`, or the previous space if a break there would split a name such as "peer 5". */
+static size_t keep_name(const char *text, size_t end)
+{
+    static const char *const words[] = { "peer", "peers", "leader", "candidate", "entry", "entries",
+                                         "term", "terms", "index",  "section",   "figure" };
+    if (text[end] != ' ' || !isdigit((unsigned char)text[end + 1])) return end;
+    const char *space = memrchr(text, ' ', end);
+    if (space == NULL || space == text) return end;
+    const char *word = space + 1 + (space[1] == '(');
+    size_t length = (size_t)(text + end - word);
+    for (size_t i = 0; i < COUNT(words); i++)
+        if (strlen(words[i]) == length && strncasecmp(word, words[i], length) == 0)
+            return (size_t)(space - text);
+    return end;
+}
+
 /* If a row that ends at `end` would split a phrase from `opening` to `closing`, return the position
  * of that phrase. Otherwise, return `end`. */
 static size_t keep_together(const char *row, size_t end, const char *opening, char closing)
@@ -176,7 +193,7 @@ const char *text_wrap_next(const char **text, size_t width, int *length)
     if (end > width) {
         for (end = width; end > width / 2 && row[end] != ' ';) end--;
         if (row[end] != ' ') end = width; /* split a word that is longer than a row */
-        end = explanation_keep_name(row, end);
+        end = keep_name(row, end);
         end = keep_together(row, end, " [Raft ", ']');
         end = keep_together(row, end, " [Thesis ", ']');
         end = keep_together(row, end, " (prevLogIndex ", ')');
@@ -277,17 +294,6 @@ void text_failure(struct out *out, const struct violation *violation)
     else
         out_add(out, "%s: %s", is_unmet ? "PLAN FAILED" : "UNSAFE",
                 violation_describe(violation).text);
-}
-
-void text_shorten(char *text, size_t width)
-{
-    bool inside = false; /* true inside parentheses, whose content is kept or omitted as a whole */
-    for (size_t i = strlen(text); i-- > 1 && strlen(text) > width;) {
-        bool opens = strncmp(text + i, " (", 2) == 0;
-        bool separates = text[i + 1] == ' ' && strchr(":;,", text[i]) != NULL;
-        inside = text[i] == ')' || (inside && !opens);
-        if (!inside && (opens || separates)) text[i] = '\0';
-    }
 }
 
 const char *text_rule(const struct link_rule *rule, char *text, size_t size)

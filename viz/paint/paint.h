@@ -196,8 +196,6 @@ const char *text_time(uint64_t cluster_ns, char text[32]);
 const char *text_brief_time(uint64_t time_ns, char text[32]);
 /* Write "UNSAFE: " or "PLAN FAILED", and the reason. */
 void text_failure(struct out *out, const struct violation *violation);
-/* Omit details at the end until `text` fits in `width` columns, if possible. */
-void text_shorten(char *text, size_t width);
 /* Format the faults of a link as "drop 5% delay 1ms..20ms". Without faults, the result is "". */
 const char *text_rule(const struct link_rule *rule, char *text, size_t size);
 

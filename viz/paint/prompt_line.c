@@ -94,9 +94,8 @@ static void paint_prompt_hint(const struct layout *layout, const struct model *m
             put_text(&row, 0, x, INK_BAR, "%s", words);
             return;
         }
-        snprintf(words, sizeof(words), "%s", verb->help);
-        text_shorten(words, (size_t)MAX_OF(row.columns - x, 0));
-        put_if_fits(&row, 0, x, INK_BAR_QUIET, "%s", words);
+        if (put_text(&row, 0, x, INK_BAR_QUIET, "%s", verb->help) > row.columns)
+            put_glyph(&row, 0, row.columns - 1, INK_BAR_QUIET, GLYPH_MORE_RIGHT);
     } else if (prompt->length > 0 && prompt_candidates(prompt, words, sizeof(words)) > 1) {
         put_text(&row, 0, 1, INK_BAR, "%s", words);
     } else {

@@ -12,7 +12,7 @@ enum { SHOWN = 2, GAP = 3 };
 struct shown_write {
     const struct write *write;
     char line[sizeof(((struct write *)NULL)->line) + sizeof(" peer")];
-    char status[sizeof(((struct write *)NULL)->status)];
+    char status[SPANS_BYTES];
 };
 
 bool has_writes(const struct view *view)
@@ -55,7 +55,7 @@ static int choose_writes(struct shown_write shown[SHOWN], const struct view *vie
         if (!is_shown(writes, write)) continue;
         shown[count].write = write;
         writes_spell(write->line, &(struct out){ shown[count].line, sizeof(shown->line), 0 });
-        snprintf(shown[count++].status, sizeof(shown->status), "%s", write->status);
+        spans_text(&write->status, SPAN_ALL, shown[count++].status, sizeof(shown->status));
     }
     return count;
 }
@@ -65,24 +65,12 @@ static int width_of(const struct shown_write *shown)
     return (int)(strlen(shown->line) + 2 + strlen(shown->status));
 }
 
-/* Delete the text from `first` up to `next`, if both occur in this order. */
-static void delete_between(char *text, const char *first, const char *next)
-{
-    char *begin = strstr(text, first), *end = begin != NULL ? strstr(begin, next) : NULL;
-    if (end != NULL) memmove(begin, end, strlen(end) + 1);
-}
-
 /* Omit details of the status until the write fits in `width` columns, if possible. */
-static void shorten(struct shown_write *shown, int width)
+static void fit_status(struct shown_write *shown, int width)
 {
-    size_t room = (size_t)MAX_OF(width - (int)strlen(shown->line) - 2, 0);
-    if (strlen(shown->status) <= room) return;
-    delete_between(shown->status, "no answer in time, but", "committed");
-    char *entry = strstr(shown->status, " as entry");
-    if (strlen(shown->status) > room && entry != NULL) *entry = '\0';
-    if (strlen(shown->status) > room) delete_between(shown->status, " entry ", " on ");
-    if (strlen(shown->status) > room) delete_between(shown->status, "but needs", "needs");
-    text_shorten(shown->status, room);
+    const struct spans *status = &shown->write->status;
+    detail_set kept = spans_fit(status, width - (int)strlen(shown->line) - 2);
+    spans_text(status, kept, shown->status, sizeof(shown->status));
 }
 
 /* Draw the command and its status. If they don't fit, omit the end of the command. */
@@ -144,14 +132,14 @@ void paint_writes(const struct area *area, const struct view *view)
     int count = choose_writes(shown, view), room = area->columns - 2, x = 1;
     bool has_loss = false;
     put_fill(area, 0, 0, area->columns, INK_PLAIN, L' ');
-    for (int i = 0; i < count; i++) has_loss |= strncmp(shown[i].status, "lost", 4) == 0;
+    for (int i = 0; i < count; i++) has_loss |= shown[i].write->is_lost;
     if (has_loss && !strip_is_active(view)) room -= offer_explanation(area, "explain");
     if (count == SHOWN) {
         /* the details of a success matter least */
         int minor = shown[0].write->state == WRITE_DONE ? 0 : 1;
         room -= GAP;
-        shorten(&shown[minor], room - width_of(&shown[!minor]));
-        shorten(&shown[!minor], room - width_of(&shown[minor]));
+        fit_status(&shown[minor], room - width_of(&shown[!minor]));
+        fit_status(&shown[!minor], room - width_of(&shown[minor]));
         int width = MIN_OF(width_of(&shown[1]), MAX_OF(room - width_of(&shown[0]), room / 2));
         struct area older = area_part(area, 0, x, 1, width);
         paint_write(&older, &shown[1]);
@@ -161,6 +149,6 @@ void paint_writes(const struct area *area, const struct view *view)
     }
     if (count == 0) return;
     struct area newer = area_part(area, 0, x, 1, room);
-    shorten(&shown[0], room);
+    fit_status(&shown[0], room);
     paint_write(&newer, &shown[0]);
 }

@@ -80,16 +80,6 @@ void playback_show_step(struct view *view, uint32_t number)
     if (number + 1 == playback->explanation.count) playback->on = false;
 }
 
-/* In the dashboard, a key replaces the shell command that opens the recording of the harm. */
-static void offer_harm_key(struct explanation *explanation)
-{
-    for (uint32_t i = 0; i < explanation->count; i++) {
-        char *text = explanation->step[i].text, *offer = strstr(text, TO_SEE_HARM "run ");
-        if (offer == NULL) continue;
-        snprintf(offer, EXPLANATION_TEXT - (size_t)(offer - text), TO_SEE_HARM "press n.");
-    }
-}
-
 /* Remove the summary and the steps up to `position`, which the first recording has explained. */
 static void remove_known_steps(struct explanation *explanation, uint64_t position)
 {
@@ -127,9 +117,9 @@ bool playback_explain(struct view *view, const struct recording *recording)
         playback_show_step(view, 0);
         return true;
     }
-    if (!proof_explain(recording, &explanation) && !explain_episode(view, recording, &explanation))
+    if (!proof_explain_with_key(recording, &explanation, view->harm == HARM_OFFERED ? 'n' : 0) &&
+        !explain_episode(view, recording, &explanation))
         return false;
-    if (view->harm == HARM_OFFERED) offer_harm_key(&explanation);
     if (view->harm == HARM_SHOWN)
         snprintf(explanation.title, sizeof(explanation.title), "Second recording: the harm");
     if (view->continues_at != 0) remove_known_steps(&explanation, view->continues_at);
