@@ -61,10 +61,13 @@ enum trait {
  * base/message_event.h describes the fields of SENT .. LOST_DEAD, which have a separate trace. */
 #define TRACE_LIST(X)                                                                              \
     X(STARTED, FAULT, CONTEXT, EQUAL, IS_MAJOR,                                                    \
-      "[trace?starts: incarnation {a}, term {term}, log ends at index {b} (term {c})|"             \
-      "start{s} in [unreported?an unknown state|term {term}]"                                      \
+      "[trace?starts: incarnation {incarnation}, [knows_term?term {term}|state unknown]"           \
+      "[knows_log?, log ends at index {b} (term {c})]|"                                            \
+      "start{s} in [knows_term?term {term}|an unknown state]"                                      \
       "[b?[why?[long? with entries up to|, last entry] {b}]]"                                      \
-      "[other?[why?, [long?with a vote for|voted] {other}]|[term?[why?, [long?with ]no vote]]]]")  \
+      "[other?[why?, [long?with a vote for|voted] {other}]|"                                       \
+      "[knows_vote?[term?[why?, [long?with ]no vote]]]]]")                                         \
+    X(REPORTS_MORE, DISK, CONTEXT, OWN, IS_HIDDEN, "reports more of its state")                    \
     X(TIMEOUT_FORCED, TIMER, CONTEXT, OWN, 0,                                                      \
       "[trace?starts an election on request|"                                                      \
       "{is} forced to time out by a command[why?: timeout {peers}]]")                              \
@@ -121,7 +124,7 @@ enum trait {
     X(APPLIED, COMMIT, CONTEXT, RANGE, IS_MINOR,                                                   \
       "[many?apply|applies] [range?{range}|entries up to {a}][trace? (state {b.hex})]")            \
     X(SNAPSHOT_TAKEN, SNAPSHOT, CONTEXT, OWN, 0,                                                   \
-      "take{s} a snapshot up to entry {a}[more? (term {b}, hash {c.hex})]")                        \
+      "take{s} a snapshot up to entry {a}[more? (term {b}[c?, hash {c.hex}])]")                    \
     X(COMPACTED, SNAPSHOT, CONTEXT, OWN, 0,                                                        \
       "delete{s} log entries up to {a}[why?, which are in its snapshot]")                          \
     X(SNAPSHOT_SENDING, SNAPSHOT, CONTEXT, OWN, 0,                                                 \
@@ -131,7 +134,7 @@ enum trait {
     X(SNAPSHOT_FAILED, SNAPSHOT, CONTEXT, OWN, 0,                                                  \
       "cannot write a snapshot[why? ({a.errno})][more?; will retry]")                              \
     X(SNAPSHOT_INSTALLED, SNAPSHOT, CONTEXT, OWN, 0,                                               \
-      "install{s} a snapshot up to entry {a}[more? (term {b}, hash {c.hex})]")                     \
+      "install{s} a snapshot up to entry {a}[more? (term {b}[c?, hash {c.hex}])]")                 \
     X(DISK_FAILED, DISK, CONTEXT, OWN, IS_PROBLEM,                                                 \
       "cannot write to disk[why? ({a.errno})][more?; will wait until a write succeeds]")           \
     X(DISK_RESUMED, DISK, CONTEXT, OWN, 0, "write{s} to disk again after {a.ms} ms")               \
@@ -210,6 +213,8 @@ enum commit_flag {
  *   STARTED        other: the vote; log_hash: 0 if unknown, UNREPORTED if the peer is a user's
  *                  node that has not reported its state; extra: the number of entries that a
  *                  snapshot has replaced
+ *   REPORTS_MORE   unreported: a STATE_BIT for each part of the state that is unknown. STARTED
+ *                  has the first such set, which is 0 for Ringside's own Raft
  *   WRITING        precedes events published before their disk write completes. If the peer is
  *                  killed before the next STORED, these events may be undone (node/peer.h, U4)
  *   STORED         a disk write is done. term, other: the stored term and vote; first_index:
@@ -262,7 +267,10 @@ struct trace_event {
      * event */
     union {
         uint64_t a;
-        uint64_t incarnation;    /* for STARTED events */
+        struct {
+            uint32_t incarnation; /* for STARTED events */
+            uint32_t unreported;  /* for STARTED and REPORTS_MORE events */
+        };
         uint64_t first_index;    /* for LOADED, APPENDED, PROPOSED, TRUNCATED and STORED events */
         uint64_t index;          /* for COMMITTED, COMMIT_LEARNED, PROMISED and COMPACTED events */
         uint64_t applied_index;  /* for APPLIED events */

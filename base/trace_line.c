@@ -2,6 +2,7 @@
 #include "base/trace_line.h"
 
 #include "base/message_event.h"
+#include "base/state_member.h"
 #include "base/text.h"
 #include "base/trace_text.h"
 
@@ -43,7 +44,10 @@ void trace_columns_update(struct trace_columns *columns, const struct trace_even
     struct trace_column *other = &columns->peer[MIN_OF(event->other, PEER_MAX)];
     if (event->self != 0 && event->term > self->term) self->term = event->term;
     switch (event->kind) {
-    case TRACE_STARTED: *self = (struct trace_column){ true, FOLLOWER, event->term }; break;
+    case TRACE_STARTED:
+        *self = (struct trace_column){ true, FOLLOWER, event->term, event->unreported };
+        break;
+    case TRACE_REPORTS_MORE: self->unreported = event->unreported; break;
     case TRACE_BECAME_FOLLOWER: self->role = FOLLOWER; break;
     case TRACE_BECAME_CANDIDATE: self->role = CANDIDATE; break;
     case TRACE_BECAME_LEADER: self->role = LEADER; break;
@@ -53,19 +57,30 @@ void trace_columns_update(struct trace_columns *columns, const struct trace_even
     }
 }
 
+static void put_column(struct out *out, const struct trace_column *column)
+{
+    static const char letters[] = "FCL";
+    if (!column->alive) {
+        out_add(out, "---");
+        return;
+    }
+
+    out_add(out, "%c",
+            column->unreported & STATE_BIT(ROLE) ? '?' : letters[column->role % ROLE_COUNT]);
+    if (column->unreported & STATE_BIT(TERM)) out_add(out, "?");
+    else out_add(out, "%llu", U(column->term));
+}
+
 size_t trace_line_format(const struct trace_columns *columns, const struct trace_event *event,
                          char line[TRACE_LINE_MAX])
 {
-    static const char letters[] = "FCL";
     char text[256];
     uint64_t ms = event->time_ns / NS_PER_MS;
     struct out out = { .text = line, .size = TRACE_LINE_MAX - 1 };
     out_add(&out, "%10.3f %-7s", (double)ms / 1e3, topic_name(trace_topic(event->kind)));
     for (uint32_t id = 1; id <= MIN_OF(columns->peers, COLUMNS_MAX); id++) {
-        const struct trace_column *column = &columns->peer[id];
-        char cell[24] = "---";
-        if (column->alive)
-            snprintf(cell, sizeof(cell), "%c%llu", letters[column->role % 3], U(column->term));
+        char cell[24];
+        put_column(&(struct out){ cell, sizeof(cell), 0 }, &columns->peer[id]);
         out_add(&out, " %c%-4s", event->self == id ? '>' : ' ', cell);
     }
     struct message_event message_event;

@@ -1,7 +1,7 @@
 /* base/trace_line.h - trace events as text, for live and simulated clusters. Each event is one
  * line: its time, its topic, one column per peer with its role and term, and the event itself. In
  * "12.345 vote F4 F4 >C5 F4 --- 3 becomes candidate in term 5", '>' marks the peer that reported
- * the event, and '---' a dead peer.
+ * the event, '---' a dead peer, and '?' an unknown role or term.
  * Owns   the columns, and the names of topics. */
 #ifndef BASE_TRACE_LINE_H
 #define BASE_TRACE_LINE_H
@@ -15,6 +15,7 @@ struct trace_column { /* a peer's role and term as of the latest event */
     bool alive;
     uint32_t role;
     uint64_t term;
+    uint32_t unreported; /* a STATE_BIT for each unknown member */
 };
 struct trace_columns {
     uint32_t peers; /* number of peers; the caller sets this field and zeroes the rest */

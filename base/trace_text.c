@@ -4,6 +4,7 @@
 #include "base/exit_code.h"
 #include "base/message_event.h"
 #include "base/node_problem.h"
+#include "base/state_member.h"
 #include "base/text.h"
 
 #include <stdio.h>
@@ -77,7 +78,10 @@ static uint64_t value_of(const struct narration *narration, struct name name)
 
     if (is(name, "own")) return event->other == event->self;
     if (is(name, "single")) return event->first_index == event->last_index;
-    if (is(name, "unreported")) return event->log_hash == UNREPORTED;
+    if (is(name, "incarnation")) return event->incarnation;
+    if (is(name, "knows_term")) return ~event->unreported & STATE_BIT(TERM);
+    if (is(name, "knows_vote")) return ~event->unreported & STATE_BIT(VOTED_FOR);
+    if (is(name, "knows_log")) return ~event->unreported & STATE_ANY_LOG;
     if (is(name, "old_vote")) return event->vote_term != 0 && event->vote_term != event->term;
     if (is(name, "newer")) /* a peer with a bug can reject a newer log */
         return event->a != event->c ? event->a > event->c : event->b > event->d;

@@ -139,7 +139,7 @@ static void publish_events(struct main_loop *loop)
     for (; loop->events_published < update->trace_count; loop->events_published++) {
         struct trace_event traced = update->trace[loop->events_published];
         traced.time_ns = event_time(loop);
-        if (traced.kind == TRACE_STARTED) traced.incarnation = loop->config->incarnation;
+        if (traced.kind == TRACE_STARTED) traced.incarnation = (uint32_t)loop->config->incarnation;
         if (traced.kind == TRACE_TIMER_RESET) {
             traced.deadline_ns = clock_when(&loop->skew, traced.deadline_ns);
             traced.reset_ns = clock_when(&loop->skew, traced.reset_ns);

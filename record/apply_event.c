@@ -78,23 +78,27 @@ static void apply_start(struct model_peer *peer, const struct trace_event *event
     if (last > snapshot) extend_log(page, last, last, event->last_term);
     page->last_index = last;
     page->last_term = event->last_term;
+
     page->incarnation = event->incarnation;
     page->role = FOLLOWER;
     page->term = event->term;
     page->voted_for = event->other;
     page->leader = 0;
     page->votes = 0;
+
     page->first_index = snapshot + 1;
     /* 0: the snapshot's term is unknown */
     page->base_term = last == snapshot ? event->last_term : 0;
     page->durable_index = last;
     page->commit_index = page->last_applied = snapshot;
+
     page->disk_errno = page->snapshot_errno = 0;
     page->disk_writes = page->disk_ns = page->proposals = page->answers = 0;
     page->timer_deadline_ns = TIME_NEVER;
     memset(page->followers, 0, sizeof(page->followers));
+
     peer->published = true;
-    peer->unreported = event->log_hash == UNREPORTED ? UINT16_MAX : 0;
+    peer->unreported = (uint16_t)event->unreported;
     peer->process.alive = 1;
     peer->process.paused = 0;
     peer->process.starts = event->incarnation;
@@ -206,6 +210,7 @@ static void apply_peer_event(struct cluster_state *state, const struct trace_eve
         if (!peer->published) page->configuration = configuration_initial(state->slots);
         apply_start(peer, event);
         break;
+    case TRACE_REPORTS_MORE: peer->unreported = (uint16_t)event->unreported; break;
     case TRACE_TERM_SEEN: update_term(peer, event); break;
     case TRACE_BECAME_FOLLOWER: become_follower(peer); break;
     case TRACE_BECAME_CANDIDATE: become_candidate(page, event); break;
@@ -262,7 +267,6 @@ static void apply_peer_event(struct cluster_state *state, const struct trace_eve
     case TRACE_MATCH_BACK: page->followers[event->other].match_index = event->new_index; break;
     default: break;
     }
-    if (page->term > 0) peer->unreported = 0; /* a node's first report can follow its start */
 }
 
 static void apply_supervisor_event(struct cluster_state *state, const struct trace_event *event)

@@ -19,8 +19,7 @@ struct model_peer {
     struct control_page control_page;
     uint64_t age_ns; /* real time since the peer published its status page */
     bool published;  /* the peer has published at least one status page */
-    /* The members that a user's node has not reported. Trace events tell only whether it has
-     * reported anything. */
+    /* The members that a user's node has not reported. */
     uint16_t unreported;
     /* In `vote_term`: peers that rejected this peer's vote request, and peers whose votes arrived
      * after it had become the leader. page.votes contains the earlier votes. */

@@ -88,9 +88,9 @@ bool run_summary_knows(uint32_t counter, struct coverage coverage)
         [COUNT_CANDIDACIES] = STATE_BIT(VOTED_FOR),
         [COUNT_STEPPED_DOWN] = STATE_BIT(ROLE),
         [COUNT_TRUNCATIONS] = STATE_BIT(LOG),
-        [COUNT_SNAPSHOTS_INSTALLED] = STATE_BIT(SNAPSHOT),
+        [COUNT_SNAPSHOTS_TAKEN] = STATE_BIT(SNAPSHOT) | STATE_BIT(LOG),
+        [COUNT_SNAPSHOTS_INSTALLED] = STATE_BIT(SNAPSHOT) | STATE_BIT(LOG),
     };
-    if (counter == COUNT_SNAPSHOTS_TAKEN) return !coverage.has_nodes; /* no event reports them */
     return counter >= COUNT(needs) || coverage_has(coverage, needs[counter]);
 }
 

@@ -86,6 +86,61 @@ static void run_without_reports_has_unknown_numbers(void **state)
     assert_contains(frame.out, "term ?");
 }
 
+static struct output replay_restart(const char *node)
+{
+    const char *plan = sandbox_file("plan", "cluster 3\nput a 1\nkill 1\nrestart 1\nwait 100ms\n");
+    const char *recording = sandbox_path("recording");
+    assert_int_equal(RUN("sim", "--node", node, "--record", recording, plan).code, EXIT_OK);
+    return RUN("play", "--dump=events", "--at", "end", "--size", "140x50", recording);
+}
+
+static void recording_knows_which_members_were_reported(void **state)
+{
+    UNUSED(state);
+    struct output partial = replay_restart("tests/nodes/omits.py voted_for commit applied");
+    assert_contains(partial.out, "partly checked");
+    assert_contains(partial.out, "starts in term 1");
+    assert_null(strstr(partial.out, "no vote"));
+
+    struct output full = replay_restart("tests/nodes/omits.py");
+    assert_null(strstr(full.out, "partly checked"));
+}
+
+static void member_is_known_from_its_first_report(void **state)
+{
+    UNUSED(state);
+    const char *plan = sandbox_file("plan", "cluster 3\nwait 80ms\n");
+    const char *recording = sandbox_path("recording");
+    RUN("sim", "--node", "tests/nodes/scripted.py empty-log", "--record", recording, plan);
+
+    assert_contains(RUN("play", "--dump", "--at", "30ms", recording).out, "partly checked");
+    struct output end = RUN("play", "--dump", "--at", "end", recording);
+    assert_contains(end.out, "safe");
+    assert_null(strstr(end.out, "partly checked"));
+}
+
+static void trace_marks_unknown_roles_and_terms(void **state)
+{
+    UNUSED(state);
+    const char *plan = sandbox_file("plan", "cluster 1\nwait 10ms\n");
+    assert_contains(RUN("sim", "--node", "tests/nodes/omits.py term", "--log", "-", plan).out,
+                    ">?? ");
+    assert_contains(RUN("sim", "--node", "tests/nodes/omits.py role", "--log", "-", plan).out,
+                    ">?0 ");
+}
+
+static void reported_snapshot_is_taken_or_installed(void **state)
+{
+    UNUSED(state);
+    const char *plan = sandbox_file("plan", "cluster 3\nwait 90ms\nkill 1\nrestart 1\nwait 50ms\n");
+    struct output own = RUN("sim", "--node", "tests/nodes/scripted.py empty-log", plan);
+    assert_contains(own.out, "snapshots_taken: 1\n");
+
+    struct output sent = RUN("sim", "--node", "tests/nodes/scripted.py equal-after-snapshot", plan);
+    assert_contains(sent.out, "snapshots_installed: 1\n");
+    assert_null(strstr(sent.out, "snapshots_taken"));
+}
+
 static void status_without_reports_has_unknown_numbers(void **state)
 {
     UNUSED(state);
@@ -103,6 +158,10 @@ int main(void)
     const struct CMUnitTest tests[] = {
         NODE_TEST(merged_seeds_keep_what_is_unknown),
         NODE_TEST(run_without_reports_has_unknown_numbers),
+        NODE_TEST(recording_knows_which_members_were_reported),
+        NODE_TEST(member_is_known_from_its_first_report),
+        NODE_TEST(trace_marks_unknown_roles_and_terms),
+        NODE_TEST(reported_snapshot_is_taken_or_installed),
         NODE_TEST(status_without_reports_has_unknown_numbers),
     };
     GROUP_TESTS(tests);
