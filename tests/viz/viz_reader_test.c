@@ -98,6 +98,33 @@ static void many_events_do_not_hide_rare_ones(void **state)
     region_close(region);
 }
 
+static void headless_reader_records_every_message(void **state)
+{
+    enum { MANY = 20000 };
+    UNUSED(state);
+    static struct cluster_state cluster;
+    static struct reader reader;
+    struct region *region = new_region(2, "flood");
+    struct recording_header header = recording_header_of(region);
+    struct recording *recording = recording_new(&header, 0, 0);
+    recording_header_init_state(&header, &cluster);
+    reader_open(&reader, region, &cluster);
+
+    struct message_event message = { .event = TRACE_SENT, .from = 1, .to = 2 };
+    for (uint64_t round = 1; round <= 3; round++) {
+        for (; message.sequence < round * MANY; message.sequence++) {
+            struct trace_event event;
+            message_event_encode(&message, &event);
+            trace_write(region_message_trace(region, 1), &event);
+        }
+        reader_record(&reader, recording, round * 10 * NS_PER_MS);
+        assert_int_equal(recording_end(recording), round * MANY);
+    }
+
+    recording_free(recording);
+    region_close(region);
+}
+
 /* When the dashboard's reader starts, it returns all earlier events. Later, if it finds too many
  * events twice in a row, it skips and counts message events, but never skips other events.  */
 static void too_many_messages_are_omitted(void **state)
@@ -327,6 +354,7 @@ int main(void)
         cmocka_unit_test(frame_shows_the_content_of_a_region),
         cmocka_unit_test(many_events_do_not_hide_rare_ones),
         cmocka_unit_test(too_many_messages_are_omitted),
+        cmocka_unit_test(headless_reader_records_every_message),
         cmocka_unit_test(full_load_is_busy_but_not_overloaded),
         cmocka_unit_test(stalled_reader_skips_nothing),
         cmocka_unit_test(repeated_reports_of_a_turn_are_omitted),
