@@ -143,6 +143,7 @@ $(OUT)/%.o: %.c Makefile | deps $(OUT)
 # The contents of these files are embedded in the program.
 $(OUT)/ctl/lessons.o: $(wildcard plans/lessons/*.plan)
 $(OUT)/viz/export/web_page.o: $(wildcard viz/export/web_page.*) viz/export/web_picture.js
+$(OUT)/ctl/course.o: course/go.mod $(wildcard course/*/*.go)
 $(OUT)/ctl/completion.o: $(wildcard ctl/completion/*)
 $(OUT)/bugs/bug_story.o: bugs/stories.txt node/core/rules.c node/core/election.c node/core/snapshot.c \
                         node/turn_rules.c node/peer.c node/storage/journal.c \

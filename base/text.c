@@ -1,6 +1,7 @@
 /* base/text.c - parses and prints numbers, times and words. */
 #include "base/text.h"
 
+#include <ctype.h>
 #include <stdarg.h>
 #include <stdio.h>
 #include <string.h>
@@ -141,6 +142,19 @@ void out_word(struct out *out, const char *word)
         else out_add(out, "\\x%02x", (unsigned char)*p);
     }
     out_add(out, "\"");
+}
+
+void out_shell_word(struct out *out, const char *word)
+{
+    bool is_plain = word[0] != '\0';
+    for (const char *c = word; *c != '\0'; c++)
+        is_plain &= isalnum((unsigned char)*c) || strchr("/._-", *c) != NULL;
+
+    if (!is_plain) out_add(out, "'");
+    for (const char *c = word; *c != '\0'; c++)
+        if (*c == '\'') out_add(out, "'\\''");
+        else out_add(out, "%c", *c == '\n' ? ';' : *c);
+    if (!is_plain) out_add(out, "'");
 }
 
 void out_characters(struct out *out, const uint64_t *words, size_t count)

@@ -39,6 +39,8 @@ void out_peers(struct out *out, peer_set peers);
 void out_entries(struct out *out, uint64_t first, uint64_t last);
 /* Print a string as a single word. Add quotes and escapes only if necessary. */
 void out_word(struct out *out, const char *word);
+/* Print a string as a single word for the shell, on one line. Add quotes only if necessary. */
+void out_shell_word(struct out *out, const char *word);
 /* Print the string packed into `count` 64-bit words, up to its first null byte. Characters other
  * than printable ASCII become '?'. */
 void out_characters(struct out *out, const uint64_t *words, size_t count);

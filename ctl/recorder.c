@@ -115,17 +115,8 @@ static void put_plan_name(FILE *file, const char *path)
         fputc(isalnum((unsigned char)*name) || *name == '.' || *name == '-' ? *name : '_', file);
 }
 
-static void put_quoted(FILE *file, const char *text)
-{
-    fputc('\'', file);
-    for (; *text != '\0'; text++)
-        if (*text == '\'') fputs("'\\''", file);
-        else fputc(*text == '\n' ? ';' : *text, file);
-    fputc('\'', file);
-}
-
 void recorder_add_plan(struct recorder *recorder, const struct plan *plan, const char *path,
-                       const char *node)
+                       const char *node_options)
 {
     enum { REPRODUCER_BYTES_MAX = 64 << 10 };
     const char *bug = recording_get_header(recorder->recording)->bug;
@@ -137,10 +128,7 @@ void recorder_add_plan(struct recorder *recorder, const struct plan *plan, const
     fprintf(file, "ringside %s --seed %llu", recorder->reader != NULL ? "run" : "sim",
             U(plan->seed));
     if (bug[0] != '\0') fprintf(file, " --bug %s", bug);
-    if (node != NULL) {
-        fputs(" --node ", file);
-        put_quoted(file, node);
-    }
+    fputs(node_options, file);
     fputc(' ', file);
     put_plan_name(file, path);
     fprintf(file, "\n%s", lines);

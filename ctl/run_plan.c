@@ -10,6 +10,7 @@
 #include "node/external/node_disk.h"
 #include "sim/runner.h"
 
+#include "node/external/node_warnings.h"
 #include <errno.h>
 #include <stdlib.h>
 #include <string.h>
@@ -22,6 +23,7 @@ struct summary {
     bool stalled;      /* the longest stall was long enough to cause an election */
     struct artifacts artifacts;
     char disk_gaps[1024]; /* the disk faults that could not be injected into nodes */
+    char warnings[NODE_WARNINGS_TEXT];
 };
 
 /* ---- collecting results ---- */
@@ -133,6 +135,7 @@ static void print_summary(const struct plan *plan, const struct bug *bug, bool s
     tap_yaml_end(tap);
     run_summary_comment(&summary->result.summary, tap);
     if (summary->disk_gaps[0] != '\0') tap_comment(tap, "%s", summary->disk_gaps);
+    if (summary->warnings[0] != '\0') tap_comment(tap, "%s", summary->warnings);
     if (summary->missed > 0)
         tap_comment(tap, "the safety checker missed %llu events; the verdict does not cover them",
                     U(summary->missed));
@@ -194,6 +197,7 @@ static err_t run_cluster(const struct run_config *config, const struct plan *pla
     summarize(supervisor, summary);
     node_disk_describe_gaps(supervisor->cluster->node_files.root, summary->disk_gaps,
                             sizeof(summary->disk_gaps));
+    node_warnings_describe(supervisor->cluster->node_files.root, summary->warnings);
     err_t err = read_history(config, supervisor, &live, summary);
     if (supervisor->stop && supervisor->stop_signal != 0)
         err = err_set(ERR_INPUT, "interrupted by SIG%s", sigabbrev_np(supervisor->stop_signal));
@@ -250,7 +254,8 @@ bool run_plan(const struct run_config *config, const char *title, const struct p
     err_t err = supervisor_open(&supervisor_config, &supervisor);
     if (err == ERR_OK) {
         err = recorder_open_live(&recorder, &supervisor, &config->shared.exports, false);
-        if (err == ERR_OK) recorder_add_plan(&recorder, plan, title, config->shared.node);
+        if (err == ERR_OK)
+            recorder_add_plan(&recorder, plan, title, node_options_text(&config->shared));
         if (err == ERR_OK) err = run_cluster(config, plan, &supervisor, points, &summary);
         else supervisor_close(&supervisor);
     }

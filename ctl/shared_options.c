@@ -3,6 +3,10 @@
 
 #include "base/base.h"
 
+#include "base/text.h"
+#include "ctl/course.h"
+#include <ctype.h>
+#include <stdlib.h>
 #include <string.h>
 
 static err_t parse_topics(const char *text, void *topics)
@@ -25,6 +29,14 @@ static err_t parse_node(const char *command, void *context)
     return err_set(ERR_INPUT, "invalid --node '' (expected a command such as ./my-raft.py)");
 }
 
+static err_t parse_part(const char *text, void *context)
+{
+    char *part = context;
+    *part = (char)toupper((unsigned char)text[0]);
+    if (*part >= 'A' && *part <= 'D' && text[1] == '\0') return ERR_OK;
+    return err_set(ERR_INPUT, "invalid --part '%.64s' (expected A, B, C or D)", text);
+}
+
 static err_t parse_name(const char *text, void *context)
 {
     const char **name = context;
@@ -44,8 +56,52 @@ struct option_row node_option_row(const char **node)
     };
 }
 
+struct option_rows node_option_rows(struct shared_options *options)
+{
+    return (struct option_rows){ {
+        node_option_row(&options->node),
+        { "course", 0, "DIR",
+          "build the raft.go of MIT's Raft lab in DIR, and run it as each peer (docs/course.md)",
+          .text = &options->course },
+        { "part", 0, "PART",
+          "test the lab up to PART: A (elections), B (log), C (persistence) or D (snapshots, the "
+          "default)",
+          .parse = parse_part, .context = &options->part },
+    } };
+}
+
+err_t shared_options_build_node(struct shared_options *options)
+{
+    static char *command;
+    char program[PATH_MAX];
+    if (options->course == NULL)
+        return options->part == 0 ? ERR_OK : err_set(ERR_INPUT, "--part requires --course");
+    if (options->node != NULL || options->bug != NULL)
+        return err_set(ERR_INPUT, "--course cannot be combined with --node or --bug");
+
+    err_t err = course_build(options->course, program);
+    if (err != ERR_OK) return err;
+    free(command);
+    options->node = command =
+        course_command(program, (char)(options->part != 0 ? options->part : 'D'));
+    return ERR_OK;
+}
+
+const char *node_options_text(const struct shared_options *options)
+{
+    static char text[2 * PATH_MAX];
+    struct out out = { text, sizeof(text), 0 };
+    if (options->node == NULL) return "";
+
+    out_add(&out, options->course != NULL ? " --course " : " --node ");
+    out_shell_word(&out, options->course != NULL ? options->course : options->node);
+    if (options->course != NULL && options->part != 0) out_add(&out, " --part %c", options->part);
+    return text;
+}
+
 struct option_rows shared_option_rows(struct shared_options *options)
 {
+    const struct option_rows node = node_option_rows(options);
     return (struct option_rows){ {
         { "log", 0, "FILE", "write a line for each event to FILE; - is standard output",
           .text = &options->log_path },
@@ -54,7 +110,9 @@ struct option_rows shared_option_rows(struct shared_options *options)
           .output = &options->record_path },
         { "bug", 0, "NAME", "run all peers with a published bug; for a list: ringside bugs",
           .parse = parse_bug, .context = &options->bug },
-        node_option_row(&options->node),
+        node.row[0],
+        node.row[1],
+        node.row[2],
     } };
 }
 

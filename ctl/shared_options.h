@@ -20,10 +20,21 @@ struct shared_options {
     struct export_options exports;
     const struct bug *bug; /* NULL for correct Raft */
     const char *node;      /* command that runs a user's node instead of Ringside's own, or NULL */
+    const char *course;    /* the folder of a student's lab, or NULL */
+    char part; /* the last part of the lab to test, 'A' to 'D'; 0 if --part was not given */
 };
 struct option_rows shared_option_rows(struct shared_options *options);
 /* If an option that requires a single plan was given, return its name. Otherwise, return NULL. */
 const char *single_plan_option(const struct shared_options *options);
+
+/* Return --node, --course and --part. Call shared_options_build_node after parsing. */
+struct option_rows node_option_rows(struct shared_options *options);
+/* With --course, build the lab and set `node`, which is valid until the next call. Return ERR_INPUT
+ * if the options cannot be combined, or an error of course_build(). */
+err_t shared_options_build_node(struct shared_options *options);
+/* Return the options that select the same node again, each after a space, or "" for Ringside's own
+ * Raft. The next call overwrites the text. */
+const char *node_options_text(const struct shared_options *options);
 
 struct option_row node_option_row(const char **node);
 struct option_row html_option_row(struct export_options *exports);

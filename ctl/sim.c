@@ -177,6 +177,13 @@ static void print_disk_gaps(const struct virtual_nodes *nodes)
     if (gaps[0] != '\0') tap_comment(&(struct tap){ .file = stdout }, "%s", gaps);
 }
 
+static void print_warnings(const struct virtual_nodes *nodes)
+{
+    char text[NODE_WARNINGS_TEXT];
+    virtual_nodes_warnings(nodes, text);
+    if (text[0] != '\0') tap_comment(&(struct tap){ .file = stdout }, "%s", text);
+}
+
 static int run(struct command_line *line, const uint64_t *seed)
 {
     int code = EXIT_INPUT;
@@ -184,11 +191,13 @@ static int run(struct command_line *line, const uint64_t *seed)
     struct virtual_nodes **nodes = &line->options.range.user_nodes;
     if (check_command_line(line) != ERR_OK) return subcommand_fail("sim");
     if ((!line->should_merge && plan_files_load(&line->files, seed) != ERR_OK) ||
+        shared_options_build_node(shared) != ERR_OK ||
         event_log_open(shared->log_path, false, &shared->log) != ERR_OK ||
         (shared->node != NULL && virtual_nodes_open(shared->node, nodes) != ERR_OK))
         subcommand_fail("sim");
     else code = run_all(line);
     if (*nodes != NULL) print_disk_gaps(*nodes);
+    if (*nodes != NULL) print_warnings(*nodes);
     if (*nodes != NULL) virtual_nodes_close(*nodes);
     plan_files_free(&line->files);
     return event_log_close(shared->log, "sim", code);

@@ -101,7 +101,12 @@ static FILE *open_messages(struct virtual_nodes *nodes, const char *record_path,
 /* Return `options` without the files that the user has asked for. */
 static struct sim_options without_files(const struct sim_options *options)
 {
-    return (struct sim_options){ .range = options->range, .shared.node = options->shared.node };
+    const struct shared_options *shared = &options->shared;
+    return (struct sim_options){ .range = options->range,
+                                 .shared = { .bug = shared->bug,
+                                             .node = shared->node,
+                                             .course = shared->course,
+                                             .part = shared->part } };
 }
 
 static void save_harm(const struct recording *recording, const char *record_path,
@@ -150,7 +155,7 @@ static err_t save_artifacts(const struct sim_options *options, const struct plan
     struct recording_header head = recording_head_of(plan, options->range.bug);
     err_t err = recorder_open(&output.recorder, &head, &files->exports);
     if (err != ERR_OK) return err;
-    recorder_add_plan(&output.recorder, plan, path, options->shared.node);
+    recorder_add_plan(&output.recorder, plan, path, node_options_text(&options->shared));
     if (options->shrunk_from != NULL) add_origin(output.recorder.recording, options->shrunk_from);
     add_harm_file(output.recorder.recording, options->harm_path);
     if (ignored == NULL)
@@ -336,7 +341,7 @@ static err_t shrink_and_record(const struct sim_options *options, const char *te
     bool is_brief = tap_is_terminal(tap);
     char *smallest =
         sim_shrink(&config, text, failed, until_ns, options->shared.record_path, path, tap);
-    if (!is_brief) sim_shrink_print(&config, smallest, path, tap);
+    if (!is_brief) sim_shrink_print(&options->shared, smallest, path, tap);
     CHECK(plan_parse(smallest, strlen(smallest), &plan, &error) == ERR_OK);
     CHECK(plan_parse(text, strlen(text), &original, &error) == ERR_OK);
     if (plan.seed != original.seed && !is_brief)
@@ -360,7 +365,7 @@ static err_t shrink_and_record(const struct sim_options *options, const char *te
             tap_comment(tap, "this plan passes with new processes; to find out why, add --twice");
         else if (is_brief) sim_print_failure(&outcome, tap);
     }
-    if (is_brief) sim_shrink_print(&config, smallest, path, tap);
+    if (is_brief) sim_shrink_print(&options->shared, smallest, path, tap);
     if (err == ERR_OK) {
         print_harm(config.bug, &harm, tap);
         if (outcome.end != PLAN_DONE && !is_brief) sim_print_failure(&outcome, tap);
@@ -413,7 +418,8 @@ bool sim_run_plan(const struct sim_options *options, const char *title, const st
     if (output.is_recording &&
         recorder_open(&output.recorder, &head, &options->shared.exports) != ERR_OK)
         return false;
-    if (output.is_recording) recorder_add_plan(&output.recorder, plan, title, options->shared.node);
+    if (output.is_recording)
+        recorder_add_plan(&output.recorder, plan, title, node_options_text(&options->shared));
     /* users' nodes are slow, and the lines of a log can appear between the steps */
     bool is_streamed = options->shared.node != NULL || options->shared.log != NULL;
     sim_print_run(&config, title, plan, is_streamed, &outcome, tap);

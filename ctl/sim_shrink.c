@@ -102,17 +102,14 @@ char *sim_shrink(const struct runner_config *config, const char *text,
     return smallest;
 }
 
-void sim_shrink_print(const struct runner_config *config, const char *smallest, const char *path,
+void sim_shrink_print(const struct shared_options *options, const char *smallest, const char *path,
                       struct tap *tap)
 {
-    const struct bug *bug = config->bug;
-    const char *node =
-        config->user_nodes != NULL ? virtual_nodes_command(config->user_nodes) : NULL;
-    tap_comment(tap, "the smallest plan%s, for `ringside sim%s%s%s%s%s %s`:",
+    const struct bug *bug = options->bug;
+    tap_comment(tap, "the smallest plan%s, for `ringside sim%s%s%s %s`:",
                 tap_is_terminal(tap) ? "" : " that fails in the same way",
                 bug != NULL ? " --bug " : "", bug != NULL ? bug->name : "",
-                node != NULL ? " --node '" : "", node != NULL ? node : "", node != NULL ? "'" : "",
-                path);
+                node_options_text(options), path);
     print_plan(smallest, tap);
 }
 

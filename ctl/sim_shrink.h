@@ -6,6 +6,7 @@
 #define CTL_SIM_SHRINK_H
 
 #include "cluster/temporary_files.h"
+#include "ctl/shared_options.h"
 #include "ctl/sim_range.h"
 
 /* Shrink the plan `text`, which ended with the outcome `failed` under `config`. `until_ns` is the
@@ -15,7 +16,7 @@ char *sim_shrink(const struct runner_config *config, const char *text,
                  const struct sim_outcome *failed, uint64_t until_ns, const char *record_path,
                  char path[ARTIFACT_PATH_MAX], struct tap *tap);
 /* Print the smallest plan, and the command that runs its file. */
-void sim_shrink_print(const struct runner_config *config, const char *smallest, const char *path,
+void sim_shrink_print(const struct shared_options *options, const char *smallest, const char *path,
                       struct tap *tap);
 /* Search the seeds of `range` from *seed on for a run that does harm if it continues past broken
  * rules. Set *seed to the first one, and return its smallest plan that still does this harm, which

@@ -5,6 +5,7 @@
 #include "ctl/shared_options.h"
 #include "ctl/subcommands.h"
 
+#include "node/external/node_warnings.h"
 #include <errno.h>
 #include <signal.h>
 #include <stdlib.h>
@@ -153,18 +154,27 @@ static void print_start(const struct up *up)
         fprintf(file, "ringside: all peers have the bug %s\n", cluster->bug->name);
 }
 
+static void print_warnings(const struct cluster *cluster)
+{
+    char text[NODE_WARNINGS_TEXT];
+    node_warnings_describe(cluster->node_files.root, text);
+    if (text[0] != '\0') fprintf(stderr, "%s\n", text);
+}
+
 static int run(struct up *up)
 {
     struct supervisor_config *config = &up->config;
     struct supervisor supervisor;
     config->topics = up->shared.topics;
     config->cluster.bug = up->shared.bug;
-    config->cluster.node_command = up->shared.node;
+
     config->cluster.defers_stderr = !up->is_headless;
     up->dashboard.ends_cluster = true;
     up->dashboard.name = config->cluster.name;
     err_t err = export_options_check(&up->shared.exports);
     if (err == ERR_OK && !up->is_headless) err = terminal_check();
+    if (err == ERR_OK) err = shared_options_build_node(&up->shared);
+    config->cluster.node_command = up->shared.node;
     if (err == ERR_OK) err = open_log(up);
     if (err == ERR_OK) err = supervisor_open(config, &supervisor);
     if (err == ERR_OK) err = open_recorder(up, &supervisor);
@@ -172,6 +182,7 @@ static int run(struct up *up)
     if (up->is_headless) print_start(up);
     fflush(NULL);
     int code = supervise(up, &supervisor);
+    print_warnings(supervisor.cluster);
     supervisor_close(&supervisor);
     return close_recorder(up, code);
 }

@@ -468,6 +468,7 @@ static void choose_node_settings(struct plan_generator *plan)
     for (size_t i = 0; i < COUNT(actions); i++)
         if (chance(plan, 50)) plan->weight[actions[i]] = weights[actions[i]];
     plan->weight[ACTION_RESTART] = plan->weight[ACTION_RESUME] = plan->weight[ACTION_HEAL] = 6;
+    if (plan->traits.is_volatile) plan->weight[ACTION_KILL] = plan->weight[ACTION_RESTART] = 0;
 }
 
 static bool reports_all(const struct plan_generator *plan, uint32_t members)
@@ -481,6 +482,8 @@ static void print_node_write(struct plan_generator *plan, uint32_t value)
 {
     if (reports_all(plan, STATE_BIT(ROLE) | STATE_BIT(LEADER)))
         fputs("expect leader within 10s\n", plan->file);
+    if (plan->traits.only_elects) return;
+
     if (plan->traits.can_retry) fprintf(plan->file, "put 0 %u\n", value);
     else
         fprintf(plan->file, "repeat 1\nevery 700ms put 0 %u\nexpect value 0 %u within 20s\nend\n",
@@ -493,12 +496,17 @@ static void print_node_end(struct plan_generator *plan)
     uint32_t disabled = random_between(plan, 1, plan->peers);
     fprintf(plan->file, "at %ums heal\nresume all\nrestart all\n",
             (unsigned)MAX_OF(plan->at_ms, plan->end_ms));
-    if (plan->peers > 2) fprintf(plan->file, "%s %u\n", PICK(plan, faults), disabled);
+    if (plan->peers > 2) {
+        uint32_t fault = random_between(plan, plan->traits.is_volatile ? 1 : 0, COUNT(faults) - 1);
+        fprintf(plan->file, "%s %u\n", faults[fault], disabled);
+    }
     print_node_write(plan, 1);
     fputs("load off\n", plan->file);
 
     fputs("heal\nresume all\nrestart all\nwait 2s\n", plan->file);
     print_node_write(plan, 2);
+    if (plan->traits.only_elects) return;
+
     if (reports_all(plan, STATE_BIT(APPLIED)) && (plan->traits.members & STATE_ANY_LOG) != 0)
         fputs("expect logs equal within 10s\n", plan->file);
     fputs("expect linearizable\n", plan->file);
@@ -575,16 +583,17 @@ static void print_node_faults(struct plan_generator *plan)
     fprintf(plan->file, "load put+get+cas %u/s keys %u clients %u\n", rate, keys,
             plan->traits.can_retry ? 4 : 12);
     print_faults(plan);
-    if (chance(plan, 20)) print_line(plan, "kill all");
+    if (chance(plan, 20) && !plan->traits.is_volatile) print_line(plan, "kill all");
 }
 
 static void print_node_plan(struct plan_generator *plan, uint64_t seed)
 {
     choose_node_settings(plan);
     fprintf(plan->file, "cluster %u seed %llu preset fast\n", plan->peers, U(seed));
-    if (plan->peers >= 3 && chance(plan, 12)) print_depositions(plan);
+    if (plan->traits.only_elects) print_faults(plan);
+    else if (plan->peers >= 3 && chance(plan, 12)) print_depositions(plan);
     else print_node_faults(plan);
-    print_node_disk_faults(plan, seed);
+    if (!plan->traits.is_volatile) print_node_disk_faults(plan, seed);
     print_node_end(plan);
 }
 

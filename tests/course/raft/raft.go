@@ -1,4 +1,4 @@
-// Package raft implements Raft with the interface that MIT's course 6.5840 requires. It tests examples/course.
+// Package raft implements Raft with the interface that MIT's course 6.5840 requires. It tests --course.
 package raft
 
 import (
@@ -66,6 +66,7 @@ func Make(peers []*labrpc.ClientEnd, me int, persister *Persister, applyCh chan 
 	rf.persistent = persistent{VotedFor: -1, Log: []Entry{{}}}
 	rf.changed = sync.NewCond(&rf.mu)
 	if state := persister.ReadRaftState(); len(state) > 0 {
+		rf.persistent = persistent{} // gob omits zeros, such as a vote for peer 0
 		labgob.NewDecoder(bytes.NewReader(state)).Decode(&rf.persistent)
 	}
 	rf.snapshot = persister.ReadSnapshot()

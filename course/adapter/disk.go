@@ -1,0 +1,97 @@
+package adapter
+
+// This file keeps the contents of the Persister in a file. Each change appends a complete record.
+
+import (
+	"bytes"
+	"encoding/binary"
+	"hash/crc32"
+	"os"
+	"path/filepath"
+)
+
+const recordsPerFile = 32
+
+type record struct {
+	state, snapshot []byte
+	vote            fact // as the RPCs have shown it
+	isVoteInField   bool // the Raft struct contained this vote
+}
+
+type recordHeader struct {
+	State, Snapshot, Checksum uint32
+	VoteTerm, Vote            int64
+	IsVoteInField             bool
+}
+
+func (r record) header() recordHeader {
+	checksum := crc32.Update(crc32.ChecksumIEEE(r.state), crc32.IEEETable, r.snapshot) + 1 // zeros are invalid
+	return recordHeader{uint32(len(r.state)), uint32(len(r.snapshot)), checksum, int64(r.vote.Term), int64(r.vote.Peer),
+		r.isVoteInField}
+}
+
+type disk struct {
+	path    string
+	file    *os.File // nil until the first write, because the old file may end with half a record
+	records int
+	last    record
+}
+
+func openDisk(directory string) *disk {
+	d := &disk{path: filepath.Join(directory, "persister")}
+	data, err := os.ReadFile(d.path)
+	if !os.IsNotExist(err) {
+		exitOn(err)
+	}
+
+	var h recordHeader
+	for rest := bytes.NewBuffer(data); binary.Read(rest, binary.LittleEndian, &h) == nil; {
+		r := record{rest.Next(int(h.State)), rest.Next(int(h.Snapshot)), fact{int(h.VoteTerm), int(h.Vote)}, h.IsVoteInField}
+		if r.header() != h {
+			break
+		}
+		d.last = r
+	}
+	return d
+}
+
+// save writes the record if it is new. It returns true if Raft's own data has changed.
+func (d *disk) save(r record) bool {
+	isChanged := !bytes.Equal(r.state, d.last.state) || !bytes.Equal(r.snapshot, d.last.snapshot)
+	if !isChanged && r.vote == d.last.vote && r.isVoteInField == d.last.isVoteInField {
+		return false
+	}
+
+	var data bytes.Buffer
+	binary.Write(&data, binary.LittleEndian, r.header())
+	data.Write(r.state)
+	data.Write(r.snapshot)
+	if d.records%recordsPerFile == 0 {
+		d.replace(data.Bytes())
+	} else {
+		d.append(data.Bytes())
+	}
+	d.last = r
+	d.records++
+	return isChanged
+}
+
+func (d *disk) append(data []byte) {
+	_, err := d.file.Write(data)
+	exitOn(err)
+	exitOn(d.file.Sync())
+}
+
+func (d *disk) replace(data []byte) {
+	d.file.Close()
+	file, err := os.Create(d.path + ".new")
+	exitOn(err)
+	d.file = file
+	d.append(data)
+
+	exitOn(os.Rename(file.Name(), d.path))
+	directory, err := os.Open(filepath.Dir(d.path))
+	exitOn(err)
+	exitOn(directory.Sync())
+	directory.Close()
+}

@@ -1,0 +1,268 @@
+package adapter
+
+// This file lists the ways in which the Raft struct could store its state. The rehearsal rules them out.
+
+import (
+	"reflect"
+	"regexp"
+	"strings"
+)
+
+// A student can define this method if no guess fits (docs/course.md).
+type describer interface {
+	RingsideState() (votedFor, commitIndex, firstIndex int, terms []int, commands []any)
+}
+
+type entry struct {
+	term    int
+	command command
+}
+
+type raftLog struct {
+	first   int // the index of entries[0]
+	entries []entry
+}
+
+func (log raftLog) last() int { return log.first + len(log.entries) - 1 }
+
+func (log raftLog) has(index int) bool { return index >= log.first && index <= log.last() }
+
+func (log raftLog) at(index int) entry {
+	if !log.has(index) {
+		return entry{}
+	}
+	return log.entries[index-log.first]
+}
+
+// after removes the entries that a snapshot covers, and the placeholder that many logs start with.
+func (log raftLog) after(base int) raftLog {
+	isPlaceholder := log.first > base+1 && log.has(log.first) && log.entries[0].command == ""
+	if isPlaceholder { // of a snapshot that is not persisted
+		base = log.first
+	}
+
+	if base >= log.last() {
+		return raftLog{first: base + 1}
+	} else if base >= log.first {
+		return raftLog{base + 1, log.entries[base+1-log.first:]}
+	}
+	return log
+}
+
+// readers contains the remaining guesses for one value, the most plausible first.
+type readers[T any] []func(raft) T
+
+func (list readers[T]) read(r raft) (value T, isKnown bool) {
+	if len(list) == 0 || r == nil {
+		return value, false
+	}
+	return list[0](r), true
+}
+
+func (list *readers[T]) keep(r raft, fits func(T) bool) {
+	kept := (*list)[:0]
+	for _, read := range *list {
+		if fits(read(r)) {
+			kept = append(kept, read)
+		}
+	}
+	*list = kept
+}
+
+type guesses struct {
+	term, vote, commit readers[int]
+	log                readers[raftLog]
+	seesVotes          bool // the RPCs show each vote
+}
+
+// snapshotIndex returns the last index that the persisted snapshot covers, or 0.
+func (p *peer) snapshotIndex() int {
+	if last, _ := parseSnapshot(p.persister.ReadSnapshot()); last.index > p.base.index {
+		p.base = last
+	}
+	return p.base.index
+}
+
+func (p *peer) readLog() (raftLog, bool) {
+	log, isKnown := p.guesses.log.read(p.raft)
+	return log.after(p.snapshotIndex()), isKnown
+}
+
+// ---- Fields ----
+
+// A field is a path through nested structs.
+type field struct {
+	name    string
+	indexes []int
+	kind    reflect.Type
+}
+
+func indirect(value reflect.Value) reflect.Value {
+	for value.Kind() == reflect.Pointer || value.Kind() == reflect.Interface {
+		value = value.Elem()
+	}
+	return value
+}
+
+// in returns the zero Value if there is a nil pointer on the way.
+func (f field) in(value reflect.Value) reflect.Value {
+	for _, i := range f.indexes {
+		if value = indirect(value); !value.IsValid() {
+			break
+		}
+		value = value.Field(i)
+	}
+	return indirect(value)
+}
+
+func (f field) of(r raft) reflect.Value { return f.in(reflect.ValueOf(r)) }
+
+func integer(value reflect.Value, otherwise int) int {
+	if value.CanInt() {
+		return int(value.Int())
+	} else if value.CanUint() {
+		return int(value.Uint())
+	}
+	return otherwise
+}
+
+// fieldsOf lists the fields of the wanted kinds, the outermost first.
+func fieldsOf(outer reflect.Type, isWanted func(reflect.Kind) bool) (found []field) {
+	const depthMax = 3
+	for queue := []field{{kind: outer}}; len(queue) > 0; queue = queue[1:] {
+		f := queue[0]
+		if f.kind.Kind() == reflect.Pointer {
+			f.kind = f.kind.Elem()
+		}
+		if isWanted(f.kind.Kind()) {
+			found = append(found, f)
+		}
+
+		owner := f.kind.PkgPath()
+		isOpen := owner == "" || owner == "sync/atomic" || strings.HasPrefix(owner, "ringside/lab/")
+		if f.kind.Kind() != reflect.Struct || !isOpen || len(f.indexes) == depthMax {
+			continue
+		}
+		for i := 0; i < f.kind.NumField(); i++ {
+			inner, indexes := f.kind.Field(i), append([]int{}, f.indexes...)
+			queue = append(queue, field{f.name + "." + plainName(inner.Name), append(indexes, i), inner.Type})
+		}
+	}
+	return found
+}
+
+// ---- Guesses ----
+
+func allGuesses(r raft) guesses {
+	kind := reflect.TypeOf(r)
+	g := guesses{term: guessNumber(kind, "term"), vote: guessNumber(kind, "vote"), commit: guessNumber(kind, "commit"),
+		log: guessLog(kind), seesVotes: true}
+	if _, isDescribed := r.(describer); isDescribed {
+		g.vote = readers[int]{func(r raft) int { vote, _, _ := describe(r); return vote }}
+		g.commit = readers[int]{func(r raft) int { _, commit, _ := describe(r); return commit }}
+		g.log = readers[raftLog]{func(r raft) raftLog { _, _, log := describe(r); return log }}
+	}
+	return g
+}
+
+func describe(r raft) (vote, commit int, log raftLog) {
+	vote, commit, first, terms, commands := r.(describer).RingsideState()
+	return vote, commit, raftLog{first, readEntries(reflect.ValueOf(terms), field{}, reflect.ValueOf(commands), field{})}
+}
+
+var foreignNames = regexp.MustCompile(`leader|snapshot|args?\.`) // copies of another peer's values
+
+func guessNumber(kind reflect.Type, word string) (list readers[int]) {
+	for _, f := range fieldsOf(kind, isInteger) {
+		if f := f; strings.Contains(f.name, word) && !foreignNames.MatchString(f.name) {
+			list = append(list, func(r raft) int { return integer(f.of(r), -1) })
+		}
+	}
+	return list
+}
+
+// A column is a field of each element of a slice, or the element itself.
+type column struct{ slice, member field }
+
+func columnsOf(kind reflect.Type, isWanted func(reflect.Kind) bool) (columns []column) {
+	for _, slice := range fieldsOf(kind, isSlice) {
+		for _, member := range fieldsOf(slice.kind.Elem(), isWanted) {
+			columns = append(columns, column{slice, member})
+		}
+	}
+	return columns
+}
+
+func length(slice reflect.Value) int {
+	if !slice.IsValid() {
+		return 0
+	}
+	return slice.Len()
+}
+
+func readEntries(terms reflect.Value, term field, commands reflect.Value, text field) []entry {
+	entries := make([]entry, smaller(length(terms), length(commands)))
+	for i := range entries {
+		entries[i].term = integer(term.in(terms.Index(i)), 0)
+		if value := text.in(commands.Index(i)); value.Kind() == reflect.String {
+			entries[i].command = asCommand(value.String())
+		}
+	}
+	return entries
+}
+
+func guessLog(kind reflect.Type) (list readers[raftLog]) {
+	for _, commands := range columnsOf(kind, func(k reflect.Kind) bool { return k == reflect.Interface }) {
+		for _, terms := range columnsOf(kind, isInteger) {
+			areParallel := commands.member.name == "" && strings.Contains(terms.slice.name, "term")
+			if terms.slice.name != commands.slice.name && !areParallel {
+				continue
+			}
+			for _, first := range guessFirstIndex(kind, commands.slice) {
+				first, terms, commands := first, terms, commands
+				list = append(list, func(r raft) raftLog {
+					return raftLog{first(r), readEntries(terms.slice.of(r), terms.member, commands.slice.of(r), commands.member)}
+				})
+			}
+		}
+	}
+	return list
+}
+
+// guessFirstIndex lists the ways to find the index of a slice's first element.
+func guessFirstIndex(kind reflect.Type, slice field) (list readers[int]) {
+	origins := readers[int]{func(raft) int { return 0 }}
+	for _, f := range fieldsOf(slice.kind.Elem(), isInteger) {
+		f := f
+		origins = append(origins, func(r raft) int {
+			if length(slice.of(r)) == 0 {
+				return 0
+			}
+			return integer(f.in(slice.of(r).Index(0)), 0)
+		})
+	}
+	for _, f := range fieldsOf(kind, isInteger) {
+		f := f
+		origins = append(origins, func(r raft) int { return integer(f.of(r), 0) })
+	}
+
+	for _, origin := range origins {
+		origin := origin
+		list = append(list, origin,
+			func(r raft) int { return origin(r) + 1 },
+			func(r raft) int { return origin(r) + 2 },                     // the snapshot's index, counted from 0
+			func(r raft) int { return origin(r) + smaller(origin(r), 1) }) // the first snapshot drops the placeholder
+	}
+	return list
+}
+
+// Go has min and max only since 1.21.
+
+func smaller(a, b int) int { return -larger(-a, -b) }
+
+func larger(a, b int) int {
+	if a > b {
+		return a
+	}
+	return b
+}

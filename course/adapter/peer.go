@@ -1,0 +1,154 @@
+package adapter
+
+// This file starts the student's Raft and calls its methods, in the forms that they had since 2020.
+
+import (
+	"reflect"
+	"strings"
+
+	"ringside/labrpc"
+	"ringside/sched"
+)
+
+type raft interface {
+	GetState() (term int, isLeader bool)
+	Start(command any) (index, term int, isLeader bool)
+}
+
+type snapshotter interface {
+	Snapshot(index int, snapshot []byte)
+}
+
+type persister interface {
+	ReadRaftState() []byte
+	ReadSnapshot() []byte
+}
+
+// A Lab hides the types that the student's packages define.
+type Lab struct {
+	part          part
+	makePersister func() persister
+	makeRaft      func(p *peer, ends []*labrpc.ClientEnd) raft
+}
+
+// A part of the lab: "A" is elections, "B" the log, "C" persistence and "D" snapshots.
+type part string
+
+func (p part) hasLog() bool       { return p >= "B" }
+func (p part) persists() bool     { return p >= "C" }
+func (p part) hasSnapshots() bool { return p >= "D" }
+
+// NewLab takes the functions Make and MakePersister.
+func NewLab[R raft, P persister, M any](makeRaft func([]*labrpc.ClientEnd, int, P, chan M) R, makePersister func() P) Lab {
+	return Lab{
+		makePersister: func() persister { return makePersister() },
+		makeRaft: func(p *peer, ends []*labrpc.ClientEnd) raft {
+			applied := make(chan M)
+			p.Go(func() {
+				for message, isOpen := <-sched.Receive(applied); isOpen; message, isOpen = <-sched.Receive(applied) {
+					p.apply(convertApplyMsg(message))
+				}
+			})
+			return makeRaft(ends, p.me, p.persister.(P), applied)
+		},
+	}
+}
+
+// A peer is one incarnation of the student's Raft, with the service on top of it.
+type peer struct {
+	sched.Group
+	service
+	me        int
+	part      part
+	raft      raft // nil until Make has returned
+	persister persister
+	guesses   guesses
+
+	// What the peer's RPCs have shown. Each is the latest of its kind.
+	vote, leader fact
+	isQuerying   bool // GetState has not returned yet
+}
+
+// A fact names a peer's vote or leader in one term.
+type fact struct{ Term, Peer int }
+
+// A transport delivers an RPC. It returns the encoded reply, or nil.
+type transport func(to int, request rpc) []byte
+
+// start creates the peer. Make is called during the next sched.Run.
+func (lab Lab) start(me, peers int, state, snapshot []byte, send transport) *peer {
+	p := &peer{me: me, part: lab.part, persister: lab.makePersister(), service: newService()}
+	switch persister := p.persister.(type) {
+	case interface{ Save(state, snapshot []byte) }:
+		persister.Save(state, snapshot)
+	case interface{ SaveStateAndSnapshot(state, snapshot []byte) }: // before 2023
+		persister.SaveStateAndSnapshot(state, snapshot)
+	}
+	if len(snapshot) > 0 {
+		p.restore(snapshot)
+	}
+
+	ends := make([]*labrpc.ClientEnd, peers)
+	for i := range ends {
+		to := i
+		ends[to] = labrpc.NewEnd(func(method string, args, reply any) bool {
+			request := newRPC(method[strings.LastIndex(method, ".")+1:], args)
+			p.learnFrom(me, request)
+			data := send(to, request)
+			if data != nil {
+				decode(data, reply)
+			}
+			return data != nil
+		})
+	}
+	p.Go(func() { p.raft = lab.makeRaft(p, ends) })
+	return p
+}
+
+// handle calls an RPC handler. It must run in one of the peer's goroutines.
+func (p *peer) handle(from int, name string, data []byte) rpc {
+	method := reflect.ValueOf(p.raft).MethodByName(name)
+	if !method.IsValid() || method.Type().NumIn() != 2 {
+		sched.Fatalf("the RPC Raft.%s has no exported handler", name)
+	}
+	args, reply := reflect.New(method.Type().In(0)), reflect.New(method.Type().In(1).Elem())
+	decode(data, args.Interface())
+	request := describeRPC(name, args.Elem().Interface())
+
+	method.Call([]reflect.Value{args.Elem(), reply})
+	result := newRPC(name, reply.Interface())
+	if result.kind = request.kind; request.kind != voteRPC || result.isGranted() {
+		p.learnFrom(from, request)
+	}
+	return result
+}
+
+// learnFrom takes a request that the peer has sent, or has received and, if it asks for a vote, granted.
+func (p *peer) learnFrom(sender int, request rpc) {
+	news := fact{request.number(termNames), sender}
+	switch {
+	case request.kind == appendRPC && news.Term >= p.leader.Term:
+		p.leader = news
+	case request.kind == voteRPC && sender != p.me:
+		p.vote = news
+	case request.kind == voteRPC && news.Term > p.vote.Term:
+		// a goroutine from an old election may send the current term
+		if vote, isKnown := p.guesses.vote.read(p.raft); !isKnown || vote == p.me {
+			p.vote = news
+		}
+	}
+}
+
+// getState calls GetState. It fails if another goroutine is blocked while it holds the lock.
+func (p *peer) getState() (term int, isLeader, isKnown bool) {
+	if p.raft == nil || p.isQuerying {
+		return 0, false, false
+	}
+	p.isQuerying = true
+	p.Go(func() {
+		term, isLeader = p.raft.GetState()
+		p.isQuerying = false
+	})
+	sched.Run()
+	return term, isLeader, !p.isQuerying
+}

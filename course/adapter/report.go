@@ -1,0 +1,125 @@
+package adapter
+
+// This file writes state reports (docs/node-protocol.md, level 2).
+
+import "ringside/sched"
+
+// A status is what was last reported, apart from the entries.
+type status struct {
+	term, vote, leader                    int
+	role                                  string
+	commit, applied, first, last, durable int
+}
+
+type reporter struct {
+	status
+	log raftLog
+}
+
+// readRole updates the term, role, vote and leader. It returns false if the term is unknown.
+func (s *status) readRole(p *peer) bool {
+	term, isLeader, isKnown := p.getState()
+	if !isKnown {
+		term, isKnown = p.guesses.term.read(p.raft)
+		isLeader = p.leader == fact{term, p.me}
+	}
+	if term = larger(term, 0); !isKnown {
+		return false
+	}
+
+	isNewVote := term != s.term && s.role != "" || s.vote == nobody
+	if term != s.term || s.role == "" {
+		s.term, s.role, s.vote, s.leader = term, "follower", nobody, nobody
+	}
+	if p.vote.Term == term && term > 0 {
+		s.vote = p.vote.Peer
+	}
+
+	switch {
+	case isLeader:
+		s.role, s.leader = "leader", p.me
+	case p.leader.Term == term && term > 0 && p.leader.Peer != p.me:
+		s.role, s.leader = "follower", p.leader.Peer
+	case s.role == "leader":
+		s.role, s.leader = "follower", nobody
+	case s.vote == p.me && isNewVote:
+		s.role = "candidate"
+	}
+	return true
+}
+
+// readProgress updates the applied and the commit index. In many solutions, a follower's commit index goes
+// back or passes the end of its log, which does no harm.
+func (s *status) readProgress(p *peer) {
+	commit, _ := p.guesses.commit.read(p.raft)
+	if len(p.guesses.log) > 0 {
+		commit = smaller(commit, s.last)
+	}
+	s.applied, s.commit = p.applied, larger(s.commit, larger(commit, p.applied))
+}
+
+// report returns the reports that lead to the state next. isSaved says whether Raft has persisted anything
+// since the last call.
+func (r *reporter) report(p *peer, next status, isSaved bool) []body {
+	log, hasLog := p.readLog()
+	if index := log.disorder(); index != 0 {
+		sched.Fail("the terms in Raft's log decrease: entry %d has term %d, and entry %d has term %d",
+			index-1, log.at(index-1).term, index, log.at(index).term)
+		return nil
+	}
+	next.first, next.last = log.first, log.last()
+	next.readProgress(p)
+
+	// a leader may send entries before it persists them [T §10.2.1]
+	mayWait := p.part.persists() && !isSaved && r.role != "" && (next.role == "leader" || next.last == r.last)
+	if !mayWait || next.durable > next.last {
+		next.durable = next.last
+	}
+
+	changed := log.first
+	for changed <= log.last() && log.at(changed) == r.log.at(changed) {
+		changed++
+	}
+	if next == r.status && changed > log.last() {
+		return nil
+	}
+
+	b := next.body(p)
+	isCompacted := next.first != r.first
+	r.status, r.log = next, log
+	if !hasLog {
+		return []body{b}
+	}
+
+	b["first"], b["last"], b["durable"] = next.first, next.last, next.durable
+	if isCompacted && log.first == p.base.index+1 && p.base.term > 0 {
+		b["snapshot"] = []int{p.base.index, p.base.term}
+	}
+	return withEntries(b, log, changed)
+}
+
+func (s status) body(p *peer) body {
+	b := body{"type": "state", "term": s.term, "role": s.role, "leader": nodeName(s.leader), "applied": s.applied}
+	if p.guesses.seesVotes {
+		b["voted_for"] = nodeName(s.vote)
+	}
+	if len(p.guesses.commit) > 0 {
+		b["commit"] = s.commit
+	}
+	return b
+}
+
+// withEntries adds the entries from an index on, in as many reports as the limit on a line requires.
+func withEntries(b body, log raftLog, from int) []body {
+	const bytesMax, overhead = 256 << 10, 32
+	rows := [][]any{}
+	for size := 0; from <= log.last() && size < bytesMax; from++ {
+		e := log.at(from)
+		rows, size = append(rows, []any{from, e.term, e.command.String()}), size+len(e.command)+overhead
+	}
+
+	if b["entries"] = rows; from > log.last() {
+		return []body{b}
+	}
+	return append([]body{b}, withEntries(body{"type": "state", "last": b["last"], "durable": b["durable"]}, log, from)...)
+}

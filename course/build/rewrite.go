@@ -1,0 +1,273 @@
+package main
+
+// This file redirects everything that can block or differ between runs to package sched.
+
+import (
+	"bytes"
+	"encoding/json"
+	"fmt"
+	"go/ast"
+	"go/importer"
+	"go/parser"
+	"go/token"
+	"go/types"
+	"io"
+	"os"
+	"path/filepath"
+	"strings"
+)
+
+// The names that package sched replaces.
+var replaced = map[string]string{
+	"context":      "WithCancel WithDeadline WithTimeout",
+	"log":          "Fatal Fatalf Fatalln",
+	"math/rand":    "Seed",
+	"math/rand/v2": "N",
+	"os":           "Exit",
+	"runtime":      "Gosched",
+	"sync":         "Cond Mutex NewCond Once RWMutex WaitGroup",
+	"time":         "After AfterFunc NewTicker NewTimer Now Since Sleep Tick Ticker Timer Until",
+}
+
+// The names that block or differ between runs, but have no replacement.
+var uncontrolled = map[string]string{
+	"context": "AfterFunc WithCancelCause WithDeadlineCause WithTimeoutCause",
+	"maps":    "All Keys Values",
+	"os":      "Getpid",
+	"reflect": "Select",
+	"sync":    "Map",
+}
+
+// A type from each package in replaced. Mentioning it keeps the import in use.
+var anchors = map[string]string{"context": "Context", "log": "Logger", "math/rand": "Rand", "math/rand/v2": "Rand",
+	"os": "File", "runtime": "Error", "sync": "Locker", "time": "Time"}
+
+func hasWord(list, word string) bool { return strings.Contains(" "+list+" ", " "+word+" ") }
+
+// rewritePackages takes the output of `go list`, and returns the new text of the student's files.
+func rewritePackages(list []byte) (files map[string]string, warnings []string, err error) {
+	files = map[string]string{}
+	exports, positions := map[string]string{}, token.NewFileSet()
+	openExport := func(path string) (io.ReadCloser, error) { return os.Open(exports[path]) }
+	config := types.Config{Importer: importer.ForCompiler(positions, "gc", openExport)}
+
+	for decoder := json.NewDecoder(bytes.NewReader(list)); decoder.More(); {
+		var p struct {
+			ImportPath, Export, Dir string
+			GoFiles                 []string
+		}
+		if err := decoder.Decode(&p); err != nil {
+			return nil, nil, err
+		}
+		if exports[p.ImportPath] = p.Export; !strings.HasPrefix(p.ImportPath, labPrefix) {
+			continue
+		}
+
+		trees := make([]*ast.File, len(p.GoFiles))
+		for i, name := range p.GoFiles {
+			name = filepath.Join(p.Dir, name)
+			if files[name], err = readFile(name); err == nil {
+				trees[i], err = parser.ParseFile(positions, name, files[name], 0)
+			}
+			if err != nil {
+				return nil, nil, err
+			}
+		}
+
+		info := &types.Info{Types: map[ast.Expr]types.TypeAndValue{}, Uses: map[*ast.Ident]types.Object{},
+			Instances: map[*ast.Ident]types.Instance{}}
+		if _, err := config.Check(p.ImportPath, positions, trees, info); err != nil {
+			return nil, nil, err
+		}
+		for _, tree := range trees {
+			file := positions.File(tree.Pos())
+			r := rewriter{editor: editor{file: file, text: files[file.Name()]}, info: info, isCase: map[ast.Node]bool{}}
+			r.visit(tree)
+			files[file.Name()], warnings = r.result()+r.trailer, append(warnings, r.warnings...)
+		}
+	}
+	return files, warnings, nil
+}
+
+// A rewriter makes its edits in the order of the source text, so that nested edits stay nested.
+type rewriter struct {
+	editor
+	info     *types.Info
+	isCase   map[ast.Node]bool // the channel operations that are cases of a select
+	trailer  string            // declarations for the end of the file
+	warnings []string
+}
+
+func (r *rewriter) visitChildren(parent ast.Node) {
+	ast.Inspect(parent, func(node ast.Node) bool {
+		if node != parent && node != nil {
+			r.visit(node)
+		}
+		return node == parent
+	})
+}
+
+func (r *rewriter) wrap(before string, node ast.Node, after string) {
+	r.insert(node.Pos(), before)
+	r.visit(node)
+	r.insert(node.End(), after)
+}
+
+func (r *rewriter) visit(node ast.Node) {
+	switch n := node.(type) {
+	case *ast.File:
+		r.insert(n.Name.End(), `; import _sched "ringside/sched"`)
+		r.trailer = "\nvar _ _sched.Group\n"
+	case *ast.Ident:
+		if r.info.Uses[n] == types.Universe.Lookup("close") {
+			r.replace(n.Pos(), n.End(), "_sched.Close")
+		}
+	case *ast.SelectorExpr:
+		r.rewriteName(n)
+	case *ast.ForStmt:
+		r.insert(n.Body.Lbrace+1, "_sched.Loop();")
+	case *ast.BranchStmt:
+		if n.Tok == token.GOTO {
+			r.insert(n.Pos(), "_sched.Loop();")
+		}
+	case *ast.UnaryExpr:
+		if n.Op == token.ARROW {
+			r.wrap(r.choose(n, "_sched.ReceiveCase(", "_sched.Receive("), n.X, ")")
+			return
+		}
+	case *ast.SendStmt:
+		r.wrap(r.choose(n, "<-_sched.SendCase(", "_sched.Send("), n.Chan, ")")
+		r.replace(n.Arrow, n.Arrow+2, "(")
+		r.wrap("", n.Value, ")")
+		return
+	case *ast.GoStmt:
+		r.rewriteGo(n)
+		return
+	case *ast.SelectStmt:
+		r.rewriteSelect(n)
+		return
+	case *ast.RangeStmt:
+		r.rewriteRange(n)
+		return
+	}
+	r.visitChildren(node)
+}
+
+func (r *rewriter) choose(operation ast.Node, inSelect, alone string) string {
+	if r.isCase[operation] {
+		return inSelect
+	}
+	return alone
+}
+
+func (r *rewriter) warn(node ast.Node, what string) {
+	r.warnings = append(r.warnings, fmt.Sprintf("runs may not be exactly reproducible, because %s:%d uses %s",
+		filepath.Base(r.file.Name()), r.file.Line(node.Pos()), what))
+}
+
+func (r *rewriter) rewriteName(n *ast.SelectorExpr) {
+	qualifier, _ := n.X.(*ast.Ident)
+	imported, isPackage := r.info.Uses[qualifier].(*types.PkgName)
+	if !isPackage {
+		return
+	}
+	path, name := imported.Imported().Path(), n.Sel.Name
+	_, isFunction := r.info.Uses[n.Sel].(*types.Func)
+	drawsNumber := strings.HasPrefix(path, "math/rand") && isFunction && !strings.HasPrefix(name, "New")
+
+	switch {
+	case hasWord(replaced[path], name):
+		r.replace(qualifier.Pos(), qualifier.End(), "_sched")
+		r.trailer += fmt.Sprintf("var _ %s.%s\n", qualifier.Name, anchors[path])
+	case drawsNumber:
+		r.insert(qualifier.End(), ".New(_sched.Rand)")
+	case hasWord(uncontrolled[path], name):
+		r.warn(n, r.source(n))
+	}
+}
+
+func (r *rewriter) rewriteGo(n *ast.GoStmt) {
+	r.replace(n.Go, n.Go+2, "")
+
+	name, _ := n.Call.Fun.(*ast.Ident)
+	_, isGeneric := r.info.Instances[name]
+	if isGeneric || r.info.Types[n.Call.Fun].IsBuiltin() { // these functions are not values
+		r.rewriteGoWithClosure(n.Call)
+		return
+	}
+
+	r.wrap("_sched.Go(", n.Call.Fun, ")")
+	for _, argument := range n.Call.Args {
+		r.visit(argument)
+	}
+}
+
+// rewriteGoWithClosure copies the arguments that are plain variables, since they may change meanwhile.
+func (r *rewriter) rewriteGoWithClosure(call *ast.CallExpr) {
+	before, after := "", ""
+	for _, argument := range call.Args {
+		if name, isName := argument.(*ast.Ident); isName && r.info.Types[name].Addressable() {
+			before, after = before+fmt.Sprintf("{%s := %[1]s;", name), after+"}"
+		}
+	}
+	r.wrap(before+"_sched.Go(func() {", call, "})()"+after)
+}
+
+func (r *rewriter) rewriteSelect(n *ast.SelectStmt) {
+	count := 0
+	for _, clause := range n.Body.List {
+		var operation ast.Node
+		switch statement := clause.(*ast.CommClause).Comm.(type) {
+		case *ast.SendStmt:
+			operation = statement
+		case *ast.ExprStmt:
+			operation = withoutParentheses(statement.X)
+		case *ast.AssignStmt:
+			operation = withoutParentheses(statement.Rhs[0])
+		default:
+			continue
+		}
+		r.isCase[operation] = true
+		count++
+	}
+	r.visitChildren(n)
+
+	if len(n.Body.List) > 0 {
+		r.insert(n.Body.Rbrace, ";")
+	}
+	r.insert(n.Body.Rbrace, fmt.Sprintf("case <-_sched.Select(%d, %v): select {}", count, count < len(n.Body.List)))
+}
+
+func withoutParentheses(expression ast.Expr) ast.Expr {
+	if outer, found := expression.(*ast.ParenExpr); found {
+		return withoutParentheses(outer.X)
+	}
+	return expression
+}
+
+func (r *rewriter) rewriteRange(n *ast.RangeStmt) {
+	variables, assign := []string{"_", "_"}, "="
+	for i, variable := range []ast.Expr{n.Key, n.Value} {
+		if variable != nil && r.source(variable) != "_" {
+			variables[i], assign = r.source(variable), n.Tok.String()
+		}
+	}
+
+	switch kind := r.info.TypeOf(n.X).Underlying().(type) {
+	case *types.Chan:
+		r.replace(n.For, n.X.Pos(), "for _channel := ")
+		r.wrap("", n.X, ";;")
+		r.wrap("{_value, _ok := <-_sched.Receive(_channel); if !_ok {break};"+variables[0]+assign+"_value;", n.Body, "}")
+		return
+	case *types.Map:
+		if _, isSortable := kind.Key().Underlying().(*types.Basic); isSortable {
+			r.replace(n.For, n.X.Pos(), "for _, _entry := range ")
+			r.wrap("_sched.Entries(", n.X, ")")
+			r.wrap("{_key, _value, _ok := _entry(); if !_ok {continue};"+strings.Join(variables, ",")+assign+"_key, _value;",
+				n.Body, "}")
+			return
+		}
+		r.warn(n, "the order of a map whose keys are neither numbers nor strings")
+	}
+	r.visitChildren(n)
+}

@@ -1,0 +1,151 @@
+package sched
+
+// This file finds deadlocks and goroutines that spin, and names their lines in the student's code.
+
+import (
+	"fmt"
+	"path"
+	"runtime"
+	"strings"
+	"time"
+)
+
+const (
+	// DeadlockTime is how long the holder of a wanted lock may be blocked. It may be waiting for the
+	// results of RPCs, so they must fail sooner.
+	DeadlockTime = 4 * time.Second
+
+	switchesMax       = 200_000    // between goroutines, while the clock stands still
+	iterationsMax     = 50_000_000 // without blocking, while a goroutine holds a lock
+	pauseIterations   = 20_000     // after so many, other goroutines and the clock get their turn
+	spinnerIterations = 50         // the same, for a goroutine that is known to spin
+	spinnerPauses     = 5          // so many pauses in a row show that a goroutine spins
+
+	studentPackages = "ringside/lab/"
+)
+
+var (
+	// Failure is the first fatal error since Reset, or nil.
+	Failure error
+	// Warn receives problems that the course's tests accept.
+	Warn = func(text string) {}
+
+	lastSite    site // where a goroutine last blocked or was started
+	lockWaiters int
+)
+
+// Fail sets Failure.
+func Fail(format string, arguments ...any) {
+	if Failure == nil && !current.group.isKilled {
+		Failure = fmt.Errorf(format, arguments...)
+	}
+}
+
+// Fatal, Fatalf, Fatalln and Exit replace functions that would end the process without naming a line.
+func Fatal(values ...any)                 { panic(strings.TrimSpace(fmt.Sprint(values...))) }
+func Fatalf(format string, values ...any) { Fatal(fmt.Sprintf(format, values...)) }
+func Fatalln(values ...any)               { Fatal(fmt.Sprintln(values...)) }
+func Exit(code int)                       { Fatalf("os.Exit(%d)", code) }
+
+// A site is the top of a stack.
+type site [6]uintptr
+
+func here() (s site) {
+	runtime.Callers(3, s[:])
+	return s
+}
+
+func (s site) String() string { return studentLines(s[:]) }
+
+func currentLines() string {
+	stack := make([]uintptr, 64)
+	return studentLines(stack[:runtime.Callers(0, stack)])
+}
+
+// studentLines returns the innermost line of the student's code, and its caller.
+func studentLines(stack []uintptr) string {
+	var lines []string
+	frames := runtime.CallersFrames(stack)
+	for hasMore := true; hasMore; {
+		var frame runtime.Frame
+		if frame, hasMore = frames.Next(); strings.HasPrefix(frame.Function, studentPackages) {
+			lines = append(lines, fmt.Sprintf("%s:%d", path.Base(frame.File), frame.Line))
+		}
+	}
+
+	switch len(lines) {
+	case 0:
+		return "an unknown line"
+	case 1:
+		return lines[0]
+	}
+	return fmt.Sprintf("%s (from %s)", lines[0], lines[1])
+}
+
+// A reason says why a goroutine is not running.
+type reason string
+
+const (
+	forLock      reason = "waits for a lock"
+	forChannel   reason = "waits for a channel"
+	forCondition reason = "waits for a condition"
+	forGroup     reason = "waits for a WaitGroup"
+	forTime      reason = "sleeps"
+	hasExited    reason = "has returned without Unlock"
+)
+
+// isStuck follows the chain of lock holders that a goroutine waits for.
+func (g *goroutine) isStuck() bool {
+	for seen := map[*goroutine]bool{}; g.waitsFor == forLock && !seen[g]; g = g.wanted.holder {
+		seen[g] = true
+	}
+	return g.waitsFor != forTime && now-g.since >= DeadlockTime
+}
+
+// CheckDeadlock fails if a goroutine waits for a lock that will never be released. Call it after Run.
+func CheckDeadlock() {
+	if lockWaiters == 0 || Failure != nil {
+		return
+	}
+	for _, g := range allGoroutines() {
+		if g.waitsFor != forLock || !g.isStuck() {
+			continue
+		}
+		holder := g.wanted.holder
+		activity := string(holder.waitsFor)
+		if holder.waitsFor != hasExited {
+			activity += " at " + holder.site.String()
+		}
+		Fail("deadlock: the goroutine that locked at %v %s; %v waits for it", g.wanted.site, activity, g.site)
+	}
+}
+
+// Loop is called in each iteration of the student's loops.
+func Loop() {
+	current.iterations++
+	if current.iterations < spinnerIterations || current == root {
+		return
+	}
+	if current.iterations > iterationsMax {
+		Fail("a goroutine spins at %v while it holds a lock", currentLines())
+		block(forTime)
+	}
+	pauseIfBusy()
+}
+
+// pauseIfBusy lets time pass in a loop that polls without sleeping. Such a loop passes the course's tests.
+func pauseIfBusy() {
+	g := current
+	isBusy := g.iterations >= pauseIterations || g.isSpinner && g.iterations >= spinnerIterations
+	if !isBusy || g.locks > 0 || g == root {
+		return
+	}
+
+	pauses := g.pauses + 1
+	if pauses == spinnerPauses && !g.isSpinner {
+		g.isSpinner = true
+		Warn(fmt.Sprintf("a goroutine spins at %v: its loop neither sleeps nor waits", currentLines()))
+	}
+	Sleep(2 * time.Millisecond)
+	g.pauses = pauses
+}

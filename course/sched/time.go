@@ -1,0 +1,221 @@
+package sched
+
+// This file contains the clock, and replaces the parts of packages time and context that use it.
+
+import (
+	"context"
+	"sort"
+	"time"
+)
+
+var (
+	// DrainsTimers selects the behavior since Go 1.23: Stop and Reset remove an unread value.
+	DrainsTimers bool
+
+	epoch  time.Time
+	now    time.Duration // since the epoch
+	reads  time.Duration // makes the results of Now unique
+	timers []*Timer      // the next one is first
+)
+
+func init() { Reset(0, 0) }
+
+// Reset sets the clock, seeds the random numbers and clears Failure. Kill all groups first.
+func Reset(start time.Duration, seed int64) {
+	seedRandom(seed)
+	// Some solutions seed their own generator from the clock, so the peers' clocks differ a little.
+	epoch = time.Unix(1_600_000_000, Rand.Int63n(int64(time.Millisecond/2)))
+
+	var kept []*Timer
+	for _, t := range timers {
+		if t.due += start - now; !t.group.isKilled {
+			kept = append(kept, t)
+		}
+	}
+	now, reads, timers, Failure = start, 0, kept, nil
+}
+
+// NextTimer returns when the next timer expires, or limit if that is sooner.
+func NextTimer(limit time.Duration) time.Duration {
+	if len(timers) > 0 && timers[0].due < limit {
+		return timers[0].due
+	}
+	return limit
+}
+
+// Advance sets the clock and fires one timer. It returns false if none is due.
+func Advance(to time.Duration) bool {
+	if to > now {
+		now, reads = to, 0
+	}
+	if len(timers) == 0 || timers[0].due > now {
+		return false
+	}
+
+	t := timers[0]
+	timers, t.isActive = timers[1:], false
+	if !t.group.isKilled {
+		t.fire()
+	}
+	return true
+}
+
+func Now() time.Time {
+	reads++
+	return epoch.Add(now + reads)
+}
+
+func Since(t time.Time) time.Duration { return Now().Sub(t) }
+func Until(t time.Time) time.Duration { return t.Sub(Now()) }
+
+type Timer struct {
+	C        <-chan time.Time
+	fire     func()
+	group    *Group
+	due      time.Duration
+	isActive bool
+}
+
+// Schedule calls fire after the delay. It must not block.
+func Schedule(delay time.Duration, fire func()) *Timer {
+	t := &Timer{fire: fire, group: current.group}
+	t.start(delay)
+	return t
+}
+
+// start makes the timer expire slightly late, like a real one. Solutions rely on that when they sleep
+// for a timeout and then test whether more than the timeout has passed.
+func (t *Timer) start(delay time.Duration) {
+	const lateness, forever = 100 * time.Microsecond, 100_000 * time.Hour
+	if delay < 0 {
+		delay = 0
+	} else if delay > forever {
+		delay = forever
+	}
+	t.due, t.isActive = now+delay+lateness, true
+
+	i := sort.Search(len(timers), func(i int) bool { return timers[i].due > t.due })
+	timers = append(timers, nil)
+	copy(timers[i+1:], timers[i:])
+	timers[i] = t
+}
+
+func (t *Timer) Stop() bool {
+	wasActive := t.isActive
+	for i := 0; t.isActive && i < len(timers); i++ {
+		if timers[i] == t {
+			timers, t.isActive = append(timers[:i], timers[i+1:]...), false
+		}
+	}
+	if DrainsTimers && len(t.C) > 0 {
+		<-t.C
+		return true
+	}
+	return wasActive
+}
+
+func (t *Timer) Reset(delay time.Duration) bool {
+	defer t.start(delay)
+	return t.Stop()
+}
+
+func NewTimer(delay time.Duration) *Timer {
+	channel := make(chan time.Time, 1)
+	t := Schedule(delay, func() { Offer(channel, Now()) })
+	t.C = channel
+	return t
+}
+
+func After(delay time.Duration) <-chan time.Time { return NewTimer(delay).C }
+
+func AfterFunc(delay time.Duration, f func()) *Timer {
+	group := current.group
+	return Schedule(delay, func() { group.Go(f) })
+}
+
+func Sleep(delay time.Duration) {
+	Schedule(delay, current.wake)
+	block(forTime)
+}
+
+func Gosched() { Sleep(0) }
+
+type Ticker struct {
+	C     <-chan time.Time
+	timer *Timer
+	// The student's code may copy a Ticker, so the copies share the period.
+	period *time.Duration
+}
+
+func NewTicker(period time.Duration) *Ticker {
+	timer := NewTimer(period)
+	send := timer.fire
+	timer.fire = func() {
+		send()
+		timer.start(period)
+	}
+	return &Ticker{timer.C, timer, &period}
+}
+
+func Tick(period time.Duration) <-chan time.Time { return NewTicker(period).C }
+func (t *Ticker) Stop()                          { t.timer.Stop() }
+
+func (t *Ticker) Reset(period time.Duration) {
+	*t.period = period
+	t.timer.Reset(period)
+}
+
+// A cancelable knows its children, because package context closes their channels without calling Close.
+type cancelable struct {
+	context.Context
+	children   []*cancelable
+	hasExpired bool
+}
+
+type cancelableKey struct{}
+
+func (c *cancelable) Value(key any) any {
+	if key == (cancelableKey{}) {
+		return c
+	}
+	return c.Context.Value(key)
+}
+
+func (c *cancelable) Err() error {
+	if c.hasExpired {
+		return context.DeadlineExceeded
+	}
+	return c.Context.Err()
+}
+
+func (c *cancelable) wakeWaiters() {
+	serve(address(c.Done()))
+	for _, child := range c.children {
+		child.wakeWaiters()
+	}
+}
+
+func WithCancel(parent context.Context) (context.Context, context.CancelFunc) {
+	inner, cancel := context.WithCancel(parent)
+	c := &cancelable{Context: inner}
+	if above, found := parent.Value(cancelableKey{}).(*cancelable); found {
+		above.children = append(above.children, c)
+	}
+	return c, func() {
+		cancel()
+		c.wakeWaiters()
+	}
+}
+
+func WithTimeout(parent context.Context, timeout time.Duration) (context.Context, context.CancelFunc) {
+	c, cancel := WithCancel(parent)
+	Schedule(timeout, func() {
+		c.(*cancelable).hasExpired = c.Err() == nil
+		cancel()
+	})
+	return c, cancel
+}
+
+func WithDeadline(parent context.Context, deadline time.Time) (context.Context, context.CancelFunc) {
+	return WithTimeout(parent, Until(deadline))
+}

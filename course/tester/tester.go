@@ -1,0 +1,26 @@
+// Package tester replaces what raft.go uses from the course's package tester1, which exists since 2025.
+package tester
+
+// A Persister needs no lock, because only one goroutine runs at a time.
+type Persister struct{ state, snapshot []byte }
+
+func clone(data []byte) []byte { return append([]byte{}, data...) }
+
+func MakePersister() *Persister                  { return &Persister{} }
+func (p *Persister) Save(state, snapshot []byte) { p.state, p.snapshot = clone(state), clone(snapshot) }
+func (p *Persister) ReadRaftState() []byte       { return clone(p.state) }
+func (p *Persister) ReadSnapshot() []byte        { return clone(p.snapshot) }
+func (p *Persister) RaftStateSize() int          { return len(p.state) }
+func (p *Persister) SnapshotSize() int           { return len(p.snapshot) }
+
+// Annotations are for the course's own diagrams, and have no effect.
+
+func Annotate(...any)                {}
+func AnnotateInfo(...any)            {}
+func AnnotateInterval(...any)        {}
+func AnnotateContinuous(...any)      {}
+func AnnotateContinuousEnd(...any)   {}
+func AnnotatePointColor(...any)      {}
+func AnnotateIntervalColor(...any)   {}
+func AnnotateContinuousColor(...any) {}
+func GetAnnotateTimestamp() int64    { return 0 }
