@@ -96,7 +96,7 @@ static void assert_steps(const char *path, const char *const *phrases)
             assert_int_equal(steps.step[0].position, steps.step[i].position);
         const char *step = steps.step[i].text;
         assert_int_equal(steps.step[i].is_cause, text_begins_with_word(step, "Cause:"));
-        assert_in_range(strlen(step), 1, 3 * 78 + 2);
+        assert_in_range(strlen(step), 1, 4 * 78); /* the box grows, but must leave room at 80x24 */
         out_add(&out, "%s\n", step);
     }
     bool has_remedy = text_begins_with_word(steps.step[steps.count - 1].text, "In correct Raft,");
@@ -295,8 +295,7 @@ static void steps_explain_a_violation_and_its_harm(void **state)
         path,
         (const char *[]){
             "Peer 2 could still win and overwrite the entry.", "\nPeer 1 wins term 2.",
-            "\nPeer 1 appends entry 1 (\"apple\") from a client in term 2",
-            "but leader 1 is cut off.",
+            "\nPeer 1 appends entry 1 (\"apple\") in term 2", "but leader 1 is cut off.",
             "\nLeader 1 is cut off from the majority. Peer 2 wins term 3",
             "followers that lack it.", "\nPeer 3 tells peer 1 that their logs match",
             "must not count this copy",
@@ -342,7 +341,7 @@ static void steps_say_why_each_event_matters(void **state)
         { "prev-by-index",
           { "(prevLogTerm), but the follower's is of term 2", "Cause: peer 1 accepts" } },
         { "commit-own-tail",
-          { "a noop, an entry without a command", "Cause: peer 3 commits",
+          { "a noop", "Cause: peer 3 commits",
             "Request: prevLogIndex 153, 0 entries, leaderCommit " } },
         { "ack-own-last",
           { "Cause: peer 3 acknowledges index 185, but the request verified only up to 153",
@@ -408,9 +407,9 @@ static void long_story_opens_with_its_summary_and_merges_steps(void **state)
                           "\nCause: ", "Raft requires that", "Peer 2 makes the same mistake",
                           "term 6 (terms 4-5 had no winner)", "Leader Completeness is broken",
                           "but an entry of term 3 (a noop) is already committed there", NULL });
-    assert_steps(harm_of("half-is-enough"),
-                 (const char *[]){ "a unique value, such as \"c14-4;\".",
-                                   "votes. This is the same mistake again.", NULL });
+    assert_steps(
+        harm_of("half-is-enough"),
+        (const char *[]){ "a unique value.", "votes. This is the same mistake again.", NULL });
     assert_steps(harm_of("skip-large-entry"),
                  (const char *[]){ "Cause: peer 2 gets a different command at index 40", NULL });
 }
@@ -470,7 +469,7 @@ static void broken_rule_without_harm_says_so(void **state)
                                "at 1.16s heal\nwait 2s\n"));
     assert_steps(path,
                  (const char *[]){ "In short: ", "No harm follows here", "appends entry 23 (k1=c",
-                                   "Leader 3 stepped down: peer 2 had term 2. Peer 1 becomes",
+                                   "Leader 3 stepped down: peer 2 had term 2. Peer 1 wins",
                                    "Cause: ", "The commit rule is broken", NULL });
 }
 

@@ -78,7 +78,7 @@ static void check_peers(const struct claims *claims)
         EXPECT(claims, !leads(now, n[0]));
     if (says(claims, "The heartbeats of leader # do not", n)) EXPECT(claims, leads(now, n[0]));
     if (says(claims, "Leader # is dead", n)) EXPECT(claims, !now->peer[n[0]].process.alive);
-    if (says(claims, "eer # wins term #", n))
+    if (says(claims, "Peer # wins term #", n) || says(claims, ": peer # wins term #", n))
         EXPECT(claims, leads(now, n[0]) && now->peer[n[0]].page.term == n[1]);
     for (uint32_t id = 1; id <= now->slots; id++) count += is_running(now, id);
     if (says(claims, "That leaves # of # peers", n)) {
@@ -396,7 +396,7 @@ static void late_votes_are_not_explained_as_split_votes(void **state)
     struct explanation steps;
 
     assert_true(proof_explain(recording, &steps));
-    assert_true(has_step_about(recording, &steps, TRACE_VOTE_STALE));
+    assert_true(has_step_about(recording, &steps, TRACE_RECEIVED));
     assert_false(has_step_about(recording, &steps, TRACE_VOTE_REJECTED_VOTED));
     recording_free(recording);
 }
@@ -415,18 +415,11 @@ int main(void)
         IN_SANDBOX_FAILED(merged_commits_keep_their_range),
         cmocka_unit_test(events_with_different_numbers_are_no_repetitions),
         IN_SANDBOX_FAILED(step_shows_where_a_vote_must_be_kept),
+        IN_SANDBOX_FAILED(late_votes_are_not_explained_as_split_votes),
     };
-    IN_SANDBOX_FAILED(late_votes_are_not_explained_as_split_votes),
-        IN_SANDBOX_FAILED(steps_name_the_index_at_which_the_logs_diverge),
-        IN_SANDBOX_FAILED(wrong_ack_is_the_cause_of_an_early_commit),
-        IN_SANDBOX_FAILED(fault_of_every_gets_no_other_plan_line),
-        IN_SANDBOX_FAILED(merged_commits_keep_their_range),
-        cmocka_unit_test(events_with_different_numbers_are_no_repetitions),
-        IN_SANDBOX_FAILED(step_shows_where_a_vote_must_be_kept),
-};
-GROUP_TESTS(fixed);
-if (is_long_run())
-    group_add_test(&(struct CMUnitTest)
-                       IN_SANDBOX_FAILED(steps_of_bug_plans_are_true_with_other_seeds));
-return group_run("proof_truth");
+    GROUP_TESTS(fixed);
+    if (is_long_run())
+        group_add_test(
+            &(struct CMUnitTest)IN_SANDBOX_FAILED(steps_of_bug_plans_are_true_with_other_seeds));
+    return group_run("proof_truth");
 }

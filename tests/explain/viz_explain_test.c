@@ -78,8 +78,8 @@ static void election_steps_give_reasons(void **state)
     assert_explanation(
         "at 1s kill 1\nwait 1s\n",
         (const char *[]){
-            "How peer ", " won term 2\nLeader 1 is dead", "times out",
-            "not voted for another peer in term 2", "The votes are on their way.",
+            "How peer ", " won term 2\nLeader 1 is dead", "times out", "not voted for another peer",
+            "The votes are on their way.",
             "wins term 2 once it has 3 of 5 votes, a majority. It won because it timed out first. ",
             NULL });
     assert_explanation(
@@ -87,7 +87,7 @@ static void election_steps_give_reasons(void **state)
         (const char *[]){
             "Why the vote in term 2 split\nPeer 1 leads term 1. ",
             "The plan makes peers 2, 3, 4 and 5 time out early.", "Peers 2, 3, 4 and 5 time out",
-            "Leader 1 is now stale", "Peer 1 steps down: a leader that sees a higher term (2)",
+            "Leader 1 is now stale", "Peer 1 steps down", ": a leader that sees a higher term (2)",
             "The vote is split: a peer has one vote per term",
             "Peers 1 and 3 voted for 3; peers 2, 4 and 5 for themselves. The new timers",
             "wins term 3", "timed out first this time", NULL });
@@ -124,7 +124,7 @@ static void election_steps_give_reasons(void **state)
         "timeout 3\ndelay 30ms on 3 > 4\ndelay 30ms on 3 > 5\nwait 200ms\n",
         (const char *[]){ "Peers 2 and 3 each have fewer than", "wins term 3", NULL });
     assert_explanation("at 1s isolate 5\nput a b\nkill 1\nheal\ntimeout 5\nwait 1s\n",
-                       (const char *[]){ "to vote for 5: 5's log is behind",
+                       (const char *[]){ " 5: 5's log is behind",
                                          "Peer 5 has fewer than the 3 votes needed", "wins term",
                                          "Peer 5 also tried, but its log was behind.", NULL });
 }
@@ -172,7 +172,7 @@ static void all_lost_writes_are_named(void **state)
     assert_explanation("at 1s fail-disk eio on 1\npropose a on 1\nwait 20ms\npropose b on 1\n"
                        "wait 1s\nfail-disk off\nwait 1s\n",
                        (const char *[]){ "so it sends no heartbeats", "already in a later term",
-                                         "\nLeader 1 of term 1 sees", NULL });
+                                         "\nPeer 1 steps down", NULL });
     /* two partitions leave two stale leaders */
     assert_explanation(
         "at 1s isolate 1\npropose a on 1\ntimeout 2\nwait 100ms\npartition 1 | 2 | rest\n"
@@ -213,7 +213,7 @@ static void candidacy_in_the_old_leaders_term_is_left_out(void **state)
     struct explanation steps;
     assert_true(election_explain(recording, &steps));
     assert_non_null(strstr(steps.step[1].text, "candidate in term 3"));
-    for (uint32_t i = 1; i < steps.count; i++) assert_null(strstr(steps.step[i].text, "term 2"));
+    for (uint32_t i = 1; i < steps.count; i++) assert_null(strstr(steps.step[i].text, "in term 2"));
     recording_free(recording);
 }
 

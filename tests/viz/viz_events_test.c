@@ -118,7 +118,7 @@ static void side_pane_leaves_out_the_rejections_of_a_split_vote(void **state)
                                  .a = 3 };
     view->pane = PANE_CLUSTER;
     feed_add(&model->feed, &event);
-    assert_pane(model, view, "peer 3 rejects candidate 4: voted for 3\n");
+    assert_pane(model, view, "peer 3 rejects peer 4: voted for 3\n");
     event.kind = TRACE_VOTE_REJECTION_RECEIVED;
     feed_add_split_vote(&model->feed, &event, peer_bit(3) | peer_bit(4));
     assert_pane(model, view, "restart 1\n 10.000  peers 3,4 split the vote");
@@ -154,8 +154,10 @@ static void only_the_key_word_has_a_color(void **state)
 static void both_words_of_a_step_down_have_a_color(void **state)
 {
     UNUSED(state);
-    const struct sentence sentence = { .text = "steps down: peer 2 has term 2", .ink = INK_WARN };
+    struct feed_line line = { .event = { .kind = TRACE_STEPPED_DOWN, .other = 2, .term = 2 } };
     struct model *model = scene_story();
+    struct sentence sentence;
+    sentence_make(&sentence, &line, model, (struct sentence_form){ 0 });
     struct view *view = new_view(model, true);
     view->theme.scheme = VIZ_256;
     struct area area = { .window = newpad(1, 56), .theme = &view->theme, .rows = 1, .columns = 56 };
@@ -187,7 +189,7 @@ static void summary_of_a_load_ignores_old_commits(void **state)
     event = (struct trace_event){ 20 * NS_PER_S, TRACE_COMMITTED, 2, .term = 2, .index = 2800 };
     for (; event.index <= 2935; event.index++) feed_add(&model->feed, &event);
     char *text = pane_text(model, view);
-    assert_non_null(strstr(text, "peer 2 commits entries up to 2935\n"));
+    assert_non_null(strstr(text, "peer 2 commits up to 2935\n"));
     free(text);
     free(view);
     free(model);

@@ -379,7 +379,7 @@ static void lost_write_has_the_same_name_in_every_pane(void **state)
     writes_dismiss(&view->writes);
     static const char *const rows[][2] = {
         { "\xf7", "put x 1 (operation 1): no answer" },
-        { "\xf7", "put x 2 (operation 2): lost" },
+        { "\xf7", "put x 2: lost" },
         { "z", "put x 2 (operation 2): lost (the client got no answer)" },
         { "\xf8", "unanswered calls         2  including 1 lost write" },
     };

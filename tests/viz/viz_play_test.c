@@ -245,7 +245,7 @@ static void last_election_can_be_watched(void **state)
     assert_true(shows(&viewer, " Step 1 of ") && shows(&viewer, "out first"));
     keys_handle(view, viewer.past, true, KEY_RIGHT);
     assert_false(view->playback.on);
-    assert_true(shows(&viewer, " Step 2 of ") && shows(&viewer, "becomes a candidate"));
+    assert_true(shows(&viewer, " Step 2 of ") && shows(&viewer, "becomes candidate"));
     keys_handle(view, viewer.past, true, KEY_LEFT);
     press_space(&viewer);
     while (view->playback.on) {

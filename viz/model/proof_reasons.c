@@ -108,17 +108,19 @@ static void explain_late_vote(const struct moment *now)
     const struct trace_event *vote = now->event;
     struct trace_event event;
 
-    out_add(now->out, " The vote arrives too late");
+    out_add(now->out, " Like most replies, it arrives too late, after its election has ended");
     for (uint64_t at = now->walk->proof->row[now->row].position;
          at > 0 && recording_event(recording, --at, &event);) {
         bool is_request = event.kind == TRACE_BECAME_CANDIDATE && event.self == vote->self &&
-                          event.term == vote->stale_term;
+                          event.term == vote->term;
         if (!is_request) continue;
 
-        out_add(now->out,
-                ": the round trip took %llu ms, and the election timeout is at most %llu ms",
-                U((vote->time_ns - event.time_ns) / NS_PER_MS),
-                U(recording_get_header(recording)->election_max_ns / NS_PER_MS));
+        uint64_t took_ns = vote->time_ns - event.time_ns,
+                 timeout_ns = recording_get_header(recording)->election_max_ns;
+        if (took_ns > timeout_ns)
+            out_add(now->out,
+                    ". The round trip took %llu ms, and the election timeout is at most %llu ms",
+                    U(took_ns / NS_PER_MS), U(timeout_ns / NS_PER_MS));
         break;
     }
     out_add(now->out, ".");
@@ -298,7 +300,9 @@ static bool explain_vote_reply(const struct moment *now, const struct message_ev
 {
     uint64_t term = now->state->peer[reply->to].page.term;
     if (reply->term >= term) return false;
-    if (now->state->peer[reply->to].page.role == FOLLOWER)
+
+    if (breaks(now, FAILURE_UNMET_EXPECTATION)) explain_late_vote(now);
+    else if (now->state->peer[reply->to].page.role == FOLLOWER)
         out_add(now->out, " Peer %u is a follower now, so it must ignore this reply.", reply->to);
     else
         out_add(now->out, " Peer %u is already in term %llu, so it must ignore this reply.",
@@ -469,7 +473,6 @@ static bool explain(const struct moment *now)
     case TRACE_VOTE_GRANTED: explain_vote(now); break;
     case TRACE_LEADER_KNOWN: explain_following(now); break;
     case TRACE_VOTE_COUNTED: explain_count(now); break;
-    case TRACE_VOTE_STALE: explain_late_vote(now); break;
     case TRACE_BECAME_LEADER: explain_win(now); break;
     case TRACE_PROPOSED:
     case TRACE_APPENDED: explain_append(now); break;

@@ -126,7 +126,6 @@ static bool explains_plan(struct later_events *later, const struct trace_event *
     case TRACE_INJECTED: /* a command such as `fail-disk off` ends a fault */
         return is_first && strstr(trace_event_command(event, command), " off") == NULL;
     case TRACE_COMMITTED: return is_first;
-    case TRACE_VOTE_STALE: return is_first && later->are_votes_late;
     case TRACE_VOTE_REJECTED_VOTED: /* if votes are late, an undivided vote would also fail */
         return is_first_of_peer && later->elections == 0 && !later->are_votes_late;
     case TRACE_BECAME_CANDIDATE:
@@ -184,23 +183,48 @@ static void add_cause(struct search *search, uint64_t at, const struct trace_eve
     }
 }
 
-/* Return true if, since the last win, most votes have arrived after their election had ended. */
-static bool are_votes_late(const struct search *search)
+/* If most replies to vote requests since the last win have arrived after their term had ended,
+ * return the position of the last late vote, or else of the last late refusal. Otherwise, return 0.
+ * Users' nodes do not report the replies that they ignore, so look at the messages. */
+static uint64_t find_late_reply(const struct search *search)
 {
     struct trace_event event;
-    uint64_t late = 0, timely = 0;
+    struct message_event reply;
+    uint64_t terms[PEER_MAX + 1] = { 0 }, won_term = 0, late = 0, timely = 0, vote_at = 0,
+                              refusal_at = 0;
 
-    for (uint64_t at = search->end; at > 0 && recording_event(search->recording, --at, &event);) {
-        if (event.kind == TRACE_BECAME_LEADER) break;
-        late += event.kind == TRACE_VOTE_STALE;
-        timely += event.kind == TRACE_VOTE_COUNTED && event.other != event.self;
+    for (uint64_t at = recording_first(search->recording);
+         at < search->end && recording_event(search->recording, at, &event); at++) {
+        bool enters_term = event.kind == TRACE_BECAME_CANDIDATE || event.kind == TRACE_TERM_SEEN;
+        if (enters_term && event.self <= PEER_MAX) terms[event.self] = event.term;
+        if (event.kind == TRACE_BECAME_LEADER) {
+            won_term = event.term;
+            late = timely = vote_at = refusal_at = 0;
+        }
+
+        bool is_reply = event.kind == TRACE_RECEIVED && message_event_decode(&event, &reply) &&
+                        reply.kind == MESSAGE_VOTE_REPLY;
+        if (!is_reply || reply.term <= won_term) continue;
+        if (reply.term >= terms[reply.to]) {
+            timely++;
+            continue;
+        }
+
+        late++;
+        if (reply.granted) vote_at = at;
+        else refusal_at = at;
     }
-    return late > timely;
+
+    if (late <= timely) return 0;
+    return vote_at != 0 ? vote_at : refusal_at;
 }
 
 void search_failed_plan(struct search *search)
 {
-    struct later_events later = { .are_votes_late = are_votes_late(search) };
+    uint64_t late_at = find_late_reply(search);
+    if (late_at != 0) search_add(search, late_at);
+
+    struct later_events later = { .are_votes_late = late_at != 0 };
     struct trace_event event;
     for (uint64_t at = search->end;
          at > 0 && search->count < PROOF_MAX && recording_event(search->recording, --at, &event);) {
