@@ -175,12 +175,13 @@ enum trait {
     X(SLOW_DISK, FAULT, MAIN, EQUAL, IS_MAJOR | IS_ACTION, "slow-disk {a.time} on {others}")       \
     X(SKEWED, FAULT, MAIN, EQUAL, IS_MAJOR | IS_ACTION, "skew {a.skew} on {other}")                \
     X(UNSAFE, FAULT, MAIN, EQUAL, IS_MAJOR, "UNSAFE: {a.failure}[more? ({a.rule})]")               \
-    X(PLAN_STEP, PLAN, MAIN, EQUAL, IS_MAJOR, "line {extra}: *{command}*")                         \
+    X(PLAN_STEP, PLAN, MAIN, EQUAL, IS_MAJOR, "line {line}: *{command}*")                          \
     X(PLAN_FAILED, FAULT, MAIN, EQUAL, IS_MAJOR,                                                   \
       "PLAN FAILED[extra? at line {extra}][why?: {command}]")                                      \
-    X(CALLED, PLAN, FILLER, EQUAL, IS_HIDDEN, "client calls {command}[more? (operation {extra})]") \
-    X(ANSWERED, PLAN, CONTEXT, EQUAL, IS_HIDDEN, "answers {command}[more? (operation {extra})]")   \
-    X(CONFLICTING, PLAN, MAIN, EQUAL, IS_MAJOR, "answers {command}[more? (operation {extra})]")    \
+    X(CALLED, PLAN, FILLER, EQUAL, IS_HIDDEN,                                                      \
+      "client calls {operation}[more? (operation {extra})]")                                       \
+    X(ANSWERED, PLAN, CONTEXT, EQUAL, IS_HIDDEN, "answers {operation}[more? (operation {extra})]") \
+    X(CONFLICTING, PLAN, MAIN, EQUAL, IS_MAJOR, "answers {operation}[more? (operation {extra})]")  \
     X(RULE, LINK, MAIN, OWN, IS_HIDDEN, "sets the rule of link {other} > {a}")                     \
     X(TIMER_RESET, RESET, CONTEXT, OWN, IS_HIDDEN,                                                 \
       "resets its election timer[why?: next timeout at {a.ms} ms]")                                \
@@ -258,7 +259,7 @@ struct trace_event {
     uint16_t kind;    /* enum trace_kind */
     uint8_t self;     /* the peer that wrote the event, or 0 for the supervisor */
     uint8_t other;    /* the other peer involved, or 0 */
-    /* The meaning depends on `kind`. For PLAN_STEP, this is the line number in the plan. See
+    /* The meaning depends on `kind`. See fault/command_event.h for commands,
      * base/message_event.h for SENT .. LOST_DEAD, and base/link_rule.h for RULE. */
     uint32_t extra;
     /* current term of `self` after the event; RULE events and commands store other data here */
@@ -362,6 +363,12 @@ bool trace_is_routine(uint32_t kind);
 bool trace_is_frequent(uint32_t kind);
 /* Return true if the event merely confirms that a peer killed by a command has died. */
 bool trace_confirms_kill(const struct trace_event *event);
+/* Return the line of the plan in a PLAN_STEP event. */
+enum { TRACE_LINE_MAX = (1 << 23) - 1 };
+static inline uint32_t trace_line_of(const struct trace_event *step)
+{
+    return step->extra & TRACE_LINE_MAX;
+}
 /* Return `other` as a set, or all the peers of a SLOW_DISK event. Bit 0 stands for no peer. */
 static inline peer_set trace_others(const struct trace_event *event)
 {

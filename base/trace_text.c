@@ -4,6 +4,7 @@
 #include "base/exit_code.h"
 #include "base/message_event.h"
 #include "base/node_problem.h"
+#include "base/operation_event.h"
 #include "base/state_member.h"
 #include "base/text.h"
 
@@ -75,6 +76,7 @@ static uint64_t value_of(const struct narration *narration, struct name name)
     if (is(name, "other")) return event->other;
     if (is(name, "extra")) return event->extra;
     if (is(name, "term")) return event->term;
+    if (is(name, "line")) return trace_line_of(event);
 
     if (is(name, "own")) return event->other == event->self;
     if (is(name, "single")) return event->first_index == event->last_index;
@@ -132,6 +134,7 @@ static bool put_phrase(struct out *out, const struct narration *narration, struc
     else if (is(name, "messages"))
         out_add(out, narration->count > 1 ? "%llu messages" : "a message", U(narration->count));
     else if (is(name, "message")) put_message(out, event);
+    else if (is(name, "operation")) operation_event_describe(out, event);
     else if (is(name, "death")) put_death(out, event);
     else if (is(name, "problem")) out_add(out, "%s", node_problem_text(event->extra));
     else if (is(name, "characters")) out_characters(out, words, COUNT(words));
@@ -270,5 +273,6 @@ struct trace_event ignored_rule_event(enum failure_kind rule, uint64_t time_ns)
 
 enum failure_kind trace_ignored_rule(const struct trace_event *event)
 {
-    return event->kind == TRACE_INJECTED ? event->extra : FAILURE_NONE;
+    bool is_mark = event->kind == TRACE_INJECTED && event->extra < FAILURE_KIND_COUNT;
+    return is_mark ? event->extra : FAILURE_NONE;
 }

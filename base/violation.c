@@ -49,8 +49,8 @@ void violation_sanitize(struct violation *violation)
     if (violation->peer > PEER_MAX) violation->peer = PEER_NONE;
     if (violation->other > PEER_MAX) violation->other = PEER_NONE;
 
-    sanitize(violation->entry.command, sizeof(violation->entry.command));
-    sanitize(violation->other_entry.command, sizeof(violation->other_entry.command));
+    preview_sanitize(&violation->entry.command);
+    preview_sanitize(&violation->other_entry.command);
     sanitize(violation->subject, sizeof(violation->subject));
     sanitize(violation->detail, sizeof(violation->detail));
 }
@@ -98,7 +98,7 @@ static void add_entry(struct out *out, const struct named_entry *entry, const ch
 
     if (strcmp(format, "term") != 0) out_add(out, "index %llu ", U(entry->index));
     out_add(out, "term %llu", U(entry->term));
-    if (entry->command[0] != '\0') out_add(out, " (%s)", entry->command);
+    if (entry->command.text[0] != '\0') out_add(out, " (%s)", entry->command.text);
 }
 
 static void add_number(struct out *out, uint64_t value, const char *format)

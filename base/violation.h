@@ -6,6 +6,7 @@
 #define BASE_VIOLATION_H
 
 #include "base/failure.h"
+#include "base/preview_entry.h"
 #include "base/trace_event.h"
 
 /* X(REASON, KIND, text). A placeholder in `text` names a member of struct violation, and may add a
@@ -208,10 +209,9 @@ enum violation_reason { VIOLATION_NONE, VIOLATION_LIST(VIOLATION_ENUM) VIOLATION
 /* Shown as "index 7 term 3 (put color red)", or "no index 7". */
 struct named_entry {
     uint64_t index, term;
-    uint16_t is_noop;
-    uint16_t is_absent; /* 1 if the log has no entry at this index */
-    uint32_t holder;    /* if not 0, the text adds that this peer has the entry */
-    char command[48];   /* "" if it is unknown */
+    uint32_t is_absent;           /* 1 if the log has no entry at this index */
+    uint32_t holder;              /* if not 0, the text adds that this peer has the entry */
+    struct preview_entry command; /* its text is "" if it is unknown */
 };
 
 /* Members that the reason does not name are 0. Explanations start their search at `peer`, `term`

@@ -48,6 +48,7 @@ struct operation {
     bool done;
     bool done_known; /* true if the history says whether a del found the key */
     uint8_t peer;    /* the peer that answered, or 0 if unknown. Not saved in files */
+    bool is_load;    /* true if the load has sent it. Not saved in files */
     uint32_t line;   /* line number in the file; 0 if the operation was recorded in memory */
 };
 struct history {

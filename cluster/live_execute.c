@@ -3,8 +3,9 @@
 #include "cluster/live_execute.h"
 
 #include "base/trace_text.h"
-#include "check/operation_event.h"
+#include "check/history_event.h"
 #include "cluster/load_generator.h"
+#include "fault/command_event.h"
 #include "fault/execute.h"
 #include "fault/node_restrictions.h"
 #include "node/external/node_disk.h"
@@ -161,19 +162,14 @@ static err_t load(void *state, const struct command *command, bool *changed)
     supervisor->cluster->page.load_per_s = command->load.per_second;
     cluster_publish_page(supervisor->cluster);
     /* trace first, because the clients start to call before load_start returns */
-    struct trace_event event = { .kind = TRACE_INJECTED };
-    char text[32];
-    if (command->load.ops != 0 && command->load.per_second != 0)
-        snprintf(text, sizeof(text), "load %u/s", command->load.per_second);
-    else snprintf(text, sizeof(text), command->load.ops != 0 ? "load on" : "load off");
-    trace_event_set_command(&event, text);
+    struct trace_event event = command_event_encode(TRACE_INJECTED, command, "");
     if (*changed) trace(supervisor, &event);
     if (command->load.ops == 0) {
         if (supervisor->load != NULL) load_finish(supervisor->load);
         return ERR_OK;
     }
     err_t err = load_start(supervisor->cluster, command, &supervisor->load);
-    trace_event_set_command(&event, "load off");
+    event = command_event_encode(TRACE_INJECTED, &(struct command){ .verb = VERB_LOAD }, "");
     if (err != ERR_OK) trace(supervisor, &event);
     return err;
 }
@@ -281,7 +277,7 @@ err_t live_execute_and_describe(struct supervisor *supervisor, const struct comm
 static void trace_operation(struct supervisor *supervisor, const struct operation *operation,
                             enum trace_kind kind, const struct peer_request *peer_request)
 {
-    struct trace_event event = operation_event(operation, kind, peer_request->operation_number);
+    struct trace_event event = history_event(operation, kind, peer_request->operation_number);
     event.time_ns = cluster_now_ns(supervisor->cluster);
     event.other = operation->peer;
     trace_write(region_trace(supervisor->cluster->region, SUPERVISOR), &event);

@@ -81,6 +81,7 @@ static bool start_operation(struct load_process *process, struct load_client *cl
     const char *expected =
         client->op == OPERATION_CAS ? load_mix_expected(&process->mix, client->key) : NULL;
     struct kv_command command = kv_command_of(client->op, key, client->value, expected);
+    command.is_load = true;
     struct load_record record = { .time_ns = real_now_ns(),
                                   .client = client_id(process, client),
                                   .key = client->key,

@@ -86,6 +86,7 @@ static void end_call(struct reader *reader, uint32_t slot, const struct load_rec
         .expect = call->op == OPERATION_CAS ? texts + call->value_bytes + 1 : NULL,
         .output = ok && call->op == OPERATION_GET && end->found ? output : NULL,
         .peer = ok ? end->peer : 0,
+        .is_load = true,
         .done = ok && end->found,
         .done_known = ok && call->op == OPERATION_DEL,
     };

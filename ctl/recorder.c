@@ -2,7 +2,7 @@
  */
 #include "ctl/recorder.h"
 
-#include "check/operation_event.h"
+#include "check/history_event.h"
 #include "node/entry_text.h"
 #include "record/entry_texts.h"
 
@@ -42,8 +42,7 @@ static void flush_batch(struct recorder *recorder)
 void recorder_add_entry(struct recorder *recorder, uint32_t peer, uint64_t index,
                         const struct entry *entry)
 {
-    struct preview_entry preview = { .index = index, .term = entry->term };
-    entry_text(entry, preview.text, sizeof(preview.text));
+    struct preview_entry preview = entry_preview(index, entry);
     entries_add(recording_texts(recorder->recording), peer, &preview);
 }
 
@@ -144,11 +143,11 @@ void recorder_add_plan(struct recorder *recorder, const struct plan *plan, const
 static void add_operation(struct recorder *recorder, const struct history *history, size_t index)
 {
     const struct operation *operation = &history->operations[index];
-    struct trace_event event = operation_event(operation, TRACE_CALLED, (uint32_t)index + 1);
+    struct trace_event event = history_event(operation, TRACE_CALLED, (uint32_t)index + 1);
     event.time_ns = operation->call_ns - history->origin_ns;
     recorder->operations[recorder->operation_count++] = event;
     if (operation->status == HISTORY_UNKNOWN) return;
-    event = operation_event(operation, TRACE_ANSWERED, (uint32_t)index + 1);
+    event = history_event(operation, TRACE_ANSWERED, (uint32_t)index + 1);
     event.time_ns = operation->return_ns - history->origin_ns;
     event.self = operation->peer;
     recorder->operations[recorder->operation_count++] = event;

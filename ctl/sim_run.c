@@ -118,22 +118,10 @@ static void save_harm(const struct recording *recording, const char *record_path
     artifact_close(file, path);
 }
 
-/* Shrinking can change a plan's seed, so record the seed that found the failure. */
-static void add_origin(struct recording *recording, const struct plan *original)
-{
-    char line[64];
-    int length = snprintf(line, sizeof(line), "# " SHRUNK_FROM_SEED "%llu\n", U(original->seed));
-    if (recording_reproducer(recording)[0] != '\0')
-        recording_add_reproducer(recording, line, (size_t)length);
-}
-
 /* Let a recording that ends at a broken rule name the one that continues to the harm. */
 static void add_harm_file(struct recording *recording, const char *path)
 {
-    char line[ARTIFACT_PATH_MAX + 32];
-    if (path == NULL || path[0] == '\0' || recording_reproducer(recording)[0] == '\0') return;
-    int length = snprintf(line, sizeof(line), "# " HARM_RECORDED_IN "%s\n", basename(path));
-    recording_add_reproducer(recording, line, (size_t)length);
+    if (path != NULL) recording_set_harm_file(recording, basename(path));
 }
 
 /* Replay a failed run in fresh processes to produce its trace and recording. `path` is the
@@ -156,7 +144,8 @@ static err_t save_artifacts(const struct sim_options *options, const struct plan
     err_t err = recorder_open(&output.recorder, &head, &files->exports);
     if (err != ERR_OK) return err;
     recorder_add_plan(&output.recorder, plan, path, node_options_text(&options->shared));
-    if (options->shrunk_from != NULL) add_origin(output.recorder.recording, options->shrunk_from);
+    if (options->shrunk_from != NULL)
+        recording_set_shrunk(output.recorder.recording, options->shrunk_from->seed);
     add_harm_file(output.recorder.recording, options->harm_path);
     if (ignored == NULL)
         output.trace = artifact_open_beside(record_path, "trace", ".log", artifacts->trace);
@@ -347,7 +336,7 @@ static err_t shrink_and_record(const struct sim_options *options, const char *te
     if (plan.seed != original.seed && !is_brief)
         tap_comment(
             tap,
-            SHRUNK_FROM_SEED
+            "shrunk from seed "
             "%llu; the plan has its own seed, %llu, which repeats the failure only with this plan",
             U(original.seed), U(plan.seed));
     if (config.bug != NULL && !sim_shrink_was_interrupted()) {

@@ -4,7 +4,9 @@
 #include "fault/execute.h"
 
 #include "base/trace_text.h"
+#include "fault/command_event.h"
 
+#include <stdio.h>
 #include <string.h>
 
 /* ---- peers ---- */
@@ -45,10 +47,7 @@ static void trace(const struct execute_target *target, enum trace_kind kind, uin
 /* Add the command to the trace, as a user would type it. */
 static void trace_injected(const struct execute_target *target, const struct command *command)
 {
-    struct trace_event event = { .kind = TRACE_INJECTED };
-    char text[64];
-    command_print(command, text, sizeof(text));
-    trace_event_set_command(&event, text);
+    struct trace_event event = command_event_encode(TRACE_INJECTED, command, "");
     target->driver->trace(target->state, &event);
 }
 
@@ -194,18 +193,16 @@ static void resolve_words(struct command *command, const struct cluster_view *vi
 static void trace_links(const struct execute_target *target, const struct command *command,
                         const struct command *resolved, const char *chosen)
 {
-    struct trace_event event = { .kind = TRACE_LINKS_CHANGED };
-    char text[256];
     peer_set peers = resolved->group[0].peers;
-    command_print(command, text, sizeof(text));
-    struct out out = { text, sizeof(text), strlen(text) };
-    if (chosen[0] != '\0' && command->groups == 1 && peer_count(peers) == 1) {
-        event.other = (uint8_t)__builtin_ctzll(peers);
-    } else if (chosen[0] != '\0') {
-        out_add(&out, " (%s)", chosen);
-        if (out.length > TRACE_COMMAND_MAX) command_print(resolved, text, sizeof(text));
-    }
-    trace_event_set_command(&event, text);
+    bool is_one_chosen = chosen[0] != '\0' && command->groups == 1 && peer_count(peers) == 1;
+    char remark[80] = "", text[TRACE_COMMAND_MAX];
+    if (chosen[0] != '\0' && !is_one_chosen) snprintf(remark, sizeof(remark), " (%s)", chosen);
+
+    bool fits = remark[0] == '\0' ||
+                command_print(command, text, sizeof(text)) + strlen(remark) <= TRACE_COMMAND_MAX;
+    struct trace_event event = fits ? command_event_encode(TRACE_LINKS_CHANGED, command, remark)
+                                    : command_event_encode(TRACE_LINKS_CHANGED, resolved, "");
+    if (is_one_chosen) event.other = (uint8_t)__builtin_ctzll(peers);
     target->driver->trace(target->state, &event);
 }
 

@@ -64,14 +64,20 @@ static size_t mark_truncation(struct out *out)
     return strlen(out->text);
 }
 
-static void out_command(struct out *out, const struct entry *entry)
+static void out_command(struct out *out, const struct entry *entry, struct preview_entry *facts)
 {
     struct kv_command command;
     if (kv_decode(entry->data, entry->bytes, &command) != ERR_OK) {
         out_add(out, "%u bytes that are not a command", entry->bytes);
         return;
     }
+
+    facts->kind = PREVIEW_OPERATION;
+    facts->op = (uint8_t)command.op;
+    facts->is_load = command.is_load;
+
     out_add(out, "%s ", operation_name(command.op));
+    facts->key_at = (uint8_t)out->length;
     out_value(out, command.key, command.key_bytes, false);
     if (command.op == OPERATION_CAS) {
         out_add(out, " ");
@@ -79,15 +85,18 @@ static void out_command(struct out *out, const struct entry *entry)
     }
     if (command.op == OPERATION_GET || command.op == OPERATION_DEL) return;
     out_add(out, " ");
+    facts->value_at = (uint8_t)MIN_OF(out->length, UINT8_MAX);
     out_value(out, command.value, command.value_bytes, false);
 }
 
-size_t entry_text(const struct entry *entry, char *text, size_t size)
+/* Also fill in the `facts` of an operation. */
+static size_t describe(const struct entry *entry, char *text, size_t size,
+                       struct preview_entry *facts)
 {
     struct out out = { text, size, 0 };
     CHECK(size > 0);
     switch (entry->kind) {
-    case ENTRY_COMMAND: out_command(&out, entry); break;
+    case ENTRY_COMMAND: out_command(&out, entry, facts); break;
     case ENTRY_OPAQUE: out_value(&out, entry->data, entry->bytes, true); break;
     case ENTRY_TEXT: out_reported(&out, entry->data, entry->bytes); break;
     default: out_add(&out, "%s", entry_kind_name(entry->kind));
@@ -95,13 +104,28 @@ size_t entry_text(const struct entry *entry, char *text, size_t size)
     return mark_truncation(&out);
 }
 
+size_t entry_text(const struct entry *entry, char *text, size_t size)
+{
+    return describe(entry, text, size, &(struct preview_entry){ 0 });
+}
+
+struct preview_entry entry_preview(uint64_t index, const struct entry *entry)
+{
+    struct preview_entry preview = { .index = index, .term = entry->term, .kind = PREVIEW_OTHER };
+    if (entry->kind == ENTRY_NOOP) preview.kind = PREVIEW_NOOP;
+    if (entry->kind == ENTRY_OPAQUE) preview.kind = PREVIEW_QUOTED;
+    if (entry->kind == ENTRY_TEXT) preview.kind = PREVIEW_REPORTED;
+
+    describe(entry, preview.text, sizeof(preview.text), &preview);
+    preview_sanitize(&preview);
+    return preview;
+}
+
 struct named_entry entry_name(uint64_t index, const struct entry *entry)
 {
-    struct named_entry named = { .index = index,
+    return (struct named_entry){ .index = index,
                                  .term = entry->term,
-                                 .is_noop = entry->kind == ENTRY_NOOP };
-    entry_text(entry, named.command, sizeof(named.command));
-    return named;
+                                 .command = entry_preview(index, entry) };
 }
 
 size_t kv_item_text(const struct kv_item *item, char *text, size_t size)

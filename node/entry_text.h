@@ -18,7 +18,8 @@
 /* Describe an entry: "put color red" or "noop". Bytes that are not a key-value command are quoted:
  * "hello". Text from a user's node (ENTRY_TEXT) is not quoted. */
 size_t entry_text(const struct entry *entry, char *text, size_t size);
-/* Return the entry at `index` as a violation names it. */
+/* Return the entry at `index` as screens show it, or as a violation names it. */
+struct preview_entry entry_preview(uint64_t index, const struct entry *entry);
 struct named_entry entry_name(uint64_t index, const struct entry *entry);
 /* Describe a key and its value: color=red. */
 size_t kv_item_text(const struct kv_item *item, char *text, size_t size);

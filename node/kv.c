@@ -13,7 +13,8 @@
  * program on one machine. */
 struct command_header {
     uint64_t client, sequence;
-    uint32_t op, key_bytes, value_bytes, expected_bytes;
+    uint16_t op, is_load;
+    uint32_t key_bytes, value_bytes, expected_bytes;
 };
 _Static_assert(sizeof(struct command_header) == 32,
                "the header must not have padding, whose bytes could differ between peers");
@@ -49,9 +50,10 @@ size_t kv_encode(const struct kv_command *command, uint8_t *to, size_t size)
     size_t bytes = kv_encoded_bytes(command);
     CHECK(size >= bytes);
     CHECK(command->op < OPERATION_COUNT); /* kv_decode() rejects unknown operations */
-    struct command_header header = { command->client,      command->sequence,
-                                     command->op,          command->key_bytes,
-                                     command->value_bytes, command->expected_bytes };
+    struct command_header header = { command->client,        command->sequence,
+                                     (uint16_t)command->op,  command->is_load,
+                                     command->key_bytes,     command->value_bytes,
+                                     command->expected_bytes };
     memcpy(to, &header, sizeof(header));
     to = put_bytes(to + sizeof(header), command->key, command->key_bytes);
     to = put_bytes(to, command->value, command->value_bytes);
@@ -69,7 +71,7 @@ err_t kv_decode(const uint8_t *from, size_t bytes, struct kv_command *command)
     struct command_header header;
     if (bytes < sizeof(header)) return ERR_CORRUPT;
     memcpy(&header, from, sizeof(header));
-    if (header.op >= OPERATION_COUNT) return ERR_CORRUPT;
+    if (header.op >= OPERATION_COUNT || header.is_load > 1) return ERR_CORRUPT;
     if (header.client != 0 && header.sequence == 0) return ERR_CORRUPT;
     uint64_t sum = (uint64_t)header.key_bytes + header.value_bytes + header.expected_bytes;
     if (bytes - sizeof(header) != sum) return ERR_CORRUPT;
@@ -77,6 +79,7 @@ err_t kv_decode(const uint8_t *from, size_t bytes, struct kv_command *command)
     *command = (struct kv_command){ .client = header.client,
                                     .sequence = header.sequence,
                                     .op = header.op,
+                                    .is_load = header.is_load,
                                     .key_bytes = header.key_bytes,
                                     .value_bytes = header.value_bytes,
                                     .expected_bytes = header.expected_bytes,

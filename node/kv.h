@@ -42,6 +42,7 @@ struct kv_command {
     uint32_t key_bytes, value_bytes, expected_bytes;
     /* these strings are binary and can be empty; the command does not own them */
     const uint8_t *key, *value, *expected;
+    bool is_load; /* true if the load has sent it; only for the dashboard */
 };
 struct kv_answer {
     /* For get and del, true if the key existed. For cas, true if the value was replaced. For put

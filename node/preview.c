@@ -8,10 +8,7 @@ enum { LOAD_BYTES = 1 << 20 }; /* maximum size of the entries to read at startup
 
 static void add_entry(struct preview_page *page, uint64_t index, const struct entry *entry)
 {
-    struct preview_entry *slot = &page->entries[index % PREVIEW_ENTRIES];
-    slot->index = index;
-    slot->term = entry->term;
-    entry_text(entry, slot->text, sizeof(slot->text));
+    page->entries[index % PREVIEW_ENTRIES] = entry_preview(index, entry);
 }
 
 struct entry_loader {

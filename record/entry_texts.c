@@ -2,28 +2,9 @@
 #include "record/entry_texts.h"
 
 #include "base/text.h"
-#include "base/trace_text.h"
 
 #include <stdio.h>
 #include <string.h>
-
-bool entries_is_load(const char *command)
-{
-    enum { NUMBER_DIGITS = 4 }; /* the least that load_mix_value usually writes */
-    int length = 0;
-    if (sscanf(command, "%*s k%*[0-9]%n", &length) != 0 || length == 0) return false;
-    const char *value = command + length;
-    return *value == '\0' || strpbrk(value, ";~") != NULL ||
-           strspn(value + 1, "0123456789") >= NUMBER_DIGITS;
-}
-
-bool entries_is_load_start(const struct trace_event *event)
-{
-    char text[TRACE_COMMAND_MAX + 1];
-    return event->kind == TRACE_INJECTED &&
-           text_begins_with_word(trace_event_command(event, text), "load") &&
-           strcmp(text, "load off") != 0;
-}
 
 /* ---- texts ---- */
 
@@ -47,20 +28,10 @@ static void add_text(struct entry_texts *texts, uint32_t peer, const struct prev
     to->peers |= peer_bit(peer);
 }
 
-int entries_shown_length(const char *text)
-{
-    const char *value = strrchr(text, 'c');
-    int end = 0;
-    bool is_load = value != NULL && sscanf(value, "c%*[0-9]-%*[0-9];%n", &end) == 0 && end > 0;
-    /* the load pads its values with ~, and a long text ends with dots */
-    bool ends_here = is_load && value[end + (int)strspn(value + end, "~.")] == '\0';
-    return ends_here ? (int)(value - text) + end - 1 : (int)strlen(text);
-}
-
 void entries_add(struct entry_texts *texts, uint32_t peer, const struct preview_entry *entry)
 {
     struct preview_entry sanitized = *entry;
-    text_sanitize(sanitized.text, sizeof(sanitized.text));
+    preview_sanitize(&sanitized);
     texts->newest[peer] = MAX_OF(texts->newest[peer], entry->index);
     add_text(texts, peer, &sanitized);
 }
@@ -87,18 +58,25 @@ void entries_read(struct entry_texts *texts, const struct region *region, uint32
     }
 }
 
-const char *entries_text(const struct entry_texts *texts, uint32_t peer, uint64_t index,
-                         uint64_t term)
+const struct preview_entry *entries_find(const struct entry_texts *texts, uint32_t peer,
+                                         uint64_t index, uint64_t term)
 {
-    const char *found = NULL;
+    const struct preview_entry *found = NULL;
     if (texts == NULL || index == 0) return NULL;
     for (uint32_t i = 0; i < TEXTS_PER_INDEX; i++) {
         const struct entry_text *text = &texts->texts[index % TEXT_INDEXES][i];
         if (text->entry.index != index || text->entry.term != term) continue;
-        if (peer_in(text->peers, peer)) return text->entry.text;
-        if (found == NULL) found = text->entry.text; /* fall back on another peer's command (J2) */
+        if (peer_in(text->peers, peer)) return &text->entry;
+        if (found == NULL) found = &text->entry; /* fall back on another peer's command (J2) */
     }
     return found;
+}
+
+const char *entries_text(const struct entry_texts *texts, uint32_t peer, uint64_t index,
+                         uint64_t term)
+{
+    const struct preview_entry *entry = entries_find(texts, peer, index, term);
+    return entry != NULL ? entry->text : NULL;
 }
 
 /* ---- the commands of an event ---- */
@@ -120,17 +98,17 @@ static struct proposed find_proposed(const struct entry_texts *texts,
     uint64_t index = event->last_index;
     bool has_load = false;
     for (; index >= event->first_index && index > 0; index--) {
-        const char *command = entries_text(texts, event->self, index, event->term);
+        const struct preview_entry *command = entries_find(texts, event->self, index, event->term);
         if (command == NULL) break;
-        if (event->first_index < event->last_index && entries_is_load(command)) {
+        if (event->first_index < event->last_index && command->is_load) {
             has_load = true;
-        } else if (text_begins_with_word(command, "get")) {
-            found.has_other_reads |= found.read != NULL && strcmp(found.read, command) != 0;
-            found.read = command;
+        } else if (preview_is(command, OPERATION_GET)) {
+            found.has_other_reads |= found.read != NULL && strcmp(found.read, command->text) != 0;
+            found.read = command->text;
             found.read_count++;
         } else {
             if (found.write_count == WRITES_LISTED) break;
-            found.writes[found.write_count++] = command;
+            found.writes[found.write_count++] = command->text;
         }
     }
     found.is_complete = !has_load && (index < event->first_index || index == 0);
@@ -149,7 +127,7 @@ bool entries_list_proposed(const struct entry_texts *texts, const struct trace_e
     }
     for (uint32_t i = found.write_count; i > 0; i--)
         out_add(&out, "%s%.*s", out.length > 0 ? ", " : "",
-                entries_shown_length(found.writes[i - 1]), found.writes[i - 1]);
+                preview_shown_length(found.writes[i - 1]), found.writes[i - 1]);
     if (found.read_count == 0) return true;
     if (out.length > 0) out_add(&out, ", ");
     if (found.has_other_reads) out_add(&out, "%llu reads", U(found.read_count));

@@ -34,6 +34,9 @@ void entries_read(struct entry_texts *texts, const struct region *region, uint32
 void entries_add(struct entry_texts *texts, uint32_t peer, const struct preview_entry *entry);
 /* Add everything on a peer's preview page. The page is untrusted. */
 void entries_add_page(struct entry_texts *texts, uint32_t peer, const struct preview_page *page);
+/* Return an entry of `peer`, or NULL if it is not known. `texts` may be NULL. */
+const struct preview_entry *entries_find(const struct entry_texts *texts, uint32_t peer,
+                                         uint64_t index, uint64_t term);
 /* Return the command of an entry of `peer`, such as "put color red", or NULL if it is not known. */
 const char *entries_text(const struct entry_texts *texts, uint32_t peer, uint64_t index,
                          uint64_t term);
@@ -45,12 +48,5 @@ bool entries_list_proposed(const struct entry_texts *texts, const struct trace_e
                            char *text, size_t size);
 /* Return true if a PROPOSED event contains only reads. */
 bool entries_are_reads(const struct entry_texts *texts, const struct trace_event *event);
-/* Return the length of a command or an item on the screen. A value of the load loses its padding
- * and its final semicolon, which only separates appended values. */
-int entries_shown_length(const char *text);
-/* Return true if a command looks like one of a load's, such as "get k3" or "put k3 c1-7;". */
-bool entries_is_load(const char *command);
-/* Return true if the event is a command that starts a load or changes its rate. */
-bool entries_is_load_start(const struct trace_event *event);
 
 #endif

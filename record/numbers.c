@@ -1,8 +1,10 @@
 /* record/numbers.c - updates the statistics with one event at a time. */
 #include "record/numbers.h"
 
+#include "base/operation_event.h"
 #include "base/text.h"
 #include "base/trace_text.h"
+#include "fault/command_event.h"
 #include "fault/plan/expect.h"
 #include "record/entry_texts.h"
 #include "record/state.h"
@@ -228,11 +230,10 @@ static void remove_call(struct numbers *numbers, uint32_t at)
 
 static void add_call(struct numbers *numbers, const struct trace_event *event)
 {
-    char command[TRACE_COMMAND_MAX + 1];
     if (numbers->open_calls == NUMBER_CALLS) remove_call(numbers, 0);
     numbers->open_call[numbers->open_calls++] = (struct open_call){ event->time_ns, event->extra };
     numbers->calls++;
-    if (numbers->has_load_calls || !entries_is_load(trace_event_command(event, command))) return;
+    if (numbers->has_load_calls || !operation_event_decode(event).is_load) return;
     numbers->has_load_calls = true;
     phases_add_first_call(&numbers->phases);
 }
@@ -360,7 +361,7 @@ void numbers_event(struct numbers *numbers, const struct trace_event *event,
         break;
     case TRACE_RESUMED: numbers->changed_ns[event->other] = event->time_ns; break;
     case TRACE_SLOW_DISK: restart_disks(numbers, event); break;
-    case TRACE_INJECTED: numbers->has_load |= entries_is_load_start(event); break;
+    case TRACE_INJECTED: numbers->has_load |= command_event_starts(event, VERB_LOAD); break;
     case TRACE_APPEND_REJECTED_SHORT: /* the peer may catch up before the next commit */
         measure_lag(numbers, after);
         break;

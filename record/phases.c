@@ -2,6 +2,7 @@
 #include "record/phases.h"
 
 #include "base/trace_text.h"
+#include "fault/command_event.h"
 #include "record/timeline.h"
 
 #include <math.h>
@@ -18,50 +19,50 @@ static struct phase *current(struct phases *phases)
 /* ---- commands ---- */
 
 /* Return the command that an event stands for. Its text is empty if it begins no phase. */
-static struct phase_command command_of(const struct trace_event *event)
+static struct command_event command_of(const struct trace_event *event)
 {
-    struct phase_command command = { 0 };
-    struct timeline_fault fault;
-    switch (event->kind) {
-    case TRACE_PLAN_STEP: /* the simulator has no other event for a load */
-        if (!text_begins_with_word(trace_event_command(event, command.text), "load"))
-            command.text[0] = '\0';
-        break;
-    case TRACE_INJECTED:
-    case TRACE_LINKS_CHANGED:
-    case TRACE_SLOW_DISK:
-        if (trace_ignored_rule(event) == FAILURE_NONE)
-            trace_event_text(event, command.text, sizeof(command.text));
-        break;
-    default:
-        if (trace_confirms_kill(event)) break;
-        fault = timeline_fault_of(event);
-        memcpy(command.text, fault.verb, sizeof(fault.verb));
-        command.peers = fault.peers;
+    struct command_event command = command_event_decode(event);
+    struct out out = { command.text, sizeof(command.text), 0 };
+    /* the simulator has no other event for a load */
+    bool is_other_step = event->kind == TRACE_PLAN_STEP && command.verb != VERB_LOAD;
+    if (is_other_step || trace_confirms_kill(event) || trace_ignored_rule(event) != FAILURE_NONE)
+        return (struct command_event){ .verb = VERB_COUNT };
+
+    if (event->kind == TRACE_SLOW_DISK) {
+        out_add(&out, "%s ", verb_rows[command.verb].word);
+        out_time(&out, event->a);
+        out_add(&out, " on");
+        command.setting_length = (uint8_t)strlen(command.text);
+    } else if (command.text[0] == '\0') {
+        out_add(&out, "%s", timeline_fault_of(event).label);
+    } else {
+        command.peers = 0; /* the text names them */
     }
     return command;
 }
 
 /* Return true if `later` only sets another value of the same fault or load, as a slider does. */
-static bool replaces(const char *later, const char *earlier)
+static bool replaces(const struct command_event *later, const struct command_event *earlier)
 {
-    const char *target = strstr(later, " on "), *earlier_target = strstr(earlier, " on ");
-    if (strncmp(later, earlier, strcspn(later, " ") + 1) != 0) return false;
-    return text_begins_with_word(later, "load") ||
-           (target != NULL && earlier_target != NULL && strcmp(target, earlier_target) == 0);
+    if (later->verb != earlier->verb || later->peers != earlier->peers) return false;
+    if (later->verb == VERB_LOAD) return true;
+
+    const char *target = later->text + later->setting_length;
+    return later->setting_length != 0 &&
+           strcmp(target, earlier->text + earlier->setting_length) == 0;
 }
 
-static void add_command(struct phase *phase, const struct phase_command *command)
+static void add_command(struct phase *phase, const struct command_event *command)
 {
     if (phase->commands == 0) {
         phase->command_ns = phase->end_ns;
     } else {
-        struct phase_command *last = &phase->command[MIN_OF(phase->commands, PHASE_COMMANDS) - 1];
+        struct command_event *last = &phase->command[MIN_OF(phase->commands, PHASE_COMMANDS) - 1];
         if (strcmp(last->text, command->text) == 0) {
             last->peers |= command->peers;
             return;
         }
-        if (replaces(command->text, last->text)) phase->commands--;
+        if (replaces(command, last)) phase->commands--;
     }
     phase->command[MIN_OF(phase->commands, PHASE_COMMANDS - 1)] = *command;
     phase->commands++;
@@ -86,20 +87,20 @@ bool phases_add_event(struct phases *phases, const struct trace_event *event)
         if (!phases->has_new_rule) return false; /* the command has changed no link */
         phases->has_new_rule = false;
     }
-    struct phase_command command = command_of(event);
+    struct command_event command = command_of(event);
     if (command.text[0] == '\0') return false;
-    bool is_load = text_begins_with_word(command.text, "load");
+    bool is_load = command.verb == VERB_LOAD;
     /* a short time without a load would lower the rate of the load that follows */
     bool starts_load = is_load && phase->load != PHASE_LOAD_ON && phases->is_measuring;
     if (starts_load || phase->end_ns - phase->start_ns >= PHASE_MIN_NS) {
         phases->newest++;
         *current(phases) = phase_after(phase);
         phase = current(phases);
-    } else if (phase->commands == 1 && replaces(command.text, phase->command[0].text))
+    } else if (phase->commands == 1 && replaces(&command, &phase->command[0]))
         *phase = phase_after(phase); /* measure only the value at which a slider stops */
     add_command(phase, &command);
     if (is_load) {
-        phase->load = strcmp(command.text, "load off") == 0 ? PHASE_LOAD_OFF : PHASE_LOAD_ON;
+        phase->load = command.is_off ? PHASE_LOAD_OFF : PHASE_LOAD_ON;
         phase->baseline = phases->newest;
     }
     return true;
@@ -203,7 +204,7 @@ const char *phase_name(const struct phase *phase, char name[PHASE_NAME_SIZE])
     uint32_t named = MIN_OF(phase->commands, PHASE_COMMANDS);
     if (named == 0) out_add(&out, "start");
     for (uint32_t i = 0; i < named; i++) {
-        const struct phase_command *command = &phase->command[i];
+        const struct command_event *command = &phase->command[i];
         if (i + 1 == named && phase->commands > named)
             out_add(&out, ", %u more", phase->commands - named);
         out_add(&out, "%s%s%s", i > 0 ? ", " : "", command->text, command->peers != 0 ? " " : "");

@@ -11,6 +11,7 @@
 
 #include "base/text.h"
 #include "base/trace_event.h"
+#include "fault/command_event.h"
 
 enum { PHASES_MAX = 64, PHASE_COMMANDS = 3, PHASE_NAME_SIZE = 256 };
 enum { PHASE_BUCKETS_PER_DOUBLING = 16, PHASE_BUCKETS = 32 * PHASE_BUCKETS_PER_DOUBLING };
@@ -24,10 +25,8 @@ struct phase {
     uint64_t start_ns, end_ns; /* cluster time */
     uint64_t command_ns; /* the time of the first command, which may precede the first phase */
     uint32_t commands;
-    struct phase_command {
-        char text[64];
-        peer_set peers;        /* the peers that follow the text, or 0 */
-    } command[PHASE_COMMANDS]; /* the first commands, and the newest one */
+    /* the first commands, and the newest one; `peers` follow the text */
+    struct command_event command[PHASE_COMMANDS];
     enum phase_load load;
     uint64_t baseline; /* the number of the first phase with the same load */
     uint64_t commits, new_leaders;

@@ -206,6 +206,17 @@ const struct lesson_page *recording_page(const struct recording *recording, uint
     return &recording->pages[number].page;
 }
 
+void recording_set_shrunk(struct recording *recording, uint64_t seed)
+{
+    recording->header.is_shrunk = true;
+    recording->header.original_seed = seed;
+}
+
+void recording_set_harm_file(struct recording *recording, const char *name)
+{
+    snprintf(recording->header.harm_file, sizeof(recording->header.harm_file), "%s", name);
+}
+
 void recording_set_violation(struct recording *recording, const struct violation *violation)
 {
     recording->header.violation = *violation;

@@ -22,8 +22,10 @@
 struct recording_header {
     uint32_t slots;
     uint64_t seed, election_min_ns, election_max_ns, heartbeat_ns;
-    char name[64], bug[32];     /* all strings are NUL-terminated */
-    struct violation violation; /* why the run failed */
+    char name[64], bug[32];            /* all strings are NUL-terminated */
+    uint64_t is_shrunk, original_seed; /* see recording_set_shrunk */
+    char harm_file[NAME_MAX + 1];      /* or "" */
+    struct violation violation;        /* why the run failed */
 };
 /* Events at which a search stops. STOP_ANY: every event. STOP_EVENT: every event except sent,
  * received and lost messages, because even an idle cluster constantly sends messages. STOP_RARE:
@@ -57,11 +59,10 @@ enum failure_kind recording_failure(const struct recording *recording);
 /* Append `length` bytes to the reproducer, which tells how to repeat the run. Its first line is a
  * shell command whose last word is the name of a plan file. The other lines are that file. */
 void recording_add_reproducer(struct recording *recording, const char *text, size_t length);
-/* The reproducer of a shrunk plan ends with a comment: this text and the original plan's seed. */
-#define SHRUNK_FROM_SEED "shrunk from seed "
-/* If another recording continues to the harm, a comment in the reproducer has this text and the
- * name of that file. */
-#define HARM_RECORDED_IN "the harm is recorded in "
+/* Note that the plan was shrunk from the random plan of this seed. */
+void recording_set_shrunk(struct recording *recording, uint64_t seed);
+/* Note the name of the file that continues to the harm. */
+void recording_set_harm_file(struct recording *recording, const char *name);
 /* Return the reproducer, or "" if the recording has none. */
 const char *recording_reproducer(const struct recording *recording);
 /* Copy the name of the file that continues to the harm. That file is in the same directory as this

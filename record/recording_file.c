@@ -5,6 +5,7 @@
  * one. */
 #include "record/recording_internal.h"
 
+#include "fault/command.h"
 #include "record/entry_texts.h"
 
 #include <errno.h>
@@ -36,11 +37,17 @@ struct section {
  * differs, a different version of the program wrote the file. */
 static uint64_t layout_hash(void)
 {
-    const size_t sizes[] = { sizeof(struct trace_event),   sizeof(struct model_peer),
-                             sizeof(struct transit),       sizeof(struct entry_text),
-                             sizeof(struct keyframe_link), TRACE_KIND_COUNT,
-                             MESSAGE_KIND_COUNT,           sizeof(struct recording_header),
-                             VIOLATION_REASON_COUNT,       FAILURE_KIND_COUNT };
+    const size_t sizes[] = { sizeof(struct trace_event),
+                             sizeof(struct model_peer),
+                             sizeof(struct transit),
+                             sizeof(struct entry_text),
+                             sizeof(struct keyframe_link),
+                             TRACE_KIND_COUNT,
+                             MESSAGE_KIND_COUNT,
+                             sizeof(struct recording_header),
+                             VIOLATION_REASON_COUNT,
+                             FAILURE_KIND_COUNT,
+                             VERB_COUNT };
     uint64_t hash = XXH3_64bits(sizes, sizeof(sizes));
     for (uint32_t kind = 0; kind < TRACE_KIND_COUNT; kind++)
         hash = XXH3_64bits_withSeed(trace_kind_name(kind), strlen(trace_kind_name(kind)), hash);
@@ -367,9 +374,7 @@ err_t recording_load(const char *path, struct recording **recording, bool *is_tr
 
 bool recording_harm_file(const struct recording *recording, char name[NAME_MAX + 1])
 {
-    const char *line = strstr(recording_reproducer(recording), "\n# " HARM_RECORDED_IN);
-    if (line == NULL) return false;
-    line += strlen("\n# " HARM_RECORDED_IN);
-    snprintf(name, NAME_MAX + 1, "%.*s", (int)strcspn(line, "\n"), line);
-    return strchr(name, '/') == NULL; /* an untrusted recording must not name other directories */
+    snprintf(name, NAME_MAX + 1, "%.*s", NAME_MAX, recording->header.harm_file);
+    /* an untrusted recording must not name other directories */
+    return name[0] != '\0' && basename(name) == name;
 }

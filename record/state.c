@@ -25,9 +25,20 @@ void state_count_loss(struct cluster_state *state, const struct message_event *m
     link->lost[cause]++;
 }
 
+static void count_request(struct model_peer *peer, const struct trace_event *event)
+{
+    struct message_event request;
+    if (!message_event_decode(event, &request) || request.kind != MESSAGE_VOTE_REQUEST) return;
+
+    if (peer->requests.term != request.term)
+        peer->requests = (struct vote_requests){ .term = request.term, .first_ns = event->time_ns };
+    peer->requests.asked |= peer_bit(request.to);
+}
+
 void state_count_vote(struct cluster_state *state, const struct trace_event *event)
 {
     struct model_peer *peer = &state->peer[event->self];
+    if (event->kind == TRACE_SENT || event->kind == TRACE_LOST_FULL) count_request(peer, event);
     if (event->kind != TRACE_VOTE_REJECTION_RECEIVED && event->kind != TRACE_VOTE_LATE) return;
     if (peer->vote_term != event->term) peer->rejections = peer->late = 0;
     peer->vote_term = event->term;
@@ -237,9 +248,20 @@ bool state_has_timers(const struct cluster_state *state)
     return state->election_min_ns < PRESET_HOUR_MS * NS_PER_MS;
 }
 
+peer_set state_unasked(const struct cluster_state *state, uint32_t id)
+{
+    const struct model_peer *peer = &state->peer[id];
+    bool has_sent = peer->requests.term == peer->page.term && peer->requests.asked != 0 &&
+                    peer->requests.first_ns < state->time_ns;
+    if (peer->page.role != CANDIDATE || !has_sent) return 0;
+
+    return state_voters(state, id) & ~peer->requests.asked & ~peer_bit(id);
+}
+
 uint32_t state_blocking_peer(const struct cluster_state *state, uint32_t id)
 {
-    if (state->peer[id].page.role != CANDIDATE || strcmp(state->bug, "sync-rpc") != 0) return 0;
+    if (state_unasked(state, id) == 0) return 0;
+
     for (uint32_t i = 0; i < MIN_OF(state->in_flight.count, IN_FLIGHT_MAX); i++) {
         const struct message_event *sent = &state->in_flight.transit[i].sent;
         if (sent->kind == MESSAGE_VOTE_REQUEST && sent->from == id) return sent->to;

@@ -25,6 +25,10 @@ struct model_peer {
      * after it had become the leader. page.votes contains the earlier votes. */
     peer_set rejections, late;
     uint64_t vote_term;
+    struct vote_requests { /* those that this peer has sent in its last election */
+        uint64_t term, first_ns;
+        peer_set asked;
+    } requests;
     /* For a leader, the followers whose last matching entry is still unknown. Available only if the
      * state was derived from trace events. */
     peer_set probing;
@@ -107,7 +111,9 @@ bool state_is_entry_stalled(const struct model_peer *peer, uint64_t index);
 bool state_is_vote_stalled(const struct model_peer *peer);
 /* Return false if no heartbeat or election happens by itself, as with the preset `hand`. */
 bool state_has_timers(const struct cluster_state *state);
-/* With the bug sync-rpc, a candidate asks one peer at a time. Return the peer for whose reply
+/* Return the voters that a candidate did not ask along with the first one, and still has not. */
+peer_set state_unasked(const struct cluster_state *state, uint32_t id);
+/* Such a candidate asks one peer at a time. Return the peer for whose reply
  * candidate `id` is waiting, or 0. */
 uint32_t state_blocking_peer(const struct cluster_state *state, uint32_t id);
 /* Return true if no link has a fault. */

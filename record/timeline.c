@@ -3,6 +3,7 @@
 
 #include "base/text.h"
 #include "base/trace_text.h"
+#include "fault/command_event.h"
 
 #include <stdio.h>
 #include <string.h>
@@ -42,10 +43,10 @@ void timeline_add_faults(struct timeline_faults *faults, const struct timeline_f
         const struct timeline_fault *fault = &later->named[i];
         struct timeline_fault *last = &faults->named[(faults->count - 1) % named];
         if (faults->count > 0 && faults->count <= named && (last->peers | fault->peers) == 0 &&
-            strcmp(last->verb, fault->verb) == 0)
+            strcmp(last->label, fault->label) == 0)
             continue; /* the steps of a slider have the same label */
         if (faults->count <= named && last->peers != 0 && fault->peers != 0 &&
-            (last->peers & fault->peers) == 0 && strcmp(last->verb, fault->verb) == 0 &&
+            (last->peers & fault->peers) == 0 && strcmp(last->label, fault->label) == 0 &&
             !fault->is_split_vote)
             last->peers |= fault->peers;
         else if (faults->count++ < named) faults->named[faults->count - 1] = *fault;
@@ -53,40 +54,42 @@ void timeline_add_faults(struct timeline_faults *faults, const struct timeline_f
     faults->count += later->count - MIN_OF(later->count, named);
 }
 
-/* Return the verb of an event that concerns one peer, or "" if the event is no such fault. */
-static const char *verb_of(const struct trace_event *event)
+/* Return the word for an event's command, or NULL if the timeline does not show the event. */
+static const char *name_of(const struct trace_event *event, const struct command_event *command)
 {
-    switch (event->kind) {
-    case TRACE_KILLED: return event->is_power_cut ? "power-cut" : "kill";
-    case TRACE_DIED: return "crash";
-    case TRACE_PAUSED: return "pause";
-    case TRACE_RESUMED: return "resume";
-    case TRACE_RESTARTED: return "restart";
-    case TRACE_TIMEOUT_FORCED: return "timeout";
-    case TRACE_SLOW_DISK: return event->a > 0 ? "slow-disk" : "normal disk";
-    case TRACE_SKEWED: return event->a != PPM ? "skew" : "no skew";
-    default: return "";
+    if (event->kind == TRACE_DIED) return "crash";
+    if (event->kind == TRACE_PLAN_STEP || command->verb == VERB_COUNT) return NULL;
+
+    const char *word = verb_rows[command->verb].word;
+    switch (command->verb) {
+    case VERB_SLOW_DISK: return command->is_off ? "normal disk" : word;
+    case VERB_FAIL_DISK: return command->is_off ? "disk works" : word;
+    case VERB_SKEW: return command->is_off ? "no skew" : word;
+    case VERB_LOAD: return command->is_off ? "load off" : word;
+    case VERB_RATE: return NULL;
+    default: break;
     }
+
+    /* omit kills that are only arranged, and faults of single messages */
+    bool is_minor = event->kind == TRACE_INJECTED &&
+                    (command->verb == VERB_KILL || verb_is_link_fault(command->verb));
+    return is_minor ? NULL : word;
 }
 
 struct timeline_fault timeline_fault_of(const struct trace_event *event)
 {
-    struct timeline_fault fault = { 0 };
-    bool is_own = event->kind == TRACE_TIMEOUT_FORCED && event->self <= PEER_MAX;
-    fault.peers = (is_own ? peer_bit(event->self) : trace_others(event)) & ~peer_bit(0);
-    char text[128] = "";
-    if (event->kind == TRACE_LINKS_CHANGED || event->kind == TRACE_INJECTED)
-        trace_event_text(event, text, sizeof(text));
-    if (event->kind == TRACE_LINKS_CHANGED || text_begins_with_word(text, "load")) {
-        /* the label ends with the peer's number, and "delay 5" would look like a time */
-        char *on = fault.peers != 0 ? strstr(text, " on ") : NULL;
-        if (on != NULL) on[strlen(" on")] = '\0';
-        bool is_whole = strlen(text) < sizeof(fault.verb) && (fault.peers == 0 || on != NULL);
-        if (!is_whole) text[strcspn(text, " ")] = '\0';
-        snprintf(fault.verb, sizeof(fault.verb), "%.*s", (int)sizeof(fault.verb) - 1, text);
-    } else if (text_begins_with_word(text, "fail-disk"))
-        snprintf(fault.verb, sizeof(fault.verb), strstr(text, " off") ? "disk works" : "fail-disk");
-    else snprintf(fault.verb, sizeof(fault.verb), "%s", verb_of(event));
+    struct command_event command = command_event_decode(event);
+    struct timeline_fault fault = { .verb = command.verb,
+                                    .name = name_of(event, &command),
+                                    .peers = command.peers };
+    if (fault.name == NULL) return fault;
+
+    /* the peers follow the label, and "delay 5" would look like a time */
+    if (fault.peers != 0) command.text[command.setting_length] = '\0';
+    size_t length = strlen(command.text);
+    bool is_whole = command.verb != VERB_FAIL_DISK && length > 0 && length < sizeof(fault.label);
+    out_add(&(struct out){ fault.label, sizeof(fault.label), 0 }, "%s",
+            is_whole ? command.text : fault.name);
     return fault;
 }
 
@@ -95,7 +98,7 @@ void timeline_set_split_vote(struct timeline *timeline, bool is_split)
     struct timeline_faults *faults =
         &timeline->cells[timeline->forced_cell % TIMELINE_CELLS].faults;
     for (size_t i = COUNT(faults->named); peer_count(timeline->forced) > 1 && i-- > 0;) {
-        if (strcmp(faults->named[i].verb, "timeout") != 0) continue;
+        if (faults->named[i].verb != VERB_TIMEOUT_NOW) continue;
         faults->named[i].is_split_vote = is_split;
         return;
     }
@@ -128,7 +131,7 @@ void timeline_event(struct timeline *timeline, const struct trace_event *event)
     if (event->kind == TRACE_UNSAFE) cell->failure = TIMELINE_UNSAFE;
     if (event->kind == TRACE_PLAN_FAILED)
         cell->failure = MAX_OF(cell->failure, TIMELINE_PLAN_FAILED);
-    if (fault.verb[0] != '\0' && !is_omitted)
+    if (fault.label[0] != '\0' && !is_omitted)
         timeline_add_faults(&cell->faults, &(struct timeline_faults){ 1, { fault } });
     /* a dashboard that attaches later reads old events into its first cell */
     bool is_old = timeline->count == 1 && event->time_ns < cell->begin_ns;

@@ -9,6 +9,7 @@
 
 #include "base/raft_types.h"
 #include "base/trace_event.h"
+#include "fault/command_event.h"
 #include "record/state.h"
 
 #define TIMELINE_CELLS 512
@@ -18,7 +19,9 @@
 enum timeline_mark { TIMELINE_NO_MARK, TIMELINE_PLAN_FAILED, TIMELINE_UNSAFE };
 /* A command, such as "kill 1 3". */
 struct timeline_fault {
-    char verb[24];      /* or a whole command on links, if it fits */
+    enum verb verb;     /* VERB_COUNT for a crash */
+    const char *name;   /* a static string, such as "kill" or "disk works" */
+    char label[24];     /* the whole command if it fits, or else the name */
     peer_set peers;     /* 0 if the label names no peers */
     bool is_split_vote; /* these forced timeouts have split the vote */
 };
@@ -56,7 +59,7 @@ void timeline_step(struct timeline *timeline, uint64_t now_ns, bool stopped,
 /* Set a cell's `term` and `has_leader`. A leader that is paused or cannot write to its disk does
  * not count. */
 void timeline_set_leader(struct timeline_cell *cell, const struct cluster_state *state);
-/* Return the fault that an event stands for. Its verb is empty if there is none. */
+/* Return the fault that an event stands for. Its label is empty if there is none. */
 struct timeline_fault timeline_fault_of(const struct trace_event *event);
 /* If the event is a win, a fault or a failure, add it to the newest cell. */
 void timeline_event(struct timeline *timeline, const struct trace_event *event);

@@ -4,15 +4,10 @@
 #ifndef SHM_PREVIEW_PAGE_H
 #define SHM_PREVIEW_PAGE_H
 
-#include "base/base.h"
+#include "base/preview_entry.h"
 
 #define PREVIEW_ENTRIES 32u
 #define PREVIEW_ITEMS 32u
-struct preview_entry {
-    /* position of the entry in the log; the index is 0 if there is no entry */
-    uint64_t index, term;
-    char text[48]; /* printable ASCII, such as "put color red" */
-};
 struct preview_item {
     char text[64]; /* printable ASCII, such as "color=red", or "" if there is no item */
 };

@@ -86,6 +86,7 @@ static bool submit(struct sim_client *client, const char *value, const char *exp
 {
     const struct operation *operation = &client->operation;
     struct kv_command command = kv_command_of(operation->op, operation->key, value, expect);
+    command.is_load = operation->is_load;
     struct client_request request = { &command, peer, give_up_ns, client };
     report_losses(client->endpoint);
     client->is_pending = client_submit(client->endpoint->client, &request, operation->call_ns);
@@ -127,9 +128,9 @@ static void draw_operation(struct workload *workload, struct sim_client *client)
     if (workload->is_stopping) client->key = client->reads_left--;
     else kind = load_mix_draw(&workload->mix, &workload->rng, &client->key);
     client->operations++;
-    client->operation = (struct operation){ .client = client->number,
-                                            .call_ns = workload->world->now_ns,
-                                            .op = kind };
+    client->operation = (struct operation){
+        .client = client->number, .call_ns = workload->world->now_ns, .op = kind, .is_load = true
+    };
     if (kind == OPERATION_GET || kind == OPERATION_DEL) return;
     client->value = load_mix_value(&workload->mix, client->number, client->operations,
                                    draw_length(workload, kind));

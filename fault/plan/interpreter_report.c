@@ -4,6 +4,7 @@
 
 #include "base/preset.h"
 #include "base/trace_text.h"
+#include "fault/command_event.h"
 
 #include <string.h>
 
@@ -28,9 +29,13 @@ void interpreter_name_step(const struct interpreter *run, const struct step *ste
 void interpreter_trace_step(const struct interpreter *run, const struct step *step,
                             const char *result)
 {
-    struct trace_event event = { .kind = TRACE_PLAN_STEP, .extra = step->line };
+    struct trace_event event = { .kind = TRACE_PLAN_STEP };
     char text[256];
     if (run->backend->trace_step == NULL) return;
+
+    if (step->command != NULL) event = command_event_encode(TRACE_PLAN_STEP, step->command, "");
+    event.extra |= MIN_OF(step->line, (uint32_t)TRACE_LINE_MAX);
+
     size_t length = step_print(step, text, sizeof(text));
     /* if there is no room for both, show only the step, not its result */
     if (result != NULL && length + strlen(": ") + strlen(result) <= TRACE_COMMAND_MAX)

@@ -113,7 +113,8 @@ static bool fake_check_history(void *state, struct verdict *verdict)
     fake.check_end_ns = 0;
     fake.checked++;
     fake_call("checked");
-    *verdict = (struct verdict){ ERR_OK, fake.linearizable, NULL };
+    *verdict = (struct verdict){ .linearizable = fake.linearizable,
+                                 .violation = VIOLATION(WRONG_ANSWER, .detail = "no order") };
     if (fake.linearizable != LINEARIZABLE_YES) verdict->report = strdup("no order\nof these\n");
     return true;
 }
@@ -302,7 +303,7 @@ static void history_determines_the_verdict(void **state)
     fake.check_ns = NS_PER_S;
     play("cluster 1\nput a b\nwait 1s\nexpect linearizable\nkill 1\n");
     assert_int_equal(played.end, PLAN_UNSAFE);
-    assert_string_equal(played.failure, "line 4: expect linearizable: no order");
+    assert_string_equal(played.failure, "line 4: expect linearizable: not linearizable: no order");
     assert_int_equal(fake.checked, 1);
     assert_int_equal(fake.executed, 0);
 }

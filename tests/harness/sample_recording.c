@@ -23,8 +23,7 @@ static void record_event(void *context, const struct trace_event *event)
 
 static void record_entry(void *context, uint32_t peer, uint64_t index, const struct entry *entry)
 {
-    struct preview_entry preview = { .index = index, .term = entry->term };
-    entry_text(entry, preview.text, sizeof(preview.text));
+    struct preview_entry preview = entry_preview(index, entry);
     entries_add(recording_texts(context), peer, &preview);
 }
 

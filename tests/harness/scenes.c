@@ -2,6 +2,7 @@
 #include "tests/harness/scenes.h"
 
 #include "base/trace_text.h"
+#include "tests/harness/event_lines.h"
 #include "viz/model/entries.h"
 
 #include <stdio.h>
@@ -285,7 +286,7 @@ static void mark_timeline(struct model *model, uint16_t kind)
     timeline_event(&model->timeline, &event);
     if (kind != TRACE_RULE) return;
     event = (struct trace_event){ .kind = TRACE_LINKS_CHANGED };
-    trace_event_set_command(&event, "isolate 4");
+    event_set_line(&event, "isolate 4");
     timeline_event(&model->timeline, &event);
 }
 
@@ -481,7 +482,7 @@ struct model *scene_failed(void)
 {
     struct model *model = scene_steady();
     struct trace_event fault = { .time_ns = 3 * NS_PER_S, .kind = TRACE_LINKS_CHANGED };
-    trace_event_set_command(&fault, "partition 1 2 | 3 4 | 5");
+    event_set_line(&fault, "partition 1 2 | 3 4 | 5");
     model_event(model, &fault, &model->cluster, 0);
     for (uint64_t term = 5; term < 25; term++) {
         uint32_t self = 2 + (uint32_t)term % 2 * 2, other = self - 1;

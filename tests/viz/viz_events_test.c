@@ -225,9 +225,10 @@ static void deletion_lists_only_the_commands_of_the_user(void **state)
 {
     UNUSED(state);
     static struct entry_texts texts;
-    static const struct preview_entry entries[] = {
-        { 1, 1, "put k8 c3-32;" }, { 2, 1, "get k10" }, { 3, 1, "get k1" }, { 4, 1, "put a 1" }
-    };
+    static const struct preview_entry entries[] = { { 1, 1, .text = "put k8 c3-32;" },
+                                                    { 2, 1, .text = "get k10" },
+                                                    { 3, 1, .text = "get k1" },
+                                                    { 4, 1, .text = "put a 1" } };
     struct model *model = scene_steady();
     struct feed_line line = { .event = { .kind = TRACE_TRUNCATED, .self = 1, .other = 2 } };
     struct sentence sentence;

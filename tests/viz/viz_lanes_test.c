@@ -7,6 +7,7 @@
 #include "tests/harness/scenes.h"
 
 #include "base/trace_text.h"
+#include "tests/harness/event_lines.h"
 #include "tests/harness/stories.h"
 #include "viz/paint/space_time_cells.h"
 
@@ -155,7 +156,7 @@ static void lost_write_and_its_causes_outlast_a_load(void **state)
     struct view *view = new_view(model, true);
     struct trace_event call = { .kind = TRACE_CALLED };
     for (int i = 0; i < 20; i++) {
-        trace_event_set_command(&call, i < 19 ? "put k1 \"c1-1;\"" : "put a 1");
+        event_set_line(&call, i < 19 ? "put k1 \"c1-1;\"" : "put a 1");
         model_event(model, &call, &model->cluster, 0);
     }
     for (uint32_t ms = 1; ms < 10 + SPACE_TIME_ROWS; ms++) {
@@ -343,7 +344,7 @@ static void call_is_marked_until_its_answer_arrives(void **state)
         .time_ns = model->cluster.time_ns, .kind = TRACE_CALLED, .other = 1, .extra = 1
     };
     model->commits_per_s = 0;
-    trace_event_set_command(&event, "put x old");
+    event_set_line(&event, "put x old");
     model_event(model, &event, &model->cluster, 0);
     numbers_event(&model->numbers, &event, &model->cluster);
     assert_lanes_contain(model, "\xf7", "calls put x old (operation 1)  ");
@@ -364,7 +365,7 @@ static void lost_write_has_the_same_name_in_every_pane(void **state)
     struct trace_event call = { .time_ns = model->cluster.time_ns, .kind = TRACE_CALLED };
     model->commits_per_s = 0;
     for (call.extra = 1; call.extra <= 2; call.extra++) {
-        trace_event_set_command(&call, call.extra == 1 ? "put x 1" : "put x 2");
+        event_set_line(&call, call.extra == 1 ? "put x 1" : "put x 2");
         model_event(model, &call, &model->cluster, 0);
         numbers_event(&model->numbers, &call, &model->cluster);
     }

@@ -3,6 +3,7 @@
 #include <string.h>
 
 #include "base/trace_text.h"
+#include "tests/harness/event_lines.h"
 #include "tests/harness/frames.h"
 #include "tests/harness/group.h"
 #include "tests/harness/sandbox.h"
@@ -75,7 +76,7 @@ static void failures_of_an_unrecorded_load_are_unknown(void **state)
     struct replay replay = replay_open(record_faults("wait 1s\n"));
     for (size_t i = 0; i < COUNT(events); i++) {
         struct trace_event event = { .time_ns = 2 * NS_PER_S, .kind = events[i].kind };
-        trace_event_set_command(&event, events[i].command);
+        event_set_line(&event, events[i].command);
         recording_add(replay.recording, &event, event.time_ns);
     }
     char *text = last_frame(&replay, "\xf8");

@@ -6,6 +6,7 @@
 #include "base/trace_text.h"
 #include "record/apply_event.h"
 #include "tests/harness/cmocka.h"
+#include "tests/harness/event_lines.h"
 #include "tests/harness/run_text.h"
 #include "tests/harness/sandbox.h"
 #include "viz/model/advice.h"
@@ -140,7 +141,7 @@ static void add_operation(uint64_t ms, enum trace_kind kind, uint32_t number, ui
                           const char *text)
 {
     struct trace_event event = { ms * NS_PER_MS, kind, .self = peer, .extra = number };
-    trace_event_set_command(&event, text);
+    event_set_line(&event, text);
     numbers_event(&numbers, &event, &cluster);
 }
 
@@ -150,9 +151,9 @@ static void client_latencies_and_errors_are_counted(void **state)
     add_operation(0, TRACE_CALLED, 1, 0, "put a 1");
     for (uint32_t i = 2; i < 2 + NUMBER_CALLS; i++) { /* these must not displace the slow call */
         add_operation(i, TRACE_CALLED, i, 0, "get a");
-        add_operation(i + 1, TRACE_ANSWERED, i, 2, "get a with an egg");
+        add_operation(i + 1, TRACE_ANSWERED, i, 2, "get a");
     }
-    add_operation(700, TRACE_ANSWERED, 1, 0, "put a 1 with an error");
+    add_operation(700, TRACE_ANSWERED, 1, 0, "put a 1");
     assert_int_equal(latencies_percentile(&numbers.call, 50), 1000);
     assert_int_equal(latencies_percentile(&numbers.call, 100), 700000);
     assert_int_equal(numbers.errors, 1);
@@ -306,7 +307,7 @@ static void loss_is_a_warning(void **state)
 static void change_links(uint64_t ms, const char *command)
 {
     struct trace_event event = { .time_ns = ms * NS_PER_MS, .kind = TRACE_LINKS_CHANGED };
-    trace_event_set_command(&event, command);
+    event_set_line(&event, command);
     numbers.phases.has_new_rule = true;
     numbers_event(&numbers, &event, &cluster);
 }

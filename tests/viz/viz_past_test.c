@@ -7,6 +7,7 @@
 
 #include "base/trace_text.h"
 #include "tests/harness/cmocka.h"
+#include "tests/harness/event_lines.h"
 #include "tests/harness/frames.h"
 #include "tests/harness/sample_recording.h"
 #include "tests/harness/sandbox.h"
@@ -445,7 +446,7 @@ static void shortened_plan_step_keeps_its_command(void **state)
     struct trace_event event = { .time_ns = model->cluster.time_ns,
                                  .kind = TRACE_PLAN_STEP,
                                  .extra = 769 };
-    trace_event_set_command(&event, "delay 1116ms..3041ms on leader > rest");
+    event_set_line(&event, "delay 1116ms..3041ms on leader > rest");
     feed_add(&model->feed, &event);
     char *frame = frame_text(model, view, 120, 40);
     assert_non_null(strstr(frame, "plan line 769: delay"));

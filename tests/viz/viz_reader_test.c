@@ -5,6 +5,7 @@
 #include "base/trace_text.h"
 #include "record/recording.h"
 #include "tests/harness/cmocka.h"
+#include "tests/harness/event_lines.h"
 #include "tests/harness/frames.h"
 #include "viz/model/live.h"
 #include "viz/model/replay.h"
@@ -36,7 +37,7 @@ static void frame_shows_the_content_of_a_region(void **state)
     struct link_rule rule = { .cut = 1 };
     struct cluster_page shown_cluster = { .violations = 2, .load_on = 1 };
     struct trace_event load = { .kind = TRACE_INJECTED };
-    trace_event_set_command(&load, "load on");
+    event_set_line(&load, "load");
     trace_write(region_trace(region, SUPERVISOR), &load);
     page.published_ns = real_now_ns();
     latch_write(region_status_page(region, 1), &page, STATUS_PAGE_WORDS);
@@ -56,7 +57,7 @@ static void frame_shows_the_content_of_a_region(void **state)
     assert_int_equal(model->cluster.time_ns, NS_PER_S);
     assert_int_equal(model->cluster.link[1][2].rule.cut, 1);
     assert_int_equal(model->cluster.page.violations, 2);
-    assert_string_equal(model->timeline.cells[0].faults.named[0].verb, "load on");
+    assert_string_equal(model->timeline.cells[0].faults.named[0].label, "load on");
     assert_int_equal(model->feed.lines[0].event.kind, TRACE_INJECTED);
     page.term_run_count = 2; /* half a second later, ten more entries are committed */
     page.commit_index = page.last_index = 12;

@@ -8,6 +8,7 @@
 #include "tests/harness/scenes.h"
 
 #include "base/trace_text.h"
+#include "tests/harness/event_lines.h"
 #include "viz/paint/paint.h"
 
 enum { COLUMNS = 66 }; /* of the line, on a screen that is 80 columns wide */
@@ -82,7 +83,7 @@ static void add_events(struct timeline *timeline, char symbol)
     timeline_event(timeline, &event);
     if (event.kind != TRACE_RULE) return;
     event = (struct trace_event){ .kind = TRACE_LINKS_CHANGED };
-    trace_event_set_command(&event, symbol == 'h' ? "heal" : "partition 1 2 | 3 4 5");
+    event_set_line(&event, symbol == 'h' ? "heal" : "partition 1 2 | 3 4 5");
     timeline_event(timeline, &event);
 }
 
@@ -277,7 +278,7 @@ static void forced_timeouts_split_the_vote_unless_a_peer_wins(void **state)
         if (is_won) timeline_event(&timeline, &(struct trace_event){ .kind = TRACE_BECAME_LEADER });
         timeline_event(&timeline,
                        &(struct trace_event){ .kind = TRACE_BECAME_CANDIDATE, .waited_ns = 1 });
-        assert_string_equal(timeline.cells[0].faults.named[0].verb, "timeout");
+        assert_int_equal(timeline.cells[0].faults.named[0].verb, VERB_TIMEOUT_NOW);
         assert_int_equal(timeline.cells[0].faults.named[0].is_split_vote, !is_won);
     }
 }
@@ -318,7 +319,7 @@ static void fault_on_the_leader_names_its_amount_and_the_peer(void **state)
     struct view *view = new_view(model, true);
     struct trace_event event = { .kind = TRACE_LINKS_CHANGED, .other = 5 };
     model->timeline = (struct timeline){ .count = 1 };
-    trace_event_set_command(&event, "delay 100ms on leader");
+    event_set_line(&event, "delay 100ms on leader");
     timeline_event(&model->timeline, &(struct trace_event){ .kind = TRACE_RULE });
     timeline_event(&model->timeline, &event);
     assert_shown(model, view, 2, "| delay 100ms on 5\n");

@@ -137,7 +137,9 @@ static void blocked_candidate_has_a_wire_only_to_the_peer_that_it_calls(void **s
         model->cluster.peer[2].page.role = CANDIDATE;
         model->cluster.peer[2].page.term++;
         model->cluster.peer[2].page.votes = peer_bit(2);
-        if (has_bug) strcpy(model->cluster.bug, "sync-rpc");
+        model->cluster.peer[2].requests =
+            (struct vote_requests){ .term = model->cluster.peer[2].page.term,
+                                    .asked = has_bug ? peer_bit(1) : peers_up_to(3) };
         send_message(model, 2, 1, MESSAGE_VOTE_REQUEST);
         draw(model, sizes[0]);
         assert_count(L"vote?", 1);

@@ -2,6 +2,7 @@
  * intervals. */
 #include "viz/export/film.h"
 
+#include "base/operation_event.h"
 #include "base/trace_text.h"
 #include "record/entry_texts.h"
 #include "viz/export/caption.h"
@@ -56,7 +57,7 @@ static void follow_plan(struct film *film)
     for (; film->searched <= film->frame.position; film->searched++)
         if (recording_event(film->recording, film->searched, &event) &&
             event.kind == TRACE_PLAN_STEP)
-            film->frame.plan_line = event.extra;
+            film->frame.plan_line = trace_line_of(&event);
 }
 
 /* Paint the view's current moment, at cluster time `time_ns`. */
@@ -111,11 +112,11 @@ static bool is_lost(const struct recording *recording, uint64_t index, uint64_t 
 /* Mark the call of a user's write. A long run needs this, because it may omit the appends. */
 static void mark_call(struct film_frame *frame, const struct trace_event *event)
 {
-    char command[TRACE_COMMAND_MAX + 1];
+    struct out caption = { frame->caption, sizeof(frame->caption), 0 };
     if (!selection_is_users_write(event)) return;
     frame->mark = FILM_WRITE;
-    snprintf(frame->caption, sizeof(frame->caption), "write: %s",
-             trace_event_command(event, command));
+    out_add(&caption, "write: ");
+    operation_event_describe(&caption, event);
 }
 
 /* If the event appends a user's write or deletes a lost one, mark the frame and name the write. */
@@ -131,11 +132,13 @@ static void mark_write(struct film *film, struct trace_event event)
     if (is_deletion) {
         event.term = event.entry_term;
         if (!is_lost(film->recording, event.first_index, event.term)) return;
-        const char *first = entries_text(texts, event.self, event.first_index, event.term);
-        if (first != NULL && strcmp(first, "noop") == 0) event.first_index++;
+        const struct preview_entry *first =
+            entries_find(texts, event.self, event.first_index, event.term);
+        if (preview_is_noop(first)) event.first_index++;
     }
-    const char *last = entries_text(texts, event.self, event.last_index, event.term);
-    if (last == NULL || entries_is_load(last) || entries_are_reads(texts, &event) ||
+    const struct preview_entry *last =
+        entries_find(texts, event.self, event.last_index, event.term);
+    if (last == NULL || last->is_load || entries_are_reads(texts, &event) ||
         !entries_list_proposed(texts, &event, writes, sizeof(writes)))
         return;
     frame->mark = is_deletion ? FILM_LOST_WRITE : FILM_WRITE;

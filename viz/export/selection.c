@@ -1,6 +1,7 @@
 /* viz/export/selection.c - ranks events by importance. */
 #include "viz/export/selection.h"
 
+#include "base/operation_event.h"
 #include "base/text.h"
 #include "base/trace_text.h"
 #include "record/entry_texts.h"
@@ -8,9 +9,7 @@
 
 bool selection_is_users_write(const struct trace_event *event)
 {
-    char command[TRACE_COMMAND_MAX + 1];
-    return event->kind == TRACE_CALLED && !entries_is_load(trace_event_command(event, command)) &&
-           !text_begins_with_word(command, "get");
+    return event->kind == TRACE_CALLED && operation_event_is_users_write(event);
 }
 
 enum detail selection_detail_of(const struct trace_event *event)

@@ -12,6 +12,7 @@
 
 #include "base/embed.h"
 #include "base/trace_text.h"
+#include "fault/command_event.h"
 #include "viz/export/cells.h"
 #include "viz/export/chart.h"
 #include "viz/export/export_file.h"
@@ -47,17 +48,24 @@ struct page {
 };
 
 /* What the title of a run can mention, from ordinary to remarkable. A frame shows a topic if it has
- * this mark, and its caption contains this word. The split vote has no mark of its own. */
+ * this mark, and its event has this verb. The split vote has no mark of its own. */
 static const struct {
     enum film_mark mark;
-    const char *word, *name;
+    enum verb verb;
+    const char *name;
 } topics[] = {
-    { FILM_ELECTION, "", "an election" },          { FILM_WRITE, "", "a write" },
-    { FILM_FAULT, "delay", "delayed messages" },   { FILM_FAULT, "drop", "lost messages" },
-    { FILM_FAULT, "slow-disk", "a slow disk" },    { FILM_FAULT, "fail-disk", "a failed disk" },
-    { FILM_FAULT, "pause", "a paused peer" },      { FILM_FAULT, "kill", "a crash" },
-    { FILM_FAULT, "isolate", "an isolated peer" }, { FILM_FAULT, "partition", "a partition" },
-    { FILM_NO_MARK, NULL, "a split vote" },        { FILM_LOST_WRITE, "", "a lost write" },
+    { FILM_ELECTION, VERB_COUNT, "an election" },
+    { FILM_WRITE, VERB_COUNT, "a write" },
+    { FILM_FAULT, VERB_DELAY, "delayed messages" },
+    { FILM_FAULT, VERB_DROP, "lost messages" },
+    { FILM_FAULT, VERB_SLOW_DISK, "a slow disk" },
+    { FILM_FAULT, VERB_FAIL_DISK, "a failed disk" },
+    { FILM_FAULT, VERB_PAUSE, "a paused peer" },
+    { FILM_FAULT, VERB_KILL, "a crash" },
+    { FILM_FAULT, VERB_ISOLATE, "an isolated peer" },
+    { FILM_FAULT, VERB_PARTITION, "a partition" },
+    { FILM_NO_MARK, VERB_COUNT, "a split vote" },
+    { FILM_LOST_WRITE, VERB_COUNT, "a lost write" },
 };
 
 /* ---- frames ---- */
@@ -116,10 +124,10 @@ static void add_topics(struct page *page, const struct film_frame *frame)
 {
     uint64_t term;
     for (size_t i = 0; i < COUNT(topics); i++) {
-        bool is_shown =
-            topics[i].word == NULL
-                ? summary_split_vote(&frame->model->cluster, &term) != 0
-                : frame->mark == topics[i].mark && strstr(frame->caption, topics[i].word) != NULL;
+        bool is_shown = topics[i].mark == FILM_NO_MARK
+                            ? summary_split_vote(&frame->model->cluster, &term) != 0
+                            : frame->mark == topics[i].mark &&
+                                  command_event_verb(&frame->event) == topics[i].verb;
         if (is_shown) page->topics |= 1U << i;
     }
 }
@@ -208,13 +216,6 @@ static void put_colors(FILE *file, const struct page *page)
     fputs("}\n", file);
 }
 
-/* Return the line "shrunk from seed N" of the reproducer, or NULL if the plan was not shrunk. */
-static const char *origin_of(const struct recording *recording)
-{
-    const char *comment = strstr(recording_reproducer(recording), "\n# " SHRUNK_FROM_SEED);
-    return comment != NULL ? comment + strlen("\n# ") : NULL;
-}
-
 /* Write the three most remarkable topics, such as ": a write, a crash and a split vote". */
 static void put_topics(FILE *file, uint32_t shown)
 {
@@ -244,13 +245,13 @@ static void put_title(FILE *file, const struct page *page)
 {
     const struct recording *recording = page->first;
     const struct recording_header *header = recording_get_header(recording);
-    const char *origin = origin_of(recording);
     char end[128] = "";
     if (header->bug[0] != '\0') fputs("Bug ", file);
-    else if (origin != NULL) fputs("Failure", file);
+    else if (header->is_shrunk) fputs("Failure", file);
     else put_source(file, recording);
     put_escaped(file, header->bug);
-    if (origin != NULL) snprintf(end, sizeof(end), ", %.*s", (int)strcspn(origin, "\n"), origin);
+    if (header->is_shrunk)
+        snprintf(end, sizeof(end), ", shrunk from seed %llu", U(header->original_seed));
     else if (header->violation.reason != VIOLATION_NONE)
         snprintf(end, sizeof(end), ": %s", failure_title(violation_kind(&header->violation)));
     else put_topics(file, page->topics);
@@ -263,7 +264,7 @@ static void put_summary(FILE *file, const struct recording *recording)
     fprintf(file, "%s · %u peer%s",
             strcmp(header->name, SIMULATED_NAME) == 0 ? "simulated" : "real processes",
             header->slots, header->slots == 1 ? "" : "s");
-    if (origin_of(recording) == NULL) fprintf(file, " · seed %llu", U(header->seed));
+    if (!header->is_shrunk) fprintf(file, " · seed %llu", U(header->seed));
 }
 
 /* Write the verdict on the whole recording. The verdict of a failed run leads to the failure. */

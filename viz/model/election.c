@@ -2,6 +2,7 @@
 #include "viz/model/election.h"
 
 #include "base/trace_text.h"
+#include "fault/command_event.h"
 #include "viz/model/election_internal.h"
 #include "viz/model/replay.h"
 #include "viz/model/summary.h"
@@ -345,12 +346,10 @@ static peer_set find_forced(const struct recording *recording, uint64_t position
 static bool is_planned(const struct recording *recording, uint64_t position, uint64_t time_ns)
 {
     struct trace_event event;
-    char text[128];
     for (; recording_event(recording, position, &event) && event.time_ns + NS_PER_S > time_ns;
          position--) {
-        if (event.kind != TRACE_PLAN_STEP) continue;
-        trace_event_text(&event, text, sizeof(text));
-        if (strstr(text, ": timeout") != NULL) return true;
+        if (event.kind == TRACE_PLAN_STEP && command_event_verb(&event) == VERB_TIMEOUT_NOW)
+            return true;
     }
     return false;
 }

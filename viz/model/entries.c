@@ -113,8 +113,7 @@ bool entries_has_noop(const struct model *model, uint64_t index)
 {
     for (uint32_t id = 1; id <= model->cluster.slots; id++) {
         uint64_t term = state_term_at(&model->cluster, id, index);
-        const char *text = entries_text(model->texts, id, index, term);
-        if (text != NULL && strcmp(text, entry_kind_name(ENTRY_NOOP)) == 0) return true;
+        if (preview_is_noop(entries_find(model->texts, id, index, term))) return true;
     }
     return false;
 }
@@ -127,8 +126,9 @@ bool entries_has_client_entry(const struct model *model, uint32_t peer)
     if (page->last_index > 1 &&
         state_term_at(&model->cluster, peer, page->last_index - 1) == page->term)
         return true;
-    const char *text = entries_text(model->texts, peer, page->last_index, page->term);
-    return text != NULL && strcmp(text, entry_kind_name(ENTRY_NOOP)) != 0;
+    const struct preview_entry *last =
+        entries_find(model->texts, peer, page->last_index, page->term);
+    return last != NULL && !preview_is_noop(last);
 }
 
 peer_set entries_known_copies(const struct model *model, uint32_t leader)
@@ -150,10 +150,8 @@ peer_set entries_known_copies(const struct model *model, uint32_t leader)
 /* Compare two items by their keys, so that k2 comes before k10. */
 static int compare_items(const void *a, const void *b)
 {
-    struct preview_item items[] = { *(const struct preview_item *)a,
-                                    *(const struct preview_item *)b };
-    for (size_t i = 0; i < COUNT(items); i++) items[i].text[strcspn(items[i].text, "=")] = '\0';
-    return strverscmp(items[0].text, items[1].text);
+    const struct preview_item *left = a, *right = b;
+    return strverscmp(left->text, right->text);
 }
 
 uint32_t entries_sorted_items(const struct entry_texts *texts, uint32_t id,
@@ -162,7 +160,7 @@ uint32_t entries_sorted_items(const struct entry_texts *texts, uint32_t id,
     uint32_t count = 0;
     for (uint32_t i = 0; i < PREVIEW_ITEMS; i++)
         if (texts->state[id].items[i].text[0] != '\0') items[count++] = texts->state[id].items[i];
-    for (uint32_t i = 0; i < count; i++) items[i].text[entries_shown_length(items[i].text)] = '\0';
+    for (uint32_t i = 0; i < count; i++) items[i].text[preview_shown_length(items[i].text)] = '\0';
     qsort(items, count, sizeof(items[0]), compare_items);
     return count;
 }

@@ -76,13 +76,13 @@ bool explanation_prepend(struct explanation_step *step, const char *text)
     return true;
 }
 
-void explanation_mention(struct explanation *explanation, const char *command)
+void explanation_mention(struct explanation *explanation, const struct preview_entry *command)
 {
     unsigned *mentions = &explanation->step[explanation->newest].mentions;
     if (command == NULL) return;
 
-    if (strcmp(command, "noop") == 0) *mentions |= MENTION_NOOP;
-    if (command[entries_shown_length(command)] != '\0') *mentions |= MENTION_LOAD_VALUE;
+    if (preview_is_noop(command)) *mentions |= MENTION_NOOP;
+    if (command->is_load && command->value_at != 0) *mentions |= MENTION_LOAD_VALUE;
 }
 
 static void define(struct explanation *explanation, enum mention term, const char *definition)
@@ -120,7 +120,8 @@ void explanation_proposal(struct out *out, struct explanation *explanation,
     struct trace_event event = {
         .kind = TRACE_PROPOSED, .term = term, .first_index = index, .last_index = index
     };
-    const char *command = entries_text(recording_texts(recording), leader, index, term);
+    const struct preview_entry *command =
+        entries_find(recording_texts(recording), leader, index, term);
     char text[64] = "";
     if (command != NULL) explanation_command(&(struct out){ text, sizeof(text), 0 }, command);
 
@@ -128,27 +129,29 @@ void explanation_proposal(struct out *out, struct explanation *explanation,
     explanation_mention(explanation, command);
 }
 
-void explanation_command(struct out *out, const char *command)
+void explanation_command(struct out *out, const struct preview_entry *entry)
 {
     enum { BYTES_MAX = 24 };
-    int length = (int)strnlen(command, BYTES_MAX), key = 0, value = 0;
-    length = MIN_OF(length, entries_shown_length(command) + 1); /* omit the padding of the load */
-    while (length > 0 && (command[length] & 0xc0) == 0x80) length--; /* keep characters whole */
-    bool is_cut = command[length] != '\0', is_quoted = command[0] == '"';
-    if (text_begins_with_word(command, "put")) sscanf(command, "put %n%*s %n", &key, &value);
-    if (strcmp(command, "noop") == 0) out_add(out, "a noop");
-    else if (value > 0 && value < length)
-        out_add(out, "%.*s=%.*s%s", value - key - 1, command + key, length - value, command + value,
+    const char *text = entry->text;
+    int length = (int)strnlen(text, BYTES_MAX), key = entry->key_at, value = entry->value_at;
+    length = MIN_OF(length, preview_shown_length(text) + 1); /* keep the semicolon */
+    bool is_cut = text[length] != '\0', is_quoted = entry->kind == PREVIEW_QUOTED;
+    bool is_assignment = preview_is(entry, OPERATION_PUT) && value > 0 && value < length;
+
+    if (preview_is_noop(entry)) out_add(out, "a noop");
+    else if (is_assignment)
+        out_add(out, "%.*s=%.*s%s", value - key - 1, text + key, length - value, text + value,
                 is_cut ? "..." : "");
     else
-        out_add(out, "%s%.*s%s%s", is_quoted ? "" : "\"", length, command, is_cut ? "..." : "",
+        out_add(out, "%s%.*s%s%s", is_quoted ? "" : "\"", length, text, is_cut ? "..." : "",
                 is_quoted && !is_cut ? "" : "\"");
 }
 
 void explanation_value(struct out *out, const struct recording *recording, uint32_t peer,
                        uint64_t index, uint64_t term)
 {
-    const char *command = entries_text(recording_texts(recording), peer, index, term);
+    const struct preview_entry *command =
+        entries_find(recording_texts(recording), peer, index, term);
     if (command == NULL) return;
     out_add(out, " (");
     explanation_command(out, command);

@@ -54,7 +54,7 @@ bool explanation_prepend(struct explanation_step *step, const char *text);
 /* Do the same for the step that is being written to `out`. */
 bool explanation_remark(struct out *out, const char *text);
 /* Note that the newest step shows a command, which may be NULL. */
-void explanation_mention(struct explanation *explanation, const char *command);
+void explanation_mention(struct explanation *explanation, const struct preview_entry *command);
 /* Define the noop and the load's values, as soon after their first mention as there is room. */
 void explanation_define_terms(struct explanation *explanation);
 
@@ -68,7 +68,7 @@ void explanation_proposal(struct out *out, struct explanation *explanation,
                           const struct recording *recording, uint32_t leader, uint64_t index,
                           uint64_t term);
 /* Write a put as "x=1", as the log cells do, and other commands in quotes. Shorten a long one. */
-void explanation_command(struct out *out, const char *command);
+void explanation_command(struct out *out, const struct preview_entry *entry);
 /* Write " (x=1)" for an entry of `peer`, or nothing if its command is unknown. */
 void explanation_value(struct out *out, const struct recording *recording, uint32_t peer,
                        uint64_t index, uint64_t term);

@@ -2,6 +2,7 @@
 #include "viz/model/feed.h"
 
 #include "base/trace_text.h"
+#include "fault/command_event.h"
 #include "record/entry_texts.h"
 
 #include <stdio.h>
@@ -188,57 +189,30 @@ static bool is_redundant(const struct feed *feed, const struct trace_event *even
            (event->kind == TRACE_VOTE_COUNTED && event->other == event->self);
 }
 
-/* Return the verb that causes this kind of event, or NULL. */
-static const char *verb_of(uint32_t kind)
-{
-    switch (kind) {
-    case TRACE_KILLED: return "kill ";
-    case TRACE_PAUSED: return "pause ";
-    case TRACE_RESUMED: return "resume ";
-    case TRACE_RESTARTED: return "restart ";
-    case TRACE_SLOW_DISK: return "slow-disk ";
-    case TRACE_SKEWED: return "skew ";
-    case TRACE_CLOCK_RATE: return "rate ";
-    default: return NULL;
-    }
-}
-
-/* Return the verb that has caused an event, or NULL. */
-static const char *typed_verb(const struct trace_event *event)
-{
-    return event->kind == TRACE_KILLED && event->is_power_cut ? "power-cut " : verb_of(event->kind);
-}
-
-/* Return true if `event` repeats the command of a plan step, apart from the peers that it adds in
- * parentheses. */
+/* Return true if `event` is the effect of a plan's step. */
 static bool is_same_command(const struct trace_event *step, const struct trace_event *event)
 {
-    char text[128];
-    struct trace_event typed = *event;
-    trace_event_text(event, text, sizeof(text));
-    char *chosen = strstr(text, " (");
-    if (chosen == NULL) return has_equal_values(step, event);
-    *chosen = '\0';
-    trace_event_set_command(&typed, text);
-    return has_equal_values(step, &typed);
+    struct command_event planned = command_event_decode(step), done = command_event_decode(event);
+    if (planned.verb != done.verb) return false;
+
+    /* `every` may have injected the same verb with other arguments */
+    bool has_arguments = done.typed_length > 0 && done.verb != VERB_LOAD;
+    done.text[done.typed_length] = '\0';
+    return !has_arguments || strcmp(planned.text, done.text) == 0;
 }
 
 /* Return the line for the plan step that just executed this command, or NULL. */
 static struct feed_line *find_step(struct feed *feed, const struct trace_event *event)
 {
-    const char *verb = typed_verb(event);
-    char text[128];
-    if (verb == NULL && event->kind != TRACE_LINKS_CHANGED && event->kind != TRACE_INJECTED)
+    if (event->self != 0 || event->kind == TRACE_PLAN_STEP ||
+        command_event_verb(event) == VERB_COUNT)
         return NULL;
-    if (entries_is_load_start(event)) verb = "load"; /* the step also has the load's options */
+
     for (uint32_t i = feed->count; i > 0; i--) {
         struct feed_line *line = &feed->lines[i - 1];
         if (line->event.time_ns + MERGE_WINDOW_NS < event->time_ns) return NULL;
         if (line->event.kind != TRACE_PLAN_STEP) continue;
-        if (verb == NULL) return is_same_command(&line->event, event) ? line : NULL;
-        trace_event_text(&line->event, text, sizeof(text));
-        const char *command = strstr(text, ": ");
-        return command != NULL && strncmp(command + 2, verb, strlen(verb)) == 0 ? line : NULL;
+        return is_same_command(&line->event, event) ? line : NULL;
     }
     return NULL;
 }
@@ -360,10 +334,8 @@ void feed_add(struct feed *feed, const struct trace_event *event)
     if (is_pause_for_violation(feed, event) || fold_repair(feed, event)) return;
     struct feed_line *step = find_step(feed, event), *line = find_line(feed, event);
     if (step != NULL) {
-        char text[128];
-        trace_event_text(event, text, sizeof(text));
-        if (event->kind == TRACE_LINKS_CHANGED && !has_equal_values(&step->event, event))
-            trace_event_set_command(&step->event, text);
+        if (event->kind == TRACE_LINKS_CHANGED) /* its text also has the chosen peers */
+            trace_event_set_command(&step->event, command_event_decode(event).text);
         step->is_fault_step = true;
         step->others |= trace_others(event);
         return;

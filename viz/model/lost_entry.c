@@ -46,7 +46,7 @@ static void put_entry(struct out *out, const struct loss *loss, uint32_t peer, u
     out_entries(out, index, index);
     explanation_value(out, loss->recording, peer, index, term);
     explanation_mention(loss->steps,
-                        entries_text(recording_texts(loss->recording), peer, index, term));
+                        entries_find(recording_texts(loss->recording), peer, index, term));
 }
 
 /* Write that `peers` append or delete entries, with commands such as "x=1, y=2 and 5 more". The
@@ -61,16 +61,16 @@ static void put_lost(struct out *out, const struct loss *loss, const struct trac
 
     for (; named < (count > NAMED_MAX ? NAMED_MAX - 1 : count); named++) {
         uint64_t index = event->first_index + named;
-        const char *command =
-            entries_text(recording_texts(loss->recording), event->self, index,
+        const struct preview_entry *command =
+            entries_find(recording_texts(loss->recording), event->self, index,
                          state_term_at(&loss->model->cluster, event->self, index));
         if (command == NULL) break;
 
         /* the final ; of a generated value would look like a separator */
-        char shown[64];
-        snprintf(shown, sizeof(shown), "%.*s", entries_shown_length(command), command);
+        struct preview_entry shown = *command;
+        shown.text[preview_shown_length(shown.text)] = '\0';
         if (named > 0) out_add(&list, ", ");
-        explanation_command(&list, count > 1 ? shown : command);
+        explanation_command(&list, count > 1 ? &shown : command);
         explanation_mention(loss->steps, command);
     }
     if (named > 0 && named < count) out_add(&list, " and %llu more", U(count - named));
@@ -376,11 +376,11 @@ static void explain_safety(struct loss *loss, uint64_t position)
 static void put_title(const struct loss *loss)
 {
     struct out out = { loss->steps->title, sizeof(loss->steps->title), 0 };
-    const char *command = entries_text(recording_texts(loss->recording), loss->deletion.self,
-                                       loss->index, loss->term);
+    const struct preview_entry *command = entries_find(
+        recording_texts(loss->recording), loss->deletion.self, loss->index, loss->term);
     bool is_single = loss->deletion.last_index <= loss->index;
     out_add(&out, "Why ");
-    if (is_single && command != NULL && strcmp(command, "noop") != 0)
+    if (is_single && command != NULL && !preview_is_noop(command))
         explanation_command(&out, command);
     else out_entries(&out, loss->index, loss->deletion.last_index);
     out_add(&out, is_single ? " was lost" : " were lost");

@@ -50,8 +50,9 @@ void model_event(struct model *model, const struct trace_event *event,
     if (event->self > model->cluster.slots || event->other > model->cluster.slots) return;
     in_flight_event(&model->cluster.in_flight, event, model->view_ns, &ended);
     space_time_event(&model->space_time, after, event, position);
-    if (trace_is_message(event->kind)) return;
     state_count_vote(&model->cluster, event);
+    if (trace_is_message(event->kind)) return;
+
     led_terms_add_event(&model->cluster.led_terms, event);
     feed_add(&model->feed, event);
     model_detect_split_vote(model, event, after);

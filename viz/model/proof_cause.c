@@ -1,6 +1,7 @@
 /* viz/model/proof_cause.c - compares what a peer does with what it knew at that moment. */
 #include "viz/model/proof_cause.h"
 
+#include "base/operation_event.h"
 #include "base/text.h"
 #include "base/trace_text.h"
 #include "viz/model/counted_vote.h"
@@ -309,14 +310,21 @@ static bool answers_alone(const struct suspect *now)
     return false;
 }
 
-/* Return true if `entry` is the command in `answer`, such as `answers put x "a;" with ok`. */
-static bool is_answered_command(const char *entry, const char *answer)
+/* Return true if `entry` has the write that `answer` confirms. */
+static bool is_answered_write(const struct preview_entry *entry, const struct trace_event *answer)
 {
-    const char *end = strstr(answer, " with ");
-    if (entry == NULL || end == NULL) return false;
-    for (const char *at = answer + strlen("answers "); at < end; at++)
-        if (*at != '"' && *at != *entry++) return false;
-    return *entry == '\0' || *entry == '~'; /* generated values are padded */
+    struct operation_event write = operation_event_decode(answer);
+    if (write.op == OPERATION_GET || !preview_is(entry, write.op)) return false;
+
+    char arguments[sizeof(entry->text)];
+    struct out out = { arguments, sizeof(arguments), 0 };
+    out_add(&out, "%s", write.key);
+    if (write.op == OPERATION_CAS) out_add(&out, " %s", write.expected);
+    if (write.op != OPERATION_DEL) out_add(&out, " %s", write.value);
+
+    const char *stored = entry->text + entry->key_at;
+    int length = preview_shown_length(stored); /* generated values are padded */
+    return length == preview_shown_length(arguments) && memcmp(stored, arguments, length) == 0;
 }
 
 /* Check a wrong answer of the newest leader: it may have applied the write that it misses. */
@@ -327,7 +335,6 @@ static const struct raft_rule *check_data(const struct suspect *now)
         proof_missed_operation(now->proof, recording_violation(now->recording));
     struct trace_event event = { 0 };
     struct suspect call = *now;
-    char text[128];
     if (write == NULL || now->proof->ignored != FAILURE_NONE) return NULL;
     while (event.kind != TRACE_CALLED || event.extra != read->extra)
         if (call.position == 0 || !recording_event(now->recording, --call.position, &event))
@@ -335,10 +342,10 @@ static const struct raft_rule *check_data(const struct suspect *now)
     /* the read has gone through the log, so the peer has applied all earlier entries */
     if (suspect_find_last(now, TRACE_PROPOSED, read->self, 0, &event) <= call.position) return NULL;
     uint64_t index = now->state->peer[read->self].page.commit_index;
-    trace_event_text(write, text, sizeof(text));
     for (uint64_t term; (term = state_term_at(now->state, read->self, index)) != 0; index--) {
-        const char *entry = entries_text(recording_texts(now->recording), read->self, index, term);
-        if (!is_answered_command(entry, text) || text_begins_with_word(entry, "get")) continue;
+        const struct preview_entry *entry =
+            entries_find(recording_texts(now->recording), read->self, index, term);
+        if (!is_answered_write(entry, write)) continue;
         out_add(now->out, "peer %u has committed entry %llu (", read->self, U(index));
         explanation_command(now->out, entry);
         out_add(now->out, "), but its data lacks that write");
@@ -351,9 +358,7 @@ static const struct raft_rule *check_read(const struct suspect *now)
 {
     const struct status_page *page = &now->state->peer[now->event->self].page;
     struct trace_event commit;
-    char text[128];
-    trace_event_text(now->event, text, sizeof(text));
-    if (!text_begins_with_word(text, "answers get") || page->role != LEADER) return NULL;
+    if (operation_event_decode(now->event).op != OPERATION_GET || page->role != LEADER) return NULL;
     if (page->term >= now->state->term &&
         (suspect_find_last(now, TRACE_COMMITTED, now->event->self, 0, &commit) == 0 ||
          commit.term != page->term)) {

@@ -2,6 +2,7 @@
 #include "viz/model/proof_fault.h"
 
 #include "base/trace_text.h"
+#include "fault/command_event.h"
 #include "viz/model/feed.h"
 #include "viz/model/replay.h"
 #include "viz/model/summary.h"
@@ -17,18 +18,15 @@ uint32_t proof_plan_line(const struct recording *recording, uint64_t position)
 {
     enum { STEP_MS = 200 };
     struct trace_event fault, step = { 0 };
-    char verb[128] = "", command[128];
     if (!recording_event(recording, position, &fault) || fault.self != 0) return 0;
     while (step.kind != TRACE_PLAN_STEP)
         if (position == 0 || !recording_event(recording, --position, &step)) return 0;
     if (step.time_ns + STEP_MS * NS_PER_MS < fault.time_ns) return 0;
-    feed_describe(&(struct out){ verb, sizeof(verb), 0 }, &fault, peer_bit(0));
-    verb[strcspn(verb, " ")] = '\0';
-    trace_event_text(&step, command, sizeof(command));
-    const char *colon = strstr(command, ": ");
-    if (colon == NULL) return 0;
-    bool cuts_power = fault.kind == TRACE_KILLED && text_begins_with_word(colon + 2, "power-cut");
-    return cuts_power || text_begins_with_word(colon + 2, verb) ? step.extra : 0;
+
+    enum verb done = command_event_verb(&fault), planned = command_event_verb(&step);
+    bool cuts_power = fault.kind == TRACE_KILLED && planned == VERB_POWER_CUT;
+    bool is_planned = cuts_power || (done == planned && done != VERB_COUNT);
+    return is_planned ? trace_line_of(&step) : 0;
 }
 
 static void name_fault(struct out *out, const struct recording *recording, uint64_t position)

@@ -1,6 +1,7 @@
 /* viz/model/proof_harm.c - describes the failure at the end of a proof, and its harm. */
 #include "viz/model/proof_harm.h"
 
+#include "base/operation_event.h"
 #include "base/trace_text.h"
 #include "viz/model/proof_cause.h"
 #include "viz/model/proof_search.h"
@@ -12,11 +13,11 @@
 /* Write an entry's command as the other steps do. */
 static void simplify_command(struct named_entry *entry)
 {
-    const struct named_entry original = *entry;
-    struct out out = { entry->command, sizeof(entry->command), 0 };
-    if (original.command[0] == '\0') return;
+    const struct preview_entry original = entry->command;
+    struct out out = { entry->command.text, sizeof(entry->command.text), 0 };
+    if (original.text[0] == '\0') return;
 
-    explanation_command(&out, original.command);
+    explanation_command(&out, &original);
 }
 
 void proof_add_violation(struct out *out, const struct violation *violation)
@@ -42,14 +43,6 @@ bool proof_is_harm(const struct proof *proof, const struct violation *violation)
            kind == FAILURE_LINEARIZABILITY || violation->reason == VIOLATION_TWO_LEADERS;
 }
 
-static void add_answer(struct out *out, const struct trace_event *answer)
-{
-    char text[128];
-    trace_event_text(answer, text, sizeof(text));
-    const char *command = text + strlen("answers "), *end = strstr(command, " (operation ");
-    out_add(out, "%.*s", end != NULL ? (int)(end - command) : 0, command);
-}
-
 /* Write a stale answer and the answer that it contradicts. Return false if the proof lacks them. */
 static bool add_stale_answer(struct out *out, const struct proof *proof,
                              const struct violation *violation)
@@ -61,9 +54,9 @@ static bool add_stale_answer(struct out *out, const struct proof *proof,
         missed->self == 0)
         return false;
     out_add(out, "peer %u answers ", stale->self);
-    add_answer(out, stale);
+    operation_event_describe(out, stale);
     out_add(out, ". But before the client asked, peer %u had already answered ", missed->self);
-    add_answer(out, missed);
+    operation_event_describe(out, missed);
     return true;
 }
 

@@ -2,7 +2,9 @@
  * peers' logs, and says what Raft requires at that point. */
 #include "viz/model/proof_reasons.h"
 
+#include "base/operation_event.h"
 #include "base/trace_text.h"
+#include "fault/command_event.h"
 #include "viz/model/entries.h"
 #include "viz/model/explanation.h"
 #include "viz/model/quorum_text.h"
@@ -388,9 +390,10 @@ bool proof_add_lost_write(struct out *out, const struct proof_walk *walk, const 
 {
     const struct violation *violation = recording_violation(walk->recording);
     if (walk->loss == NULL || violation->reason != VIOLATION_COMMITS_SECOND_ENTRY) return false;
-    const char *command = entries_text(recording_texts(walk->recording), walk->loss->self,
-                                       walk->proof->index, walk->committed_term);
-    if (command == NULL || strcmp(command, "noop") == 0 || text_begins_with_word(command, "get"))
+    const struct preview_entry *command =
+        entries_find(recording_texts(walk->recording), walk->loss->self, walk->proof->index,
+                     walk->committed_term);
+    if (command == NULL || preview_is_noop(command) || preview_is(command, OPERATION_GET))
         return false;
     out_add(out, " %s ", subject);
     explanation_command(out, command);
@@ -402,9 +405,7 @@ bool proof_add_lost_write(struct out *out, const struct proof_walk *walk, const 
 
 static void explain_operation(const struct moment *now)
 {
-    char text[128];
-    trace_event_text(now->event, text, sizeof(text));
-    bool is_read = strstr(text, "calls get ") != NULL || strstr(text, "answers get ") != NULL;
+    bool is_read = operation_event_decode(now->event).op == OPERATION_GET;
     if (now->event->kind == TRACE_CALLED)
         out_add(now->out, is_read ? " It must see every write that was answered before now."
                                   : " It must take effect at most once, before its answer.");
@@ -444,9 +445,7 @@ static void explain_links(const struct moment *now)
 
 static void explain_injection(const struct moment *now)
 {
-    char text[128];
-    trace_event_text(now->event, text, sizeof(text));
-    if (text_begins_with_word(text, "fail-disk") && strstr(text, " off") == NULL)
+    if (command_event_starts(now->event, VERB_FAIL_DISK))
         out_add(now->out, " A peer must not confirm what it cannot write to its disk.");
 }
 

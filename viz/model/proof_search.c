@@ -3,6 +3,7 @@
 
 #include "base/text.h"
 #include "base/trace_text.h"
+#include "fault/command_event.h"
 #include "viz/model/counted_vote.h"
 #include "viz/model/proof_fault.h"
 #include "viz/model/proof_search_internal.h"
@@ -253,12 +254,9 @@ static void make_rows(struct proof *proof, const struct search *search)
 static void search_disk_fault(struct search *search, uint64_t at)
 {
     struct trace_event event;
-    char text[128];
     while (at > 0 && recording_event(search->recording, --at, &event)) {
-        if (event.kind != TRACE_INJECTED) continue;
-        trace_event_text(&event, text, sizeof(text));
-        if (!text_begins_with_word(text, "fail-disk")) continue;
-        if (strstr(text, " off") == NULL) search_add(search, at);
+        if (event.kind != TRACE_INJECTED || command_event_verb(&event) != VERB_FAIL_DISK) continue;
+        if (!command_event_decode(&event).is_off) search_add(search, at);
         return;
     }
 }

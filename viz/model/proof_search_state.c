@@ -3,6 +3,7 @@
 #include "viz/model/proof_search_internal.h"
 
 #include "base/trace_text.h"
+#include "fault/command_event.h"
 
 #include <string.h>
 
@@ -59,13 +60,6 @@ bool search_add_last_request(struct search *search, uint64_t at, uint64_t self, 
 
 /* ---- failed plans ---- */
 
-static bool heals_all_links(const struct trace_event *event)
-{
-    char text[128];
-    trace_event_text(event, text, sizeof(text));
-    return strcmp(text, "heal") == 0 || strcmp(text, "heal all") == 0;
-}
-
 /* What the search for the proof of a failed plan has seen, going back in time. */
 struct later_events {
     peer_set processes;              /* peers that were stopped or started */
@@ -93,10 +87,8 @@ static bool explains_plan(struct later_events *later, const struct trace_event *
         return false;
     if (trace_ignored_rule(event) != FAILURE_NONE) return true;
     peer_set peer = event->self != 0 ? peer_bit(event->self) : trace_others(event);
-    char command[TRACE_COMMAND_MAX + 1];
-    if (event->kind == TRACE_INJECTED &&
-        text_begins_with_word(trace_event_command(event, command), "load"))
-        return false; /* a load is not a fault */
+    struct command_event command = command_event_decode(event);
+    if (command.verb == VERB_LOAD) return false; /* a load is not a fault */
     bool is_first = later->kind[event->kind] == 0;
     bool is_first_of_peer = (peer & ~later->kind[event->kind]) != 0;
     later->kind[event->kind] |= peer;
@@ -110,10 +102,10 @@ static bool explains_plan(struct later_events *later, const struct trace_event *
         later->processes |= peer;
         return event->kind != TRACE_RESTARTED && event->kind != TRACE_RESUMED;
     case TRACE_LINKS_CHANGED:
-        if (heals_all_links(event)) later->link_commands = LINK_COMMANDS;
+        if (command.verb == VERB_HEAL && command.is_off) later->link_commands = LINK_COMMANDS;
         return later->link_commands++ < LINK_COMMANDS;
-    case TRACE_SKEWED: return is_first_of_peer && event->a != PPM;
-    case TRACE_SLOW_DISK: return is_first_of_peer && event->a != 0;
+    case TRACE_SKEWED:
+    case TRACE_SLOW_DISK: return is_first_of_peer && !command.is_off;
     case TRACE_DISK_FAILED:
         return is_first_of_peer && (later->kind[TRACE_DISK_RESUMED] & peer) == 0;
     case TRACE_TRUNCATED: return is_first_of_peer;
@@ -124,7 +116,7 @@ static bool explains_plan(struct later_events *later, const struct trace_event *
         later->write_term = event->term;
         return true;
     case TRACE_INJECTED: /* a command such as `fail-disk off` ends a fault */
-        return is_first && strstr(trace_event_command(event, command), " off") == NULL;
+        return is_first && !command.is_off;
     case TRACE_COMMITTED: return is_first;
     case TRACE_VOTE_REJECTED_VOTED: /* if votes are late, an undivided vote would also fail */
         return is_first_of_peer && later->elections == 0 && !later->are_votes_late;

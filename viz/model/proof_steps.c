@@ -297,8 +297,8 @@ static void add_failure(struct story *story)
                                      .peers = explanation_peer(violation->peer) |
                                               explanation_peer(violation->other) };
     struct out out = explanation_add_step(story->steps, recording, step);
-    explanation_mention(story->steps, violation->entry.command);
-    explanation_mention(story->steps, violation->other_entry.command);
+    explanation_mention(story->steps, &violation->entry.command);
+    explanation_mention(story->steps, &violation->other_entry.command);
 
     if (own.rule != NULL) proof_add_violation(&action, story->violation);
     else own.rule = proof_check_stop(recording, proof, &action);

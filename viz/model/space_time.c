@@ -1,6 +1,7 @@
 /* viz/model/space_time.c - combines events into rows and describes them. */
 #include "viz/model/space_time.h"
 
+#include "base/operation_event.h"
 #include "base/text.h"
 #include "base/trace_text.h"
 #include "record/entry_texts.h"
@@ -75,7 +76,7 @@ static bool received_before(struct space_time *diagram, const struct message_eve
 /* Return true if a load can cause many such rows, for example by repairing logs on lossy links. */
 static bool is_recurring(const struct space_time_row *row)
 {
-    return !space_time_is_rare(&row->event) && !space_time_is_user_write(row) &&
+    return !space_time_is_rare(&row->event) && !operation_event_is_users_write(&row->event) &&
            !(row->is_cause && row->event.kind == TRACE_RECEIVED);
 }
 
@@ -98,7 +99,7 @@ static void keep_row(struct space_time *diagram, const struct space_time_row *ro
 {
     enum { BURST_MAX = 16, BURST_GAP_MS = 500 };
     if (space_time_is_replication(row)) return;
-    if (space_time_is_routine(row) && !space_time_is_user_write(row)) {
+    if (space_time_is_routine(row) && !operation_event_is_users_write(&row->event)) {
         bool is_quick = row->first_ns - diagram->client_ns < BURST_GAP_MS * NS_PER_MS;
         diagram->burst = is_quick ? diagram->burst + 1 : 0;
         diagram->client_ns = row->first_ns;
@@ -296,16 +297,6 @@ bool space_time_is_replication(const struct space_time_row *row)
         return false;
     return space_time_is_routine(row) ||
            (message_event_decode(&row->event, &message) && message.kind == MESSAGE_APPEND_REQUEST);
-}
-
-bool space_time_is_user_write(const struct space_time_row *row)
-{
-    char command[TRACE_COMMAND_MAX + 1];
-    if (!trace_is_operation(row->event.kind)) return false;
-    trace_event_command(&row->event, command);
-    char *result = strstr(command, " with ");
-    if (result != NULL) *result = '\0';
-    return !text_begins_with_word(command, "get") && !entries_is_load(command);
 }
 
 /* ---- text ---- */

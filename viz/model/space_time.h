@@ -79,8 +79,6 @@ bool space_time_is_routine(const struct space_time_row *row);
 /* Return true if the row shows a heartbeat or an append request, even a lost one, or the routine
  * work that follows. Client operations and the entries that leaders append for them don't count. */
 bool space_time_is_replication(const struct space_time_row *row);
-/* Return true if the row shows the call or the answer of a write that is not part of a load. */
-bool space_time_is_user_write(const struct space_time_row *row);
 /* Return the receivers of the row's message. */
 peer_set space_time_receivers(const struct space_time_row *row);
 /* Describe the row's event in empty `spans`, such as "3 votes for 1 in term 4". The screen omits

@@ -1,6 +1,7 @@
 /* viz/model/writes.c - finds an operation's log entry by comparing commands. */
 #include "viz/model/writes.h"
 
+#include "base/operation_event.h"
 #include "base/text.h"
 #include "base/trace_text.h"
 #include "record/recording.h"
@@ -264,12 +265,15 @@ static void update(struct write *write, const struct model *model)
 /* Remember the call of a lost write: the first call with its command after it was sent. */
 static void add_loss(struct writes *writes, const struct write *write, const struct model *model)
 {
-    char command[TRACE_COMMAND_MAX + 1];
     for (uint64_t age = SPACE_TIME_ROWS + SPACE_TIME_KEPT; age-- > 0;) {
         const struct space_time_row *row = space_time_row_at(&model->space_time, age);
-        if (row == NULL || row->event.kind != TRACE_CALLED || row->position < write->position ||
-            !has_command(write, trace_event_command(&row->event, command)))
+        if (row == NULL || row->event.kind != TRACE_CALLED || row->position < write->position)
             continue;
+
+        char command[sizeof(write->line)];
+        operation_event_describe(&(struct out){ command, sizeof(command), 0 }, &row->event);
+        if (!has_command(write, command)) continue;
+
         writes->lost[writes->losses++ % WRITES] =
             (struct lost_call){ row->event.extra, model->cluster.time_ns };
         return;

@@ -253,15 +253,14 @@ bool diagram_shows_focus(const struct diagram *diagram)
     return false;
 }
 
-/* Add the wires of an active peer. With the bug sync-rpc, a candidate asks one peer at a time, so
+/* Add the wires of an active peer. If a candidate asks one peer at a time,
  * it gets wires only to the peers that have replied. Its pending request adds its own wire. */
 static void add_wires_of(struct diagram *diagram, uint32_t id)
 {
     const struct cluster_state *cluster = &diagram->model->cluster;
     const struct model_peer *peer = &cluster->peer[id];
     peer_set others = placement_side_of(&diagram->placement, id);
-    if (peer->page.role == CANDIDATE && strcmp(cluster->bug, "sync-rpc") == 0)
-        others &= state_votes(peer) | state_rejections(peer);
+    if (state_unasked(cluster, id) != 0) others &= state_votes(peer) | state_rejections(peer);
     if (!diagram_is_isolated(diagram, id)) diagram_add_wires(diagram, id, others);
 }
 

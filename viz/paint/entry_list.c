@@ -87,19 +87,20 @@ static void paint_command(const struct area *area, int y, int x, const struct en
     struct area cell = *area;
     cell.columns = x;
     if (copies->text != NULL)
-        put_text(&cell, y, COMMAND, INK_PLAIN, "%.*s", entries_shown_length(copies->text),
+        put_text(&cell, y, COMMAND, INK_PLAIN, "%.*s", preview_shown_length(copies->text),
                  copies->text);
     else
         put_text(&cell, y, COMMAND, INK_QUIET,
                  view->replay                            ? "not recorded"
                  : copies->index > entries_newest(model) ? "not known yet"
                                                          : "no longer known");
-    if (copies->text != NULL && strcmp(copies->text, entry_kind_name(ENTRY_NOOP)) == 0) {
+    if (copies->text != NULL &&
+        preview_is_noop(entries_find(model->texts, PEER_NONE, copies->index, copies->term))) {
         int end = COMMAND + (int)strlen(copies->text) + 1;
         if (put_if_fits(&cell, y, end, INK_QUIET, "(new leader)") == end)
             put_if_fits(&cell, y, end, INK_QUIET, "(election)");
     }
-    if (copies->text != NULL && COMMAND + entries_shown_length(copies->text) > x)
+    if (copies->text != NULL && COMMAND + preview_shown_length(copies->text) > x)
         put_glyph(&cell, y, x - 1, INK_QUIET, GLYPH_MORE_RIGHT);
 }
 

@@ -95,11 +95,11 @@ static uint32_t combine_routine(struct range *range, const struct feed_line *lin
     else range->line.event.last_index = highest;
 
     proposed.last_index = MIN_OF(proposed.last_index, highest); /* omit uncommitted commands */
-    const char *newest = entries_text(texts, proposed.self, proposed.last_index, proposed.term);
+    const struct preview_entry *newest =
+        entries_find(texts, proposed.self, proposed.last_index, proposed.term);
     /* one command of the load would seem to describe the whole range */
     if (proposed.self != 0 && proposed.first_index <= highest && newest != NULL &&
-        !entries_is_load(newest) &&
-        entries_list_proposed(texts, &proposed, commands, sizeof(commands)))
+        !newest->is_load && entries_list_proposed(texts, &proposed, commands, sizeof(commands)))
         snprintf(range->commands, sizeof(range->commands), ": %s", commands);
     return combined;
 }

@@ -5,6 +5,7 @@
 #include "viz/view/filter.h"
 #include "viz/view/lesson_strip.h"
 
+#include "base/operation_event.h"
 #include "viz/paint/bar.h"
 #include <string.h>
 
@@ -111,8 +112,8 @@ static bool is_hidden(const struct space_time_row *row, const struct model *mode
 {
     if (view->filter[0] != L'\0') return !matches_filter(row, view->filter);
     if (proof_contains(&model->proof, &row->event, row->peers)) return false;
-    bool hides_clients =
-        model->proof.count > 0 || (is_under_load(model) && !space_time_is_user_write(row));
+    bool hides_clients = model->proof.count > 0 ||
+                         (is_under_load(model) && !operation_event_is_users_write(&row->event));
     return (hides_routine(view) || is_old) &&
            (space_time_is_replication(row) || (hides_clients && space_time_is_routine(row)));
 }

@@ -2,6 +2,7 @@
 #include "viz/paint/sentence.h"
 
 #include "base/trace_text.h"
+#include "fault/command_event.h"
 #include "record/entry_texts.h"
 #include "viz/model/entries.h"
 #include "viz/model/quorum_text.h"
@@ -17,10 +18,11 @@ static void list_deleted(struct out *out, const struct trace_event *event,
     uint64_t count = event->last_index - event->first_index + 1, listed = 0;
 
     for (uint64_t i = 0; i < MIN_OF(count, (uint64_t)TEXT_INDEXES) && listed < SHOWN; i++) {
-        const char *command =
-            entries_text(texts, event->self, event->first_index + i, event->entry_term);
-        if (command == NULL || (count > 1 && entries_is_load(command))) continue;
-        out_add(out, "%s%.*s", listed++ == 0 ? "" : ", ", entries_shown_length(command), command);
+        const struct preview_entry *command =
+            entries_find(texts, event->self, event->first_index + i, event->entry_term);
+        if (command == NULL || (count > 1 && command->is_load)) continue;
+        out_add(out, "%s%.*s", listed++ == 0 ? "" : ", ", preview_shown_length(command->text),
+                command->text);
     }
     if (listed > 0 && listed < count) out_add(out, ", ...");
 }
@@ -200,12 +202,12 @@ static peer_set alive_after(const struct feed_line *line, const struct model *mo
         if (model->cluster.peer[id].process.alive) alive |= peer_bit(id);
     for (const struct feed_line *later = model->feed.lines + model->feed.count - 1; later > line;
          later--) {
-        char text[128] = "";
-        if (later->is_fault_step) trace_event_text(&later->event, text, sizeof(text));
-        uint32_t kind = later->event.kind;
-        if (kind == TRACE_KILLED || kind == TRACE_DIED || strstr(text, ": kill ") != NULL)
+        if (later->event.kind == TRACE_PLAN_STEP && !later->is_fault_step) continue;
+
+        enum verb verb = command_event_verb(&later->event);
+        if (verb == VERB_KILL || verb == VERB_POWER_CUT || later->event.kind == TRACE_DIED)
             alive |= later->others;
-        if (kind == TRACE_RESTARTED || strstr(text, ": restart ") != NULL) alive &= ~later->others;
+        if (verb == VERB_RESTART) alive &= ~later->others;
     }
     return alive & ~line->others & peers_up_to(model->cluster.slots);
 }
@@ -249,7 +251,7 @@ static void add_event(struct spans *spans, const struct feed_line *line, const s
                                    .commands = commands };
     narrate(spans, &narration);
 
-    bool is_own_raft = model->cluster.bug[0] == '\0' && !model_has_user_nodes(model);
+    bool is_verified = model_broken_rule(model) == FAILURE_NONE && !model_has_user_nodes(model);
     bool is_single_commit = event->kind == TRACE_COMMITTED && narration.range_ns == 0;
     const char *death = death_reason_of(event, model);
     if (form->reason != NULL) spans_add(spans, SPAN_WHY, "%s", form->reason);
@@ -258,7 +260,7 @@ static void add_event(struct spans *spans, const struct feed_line *line, const s
     else if (event->kind == TRACE_KILLED && form->counts_survivors)
         add_survivors(spans, line, model);
     else if (death != NULL) spans_add(spans, SPAN_MORE, "; %s", death);
-    else if (is_single_commit && is_own_raft && !model->past)
+    else if (is_single_commit && is_verified && !model->past)
         spans_add(spans, SPAN_WHY, ": a majority has it");
 
     /* the text of a frequent event has a count or a range */

@@ -184,12 +184,23 @@ enum { NAMED = COUNT(((struct timeline_faults *)NULL)->named), IN_FULL = NAMED +
 static void name_fault(struct out *out, const struct timeline_fault *fault, bool is_brief)
 {
     enum { PEERS_MAX = 3 };
-    const char *verb = fault->is_split_vote ? "split vote" : fault->verb;
-    uint32_t peers = is_brief || fault->is_split_vote ? 0 : peer_count(fault->peers);
-    bool is_cut = is_brief && strpbrk(verb, "0123456789") != NULL;
-    out_add(out, "%.*s%s", (int)strcspn(verb, is_cut ? " " : ""), verb, peers > 0 ? " " : "");
+    if (is_brief || fault->is_split_vote) {
+        out_add(out, "%s", fault->is_split_vote ? "split vote" : fault->name);
+        return;
+    }
+
+    uint32_t peers = peer_count(fault->peers);
+    out_add(out, "%s%s", fault->label, peers > 0 ? " " : "");
     if (peers > PEERS_MAX) out_add(out, "(%u peers)", peers);
     else if (peers > 0) out_peers(out, fault->peers);
+}
+
+static bool repeats_name(const struct timeline_faults *faults, const struct timeline_fault *fault)
+{
+    for (const struct timeline_fault *earlier = faults->named; earlier < fault; earlier++)
+        if (earlier->name == fault->name && earlier->is_split_vote == fault->is_split_vote)
+            return true;
+    return false;
 }
 
 /* Write a label with up to `verbs` different verbs, such as "kill, restart" or "kill, ...". The
@@ -202,7 +213,7 @@ static int describe(const struct timeline_faults *faults, uint32_t verbs, char l
     for (uint32_t i = 0, listed = 0; i < MIN_OF(faults->count, (uint32_t)NAMED); i++) {
         char name[32];
         name_fault(&(struct out){ name, sizeof(name), 0 }, &faults->named[i], verbs < IN_FULL);
-        bool is_repeated = i > 0 && verbs < IN_FULL && strstr(label, name) != NULL;
+        bool is_repeated = verbs < IN_FULL && repeats_name(faults, &faults->named[i]);
         if (!is_repeated && listed++ < verbs) out_add(&out, "%s%s", i > 0 ? ", " : "", name);
         else has_more = true;
     }

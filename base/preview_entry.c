@@ -1,0 +1,65 @@
+/* base/preview_entry.c - validates previews, and reads those of users' nodes. */
+#include "base/preview_entry.h"
+
+#include "base/raft_types.h"
+#include "base/text.h"
+
+#include <stdio.h>
+#include <string.h>
+
+/* A node does not say who has sent a command, so go by the keys and values of fault/load_mix.h. */
+static bool looks_like_load(const char *key)
+{
+    int length = 0;
+    sscanf(key, "k%*[0-9]%n", &length);
+    return length > 0 && (key[length] == '\0' || strpbrk(key, ";~") != NULL);
+}
+
+static void read_reported(struct preview_entry *entry)
+{
+    const char *text = entry->text;
+    entry->kind = text[0] == '"' ? PREVIEW_QUOTED : PREVIEW_OTHER;
+    if (strcmp(text, entry_kind_name(ENTRY_NOOP)) == 0) entry->kind = PREVIEW_NOOP;
+
+    for (uint32_t op = 0; op < OPERATION_COUNT; op++) {
+        if (!text_begins_with_word(text, operation_name(op))) continue;
+
+        int key_at = 0, value_at = 0;
+        sscanf(text, "%*s %n%*s %n", &key_at, &value_at);
+        entry->kind = PREVIEW_OPERATION;
+        entry->op = (uint8_t)op;
+        entry->is_load = looks_like_load(text + key_at);
+        entry->key_at = (uint8_t)key_at;
+        entry->value_at = (uint8_t)value_at;
+    }
+}
+
+void preview_sanitize(struct preview_entry *entry)
+{
+    text_sanitize(entry->text, sizeof(entry->text));
+    if (entry->kind == PREVIEW_REPORTED && entry->text[0] != '\0') read_reported(entry);
+
+    size_t length = strlen(entry->text);
+    if (entry->key_at > length) entry->key_at = 0;
+    if (entry->value_at >= length || entry->value_at <= entry->key_at) entry->value_at = 0;
+}
+
+bool preview_is_noop(const struct preview_entry *entry)
+{
+    return entry != NULL && entry->kind == PREVIEW_NOOP;
+}
+
+bool preview_is(const struct preview_entry *entry, enum operation_kind op)
+{
+    return entry != NULL && entry->kind == PREVIEW_OPERATION && entry->op == op;
+}
+
+int preview_shown_length(const char *text)
+{
+    const char *value = strrchr(text, 'c');
+    int end = 0;
+    bool is_load = value != NULL && sscanf(value, "c%*[0-9]-%*[0-9];%n", &end) == 0 && end > 0;
+    /* the load pads its values with ~, and a long text ends with dots */
+    bool ends_here = is_load && value[end + (int)strspn(value + end, "~.")] == '\0';
+    return ends_here ? (int)(value - text) + end - 1 : (int)strlen(text);
+}

@@ -1,0 +1,36 @@
+/* base/preview_entry.h - a log entry in brief: its text, and what kind of command it has.
+ * Owns   the facts about an entry that screens need, and reading them from the text that a user's
+ *        node reports. That text is all that is known about such an entry.
+ * Leaves describing Ringside's own entries to node/entry_text.h. */
+#ifndef BASE_PREVIEW_ENTRY_H
+#define BASE_PREVIEW_ENTRY_H
+
+#include "base/operation.h"
+
+enum preview_kind {
+    PREVIEW_REPORTED, /* the text of a user's node, which preview_sanitize has yet to read */
+    PREVIEW_NOOP,
+    PREVIEW_OPERATION,
+    PREVIEW_QUOTED, /* bytes from a test program, in double quotes */
+    PREVIEW_OTHER
+};
+struct preview_entry {
+    uint64_t index, term; /* the index is 0 if there is no entry */
+    char text[48];        /* printable ASCII, such as "put color red" */
+    uint8_t kind;         /* enum preview_kind */
+    /* for PREVIEW_OPERATION */
+    uint8_t op, is_load;
+    uint8_t key_at, value_at; /* offsets in `text`; `value_at` is 0 if the text has no value */
+    uint8_t unused[3];        /* files must not contain padding */
+};
+
+/* Make an untrusted entry safe to use, and find the kind of a reported one. */
+void preview_sanitize(struct preview_entry *entry);
+/* These return false for NULL. */
+bool preview_is_noop(const struct preview_entry *entry);
+bool preview_is(const struct preview_entry *entry, enum operation_kind op);
+/* Return the length of a text that ends with a stored value, as screens show it. A value of the
+ * load loses its padding and its final semicolon, which only separates appended values. */
+int preview_shown_length(const char *text);
+
+#endif

@@ -1,0 +1,30 @@
+/* fault/command_event.h - commands as trace events, and the command that an event stands for.
+ * Owns   `extra` of PLAN_STEP, LINKS_CHANGED and INJECTED events. Their text is only for people.
+ * Leaves the rules of the links that a command has changed to base/link_rule.h. */
+#ifndef FAULT_COMMAND_EVENT_H
+#define FAULT_COMMAND_EVENT_H
+
+#include "base/trace_text.h"
+#include "fault/command.h"
+
+struct command_event {
+    enum verb verb; /* VERB_COUNT if the event stands for no command */
+    bool is_off;    /* the command ends a fault or a load. For heal: it ends all faults of links */
+    peer_set peers; /* the peers that the event names, which may be none */
+    char text[TRACE_COMMAND_MAX + 1]; /* "delay 5ms on leader (3)"; "" if the kind has no text */
+    /* Only for LINKS_CHANGED and INJECTED: the length of `text` without the remark, and up to the
+     * end of the word `on` (0 if there is none). */
+    uint8_t typed_length, setting_length;
+};
+
+/* Return an event of one of the three kinds. `remark` follows the command's text; it may be "". */
+struct trace_event command_event_encode(enum trace_kind kind, const struct command *command,
+                                        const char *remark);
+/* Accepts any event. A KILLED event stands for `kill`, for example. */
+struct command_event command_event_decode(const struct trace_event *event);
+/* Return only the verb. This is much faster. */
+enum verb command_event_verb(const struct trace_event *event);
+/* Return true if the event injects the fault of this verb, or starts the load. */
+bool command_event_starts(const struct trace_event *event, enum verb verb);
+
+#endif
