@@ -33,7 +33,8 @@ struct running_lesson {
     struct supervisor supervisor;
     struct recorder recorder;
     const struct lesson_config *config;
-    const struct step *closing; /* the plan's last step, which contains the closing text */
+    const struct plan *plan;
+    const struct step *closing; /* the plan's last `say`, which contains the closing text */
     bool has_reached_closing;
     struct preset preset;
     struct lesson_page page;
@@ -79,9 +80,8 @@ static void speed_up(struct running_lesson *lesson)
     if (rate_ppm != wanted_ppm) cluster_set_clock_rate(lesson->supervisor.cluster, wanted_ppm);
 }
 
-/* Show a page until the reader continues. `enter` is the label of the Enter key. */
-static void show_page(struct running_lesson *lesson, enum lesson_state state, const char *text,
-                      enum pane pane, const char *enter)
+/* Show lesson->page until the reader continues. `enter` is the label of the Enter key. */
+static void show_page(struct running_lesson *lesson, enum lesson_state state, const char *enter)
 {
     struct lesson_page *page = &lesson->page;
     lesson->continued = lesson->reader.continued;
@@ -89,8 +89,6 @@ static void show_page(struct running_lesson *lesson, enum lesson_state state, co
     page->say_count++;
     page->page += !page->is_on_hold;
     page->time_ns = lesson->live.cluster_ns;
-    page->pane = pane;
-    lesson_set_text(page, text);
     snprintf(page->enter, sizeof(page->enter), "%s", enter);
     publish_page(lesson);
 }
@@ -141,17 +139,18 @@ static void stop_clock(struct running_lesson *lesson)
 }
 
 /* Show the text of a `say` statement. The clock is stopped until the reader continues. */
-static bool say(void *state, const char *text, enum pane pane)
+static bool say(void *state, const struct step *step)
 {
     struct running_lesson *lesson = state;
-    lesson->has_reached_closing = text == lesson->closing->value;
+    lesson->has_reached_closing = step == lesson->closing;
     if (lesson->has_reached_closing) return true;
     if (lesson->page.state == LESSON_WAITS) return try_continue(lesson);
     if (is_returning(lesson)) lesson->page.rate_ppm = lesson->plan_rate_ppm;
     else if (lesson->reader.continued == lesson->continued)
         lesson->page.rate_ppm = cluster_clock_rate(lesson->supervisor.cluster);
     stop_clock(lesson);
-    show_page(lesson, LESSON_WAITS, text, pane, "continues");
+    lesson_set_page(&lesson->page, lesson->plan, step);
+    show_page(lesson, LESSON_WAITS, "continues");
     return false;
 }
 
@@ -274,12 +273,16 @@ static void show_closing_page(struct running_lesson *lesson,
     char text[sizeof(page->text)], enter[sizeof(page->enter)];
     bool improvises = result->end == PLAN_RUNNING;
     page->rate_ppm = PPM;
-    if (!improvises && strstr(lesson->closing->value, " => ") == NULL) stop_clock(lesson);
+
+    struct lesson_page closing = *page;
+    lesson_set_page(&closing, lesson->plan, lesson->closing);
+    bool is_exercise = closing.solution[0] != '\0';
+    if (!improvises && !is_exercise) stop_clock(lesson);
     else if (!improvises) cluster_set_clock_rate(lesson->supervisor.cluster, PPM);
     clock_stop_at(lesson_clock(lesson), real_now_ns(), 0);
     if (!improvises && interpreter_exit_code(result->end) == config->part->expected_code) {
-        show_page(lesson, LESSON_OVER, lesson->closing->value, lesson->closing->pane,
-                  config->enter_label);
+        *page = closing;
+        show_page(lesson, LESSON_OVER, config->enter_label);
         return;
     }
     page->is_on_hold = true;
@@ -294,13 +297,15 @@ static void show_closing_page(struct running_lesson *lesson,
         snprintf(text, sizeof(text),
                  "The lesson did not go as planned, perhaps because the machine is busy. (%.250s)",
                  result->failure[0] != '\0' ? result->failure : "the bug had no effect");
-    show_page(lesson, LESSON_OVER, text, (enum pane)page->pane, enter);
+    lesson_set_text(page, text);
+    show_page(lesson, LESSON_OVER, enter);
 }
 
 static enum lesson_end run_plan_with_reader(struct running_lesson *lesson, const struct plan *plan)
 {
-    lesson->closing = &plan->steps[plan->count - 1];
-    CHECK(lesson->closing->kind == STEP_SAY);
+    lesson->plan = plan;
+    lesson->closing = lesson_closing_step(plan);
+
     struct interpreter *interpreter = interpreter_open(&lesson->live.backend, plan, NULL);
     bool has_left = false;
     while (!(has_left = reader_has_left(lesson)) && !reader_improvises(lesson) &&
@@ -352,14 +357,7 @@ static err_t open_lesson(struct running_lesson *lesson, const struct plan *plan)
     uint32_t part = (uint32_t)(config->part - lessons[config->number - 1].parts);
     lesson->page.page = lesson_pages_before(config->number, part);
     lesson->page.pages = lesson_count_pages(config->number);
-    const char *letters = strstr(config->part->plan, "\n# letters: ");
-    if (letters != NULL) sscanf(letters, "\n# letters: %7s", lesson->page.peer_letters);
-    const char *label = strstr(config->part->plan, "\n# label: ");
-    if (label != NULL) sscanf(label, "\n# label: %23[^\n]", lesson->page.label);
-    const char *watch = strstr(config->part->plan, "\n# watch: ");
-    if (watch != NULL) lesson->page.watched_peer = strtoul(strchr(watch, ':') + 1, NULL, 10);
-    lesson->page.hides_logs = strstr(config->part->plan, "\n# logs: hidden\n") != NULL;
-    lesson->page.shows_commit = strstr(config->part->plan, "\n# commit index: shown\n") != NULL;
+    lesson_apply_directions(&lesson->page, plan, plan->steps);
     if (config->first_page > lesson->page.page + 1) lesson->page.wanted_page = config->first_page;
     lesson->supervisor.lesson_reader = &lesson->reader;
     mark_running(lesson);

@@ -69,8 +69,12 @@ uint32_t lesson_pages_before(uint32_t number, uint32_t parts)
 {
     uint32_t pages = 0;
     for (uint32_t i = 0; i < parts; i++) {
-        const char *at = lessons[number - 1].parts[i].plan;
-        for (; at != NULL && (at = strstr(at, "\nsay ")) != NULL; at++) pages++;
+        const struct lesson_part *part = &lessons[number - 1].parts[i];
+        struct plan plan;
+        if (part->plan == NULL || lesson_parse(part, &plan) != ERR_OK) continue;
+
+        for (size_t k = 0; k < plan.count; k++) pages += plan.steps[k].kind == STEP_SAY;
+        plan_free(&plan);
     }
     return pages;
 }
@@ -88,30 +92,63 @@ err_t lesson_parse(const struct lesson_part *part, struct plan *plan)
     return err_set(err, "%s:%u:%u: %s", part->file, error.line, error.column, error.text);
 }
 
-/* Copy `text` up to the next separator. Return the text after the separator, or NULL. */
-static const char *copy_field(char *field, size_t size, const char *text, const char *separator)
-{
-    const char *end = strstr(text, separator);
-    snprintf(field, size, "%.*s", (int)(end != NULL ? (size_t)(end - text) : strlen(text)), text);
-    return end != NULL ? end + strlen(separator) : NULL;
-}
+#define SET_TEXT(field, text) snprintf(field, sizeof(field), "%s", text)
 
 void lesson_set_text(struct lesson_page *page, const char *text)
 {
+    SET_TEXT(page->text, text);
+
     memset(page->choices, 0, sizeof(page->choices));
-    page->right_choice = 0;
-    const char *body = copy_field(page->headline, sizeof(page->headline), text, " :: ");
-    if (body != NULL) text = body;
-    else page->headline[0] = '\0';
-    char terminal_text[sizeof(page->text)];
-    const char *web_text = copy_field(terminal_text, sizeof(terminal_text), text, " || ");
-    snprintf(page->web_text, sizeof(page->web_text), "%s", web_text != NULL ? web_text : "");
-    const char *solution = copy_field(page->text, sizeof(page->text), terminal_text, " => ");
-    snprintf(page->solution, sizeof(page->solution), "%s", solution != NULL ? solution : "");
-    if (web_text != NULL || solution != NULL) return;
-    text = copy_field(page->text, sizeof(page->text), text, " | ");
-    for (uint32_t i = 0; i < LESSON_CHOICES && text != NULL; i++) {
-        if (*text == '*') page->right_choice = i + 1;
-        text = copy_field(page->choices[i], sizeof(page->choices[i]), text + (*text == '*'), " | ");
+    page->right_choice = page->selected_peer = 0;
+    page->headline[0] = page->solution[0] = '\0';
+    page->web_text[0] = page->web_question[0] = page->web_answer[0] = '\0';
+}
+
+void lesson_apply_directions(struct lesson_page *page, const struct plan *plan,
+                             const struct step *first)
+{
+    const struct step *end = plan->steps + plan->count;
+    uint32_t choices = 0;
+
+    for (const struct step *step = first; step < end && step->kind != STEP_SAY; step++) {
+        if (step->kind != STEP_WITH) continue;
+
+        switch (step->direction) {
+        case WITH_CHOICE:
+        case WITH_RIGHT_CHOICE:
+            CHECK(choices < LESSON_CHOICES);
+            SET_TEXT(page->choices[choices], step->value);
+            choices++;
+            if (step->direction == WITH_RIGHT_CHOICE) page->right_choice = choices;
+            break;
+        case WITH_HEADLINE: SET_TEXT(page->headline, step->value); break;
+        case WITH_ANSWER: SET_TEXT(page->solution, step->value); break;
+        case WITH_WEB_TEXT: SET_TEXT(page->web_text, step->value); break;
+        case WITH_WEB_QUESTION: SET_TEXT(page->web_question, step->value); break;
+        case WITH_WEB_ANSWER: SET_TEXT(page->web_answer, step->value); break;
+        case WITH_LETTERS: SET_TEXT(page->peer_letters, step->value); break;
+        case WITH_LABEL: SET_TEXT(page->label, step->value); break;
+        case WITH_SELECTED_PEER: page->selected_peer = step->number; break;
+        case WITH_WATCHED_PEER: page->watched_peer = step->number; break;
+        case WITH_HIDDEN_LOGS: page->hides_logs = true; break;
+        case WITH_COMMIT_INDEXES: page->shows_commit = true; break;
+        case DIRECTION_COUNT: break;
+        }
     }
+}
+
+void lesson_set_page(struct lesson_page *page, const struct plan *plan, const struct step *say)
+{
+    page->pane = say->pane;
+    lesson_set_text(page, say->value);
+    lesson_apply_directions(page, plan, say + 1);
+}
+
+const struct step *lesson_closing_step(const struct plan *plan)
+{
+    const struct step *step = &plan->steps[plan->count - 1];
+    while (step > plan->steps && step->kind == STEP_WITH) step--;
+
+    CHECK(step->kind == STEP_SAY);
+    return step;
 }

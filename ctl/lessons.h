@@ -3,10 +3,6 @@
  * Owns   the order and titles of lessons, and the bug and the expected exit code of each part. All
  *        other text is in the plans. The last `say` in a plan is shown when the plan ends, even if
  *        it has failed. The clock then runs only if that page is an exercise.
- *        A comment such as "# letters: -ab" labels peers 2 and 3 as (a) and (b).
- *        "# watch: 3" highlights only peer 3's next_index. "# label: TEXT" appears in the header.
- *        "# logs: hidden" gives the room of the logs to the diagram, on slides and small screens.
- *        "# commit index: shown" adds each peer's commit index to its card on all slides.
  * Leaves running a lesson to ctl/lesson_run.h. */
 #ifndef CTL_LESSONS_H
 #define CTL_LESSONS_H
@@ -35,10 +31,14 @@ uint32_t lesson_pages_before(uint32_t number, uint32_t parts);
 uint32_t lesson_count_pages(uint32_t number);
 /* Parse the part's plan. On ERR_INPUT, err_context() gives the line number. */
 err_t lesson_parse(const struct lesson_part *part, struct plan *plan);
-/* Store the text of a `say` statement in a page. The text may end with the choices of a prediction,
- * of which a star marks the right one: "Who wins? | peer 1 | *no candidate". Or the answer to an
- * exercise may follow after " => ", and then a text for web pages after " || ".
- * A headline may come first, before " :: ". */
+/* Store a text in a page, and remove the directions that belonged to the previous text. */
 void lesson_set_text(struct lesson_page *page, const char *text);
+/* Apply the `with` statements from step `first` of a built-in plan up to its next `say`. */
+void lesson_apply_directions(struct lesson_page *page, const struct plan *plan,
+                             const struct step *first);
+/* Store the text, the pane and the directions of `say`, which is a step of `plan`. */
+void lesson_set_page(struct lesson_page *page, const struct plan *plan, const struct step *say);
+/* Return the `say` with which a lesson's plan must end. */
+const struct step *lesson_closing_step(const struct plan *plan);
 
 #endif

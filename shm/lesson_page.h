@@ -21,10 +21,11 @@ struct lesson_page {
     /* 1 if the lesson stopped early, for example because the user changed the cluster. The state is
      * then LESSON_OVER, and continuing returns to page number `page`. */
     uint64_t is_on_hold;
-    uint64_t wanted_page;  /* the lesson turns all pages before this one by itself; 0: none */
-    uint64_t watched_peer; /* the follower that the text is about, or 0 */
-    uint64_t hides_logs;   /* 1 if no page is about the logs, so the diagram may take their room */
-    uint64_t shows_commit; /* 1 if the lesson is about the commit index, so its slides show it */
+    uint64_t wanted_page;   /* the lesson turns all pages before this one by itself; 0: none */
+    uint64_t selected_peer; /* the peer that this page selects, or 0 */
+    uint64_t watched_peer;  /* the follower that the text is about, or 0 */
+    uint64_t hides_logs;    /* 1 if no page is about the logs, so the diagram may take their room */
+    uint64_t shows_commit;  /* 1 if the lesson is about the commit index, so its slides show it */
     /* for each peer from 1, its letter in a figure of the paper, or "-"; see strip_peer_label */
     char peer_letters[8];
     /* If the text ends with a question, the reader can predict the answer. The next page reveals
@@ -35,9 +36,9 @@ struct lesson_page {
     char enter[72];  /* what the Enter key does, such as "continues" */
     char label[24];  /* shown in place of the name of a bug, such as "correct rule" */
     char text[1024]; /* the lesson text; words in `backquotes` refer to something on the screen */
-    /* If the text needs a terminal, web pages show this text instead. It may end with a question
-     * and its answer, which is hidden at first. */
-    char web_text[512];
+    /* If the text needs a terminal, web pages show this text instead. It may be followed by a
+     * question and its answer, which is hidden at first. */
+    char web_text[320], web_question[192], web_answer[320];
     char solution[384]; /* the answer to the exercise in `text`, or "" */
     char headline[56];  /* the point of the page, which web pages show above the picture */
 };

@@ -15,6 +15,7 @@
 #include "check/safety.h"
 #include "fault/command.h"
 #include "fault/plan/expect.h"
+#include "fault/plan/plan.h"
 
 /* An operation that a plan has started. It belongs to the backend and is valid until the backend is
  * closed. */
@@ -69,9 +70,9 @@ struct backend {
     /* Append the protocol errors of a user's nodes to a failure message. The function pointer is
      * NULL if the first such error ends the run. */
     void (*add_node_problems)(void *state, struct out *out);
-    /* Open a pane and show `text` to the user. Return false until the user has read it. The
+    /* Show a `say` statement to the user. Return false until the user has read it. The
      * function pointer is NULL if there is no user. */
-    bool (*say)(void *state, const char *text, enum pane pane);
+    bool (*say)(void *state, const struct step *step);
     /* Return the time on the cluster clock, in ns, as events and recordings show it. */
     uint64_t (*cluster_now)(void *state);
     /* Set the time of an event for a step of the plan, and add the event to the trace. The function

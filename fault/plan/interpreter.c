@@ -406,7 +406,7 @@ static size_t run_end(struct interpreter *run, const struct step *step)
 static bool run_say(struct interpreter *run, const struct step *step)
 {
     const struct backend *backend = run->backend;
-    if (backend->say != NULL && !backend->say(backend->state, step->value, step->pane)) {
+    if (backend->say != NULL && !backend->say(backend->state, step)) {
         poll_again_soon(run);
         return false;
     }
@@ -443,6 +443,7 @@ static bool run_step(struct interpreter *run, const struct step *step)
         break;
     case STEP_EXPECT: is_done = run_expect(run, step); break;
     case STEP_SAY: is_done = run_say(run, step); break;
+    case STEP_WITH: break; /* the backend has read it together with its `say` */
     case STEP_REPEAT: run_repeat(run); break;
     case STEP_END: next = run_end(run, step); break;
     }

@@ -13,6 +13,11 @@ const struct statement_row statement_rows[STATEMENT_COUNT] = {
     STATEMENT_LIST(STATEMENT_ROW)
 #undef STATEMENT_ROW
 };
+const struct direction_row direction_rows[DIRECTION_COUNT] = {
+#define DIRECTION_ROW(name, word, argument) { word, TAKES_##argument },
+    DIRECTION_LIST(DIRECTION_ROW)
+#undef DIRECTION_ROW
+};
 const struct expect_row expect_rows[EXPECT_COUNT] = {
 #define EXPECT_ROW(name, words, argument, waits, help) { words, argument, waits, help },
     EXPECT_LIST(EXPECT_ROW)
@@ -221,6 +226,22 @@ static void parse_say(struct parser *parser, struct step *step)
         step->pane = (enum pane)line_one_of(&parser->line, "a pane", pane_titles, PANE_COUNT);
 }
 
+static void parse_with(struct parser *parser, struct step *step)
+{
+    struct line_parser *line = &parser->line;
+    const char *words[DIRECTION_COUNT];
+    for (size_t i = 0; i < DIRECTION_COUNT; i++) words[i] = direction_rows[i].word;
+
+    size_t found = line_one_of(line, "a direction", words, DIRECTION_COUNT);
+    if (found >= DIRECTION_COUNT) return;
+
+    step->direction = (enum lesson_direction)found;
+    if (direction_rows[found].argument == TAKES_TEXT)
+        step->value = line_text(line, "a text", 1, TEXT_MAX);
+    if (direction_rows[found].argument == TAKES_PEER)
+        step->number = line_number(line, "a peer", 1, parser->plan.peers);
+}
+
 static void parse_repeat(struct parser *parser, struct step *step)
 {
     step->number = line_number(&parser->line, "a number of rounds", 1, UINT32_MAX);
@@ -261,10 +282,9 @@ static void parse_command(struct parser *parser, struct step *step)
 static void parse_statement(struct parser *parser, bool after_at)
 {
     static void (*const parsers[])(struct parser *, struct step *) = {
-        [STEP_CLUSTER] = parse_cluster, [STEP_AT] = parse_at,
-        [STEP_EVERY] = parse_every,     [STEP_WAIT] = parse_wait,
-        [STEP_EXPECT] = parse_expect,   [STEP_SAY] = parse_say,
-        [STEP_REPEAT] = parse_repeat,   [STEP_END] = parse_end,
+        [STEP_CLUSTER] = parse_cluster, [STEP_AT] = parse_at,         [STEP_EVERY] = parse_every,
+        [STEP_WAIT] = parse_wait,       [STEP_EXPECT] = parse_expect, [STEP_SAY] = parse_say,
+        [STEP_REPEAT] = parse_repeat,   [STEP_END] = parse_end,       [STEP_WITH] = parse_with,
         [STEP_COMMAND] = parse_command,
     };
     struct line_parser *line = &parser->line;

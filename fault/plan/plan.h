@@ -41,6 +41,8 @@
     X(EXPECT, "expect", "EXPECTATION [within TIME | for TIME]",                                    \
       "fail unless EXPECTATION is met: now, at some point within TIME, or throughout TIME")        \
     X(SAY, "say", "TEXT [on PANE]", "show TEXT to the user, and open a pane of the dashboard")     \
+    X(WITH, "with", "DIRECTION [TEXT | PEER]",                                                     \
+      "in a lesson, add a headline, a choice or another direction to the `say` above")             \
     X(REPEAT, "repeat", "N", "run the lines up to `end` N times")                                  \
     X(END, "end", "", "mark the end of the repeated lines")
 #define STATEMENT_ENUM(name, word, arguments, help) STEP_##name,
@@ -91,6 +93,31 @@ struct expect_row {
 };
 extern const struct expect_row expect_rows[EXPECT_COUNT];
 
+/* DIRECTION(name, word, argument): what `with` adds to a page of a lesson. Those from WATCHED_PEER
+ * on also hold for all later pages, and can precede the first one. CONTRIBUTING.md explains them. */
+#define DIRECTION_LIST(X)                                                                          \
+    X(HEADLINE, "headline", TEXT)                                                                  \
+    X(CHOICE, "choice", TEXT)                                                                      \
+    X(RIGHT_CHOICE, "right-choice", TEXT)                                                          \
+    X(ANSWER, "answer", TEXT)                                                                      \
+    X(WEB_TEXT, "web-text", TEXT)                                                                  \
+    X(WEB_QUESTION, "web-question", TEXT)                                                          \
+    X(WEB_ANSWER, "web-answer", TEXT)                                                              \
+    X(SELECTED_PEER, "selected-peer", PEER)                                                        \
+    X(WATCHED_PEER, "watched-peer", PEER)                                                          \
+    X(LETTERS, "letters", TEXT)                                                                    \
+    X(LABEL, "label", TEXT)                                                                        \
+    X(HIDDEN_LOGS, "hidden-logs", NOTHING)                                                         \
+    X(COMMIT_INDEXES, "commit-indexes", NOTHING)
+#define DIRECTION_ENUM(name, word, argument) WITH_##name,
+enum lesson_direction { DIRECTION_LIST(DIRECTION_ENUM) DIRECTION_COUNT };
+#undef DIRECTION_ENUM
+struct direction_row {
+    const char *word;
+    enum { TAKES_NOTHING, TAKES_TEXT, TAKES_PEER } argument;
+};
+extern const struct direction_row direction_rows[DIRECTION_COUNT];
+
 #define WAIT_WITHIN_NS (30 * NS_PER_S)
 #define EVERY_MIN_NS NS_PER_MS
 #define REPEAT_DEPTH_MAX 16       /* maximum nesting depth of repeats */
@@ -120,7 +147,8 @@ struct step {
     bool no_answer;                /* for COMMAND: true if the operation must not succeed */
     /* the arguments of EXPECT_VALUE, or the text of SAY (in `value`) */
     const char *key, *value;
-    enum pane pane; /* for SAY: the pane to open */
+    enum pane pane;                  /* for SAY: the pane to open */
+    enum lesson_direction direction; /* for WITH; its argument is `value` or `number` */
 };
 /* A parsed plan. A line can become more than one step: "at 2s kill leader" is an AT and a COMMAND.
  * The times of AT steps never decrease within a round. */

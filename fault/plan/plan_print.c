@@ -75,6 +75,12 @@ static void out_step(struct out *out, const struct step *step)
         out_word(out, step->value);
         if (step->pane != PANE_CLUSTER) out_add(out, " on %s", pane_titles[step->pane]);
         break;
+    case STEP_WITH:
+        out_add(out, "with %s%s", direction_rows[step->direction].word,
+                step->value != NULL ? " " : "");
+        if (step->value != NULL) out_word(out, step->value);
+        if (step->number != 0) out_add(out, " %llu", U(step->number));
+        break;
     case STEP_REPEAT: out_add(out, "repeat %llu", U(step->number)); break;
     case STEP_END: out_add(out, "end"); break;
     }

@@ -231,6 +231,13 @@ static struct plan random_plan(struct rng *rng)
             step->value = text(rng, 0, space[0]);
             step->pane = (enum pane)below(rng, PANE_COUNT);
             break;
+        case STEP_WITH:
+            step->direction = (enum lesson_direction)below(rng, DIRECTION_COUNT);
+            if (direction_rows[step->direction].argument == TAKES_TEXT)
+                step->value = text(rng, 1, space[0]);
+            if (direction_rows[step->direction].argument == TAKES_PEER)
+                step->number = number(rng, 1, plan.peers);
+            break;
         case STEP_REPEAT:
             step->number = number(rng, 1, UINT32_MAX);
             open[depth++] = i;

@@ -5,6 +5,7 @@
 #include "ctl/lessons.h"
 #include "tests/harness/frames.h"
 #include "tests/harness/group.h"
+#include "tests/harness/lesson_pages.h"
 #include "tests/harness/scenes.h"
 #include "viz/view/lesson_strip.h"
 
@@ -22,7 +23,7 @@ static void open_page(const char *text)
     model->lesson = (struct lesson_page){
         .state = LESSON_WAITS, .number = 2, .say_count = 1, .pane = PANE_CLUSTER
     };
-    lesson_set_text(&model->lesson, text);
+    set_page(&model->lesson, text);
     state_derive(&model->cluster);
     strip_update(view, model);
 }
@@ -58,7 +59,8 @@ static void menu_follows_the_keys(void **state)
 static void wide_screen_stacks_the_choices(void **state)
 {
     UNUSED(state);
-    open_page("How many? | one | *two | three | four");
+    open_page(
+        "with choice one\nwith right-choice two\nwith choice three\nwith choice four\nHow many?");
     assert_shown(120, "│ ○ one\n");
     assert_shown(120, "│ ○ four\n");
     assert_shown(120, "Up/Down to choose  Enter shows answer");
@@ -69,7 +71,7 @@ static void wide_screen_stacks_the_choices(void **state)
 static void page_selects_the_peer_to_watch(void **state)
 {
     UNUSED(state);
-    open_page("Watch peer 4.");
+    open_page("with selected-peer 4\nLook.");
     assert_shown(80, "▸peer 4");
 }
 
@@ -87,7 +89,7 @@ static void big_type_has_room_for_a_headline_above_a_long_text(void **state)
     UNUSED(state);
     char text[400];
     struct out out = { text, sizeof(text), 0 };
-    out_add(&out, "The point ::");
+    out_add(&out, "with headline \"The point\"\n");
     for (int i = 0; i < 28; i++) out_add(&out, " Look here.");
     open_page(text);
     view->big_type = true;
@@ -124,7 +126,7 @@ static void clicker_does_not_skip_a_page_that_has_just_appeared(void **state)
 static void answer_does_not_follow_a_statement(void **state)
 {
     UNUSED(state);
-    open_page("It never works :: Does it work now? => Answer: Yes.");
+    open_page("with headline \"It never works\"\nwith answer \"Answer: Yes.\"\nDoes it work now?");
     assert_shown(80, "\n It never works\n");
     type_keys(view, model, "a");
     assert_shown(80, "\n Answer: Yes.\n");

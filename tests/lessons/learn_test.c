@@ -223,7 +223,7 @@ static bool is_exercise(const struct walk *walk)
 {
     const struct lesson_part *part =
         &lessons[strtoul(walk->number, NULL, 10) - 1].parts[walk->parts];
-    return walk->over && strstr(part->plan, " => ") != NULL;
+    return walk->over && strstr(part->plan, "with answer ") != NULL;
 }
 
 static void check_page(struct walk *walk, json_t *status, bool waits)

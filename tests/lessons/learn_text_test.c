@@ -9,6 +9,7 @@
 #include "record/recording.h"
 #include "tests/harness/cmocka.h"
 #include "tests/harness/frames.h"
+#include "tests/harness/lesson_pages.h"
 #include "tests/harness/sandbox.h"
 #include "tests/harness/scenes.h"
 #include "viz/input/keys.h"
@@ -22,7 +23,7 @@ static void add_page(struct view *view, struct model *model, const char *text)
 {
     model->lesson.state = LESSON_WAITS;
     model->lesson.page = ++model->lesson.say_count;
-    lesson_set_text(&model->lesson, text);
+    set_page(&model->lesson, text);
     strip_update(view, model);
 }
 
@@ -42,13 +43,17 @@ static bool check_page(const struct model *model, struct view *view)
     for (const char *c = page->text; *c != '\0'; c++) marks += *c == '`';
     if (strip_rows(view, COLUMNS) > STRIP_ROWS || marks % 2 != 0)
         fail_msg("too long, or a ` is missing: %s", page->text);
-    const char *for_web = page->web_text[0] != '\0' ? page->web_text : page->text;
+    char web[sizeof(page->text)];
+    snprintf(web, sizeof(web), "%s%s%s", page->web_text, page->web_question, page->web_answer);
+    const char *for_web = web[0] != '\0' ? web : page->text;
     if (strcasestr(for_web, "press ") != NULL || strstr(for_web, "ringside ") != NULL)
         fail_msg("a web page has no terminal: %s", for_web);
-    if (page->web_text[0] != '\0' && strstr(page->text, "? ") == NULL &&
+    if (web[0] != '\0' && strstr(page->text, "? ") == NULL &&
         page->text[strlen(page->text) - 1] != '?')
         fail_msg("an exercise must ask for its result, not tell it: %s", page->text);
     assert_true(strlen(page->web_text) + 1 < sizeof(page->web_text));
+    assert_true(strlen(page->web_question) + 1 < sizeof(page->web_question));
+    assert_true(strlen(page->web_answer) + 1 < sizeof(page->web_answer));
     if (page->headline[0] == '\0' || strlen(page->headline) + 1 == sizeof(page->headline))
         fail_msg("the headline is missing or too long: %s", page->text);
     const char *citation = strstr(page->text, "[Raft ");
@@ -75,8 +80,12 @@ static uint32_t check_part(const struct lesson_part *part)
     assert_int_equal(lesson_parse(part, &plan), ERR_OK);
     for (size_t i = 0; i < plan.count; i++) {
         if (plan.steps[i].kind != STEP_SAY) continue;
-        add_page(view, model, plan.steps[i].value);
-        if (i + 1 == plan.count) view->strip.lesson.state = LESSON_OVER; /* shows the timeline */
+        model->lesson.state = LESSON_WAITS;
+        model->lesson.page = ++model->lesson.say_count;
+        lesson_set_page(&model->lesson, &plan, &plan.steps[i]);
+        strip_update(view, model);
+        if (&plan.steps[i] == lesson_closing_step(&plan))
+            view->strip.lesson.state = LESSON_OVER; /* shows the timeline */
         if (strip_answered(view) != NULL && !shows(model, view, "? Answer: "))
             fail_msg("the question is too long to repeat: %s", strip_answered(view)->page.text);
         if (strip_answered(view) != NULL && !shows(model, view, model->lesson.headline))
@@ -84,9 +93,9 @@ static uint32_t check_part(const struct lesson_part *part)
         predictions += check_page(model, view);
     }
     assert_true(model->lesson.page >= 3);
-    assert_int_equal(plan.steps[plan.count - 1].kind, STEP_SAY);
     assert_int_equal(strip_choice_count(view), 0); /* no page could reveal the answer */
-    if (model->lesson.web_text[0] != '\0') {       /* the page is an exercise */
+    if (model->lesson.web_text[0] != '\0' ||
+        model->lesson.web_question[0] != '\0') { /* the page is an exercise */
         type_keys(view, model, "a");
         if (!shows(model, view, "a exercise") || strip_rows(view, COLUMNS) > STRIP_ROWS)
             fail_msg("the answer is missing or too long: %s", part->file);
@@ -121,7 +130,7 @@ static void next_page_reveals_the_answer(void **state)
     for (size_t i = 0; i < COUNT(rows); i++) {
         struct model *model = scene_steady();
         struct view *view = new_view(model, false);
-        add_page(view, model, "Look. How `many`? | one | *two");
+        add_page(view, model, "with choice one\nwith right-choice two\nLook. How `many`?");
         type_keys(view, model, rows[i].keys);
         assert_true(shows(model, view, rows[i].choices));
         strip_forward(view, model);
@@ -160,7 +169,7 @@ static void one_press_continues_with_or_without_a_prediction(void **state)
     for (size_t i = 0; i < COUNT(rows); i++) {
         struct model *model = scene_steady();
         struct view *view = new_view(model, false);
-        add_page(view, model, "How many? | one | *two");
+        add_page(view, model, "with choice one\nwith right-choice two\nHow many?");
         assert_true(shows(model, view, "Up/Down to choose:"));
         assert_true(shows(model, view, "Enter shows answer"));
         for (const char *key = rows[i]; *key != '\0'; key++)
@@ -177,7 +186,7 @@ static void running_lesson_does_not_ask_again(void **state)
     UNUSED(state);
     struct model *model = scene_steady();
     struct view *view = new_view(model, false);
-    add_page(view, model, "How many? | one | *two");
+    add_page(view, model, "with choice one\nwith right-choice two\nHow many?");
     model->lesson.state = LESSON_RUNS;
     strip_update(view, model);
     assert_true(shows(model, view, "Your prediction:"));
@@ -192,7 +201,8 @@ static void left_and_right_turn_pages_after_a_prediction(void **state)
     for (int has_choices = 0; has_choices < 2; has_choices++) {
         struct model *model = scene_steady();
         struct view *view = new_view(model, false);
-        add_page(view, model, has_choices ? "How many? | one | *two" : "Look.");
+        add_page(view, model,
+                 has_choices ? "with choice one\nwith right-choice two\nHow many?" : "Look.");
         add_page(view, model, "Look again.");
         char *frame = frame_text(model, view, 160, 50);
         assert_non_null(strstr(frame, "←→ page"));
@@ -219,7 +229,7 @@ static void prediction_does_not_offer_the_arrows_in_another_pane(void **state)
     UNUSED(state);
     struct model *model = scene_steady();
     struct view *view = new_view(model, false);
-    add_page(view, model, "How many? | one | *two");
+    add_page(view, model, "with choice one\nwith right-choice two\nHow many?");
     assert_true(shows(model, view, "Up/Down to choose:"));
     keys_handle(view, model, true, KEY_F(7));
     assert_true(shows(model, view, " a to choose:"));
@@ -235,7 +245,8 @@ static void arrows_choose_and_a_replay_keeps_the_choice(void **state)
         struct model *model = scene_steady();
         struct view *view = new_view(model, false);
         view->strip.what_if = &shared;
-        add_page(view, model, "How many? | one | *two | three");
+        add_page(view, model,
+                 "with choice one\nwith right-choice two\nwith choice three\nHow many?");
         static const int keys[] = { KEY_DOWN, KEY_UP, KEY_DOWN, KEY_UP, KEY_UP };
         for (size_t i = 0; i < COUNT(keys) && !is_replay; i++)
             keys_handle(view, model, true, (wint_t)keys[i]);
@@ -350,10 +361,11 @@ static void headline_belongs_to_one_page(void **state)
 {
     UNUSED(state);
     struct lesson_page page;
-    lesson_set_text(&page, "Peers vote :: How many? | one | *two");
+    set_page(&page,
+             "with headline \"Peers vote\"\nwith choice one\nwith right-choice two\nHow many?");
     assert_string_equal(page.headline, "Peers vote");
     assert_string_equal(page.text, "How many?");
-    lesson_set_text(&page, "The lesson is on hold.");
+    set_page(&page, "The lesson is on hold.");
     assert_string_equal(page.headline, "");
 }
 
@@ -362,7 +374,7 @@ static void narrow_screen_shows_the_headline_only_in_a_free_row(void **state)
     UNUSED(state);
     struct model *model = scene_steady();
     struct view *view = new_view(model, false);
-    char text[320] = "Peers vote once :: Look.";
+    char text[320] = "with headline \"Peers vote once\"\nLook.";
     add_page(view, model, "The first page.");
     add_page(view, model, text);
     assert_true(shows(model, view, "\n Peers vote once\n Look.\n"));
@@ -381,9 +393,9 @@ static void answer_keeps_the_headline_unless_a_message_needs_the_row(void **stat
     UNUSED(state);
     struct model *model = scene_steady();
     struct view *view = new_view(model, false);
-    char text[320] = "Peers vote once ::";
+    char text[320] = "with headline \"Peers vote once\"\n";
     for (int i = 0; i < 35; i++) strcat(text, " Look.");
-    add_page(view, model, "How many? | one | *two");
+    add_page(view, model, "with choice one\nwith right-choice two\nHow many?");
     add_page(view, model, strcat(text, " The end."));
     for (int i = 0; i < 3; i++) {
         view->big_type = i == 2;
@@ -435,7 +447,7 @@ static void right_reveals_the_answer_only_after_a_choice(void **state)
     struct model *model = scene_steady();
     struct view *view = new_view(model, false);
     add_page(view, model, "Look.");
-    add_page(view, model, "How many? | one | *two");
+    add_page(view, model, "with choice one\nwith right-choice two\nHow many?");
     static const struct {
         wint_t key;
         const char *text;
@@ -488,7 +500,8 @@ static void key_toggles_between_an_exercise_and_its_answer(void **state)
     UNUSED(state);
     struct model *model = scene_steady();
     struct view *view = new_view(model, false);
-    add_page(view, model, "Try it. Who wins? => Peer 9 wins. || Web text.");
+    add_page(view, model,
+             "with answer \"Peer 9 wins.\"\nwith web-text \"Web text.\"\nTry it. Who wins?");
     assert_string_equal(model->lesson.web_text, "Web text.");
     for (int presses = 0; presses < 3; presses++) {
         bool is_revealed = presses == 1;
@@ -501,7 +514,7 @@ static void key_toggles_between_an_exercise_and_its_answer(void **state)
     assert_true(shows(model, view, "Look."));
     assert_false(shows(model, view, "a answer"));
     view->is_film = true;
-    add_page(view, model, "Who wins? => Peer 9 wins.");
+    add_page(view, model, "with answer \"Peer 9 wins.\"\nWho wins?");
     assert_false(shows(model, view, "a answer"));
     free(view);
     free(model);

@@ -552,7 +552,8 @@ static void repair_shows_messages_and_marks_for_one_follower(void **state)
     assert_value("[...make('div', {}, ...drawPicture(sample, 3, true)).querySelectorAll('.marks, "
                  ".dialog')].map(part => part.textContent).join()",
                  "match^next,1 → 2 is entry 2 of term 2?");
-    assert_value("[1, 0].map(votedFor => drawBallot(0, { role: 'follower', term: 8, votedFor }, "
+    assert_value("[1, 0].map(votedFor => drawBallot(0, { condition: 'up', role: 'follower', term: "
+                 "8, votedFor }, "
                  "{ term: 8 }).textContent).join()",
                  "yes,no");
 }

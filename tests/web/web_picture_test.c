@@ -27,7 +27,7 @@ static void explanation_draws_the_message_of_its_step(void **state)
                     "document.querySelector('#numbers .cause').click() ?? "
                     "frames[current].named.message + ' ' + "
                     "[...document.querySelectorAll('.ring .pill')].map(pill => pill.textContent)",
-                    "2,1,yes yes");
+                    "2,1,yes,vote yes");
 }
 
 static const char story[] = "cluster 5 seed 7 preset watch\ntimeout 1\nwait 1s\n"

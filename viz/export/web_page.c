@@ -106,7 +106,7 @@ static void put_field(FILE *file, const char *text, size_t size)
     fputc('\t', file);
 }
 
-/* Add a lesson's title, a page's headline, its text, its text for the web, the right choice and
+/* Add a lesson's title, a page's headline, its text, its three texts for the web, the right choice and
  * the choices. */
 static void put_lesson(FILE *file, const struct lesson_page *page)
 {
@@ -115,6 +115,8 @@ static void put_lesson(FILE *file, const struct lesson_page *page)
     put_field(file, page->headline, sizeof(page->headline));
     put_field(file, page->text, sizeof(page->text));
     put_field(file, page->web_text, sizeof(page->web_text));
+    put_field(file, page->web_question, sizeof(page->web_question));
+    put_field(file, page->web_answer, sizeof(page->web_answer));
     fprintf(file, "%llu\t", U(page->right_choice));
     for (size_t i = 0; i < LESSON_CHOICES; i++)
         put_field(file, page->choices[i], sizeof(page->choices[i]));

@@ -26,10 +26,8 @@ async function unpack(text) {
 }
 
 /* A page that needs a terminal has another text for the web. It may end with an exercise: a question and its solution. */
-function readPage(title, text, webText) {
-  const [, before, exercise, solution] = webText.match(/^(.*?)(?:^|(?<=\.) )([^.]*\?) (.*)/) ?? [];
-  return { title, text: before ?? (webText || text), exercise, solution };
-}
+const readPage = (title, text, webText, exercise, solution) =>
+  exercise ? { title, text: webText, exercise, solution } : { title, text: webText || text };
 
 /* The format is described in web_page.c. An empty row is the same as in the previous frame. */
 function readRecordings(text) {
@@ -38,12 +36,12 @@ function readRecordings(text) {
     if (i % 2) return diagrams.push(part);
     for (const frame of part.split("\f")) {
       const [head, state, ...lines] = frame.split("\n");
-      const [time, at, mark, row, event, line, caption, title, headline, text, webText, right, ...choices] = head.split("\t");
+      const [time, at, mark, row, event, line, caption, title, headline, text, webText, exercise, solution, right, ...choices] = head.split("\t");
       rows = lines.map((line, y) => line || rows[y]);
       /* outside of lessons, the reason for a failure has its own place on the page */
       lastCaption = text ? "" : mark === "x" && !lesson ? byId("verdict").textContent : caption || lastCaption;
       /* `asked` is the page whose question this page answers */
-      if (text) lesson = { ...readPage(title, text, webText), choices: choices.filter(Boolean), right: right - 1,
+      if (text) lesson = { ...readPage(title, text, webText, exercise, solution), choices: choices.filter(Boolean), right: right - 1,
         asked: lesson?.right >= 0 && lesson.title === title ? lesson : null };
       frames.push({ time, at: begin + +at, mark, isEvent: caption !== "", row: +row, event: +event, caption: lastCaption,
         line: +line, lesson, headline, rows, state, part: diagrams.length });
@@ -666,7 +664,7 @@ function listEvents() {
     const earlier = rows.filter(row => row.term === term);
     const row = earlier.find(row => splits.has(term) || time - row.time < 0.1) ?? rows[rows.push({ frame, term, time, peers: new Set() }) - 1];
     row.isForced ||= isForced;
-    peers.forEach((peer, i) => peer.term === term && /candidate|leader/.test(peer.role) &&
+    peers.forEach((peer, i) => peer.term === term && peer.condition !== "dead" && peer.role !== "follower" &&
       !earlier.some(row => row.peers.has(i + 1)) && row.peers.add(i + 1));
   }
   return rows.map(row => row.peers?.size ? describeElection(row, splits) : { kind: "e", text: brief(frames[row.frame].caption), ...row })

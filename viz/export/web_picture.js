@@ -22,7 +22,9 @@ const label = (x, y, style, ...text) => make("text", { x, y, class: style }, ...
 const pill = (x, y, style, text) => at(x, y, `pill ${style}`, box(14 + 8 * text.length, 22, 11), label(0, 0, "", text));
 const drawing = (style, title, width, height, ...children) => make("svg",
   { class: style, role: "img", "aria-label": title, viewBox: `0 0 ${width} ${height}`, style: `--width:${width};--height:${height}` }, ...children);
-const roleClass = role => "role " + (role.match(/dead|disk|paused|stale|leader|candidate/)?.[0] ?? "follower");
+/* `role` and `condition` are enums (web_state.c). `title` is the text that describes both. */
+const roleClass = ({ role, condition }) => "role " + ({ up: role, unknown: "follower" }[condition] ?? condition);
+const actsAs = (peer, role) => peer.condition === "up" && peer.role === role;
 
 /* ---- ring ---- */
 
@@ -44,16 +46,16 @@ function drawTimer(steps, y) {
 
 /* A leader shows its votes only until its first client entry. After that, they would look like acknowledgments. */
 function drawPeer(peer, id, [x, y], scale, isLesson) {
-  const hasVotes = peer.votes && !peer.hasClientEntry && /^(leader|candidate)/.test(peer.role), left = PADDING - CARD.width / 2;
+  const hasVotes = peer.votes && !peer.hasClientEntry && peer.condition === "up", left = PADDING - CARD.width / 2;
   const hasCommit = peer.commitIndex !== undefined;
   /* on a slide, the term has its own row, so that the back row can read it */
   const words = isLesson ? [at(left + 7, -18, "number", make("circle", { r: 9 }), label(0, 0, "name", id)),
-    label(left + 21, -18, peer.role.length > 10 ? "start long" : "start", peer.role),
+    label(left + 21, -18, peer.title.length > 10 ? "start long" : "start", peer.title),
     label(left, 2, hasCommit ? "term start" : "term large start", `term ${peer.term}`),
     hasCommit ? label(-left, 2, "commit end", `commit ${peer.commitIndex}`) : ""] :
     [label(left, -17, "name start", `peer ${id}`), label(-left, -16, "term end", `${peer.term > 99 ? "t" : "term "}${peer.term}`),
-      label(left, 2, peer.role.length > 13 ? "start long" : "start", peer.role)];
-  return make("g", { class: roleClass(peer.role), transform: `translate(${x} ${y}) scale(${scale})` }, box(CARD.width, CARD.height, 10), ...words,
+      label(left, 2, peer.title.length > 13 ? "start long" : "start", peer.title)];
+  return make("g", { class: roleClass(peer), transform: `translate(${x} ${y}) scale(${scale})` }, box(CARD.width, CARD.height, 10), ...words,
     hasVotes ? label(left, 19, "start long", "votes") : peer.ok ? label(left, 20, "start", peer.ok) : "",
     hasVotes ? drawVotes(peer.votes) : peer.timer === undefined ? "" : drawTimer(peer.timer, peer.chosen ? 24.5 : 18),
     peer.chosen ? label(left, 16, "ballot start", `voted for ${peer.chosen}`) : "",
@@ -125,21 +127,21 @@ function drawLabels(arrows, cards) {
 function drawRing({ peers, messages, named, groups, isLesson }, shape, isNarrow) {
   const count = peers.length, lines = [], marks = [], arrows = [], ring = { card: count > 6 ? 0.75 : 1, ...shape, seats: seatsOf(groups, count) };
   const margin = shape === FLAT_RING && groups.length === 0 && isNarrow && !isLesson ? 0 : SIDE_NAME;
-  const newest = new Map((named?.message ? [named.message] : messages).map(([from, to, text]) => [`${from} ${to}`, text]));
+  const newest = new Map((named?.message ? [named.message] : messages).map(([from, to, text, kind]) => [`${from} ${to}`, { text, kind }]));
   const isCut = (from, to) => peers[from - 1].cut.includes(to), isUsed = (from, to) => isCut(from, to) || newest.has(`${from} ${to}`);
   const isFaulty = (from, to) => peers[from - 1].faulty?.includes(to);
   for (let from = 1; from <= count; from++) for (let to = 1; to <= count; to++) {
     if (from === to) continue;
     const isMutual = isCut(from, to) && isCut(to, from), isShared = isUsed(to, from) && !isMutual;
-    const link = linkOf(from, to, count, ring, isShared && isUsed(from, to) ? 12 : 0), text = newest.get(`${from} ${to}`);
+    const link = linkOf(from, to, count, ring, isShared && isUsed(from, to) ? 12 : 0), { text, kind } = newest.get(`${from} ${to}`) ?? {};
     if (!text && isCut(from, to) && groups.length === 0 && !(isMutual && to < from)) {
       lines.push(link.line("cut"), isMutual ? "" : link.shape(1, "cross", "M-8-5l8 5-8 5"));
       marks.unshift(link.shape(0.5, "cross", "M-5-5l10 10m0-10l-10 10"));
     } else if (text) {
-      const style = /^(no|refused)$/.test(text) ? "message rejection" : /^(vote\?|yes)$/.test(text) ? "message vote" : "message";
+      const style = kind ? `message ${kind}` : "message";
       lines.push(make("g", { class: style }, link.line("link"), link.shape(1, "", "M3 0l-13 6.5v-13z")));
       arrows.push({ from, link, style, text });
-    } else if (from < to && !isCut(from, to) && !isUsed(to, from) && ![from, to].some(id => peers[id - 1].role.startsWith("dead")))
+    } else if (from < to && !isCut(from, to) && !isUsed(to, from) && ![from, to].some(id => peers[id - 1].condition === "dead"))
       lines.unshift(link.line(isFaulty(from, to) || isFaulty(to, from) ? "idle faulty" : "idle"));
   }
   const sides = [...groups].sort((a, b) => b.length - a.length).map(group => drawSide(group, peers, ring));
@@ -209,11 +211,11 @@ const wallsOf = peers => [...peers.keys()].filter(id => id > 0 &&
   peers.every(({ cut }, from) => peers.every((_, to) => from < id === to < id || cut.includes(to + 1))));
 
 /* Describe the replies that a candidate or leader has received, or a follower's own vote. */
-function voteText({ role, term, votes, votedFor, cutOff, hasClientEntry }, id, peers) {
-  if (role.startsWith("dead")) return "";
+function voteText({ role, condition, term, votes, votedFor, cutOff, hasClientEntry }, id, peers) {
+  if (condition === "dead") return "";
   const list = (word, mark) => votes.includes(mark) ? [word, ...[...votes].flatMap((vote, i) => vote === mark ? [i + 1] : [])].join(" ") : "";
   const rejected = 1 + peers.findIndex(other => other.term === term && other.votes?.[id - 1] === "n");
-  const parts = role === "paused" || hasClientEntry ? [] : votes ? [list("votes:", "y"), list("no:", "n")] :
+  const parts = (condition === "paused" && role !== "leader") || hasClientEntry ? [] : votes ? [list("votes:", "y"), list("no:", "n")] :
     [votedFor ? `voted for ${votedFor}` : rejected ? `rejected ${rejected}` : ""];
   return [...parts, wallsOf(peers).length > 0 ? "" : cutOff].filter(Boolean).join(" · ");
 }
@@ -221,10 +223,10 @@ function voteText({ role, term, votes, votedFor, cutOff, hasClientEntry }, id, p
 /* Without a ring, the names of the peers also show their roles, terms and votes. */
 function drawName(peer, id, size, peers) {
   const width = size.name - 10, left = 12 - width / 2, shape = box(width, size.row - 7, 9), vote = peer.was && size.row > 50 && voteText(peer, id, peers);
-  if (size.name < 100) return at(width / 2, 0, roleClass(peer.role), shape,
+  if (size.name < 100) return at(width / 2, 0, roleClass(peer), shape,
     label(0, 0, "name", size.name > 50 ? `${id} ${peer.label}` : id + peer.label.slice(1, 2)));
-  return at(width / 2, 0, roleClass(peer.role), shape, label(left, vote ? -10 : 0, "name start", `peer ${id}`),
-    label(left + (id > 9 ? 70 : 60), vote ? -10 : 0, peer.role.length > 10 ? "start long" : "start", peer.role), label(-left, vote ? -10 : 0, "term end", `term ${peer.term}`), vote ? label(left, 12, 7.5 * vote.length > width - 24 ? "start long" : "start", vote) : "");
+  return at(width / 2, 0, roleClass(peer), shape, label(left, vote ? -10 : 0, "name start", `peer ${id}`),
+    label(left + (id > 9 ? 70 : 60), vote ? -10 : 0, peer.title.length > 10 ? "start long" : "start", peer.title), label(-left, vote ? -10 : 0, "term end", `term ${peer.term}`), vote ? label(left, 12, 7.5 * vote.length > width - 24 ? "start long" : "start", vote) : "");
 }
 
 /* Draw the leader's match_index and next_index below the log of the watched follower. */
@@ -242,7 +244,7 @@ function drawIndexes(first, columns, xOf, size) {
 }
 
 /* During an election, show the vote of each follower that knows the candidate's term. */
-const drawBallot = (x, { role, term, votedFor }, candidate) => role === "follower" && term === candidate?.term ?
+const drawBallot = (x, { role, condition, term, votedFor }, candidate) => condition === "up" && role === "follower" && term === candidate?.term ?
   pill(x, 0, votedFor ? "vote" : "rejection", votedFor ? "yes" : "no") : "";
 
 const countColumns = ({ peers }, minimum) =>
@@ -258,11 +260,11 @@ function drawLogs(state, minimum, isNarrow) {
     at(xOf(repair.probed), yOf(id), "probed", box(size.column, size.row - 1, 8))) : [];
   const outlines = peers.flatMap((peer, i) => named?.peers.includes(i + 1) && peer.log[named.index - first] ?
     at(xOf(named.index - first), yOf(i + 1), "named", box(size.column, size.row - 1, 8)) : []);
-  const candidate = repair && state.onlyLogs ? peers.find(peer => peer.role === "candidate") : undefined, right = xOf(count - 0.5) + 2;
+  const candidate = repair && state.onlyLogs ? peers.find(peer => actsAs(peer, "candidate")) : undefined, right = xOf(count - 0.5) + 2;
   return drawing("logs", "Logs", right + (candidate ? 44 : 0), yOf(peers.length + 0.5),
     label(size.name < 100 ? size.name / 2 - 4 : 13, 29, size.name < 100 ? "note" : "note start", "peer"),
     label(xOf(-0.5) + 3, 10, "note start", "index"), ...drawIndexes(first, columns, xOf, size),
-    ...peers.map((peer, i) => at(1, yOf(i + 1), peer.role.startsWith("dead") ? "log down" : "log", drawName(peer, i + 1, size, peers),
+    ...peers.map((peer, i) => at(1, yOf(i + 1), peer.condition === "dead" ? "log down" : "log", drawName(peer, i + 1, size, peers),
       ...columns.map(x => peer.endsAt >= 0 ? "" : drawEntry(xOf(x) - 1, size, peer.log[x], x <= peer.commit, !repair && (!isSafe || x === peers[0].log.length - 1) && peer.was?.[x], peer.commands?.[x])),
       drawBallot(right + 22, peer, candidate), peer.deleted ? drawDeleted(peer.deleted, xOf, size) : "",
       peer.endsAt >= 0 ? label(size.name + 10, 0, "note start", peer.endsAt ? `← log ends at index ${peer.endsAt}` : "log is empty") : "")),

@@ -122,6 +122,29 @@ static bool has_commands(const struct model *model, const struct view *view)
     return strip_watched_peer(view) == 0 && model->cluster.log_end <= COMMANDS_MAX;
 }
 
+/* Return "up", or the condition that matters more than a peer's role. The scripts compare these
+ * names, and web_page.css has a class for some. They are never shown. */
+static const char *condition_name(const struct cluster_state *cluster, uint32_t id)
+{
+    const struct model_peer *peer = &cluster->peer[id];
+    if (!peer->process.alive) return peer->process.starts > 0 ? "dead" : "unknown";
+    if (peer->page.disk_errno != 0 || peer->page.snapshot_errno != 0) return "disk";
+    if (peer->process.paused) return "paused";
+    if (!peer->published || !state_peer_knows(peer, STATE_ROLE)) return "unknown";
+    return summary_is_stale_leader(cluster, id) ? "stale" : "up";
+}
+
+/* Return the class of a message in web_page.css. */
+static const char *message_class(const struct message_event *message)
+{
+    switch (message->kind) {
+    case MESSAGE_VOTE_REQUEST: return "vote";
+    case MESSAGE_VOTE_REPLY: return message->granted ? "vote" : "rejection";
+    case MESSAGE_APPEND_REPLY: return message->granted ? "" : "rejection";
+    default: return "";
+    }
+}
+
 static json_t *peer_json(const struct model *model, const struct view *view, uint32_t id,
                          uint64_t first)
 {
@@ -136,10 +159,13 @@ static json_t *peer_json(const struct model *model, const struct view *view, uin
         if (to != id && !link_rule_is_faultless(&rule))
             json_array_append_new(link_rule_blocks(&rule) ? cut : faulty, json_integer(to));
     }
-    json_t *json = json_pack("{s:s,s:s,s:I,s:o,s:i,s:o}", "role", summary_peer(cluster, id),
+    json_t *json = json_pack("{s:s,s:s,s:I,s:o,s:i,s:o}", "title", summary_peer(cluster, id),
                              "label", strip_peer_label(view, id, label), "term",
                              (json_int_t)peer->page.term, "log", log_json(cluster, id, first),
                              "commit", column_of(peer->page.commit_index, first), "cut", cut);
+    json_object_set_new(json, "role",
+                        json_string(role_name((uint32_t)MIN_OF(peer->page.role, ROLE_COUNT))));
+    json_object_set_new(json, "condition", json_string(condition_name(cluster, id)));
     if (!state_peer_knows(peer, STATE_TERM)) json_object_set_new(json, "term", json_string("?"));
     if (json_array_size(faulty) > 0) json_object_set(json, "faulty", faulty);
     json_decref(faulty);
@@ -191,7 +217,7 @@ static json_t *repair_json(const struct cluster_state *cluster, uint32_t id, uin
                      column_of(repair.probed_index, first));
 }
 
-/* Return the messages that can still arrive, each as [from, to, label]. */
+/* Return the messages that can still arrive, each as [from, to, label, class]. */
 static json_t *messages_json(const struct model *model)
 {
     const struct cluster_state *cluster = &model->cluster;
@@ -206,7 +232,8 @@ static json_t *messages_json(const struct model *model)
             !message_position(model, transit, &progress))
             continue;
         transit_text(transit, false, label);
-        json_array_append_new(messages, json_pack("[i,i,s]", (int)from, (int)to, label));
+        json_array_append_new(messages, json_pack("[i,i,s,s]", (int)from, (int)to, label,
+                                                  message_class(&transit->sent)));
     }
     return messages;
 }
@@ -312,5 +339,5 @@ void web_state_write_message(FILE *file, const struct recording *recording,
     transit_text(&transit, false, label);
     fprintf(file, " data-message=\"%u,%u,", transit.sent.from, transit.sent.to);
     put_escaped(file, label);
-    fputc('"', file);
+    fprintf(file, ",%s\"", message_class(&transit.sent));
 }

@@ -132,12 +132,10 @@ uint32_t strip_watched_peer(const struct view *view)
     return id <= PEER_MAX ? (uint32_t)id : 0;
 }
 
-/* If the page says "Watch peer N", select that peer. */
+/* Select the peer that the page is about, if it names one. */
 static void select_subject(struct view *view, const struct model *model)
 {
-    static const char phrase[] = "Watch peer ";
-    const char *found = strstr(strip_shown(&view->strip)->page.text, phrase);
-    uint64_t id = found != NULL ? strtoul(found + strlen(phrase), NULL, 10) : 0;
+    uint64_t id = strip_shown(&view->strip)->page.selected_peer;
     if (id == 0 || id > model->cluster.slots) return;
     view->selected = (uint32_t)id;
     view->link_to = 0;
