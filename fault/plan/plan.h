@@ -94,7 +94,7 @@ struct expect_row {
 extern const struct expect_row expect_rows[EXPECT_COUNT];
 
 /* DIRECTION(name, word, argument): what `with` adds to a page of a lesson. Those from WATCHED_PEER
- * on also hold for all later pages, and can precede the first one. CONTRIBUTING.md explains them. */
+ * on also hold for all later pages, and can precede the first one. See CONTRIBUTING.md. */
 #define DIRECTION_LIST(X)                                                                          \
     X(HEADLINE, "headline", TEXT)                                                                  \
     X(CHOICE, "choice", TEXT)                                                                      \

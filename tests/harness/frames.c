@@ -60,6 +60,7 @@ static char *pane_text(const struct model *model, const struct view *view, int c
     struct area area = {
         .window = window, .theme = &view->theme, .rows = rows, .columns = columns
     };
+    area.options = layout_options(view);
     pane_rows[view->pane].paint(&area, model, view);
     return take_text(window);
 }

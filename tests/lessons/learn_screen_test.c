@@ -81,7 +81,7 @@ static void small_screen_has_a_frame_around_the_logs(void **state)
     open_page("Look.");
     model->cluster.peer[2].page.commit_index = 0;
     assert_shown(80, "╭ log ");
-    assert_shown(80, "╰[ ] awaiting commit");
+    assert_shown(80, "│ [ ] ( ) uncommitted");
 }
 
 static void big_type_has_room_for_a_headline_above_a_long_text(void **state)

@@ -299,7 +299,7 @@ static void name_stays_in_one_row(void **state)
 }
 
 /* The leader has no noop, as in lesson 4. All peers have its entry, and two have replied. */
-static void leader_counts_replies_instead_of_votes_after_a_command(void **state)
+static void leader_counts_replies_and_labels_its_votes_after_a_command(void **state)
 {
     UNUSED(state);
     struct model *model = scene_steady();
@@ -325,7 +325,7 @@ static void leader_counts_replies_instead_of_votes_after_a_command(void **state)
         view->big_type = i == 2;
         char *frame = frame_text(model, view, i > 0 ? 120 : COLUMNS, i > 0 ? 40 : ROWS);
         assert_non_null(strstr(frame, i == 0 ? " ok 3 of 5" : " 3 of 5 ok"));
-        assert_null(strstr(frame, "●"));
+        assert_non_null(strstr(frame, i == 0 ? "5 votes" : "votes ●"));
         free(frame);
     }
     view->big_type = false;
@@ -550,7 +550,7 @@ int main(void)
         cmocka_unit_test(only_the_opening_page_offers_the_other_lessons),
         cmocka_unit_test(citation_stays_in_one_row),
         cmocka_unit_test(name_stays_in_one_row),
-        cmocka_unit_test(leader_counts_replies_instead_of_votes_after_a_command),
+        cmocka_unit_test(leader_counts_replies_and_labels_its_votes_after_a_command),
         cmocka_unit_test(lesson_offers_to_heal_only_faults_that_the_reader_controls),
         cmocka_unit_test(headline_belongs_to_one_page),
         cmocka_unit_test(narrow_screen_shows_the_headline_only_in_a_free_row),

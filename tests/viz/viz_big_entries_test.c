@@ -19,6 +19,7 @@ static struct model *scene_five_entries(void)
         struct status_page *page = &model->cluster.peer[id].page;
         *page = (struct status_page){ .term = 5, .first_index = 1, .last_index = 5 };
         page->commit_index = 2;
+        page->durable_index = 5;
         page->term_runs[page->term_run_count++] = (struct term_run){ 1, 5 };
     }
     model->commits_per_s = 0;
@@ -89,7 +90,7 @@ static void step_shows_the_command_of_an_uncommitted_entry_at_every_width(void *
     free(model);
 }
 
-/* Peer 2 had "put color red" at index 3. Its label must be in the rows of peer 2's card. */
+/* Peer 2 had "put color red" at index 3. Its label must be in the rows of peer 2's log. */
 static void overwritten_write_is_inside_the_cell_of_its_peer(void **state)
 {
     UNUSED(state);
@@ -105,12 +106,10 @@ static void overwritten_write_is_inside_the_cell_of_its_peer(void **state)
     for (int rows = 24; rows <= 44; rows += 5) {
         char *frame = frame_text(model, view, 120, rows), *label = strstr(frame, "was color=tan");
         assert_non_null(label);
-        int bottoms = 0;
-        for (const char *at = frame; (at = strstr(at, "╯")) != NULL && at < label; at++) bottoms++;
-        /* in a card with four rows, the label shares the last row with the corner */
-        const char *corner = strstr(strstr(frame, "╯") + 1, "╯");
-        bool is_beside = bottoms == 2 && strchr(corner, '\n') > label;
-        if (bottoms != 1 && !is_beside) fail_msg("the label is not in card 2:\n%s", frame);
+        int above = 0;
+        for (const char *at = frame; (at = strstr(at, "follower")) != NULL && at < label; at++)
+            above++;
+        if (above != 2) fail_msg("the label is not in log 2:\n%s", frame);
         assert_null(strstr(label + 1, "was "));
         free(frame);
     }
@@ -254,7 +253,7 @@ static void lesson_leaves_no_gap_for_the_heal_key(void **state)
     free(model);
 }
 
-static void isolated_peer_has_the_same_card_and_offers_heal(void **state)
+static void isolated_peer_has_a_label_and_offers_heal(void **state)
 {
     UNUSED(state);
     struct model *model = scene_five_entries();
@@ -270,9 +269,9 @@ static void isolated_peer_has_the_same_card_and_offers_heal(void **state)
     view->pane = PANE_LOG;
     frame = frame_text(model, view, 100, 34);
     assert_non_null(strstr(frame, " isolated "));
-    int cards = 0;
-    for (const char *at = frame; (at = strstr(at, "follower       │")) != NULL; at++) cards++;
-    assert_int_equal(cards, 5);
+    int states = 0;
+    for (const char *at = frame; (at = strstr(at, "follower       term 5")) != NULL; at++) states++;
+    assert_int_equal(states, 5);
     free(frame);
     free(view);
     free(model->texts);
@@ -388,7 +387,7 @@ static void shortened_command_ends_with_an_ellipsis(void **state)
         const char *command, *keys, *shown;
         bool ascii;
     } rows[] = {
-        { "put n 12345678901234567890", "b\xf9", "1234567890123456…", false },
+        { "put n 12345678901234567890", "b\xf9", "1234567890123…", false },
         { "put n 12345678901234567890", "", "1234567>", true },
         { "append key abcdefghijk", "", "append…", false },
     };
@@ -415,7 +414,7 @@ int main(void)
         cmocka_unit_test(shortened_command_ends_with_an_ellipsis),
         cmocka_unit_test(deleting_peer_has_its_old_log_without_newer_entries),
         cmocka_unit_test(lesson_leaves_no_gap_for_the_heal_key),
-        cmocka_unit_test(isolated_peer_has_the_same_card_and_offers_heal),
+        cmocka_unit_test(isolated_peer_has_a_label_and_offers_heal),
         cmocka_unit_test(visible_noop_is_defined),
         cmocka_unit_test(narrow_log_explains_its_newest_entry),
         cmocka_unit_test(recording_says_if_leaders_append_no_noops),

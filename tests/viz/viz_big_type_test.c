@@ -322,6 +322,7 @@ static void big_diagram_has_the_logs_next_to_it_if_there_is_room(void **state)
         struct status_page *page = &model->cluster.peer[id].page;
         *page = (struct status_page){ .term = 5, .first_index = 1, .last_index = 3 };
         page->commit_index = 2;
+        page->durable_index = 3;
         page->term_runs[page->term_run_count++] = (struct term_run){ 1, 5 };
     }
     model->commits_per_s = 0;
@@ -346,7 +347,7 @@ static void step_about_an_index_shows_that_index_of_all_logs(void **state)
     view->playback.explanation.count = 1;
     view->playback.explanation.step[0].index = 4;
     char *frame = frame_text(model, view, 80, 24);
-    assert_non_null(strstr(frame, " index        3            4            5 "));
+    assert_non_null(strstr(frame, "index 3      index 4      index 5"));
     free(frame);
     free(view);
     free(model);
@@ -473,9 +474,9 @@ static void live_logs_show_commands_and_a_stale_leader(void **state)
     view->big_type = true;
     view->pane = PANE_LOG;
     char *frame = frame_text(model, view, 80, 24);
-    assert_non_null(strstr(frame, " [term 4] "));
-    assert_non_null(strstr(frame, " color=red\n"));
-    assert_non_null(strstr(frame, " 1  stale leader  term 4"));
+    assert_non_null(strstr(frame, "[term 4]"));
+    assert_non_null(strstr(frame, "color=red"));
+    assert_non_null(strstr(frame, "stale leader   term 4"));
     assert_non_null(strstr(frame, "[ ] awaiting commit"));
     assert_null(strstr(frame, "^"));
     free(frame);
@@ -501,15 +502,15 @@ static void narrow_uncommitted_cell_shows_its_command(void **state)
     view->big_type = true;
     view->pane = PANE_LOG;
     char *frame = frame_text(model, view, 92, 24);
-    assert_non_null(strstr(frame, " [term 5] "));
-    assert_non_null(strstr(frame, "  x=old\n"));
+    assert_non_null(strstr(frame, "[term 5]"));
+    assert_non_null(strstr(frame, " x=old "));
     free(frame);
     free(model->texts);
     free(view);
     free(model);
 }
 
-static void logs_have_a_card_for_each_peer_and_a_wall(void **state)
+static void logs_have_the_state_of_each_peer_and_a_wall(void **state)
 {
     UNUSED(state);
     struct model *model = scene_three();
@@ -523,7 +524,7 @@ static void logs_have_a_card_for_each_peer_and_a_wall(void **state)
     char *frame = frame_text(model, view, 100, 28);
     const char *wall = strstr(frame, "═ partition ═");
     assert_non_null(wall);
-    assert_non_null(strstr(wall, "   ▀▀█  "));
+    assert_non_null(strstr(wall, "█"));
     assert_non_null(strstr(wall, "follower"));
     assert_non_null(strstr(wall, "term 77"));
     assert_null(strstr(wall, "██")); /* only the peer's number has block digits */
@@ -587,7 +588,7 @@ int main(void)
         cmocka_unit_test(lesson_hides_its_setup_and_shows_its_label),
         cmocka_unit_test(live_logs_show_commands_and_a_stale_leader),
         cmocka_unit_test(narrow_uncommitted_cell_shows_its_command),
-        cmocka_unit_test(logs_have_a_card_for_each_peer_and_a_wall),
+        cmocka_unit_test(logs_have_the_state_of_each_peer_and_a_wall),
         cmocka_unit_test(header_color_shows_stale_leaders_and_violations),
     };
     frames_open();

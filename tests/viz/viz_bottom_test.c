@@ -60,11 +60,11 @@ static void explanation_does_not_move_the_diagram(const struct size_row *size)
         size_t length = (size_t)((rows - 1) * size->columns + 10);
         for (size_t i = 0; i < length; i++) text[i] = i % 5 == 4 ? ' ' : 'a';
         struct layout after = layout_compute(&all, model, view);
-        assert_true(after.explanation.rows + after.steps.rows > rows);
-        assert_int_equal(after.pane.y, before.pane.y);
-        assert_int_equal(after.pane.x, before.pane.x);
-        assert_int_equal(after.pane.rows, before.pane.rows);
-        assert_int_equal(after.pane.columns, before.pane.columns);
+        assert_true(after.part[AREA_EXPLANATION].rows + after.part[AREA_STEPS].rows > rows);
+        assert_int_equal(after.part[AREA_DIAGRAM].y, before.part[AREA_DIAGRAM].y);
+        assert_int_equal(after.part[AREA_DIAGRAM].x, before.part[AREA_DIAGRAM].x);
+        assert_int_equal(after.part[AREA_DIAGRAM].rows, before.part[AREA_DIAGRAM].rows);
+        assert_int_equal(after.part[AREA_DIAGRAM].columns, before.part[AREA_DIAGRAM].columns);
     }
     free(view);
     free(model);
@@ -76,11 +76,11 @@ static void tabs_do_not_move_the_diagram(const struct size_row *size)
     struct model *model = scene_steady();
     struct view *view = new_view(model, true);
     struct area all = { .rows = size->rows, .columns = size->columns };
-    struct area home = layout_compute(&all, model, view).diagram;
+    struct area home = layout_compute(&all, model, view).part[AREA_DIAGRAM];
     size_t count = size->columns >= 160 ? COUNT(panes) : size->columns >= 120;
     for (size_t i = 0; i < count; i++) {
         view_show_pane(view, panes[i]);
-        struct area diagram = layout_compute(&all, model, view).diagram;
+        struct area diagram = layout_compute(&all, model, view).part[AREA_DIAGRAM];
         assert_int_equal(diagram.y, home.y);
         assert_int_equal(diagram.rows, home.rows);
         assert_int_equal(diagram.columns, home.columns);

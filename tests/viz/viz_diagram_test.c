@@ -308,10 +308,12 @@ static void small_screen_lists_the_logs_next_to_the_diagram(void **state)
     assert_shows(model, " peer 4 ─┴── dead ", true);
     assert_shows(model, "│ 4   t1 ", true);
     assert_shows(model, "1-5 select  g leader", true);
-    assert_shows(model, "voted for", false);
+    assert_shows(model, "timeout or votes", false);
+    assert_shows(model, "commit 2 voted 2", true);
+    assert_shows(model, "term 1 ● ● ● ● ●", true);
     free(model);
     model = scene_led_by(2, 7);
-    assert_shows(model, "voted for", true); /* the sidebar has no room for seven peers */
+    assert_shows(model, "timeout or votes", true); /* the sidebar has no room for seven peers */
     free(model);
 }
 
@@ -470,19 +472,22 @@ static void legend_names_lost_messages_and_cut_links(void **state)
     free(model);
 }
 
-static void leader_shows_its_votes_for_a_while(void **state)
+static void votes_stay_on_the_cards_after_an_election(void **state)
 {
     UNUSED(state);
     struct model *model = scene_led_by(2, 3);
     model->cluster.peer[2].page.votes = peer_bit(1) | peer_bit(2);
-    assert_shows(model, "●", false); /* it has already replicated a command */
+    assert_shows(model, "elected", false); /* it has already replicated a command */
     model->cluster.peer[2].page.last_index = 1;
     assert_shows(model, " 1 2 3      ", true);
     assert_shows(model, "│ ● ● ○     elected", true);
     model->cluster.peer[3].page.voted_for = PEER_NONE;
     assert_shows(model, "● vote  ○ no vote", true);
     model->cluster.time_ns += 5 * NS_PER_S;
-    assert_shows(model, "●", false);
+    assert_shows(model, "elected", false);
+    assert_shows(model, "votes ● ● ○", true);
+    assert_shows(model, "voted for 2", true);
+    assert_shows(model, "has not voted", true);
     free(model);
 }
 
@@ -540,7 +545,7 @@ int main(void)
         cmocka_unit_test(idle_link_shows_one_heartbeat_at_a_time),
         cmocka_unit_test(busy_link_has_one_arrowhead_and_one_loss_mark),
         cmocka_unit_test(legend_names_lost_messages_and_cut_links),
-        cmocka_unit_test(leader_shows_its_votes_for_a_while),
+        cmocka_unit_test(votes_stay_on_the_cards_after_an_election),
         cmocka_unit_test(outline_has_the_name_and_the_role_on_its_edge),
         cmocka_unit_test(wall_separates_the_sides_and_moves_no_neighbors),
         cmocka_unit_test(small_screen_lists_the_logs_next_to_the_diagram),

@@ -127,10 +127,9 @@ static const struct size {
 } common_sizes[] = { { 80, 24 }, { 100, 40 }, { 120, 40 }, { 160, 50 }, { 200, 60 } };
 
 struct part {
-    const char *name;
+    enum area_name name;
     const struct area *area;
 };
-enum { PARTS_MAX = 32 };
 
 static bool is_inside(const struct area *inner, const struct area *outer)
 {
@@ -147,36 +146,14 @@ static bool has_overlap(const struct area *a, const struct area *b)
     return share_rows && share_columns;
 }
 
-/* List the visible parts of a layout, and return their number. Leave out those that enclose or
- * cover others by design: peers_box, diagram, help, explanation and steps. */
-static size_t list_parts(const struct layout *layout, struct part parts[PARTS_MAX])
+/* List the visible parts of a layout, and return their number. Leave out those that cover others by
+ * design. */
+static size_t list_parts(const struct layout *layout, struct part parts[AREA_COUNT])
 {
-    const struct part fixed[] = {
-        { "header", &layout->header },
-        { "tabs", &layout->tabs },
-        { "peers", &layout->peers },
-        { "log", &layout->log },
-        { "legend", &layout->legend },
-        { "latest", &layout->latest },
-        { "pane", &layout->pane },
-        { "side_logs", &layout->side_logs },
-        { "sidebar", &layout->sidebar },
-        { "events", &layout->events },
-        { "peer_strip", &layout->peer_strip },
-        { "details", &layout->details },
-        { "strip", &layout->strip },
-        { "timeline", &layout->timeline },
-        { "status", &layout->status },
-        { "bottom", &layout->bottom },
-    };
-    _Static_assert(COUNT(fixed) + SIDE_PANES <= PARTS_MAX, "all parts fit");
     size_t count = 0;
-
-    for (size_t i = 0; i < COUNT(fixed); i++)
-        if (fixed[i].area->rows > 0 && fixed[i].area->columns > 0) parts[count++] = fixed[i];
-
-    for (uint32_t i = 0; i < layout->side_pane_count; i++)
-        parts[count++] = (struct part){ "a side pane", &layout->side_panes[i].area };
+    for (enum area_name name = 0; name < AREA_COUNT; name++)
+        if (layout->part[name].rows > 0 && name != AREA_HELP && name != AREA_EXPLANATION)
+            parts[count++] = (struct part){ name, &layout->part[name] };
     return count;
 }
 
@@ -185,22 +162,24 @@ static void assert_layout(const struct model *model, const struct view *view, in
 {
     const struct area all = { .columns = columns, .rows = rows, .theme = &view->theme };
     struct layout layout = layout_compute(&all, model, view);
-    struct part parts[PARTS_MAX];
+    struct part parts[AREA_COUNT];
     size_t count = list_parts(&layout, parts);
 
-    if (layout.pane.rows <= 0 || layout.pane.columns <= 0)
+    if (layout.part[AREA_PANE].rows + layout.part[AREA_DIAGRAM].rows +
+            layout.part[AREA_FIGURE].rows ==
+        0)
         fail_msg("%dx%d: the pane has no room\n%s", columns, rows,
                  frame_text(model, view, columns, rows));
 
     for (size_t i = 0; i < count; i++) {
         if (!is_inside(parts[i].area, &all))
-            fail_msg("%dx%d: %s leaves the screen\n%s", columns, rows, parts[i].name,
+            fail_msg("%dx%d: part %d leaves the screen\n%s", columns, rows, parts[i].name,
                      frame_text(model, view, columns, rows));
 
         for (size_t k = 0; k < i; k++)
             if (has_overlap(parts[i].area, parts[k].area))
-                fail_msg("%dx%d: %s overlaps %s\n%s", columns, rows, parts[i].name, parts[k].name,
-                         frame_text(model, view, columns, rows));
+                fail_msg("%dx%d: part %d overlaps part %d\n%s", columns, rows, parts[i].name,
+                         parts[k].name, frame_text(model, view, columns, rows));
     }
 }
 
@@ -384,11 +363,9 @@ static void writes_and_faults_move_no_pane(void **state)
         for (size_t write = 0; write < WRITES; write++) view->writes.write[write].visible = true;
         model->cluster.link[1][2].rule.cut = 1;
         struct layout after = layout_compute(&all, model, view);
-        assert_memory_equal(&after.pane, &before.pane, sizeof(after.pane));
-        assert_int_equal(after.side_pane_count, before.side_pane_count);
-        for (uint32_t k = 0; k < after.side_pane_count; k++)
-            assert_memory_equal(&after.side_panes[k].area, &before.side_panes[k].area,
-                                sizeof(after.pane));
+        for (enum area_name name = 0; name < AREA_TIMELINE; name++)
+            assert_true(is_inside(&after.part[name], &before.part[name]) &&
+                        is_inside(&before.part[name], &after.part[name]));
         free(view);
         free(model);
     }

@@ -129,7 +129,8 @@ static void big_type_keeps_the_timeline_above_two_writes(void **state)
     view->big_type = view->writes.write[0].visible = view->writes.write[1].visible = true;
     assert_shown(model, view, 1, " term 3 -");
     struct area all = { .rows = 40, .columns = 120, .theme = &view->theme };
-    assert_int_equal(layout_compute(&all, model, view).timeline.rows, 1); /* no row for labels */
+    assert_int_equal(layout_compute(&all, model, view).part[AREA_TIMELINE].rows,
+                     1); /* no row for labels */
     free(view);
     free(model);
 }

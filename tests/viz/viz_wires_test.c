@@ -18,7 +18,7 @@ static struct picture {
 /* The size of the pane in a lesson, on screens of 80x24 and 120x40. */
 static const struct size {
     int rows, columns;
-} sizes[] = { { 15, 58 }, { 29, 57 } };
+} sizes[] = { { 15, 56 }, { 29, 57 } };
 
 static void draw(struct model *model, struct size size)
 {
@@ -108,23 +108,28 @@ static void peer_that_cannot_receive_or_send_shows_all_its_cuts(void **state)
     }
 }
 
-/* Without a leader, the only wire is the one between peers 2 and 5. */
-static void one_way_cut_is_gray_while_a_message_passes(void **state)
+/* A cut's wire is red throughout, so a gray wire in front of the arrowhead is another one. */
+static void passing_message_has_another_wire_than_the_cut(void **state)
 {
     UNUSED(state);
-    struct model *model = stopped_cluster(2, 5);
-    model->cluster.peer[2].page.role = FOLLOWER;
-    send_message(model, 5, 2, MESSAGE_VOTE_REQUEST);
-    draw(model, sizes[0]);
-    attr_t gray = style_of(L"─  term");
-    model->cluster.link[2][5].rule.cut = true;
-    draw(model, sizes[0]);
-    assert_int_equal(style_of(L"─  term"), gray);
-    model->cluster.in_flight.count = 0;
-    send_message(model, 2, 5, MESSAGE_VOTE_REQUEST); /* this message cannot pass */
-    draw(model, sizes[0]);
-    assert_int_not_equal(style_of(L"─✕"), gray);
-    free(model);
+    for (size_t i = 0; i < COUNT(sizes); i++) {
+        struct model *model = stopped_cluster(2, 5);
+        model->cluster.peer[2].page.role = FOLLOWER;
+        model->cluster.link[2][5].rule.cut = true;
+        draw(model, sizes[i]);
+        attr_t red = style_of(L"─✕←");
+
+        send_message(model, 5, 2, MESSAGE_VOTE_REQUEST);
+        draw(model, sizes[i]);
+        assert_int_equal(style_of(L"─✕←"), red);
+        assert_count(L"▶─", 1);
+
+        ptrdiff_t head = wcsstr(picture.text, L"▶─") - picture.text;
+        ptrdiff_t mark = wcsstr(picture.text, L"✕←") - picture.text;
+        assert_int_not_equal(picture.style[head + 1], red);
+        assert_int_not_equal(head / (sizes[i].columns + 1), mark / (sizes[i].columns + 1));
+        free(model);
+    }
 }
 
 /* As in lesson 3, candidate 2 waits for peer 1, and has not asked peer 3. */
@@ -144,7 +149,7 @@ static void blocked_candidate_has_a_wire_only_to_the_peer_that_it_calls(void **s
         draw(model, sizes[0]);
         assert_count(L"vote?", 1);
         assert_count(L"waits for 1", has_bug);
-        assert_count(L"  ────────────────────  ", !has_bug);
+        assert_count(L"  ──────────────────  ", !has_bug);
         free(model);
     }
 }
@@ -195,7 +200,7 @@ int main(void)
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(arrow_points_in_the_direction_that_is_cut),
         cmocka_unit_test(peer_that_cannot_receive_or_send_shows_all_its_cuts),
-        cmocka_unit_test(one_way_cut_is_gray_while_a_message_passes),
+        cmocka_unit_test(passing_message_has_another_wire_than_the_cut),
         cmocka_unit_test(blocked_candidate_has_a_wire_only_to_the_peer_that_it_calls),
         cmocka_unit_test(labels_of_a_broadcast_cover_no_wire),
         cmocka_unit_test(old_vote_request_does_not_label_a_backlog),

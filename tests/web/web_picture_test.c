@@ -84,7 +84,7 @@ static void page_describes_a_lost_write_and_a_split_vote(void **state)
                     "partition 1 2 | 3 4 5\n"
                     "write to peer 1: \"red\"\n"
                     "peer 3 is candidate in term 2 (forced timeout)\n"
-                    "peer 3 is leader of term 2\n"
+                    "peer 3 becomes leader of term 2\n"
                     "write to peer 3: put color blue\n"
                     "heal\n"
                     "lost write: \"red\"\n"

@@ -89,6 +89,19 @@ static void write_caption(const struct space_time_row *row, char *caption, size_
     space_time_text(row, caption + strlen(start), size - strlen(start));
 }
 
+/* Describe a fault without its label, and an election without its reason. */
+static void write_brief(struct film_frame *frame)
+{
+    struct out out = { frame->brief, sizeof(frame->brief), 0 };
+    bool is_election = frame->mark == FILM_ELECTION;
+    bool is_action = frame->event.self == 0 && trace_has(frame->event.kind, IS_ACTION);
+    frame->brief[0] = '\0';
+    if (!is_election && !(is_action && frame->mark == FILM_FAULT)) return;
+
+    if (is_election) out_add(&out, "peer %u ", frame->event.self);
+    narrate_in_full(&out, &(struct narration){ &frame->event, .is_bare = is_election });
+}
+
 bool film_has_few_entries(const struct recording *recording)
 {
     const struct cluster_state *end = recording_end_state(recording);
@@ -142,6 +155,7 @@ static void mark_write(struct film *film, struct trace_event event)
         !entries_list_proposed(texts, &event, writes, sizeof(writes)))
         return;
     frame->mark = is_deletion ? FILM_LOST_WRITE : FILM_WRITE;
+    if (is_deletion) snprintf(frame->brief, sizeof(frame->brief), "lost write: %s", writes);
     snprintf(frame->caption, sizeof(frame->caption),
              is_deletion ? "peer %u deletes a lost write: %s" : "write to peer %u: %s", event.self,
              writes);
@@ -158,6 +172,7 @@ static void paint_row(struct film *film, uint64_t back)
     film->frame.mark = mark_of(&row->event);
     film->frame.row = film->rows.rows - back;
     write_caption(row, film->frame.caption, sizeof(film->frame.caption));
+    write_brief(&film->frame);
     mark_write(film, row->event);
     if (film->frame.mark == FILM_FAILURE && recording_failure(film->recording) != FAILURE_NONE)
         text_failure(&(struct out){ film->frame.caption, sizeof(film->frame.caption), 0 },
@@ -176,7 +191,7 @@ static void paint_moment(struct film *film, uint64_t position, uint64_t time_ns,
     if (mark == FILM_PAGE) playback_freeze(film->view, time_ns);
     film->frame.event = (struct trace_event){ 0 };
     film->frame.mark = mark;
-    film->frame.caption[0] = '\0';
+    film->frame.caption[0] = film->frame.brief[0] = '\0';
     paint(film, time_ns);
     film->hold_ms = 1;
 }

@@ -40,6 +40,7 @@ struct film_frame {
     /* describes the event, such as "peer 3 becomes candidate in term 2"; "" if the frame shows only
      * that time has passed */
     char caption[256];
+    char brief[192];                /* a shorter caption for a table of contents, or "" */
     const struct lesson_page *page; /* the current page of the lesson, or NULL */
 };
 

@@ -4,7 +4,7 @@
  *     text    = recording { \v recording }
  *     recording = frame { \f frame } \v diagram, as SVG
  *     frame   = time \t time in the film \t mark \t row of the diagram \t number of the event
- *              \t line of the plan \t caption \n state { \n row }
+ *              \t line of the plan \t brief caption \t caption \n state { \n row }
  *     state   = the cluster as JSON (viz/export/web_state.h)
  *     row     = nothing, if it is the same as in the previous frame, or { style text }
  *     style   = a character from U+E000: the number of a CSS class */
@@ -106,7 +106,7 @@ static void put_field(FILE *file, const char *text, size_t size)
     fputc('\t', file);
 }
 
-/* Add a lesson's title, a page's headline, its text, its three texts for the web, the right choice and
+/* Add a lesson's title, a page's headline, its text, its web texts, the right choice and
  * the choices. */
 static void put_lesson(FILE *file, const struct lesson_page *page)
 {
@@ -142,10 +142,10 @@ static void add_frame(void *context, const struct film_frame *frame)
     };
     struct page *page = context;
     char mark[2] = { frame->mark != FILM_NO_MARK ? marks[frame->mark] : '\0', '\0' };
-    fprintf(page->text, "%s%.6f\t%llu\t%s\t%llu\t%llu\t%u\t%s", page->is_first ? "" : "\f",
+    fprintf(page->text, "%s%.6f\t%llu\t%s\t%llu\t%llu\t%u\t%s\t%s", page->is_first ? "" : "\f",
             (double)frame->time_ns / 1e9, (unsigned long long)frame->at_ms, mark,
             (unsigned long long)frame->row, (unsigned long long)frame->position, frame->plan_line,
-            frame->caption);
+            frame->brief, frame->caption);
     page->is_first = false;
     add_topics(page, frame);
     if (frame->mark == FILM_PAGE) put_lesson(page->text, frame->page);

@@ -36,14 +36,14 @@ function readRecordings(text) {
     if (i % 2) return diagrams.push(part);
     for (const frame of part.split("\f")) {
       const [head, state, ...lines] = frame.split("\n");
-      const [time, at, mark, row, event, line, caption, title, headline, text, webText, exercise, solution, right, ...choices] = head.split("\t");
+      const [time, at, mark, row, event, line, brief, caption, title, headline, text, webText, exercise, solution, right, ...choices] = head.split("\t");
       rows = lines.map((line, y) => line || rows[y]);
       /* outside of lessons, the reason for a failure has its own place on the page */
       lastCaption = text ? "" : mark === "x" && !lesson ? byId("verdict").textContent : caption || lastCaption;
       /* `asked` is the page whose question this page answers */
       if (text) lesson = { ...readPage(title, text, webText, exercise, solution), choices: choices.filter(Boolean), right: right - 1,
         asked: lesson?.right >= 0 && lesson.title === title ? lesson : null };
-      frames.push({ time, at: begin + +at, mark, isEvent: caption !== "", row: +row, event: +event, caption: lastCaption,
+      frames.push({ time, at: begin + +at, mark, isEvent: caption !== "", row: +row, event: +event, caption: lastCaption, brief: brief || lastCaption,
         line: +line, lesson, headline, rows, state, part: diagrams.length });
     }
     begin = frames.at(-1).at + 1000;
@@ -636,9 +636,6 @@ function moveSlider() {
   if (frames[current].lesson) [...byId("marks").children].forEach((mark, n) => mark.classList.toggle("done", n <= position));
 }
 
-/* Shorten a caption for the table of contents. */
-const brief = caption => caption.replace(/^action: /, "").replace(/becomes (\w+ \w+ term \d+).*/, "is $1");
-
 /* Describe the candidates of a term, and lead to the moment at which their vote is split, if it is. */
 function describeElection({ frame, term, peers, isForced }, splits) {
   const ids = [...peers].sort((a, b) => a - b), who = ids.length > 1 ? `peers ${ids.join(", ")} are candidates` : `peer ${ids} is candidate`;
@@ -655,8 +652,7 @@ function listEvents() {
     if (term && !splits.has(term)) splits.set(term, i);
   });
   for (const frame of marks()) {
-    const { mark: kind, caption, state, time } = frames[frame], { candidateTerm: term, isForced: isTimeout, peers } = JSON.parse(state);
-    const text = kind === "l" ? caption.replace(/^.*? a lost/, "lost") : brief(caption);
+    const { mark: kind, brief: text, state, time } = frames[frame], { candidateTerm: term, isForced: isTimeout, peers } = JSON.parse(state);
     if (kind === "l" && rows.findLast(row => row.kind === "w" || row.text === text)?.kind === "l") continue;
     if (kind !== "e" || !term) { rows.push({ frame, kind, text, time, isTimeout }); continue; }
     let isForced = false;
@@ -667,7 +663,7 @@ function listEvents() {
     peers.forEach((peer, i) => peer.term === term && peer.condition !== "dead" && peer.role !== "follower" &&
       !earlier.some(row => row.peers.has(i + 1)) && row.peers.add(i + 1));
   }
-  return rows.map(row => row.peers?.size ? describeElection(row, splits) : { kind: "e", text: brief(frames[row.frame].caption), ...row })
+  return rows.map(row => row.peers?.size ? describeElection(row, splits) : { kind: "e", text: frames[row.frame].brief, ...row })
     .sort((a, b) => a.frame - b.frame);
 }
 

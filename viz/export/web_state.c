@@ -293,8 +293,8 @@ void web_state_write(FILE *file, const struct model *model, const struct view *v
                               "peers", peers, "messages", messages_json(model));
     json_object_set_new(state, "colors", colors_json(model, strip_watched_peer(view) != 0));
     json_object_set_new(state, "groups", groups_json(cluster));
-    if (strip_is_active(view) && strip_shown(&view->strip)->page.label[0] != '\0')
-        json_object_set_new(state, "label", json_string(strip_shown(&view->strip)->page.label));
+    if (strip_label(view)[0] != '\0')
+        json_object_set_new(state, "label", json_string(strip_label(view)));
     if (strip_is_active(view) && view->strip.lesson.hides_logs)
         json_object_set_new(state, "hidesLogs", json_true());
     if (!strip_is_active(view) && !film_has_few_entries(model->recording))

@@ -4,28 +4,34 @@
 #include "viz/model/quorum_text.h"
 #include "viz/model/summary.h"
 #include "viz/paint/diagram.h"
-#include "viz/view/lesson_strip.h"
 
 #include <inttypes.h>
 #include <string.h>
 
-#define VOTES_VISIBLE_NS (4 * NS_PER_S) /* measured from the start of the election */
+#define VOTES_COUNTED_NS (4 * NS_PER_S) /* measured from the start of the election */
 enum { PADDING = 2 };                   /* columns between the text and each edge */
 enum { TALL_ROWS = 7 };                 /* such a card has room for more details */
 
-bool card_shows_votes(const struct model *model, const struct view *view, uint32_t id)
+bool card_has_votes(const struct model *model, uint32_t id)
+{
+    /* users' nodes do not report their votes */
+    const struct model_peer *peer = &model->cluster.peer[id];
+    return peer->process.alive && peer->page.role != FOLLOWER && peer->page.votes != 0;
+}
+
+bool card_is_counting_votes(const struct model *model, const struct view *view, uint32_t id)
 {
     const struct cluster_state *cluster = &model->cluster;
     const struct model_peer *peer = &cluster->peer[id];
-    /* users' nodes do not report their votes */
-    if (!peer->process.alive || peer->process.paused || peer->page.votes == 0) return false;
+    if (!card_has_votes(model, id) || peer->process.paused) return false;
     if (peer->page.role != LEADER) return peer->page.role == CANDIDATE;
     if (highlight_is_about_copies(view, peer->page.last_index)) return false;
+
     /* a leader last started its timer when it became a candidate */
     uint64_t age_ns = cluster->time_ns - MIN_OF(peer->page.timer_started_ns, cluster->time_ns);
-    /* after the noop, the votes would be mistaken for acknowledgments of a command */
+    /* after the noop, a prominent count would be mistaken for acknowledgments */
     bool has_command = entries_has_client_entry(model, id);
-    return age_ns < VOTES_VISIBLE_NS && !has_command && !summary_is_stale_leader(cluster, id);
+    return age_ns < VOTES_COUNTED_NS && !has_command && !summary_is_stale_leader(cluster, id);
 }
 
 unsigned card_changed_rows(const struct model *model, uint32_t id)
@@ -84,14 +90,17 @@ static void paint_heading(const struct card *card, const struct area *area)
     enum ink ink = header_ink(card, area);
     int corner = !area->is_card && area->rows > 1, room = area->columns - (int)strlen(role) - 1;
     int width = snprintf(name, sizeof(name), "peer %u", card->id);
+
     /* a long role takes the padding, or else the word "peer" */
     int padding = width + 2 * PADDING > room && width + 2 <= room ? 1 : PADDING;
     if (width + 2 * padding > room) width = snprintf(name, sizeof(name), "%u", card->id);
     if (width + 2 * padding > room) padding = 1;
+
     if (corner && ink != badge_ink(card->model, card->id)) { /* interrupt the outline */
         put_fill(area, 0, 1, padding + width, ink, L' ');
         put_fill(area, 0, room - padding, (int)strlen(role) + padding, ink, L' ');
     } else put_fill(area, 0, corner, area->columns - 2 * corner, ink, L' ');
+
     struct area text = area_part(area, 0, padding, 1, width);
     put_text(&text, 0, 0, ink, "%s", name);
     put_text(area, 0, room + 1 - padding, ink, "%s", role);
@@ -141,8 +150,8 @@ static int paint_term(const struct card *card, const struct area *body, int y)
 }
 
 /* Draw the commit index in row y: at the left end if x is 0, otherwise at the right end, after
- * column x. Return false if it does not fit. */
-static bool paint_commit_index(const struct card *card, const struct area *body, int y, int x)
+ * column x. Return the width that it takes with a gap, or 0 if it does not fit. */
+static int paint_commit_index(const struct card *card, const struct area *body, int y, int x)
 {
     char text[48], number[32];
     const struct model_peer *peer = &card->model->cluster.peer[card->id];
@@ -151,10 +160,11 @@ static bool paint_commit_index(const struct card *card, const struct area *body,
         snprintf(text, sizeof(text), "commit %s", state_number(peer, STATE_COMMIT, index, number));
     if (width > body->columns && index > 0)
         width = snprintf(text, sizeof(text), "commit %s", text_short(index, number));
-    if (x + width > body->columns) return false;
+    if (x + width > body->columns || !peer->process.alive) return 0;
+
     struct area row = area_part(body, y, x == 0 ? -1 : body->columns - width - 1, 1, width + 2);
-    if (peer->process.alive) put_text(&row, 0, 0, INK_QUIET, " %s ", text);
-    return true;
+    put_text(&row, 0, 0, INK_QUIET, " %s ", text);
+    return width + 1;
 }
 
 static void paint_log_length(const struct card *card, const struct area *body, int y)
@@ -205,12 +215,14 @@ static bool paint_replicas(const struct card *card, const struct area *body, int
     uint32_t count = peer_count(copies);
     if (count == 0) return false; /* the entry is on no disk */
     if (!state_peer_knows(peer, STATE_COMMIT)) return false;
+
     bool is_pending = index > peer->page.commit_index;
     /* an old entry on all peers would seem to contradict a label such as "minority" */
     if (!is_pending && card->label[0] != '\0') return false;
     /* a new leader may not know yet that an entry is committed, but no client waits for it */
     if (is_pending && term < peer->page.term && entries_was_committed(card->model, index, term))
         return false;
+
     enum ink ink = is_pending ? INK_WARN : INK_QUIET;
     int width = snprintf(text, sizeof(text), "entry %" PRIu64 ": %u %s", index, count,
                          count == 1 ? "copy" : "copies");
@@ -227,12 +239,12 @@ static bool paint_replicas(const struct card *card, const struct area *body, int
     return has_two_rows || width <= body->columns;
 }
 
-/* In a lesson, count the replies that a leader has received for its last entry, while others are
+/* Count the replies that a leader has received for its last entry, while others are
  * still missing. Return false if there is no such count. */
 static bool paint_replies(const struct card *card, const struct area *body, int y, int x)
 {
     peer_set known = entries_known_copies(card->model, card->id);
-    if (known == 0 || !card->is_still || !strip_is_active(card->view)) return false;
+    if (known == 0 || !card->is_still || !body->options.spells_out) return false;
     if (peer_count(known) == 1) put_if_fits(body, y, x, INK_STRONG, "no ok yet");
     else /* after the term, the count would run into its number */
         put_if_fits(body, y, x, INK_STRONG, x > 0 ? "ok %s" : "%s ok",
@@ -261,7 +273,7 @@ static bool paint_votes(const struct card *card, const struct area *body, int y,
     const struct model_peer *peer = &cluster->peer[card->id];
     int peers = (int)cluster->slots, width = body->columns - x, pitch = vote_pitch(card, width);
     /* if the symbols don't fit, only a candidate gets a count instead */
-    if (!card_shows_votes(card->model, card->view, card->id) ||
+    if (!card_is_counting_votes(card->model, card->view, card->id) ||
         (peers > width && peer->page.role == LEADER))
         return false;
     put_votes(body, y, x, width, card->model, card->id, pitch);
@@ -304,24 +316,14 @@ static bool paint_label(const struct card *card, const struct area *body, int y)
     return card->label[0] != '\0';
 }
 
-/* Draw a candidate's timer in the last row, because the votes have taken its place. The timers
- * decide who ends a split vote. Return false if the timer is not running. */
-static bool paint_last_timer(const struct card *card, const struct area *body)
-{
-    struct area row = area_part(body, body->rows - 1, -1, 1, body->columns + 2);
-    if (!paint_timer(card, body, body->rows - 1, 0)) return false;
-    put_char(&row, 0, 0, INK_PLAIN, L' ');
-    put_char(&row, 0, row.columns - 1, INK_PLAIN, L' ');
-    return true;
-}
-
 /* Draw a candidate's votes in row y, each after its voter's number. Return false if they don't
  * fit. */
 static bool paint_numbered_votes(const struct card *card, const struct area *body, int y)
 {
     enum { PITCH = 3 };
     int peers = (int)card->model->cluster.slots;
-    if (PITCH * peers - 1 > body->columns || !card_shows_votes(card->model, card->view, card->id))
+    if (PITCH * peers - 1 > body->columns ||
+        !card_is_counting_votes(card->model, card->view, card->id))
         return false;
     struct area row = area_part(body, y, -1, 1, body->columns + 2); /* interrupt an outline */
     for (int i = 0; i < peers; i++) put_text(&row, 0, PITCH * i, INK_QUIET, " %d  ", i + 1);
@@ -331,41 +333,130 @@ static bool paint_numbered_votes(const struct card *card, const struct area *bod
     return true;
 }
 
-static void paint_small_body(const struct card *card, const struct area *body)
+/* Say whom a peer has voted for in its current term, in the longest form that fits between column x
+ * and the edge of the card. Return false if none fits. */
+static bool paint_own_vote(const struct card *card, const struct area *body, int y, int x)
 {
-    int x = paint_term(card, body, 1) + 1;
-    /* if possible, a candidate's timer stays in the same row as the other timers */
-    if (card->label[0] == '\0' && card->model->cluster.peer[card->id].page.role == CANDIDATE &&
-        (body->is_big ? paint_votes(card, body, 2, 0) : paint_numbered_votes(card, body, 2))) {
-        paint_timer(card, body, 1, x);
+    const struct cluster_state *cluster = &card->model->cluster;
+    const struct model_peer *peer = &cluster->peer[card->id];
+    uint64_t vote = peer->page.voted_for;
+    if (!state_peer_knows(peer, STATE_VOTED_FOR)) return true;
+
+    char forms[3][32] = { "has not voted", "no vote", " " }; /* the last one starts with a symbol */
+    if (vote != 0) {
+        snprintf(forms[0], sizeof(forms[0]), "voted for %" PRIu64, vote);
+        snprintf(forms[1], sizeof(forms[1]), "voted %" PRIu64, vote);
+        snprintf(forms[2], sizeof(forms[2]), " %" PRIu64, vote);
+    }
+
+    size_t form = 0;
+    while (form < COUNT(forms) && x + (int)strlen(forms[form]) > body->columns + 1) form++;
+    if (form == COUNT(forms)) return false;
+
+    /* after another text, the vote is at the right end; the spaces interrupt an outline */
+    if (x > 0) x = MAX_OF(x, body->columns - (int)strlen(forms[form]));
+    struct area row = area_part(body, y, x - 1, 1, body->columns + PADDING - x);
+    enum ink ink = state_chosen_candidate(cluster, card->id) != 0 ? INK_GOOD : INK_QUIET;
+    put_text(&row, 0, 0, ink, " %s ", forms[form]);
+    if (form + 1 == COUNT(forms))
+        put_glyph(&row, 0, 1, ink, vote != 0 ? GLYPH_VOTE_YES : GLYPH_VOTE_OPEN);
+    return true;
+}
+
+/* Draw the votes that a peer has received from column x, or its own vote if it has none. */
+static void paint_vote_row(const struct card *card, const struct area *body, int y, int x)
+{
+    if (!card_has_votes(card->model, card->id)) {
+        paint_own_vote(card, body, y, x);
         return;
     }
-    bool has_votes = x < body->columns && paint_votes(card, body, 1, x);
-    if (!has_votes && !paint_replies(card, body, 1, x)) paint_timer(card, body, 1, x);
-    if (paint_label(card, body, 2) || (has_votes && paint_last_timer(card, body))) return;
-    paint_commit_index(card, body, 2, 0);
+
+    int peers = (int)card->model->cluster.slots, room = body->columns - x;
+    int word = peers + (int)strlen("votes ") <= room ? (int)strlen("votes ") : 0;
+    int pitch = vote_pitch(card, room - word);
+    int width = peers <= room ? pitch * (peers - 1) + 1 : (int)strlen("10/15");
+    if (width > room) return;
+
+    struct area row = area_part(body, y, x - 1, 1, word + width + 2);
+    put_text(&row, 0, 0, INK_QUIET, " %-*s", row.columns, word > 0 ? "votes" : "");
+    put_votes(&row, 0, 1 + word, width, card->model, card->id, pitch);
+}
+
+/* The timers decide who ends a split vote, so a candidate shows both its timer and its votes. */
+static void paint_small_candidate(const struct card *card, const struct area *body, int x)
+{
+    if (paint_label(card, body, 2)) {
+        paint_votes(card, body, 1, x);
+        return;
+    }
+
+    paint_timer(card, body, 1, x);
+    if (body->is_big || !paint_numbered_votes(card, body, 2)) paint_votes(card, body, 2, 0);
+}
+
+/* The first row has the term, and the timer or a leader's votes. The second has the label or the
+ * commit index, and the peer's vote. */
+static void paint_small_body(const struct card *card, const struct area *body)
+{
+    const struct cluster_state *cluster = &card->model->cluster;
+    bool is_counting = card_is_counting_votes(card->model, card->view, card->id);
+    int x = paint_term(card, body, 1) + 1;
+    if (is_counting && cluster->peer[card->id].page.role != LEADER) {
+        paint_small_candidate(card, body, x);
+        return;
+    }
+
+    /* during an election, the vote needs the room of the commit index */
+    int end = 0;
+    if (paint_label(card, body, 2)) end = (int)strlen(card->label) - 1;
+    else if (state_chosen_candidate(cluster, card->id) == 0)
+        end = paint_commit_index(card, body, 2, 0);
+
+    if (!card_has_votes(card->model, card->id)) {
+        /* after a long label, the vote takes the end of the timer */
+        struct area timer = *body;
+        if (!paint_own_vote(card, body, 2, end)) {
+            timer.columns -= (int)strlen(" o2");
+            paint_own_vote(card, body, 1, timer.columns + 1);
+        }
+        paint_timer(card, &timer, 1, x);
+    } else if (!paint_votes(card, body, 1, x)) {
+        /* below the replies, symbols would be mistaken for acknowledgments */
+        struct area rest = area_part(body, 2, end, 1, body->columns + 1 - end);
+        uint32_t votes = peer_count(state_votes(&cluster->peer[card->id]));
+        if (paint_replies(card, body, 1, x)) put_text(&rest, 0, 0, INK_QUIET, "%u votes ", votes);
+        else paint_vote_row(card, body, 1, x);
+    }
 }
 
 /* The main row has the timer, a leader's votes or replicas, or else the length of the log. A
- * candidate's votes are above it. The row above those has the label or other details. */
+ * candidate's votes are above it. The row above those has the label or other details. The term and
+ * the vote come first. */
 static void paint_body(const struct card *card, const struct area *body)
 {
     uint64_t role = card->model->cluster.peer[card->id].page.role;
-    int main_row = body->rows - 2, votes_row = main_row - (role == CANDIDATE);
-    int label_row = votes_row - 1, term_row = MIN_OF(label_row - 1, 2);
+    bool is_asking = role != LEADER && card_is_counting_votes(card->model, card->view, card->id);
+    int main_row = body->rows - 2, votes_row = main_row - is_asking;
+    int label_row = votes_row - 1, term_row = 1;
+
     int x = paint_term(card, body, term_row) + 2;
-    bool has_commit = paint_commit_index(card, body, term_row, x);
+    bool has_commit = paint_commit_index(card, body, term_row, x) > 0;
     bool has_votes = paint_votes(card, body, votes_row, 0);
+    if (!has_votes) paint_vote_row(card, body, term_row + 1, 0);
+    else if (label_row > term_row + 1) paint_own_vote(card, body, term_row + 1, 0);
+
     bool has_timer = paint_timer(card, body, main_row, 0);
     bool is_full = has_timer || has_votes || paint_replies(card, body, main_row, 0) ||
                    paint_replicas(card, body, main_row, has_commit && card->label[0] == '\0');
-    if (body->rows >= TALL_ROWS && role != CANDIDATE) paint_log_length(card, body, term_row + 1);
+    if (body->rows >= TALL_ROWS && !is_asking) paint_log_length(card, body, term_row + 2);
     else if (!is_full) paint_log_length(card, body, main_row);
+
     if (!paint_label(card, body, label_row)) {
         if (has_votes) paint_voters(card, body, label_row);
         else if (has_timer && card->is_still) paint_time_left(card, body, label_row);
         else if (!has_commit) paint_commit_index(card, body, label_row, 0);
     }
+
     struct area padding = area_part(body, 0, body->columns, body->rows, 1);
     const int rows[] = { 0, term_row, role == LEADER ? term_row : votes_row };
     for (size_t i = 0; i < COUNT(rows); i++)
@@ -423,10 +514,15 @@ static void paint_big_body(const struct card *card, const struct area *body)
     bool has_votes = paint_votes(card, body, details, 0);
     bool has_label = paint_label(card, body, details + 2 * has_votes);
     if (has_votes && !has_label) paint_vote_count(card, body, details + 2);
-    if (paint_timer(card, body, details + 1, 0) || has_votes) return;
-    paint_replies(card, body, details + 1 + has_label, 0);
-    if (peer->process.alive) paint_commit_index(card, body, details + has_label, 0);
-    else paint_log_length(card, body, details + has_label);
+    bool has_timer = paint_timer(card, body, details + 1, 0);
+    if (has_votes) return;
+
+    paint_vote_row(card, body, details + 2 * has_label, 0);
+    if (has_timer) return;
+
+    if (!has_label) paint_replies(card, body, details + 2, 0);
+    if (peer->process.alive) paint_commit_index(card, body, details + 1, 0);
+    else paint_log_length(card, body, details + 1);
 }
 
 void card_paint(const struct card *card, const struct area *place)
@@ -438,6 +534,7 @@ void card_paint(const struct card *card, const struct area *place)
     struct area number = area_part(&area, 0, 0, area.rows, is_big ? (3 * area.rows - 1) / 2 : 0);
     struct area body = area_part(&area, 0, number.columns + PADDING, area.rows,
                                  area.columns - number.columns - 2 * PADDING);
+
     paint_outline(card, &area);
     put_hit(&area, 0, 0, area.rows, area.columns, (struct hit){ HIT_PEER, card->id, 0 });
     if (is_big) {
@@ -445,6 +542,7 @@ void card_paint(const struct card *card, const struct area *place)
         paint_big_body(card, &body);
         return;
     }
+
     paint_heading(card, &area);
     if (area.rows == 1 || !peer->published) return;
     if (is_small) paint_small_body(card, &body);

@@ -101,7 +101,7 @@ static void paint_cards(const struct diagram *diagram)
 static void join_wires_to_boxes(const struct diagram *diagram)
 {
     for (uint32_t a = 1; a <= PLACED_MAX; a++)
-        for (uint32_t b = a + 1; b <= PLACED_MAX; b++)
+        for (uint32_t b = 1; b <= PLACED_MAX; b++)
             if (peer_in(diagram->wired[a], b))
                 router_put_ends(diagram->router, &diagram->wire[a][b]);
 }
@@ -125,22 +125,21 @@ static int paint_vote_legend(const struct area *area, int x, const struct model 
                              const struct view *view)
 {
     const struct cluster_state *cluster = &model->cluster;
-    bool yes = false, no = false, open = false, is_running = false, is_unreceived = false;
+    bool no = false, open = false, is_running = false, is_unreceived = false;
     int y = area->rows - 1;
     for (uint32_t id = 1; id <= cluster->slots; id++) {
         const struct model_peer *peer = &cluster->peer[id];
-        if (!card_shows_votes(model, view, id)) continue;
+        if (!card_has_votes(model, id)) continue;
         peer_set answered = state_votes(peer) | state_rejections(peer);
         bool is_missing = (state_voters(cluster, id) & ~answered) != 0;
-        yes = true;
         if (highlight_invalid_voter(view, model, id) != 0)
             x = put_symbol(area, y, x, INK_BAD, GLYPH_VOTE_INVALID, "invalid vote");
         is_running = is_running || peer->page.role == CANDIDATE;
         no = no || state_rejections(peer) != 0;
         open = open || is_missing;
-        is_unreceived = is_unreceived || has_unreceived_vote(cluster, id);
+        is_unreceived |= has_unreceived_vote(cluster, id);
     }
-    if (yes) x = put_symbol(area, y, x, INK_GOOD, GLYPH_VOTE_YES, "vote");
+    x = put_symbol(area, y, x, INK_GOOD, GLYPH_VOTE_YES, "vote");
     if (no) x = put_symbol(area, y, x, INK_DEAD, GLYPH_VOTE_NO, "refused");
     /* after an election, "no reply" would seem to describe the present */
     const char *meaning = is_running ? "no reply" : is_unreceived ? "vote not received" : "no vote";

@@ -30,7 +30,8 @@ struct diagram {
     const struct view *view;
     struct placement placement;
     struct router *router;
-    peer_set wired[PLACED_MAX + 1];                    /* the peers to which each peer has a wire */
+    peer_set wired[PLACED_MAX + 1];    /* the peers to which each peer has a wire */
+    peer_set bypassed[PLACED_MAX + 1]; /* those to which it has a second one, beside a cut */
     struct route wire[PLACED_MAX + 1][PLACED_MAX + 1]; /* indexed by sender and receiver */
     uint8_t *wire_count; /* for each cell, the number of wires that pass through it */
     bool *occupied;      /* for each cell, whether a card or a label is already drawn there */
@@ -92,8 +93,10 @@ struct card {
 };
 /* Draw a peer. A card of one row shows only the number and the role, and higher ones show more. */
 void card_paint(const struct card *card, const struct area *place);
+/* Return true if a peer has received votes in its current term. Its card then shows them. */
+bool card_has_votes(const struct model *model, uint32_t id);
 /* Return true if a peer is a candidate, or a leader that was elected a few seconds ago. */
-bool card_shows_votes(const struct model *model, const struct view *view, uint32_t id);
+bool card_is_counting_votes(const struct model *model, const struct view *view, uint32_t id);
 /* Return the rows of a card that the last step changed: bit 0 for the role, 1 for the term, and 2
  * for the timer, the votes or the commit index. */
 unsigned card_changed_rows(const struct model *model, uint32_t id);
@@ -116,6 +119,9 @@ bool diagram_shows_focus(const struct diagram *diagram);
 void diagram_add_links(struct diagram *diagram);
 /* Add the missing wires from peer `a` to the peers in `others`. */
 void diagram_add_wires(struct diagram *diagram, uint32_t a, peer_set others);
+/* If only the opposite direction of a link is cut, give this direction a wire of its own, so that
+ * its messages do not pass through the cut's mark. */
+void diagram_bypass_cuts(struct diagram *diagram, uint32_t from, peer_set receivers);
 void diagram_paint_wires(const struct diagram *diagram);
 /* Draw either the marks or the labels of the faulty links. */
 void diagram_paint_link_faults(const struct diagram *diagram, bool are_labels);

@@ -192,6 +192,15 @@ static bool is_usable(const struct diagram *diagram, uint32_t a, uint32_t b)
            !(diagram_rule(diagram, a, b)->cut && diagram_rule(diagram, b, a)->cut);
 }
 
+static void store_wire(struct diagram *diagram, uint32_t a, uint32_t b, const struct route *route)
+{
+    diagram->wire[a][b] = *route;
+    diagram->wire[b][a] = route_reversed(route);
+    diagram->wired[a] |= peer_bit(b);
+    diagram->wired[b] |= peer_bit(a);
+    diagram_count_wire(diagram, route);
+}
+
 /* Route the wires together, so that they don't cross. */
 void diagram_add_wires(struct diagram *diagram, uint32_t a, peer_set others)
 {
@@ -207,13 +216,34 @@ void diagram_add_wires(struct diagram *diagram, uint32_t a, peer_set others)
             is_cut || !is_usable(diagram, a, b) ? 0 : peer_bit(a) | peer_bit(b);
     }
     router_add(diagram->router, &fan);
-    for (uint32_t b = 1, i = 0; b <= PLACED_MAX; b++) {
-        if (!peer_in(others, b)) continue;
-        diagram->wire[a][b] = fan.target[i++].route;
-        diagram->wire[b][a] = route_reversed(&diagram->wire[a][b]);
-        diagram->wired[a] |= peer_bit(b);
-        diagram->wired[b] |= peer_bit(a);
-        diagram_count_wire(diagram, &diagram->wire[a][b]);
+    for (uint32_t b = 1, i = 0; b <= PLACED_MAX; b++)
+        if (peer_in(others, b)) store_wire(diagram, a, b, &fan.target[i++].route);
+}
+
+void diagram_bypass_cuts(struct diagram *diagram, uint32_t from, peer_set receivers)
+{
+    struct fan fan = { .from = diagram->placement.card[from] };
+    uint32_t receiver[FAN_MAX] = { 0 };
+    for (uint32_t to = 1; to <= PLACED_MAX && fan.count + 2 <= FAN_MAX; to++) {
+        bool is_one_way =
+            diagram_rule(diagram, to, from)->cut && !diagram_rule(diagram, from, to)->cut;
+        if (!is_one_way || !peer_in(receivers & ~diagram->bypassed[from], to)) continue;
+
+        /* if the cut has no wire yet, route both together, so that they don't cross */
+        for (int wires = peer_in(diagram->wired[from], to); wires < 2; wires++) {
+            receiver[fan.count] = to;
+            fan.target[fan.count++].box = diagram->placement.card[to];
+        }
+    }
+    if (fan.count > 0) router_add(diagram->router, &fan);
+
+    for (uint64_t i = fan.count; i-- > 0;) {
+        uint32_t to = receiver[i];
+        if (peer_in(diagram->wired[from], to)) {
+            diagram->wire[from][to] = fan.target[i].route;
+            diagram->bypassed[from] |= peer_bit(to);
+            diagram_count_wire(diagram, &fan.target[i].route);
+        } else store_wire(diagram, from, to, &fan.target[i].route);
     }
 }
 
@@ -286,7 +316,13 @@ static void add_one_way_cuts(struct diagram *diagram, uint32_t id)
 void diagram_add_links(struct diagram *diagram)
 {
     const struct cluster_state *cluster = &diagram->model->cluster;
-    /* the leader comes first, so that its wires stay in place (WS2) */
+    /* pairs of wires need the most room */
+    for (uint32_t from = 1; from <= cluster->slots; from++) {
+        bool sends = is_active(diagram, from) && (diagram->focus == 0 || diagram->focus == from);
+        if (sends) diagram_bypass_cuts(diagram, from, placement_side_of(&diagram->placement, from));
+    }
+
+    /* the leader comes next, so that its wires stay in place (WS2) */
     if (cluster->leader != 0 && is_active(diagram, cluster->leader))
         add_wires_of(diagram, cluster->leader);
     for (uint32_t id = 1; id <= cluster->slots; id++) {
@@ -306,24 +342,10 @@ void diagram_add_links(struct diagram *diagram)
         }
 }
 
-/* Return true if a still picture shows a message in the working direction of a one-way cut. */
-static bool has_passing_message(const struct diagram *diagram, uint32_t a, uint32_t b)
-{
-    if (!diagram->is_still || diagram_rule(diagram, a, b)->cut == diagram_rule(diagram, b, a)->cut)
-        return false;
-    for (uint32_t i = 0; i < diagram->messages; i++) {
-        const struct message_event *sent = &diagram->message[i].transit->sent;
-        if ((peer_bit(sent->from) | peer_bit(sent->to)) == (peer_bit(a) | peer_bit(b)) &&
-            !diagram_rule(diagram, sent->from, sent->to)->cut)
-            return true;
-    }
-    return false;
-}
-
 static enum ink wire_ink(const struct diagram *diagram, uint32_t a, uint32_t b)
 {
     if (is_selected(diagram, a, b)) return INK_SELECTED;
-    if (has_passing_message(diagram, a, b)) return INK_QUIET; /* red would say that it gets lost */
+    if (peer_in(diagram->bypassed[a], b)) return INK_QUIET;
     if (diagram_rule(diagram, a, b)->cut || diagram_rule(diagram, b, a)->cut) return INK_DEAD;
     if (diagram_is_faulty(diagram, a, b) || diagram_is_faulty(diagram, b, a)) return INK_FAULT;
     if (!is_usable(diagram, a, b)) return INK_FAINT;
@@ -338,8 +360,10 @@ static enum ink wire_ink(const struct diagram *diagram, uint32_t a, uint32_t b)
 static void paint_wires(const struct diagram *diagram, bool usable)
 {
     for (uint32_t a = 1; a <= PLACED_MAX; a++)
-        for (uint32_t b = a + 1; b <= PLACED_MAX; b++) {
+        for (uint32_t b = 1; b <= PLACED_MAX; b++) {
             const struct route *wire = &diagram->wire[a][b];
+            bool has_two = peer_in(diagram->bypassed[a], b) || peer_in(diagram->bypassed[b], a);
+            if (b < a && !has_two) continue;
             if (!peer_in(diagram->wired[a], b) || is_usable(diagram, a, b) != usable) continue;
             router_put(diagram->router, wire, 1, route_length(wire), wire_ink(diagram, a, b),
                        !usable                 ? STROKE_DOTTED
@@ -424,7 +448,9 @@ static void label_state(struct diagram *diagram, uint32_t id)
     const struct model_peer *peer = &diagram->model->cluster.peer[id];
     const char *fault = state_peer_fault(peer);
     uint32_t blocker = state_blocking_peer(&diagram->model->cluster, id);
-    if (shown_vote(diagram, id) != 0) {
+    bool has_body = placement->card[id].rows > 1; /* the body of a card shows the vote */
+
+    if (shown_vote(diagram, id) != 0 && !has_body) {
         snprintf(label->text, sizeof(label->text), " voted for %u ", shown_vote(diagram, id));
         label->ink = INK_GOOD;
     } else if (blocker != 0 && peer->process.alive) {

@@ -2,7 +2,6 @@
  * wires, and their labels. */
 #include "viz/paint/diagram.h"
 #include "viz/paint/message_position.h"
-#include "viz/view/lesson_strip.h"
 
 #include <string.h>
 
@@ -61,7 +60,7 @@ static enum ink message_ink(const struct diagram *diagram, const struct drawn_me
     if (sent->kind == MESSAGE_VOTE_REPLY && !message->is_lost)
         return sent->granted ? INK_GOOD : INK_DEAD;
     /* on a projector or a lesson's page, even routine messages must stand out from the wire */
-    bool is_page = diagram->is_still && strip_is_active(diagram->view);
+    bool is_page = diagram->is_still && diagram->area->options.spells_out;
     if (ink == INK_QUIET && (diagram->area->is_big || is_page)) return INK_STRONG;
     bool is_stale = peer_ink(diagram->model, sent->from) == INK_STALE_LEADER;
     return ink == INK_LEADER && is_stale ? INK_STALE_LEADER : ink;
@@ -110,6 +109,7 @@ static void add_message(struct diagram *diagram, const struct transit *transit)
         progress = MAX_OF(progress, VOTE_PROGRESS);
     if (is_cut && progress < 0.5) progress = MIN_OF(progress, CUT_PROGRESS);
     diagram_add_wires(diagram, from, peer_bit(to));
+    diagram_bypass_cuts(diagram, from, peer_bit(to));
     diagram->message[diagram->messages++] = (struct drawn_message){
         .transit = transit,
         .wire = diagram->wire[from][to],

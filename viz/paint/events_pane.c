@@ -191,13 +191,15 @@ static bool explains_failure(const struct feed_line *line, const struct model *m
 
 /* Return how many rows minor events may use. If a plan has just failed, leave room for the faults
  * that led to the failure. After a safety violation, reserve that room only in small panes. */
-static int room_for_minor(const struct model *model, const struct view *view, int rows)
+static int room_for_minor(const struct area *area, const struct model *model,
+                          const struct view *view)
 {
+    int rows = area->rows;
     const struct feed *feed = &model->feed;
     int major = 0;
     uint32_t last = feed->count > 0 ? feed->lines[feed->count - 1].event.kind : TRACE_KIND_COUNT;
     if (last != TRACE_PLAN_FAILED && (last != TRACE_UNSAFE || rows >= ROOMY_ROWS)) return rows;
-    if (view->filter[0] != L'\0' || view->zoom) return rows;
+    if (view->filter[0] != L'\0' || area->options.shows_details) return rows;
     for (uint32_t i = 0; i < feed->count; i++) major += explains_failure(&feed->lines[i], model);
     return MAX_OF(rows - 2 * major, rows / 10); /* most major events need two rows */
 }
@@ -264,10 +266,11 @@ static void fit_sentence(struct sentence *sentence, const struct feed_line *line
     uint32_t kind = line->event.kind;
     int width = area->columns - indent_of(&model->feed) - 1;
     bool is_roomy = area->rows >= ROOMY_ROWS;
-    struct sentence_form form = { .width = view->zoom && is_roomy ? 0 : width,
+    struct sentence_form form = { .width = area->options.shows_details && is_roomy ? 0 : width,
                                   .has_subject = true,
                                   .counts_survivors = true };
-    if (!view->zoom) form.part = view->pane == PANE_EVENTS ? PART_DETAILS : PART_TITLE;
+    if (!area->options.shows_details)
+        form.part = view->pane == PANE_EVENTS ? PART_DETAILS : PART_TITLE;
 
     if (trace_has(kind, IS_PROBLEM) && !trace_is_frequent(kind))
         form.needed = is_summary(view) ? SPAN_WHY : SPAN_WHY | SPAN_LONG;
@@ -290,8 +293,8 @@ static void collect_events(struct event_list *list, const struct area *area,
 {
     int frequent_rows = room_for_frequent(model, view, area->rows);
     bool filtered = view->filter[0] != L'\0';
-    bool has_gaps = !filtered && area->rows >= EPISODE_ROWS &&
-                    room_for_minor(model, view, area->rows) == area->rows;
+    bool has_gaps =
+        !filtered && area->rows >= EPISODE_ROWS && room_for_minor(area, model, view) == area->rows;
     /* a user who goes from event to event must see the newest one */
     bool is_stepping = view->past ? !view->playback.on : model->cluster.page.holding != 0;
     bool skips_details = is_summary(view) && model->proof.count == 0;
@@ -354,7 +357,7 @@ static bool list_events(struct event_list *list, const struct area *area, const 
                         const struct view *view)
 {
     if (area->rows <= 0 || area->columns < COLUMNS_MIN) return false;
-    collect_events(list, area, model, view, room_for_minor(model, view, area->rows));
+    collect_events(list, area, model, view, room_for_minor(area, model, view));
     if (list->hides_minor && list->rows < area->rows)
         collect_events(list, area, model, view, list->minor_rows + area->rows - list->rows);
     return true;
@@ -363,7 +366,7 @@ static bool list_events(struct event_list *list, const struct area *area, const 
 bool events_hide_minor(const struct area *area, const struct model *model, const struct view *view)
 {
     struct event_list list;
-    return room_for_minor(model, view, area->rows) < area->rows &&
+    return room_for_minor(area, model, view) < area->rows &&
            list_events(&list, area, model, view) && list.hides_minor;
 }
 

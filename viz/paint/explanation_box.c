@@ -69,7 +69,7 @@ void paint_explanation(const struct area *area, const struct view *view)
     const struct playback *playback = &view->playback;
     if (area->rows == 0) return;
     const struct explanation_step *step = &playback->explanation.step[playback->step];
-    enum ink ink = view->big_type ? INK_BAR_STRONG : INK_PLAIN;
+    enum ink ink = area->is_big ? INK_BAR_STRONG : INK_PLAIN;
     for (int y = 1; y < area->rows; y++) put_fill(area, y, 0, area->columns, ink, L' ');
     put_fill(area, 0, 0, area->columns, step->is_cause ? INK_DEAD : INK_TIMER,
              glyph_char(area->theme, GLYPH_RULE));

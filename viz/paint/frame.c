@@ -5,6 +5,7 @@
 #include "viz/view/lesson_strip.h"
 
 #include <stdlib.h>
+#include <string.h>
 
 /* Return the number of messages that the user has to deliver. All others arrive after their
  * delay. */
@@ -51,7 +52,7 @@ static bool put_hidden_events(const struct area *area, int x, bool hides_minor,
                      hides_minor ? " (f detail), minor (z zoom)" : " events (f detail)");
     else if (hides_minor)
         x = put_text(area, 0, x, INK_QUIET, " hidden: minor events%s ",
-                     view->is_film ? "" : " (z zoom)");
+                     area->options.omits_keys ? "" : " (z zoom)");
     if (view->pane == PANE_EVENTS && view->scroll_offset > 0)
         x = put_text(area, 0, x, INK_WARN, " %u newer ", view->scroll_offset);
     if (model->skipped > 0)
@@ -65,127 +66,104 @@ static bool has_filter(enum pane pane)
     return pane == PANE_EVENTS || pane == PANE_LANES;
 }
 
-static void paint_boxed_pane(const struct area *box, enum pane pane, bool is_focus,
-                             const struct model *model, const struct view *view)
+static void paint_pane(const struct layout *layout, enum area_name name, enum pane pane,
+                       const struct model *model, const struct view *view)
 {
-    struct area inside = put_box(box, is_focus ? INK_TIMER : INK_FAINT);
-    struct area edge = area_part(box, 0, 0, 1, box->columns - 1);
-    int x = put_title(box, 1, pane_titles[pane], NULL);
-    bool hides_minor = pane == PANE_EVENTS && events_hide_minor(&inside, model, view);
-    if (!has_filter(pane) || !put_hidden_events(&edge, x, hides_minor, model, view))
-        put_title(box, 1, pane_titles[pane], pane_rows[pane].subtitle);
-    put_hit(box, 0, 1, 1, box->columns, (struct hit){ HIT_PANE, pane, 0 });
-    pane_rows[pane].paint(&inside, model, view);
-}
-
-static void paint_panes(const struct layout *layout, const struct model *model,
-                        const struct view *view)
-{
-    const struct area *pane = &layout->pane;
-    paint_tabs(&layout->tabs, model, view);
-    bool is_focus = layout->side_pane_count > 0 && view->pane != PANE_CLUSTER;
-    if (layout->has_boxes) paint_boxed_pane(pane, view->pane, is_focus, model, view);
-    else {
-        struct area below = area_part(pane, 1, 0, pane->rows - 1, pane->columns);
-        bool hides_minor = view->pane == PANE_EVENTS && events_hide_minor(&below, model, view);
-        int y = has_filter(view->pane) && put_hidden_events(pane, 0, hides_minor, model, view);
-        struct area body = area_part(pane, y, 0, pane->rows - y, pane->columns);
-        pane_rows[view->pane].paint(&body, model, view);
+    const struct area *area = &layout->part[name];
+    struct area edge = area_part(area, 0, 0, 1, area->columns - layout->has_boxes);
+    struct area body = area_part(area, 1, 0, area->rows - 1, area->columns);
+    int x = 0;
+    if (layout->has_boxes) {
+        bool has_focus = name == AREA_PANE && layout->part[AREA_DIAGRAM].rows > 0;
+        body = put_box(area, has_focus ? INK_TIMER : INK_FAINT);
+        x = put_title(area, 1, pane_titles[pane], NULL);
+        put_hit(area, 0, 1, 1, area->columns, (struct hit){ HIT_PANE, pane, 0 });
     }
-    for (uint32_t i = 0; i < layout->side_pane_count; i++)
-        paint_boxed_pane(&layout->side_panes[i].area, layout->side_panes[i].pane, false, model,
-                         view);
+
+    bool hides_minor = pane == PANE_EVENTS && events_hide_minor(&body, model, view);
+    bool has_report = has_filter(pane) && put_hidden_events(&edge, x, hides_minor, model, view);
+    if (layout->has_boxes && !has_report)
+        put_title(area, 1, pane_titles[pane], pane_rows[pane].subtitle);
+
+    pane_rows[pane].paint(layout->has_boxes || has_report ? &body : area, model, view);
 }
 
-/* Draw the box around the peers. Small screens have only its lower edge, which holds the legend. */
-static void paint_peers_box(const struct layout *layout)
+/* Draw the table of peers and their logs. Return the column at which their legend begins. */
+static int paint_table(const struct layout *layout, const struct model *model,
+                       const struct view *view)
 {
-    const struct area *box = &layout->peers_box, *edge = &layout->legend;
-    if (box->rows == 0) {
-        put_fill(edge, 0, 0, edge->columns, INK_FAINT, glyph_char(edge->theme, GLYPH_RULE));
-        return;
+    const struct area *box = &layout->part[AREA_TABLE], *rule = &layout->part[AREA_RULE];
+    struct area inside = *box, edge = area_part(rule, 0, 1, 1, rule->columns - BORDERS);
+    int width = peers_columns(box->columns - box->columns / 3);
+    if (layout->has_boxes) {
+        inside = put_box(box, INK_FAINT);
+        edge = area_part(&inside, inside.rows, 0, 1, inside.columns);
+        put_title(box, 1, "peers", NULL);
+        put_title(box, 1 + width, pane_titles[PANE_LOG], "the term of each entry");
+    } else put_fill(rule, 0, 0, rule->columns, INK_FAINT, glyph_char(rule->theme, GLYPH_RULE));
+
+    struct area peers = area_part(&inside, 0, 0, inside.rows, width);
+    struct area logs = area_part(&inside, 0, width, inside.rows, inside.columns - width);
+    bool marks_changes = paint_peers(&peers, model, view);
+    int x = paint_table_logs(&logs, &edge, model, view);
+
+    const int title = (int)strlen(" log terms: "), mark = (int)strlen(" * changed  ");
+    bool needs_title = !layout->has_boxes && model->cluster.log_end > 0;
+    if (needs_title && x >= title) {
+        x -= title;
+        put_text(&edge, 0, x, INK_TITLE, " log terms: ");
     }
-    put_box(box, INK_FAINT);
-    put_title(box, 1, "peers", NULL);
-    put_title(box, layout->log.x, pane_titles[PANE_LOG], "the term of each entry");
-}
-
-static void paint_sidebar(const struct layout *layout, const struct model *model,
-                          const struct view *view)
-{
-    paint_log_sidebar(&layout->sidebar, model, view);
-    paint_latest(&layout->latest, model, view);
-    struct area list = layout->events;
-    if (layout->steps.rows > 0) paint_explanation_list(&layout->steps, model, view);
-    if (list.rows == 0 || layout->steps.rows > 0) return;
-    int rows = view->help ? 0 : current_event_rows(list.columns, model, view);
-    if (list.rows - rows < 1 + BORDERS) rows = rows > 0 ? list.rows : 0;
-    list.rows -= rows;
-    struct area current = area_part(&list, list.rows, 0, rows, list.columns);
-    if (list.rows > 0) paint_boxed_pane(&list, PANE_EVENTS, false, model, view);
-    if (rows > 0) paint_current_event(&current, model, view);
-}
-
-/* Draw the parts around a pane that has replaced the logs and the events. */
-static void paint_page_parts(const struct layout *layout, const struct model *model,
-                             const struct view *view)
-{
-    if (layout->peer_strip.rows > 0) paint_peer_strip(&layout->peer_strip, model, view);
-    if (layout->latest.rows > 0) paint_latest(&layout->latest, model, view);
-    if (layout->details.rows > 0) paint_peer_details(&layout->details, model, view);
-    if (layout->events.rows > 0) paint_current_event(&layout->events, model, view);
-}
-
-/* Draw the diagram in big type, and the logs next to it if there is room. */
-static void paint_big_cluster(const struct area *slide, const struct model *model,
-                              const struct view *view)
-{
-    enum { LOGS_MIN = 36 };
-    uint32_t peers = model->cluster.slots;
-    int columns = slide->columns * 9 / 25;
-    int rows = MIN_OF(slide->rows, sidebar_big_rows(peers, columns));
-    bool is_unused =
-        strip_is_active(view) && (model->cluster.log_end == 0 || view->strip.lesson.hides_logs);
-    bool fits = columns >= LOGS_MIN && rows >= sidebar_rows(peers, 2);
-    if (!fits) { /* the text of a lesson refers to the logs, so they get narrow cells */
-        columns = strip_is_active(view) ? slide->columns / 4 : 0;
-        rows = slide->rows;
+    if (marks_changes && x >= mark) {
+        x -= mark;
+        put_symbol(&edge, 0, put_char(&edge, 0, x, INK_PLAIN, L' '), INK_STRONG, GLYPH_CHANGED,
+                   "changed");
     }
-    if (is_unused) columns = 0;
-    struct area diagram = area_part(slide, 0, 0, slide->rows, slide->columns - columns);
-    struct area logs = area_part(slide, (slide->rows - rows) / 2, diagram.columns, rows, columns);
-    paint_cluster(&diagram, model, view);
-    if (columns > 0 && fits) paint_log_sidebar(&logs, model, view);
-    else if (columns > 0) paint_side_logs(&logs, model, view);
+    return x;
 }
 
-/* Draw the cluster diagram or the logs on the whole screen, for a projector. The header has the
- * color of the cluster's state. */
-static void paint_big_type(const struct layout *layout, const struct model *model,
-                           const struct view *view)
+/* Return the color of the cluster's state, for a header that is read from a distance. */
+static enum ink state_ink(const struct model *model)
 {
     const struct cluster_state *cluster = &model->cluster;
-    enum ink ink = cluster->leader == 0 ? INK_BADGE_CANDIDATE : badge_ink(model, cluster->leader);
+    if (header_violation(model) != FAILURE_NONE) return INK_BAR_BAD;
+
     for (uint32_t id = 1; id <= cluster->slots; id++)
-        if (peer_ink(model, id) == INK_STALE_LEADER) ink = INK_BADGE_STALE_LEADER;
-    if (header_violation(model) != FAILURE_NONE) ink = INK_BAR_BAD;
-    put_colors(&layout->header, 0, 0, layout->header.columns, ink);
-    struct area slide = layout->pane;
-    slide.is_big = true;
-    /* in a lesson, the text takes the place of the latest event */
-    bool has_latest = !strip_is_active(view) && layout->explanation.rows == 0;
-    int rows = has_latest ? MIN_OF(latest_rows(slide.columns, model, view), slide.rows) : 0;
-    struct area latest = area_part(&slide, 0, 0, rows, slide.columns);
-    if (rows > 0) paint_latest(&latest, model, view);
-    bool has_only_logs = (view->pane == PANE_LOG || highlight_index(view) != 0) &&
-                         slide.rows - rows > 2 * (int)cluster->slots;
-    /* the latest event or an empty row keeps the top card apart from a header of the same color */
-    if (!has_only_logs) rows = MAX_OF(rows, 1);
-    slide = area_part(&slide, rows, 0, slide.rows - rows, slide.columns);
-    if (!has_only_logs) paint_big_cluster(&slide, model, view);
-    else if (strip_is_active(view) && layout->explanation.rows == 0)
-        paint_wide_logs(&slide, model, view);
-    else paint_big_logs(&slide, model, view);
+        if (peer_ink(model, id) == INK_STALE_LEADER) return INK_BADGE_STALE_LEADER;
+    return cluster->leader == 0 ? INK_BADGE_CANDIDATE : badge_ink(model, cluster->leader);
+}
+
+/* Draw the parts above the status row. Return the result of paint_table, or 0. */
+static int paint_areas(const struct layout *layout, const struct model *model,
+                       const struct view *view)
+{
+    int legend_x = 0;
+    for (enum area_name name = 0; name < AREA_COUNT; name++) {
+        const struct area *area = &layout->part[name];
+        if (area->rows == 0) continue;
+
+        switch (name) {
+        case AREA_HEADER:
+            paint_header(area, model, view);
+            if (area->is_big) put_colors(area, 0, 0, area->columns, state_ink(model));
+            break;
+        case AREA_TABS: paint_tabs(area, model, view); break;
+        case AREA_TABLE: legend_x = paint_table(layout, model, view); break;
+        case AREA_PEER_STRIP: paint_peer_strip(area, model, view); break;
+        case AREA_DIAGRAM: paint_pane(layout, name, PANE_CLUSTER, model, view); break;
+        case AREA_LOGS: paint_log_box(area, model, view); break;
+        case AREA_FIGURE: paint_log_figure(area, &layout->figure, model, view); break;
+        case AREA_PANE: paint_pane(layout, name, view->pane, model, view); break;
+        case AREA_EVENTS: paint_pane(layout, name, PANE_EVENTS, model, view); break;
+        case AREA_CURRENT: paint_current_event(area, model, view); break;
+        case AREA_LATEST: paint_latest(area, model, view); break;
+        case AREA_STEPS: paint_explanation_list(area, model, view); break;
+        case AREA_TIMELINE: paint_timeline(area, model, view); break;
+        case AREA_LESSON: paint_strip(area, view); break;
+        case AREA_EXPLANATION: paint_explanation(area, view); break;
+        default: break;
+        }
+    }
+    return legend_x;
 }
 
 static void paint_too_small(const struct area *all)
@@ -211,31 +189,19 @@ static void paint_parts(WINDOW *window, const struct model *model, const struct 
         paint_lesson_menu(&all, view);
         return;
     }
+
+    all.options = layout_options(view);
     struct layout layout = layout_compute(&all, model, view);
-    bool is_blank = strip_is_preparing(view) && !view->help;
-    if (!is_blank) paint_header(&layout.header, model, view);
-    if (is_blank) paint_strip(&layout.strip, view);
-    else if (view->help && view->help_top > 0) {
-        all.y++;
-        all.rows -= 2;
-        paint_help(&all, view);
-    } else {
-        if (view->big_type) paint_big_type(&layout, model, view);
-        else if (layout.side_logs.rows > 0) paint_side_logs(&layout.side_logs, model, view);
-        else if (layout.sidebar.rows > 0) paint_sidebar(&layout, model, view);
-        else if (layout.peers.rows > 0) {
-            paint_peers_box(&layout);
-            layout.marks_changes = paint_peers(&layout, model, view);
-            int legend = paint_log_grid(&layout, model, view);
-            layout.rule_end = legend;
-            paint_latest(&layout.latest, model, view);
-        } else paint_page_parts(&layout, model, view);
-        if (layout.tabs.rows > 0) paint_panes(&layout, model, view);
-        paint_timeline(&layout.timeline, model, view);
-        paint_strip(&layout.strip, view);
-        paint_explanation(&layout.explanation, view);
-    }
-    paint_keys(&layout, model, view);
+    int legend_x = 0;
+    if (view->help && view->help_top > 0) {
+        struct area page = area_part(&all, 1, 0, all.rows - 2, all.columns);
+        paint_header(&layout.part[AREA_HEADER], model, view);
+        paint_help(&page, view);
+    } else if (strip_is_preparing(view) && !view->help)
+        paint_strip(&layout.part[AREA_LESSON], view);
+    else legend_x = paint_areas(&layout, model, view);
+
+    paint_keys(&layout, legend_x, model, view);
     paint_prompt(&layout, model, view);
     if (view->help && view->help_top == 0) paint_help_overview(&layout, model, view);
 }

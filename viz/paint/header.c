@@ -197,22 +197,22 @@ void paint_header(const struct area *area, const struct model *model, const stru
 {
     struct header header = { .dot = glyph_char(area->theme, GLYPH_DOT) };
     add_summary(&header, &model->cluster);
-    bool in_lesson = view->strip.count > 0;
-    if (!in_lesson) add_stall(&header, model);
+    bool is_brief = area->options.omits_remarks;
+    if (!is_brief) add_stall(&header, model);
     add_sentence(&header, RANK_ALWAYS, INK_BAR, " ");
 
     header.bar.right = header.bar.spans.count;
-    if (strcmp(model->cluster.name, "main") != 0 && !in_lesson)
+    if (strcmp(model->cluster.name, "main") != 0 && !is_brief)
         add(&header, RANK_NAME, INK_BAR_QUIET, "%.*s", 40, model->cluster.name);
     if (model->cluster.bug[0] != '\0')
         add(&header, RANK_BUG, INK_BAR_WARN, "bug %s", model->cluster.bug);
-    const char *label = in_lesson ? strip_shown(&view->strip)->page.label : "";
+    const char *label = strip_label(view);
     if (label[0] != '\0') add(&header, RANK_LABEL, INK_BAR_GOOD, "%s", label);
-    if (!in_lesson) add_load(&header, model);
+    if (!is_brief) add_load(&header, model);
     add_speed(&header, model, view);
     add_safety(&header, model, view);
     /* A failed expectation does not violate safety. Lessons explain their failures themselves. */
-    if (has_plan_failed(&model->feed) && !in_lesson)
+    if (has_plan_failed(&model->feed) && !is_brief)
         add(&header, RANK_ALWAYS, INK_BAR_BAD, " PLAN FAILED ");
     add_time(&header, model, view);
 

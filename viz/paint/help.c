@@ -30,31 +30,32 @@ static void explain(const struct area *area, int y, int x, const char *text)
 /* Number the parts of the screen, and explain them from row y on. Return the next free row. */
 static int explain_screen(const struct layout *layout, const struct area *area, int y, bool replay)
 {
-    bool has_table = layout->peers.rows > 0, has_list = layout->events.rows > 0;
-    const struct area *peers = has_table ? &layout->peers : &layout->pane;
-    const struct area *logs = has_table ? &layout->log : &layout->sidebar;
+    bool has_table = layout->part[AREA_TABLE].rows > 0,
+         has_list = layout->part[AREA_EVENTS].rows > 0;
+    const struct area *peers = has_table ? &layout->part[AREA_TABLE] : &layout->part[AREA_DIAGRAM];
+    const struct area *logs = has_table ? &layout->part[AREA_TABLE] : &layout->part[AREA_LOGS];
     const int corner = CALLOUT_COLUMNS + 1; /* a box has its number at the end of its top edge */
     const struct {
         const struct area *area;
         int x;
         const char *text;
     } parts[] = {
-        { &layout->header, -CALLOUT_COLUMNS,
+        { &layout->part[AREA_HEADER], -CALLOUT_COLUMNS,
           "The cluster's state. It is safe as long as no Raft rule is broken." },
-        { peers, has_table ? 0 : peers->columns - corner,
+        { peers, has_table ? layout->has_boxes * (int)strlen("- peers") : peers->columns - corner,
           has_table ? "One row per peer. If a follower's timer runs out, it asks for votes."
                     : "The peers. If a follower's timer runs out, it asks for votes." },
-        { logs, logs->columns - (has_table ? CALLOUT_COLUMNS : corner),
+        { logs, logs->columns - (layout->has_boxes ? corner : CALLOUT_COLUMNS),
           "Each peer's log. A column is an entry. Its color is its term: t2 is term 2." },
-        { has_list ? &layout->events : &layout->latest,
-          has_list ? layout->events.columns - corner : -CALLOUT_COLUMNS,
+        { has_list ? &layout->part[AREA_EVENTS] : &layout->part[AREA_LATEST],
+          has_list ? layout->part[AREA_EVENTS].columns - corner : -CALLOUT_COLUMNS,
           has_list ? "What happened, newest last. The events tab lists earlier events."
           : replay ? "The current event. The events tab lists earlier ones."
                    : "The last important event. The events tab lists all of them." },
-        { &layout->timeline, -CALLOUT_COLUMNS,
+        { &layout->part[AREA_TIMELINE], -CALLOUT_COLUMNS,
           replay ? "The whole recording. Click anywhere to jump to that moment."
                  : "The last few minutes. Click anywhere to return to that moment." },
-        { &layout->bottom, -CALLOUT_COLUMNS,
+        { &layout->part[AREA_KEYS], -CALLOUT_COLUMNS,
           replay ? "Keys. They control playback and move through the recording."
                  : "Keys. Capital letters cause faults. K and I act on the selected peer." },
     };
@@ -76,7 +77,8 @@ int help_overview_rows(int spare_rows)
 /* Return the area for the text, after drawing its box or its title. */
 static struct area make_room(const struct layout *layout, int *roomy)
 {
-    struct area room = layout->help.rows > 0 ? layout->help : layout->pane;
+    struct area room =
+        layout->part[AREA_HELP].rows > 0 ? layout->part[AREA_HELP] : layout->part[AREA_PANE];
     *roomy = room.rows >= ROOMY_ROWS - 1;
     for (int y = 0; y < room.rows; y++) put_fill(&room, y, 0, room.columns, INK_PLAIN, L' ');
     if (*roomy) {
@@ -84,7 +86,7 @@ static struct area make_room(const struct layout *layout, int *roomy)
         put_title(&room, 1, "help", NULL);
         return inside;
     }
-    if (layout->help.rows == 0) return room;
+    if (layout->part[AREA_HELP].rows == 0) return room;
     put_fill(&room, 0, 0, room.columns, INK_FAINT, glyph_char(room.theme, GLYPH_RULE));
     put_title(&room, 1, "The screen", NULL);
     return area_part(&room, 1, 0, room.rows - 1, room.columns);

@@ -295,11 +295,11 @@ static void paint_peer_keys(const struct area *box, int end, const struct model 
 }
 
 /* Draw keys on the edges of the boxes. Return true if they include the selected peer's keys. */
-static bool paint_edge_keys(const struct layout *layout, const struct model *model,
+static bool paint_edge_keys(const struct layout *layout, int legend_x, const struct model *model,
                             const struct view *view)
 {
-    const struct area *diagram = &layout->diagram, *table = &layout->peers_box;
-    if (diagram->rows > 0) { /* the keys replace the diagram's subtitle */
+    const struct area *diagram = &layout->part[AREA_DIAGRAM], *table = &layout->part[AREA_TABLE];
+    if (diagram->rows > 0 && layout->has_boxes) { /* the keys replace the diagram's subtitle */
         int x = (int)strlen("- cluster ");
         put_fill(diagram, 0, x, diagram->columns - x - 1, INK_FAINT,
                  glyph_char(diagram->theme, GLYPH_RULE));
@@ -307,22 +307,22 @@ static bool paint_edge_keys(const struct layout *layout, const struct model *mod
         paint_peer_keys(diagram, diagram->columns - 2, model, view);
         return true;
     }
-    if (layout->peer_strip.rows > 0) {
-        const struct area *box = layout->details.rows > 0 ? &layout->details : &layout->pane;
+    if (layout->part[AREA_PEER_STRIP].rows > 0) {
+        const struct area *box = &layout->part[AREA_PANE];
         int x = box->columns - (int)strlen("1-5 select  g leader -+");
         paint_selection_keys(area_part(box, box->rows - 1, 0, 1, box->columns), x, model, view);
         paint_peer_keys(box, x - 1, model, view);
         return true;
     }
-    if (table->rows > 0) {
-        paint_selection_keys(area_part(table, 0, 0, 1, layout->log.x - 1),
+    if (table->rows > 0 && layout->has_boxes) {
+        paint_selection_keys(area_part(table, 0, 0, 1, table->columns / 2),
                              (int)strlen("- peers - "), model, view);
-        paint_peer_keys(table, layout->rule_end, model, view);
+        paint_peer_keys(table, legend_x, model, view);
         return true;
     }
     /* the legend does not always leave room for the selected peer's keys */
-    if (layout->peers.rows > 0)
-        paint_selection_keys(area_part(&layout->legend, 0, 0, 1, layout->rule_end - 1), 2, model,
+    if (layout->part[AREA_TABLE].rows > 0)
+        paint_selection_keys(area_part(&layout->part[AREA_RULE], 0, 0, 1, legend_x), 2, model,
                              view);
     return false;
 }
@@ -374,13 +374,15 @@ static void add_big_type_keys(struct key_bar *bar)
     add_hint(bar, key, other == PANE_LOG ? "logs" : "peers", (struct hit){ HIT_PANE, other, 0 });
 }
 
-void paint_keys(const struct layout *layout, const struct model *model, const struct view *view)
+void paint_keys(const struct layout *layout, int legend_x, const struct model *model,
+                const struct view *view)
 {
     bool is_playback = view->past && model->recording != NULL && !strip_is_on_earlier_page(view);
     bool has_boxes = !view->help || view->help_top == 0;
-    bool has_peer_keys = !is_playback && has_boxes && paint_edge_keys(layout, model, view);
+    bool has_peer_keys =
+        !is_playback && has_boxes && paint_edge_keys(layout, legend_x, model, view);
     if (view->prompt.open) return;
-    struct area row = layout->bottom;
+    struct area row = layout->part[AREA_KEYS];
     bool is_wide = row.columns >= LONG_LABEL_COLUMNS;
     struct key_bar bar = { &row, model, view, .key_ink = INK_BAR_STRONG,
                            .label_ink = INK_BAR_QUIET },
@@ -406,7 +408,7 @@ void paint_keys(const struct layout *layout, const struct model *model, const st
     add_pane_keys(&bar);
     if (is_wide && !strip_is_active(view)) add_look_back(&bar);
     if (!strip_is_active(view)) add_keys(&bar, "S");
-    if (layout->bottom.columns >= WIDE_COLUMNS) add_keys(&bar, "SR");
+    if (layout->part[AREA_KEYS].columns >= WIDE_COLUMNS) add_keys(&bar, "SR");
     if (is_wide) add_right_keys(&bar, true);
     paint_row(&bar, 1);
 }

@@ -2,7 +2,6 @@
 #include "viz/paint/lane_text.h"
 
 #include "viz/model/entries.h"
-#include "viz/view/lesson_strip.h"
 
 #include <string.h>
 
@@ -86,37 +85,40 @@ static void describe_row(struct spans *spans, const struct shown_row *shown,
     if (shown->times > 1) spans_add(spans, SPAN_ALWAYS, " x%d", shown->times);
 }
 
-bool lane_is_shown_in_full(const struct space_time_row *row, const struct view *view)
+bool lane_is_shown_in_full(const struct area *area, const struct space_time_row *row,
+                           const struct view *view)
 {
-    if (strip_is_active(view)) return false;
-    return view->zoom || (view->past && !view->playback.on && row->position == view->at &&
-                          ink_of_event(row->event.kind) != INK_BAD);
+    if (area->options.omits_remarks) return false;
+    return area->options.shows_details ||
+           (view->past && !view->playback.on && row->position == view->at &&
+            ink_of_event(row->event.kind) != INK_BAD);
 }
 
 /* Return true if a row is an append request that repairs a log. Its fields are worth a second row,
  * unless a proof or a lesson needs the room. */
-static bool is_repair(const struct space_time_row *row, const struct model *model,
-                      const struct view *view)
+static bool is_repair(const struct area *area, const struct space_time_row *row,
+                      const struct model *model)
 {
     struct message_event message;
-    return (row->is_probe || row->is_cause) && model->proof.count == 0 && !strip_is_active(view) &&
-           message_event_decode(&row->event, &message) && message.kind == MESSAGE_APPEND_REQUEST &&
-           message.event == TRACE_RECEIVED;
+    return (row->is_probe || row->is_cause) && model->proof.count == 0 &&
+           !area->options.omits_remarks && message_event_decode(&row->event, &message) &&
+           message.kind == MESSAGE_APPEND_REQUEST && message.event == TRACE_RECEIVED;
 }
 
-int lane_text(const struct shown_row *shown, const struct model *model, const struct view *view,
-              int room, char text[SENTENCE_MAX])
+int lane_text(const struct area *area, const struct shown_row *shown, const struct model *model,
+              const struct view *view, int room, char text[SENTENCE_MAX])
 {
     const struct space_time_row *row = &shown->row;
-    bool is_full = lane_is_shown_in_full(row, view) && room > WRAP_INDENT;
-    bool repairs = is_repair(row, model, view);
+    bool is_full = lane_is_shown_in_full(area, row, view) && room > WRAP_INDENT;
+    bool repairs = is_repair(area, row, model);
     bool is_wrapped = is_full || (repairs && room >= NARROW_SENTENCE);
     struct spans spans = { 0 };
     bool has_failure = is_full && sentence_add_failure(&spans, &row->event, model, PART_ALL);
     if (!has_failure) describe_row(&spans, shown, model, view, is_full);
 
     /* in a zoomed pane, the names of fields are not worth a second row */
-    detail_set kept = spans_fit(&spans, is_wrapped && (repairs || !view->zoom) ? 2 * room : room);
+    detail_set kept = spans_fit(
+        &spans, is_wrapped && (repairs || !area->options.shows_details) ? 2 * room : room);
     bool is_complete = (kept & SPAN_MORE) == SPAN_MORE;
     spans_text(&spans, is_full && !is_complete ? ~SPAN_FIELD_NAMES : kept, text, SENTENCE_MAX);
 

@@ -22,9 +22,10 @@ bool lane_flight_time(const struct trace_event *event, char text[32]);
 bool lane_is_violation(const struct space_time_row *row, const struct model *model);
 /* Return true if a row is wrapped instead of shortened: every row in a zoomed pane, and the row of
  * the moment at which the user has stopped. paint_latest describes a failure. */
-bool lane_is_shown_in_full(const struct space_time_row *row, const struct view *view);
+bool lane_is_shown_in_full(const struct area *area, const struct space_time_row *row,
+                           const struct view *view);
 /* Write the text of a row, for `room` columns. Return the number of screen rows that it needs. */
-int lane_text(const struct shown_row *shown, const struct model *model, const struct view *view,
-              int room, char text[SENTENCE_MAX]);
+int lane_text(const struct area *area, const struct shown_row *shown, const struct model *model,
+              const struct view *view, int room, char text[SENTENCE_MAX]);
 
 #endif

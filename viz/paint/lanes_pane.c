@@ -3,7 +3,6 @@
 #include "viz/paint/lane_text.h"
 #include "viz/paint/space_time_cells.h"
 #include "viz/view/filter.h"
-#include "viz/view/lesson_strip.h"
 
 #include "base/operation_event.h"
 #include "viz/paint/bar.h"
@@ -32,7 +31,8 @@ static struct visible_lanes visible_lanes(const struct area *area, const struct 
     room = MIN_OF(room, MAX_OF(spare, 2 * LANE_MIN * count));
     uint32_t width = MIN_OF(room / MAX_OF(count, 1), (uint32_t)LANE_ROOMY);
     /* a zoomed pane has longer sentences */
-    int unused = view->zoom ? 0 : MAX_OF(area->columns - TIME_WIDTH - FULL_SENTENCE, 0);
+    int unused =
+        area->options.shows_details ? 0 : MAX_OF(area->columns - TIME_WIDTH - FULL_SENTENCE, 0);
     width = MAX_OF(width, MIN_OF((uint32_t)unused / MAX_OF(count, 1), (uint32_t)LANE_WIDEST));
     return (struct visible_lanes){
         .first = first_visible(view->selected, count, model->cluster.slots),
@@ -49,7 +49,7 @@ static int text_column(const struct visible_lanes *lanes)
 /* Draw the numbers of the peers, and a legend. If the lanes are narrow, draw only the last
  * digit. */
 static void paint_lane_titles(const struct area *area, const struct model *model,
-                              const struct view *view, const struct visible_lanes *lanes)
+                              const struct visible_lanes *lanes)
 {
     for (uint32_t i = 0; i < lanes->count; i++) {
         uint32_t id = lanes->first + i;
@@ -65,7 +65,8 @@ static void paint_lane_titles(const struct area *area, const struct model *model
     x = put_symbol(area, 0, x, INK_PLAIN, GLYPH_LINK_CUT, "lost");
     x = put_symbol(area, 0, x, INK_PLAIN, GLYPH_LANE_MARK, "event");
     int title = area->columns - 1 - (int)strlen("flight time");
-    if (!view->zoom && title >= x) put_text(area, 0, title, INK_TITLE, "flight time");
+    if (!area->options.shows_details && title >= x)
+        put_text(area, 0, title, INK_TITLE, "flight time");
     if (lanes->count < model->cluster.slots)
         put_text(area, 0, 1, INK_QUIET, "%u..%u", lanes->first, lanes->first + lanes->count - 1);
 }
@@ -167,7 +168,7 @@ static int paint_row(const struct area *area, int y, const struct model *model,
     const struct space_time_row *row = &shown->row;
     char text[SENTENCE_MAX];
     int x = text_column(lanes), room = area->columns - x;
-    int rows = lane_text(shown, model, view, room, text);
+    int rows = lane_text(area, shown, model, view, room, text);
     bool is_proof = proof_contains(&model->proof, &row->event, row->peers);
     bool is_quiet = space_time_is_replication(row) || is_routine_loss(row);
     enum ink ink = is_quiet ? INK_QUIET : space_time_ink(row);
@@ -188,7 +189,7 @@ static int paint_row(const struct area *area, int y, const struct model *model,
         if (put_text(area, y + i, x + indent, ink, "%.*s", length, part) > area->columns)
             put_glyph(area, y + i, area->columns - 1, INK_QUIET, GLYPH_MORE_RIGHT);
     }
-    if (!lane_is_shown_in_full(row, view))
+    if (!lane_is_shown_in_full(area, row, view))
         paint_flight_time(area, y, x + (int)strlen(text), area->columns - 1, &row->event);
     put_hit(area, y, 0, rows, area->columns, (struct hit){ HIT_MOMENT, row->position, 0 });
     return rows;
@@ -393,7 +394,7 @@ static void fit_rows(struct shown_rows *shown, const struct area *area, const st
         excess = (shown->count > shown->recent || shown->fresh > 0 || shown->searched >= 0) -
                  (area->rows - 1);
         for (int i = 0; i < shown->count; i++)
-            excess += lane_text(&shown->at[i], model, view, text_room, text);
+            excess += lane_text(area, &shown->at[i], model, view, text_room, text);
         if (excess <= 0 || shown->count <= 1) return;
     }
 }
@@ -470,7 +471,7 @@ void paint_space_time(const struct area *pane, const struct model *model, const 
     bool drawn[GLYPH_COUNT] = { false };
     struct area rest = paint_glossary(pane, model, view), *area = &rest;
     /* in a low pane, a proof or a lesson needs every row */
-    bool is_tight = model->proof.count > 0 || strip_is_active(view);
+    bool is_tight = model->proof.count > 0 || area->options.omits_remarks;
     bool has_legend = pane->rows >= (is_tight ? GLOSSARY_ROWS : LEGEND_ROWS);
     rest.drawn = drawn;
     rest.rows -= has_legend;
@@ -479,7 +480,7 @@ void paint_space_time(const struct area *pane, const struct model *model, const 
     struct visible_lanes lanes = visible_lanes(area, model, view);
     char time[32];
     int y = 1;
-    paint_lane_titles(area, model, view, &lanes);
+    paint_lane_titles(area, model, &lanes);
     fit_rows(&shown, area, model, view, area->columns - text_column(&lanes));
     const char *limit = " older routine events are not searched; < and { go back ";
     if (shown.count > 0 && shown.searched == shown.count) paint_divider(area, y++, limit);

@@ -3,7 +3,6 @@
 #include "record/recording.h"
 #include "viz/paint/panes.h"
 #include "viz/paint/sentence.h"
-#include "viz/view/lesson_strip.h"
 
 #include <inttypes.h>
 #include <string.h>
@@ -47,12 +46,13 @@ static void paint_wrapped(const struct area *area, const struct sentence *senten
 }
 
 /* Return true if the selected pane is the event list, and a failure is among its last lines. */
-static bool is_failure_listed(const struct model *model, const struct view *view)
+static bool is_failure_listed(const struct area *area, const struct model *model,
+                              const struct view *view)
 {
     enum { LAST_LINES = 3 };
     const struct feed *feed = &model->feed;
-    if (view->pane != PANE_EVENTS || view->help || view->big_type || view->scroll_offset > 0 ||
-        view->filter[0] != L'\0')
+    if (view->pane != PANE_EVENTS || area->options.has_callouts || area->is_big ||
+        view->scroll_offset > 0 || view->filter[0] != L'\0')
         return false;
     for (uint32_t i = feed->count; i > 0 && i + LAST_LINES > feed->count; i--)
         if (ink_of_event(feed->lines[i - 1].event.kind) == INK_BAD) return true;
@@ -60,11 +60,13 @@ static bool is_failure_listed(const struct model *model, const struct view *view
 }
 
 /* Describe an event. If the event list has the details of a failure, state only the rule. */
-static void make_sentence(struct sentence *sentence, const struct feed_line *line,
-                          const struct model *model, const struct view *view)
+static void make_sentence(struct sentence *sentence, const struct area *area,
+                          const struct feed_line *line, const struct model *model,
+                          const struct view *view)
 {
     struct sentence_form form = { .has_subject = has_subject(&line->event),
-                                  .part = is_failure_listed(model, view) ? PART_RULE : PART_ALL };
+                                  .part =
+                                      is_failure_listed(area, model, view) ? PART_RULE : PART_ALL };
     sentence_make(sentence, line, model, form);
 }
 
@@ -74,8 +76,7 @@ static const struct feed_line *shown_line(const struct model *model, const struc
 {
     const struct feed_line *line = sentence_latest_line(&model->feed);
     *recorded = (struct feed_line){ .others = peer_bit(0), .count = 1 };
-    if (strip_is_active(view) || (!view->past && model->commits_per_s < 2))
-        line = latest_write(&model->feed, line);
+    if (!view->past && model->commits_per_s < 2) line = latest_write(&model->feed, line);
     /* During playback and between two events, keep showing the last important event. */
     if (view->past && !view->playback.on && view->playback.time_ns == 0 &&
         recording_event(model->recording, view->at, &recorded->event)) {
@@ -106,7 +107,7 @@ void paint_latest(const struct area *area, const struct model *model, const stru
     struct sentence sentence;
     char text[32];
     if (line == NULL || area->rows == 0) return;
-    make_sentence(&sentence, line, model, view);
+    make_sentence(&sentence, area, line, model, view);
     if (sentence.ink == INK_BAD) {
         /* in a single row, the text needs all columns */
         int x = area->rows == 1
@@ -114,7 +115,7 @@ void paint_latest(const struct area *area, const struct model *model, const stru
                     : put_text(area, 0, 1, INK_QUIET, "%s", text_time(sentence.time_ns, text));
         struct area rest = area_part(area, 0, x, area->rows, area->columns - x);
         bool is_too_long = sentence_rows(sentence.text, (size_t)rest.columns - 2) > rest.rows;
-        if (is_too_long && !is_failure_listed(model, view))
+        if (is_too_long && !is_failure_listed(area, model, view))
             sentence_make(&sentence, line, model, (struct sentence_form){ .part = PART_DETAILS });
         paint_wrapped(&rest, &sentence);
         return;
@@ -124,7 +125,7 @@ void paint_latest(const struct area *area, const struct model *model, const stru
     if (line == &recorded)
         x = put_text(area, 0, x, INK_TITLE, "event %" PRIu64 " of %" PRIu64 " ", view->at,
                      recording_end(model->recording) - 1);
-    else if (view->pane != PANE_CLUSTER && !view->big_type)
+    else if (view->pane != PANE_CLUSTER && !area->is_big)
         x = put_text(area, 0, x, INK_STRONG,
                      area->columns >= LONG_LABEL_COLUMNS ? " latest event  " : "latest ");
     x = put_text(area, 0, x, INK_QUIET, "%s ", text_time(sentence.time_ns, text));
@@ -138,14 +139,14 @@ void paint_latest(const struct area *area, const struct model *model, const stru
         put_glyph(area, 0, area->columns - 1, INK_QUIET, GLYPH_MORE_RIGHT);
 }
 
-int current_event_rows(int columns, const struct model *model, const struct view *view)
+int current_event_rows(const struct area *area, const struct model *model, const struct view *view)
 {
     struct feed_line recorded;
     const struct feed_line *line = shown_line(model, view, &recorded);
     struct sentence sentence;
-    if (line != NULL) make_sentence(&sentence, line, model, view);
+    if (line != NULL) make_sentence(&sentence, area, line, model, view);
     if (line != NULL && sentence.ink == INK_BAD)
-        return 2 + MAX_OF(sentence_rows(sentence.text, (size_t)columns - 4), 2);
+        return 2 + MAX_OF(sentence_rows(sentence.text, (size_t)area->columns - 4), 2);
     return view->past ? 4 : 0; /* a constant height keeps the list above it steady */
 }
 
@@ -157,7 +158,7 @@ void paint_current_event(const struct area *box, const struct model *model, cons
     struct sentence sentence;
     char title[64] = "latest event", time[32];
     if (line == NULL) return;
-    make_sentence(&sentence, line, model, view);
+    make_sentence(&sentence, box, line, model, view);
     if (line == &recorded)
         snprintf(title, sizeof(title), "event %" PRIu64 " of %" PRIu64, view->at,
                  recording_end(model->recording) - 1);

@@ -383,7 +383,7 @@ void paint_links(const struct area *pane, const struct model *model, const struc
         paint_link_details(area, y, model, view->selected, view->link_to);
         return;
     }
-    bool can_zoom = view->pane == PANE_LINKS && !view->zoom;
+    bool can_zoom = view->pane == PANE_LINKS && !area->options.shows_details;
     if (room < peers)
         put_text(area, room + 1, 1, INK_QUIET, "%d more peers (j and k scroll)", peers - room);
     if (room <= y) return;

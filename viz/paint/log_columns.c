@@ -42,12 +42,6 @@ bool grid_wants_bands(const struct model *model, const struct view *view)
            model->cluster.commit_index > NEWEST_MAX;
 }
 
-int grid_cell_width(const struct model *model, uint64_t last_index, int digits_max)
-{
-    int index = MIN_OF(grid_digits(last_index), digits_max) + 1;
-    return MAX_OF(grid_digits(model->cluster.term) + 2, index);
-}
-
 /* Return `start` if it is between `begin` and `index`, otherwise `begin`. */
 static uint64_t later_start(uint64_t begin, uint64_t start, uint64_t index)
 {
@@ -77,7 +71,7 @@ static int width_of(const struct grid *grid, uint64_t from, uint64_t to)
 {
     if (from == to) return grid->entry_width;
     /* long ranges would run together if only one space separated them */
-    int spaces = grid->has_two_rows || to < 10 ? 1 : 1 + grid->gap;
+    int spaces = grid->has_commands || to < 10 ? 1 : 1 + grid->gap;
     return MAX_OF(grid_digits(from) + 2 + grid_digits(to) + spaces, grid->entry_width);
 }
 
@@ -97,22 +91,24 @@ static bool brackets_touch(const struct cluster_state *cluster, uint64_t index)
 /* Add columns from right to left. The `newest` entries have their own columns. If there is not
  * enough room for all entries, the first column contains the oldest ones. Return the last entry in
  * that column, or 0. */
-static uint64_t make_columns(struct grid *grid, const struct model *model, const struct view *view,
-                             uint64_t last_index, int room, uint64_t newest)
+static uint64_t make_columns(struct grid *grid, uint64_t last_index, int room, uint64_t newest)
 {
+    const struct model *model = grid->model;
     grid->count = 0;
     for (uint64_t index = last_index; index > 0;) {
-        uint64_t begin = last_index - index < newest ? index : run_begin(model, view, index);
+        uint64_t begin = last_index - index < newest ? index : run_begin(model, grid->view, index);
         int older = begin > 1 ? older_width(grid, begin - 1) : 0;
         int width = width_of(grid, begin, index);
-        int margin = grid->has_edges && brackets_touch(&model->cluster, begin);
-        bool fits = width + older <= room && grid->count < SLOTS_MAX - 1;
+        int margin = grid->gap == 0 && brackets_touch(&model->cluster, begin);
+
+        bool fits = width + older <= room && grid->count < GRID_COLUMNS_MAX - 1;
         if (!fits) width = older_width(grid, index);
-        struct slot slot = { fits ? begin : 1, index, 0, width, 0 };
-        if (fits && width + older + margin <= room) slot.margin = margin;
-        grid->slot[grid->count++] = slot;
+        struct log_column column = { fits ? begin : 1, index, 0, width, 0 };
+        if (fits && width + older + margin <= room) column.margin = margin;
+        grid->column[grid->count++] = column;
         if (!fits) return index;
-        room -= slot.width + slot.margin;
+
+        room -= column.width + column.margin;
         index = begin - 1;
     }
     return 0;
@@ -121,67 +117,98 @@ static uint64_t make_columns(struct grid *grid, const struct model *model, const
 static void place_columns(struct grid *grid, int x)
 {
     for (uint32_t i = grid->count; i > 0; i--) {
-        grid->slot[i - 1].x = x + grid->slot[i - 1].margin;
-        x = grid->slot[i - 1].x + grid->slot[i - 1].width;
+        grid->column[i - 1].x = x + grid->column[i - 1].margin;
+        x = grid->column[i - 1].x + grid->column[i - 1].width;
     }
 }
 
 /* The selected entry, and the first one at which logs differ, stay visible. Cells with commands are
  * wide, so they do not give up recent entries for a log that is only shorter. */
-void grid_choose_columns(struct grid *grid, const struct area *area, const struct model *model,
-                         const struct view *view, int x, uint64_t end, uint64_t newest)
+void grid_choose_columns(struct grid *grid, int row_width, uint64_t end, uint64_t newest)
 {
-    uint64_t focus = grid_focus(model, view), oldest;
-    uint64_t last_index = focus != 0 ? MIN_OF(MIN_OF(focus, end) + ENTRIES_AFTER, end) : end;
-    const struct cluster_state *cluster = &model->cluster;
-    uint64_t first = grid->has_two_rows ? state_conflict(cluster) : state_divergence(cluster, 0);
+    const struct cluster_state *cluster = &grid->model->cluster;
+    uint64_t focus = grid_focus(grid->model, grid->view), oldest;
+    uint64_t last = focus != 0 ? MIN_OF(MIN_OF(focus, end) + ENTRIES_AFTER, end) : end;
+    uint64_t first = grid->has_commands ? state_conflict(cluster) : state_divergence(cluster, 0);
+    int room = row_width - grid->left;
+
     /* 0 means none; subtracting 1 wraps around to UINT64_MAX */
-    uint64_t needed = MIN_OF(first - 1, focus - 1);
+    uint64_t needed = grid->is_wide ? UINT64_MAX : MIN_OF(first - 1, focus - 1);
     uint64_t newest_min = grid->older_width > 0 ? 0 : 2; /* a narrow grid cannot spare any room */
-    do oldest = make_columns(grid, model, view, last_index, area->columns - x, newest);
-    while (oldest > needed && newest-- > newest_min);
-    while (focus != 0 && oldest >= focus && last_index > focus) /* give up the entries after it */
-        oldest = make_columns(grid, model, view, --last_index, area->columns - x, 1);
-    grid->is_mixed = oldest > 0 && (grid->older_width > 0 || run_begin(model, view, oldest) > 1);
-    place_columns(grid, x);
+    uint64_t single = newest;
+    do oldest = make_columns(grid, last, room, single);
+    while (oldest > needed && single-- > newest_min);
+
+    /* if collapsing is not enough, give up the newest entries */
+    uint64_t kept = focus == 0 && grid->has_commands ? first : focus;
+    uint64_t context = grid->is_wide && kept > 1; /* also keep the entry before it */
+    while (kept != 0 && oldest + context >= kept && last > kept) {
+        last = MIN_OF(last - 1, kept + ENTRIES_AFTER + 1);
+        oldest = make_columns(grid, last, room, newest);
+    }
+
+    grid->is_mixed =
+        oldest > 0 && (grid->older_width > 0 || run_begin(grid->model, grid->view, oldest) > 1);
+    place_columns(grid, grid->left);
+}
+
+struct area grid_place(const struct area *row, const struct grid *grid, uint64_t index)
+{
+    struct area nowhere = area_part(row, 0, 0, 0, 0);
+    if (index == 0 || grid->has_bands || grid_is_collapsed(grid, index)) return nowhere;
+
+    for (const struct log_column *at = grid->column; at < grid->column + grid->count; at++)
+        if (at->first <= index && index <= at->last)
+            return area_part(row, 0, at->x, row->rows, at->width - grid->gap);
+
+    struct log_column newest =
+        grid->count > 0 ? grid->column[0] : (struct log_column){ .x = grid->left };
+    int skipped = (int)MIN_OF(index - newest.last - 1, (uint64_t)row->columns);
+    int x = newest.x + newest.width + skipped * grid->entry_width;
+    if (x + grid->entry_width > row->columns) return nowhere;
+    return area_part(row, 0, x, row->rows, grid->entry_width - grid->gap);
 }
 
 bool grid_is_collapsed(const struct grid *grid, uint64_t index)
 {
-    return grid->is_mixed && index != 0 && index <= grid->slot[grid->count - 1].last;
+    return grid->is_mixed && index != 0 && index <= grid->column[grid->count - 1].last;
 }
 
 /* The widths depend only on the terms, so that no column moves while the log grows. The bars are
  * not to scale, so each one is wide enough for its range of indexes. */
-void grid_choose_bands(struct grid *grid, const struct area *area,
-                       const struct cluster_state *cluster, int x)
+void grid_choose_bands(struct grid *grid, int row_width)
 {
+    const struct cluster_state *cluster = &grid->model->cluster;
     uint64_t last_index = cluster->commit_index;
     const struct status_page *page = &cluster->peer[1].page;
     for (uint32_t id = 2; id <= cluster->slots; id++)
         if (cluster->peer[id].page.commit_index > page->commit_index)
             page = &cluster->peer[id].page;
-    int all = area->columns - x - TAIL_COLUMNS + 1;
+
+    int all = row_width - grid->left - TAIL_COLUMNS + 1;
     /* earlier terms get what the newest one leaves */
     int room = all - MAX_OF(BAND_MIN, MIN_OF(all * 2 / 3, BAND_MAX));
     int label = (int)strlen(all >= 2 * BAND_MIN ? " term  " : "[t]");
+
     grid->has_bands = true;
-    grid->gap = 1;
     grid->count = 1;
-    grid->slot[0] = (struct slot){ 1, last_index, 0, 0, 0 };
-    for (uint64_t i = page->term_run_count; i > 1 && grid->count < SLOTS_MAX; i--) {
+    grid->column[0] = (struct log_column){ 1, last_index, 0, 0, 0 };
+    for (uint64_t i = page->term_run_count; i > 1 && grid->count < GRID_COLUMNS_MAX; i--) {
         uint64_t first = page->term_runs[i - 1].first_index;
         if (first > last_index || first < 2) continue;
+
         uint64_t begin = i > 2 ? page->term_runs[i - 2].first_index : 1;
         int range = grid_digits(begin) + (begin + 1 < first ? 2 + grid_digits(first - 1) : 0);
         int width = MAX_OF(range + 1, grid_digits(cluster->term) + label) + grid->gap;
-        grid->slot[grid->count - 1].first = first;
+        grid->column[grid->count - 1].first = first;
         if (width > room) break;
-        grid->slot[grid->count++] = (struct slot){ 1, first - 1, 0, width, 0 };
+
+        grid->column[grid->count++] = (struct log_column){ 1, first - 1, 0, width, 0 };
         room -= width;
         all -= width;
     }
-    int mark = grid->slot[grid->count - 1].first > 1 ? OLDER_MARK_COLUMNS : 0;
-    grid->slot[0].width = MAX_OF(MIN_OF(all - mark, BAND_MAX), 2);
-    place_columns(grid, x + mark);
+
+    int mark = grid->column[grid->count - 1].first > 1 ? OLDER_MARK_COLUMNS : 0;
+    grid->column[0].width = MAX_OF(MIN_OF(all - mark, BAND_MAX), 2);
+    place_columns(grid, grid->left + mark);
 }

@@ -1,578 +1,341 @@
-/* viz/paint/log_pane.c - the logs as a grid: one row per peer, one column per index. */
+/* viz/paint/log_pane.c - the logs with compact cells: in a box next to the diagram, next to the
+ * table of peers, and in the log pane. */
 #include "viz/paint/log_grid.h"
 
-#include "viz/model/summary.h"
-#include "viz/view/lesson_strip.h"
-#include "viz/view/log_selection.h"
+#include "viz/model/entries.h"
 
-#include <inttypes.h>
+#include <stdlib.h>
 #include <string.h>
 
-enum { LABEL = 4, DIGITS_MAX = 4 };
-enum { ROOMY_COLUMNS = 40 }; /* minimum grid width for a gap between cells */
-/* How many entries of a long log get their own column, next to the table and above the list. */
-enum { NEWEST_WITH_TABLE = 6, NEWEST_WITH_LIST = 20 };
-enum { LIST_ROWS = 9 }; /* minimum height of the list below the grid */
-enum { LAG_MIN = 3 };
+enum { NAME = 8, SHORT_NAME = 3 }; /* the widths of " peer 1 " and " 1 " */
+enum { DIGITS_MAX = 5 };           /* longer indexes lose their first digits */
+enum { WIDE_COLUMNS = 40 };        /* a narrower grid has short names and no margins */
+enum { WORDY_COLUMNS = 55 };       /* such a grid has room for the word "term" in five cells */
+/* Rows from one log to the next. ROOMY_PITCH leaves an empty row below each command, and TALL_PITCH
+ * leaves room for half blocks around it. */
+enum { ROOMY_PITCH = 3, TALL_PITCH = 4 };
 
-/* Return the number of committed entries that a peer lacks, in its log or on its disk. Return 0 if
- * there are so few that a healthy follower could lack them: the commits of a tenth of a second. */
-static uint64_t lag_of(const struct model *model, uint32_t id)
-{
-    const struct model_peer *peer = &model->cluster.peer[id];
-    uint64_t commit = model->cluster.commit_index;
-    uint64_t lag = MAX_OF(commit - MIN_OF(peer->page.durable_index, commit),
-                          state_behind(&model->cluster, id));
-    return peer->published && (double)lag > MAX_OF(model->commits_per_s / 10, LAG_MIN) ? lag : 0;
-}
-
-static const struct {
-    /* the glyph that fills the cell; GLYPH_COUNT: the cell shows the entry's term */
-    enum glyph glyph;
-    const char *meaning;
-} contents[CONTENT_COUNT] = {
-    [COMMITTED] = { GLYPH_COUNT, "committed" },
-    [UNCOMMITTED] = { GLYPH_COUNT, "awaiting commit" },
-    [VOLATILE] = { GLYPH_COUNT, "not on disk" },
-    [COMPACTED] = { GLYPH_COMPACTED, "snapshot" },
-    [OLDER] = { GLYPH_OLDER, "older" },
-    [UNKNOWN] = { GLYPH_UNKNOWN, "unknown" },
-    [MATCH] = { GLYPH_MATCH, "matchIndex: last entry known to match" },
-    [NEXT] = { GLYPH_NEXT, "nextIndex: next entry to send" },
-    [TAIL] = { GLYPH_COUNT, "awaiting commit" },
-    [DOOMED] = { GLYPH_DELETED, "deleted" },
-    [NAMED] = { GLYPH_HEAVY_DIVIDER, "this step's entry" },
+struct log_rows {
+    uint32_t visible; /* the number of logs; they are those around the selected peer */
+    int y, pitch;     /* the row of the first log, and the distance to the next */
+    uint64_t newest;  /* at most this many entries get their own column */
+    bool has_names;
+    bool has_bands;
+    bool has_progress; /* match_index and next_index are below each follower */
 };
 
-static enum content content_of_entry(const struct status_page *page, uint64_t index)
+static bool fits_all(const struct area *area, int x, int width, uint64_t entries)
 {
-    if (index <= page->commit_index) return COMMITTED;
-    return index <= page->durable_index ? UNCOMMITTED : VOLATILE;
+    return entries <= (uint64_t)(MAX_OF(area->columns - x, 0) / width);
 }
 
-static enum ink ink_of_cell(enum content content, const struct model *model, uint64_t term)
+/* Choose the largest cells that show the entries up to `end`. */
+static void choose_style(struct grid *grid, const struct area *area, const struct log_rows *rows,
+                         uint64_t end)
 {
-    if (content == COMMITTED) return ink_of_committed(model, term);
-    if (content <= VOLATILE) return ink_of_pending(model, term);
-    if (content == DOOMED) return ink_of_doomed(model);
-    return content < MATCH ? INK_BADGE : INK_LEADER;
-}
+    bool is_narrow = area->columns < WIDE_COLUMNS;
+    int digits = grid_digits(grid->model->cluster.term), wordy = (int)strlen("[term ] ") + digits;
+    grid->left = !is_narrow ? NAME : rows->has_names ? SHORT_NAME : 2;
+    grid->term_prefix = grid->index_prefix = "";
+    grid->gap = 1;
+    if (rows->has_bands) return;
 
-/* Draw a cell. Committed entries are solid. Brackets or parentheses enclose the others: " 4 ",
- * "[4]", "(4)". */
-static void put_cell(const struct area *area, int y, int x, int width, enum content content,
-                     const struct model *model, uint64_t term)
-{
-    bool has_term = contents[content].glyph == GLYPH_COUNT || content == DOOMED;
-    int length = has_term ? grid_digits(term) : 1, at = x + (width - length + 1) / 2;
-    enum ink ink = ink_of_cell(content, model, term);
-    if (content < MATCH) put_fill(area, y, x, width, ink, L' ');
-    if (!has_term) put_glyph(area, y, at, ink, contents[content].glyph);
-    else put_text(area, y, at, ink, "%" PRIu64, term);
-    if (content == DOOMED) put_glyph(area, y, MAX_OF(at - 2, x), ink, GLYPH_DELETED);
-    if (content == UNCOMMITTED || content == VOLATILE) {
-        put_char(area, y, at - 1, ink, content == UNCOMMITTED ? L'[' : L'(');
-        put_char(area, y, at + length, ink, content == UNCOMMITTED ? L']' : L')');
-    }
-}
-
-/* Fill a row with a term. A word or a letter keeps users from mistaking it for an index:
- * " term 4 ", "[term 4]", "(term 4)", or "[t4]". A grid whose cells are too narrow for the word
- * uses the letter even where it joins them. */
-static void put_term(const struct area *row, const struct grid *grid, enum content content,
-                     const struct model *model, uint64_t term)
-{
-    enum ink ink = ink_of_cell(content, model, term);
-    const char *around = content == UNCOMMITTED ? "[]" : content == VOLATILE ? "()" : "  ";
-    int spare = row->columns - grid_digits(term) - 2;
-    int cell_spare = grid->entry_width - grid->gap - grid_digits(model->cluster.term) - 2;
-    bool has_word = MIN_OF(spare, grid->names_terms ? cell_spare : spare) >= (int)strlen("term ");
-    const char *word = has_word ? "term " : "t";
-    /* the cross of a deleted entry needs a space after it */
-    int x = content == DOOMED || (content != COMMITTED && spare > (int)strlen(word));
-    put_fill(row, 0, 0, row->columns, ink, L' ');
-    put_text(row, 0, x, ink, "%c%s%" PRIu64 "%c", around[0], word, term, around[1]);
-    if (content == DOOMED) put_glyph(row, 0, 0, ink, GLYPH_DELETED);
-}
-
-/* The sample cells in the legend show no term, because users would mistake it for an entry
- * count. */
-static const char *const legend_cells[CONTENT_COUNT] = {
-    [UNCOMMITTED] = "[ ]", [VOLATILE] = "( )", [TAIL] = "[+n]"
-};
-
-/* Committed and uncommitted entries are always listed, because a legend that keeps changing is hard
- * to read. */
-static uint32_t legend_items(const struct grid *grid)
-{
-    return grid->seen | 1u << COMMITTED | 1u << (grid->has_bands ? TAIL : UNCOMMITTED);
-}
-
-static int legend_width(const char *title, uint32_t seen)
-{
-    int width = (int)strlen(title);
-    for (int i = 0; i < CONTENT_COUNT; i++)
-        if ((seen & 1u << i) != 0)
-            width += (legend_cells[i] != NULL ? (int)strlen(legend_cells[i]) : 1) + 1 +
-                     (int)strlen(contents[i].meaning) + 2;
-    return width - 1;
-}
-
-static int put_legend_item(const struct area *area, int y, int x, enum content content,
-                           enum ink sample)
-{
-    if (legend_cells[content] != NULL)
-        x = put_text(area, y, x, INK_QUIET, "%s", legend_cells[content]);
-    else if (content == NAMED) x = put_glyph(area, y, x, INK_STRONG, highlight_bar(area->theme));
-    else
-        x = put_glyph(area, y, x, content == COMMITTED || content >= MATCH ? sample : INK_QUIET,
-                      content == COMMITTED ? GLYPH_COMMITTED : contents[content].glyph);
-    return put_text(area, y, x + 1, INK_TITLE, "%s", contents[content].meaning);
-}
-
-int put_log_symbols(const struct area *area, int y, int x)
-{
-    static const struct symbol symbols[] = { { GLYPH_OLDER, INK_QUIET, "older" },
-                                             { GLYPH_DOT, INK_QUIET, "no entry" } };
-    return put_drawn_symbols(area, y, x, symbols, COUNT(symbols));
-}
-
-int grid_paint_legend(const struct area *area, const struct grid *grid)
-{
-    uint32_t seen = legend_items(grid) & ~(1u << OLDER);
-    int end = 0;
-    /* if a single row is too short, omit the symbol that is easiest to guess */
-    if (area->rows == 1 && legend_width("", seen) > area->columns + 1) seen &= ~(1u << COMMITTED);
-    for (int i = 0, y = 0, x = 0; i < CONTENT_COUNT; i++) {
-        if ((seen & 1u << i) == 0) continue;
-        if (x > 0 && x + legend_width("", 1u << i) > area->columns) {
-            x = 0;
-            y++;
-        }
-        x = put_legend_item(area, y, x, (enum content)i, INK_PLAIN) + 2;
-        if (y == 0) end = x - 2;
-    }
-    return end;
-}
-
-/* Draw the legend for the cells, and for the change marker in the table of peers. The legend begins
- * at column `x`, or further left if it is too long. If it still does not fit, omit the symbols that
- * are easiest to guess. Return its first column. */
-static int paint_legend(const struct layout *layout, int x, uint32_t seen, enum ink sample)
-{
-    const struct area *area = &layout->legend;
-    const char *title = layout->peers_box.rows > 0 ? "" : "log terms:  ";
-    static const enum content optional[] = { OLDER, UNKNOWN, COMPACTED, VOLATILE, NAMED };
-    /* below a table without a box, the legend is part of a line that also has keys */
-    bool is_rule = layout->peers.columns > 0 && layout->peers_box.rows == 0;
-    int left = is_rule, room = area->columns - left - is_rule;
-    for (size_t i = 0; i < COUNT(optional) && legend_width(title, seen) >= room; i++)
-        seen &= ~(1u << optional[i]);
-    x = MAX_OF(MIN_OF(x, left + room - legend_width(title, seen)), left + 1);
-    int begin = x - 1, changed_width = (int)strlen(" * changed ");
-    put_fill(area, 0, begin, legend_width(title, seen) + 1, INK_PLAIN, L' ');
-    if (layout->marks_changes && begin >= left + changed_width) {
-        begin -= changed_width;
-        put_char(area, 0, begin, INK_PLAIN, L' ');
-        put_symbol(area, 0, begin + 1, INK_STRONG, GLYPH_CHANGED, "changed");
-        put_char(area, 0, x - 2, INK_PLAIN, L' ');
-    }
-    x = put_text(area, 0, x, INK_TITLE, "%s", title);
-    for (int i = 0; i < CONTENT_COUNT; i++) {
-        if ((seen & 1u << i) == 0) continue;
-        x = put_legend_item(area, 0, x, (enum content)i, sample) + 2;
-    }
-    return begin;
-}
-
-void grid_put_index(const struct area *area, int x, enum ink ink, const struct grid *grid,
-                    uint64_t index)
-{
-    int width = grid->entry_width - grid->gap, digits = grid_digits(index);
-    if (grid->marks_indexes) put_text(area, 0, x + 1, ink, "#%" PRIu64, index);
-    else if (grid->names_terms) put_number(area, 0, x, ink, MIN_OF(1 + digits, width), index);
-    else put_number(area, 0, x, ink, MAX_OF(width / 2 + 1, MIN_OF(digits, width - 1)), index);
-}
-
-/* Draw the range of each term, such as "1..709". If it is too long, omit its first index. */
-static void paint_band_indexes(const struct area *area, const struct grid *grid)
-{
-    for (const struct slot *slot = grid->slot; slot < grid->slot + grid->count; slot++) {
-        char text[48];
-        int length = snprintf(text, sizeof(text), "%" PRIu64 "..%" PRIu64, slot->first, slot->last);
-        bool fits = slot->x + length <= area->columns;
-        if (slot->first == slot->last)
-            put_text(area, 0, slot->x, INK_TITLE, "%" PRIu64, slot->last);
-        else put_if_fits(area, 0, slot->x, INK_TITLE, "%s", fits ? text : strchr(text, '.'));
-    }
-}
-
-void grid_paint_indexes(const struct area *area, const struct grid *grid, const struct model *model,
-                        const struct view *view)
-{
-    uint64_t chosen = view->entry > 0 || view->pane == PANE_LOG ? log_selection(view, model)
-                                                                : grid_focus(model, view);
-    if (grid->has_bands) paint_band_indexes(area, grid);
-    for (uint32_t i = 0; i < grid->count && !grid->has_bands; i++) {
-        const struct slot *slot = &grid->slot[i];
-        enum ink ink = slot->last == chosen ? INK_SELECTED : INK_TITLE;
-        if (slot->last == highlight_index(view)) {
-            ink = INK_CAPTION;
-            put_fill(area, 0, slot->x, slot->width - grid->gap, ink, L' ');
-        }
-        if (slot->width < grid->entry_width) continue; /* the oldest entries */
-        if (slot->first == slot->last) grid_put_index(area, slot->x, ink, grid, slot->last);
-        else put_text(area, 0, slot->x, ink, "%" PRIu64 "..%" PRIu64, slot->first, slot->last);
-    }
-}
-
-/* Shape a filled cell with half blocks. */
-static void put_edges(const struct area *area, int y, int x, int width, const struct grid *grid,
-                      enum content content, const struct model *model, uint64_t term)
-{
-    if (grid->has_two_rows)
-        put_fill(area, y + 1, x, width, ink_of_cell(content, model, term), L' ');
-    if (area->theme->scheme != VIZ_256 || area->theme->ascii) return;
-    enum ink ink = ink_of_edge(ink_of_cell(content, model, term)), text = ink_of_term(model, term);
-    if (grid->is_tall) {
-        put_fill(area, y - 1, x, width, ink, glyph_char(area->theme, GLYPH_LOWER_HALF));
-        /* the command has a neutral fill */
-        if (grid->has_two_rows && content != DOOMED) ink = ink_of_edge(ink_of_pending(model, term));
-        put_fill(area, y + 1 + grid->has_two_rows, x, width, ink,
-                 glyph_char(area->theme, GLYPH_UPPER_HALF));
-    } else if (!grid->has_edges || width < grid->entry_width || content == DOOMED) return;
-    else if (content == UNCOMMITTED || content == VOLATILE) { /* the brackets are the edges */
-        put_colors(area, y, x, 1, text);
-        put_colors(area, y, x + width - 1, 1, text);
+    bool is_wordy = grid->has_commands ? area->columns >= WORDY_COLUMNS
+                                       : !is_narrow && fits_all(area, grid->left, wordy, end);
+    if (is_wordy) {
+        grid->term_prefix = "term ";
+        grid->entry_width = wordy;
+    } else if (grid->has_commands) {
+        grid->term_prefix = "t";
+        grid->entry_width = MAX_OF(COMMAND_LENGTH + !is_narrow, (int)strlen("[t]") + digits) + 1;
     } else {
-        put_char(area, y, x, ink, L'▐');
-        put_char(area, y, x + width - 1, ink, L'▌');
+        int width = MAX_OF(digits + 2, MIN_OF(grid_digits(end), DIGITS_MAX) + 1);
+        bool needs_gaps_room =
+            fits_all(area, grid->left, width, end) && !fits_all(area, grid->left, width + 1, end);
+        grid->gap = !is_narrow && !needs_gaps_room;
+        grid->entry_width = width + grid->gap;
+        grid->older_width = is_narrow;
+    }
+
+    bool wants_words = !grid->has_commands || area->options.spells_out;
+    if (wants_words && fits_all(area, NAME, grid->entry_width + !grid->gap, end)) grid->left = NAME;
+    if (!grid->has_commands) return;
+
+    if (grid->left < NAME && end < 1000) grid->index_prefix = "#";
+    /* the mark for older entries takes the columns that are too few for a cell */
+    grid->older_width = (area->columns - grid->left) % grid->entry_width == 1 ? 1 : 2;
+    /* keep them free, so that the cells stay in place when the log begins to scroll */
+    if (fits_all(area, grid->left + grid->older_width, grid->entry_width, end))
+        grid->left += grid->older_width;
+}
+
+/* Draw "peer 2" or "2" in the color of its role. */
+static void paint_name(const struct area *row, const struct grid *grid, uint32_t id)
+{
+    const struct view *view = grid->view;
+    enum ink ink = peer_ink(grid->model, id);
+    if (highlight_has_peer(view, id))
+        ink = ink == INK_PLAIN ? INK_CAPTION : badge_ink(grid->model, id);
+
+    bool has_word = grid->left >= NAME && grid->model->cluster.slots <= 9;
+    int x = put_text(row, 0, 1, ink, "%s%u", has_word ? "peer " : "", id);
+    if (id == view->selected) put_glyph(row, 0, 0, INK_SELECTED, GLYPH_SELECTED);
+    else if (id == view->link_to) put_glyph(row, 0, 0, INK_SELECTED, GLYPH_OTHER);
+    if (peer_in(view->marked, id)) put_glyph(row, 0, x, INK_FAULT, GLYPH_MARKED);
+    put_hit(row, 0, 0, 1, row->columns, (struct hit){ HIT_PEER, id, 0 });
+}
+
+/* Draw the indexes in the first row, and the logs below. Return the first row that is unused. */
+static int paint_logs(const struct area *area, struct grid *grid, const struct log_rows *rows)
+{
+    const struct cluster_state *cluster = &grid->model->cluster;
+    uint64_t end = cluster->log_end + rows->has_progress; /* next_index can be past the end */
+    choose_style(grid, area, rows, end);
+    if (rows->has_bands) grid_choose_bands(grid, area->columns);
+    else grid_choose_columns(grid, area->columns, end, rows->newest);
+
+    if (!state_knows(cluster, STATE_LOG)) put_text(area, 0, 1, INK_TITLE, "logs are not reported");
+    else if (cluster->log_end == 0 && !grid->has_free_places)
+        put_text(area, 0, 1, INK_TITLE, "no log entries to show");
+    else {
+        if (grid->index_prefix[0] == '\0')
+            put_text(area, 0, grid->left >= SHORT_NAME, INK_TITLE,
+                     grid->left < NAME ? "#" : "index");
+        grid_paint_indexes(area, grid);
+    }
+
+    int height = 1 + grid->has_commands, used = 0;
+    uint32_t id = first_visible(grid->view->selected, rows->visible, cluster->slots);
+    for (int i = 0, y = rows->y; i < (int)rows->visible && y + height <= area->rows;
+         i++, id++, y += rows->pitch) {
+        bool has_free_row = rows->pitch > height && y + height < area->rows;
+        struct area row = area_part(area, y, 0, height, area->columns);
+        struct area below = area_part(area, y + height, 0, has_free_row, area->columns);
+        uint64_t lost = highlight_lost_index(grid->view, id);
+
+        if (rows->has_names) paint_name(&row, grid, id);
+        grid_paint_log(&row, grid, id);
+        used = y + height;
+        if (rows->has_progress) grid_paint_progress(&below, grid, id);
+        else if (lost != 0 && has_free_row)
+            used += cell_paint_deleted(&below, grid, id, lost, "^ ");
+    }
+
+    for (uint32_t i = 0; i < grid->count && grid->view->pane == PANE_LOG; i++)
+        put_hit(area, 0, grid->column[i].x, used, grid->column[i].width,
+                (struct hit){ HIT_ENTRY, grid->column[i].last, 0 });
+    return used;
+}
+
+/* ---- the box ---- */
+
+/* Compare two "key=value" texts by their keys. */
+static int compare_keys(const void *left, const void *right)
+{
+    const char *a = *(const char *const *)left, *b = *(const char *const *)right;
+    size_t a_length = strcspn(a, "="), b_length = strcspn(b, "=");
+    int order = strncmp(a, b, MIN_OF(a_length, b_length));
+    return order != 0 ? order : (int)a_length - (int)b_length;
+}
+
+/* List the newest keys of the state machine that has applied the most entries, sorted by name. Only
+ * count the keys of the load, and those that do not fit. */
+static void paint_values(const struct area *area, const struct model *model)
+{
+    const struct model_peer *peers = model->cluster.peer;
+    uint32_t best = 0;
+    for (uint32_t id = 1; id <= model->cluster.slots; id++)
+        if (entries_have_state(model, id) &&
+            (best == 0 || peers[id].page.last_applied > peers[best].page.last_applied))
+            best = id;
+    if (best == 0) return;
+
+    const char *shown[PREVIEW_ITEMS];
+    size_t count = 0;
+    uint64_t keys = model->texts->state[best].keys;
+    for (int i = 0, room = area->columns - NAME; i < (int)PREVIEW_ITEMS; i++) {
+        const char *item = model->texts->state[best].items[i].text, *value = strchr(item, '=');
+        int width = (int)strlen(item) + 2,
+            rest = count + 1 < keys ? (int)strlen("and 999 more") : 0;
+        if (value == NULL || strchr(value, ';') != NULL || width + rest > room) continue;
+        shown[count++] = item;
+        room -= width;
+    }
+
+    qsort(shown, count, sizeof(shown[0]), compare_keys);
+    int x = NAME;
+    char more[32];
+    if (count > 0 || keys > 0) put_text(area, 0, 1, INK_TITLE, "values");
+    for (size_t i = 0; i < count; i++) x = put_text(area, 0, x, INK_PLAIN, "%s", shown[i]) + 2;
+    if (keys <= count) return;
+
+    text_short(keys - count, more);
+    if (count > 0) put_text(area, 0, x, INK_QUIET, "and %s more", more);
+    else put_text(area, 0, x, INK_QUIET, "%s key%s", more, keys > 1 ? "s" : "");
+}
+
+static void paint_commit_indexes(const struct area *area, const struct log_rows *rows,
+                                 const struct cluster_state *cluster)
+{
+    put_text(area, 0, 0, INK_TITLE, "%*s", area->columns, "commit");
+
+    for (uint32_t id = 1; id <= cluster->slots; id++) {
+        char text[32];
+        const struct model_peer *peer = &cluster->peer[id];
+        const char *number = state_number(peer, STATE_COMMIT, peer->page.commit_index, text);
+        if ((int)strlen(number) > area->columns) number = text_short(peer->page.commit_index, text);
+        if (peer->published)
+            put_text(area, rows->y + (int)(id - 1) * rows->pitch, 0, INK_QUIET, "%*s",
+                     area->columns, number);
     }
 }
 
-/* Return true if a log ends within the column for the oldest entries, so that it has no cells. */
-static bool ends_early(const struct grid *grid, const struct status_page *page)
+/* Explain the most important kind of entry in a narrow row. */
+static void paint_short_legend(const struct area *row, const struct grid *grid)
 {
-    /* in a grid with commands, that column shows no entries at all */
-    return grid->is_mixed && page->last_index > 0 &&
-           page->last_index < grid->slot[grid->count - 1].last + grid->has_two_rows;
+    const uint32_t both = 1u << UNCOMMITTED | 1u << VOLATILE;
+    uint32_t pending = grid->has_bands ? 1u << TAIL : grid->seen & both;
+
+    if (pending == both) put_text(row, 0, 1, INK_TITLE, "[ ] ( ) uncommitted");
+    else if (pending != 0) grid_paint_legend(row, pending);
+    else put_text(row, 0, 1, INK_TITLE, "%s", grid_noop_note(grid, true));
 }
 
-static void paint_cells(const struct area *area, int y, struct grid *grid,
-                        const struct model *model, const struct view *view, uint32_t id)
+/* Draw the title. If there is room, say what a noop is at the right end of the upper edge. */
+static void paint_title(const struct area *box, bool is_narrow, const struct grid *grid)
 {
-    const struct status_page *page = &model->cluster.peer[id].page;
-    struct area named = area_part(area, 0, 0, 0, 0);
-    for (uint32_t i = 0; i < grid->count; i++) {
-        const struct slot *slot = &grid->slot[i];
-        uint64_t term = 0, doomed = highlight_doomed_term(view, model, id, slot->last);
-        enum content content = OLDER;
-        enum entry_state found = state_entry(&model->cluster, id, slot->last, &term);
-        bool is_mixed = grid->is_mixed && i + 1 == grid->count && page->last_index > 0;
-        if (doomed != 0 && !is_mixed) content = DOOMED;
-        else if (found == ENTRY_COMPACTED) content = COMPACTED;
-        else if (found == ENTRY_UNKNOWN) content = UNKNOWN;
-        else if (found == ENTRY_PRESENT && !is_mixed) content = content_of_entry(page, slot->last);
-        else if (!is_mixed) continue; /* this log ends before the column's entries */
-        int width = slot->width - grid->gap;
-        bool is_bare = content == OLDER && (grid->has_two_rows || slot->width < grid->entry_width);
-        if (is_bare) put_glyph(area, y, slot->x + MAX_OF(width, 0) / 2, INK_QUIET, GLYPH_OLDER);
-        else if (grid->names_terms && content <= DOOMED) {
-            struct area row = area_part(area, y, slot->x, 1, width);
-            put_term(&row, grid, content, model, term);
-        } else put_cell(area, y, slot->x, width, content, model, term);
-        if (content <= VOLATILE || (width > 1 && !is_bare))
-            put_edges(area, y, slot->x, width, grid, content, model, term);
-        if (highlight_has_entry(view, model, id, slot->last) && !is_bare)
-            named = area_part(area, y, slot->x, 1 + grid->has_two_rows, width);
-        grid->seen |= 1u << content;
-    }
-    const struct slot *newest = &grid->slot[0];
-    if (grid->count > 0 && page->last_index > newest->last)
-        put_glyph(area, y, MIN_OF(newest->x + newest->width - grid->gap, area->columns - 1),
-                  INK_STRONG, GLYPH_MORE_RIGHT);
-    highlight_entry(&named);
-    if (named.rows > 0) grid->seen |= 1u << NAMED;
+    static const char *const subtitles[2][2] = { { "the term of each entry", "entry terms" },
+                                                 { "each entry's term and command",
+                                                   "term, command" } };
+    const char *note = grid_noop_note(grid, false);
+    int x = box->columns - (int)strlen(note) - 4;
+    bool has_note = note[0] != '\0' && x > (int)strlen("- log  term, command");
+
+    put_title(box, 1, pane_titles[PANE_LOG], subtitles[grid->has_commands][is_narrow || has_note]);
+    if (has_note && !box->options.has_callouts) put_text(box, 0, x, INK_TITLE, " %s ", note);
 }
 
-/* Return the width of a lagging peer's newest band. Leave room for the note, and shorten the rest
- * by the share of the log that the peer lacks. */
-static int lagging_width(const struct slot *slot, int gap, uint64_t lag)
+int log_box_rows(uint32_t peers, int pitch)
 {
-    enum { LAG_COLUMNS = 7, TERM_COLUMNS = 4 }; /* the note also uses the columns of "[+n]" */
-    int width = slot->width - gap, room = width - LAG_COLUMNS;
-    return MAX_OF(room - (int)(room * (double)lag / (double)slot->last),
-                  MIN_OF(width, TERM_COLUMNS));
+    /* two edges, the indexes, and the values or the legend; close logs also need an empty row */
+    return pitch * (int)peers + 4 + (pitch < ROOMY_PITCH);
 }
 
-/* Draw a peer's part of each term, and the number of its uncommitted entries. */
-static void paint_bands(const struct area *area, int y, struct grid *grid,
-                        const struct model *model, uint32_t id, bool has_conflict)
+static int choose_pitch(const struct area *box, bool is_narrow, bool has_commands, uint32_t peers)
 {
-    const struct status_page *page = &model->cluster.peer[id].page;
-    const struct slot *oldest = &grid->slot[grid->count - 1];
-    uint64_t lag = lag_of(model, id);
-    if (oldest->first > 1 && page->last_index > 0) {
-        put_glyph(area, y, oldest->x - OLDER_MARK_COLUMNS, INK_QUIET, GLYPH_OLDER);
-        grid->seen |= 1u << OLDER;
-    }
-    for (uint32_t i = 0; i < grid->count; i++) {
-        const struct slot *slot = &grid->slot[i];
-        bool is_committed = page->commit_index >= slot->first;
-        uint64_t index = MIN_OF(is_committed ? page->commit_index : page->last_index, slot->last);
-        uint64_t term = 0;
-        int width = slot->width - grid->gap;
-        if (index < slot->first) continue;
-        if (i == 0 && lag > 0) width = lagging_width(slot, grid->gap, lag);
-        enum entry_state found = state_entry(&model->cluster, id, index, &term);
-        enum content content = is_committed ? COMMITTED : UNCOMMITTED;
-        if (term == 0) content = found == ENTRY_COMPACTED ? COMPACTED : UNKNOWN;
-        if ((i == 0 && has_conflict) || content != COMMITTED)
-            width = MIN_OF(width, grid_digits(term) + 3);
-        struct area band = area_part(area, y, slot->x, 1, width);
-        if (term != 0) put_term(&band, grid, content, model, term);
-        else put_cell(area, y, slot->x, width, content, model, term);
-    }
-    char count[32];
-    uint64_t tail = page->last_index - MIN_OF(page->commit_index, page->last_index);
-    if (tail == 0 || lag > 0) return; /* paint_lag has a more important number */
-    put_text(area, y, grid->slot[0].x + grid->slot[0].width, INK_QUIET, "[+%s]",
-             text_short(tail, count));
+    int pitch = (is_narrow ? ROOMY_PITCH : TALL_PITCH) - !has_commands;
+    if (box->is_big) pitch = is_narrow ? TALL_PITCH : LOG_PITCH_MAX;
+
+    int spare = is_narrow && has_commands ? 2 : 0; /* commands matter more than the legend */
+    while (pitch > 1 && log_box_rows(peers, pitch) > box->rows + (pitch <= ROOMY_PITCH ? spare : 0))
+        pitch--;
+    return pitch;
 }
 
-/* Write " 19 behind commit". Omit the baseline if the text needs more than `room` columns. */
-static int describe_missing(uint64_t missing, int room, char text[48])
+void paint_log_box(const struct area *box, const struct model *model, const struct view *view)
 {
-    char count[32];
-    int length = snprintf(text, 48, " %s behind commit", text_short(missing, count));
-    return length <= room ? length : snprintf(text, 48, " %s behind", count);
-}
-
-/* Draw a note from column x to the end of the row. If there is room, add how many committed entries
- * the peer lacks. */
-static void put_note(const struct area *area, int y, int x, const char *note, uint64_t missing)
-{
-    char text[48];
-    put_fill(area, y, x, area->columns - x, INK_PLAIN, L' ');
-    x = put_text(area, y, x, missing > 0 ? INK_WARN : INK_PLAIN, "%s", note);
-    int room = area->columns - x - 2;
-    if (missing > 0 && describe_missing(missing, room, text) <= room)
-        put_text(area, y, x, INK_WARN, ",%s", text);
-}
-
-/* Say how far a peer is behind, at the end of its row. Under load, the text may cover cells. */
-static void paint_lag(const struct area *area, int y, const struct grid *grid,
-                      const struct model *model, const struct view *view, uint32_t id)
-{
-    char text[48], count[32];
-    uint64_t lag = lag_of(model, id), last_index = model->cluster.peer[id].page.last_index;
-    if (lag == 0 || grid->count == 0 || strip_is_active(view)) return;
-    uint64_t behind = state_behind(&model->cluster, id);
-    int free_x = 0;
-    for (uint32_t i = grid->count; i > 0; i--)
-        if (grid->slot[i - 1].first <= last_index)
-            free_x = grid->slot[i - 1].x + grid->slot[i - 1].width - grid->gap;
-    int room =
-        area->columns - (grid->has_bands ? grid->slot[0].x + (int)strlen(" term 10 ") : free_x);
-    int width = behind > 0 ? describe_missing(behind, room, text)
-                           : snprintf(text, sizeof(text), " disk lag: %s", text_short(lag, count));
-    int x = MAX_OF(grid->slot[0].x + grid->slot[0].width - grid->gap - width, 0);
-    if (grid->has_bands) { /* the note follows the newest band, or covers it if the row is short */
-        x = grid->slot[0].x - 1;
-        if (last_index >= grid->slot[0].first)
-            x += 1 + lagging_width(&grid->slot[0], grid->gap, lag);
-        x = MAX_OF(MIN_OF(x, area->columns - width), 0);
-    } else x = MAX_OF(x, free_x);
-    put_if_fits(area, y, x, INK_WARN, "%s", text);
-}
-
-/* Draw the leader's match_index and next_index for a follower, in the row below it. */
-static void paint_progress_marks(const struct area *area, int y, const struct grid *grid,
-                                 const struct model *model, uint32_t id)
-{
-    uint32_t leader = model->cluster.leader;
-    if (leader == 0 || leader == id || !model->cluster.peer[id].process.alive) return;
-    const struct follower_progress *follower = &model->cluster.peer[leader].page.followers[id];
-    for (uint32_t i = 0; i < grid->count; i++) {
-        const struct slot *slot = &grid->slot[i];
-        bool match = follower->match_index >= slot->first && follower->match_index <= slot->last;
-        bool next = follower->next_index >= slot->first && follower->next_index <= slot->last;
-        if (match) put_cell(area, y, slot->x, slot->width - grid->gap - 2 * next, MATCH, model, 0);
-        if (next) put_cell(area, y, slot->x + match, slot->width - grid->gap, NEXT, model, 0);
-    }
-}
-
-/* Name the entries of a log that conflict with committed ones, from index `first` on. The note
- * follows the term, or covers it if the row is short. If even that fails, count the entries. */
-static void paint_conflict(const struct area *area, int y, int x, const struct status_page *page,
-                           uint64_t first, uint64_t missing)
-{
-    char note[64], count[32];
-    int length =
-        first == page->last_index
-            ? snprintf(note, sizeof(note), " entry %llu conflicts", U(first))
-            : snprintf(note, sizeof(note), " %llu..%llu conflict", U(first), U(page->last_index));
-    if (x - 1 + length > area->columns)
-        length = snprintf(note, sizeof(note), " %s conflicting",
-                          text_short(page->last_index - first + 1, count));
-    int after = x + grid_digits(page->last_term) + 3;
-    put_note(area, y, after + length <= area->columns ? after : x - 1, note, missing);
-}
-
-void grid_paint_row(const struct area *area, int y, struct grid *grid, const struct model *model,
-                    const struct view *view, uint32_t id)
-{
-    char note[48];
-    const struct status_page *page = &model->cluster.peer[id].page;
-    uint64_t missing = state_behind(&model->cluster, id);
-    uint64_t matching = model->cluster.commit_index - missing;
-    if (ends_early(grid, page)) {
-        snprintf(note, sizeof(note), "ends at %" PRIu64, page->last_index);
-        put_note(area, y, grid->slot[grid->count - 1].x, note, missing);
+    enum { COMMIT_COLUMNS = 7, ROOMY_COLUMNS = 68 };
+    const struct cluster_state *cluster = &model->cluster;
+    struct area inside = put_box(box, INK_FAINT);
+    if (!state_knows(cluster, STATE_LOG)) {
+        put_title(box, 1, pane_titles[PANE_LOG], NULL);
+        put_wrapped(&inside, 0, INK_QUIET, "The nodes have not reported their logs.");
         return;
     }
-    bool has_conflict = missing > 0 && page->last_index > matching;
-    if (grid->has_bands) paint_bands(area, y, grid, model, id, has_conflict);
-    else paint_cells(area, y, grid, model, view, id);
-    if (grid->has_bands && has_conflict)
-        paint_conflict(area, y, grid->slot[0].x, page, matching + 1, missing);
-    else paint_lag(area, y, grid, model, view, id);
-}
 
-/* Return the term of the entries in a column if a peer has committed them, and no explanation
- * points at them. Otherwise, return 0. */
-static uint64_t settled_term(const struct grid *grid, const struct slot *slot,
-                             const struct model *model, const struct view *view, uint32_t id)
-{
-    uint64_t index = slot->last, term;
-    if (grid_is_collapsed(grid, index) || index > model->cluster.peer[id].page.commit_index ||
-        highlight_has_entry(view, model, id, index) ||
-        highlight_doomed_term(view, model, id, index) != 0)
-        return 0;
-    return state_entry(&model->cluster, id, index, &term) == ENTRY_PRESENT ? term : 0;
-}
+    /* users' nodes do not have to report their commands */
+    bool lacks_commands = model_has_user_nodes(model) && !entries_have_commands(model);
+    bool is_narrow = inside.columns < WIDE_COLUMNS, has_bands = grid_wants_bands(model, view);
+    bool has_commands = model->texts != NULL && !lacks_commands && !has_bands;
+    int pitch = choose_pitch(box, is_narrow, has_commands, cluster->slots);
+    struct grid grid = { model, view, .has_commands = has_commands && pitch > 1,
+                         .has_free_places = true };
+    grid.has_edges = has_commands && box->is_big && pitch >= TALL_PITCH;
+    grid.is_close = grid.has_commands && pitch < ROOMY_PITCH;
 
-void grid_join_terms(const struct area *area, int y, const struct grid *grid,
-                     const struct model *model, const struct view *view, uint32_t id)
-{
-    const struct slot *end = grid->slot + grid->count;
-    for (const struct slot *newest = grid->slot, *oldest; newest < end; newest = oldest + 1) {
-        uint64_t term = settled_term(grid, newest, model, view, id);
-        for (oldest = newest; term != 0 && oldest + 1 < end &&
-                              settled_term(grid, oldest + 1, model, view, id) == term;)
-            oldest++;
-        int width = newest->x + newest->width - grid->gap - oldest->x;
-        struct area band = area_part(area, y, oldest->x, 1, width);
-        if (term == 0) continue;
-        put_term(&band, grid, COMMITTED, model, term);
-        if (grid->is_tall && area->theme->scheme == VIZ_256 && !area->theme->ascii)
-            put_fill(area, y - 1, oldest->x, width, ink_of_edge(ink_of_committed(model, term)),
-                     glyph_char(area->theme, GLYPH_LOWER_HALF));
+    bool has_top_margin = pitch >= TALL_PITCH || (pitch > 1 && !has_commands);
+    struct log_rows rows = { cluster->slots, 1 + has_top_margin, pitch,
+                             NEWEST_MAX,     .has_names = true,  .has_bands = has_bands };
+
+    /* the cards also show the commit index, so commands matter more */
+    struct area logs = inside;
+    if (!box->is_big &&
+        inside.columns >= (has_commands ? ROOMY_COLUMNS : WIDE_COLUMNS + COMMIT_COLUMNS)) {
+        logs.columns -= COMMIT_COLUMNS;
+        struct area numbers = area_part(&inside, 0, logs.columns, inside.rows, COMMIT_COLUMNS - 1);
+        paint_commit_indexes(&numbers, &rows, cluster);
     }
+    int used = paint_logs(&logs, &grid, &rows);
+    paint_title(box, is_narrow, &grid);
+
+    struct area edge = area_part(box, box->rows - 1, 1, 1, inside.columns);
+    struct area footer = area_part(&inside, inside.rows - 1, 0, used < inside.rows, inside.columns);
+    const uint32_t marks = 1u << COMPACTED | 1u << OLDER | 1u << MISSING;
+    grid_paint_legend(&edge,
+                      is_narrow && footer.rows > 0 ? grid.seen & marks : grid_legend_items(&grid));
+    if (is_narrow) paint_short_legend(&footer, &grid);
+    else paint_values(&footer, model);
 }
 
-static void choose_columns(struct grid *grid, const struct layout *layout,
-                           const struct model *model, const struct view *view, int x)
+/* ---- next to the table ---- */
+
+int paint_table_logs(const struct area *area, const struct area *edge, const struct model *model,
+                     const struct view *view)
 {
-    /* there may be a next_index mark just past the end */
-    uint64_t end = model->cluster.log_end + layout->shows_progress;
-    bool is_brief = layout->peers.columns > 0 && end > 2 * NEWEST_WITH_TABLE;
-    grid->gap = layout->log.columns >= ROOMY_COLUMNS;
-    int wide = (int)strlen("[term ]") + grid_digits(model->cluster.term) + grid->gap;
-    grid->names_terms =
-        layout->peers.columns == 0 && end <= (uint64_t)((layout->log.columns - x) / wide);
-    grid->entry_width =
-        grid->names_terms ? wide : grid_cell_width(model, end, DIGITS_MAX) + grid->gap;
-    grid_choose_columns(grid, &layout->log, model, view, x, end,
-                        is_brief ? NEWEST_WITH_TABLE : NEWEST_WITH_LIST);
+    enum { NEWEST = 6 }; /* for a long log */
+    struct grid grid = { .model = model, .view = view };
+    struct log_rows rows = { (uint32_t)area->rows - 1, 1, 1,
+                             model->cluster.log_end > 2 * NEWEST ? NEWEST : NEWEST_MAX,
+                             .has_bands = grid_wants_bands(model, view) };
+    paint_logs(area, &grid, &rows);
+
+    struct area legend = area_part(edge, 0, 0, 0, edge->columns);
+    int width = grid_paint_legend(&legend, grid_legend_items(&grid));
+    int x = MAX_OF(MIN_OF(area->x - edge->x, edge->columns - width), 0);
+    legend = area_part(edge, 0, x, 1, edge->columns - x);
+    grid_paint_legend(&legend, grid_legend_items(&grid));
+    return x;
 }
 
-int paint_log_grid(const struct layout *layout, const struct model *model, const struct view *view)
-{
-    const struct area *area = &layout->log;
-    struct grid grid = { 0 };
-    char label[4];
-    /* the table of peers is next to the grid, so the grid needs no peer numbers */
-    bool has_table = layout->peers.columns > 0;
-    int x = has_table ? 1 : LABEL, y = 1, label_width = (int)strlen("index ");
-    /* lessons refer to single entries, and need all the room for them */
-    bool is_narrow = has_table && area->columns < ROOMY_COLUMNS && !strip_is_active(view);
-    bool has_bands = has_table && grid_wants_bands(model, view);
-    if (is_narrow && !has_bands) choose_columns(&grid, layout, model, view, label_width);
-    /* logs that differ are more important than the label */
-    uint64_t divergence = state_divergence(&model->cluster, 0);
-    bool is_crowded =
-        grid.is_mixed && divergence != 0 && divergence <= grid.slot[grid.count - 1].last;
-    if (is_narrow && !is_crowded && model->cluster.log_end > 0) {
-        x = label_width;
-        put_text(area, 0, 0, INK_TITLE, "index");
-    } else if (area->columns >= ROOMY_COLUMNS && model->cluster.log_end > 0) {
-        bool has_letters = view->strip.lesson.peer_letters[0] != '\0';
-        x = put_text(area, 0, 1, INK_TITLE, "index") + 1 + (has_letters || has_bands || !has_table);
-    } else if (model->cluster.log_end > 0) put_text(area, 0, x - 1, INK_TITLE, "#");
-    if (has_bands) grid_choose_bands(&grid, area, &model->cluster, x);
-    else choose_columns(&grid, layout, model, view, x);
-    grid_paint_indexes(area, &grid, model, view);
-    if (!state_knows(&model->cluster, STATE_LOG))
-        put_text(area, 0, x, INK_TITLE, "logs are not reported");
-    else if (model->cluster.log_end == 0) put_text(area, 0, x, INK_TITLE, "no log entries to show");
-    for (uint32_t i = 0; i < layout->visible; i++) {
-        uint32_t id = layout->top + i;
-        if (!has_table) put_peer(area, y, model, view, id);
-        if (x > LABEL + 2)
-            put_text(area, y, LABEL, INK_STRONG, "%s", strip_peer_label(view, id, label));
-        grid_paint_row(area, y, &grid, model, view, id);
-        if (!has_bands) grid_join_terms(area, y, &grid, model, view, id);
-        y++;
-        /* the row below the leader is empty, so omit it to make room for the last follower */
-        if (id == model->cluster.leader && area->rows <= 2 * (int)layout->visible) continue;
-        if (layout->shows_progress) paint_progress_marks(area, y++, &grid, model, id);
-    }
-    for (uint32_t i = 0; i < grid.count && view->pane == PANE_LOG; i++)
-        put_hit(area, 0, grid.slot[i].x, y, grid.slot[i].width,
-                (struct hit){ HIT_ENTRY, grid.slot[i].last, 0 });
-    if (model->cluster.log_end == 0 && !layout->marks_changes) return layout->legend.columns;
-    uint64_t term = model->cluster.peer[layout->top].page.last_term; /* for the sample's color */
-    return paint_legend(layout, area->x - layout->legend.x + 1, legend_items(&grid),
-                        ink_of_term(model, term));
-}
+/* ---- the pane ---- */
 
-/* Draw the grid at the top of the log pane. If not all peers fit, show those around the selected
- * one. In lessons, the grid takes precedence over the list, because lessons refer to the marks for
- * match_index and next_index. */
-static int paint_grid(const struct area *area, const struct model *model, const struct view *view)
+enum { LIST_ROWS = 9 }; /* minimum height of the list below the grid */
+
+/* Draw the legend and the grid, and return the row for the list. */
+static int paint_pane_logs(const struct area *area, const struct model *model,
+                           const struct view *view)
 {
-    int peers = (int)model->cluster.slots,
-        room = area->rows - (strip_is_active(view) ? 0 : LIST_ROWS + 1);
-    struct layout layout = { .log = *area, .top = 1, .visible = model->cluster.slots };
-    layout.shows_progress = room >= 1 + 2 * peers && peers > 1;
-    if (room < 2 + peers) {
-        layout.visible = (uint32_t)MAX_OF(room - 2, 1);
-        layout.top = first_visible(view->selected, layout.visible, model->cluster.slots);
-    }
-    layout.legend = *area;
-    layout.log.y++;
-    layout.log.rows = MIN_OF(1 + (int)layout.visible * (layout.shows_progress ? 2 : 1), room - 1);
-    paint_log_grid(&layout, model, view);
-    int y = layout.log.rows + 1;
-    if (layout.shows_progress && model->cluster.leader != 0 && model->cluster.log_end > 0) {
-        int x = put_legend_item(area, y, 1, MATCH, INK_LEADER);
-        put_legend_item(area, y++, x + 2, NEXT, INK_LEADER);
+    const struct cluster_state *cluster = &model->cluster;
+    int peers = (int)cluster->slots, room = area->rows - LIST_ROWS - 1;
+    bool has_progress = room > 2 * peers && peers > 1;
+    int visible = MAX_OF(MIN_OF(peers, room - 2), 1);
+    struct grid grid = { .model = model, .view = view };
+    struct log_rows rows = { (uint32_t)visible, 1,
+                             1 + has_progress,  NEWEST_MAX / 2,
+                             .has_names = true, .has_progress = has_progress };
+
+    struct area logs = area_part(area, 1, 0, 1 + visible * rows.pitch, area->columns);
+    paint_logs(&logs, &grid, &rows);
+    int y = 1 + logs.rows;
+    if (cluster->log_end == 0) return y + 1;
+
+    int x = put_text(area, 0, 1, INK_TITLE, "log terms: ");
+    struct area legend = area_part(area, 0, x, 1, area->columns - x);
+    grid_paint_legend(&legend, grid_legend_items(&grid));
+
+    if (has_progress && cluster->leader != 0) {
+        x = put_symbol(area, y, 1, INK_LEADER, GLYPH_MATCH,
+                       "matchIndex: last entry known to match");
+        put_symbol(area, y++, x, INK_LEADER, GLYPH_NEXT, "nextIndex: next entry to send");
     }
     return y + 1;
 }
 
 void paint_log_pane(const struct area *area, const struct model *model, const struct view *view)
 {
-    /* lessons about logs don't need the list of commands, unless the reader selects an entry */
-    bool is_figure = view->zoom && strip_is_active(view) && view->entry == 0;
-    if (is_figure && area->rows > 2 * (int)model->cluster.slots) {
-        paint_wide_logs(area, model, view);
-        return;
-    }
-    bool roomy = area->rows >= 2 + 2 * (int)model->cluster.slots + LIST_ROWS;
-    int rows = view->zoom || roomy ? paint_grid(area, model, view) : 0;
-    if (is_figure) return;
-    struct area list = area_part(area, rows, 0, area->rows - rows, area->columns);
+    bool is_roomy = area->rows >= 2 + 2 * (int)model->cluster.slots + LIST_ROWS;
+    int y = area->options.shows_details || is_roomy ? paint_pane_logs(area, model, view) : 0;
+
+    struct area list = area_part(area, y, 0, area->rows - y, area->columns);
     if (list.rows > 1) paint_entries(&list, model, view);
 }

@@ -222,14 +222,16 @@ void paint_numbers(const struct area *area, const struct model *model, const str
     char advice[160];
     bool is_warning = !advice_write(numbers, &model->cluster, advice, sizeof(advice)) &&
                       numbers_show_early_timeouts(numbers);
-    int phases = phase_rows(area, &numbers->phases, view->zoom);
-    bool has_tables = view->zoom || area->rows >= (phases > 0 ? TALL_ROWS : ROOMY_ROWS);
+    int phases = phase_rows(area, &numbers->phases, area->options.shows_details);
+    bool has_tables =
+        area->options.shows_details || area->rows >= (phases > 0 ? TALL_ROWS : ROOMY_ROWS);
     int rows = area->rows - 3 - phases - (has_tables ? TABLE_ROWS : 0);
     struct area graphs = area_part(area, 0, 1, MAX_OF(rows, 0), area->columns - 1);
     int y = paint_graphs(&graphs, model, view);
     y += y > 0 && (y < rows || phases > 0 || has_tables);
     struct area table = area_part(area, y, 0, MAX_OF(rows + phases - y, 0), area->columns);
-    if (phases > 0) y += paint_phase_table(&table, &numbers->phases, view->zoom) + 1;
+    if (phases > 0)
+        y += paint_phase_table(&table, &numbers->phases, area->options.shows_details) + 1;
     y = put_wrapped(area, y, is_warning ? INK_WARN : INK_QUIET, advice);
     y += has_tables && area->rows - y > TABLE_ROWS;
     struct area tables = area_part(area, y, 0, area->rows - y, area->columns);

@@ -43,43 +43,61 @@ struct hits {
     } place[HITS_MAX];
 };
 
+/* How painters should present their contents. viz/paint/layout.c derives this from the modes. */
+struct paint_options {
+    bool shows_details; /* show everything, even if the user then has to scroll */
+    bool spells_out;    /* name and stress what a text for beginners may refer to */
+    bool omits_remarks; /* omit offers and notes that would distract from such a text */
+    bool omits_keys;    /* no keys can be pressed */
+    bool has_callouts;  /* the help covers the panes, and numbers the corners of the boxes */
+};
 struct area {
     WINDOW *window;
     const struct theme *theme;
     /* list to which drawing functions add mouse targets; NULL: no targets are needed */
     struct hits *hits;
     int y, x, rows, columns;
+    struct paint_options options;
     bool is_big;  /* big type: text is bold, messages are heavy, and labels are filled */
     bool is_card; /* text without a background of its own gets the fill of a card */
     bool *drawn;  /* put_glyph sets drawn[glyph], for the legend; may be NULL */
 };
-enum { SIDE_PANES = 4 };
 enum { BORDERS = 2 };         /* rows or columns that a box takes up */
 enum { CALLOUT_COLUMNS = 3 }; /* the width of a number with which the help marks an area */
+
+/* The parts of a frame. Later ones are drawn over earlier ones. */
+enum area_name {
+    AREA_NONE,
+    AREA_HEADER,
+    AREA_TABS,
+    AREA_TABLE,      /* the table of peers, and their logs */
+    AREA_RULE,       /* the line for the table's legend, if the table has no box */
+    AREA_PEER_STRIP, /* one row of peers */
+    AREA_DIAGRAM,
+    AREA_LOGS,   /* a box with compact cells */
+    AREA_FIGURE, /* the logs with wide cells */
+    AREA_PANE,   /* the selected pane, unless the diagram or the figure stands for it */
+    AREA_EVENTS,
+    AREA_CURRENT, /* a box with the current event or a failure */
+    AREA_LATEST,  /* the same without a box */
+    AREA_STEPS,   /* a box with the steps of an explanation */
+    AREA_TIMELINE,
+    AREA_LESSON,
+    AREA_EXPLANATION, /* one step; it can cover the lower edge of the boxes */
+    AREA_STATUS,      /* the message or the user's writes */
+    AREA_KEYS,
+    AREA_HELP, /* the first page of the help; it can cover the diagram and the logs */
+    AREA_COUNT
+};
+struct figure_options {
+    bool is_captioned; /* a text explains the figure, so it has no legend and keeps its rows */
+    uint32_t watched;  /* the follower that this text is about, or 0 */
+    bool shows_repair; /* show the leader's messages to that follower */
+};
 struct layout {
-    /* the legend explains the symbols in the table of peers and in the log next to it */
-    struct area header, timeline, legend, peers, log, latest, tabs, pane, strip, bottom;
-    struct area side_logs;   /* in a lesson on a small screen, these replace the table of peers */
-    struct area sidebar;     /* the box with the logs; on the cluster tab, it replaces the table */
-    struct area diagram;     /* the box with the diagram, if there is a sidebar */
-    struct area events;      /* the box that replaces the latest event if there is a sidebar */
-    struct area help;        /* the text on the first page of the help, if there is a sidebar */
-    struct area status;      /* the message or the user's writes; it has no rows if it is idle */
-    struct area explanation; /* one step, above the keys */
-    struct area steps;       /* on a large screen, a list of steps replaces the events instead */
-    struct area peers_box;   /* around the peers and their logs; only on tall screens */
-    struct area peer_strip;  /* one row of peers, above a pane that has the whole screen */
-    struct area details;     /* a box with those columns of the table that the cards omit */
-    bool has_boxes;          /* the area of each pane includes a box around it */
-    struct side_pane {       /* panes shown next to the selected one, if there is room */
-        enum pane pane;
-        struct area area;
-    } side_panes[SIDE_PANES];
-    uint32_t side_pane_count;
-    bool shows_progress;   /* show match_index and next_index in a row below each follower */
-    bool marks_changes;    /* the table of peers marks a changed value, so the legend explains it */
-    int rule_end;          /* the edge that holds the legend is free up to this column */
-    uint32_t top, visible; /* the first visible peer, and the number of visible peers */
+    struct area part[AREA_COUNT]; /* a part that is not shown has no rows */
+    bool has_boxes;               /* the areas of the panes and the table include a box */
+    struct figure_options figure;
 };
 
 /* Return a part of an area. `y` and `x` are relative to the area. */
@@ -118,8 +136,6 @@ struct symbol {
 /* Explain those symbols that area->drawn contains. Return the column for the next symbol. */
 int put_drawn_symbols(const struct area *area, int y, int x, const struct symbol *symbols,
                       size_t count);
-/* Do the same for the marks of older and missing log entries. */
-int put_log_symbols(const struct area *area, int y, int x);
 /* Draw a box along the edges of an area. Return the area inside it. */
 struct area put_box(const struct area *area, enum ink ink);
 /* Draw a title on the top edge of a box, and a subtitle if it fits. `subtitle` may be NULL. */
@@ -221,6 +237,9 @@ void put_votes(const struct area *area, int y, int x, int width, const struct mo
 /* Draw the remaining time of a timer as a bar. It turns yellow shortly before the timeout. */
 void put_timer(const struct area *area, int y, int x, int width, enum ink ink, uint32_t left_ppm);
 
+/* Return the options for all areas of a frame. */
+struct paint_options layout_options(const struct view *view);
+/* Divide a screen of at least VIEW_COLUMNS_MIN by VIEW_ROWS_MIN cells. */
 struct layout layout_compute(const struct area *all, const struct model *model,
                              const struct view *view);
 void paint_header(const struct area *area, const struct model *model, const struct view *view);
@@ -228,20 +247,22 @@ void paint_header(const struct area *area, const struct model *model, const stru
 enum failure_kind header_violation(const struct model *model);
 void paint_timeline(const struct area *area, const struct model *model, const struct view *view);
 /* Draw the table of peers. Return true if the table marks a changed value. */
-bool paint_peers(const struct layout *layout, const struct model *model, const struct view *view);
-/* Draw a box with a table of the values that the cards and the strip of peers omit. */
-void paint_peer_details(const struct area *box, const struct model *model, const struct view *view);
+bool paint_peers(const struct area *area, const struct model *model, const struct view *view);
 /* Draw the role and the term of each peer in one row. */
 void paint_peer_strip(const struct area *row, const struct model *model, const struct view *view);
 /* Return the width of the peer table, which is at most `columns`. */
 int peers_columns(int columns);
-/* Return the column of layout->legend at which the legend begins. */
-int paint_log_grid(const struct layout *layout, const struct model *model, const struct view *view);
-/* Draw a box with the logs. It needs sidebar_rows rows if the logs are `pitch` rows apart. */
-void paint_log_sidebar(const struct area *box, const struct model *model, const struct view *view);
-int sidebar_rows(uint32_t peers, int pitch);
-/* Return the most rows that a box of this width can fill in big type. */
-int sidebar_big_rows(uint32_t peers, int columns);
+/* Draw the logs next to the table of peers, and their legend on `edge`. Return the column of `edge`
+ * at which the legend begins. */
+int paint_table_logs(const struct area *area, const struct area *edge, const struct model *model,
+                     const struct view *view);
+/* Draw a box with the logs. It needs log_box_rows rows if the logs are `pitch` rows apart. */
+void paint_log_box(const struct area *box, const struct model *model, const struct view *view);
+enum { LOG_PITCH_MAX = 6 };
+int log_box_rows(uint32_t peers, int pitch);
+/* Draw the logs with wide cells. The area needs a row per peer, and one more. */
+void paint_log_figure(const struct area *area, const struct figure_options *options,
+                      const struct model *model, const struct view *view);
 /* Draw the log pane: a list of entries, below a grid if there is room. */
 void paint_log_pane(const struct area *area, const struct model *model, const struct view *view);
 /* Draw log entries, one per row, with the peers that have stored, committed and applied them. */
@@ -256,8 +277,8 @@ int latest_rows(int columns, const struct model *model, const struct view *view)
 /* Draw a box with the current event of a recording, or with a failure and its rule. */
 void paint_current_event(const struct area *box, const struct model *model,
                          const struct view *view);
-/* Return the height of that box, or 0 if there is nothing to show. */
-int current_event_rows(int columns, const struct model *model, const struct view *view);
+/* Return the height of that box in `area`, or 0 if there is nothing to show. */
+int current_event_rows(const struct area *area, const struct model *model, const struct view *view);
 /* Return true if one of the user's writes is outstanding, or has just been committed or lost. */
 bool has_writes(const struct view *view);
 /* Draw the write that changed last and one other write. An outstanding write is preferred. */
@@ -273,9 +294,6 @@ void paint_step_down_offer(const struct area *area, const struct model *model,
 bool log_is_under_load(const struct model *model, const struct view *view);
 
 enum { CARD_COLUMNS = 18, SMALL_CARD_ROWS = 3 };
-/* Draw a peer's number, role and term in front of its log. `cut_off` is a label or NULL. */
-void paint_log_card(const struct area *card, const struct model *model, uint32_t id,
-                    const char *cut_off);
 /* Draw cards in rows, for clusters that are too large for a circle. */
 void paint_card_rows(const struct area *area, const struct model *model, const struct view *view);
 /* Return the width that the cluster pane needs to show messages. */
@@ -294,13 +312,6 @@ void paint_numbers(const struct area *area, const struct model *model, const str
 void paint_pending(const struct area *area, const struct model *model, const struct view *view);
 void paint_faults(const struct area *area, const struct model *model, const struct view *view);
 void paint_peer(const struct area *area, const struct model *model, const struct view *view);
-/* Draw each log of a lesson as a row of wide cells. The area needs two rows per peer, and one
- * more. */
-void paint_wide_logs(const struct area *area, const struct model *model, const struct view *view);
-/* Draw a card and large cells for each peer, in big type. The area needs as many rows. */
-void paint_big_logs(const struct area *pane, const struct model *model, const struct view *view);
-/* Draw the newest entries of each log in a narrow area, next to a lesson's cluster diagram. */
-void paint_side_logs(const struct area *area, const struct model *model, const struct view *view);
 /* Draw help in place of the pane: what the parts of the screen show, and what to try. */
 void paint_help_overview(const struct layout *layout, const struct model *model,
                          const struct view *view);
@@ -308,8 +319,9 @@ void paint_help_overview(const struct layout *layout, const struct model *model,
 int help_overview_rows(int spare_rows);
 /* Draw the list of keys, commands and symbols. */
 void paint_help(const struct area *area, const struct view *view);
-/* Draw the keys that are useful at the moment. */
-void paint_keys(const struct layout *layout, const struct model *model, const struct view *view);
+/* Draw the keys that are useful at the moment. The table's lower edge is free up to `legend_x`. */
+void paint_keys(const struct layout *layout, int legend_x, const struct model *model,
+                const struct view *view);
 /* Return the height of the explanation, including its top edge; 0 if none is shown. */
 int explanation_rows(const struct view *view, int columns);
 void paint_explanation(const struct area *area, const struct view *view);

@@ -13,12 +13,10 @@ enum { LONG_LABEL_COLUMNS = 112 }; /* narrower screens have short labels for tab
 struct pane_row {
     uint32_t function_key; /* number of the function key, such as 2 for F2 */
     const char *subtitle;  /* what the pane shows, in a few words */
-    /* Minimum size of the pane. Other panes are added only if this much room is left for it. */
-    int columns, rows;
     /* If not 0, the pane replaces the logs and the events, provided that they are this wide. */
     int page_columns;
     /* These apply if the pane is between the logs and the events. */
-    int list_rows;     /* if the pane has no fixed height, the logs shrink to give it this many */
+    int inset_rows;    /* the logs shrink to give its box this many rows */
     bool needs_events; /* keep a few events visible, because they show the effect of its keys */
     void (*paint)(const struct area *area, const struct model *model, const struct view *view);
     /* Move the selection down by `rows`, or up if it is negative. NULL: scroll the pane. */

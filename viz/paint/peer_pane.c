@@ -355,7 +355,7 @@ void paint_peer(const struct area *area, const struct model *model, const struct
     /* a page has the links only if they leave room for events; zoom makes more room */
     int link_rows = 2 * (int)model->cluster.slots;
     bool has_room = area->columns >= WIDE_COLUMNS && rows.y + link_rows + EVENT_ROWS < area->rows;
-    if (!is_page(&rows) || has_room || view->zoom) {
+    if (!is_page(&rows) || has_room || area->options.shows_details) {
         paint_peer_links(&rows, model, id);
         rows.y += is_page(&rows);
     }

@@ -35,7 +35,6 @@
 enum column { COLUMN_LIST(COLUMN_ENUM) COLUMN_COUNT };
 #undef COLUMN_ENUM
 
-enum { CARD_RANK = 5 }; /* a card shows the columns up to this rank */
 enum { LABEL = 4, GAP = 2, LOW_PERCENT = 20, TIME_WIDTH = 10 /* " in 142 ms" */ };
 enum { ROOMY_COLUMNS = 66, ROOMY_TIMER = 28 }; /* wide tables get a longer timer bar */
 
@@ -296,13 +295,13 @@ static const struct {
 #undef COLUMN_ROW
 };
 
-/* Choose columns from `first_rank` on until no room is left. Set the widths of the others to 0.
+/* Choose columns by rank until no room is left. Set the widths of the others to 0.
  * Return the total width. */
-static int fit(int room, int first_rank, int widths[COLUMN_COUNT])
+static int fit(int room, int widths[COLUMN_COUNT])
 {
     int used = LABEL;
     memset(widths, 0, COLUMN_COUNT * sizeof(widths[0]));
-    for (int rank = first_rank; rank <= COLUMN_COUNT; rank++)
+    for (int rank = 1; rank <= COLUMN_COUNT; rank++)
         for (int i = 0; i < COLUMN_COUNT; i++) {
             int width = i == COLUMN_TIMER && room >= ROOMY_COLUMNS ? ROOMY_TIMER : columns[i].width;
             if (columns[i].rank != rank) continue;
@@ -316,7 +315,7 @@ static int fit(int room, int first_rank, int widths[COLUMN_COUNT])
 int peers_columns(int room)
 {
     int widths[COLUMN_COUNT];
-    return MIN_OF(fit(room, 1, widths), room);
+    return MIN_OF(fit(room, widths), room);
 }
 
 /* ---- table ---- */
@@ -371,32 +370,20 @@ static bool paint_row(const struct area *area, const struct model *model, const 
     return marks_changes;
 }
 
-/* Draw as many peers as fit, starting with `top`. Return true if a row marks a changed value. */
-static bool paint_table(const struct area *area, uint32_t top, int first_rank,
-                        const struct model *model, const struct view *view)
+bool paint_peers(const struct area *area, const struct model *model, const struct view *view)
 {
     int widths[COLUMN_COUNT];
     bool marks_changes = false;
-    fit(area->columns, first_rank, widths);
+    fit(area->columns, widths);
     for (int i = 0, x = LABEL; i < COLUMN_COUNT; i++) {
         int width = columns[i].is_right_aligned ? widths[i] : -widths[i];
         if (width != 0) x = put_text(area, 0, x, INK_TITLE, "%*s", width, columns[i].title) + GAP;
     }
+
+    uint32_t top = first_visible(view->selected, (uint32_t)area->rows - 1, model->cluster.slots);
     for (int y = 1; y < area->rows; y++)
         marks_changes |= paint_row(area, model, view, top++, y, widths);
     return marks_changes;
-}
-
-bool paint_peers(const struct layout *layout, const struct model *model, const struct view *view)
-{
-    return paint_table(&layout->peers, layout->top, 1, model, view);
-}
-
-void paint_peer_details(const struct area *box, const struct model *model, const struct view *view)
-{
-    struct area inside = put_box(box, INK_FAINT);
-    put_title(box, 1, "peers", NULL);
-    paint_table(&inside, 1, CARD_RANK + 1, model, view);
 }
 
 void paint_peer_strip(const struct area *row, const struct model *model, const struct view *view)

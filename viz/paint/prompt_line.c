@@ -1,7 +1,6 @@
 /* viz/paint/prompt_line.c - the command that the user types, a hint above it, and the reply. */
 #include "viz/model/summary.h"
 #include "viz/paint/paint.h"
-#include "viz/view/lesson_strip.h"
 #include "viz/view/sides.h"
 #include "viz/view/verb_line.h"
 
@@ -67,7 +66,7 @@ static void paint_prompt_hint(const struct layout *layout, const struct model *m
                               const struct view *view)
 {
     const struct prompt *prompt = &view->prompt;
-    struct area row = layout->bottom;
+    struct area row = layout->part[AREA_KEYS];
     const struct verb_row *verb = prompt_verb(prompt);
     char words[256] = "";
     row.y--;
@@ -112,7 +111,7 @@ static void paint_input(const struct layout *layout, const struct model *model,
 {
     const struct prompt *prompt = &view->prompt;
     char missing[MISSING_MAX];
-    const struct area *area = &layout->bottom;
+    const struct area *area = &layout->part[AREA_KEYS];
     int room = area->columns - 3, before = 0;
     size_t from = prompt->cursor; /* index of the first character that fits in the line */
     while (from > 0 && before + MAX_OF(wcwidth(prompt->text[from - 1]), 1) < room) {
@@ -185,7 +184,7 @@ static void paint_welcome(const struct area *row)
 
 void paint_prompt(const struct layout *layout, const struct model *model, const struct view *view)
 {
-    struct area hint = layout->bottom;
+    struct area hint = layout->part[AREA_KEYS];
     hint.y--;
     if (view->prompt.open) paint_input(layout, model, view);
     /* the results of writes matter more than the hint about the font */
@@ -193,7 +192,8 @@ void paint_prompt(const struct layout *layout, const struct model *model, const 
     if (view->message[0] != L'\0' && !is_hidden && (!view->prompt.open || view->message_is_error))
         paint_message(&hint, view);
     else if (paint_pause_reason(&hint, model, view)) return;
-    else if (!view->prompt.open && layout->status.rows > 0) paint_writes(&layout->status, view);
-    else if (view->shows_welcome && !strip_is_active(view)) paint_welcome(&hint);
+    else if (!view->prompt.open && layout->part[AREA_STATUS].rows > 0)
+        paint_writes(&layout->part[AREA_STATUS], view);
+    else if (view->shows_welcome && !hint.options.omits_remarks) paint_welcome(&hint);
     if (!view->prompt.open && !view->shows_welcome) paint_step_down_offer(&hint, model, view);
 }

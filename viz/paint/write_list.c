@@ -3,7 +3,6 @@
 #include "viz/paint/paint.h"
 
 #include "viz/paint/sentence.h"
-#include "viz/view/lesson_strip.h"
 
 #include <string.h>
 
@@ -103,7 +102,7 @@ void paint_step_down_offer(const struct area *area, const struct model *model,
     const struct trace_event *event = sentence_latest_deposition(&model->feed);
     char label[64];
     if (event == NULL || model->cluster.time_ns > event->time_ns + keep_ns || view->past ||
-        view->help || strip_is_active(view) || has_writes(view))
+        area->options.has_callouts || area->options.omits_remarks || has_writes(view))
         return;
     int length = snprintf(label, sizeof(label), "explain why leader %u stepped down", event->self);
     if ((int)wcslen(view->message) + length + 2 * GAP <= area->columns)
@@ -118,8 +117,8 @@ bool paint_pause_reason(const struct area *area, const struct model *model, cons
         has_paused |= cluster->peer[id].process.alive && cluster->peer[id].process.paused;
         has_running |= cluster->peer[id].process.alive && !cluster->peer[id].process.paused;
     }
-    if (cluster->page.violations == 0 || !has_paused || has_running || view->past || view->help ||
-        view->prompt.open || strip_is_active(view))
+    if (cluster->page.violations == 0 || !has_paused || has_running || view->past ||
+        area->options.has_callouts || view->prompt.open || area->options.omits_remarks)
         return false;
     put_text(area, 0, 1, INK_WARN, "Ringside paused all peers, because a safety rule was broken.");
     offer_explanation(area, "explain");
@@ -133,7 +132,7 @@ void paint_writes(const struct area *area, const struct view *view)
     bool has_loss = false;
     put_fill(area, 0, 0, area->columns, INK_PLAIN, L' ');
     for (int i = 0; i < count; i++) has_loss |= shown[i].write->is_lost;
-    if (has_loss && !strip_is_active(view)) room -= offer_explanation(area, "explain");
+    if (has_loss && !area->options.omits_remarks) room -= offer_explanation(area, "explain");
     if (count == SHOWN) {
         /* the details of a success matter least */
         int minor = shown[0].write->state == WRITE_DONE ? 0 : 1;

@@ -105,6 +105,11 @@ bool strip_is_on_earlier_page(const struct view *view)
            !view->playback.on && view->playback.explanation.count == 0;
 }
 
+const char *strip_label(const struct view *view)
+{
+    return strip_is_active(view) ? strip_shown(&view->strip)->page.label : "";
+}
+
 const char *strip_peer_label(const struct view *view, uint32_t id, char label[4])
 {
     const struct lesson_page *page =

@@ -23,6 +23,8 @@ bool strip_hides_timeline(const struct view *view);
 const struct strip_page *strip_shown(const struct lesson_strip *strip);
 /* Return true if the reader has paged back, and has not moved through the recording from there. */
 bool strip_is_on_earlier_page(const struct view *view);
+/* Return the label of the page that is shown, such as "correct rule", or "". */
+const char *strip_label(const struct view *view);
 /* Return a peer's label in the lesson's figure, such as "(a)", or "" if it has none. */
 const char *strip_peer_label(const struct view *view, uint32_t id, char label[4]);
 /* Return `title`, which names the first violation. A lesson continues after that violation, so
