@@ -74,10 +74,12 @@ static bool find_extent(const struct recording *recording, struct model *model,
                 recording_show(recording, at, model);
                 extent->bystanders = election_bystanders(&model->cluster);
             }
-        } else if (is_win || event.time_ns + longest_ns < last.time_ns) {
-            if (is_win) extent->old_leader = event.self;
-            if (is_win) extent->old_term = event.term;
-            if (is_win) extent->old_win = at;
+        } else if (is_win) {
+            extent->old_leader = event.self;
+            extent->old_term = event.term;
+            extent->old_win = at;
+            break;
+        } else if (event.time_ns + longest_ns < last.time_ns) {
             break;
         } else if (forced > 1 && event.term < forced_term) {
             extent->old_term = event.term; /* a forced split vote needs no earlier terms */
@@ -315,6 +317,14 @@ static void find_blocked_calls(struct group *outcome, const struct recording *re
 
 /* ---- steps ---- */
 
+static bool is_effect(const struct trace_event *event)
+{
+    bool is_sending = event->kind == TRACE_SENT || event->kind == TRACE_HELD;
+    bool is_own_vote = event->kind == TRACE_VOTE_COUNTED && event->other == event->self;
+    return is_sending || is_own_vote || trace_is_hidden(event->kind) || event->kind == TRACE_DIED ||
+           trace_topic(event->kind) == TOPIC_TERM;
+}
+
 /* Return the last event before `limit` that is an immediate effect of the one at `position`, so
  * that a step shows the messages that its peers send. */
 static uint64_t skip_effects(const struct recording *recording, uint64_t position, uint64_t limit)
@@ -322,10 +332,7 @@ static uint64_t skip_effects(const struct recording *recording, uint64_t positio
     struct trace_event cause = { 0 }, next;
     recording_event(recording, position, &cause);
     while (position + 1 < limit && recording_event(recording, position + 1, &next) &&
-           next.time_ns <= cause.time_ns + EFFECT_NS &&
-           (trace_is_hidden(next.kind) || next.kind == TRACE_SENT || next.kind == TRACE_HELD ||
-            next.kind == TRACE_DIED || trace_topic(next.kind) == TOPIC_TERM ||
-            (next.kind == TRACE_VOTE_COUNTED && next.other == next.self)))
+           next.time_ns <= cause.time_ns + EFFECT_NS && is_effect(&next))
         position++;
     return position;
 }

@@ -190,11 +190,11 @@ static void explain_causes(struct loss *loss)
             loss->rival = last_write(loss->recording, event);
             rival_at = at;
         }
-        if ((event.kind == TRACE_APPEND_REJECTED_PREV ||
-             event.kind == TRACE_APPEND_REJECTED_SHORT) &&
-            event.self == loss->deletion.self && event.term == loss->deletion.term &&
-            event.prev_index >= loss->index)
-            loss->rejection = at;
+
+        bool is_mismatch =
+            event.kind == TRACE_APPEND_REJECTED_PREV || event.kind == TRACE_APPEND_REJECTED_SHORT;
+        bool is_by_deleter = event.self == loss->deletion.self && event.term == loss->deletion.term;
+        if (is_mismatch && is_by_deleter && event.prev_index >= loss->index) loss->rejection = at;
         if (event.kind == TRACE_STEPPED_DOWN && event.old_term == loss->term)
             explain_step_down(loss, &event, at);
         if (event.kind != TRACE_BECAME_LEADER) continue;

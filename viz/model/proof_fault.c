@@ -12,23 +12,6 @@
 
 enum effect { DUPLICATED, OVERTAKEN, DELAYED, ON_TIME };
 
-/* The last step of the plan may be unrelated: `every` and the user also inject faults, and a peer
- * dies some time after the command that arranges its death. */
-uint32_t proof_plan_line(const struct recording *recording, uint64_t position)
-{
-    enum { STEP_MS = 200 };
-    struct trace_event fault, step = { 0 };
-    if (!recording_event(recording, position, &fault) || fault.self != 0) return 0;
-    while (step.kind != TRACE_PLAN_STEP)
-        if (position == 0 || !recording_event(recording, --position, &step)) return 0;
-    if (step.time_ns + STEP_MS * NS_PER_MS < fault.time_ns) return 0;
-
-    enum verb done = command_event_verb(&fault), planned = command_event_verb(&step);
-    bool cuts_power = fault.kind == TRACE_KILLED && planned == VERB_POWER_CUT;
-    bool is_planned = cuts_power || (done == planned && done != VERB_COUNT);
-    return is_planned ? trace_line_of(&step) : 0;
-}
-
 static void name_fault(struct out *out, const struct recording *recording, uint64_t position)
 {
     struct trace_event event = { 0 };

@@ -8,8 +8,6 @@
 #include "viz/model/explanation.h"
 #include "viz/model/proof_reasons.h"
 
-/* Return the line of the plan that injected the fault at `position`, or 0. */
-uint32_t proof_plan_line(const struct recording *recording, uint64_t position);
 /* If a fault has delayed, reordered or duplicated the message that arrives at `arrival`, write a
  * step about it and return the fault's position. Otherwise, return 0. */
 uint64_t proof_explain_late(struct out *out, const struct recording *recording, uint64_t arrival);

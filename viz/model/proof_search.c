@@ -5,7 +5,6 @@
 #include "base/trace_text.h"
 #include "fault/command_event.h"
 #include "viz/model/counted_vote.h"
-#include "viz/model/proof_fault.h"
 #include "viz/model/proof_search_internal.h"
 #include "viz/model/replay.h"
 #include "viz/model/summary.h"
@@ -226,6 +225,24 @@ static void search_recording(struct search *search)
     }
 }
 
+/* Return the line of the plan that injected the fault at `position`, or 0.
+ * The last step of the plan may be unrelated: `every` and the user also inject faults, and a peer
+ * dies some time after the command that arranges its death. */
+static uint32_t find_plan_line(const struct recording *recording, uint64_t position)
+{
+    enum { STEP_MS = 200 };
+    struct trace_event fault, step = { 0 };
+    if (!recording_event(recording, position, &fault) || fault.self != 0) return 0;
+    while (step.kind != TRACE_PLAN_STEP)
+        if (position == 0 || !recording_event(recording, --position, &step)) return 0;
+    if (step.time_ns + STEP_MS * NS_PER_MS < fault.time_ns) return 0;
+
+    enum verb done = command_event_verb(&fault), planned = command_event_verb(&step);
+    bool cuts_power = fault.kind == TRACE_KILLED && planned == VERB_POWER_CUT;
+    bool is_planned = cuts_power || (done == planned && done != VERB_COUNT);
+    return is_planned ? trace_line_of(&step) : 0;
+}
+
 /* ---- results ---- */
 
 /* Make a row for each event that was found, with the lanes as they were at that moment. */
@@ -239,7 +256,7 @@ static void make_rows(struct proof *proof, const struct search *search)
         if (diagram->rows == 0 || row.position != search->found[i]) continue; /* invalid event */
         row.peers = peer_bit(row.event.self);
         row.first_ns = row.event.time_ns;
-        proof->plan_line[proof->count] = proof_plan_line(search->recording, row.position);
+        proof->plan_line[proof->count] = find_plan_line(search->recording, row.position);
         proof->by_stale_leader[proof->count] =
             row.event.self != 0 && row.event.self <= model->cluster.slots &&
             row.event.kind != TRACE_BECAME_LEADER && row.event.kind != TRACE_STEPPED_DOWN &&

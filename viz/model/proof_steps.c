@@ -186,8 +186,9 @@ static bool merge(struct story *story, const struct space_time_row *row,
     bool is_repeated = trace_has(event->kind, IS_CHORUS) && event->kind == last->kind &&
                        event->term == last->term && event->other == last->other &&
                        rule == story->last_rule && event->self != last->self;
-    if (ignored != FAILURE_NONE && story->cause.rule != NULL &&
-        event->time_ns <= last->time_ns + NS_PER_MS) {
+    bool is_immediate = event->time_ns <= last->time_ns + NS_PER_MS;
+
+    if (ignored != FAILURE_NONE && story->cause.rule != NULL && is_immediate) {
         out_add(&out, " %s is broken.", failure_rule_name(ignored));
         step->weight = MAX_OF(step->weight, WEIGHT_KEY);
     } else if (is_repeated)

@@ -31,9 +31,9 @@ void transit_text(const struct transit *transit, bool several, char text[LABEL_M
     case MESSAGE_SNAPSHOT_REPLY: word = "ok"; break;
     case MESSAGE_TIMEOUT_NOW: word = "timeout now"; break;
     case MESSAGE_NODE:
-        message_event_text(sent, text, LABEL_MAX);
-        /* keep only the message type, which precedes the first comma */
-        text[strcspn(text, ",")] = '\0';
+        text[0] = '\0';
+        out_characters(&(struct out){ text, LABEL_MAX, 0 },
+                       (uint64_t[]){ sent->prev_index, sent->prev_term }, 2);
         return;
     default: break;
     }
@@ -231,7 +231,11 @@ static struct message_label label_of(const struct diagram *diagram,
     transit_text(message->transit, several, label.text);
     if (space_time_is_probe(&diagram->model->space_time, &message->transit->sent))
         snprintf(label.text, sizeof(label.text), "probe");
-    if (is_crowded) label.text[strcspn(label.text, " ")] = '\0';
+
+    const struct message_event *sent = &message->transit->sent;
+    bool has_count = sent->kind == MESSAGE_APPEND_REQUEST && sent->count > 0 && !several;
+    if (is_crowded && has_count) snprintf(label.text, sizeof(label.text), "+%u", sent->count);
+
     uint32_t backlog = count_backlog(diagram, message->transit);
     if (backlog > 0) snprintf(label.text, sizeof(label.text), "%u unread", backlog);
     return label;

@@ -18,13 +18,15 @@ static void put_callout(const struct area *area, int x, int number)
     put_text(&callout, 0, 0, INK_TAB, " %d ", number);
 }
 
-/* Draw an explanation whose first sentence stands out. */
-static void explain(const struct area *area, int y, int x, const char *text)
+/* An explanation whose first sentence stands out. */
+struct note {
+    const char *lead, *rest;
+};
+
+static void explain(const struct area *area, int y, int x, struct note note)
 {
-    const char *rest = strstr(text, ". ");
-    int length = rest != NULL ? (int)(rest - text) + 1 : (int)strlen(text);
-    x = put_text(area, y, x, INK_PLAIN, "%.*s", length, text);
-    put_text(area, y, x, INK_QUIET, "%s", text + length);
+    x = put_text(area, y, x, INK_PLAIN, "%s", note.lead);
+    put_text(area, y, x, INK_QUIET, " %s", note.rest);
 }
 
 /* Number the parts of the screen, and explain them from row y on. Return the next free row. */
@@ -38,26 +40,34 @@ static int explain_screen(const struct layout *layout, const struct area *area, 
     const struct {
         const struct area *area;
         int x;
-        const char *text;
+        struct note text;
     } parts[] = {
-        { &layout->part[AREA_HEADER], -CALLOUT_COLUMNS,
-          "The cluster's state. It is safe as long as no Raft rule is broken." },
+        { &layout->part[AREA_HEADER],
+          -CALLOUT_COLUMNS,
+          { "The cluster's state.", "It is safe as long as no Raft rule is broken." } },
         { peers, has_table ? layout->has_boxes * (int)strlen("- peers") : peers->columns - corner,
-          has_table ? "One row per peer. If a follower's timer runs out, it asks for votes."
-                    : "The peers. If a follower's timer runs out, it asks for votes." },
-        { logs, logs->columns - (layout->has_boxes ? corner : CALLOUT_COLUMNS),
-          "Each peer's log. A column is an entry. Its color is its term: t2 is term 2." },
+          has_table ? (struct note){ "One row per peer.",
+                                     "If a follower's timer runs out, it asks for votes." }
+                    : (struct note){ "The peers.",
+                                     "If a follower's timer runs out, it asks for votes." } },
+        { logs,
+          logs->columns - (layout->has_boxes ? corner : CALLOUT_COLUMNS),
+          { "Each peer's log.", "A column is an entry. Its color is its term: t2 is term 2." } },
         { has_list ? &layout->part[AREA_EVENTS] : &layout->part[AREA_LATEST],
           has_list ? layout->part[AREA_EVENTS].columns - corner : -CALLOUT_COLUMNS,
-          has_list ? "What happened, newest last. The events tab lists earlier events."
-          : replay ? "The current event. The events tab lists earlier ones."
-                   : "The last important event. The events tab lists all of them." },
+          has_list ? (struct note){ "What happened, newest last.",
+                                    "The events tab lists earlier events." }
+          : replay
+              ? (struct note){ "The current event.", "The events tab lists earlier ones." }
+              : (struct note){ "The last important event.", "The events tab lists all of them." } },
         { &layout->part[AREA_TIMELINE], -CALLOUT_COLUMNS,
-          replay ? "The whole recording. Click anywhere to jump to that moment."
-                 : "The last few minutes. Click anywhere to return to that moment." },
+          replay ? (struct note){ "The whole recording.", "Click anywhere to jump to that moment." }
+                 : (struct note){ "The last few minutes.",
+                                  "Click anywhere to return to that moment." } },
         { &layout->part[AREA_KEYS], -CALLOUT_COLUMNS,
-          replay ? "Keys. They control playback and move through the recording."
-                 : "Keys. Capital letters cause faults. K and I act on the selected peer." },
+          replay ? (struct note){ "Keys.", "They control playback and move through the recording." }
+                 : (struct note){ "Keys.", "Capital letters cause faults. K and I act on the "
+                                           "selected peer." } },
     };
     for (int i = 0; i < (int)COUNT(parts); i++, y++) {
         put_callout(parts[i].area, parts[i].x, i + 1);
@@ -139,26 +149,33 @@ void paint_help_overview(const struct layout *layout, const struct model *model,
 {
     /* a cluster of three peers needs a different hint, because the old leader's vote would decide
      * the election */
-    const char *split =
+    struct note split =
         model->cluster.slots == 3
-            ? "Split the vote: press space, g, K, V and space. The leader must be dead."
-            : "Split the vote. The clock freezes at the tie. e freezes every election.";
+            ? (struct note){ "Split the vote: press space, g, K, V and space.",
+                             "The leader must be dead." }
+            : (struct note){ "Split the vote.",
+                             "The clock freezes at the tie. e freezes every election." };
     const struct {
-        const char *key, *text;
+        const char *key;
+        struct note text;
     } tips[2][TIPS] = {
         {
-            { "g K", "Kill the leader. The others elect a new one. r restarts the dead peer." },
-            { "w", "Write: type \"x 1\". In a partition, the next w picks the other leader." },
-            { "g I", "Isolate the leader. Soon there are two leaders. H heals the links." },
+            { "g K",
+              { "Kill the leader.", "The others elect a new one. r restarts the dead peer." } },
+            { "w",
+              { "Write: type \"x 1\".", "In a partition, the next w picks the other leader." } },
+            { "g I", { "Isolate the leader.", "Soon there are two leaders. H heals the links." } },
             { "V", split },
-            { "v", "Explain an election, a lost or stuck write, or a failure. Esc returns." },
+            { "v",
+              { "Explain an election, a lost or stuck write, or a failure.", "Esc returns." } },
         },
         {
-            { "space", "Play the recording, or pause it. + and - change the speed." },
-            { "right", "Show the next event. The left arrow shows the previous one." },
-            { ">", "Go to the next election. < goes back to the previous one." },
-            { "}", "Go to the next fault, such as a kill. { goes back to the previous one." },
-            { "v", "Explain the failure in steps. If there is none, explain an election." },
+            { "space", { "Play the recording, or pause it.", "+ and - change the speed." } },
+            { "right", { "Show the next event.", "The left arrow shows the previous one." } },
+            { ">", { "Go to the next election.", "< goes back to the previous one." } },
+            { "}",
+              { "Go to the next fault, such as a kill.", "{ goes back to the previous one." } },
+            { "v", { "Explain the failure in steps.", "If there is none, explain an election." } },
         },
     };
     int roomy;
