@@ -59,8 +59,10 @@ static bool find_extent(const struct recording *recording, struct model *model,
     uint64_t end = recording_end(recording), at = end;
     uint64_t longest_ns = 2 * recording_get_header(recording)->election_max_ns;
     uint64_t forced_term = 0, forced = 0; /* the term at extent->first, and its forced timeouts */
+
     *extent = (struct extent){ .first = end, .last = end - 1 };
     if (recording_find(recording, end, true, STOP_ELECTION) == end) return false;
+
     recording_show(recording, end - 1, model);
     extent->bystanders = election_bystanders(&model->cluster);
     while ((at = recording_find(recording, at, true, STOP_ELECTION)) != end) {
@@ -85,11 +87,13 @@ static bool find_extent(const struct recording *recording, struct model *model,
             extent->old_term = event.term; /* a forced split vote needs no earlier terms */
             break;
         }
+
         if (event.term != forced_term) forced = 0;
         forced_term = event.term;
         forced += !is_win && event.waited_ns == 0;
         extent->first = at;
     }
+
     /* a restarted peer may ask for votes in the old leader's term, which starts no election */
     for (at = extent->first; at <= extent->last && recording_event(recording, at, &event);
          at = recording_find(recording, at, false, STOP_ELECTION)) {
@@ -108,12 +112,14 @@ static struct group *find_group(struct groups *groups, const struct trace_event 
     bool is_per_candidate = event->kind == TRACE_VOTE_GRANTED ||
                             event->kind == TRACE_VOTE_REJECTED_LOG ||
                             event->kind == TRACE_VOTE_REJECTED_TERM;
+
     for (struct group *group = groups->group; group < groups->group + groups->count; group++)
         if (group->event.kind == event->kind && group->event.term == event->term &&
             election_is_wrong_refusal(&group->event) == election_is_wrong_refusal(event) &&
             (!is_per_candidate || group->event.other == event->other))
             return group;
     if (!may_add) return NULL;
+
     if (groups->count < COUNT(groups->group)) groups->count++;
     groups->group[groups->count - 1] = (struct group){ .event = *event, .first_term = event->term };
     return &groups->group[groups->count - 1];
@@ -141,8 +147,10 @@ static void add_event(struct groups *groups, const struct trace_event *event, ui
         message_event_decode(event, &message) &&
         (message.kind == MESSAGE_VOTE_REQUEST || message.kind == MESSAGE_VOTE_REPLY);
     uint64_t term = is_vote_message ? message.term : event->term;
+
     /* terms can overlap, but the steps must not jump back and forth between them */
     if (term < groups->term || (groups->won_term != 0 && term > groups->won_term)) return;
+
     if (event->kind == TRACE_DISK_FAILED) add_disk_error(groups, event, position);
     if (is_candidacy) groups->term = term;
     if (is_candidacy || event->kind == TRACE_BECAME_LEADER || event->kind == TRACE_STEPPED_DOWN ||
@@ -152,6 +160,7 @@ static void add_event(struct groups *groups, const struct trace_event *event, ui
         if (event->self == group->event.self) group->refused |= explanation_peer(event->other);
         group->position = position;
     }
+
     /* the outcome of a term is known after its last vote */
     struct trace_event outcome = { .kind = OUTCOME, .term = term };
     if (!is_vote_message && trace_topic(event->kind) != TOPIC_VOTE) return;
@@ -184,6 +193,7 @@ static uint64_t condense(struct groups *groups, const struct recording *recordin
     uint64_t split_term = 0;
     bool is_contested = false;
     uint32_t count = 0;
+
     for (const struct group *group = groups->group; group < groups->group + groups->count;
          group++) {
         if (group->event.kind != OUTCOME || peer_count(group->peers) < 2) continue;
@@ -193,6 +203,7 @@ static uint64_t condense(struct groups *groups, const struct recording *recordin
             split_term = group->event.term;
         is_contested |= split_term != 0 || group->event.term < groups->term;
     }
+
     for (uint32_t i = 0; i < groups->count; i++) {
         const struct trace_event *event = &groups->group[i].event;
         bool is_detail = election_is_answer(event->kind) && event->kind != TRACE_VOTE_REJECTED_LOG;
@@ -221,6 +232,7 @@ static void merge_failed_terms(struct groups *groups)
         merged.peers |= group->peers;
     }
     if (merged.terms < 2) return;
+
     for (uint32_t i = 0; i < groups->count; i++) {
         const struct trace_event *event = &groups->group[i].event;
         bool is_last = event->term == merged.event.term;
@@ -261,6 +273,7 @@ static void count_missing_votes(struct group *outcome, const struct recording *r
                         : event.kind == TRACE_VOTE_REJECTED_TERM ? event.stale_term
                                                                  : event.term;
         if (term < outcome->first_term || term > outcome->event.term) continue;
+
         if (event.kind == TRACE_BECAME_CANDIDATE && outcome->terms > 1 && at <= outcome->position)
             outcome->peers |= explanation_peer(event.self) & ~extent->bystanders;
         if (!is_message)
@@ -284,6 +297,7 @@ static uint32_t find_last_call(const struct recording *recording, uint64_t at, u
     struct trace_event event;
     struct message_event sent;
     uint32_t last = PEER_NONE;
+
     for (at++; at > 0 && recording_event(recording, --at, &event);) {
         if (event.self != candidate) continue;
         if (event.kind == TRACE_STARTED ||
@@ -305,6 +319,7 @@ static void find_blocked_calls(struct group *outcome, const struct recording *re
     uint64_t end = recording_find_time(recording, state->time_ns); /* include the whole turn */
     peer_set stopped = election_stopped_peers(state),
              working = peers_up_to(state->slots) & ~stopped;
+
     for (uint32_t id = 1; id <= state->slots && stopped != 0; id++) {
         if (!peer_in(outcome->peers & working, id)) continue;
         peer_set receivers = peer_bit(id);
@@ -401,14 +416,17 @@ static void add_command(struct explanation *steps, const struct recording *recor
     } while (event.self != first.self || event.kind == TRACE_TIMER_RESET ||
              trace_is_hidden(event.kind));
     if (event.kind != TRACE_TIMEOUT_FORCED) return;
+
     recording_show(recording, position, model);
     uint32_t leader = model->cluster.leader;
     struct explanation_step step = { position, .peers = explanation_peer(leader) };
     struct out out = explanation_add_step(steps, recording, step);
+
     if (leader != 0)
         out_add(&out, "Peer %u leads term %llu%s. ", leader,
                 U(model->cluster.peer[leader].page.term),
                 model->cluster.peer[leader].process.paused ? ", but is paused" : "");
+
     uint32_t candidate = find_forced_candidate(recording, position, &model->cluster);
     uint64_t old_term = model->cluster.peer[candidate].page.term;
     if (candidate != 0)
@@ -439,18 +457,22 @@ static void add_race(struct explanation *steps, const struct recording *recordin
         add_command(steps, recording, extent->first, model);
         return;
     }
+
     uint64_t time_ns = first.time_ns - MIN_OF(first.waited_ns, first.time_ns);
     uint64_t at = MAX_OF(recording_find_time(recording, time_ns), extent->old_win);
     uint64_t fault = recording_find(recording, extent->first, true, STOP_FAULT);
     if (fault < extent->first) at = MAX_OF(at, fault);
     if (at >= extent->first) return;
+
     for (uint64_t next = at + 1; next < extent->first; next++)
         if (recording_event(recording, next, &event) && event.kind == TRACE_TIMER_RESET) at = next;
+
     at = skip_effects(recording, at, extent->first);
     struct explanation_step step = {
         at, time_ns, .peers = explanation_peer(first.self) | explanation_peer(extent->old_leader)
     };
     struct out out = explanation_add_step(steps, recording, step);
+
     recording_show(recording, extent->first - 1, model);
     if (first.self <= model->cluster.slots &&
         model->cluster.peer[first.self].page.role == CANDIDATE) {
@@ -473,11 +495,13 @@ static void put_title(struct explanation *steps, const struct groups *groups, ui
     struct out out = { steps->title, sizeof(steps->title), 0 };
     const struct trace_event *win = NULL;
     bool has_old_log = false;
+
     for (uint32_t i = 0; i < groups->count; i++) {
         const struct trace_event *event = &groups->group[i].event;
         if (event->kind == TRACE_BECAME_LEADER) win = event;
         has_old_log |= event->kind == TRACE_VOTE_REJECTED_LOG && event->term == split_term;
     }
+
     if (has_old_log) out_add(&out, "Why no candidate won term %llu", U(split_term));
     else if (split_term != 0) out_add(&out, "Why the vote in term %llu split", U(split_term));
     else if (win != NULL) out_add(&out, "How peer %u won term %llu", win->self, U(win->term));
@@ -498,29 +522,35 @@ static void add_steps(struct explanation *steps, const struct recording *recordi
         if (step_down != NULL) groups.deposer = feed_deposer(&model->feed, step_down);
         if (step_down != NULL) groups.deposed = step_down->self;
     }
+
     for (uint64_t at = extent->first; at <= extent->last; at++)
         if (recording_event(recording, at, &event) && !peer_in(extent->bystanders, event.self) &&
             (event.kind != TRACE_VOTE_REJECTED_TERM || event.stale_term > extent->old_term))
             add_event(&groups, &event, at);
+
     qsort(groups.group, groups.count, sizeof(groups.group[0]), compare_groups);
     uint64_t split_term = condense(&groups, recording, model);
     merge_failed_terms(&groups);
     update_last_outcome(&groups, recording, model);
     add_race(steps, recording, extent, model);
+
     for (uint32_t i = 0; i < groups.count; i++) {
         struct group *group = &groups.group[i];
         if (group->event.kind == OUTCOME) count_missing_votes(group, recording, extent);
         uint64_t limit = i + 1 < groups.count ? group[1].position : group->position;
         uint64_t at = skip_effects(recording, group->position, limit);
         struct explanation_step step = { .position = at, .peers = group->peers };
+
         if (election_is_answer(group->event.kind) || group->event.kind == TRACE_STEPPED_DOWN)
             step.candidate = group->event.other;
+
         /* highlighted voters would outshine their candidate */
         if (group->event.kind == TRACE_VOTE_GRANTED) step.peers = 0;
         if (group->event.kind != TRACE_VOTE_REJECTED_VOTED)
             step.peers |= explanation_peer(step.candidate);
         if (group->event.kind == TRACE_VOTE_REJECTED_LOG)
             step.index = group->event.candidate_last_index;
+
         struct out out = explanation_add_step(steps, recording, step);
         recording_show(recording, at, model);
         if (group->event.kind == OUTCOME) find_blocked_calls(group, recording, &model->cluster);
@@ -549,6 +579,7 @@ bool election_is_due(const struct recording *recording)
     struct model *model = recording_model(recording);
     uint64_t end = recording_end(recording);
     recording_show(recording, end - 1, model);
+
     const struct cluster_state *state = &model->cluster;
     bool is_due =
         recording_event(recording, recording_find(recording, end, true, STOP_ELECTION), &last) &&

@@ -95,6 +95,7 @@ static void put_delays(struct out *out, const struct cluster_state *state, peer_
         uint64_t link_ns = 0, disk_ns = 0, own_ns = state->peer[id].control_page.slow_disk_ns;
         peer_set timely = peer_bit(id), voters = state_voters(state, id) & ~stopped;
         if (!peer_in(candidates & ~stopped, id)) continue;
+
         for (uint32_t voter = 1; voter <= state->slots; voter++) {
             uint64_t request_ns = state->link[id][voter].rule.delay_max_ns;
             uint64_t reply_ns = state->link[voter][id].rule.delay_max_ns;
@@ -108,6 +109,7 @@ static void put_delays(struct out *out, const struct cluster_state *state, peer_
             disk_ns = MAX_OF(disk_ns, own_ns > write_ns ? own_ns : write_ns);
         }
         if (state_has_quorum(state, id, timely) || link_ns + disk_ns == 0) continue;
+
         out_add(out, " %s by up to %g ms, so a candidate can time out before its votes arrive.",
                 link_ns >= disk_ns ? "Links delay messages" : "Slow disks delay writes",
                 (double)MAX_OF(link_ns, disk_ns) / NS_PER_MS);
@@ -130,6 +132,7 @@ static void explain_candidacy(struct out *out, const struct group *group,
         out_add(out, ", votes for itself and asks the others for their votes (RequestVote).");
         return;
     }
+
     out_add(out, " and votes for itself.");
     put_obstacles(out, state, stalled);
     out_add(out, " A candidate must store its vote before it sends requests.");
@@ -154,12 +157,14 @@ static void put_votes(struct out *out, const struct cluster_state *state, uint64
         if (page->term == term && page->voted_for >= 1 && page->voted_for <= state->slots)
             voters[page->voted_for] |= peer_bit(id);
     }
+
     for (uint32_t id = 1; id <= state->slots; id++) {
         if (voters[id] == peer_bit(id)) alone |= voters[id];
         if (voters[id] == 0 || voters[id] == peer_bit(id)) continue;
         put_voters(out, voters[id], &is_first);
         out_add(out, "%u", id);
     }
+
     if (alone != 0) {
         put_voters(out, alone, &is_first);
         out_add(out, peer_count(alone) == 1 ? "itself" : "themselves");
@@ -186,8 +191,10 @@ static void explain_outcome(struct out *out, const struct group *group,
     peer_set stopped = election_stopped_peers(state);
     bool has_majority = state_has_quorum(state, group->event.self, ~stopped);
     bool are_cut_off = true;
+
     for (uint32_t id = 1; id <= state->slots; id++)
         are_cut_off &= !peer_in(group->peers, id) || summary_cut_off(state, id) != NULL;
+
     if (group->terms > 1) {
         put_subject(out, group->peers, "starts", "start");
         out_add(out, " elections in terms %llu-%llu, but no candidate gets the %u votes needed",
@@ -218,6 +225,7 @@ static void explain_outcome(struct out *out, const struct group *group,
         out_add(out, " the next peer.");
         return;
     }
+
     if (has_majority && !are_cut_off) put_delays(out, state, group->peers);
     put_missing_votes(out, group);
     if ((group->peers & stopped) == 0)
@@ -238,6 +246,7 @@ static void explain_used_vote(struct out *out, const struct group *group)
     else out_add(out, "%llu", U(event->voted_for));
     out_add(out, " in term %llu.", U(event->term));
     if (others == 0) return;
+
     out_add(out, " ");
     put_subject(out, others, "has", "have");
     out_add(out, " also voted, and reject%s other candidates.", peer_count(others) == 1 ? "s" : "");
@@ -327,6 +336,7 @@ static void put_advantage(struct out *out, const struct groups *groups,
         if (event->kind == TRACE_VOTE_REJECTED_LOG && !election_is_wrong_refusal(event))
             behind |= explanation_peer(event->other) & ~winner;
     }
+
     if (groups->deposer != 0)
         out_add(out, " The cause: peer %u's higher term made leader %u step down (no pre-vote).",
                 groups->deposer, groups->deposed);
@@ -379,6 +389,7 @@ static void put_open_votes(struct out *out, const struct group *group,
 {
     uint32_t id = group->event.other;
     if (id > state->slots || !state->peer[id].process.alive) return;
+
     const struct model_peer *candidate = &state->peer[id];
     peer_set open = group->peers & ~state_votes(candidate);
     if (open == 0 || candidate->page.term != group->event.term) return;
@@ -394,6 +405,7 @@ static void put_open_votes(struct out *out, const struct group *group,
                                               : "all of these votes");
         return;
     }
+
     out_add(out, peer_count(open) == 1 ? " %s vote is on its way." : " %s votes are on their way.",
             open == group->peers    ? "The"
             : peer_count(open) == 1 ? "One"

@@ -34,6 +34,7 @@ static bool is_repetition(const struct feed_line *line, const struct trace_event
     if (line->event.kind != event->kind || line->event.other != event->other) return false;
     if (!has_equal_values(&line->event, event) || event->kind == TRACE_CONFLICTING) return false;
     if (peer_count(line->others) > 1 || line->repairs > 0) return false;
+
     /* a report that comes much later gets a new line (FD1) */
     bool joins = !peer_in(line->peers, event->self) && event->kind != TRACE_STARTED;
     uint64_t window_ns = joins ? SHARED_WINDOW_NS : MERGE_WINDOW_NS;
@@ -99,14 +100,17 @@ static bool merge_event(struct feed_line *line, const struct trace_event *event)
                    /* an APPLIED line always moves down, because it must follow the commits */
                    event->kind != TRACE_APPLIED;
     uint64_t time_ns = repeats ? line->event.time_ns : event->time_ns;
+
     if (line->count++ == 1)
         line->own_ms[line->event.self] = (uint32_t)(line->event.time_ns / NS_PER_MS);
     line->first_ns = MIN_OF(line->first_ns, event->time_ns);
     line->first_index = MIN_OF(line->first_index, event->a);
     line->has_variations |= !has_equal_values(&line->event, event);
+
     /* A line for a routine event lists only the peers that have reached its last entry. */
     if (trace_is_routine(event->kind) && trace_last_index(event) < trace_last_index(&line->event))
         return false;
+
     if (trace_is_routine(event->kind) && trace_last_index(event) > trace_last_index(&line->event))
         line->peers = 0;
     line->event = *event;
@@ -151,6 +155,7 @@ static void make_room(struct feed *feed)
     enum { EVICT_LINES = FEED_LINES / 4 };
     uint32_t kept = 0;
     struct feed_line commits = { 0 }; /* deleted commits, which the next commit line takes over */
+
     for (uint32_t i = 0; i < feed->count; i++) {
         struct feed_line *line = &feed->lines[i];
         uint32_t kind = line->event.kind;
@@ -161,6 +166,7 @@ static void make_room(struct feed *feed)
         else if (kind == TRACE_COMMITTED || feed_is_milestone(kind)) commits.count = 0;
         if (is_kept) feed->lines[kept++] = *line;
     }
+
     feed->count = kept;
     if (kept <= FEED_LINES - EVICT_LINES) return;
     feed->count -= EVICT_LINES;
@@ -263,6 +269,7 @@ static bool fold_repair(struct feed *feed, const struct trace_event *event)
     struct feed_line last = { 0 }; /* the follower's newest rejection */
     uint32_t first = feed->count, follower = repaired_peer(event);
     if (follower == PEER_NONE) return false;
+
     for (; first > 0 && !feed_is_milestone(feed->lines[first - 1].event.kind); first--) {
         const struct feed_line *line = &feed->lines[first - 1];
         if (last.count == 0 && line->event.kind != TRACE_BACKED_OFF && is_repair_line(line, event))
@@ -270,6 +277,7 @@ static bool fold_repair(struct feed *feed, const struct trace_event *event)
     }
     if (last.count == 0 || event->kind == TRACE_BACKED_OFF || event->b <= last.event.b)
         return last.repairs > 0;
+
     uint32_t kept = first;
     for (struct feed_line *line = feed->lines + first; line < feed->lines + feed->count; line++) {
         if (is_repair_line(line, event)) {
@@ -279,6 +287,7 @@ static bool fold_repair(struct feed *feed, const struct trace_event *event)
         }
         feed->lines[kept++] = *line;
     }
+
     feed->count = kept;
     insert_line(feed, &(struct feed_line){ .event = *event,
                                            .peers = peer_bit(follower),
@@ -297,6 +306,7 @@ void feed_add_split_vote(struct feed *feed, const struct trace_event *rejection,
         bool has_result = line->is_split_vote || line->event.kind == TRACE_BECAME_LEADER;
         if (has_result && line->event.term == rejection->term) return;
     }
+
     insert_line(feed, &(struct feed_line){ .event = *rejection,
                                            .peers = candidates,
                                            .others = peer_bit(0),
@@ -332,6 +342,7 @@ void feed_add(struct feed *feed, const struct trace_event *event)
     if (trace_is_hidden(event->kind) || trace_confirms_kill(event) || is_redundant(feed, event))
         return;
     if (is_pause_for_violation(feed, event) || fold_repair(feed, event)) return;
+
     struct feed_line *step = find_step(feed, event), *line = find_line(feed, event);
     if (step != NULL) {
         if (event->kind == TRACE_LINKS_CHANGED) /* its text also has the chosen peers */
@@ -344,6 +355,7 @@ void feed_add(struct feed *feed, const struct trace_event *event)
         if (merge_event(line, event)) restore_order(feed, line);
         return;
     }
+
     insert_line(feed, &(struct feed_line){ .event = *event,
                                            .peers = peer_bit(event->self),
                                            .others = trace_others(event),

@@ -105,6 +105,7 @@ static void explain_win(struct loss *loss, const struct trace_event *event, uint
     peer_set stale = leaders & ~explanation_peer(event->self);
     struct out out = begin_step(loss, position, leaders, 0);
     uint32_t old = peer_count(stale) == 1 ? (uint32_t)__builtin_ctzll(stale) : 0;
+
     if (old != 0 && summary_cut_off(&loss->model->cluster, old) != NULL)
         out_add(&out, "Leader %u is cut off from the majority. ", old);
     else if (old != 0 && loss->model->cluster.peer[old].page.disk_errno != 0)
@@ -176,6 +177,7 @@ static void explain_causes(struct loss *loss)
     uint64_t end = recording_end(loss->recording), at = loss->last, rival_at = 0;
     struct trace_event event;
     bool has_writes = false;
+
     while ((at = recording_find(loss->recording, at, true, STOP_EVENT)) != end &&
            recording_event(loss->recording, at, &event) && loss->steps->count < CAUSES_MAX) {
         if (event.self < 1 || event.self > loss->model->cluster.slots) continue;
@@ -218,6 +220,7 @@ static void explain_rejection(struct loss *loss)
 {
     struct trace_event event;
     if (loss->rejection == 0 || !recording_event(loss->recording, loss->rejection, &event)) return;
+
     struct out out =
         begin_step(loss, loss->rejection, peer_bit(event.self) | explanation_peer(event.other),
                    event.prev_index);
@@ -238,12 +241,14 @@ static void put_other_deleters(struct out *out, const struct loss *loss)
     for (uint32_t id = 1; id <= PEER_MAX; id++) {
         const struct deleted *own = &loss->deleted[id];
         if (own->position == 0 || peer_in(named, id)) continue;
+
         peer_set same = 0;
         for (uint32_t other = id; other <= PEER_MAX; other++)
             if (loss->deleted[other].first == own->first &&
                 loss->deleted[other].last == own->last && loss->deleted[other].term == own->term &&
                 !peer_in(named, other))
                 same |= peer_bit(other);
+
         named |= same;
         out_add(out, " ");
         summary_name_peers(out, same);
@@ -270,6 +275,7 @@ static void explain_deletion(struct loss *loss)
                                      .deleters = loss->peers,
                                      .deleted_term = loss->term };
     struct out out = explanation_add_step(loss->steps, loss->recording, step);
+
     recording_show(loss->recording, step.position, loss->model);
     uint64_t term =
         leader >= 1 && leader <= state->slots ? state_term_at(state, leader, loss->index) : 0;
@@ -329,6 +335,7 @@ static uint64_t explain_repair(struct loss *loss, uint64_t position)
     uint32_t leader = loss->deletion.other;
     struct trace_event event = { 0 };
     if (leader < 1 || leader > loss->model->cluster.slots) return position;
+
     recording_show(loss->recording, position, loss->model);
     const struct status_page goal = loss->model->cluster.peer[leader].page;
     for (uint64_t at = position;
@@ -365,6 +372,7 @@ static void explain_safety(struct loss *loss, uint64_t position)
                       "broken a safety rule.");
         return;
     }
+
     out_add(&out, is_single ? "The deleted entry " : "The deleted entries ");
     if (is_minority) out_add(&out, "reached only %s peers and ", share.text);
     out_add(&out,
@@ -379,6 +387,7 @@ static void put_title(const struct loss *loss)
     const struct preview_entry *command = entries_find(
         recording_texts(loss->recording), loss->deletion.self, loss->index, loss->term);
     bool is_single = loss->deletion.last_index <= loss->index;
+
     out_add(&out, "Why ");
     if (is_single && command != NULL && !preview_is_noop(command))
         explanation_command(&out, command);
@@ -396,12 +405,14 @@ static void explain_refusals(struct loss *loss, struct explanation_step *step)
     for (uint32_t i = 0; i <= in_flight->count; i++) {
         /* the message that has just arrived is also drawn */
         if (i == in_flight->count && in_flight->ended_count == 0) return;
+
         const struct message_event *reply =
             i < in_flight->count
                 ? &in_flight->transit[i].sent
                 : &in_flight->ended[(in_flight->ended_count - 1) % IN_FLIGHT_ENDED].sent;
         if (reply->kind != MESSAGE_APPEND_REPLY || reply->granted) continue;
         if (reply->term != loss->deletion.term) continue;
+
         explanation_append(step,
                            reply->to == loss->deletion.other
                                ? "A request is refused if it does not match the follower's log."
@@ -415,11 +426,13 @@ static void add_deletion(struct loss *loss, const struct trace_event *event, uin
     const struct status_page *page = &loss->model->cluster.peer[event->self].page;
     struct deleted *own = &loss->deleted[event->self];
     *own = (struct deleted){ event->first_index, event->last_index, 0, position };
+
     /* users' nodes do not report the term of a deleted entry, so look it up */
     recording_show(loss->recording, position - 1, loss->model);
     state_entry(&loss->model->cluster, event->self, own->first, &own->term);
     if (position == loss->last) loss->term = own->term;
     if (own->first != loss->index || own->term != loss->term) return;
+
     loss->peers |= peer_bit(event->self);
     loss->first = position;
     uint64_t last = page->last_index;
@@ -455,6 +468,7 @@ bool lost_entry_explain(const struct recording *recording, struct explanation *s
     uint64_t after =
         steps->count > 0 ? steps->step[steps->count - 1].position : recording_first(recording);
     struct loss loss = { .recording = recording, .steps = steps, .last = end };
+
     do {
         loss.last = recording_find(recording, loss.last, true, STOP_EVENT);
         if (loss.last <= after || !recording_event(recording, loss.last, &loss.deletion))
@@ -462,6 +476,7 @@ bool lost_entry_explain(const struct recording *recording, struct explanation *s
     } while (loss.deletion.kind != TRACE_TRUNCATED);
     if (loss.deletion.self < 1 || loss.deletion.self > recording_get_header(recording)->slots)
         return false;
+
     loss.model = recording_model(recording);
     loss.index = loss.deletion.first_index;
     steps->count = 0;

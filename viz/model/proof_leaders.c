@@ -22,6 +22,7 @@ static uint64_t describe_wins(struct out *out, const struct recording *recording
     struct trace_event event, win = { 0 };
     uint64_t last = 0;
     uint32_t count = 0;
+
     for (uint64_t at = from->position + 1; at < to->position; at++) {
         if (!recording_event(recording, at, &event) || event.kind != TRACE_BECAME_LEADER ||
             at == to->win_at)
@@ -30,6 +31,7 @@ static uint64_t describe_wins(struct out *out, const struct recording *recording
         win = event;
         last = at;
     }
+
     if (count > NAMED_MAX + 1) out_add(out, ". After %u more wins,", count - NAMED_MAX - 1);
     else if (count > NAMED_MAX) out_add(out, ", then");
     if (count > NAMED_MAX) put_win(out, "", &win);
@@ -63,6 +65,7 @@ bool proof_explain_lost_elections(struct out *out, const struct recording *recor
     if (proof->row[row].event.kind != TRACE_BECAME_CANDIDATE ||
         violation_kind(&header->violation) != FAILURE_UNMET_EXPECTATION)
         return false;
+
     for (uint64_t at = recording_first(recording);
          at < proof->end && recording_event(recording, at, &event); at++) {
         if (event.kind == TRACE_BECAME_LEADER) {
@@ -75,6 +78,7 @@ bool proof_explain_lost_elections(struct out *out, const struct recording *recor
         }
     }
     if (losers == 0 || last < won + 2) return false;
+
     while (++row < proof->count)
         if (proof->row[row].event.kind == TRACE_BECAME_CANDIDATE) return true;
     summary_name_peers(out, losers);
@@ -123,9 +127,11 @@ static void describe_rival(struct out *out, const struct cluster_state *state, u
     peer_set voters = find_voters(state, rival) & state_voters(state, rival);
     uint64_t term = state->peer[rival].page.last_term, newest = 0;
     peer_set copies = state_holders(state, index, state_term_at(state, leader, index));
+
     for (uint32_t id = 1; id <= state->slots; id++) {
         if (peer_in(voters, id)) newest = MAX_OF(newest, state->peer[id].page.last_term);
     }
+
     summary_name_peers(&(struct out){ names, sizeof(names), 0 }, voters);
     out_add(out, "Risk: entry %llu is on %s peers, but peer %u could still win and overwrite it. ",
             U(index), quorum_share(state, leader, copies).text, rival);
@@ -141,6 +147,7 @@ uint32_t proof_explain_rival(struct out *out, const struct recording *recording,
     if (recording_failure(recording) != FAILURE_COMMIT_QUORUM || proof->count == 0 ||
         proof->row[proof->count - 1].event.kind != TRACE_COMMITTED)
         return 0;
+
     struct model *model = recording_model(recording);
     recording_show(recording, proof->end, model);
     uint32_t leader = proof->row[proof->count - 1].event.self;

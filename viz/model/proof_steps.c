@@ -31,6 +31,7 @@ static bool add_unstored(struct out *out, const struct recording *recording, uin
     while (event.kind != TRACE_PROMISED)
         if (position == 0 || !recording_event(recording, --position, &event)) return false;
     if (event.self > state->slots || !state->peer[event.self].page.knows_disk) return false;
+
     const struct status_page *page = &state->peer[event.self].page;
     if (page->disk_term < event.term)
         out_add(out, "peer %u uses term %llu in a message, but its disk has term %llu", event.self,
@@ -59,6 +60,7 @@ static void explain_election(struct out *out, struct explanation_step *step,
     const struct trace_event *win = &walk->proof->row[row].event;
     struct trace_event event, previous = { 0 }; /* the last win up to this term */
     uint64_t position = walk->proof->row[row].position, previous_at = 0;
+
     for (uint64_t at = recording_first(walk->recording);
          recording_event(walk->recording, at, &event); at++) {
         if (event.kind != TRACE_BECAME_LEADER || at == position) continue;
@@ -66,6 +68,7 @@ static void explain_election(struct out *out, struct explanation_step *step,
         previous = event;
         previous_at = at;
     }
+
     bool has_previous = row > 0 && previous.self != 0 && previous_at < position;
     if (has_previous && previous.self != win->self &&
         proof_explain_vacancy(out, walk, previous_at, position))
@@ -90,6 +93,7 @@ static void put_stale_leader(struct out *out, const struct cluster_state *state,
         term = MAX_OF(term, state->peer[id].page.term);
         if (state->peer[id].page.term == term) newest |= peer_bit(id);
     }
+
     if (summary_cut_off(state, leader) != NULL)
         out_add(out, "Peer %u won term %llu, but is now cut off. ", leader,
                 U(state->peer[leader].page.term));
@@ -181,6 +185,7 @@ static bool merge(struct story *story, const struct space_time_row *row,
     const struct trace_event *last = story->last, *event = &row->event;
     enum failure_kind ignored = trace_ignored_rule(event);
     if (last == NULL) return false;
+
     struct explanation_step *step = &story->steps->step[story->steps->count - 1];
     struct out out = { step->text, sizeof(step->text), strlen(step->text) };
     bool is_repeated = trace_has(event->kind, IS_CHORUS) && event->kind == last->kind &&
@@ -213,10 +218,12 @@ static void add_row(struct story *story, uint32_t row)
     struct mistake mistake = { 0 };
     char reason[EXPLANATION_TEXT] = "";
     bool is_wrong = proof_add_reason(&(struct out){ reason, sizeof(reason), 0 }, &story->walk, row);
+
     /* a fault that cuts no peer off is only the background of a violation */
     if (event->kind == TRACE_LINKS_CHANGED && reason[0] == '\0' &&
         violation_kind(story->violation) != FAILURE_UNMET_EXPECTATION)
         return;
+
     bool is_mistake = proof_find_mistake(recording, proof, row, story->walk.model, &mistake);
     char lost[EXPLANATION_TEXT] = "";
     bool is_lost =
@@ -241,6 +248,7 @@ static void add_row(struct story *story, uint32_t row)
         story->count_max++;
     }
     if (event->kind == TRACE_BECAME_LEADER) step.win_at = step.position;
+
     /* a restarted peer reports its vote as the other peer */
     if (event->kind != TRACE_STARTED) step.peers = explanation_peer(event->other);
     step.peers |= explanation_peer(event->self);
@@ -320,6 +328,7 @@ static uint64_t find_trigger(const struct story *story)
     uint64_t at = story->cause_at;
     if (!recording_event(recording, at, &cause) || cause.kind == TRACE_RECEIVED) return at;
     if (cause.kind == TRACE_VOTE_COUNTED) return counted_vote_find(recording, at, &reply);
+
     while (at > 0 && recording_event(recording, --at, &event) && event.time_ns >= cause.time_ns)
         if (event.kind == TRACE_RECEIVED && event.self == cause.self && event.other == cause.other)
             return at;
@@ -342,6 +351,7 @@ static void add_fault(struct story *story)
     struct explanation_step step = { .index = proof->index };
     char text[EXPLANATION_TEXT] = "";
     struct out out = { text, sizeof(text), 0 };
+
     if (story->cause_at != proof->end)
         step.position = proof_explain_late(&out, recording, find_trigger(story));
     else /* the violation names the mistake, and the proof has the messages that led to it */
@@ -350,6 +360,7 @@ static void add_fault(struct story *story)
     if (step.position == 0 && !names_fault(story))
         step.position = proof_explain_open_fault(&out, recording, story->cause_at);
     if (step.position == 0) return;
+
     for (uint32_t i = 0; i < story->steps->count; i++) {
         if (story->steps->step[i].position != step.position) continue;
         memcpy(story->steps->step[i].text, text, sizeof(text));
@@ -412,9 +423,11 @@ static bool describe_proof(const struct recording *recording, const struct proof
     const char *harm = recording_harm_file(recording, name) ? name : NULL;
     uint32_t rival = proof_explain_rival(&(struct out){ risk, sizeof(risk), 0 }, recording, proof);
     bool has_outlook = harm != NULL || rival != 0;
+
     story.count_max = count_max - has_outlook;
     steps->count = 0;
     for (uint32_t i = 0; i < proof->count; i++) add_row(&story, i);
+
     model_free(story.walk.model);
     uint32_t loss_steps = story.count_max + has_outlook - count_max;
     explanation_trim(steps, story.count_max - !repeats_cause(&story));
@@ -424,6 +437,7 @@ static bool describe_proof(const struct recording *recording, const struct proof
     proof_add_leader_changes(steps, recording);
     if (has_outlook) add_outlook(&story, rival, risk, harm);
     if (steps->has_summary) add_summary(&story, rival);
+
     bool fits = steps->count <= STORY_STEPS + 1 + loss_steps;
     proof_add_remedy(steps, recording, proof, story.cause.rule);
     if (story.cause.rule == &raft_rules[MUST_COMMIT_OWN_TERM] && recording_omits_noops(recording))
@@ -444,6 +458,7 @@ bool proof_explain_with_key(const struct recording *recording, struct explanatio
     struct proof proof;
     proof_of_recording(recording, &proof);
     if (proof.end == 0) return false;
+
     snprintf(steps->title, sizeof(steps->title), "Why the run failed");
     uint32_t count_max = STORY_STEPS; /* leader changes may need steps of their own */
     while (!describe_proof(recording, &proof, steps, count_max, harm_key) &&

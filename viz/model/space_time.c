@@ -54,6 +54,7 @@ static bool same_row(const struct space_time_row *row, const struct trace_event 
     if (event->kind == TRACE_SENT)
         return last->self == event->self && last->extra == event->extra && last->b == event->b &&
                last->time_ns == event->time_ns && !peer_in(row->peers, event->other);
+
     return !trace_is_message(event->kind) && event->self != 0 &&
            !peer_in(row->peers, event->self) && last->other == event->other &&
            last->a == event->a && last->b == event->b;
@@ -105,6 +106,7 @@ static void keep_row(struct space_time *diagram, const struct space_time_row *ro
         diagram->client_ns = row->first_ns;
         if (diagram->burst >= BURST_MAX) return;
     }
+
     make_room(diagram, row);
     diagram->kept_recurring += is_recurring(row);
     diagram->kept[diagram->kept_rows++] = *row;
@@ -178,17 +180,21 @@ bool space_time_event(struct space_time *diagram, const struct cluster_state *st
 {
     struct message_event message = { 0 };
     if (event->self > PEER_MAX || event->other > PEER_MAX) return false;
+
     if (event->kind == TRACE_BACKED_OFF) diagram->backed_off[event->other] = *event;
     if (!space_time_has_row(event->kind)) return false;
     if (trace_is_message(event->kind) && !message_event_decode(event, &message)) return false;
+
     if (event->kind == TRACE_APPEND_REJECTED_SHORT) mark_gap(diagram, event);
     if (event->kind == TRACE_TRUNCATED || event->kind == TRACE_STEPPED_DOWN ||
         event->kind == TRACE_TERM_SEEN || event->kind == TRACE_BECAME_FOLLOWER)
         mark_cause(diagram, event);
+
     uint32_t self = event->kind == TRACE_SENT ? event->other : event->self;
     struct space_time_row *row =
         &diagram->row[(diagram->rows + SPACE_TIME_ROWS - 1) % SPACE_TIME_ROWS];
     bool new = diagram->rows == 0 || !same_row(row, event);
+
     if (new) {
         row = &diagram->row[diagram->rows++ % SPACE_TIME_ROWS];
         if (diagram->rows > SPACE_TIME_ROWS) keep_row(diagram, row);
@@ -200,6 +206,7 @@ bool space_time_event(struct space_time *diagram, const struct cluster_state *st
     find_entry_terms(row, state, &message);
     row->position = position;
     row->peers |= peer_bit(self);
+
     for (uint32_t id = 1; id <= state->slots; id++) {
         row->lanes[id] = (uint8_t)lane_of(&state->peer[id]);
         if (row->lanes[id] == LANE_LEADER && summary_is_stale_leader(state, id))
@@ -224,6 +231,7 @@ uint64_t space_time_prompt_send(const struct space_time *diagram, uint64_t age)
     if (!message_event_decode(&end->event, &message) || message.event == TRACE_SENT) return 0;
     if (message.kind == MESSAGE_VOTE_REQUEST) return 0;
     if (message.time_ns > message.detail + PROMPT_MS * NS_PER_MS) return 0;
+
     while ((row = space_time_row_at(diagram, ++age)) != NULL) {
         if (!message_event_decode(&row->event, &other) || other.from != message.from ||
             !peer_in(space_time_receivers(row), message.to))

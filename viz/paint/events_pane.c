@@ -69,14 +69,18 @@ static uint32_t combine_routine(struct range *range, const struct feed_line *lin
             !trace_is_routine(line->event.kind))
             continue;
         if (!trace_is_routine(line->event.kind)) break;
+
         /* the sentence has the time of the newest line, so an old index would be misleading */
         bool is_old = line->event.time_ns + NS_PER_S < lines[count - 1].event.time_ns;
+
         /* the commits before a stall get their own sentence */
         if (is_old && line->event.kind == TRACE_COMMITTED && committed.peers == 0) break;
+
         if (line->event.kind == TRACE_PROPOSED) proposed = line->event;
         if (line->event.kind == TRACE_COMMITTED) feed_extend_back(&commits, line);
         events += line->count;
         if (is_old) continue;
+
         /* a follower only learns of commits, so it must not look like a second leader */
         if (line->event.kind == TRACE_COMMITTED)
             add_progress(&committed, line->event.index, line->peers);
@@ -178,6 +182,7 @@ static bool explains_failure(const struct feed_line *line, const struct model *m
     enum failure_kind rule = violation_kind(&model->cluster.page.first_violation);
     uint32_t kind = line->event.kind;
     if (sentence_is_proof(line, model)) return true;
+
     /* later events must not push out the faults that are still in effect */
     if (rule == FAILURE_UNMET_EXPECTATION && has_proven_fault(&model->proof))
         return kind == TRACE_PLAN_FAILED;
@@ -223,8 +228,10 @@ static void paint_sentences(const struct area *area, const struct sentence *sent
     char text[32];
     uint64_t next_ns = 0;
     int rows = 0, y = 0, length;
+
     for (int i = 0; i < count; i++) rows += sentences[i].rows;
     while (rows > area->rows && count > 1) rows -= sentences[--count].rows;
+
     for (int i = count - 1; i >= 0; y += sentences[i--].rows) {
         const struct sentence *sentence = &sentences[i];
         const char *rest = sentence->text;
@@ -233,6 +240,7 @@ static void paint_sentences(const struct area *area, const struct sentence *sent
                      text_brief_time(sentence->time_ns, text));
             next_ns = sentence->time_ns / NS_PER_MS * NS_PER_MS + NS_PER_MS;
         }
+
         for (int row = y; *rest != '\0'; row++) {
             const char *part = text_wrap_next(&rest, (size_t)(area->columns - indent - 1), &length);
             if (sentence->is_proof) put_glyph(area, row, 0, INK_BAD, GLYPH_PROOF);
@@ -295,6 +303,7 @@ static void collect_events(struct event_list *list, const struct area *area,
     bool filtered = view->filter[0] != L'\0';
     bool has_gaps =
         !filtered && area->rows >= EPISODE_ROWS && room_for_minor(area, model, view) == area->rows;
+
     /* a user who goes from event to event must see the newest one */
     bool is_stepping = view->past ? !view->playback.on : model->cluster.page.holding != 0;
     bool skips_details = is_summary(view) && model->proof.count == 0;
@@ -322,6 +331,7 @@ static void collect_events(struct event_list *list, const struct area *area,
         bool is_quiet = minor && (trace_has(line->event.kind, IS_MINOR) ||
                                   is_part_of_split(line, &model->feed)),
              is_current = is_stepping && i == model->feed.count;
+
         combined = MAX_OF(routine, 1);
         /* under load, keep only the newest of consecutive summary lines, but omit no commits */
         bool is_minor_step = routine > 0 ? list->count > 0 && trace_is_routine(sentence[-1].kind) &&

@@ -121,6 +121,7 @@ static void add_load(struct header *header, const struct model *model)
     if (is_on && per_s > 0) add(header, RANK_LOAD, INK_BAR, "load %s/s", text_count(per_s, text));
     else if (is_on) add(header, RANK_LOAD, INK_BAR, "load on");
     if (!state_knows(&model->cluster, STATE_COMMIT)) return;
+
     if (!model_is_stopped(model) && (is_on || model->commits_per_s >= 2))
         add(header, RANK_COMMITS, INK_BAR_QUIET, "%s commits/s",
             text_count((uint64_t)(model->commits_per_s + 0.5), text));
@@ -187,6 +188,7 @@ static void add_time(struct header *header, const struct model *model, const str
             U(recording_end(model->recording) - 1));
         return;
     }
+
     out_add(begin(header, rank, rank, INK_BAR_QUIET), "%02llu:%02llu", U(ms / 60000),
             U(ms / 1000 % 60));
     out_add(begin(header, rank, ms_rank, INK_BAR_QUIET), ".%03llu", U(ms % 1000));
@@ -206,11 +208,13 @@ void paint_header(const struct area *area, const struct model *model, const stru
         add(&header, RANK_NAME, INK_BAR_QUIET, "%.*s", 40, model->cluster.name);
     if (model->cluster.bug[0] != '\0')
         add(&header, RANK_BUG, INK_BAR_WARN, "bug %s", model->cluster.bug);
+
     const char *label = strip_label(view);
     if (label[0] != '\0') add(&header, RANK_LABEL, INK_BAR_GOOD, "%s", label);
     if (!is_brief) add_load(&header, model);
     add_speed(&header, model, view);
     add_safety(&header, model, view);
+
     /* A failed expectation does not violate safety. Lessons explain their failures themselves. */
     if (has_plan_failed(&model->feed) && !is_brief)
         add(&header, RANK_ALWAYS, INK_BAR_BAD, " PLAN FAILED ");

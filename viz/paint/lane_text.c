@@ -31,6 +31,7 @@ bool lane_is_violation(const struct space_time_row *row, const struct model *mod
     struct trace_event mark;
     if (model_broken_rule(model) == FAILURE_NONE || proof->count == 0) return false;
     if (model->position > proof->end) return row->position == proof->row[proof->count - 1].position;
+
     /* the proof of the harm may omit the event that broke the ignored rule */
     uint32_t count = proof->count;
     while (count > 0 && proof->row[count - 1].position >= proof->ignored_at) count--;

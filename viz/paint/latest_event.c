@@ -77,6 +77,7 @@ static const struct feed_line *shown_line(const struct model *model, const struc
     const struct feed_line *line = sentence_latest_line(&model->feed);
     *recorded = (struct feed_line){ .others = peer_bit(0), .count = 1 };
     if (!view->past && model->commits_per_s < 2) line = latest_write(&model->feed, line);
+
     /* During playback and between two events, keep showing the last important event. */
     if (view->past && !view->playback.on && view->playback.time_ns == 0 &&
         recording_event(model->recording, view->at, &recorded->event)) {
@@ -107,6 +108,7 @@ void paint_latest(const struct area *area, const struct model *model, const stru
     struct sentence sentence;
     char text[32];
     if (line == NULL || area->rows == 0) return;
+
     make_sentence(&sentence, area, line, model, view);
     if (sentence.ink == INK_BAD) {
         /* in a single row, the text needs all columns */
@@ -158,6 +160,7 @@ void paint_current_event(const struct area *box, const struct model *model, cons
     struct sentence sentence;
     char title[64] = "latest event", time[32];
     if (line == NULL) return;
+
     make_sentence(&sentence, box, line, model, view);
     if (line == &recorded)
         snprintf(title, sizeof(title), "event %" PRIu64 " of %" PRIu64, view->at,

@@ -81,6 +81,7 @@ static void paint_write(const struct area *area, const struct shown_write *shown
                                      [WRITE_FAILED] = INK_DEAD };
     int room = MAX_OF(area->columns - (int)strlen(shown->status) - 2, area->columns / 3);
     int x = put_text(area, 0, 0, INK_PLAIN, "%.*s", room, shown->line);
+
     if ((int)strlen(shown->line) > room) put_glyph(area, 0, x - 1, INK_QUIET, GLYPH_MORE_RIGHT);
     x = put_text(area, 0, x, INK_PLAIN, ": ");
     put_text(area, 0, x, inks[shown->write->state], "%s", shown->status);
@@ -104,6 +105,7 @@ void paint_step_down_offer(const struct area *area, const struct model *model,
     if (event == NULL || model->cluster.time_ns > event->time_ns + keep_ns || view->past ||
         area->options.has_callouts || area->options.omits_remarks || has_writes(view))
         return;
+
     int length = snprintf(label, sizeof(label), "explain why leader %u stepped down", event->self);
     if ((int)wcslen(view->message) + length + 2 * GAP <= area->columns)
         offer_explanation(area, label);
@@ -120,6 +122,7 @@ bool paint_pause_reason(const struct area *area, const struct model *model, cons
     if (cluster->page.violations == 0 || !has_paused || has_running || view->past ||
         area->options.has_callouts || view->prompt.open || area->options.omits_remarks)
         return false;
+
     put_text(area, 0, 1, INK_WARN, "Ringside paused all peers, because a safety rule was broken.");
     offer_explanation(area, "explain");
     return true;
@@ -131,6 +134,7 @@ void paint_writes(const struct area *area, const struct view *view)
     int count = choose_writes(shown, view), room = area->columns - 2, x = 1;
     bool has_loss = false;
     put_fill(area, 0, 0, area->columns, INK_PLAIN, L' ');
+
     for (int i = 0; i < count; i++) has_loss |= shown[i].write->is_lost;
     if (has_loss && !area->options.omits_remarks) room -= offer_explanation(area, "explain");
     if (count == SHOWN) {
@@ -147,6 +151,7 @@ void paint_writes(const struct area *area, const struct view *view)
         room -= width;
     }
     if (count == 0) return;
+
     struct area newer = area_part(area, 0, x, 1, room);
     fit_status(&shown[0], room);
     paint_write(&newer, &shown[0]);
