@@ -39,7 +39,7 @@ endif
 MISSING := $(strip $(foreach n,$(NEEDS),$(if $(wildcard $(lastword $(subst :, ,$(n)))),,$(firstword $(subst :, ,$(n))))))
 
 LAYERS  := base shm node/core node/storage node/network node node/client node/external check/search check fault \
-           fault/plan bugs sim/explore sim cluster record viz/model viz/view viz/paint viz/input viz/export viz \
+           fault/plan bugs sim/explore sim cluster record viz/model viz/explain viz/view viz/paint viz/input viz/export viz \
            ctl/bench ctl
 SOURCES := $(filter-out ctl/main.c,$(wildcard $(addsuffix /*.c,$(LAYERS))))
 OBJECTS := $(SOURCES:%.c=$(OUT)/%.o)

@@ -4,7 +4,7 @@
 #include "tests/harness/group.h"
 #include "tests/harness/sandbox.h"
 #include "tests/harness/stories.h"
-#include "viz/model/proof_cause.h"
+#include "viz/explain/proof_cause.h"
 #include "viz/model/replay.h"
 
 #include <stdio.h>

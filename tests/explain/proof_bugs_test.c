@@ -3,7 +3,7 @@
 #include "tests/harness/group.h"
 #include "tests/harness/sandbox.h"
 #include "tests/harness/stories.h"
-#include "viz/model/proof_steps.h"
+#include "viz/explain/proof_steps.h"
 
 #include <string.h>
 

@@ -3,8 +3,8 @@
 #include "tests/harness/group.h"
 #include "tests/harness/sandbox.h"
 #include "tests/harness/stories.h"
+#include "viz/explain/proof_steps.h"
 #include "viz/model/proof_search.h"
-#include "viz/model/proof_steps.h"
 #include "viz/model/replay.h"
 
 #include <stdio.h>

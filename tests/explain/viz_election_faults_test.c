@@ -4,7 +4,7 @@
 
 #include "tests/harness/group.h"
 #include "tests/harness/stories.h"
-#include "viz/model/election.h"
+#include "viz/explain/election.h"
 #include "viz/model/replay.h"
 #include "viz/model/summary.h"
 

@@ -5,8 +5,8 @@
 #include "tests/harness/cmocka.h"
 #include "tests/harness/frames.h"
 #include "tests/harness/stories.h"
-#include "viz/model/proof_rules.h"
-#include "viz/model/proof_steps.h"
+#include "viz/explain/proof_rules.h"
+#include "viz/explain/proof_steps.h"
 #include "viz/view/playback.h"
 
 static void failure_ends_with_what_correct_raft_does(void **state)

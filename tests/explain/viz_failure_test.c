@@ -6,7 +6,7 @@
 #include "tests/harness/group.h"
 #include "tests/harness/scenes.h"
 #include "tests/harness/stories.h"
-#include "viz/model/explanation.h"
+#include "viz/explain/explanation.h"
 #include "viz/model/proof_search.h"
 #include "viz/paint/paint.h"
 #include "viz/view/past.h"

@@ -4,8 +4,8 @@
 #include "tests/harness/group.h"
 #include "tests/harness/sandbox.h"
 #include "tests/harness/stories.h"
-#include "viz/model/election.h"
-#include "viz/model/stuck_entry.h"
+#include "viz/explain/election.h"
+#include "viz/explain/stuck_entry.h"
 #include "viz/view/playback.h"
 
 #include <stdlib.h>

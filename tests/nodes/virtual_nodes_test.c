@@ -8,7 +8,7 @@
 #include "tests/harness/sandbox.h"
 #include "tests/harness/seccomp.h"
 #include "tests/harness/stories.h"
-#include "viz/model/proof_steps.h"
+#include "viz/explain/proof_steps.h"
 
 #include <glob.h>
 #include <stdio.h>

@@ -13,6 +13,9 @@
 #include "base/embed.h"
 #include "base/trace_text.h"
 #include "fault/command_event.h"
+#include "viz/explain/lost_entry.h"
+#include "viz/explain/proof_steps.h"
+#include "viz/explain/stuck_entry.h"
 #include "viz/export/cells.h"
 #include "viz/export/chart.h"
 #include "viz/export/export_file.h"
@@ -20,9 +23,6 @@
 #include "viz/export/phase_report.h"
 #include "viz/export/web_operations.h"
 #include "viz/export/web_state.h"
-#include "viz/model/lost_entry.h"
-#include "viz/model/proof_steps.h"
-#include "viz/model/stuck_entry.h"
 #include "viz/model/summary.h"
 
 #include <stdlib.h>

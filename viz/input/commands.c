@@ -3,8 +3,8 @@
 
 #include "base/text.h"
 #include "record/recording.h"
+#include "viz/explain/election.h"
 #include "viz/input/prompt_keys.h"
-#include "viz/model/election.h"
 #include "viz/model/summary.h"
 #include "viz/view/lesson_strip.h"
 

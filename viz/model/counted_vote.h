@@ -1,6 +1,6 @@
 /* viz/model/counted_vote.h - finds the reply to RequestVote that a candidate has counted.
  * Owns   the choice between replies that arrive together.
- * Leaves judging the vote to viz/model/proof_cause.h. */
+ * Leaves judging the vote to viz/explain/proof_cause.h. */
 #ifndef VIZ_MODEL_COUNTED_VOTE_H
 #define VIZ_MODEL_COUNTED_VOTE_H
 

@@ -1,13 +1,13 @@
 /* viz/view/playback.c - advances a recording from one frame to the next. */
 #include "viz/view/playback.h"
 
-#include "viz/model/election.h"
-#include "viz/model/episode.h"
-#include "viz/model/lag.h"
-#include "viz/model/lost_entry.h"
-#include "viz/model/proof_steps.h"
+#include "viz/explain/election.h"
+#include "viz/explain/episode.h"
+#include "viz/explain/lag.h"
+#include "viz/explain/lost_entry.h"
+#include "viz/explain/proof_steps.h"
+#include "viz/explain/stuck_entry.h"
 #include "viz/model/replay.h"
-#include "viz/model/stuck_entry.h"
 #include "viz/view/past.h"
 #include "viz/view/speed.h"
 

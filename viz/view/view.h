@@ -6,7 +6,7 @@
 #define VIZ_VIEW_VIEW_H
 
 #include "fault/plan/pane.h"
-#include "viz/model/explanation.h"
+#include "viz/explain/explanation.h"
 #include "viz/model/model.h"
 #include "viz/model/writes.h"
 #include "viz/view/prompt.h"

@@ -1,9 +1,10 @@
-/* viz/model/lag.c - finds the first commit that a follower has missed, and the fault that keeps the
+/* viz/explain/lag.c - finds the first commit that a follower has missed, and the fault
+ * that keeps the
  * follower from catching up. */
-#include "viz/model/lag.h"
+#include "viz/explain/lag.h"
 
+#include "viz/explain/stuck_entry.h"
 #include "viz/model/replay.h"
-#include "viz/model/stuck_entry.h"
 
 #include <stdio.h>
 

@@ -1,12 +1,12 @@
-/* viz/model/proof_fault.h - finds the injected fault that made a peer's mistake possible.
+/* viz/explain/proof_fault.h - finds the injected fault that made a peer's mistake possible.
  * Owns   the choice of that fault, and the sentence about it.
- * Leaves the mistake itself to viz/model/proof_cause.h. */
+ * Leaves the mistake itself to viz/explain/proof_cause.h. */
 #ifndef VIZ_MODEL_PROOF_FAULT_H
 #define VIZ_MODEL_PROOF_FAULT_H
 
 #include "base/text.h"
-#include "viz/model/explanation.h"
-#include "viz/model/proof_reasons.h"
+#include "viz/explain/explanation.h"
+#include "viz/explain/proof_reasons.h"
 
 /* If a fault has delayed, reordered or duplicated the message that arrives at `arrival`, write a
  * step about it and return the fault's position. Otherwise, return 0. */

@@ -1,6 +1,6 @@
-/* viz/model/episode.h - the part of a recording that an explanation of one moment needs.
+/* viz/explain/episode.h - the part of a recording that an explanation of one moment needs.
  * Owns   the rule for where that part ends.
- * Leaves the explanations to viz/model/election.h, viz/model/lost_entry.h and viz/model/lag.h. Each
+ * Leaves the explanations to election.h, lost_entry.h and lag.h. Each
  *        of them explains the newest events of the recording that it gets. */
 #ifndef VIZ_MODEL_EPISODE_H
 #define VIZ_MODEL_EPISODE_H

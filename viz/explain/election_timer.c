@@ -1,5 +1,5 @@
-/* viz/model/election_timer.c - explains why the first timer of an election runs out [R §5.2]. */
-#include "viz/model/election_internal.h"
+/* viz/explain/election_timer.c - explains why the first timer of an election runs out [R §5.2]. */
+#include "viz/explain/election_internal.h"
 
 #include "viz/model/summary.h"
 

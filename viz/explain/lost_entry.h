@@ -1,10 +1,10 @@
-/* viz/model/lost_entry.h - the deletion of a log entry, as a few steps with explanations.
+/* viz/explain/lost_entry.h - the deletion of a log entry, as a few steps with explanations.
  * Owns   finding the events that led to the deletion, and the text of each step.
- * Leaves elections to viz/model/election.h, and playing the steps to viz/view/playback.h. */
+ * Leaves elections to viz/explain/election.h, and playing the steps to viz/view/playback.h. */
 #ifndef VIZ_MODEL_LOST_ENTRY_H
 #define VIZ_MODEL_LOST_ENTRY_H
 
-#include "viz/model/explanation.h"
+#include "viz/explain/explanation.h"
 
 /* If a peer has deleted conflicting entries after the last of `steps`, replace the steps with those
  * of the last deletion, from the write to its replacement. Otherwise, return false. */

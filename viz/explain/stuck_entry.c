@@ -1,6 +1,6 @@
-/* viz/model/stuck_entry.c - finds a leader's oldest uncommitted entry, and sorts the peers that
+/* viz/explain/stuck_entry.c - finds a leader's oldest uncommitted entry, and sorts the peers that
  * have not confirmed it by their faults. */
-#include "viz/model/stuck_entry.h"
+#include "viz/explain/stuck_entry.h"
 
 #include "viz/model/quorum_text.h"
 #include "viz/model/replay.h"

@@ -1,5 +1,5 @@
-/* viz/model/proof_rules.c - the texts of the rules. Each fits in one step of an explanation. */
-#include "viz/model/proof_rules.h"
+/* viz/explain/proof_rules.c - the texts of the rules. Each fits in one step of an explanation. */
+#include "viz/explain/proof_rules.h"
 
 const struct raft_rule raft_rules[MUST_COUNT] = {
     [MUST_ONE_VOTE] = {

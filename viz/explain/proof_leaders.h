@@ -1,11 +1,11 @@
-/* viz/model/proof_leaders.h - the elections that a proof does not contain.
+/* viz/explain/proof_leaders.h - the elections that a proof does not contain.
  * Owns   the sentences about leader changes between two steps, lost elections, and the peer that
  *        could still win and overwrite a committed entry.
- * Leaves the elections in the proof to viz/model/proof_steps.h. */
+ * Leaves the elections in the proof to viz/explain/proof_steps.h. */
 #ifndef VIZ_MODEL_PROOF_LEADERS_H
 #define VIZ_MODEL_PROOF_LEADERS_H
 
-#include "viz/model/explanation.h"
+#include "viz/explain/explanation.h"
 
 /* Mention the wins between each two steps: in the earlier step if it has room, or else in a new
  * one. The steps must be in recording order. */

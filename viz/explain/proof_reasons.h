@@ -1,7 +1,7 @@
-/* viz/model/proof_reasons.h - says why an event of a proof matters for the failure.
+/* viz/explain/proof_reasons.h - says why an event of a proof matters for the failure.
  * Owns   one sentence for each event. It follows from the recorded events and the broken rule,
  *        never from the name of a bug, so it also applies to a user's own node.
- * Leaves the description of events other than messages to viz/model/proof_steps.h. */
+ * Leaves the description of events other than messages to viz/explain/proof_steps.h. */
 #ifndef VIZ_MODEL_PROOF_REASONS_H
 #define VIZ_MODEL_PROOF_REASONS_H
 

@@ -1,5 +1,5 @@
-/* viz/model/episode.c - searches forward for the win, fault or election that ends an episode. */
-#include "viz/model/episode.h"
+/* viz/explain/episode.c - searches forward for the win, fault or election that ends an episode. */
+#include "viz/explain/episode.h"
 
 #include "viz/model/replay.h"
 

@@ -1,5 +1,5 @@
-/* viz/model/election_text.c - the sentences that explain an election [R §5.2]. */
-#include "viz/model/election_internal.h"
+/* viz/explain/election_text.c - the sentences that explain an election [R §5.2]. */
+#include "viz/explain/election_internal.h"
 
 #include "viz/model/quorum_text.h"
 #include "viz/model/summary.h"

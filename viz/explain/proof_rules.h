@@ -1,10 +1,10 @@
-/* viz/model/proof_rules.h - the rules of Raft that a peer can ignore, in plain words.
+/* viz/explain/proof_rules.h - the rules of Raft that a peer can ignore, in plain words.
  * Owns   what each rule requires, and what correct Raft does to keep it.
- * Leaves recognizing an ignored rule to viz/model/proof_cause.h. */
+ * Leaves recognizing an ignored rule to viz/explain/proof_cause.h. */
 #ifndef VIZ_MODEL_PROOF_RULES_H
 #define VIZ_MODEL_PROOF_RULES_H
 
-#include "viz/model/explanation.h"
+#include "viz/explain/explanation.h"
 
 enum {
     MUST_ONE_VOTE,

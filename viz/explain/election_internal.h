@@ -1,9 +1,9 @@
-/* viz/model/election_internal.h - what election.c, which groups the events of an election, shares
+/* viz/explain/election_internal.h - what election.c, which groups the events of an election, shares
  * with election_text.c, which describes each group, and election_timer.c. */
 #ifndef VIZ_MODEL_ELECTION_INTERNAL_H
 #define VIZ_MODEL_ELECTION_INTERNAL_H
 
-#include "viz/model/explanation.h"
+#include "viz/explain/explanation.h"
 
 /* Events that one step explains, such as all votes for one candidate in one term. */
 struct group {

@@ -1,14 +1,14 @@
-/* viz/model/proof_steps.c - turns the events of a proof into sentences. */
-#include "viz/model/proof_steps.h"
+/* viz/explain/proof_steps.c - turns the events of a proof into sentences. */
+#include "viz/explain/proof_steps.h"
 
 #include "base/text.h"
 #include "base/trace_text.h"
+#include "viz/explain/proof_cause.h"
+#include "viz/explain/proof_fault.h"
+#include "viz/explain/proof_harm.h"
+#include "viz/explain/proof_leaders.h"
+#include "viz/explain/proof_reasons.h"
 #include "viz/model/counted_vote.h"
-#include "viz/model/proof_cause.h"
-#include "viz/model/proof_fault.h"
-#include "viz/model/proof_harm.h"
-#include "viz/model/proof_leaders.h"
-#include "viz/model/proof_reasons.h"
 #include "viz/model/proof_search.h"
 #include "viz/model/replay.h"
 #include "viz/model/summary.h"

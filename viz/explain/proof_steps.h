@@ -1,12 +1,12 @@
-/* viz/model/proof_steps.h - the proof of a failure, as the steps of an explanation.
+/* viz/explain/proof_steps.h - the proof of a failure, as the steps of an explanation.
  * Owns   the text of each step, and which events of a long proof get no step.
  * Leaves the choice of events to viz/model/proof_search.h, their reasons to
- *        viz/model/proof_reasons.h, the mistakes to viz/model/proof_cause.h, and playing the steps
+ *        proof_reasons.h, the mistakes to proof_cause.h, and playing the steps
  *        to viz/view/playback.h. */
 #ifndef VIZ_MODEL_PROOF_STEPS_H
 #define VIZ_MODEL_PROOF_STEPS_H
 
-#include "viz/model/explanation.h"
+#include "viz/explain/explanation.h"
 
 /* Fill `steps` with a summary, if the cause is known, then the main events of the proof, the broken
  * rule or the unmet expectation, and what correct Raft does instead. Return false if the recording

@@ -1,5 +1,5 @@
-/* viz/model/proof_fault.c - follows a message back to the command that disturbed its link. */
-#include "viz/model/proof_fault.h"
+/* viz/explain/proof_fault.c - follows a message back to the command that disturbed its link. */
+#include "viz/explain/proof_fault.h"
 
 #include "base/trace_text.h"
 #include "fault/command_event.h"

@@ -1,5 +1,6 @@
-/* viz/model/proof_leaders.c - finds past elections in the events, and possible ones in the logs. */
-#include "viz/model/proof_leaders.h"
+/* viz/explain/proof_leaders.c - finds past elections in the events, and possible ones in
+ * the logs. */
+#include "viz/explain/proof_leaders.h"
 
 #include "viz/model/quorum_text.h"
 #include "viz/model/replay.h"

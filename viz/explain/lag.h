@@ -1,11 +1,11 @@
-/* viz/model/lag.h - why a follower lacks committed entries, as a few steps with explanations.
+/* viz/explain/lag.h - why a follower lacks committed entries, as a few steps with explanations.
  * Owns   the choice of the follower, and the text of each step.
- * Leaves deleted entries to viz/model/lost_entry.h, and playing the steps to
+ * Leaves deleted entries to viz/explain/lost_entry.h, and playing the steps to
  *        viz/view/playback.h. */
 #ifndef VIZ_MODEL_LAG_H
 #define VIZ_MODEL_LAG_H
 
-#include "viz/model/explanation.h"
+#include "viz/explain/explanation.h"
 
 /* If a peer has followed the current leader, but lacks a committed entry, replace `steps` with the
  * reason. The entry must be half an election timeout old, unless the peer has a slow disk or link.

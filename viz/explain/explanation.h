@@ -1,4 +1,4 @@
-/* viz/model/explanation.h - builds a story: a few moments of a recording, each with a text.
+/* viz/explain/explanation.h - builds a story: a few moments of a recording, each with a text.
  * Owns   the order of the steps, which of them a long story loses, and where terms are defined.
  * Leaves the wording of events to base/trace_text.h, and playing the steps to viz/view/playback.h.
  *        The explainers choose the moments and attach reasons: election.h, lost_entry.h,

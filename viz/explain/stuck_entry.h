@@ -1,11 +1,12 @@
-/* viz/model/stuck_entry.h - why a leader cannot commit an entry, as a few steps with explanations.
+/* viz/explain/stuck_entry.h - why a leader cannot commit an entry, as a few steps with
+ * explanations.
  * Owns   the choice of the leader and the entry, and the text of each step.
- * Leaves followers that lack committed entries to viz/model/lag.h, and playing the steps to
+ * Leaves followers that lack committed entries to viz/explain/lag.h, and playing the steps to
  *        viz/view/playback.h. */
 #ifndef VIZ_MODEL_STUCK_ENTRY_H
 #define VIZ_MODEL_STUCK_ENTRY_H
 
-#include "viz/model/explanation.h"
+#include "viz/explain/explanation.h"
 
 /* If a running leader's oldest uncommitted entry is stuck, and the leader appended it after the
  * last of `steps`, replace the steps with the reason. Otherwise, return false. An entry is stuck if

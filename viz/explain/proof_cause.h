@@ -1,14 +1,14 @@
-/* viz/model/proof_cause.h - recognizes the events of a proof in which a peer ignores a Raft rule.
+/* viz/explain/proof_cause.h - recognizes the events of a proof in which a peer ignores a Raft rule.
  * Owns   the description of each mistake, and the choice of the rule that it ignores.
- * Leaves events that are merely the results of a mistake to viz/model/proof_reasons.h.
+ * Leaves events that are merely the results of a mistake to viz/explain/proof_reasons.h.
  * Always (PF2) a mistake follows from the recorded events, never from the name of a bug. A correct
  *              peer is never blamed. */
 #ifndef VIZ_MODEL_PROOF_CAUSE_H
 #define VIZ_MODEL_PROOF_CAUSE_H
 
 #include "base/text.h"
+#include "viz/explain/proof_rules.h"
 #include "viz/model/model.h"
-#include "viz/model/proof_rules.h"
 
 struct mistake {
     char action[192]; /* starts in lower case and has no final period */

@@ -1,9 +1,10 @@
-/* viz/model/proof_harm.h - describes the failure at the end of a proof, and the harm that it does.
- * Leaves the events that lead to the failure to viz/model/proof_steps.h. */
+/* viz/explain/proof_harm.h - describes the failure at the end of a proof, and the harm
+ * that it does.
+ * Leaves the events that lead to the failure to viz/explain/proof_steps.h. */
 #ifndef VIZ_MODEL_PROOF_HARM_H
 #define VIZ_MODEL_PROOF_HARM_H
 
-#include "viz/model/proof_reasons.h"
+#include "viz/explain/proof_reasons.h"
 
 /* Write the description in a violation, without its rule and other details that are no cause. */
 void proof_add_violation(struct out *out, const struct violation *violation);

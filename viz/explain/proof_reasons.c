@@ -1,12 +1,12 @@
-/* viz/model/proof_reasons.c - compares each event of a proof with the earlier events and with the
+/* viz/explain/proof_reasons.c - compares each event of a proof with the earlier events and with the
  * peers' logs, and says what Raft requires at that point. */
-#include "viz/model/proof_reasons.h"
+#include "viz/explain/proof_reasons.h"
 
 #include "base/operation_event.h"
 #include "base/trace_text.h"
 #include "fault/command_event.h"
+#include "viz/explain/explanation.h"
 #include "viz/model/entries.h"
-#include "viz/model/explanation.h"
 #include "viz/model/quorum_text.h"
 #include "viz/model/replay.h"
 #include "viz/model/summary.h"

@@ -1,9 +1,9 @@
-/* viz/model/proof_harm.c - describes the failure at the end of a proof, and its harm. */
-#include "viz/model/proof_harm.h"
+/* viz/explain/proof_harm.c - describes the failure at the end of a proof, and its harm. */
+#include "viz/explain/proof_harm.h"
 
 #include "base/operation_event.h"
 #include "base/trace_text.h"
-#include "viz/model/proof_cause.h"
+#include "viz/explain/proof_cause.h"
 #include "viz/model/proof_search.h"
 
 #include <ctype.h>

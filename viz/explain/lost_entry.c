@@ -1,5 +1,6 @@
-/* viz/model/lost_entry.c - explains why a peer deleted an entry, and why that is safe [R §5.3]. */
-#include "viz/model/lost_entry.h"
+/* viz/explain/lost_entry.c - explains why a peer deleted an entry, and why that is safe
+ * [R §5.3]. */
+#include "viz/explain/lost_entry.h"
 
 #include "base/text.h"
 #include "viz/model/entries.h"

@@ -1,9 +1,10 @@
-/* viz/model/election.c - groups the events of an election, and makes each group a step [R §5.2]. */
-#include "viz/model/election.h"
+/* viz/explain/election.c - groups the events of an election, and makes each group a step
+ * [R §5.2]. */
+#include "viz/explain/election.h"
 
 #include "base/trace_text.h"
 #include "fault/command_event.h"
-#include "viz/model/election_internal.h"
+#include "viz/explain/election_internal.h"
 #include "viz/model/replay.h"
 #include "viz/model/summary.h"
 

@@ -1,10 +1,10 @@
-/* viz/model/election.h - the last election of a recording, as a few steps with explanations.
+/* viz/explain/election.h - the last election of a recording, as a few steps with explanations.
  * Owns   finding the election, combining its events into steps, and the text of each step.
  * Leaves playing the steps to viz/view/playback.h. */
 #ifndef VIZ_MODEL_ELECTION_H
 #define VIZ_MODEL_ELECTION_H
 
-#include "viz/model/explanation.h"
+#include "viz/explain/explanation.h"
 
 /* Explain the last election, from the race of the timers to the win. If elections have failed for a
  * long time, start at one of the most recent candidacies. Ignore peers that keep timing out while

@@ -1,8 +1,8 @@
-/* viz/model/proof_cause_log.c - finds mistakes with entries, commits and snapshots. */
-#include "viz/model/proof_cause_internal.h"
+/* viz/explain/proof_cause_log.c - finds mistakes with entries, commits and snapshots. */
+#include "viz/explain/proof_cause_internal.h"
 
+#include "viz/explain/explanation.h"
 #include "viz/model/entries.h"
-#include "viz/model/explanation.h"
 #include "viz/model/quorum_text.h"
 
 #include <string.h>

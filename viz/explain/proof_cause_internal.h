@@ -1,10 +1,10 @@
-/* viz/model/proof_cause_internal.h - what proof_cause.c and proof_cause_log.c share. */
+/* viz/explain/proof_cause_internal.h - what proof_cause.c and proof_cause_log.c share. */
 #ifndef VIZ_MODEL_PROOF_CAUSE_INTERNAL_H
 #define VIZ_MODEL_PROOF_CAUSE_INTERNAL_H
 
 #include "base/text.h"
+#include "viz/explain/proof_rules.h"
 #include "viz/model/model.h"
-#include "viz/model/proof_rules.h"
 
 /* An event of the proof, and the cluster just after it. Each check_ function writes the mistake to
  * `out` and returns the rule, or returns NULL. */

@@ -1,14 +1,14 @@
-/* viz/model/proof_cause.c - compares what a peer does with what it knew at that moment. */
-#include "viz/model/proof_cause.h"
+/* viz/explain/proof_cause.c - compares what a peer does with what it knew at that moment. */
+#include "viz/explain/proof_cause.h"
 
 #include "base/operation_event.h"
 #include "base/text.h"
 #include "base/trace_text.h"
+#include "viz/explain/explanation.h"
+#include "viz/explain/proof_cause_internal.h"
+#include "viz/explain/proof_reasons.h"
 #include "viz/model/counted_vote.h"
 #include "viz/model/entries.h"
-#include "viz/model/explanation.h"
-#include "viz/model/proof_cause_internal.h"
-#include "viz/model/proof_reasons.h"
 #include "viz/model/quorum_text.h"
 #include "viz/model/replay.h"
 #include "viz/model/summary.h"

@@ -1,5 +1,5 @@
-/* viz/model/explanation.c - keeps the steps of an explanation in order. */
-#include "viz/model/explanation.h"
+/* viz/explain/explanation.c - keeps the steps of an explanation in order. */
+#include "viz/explain/explanation.h"
 
 #include "viz/model/entries.h"
 
