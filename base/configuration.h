@@ -8,9 +8,11 @@
 #ifndef BASE_CONFIGURATION_H
 #define BASE_CONFIGURATION_H
 
-#include "base/base.h"
+#include "base/raft_types.h"
+#include "base/text.h"
 
-/* All sets are empty for a peer that has not yet joined the cluster [T §4.4]. */
+/* No voter is a learner. An old voter that is listed as a learner is being demoted: it votes until
+ * the joint configuration ends. */
 struct configuration {
     peer_set voters;
     peer_set old_voters; /* empty, unless the configuration is joint [T §4.3] */
@@ -57,5 +59,16 @@ uint32_t configuration_majority(peer_set voters);
 bool configuration_has_quorum(const struct configuration *configuration, peer_set set);
 /* Return the smallest number of peers that must be added to `set` to make it a quorum. */
 uint32_t configuration_shortfall(const struct configuration *configuration, peer_set set);
+
+/* Return true if both configurations have the same sets. Their indexes may differ. */
+bool configuration_has_same_sets(const struct configuration *a, const struct configuration *b);
+
+/* Return the log entry for a configuration. The entry points into `configuration`. */
+struct entry configuration_to_entry(const struct configuration *configuration, uint64_t term);
+/* Decode the entry at `index`. Return false if it is not a valid ENTRY_CONFIGURATION. */
+bool configuration_from_entry(const struct entry *entry, uint64_t index,
+                              struct configuration *configuration);
+/* Append "voters 1 2 4, old voters 1 2 3, learners 5", without the empty sets. */
+void configuration_print(struct out *out, const struct configuration *configuration);
 
 #endif

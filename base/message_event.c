@@ -16,7 +16,8 @@ bool trace_is_message(uint32_t trace_kind)
 bool message_is_request(uint32_t message_kind, bool granted)
 {
     return message_kind == MESSAGE_VOTE_REQUEST || message_kind == MESSAGE_APPEND_REQUEST ||
-           message_kind == MESSAGE_SNAPSHOT_REQUEST || (message_kind == MESSAGE_NODE && !granted);
+           message_kind == MESSAGE_SNAPSHOT_REQUEST || message_kind == MESSAGE_PRE_VOTE_REQUEST ||
+           message_kind == MESSAGE_READ_INDEX_REQUEST || (message_kind == MESSAGE_NODE && !granted);
 }
 
 /* Return true if this kind of event is written by the sender. The receiver writes all events except

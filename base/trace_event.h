@@ -5,7 +5,7 @@
 #ifndef BASE_TRACE_EVENT_H
 #define BASE_TRACE_EVENT_H
 
-#include "base/base.h"
+#include "base/configuration.h"
 
 #define TOPIC_LIST(X)                                                                              \
     X(TIMER, "timer")                                                                              \
@@ -14,6 +14,8 @@
     X(LEAD, "leader")                                                                              \
     X(APPEND, "append")                                                                            \
     X(COMMIT, "commit")                                                                            \
+    X(MEMBER, "member")                                                                            \
+    X(READ, "read")                                                                                \
     X(DISK, "disk")                                                                                \
     X(SNAPSHOT, "snapshot")                                                                        \
     X(DROP, "drop")                                                                                \
@@ -81,7 +83,7 @@ enum trait {
     X(TERM_SEEN, TERM, CONTEXT, EQUAL, IS_MINOR,                                                   \
       "update{s} term from {a} to {term}[other?[why? (message from peer {other})]]")               \
     X(STEPPED_DOWN, LEAD, CONTEXT, EQUAL, IS_MAJOR,                                                \
-      "*step{s} down*[long? as leader of term {a}][why?: peer {other} has term {term}]")           \
+      "*step{s} down*[long? as leader of term {a}][other?[why?: peer {other} has term {term}]]")   \
     X(LEADER_KNOWN, LEAD, CONTEXT, EQUAL, IS_MINOR, "follow{s} {other} in term {term}")            \
     X(VOTE_GRANTED, VOTE, CONTEXT, OWN, IS_CHORUS,                                                 \
       "vote{s} for [story?peer ]{other} in term {term}")                                           \
@@ -100,11 +102,41 @@ enum trait {
     X(VOTE_REJECTION_RECEIVED, VOTE, CONTEXT, OWN, IS_PROBLEM | IS_MAJOR,                          \
       "get{s} no vote from {other} in term {term}")                                                \
     X(VOTE_STALE, VOTE, MAIN, OWN, 0, "ignore{s} vote from {other}" TEXT_STALE_TERM)               \
+    X(BECAME_PRE_CANDIDATE, VOTE, DETAIL, OWN, IS_MAJOR,                                           \
+      "become{s} *pre-candidate[many?s]*[c?[long? after waiting {c.whole_ms} ms]]"                 \
+      "[more?; the term stays {term}]")                                                            \
+    X(PRE_VOTE_GRANTED, VOTE, CONTEXT, OWN, IS_CHORUS, "would vote for {other} in term {a}")       \
+    X(PRE_VOTE_REJECTED, VOTE, CONTEXT, OWN, IS_PROBLEM | IS_CHORUS,                               \
+      "would not vote for {other}[why?: [extra=1?term {a} has already begun]"                      \
+      "[extra=2?the leader is alive][extra=3?{other}'s log is behind]]")                           \
+    X(PRE_VOTE_COUNTED, VOTE, FILLER, OWN, IS_MINOR,                                               \
+      "receive{s} [own?its own pre-vote|pre-vote from {other}][why? (has {a}, needs {b})]")        \
+    X(VOTE_REJECTED_LEADER, VOTE, CONTEXT, OWN, IS_PROBLEM | IS_CHORUS,                            \
+      TEXT_REJECTS_VOTE "[why?: the leader is alive]")                                             \
+    X(QUORUM_LOST, LEAD, MAIN, OWN, IS_PROBLEM | IS_MAJOR,                                         \
+      "has not heard from a majority[why? for {a.whole_ms} ms]")                                   \
+    X(LEADER_LOST, LEAD, CONTEXT, OWN, IS_MINOR,                                                   \
+      "lose{s} contact with leader {other}[why?, but cannot start an election]")                   \
+    X(TIMEOUT_NOW_SENT, LEAD, MAIN, OWN, IS_MAJOR,                                                 \
+      "tell{s} {other} to take over[more? (TimeoutNow)]")                                          \
+    X(TIMEOUT_NOW_OBEYED, LEAD, CONTEXT, OWN, 0,                                                   \
+      "start{s} an election[why? because leader {other} asks]")                                    \
+    X(CHANGE, MEMBER, MAIN, EQUAL, IS_MAJOR,                                                       \
+      "[extra=0?accepts|[extra=1?completes|[refused?refuses|gives up]]] \"{change}\""              \
+      "[extra=0?|[extra=1?|[why?: {extra.outcome}]]]")                                             \
+    X(CONFIGURED, MEMBER, MAIN, EQUAL, IS_MAJOR | IS_CHORUS,                                       \
+      "[extra=2?return{s} to|now use{s}] {configuration}[d?[more? (entry {d})]]")                  \
+    X(CONFIGURATION_LOADED, DISK, CONTEXT, OWN, IS_HIDDEN, "loads {configuration}")                \
+    X(READS_CONFIRMED, READ, CONTEXT, COUNTED, IS_MINOR,                                           \
+      "confirm{s} reads at index {a}[why? [extra=0?with a majority][extra=1?with its lease]"       \
+      "[extra=2?with leader {other}]]")                                                            \
+    X(LEASE, RESET, CONTEXT, OWN, IS_HIDDEN, "has [a?a lease until {a.ms} ms|no lease]")           \
     X(APPENDED, APPEND, DETAIL, RANGE, IS_MINOR,                                                   \
       "append{s} [range?{range}|{entries}] from leader {other}")                                   \
     X(PROPOSED, APPEND, MAIN, RANGE, 0,                                                            \
       "append{s} [range?{range}|{entries}]"                                                        \
-      "[story?[commands? ({commands})] in term {term}|[long? from [single?a client|clients]]"      \
+      "[story?[commands? ({commands})] in term {term}|"                                            \
+      "[extra?|[long? from [single?a client|clients]]]"                                            \
       "[commands?[single?: {commands}|[why?: {commands}]]]]")                                      \
     X(TRUNCATED, APPEND, MAIN, OWN, IS_PROBLEM | IS_MAJOR,                                         \
       "delete{s} {entries}[commands?[story? ({commands})|[why? ({commands})]]]"                    \
@@ -209,6 +241,23 @@ enum commit_flag {
     COMMIT_NOT_DURABLE = 2      /* the node has not written this index yet [T §10.2.1] */
 };
 
+/* Values of `extra`. The texts in TRACE_LIST refer to them by number. */
+enum proposal_kind { PROPOSAL_CLIENTS, PROPOSAL_EMPTY, PROPOSAL_CONFIGURATION }; /* PROPOSED */
+enum pre_vote_decision { /* PRE_VOTE_GRANTED and PRE_VOTE_REJECTED */
+                         PRE_VOTE_GRANT = 0,
+                         PRE_VOTE_STALE_TERM = 1,
+                         PRE_VOTE_LIVE_LEADER = 2,
+                         PRE_VOTE_OLD_LOG = 3
+};
+enum configuration_source {                             /* CONFIGURED */
+                            CONFIGURATION_PROPOSED = 0, /* this leader has appended it */
+                            CONFIGURATION_RECEIVED = 1,
+                            CONFIGURATION_RESTORED = 2, /* a later one was deleted */
+                            CONFIGURATION_INSTALLED =
+                                3 /* it is from a snapshot that has replaced the log */
+};
+enum read_proof { READ_BY_QUORUM = 0, READ_BY_LEASE = 1, READ_BY_LEADER = 2 }; /* READS_CONFIRMED */
+
 /* One trace event. TRACE_LIST shows what a..d mean. Some kinds have more fields, which their
  * descriptions do not show. The checkers use them (check/safety.h):
  *   STARTED        other: the vote; log_hash: 0 if unknown, UNREPORTED if the peer is a user's
@@ -231,6 +280,13 @@ enum commit_flag {
  *                  requested or the time is unknown); extra: 1 if it was already a candidate,
  *                  so the time counts from the start of its previous election
  *   BECAME_LEADER  extra: 1 if the leader appends an empty entry at once
+ *   BECAME_PRE_CANDIDATE, PRE_VOTE_COUNTED  the fields of BECAME_CANDIDATE and VOTE_COUNTED
+ *   STEPPED_DOWN   other: 0 if the leader stays in its term, because it has lost its quorum or is
+ *                  no longer a voter
+ *   CHANGE         extra: enum change_outcome (base/change.h), CHANGE_PENDING if it is accepted
+ *   CONFIGURED     follows the event that has changed the log; see trace_configuration()
+ *   CONFIGURATION_LOADED  follows LOADED. If the latest configuration is in the log, an event for
+ *                  the previous one comes first
  *   LOADED         follows STARTED: one event for each of the log's newest terms, oldest first
  *   APPENDED       one event for each term among the entries
  *   RULE           see base/link_rule.h
@@ -285,8 +341,10 @@ struct trace_event {
         uint64_t stale_term;
         uint64_t votes;         /* for BECAME_LEADER and VOTE_COUNTED events */
         uint64_t voted_for;     /* for VOTE_REJECTED_VOTED events */
-        uint64_t deadline_ns;   /* for TIMER_RESET events */
-        uint64_t duration_ns;   /* for DISK_RESUMED events */
+        uint64_t proposed_term; /* for VOTE_REJECTED_LEADER, and the replies to pre-votes */
+        uint64_t change_kind;   /* for CHANGE events */
+        uint64_t deadline_ns;   /* for TIMER_RESET and LEASE events */
+        uint64_t duration_ns;   /* for DISK_RESUMED and QUORUM_LOST events */
         uint64_t error;         /* the errno value in DISK_FAILED and SNAPSHOT_FAILED events */
         uint64_t percent;       /* for SNAPSHOT_RECEIVED events */
         uint64_t signal_number; /* for DIED events */
@@ -306,6 +364,7 @@ struct trace_event {
         uint64_t state_hash;           /* for APPLIED events */
         uint64_t holders;              /* for COMMITTED events */
         uint64_t voters;               /* for BECAME_LEADER events */
+        uint64_t change_peers;         /* for CHANGE events */
         uint64_t votes_needed;         /* for VOTE_COUNTED events */
         uint64_t reset_ns;             /* for TIMER_RESET events */
         uint64_t delay_min_ns;         /* for RULE events */
@@ -368,6 +427,19 @@ enum { TRACE_LINE_MAX = (1 << 23) - 1 };
 static inline uint32_t trace_line_of(const struct trace_event *step)
 {
     return step->extra & TRACE_LINE_MAX;
+}
+/* Get and set the configuration of a CONFIGURED or CONFIGURATION_LOADED event. */
+static inline struct configuration trace_configuration(const struct trace_event *event)
+{
+    return (struct configuration){ event->a, event->b, event->c, event->d };
+}
+static inline void trace_set_configuration(struct trace_event *event,
+                                           const struct configuration *configuration)
+{
+    event->a = configuration->voters;
+    event->b = configuration->old_voters;
+    event->c = configuration->learners;
+    event->d = configuration->index;
 }
 /* Return `other` as a set, or all the peers of a SLOW_DISK event. Bit 0 stands for no peer. */
 static inline peer_set trace_others(const struct trace_event *event)

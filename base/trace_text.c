@@ -1,6 +1,7 @@
 /* base/trace_text.c - expands the placeholders in TRACE_LIST's descriptions. */
 #include "base/trace_text.h"
 
+#include "base/change.h"
 #include "base/exit_code.h"
 #include "base/message_event.h"
 #include "base/node_problem.h"
@@ -79,6 +80,7 @@ static uint64_t value_of(const struct narration *narration, struct name name)
     if (is(name, "line")) return trace_line_of(event);
 
     if (is(name, "own")) return event->other == event->self;
+    if (is(name, "refused")) return change_is_refused(event->extra);
     if (is(name, "single")) return event->first_index == event->last_index;
     if (is(name, "incarnation")) return event->incarnation;
     if (is(name, "knows_term")) return ~event->unreported & STATE_BIT(TERM);
@@ -120,6 +122,7 @@ static bool put_phrase(struct out *out, const struct narration *narration, struc
     const struct trace_event *event = narration->event;
     const uint64_t words[] = { event->a, event->b, event->c, event->d };
     char command[TRACE_COMMAND_MAX + 1];
+    struct configuration configuration = trace_configuration(event);
     bool is_plural = peer_count(narration->peers) > 1;
 
     if (is(name, "s")) out_add(out, "%s", is_plural ? "" : "s");
@@ -135,6 +138,9 @@ static bool put_phrase(struct out *out, const struct narration *narration, struc
         out_add(out, narration->count > 1 ? "%llu messages" : "a message", U(narration->count));
     else if (is(name, "message")) put_message(out, event);
     else if (is(name, "operation")) operation_event_describe(out, event);
+    else if (is(name, "configuration")) configuration_print(out, &configuration);
+    else if (is(name, "change"))
+        change_print(out, &(struct change_request){ event->change_kind, event->change_peers });
     else if (is(name, "death")) put_death(out, event);
     else if (is(name, "problem")) out_add(out, "%s", node_problem_text(event->extra));
     else if (is(name, "characters")) out_characters(out, words, COUNT(words));
@@ -150,6 +156,7 @@ static void put_number(struct out *out, uint64_t value, struct name unit)
     else if (is(unit, "whole_ms")) out_add(out, "%.0f", (double)value / NS_PER_MS);
     else if (is(unit, "time")) out_time(out, value);
     else if (is(unit, "errno")) out_add(out, "%s", errno_name(value));
+    else if (is(unit, "outcome")) out_add(out, "%s", change_outcome_text(value));
     else if (is(unit, "x")) out_add(out, "%gx", (double)value / PPM);
     else if (is(unit, "skew")) out_add(out, "%+g%%", ((double)value / PPM - 1) * 100);
     else if (is(unit, "hex")) out_add(out, "%08llx", U(value & UINT32_MAX));
@@ -171,6 +178,15 @@ static void put_value(struct out *out, const struct narration *narration, const 
     else if (!put_phrase(out, narration, name)) out_add(out, "%llu", U(value_of(narration, name)));
 }
 
+static bool is_true(const struct narration *narration, struct name condition)
+{
+    const char *equals = memchr(condition.text, '=', condition.length);
+    if (equals == NULL) return value_of(narration, condition) != 0;
+
+    condition.length = (size_t)(equals - condition.text);
+    return value_of(narration, condition) == (uint64_t)(equals[1] - '0');
+}
+
 /* One side of a choice, inside all the choices that surround it. */
 struct branch {
     struct span span;
@@ -185,7 +201,7 @@ static struct branch enter(struct branch branch, const struct narration *narrati
                         : is(condition, "more") ? SPAN_MORE
                                                 : 0;
 
-    if (detail == 0) branch.is_skipped |= (value_of(narration, condition) != 0) != is_yes;
+    if (detail == 0) branch.is_skipped |= is_true(narration, condition) != is_yes;
     else if (narration->is_bare && detail != SPAN_LONG) branch.is_skipped |= is_yes;
     else if (is_yes) branch.span.with |= detail;
     else branch.span.without |= detail;

@@ -3,6 +3,7 @@
  *          {a} {a.ms}    a value, with an optional unit: a field of the event, or a phrase such as
  *                        {entries}. {s} and {is} agree with the number of peers in the subject
  *          [a?yes|no]    a choice that depends on whether a value is not 0. "|no" is optional
+ *          [a=2?yes|no]  a choice that depends on whether a value is this digit
  *          [why?text]    a detail that needs room: `why`, `long` or `more` (base/spans.h).
  *                        [long?text|short text] has a short form
  *          *words*       the key words, which may get a color. The default is the first word

@@ -1,7 +1,6 @@
 /* node/client_requests.c - receives commands from clients, applies committed entries and sends
  * replies. A follower replies with the leader's ID [R §8]. The reply to a command is sent after the
  * command has been applied. */
-#include "node/core/rules.h"
 #include "node/peer_internal.h"
 
 #include <stdlib.h>
@@ -32,9 +31,16 @@ static struct packet reply_to(const struct packet *packet, enum message_kind kin
     return client_requests_reply(peer, kind, packet->frame.from, packet->frame.client.request);
 }
 
-static void send_reply(struct peer *peer, struct packet *reply, enum reply_status status)
+void client_requests_send(struct peer *peer, struct packet *reply, enum reply_status status,
+                          const struct kv_answer *result)
 {
     reply->frame.client.status = status;
+    if (status == REPLY_OK && result != NULL) {
+        reply->frame.flag = result->found;
+        reply->body = result->value;
+        reply->frame.body_bytes = result->value == NULL ? 0 : result->value_bytes;
+    }
+
     peer->net.send(peer->net.state, reply);
     peer->answers++;
 }
@@ -45,6 +51,7 @@ static enum reply_status rejection_reason(const struct peer *peer, const struct 
     const struct raft *raft = &peer->raft;
     if (raft->role != LEADER) return REPLY_NOT_LEADER;
     if (packet->frame.body_bytes > ENTRY_BYTES_MAX) return REPLY_TOO_LARGE;
+    if (!raft_accepts_proposals(raft)) return REPLY_HANDING_OVER;
     /* Always accept the first entry of a term, because entries from earlier terms cannot be
      * committed without it [R §5.4.2]. */
     if (log_last(&raft->log).term != raft->current_term) return REPLY_OK;
@@ -75,14 +82,6 @@ static struct pending_reply *pending_reply_at(const struct pending_replies *repl
     return &replies->slots[index & (replies->capacity - 1)];
 }
 
-static void set_result(struct packet *reply, const struct kv_answer *result)
-{
-    CHECK(result != NULL);
-    reply->frame.flag = result->found;
-    reply->body = result->value;
-    reply->frame.body_bytes = result->value == NULL ? 0 : result->value_bytes;
-}
-
 static void send_pending_reply(struct peer *peer, uint64_t index, uint64_t term,
                                enum reply_status status, const struct kv_answer *result)
 {
@@ -93,11 +92,10 @@ static void send_pending_reply(struct peer *peer, uint64_t index, uint64_t term,
     struct packet reply =
         client_requests_reply(peer, MESSAGE_CLIENT_REPLY, pending->client, pending->request);
     reply.frame.client.index = index;
-    if (status == REPLY_OK) set_result(&reply, result);
     CHECK(peer->pending_replies.count > 0);
     pending->index = 0;
     peer->pending_replies.count--;
-    send_reply(peer, &reply, status);
+    client_requests_send(peer, &reply, status, result);
 }
 
 /* Record that a client is waiting for an entry. The table grows until no two entries share a slot.
@@ -122,31 +120,22 @@ static void add_pending_reply(struct peer *peer, const struct pending_reply *pen
     replies->count++;
 }
 
-/* Answer a read without using the log. Correct Raft rules never allow this. */
-static void read_without_log(struct peer *peer, const struct packet *packet, struct packet *reply)
-{
-    struct kv_answer result = { 0 };
-    err_t err = kv_apply(peer->kv, packet->body, packet->frame.body_bytes, &result);
-    if (err == ERR_OK) set_result(reply, &result);
-    send_reply(peer, reply, err == ERR_OK ? REPLY_OK : REPLY_BAD);
-}
-
 static void on_client_request(struct peer *peer, const struct packet *packet,
                               const struct input *input)
 {
-    struct packet reply = reply_to(packet, MESSAGE_CLIENT_REPLY, peer);
     struct kv_command command;
+    bool is_valid = kv_decode(packet->body, packet->frame.body_bytes, &command) == ERR_OK;
+    if (is_valid && command.op == OPERATION_GET && client_reads_receive(peer, packet, input))
+        return;
+
     enum reply_status status = rejection_reason(peer, packet);
-    if (status == REPLY_OK && kv_decode(packet->body, packet->frame.body_bytes, &command) != ERR_OK)
-        status = REPLY_BAD;
+    if (status == REPLY_OK && !is_valid) status = REPLY_BAD;
     if (status != REPLY_OK) {
-        send_reply(peer, &reply, status);
+        struct packet reply = reply_to(packet, MESSAGE_CLIENT_REPLY, peer);
+        client_requests_send(peer, &reply, status, NULL);
         return;
     }
-    if (command.op == OPERATION_GET && peer->raft.config.rules->may_read_without_log(&peer->raft)) {
-        read_without_log(peer, packet, &reply);
-        return;
-    }
+
     struct entry_id id = append_client_entry(peer, packet, ENTRY_COMMAND, input);
     add_pending_reply(peer,
                       &(struct pending_reply){ id.index, id.term, packet->frame.client.request,
@@ -164,7 +153,7 @@ static void on_start(struct peer *peer, const struct packet *packet, const struc
         reply.frame.client.index = id.index;
         reply.frame.flag = 1;
     }
-    send_reply(peer, &reply, status);
+    client_requests_send(peer, &reply, status, NULL);
 }
 
 /* Read applied entries, starting at `*from`, into peer->scratch. If the first of them is no longer
@@ -202,7 +191,42 @@ static void on_applied_query(struct peer *peer, const struct packet *packet)
     reply.entries = peer->scratch->entries;
     reply.frame.client.index = from;
     reply.frame.flag = from + reply.frame.count <= peer->raft.last_applied;
-    send_reply(peer, &reply, REPLY_OK);
+    client_requests_send(peer, &reply, REPLY_OK, NULL);
+}
+
+static void reply_to_change(struct peer *peer, const struct pending_reply *client,
+                            enum change_outcome outcome)
+{
+    struct packet reply =
+        client_requests_reply(peer, MESSAGE_CHANGE_REPLY, client->client, client->request);
+    reply.frame.client.index = outcome;
+    client_requests_send(peer, &reply, REPLY_OK, NULL);
+    peer->net.flush(peer->net.state);
+}
+
+void client_requests_report_change(struct peer *peer)
+{
+    if (peer->update.change_ended == CHANGE_PENDING) return;
+
+    reply_to_change(peer, &peer->change_client, peer->update.change_ended);
+    peer->update.change_ended = CHANGE_PENDING;
+}
+
+static void on_change_request(struct peer *peer, const struct packet *packet,
+                              const struct input *input)
+{
+    struct change_request request = { .kind = CHANGE_KIND_COUNT };
+    if (packet->frame.body_bytes == sizeof(request))
+        memcpy(&request, packet->body, sizeof(request));
+
+    client_requests_report_change(peer); /* the previous request may have ended in this turn */
+    struct input change = { .kind = INPUT_CHANGE, .now_ns = input->now_ns, .change = &request };
+    raft_step(&peer->raft, &change, &peer->update);
+
+    struct pending_reply client = { .request = packet->frame.client.request,
+                                    .client = packet->frame.from };
+    if (peer->update.change_started == CHANGE_PENDING) peer->change_client = client;
+    else reply_to_change(peer, &client, peer->update.change_started);
 }
 
 void client_requests_receive(struct peer *peer, const struct packet *packet,
@@ -211,6 +235,12 @@ void client_requests_receive(struct peer *peer, const struct packet *packet,
     switch (packet->frame.kind) {
     case MESSAGE_CLIENT_REQUEST: on_client_request(peer, packet, input); break;
     case MESSAGE_START_REQUEST: on_start(peer, packet, input); break;
+    case MESSAGE_CHANGE_REQUEST: on_change_request(peer, packet, input); break;
+    case MESSAGE_HEARTBEAT_NOW:
+        raft_step(&peer->raft,
+                  &(struct input){ .kind = INPUT_HEARTBEAT_NOW, .now_ns = input->now_ns },
+                  &peer->update);
+        break;
     case MESSAGE_APPLIED_QUERY: on_applied_query(peer, packet); break;
     case MESSAGE_TAKE_SNAPSHOT_REQUEST: peer_snapshots_request(peer, packet); break;
     default: break; /* ignore replies, because a peer sends no requests to clients */
@@ -221,12 +251,16 @@ static void apply_entry(struct peer *peer, uint64_t index, const struct entry *e
 {
     struct kv_answer result = { 0 };
     enum reply_status status = REPLY_OK;
+    struct configuration configuration;
     if (entry->kind == ENTRY_COMMAND) {
         err_t err = peer->config.turn_rules->apply(peer, entry, &result);
         if (err == ERR_TOO_LARGE) status = REPLY_TOO_LARGE;
         else if (err != ERR_OK) status = REPLY_BAD;
         else if (result.stale) status = REPLY_STALE;
+    } else if (configuration_from_entry(entry, index, &configuration)) {
+        kv_set_configuration(peer->kv, &configuration);
     }
+
     log_sum_add(&peer->applied_sum, index, entry);
     send_pending_reply(peer, index, entry->term, status, &result);
 }

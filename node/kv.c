@@ -174,6 +174,22 @@ void kv_set_data(struct kv *kv, const uint8_t *data, uint32_t length)
     kv_table_put(kv->table, RECORD_DATA, bytes_of(NULL, 0), bytes_of(data, length));
 }
 
+void kv_set_configuration(struct kv *kv, const struct configuration *configuration)
+{
+    kv_table_put(kv->table, RECORD_CONFIGURATION, bytes_of(NULL, 0),
+                 bytes_of(configuration, sizeof(*configuration)));
+}
+
+bool kv_get_configuration(const struct kv *kv, struct configuration *configuration)
+{
+    struct bytes value;
+    if (!kv_table_find(kv->table, RECORD_CONFIGURATION, bytes_of(NULL, 0), &value)) return false;
+
+    CHECK(value.length == sizeof(*configuration));
+    memcpy(configuration, value.data, sizeof(*configuration));
+    return true;
+}
+
 size_t kv_key_count(const struct kv *kv)
 {
     return kv->state->keys;

@@ -25,6 +25,7 @@
 #define NODE_KV_H
 
 #include "base/base.h"
+#include "base/configuration.h"
 #include "base/err.h"
 #include "base/operation.h"
 #include "node/storage/snapshots.h"
@@ -87,6 +88,10 @@ void kv_set_data(struct kv *kv, const uint8_t *data, uint32_t length);
 /* Get the data most recently stored by kv_set_data. Return false if there is none. The store owns
  * it until the next change. */
 bool kv_get_data(const struct kv *kv, const uint8_t **data, uint32_t *length);
+/* Apply a configuration entry, so that snapshots include it [R §7]. */
+void kv_set_configuration(struct kv *kv, const struct configuration *configuration);
+/* Get the latest applied configuration. Return false if there is none. */
+bool kv_get_configuration(const struct kv *kv, struct configuration *configuration);
 
 /* Freeze the changes made since the last call, so that a background thread can write them. This
  * takes constant time, regardless of the store's size. Call kv_thaw() before the next

@@ -34,8 +34,8 @@ struct kv_table {
     uint8_t *record_key;
 };
 
-static const uint8_t kinds[RECORD_KINDS] = { RECORD_KEY, RECORD_SESSION, RECORD_SLOT, RECORD_STATE,
-                                             RECORD_DATA };
+static const uint8_t kinds[RECORD_KINDS] = { RECORD_KEY,   RECORD_SESSION, RECORD_SLOT,
+                                             RECORD_STATE, RECORD_DATA,    RECORD_CONFIGURATION };
 
 static uint32_t kind_index(enum record_kind kind)
 {

@@ -14,13 +14,14 @@
 
 /* The first byte of a record's key in the snapshot. */
 enum record_kind {
-    RECORD_KEY = 'k',     /* the value of one of the store's keys */
-    RECORD_SESSION = 's', /* the session of a client */
-    RECORD_SLOT = 'n',    /* the client ID of the session in a slot */
-    RECORD_STATE = 'm',   /* the store's counters */
-    RECORD_DATA = 'a'     /* data from a test program */
+    RECORD_KEY = 'k',           /* the value of one of the store's keys */
+    RECORD_SESSION = 's',       /* the session of a client */
+    RECORD_SLOT = 'n',          /* the client ID of the session in a slot */
+    RECORD_STATE = 'm',         /* the store's counters */
+    RECORD_CONFIGURATION = 'c', /* the latest applied configuration */
+    RECORD_DATA = 'a'           /* data from a test program */
 };
-enum { RECORD_KINDS = 5 };
+enum { RECORD_KINDS = 6 };
 
 struct kv_table;
 struct bytes { /* a byte string that does not own its data */

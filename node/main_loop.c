@@ -48,6 +48,18 @@ static uint64_t peer_time(const struct main_loop *loop, uint64_t cluster_ns)
     return clock_time_at(&loop->skew, cluster_ns);
 }
 
+static uint64_t read_clock(void *context)
+{
+    struct main_loop *loop = context;
+    return peer_time(loop, clock_now(&loop->clock, real_now_ns()));
+}
+
+/* Convert the end of a lease to cluster time; 0 stands for no lease. */
+static uint64_t lease_cluster_time(const struct main_loop *loop, uint64_t end_ns)
+{
+    return end_ns == 0 ? 0 : clock_when(&loop->skew, end_ns);
+}
+
 /* Return true if the page has changed since the last call. */
 static bool read_control_page(struct main_loop *loop, uint64_t cluster_ns)
 {
@@ -112,6 +124,8 @@ static uint64_t publish(struct main_loop *loop, uint64_t real_ns)
     page->proposals = peer->proposals;
     page->answers = peer->answers;
     page->heartbeat_deadline_ns = clock_when(&loop->skew, raft->heartbeat_deadline_ns);
+    page->lease_end_ns = lease_cluster_time(loop, raft_lease_end(raft));
+    page->transfer_target = raft->transfer.target;
     page->held = ring_net_held_count(loop->net);
     page->manual_done = ring_net_commands_done(loop->net);
     publish_log(page, raft);
@@ -144,6 +158,8 @@ static void publish_events(struct main_loop *loop)
             traced.deadline_ns = clock_when(&loop->skew, traced.deadline_ns);
             traced.reset_ns = clock_when(&loop->skew, traced.reset_ns);
         }
+        if (traced.kind == TRACE_LEASE)
+            traced.deadline_ns = lease_cluster_time(loop, traced.deadline_ns);
         trace_write(trace, &traced);
     }
 }
@@ -279,6 +295,7 @@ static err_t main_loop_open(struct main_loop *loop)
     if (err != ERR_OK) return err;
     if (store.mark != NULL) outdate_copies(&loop->journal);
     loop->peer.on_kill_point = kill_at_point;
+    loop->peer.read_clock = read_clock;
     loop->peer.context = loop;
     preview_open(&loop->previewer, &loop->peer);
     publish_events(loop);

@@ -26,9 +26,8 @@ void peer_stop(struct peer *peer)
 
 /* Make room for the term runs that the next step can add, at most one for each entry in a
  * message. */
-static void reserve_term_runs(struct peer *peer)
+static void reserve_term_runs(struct log *log)
 {
-    struct log *log = &peer->raft.log;
     if (log_free_runs(log) >= SPARE_RUNS) return;
     uint32_t capacity = log->capacity * 2;
     struct term_run *old = log->runs, *memory = xmalloc(capacity * sizeof(*memory));
@@ -59,13 +58,12 @@ static void cache_received_entries(struct peer *peer, const struct packet *packe
     }
 }
 
-/* Add a new leader's no-op to the log cache. The core has already added it to the log. */
-static void cache_noop(struct peer *peer)
+/* Cache the entries that a leader's core has appended on its own. */
+static void cache_own_entries(struct peer *peer)
 {
     while (peer->log_cache.last_index < peer->raft.log.last_index) {
-        uint64_t term = log_term(&peer->raft.log, peer->log_cache.last_index + 1);
-        struct entry noop = { term, ENTRY_NOOP, 0, NULL };
-        log_cache_append(&peer->log_cache, &noop);
+        struct entry entry = raft_own_entry(&peer->raft, peer->log_cache.last_index + 1);
+        log_cache_append(&peer->log_cache, &entry);
     }
 }
 
@@ -80,6 +78,7 @@ static void process_packet(struct peer *peer, const struct packet *packet, struc
     }
     if (!message_is_raft(kind)) {
         client_requests_receive(peer, packet, input);
+        cache_own_entries(peer);
         return;
     }
     if (!is_peer) return; /* only peers can send Raft messages */
@@ -97,7 +96,17 @@ static void process_packet(struct peer *peer, const struct packet *packet, struc
         peer_snapshots_receive(peer, packet);
     if (kind == MESSAGE_APPEND_REQUEST) cache_received_entries(peer, packet);
     /* the peer may have become leader, so add its no-op before any client entries */
-    else cache_noop(peer);
+    else cache_own_entries(peer);
+}
+
+/* The process may have been paused since the turn began. With that old time, a leader would accept
+ * a new read under an expired lease, and a follower's promise would end too early [T §6.4.1]. */
+static void refresh_time(const struct peer *peer, struct input *input)
+{
+    if (peer->config.raft.features.reads != READS_LEASE || peer->read_clock == NULL) return;
+
+    uint64_t now_ns = peer->read_clock(peer->context);
+    input->now_ns = MAX_OF(input->now_ns, now_ns);
 }
 
 /* Pass all received messages to the core, which collects the results in one update. Return true if
@@ -108,9 +117,10 @@ static bool process_packets(struct peer *peer, struct input *input)
     uint64_t bytes = 0;
     for (int steps = 0; steps < STEPS_PER_TURN && bytes < BYTES_PER_TURN; steps++) {
         if (!update_has_room(&peer->update)) return true;
-        reserve_term_runs(peer);
+        reserve_term_runs(&peer->raft.log);
         if (!peer->net.receive(peer->net.state, &packet)) return false;
         bytes += sizeof(packet.frame) + packet.frame.body_bytes;
+        refresh_time(peer, input);
         process_packet(peer, &packet, input);
         /* the core derives further random numbers itself, so pass the bits only once per turn */
         input->random = 0;
@@ -203,6 +213,7 @@ static void trace_promises(struct peer *peer, const struct message *messages, ui
     uint32_t vote = PEER_NONE;
     for (uint32_t i = 0; i < count; i++) {
         const struct message *message = &messages[i];
+        if (message_has_proposed_term(message->kind, message->granted)) continue;
         if (message->term < term) continue;
         if (message->term > term) {
             term = message->term;
@@ -346,7 +357,7 @@ static bool write_if_needed(struct peer *peer, struct input *input)
     input->kind = INPUT_STORED;
     input->index = peer->raft.log.last_index;
     step_core(peer, input);
-    cache_noop(peer); /* in a single-peer cluster, the step above makes the peer leader */
+    cache_own_entries(peer); /* in a single-peer cluster, the step above makes the peer leader */
     return true;
 }
 
@@ -363,6 +374,27 @@ static void trace_timer(struct peer *peer)
     struct trace_event *event = peer_trace(peer, TRACE_TIMER_RESET);
     event->deadline_ns = raft->election_deadline_ns;
     event->reset_ns = raft->timer_started_ns;
+}
+
+/* Add an event if the lease has changed. Under load, every turn extends it a little, so small
+ * extensions are left out. */
+static void trace_lease(struct peer *peer)
+{
+    uint64_t end_ns = raft_lease_end(&peer->raft), traced_ns = peer->lease_traced_ns;
+    bool is_minor = end_ns >= traced_ns && end_ns - traced_ns <= peer->config.raft.heartbeat_ns / 2;
+    if (is_minor) return;
+
+    peer_trace(peer, TRACE_LEASE)->deadline_ns = peer->lease_traced_ns = end_ns;
+}
+
+/* The term of each message must be on disk before it is sent (U1). */
+static void check_terms_are_stored(const struct peer *peer)
+{
+    for (uint32_t i = 0; i < peer->update.after_write_count; i++) {
+        const struct message *message = &peer->update.after_write[i];
+        if (!message_has_proposed_term(message->kind, message->granted))
+            CHECK(message->term <= peer->disk_term);
+    }
 }
 
 /* Clear the update, but remember what still has to be written to disk. This matters in a
@@ -402,28 +434,33 @@ uint64_t peer_turn(struct peer *peer, uint64_t now_ns, uint64_t random)
         step_core(peer, &input);
         input.kind = INPUT_FLUSH;
         step_core(peer, &input);
-        cache_noop(peer);
+        cache_own_entries(peer);
         reach_commit_kill_point(peer, &committed);
         send_messages(peer, peer->update.before_write, &peer->update.before_write_count);
     } else {
         peer->update.trace_count = 0; /* the host has published the events of the previous turn */
         if (input.now_ns < peer->retry_at_ns) return peer->retry_at_ns;
     }
+
     trace_timer(peer);
+    trace_lease(peer);
     if (!write_if_needed(peer, &input))
         return peer->retry_at_ns = input.now_ns + peer->config.retry_ns;
     reach_commit_kill_point(peer, &committed);
+
     peer_reach_kill_point(peer, KILL_BEFORE_SEND);
-    for (uint32_t i = 0; i < peer->update.after_write_count; i++)
-        /* the message's term must already be on disk (U1) */
-        CHECK(peer->update.after_write[i].term <= peer->disk_term);
+    check_terms_are_stored(peer);
     send_messages(peer, peer->update.after_write, &peer->update.after_write_count);
     peer_reach_kill_point(peer, KILL_AFTER_SEND);
+
     if (peer->pending_replies.count > 0 && raft->role != LEADER) client_requests_abandon(peer);
     client_requests_apply(peer);
+    client_reads_answer(peer);
+    client_requests_report_change(peer);
     peer_snapshots_take(peer);
     log_cache_trim(&peer->log_cache, MIN_OF(raft->last_applied, raft->durable_index),
                    peer->config.cache_bytes);
+
     has_more_work |= raft->commit_index > raft->last_applied;
     has_more_work |= peer_has_unsaved_state(peer);
     if (has_more_work) return 0;
@@ -433,22 +470,43 @@ uint64_t peer_turn(struct peer *peer, uint64_t now_ns, uint64_t random)
     return due_ns;
 }
 
+/* ---- startup ---- */
+
+struct log_loader {
+    struct peer *peer;
+    struct log log;
+    struct configuration previous,
+        latest; /* the last two on disk; the index is 0 if there is none */
+};
+
 static bool load_term(void *context, uint64_t index, const struct entry *entry)
 {
-    struct peer *peer = context;
-    reserve_term_runs(peer);
-    log_append(&peer->raft.log, entry->term);
-    CHECK(index == peer->raft.log.last_index);
-    log_sum_add(&peer->disk_sum, index, entry);
+    struct log_loader *loader = context;
+    struct configuration configuration;
+    if (configuration_from_entry(entry, index, &configuration)) {
+        loader->previous = loader->latest;
+        loader->latest = configuration;
+    }
+
+    reserve_term_runs(&loader->log);
+    log_append(&loader->log, entry->term);
+    CHECK(index == loader->log.last_index);
+    log_sum_add(&loader->peer->disk_sum, index, entry);
     return true;
 }
 
-/* Read all entries once, because the core needs their terms. */
-static err_t load_terms(struct peer *peer, const struct restart_state *restored)
+/* Read all entries once, because the core needs their terms and configurations. */
+static err_t load_terms(struct log_loader *loader, const struct restart_state *restored)
 {
+    const struct peer *peer = loader->peer;
+    uint32_t capacity = 2 * SPARE_RUNS;
+    log_init(&loader->log, xmalloc(capacity * sizeof(struct term_run)), capacity);
+    log_reset(&loader->log, peer->snapshot.last);
+    kv_get_configuration(peer->kv, &loader->latest);
+
     if (restored->last_index < restored->first_index) return ERR_OK;
     return peer->disk.read(peer->disk.state, restored->first_index, restored->last_index, load_term,
-                           peer);
+                           loader);
 }
 
 static void trace_started(struct peer *peer)
@@ -479,10 +537,20 @@ static void trace_loaded(struct peer *peer)
     }
 }
 
+static void load_configurations(struct peer *peer, const struct log_loader *loader)
+{
+    struct raft *raft = &peer->raft;
+    if (loader->previous.index != 0) raft_load_configuration(raft, &loader->previous);
+    if (loader->latest.index != 0) raft_load_configuration(raft, &loader->latest);
+
+    enum trace_kind kind = TRACE_CONFIGURATION_LOADED;
+    if (raft->configuration.index >= raft->log.first_index)
+        raft_trace_configuration(raft, &peer->update, kind, &raft->previous_configuration);
+    raft_trace_configuration(raft, &peer->update, kind, &raft->configuration);
+}
+
 static void allocate_buffers(struct peer *peer)
 {
-    uint32_t capacity = 2 * SPARE_RUNS;
-    struct term_run *runs = xmalloc(capacity * sizeof(*runs));
     peer->scratch = xmalloc(sizeof(*peer->scratch));
     peer->entry_data = xmalloc(WIRE_BYTES_SOFT + ENTRY_BYTES_MAX);
     peer->pending_replies.capacity = PENDING_INITIAL_CAPACITY;
@@ -490,7 +558,6 @@ static void allocate_buffers(struct peer *peer)
         xcalloc(PENDING_INITIAL_CAPACITY, sizeof(*peer->pending_replies.slots));
     peer->kv = kv_new(peer->config.snapshots.state != NULL ? &peer->config.snapshots : NULL,
                       &peer->config.on_damage);
-    log_init(&peer->raft.log, runs, capacity);
 }
 
 err_t peer_open(struct peer *peer, const struct peer_config *config, const struct disk *disk,
@@ -513,15 +580,17 @@ err_t peer_open(struct peer *peer, const struct peer_config *config, const struc
     }
 
     allocate_buffers(peer);
-    log_reset(&peer->raft.log, peer->snapshot.last);
     peer->snapshot_sum.hash = peer->snapshot.hash;
     peer->disk_sum = peer->applied_sum = peer->snapshot_sum;
-    err = load_terms(peer, &restored);
+    struct log_loader loader = { .peer = peer };
+    err = load_terms(&loader, &restored);
     if (err != ERR_OK) {
+        free(loader.log.runs);
         peer_close(peer);
         return err;
     }
-    struct log log = peer->raft.log;
+
+    struct log log = loader.log;
     raft_init(&peer->raft, &config->raft, restored.term, restored.voted_for, &log, now_ns, random);
     CHECK(log.last_index == restored.last_index);
     log_cache_init(&peer->log_cache, log.last_index);
@@ -530,6 +599,7 @@ err_t peer_open(struct peer *peer, const struct peer_config *config, const struc
     peer->disk_last_index = log.last_index;
     trace_started(peer);
     trace_loaded(peer);
+    load_configurations(peer, &loader);
     trace_timer(peer);
     return ERR_OK;
 }
@@ -543,6 +613,7 @@ void peer_close(struct peer *peer)
     if (peer->config.snapshots.state != NULL)
         peer->config.snapshots.close(peer->config.snapshots.state);
     kv_free(peer->kv);
+    client_reads_free(&peer->pending_reads);
     free(peer->pending_replies.slots);
     free(peer->entry_data);
     free(peer->scratch);

@@ -41,6 +41,14 @@ struct pending_replies { /* the reply for entry `index` is in slots[index & (cap
     uint32_t capacity, count;
 };
 
+struct pending_read;
+struct pending_reads { /* reads that bypass the log, oldest first (node/client_reads.c) */
+    struct pending_read *first, *last, *unconfirmed;
+    uint64_t bytes;
+    uint64_t term; /* the term and the leader under which they all arrived */
+    uint32_t leader;
+};
+
 struct log_mark { /* an index, and log_sum.bytes of the entries up to it */
     uint64_t index, bytes;
 };
@@ -94,6 +102,8 @@ struct peer {
      * return. In the simulator, it returns true if the peer was killed, and the rest of the turn
      * then has no effect. */
     bool (*on_kill_point)(void *context, enum kill_point point);
+    /* Return the time on the peer's clock. It can be NULL if no time passes during a turn. */
+    uint64_t (*read_clock)(void *context);
     void *context;
 
     struct raft raft;
@@ -113,7 +123,10 @@ struct peer {
     uint64_t disk_writes, disk_ns;
     uint64_t proposals, answers;
     uint64_t timer_traced_ns; /* the election deadline in the last TIMER_RESET event */
+    uint64_t lease_traced_ns; /* the end of the lease in the last LEASE event */
     struct pending_replies pending_replies;
+    struct pending_reads pending_reads;
+    struct pending_reply change_client; /* the sender of the accepted change or transfer */
     /* ---- snapshots (node/peer_snapshots.c) ---- */
     struct snapshot_id snapshot; /* the current snapshot */
     struct log_sum snapshot_sum; /* log_sum of the entries in the current snapshot */

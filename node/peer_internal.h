@@ -45,5 +45,19 @@ struct packet client_requests_reply(const struct peer *peer, enum message_kind k
 void client_requests_apply(struct peer *peer);
 /* Tell all waiting clients that this peer is no longer the leader. */
 void client_requests_abandon(struct peer *peer);
+/* Reply to a change or transfer if the last step has ended it. */
+void client_requests_report_change(struct peer *peer);
+/* Send a reply. `result` can be NULL, and is used only with REPLY_OK. */
+void client_requests_send(struct peer *peer, struct packet *reply, enum reply_status status,
+                          const struct kv_answer *result);
+
+/* ---- defined in node/client_reads.c ---- */
+/* Handle a valid `get` without the log. Return false if it must go through the log instead. */
+bool client_reads_receive(struct peer *peer, const struct packet *packet,
+                          const struct input *input);
+/* Answer the reads that are confirmed and applied, and redirect those that have lost their
+ * leader. */
+void client_reads_answer(struct peer *peer);
+void client_reads_free(struct pending_reads *reads);
 
 #endif

@@ -181,6 +181,9 @@ static enum reply_status begin_snapshot_with_data(struct peer *peer, uint64_t in
     struct position position = applied_position(peer);
     if (peer->snapshot_writing || is_installing(peer)) return REPLY_BUSY;
     if (index > peer->raft.last_applied || kv_key_count(peer->kv) > 0) return REPLY_BAD;
+    struct configuration applied;
+    if (kv_get_configuration(peer->kv, &applied) && applied.index > index) return REPLY_BAD;
+
     position.last = (struct entry_id){ log_term(&peer->raft.log, index), index };
     if (!log_sum_subtract(&position.sum, &peer->disk, index + 1, peer->raft.last_applied))
         peer_stop(peer);
@@ -262,7 +265,10 @@ static void on_snapshot_installed(struct peer *peer, const struct snapshot_resul
         peer->applied_sum = sum;
     }
     uint64_t old_last_index = raft->log.last_index;
+    struct configuration configuration;
     installed.kind = INPUT_INSTALLED;
+    installed.configuration =
+        kv_get_configuration(peer->kv, &configuration) ? &configuration : NULL;
     raft_step(raft, &installed, &peer->update);
     trace_snapshot(peer, TRACE_SNAPSHOT_INSTALLED)->extra = raft->log.last_index < old_last_index;
     /* the installed snapshot replaces the whole log */

@@ -108,7 +108,8 @@ static bool is_over(const struct peer *peer, uint32_t id)
     bool takes_space = transfer->kept.index < peer->snapshot.last.index;
     bool is_silent = raft->now_ns - peer->heard_ns[id] > SILENT_TIMEOUTS * timeout_ns;
     bool is_stuck = raft->now_ns - transfer->progress_ns > STUCK_TIMEOUTS * timeout_ns;
-    return raft->role != LEADER || has_caught_up || (takes_space && (is_silent || is_stuck));
+    bool is_recipient = raft->role == LEADER && peer_in(raft->recipients, id);
+    return !is_recipient || has_caught_up || (takes_space && (is_silent || is_stuck));
 }
 
 static bool keeps_too_much(const struct peer *peer, const struct transfer *transfer)

@@ -42,6 +42,8 @@ struct status_page {
     uint64_t timer_deadline_ns;
     /* cluster time of a leader's next heartbeat; TIME_NEVER for other roles */
     uint64_t heartbeat_deadline_ns;
+    uint64_t lease_end_ns;    /* cluster time at which a leader's lease ends, or 0 if it has none */
+    uint64_t transfer_target; /* the peer to which this one is handing over, or 0 */
     /* errno values of the last write to the log and to a snapshot, or 0 if it succeeded */
     uint32_t disk_errno, snapshot_errno;
     uint64_t disk_writes, disk_ns; /* number of disk writes, and their total duration */

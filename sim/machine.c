@@ -177,6 +177,8 @@ void machine_publish_event(struct machine *machine, struct trace_event event)
     oracle_check_event(&world->oracle, &event);
     check_stable(machine, &event);
     if (event.kind == TRACE_STARTED) event.incarnation = (uint32_t)machine->starts;
+    if (event.kind == TRACE_LEASE && event.deadline_ns != 0)
+        event.deadline_ns = world_time_ns(machine, event.deadline_ns);
     if (event.kind == TRACE_TIMER_RESET) {
         event.deadline_ns = world_time_ns(machine, event.deadline_ns);
         event.reset_ns = world_time_ns(machine, event.reset_ns);

@@ -321,7 +321,8 @@ void client_allow_repeats(struct client *client)
 
 static bool is_final_reply(uint32_t status)
 {
-    return status != REPLY_NOT_LEADER && status != REPLY_LEADERSHIP_LOST && status != REPLY_BUSY;
+    return status != REPLY_NOT_LEADER && status != REPLY_LEADERSHIP_LOST && status != REPLY_BUSY &&
+           status != REPLY_HANDING_OVER;
 }
 
 /* Return the leader named in a rejection, or 0. */
@@ -387,7 +388,9 @@ static void finish_operation(struct client *client, struct slot *slot, struct cl
                                       .sequence = slot->sequence,
                                       .unanswered = is_rejected,
                                       .packet = &client->packet };
-    if (slot->is_command && !is_rejected && !slot->is_spread) client->leader = frame->from;
+    uint32_t hint = leader_hint(client, frame); /* a follower may have answered a read */
+    if (slot->is_command && !is_rejected && !slot->is_spread)
+        client->leader = hint != 0 ? hint : frame->from;
     if (frame->client.status == REPLY_STALE || frame->client.status == REPLY_OUTCOME_UNKNOWN ||
         (is_rejected && slot->uncertain_sends > 0))
         result->status = RESULT_UNKNOWN;

@@ -29,6 +29,7 @@ static uint32_t find_run(const struct log *log, uint64_t index)
 {
     uint32_t low = 0, high = log->count - 1;
     if (log->runs[high].first_index <= index) return high;
+
     while (high - low > 1) { /* the entry is in runs[low] or later, and before runs[high] */
         uint32_t middle = low + (high - low) / 2;
         if (log->runs[middle].first_index <= index) low = middle;
@@ -70,6 +71,7 @@ void log_append(struct log *log, uint64_t term)
 {
     uint64_t last_term = log->count > 0 ? log->runs[log->count - 1].term : log->base_term;
     CHECK(term >= last_term); /* terms never decrease from one entry to the next (LG1) */
+
     log->last_index++;
     if (log->count > 0 && last_term == term) return;
     CHECK(log_free_runs(log) >= 1);
@@ -80,6 +82,7 @@ void log_truncate(struct log *log, uint64_t from)
 {
     CHECK_RAFT(from >= log->first_index, REPLACES_COMPACTED);
     CHECK(from <= log->last_index + 1);
+
     while (log->count > 0 && log->runs[log->count - 1].first_index >= from) log->count--;
     log->last_index = from - 1;
 }
@@ -89,8 +92,10 @@ void log_compact(struct log *log, uint64_t index)
     CHECK(index + 1 >= log->first_index);
     CHECK(index <= log->last_index);
     if (index + 1 == log->first_index) return;
+
     log->base_term = log_term(log, index);
     log->first_index = index + 1;
+
     uint32_t removed = index == log->last_index ? log->count : find_run(log, index + 1);
     log->count -= removed;
     if (log->count == 0) return;

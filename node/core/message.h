@@ -1,4 +1,4 @@
-/* node/core/message.h - the requests and replies of the paper's RPCs [R Fig.2, Fig.13], as a single
+/* node/core/message.h - the requests and replies of Raft's RPCs [R Fig.2, Fig.13], as a single
  * struct.
  * Owns   the messages between the cores of two peers.
  * Leaves their encoding and the payloads of entries to the host (node/network/wire.h). */
@@ -8,11 +8,19 @@
 #include "base/raft_types.h"
 #include "node/core/log.h"
 
+/* A leader's requests carry this, and the replies echo it. An echo proves that the follower still
+ * accepted the leader after the round began [T §6.4]. It is 0 if reads go through the log. */
+struct round {
+    uint64_t number;
+    uint64_t sent_ns; /* when the request was sent, on the leader's clock */
+};
+
 struct message {
-    uint8_t kind; /* one of MESSAGE_VOTE_REQUEST .. MESSAGE_TIMEOUT_NOW */
+    uint8_t kind; /* an enum message_kind for which message_is_raft() is true */
     uint8_t from, to;
     union {
-        bool granted; /* vote reply: voteGranted */
+        bool granted;     /* vote and pre-vote reply: voteGranted */
+        bool is_transfer; /* vote request: the leader has asked for this election [T §4.2.3] */
         /* append reply: success; snapshot reply: the follower has everything up to match_index */
         bool success;
     };
@@ -21,7 +29,7 @@ struct message {
         /* snapshot request: 1 if it contains a chunk, 0 if it is a heartbeat */
         uint32_t has_chunk;
     };
-    uint64_t term; /* current term of the sender */
+    uint64_t term; /* current term of the sender, unless message_has_proposed_term() */
     union {
         /* append request: prevLogIndex and prevLogTerm; append reply: echoed from the request to
          * identify it */
@@ -30,7 +38,7 @@ struct message {
          * the snapshot includes */
         struct entry_id last;
     };
-    uint64_t commit_index; /* append request: leaderCommit */
+    uint64_t commit_index; /* append request: leaderCommit; ReadIndex reply: the read index */
     /* successful append or snapshot reply: the logs match up to this index */
     uint64_t match_index;
     uint64_t offset; /* snapshot request: offset of the chunk; reply: offset of the next one */
@@ -40,6 +48,10 @@ struct message {
     /* received append request: the terms of its `count` entries. NULL in outgoing requests, because
      * the host knows the terms */
     const uint64_t *terms;
+    /* received append request: its entries, of which the core reads only the configurations. It can
+     * be NULL if there are none */
+    const struct entry *entries;
+    struct round round; /* in ReadIndex messages, `number` is the ID of the request */
 };
 
 #endif

@@ -55,6 +55,7 @@ void reset_election_timer(struct raft *raft)
         rng_seed(&rng, raft->config.timeout_seed, raft->config.self, raft->current_term);
     uint64_t bits = rng_next(&rng);
     raft->random = rng.state;
+
     raft->timer_started_ns = raft->now_ns;
     raft->election_deadline_ns =
         raft->now_ns + raft->config.rules->election_timeout(&raft->config, bits);
@@ -74,7 +75,9 @@ void truncate_log(struct raft *raft, struct update *update, uint64_t from, uint3
     event->first_index = from;
     event->last_index = log->last_index;
     event->entry_term = log_term(log, from);
+
     log_truncate(log, from);
+    truncate_configuration(raft, from, update);
     /* deleted entries no longer count as durable (I2) */
     raft->durable_index = MIN_OF(raft->durable_index, from - 1);
     if (update->save_log_from == 0 || update->save_log_from > from) update->save_log_from = from;
@@ -82,12 +85,25 @@ void truncate_log(struct raft *raft, struct update *update, uint64_t from, uint3
 
 /* ---- the roles ---- */
 
+static void stop_leading(struct raft *raft, struct update *update, uint64_t led_term,
+                         uint32_t caused_by)
+{
+    raft_trace(raft, update, TRACE_STEPPED_DOWN, caused_by)->old_term = led_term;
+    raft->leader = PEER_NONE;
+    raft->heartbeat_deadline_ns = raft->notify_deadline_ns = TIME_NEVER;
+    reset_election_timer(raft);
+    end_change(raft, CHANGE_LEADERSHIP_LOST, update);
+
+    uint64_t kept = raft->config.rules->last_kept_index(raft);
+    if (kept < raft->log.last_index) truncate_log(raft, update, kept + 1, raft->config.self);
+}
+
 void become_follower(struct raft *raft, struct update *update, uint64_t term, uint32_t caused_by)
 {
     CHECK(term >= raft->current_term); /* the term never decreases (I7) */
     uint64_t old_term = raft->current_term;
-    bool was_leader = raft->role == LEADER;
     trace_proposed(raft, update); /* the event for pending proposals must carry the old term */
+
     raft->voted_for = raft->config.rules->vote_in_new_term(raft, term);
     if (term > old_term) {
         raft->current_term = term;
@@ -95,54 +111,66 @@ void become_follower(struct raft *raft, struct update *update, uint64_t term, ui
         update->save_term_and_vote = true;
         raft_trace(raft, update, TRACE_TERM_SEEN, caused_by)->old_term = old_term;
     }
-    if (was_leader) {
-        raft_trace(raft, update, TRACE_STEPPED_DOWN, caused_by)->old_term = old_term;
-        uint64_t kept = raft->config.rules->last_kept_index(raft);
-        if (kept < raft->log.last_index) truncate_log(raft, update, kept + 1, raft->config.self);
-    }
-    if (raft->role != FOLLOWER) {
-        raft->role = FOLLOWER;
-        raft_trace(raft, update, TRACE_BECAME_FOLLOWER, caused_by);
-        if (was_leader) reset_election_timer(raft); /* a leader has no election timer */
-    }
+
+    if (raft->role == LEADER) stop_leading(raft, update, old_term, caused_by);
+    if (raft->role != FOLLOWER) raft_trace(raft, update, TRACE_BECAME_FOLLOWER, caused_by);
+    raft->role = FOLLOWER;
     raft->votes = 0;
-    raft->heartbeat_deadline_ns = TIME_NEVER;
-    raft->notify_deadline_ns = TIME_NEVER;
 }
 
-void follow_leader(struct raft *raft, struct update *update, uint32_t leader)
+void follow_leader(struct raft *raft, struct update *update, const struct message *request)
 {
-    become_follower(raft, update, raft->current_term, leader);
-    if (raft->leader == leader) return;
-    raft->leader = leader;
-    raft_trace(raft, update, TRACE_LEADER_KNOWN, leader);
+    become_follower(raft, update, raft->current_term, request->from);
+    note_contact(raft, request, false);
+    raft->heard_round = request->round;
+    if (raft->leader == request->from) return;
+
+    raft->leader = request->from;
+    raft->reads.asked_ns = TIME_NEVER; /* the previous leader will not answer */
+    raft_trace(raft, update, TRACE_LEADER_KNOWN, raft->leader);
+    end_transfer(raft, update);
+}
+
+/* Do what is the same for candidates and pre-candidates. */
+static void begin_campaign(struct raft *raft, struct update *update, enum role role,
+                           struct campaign campaign)
+{
+    CHECK(raft->role != LEADER);
+    enum trace_kind kind = role == CANDIDATE ? TRACE_BECAME_CANDIDATE : TRACE_BECAME_PRE_CANDIDATE;
+    struct entry_id last = log_last(&raft->log);
+    struct trace_event *event = raft_trace(raft, update, kind, 0);
+    event->candidate_last_term = last.term;
+    event->candidate_last_index = last.index;
+    event->waited_ns = campaign.waited_ns;
+    event->extra = raft->role == CANDIDATE || raft->role == role;
+
+    raft->role = role;
+    raft->leader = PEER_NONE;
+    raft->votes = 0;
+    reset_election_timer(raft);
+}
+
+/* [T §9.6] A pre-candidate asks whether it could win the next term, without starting that term. */
+void become_pre_candidate(struct raft *raft, struct update *update, struct campaign campaign)
+{
+    raft->voted_for = raft->config.rules->vote_of_pre_candidate(raft);
+    begin_campaign(raft, update, PRE_CANDIDATE, campaign);
+
+    request_votes(raft, MESSAGE_PRE_VOTE_REQUEST, raft->current_term + 1, false, update);
+    count_pre_vote(raft, raft->config.self, update);
 }
 
 /* [R §5.2] A candidate "increments its current term and transitions to candidate state. It then
  * votes for itself and issues RequestVote RPCs in parallel". It sends all requests without waiting
- * for replies. `waited_ns` is how long it has waited for a leader, or 0 if the user triggered the
- * election. */
-void become_candidate(struct raft *raft, struct update *update, uint64_t waited_ns)
+ * for replies. Its own vote counts after INPUT_STORED, when it is on disk. */
+void become_candidate(struct raft *raft, struct update *update, struct campaign campaign)
 {
-    CHECK(raft->role != LEADER);
-    bool is_retry = raft->role == CANDIDATE;
-    raft->role = CANDIDATE;
     raft->current_term++;
     raft->voted_for = raft->config.self;
-    raft->leader = PEER_NONE;
-    raft->votes = 0; /* the candidate's own vote counts after INPUT_STORED, when it is on disk */
     update->save_term_and_vote = true;
-    reset_election_timer(raft);
+    begin_campaign(raft, update, CANDIDATE, campaign);
 
-    struct entry_id last = log_last(&raft->log);
-    struct trace_event *event = raft_trace(raft, update, TRACE_BECAME_CANDIDATE, 0);
-    event->candidate_last_term = last.term;
-    event->candidate_last_index = last.index;
-    event->waited_ns = waited_ns;
-    event->extra = is_retry;
-    for (uint32_t id = 1; id <= raft->config.slots; id++)
-        if (id != raft->config.self)
-            send_after_write(raft, update, MESSAGE_VOTE_REQUEST, id)->last = last;
+    request_votes(raft, MESSAGE_VOTE_REQUEST, raft->current_term, campaign.is_transfer, update);
 }
 
 void become_leader(struct raft *raft, struct update *update)
@@ -153,54 +181,85 @@ void become_leader(struct raft *raft, struct update *update)
     raft->leader = raft->config.self;
     raft->election_deadline_ns = TIME_NEVER;
     raft->heartbeat_deadline_ns = raft->now_ns + raft->config.heartbeat_ns;
-    raft->notify_deadline_ns = TIME_NEVER;
+    raft->quorum_check_ns = raft->now_ns + raft->config.election_max_ns;
+    raft->has_sent_timeout_now = false;
 
     struct trace_event *event = raft_trace(raft, update, TRACE_BECAME_LEADER, 0);
-    event->votes = peer_count(raft->votes);
-    event->voters = raft->config.slots;
+    event->votes = peer_count(raft->votes & raft->configuration.voters);
+    event->voters = peer_count(raft->configuration.voters);
     event->leader_last_index = raft->log.last_index;
     event->leader_last_term = log_last(&raft->log).term;
     event->extra = raft->config.noop_on_election;
-    for (uint32_t id = 1; id <= raft->config.slots; id++)
-        raft->followers[id] = (struct follower){
-            .next_index = raft->log.last_index + 1, /* initial value from the paper [R Fig.2] */
-            .match_index = 0,
-            .probing = true,
-            /* a new leader "sends heartbeat messages to all of the other servers" [R §5.2] */
-            .heartbeat_due = true,
-        };
+    end_transfer(raft, update);
+
+    /* forget the followers of earlier terms, including those that are no longer members */
+    add_recipients(raft, peers_up_to(raft->config.slots));
+    raft->recipients &= configuration_members(&raft->configuration);
+
     /* a no-op entry lets the new leader commit entries from earlier terms [R §8] */
     if (raft->config.noop_on_election) append_entry(raft, update, raft->current_term);
+    /* an unfinished change must not wait for a heartbeat */
+    if (!is_membership_settled(raft)) raft->notify_deadline_ns = raft->now_ns;
 }
 
 /* ---- inputs ---- */
 
-static void on_tick(struct raft *raft, struct update *update)
+static void on_election_timeout(struct raft *raft, uint64_t waited_ns, struct update *update)
 {
-    if (raft->role == LEADER) {
-        if (raft->now_ns < raft->heartbeat_deadline_ns) return;
-        raft->heartbeat_deadline_ns = raft->now_ns + raft->config.heartbeat_ns;
-        for (uint32_t id = 1; id <= raft->config.slots; id++)
-            raft->followers[id].heartbeat_due = true;
+    struct campaign campaign = { .waited_ns = waited_ns };
+    if (may_campaign(raft)) {
+        if (raft->config.features.pre_vote) become_pre_candidate(raft, update, campaign);
+        else become_candidate(raft, update, campaign);
         return;
     }
-    if (raft->now_ns < raft->election_deadline_ns) return;
-    become_candidate(raft, update, raft->now_ns - raft->timer_started_ns);
+
+    become_follower(raft, update, raft->current_term, PEER_NONE);
+    if (raft->leader != PEER_NONE) raft_trace(raft, update, TRACE_LEADER_LOST, raft->leader);
+    raft->leader = PEER_NONE;
+    reset_election_timer(raft);
 }
 
-static void on_timeout_now(struct raft *raft, struct update *update)
+/* The user's timeout acts like a jump of the clock, so it also ends the peer's promise. */
+static void on_forced_timeout(struct raft *raft, struct update *update)
 {
     if (raft->role == LEADER) return; /* a leader has no election timer */
-    raft_trace(raft, update, TRACE_TIMEOUT_FORCED, 0);
-    become_candidate(raft, update, 0);
+
+    raft->promise_end_ns = 0;
+    if (may_campaign(raft)) raft_trace(raft, update, TRACE_TIMEOUT_FORCED, 0);
+    on_election_timeout(raft, 0, update);
+}
+
+static void on_heartbeat_timeout(struct raft *raft)
+{
+    if (raft->role != LEADER) return;
+
+    raft->heartbeat_deadline_ns = raft->now_ns + raft->config.heartbeat_ns;
+    schedule_heartbeats(raft, raft->recipients);
+}
+
+static void on_tick(struct raft *raft, struct update *update)
+{
+    if (raft->now_ns >= raft->transfer.deadline_ns) end_transfer(raft, update);
+    if (raft->role == LEADER && raft->config.features.check_quorum) check_quorum(raft, update);
+    if (raft->now_ns >= raft->heartbeat_deadline_ns) on_heartbeat_timeout(raft);
+    if (raft->now_ns >= raft->election_deadline_ns)
+        on_election_timeout(raft, raft->now_ns - raft->timer_started_ns, update);
+}
+
+/* A leader that hands over keeps its log as it is, so that its successor can win [T §3.10]. */
+bool raft_accepts_proposals(const struct raft *raft)
+{
+    bool is_leaving = !peer_in(configuration_voters(&raft->configuration), raft->config.self);
+    return raft->role == LEADER && raft->transfer.target == PEER_NONE && !is_leaving;
 }
 
 static void on_propose(struct raft *raft, struct update *update)
 {
     update->proposed = (struct entry_id){ 0, 0 };
-    if (raft->role != LEADER) return;
+    if (!raft_accepts_proposals(raft)) return;
+
     append_entry(raft, update, raft->current_term);
-    update->proposed = log_last(&raft->log);
+    update->proposed = (struct entry_id){ raft->current_term, raft->log.last_index };
     if (raft->proposed_from == 0) raft->proposed_from = update->proposed.index;
 }
 
@@ -208,10 +267,11 @@ static void on_message(struct raft *raft, const struct message *message, struct 
 {
     CHECK(message->to == raft->config.self); /* the host drops messages for other peers */
     CHECK(message->from != raft->config.self);
-    /* [R §5.1] "If one server's current term is smaller than the other's, then it updates its
-     * current term". After this, no handler sees a message with a newer term. */
-    if (message->term > raft->current_term)
+
+    /* after this, only votes and pre-votes can have a newer term */
+    if (message->term > raft->current_term && raft->config.rules->adopts_term(raft, message))
         become_follower(raft, update, message->term, message->from);
+
     switch (message->kind) {
     case MESSAGE_VOTE_REQUEST: on_vote_request(raft, message, update); break;
     case MESSAGE_VOTE_REPLY: on_vote_reply(raft, message, update); break;
@@ -219,18 +279,30 @@ static void on_message(struct raft *raft, const struct message *message, struct 
     case MESSAGE_APPEND_REPLY: on_append_reply(raft, message, update); break;
     case MESSAGE_SNAPSHOT_REQUEST: on_snapshot_request(raft, message, update); break;
     case MESSAGE_SNAPSHOT_REPLY: on_snapshot_reply(raft, message, update); break;
-    case MESSAGE_TIMEOUT_NOW:
-        /* the peer is told to start an election now, as in a leadership transfer [T §3.10] */
-        if (message->term == raft->current_term) on_timeout_now(raft, update);
-        break;
+    case MESSAGE_TIMEOUT_NOW: on_timeout_now(raft, message, update); break;
+    case MESSAGE_PRE_VOTE_REQUEST: on_pre_vote_request(raft, message, update); break;
+    case MESSAGE_PRE_VOTE_REPLY: on_pre_vote_reply(raft, message, update); break;
+    case MESSAGE_READ_INDEX_REQUEST: on_read_index_request(raft, message); break;
+    case MESSAGE_READ_INDEX_REPLY: on_read_index_reply(raft, message, update); break;
     default: CHECK(false);
     }
+}
+
+static void on_flush(struct raft *raft, struct update *update)
+{
+    if (raft->role == LEADER && !is_membership_settled(raft)) advance_membership(raft, update);
+    if (raft->reads.wanted > raft->reads.confirmed) advance_reads(raft, update);
+    if (raft->role != LEADER) return;
+
+    if (raft->transfer.target != PEER_NONE) advance_transfer(raft, update);
+    flush_appends(raft, update);
 }
 
 static void on_stored(struct raft *raft, uint64_t index, struct update *update)
 {
     CHECK(index <= raft->log.last_index);
     raft->durable_index = index;
+
     if (raft->role == CANDIDATE) count_vote(raft, raft->config.self, raft->current_term, update);
     if (raft->role == LEADER) advance_leader_commit(raft, update);
 }
@@ -247,19 +319,24 @@ void raft_step(struct raft *raft, const struct input *input, struct update *upda
     CHECK(input->now_ns >= raft->now_ns);
     raft->now_ns = input->now_ns;
     raft->random ^= input->random;
+
     switch (input->kind) {
     case INPUT_TICK: on_tick(raft, update); break;
     case INPUT_MESSAGE: on_message(raft, input->message, update); break;
     case INPUT_PROPOSE: on_propose(raft, update); break;
-    case INPUT_TIMEOUT_NOW: on_timeout_now(raft, update); break;
-    case INPUT_FLUSH: flush_appends(raft, update); break;
+    case INPUT_TIMEOUT_NOW: on_forced_timeout(raft, update); break;
+    case INPUT_HEARTBEAT_NOW: on_heartbeat_timeout(raft); break;
+    case INPUT_CHANGE: on_change(raft, input->change, update); break;
+    case INPUT_READ: raft->reads.wanted = raft_read_ticket(raft); break;
+    case INPUT_FLUSH: on_flush(raft, update); break;
     case INPUT_SENT_PARTLY: on_sent_partly(raft, input->message, input->index); break;
     case INPUT_STORED: on_stored(raft, input->index, update); break;
     case INPUT_APPLIED: on_applied(raft, input->index); break;
     case INPUT_COMPACT: on_compact(raft, input->index, update); break;
     case INPUT_CHUNK_STORED: on_chunk_stored(raft, input->index, update); break;
-    case INPUT_INSTALLED: on_installed(raft, update); break;
+    case INPUT_INSTALLED: on_installed(raft, input->configuration, update); break;
     }
+
     uint64_t limit = raft->config.rules->apply_limit(raft);
     update->apply_to = limit > raft->last_applied ? limit : 0;
     raft_check(raft);
@@ -275,32 +352,46 @@ void raft_init(struct raft *raft, const struct raft_config *config, uint64_t ter
     CHECK(config->slots <= PEER_MAX);
     CHECK(config->election_min_ns <= config->election_max_ns);
     CHECK(config->window >= 1);
+    CHECK(config->voters <= config->slots);
+    if (config->features.reads == READS_LEASE) CHECK(config->features.check_quorum);
+
     memset(raft, 0, sizeof(*raft));
     raft->config = *config;
     if (raft->config.rules == NULL) raft->config.rules = &rules_raft;
+
     raft->current_term = term;
     raft->voted_for = voted_for;
     raft->log = *log;
-    raft->configuration = configuration_initial(config->slots);
+    raft->configuration = raft->previous_configuration = initial_configuration(raft);
     raft->durable_index = log->last_index;
     raft->commit_index = raft->last_applied = log->first_index - 1;
+
     raft->now_ns = now_ns;
     raft->random = random;
     raft->heartbeat_deadline_ns = raft->notify_deadline_ns = TIME_NEVER;
+    raft->change.deadline_ns = raft->transfer.deadline_ns = TIME_NEVER;
+    raft->promise_end_ns = raft->config.rules->promise_after_restart(raft);
+    /* a reply to a request from before the restart must not match a new request */
+    raft->reads.started = raft->reads.confirmed = random / 2 + 1;
+    raft->reads.asked_ns = TIME_NEVER;
     reset_election_timer(raft);
     raft_check(raft);
 }
 
 uint64_t raft_deadline(const struct raft *raft)
 {
-    if (raft->role != LEADER) return raft->election_deadline_ns;
-    return MIN_OF(raft->heartbeat_deadline_ns, raft->notify_deadline_ns);
+    uint64_t request_ns = MIN_OF(raft->change.deadline_ns, raft->transfer.deadline_ns);
+    if (raft->role != LEADER) return MIN_OF(request_ns, raft->election_deadline_ns);
+
+    uint64_t due_ns = MIN_OF(raft->heartbeat_deadline_ns, raft->notify_deadline_ns);
+    if (raft->config.features.check_quorum) due_ns = MIN_OF(due_ns, raft->quorum_check_ns);
+    return MIN_OF(due_ns, request_ns);
 }
 
 bool update_has_room(const struct update *update)
 {
-    return update->after_write_count + PEER_MAX <= UPDATE_AFTER_WRITE_MAX &&
-           update->trace_count + 16 + APPEND_EVENTS_MAX <= UPDATE_EVENTS_MAX;
+    return update->after_write_count + 3 * PEER_MAX <= UPDATE_AFTER_WRITE_MAX &&
+           update->trace_count + 32 + APPEND_EVENTS_MAX <= UPDATE_EVENTS_MAX;
 }
 
 void update_reset(struct update *update)
@@ -308,6 +399,7 @@ void update_reset(struct update *update)
     update->before_write_count = update->after_write_count = update->trace_count = 0;
     update->save_term_and_vote = update->store_chunk = false;
     update->save_log_from = update->apply_to = 0;
+    update->change_started = update->change_ended = CHANGE_PENDING;
     update->proposed = (struct entry_id){ 0, 0 };
 }
 
@@ -320,10 +412,13 @@ void raft_check(const struct raft *raft)
     CHECK_RAFT(raft->durable_index <= log->last_index, DISK_PAST_LOG);           /* (I2) */
     CHECK_RAFT(log_last(log).term <= raft->current_term, ENTRY_FROM_FUTURE);     /* (I3) */
     if (raft->role == FOLLOWER) return;
-    CHECK_RAFT(raft->voted_for == raft->config.self, NO_OWN_VOTE); /* (I4) */
+
+    if (raft->role != PRE_CANDIDATE)
+        CHECK_RAFT(raft->voted_for == raft->config.self, NO_OWN_VOTE); /* (I4) */
     uint32_t leader = raft->role == LEADER ? raft->config.self : PEER_NONE;
     CHECK_RAFT(raft->leader == leader, FOLLOWS_RIVAL); /* (I6) */
     if (raft->role != LEADER) return;
+
     /* each follower's indexes are in range (I5) */
     for (uint32_t id = 1; id <= raft->config.slots; id++) {
         const struct follower *follower = &raft->followers[id];

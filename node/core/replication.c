@@ -22,11 +22,13 @@ static void reject_append(struct raft *raft, const struct message *append, struc
         event->last_index = log->last_index;
         return;
     }
+
     uint64_t term = log_term(log, append->prev.index);
     reply->conflict.term = term;
     reply->conflict.index = append->prev.index < log->first_index
                                 ? log->first_index
                                 : log_first_with_same_term(log, append->prev.index);
+
     struct trace_event *event = raft_trace(raft, update, TRACE_APPEND_REJECTED_PREV, append->from);
     event->prev_index = append->prev.index;
     event->prev_term = append->prev.term;
@@ -40,8 +42,10 @@ static void append_new_entries(struct raft *raft, const struct message *append,
     struct log *log = &raft->log;
     uint64_t from = raft->config.rules->first_conflict(log, append);
     if (from != 0) truncate_log(raft, update, from, append->from);
-    uint64_t last_new = append->prev.index + append->count;
+
+    uint64_t first_new = log->last_index + 1, last_new = append->prev.index + append->count;
     if (last_new <= log->last_index) return;
+
     /* add one event for each term, up to APPEND_EVENTS_MAX events */
     struct trace_event *event = NULL;
     uint32_t event_count = 0;
@@ -56,6 +60,7 @@ static void append_new_entries(struct raft *raft, const struct message *append,
         event->last_index = log->last_index;
         event->entry_term = term;
     }
+    if (append->entries != NULL) receive_configurations(raft, append, first_new, update);
 }
 
 /* Handle an append request. The step numbers are those of the paper [R Fig.2 AppendEntries RPC,
@@ -66,6 +71,7 @@ void on_append_request(struct raft *raft, const struct message *append, struct u
     uint64_t term = rules->append_reply_term(raft, append);
     /* two leaders in one term are impossible in Raft: ignore the message */
     if (append->term == term && raft->role == LEADER) return;
+
     struct message *reply = send_after_write(raft, update, MESSAGE_APPEND_REPLY, append->from);
     reply->prev = append->prev;
     reply->term = term;
@@ -76,12 +82,15 @@ void on_append_request(struct raft *raft, const struct message *append, struct u
             append->term;
         return;
     }
+
     /* [R §5.2] a candidate recognizes the leader and returns to follower state */
-    follow_leader(raft, update, append->from);
+    follow_leader(raft, update, append);
+    reply->round = append->round;
     if (!rules->prev_matches(&raft->log, append->prev)) { /* step 2: check the previous entry */
         reject_append(raft, append, reply, update);
         return;
     }
+
     /* steps 3 and 4: delete conflicting entries, and append the new ones */
     append_new_entries(raft, append, update);
     advance_follower_commit(raft, append, update); /* step 5: advance the commit index */
@@ -91,6 +100,41 @@ void on_append_request(struct raft *raft, const struct message *append, struct u
 
 /* ---- leader ---- */
 
+void add_recipients(struct raft *raft, peer_set peers)
+{
+    for (uint32_t id = 1; id <= raft->config.slots; id++) {
+        if (!peer_in(peers, id)) continue;
+
+        raft->followers[id] = (struct follower){
+            .next_index = raft->log.last_index + 1, /* initial value from the paper [R Fig.2] */
+            .probing = true,
+            /* a new leader "sends heartbeat messages to all of the other servers" [R §5.2] */
+            .heartbeat_due = true,
+            .replied_ns = raft->now_ns,
+        };
+        if (id != raft->config.self) raft->recipients |= peer_bit(id);
+    }
+}
+
+void schedule_heartbeats(struct raft *raft, peer_set peers)
+{
+    for (uint32_t id = 1; id <= raft->config.slots; id++)
+        if (peer_in(peers, id)) raft->followers[id].heartbeat_due = true;
+}
+
+struct follower *accept_reply(struct raft *raft, const struct message *reply)
+{
+    bool is_current = raft->role == LEADER && reply->term == raft->current_term;
+    if (!is_current || !peer_in(raft->recipients, reply->from)) return NULL;
+
+    struct follower *follower = &raft->followers[reply->from];
+    follower->replied_ns = raft->now_ns;
+    follower->echoed.number = MAX_OF(follower->echoed.number, reply->round.number);
+    follower->echoed.sent_ns = MAX_OF(follower->echoed.sent_ns, reply->round.sent_ns);
+    raft->change.catch_up.replied |= peer_bit(reply->from);
+    return follower;
+}
+
 static void on_rejected_append(struct raft *raft, struct follower *follower,
                                const struct message *reply, struct update *update)
 {
@@ -98,10 +142,12 @@ static void on_rejected_append(struct raft *raft, struct follower *follower,
     if (reply->prev.index <= follower->match_index) return;
     /* ignore the reply to an earlier probe */
     if (follower->probing && reply->prev.index + 1 != follower->next_index) return;
+
     struct trace_event *event = raft_trace(raft, update, TRACE_BACKED_OFF, reply->from);
     event->old_index = follower->next_index;
     follower->next_index = raft->config.rules->new_next_index(raft, follower, reply);
     event->new_index = follower->next_index;
+
     follower->probing = true;
     follower->waiting = false;
     follower->chunk_offset = 0;
@@ -109,15 +155,15 @@ static void on_rejected_append(struct raft *raft, struct follower *follower,
 
 void on_append_reply(struct raft *raft, const struct message *reply, struct update *update)
 {
-    if (raft->role != LEADER) return;
-    if (reply->term != raft->current_term) return;
+    struct follower *follower = accept_reply(raft, reply);
+    if (follower == NULL) return;
     /* ignore a reply about an entry that the leader does not have */
     if (MAX_OF(reply->prev.index, reply->match_index) > raft->log.last_index) return;
-    struct follower *follower = &raft->followers[reply->from];
     if (!reply->success) {
         on_rejected_append(raft, follower, reply, update);
         return;
     }
+
     uint64_t match = raft->config.rules->new_match_index(follower, reply->match_index);
     bool moved = match != follower->match_index;
     if (match < follower->match_index) {
@@ -125,6 +171,7 @@ void on_append_reply(struct raft *raft, const struct message *reply, struct upda
         event->old_index = follower->match_index;
         event->new_index = match;
     }
+
     follower->match_index = match;
     if (follower->probing) follower->next_index = match + 1;
     else follower->next_index = MAX_OF(follower->next_index, match + 1);
@@ -142,6 +189,8 @@ static void send_append(struct raft *raft, uint32_t id, uint32_t count, struct u
     append->prev.term = log_term(&raft->log, append->prev.index);
     append->count = count;
     append->commit_index = raft->commit_index;
+    append->round = current_round(raft);
+
     follower->next_index += count;
     follower->sent_commit_index = raft->commit_index;
     follower->waiting = follower->probing;
@@ -152,6 +201,7 @@ static void send_append(struct raft *raft, uint32_t id, uint32_t count, struct u
 static uint32_t count_sendable(const struct raft *raft, const struct follower *follower)
 {
     if (follower->probing) return 0;
+
     uint64_t in_flight = follower->next_index - 1 - follower->match_index;
     uint64_t missing = raft->log.last_index + 1 - follower->next_index;
     uint64_t window = in_flight < raft->config.window ? raft->config.window - in_flight : 0;
@@ -167,19 +217,36 @@ void trace_proposed(struct raft *raft, struct update *update)
     raft->proposed_from = 0;
 }
 
+void append_own_entry(struct raft *raft, enum proposal_kind proposal, struct update *update)
+{
+    trace_proposed(raft, update);
+    append_entry(raft, update, raft->current_term);
+
+    struct trace_event *event = raft_trace(raft, update, TRACE_PROPOSED, 0);
+    event->first_index = event->last_index = raft->log.last_index;
+    event->extra = proposal;
+}
+
+void ensure_own_entry(struct raft *raft, struct update *update)
+{
+    if (log_last(&raft->log).term != raft->current_term)
+        append_own_entry(raft, PROPOSAL_EMPTY, update);
+}
+
 void flush_appends(struct raft *raft, struct update *update)
 {
-    if (raft->role != LEADER) return;
     trace_proposed(raft, update);
     bool is_notify_due = raft->now_ns >= raft->notify_deadline_ns;
     if (is_notify_due) raft->notify_deadline_ns = TIME_NEVER;
+
     for (uint32_t id = 1; id <= raft->config.slots; id++) {
         struct follower *follower = &raft->followers[id];
-        if (id == raft->config.self) continue;
+        if (!peer_in(raft->recipients, id)) continue;
         if (needs_snapshot(raft, id)) {
             send_snapshot(raft, id, update);
             continue;
         }
+
         uint32_t count = count_sendable(raft, follower);
         bool probe = follower->probing && !follower->waiting;
         bool commit_due =
@@ -198,5 +265,6 @@ void on_sent_partly(struct raft *raft, const struct message *append, uint64_t se
     CHECK(append->term == raft->current_term);
     CHECK(sent_to >= append->prev.index);
     CHECK(sent_to < follower->next_index);
+
     follower->next_index = sent_to + 1;
 }

@@ -17,6 +17,8 @@ void raft_restore(struct raft *raft, const struct raft_image *image)
     raft->votes = image->votes;
     raft->incoming_snapshot = (struct incoming_snapshot){ 0 };
     raft->proposed_from = 0;
+    raft->recipients = configuration_members(&image->configuration) & ~peer_bit(image->self);
+    raft->change.deadline_ns = raft->transfer.deadline_ns = TIME_NEVER;
 
     bool is_leader = image->role == LEADER;
     raft->now_ns = raft->random = raft->timer_started_ns = 0;

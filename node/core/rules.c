@@ -22,6 +22,15 @@ static bool resets_election_timer(const struct raft *raft, const struct message 
     return granted || (is_from_leader && request->term == raft->current_term);
 }
 
+/* [R §5.1] "If one server's current term is smaller than the other's, then it updates its current
+ * term". The exceptions are terms that are only proposed [T §9.6], and candidates that would depose
+ * a working leader [T §4.2.3]. */
+static bool adopts_term(const struct raft *raft, const struct message *message)
+{
+    if (message_has_proposed_term(message->kind, message->granted)) return false;
+    return !is_disruptive(raft, message);
+}
+
 /* [R Fig.2] "votedFor: candidateId that received vote in current term (or null if none)" */
 static uint32_t vote_in_new_term(const struct raft *raft, uint64_t new_term)
 {
@@ -43,10 +52,24 @@ static bool is_valid_vote(const struct raft *raft, const struct message *reply)
 }
 
 /* [R §5.2] A quorum is "a majority of the servers in the full cluster", including those that are
- * down. */
+ * down. A joint configuration needs "separate majorities" of both sets [R §6]. */
 static bool is_quorum(const struct configuration *configuration, peer_set set)
 {
     return configuration_has_quorum(configuration, set);
+}
+
+uint64_t quorum_value(const struct raft *raft, const uint64_t *values, uint64_t floor)
+{
+    uint64_t best = floor;
+    for (uint32_t peer = 1; peer <= raft->config.slots; peer++) {
+        if (values[peer] <= best) continue;
+
+        peer_set reached = 0;
+        for (uint32_t id = 1; id <= raft->config.slots; id++)
+            if (values[id] >= values[peer]) reached |= peer_bit(id);
+        if (raft->config.rules->is_quorum(&raft->configuration, reached)) best = values[peer];
+    }
+    return best;
 }
 
 /* [R Fig.2 AppendEntries 1, results] An append request is checked against the current term, just
@@ -105,6 +128,7 @@ static uint64_t new_next_index(const struct raft *raft, const struct follower *f
         uint64_t last = log_last_of_term(&raft->log, rejection->conflict.term);
         if (last != 0 && last < rejection->prev.index) next = last + 1;
     }
+
     next = MIN_OF(next, rejection->prev.index);
     return MAX_OF(next, follower->match_index + 1);
 }
@@ -144,27 +168,17 @@ static uint64_t own_match_index(const struct raft *raft)
     return raft->durable_index;
 }
 
-static uint64_t match_index_of(const struct raft *raft, uint32_t id)
-{
-    return id == raft->config.self ? raft->config.rules->own_match_index(raft)
-                                   : raft->followers[id].match_index;
-}
-
 /* [R §5.3, §5.4.2] Return the highest index whose entry is on a majority of the peers and belongs
  * to the current term. If there is none, the commit index does not change. */
 static uint64_t leader_commit_index(const struct raft *raft)
 {
-    uint32_t peers = raft->config.slots;
-    uint64_t best = raft->commit_index;
-    for (uint32_t peer = 1; peer <= peers; peer++) {
-        uint64_t index = match_index_of(raft, peer);
-        if (index <= best || log_term(&raft->log, index) != raft->current_term) continue;
-        peer_set holders = 0;
-        for (uint32_t id = 1; id <= peers; id++)
-            if (match_index_of(raft, id) >= index) holders |= peer_bit(id);
-        if (raft->config.rules->is_quorum(&raft->configuration, holders)) best = index;
-    }
-    return best;
+    uint64_t matched[PEER_MAX + 1];
+    for (uint32_t id = 1; id <= raft->config.slots; id++)
+        matched[id] = raft->followers[id].match_index;
+    matched[raft->config.self] = raft->config.rules->own_match_index(raft);
+
+    uint64_t index = quorum_value(raft, matched, raft->commit_index);
+    return log_term(&raft->log, index) == raft->current_term ? index : raft->commit_index;
 }
 
 /* [R Fig.2 AppendEntries 5] The new commit index is "min(leaderCommit, index of last new entry)",
@@ -181,8 +195,8 @@ static uint64_t apply_limit(const struct raft *raft)
     return raft->commit_index;
 }
 
-/* [R §8] Reads must always go through the log: a leader may have been deposed without knowing it,
- * and a new leader does not yet know which entries are committed. */
+/* [R §8] A read must be confirmed, by the log or in another way: a leader may have been deposed
+ * without knowing it, and a new leader does not yet know which entries are committed. */
 static bool may_read_without_log(const struct raft *raft)
 {
     UNUSED(raft);
@@ -192,6 +206,7 @@ static bool may_read_without_log(const struct raft *raft)
 const struct rules rules_raft = {
     .election_timeout = election_timeout,
     .resets_election_timer = resets_election_timer,
+    .adopts_term = adopts_term,
     .vote_in_new_term = vote_in_new_term,
     .decide_vote = decide_vote,
     .is_log_up_to_date = is_log_up_to_date,
@@ -212,4 +227,14 @@ const struct rules rules_raft = {
     .follower_commit_index = follower_commit_index,
     .apply_limit = apply_limit,
     .may_read_without_log = may_read_without_log,
+    .vote_of_pre_candidate = vote_of_pre_candidate,
+    .is_leader_contact = is_leader_contact,
+    .quorum_contact = quorum_contact,
+    .change_obstacle = change_obstacle,
+    .may_leave_joint = may_leave_joint,
+    .undoes_configuration = undoes_configuration,
+    .takes_snapshot_configuration = takes_snapshot_configuration,
+    .confirmed_round = confirmed_round,
+    .lease_end = lease_end,
+    .promise_after_restart = promise_after_restart,
 };

@@ -9,7 +9,13 @@
 
 #include "node/core/raft.h"
 
-enum vote_decision { VOTE_GRANT, VOTE_REJECT_TERM, VOTE_REJECT_VOTED, VOTE_REJECT_LOG };
+enum vote_decision {
+    VOTE_GRANT,
+    VOTE_REJECT_TERM,
+    VOTE_REJECT_VOTED,
+    VOTE_REJECT_LOG,
+    VOTE_REJECT_LEADER
+};
 
 struct rules {
     /* Elections */
@@ -19,6 +25,8 @@ struct rules {
      * voted for the sender */
     bool (*resets_election_timer)(const struct raft *raft, const struct message *request,
                                   bool granted);
+    /* return true if this peer adopts the higher term of `message` */
+    bool (*adopts_term)(const struct raft *raft, const struct message *message);
     uint32_t (*vote_in_new_term)(const struct raft *raft, uint64_t new_term);
     enum vote_decision (*decide_vote)(const struct raft *raft, const struct message *request);
     bool (*is_log_up_to_date)(struct entry_id theirs, struct entry_id ours);
@@ -47,13 +55,55 @@ struct rules {
     uint64_t (*leader_commit_index)(const struct raft *raft);
     uint64_t (*follower_commit_index)(const struct raft *raft, const struct message *append);
     uint64_t (*apply_limit)(const struct raft *raft);
-    /* return true if this peer may answer a read from its own state, bypassing the log */
+    /* return true if this peer may answer a read at once, without confirming it */
     bool (*may_read_without_log)(const struct raft *raft);
+    /* Pre-vote and check-quorum */
+    uint32_t (*vote_of_pre_candidate)(const struct raft *raft);
+    /* return true if a request shows that a leader is alive; `granted` is this peer's reply */
+    bool (*is_leader_contact)(const struct raft *raft, const struct message *request, bool granted);
+    /* return the latest time since which a quorum has replied to this leader */
+    uint64_t (*quorum_contact)(const struct raft *raft);
+    /* Membership */
+    /* return why the leader may not append an entry for `request`, or CHANGE_PENDING if it may */
+    enum change_outcome (*change_obstacle)(const struct raft *raft,
+                                           const struct change_request *request);
+    bool (*may_leave_joint)(const struct raft *raft);
+    /* return true if deleting the entries from index `from` undoes the latest configuration */
+    bool (*undoes_configuration)(const struct raft *raft, uint64_t from);
+    /* return true if a snapshot that replaces the whole log also replaces the configuration */
+    bool (*takes_snapshot_configuration)(const struct raft *raft,
+                                         const struct configuration *snapshot);
+    /* Reads */
+    /* return the number of the latest round that a quorum has echoed */
+    uint64_t (*confirmed_round)(const struct raft *raft);
+    /* return the time at which a leader's lease ends, or 0 if it has none */
+    uint64_t (*lease_end)(const struct raft *raft);
+    /* return promise_end_ns for a peer that is starting */
+    uint64_t (*promise_after_restart)(const struct raft *raft);
 };
 
 extern const struct rules rules_raft;
-/* Decide whether to grant a vote. This rule is defined in election.c, next to the code that sends
- * the reply. */
+
+/* These rules are defined in the files of their features. */
 enum vote_decision decide_vote(const struct raft *raft, const struct message *request);
+uint32_t vote_of_pre_candidate(const struct raft *raft);
+bool is_leader_contact(const struct raft *raft, const struct message *request, bool granted);
+uint64_t quorum_contact(const struct raft *raft);
+enum change_outcome change_obstacle(const struct raft *raft, const struct change_request *request);
+bool may_leave_joint(const struct raft *raft);
+bool undoes_configuration(const struct raft *raft, uint64_t from);
+bool takes_snapshot_configuration(const struct raft *raft, const struct configuration *snapshot);
+uint64_t confirmed_round(const struct raft *raft);
+uint64_t lease_end(const struct raft *raft);
+uint64_t promise_after_restart(const struct raft *raft);
+
+/* Return the highest value that a quorum has reached, but at least `floor`. `values` has an element
+ * for each slot, by peer ID. */
+uint64_t quorum_value(const struct raft *raft, const uint64_t *values, uint64_t floor);
+/* Return true if an entry of the current term is committed. Only then does a leader know the real
+ * commit index [R §8]. */
+bool has_own_commit(const struct raft *raft);
+/* Return true for a vote request that must be refused without adopting its term. */
+bool is_disruptive(const struct raft *raft, const struct message *message);
 
 #endif

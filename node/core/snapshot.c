@@ -22,15 +22,19 @@ void send_snapshot(struct raft *raft, uint32_t id, struct update *update)
     struct follower *follower = &raft->followers[id];
     bool send_chunk = !follower->waiting;
     if (!send_chunk && !follower->heartbeat_due) return;
+
     if (send_chunk && follower->chunk_offset == 0) {
         struct trace_event *event = raft_trace(raft, update, TRACE_SNAPSHOT_SENDING, id);
         event->next_index = follower->next_index;
         event->log_first_index = raft->log.first_index;
     }
+
     struct message *request = send_before_write(raft, update, MESSAGE_SNAPSHOT_REQUEST, id);
     request->last = (struct entry_id){ raft->log.base_term, raft->log.first_index - 1 };
     request->has_chunk = send_chunk;
     request->offset = follower->chunk_offset;
+    request->round = current_round(raft);
+
     follower->has_sent_chunk = send_chunk;
     follower->waiting = true;
     follower->heartbeat_due = false;
@@ -38,9 +42,9 @@ void send_snapshot(struct raft *raft, uint32_t id, struct update *update)
 
 void on_snapshot_reply(struct raft *raft, const struct message *reply, struct update *update)
 {
-    if (raft->role != LEADER) return;
-    if (reply->term != raft->current_term) return;
-    struct follower *follower = &raft->followers[reply->from];
+    struct follower *follower = accept_reply(raft, reply);
+    if (follower == NULL) return;
+
     if (!reply->success) {
         /* Without progress, send only one chunk per heartbeat. Otherwise, a follower whose disk
          * fails would cause a busy loop, and each duplicate would cause another one. */
@@ -52,9 +56,11 @@ void on_snapshot_reply(struct raft *raft, const struct message *reply, struct up
         follower->chunk_offset = reply->offset;
         return;
     }
+
     /* ignore a reply about an entry that the leader does not have */
     if (reply->match_index > raft->log.last_index) return;
     if (reply->match_index < follower->match_index) return; /* ignore an outdated reply */
+
     follower->match_index = reply->match_index;
     follower->next_index = MAX_OF(follower->next_index, reply->match_index + 1);
     follower->chunk_offset = 0;
@@ -70,9 +76,11 @@ void on_compact(struct raft *raft, uint64_t index, struct update *update)
     CHECK(index <= raft->last_applied);
     CHECK(index <= raft->durable_index);
     if (index < raft->log.first_index) return;
+
     log_compact(&raft->log, index);
     raft_trace(raft, update, TRACE_COMPACTED, 0)->index = index;
     if (raft->role != LEADER) return;
+
     for (uint32_t id = 1; id <= raft->config.slots; id++) {
         struct follower *follower = &raft->followers[id];
         if (id == raft->config.self || follower->probing || !needs_snapshot(raft, id)) continue;
@@ -84,11 +92,17 @@ void on_compact(struct raft *raft, uint64_t index, struct update *update)
 
 /* ---- follower ---- */
 
+static bool follows_leader_of(const struct raft *raft, uint64_t term)
+{
+    return raft->role == FOLLOWER && raft->current_term == term && raft->leader != PEER_NONE;
+}
+
 static struct message *reply_to_snapshot(struct raft *raft, struct entry_id last,
                                          struct update *update)
 {
     struct message *reply = send_after_write(raft, update, MESSAGE_SNAPSHOT_REPLY, raft->leader);
     reply->last = last;
+    reply->round = raft->heard_round;
     return reply;
 }
 
@@ -102,14 +116,16 @@ void on_snapshot_request(struct raft *raft, const struct message *request, struc
         return;
     }
     if (raft->role == LEADER) return; /* two leaders in one term are impossible in Raft */
+
     if (raft->config.rules->resets_election_timer(raft, request, false)) reset_election_timer(raft);
-    follow_leader(raft, update, request->from);
+    follow_leader(raft, update, request);
     if (!raft->config.rules->is_newer_snapshot(raft, request->last)) {
         struct message *reply = reply_to_snapshot(raft, request->last, update);
         reply->success = true;
         reply->match_index = request->last.index;
         return;
     }
+
     bool is_same_snapshot = incoming->term == request->term &&
                             incoming->last.index == request->last.index &&
                             incoming->last.term == request->last.term;
@@ -118,12 +134,14 @@ void on_snapshot_request(struct raft *raft, const struct message *request, struc
             reply_to_snapshot(raft, request->last, update)->offset = incoming->offset;
         return;
     }
+
     if (!is_same_snapshot)
         *incoming = (struct incoming_snapshot){ .term = request->term, .last = request->last };
     if (!request->has_chunk || request->offset != incoming->offset) {
         reply_to_snapshot(raft, request->last, update)->offset = incoming->offset;
         return;
     }
+
     incoming->storing = true;
     update->store_chunk = true;
 }
@@ -134,7 +152,8 @@ void on_chunk_stored(struct raft *raft, uint64_t next_offset, struct update *upd
     CHECK(incoming->storing);
     incoming->storing = false;
     incoming->offset = next_offset;
-    if (incoming->term != raft->current_term || raft->role != FOLLOWER) {
+
+    if (!follows_leader_of(raft, incoming->term)) {
         /* the chunk is from a former leader; the new one sends its own snapshot */
         *incoming = (struct incoming_snapshot){ 0 };
         return;
@@ -144,7 +163,8 @@ void on_chunk_stored(struct raft *raft, uint64_t next_offset, struct update *upd
 
 /* [R Fig.13 InstallSnapshot 6-8] The snapshot contains only committed entries, so it stays valid
  * even if the term has changed in the meantime. */
-void on_installed(struct raft *raft, struct update *update)
+void on_installed(struct raft *raft, const struct configuration *configuration,
+                  struct update *update)
 {
     struct incoming_snapshot installed = raft->incoming_snapshot;
     struct entry_id last = installed.last;
@@ -152,20 +172,24 @@ void on_installed(struct raft *raft, struct update *update)
     raft->incoming_snapshot = (struct incoming_snapshot){ 0 };
     /* a newer snapshot is already installed, so ignore this one */
     if (last.index < raft->log.first_index) return;
+
     if (raft->config.rules->keeps_later_entries(&raft->log, last)) {
         log_compact(&raft->log, last.index);
         if (update->save_log_from != 0)
             update->save_log_from = MAX_OF(update->save_log_from, last.index + 1);
     } else {
         log_reset(&raft->log, last);
+        install_configuration(raft, configuration, update);
         raft->durable_index = last.index;
         /* make the host delete the later entries from the disk */
         update->save_log_from = last.index + 1;
     }
+
     raft->durable_index = MAX_OF(raft->durable_index, last.index);
     raft->last_applied = MAX_OF(raft->last_applied, last.index);
     set_commit_index(raft, update, MAX_OF(raft->commit_index, last.index), TRACE_COMMIT_LEARNED);
-    if (installed.term != raft->current_term || raft->role != FOLLOWER) return;
+    if (!follows_leader_of(raft, installed.term)) return;
+
     struct message *reply = reply_to_snapshot(raft, last, update);
     reply->success = true;
     reply->match_index = last.index;

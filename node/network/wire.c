@@ -75,6 +75,12 @@ void wire_encode(const struct packet *packet, uint8_t *to)
     memcpy(to, &frame.checksum, sizeof(frame.checksum));
 }
 
+static bool is_valid_entry(const struct entry *entry)
+{
+    struct configuration ignored;
+    return entry->kind != ENTRY_CONFIGURATION || configuration_from_entry(entry, 0, &ignored);
+}
+
 /* Decode the entries of a packet. Check every length against the remaining bytes, and reject terms
  * that decrease [R §5.3]. */
 static err_t decode_entries(const uint8_t *at, size_t left, struct wire_scratch *scratch,
@@ -94,6 +100,7 @@ static err_t decode_entries(const uint8_t *at, size_t left, struct wire_scratch 
         term = header.term;
         scratch->entries[i] = (struct entry){ header.term, header.kind, header.bytes, at };
         scratch->terms[i] = header.term;
+        if (!is_valid_entry(&scratch->entries[i])) return ERR_CORRUPT;
         at += align_up(header.bytes);
         left -= align_up(header.bytes);
     }
@@ -150,6 +157,8 @@ void message_from_packet(const struct packet *packet, struct message *message)
         .match_index = frame->raft.match_index,
         .conflict = frame->raft.conflict,
         .terms = packet->terms,
+        .entries = packet->entries,
+        .round = frame->round,
     };
     if (!is_snapshot(frame->kind)) return;
     message->commit_index = 0;
@@ -167,6 +176,7 @@ void packet_from_message(const struct message *message, struct packet *packet)
             .flag = message->granted,
             .count = message->count,
             .term = message->term,
+            .round = message->round,
             .raft = {
                 .prev = message->prev,
                 .conflict = message->conflict,

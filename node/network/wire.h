@@ -27,6 +27,7 @@
     X(BAD, "invalid command")                                                                      \
     X(REFUSED, "the node refused the command")                                                     \
     X(OUTCOME_UNKNOWN, "the node does not know the outcome")                                       \
+    X(HANDING_OVER, "the leader is handing over to another peer")                                  \
     X(UNSUPPORTED, "nodes support only the operations get, put and cas")
 #define REPLY_ENUM(name, text) REPLY_##name,
 enum reply_status { REPLY_LIST(REPLY_ENUM) };
@@ -52,6 +53,7 @@ struct frame {
     uint64_t sequence;
     uint64_t sent_ns; /* cluster time at which the message was sent */
     uint64_t term;
+    struct round round;
     union {
         struct { /* for the paper's RPCs: the same fields as in struct message */
             struct entry_id prev, conflict;
@@ -66,7 +68,8 @@ struct frame {
         struct {              /* for requests from clients and the supervisor */
             uint64_t request; /* request number, echoed in the reply */
             /* reply to `start`: index of the new entry; reply to `applied`: index of the first
-             * entry */
+             * entry; reply to a read that is not in the log: the last applied index; reply to a
+             * change, whose body is a struct change_request: enum change_outcome */
             uint64_t index;
             uint32_t status; /* enum reply_status */
             uint32_t leader; /* ID of the current leader, or 0 if it is unknown */
@@ -75,7 +78,7 @@ struct frame {
         struct node_rpc node; /* for MESSAGE_NODE */
     };
 };
-_Static_assert(sizeof(struct frame) == 96,
+_Static_assert(sizeof(struct frame) == 112,
                "the checksum covers all bytes, so there must be no padding");
 /* The union members have equal sizes, because an initializer clears only the member that it
  * names. */

@@ -115,12 +115,23 @@ static void every_bug_has_a_plan(void **state)
 typedef void function(void);
 /* The names of the functions in struct rules and struct turn_rules, in the same order. */
 static const char *const rule_names[] = {
-    "election_timeout",    "resets_election_timer", "vote_in_new_term",    "decide_vote",
-    "is_log_up_to_date",   "is_valid_vote",         "is_quorum",           "append_reply_term",
-    "prev_matches",        "first_conflict",        "acknowledged_index",  "new_match_index",
-    "new_next_index",      "last_kept_index",       "needs_snapshot",      "is_newer_snapshot",
-    "keeps_later_entries", "own_match_index",       "leader_commit_index", "follower_commit_index",
-    "apply_limit",         "may_read_without_log",
+    "election_timeout",      "resets_election_timer",
+    "adopts_term",           "vote_in_new_term",
+    "decide_vote",           "is_log_up_to_date",
+    "is_valid_vote",         "is_quorum",
+    "append_reply_term",     "prev_matches",
+    "first_conflict",        "acknowledged_index",
+    "new_match_index",       "new_next_index",
+    "last_kept_index",       "needs_snapshot",
+    "is_newer_snapshot",     "keeps_later_entries",
+    "own_match_index",       "leader_commit_index",
+    "follower_commit_index", "apply_limit",
+    "may_read_without_log",  "vote_of_pre_candidate",
+    "is_leader_contact",     "quorum_contact",
+    "change_obstacle",       "may_leave_joint",
+    "undoes_configuration",  "takes_snapshot_configuration",
+    "confirmed_round",       "lease_end",
+    "promise_after_restart",
 };
 static const char *const turn_rule_names[] = { "pack", "apply", "deposed_reply",
                                                "heartbeat_snapshot" };

@@ -328,7 +328,7 @@ static void invalid_messages_do_not_stop_a_peer(void **state)
     uint64_t leaders = 0;
     for (uint32_t round = 0; round < 3000; round++) {
         struct raft raft;
-        make(&raft, (enum role)(round % ROLE_COUNT));
+        make(&raft, (enum role)(round % (LEADER + 1)));
         if (raft.role == LEADER) turn_input(&raft, INPUT_PROPOSE, 0);
         for (uint32_t i = 0; i < 8; i++) {
             uint64_t any[6];

@@ -1,0 +1,74 @@
+/* node/core/transfer.c - hands the leadership to another voter [T §3.10]. The leader stops
+ * accepting writes, brings the target up to date and sends it TimeoutNow. The target starts an
+ * election at once, long before any timer expires. If it does not lead after an election timeout,
+ * the leader accepts writes again. */
+#include "node/core/internal.h"
+
+enum change_outcome begin_transfer(struct raft *raft, peer_set target)
+{
+    const struct configuration *configuration = &raft->configuration;
+    if (configuration_is_joint(configuration) || !is_configuration_committed(raft))
+        return CHANGE_BUSY;
+
+    peer_set others = configuration->voters & raft->recipients;
+    if (peer_count(target) != 1 || (target & others) == 0) return CHANGE_BAD_TARGET;
+
+    raft->transfer = (struct leadership_transfer){
+        .target = (uint32_t)__builtin_ctzll(target),
+        .deadline_ns = raft->now_ns + raft->config.election_max_ns,
+    };
+    return CHANGE_PENDING;
+}
+
+static void send_timeout_now(struct raft *raft, uint32_t target, struct update *update)
+{
+    send_after_write(raft, update, MESSAGE_TIMEOUT_NOW, target);
+    raft_trace(raft, update, TRACE_TIMEOUT_NOW_SENT, target);
+    raft->has_sent_timeout_now = true;
+}
+
+/* TimeoutNow has no reply, so it is repeated with each heartbeat. */
+void advance_transfer(struct raft *raft, struct update *update)
+{
+    struct leadership_transfer *transfer = &raft->transfer;
+    const struct follower *target = &raft->followers[transfer->target];
+    bool is_due = !transfer->has_told_target || target->heartbeat_due;
+    if (!is_due || target->match_index < raft->log.last_index) return;
+
+    send_timeout_now(raft, transfer->target, update);
+    transfer->has_told_target = true;
+}
+
+void end_transfer(struct raft *raft, struct update *update)
+{
+    uint32_t target = raft->transfer.target;
+    if (target == PEER_NONE) return;
+
+    struct change_request request = { CHANGE_TRANSFER, peer_bit(target) };
+    report_outcome(raft, &request, raft->leader == target ? CHANGE_DONE : CHANGE_TRANSFER_FAILED,
+                   update);
+    raft->transfer = (struct leadership_transfer){ .deadline_ns = TIME_NEVER };
+}
+
+void hand_over(struct raft *raft, struct update *update)
+{
+    uint32_t best = PEER_NONE;
+    for (uint32_t id = 1; id <= raft->config.slots; id++) {
+        bool is_better = best == PEER_NONE ||
+                         raft->followers[id].match_index > raft->followers[best].match_index;
+        if (is_voter(raft, id) && is_better) best = id;
+    }
+
+    if (best != PEER_NONE) send_timeout_now(raft, best, update);
+    become_follower(raft, update, raft->current_term, PEER_NONE);
+}
+
+/* The target skips the pre-vote, which it would lose because the leader is alive. */
+void on_timeout_now(struct raft *raft, const struct message *message, struct update *update)
+{
+    bool is_current = message->term == raft->current_term && raft->role != LEADER;
+    if (!is_current || !may_campaign(raft)) return;
+
+    raft_trace(raft, update, TRACE_TIMEOUT_NOW_OBEYED, message->from);
+    become_candidate(raft, update, (struct campaign){ .is_transfer = true });
+}
