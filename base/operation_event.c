@@ -46,14 +46,15 @@ static void add_value(struct out *out, const char *value)
 
 void operation_event_describe(struct out *out, const struct trace_event *event)
 {
+    operation_event_print(out, event, "with");
+}
+
+void operation_event_print(struct out *out, const struct trace_event *event, const char *link)
+{
     static const char *const answers[] = {
-        [ANSWER_NONE] = "",
-        [ANSWER_OK] = " with ok",
-        [ANSWER_ERROR] = " with an error",
-        [ANSWER_TRUE] = " with true",
-        [ANSWER_FALSE] = " with false",
-        [ANSWER_ABSENT] = " with no value",
-        [ANSWER_VALUE] = " with",
+
+        [ANSWER_OK] = " ok",       [ANSWER_ERROR] = " an error",  [ANSWER_TRUE] = " true",
+        [ANSWER_FALSE] = " false", [ANSWER_ABSENT] = " no value", [ANSWER_VALUE] = "",
     };
     struct operation_event operation = operation_event_decode(event);
 
@@ -63,6 +64,6 @@ void operation_event_describe(struct out *out, const struct trace_event *event)
     if (operation.op != OPERATION_GET && operation.op != OPERATION_DEL)
         add_value(out, operation.value);
 
-    out_add(out, "%s", answers[operation.answer]);
+    if (operation.answer != ANSWER_NONE) out_add(out, " %s%s", link, answers[operation.answer]);
     if (operation.answer == ANSWER_VALUE) add_value(out, operation.output);
 }

@@ -39,5 +39,7 @@ struct operation_event operation_event_decode(const struct trace_event *event);
 bool operation_event_is_users_write(const struct trace_event *event);
 /* Write "put x 1", or "get x with 1" for an answer. */
 void operation_event_describe(struct out *out, const struct trace_event *event);
+/* The same, with `link` in place of "with". */
+void operation_event_print(struct out *out, const struct trace_event *event, const char *link);
 
 #endif

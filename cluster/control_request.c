@@ -95,7 +95,12 @@ static void reply_to_failure(struct control_request *request, const struct clien
     out_add(&error, "%s", client_result_reason(result));
     if (result->unanswered && result->packet == NULL)
         add_unresponsive_peers(supervisor->cluster, &error);
-    reply_error(request, outcome_names[result->status], "%s", text);
+
+    bool is_not_leader =
+        result->status == RESULT_FAIL && result->unanswered && result->packet != NULL;
+    reply(request, json_pack("{s:b,s:s,s:s,s:s,s:b}", "ok", 0, "status",
+                             outcome_names[result->status], "error", text, "reason",
+                             client_result_reason(result), "not_leader", is_not_leader));
 }
 
 static void reply_to_operation(struct control_request *request, const struct client_result *result)
@@ -113,6 +118,31 @@ static void reply_to_operation(struct control_request *request, const struct cli
     if (verb == VERB_CAS || verb == VERB_DEL)
         json_object_set_new(object, "output", json_boolean(frame->flag));
     reply(request, object);
+}
+
+static void reply_to_verb(struct control_request *request, const struct command_effect *effect)
+{
+    const struct command *command = &request->command;
+    char text[700];
+    command_describe(command, effect, text, sizeof(text));
+
+    peer_set peers = effect->hub != 0 ? peer_bit(effect->hub) : effect->peers;
+    if (command->verb == VERB_TIMEOUT_NOW) peers &= ~effect->leaders;
+    if (command->kill_point != KILL_NOWHERE) peers = 0;
+    uint32_t links = command->groups > 0 || command->verb == VERB_HEAL ? effect->changed : 0;
+
+    reply(request, json_pack("{s:b,s:s,s:s,s:o,s:i}", "ok", 1, "done", text, "verb",
+                             verb_rows[command->verb].word, "peers", peer_set_json(peers), "links",
+                             (int)links));
+}
+
+static void reply_to_invalid(struct control_request *request, const struct parse_error *error)
+{
+    char text[sizeof(error->text) + 32];
+    snprintf(text, sizeof(text), "column %u: %s", error->column, error->text);
+    reply(request,
+          json_pack("{s:b,s:o,s:i}", "ok", 0, "error",
+                    bytes_json((const uint8_t *)text, strlen(text)), "column", (int)error->column));
 }
 
 static void reply_to_start(struct control_request *request, const struct client_result *result)
@@ -448,15 +478,15 @@ static void on_help(struct supervisor *supervisor, struct control_request *reque
 static void on_verb(struct supervisor *supervisor, struct control_request *request, char *line)
 {
     struct parse_error error;
-    char text[700];
+    struct command_effect effect;
     err_t err =
         command_parse_line(line, supervisor->config.cluster.slots, &request->command, &error);
     if (err != ERR_OK) {
-        reply_error(request, NULL, "column %u: %s", error.column, error.text);
+        reply_to_invalid(request, &error);
     } else if (!verb_is_operation(request->command.verb)) {
-        err = live_execute_and_describe(supervisor, &request->command, text, sizeof(text));
+        err = live_execute(supervisor, &request->command, &effect);
         if (err != ERR_OK) reply_error(request, NULL, "%s", err_context());
-        else reply(request, json_pack("{s:b,s:s}", "ok", 1, "done", text));
+        else reply_to_verb(request, &effect);
     }
     if (err == ERR_OK && request->command.verb != VERB_RATE && supervisor->lesson_reader != NULL)
         supervisor->lesson_reader->has_changed_cluster = true;

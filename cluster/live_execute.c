@@ -264,15 +264,6 @@ err_t live_execute(struct supervisor *supervisor, const struct command *command,
     return err;
 }
 
-err_t live_execute_and_describe(struct supervisor *supervisor, const struct command *command,
-                                char *text, size_t size)
-{
-    struct command_effect effect;
-    err_t err = live_execute(supervisor, command, &effect);
-    if (err == ERR_OK) command_describe(command, &effect, text, size);
-    return err;
-}
-
 /* Write an operation's call or answer to the supervisor's trace, for the space-time diagram. */
 static void trace_operation(struct supervisor *supervisor, const struct operation *operation,
                             enum trace_kind kind, const struct peer_request *peer_request)

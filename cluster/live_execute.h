@@ -9,9 +9,6 @@
 /* Execute any command except put, get, del, append and cas (see execute_command). */
 err_t live_execute(struct supervisor *supervisor, const struct command *command,
                    struct command_effect *effect);
-/* Call live_execute and describe the effect in one line. */
-err_t live_execute_and_describe(struct supervisor *supervisor, const struct command *command,
-                                char *text, size_t size);
 /* Submit put, get, del, append or cas, and record the call. Set *number to the operation's number
  * in the history, or to 0 if it was not recorded. peer_request->done is called with the result. */
 err_t live_submit_operation(struct supervisor *supervisor, const struct command *command,

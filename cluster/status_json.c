@@ -11,7 +11,7 @@ static json_t *number(uint64_t value)
     return json_integer((json_int_t)value);
 }
 
-static json_t *peer_set_json(peer_set set)
+json_t *peer_set_json(peer_set set)
 {
     json_t *array = json_array();
     for (uint32_t id = 1; id <= PEER_MAX; id++)

@@ -13,5 +13,7 @@ json_t *status_json(const struct supervisor *supervisor);
 void status_print(json_t *status, FILE *file);
 /* Return what a user's nodes have reported since their last start. */
 struct coverage status_coverage(const struct cluster *cluster);
+/* Return a new array with the IDs of the peers. */
+json_t *peer_set_json(peer_set set);
 
 #endif

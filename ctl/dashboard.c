@@ -6,6 +6,7 @@
 #include "ctl/control_client.h"
 #include "ctl/subcommands.h"
 #include "fault/command.h"
+#include "viz/model/reply.h"
 
 #include <errno.h>
 #include <poll.h>
@@ -84,33 +85,61 @@ static bool send_verb(void *context, const char *line, char *answer, size_t size
     return err == ERR_OK;
 }
 
-/* Describe the reply in `answer`. Return true if the command was executed. */
-static bool describe_reply(json_t *object, char *answer, size_t size)
+/* Write the result of a command, such as "committed (leader 5, entry 6)". */
+static void describe_result(struct out *out, json_t *object)
 {
-    const char *error = "";
-    bool done = reply_is_ok(object, &error);
-    json_t *output = json_object_get(object, "output"), *leader = json_object_get(object, "leader"),
-           *index = json_object_get(object, "index");
+    json_t *output = json_object_get(object, "output"), *leader = json_object_get(object, "leader");
     const char *text = json_string_value(json_object_get(object, "done"));
-    if (!done) snprintf(answer, size, "%s", error);
-    else if (json_is_string(output)) snprintf(answer, size, "%s", json_string_value(output));
-    else if (json_is_null(output)) snprintf(answer, size, "no such key");
-    else if (json_is_boolean(output))
-        snprintf(answer, size, json_is_true(output) ? "true" : "false");
-    else snprintf(answer, size, "%s", text != NULL ? text : leader != NULL ? "committed" : "ok");
-    size_t length = strlen(answer);
-    bool has_index = json_integer_value(index) != 0;  /* users' nodes report no index */
-    if (done && has_index && !json_is_string(output)) /* for a get, print only the value */
-        snprintf(answer + length, size - length,
-                 " (leader %" JSON_INTEGER_FORMAT ", entry %" JSON_INTEGER_FORMAT ")",
-                 json_integer_value(leader), json_integer_value(index));
-    json_decref(object);
-    return done;
+    if (json_is_string(output)) { /* for a get, print only the value */
+        out_add(out, "%s", json_string_value(output));
+        return;
+    }
+
+    if (json_is_null(output)) out_add(out, "no such key");
+    else if (json_is_boolean(output)) out_add(out, json_is_true(output) ? "true" : "false");
+    else out_add(out, "%s", text != NULL ? text : leader != NULL ? "committed" : "ok");
+
+    json_int_t index = json_integer_value(json_object_get(object, "index"));
+    if (index != 0) /* users' nodes report no index */
+        out_add(out, " (leader %llu, entry %llu)", U(json_integer_value(leader)), U(index));
 }
 
-/* Get the next reply to a pending operation, and format it like "put color red: committed (leader
- * 5, entry 6)". */
-static bool receive_operation(struct connection *connection, bool *done, char *answer, size_t size)
+static void read_success(json_t *object, struct command_reply *reply)
+{
+    reply->outcome = COMMAND_DONE;
+    describe_result(&(struct out){ reply->text, sizeof(reply->text), 0 }, object);
+
+    const char *word = json_string_value(json_object_get(object, "verb"));
+    for (enum verb verb = 0; word != NULL && verb < VERB_COUNT; verb++) {
+        if (strcmp(word, verb_rows[verb].word) != 0) continue;
+        reply->outcome = COMMAND_EXECUTED;
+        reply->verb = verb;
+    }
+
+    json_t *peers = json_object_get(object, "peers");
+    for (size_t i = 0; i < json_array_size(peers); i++) {
+        json_int_t id = json_integer_value(json_array_get(peers, i));
+        if (id >= 1 && id <= PEER_MAX) reply->peers |= peer_bit((uint32_t)id);
+    }
+    reply->links = (uint32_t)json_integer_value(json_object_get(object, "links"));
+}
+
+/* Fill `reply` from `object`, which is freed. If that is NULL, report err_context(). */
+static void read_reply(json_t *object, struct command_reply *reply)
+{
+    const char *error = err_context();
+    if (object != NULL && reply_is_ok(object, &error)) read_success(object, reply);
+    else snprintf(reply->text, sizeof(reply->text), "%s", error);
+
+    const char *reason = json_string_value(json_object_get(object, "reason"));
+    if (reason != NULL) snprintf(reply->reason, sizeof(reply->reason), "%s", reason);
+    if (json_object_get(object, "column") != NULL) reply->outcome = COMMAND_INVALID;
+    if (json_is_true(json_object_get(object, "not_leader"))) reply->outcome = COMMAND_NOT_LEADER;
+    json_decref(object);
+}
+
+/* Get the next reply to a pending operation. */
+static bool receive_operation(struct connection *connection, struct command_reply *reply)
 {
     for (size_t i = 0; i < OPERATIONS_MAX; i++) {
         struct operation_connection *operation = &connection->operations[i];
@@ -118,21 +147,20 @@ static bool receive_operation(struct connection *connection, bool *done, char *a
         if (operation->client.fd < 0) continue;
         err_t err = control_client_receive(&operation->client, false, &object);
         if (err == ERR_OK && object == NULL) continue;
-        size_t length = (size_t)snprintf(answer, size, "%s: ", operation->line);
-        if (err == ERR_OK) *done = describe_reply(object, answer + length, size - length);
-        else snprintf(answer + length, size - length, "%s", err_context());
+
+        snprintf(reply->operation, sizeof(reply->operation), "%s", operation->line);
+        read_reply(err == ERR_OK ? object : NULL, reply);
         control_client_close(&operation->client);
         return true;
     }
     return false;
 }
 
-static bool receive_reply(void *context, bool *done, char *answer, size_t size)
+static bool receive_reply(void *context, struct command_reply *reply)
 {
     struct connection *connection = context;
     json_t *object;
-    *done = false;
-    if (receive_operation(connection, done, answer, size)) return true;
+    if (receive_operation(connection, reply)) return true;
     err_t err = control_client_receive(&connection->client, false, &object);
     for (; err == ERR_OK && object != NULL && connection->late_replies > 0;
          connection->late_replies--) {
@@ -145,8 +173,8 @@ static bool receive_reply(void *context, bool *done, char *answer, size_t size)
         if (err == ERR_OK) return false;
         connection->late_replies++;
     }
-    if (err == ERR_OK) *done = describe_reply(object, answer, size);
-    else snprintf(answer, size, "%s", err_context());
+
+    read_reply(err == ERR_OK ? object : NULL, reply);
     return true;
 }
 

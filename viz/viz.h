@@ -9,6 +9,7 @@
 #include "shm/region.h"
 #include <stdio.h>
 
+struct command_reply;
 struct recording;
 
 /* VIZ_DARK and VIZ_LIGHT are VIZ_256 without asking the terminal for its background color. */
@@ -48,9 +49,9 @@ struct viz_options {
     /* Send a command without waiting for its reply. Return false if it was refused, and put the
      * reason into `answer`. This and the next two functions are NULL for a recording. */
     bool (*send)(void *context, const char *line, char *answer, size_t size);
-    /* Get the next reply, in the order of the commands. Return false if none has arrived. `done` is
-     * false if the command failed. */
-    bool (*receive)(void *context, bool *done, char *answer, size_t size);
+    /* Get the next reply, in the order of the commands. Return false if none has arrived. `reply`
+     * is zeroed by the caller. */
+    bool (*receive)(void *context, struct command_reply *reply);
     /* descriptor that becomes readable when a reply may have arrived; -1: poll for replies every
      * frame */
     int reply_fd;

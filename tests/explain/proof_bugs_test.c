@@ -1,11 +1,91 @@
 /* tests/explain/proof_bugs_test.c - `ringside bugs NAME --play` names the real cause of a
  * failure. */
+#include "bugs/bug.h"
 #include "tests/harness/group.h"
 #include "tests/harness/sandbox.h"
 #include "tests/harness/stories.h"
+#include "viz/explain/proof_rules.h"
 #include "viz/explain/proof_steps.h"
 
 #include <string.h>
+
+/* The rule that each bug in the museum ignores. */
+static const struct cause_row {
+    const char *bug;
+    int rule;
+} cause_rows[] = {
+    { "vote-forgotten", MUST_ONE_VOTE },
+    { "stale-vote-reply", MUST_IGNORE_OLD_VOTES },
+    { "votes-for-a-follower", MUST_BE_CANDIDATE },
+    { "longer-log-wins", MUST_COMPARE_LOGS },
+    { "both-must-be-newer", MUST_COMPARE_LOGS },
+    { "first-peer-is-nobody", MUST_ONE_VOTE },
+    { "stop-at-first-failure", MUST_HEARTBEAT_ALL },
+    { "sync-rpc", MUST_HEARTBEAT_ALL },
+    { "two-terms", MUST_REJECT_OLD_TERM },
+    { "half-is-enough", MUST_WIN_MAJORITY },
+    { "same-timeout", MUST_RANDOM_TIMEOUT },
+    { "old-leader-heard", MUST_RESET_TIMER },
+    { "asked-is-contact", MUST_RESET_TIMER },
+    { "truncate-on-overlap", MUST_DELETE_CONFLICTS },
+    { "commit-own-tail", MUST_COMMIT_VERIFIED },
+    { "apply-all", MUST_APPLY_COMMITTED },
+    { "commit-goes-back", MUST_KEEP_COMMITS },
+    { "commit-by-counting", MUST_COMMIT_OWN_TERM },
+    { "upper-median", MUST_COMMIT_MAJORITY },
+    { "match-goes-back", MUST_ACKNOWLEDGE },
+    { "next-below-match", MUST_KEEP_NEXT_INDEX },
+    { "ack-own-last", MUST_ACK_VERIFIED },
+    { "conflict-by-leader-term", MUST_DELETE_CONFLICTS },
+    { "rollback-on-step-down", MUST_DELETE_CONFLICTS },
+    { "skip-large-entry", MUST_COPY_IN_ORDER },
+    { "prev-by-index", MUST_CHECK_PREV_TERM },
+    { "term-not-stored", MUST_STORE_FIRST },
+    { "vote-not-stored", MUST_STORE_FIRST },
+    { "vote-then-term", MUST_ONE_VOTE },
+    { "heartbeats-without-disk", MUST_STOP_WITHOUT_DISK },
+    { "failed-write-unsaid", MUST_STORE_FIRST },
+    { "leader-counts-memory", MUST_STORE_BEFORE_COMMIT },
+    { "ack-before-write", MUST_STORE_FIRST },
+    { "ack-before-sync", MUST_SYNC_FIRST },
+    { "truncation-not-synced", MUST_SYNC_FIRST },
+    { "ack-before-install", MUST_INSTALL_FIRST },
+    { "term-from-snapshot", MUST_HEAR_SNAPSHOT },
+    { "append-instead-of-snapshot", MUST_SEND_SNAPSHOT },
+    { "append-deleted-again", MUST_SKIP_COVERED },
+    { "snapshot-deletes-tail", MUST_KEEP_TAIL },
+    { "old-snapshot-installed", MUST_SKIP_OLD_SNAPSHOT },
+    { "transfer-restarts", MUST_FINISH_TRANSFER },
+    { "read-before-own-commit", MUST_READ_AFTER_COMMIT },
+    { "read-without-quorum", MUST_READ_WITH_MAJORITY },
+    { "retry-executed-twice", MUST_EXECUTE_ONCE },
+    { "failed-yet-committed", MUST_REPORT_UNKNOWN },
+    { "read-while-replaying", MUST_READ_AFTER_COMMIT }, /* that commit starts the replay */
+    { "followers-do-not-apply", MUST_APPLY_ALL },
+};
+
+static void explanation_blames_the_ignored_rule(void **state)
+{
+    const struct cause_row *row = *state;
+    struct recording *recording = record_bug(row->bug);
+    struct explanation steps;
+    assert_true(proof_explain(recording, &steps));
+    recording_free(recording);
+
+    if (steps.cause != &raft_rules[row->rule])
+        fail_msg("%s\nblames: %s", steps.step[0].text,
+                 steps.cause != NULL ? steps.cause->demand : "nothing");
+}
+
+static void every_bug_has_a_cause_row(void **state)
+{
+    UNUSED(state);
+    for (size_t i = 0; i < bug_count; i++) {
+        size_t row = 0;
+        while (row < COUNT(cause_rows) && strcmp(cause_rows[row].bug, bugs[i].name) != 0) row++;
+        if (row == COUNT(cause_rows)) fail_msg("cause_rows lacks %s", bugs[i].name);
+    }
+}
 
 static const struct story_row {
     const char *bug;
@@ -67,6 +147,8 @@ static void run_says_if_only_sim_shows_a_bug(void **state)
 int main(void)
 {
     const struct CMUnitTest fixed[] = { IN_SANDBOX(run_says_if_only_sim_shows_a_bug) };
+    GROUP_TEST(every_bug_has_a_cause_row);
+    GROUP_ROWS(cause_rows, bug, explanation_blames_the_ignored_rule);
     GROUP_ROWS(story_rows, bug, explanation_names_the_cause);
     GROUP_TESTS(fixed); /* last, because TMPDIR still names the deleted sandbox afterwards */
     return group_run("proof_bugs");

@@ -411,10 +411,9 @@ static bool take(void *context, const char *line, char *answer, size_t size)
 }
 
 /* A fake supervisor, whose reply is `context`. */
-static bool reply_as_given(void *context, bool *done, char *answer, size_t size)
+static bool reply_as_given(void *context, struct command_reply *reply)
 {
-    *done = true;
-    snprintf(answer, size, "%s", (const char *)context);
+    *reply = *(const struct command_reply *)context;
     return true;
 }
 
@@ -423,21 +422,27 @@ static void replies_describe_the_effect(void **state)
     UNUSED(state);
     static struct {
         const char *keys;
-        char reply[32];
+        struct command_reply reply;
         const wchar_t *shown;
     } rows[] = {
-        { ":heal\n", "12 one-way links healed", L"All links work again." },
-        { ":heal 1 > 2\n", "1 link healed, 3 cut now", L"1 link healed, 3 cut now" },
-        { ":partition 1 2 | rest\n", "12 one-way links cut", L"cut links lose every message" },
-        { ":drop 5%\n", "20 one-way links changed", L"Now in effect: drop 5%." },
-        { ":timeout 1\n", "timeout 1", L"Peer 1 started an election." },
+        { ":heal\n", { COMMAND_EXECUTED, VERB_HEAL, .links = 12 }, L"All links work again." },
+        { ":heal 1 > 2\n",
+          { COMMAND_EXECUTED, VERB_HEAL, .links = 1, .text = "1 link healed, 3 cut now" },
+          L"1 link healed, 3 cut now" },
+        { ":partition 1 2 | rest\n",
+          { COMMAND_EXECUTED, VERB_PARTITION, .links = 12 },
+          L"cut links lose every message" },
+        { ":drop 5%\n", { COMMAND_EXECUTED, VERB_DROP, .links = 20 }, L"Now in effect: drop 5%." },
+        { ":timeout 1\n",
+          { COMMAND_EXECUTED, VERB_TIMEOUT_NOW, .peers = 1 << 1 },
+          L"Peer 1 started an election." },
     };
     struct model *model = scene_steady();
     struct view *view = new_view(model, true);
     for (size_t i = 0; i < COUNT(rows); i++) {
         struct viz_options options = { .send = take,
                                        .receive = reply_as_given,
-                                       .context = rows[i].reply };
+                                       .context = &rows[i].reply };
         type_keys(view, model, rows[i].keys);
         commands_send(view, model, &options);
         commands_show_replies(view, model, &options);

@@ -28,7 +28,9 @@ void execute_line(struct supervisor *supervisor, const char *text)
     snprintf(line, sizeof(line), "%s", text);
     if (command_parse_line(line, supervisor->cluster->config.slots, &command, &error) != ERR_OK)
         fail_msg("%s: %s", text, error.text);
-    if (live_execute_and_describe(supervisor, &command, outcome_text, sizeof(outcome_text)) !=
-        ERR_OK)
+
+    struct command_effect effect;
+    if (live_execute(supervisor, &command, &effect) != ERR_OK)
         fail_msg("%s: %s", text, err_context());
+    command_describe(&command, &effect, outcome_text, sizeof(outcome_text));
 }

@@ -111,7 +111,7 @@ static void load_is_traced_before_its_clients_start(void **state)
     char text[128];
     trace_reader_open(&reader, region_trace(supervisor.cluster->region, SUPERVISOR), false);
     supervisor.cluster->config.clients = 0;
-    err_t err = live_execute_and_describe(&supervisor, &command, text, sizeof(text));
+    err_t err = live_execute(&supervisor, &command, &(struct command_effect){ 0 });
     supervisor.cluster->config.clients = CLIENTS;
     assert_int_equal(err, ERR_INPUT);
     for (int i = 0; i < 2; i++) {

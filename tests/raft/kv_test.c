@@ -502,7 +502,8 @@ static void decoding_returns_the_encoded_command(void **state)
                                   5,
                                   (const uint8_t *)"key",
                                   (const uint8_t *)"val\0",
-                                  (const uint8_t *)"expec" };
+                                  (const uint8_t *)"expec",
+                                  true };
     uint8_t bytes[64];
     size_t length = kv_encode(&command, bytes, sizeof(bytes));
     assert_int_equal(length, kv_encoded_bytes(&command));

@@ -2,7 +2,9 @@
 #include <stdio.h>
 #include <stdlib.h>
 
+#include "base/operation_event.h"
 #include "record/recording.h"
+#include "tests/harness/event_lines.h"
 #include "tests/harness/group.h"
 #include "tests/harness/stories.h"
 #include "viz/model/model.h"
@@ -112,10 +114,6 @@ static const struct line_row {
       { EVENT(1, KILLED, 0, 3, 0), EVENT(2, DIED, 0, 3, 0, .a = 9, .b = 1),
         EVENT(3, RESTARTED, 0, 3, 0, .a = 77), EVENT(4, DIED, 0, 3, 0, .a = 9) },
       "0 KILLED x1\n0 RESTARTED x1\n0 DIED x1\n" },
-    { "the effect of a plan command is shown only once",
-      { EVENT(1, PLAN_STEP, 0, 0, 7, .a = 8), EVENT(2, LINKS_CHANGED, 0, 3, 7, .a = 8),
-        EVENT(3, LINKS_CHANGED, 0, 0, 7, .a = 9) },
-      "0 PLAN_STEP x1\n0 LINKS_CHANGED x1\n" },
     { "a write that comes much later gets its own line",
       { EVENT(1, PROPOSED, 2, 0, 1, .a = 2, .b = 2), EVENT(2, PROPOSED, 2, 0, 1, .a = 3, .b = 3),
         EVENT(NS_PER_S, PROPOSED, 2, 0, 1, .a = 4, .b = 4) },
@@ -124,10 +122,6 @@ static const struct line_row {
       { EVENT(1, PROPOSED, 2, 0, 1, .a = 2, .b = 2), EVENT(2, PLAN_STEP, 0, 0, 7, .a = 8),
         EVENT(3, PROPOSED, 2, 0, 1, .a = 3, .b = 3) },
       "2 PROPOSED x1 2..2\n0 PLAN_STEP x1\n2 PROPOSED x1 3..3\n" },
-    { "a fault injected by a plan takes one line",
-      { EVENT(1, PLAN_STEP, 0, 0, 0x206c6c696b /* "kill " */), EVENT(2, KILLED, 0, 3, 0),
-        EVENT(3, PAUSED, 0, 2, 0) },
-      "0 PLAN_STEP x1\n0 PAUSED x1\n" },
     { "a line names only the peers that have applied its last entry",
       { EVENT(1, APPLIED, 1, 0, 4, .a = 279), EVENT(2, APPLIED, 2, 0, 4, .a = 278),
         EVENT(3, APPLIED, 3, 0, 4, .a = 279) },
@@ -276,8 +270,56 @@ static void faults_are_described_as_typed(void **state)
     recording_free(recording);
 }
 
+static void plan_command_and_its_effect_take_one_line(void **state)
+{
+    UNUSED(state);
+    static const struct {
+        const char *line;
+        uint16_t kind;
+        uint32_t lines; /* after this event */
+    } rows[] = { { "isolate 3", TRACE_PLAN_STEP, 1 },
+                 { "isolate 3", TRACE_LINKS_CHANGED, 1 },
+                 { "isolate 3 4", TRACE_LINKS_CHANGED, 2 },
+                 { "kill 3", TRACE_PLAN_STEP, 3 },
+                 { NULL, TRACE_KILLED, 3 },
+                 { NULL, TRACE_PAUSED, 4 } };
+    struct feed *feed = calloc(1, sizeof(*feed));
+
+    for (size_t i = 0; i < COUNT(rows); i++) {
+        struct trace_event event = { .time_ns = i + 1, .kind = rows[i].kind };
+        if (rows[i].line != NULL) event_set_line(&event, rows[i].line);
+        else event.other = 3;
+
+        feed_add(feed, &event);
+        assert_int_equal(feed->count, rows[i].lines);
+    }
+    free(feed);
+}
+
+static void load_is_known_by_its_sender_and_not_by_its_keys(void **state)
+{
+    UNUSED(state);
+    struct recording *recording = record_faults("put k1 \"c1-1;\"\nload put 20/s\nwait 1s\n");
+    struct trace_event event;
+    uint32_t calls = 0, proposals = 0;
+
+    for (uint64_t at = 0; recording_event(recording, at, &event); at++) {
+        if (event.kind == TRACE_CALLED)
+            assert_int_equal(operation_event_decode(&event).is_load, calls++ > 0);
+        if (event.kind != TRACE_PROPOSED) continue;
+
+        const struct preview_entry *entry =
+            entries_find(recording_texts(recording), event.self, event.last_index, event.term);
+        assert_int_equal(entry->is_load, proposals++ > 0);
+    }
+    assert_true(proposals > 1);
+    recording_free(recording);
+}
+
 int main(void)
 {
+    GROUP_TEST(plan_command_and_its_effect_take_one_line);
+    GROUP_TEST(load_is_known_by_its_sender_and_not_by_its_keys);
     GROUP_ROWS(line_rows, name, events_are_combined);
     GROUP_TEST(feed_drops_the_oldest_events);
     GROUP_TEST(repeated_events_do_not_push_out_a_fault);

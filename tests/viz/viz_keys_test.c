@@ -286,13 +286,12 @@ static bool take(void *context, const char *line, char *answer, size_t size)
 }
 
 /* A fake supervisor, whose reply is longer than a line of 80 columns. */
-static bool reply_long(void *context, bool *done, char *answer, size_t size)
+static bool reply_long(void *context, struct command_reply *reply)
 {
     UNUSED(context);
-    *done = true;
-    snprintf(answer, size,
-             "a line that is longer than a screen of eighty columns is wide, "
-             "and does not end before here: END");
+    *reply = (struct command_reply){ COMMAND_DONE,
+                                     .text = "a line that is longer than a screen of eighty "
+                                             "columns is wide, and does not end before here: END" };
     return true;
 }
 
@@ -354,11 +353,11 @@ static void write_on_a_cut_off_leader_waits(void **state)
     free(model);
 }
 
-static bool reply_committed(void *context, bool *done, char *answer, size_t size)
+static bool reply_committed(void *context, struct command_reply *reply)
 {
     UNUSED(context);
-    *done = true;
-    snprintf(answer, size, "put color red: committed (leader 2, entry 16)");
+    *reply = (struct command_reply){ COMMAND_DONE, .operation = "put color red",
+                                     .text = "committed (leader 2, entry 16)" };
     return true;
 }
 
@@ -386,15 +385,15 @@ static void reply_to_waiting_write_needs_no_message(void **state)
 }
 
 /* Refuse a command as the supervisor does. `context` is the command. */
-static bool reply_parse_error(void *context, bool *done, char *answer, size_t size)
+static bool reply_parse_error(void *context, struct command_reply *reply)
 {
     struct command command;
     struct parse_error error;
     char line[32];
     snprintf(line, sizeof(line), "%s", (const char *)context);
     assert_int_equal(command_parse_line(line, 5, &command, &error), ERR_INPUT);
-    *done = false;
-    snprintf(answer, size, "column %u: %s", error.column, error.text);
+    reply->outcome = COMMAND_INVALID;
+    snprintf(reply->text, sizeof(reply->text), "column %u: %.300s", error.column, error.text);
     return true;
 }
 
@@ -423,13 +422,15 @@ static void unknown_command_gets_a_short_reply(void **state)
     free(model);
 }
 
-static bool reply_silent_peers(void *context, bool *done, char *answer, size_t size)
+static bool reply_silent_peers(void *context, struct command_reply *reply)
 {
     UNUSED(context);
-    *done = false;
-    snprintf(answer, size,
-             "put color red: no answer in time; the command may or may not take effect; paused "
-             "peers: 3; peers that cannot reach a majority: 1 2");
+    *reply = (struct command_reply){
+        COMMAND_FAILED, .operation = "put color red",
+        .reason = "no answer in time; the command may or may not take effect",
+        .text = "no answer in time; the command may or may not take effect; paused "
+                "peers: 3; peers that cannot reach a majority: 1 2"
+    };
     return true;
 }
 
@@ -440,7 +441,7 @@ static void reply_to_write_ends_at_a_semicolon(void **state)
         int columns;
         const char *end;
     } rows[] = { { 80, "the command may or may not take effect\n" },
-                 { 120, "not take effect; paused peers: 3\n" },
+                 { 120, "not take effect\n" },
                  { 200, "peers that cannot reach a majority: 1 2\n" } };
     UNUSED(state);
     struct model *model = scene_steady();

@@ -41,11 +41,12 @@ static void add_event(struct model *model, uint16_t kind, uint64_t term)
                  .time_ns = model->cluster.time_ns, .kind = kind, .self = 1, .term = term });
 }
 
-static bool receive_timeout(void *context, bool *done, char *reply, size_t size)
+static bool receive_timeout(void *context, struct command_reply *reply)
 {
     UNUSED(context);
-    snprintf(reply, size, "timeout 1 3");
-    return *done = true;
+    *reply = (struct command_reply){ COMMAND_EXECUTED, VERB_TIMEOUT_NOW,
+                                     .peers = peer_bit(1) | peer_bit(3) };
+    return true;
 }
 
 static void message_follows_a_split_vote(void **state)

@@ -228,11 +228,10 @@ static void slow_disk_event_names_a_set_or_one_peer(void **state)
     replay_close(&replay);
 }
 
-static bool reply_to_heal(void *context, bool *done, char *reply, size_t size)
+static bool reply_to_heal(void *context, struct command_reply *reply)
 {
     UNUSED(context);
-    *done = true;
-    snprintf(reply, size, "no link healed");
+    *reply = (struct command_reply){ COMMAND_EXECUTED, .verb = VERB_HEAL };
     return true;
 }
 

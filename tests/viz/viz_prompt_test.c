@@ -242,10 +242,9 @@ static void rejected_line_keeps_its_characters(void **state)
 }
 
 /* A fake supervisor, whose reply is `context`. */
-static bool reply_with(void *context, bool *done, char *answer, size_t size)
+static bool reply_with(void *context, struct command_reply *reply)
 {
-    *done = true;
-    snprintf(answer, size, "%s", (const char *)context);
+    *reply = *(const struct command_reply *)context;
     return true;
 }
 
@@ -253,16 +252,18 @@ static void echo_is_replaced_with_the_effect(void **state)
 {
     UNUSED(state);
     static struct {
-        char reply[32];
+        struct command_reply reply;
         const wchar_t *shown;
-    } rows[] = { { "kill 5", L"Peer 5 is dead." },
-                 { "pause 1 2", L"Peers 1 and 2 are paused." },
-                 { "kill 2 after-write", L"kill 2 after-write" },
-                 { "ok", L"ok" } };
+    } rows[] = { { { COMMAND_EXECUTED, VERB_KILL, .peers = 1 << 5 }, L"Peer 5 is dead." },
+                 { { COMMAND_EXECUTED, VERB_PAUSE, .peers = 1 << 1 | 1 << 2 },
+                   L"Peers 1 and 2 are paused." },
+                 { { COMMAND_EXECUTED, VERB_KILL, .text = "kill 2 after-write" },
+                   L"kill 2 after-write" },
+                 { { COMMAND_DONE, .text = "ok" }, L"ok" } };
     struct model *model = scene_steady();
     struct view *view = new_view(model, true);
     for (size_t i = 0; i < COUNT(rows); i++) {
-        struct viz_options options = { .receive = reply_with, .context = rows[i].reply };
+        struct viz_options options = { .receive = reply_with, .context = &rows[i].reply };
         view->replies_pending = 1;
         commands_show_replies(view, model, &options);
         assert_ptr_equal(wcsstr(view->message, rows[i].shown), view->message);

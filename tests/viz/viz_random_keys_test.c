@@ -63,10 +63,10 @@ static bool accept_some(void *context, const char *line, char *answer, size_t si
     return rng_chance(context, PPM / 2);
 }
 
-static bool reply_some(void *context, bool *done, char *answer, size_t size)
+static bool reply_some(void *context, struct command_reply *reply)
 {
-    *done = rng_chance(context, PPM / 2);
-    snprintf(answer, size, "put a b on 1: %s", *done ? "committed" : "no answer in time");
+    *reply = (struct command_reply){ .operation = "put a b on 1", .text = "an answer" };
+    reply->outcome = rng_chance(context, PPM / 2) ? COMMAND_DONE : COMMAND_FAILED;
     return rng_chance(context, PPM / 2);
 }
 

@@ -37,7 +37,7 @@ static void frame_shows_the_content_of_a_region(void **state)
     struct link_rule rule = { .cut = 1 };
     struct cluster_page shown_cluster = { .violations = 2, .load_on = 1 };
     struct trace_event load = { .kind = TRACE_INJECTED };
-    event_set_line(&load, "load");
+    event_set_line(&load, "load put");
     trace_write(region_trace(region, SUPERVISOR), &load);
     page.published_ns = real_now_ns();
     latch_write(region_status_page(region, 1), &page, STATUS_PAGE_WORDS);

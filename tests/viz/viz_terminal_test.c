@@ -12,6 +12,7 @@
 
 #include "tests/harness/frames.h"
 #include "tests/harness/group.h"
+#include "viz/model/reply.h"
 #include "viz/terminal_input.h"
 #include "viz/terminal_restore.h"
 #include "viz/viz.h"
@@ -42,11 +43,11 @@ static bool send_line(void *context, const char *line, char *answer, size_t size
     return true;
 }
 
-static bool answer_line(void *context, bool *done, char *answer, size_t size)
+static bool answer_line(void *context, struct command_reply *reply)
 {
     UNUSED(context);
-    *done = true;
-    snprintf(answer, size, "did <%s>", line_sent);
+    reply->outcome = COMMAND_DONE;
+    snprintf(reply->text, sizeof(reply->text), "did <%.300s>", line_sent);
     return true;
 }
 

@@ -10,6 +10,9 @@
 #include "viz/model/entries.h"
 #include "viz/model/writes.h"
 
+#define REPLY(outcome, line, answer)                                                               \
+    (&(struct command_reply){ COMMAND_##outcome, .operation = line, .text = answer })
+
 #define TEXT_OF(spans) spans_text(&(spans), SPAN_ALL, (char[SPANS_BYTES]){ 0 }, SPANS_BYTES)
 
 /* Append an entry of this term to the log of peer `id`. */
@@ -117,7 +120,7 @@ static void outcome_of_write_is_shown(void **state)
 /* The client gives up after a few seconds, although the entry may still be committed. */
 static void write_stays_visible_when_its_client_gives_up(void **state)
 {
-    static const char reply[] = "put a b on 1: no answer in time";
+    const struct command_reply *reply = REPLY(FAILED, "put a b on 1", "no answer in time");
     UNUSED(state);
     struct model *model = scene_steady();
     struct writes writes = { 0 };
@@ -126,11 +129,11 @@ static void write_stays_visible_when_its_client_gives_up(void **state)
     append(model, 1, 4, "put a b");
     model->now_ns += NS_PER_S;
     writes_update(&writes, model);
-    assert_true(writes_reply(&writes, model, reply, false));
+    assert_true(writes_reply(&writes, model, reply));
     writes_update(&writes, model);
     assert_string_equal(TEXT_OF(write->status),
                         "waiting: entry 16 is on 1 of 5 peers, but needs 3");
-    assert_false(writes_reply(&writes, model, reply, false)); /* the reply to another write */
+    assert_false(writes_reply(&writes, model, reply)); /* the reply to another write */
     for (uint32_t id = 2; id <= 3; id++) append(model, id, 4, "put a b");
     writes_update(&writes, model);
     assert_string_equal(TEXT_OF(write->status),
@@ -156,7 +159,7 @@ static void write_is_not_lost_if_another_leader_has_it(void **state)
     append(model, 1, 4, "put a b");
     model->now_ns += NS_PER_S;
     writes_update(&writes, model);
-    assert_true(writes_reply(&writes, model, "put a b: no answer in time", false));
+    assert_true(writes_reply(&writes, model, REPLY(FAILED, "put a b", "no answer in time")));
     append(model, 3, 5, "noop");
     model->cluster.peer[3].page.commit_index = 16;
     writes_update(&writes, model);
@@ -176,8 +179,8 @@ static void write_is_not_lost_if_another_leader_has_it(void **state)
 /* The leader was paused when the write arrived, and commits it later. */
 static void write_can_be_committed_after_its_client_gives_up(void **state)
 {
-    static const char reply[] =
-        "put a b: no answer in time; the command may or may not take effect";
+    const struct command_reply *reply =
+        REPLY(FAILED, "put a b", "no answer in time; the command may or may not take effect");
     UNUSED(state);
     struct model *model = scene_steady();
     struct writes writes = { 0 };
@@ -185,9 +188,9 @@ static void write_can_be_committed_after_its_client_gives_up(void **state)
         writes_add(&writes, model, "put a b", 0);
         model->now_ns += NS_PER_S;
         writes_update(&writes, model);
-        assert_true(writes_reply(&writes, model, reply, false));
+        assert_true(writes_reply(&writes, model, reply));
         assert_int_equal(writes.write[i].state, WRITE_UNANSWERED);
-        assert_string_equal(TEXT_OF(writes.write[i].status), reply + strlen("put a b: "));
+        assert_string_equal(TEXT_OF(writes.write[i].status), reply->text);
     }
     append(model, 2, 4, "put a b");
     model->cluster.peer[2].page.commit_index = 16;
@@ -212,7 +215,8 @@ static void finished_writes_do_not_hide_a_coming_loss(void **state)
     for (int i = 0; i < 2; i++) {
         model->now_ns += NS_PER_S;
         writes_add(writes, model, i == 0 ? "put a c" : "put a d", 0);
-        assert_true(writes_reply(writes, model, i == 0 ? "put a c: ok" : "put a d: ok", true));
+        assert_true(writes_reply(
+            writes, model, i == 0 ? REPLY(DONE, "put a c", "ok") : REPLY(DONE, "put a d", "ok")));
     }
     append(model, 3, 5, "noop");
     model->cluster.peer[3].page.commit_index = 16;
@@ -221,7 +225,7 @@ static void finished_writes_do_not_hide_a_coming_loss(void **state)
     for (int i = 0; i < 2; i++) {
         model->now_ns += NS_PER_S;
         writes_add(writes, model, "put a e", 0);
-        assert_true(writes_reply(writes, model, "put a e: ok", true));
+        assert_true(writes_reply(writes, model, REPLY(DONE, "put a e", "ok")));
     }
     char *frame = frame_text(model, view, 120, 40);
     assert_non_null(strstr(frame, "a=b to peer 1: waiting: entry 16"));
@@ -254,7 +258,8 @@ static void reply_is_shown_in_the_row_of_its_write(void **state)
         model->now_ns += slow * NS_PER_S;
         writes_update(&writes, model);
         assert_int_equal(
-            writes_reply(&writes, model, "put a b: no leader was found in time", false), slow);
+            writes_reply(&writes, model, REPLY(FAILED, "put a b", "no leader was found in time")),
+            slow);
     }
     assert_string_equal(TEXT_OF(writes.write[1].status), "no leader was found in time");
     free(model);
@@ -266,7 +271,8 @@ static void follower_names_its_leader(void **state)
     struct model *model = scene_steady();
     struct writes writes = { 0 };
     writes_add(&writes, model, "put a b on 1", 1);
-    assert_true(writes_reply(&writes, model, "put a b on 1: the peer is not the leader", false));
+    assert_true(writes_reply(&writes, model,
+                             REPLY(NOT_LEADER, "put a b on 1", "the peer is not the leader")));
     assert_non_null(strstr(TEXT_OF(writes.write[0].status), "try \"on 2\""));
     free(model);
 }
@@ -280,7 +286,7 @@ static void fast_write_is_shown_next_to_a_waiting_one(void **state)
     model->now_ns += NS_PER_S;
     writes_update(&writes, model);
     writes_add(&writes, model, "put a c on 2", 2);
-    assert_true(writes_reply(&writes, model, "put a c on 2: committed", true));
+    assert_true(writes_reply(&writes, model, REPLY(DONE, "put a c on 2", "committed")));
     free(model);
 }
 
@@ -339,11 +345,11 @@ static void outcome_of_a_write_replaces_the_message(void **state)
     free(model);
 }
 
-static bool reply_committed(void *context, bool *done, char *answer, size_t size)
+static bool reply_committed(void *context, struct command_reply *reply)
 {
     UNUSED(context);
-    snprintf(answer, size, "put a b: committed");
-    return *done = true;
+    *reply = (struct command_reply){ COMMAND_DONE, .operation = "put a b", .text = "committed" };
+    return true;
 }
 
 static bool accept_command(void *context, const char *line, char *answer, size_t size)
@@ -353,11 +359,11 @@ static bool accept_command(void *context, const char *line, char *answer, size_t
     return true;
 }
 
-static bool reply_stopped(void *context, bool *done, char *answer, size_t size)
+static bool reply_stopped(void *context, struct command_reply *reply)
 {
     UNUSED(context);
-    snprintf(answer, size, "clock stopped");
-    return *done = true;
+    *reply = (struct command_reply){ COMMAND_EXECUTED, VERB_RATE, .text = "clock stopped" };
+    return true;
 }
 
 static void clock_keys_keep_the_result_of_a_write(void **state)

@@ -320,17 +320,34 @@ void election_explain_early_answers(struct out *out, const struct recording *rec
     if (has_answer) explanation_remark(out, "Some peers have already replied.");
 }
 
+/* Return true if the group is a vote of a peer that also votes for another one in that term. */
+static bool votes_again(const struct groups *groups, const struct group *vote)
+{
+    if (vote->event.kind != TRACE_VOTE_GRANTED) return false;
+
+    for (const struct group *group = groups->group; group < groups->group + groups->count;
+         group++) {
+        const struct trace_event *event = &group->event;
+        bool is_for_another =
+            event->kind == TRACE_BECAME_CANDIDATE ||
+            (event->kind == TRACE_VOTE_GRANTED && event->other != vote->event.other);
+        if (is_for_another && event->term == vote->event.term && (group->peers & vote->peers) != 0)
+            return true;
+    }
+    return false;
+}
+
 /* Say why this peer has won, and not another one. */
 static void put_advantage(struct out *out, const struct groups *groups,
                           const struct trace_event *win, const struct cluster_state *state)
 {
     peer_set rivals = 0, behind = 0, winner = explanation_peer(win->self);
-    bool is_retry = false, is_unfair = state->bug[0] != '\0';
+    bool is_retry = false, is_unfair = false;
     for (const struct group *group = groups->group; group < groups->group + groups->count;
          group++) {
         const struct trace_event *event = &group->event;
         is_retry |= event->term < win->term;
-        is_unfair |= election_is_wrong_refusal(event);
+        is_unfair |= election_is_wrong_refusal(event) || votes_again(groups, group);
         if (event->kind == TRACE_BECAME_CANDIDATE && event->term == win->term)
             rivals |= group->peers & ~winner;
         if (event->kind == TRACE_VOTE_REJECTED_LOG && !election_is_wrong_refusal(event))
@@ -435,7 +452,7 @@ void election_explain_group(struct out *out, const struct groups *groups, const 
     case TRACE_VOTE_GRANTED:
         explanation_event(out, event, group->peers);
         /* a bug or a user's node may ignore the reasons */
-        if (state->bug[0] != '\0' || has_newer_log(state, group->peers, event->other))
+        if (votes_again(groups, group) || has_newer_log(state, group->peers, event->other))
             out_add(out, ".");
         else
             out_add(out,

@@ -31,7 +31,8 @@ struct explanation_step {
 struct explanation {
     char title[64]; /* such as "How peer 4 won term 2" */
     uint32_t count;
-    uint32_t newest;  /* the step that was added last */
+    uint32_t newest;               /* the step that was added last */
+    const struct raft_rule *cause; /* for a failure: the rule that a peer has ignored, or NULL */
     bool has_summary; /* the first step sums up the others, and shows the moment of the cause */
     /* for each deleter, the number of later entries of the same term that it also deletes */
     uint64_t also_deleted[PEER_MAX + 1];

@@ -266,6 +266,34 @@ static const struct raft_rule *check_installation(const struct suspect *now)
     return blame_old_snapshot(now, event->self, event->snapshot_index, earlier.snapshot_index);
 }
 
+/* Check a transfer that starts again: its leader may have alternated between two snapshots. */
+static const struct raft_rule *check_transfer(const struct suspect *now)
+{
+    const struct trace_event *start = now->event;
+    struct suspect earlier = *now;
+    struct trace_event event;
+    struct message_event sent;
+    uint64_t oldest = UINT64_MAX, newer = 0; /* among the snapshots that were named later */
+
+    while ((earlier.position =
+                suspect_find_last(&earlier, TRACE_SENT, start->self, start->other, &event)) != 0) {
+        bool is_transfer = message_event_decode(&event, &sent) && !sent.is_from_node &&
+                           sent.kind == MESSAGE_SNAPSHOT_REQUEST && sent.term == start->term;
+        if (!is_transfer) break;
+
+        if (sent.prev_index == oldest && newer != 0) {
+            out_add(now->out,
+                    "leader %u sends its snapshot up to entry %llu, but names a newer one "
+                    "in between, so peer %u starts over",
+                    start->self, U(oldest), start->other);
+            return &raft_rules[MUST_FINISH_TRANSFER];
+        }
+        newer = sent.prev_index > oldest ? sent.prev_index : 0;
+        oldest = MIN_OF(oldest, sent.prev_index);
+    }
+    return NULL;
+}
+
 /* Check that a peer whose timer has run out did not ignore the leader's snapshot. */
 static const struct raft_rule *check_timeout(const struct suspect *now)
 {
@@ -296,6 +324,7 @@ const struct raft_rule *suspect_check_log(const struct suspect *now)
     case TRACE_TRUNCATED: return check_deletion(now);
     case TRACE_DISK_FAILED: return check_disk(now);
     case TRACE_RECEIVED: return check_request(now);
+    case TRACE_SNAPSHOT_SENDING: return check_transfer(now);
     case TRACE_SNAPSHOT_INSTALLED: return check_installation(now);
     case TRACE_BECAME_CANDIDATE: return check_timeout(now);
     default: return NULL;

@@ -203,6 +203,11 @@ const struct raft_rule raft_rules[MUST_COUNT] = {
         "a follower acknowledges a snapshot only after it has stored all of it. If the write "
         "fails, the leader sends the snapshot again (section 7, Figure 13).",
     },
+    [MUST_FINISH_TRANSFER] = {
+        "all messages of a transfer belong to the same snapshot (Figure 13).",
+        "a leader names the same snapshot until the follower has all of it, even if it takes "
+        "newer ones. The follower then keeps the chunks that it has received (section 7).",
+    },
     [MUST_BE_CANDIDATE] = {
         "only a candidate counts votes (section 5.2).",
         "a candidate that hears from the leader of its term becomes a follower, and ignores all "

@@ -432,6 +432,7 @@ static bool describe_proof(const struct recording *recording, const struct proof
     uint32_t loss_steps = story.count_max + has_outlook - count_max;
     explanation_trim(steps, story.count_max - !repeats_cause(&story));
     add_failure(&story);
+    steps->cause = story.cause.rule;
     steps->has_summary = story.cause.rule != NULL;
     if (steps->has_summary) add_fault(&story);
     proof_add_leader_changes(steps, recording);

@@ -42,7 +42,8 @@ static void put_operation(FILE *file, const struct recording *recording, uint64_
     bool is_answered = at < recording_end(recording);
     fprintf(file, "<li><button class='%s %s' data-call=%llu data-answer=%llu><span><b>",
             conflicts ? "conflict" : "", is_answered ? "" : "open", U(call_at), U(at));
-    operation_event_describe(&(struct out){ text, sizeof(text), 0 }, is_answered ? &answer : &call);
+    operation_event_print(&(struct out){ text, sizeof(text), 0 }, is_answered ? &answer : &call,
+                          "→");
     put_escaped(file, text);
     fprintf(file, "</b><small>operation %u · %.3f", call.extra, seconds_of(&call));
     if (is_answered) fprintf(file, " to %.3f s", seconds_of(&answer));

@@ -309,7 +309,7 @@ static void put_failure(FILE *file, const struct recording *recording)
     if (is_step) out_add(&out, "line %u: %s", violation->line, violation->subject);
     else out_add(&out, "%s", failure_title(kind));
 
-    fputs("<h2>", file);
+    fprintf(file, is_step ? "<h2 data-line=%u>" : "<h2>", violation->line);
     put_escaped(file, heading);
     fputs("</h2>", file);
     put_cause(file, recording);

@@ -293,7 +293,6 @@ function addOperations() {
   for (const row of operations) {
     const { call, answer } = row.dataset, isOpen = row.matches(".open");
     row.style.cssText = `--call:${placeOnAxis(call)};--answer:${isOpen ? 1 : placeOnAxis(answer)}`;
-    row.querySelector("b").textContent = row.querySelector("b").textContent.replace(/ with (?=("[^"]*"|\S+|no value|an error)$)/, " → ");
     row.value = frames.findIndex(frame => frame.event >= (isOpen ? call : answer));
   }
 }
@@ -302,7 +301,7 @@ const followOperations = () => byId("operations").style.setProperty("--now", pla
 
 /* ---- plan ---- */
 
-const failedLine = +byId("failure").textContent.match(/^line (\d+)/)?.[1];
+const failedLine = +byId("failure").querySelector("h2")?.dataset.line;
 
 /* The template holds the recording's reproducer (recording.h). Leave the command there, and move the plan to its list. */
 function addPlan() {

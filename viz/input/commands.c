@@ -111,7 +111,10 @@ void commands_send(struct view *view, const struct model *model, const struct vi
         /* the reply will replace this message; the `next` command of a lesson needs no message */
         bool is_silent = strcmp(view->outgoing, "next") == 0 ||
                          (commands_controls_clock(view->outgoing) && shows_write(view));
-        if (!is_silent) view_show_message(view, true, reply);
+        if (!is_silent) {
+            view_show_message(view, true, reply);
+            view->message_topic = ABOUT_SENT_COMMAND;
+        }
     } else {
         reply[sizeof(reply) - 1] = '\0';
         view_show_message(view, false, reply);
@@ -124,10 +127,8 @@ void commands_track_writes(struct view *view, const struct model *model)
 {
     const struct write *newest = &view->writes.write[(view->writes.next + WRITES - 1) % WRITES];
     bool has_news = writes_update(&view->writes, model);
-    size_t length = strlen(newest->line);
     bool is_announced = newest->visible && strcmp(newest->line, view->last_command) == 0 &&
-                        wcslen(view->message) > length &&
-                        wcscmp(view->message + length, L" ...") == 0;
+                        view->message_topic == ABOUT_SENT_COMMAND;
     /* a message hides the writes, because they share the status row */
     if (is_announced || (has_news && !view->message_is_error)) view->message[0] = L'\0';
 }
@@ -168,7 +169,7 @@ static bool shorten_reply(const char *line, uint32_t peers, char *reply, size_t 
     int indent = (int)strspn(line, " "), length = (int)strcspn(line + indent, " ");
     snprintf(copy, sizeof(copy), "%s", line);
     if (command_parse_line(copy, peers, &command, &error) == ERR_OK ||
-        error.column != (uint32_t)indent + 1 || strstr(reply, error.text) == NULL)
+        error.column != (uint32_t)indent + 1)
         return false;
     if (error.suggestion != NULL)
         snprintf(reply, size, "did you mean '%s'? (? lists the commands)", error.suggestion);
@@ -178,9 +179,8 @@ static bool shorten_reply(const char *line, uint32_t peers, char *reply, size_t 
     return true;
 }
 
-/* If the reply only echoes a command, such as "kill 5", replace it with the command's effect.
- * Return the topic of the message. */
-static enum message_topic explain_echo(uint32_t peers, char *reply, size_t size)
+/* Write the effect of a command whose reply would only echo it, such as "kill 5". */
+static void explain_peers(struct out *out, const struct command_reply *reply)
 {
     static const struct {
         const char *one, *several, *detail;
@@ -195,42 +195,17 @@ static enum message_topic explain_echo(uint32_t peers, char *reply, size_t size)
         [VERB_TIMEOUT_NOW] = { "started an election", "started an election",
                                "Press v to see each step." },
     };
-    struct command command;
-    struct parse_error error;
-    char copy[MESSAGE_MAX];
-    const char *numbers = reply + strcspn(reply, " ");
-    snprintf(copy, sizeof(copy), "%s", reply);
-    if (numbers[strspn(numbers, " 0123456789")] != '\0' ||
-        command_parse_line(copy, peers, &command, &error) != ERR_OK ||
-        effects[command.verb].one == NULL || command.group[0].peers == 0)
-        return ABOUT_OTHER;
-    struct out out = { reply, size, 0 };
-    bool is_single = peer_count(command.group[0].peers) == 1;
-    summary_name_peers(&out, command.group[0].peers);
-    out_add(&out, " %s. %s", is_single ? effects[command.verb].one : effects[command.verb].several,
-            effects[command.verb].detail);
-    return command.verb == VERB_TIMEOUT_NOW ? ABOUT_TIMEOUT : ABOUT_OTHER;
-}
+    if (effects[reply->verb].one == NULL || reply->peers == 0) return;
 
-/* If the reply counts one-way links, replace it with the command's effect. */
-static void explain_links(const char *line, char *reply, size_t size)
-{
-    const char *effect = NULL;
-    if (strcmp(line, "heal") == 0 && strstr(reply, " healed") != NULL)
-        effect =
-            strstr(reply, "no link") != NULL ? "All links already work." : "All links work again.";
-    else if (strstr(reply, " one-way links healed") != NULL) effect = "Those links work again.";
-    else if (strstr(reply, " one-way links cut") != NULL)
-        effect = "The cut links lose every message. H heals them.";
-    if (effect != NULL) snprintf(reply, size, "%s", effect);
-    else if (strstr(reply, " one-way links changed") != NULL)
-        snprintf(reply, size, "Now in effect: %.80s. H heals the links.", line);
+    bool is_single = peer_count(reply->peers) == 1;
+    summary_name_peers(out, reply->peers);
+    out_add(out, " %s. %s", is_single ? effects[reply->verb].one : effects[reply->verb].several,
+            effects[reply->verb].detail);
 }
 
 /* `heal` repairs only links. Name the peers that still have a fault of their disk or clock. */
-static void add_remaining_faults(const struct cluster_state *cluster, char *reply, size_t size)
+static void add_remaining_faults(struct out *out, const struct cluster_state *cluster)
 {
-    struct out out = { reply, size, strlen(reply) };
     peer_set disks = 0, clocks = 0;
     for (uint32_t id = 1; id <= cluster->slots; id++) {
         const struct model_peer *peer = &cluster->peer[id];
@@ -239,9 +214,9 @@ static void add_remaining_faults(const struct cluster_state *cluster, char *repl
         if (state_skew_ppm(peer) != 0) clocks |= peer_bit(id);
     }
     if ((disks | clocks) == 0) return;
-    out_add(&out, " ");
-    summary_name_peers(&out, disks | clocks);
-    out_add(&out,
+    out_add(out, " ");
+    summary_name_peers(out, disks | clocks);
+    out_add(out,
             peer_count(disks | clocks) == 1 ? " still has a %s fault; see F10."
                                             : " still have %s faults; see F10.",
             clocks == 0  ? "disk"
@@ -249,35 +224,80 @@ static void add_remaining_faults(const struct cluster_state *cluster, char *repl
                          : "disk or clock");
 }
 
+/* Write the effect of a command whose reply would count one-way links. */
+static void explain_links(struct out *out, const struct command_reply *reply, const char *line,
+                          const struct cluster_state *cluster)
+{
+    if (reply->verb == VERB_HEAL && strcmp(line, verb_rows[VERB_HEAL].word) == 0) {
+        out_add(out, reply->links == 0 ? "All links already work." : "All links work again.");
+        add_remaining_faults(out, cluster);
+        return;
+    }
+    if (reply->links < 2 || reply->peers != 0) return;
+
+    if (reply->verb == VERB_HEAL) out_add(out, "Those links work again.");
+    else if (verb_is_link_fault(reply->verb))
+        out_add(out, "Now in effect: %.80s. H heals the links.", line);
+    else out_add(out, "The cut links lose every message. H heals them.");
+}
+
+static void show_effect(struct view *view, const struct model *model,
+                        const struct command_reply *reply)
+{
+    bool controls_clock = reply->verb == VERB_RATE || reply->verb == VERB_STEP;
+    if (controls_clock && shows_write(view)) return;
+
+    char text[MESSAGE_MAX];
+    struct out out = { text, sizeof(text), 0 };
+    explain_peers(&out, reply);
+    explain_links(&out, reply, view->last_command, &model->cluster);
+
+    view_show_message(view, true, out.length > 0 ? text : reply->text);
+    if (reply->verb == VERB_TIMEOUT_NOW && reply->peers != 0) view->message_topic = ABOUT_TIMEOUT;
+}
+
+static void show_operation(struct view *view, const struct model *model,
+                           const struct command_reply *reply)
+{
+    if (writes_reply(&view->writes, model, reply)) {
+        if (strcmp(reply->operation, view->last_command) == 0) view->message[0] = L'\0';
+        return;
+    }
+
+    char text[MESSAGE_MAX];
+    struct out out = { text, sizeof(text), 0 };
+    writes_spell(reply->operation, &out);
+    out_add(&out, ": ");
+    size_t status = out.length;
+    out_add(&out, "%s", reply->text);
+
+    view_show_message(view, reply_is_done(reply), text);
+    view->message_status = status;
+}
+
+static void show_error(struct view *view, const struct model *model, struct command_reply *reply)
+{
+    bool is_unknown =
+        reply->outcome == COMMAND_INVALID &&
+        shorten_reply(view->last_command, model->cluster.slots, reply->text, sizeof(reply->text));
+    /* any key clears the message, so an empty one means that the user has moved on */
+    bool has_moved_on = view->message[0] == L'\0' || view->prompt.open;
+
+    if (is_unknown && !has_moved_on) prompt_keys_reopen(view, view->last_command, 1, reply->text);
+    view_show_message(view, false, reply->text);
+}
+
 void commands_show_replies(struct view *view, const struct model *model,
                            const struct viz_options *options)
 {
-    char reply[MESSAGE_MAX] = "";
-    bool done;
-    while (view->replies_pending > 0 &&
-           options->receive(options->context, &done, reply, sizeof(reply))) {
-        reply[sizeof(reply) - 1] = '\0';
+    while (view->replies_pending > 0) {
+        struct command_reply reply = { 0 };
+        if (!options->receive(options->context, &reply)) return;
         view->replies_pending--;
-        if (writes_reply(&view->writes, model, reply, done)) {
-            size_t length = strlen(view->last_command);
-            if (strncmp(reply, view->last_command, length) == 0) view->message[0] = L'\0';
-            continue;
-        }
-        if (done && text_begins_with_word(reply, "clock") && shows_write(view)) continue;
-        if (done) explain_links(view->last_command, reply, sizeof(reply));
-        if (done && strcmp(view->last_command, "heal") == 0)
-            add_remaining_faults(&model->cluster, reply, sizeof(reply));
-        enum message_topic topic = ABOUT_OTHER;
-        if (done) topic = explain_echo(model->cluster.slots, reply, sizeof(reply));
-        /* any key clears the message, so an empty one means that the user has moved on */
-        else if (shorten_reply(view->last_command, model->cluster.slots, reply, sizeof(reply)) &&
-                 view->message[0] != L'\0' && !view->prompt.open)
-            prompt_keys_reopen(view, view->last_command, 1, reply);
-        char text[MESSAGE_MAX];
-        size_t status =
-            writes_spell_reply(&view->writes, reply, &(struct out){ text, sizeof(text), 0 });
-        if (!done || strcmp(view->last_command, "next") != 0) view_show_message(view, done, text);
-        if (done) view->message_topic = topic;
-        view->message_status = status;
+
+        if (reply.operation[0] != '\0') show_operation(view, model, &reply);
+        else if (reply.outcome == COMMAND_EXECUTED) show_effect(view, model, &reply);
+        else if (reply.outcome != COMMAND_DONE) show_error(view, model, &reply);
+        else if (strcmp(view->last_command, "next") != 0) view_show_message(view, true, reply.text);
     }
 }

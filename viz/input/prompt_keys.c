@@ -168,11 +168,16 @@ static bool parses(const char *line, uint32_t peers, struct parse_error *error)
 static void add_percent_signs(char *line, size_t size, uint32_t peers)
 {
     struct parse_error error;
-    while (!parses(line, peers, &error) && strstr(error.text, "percentage") != NULL) {
+    while (!parses(line, peers, &error)) {
         char *word = line + error.column - 1, *end = word + strspn(word, "+-0123456789");
         if (end == word || (*end != ' ' && *end != '\0') || strlen(line) + 2 > size) return;
         memmove(end + 1, end, strlen(end) + 1);
         *end = '%';
+
+        struct parse_error later;
+        if (parses(line, peers, &later) || later.column > error.column) continue;
+        memmove(end, end + 1, strlen(end)); /* no percentage belongs here */
+        return;
     }
 }
 

@@ -118,6 +118,9 @@ static bool explains_plan(struct later_events *later, const struct trace_event *
     case TRACE_INJECTED: /* a command such as `fail-disk off` ends a fault */
         return is_first && !command.is_off;
     case TRACE_COMMITTED: return is_first;
+    case TRACE_SNAPSHOT_SENDING: /* a transfer that has not ended */
+        return is_first && is_stuck(later, peer_bit(event->other)) &&
+               !peer_in(later->kind[TRACE_SNAPSHOT_INSTALLED], event->other);
     case TRACE_VOTE_REJECTED_VOTED: /* if votes are late, an undivided vote would also fail */
         return is_first_of_peer && later->elections == 0 && !later->are_votes_late;
     case TRACE_BECAME_CANDIDATE:

@@ -35,10 +35,27 @@ static bool follow_partition(struct writes *writes, const struct cluster_state *
     return count > 1;
 }
 
+/* A line that the user has sent. `command` points into `line`. */
+struct typed {
+    char line[sizeof(((struct write *)NULL)->line)];
+    struct command command;
+};
+
+static bool parse(const char *line, struct typed *typed)
+{
+    struct parse_error error;
+    snprintf(typed->line, sizeof(typed->line), "%s", line);
+    return command_parse_line(typed->line, 0, &typed->command, &error) == ERR_OK;
+}
+
 void writes_add(struct writes *writes, const struct model *model, const char *line, uint32_t peer)
 {
     struct write *write = &writes->write[writes->next];
     if (strlen(line) >= sizeof(write->line) || peer > model->cluster.slots) return;
+
+    struct typed typed;
+    if (!parse(line, &typed)) return;
+
     writes->next = (writes->next + 1) % WRITES;
     /* if the user repeats a write, remove the old row, because the next entry belongs to the new
      * row */
@@ -52,6 +69,9 @@ void writes_add(struct writes *writes, const struct model *model, const char *li
                              .changed_ns = model->now_ns };
     if (model->recording != NULL) write->position = recording_end(model->recording);
     snprintf(write->line, sizeof(write->line), "%s", line);
+    typed.command.groups = 0;
+    command_print(&typed.command, write->command, sizeof(write->command));
+
     for (uint32_t id = 1; id <= model->cluster.slots; id++)
         write->after[id] = model->cluster.peer[id].page.last_index;
 }
@@ -70,14 +90,6 @@ void writes_dismiss(struct writes *writes)
         if (writes->write[i].state >= WRITE_DONE) writes->write[i] = (struct write){ 0 };
 }
 
-/* Return true if `command` is the write's line without its "on N". */
-static bool has_command(const struct write *write, const char *command)
-{
-    const char *target = strstr(write->line, " on ");
-    size_t length = target != NULL ? (size_t)(target - write->line) : strlen(write->line);
-    return strlen(command) == length && strncmp(command, write->line, length) == 0;
-}
-
 /* Search one peer's log for the operation, skipping entries that predate it. */
 static bool find_in_log(struct write *write, const struct model *model, uint32_t peer)
 {
@@ -85,7 +97,7 @@ static bool find_in_log(struct write *write, const struct model *model, uint32_t
     for (uint64_t i = last; i > write->after[peer] && i + PREVIEW_ENTRIES > last && i > 0; i--) {
         if (state_entry(&model->cluster, peer, i, &term) != ENTRY_PRESENT) return false;
         const char *text = entries_text(model->texts, peer, i, term);
-        if (text == NULL || !has_command(write, text)) continue;
+        if (text == NULL || strcmp(write->command, text) != 0) continue;
         write->peer = peer;
         write->index = i;
         write->term = term;
@@ -272,7 +284,7 @@ static void add_loss(struct writes *writes, const struct write *write, const str
 
         char command[sizeof(write->line)];
         operation_event_describe(&(struct out){ command, sizeof(command), 0 }, &row->event);
-        if (!has_command(write, command)) continue;
+        if (strcmp(write->command, command) != 0) continue;
 
         writes->lost[writes->losses++ % WRITES] =
             (struct lost_call){ row->event.extra, model->cluster.time_ns };
@@ -316,9 +328,8 @@ static void suggest_leader(struct write *write, const struct cluster_state *clus
 {
     uint32_t peer = (uint32_t)__builtin_ctzll(write->peers);
     uint64_t leader = cluster->peer[peer].page.leader;
-    if (peer_count(write->peers) != 1 || leader == 0 ||
-        strstr(write->status.text, "is not the leader") == NULL)
-        return;
+    if (peer_count(write->peers) != 1 || leader == 0) return;
+
     out_add(begin_status(write), "rejected");
     spans_add(&write->status, SPAN_MORE, ": only leaders accept it");
     spans_add(&write->status, SPAN_WHY, "; try \"on %llu\"", U(leader));
@@ -326,50 +337,44 @@ static void suggest_leader(struct write *write, const struct cluster_state *clus
     write->visible = true;
 }
 
-static bool is_reply_to(const struct write *write, const char *reply)
-{
-    size_t length = strlen(write->line);
-    return length > 0 && strncmp(reply, write->line, length) == 0 &&
-           strncmp(reply + length, ": ", 2) == 0;
-}
-
 void writes_spell(const char *line, struct out *out)
 {
-    char key[32], value[32], peer[3];
-    int end = 0;
-    if (sscanf(line, "put %31[^ \"] %31[^ \"]%n", key, value, &end) != 2) end = 0;
-    if (end > 0 && line[end] == '\0') out_add(out, "%s=%s", key, value);
-    else if (end > 0 && sscanf(line + end, " on %2[0-9]", peer) == 1)
-        out_add(out, "%s=%s to peer %s", key, value, line + end + strlen(" on "));
-    else out_add(out, "%s", line);
-}
-
-size_t writes_spell_reply(const struct writes *writes, const char *reply, struct out *out)
-{
-    for (const struct write *write = writes->write; write < writes->write + WRITES; write++) {
-        if (!is_reply_to(write, reply)) continue;
-        writes_spell(write->line, out);
-        size_t status = out->length + strlen(": ");
-        out_add(out, "%s", reply + strlen(write->line));
-        return status;
+    struct typed typed;
+    const struct command *command = &typed.command;
+    bool is_plain_put = parse(line, &typed) && command->verb == VERB_PUT &&
+                        (command->groups == 0 || command->group[0].words == 0);
+    if (!is_plain_put) {
+        out_add(out, "%s", line);
+        return;
     }
-    out_add(out, "%s", reply);
-    return 0;
+
+    out_word(out, command->key);
+    out_add(out, "=");
+    out_word(out, command->value);
+    if (command->groups == 0) return;
+
+    out_add(out, " to peer ");
+    out_peers(out, command->group[0].peers);
 }
 
-bool writes_reply(struct writes *writes, const struct model *model, const char *reply, bool done)
+bool writes_reply(struct writes *writes, const struct model *model,
+                  const struct command_reply *reply)
 {
+    bool is_done = reply_is_done(reply);
+    const char *reason = reply->reason[0] != '\0' ? reply->reason : reply->text;
+
     for (uint32_t i = 0; i < WRITES; i++) {
         struct write *write = &writes->write[(writes->next + i) % WRITES];
-        if (write->answered || !is_reply_to(write, reply)) continue;
+        if (write->answered || strcmp(write->line, reply->operation) != 0) continue;
+
         write->answered = true;
         /* The client has given up. The entry may still be committed, or is known to be lost. */
-        if (!done && (write->index != 0 || write->state == WRITE_FAILED)) return write->visible;
-        set_outcome(write, done ? WRITE_DONE : WRITE_UNANSWERED, model->now_ns);
-        const char *answer = reply + strlen(write->line) + 2;
+        if (!is_done && (write->index != 0 || write->state == WRITE_FAILED)) return write->visible;
+
+        set_outcome(write, is_done ? WRITE_DONE : WRITE_UNANSWERED, model->now_ns);
         begin_status(write);
-        spans_either(&write->status, SPAN_WHY, answer, done ? "committed" : answer);
-        if (!done) suggest_leader(write, &model->cluster);
+        spans_either(&write->status, SPAN_WHY, reply->text, is_done ? "committed" : reason);
+        if (reply->outcome == COMMAND_NOT_LEADER) suggest_leader(write, &model->cluster);
         return write->visible;
     }
     return false;

@@ -13,11 +13,13 @@
 
 #include "base/spans.h"
 #include "viz/model/model.h"
+#include "viz/model/reply.h"
 
 enum { WRITES = 8 };
 enum write_state { WRITE_WAITING, WRITE_UNANSWERED, WRITE_DONE, WRITE_FAILED };
 struct write {
-    char line[48]; /* the command, such as "put color red on 1"; "" if the slot is free */
+    char line[48];    /* the command, such as "put color red on 1"; "" if the slot is free */
+    char command[48]; /* the same without "on 1", as logs show it */
     /* WRITE_UNANSWERED: the client has given up, but a peer may still store the write */
     enum write_state state;
     /* what has happened to the write so far, such as "waiting: entry 4 is on 2 of 5 peers, but
@@ -60,11 +62,9 @@ bool writes_update(struct writes *writes, const struct model *model);
 bool writes_is_lost(const struct writes *writes, uint64_t operation, uint64_t time_ns);
 /* Write "put x 1 on 3" as "x=1 to peer 3", because the logs say "x=1". Copy other commands. */
 void writes_spell(const char *line, struct out *out);
-/* Copy a reply. If it answers one of the writes, spell that write as above, and return the offset
- * of its status in the copy. Otherwise, return 0. */
-size_t writes_spell_reply(const struct writes *writes, const char *reply, struct out *out);
-/* Handle a reply in the form "put color red on 1: ok". Return true if the write is visible, so the
- * reply needs no message. */
-bool writes_reply(struct writes *writes, const struct model *model, const char *reply, bool done);
+/* Handle the reply to an operation. Return true if the write is visible, so the reply needs no
+ * message. */
+bool writes_reply(struct writes *writes, const struct model *model,
+                  const struct command_reply *reply);
 
 #endif

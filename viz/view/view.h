@@ -70,6 +70,7 @@ enum harm_state { HARM_NONE, HARM_OFFERED, HARM_SHOWN };
 /* The messages that go out of date as an election proceeds (viz/input/commands.h). */
 enum message_topic {
     ABOUT_OTHER,
+    ABOUT_SENT_COMMAND,
     ABOUT_TIMEOUT,
     ABOUT_SPLIT_VOTE,
     ABOUT_DUE_ELECTION,
