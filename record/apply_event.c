@@ -206,10 +206,7 @@ static void apply_peer_event(struct cluster_state *state, const struct trace_eve
     struct model_peer *peer = &state->peer[event->self];
     struct status_page *page = &peer->page;
     switch (event->kind) {
-    case TRACE_STARTED:
-        if (!peer->published) page->configuration = configuration_initial(state->slots);
-        apply_start(peer, event);
-        break;
+    case TRACE_STARTED: apply_start(peer, event); break;
     case TRACE_REPORTS_MORE: peer->unreported = (uint16_t)event->unreported; break;
     case TRACE_TERM_SEEN: update_term(peer, event); break;
     case TRACE_BECAME_FOLLOWER: become_follower(peer); break;
@@ -222,6 +219,8 @@ static void apply_peer_event(struct cluster_state *state, const struct trace_eve
         extend_log(page, event->first_index, event->last_index, event->entry_term);
         page->durable_index = page->last_index;
         break;
+    case TRACE_CONFIGURATION_LOADED:
+    case TRACE_CONFIGURED: page->configuration = trace_configuration(event); break;
     case TRACE_COMPACTED: compact_log(page, event->index); break;
     case TRACE_SNAPSHOT_FAILED: page->snapshot_errno = (uint32_t)event->error; break;
     case TRACE_SNAPSHOT_TAKEN: page->snapshot_errno = 0; break;

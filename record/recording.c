@@ -495,7 +495,8 @@ static void apply_loaded_log(const struct recording *recording, uint64_t positio
         if (event.self != start.self) continue;
         if (event.kind == TRACE_STARTED) break;
         event.time_ns = start.time_ns;
-        if (event.kind == TRACE_LOADED) apply_event(state, &event, 0);
+        if (event.kind == TRACE_LOADED || event.kind == TRACE_CONFIGURATION_LOADED)
+            apply_event(state, &event, 0);
     }
 }
 

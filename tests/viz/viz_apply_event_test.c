@@ -63,6 +63,7 @@ static void same_peer(const char *where, uint32_t id, const struct model_peer *d
     SAME("vote", page->voted_for, raft->voted_for);
     SAME("leader", page->leader, raft->leader);
     SAME("votes", page->votes, raft->votes);
+    assert_memory_equal(&page->configuration, &raft->configuration, sizeof(raft->configuration));
     same_log(where, id, page, &raft->log);
     SAME("durable index", page->durable_index, raft->durable_index);
     SAME("commit index", page->commit_index, raft->commit_index);
