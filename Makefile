@@ -38,7 +38,7 @@ NEEDS += parallel:/usr/bin/parallel python3:/usr/bin/python3
 endif
 MISSING := $(strip $(foreach n,$(NEEDS),$(if $(wildcard $(lastword $(subst :, ,$(n)))),,$(firstword $(subst :, ,$(n))))))
 
-LAYERS  := base shm node/core node/storage node/network node node/client node/external check/search check fault \
+LAYERS  := base trace shm node/core node/storage node/network node node/client node/external check/search check fault \
            fault/plan bugs sim/explore sim cluster record viz/model viz/explain viz/view viz/paint viz/input viz/export viz \
            ctl/bench ctl
 SOURCES := $(filter-out ctl/main.c,$(wildcard $(addsuffix /*.c,$(LAYERS))))

@@ -1,6 +1,8 @@
 /* base/trace_event.c - the names of trace events and topics. */
 #include "base/trace_event.h"
 
+#include "base/text.h"
+
 #include <string.h>
 
 static const char *const topic_names[] = { TOPIC_LIST(ROW_VALUE) };
@@ -65,4 +67,32 @@ bool trace_is_frequent(uint32_t kind)
 bool trace_confirms_kill(const struct trace_event *event)
 {
     return event->kind == TRACE_DIED && event->signal_number != 0 && event->by_command != 0;
+}
+
+void trace_event_set_characters(struct trace_event *event, const char *text)
+{
+    uint64_t words[4] = { 0 };
+    memcpy(words, text, strnlen(text, sizeof(words)));
+    event->a = words[0];
+    event->b = words[1];
+    event->c = words[2];
+    event->d = words[3];
+}
+
+void trace_event_set_command(struct trace_event *event, const char *command)
+{
+    char text[TRACE_COMMAND_MAX + 1] = "";
+    size_t size = sizeof(text) - 1, length = strlen(command);
+    memcpy(text, command, MIN_OF(length, size));
+    if (length > size) memcpy(text + size - 3, "...", sizeof("..."));
+    memcpy(&event->term, text, sizeof(event->term));
+    trace_event_set_characters(event, text + sizeof(event->term));
+}
+
+const char *trace_event_command(const struct trace_event *event, char text[TRACE_COMMAND_MAX + 1])
+{
+    const uint64_t words[] = { event->term, event->a, event->b, event->c, event->d };
+    text[0] = '\0';
+    out_characters(&(struct out){ text, TRACE_COMMAND_MAX + 1, 0 }, words, COUNT(words));
+    return text;
 }

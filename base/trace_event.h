@@ -1,7 +1,7 @@
 /* base/trace_event.h - the events with which peers and the supervisor record what happens in a
  * cluster.
  * Owns   the kinds of events with their descriptions, the topics that group them, and their fields.
- * Leaves filling in the descriptions to base/trace_text.h, and storing events to shm/trace.h. */
+ * Leaves filling in the descriptions to trace/trace_text.h, and storing events to shm/trace.h. */
 #ifndef BASE_TRACE_EVENT_H
 #define BASE_TRACE_EVENT_H
 
@@ -59,8 +59,8 @@ enum trait {
 #define TEXT_STORED_VOTE "[other?a vote for {other}|no vote]"
 
 /* X(name, topic, weight, merging, traits, text): the kinds of events. Traces, panes, web pages and
- * explanations all take their wording from here. base/trace_text.h explains the notation of `text`.
- * base/message_event.h describes the fields of SENT .. LOST_DEAD, which have a separate trace. */
+ * explanations all take their wording from here. trace/trace_text.h explains the notation of
+ * `text`. base/message_event.h describes SENT .. LOST_DEAD, which have a separate trace. */
 #define TRACE_LIST(X)                                                                              \
     X(STARTED, FAULT, CONTEXT, EQUAL, IS_MAJOR,                                                    \
       "[trace?starts: incarnation {incarnation}, [knows_term?term {term}|state unknown]"           \
@@ -428,6 +428,16 @@ static inline uint32_t trace_line_of(const struct trace_event *step)
 {
     return step->extra & TRACE_LINE_MAX;
 }
+
+#define TRACE_COMMAND_MAX (5 * sizeof(uint64_t)) /* the fields term, a, b, c and d */
+/* Store up to 32 bytes of a string in an event, for the placeholder {characters}. */
+void trace_event_set_characters(struct trace_event *event, const char *text);
+/* Store a command in an event, for the placeholder {command}. If it is longer than
+ * TRACE_COMMAND_MAX bytes, it is truncated and ends with "...". */
+void trace_event_set_command(struct trace_event *event, const char *command);
+/* Write the command that is stored in an event to `text`, and return `text`. */
+const char *trace_event_command(const struct trace_event *event, char text[TRACE_COMMAND_MAX + 1]);
+
 /* Get and set the configuration of a CONFIGURED or CONFIGURATION_LOADED event. */
 static inline struct configuration trace_configuration(const struct trace_event *event)
 {

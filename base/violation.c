@@ -2,7 +2,7 @@
 #include "base/violation.h"
 
 #include "base/control_character.h"
-#include "base/trace_text.h"
+#include "base/trace_event.h"
 
 #include <stdio.h>
 #include <string.h>

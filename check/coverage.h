@@ -5,8 +5,8 @@
 #ifndef CHECK_COVERAGE_H
 #define CHECK_COVERAGE_H
 
-#include "base/state_member.h"
 #include "base/text.h"
+#include "trace/state_member.h"
 
 /* A zeroed struct stands for Ringside's own Raft, whose whole state is known. */
 struct coverage {

@@ -2,8 +2,8 @@
  * nodes' reports (Y6). */
 #include "check/safety_internal.h"
 
-#include "base/node_problem.h"
-#include "base/trace_text.h"
+#include "trace/node_problem.h"
+#include "trace/trace_text.h"
 
 static const struct vote *find_vote(const struct safety *safety, uint32_t id, uint64_t term)
 {

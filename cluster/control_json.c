@@ -1,8 +1,8 @@
 /* cluster/control_json.c - converts applied entries, events and arbitrary bytes to JSON. */
 #include "cluster/control_json.h"
 
-#include "base/trace_text.h"
 #include "node/entry_text.h"
+#include "trace/trace_text.h"
 
 #include <stdio.h>
 #include <stdlib.h>

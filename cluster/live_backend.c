@@ -3,11 +3,11 @@
 #include "cluster/live_backend.h"
 
 #include "base/exit_code.h"
-#include "base/trace_text.h"
 #include "cluster/live_execute.h"
 #include "cluster/load_generator.h"
 #include "cluster/status_json.h"
 #include "fault/load_mix.h"
+#include "trace/trace_text.h"
 
 #include <signal.h>
 #include <stdlib.h>

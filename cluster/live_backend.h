@@ -8,10 +8,10 @@
 #ifndef CLUSTER_LIVE_BACKEND_H
 #define CLUSTER_LIVE_BACKEND_H
 
-#include "base/node_problem.h"
 #include "cluster/checker_process.h"
 #include "cluster/supervisor_state.h"
 #include "fault/plan/backend.h"
+#include "trace/node_problem.h"
 
 struct live_backend {
     struct backend backend;

@@ -2,7 +2,6 @@
  * cluster/peer_processes.c to kill, pause, resume or restart a peer. */
 #include "cluster/live_execute.h"
 
-#include "base/trace_text.h"
 #include "check/history_event.h"
 #include "cluster/load_generator.h"
 #include "fault/command_event.h"
@@ -10,6 +9,7 @@
 #include "fault/node_restrictions.h"
 #include "node/external/node_disk.h"
 #include "node/storage/damage.h"
+#include "trace/trace_text.h"
 
 #include <stdlib.h>
 #include <string.h>

@@ -7,10 +7,10 @@
 #ifndef CLUSTER_TRACE_MONITOR_H
 #define CLUSTER_TRACE_MONITOR_H
 
-#include "base/trace_line.h"
 #include "check/safety.h"
 #include "cluster/cluster.h"
 #include "cluster/event_log.h"
+#include "trace/trace_line.h"
 #include <stdio.h>
 
 struct trace_monitor;

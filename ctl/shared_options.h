@@ -2,12 +2,12 @@
 #ifndef CTL_SHARED_OPTIONS_H
 #define CTL_SHARED_OPTIONS_H
 
-#include "base/trace_line.h"
 #include "bugs/bug.h"
 #include "cluster/control_socket.h"
 #include "cluster/event_log.h"
 #include "ctl/options.h"
 #include "ctl/recorder.h"
+#include "trace/trace_line.h"
 
 /* Options of `up`, `run` and `sim`: the output files, and the Raft implementation that the peers
  * run. */

@@ -4,14 +4,14 @@
 
 #include "base/message_event.h"
 #include "base/preset.h"
-#include "base/trace_line.h"
-#include "base/trace_text.h"
 #include "bugs/bug_story.h"
 #include "ctl/recorder.h"
 #include "ctl/sim_print.h"
 #include "ctl/sim_shrink.h"
 #include "ctl/subcommands.h"
 #include "sim/random_plan.h"
+#include "trace/trace_line.h"
+#include "trace/trace_text.h"
 
 #include <errno.h>
 #include <stdlib.h>

@@ -4,8 +4,8 @@
 #ifndef FAULT_COMMAND_EVENT_H
 #define FAULT_COMMAND_EVENT_H
 
-#include "base/trace_text.h"
 #include "fault/command.h"
+#include "trace/trace_text.h"
 
 struct command_event {
     enum verb verb; /* VERB_COUNT if the event stands for no command */

@@ -3,8 +3,8 @@
  * sim/sim_backend.c. */
 #include "fault/execute.h"
 
-#include "base/trace_text.h"
 #include "fault/command_event.h"
+#include "trace/trace_text.h"
 
 #include <stdio.h>
 #include <string.h>

@@ -3,11 +3,11 @@
 
 #include "base/operation_event.h"
 #include "base/text.h"
-#include "base/trace_text.h"
 #include "fault/command_event.h"
 #include "fault/plan/expect.h"
 #include "record/entry_texts.h"
 #include "record/state.h"
+#include "trace/trace_text.h"
 
 #include <stdlib.h>
 #include <string.h>

@@ -1,9 +1,9 @@
 /* record/phases.c - begins a phase at each command, and adds measurements to the phases. */
 #include "record/phases.h"
 
-#include "base/trace_text.h"
 #include "fault/command_event.h"
 #include "record/timeline.h"
+#include "trace/trace_text.h"
 
 #include <math.h>
 #include <string.h>

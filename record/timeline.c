@@ -2,8 +2,8 @@
 #include "record/timeline.h"
 
 #include "base/text.h"
-#include "base/trace_text.h"
 #include "fault/command_event.h"
+#include "trace/trace_text.h"
 
 #include <stdio.h>
 #include <string.h>

@@ -51,8 +51,8 @@ struct status_page {
     uint64_t proposals, answers;
     uint64_t held;         /* number of held messages (shm/held_message.h) */
     uint64_t manual_done;  /* number of executed manual commands (shm/control_page.h) */
-    uint64_t node_members; /* what a user's node has reported (base/state_member.h) */
-    /* number of problems caused by a user's node (base/node_problem.h) */
+    uint64_t node_members; /* what a user's node has reported (trace/state_member.h) */
+    /* number of problems caused by a user's node (trace/node_problem.h) */
     uint64_t node_problems;
     uint64_t node_can_repeat;                 /* 1 if the user's node deduplicates commands */
     uint64_t term_run_count;                  /* number of runs in term_runs */

@@ -2,11 +2,11 @@
  * peers. */
 #include "sim/sim_backend.h"
 
-#include "base/trace_text.h"
 #include "check/verdict.h"
 #include "fault/execute.h"
 #include "fault/node_restrictions.h"
 #include "node/external/virtual_nodes.h"
+#include "trace/trace_text.h"
 
 #include <stdio.h>
 #include <stdlib.h>

@@ -1,6 +1,6 @@
 /* fault/plan/interpreter.c - runs the steps of a plan, its repeats and its background commands. */
-#include "base/trace_text.h"
 #include "fault/plan/interpreter_internal.h"
+#include "trace/trace_text.h"
 
 #include <stdlib.h>
 #include <string.h>

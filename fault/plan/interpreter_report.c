@@ -3,8 +3,8 @@
 #include "fault/plan/interpreter_internal.h"
 
 #include "base/preset.h"
-#include "base/trace_text.h"
 #include "fault/command_event.h"
+#include "trace/trace_text.h"
 
 #include <string.h>
 

@@ -1,6 +1,6 @@
 /* tests/explain/narrator_test.c - the table of events, and fitting text with spans. */
-#include "base/trace_text.h"
 #include "tests/harness/group.h"
+#include "trace/trace_text.h"
 
 #include <string.h>
 

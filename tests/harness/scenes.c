@@ -1,8 +1,8 @@
 /* tests/harness/scenes.c - sample clusters for rendering dashboard frames. */
 #include "tests/harness/scenes.h"
 
-#include "base/trace_text.h"
 #include "tests/harness/event_lines.h"
+#include "trace/trace_text.h"
 #include "viz/model/entries.h"
 
 #include <stdio.h>

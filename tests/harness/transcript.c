@@ -2,9 +2,9 @@
  * events. */
 #include "tests/harness/transcript.h"
 #include "base/text.h"
-#include "base/trace_text.h"
 #include "tests/harness/cores.h"
 #include "tests/harness/transcript_format.h"
+#include "trace/trace_text.h"
 
 #include <stdarg.h>
 #include <stdlib.h>

@@ -1,7 +1,7 @@
 /* tests/harness/transcript_format.h - formats messages and peers for a transcript, one line each.
  * Owns   the notation: entries as term/index, logs as terms with the committed part in brackets.
  * Leaves the commands to tests/harness/transcript.h, and descriptions of trace events to
- *        base/trace_text.h. */
+ *        trace/trace_text.h. */
 #ifndef TESTS_HARNESS_TRANSCRIPT_FORMAT_H
 #define TESTS_HARNESS_TRANSCRIPT_FORMAT_H
 

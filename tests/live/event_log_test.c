@@ -1,9 +1,9 @@
 /* tests/live/event_log_test.c - the log of trace events: its topics, missing events, and slow
  * readers that don't delay the cluster. */
-#include "base/trace_line.h"
 #include "cluster/event_log.h"
 #include "tests/harness/control.h"
 #include "tests/harness/group.h"
+#include "trace/trace_line.h"
 
 #include <fcntl.h>
 #include <poll.h>

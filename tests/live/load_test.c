@@ -1,6 +1,5 @@
 /* tests/live/load_test.c - load on a live cluster: the recorded history is correct, even if clients
  * are killed at any time. */
-#include "base/trace_text.h"
 #include "check/linearizable.h"
 #include "cluster/live_client.h"
 #include "cluster/live_execute.h"
@@ -9,6 +8,7 @@
 #include "tests/harness/cmocka.h"
 #include "tests/harness/run_text.h"
 #include "tests/harness/sandbox.h"
+#include "trace/trace_text.h"
 
 #include <inttypes.h>
 #include <signal.h>

@@ -1,12 +1,12 @@
 /* tests/nodes/node_test.c - a live cluster of the user's own programs (--node): the programs serve
  * clients, Ringside reports their mistakes, and nothing is left behind. */
 #include "base/exit_code.h"
-#include "base/node_problem.h"
-#include "base/trace_text.h"
 #include "node/external/child.h"
 #include "node/external/protocol.h"
 #include "tests/harness/control.h"
 #include "tests/harness/group.h"
+#include "trace/node_problem.h"
+#include "trace/trace_text.h"
 
 #include <signal.h>
 #include <stdio.h>

@@ -4,10 +4,10 @@
 #include "base/message_event.h"
 #include "base/rng.h"
 #include "base/text.h"
-#include "base/trace_text.h"
 #include "tests/harness/group.h"
 #include "tests/harness/run_text.h"
 #include "tests/harness/sandbox.h"
+#include "trace/trace_text.h"
 
 #include <stdlib.h>
 #include <string.h>

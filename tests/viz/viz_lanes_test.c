@@ -6,9 +6,9 @@
 #include "tests/harness/group.h"
 #include "tests/harness/scenes.h"
 
-#include "base/trace_text.h"
 #include "tests/harness/event_lines.h"
 #include "tests/harness/stories.h"
+#include "trace/trace_text.h"
 #include "viz/paint/space_time_cells.h"
 
 /* An event of an append request from leader 2. The request that is sent after n ms has entry n. */

@@ -8,7 +8,7 @@
 #include "tests/harness/sample_recording.h"
 #include "tests/harness/scenes.h"
 
-#include "base/trace_text.h"
+#include "trace/trace_text.h"
 #include "viz/input/commands.h"
 #include "viz/input/keys.h"
 

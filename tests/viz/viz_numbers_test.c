@@ -3,12 +3,12 @@
 #include <string.h>
 
 #include "base/rng.h"
-#include "base/trace_text.h"
 #include "record/apply_event.h"
 #include "tests/harness/cmocka.h"
 #include "tests/harness/event_lines.h"
 #include "tests/harness/run_text.h"
 #include "tests/harness/sandbox.h"
+#include "trace/trace_text.h"
 #include "viz/model/advice.h"
 
 static struct numbers numbers; /* this struct is too large for the stack */

@@ -5,13 +5,13 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
-#include "base/trace_text.h"
 #include "tests/harness/cmocka.h"
 #include "tests/harness/event_lines.h"
 #include "tests/harness/frames.h"
 #include "tests/harness/sample_recording.h"
 #include "tests/harness/sandbox.h"
 #include "tests/harness/scenes.h"
+#include "trace/trace_text.h"
 #include "viz/input/commands.h"
 #include "viz/model/entries.h"
 #include "viz/model/replay.h"

@@ -2,11 +2,11 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "base/trace_text.h"
 #include "record/recording.h"
 #include "tests/harness/cmocka.h"
 #include "tests/harness/event_lines.h"
 #include "tests/harness/frames.h"
+#include "trace/trace_text.h"
 #include "viz/model/live.h"
 #include "viz/model/replay.h"
 

@@ -7,8 +7,8 @@
 #include "tests/harness/sample_recording.h"
 #include "tests/harness/scenes.h"
 
-#include "base/trace_text.h"
 #include "tests/harness/event_lines.h"
+#include "trace/trace_text.h"
 #include "viz/paint/paint.h"
 
 enum { COLUMNS = 66 }; /* of the line, on a screen that is 80 columns wide */

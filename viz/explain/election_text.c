@@ -4,7 +4,7 @@
 #include "viz/model/quorum_text.h"
 #include "viz/model/summary.h"
 
-#include "base/trace_text.h"
+#include "trace/trace_text.h"
 #include <ctype.h>
 
 /* Write "Peer 2 " and `one`, or "Peers 1, 2 and 4 " and `several`. */

@@ -3,7 +3,7 @@
 
 #include "viz/model/entries.h"
 
-#include "base/trace_text.h"
+#include "trace/trace_text.h"
 #include "viz/model/summary.h"
 #include <stdio.h>
 #include <string.h>

@@ -8,7 +8,7 @@
 #include "viz/model/replay.h"
 #include "viz/model/summary.h"
 
-#include "base/trace_text.h"
+#include "trace/trace_text.h"
 #include <string.h>
 
 enum { NAMED_MAX = 3 }; /* a longer series of entries is written as a range */

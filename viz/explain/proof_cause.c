@@ -3,7 +3,7 @@
 
 #include "base/operation_event.h"
 #include "base/text.h"
-#include "base/trace_text.h"
+#include "trace/trace_text.h"
 #include "viz/explain/explanation.h"
 #include "viz/explain/proof_cause_internal.h"
 #include "viz/explain/proof_reasons.h"

@@ -1,8 +1,8 @@
 /* viz/explain/proof_fault.c - follows a message back to the command that disturbed its link. */
 #include "viz/explain/proof_fault.h"
 
-#include "base/trace_text.h"
 #include "fault/command_event.h"
+#include "trace/trace_text.h"
 #include "viz/model/feed.h"
 #include "viz/model/replay.h"
 #include "viz/model/summary.h"

@@ -2,7 +2,7 @@
 #include "viz/explain/proof_harm.h"
 
 #include "base/operation_event.h"
-#include "base/trace_text.h"
+#include "trace/trace_text.h"
 #include "viz/explain/proof_cause.h"
 #include "viz/model/proof_search.h"
 

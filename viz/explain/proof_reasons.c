@@ -3,8 +3,8 @@
 #include "viz/explain/proof_reasons.h"
 
 #include "base/operation_event.h"
-#include "base/trace_text.h"
 #include "fault/command_event.h"
+#include "trace/trace_text.h"
 #include "viz/explain/explanation.h"
 #include "viz/model/entries.h"
 #include "viz/model/quorum_text.h"

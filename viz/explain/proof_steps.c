@@ -2,7 +2,7 @@
 #include "viz/explain/proof_steps.h"
 
 #include "base/text.h"
-#include "base/trace_text.h"
+#include "trace/trace_text.h"
 #include "viz/explain/proof_cause.h"
 #include "viz/explain/proof_fault.h"
 #include "viz/explain/proof_harm.h"

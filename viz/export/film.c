@@ -3,8 +3,8 @@
 #include "viz/export/film.h"
 
 #include "base/operation_event.h"
-#include "base/trace_text.h"
 #include "record/entry_texts.h"
+#include "trace/trace_text.h"
 #include "viz/export/caption.h"
 #include "viz/model/entries.h"
 #include "viz/model/proof_search.h"

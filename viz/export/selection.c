@@ -3,8 +3,8 @@
 
 #include "base/operation_event.h"
 #include "base/text.h"
-#include "base/trace_text.h"
 #include "record/entry_texts.h"
+#include "trace/trace_text.h"
 #include "viz/model/feed.h"
 
 bool selection_is_users_write(const struct trace_event *event)

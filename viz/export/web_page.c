@@ -11,8 +11,8 @@
 #include "viz/export/web_page.h"
 
 #include "base/embed.h"
-#include "base/trace_text.h"
 #include "fault/command_event.h"
+#include "trace/trace_text.h"
 #include "viz/explain/lost_entry.h"
 #include "viz/explain/proof_steps.h"
 #include "viz/explain/stuck_entry.h"

@@ -1,7 +1,7 @@
 /* viz/model/feed.h - the newest events, with repeated ones combined into one line.
  * Owns   the lines in time order, and the rules for combining events.
  * Leaves reading traces to record/reader.h, and the full description of an event to
- *        base/trace_text.h.
+ *        trace/trace_text.h.
  * Always (FD1) lines are sorted by the cluster time of their newest event. If another peer reports
  *              the same event, the line keeps its time. A report or write that comes much later
  *              gets a new line

@@ -2,8 +2,8 @@
 #include "viz/model/proof_search.h"
 
 #include "base/text.h"
-#include "base/trace_text.h"
 #include "fault/command_event.h"
+#include "trace/trace_text.h"
 #include "viz/model/counted_vote.h"
 #include "viz/model/proof_search_internal.h"
 #include "viz/model/replay.h"

@@ -2,8 +2,8 @@
  * uses them if the failure names no entry or vote. */
 #include "viz/model/proof_search_internal.h"
 
-#include "base/trace_text.h"
 #include "fault/command_event.h"
+#include "trace/trace_text.h"
 
 #include <string.h>
 

@@ -3,8 +3,8 @@
 
 #include "base/operation_event.h"
 #include "base/text.h"
-#include "base/trace_text.h"
 #include "record/recording.h"
+#include "trace/trace_text.h"
 #include "viz/model/entries.h"
 #include "viz/model/quorum_text.h"
 #include "viz/model/summary.h"

@@ -1,6 +1,6 @@
 /* viz/paint/events_pane.c - the events pane: the time, peers and description of each event, newest
  * last. */
-#include "base/trace_text.h"
+#include "trace/trace_text.h"
 #include "viz/model/entries.h"
 #include "viz/paint/panes.h"
 #include "viz/paint/sentence.h"

@@ -5,7 +5,7 @@
 #include "viz/paint/sentence.h"
 
 #include "base/text.h"
-#include "base/trace_text.h"
+#include "trace/trace_text.h"
 
 #include <inttypes.h>
 #include <stdlib.h>

@@ -3,8 +3,8 @@
 #include "viz/paint/paint.h"
 
 #include "base/text.h"
-#include "base/trace_text.h"
 #include "fault/command.h"
+#include "trace/trace_text.h"
 #include "viz/model/quorum_text.h"
 
 #include <inttypes.h>

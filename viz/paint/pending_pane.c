@@ -1,5 +1,5 @@
 /* viz/paint/pending_pane.c - the pending pane: a list of held messages and running timers. */
-#include "base/trace_text.h"
+#include "trace/trace_text.h"
 #include "viz/paint/panes.h"
 
 #include "fault/command.h"

@@ -1,9 +1,9 @@
 /* viz/paint/sentence.c - attaches what the model knows to an event, then fits and draws it. */
 #include "viz/paint/sentence.h"
 
-#include "base/trace_text.h"
 #include "fault/command_event.h"
 #include "record/entry_texts.h"
+#include "trace/trace_text.h"
 #include "viz/model/entries.h"
 #include "viz/model/quorum_text.h"
 

@@ -1,7 +1,7 @@
-/* base/state_member.h - the members of a node's state report (docs/node-protocol.md, level 2). Each
- * one is optional. What a node has never reported is unknown. */
-#ifndef BASE_STATE_MEMBER_H
-#define BASE_STATE_MEMBER_H
+/* trace/state_member.h - the members of a node's state report (docs/node-protocol.md, level 2).
+ * Each one is optional. What a node has never reported is unknown. */
+#ifndef TRACE_STATE_MEMBER_H
+#define TRACE_STATE_MEMBER_H
 
 #define STATE_MEMBER_LIST(X)                                                                       \
     X(TERM, "term")                                                                                \

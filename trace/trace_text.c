@@ -1,36 +1,16 @@
-/* base/trace_text.c - expands the placeholders in TRACE_LIST's descriptions. */
-#include "base/trace_text.h"
+/* trace/trace_text.c - expands the placeholders in TRACE_LIST's descriptions. */
+#include "trace/trace_text.h"
 
 #include "base/change.h"
 #include "base/exit_code.h"
 #include "base/message_event.h"
-#include "base/node_problem.h"
 #include "base/operation_event.h"
-#include "base/state_member.h"
 #include "base/text.h"
+#include "trace/node_problem.h"
+#include "trace/state_member.h"
 
 #include <stdio.h>
 #include <string.h>
-
-void trace_event_set_characters(struct trace_event *event, const char *text)
-{
-    uint64_t words[4] = { 0 };
-    memcpy(words, text, strnlen(text, sizeof(words)));
-    event->a = words[0];
-    event->b = words[1];
-    event->c = words[2];
-    event->d = words[3];
-}
-
-void trace_event_set_command(struct trace_event *event, const char *command)
-{
-    char text[TRACE_COMMAND_MAX + 1] = "";
-    size_t size = sizeof(text) - 1, length = strlen(command);
-    memcpy(text, command, MIN_OF(length, size));
-    if (length > size) memcpy(text + size - 3, "...", sizeof("..."));
-    memcpy(&event->term, text, sizeof(event->term));
-    trace_event_set_characters(event, text + sizeof(event->term));
-}
 
 const char *errno_name(uint64_t error)
 {
@@ -268,14 +248,6 @@ size_t trace_event_text(const struct trace_event *event, char *text, size_t size
     struct out out = { text, size, 0 };
     narrate_in_full(&out, &(struct narration){ .event = event, .voice = VOICE_TRACE });
     return MIN_OF(out.length, size - 1);
-}
-
-const char *trace_event_command(const struct trace_event *event, char text[TRACE_COMMAND_MAX + 1])
-{
-    const uint64_t words[] = { event->term, event->a, event->b, event->c, event->d };
-    text[0] = '\0';
-    out_characters(&(struct out){ text, TRACE_COMMAND_MAX + 1, 0 }, words, COUNT(words));
-    return text;
 }
 
 struct trace_event ignored_rule_event(enum failure_kind rule, uint64_t time_ns)

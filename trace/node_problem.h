@@ -1,9 +1,9 @@
-/* base/node_problem.h - the errors a user's node (`--node`) can make, other than violations of
+/* trace/node_problem.h - the errors a user's node (`--node`) can make, other than violations of
  * Raft's rules.
  * Owns   the problems and their descriptions in events, logs and errors.
  * Leaves detecting them to node/external/. */
-#ifndef BASE_NODE_PROBLEM_H
-#define BASE_NODE_PROBLEM_H
+#ifndef TRACE_NODE_PROBLEM_H
+#define TRACE_NODE_PROBLEM_H
 
 #define NODE_PROBLEM_LIST(X)                                                                       \
     X(NONE, "has no problem")                                                                      \

@@ -1,4 +1,4 @@
-/* base/trace_text.h - the narrator, which describes an event: "votes for 2 in term 5".
+/* trace/trace_text.h - the narrator, which describes an event: "votes for 2 in term 5".
  * Owns   the notation of the texts in TRACE_LIST (base/trace_event.h):
  *          {a} {a.ms}    a value, with an optional unit: a field of the event, or a phrase such as
  *                        {entries}. {s} and {is} agree with the number of peers in the subject
@@ -9,8 +9,8 @@
  *          *words*       the key words, which may get a color. The default is the first word
  *        In trace_text.c, value_of, put_phrase and put_number list the names.
  * Leaves the subject, and reasons that the event does not contain, to the caller. */
-#ifndef BASE_TRACE_TEXT_H
-#define BASE_TRACE_TEXT_H
+#ifndef TRACE_TRACE_TEXT_H
+#define TRACE_TRACE_TEXT_H
 
 #include "base/failure.h"
 #include "base/raft_types.h"
@@ -42,15 +42,6 @@ void narrate_in_full(struct out *out, const struct narration *narration);
 /* Describe the event without its time and peer. The result is null-terminated and truncated to
  * `size` bytes. Return its length. */
 size_t trace_event_text(const struct trace_event *event, char *text, size_t size);
-/* Store up to 32 bytes of a string in an event, for the placeholder {characters}. */
-void trace_event_set_characters(struct trace_event *event, const char *text);
-/* Store a command in an event, for the placeholder {command}. If it is longer than
- * TRACE_COMMAND_MAX bytes, it is truncated and ends with "...". */
-/* the command is stored in the fields term, a, b, c and d */
-#define TRACE_COMMAND_MAX (5 * sizeof(uint64_t))
-void trace_event_set_command(struct trace_event *event, const char *command);
-/* Write the command that is stored in an event to `text`, and return `text`. */
-const char *trace_event_command(const struct trace_event *event, char text[TRACE_COMMAND_MAX + 1]);
 
 /* Return the event that marks where the simulator continued although `rule` was broken. */
 struct trace_event ignored_rule_event(enum failure_kind rule, uint64_t time_ns);

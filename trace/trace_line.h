@@ -1,10 +1,10 @@
-/* base/trace_line.h - trace events as text, for live and simulated clusters. Each event is one
+/* trace/trace_line.h - trace events as text, for live and simulated clusters. Each event is one
  * line: its time, its topic, one column per peer with its role and term, and the event itself. In
  * "12.345 vote F4 F4 >C5 F4 --- 3 becomes candidate in term 5", '>' marks the peer that reported
  * the event, '---' a dead peer, and '?' an unknown role or term.
  * Owns   the columns, and the names of topics. */
-#ifndef BASE_TRACE_LINE_H
-#define BASE_TRACE_LINE_H
+#ifndef TRACE_TRACE_LINE_H
+#define TRACE_TRACE_LINE_H
 
 #include "base/err.h"
 #include "base/trace_event.h"

@@ -1,10 +1,10 @@
-/* base/trace_line.c - writes trace events as lines, and parses the names of topics. */
-#include "base/trace_line.h"
+/* trace/trace_line.c - writes trace events as lines, and parses the names of topics. */
+#include "trace/trace_line.h"
 
 #include "base/message_event.h"
-#include "base/state_member.h"
 #include "base/text.h"
-#include "base/trace_text.h"
+#include "trace/state_member.h"
+#include "trace/trace_text.h"
 
 #include <string.h>
 
