@@ -210,7 +210,7 @@ static const struct home_row {
       120,
       40,
       "",
-      { "+ failure ", "Election Safety", "by a majority" } },
+      { "+ failure ", "Safety requires", "by a majority" } },
     { "a kill says how many peers are left", killed_follower, 120, 40, "", { "4 of 5" } },
     { "the help numbers the three boxes",
       scene_steady,

@@ -157,7 +157,7 @@ bool sentence_is_proof(const struct feed_line *line, const struct model *model)
     const struct trace_event *event = &line->event;
     uint64_t index = model->proof.index;
     for (uint32_t i = 0; line->is_fault_step && i < model->proof.count; i++)
-        if (model->proof.plan_line[i] == event->extra) return true;
+        if (model->proof.plan_line[i] == trace_line_of(event)) return true;
     if (index != 0 && (event->kind == TRACE_PROPOSED || event->kind == TRACE_APPENDED))
         return event->first_index <= index && index <= event->last_index;
     return proof_contains(&model->proof, event, line->peers);
