@@ -199,7 +199,7 @@ static const struct fault_row {
     { "graphs show the current value and a scale",
       commit_steadily,
       "\xf8",
-      { "slowest commit  21.0 ms  ", " + 25.0 ms", "peak            21.0 ms" } },
+      { "slowest commit  21.0 ms  ", "+ 25.0 ms", "peak            21.0 ms" } },
     { "a graph shows how long clients wait",
       wait_for_a_leader,
       "\xf8",
