@@ -520,8 +520,8 @@ static void paint_big_body(const struct card *card, const struct area *body)
     paint_vote_row(card, body, details + 2 * has_label, 0);
     if (has_timer) return;
 
-    if (!has_label) paint_replies(card, body, details + 2, 0);
-    if (peer->process.alive) paint_commit_index(card, body, details + 1, 0);
+    bool has_replies = !has_label && paint_replies(card, body, details + 1, 0);
+    if (peer->process.alive) paint_commit_index(card, body, details + 1 + has_replies, 0);
     else paint_log_length(card, body, details + 1);
 }
 

@@ -172,7 +172,11 @@ static bool is_labeled(const struct diagram *diagram, uint32_t from, uint32_t to
 bool diagram_is_marked(const struct diagram *diagram, uint32_t from, uint32_t to)
 {
     if (!diagram_is_faulty(diagram, from, to)) return false;
-    return diagram_rule(diagram, from, to)->cut || !is_labeled(diagram, from, to);
+
+    /* a larger cluster has no room for two wires to each peer, so the label replaces the marks */
+    bool has_room =
+        diagram->model->cluster.slots <= FAN_MAX / 2 || diagram_rule(diagram, to, from)->cut;
+    return (diagram_rule(diagram, from, to)->cut && has_room) || !is_labeled(diagram, from, to);
 }
 
 /* Return true if a peer regularly sends messages to all others, because it leads or asks for
@@ -228,6 +232,7 @@ void diagram_bypass_cuts(struct diagram *diagram, uint32_t from, peer_set receiv
         bool is_one_way =
             diagram_rule(diagram, to, from)->cut && !diagram_rule(diagram, from, to)->cut;
         if (!is_one_way || !peer_in(receivers & ~diagram->bypassed[from], to)) continue;
+        if (!diagram_is_marked(diagram, to, from)) continue;
 
         /* if the cut has no wire yet, route both together, so that they don't cross */
         for (int wires = peer_in(diagram->wired[from], to); wires < 2; wires++) {
@@ -309,7 +314,9 @@ static void add_one_way_cuts(struct diagram *diagram, uint32_t id)
     peer_set others = 0;
     if (rule == NULL || !rule->cut) return;
     for (uint32_t other = 1; other <= cluster->slots; other++)
-        if (is_usable(diagram, id, other)) others |= peer_bit(other);
+        if (is_usable(diagram, id, other) &&
+            (diagram_is_marked(diagram, id, other) || diagram_is_marked(diagram, other, id)))
+            others |= peer_bit(other);
     diagram_add_wires(diagram, id, others);
 }
 
@@ -345,7 +352,12 @@ void diagram_add_links(struct diagram *diagram)
 static enum ink wire_ink(const struct diagram *diagram, uint32_t a, uint32_t b)
 {
     if (is_selected(diagram, a, b)) return INK_SELECTED;
-    if (peer_in(diagram->bypassed[a], b)) return INK_QUIET;
+
+    /* red would say that the messages in the working direction get lost */
+    bool is_one_way = diagram_rule(diagram, a, b)->cut != diagram_rule(diagram, b, a)->cut;
+    bool has_mark = diagram_is_marked(diagram, a, b) || diagram_is_marked(diagram, b, a);
+    if (peer_in(diagram->bypassed[a], b) || (is_one_way && !has_mark)) return INK_QUIET;
+
     if (diagram_rule(diagram, a, b)->cut || diagram_rule(diagram, b, a)->cut) return INK_DEAD;
     if (diagram_is_faulty(diagram, a, b) || diagram_is_faulty(diagram, b, a)) return INK_FAULT;
     if (!is_usable(diagram, a, b)) return INK_FAINT;
