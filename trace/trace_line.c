@@ -59,7 +59,7 @@ void trace_columns_update(struct trace_columns *columns, const struct trace_even
 
 static void put_column(struct out *out, const struct trace_column *column)
 {
-    static const char letters[] = "FCL";
+    static const char letters[] = "FCLP";
     if (!column->alive) {
         out_add(out, "---");
         return;
