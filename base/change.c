@@ -1,9 +1,15 @@
 /* base/change.c - describes changes and their outcomes. */
 #include "base/change.h"
 
+#define OUTCOME_WORD(name, word, text) word,
+#define OUTCOME_TEXT(name, word, text) text,
+
+const char *const change_outcome_words[CHANGE_OUTCOME_COUNT] = { CHANGE_OUTCOME_LIST(
+    OUTCOME_WORD) };
+
 const char *change_outcome_text(uint64_t outcome)
 {
-    static const char *const texts[] = { CHANGE_OUTCOME_LIST(ROW_VALUE) };
+    static const char *const texts[] = { CHANGE_OUTCOME_LIST(OUTCOME_TEXT) };
     return outcome < COUNT(texts) ? texts[outcome] : "?";
 }
 

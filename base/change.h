@@ -23,27 +23,30 @@ struct change_request {
     peer_set peers;
 };
 
-/* The outcomes from NOT_LEADER on are refusals, which change nothing. */
+/* OUTCOME(name, word in plans and replies, description)
+ * The outcomes from NOT_LEADER on are refusals, which change nothing. */
 #define CHANGE_OUTCOME_LIST(X)                                                                     \
-    X(PENDING, "the request is in progress")                                                       \
-    X(DONE, "done")                                                                                \
-    X(LEADERSHIP_LOST, "the leader stepped down; the change may or may not take effect")           \
-    X(LEARNER_SILENT, "a learner does not reply; it stays a learner")                              \
-    X(LEARNER_SLOW, "a learner did not catch up; it stays a learner")                              \
-    X(TRANSFER_FAILED, "the peer did not become leader in time")                                   \
-    X(NOT_LEADER, "the peer is not the leader")                                                    \
-    X(BUSY, "another change or transfer is unfinished")                                            \
-    X(NO_OWN_COMMIT, "the leader has not yet committed an entry of its own term")                  \
-    X(INVALID, "the request does not name existing peers")                                         \
-    X(IS_MEMBER, "only peers outside the configuration can be added")                              \
-    X(NOT_MEMBER, "only voters and learners can be removed")                                       \
-    X(NOT_LEARNER, "only learners can be promoted")                                                \
-    X(NOT_VOTER, "only voters can be demoted")                                                     \
-    X(LAST_VOTER, "at least one voter must remain")                                                \
-    X(BAD_TARGET, "only a voter other than the leader can take over")
-#define CHANGE_OUTCOME_ENUM(name, text) CHANGE_##name,
+    X(PENDING, "pending", "the request is in progress")                                            \
+    X(DONE, "done", "done")                                                                        \
+    X(LEADERSHIP_LOST, "leadership-lost",                                                          \
+      "the leader stepped down; the change may or may not take effect")                            \
+    X(LEARNER_SILENT, "learner-silent", "a learner does not reply; it stays a learner")            \
+    X(LEARNER_SLOW, "learner-slow", "a learner did not catch up; it stays a learner")              \
+    X(TRANSFER_FAILED, "transfer-failed", "the peer did not become leader in time")                \
+    X(NOT_LEADER, "not-leader", "the peer is not the leader")                                      \
+    X(BUSY, "busy", "another change or transfer is unfinished")                                    \
+    X(NO_OWN_COMMIT, "no-own-commit", "the leader has not yet committed an entry of its own term") \
+    X(INVALID, "invalid", "the request does not name existing peers")                              \
+    X(IS_MEMBER, "is-member", "only peers outside the configuration can be added")                 \
+    X(NOT_MEMBER, "not-member", "only voters and learners can be removed")                         \
+    X(NOT_LEARNER, "not-learner", "only learners can be promoted")                                 \
+    X(NOT_VOTER, "not-voter", "only voters can be demoted")                                        \
+    X(LAST_VOTER, "last-voter", "at least one voter must remain")                                  \
+    X(BAD_TARGET, "bad-target", "only a voter other than the leader can take over")
+#define CHANGE_OUTCOME_ENUM(name, word, text) CHANGE_##name,
 enum change_outcome { CHANGE_OUTCOME_LIST(CHANGE_OUTCOME_ENUM) CHANGE_OUTCOME_COUNT };
 #undef CHANGE_OUTCOME_ENUM
+extern const char *const change_outcome_words[CHANGE_OUTCOME_COUNT];
 
 static inline bool change_is_refused(enum change_outcome outcome)
 {

@@ -14,6 +14,10 @@
 enum role { ROLE_LIST(ROLE_ENUM) ROLE_COUNT };
 #undef ROLE_ENUM
 const char *role_name(uint32_t role);
+static inline bool role_is_campaigning(uint64_t role)
+{
+    return role == CANDIDATE || role == PRE_CANDIDATE;
+}
 
 /* The first six kinds are the requests and replies of the paper's RPCs [R Fig.2, 13], and the next
  * five are from the thesis. NODE is a message between two of the user's nodes

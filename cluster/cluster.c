@@ -139,7 +139,7 @@ void cluster_get_view(const struct cluster *cluster, struct cluster_view *view)
         if (cluster->children[id].paused) view->paused |= peer_bit(id);
         if (cluster->children[id].killed) view->exiting |= peer_bit(id);
         if (!cluster_read_status(cluster, id, &page)) continue;
-        if (page.role == CANDIDATE) view->candidates |= peer_bit(id);
+        if (role_is_campaigning(page.role)) view->candidates |= peer_bit(id);
         if (page.role == LEADER) view->leaders |= peer_bit(id);
         if (view->leader == PEER_NONE)
             configuration_keep_newer(&view->configuration, &page.configuration);
@@ -165,19 +165,12 @@ err_t cluster_open_disk(const struct cluster *cluster, uint32_t peer, struct dis
 static err_t create_region(struct cluster *cluster)
 {
     const struct cluster_config *config = &cluster->config;
-    const struct preset *preset = config->preset;
     struct region_config region = {
         .slots = config->slots,
         .clients = config->clients,
         .ring_bytes = config->ring_bytes != 0 ? config->ring_bytes : RING_BYTES,
         .seed = config->seed,
-        .election_min_ns =
-            config->election_min_ns != 0 ? config->election_min_ns : preset->election_min_ns,
-        .election_max_ns =
-            config->election_max_ns != 0 ? config->election_max_ns : preset->election_max_ns,
-        .heartbeat_ns = preset->heartbeat_ns,
-        .latency_min_ns = preset->latency_min_ns,
-        .latency_max_ns = preset->latency_max_ns,
+        .settings = config->settings,
     };
     snprintf(region.name, sizeof(region.name), "%s", config->name);
     snprintf(region.bug, sizeof(region.bug), "%s", config->bug != NULL ? config->bug->name : "");

@@ -30,7 +30,7 @@ struct cluster_config {
     const char *data_dir;
     bool durable; /* sync every write to disk; true if `data_dir` is set, and in some benchmarks */
     const char *scratch_dir; /* directory for unnamed files, or NULL for $TMPDIR or /tmp */
-    const struct preset *preset;
+    struct settings settings;
     /* peers take a snapshot after this many bytes of entries; 0 selects the default */
     uint64_t log_limit;
     /* approximate limit for the files with the load's history, or 0 to keep all operations */
@@ -38,8 +38,6 @@ struct cluster_config {
     bool has_stopped_clock; /* start with the cluster clock stopped; see clock_stop_at */
     /* print the peers' stderr only at the end, because a dashboard is using the terminal */
     bool defers_stderr;
-    /* range of the election timeouts, or 0 to use the preset's values */
-    uint64_t election_min_ns, election_max_ns;
     const struct bug *bug; /* the bug to inject into all peers (bugs/bug.h), or NULL */
     /* command that runs the user's own node, or NULL for Ringside's node */
     const char *node_command;

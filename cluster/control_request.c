@@ -5,6 +5,7 @@
 #include "cluster/control_json.h"
 #include "cluster/live_execute.h"
 #include "cluster/status_json.h"
+#include "fault/change_order.h"
 #include "fault/plan/expect.h"
 
 #include <stdarg.h>
@@ -129,7 +130,7 @@ static void reply_to_verb(struct control_request *request, const struct command_
     peer_set peers = effect->hub != 0 ? peer_bit(effect->hub) : effect->peers;
     if (command->verb == VERB_TIMEOUT_NOW) peers &= ~effect->leaders;
     if (command->kill_point != KILL_NOWHERE) peers = 0;
-    uint32_t links = command->groups > 0 || command->verb == VERB_HEAL ? effect->changed : 0;
+    uint32_t links = command->groups > 0 && !verb_is_change(command->verb) ? effect->changed : 0;
 
     reply(request, json_pack("{s:b,s:s,s:s,s:o,s:i}", "ok", 1, "done", text, "verb",
                              verb_rows[command->verb].word, "peers", peer_set_json(peers), "links",
@@ -143,6 +144,28 @@ static void reply_to_invalid(struct control_request *request, const struct parse
     reply(request,
           json_pack("{s:b,s:o,s:i}", "ok", 0, "error",
                     bytes_json((const uint8_t *)text, strlen(text)), "column", (int)error->column));
+}
+
+/* If the request gets no reply here, it is sent again. */
+static void reply_to_change(struct control_request *request, const struct client_result *result)
+{
+    enum change_outcome outcome = client_change_outcome(result);
+    if (change_order_is_retried(&request->command, outcome, real_now_ns() - request->first_try_ns))
+        return;
+
+    char text[512];
+    struct out out = { text, sizeof(text), 0 };
+    if (outcome == CHANGE_DONE) {
+        change_print(&out, &request->peer_request.change);
+        reply(request, json_pack("{s:b,s:s,s:s}", "ok", 1, "status", "ok", "done", text));
+        return;
+    }
+
+    bool is_unknown = outcome == CHANGE_PENDING || outcome == CHANGE_LEADERSHIP_LOST;
+    change_order_describe(&out, outcome);
+    reply(request,
+          json_pack("{s:b,s:s,s:s,s:s}", "ok", 0, "status", is_unknown ? "unknown" : "fail",
+                    "outcome", change_outcome_words[outcome], "error", text));
 }
 
 static void reply_to_start(struct control_request *request, const struct client_result *result)
@@ -210,7 +233,8 @@ static void on_result(struct peer_request *peer_request, const struct client_res
     live_record_result(request->peer_request.context, &request->command, peer_request,
                        request->history_number, result);
     if (request->reply != NULL) return; /* already answered when the peer died */
-    if (request->peer == 0) reply_to_operation(request, result);
+    if (verb_is_change(request->command.verb)) reply_to_change(request, result);
+    else if (request->peer == 0) reply_to_operation(request, result);
     else if (result->status != RESULT_OK)
         reply_without_answer(request, unresponsive_reason(request));
     else if (request->kind == MESSAGE_START_REQUEST) reply_to_start(request, result);
@@ -227,6 +251,17 @@ static void send_operation(struct supervisor *supervisor, struct control_request
     request->sent = err == ERR_OK;
     if (err == ERR_DOWN) reply_error(request, "fail", "%s", err_context());
     else if (err != ERR_OK && err != ERR_FULL) reply_error(request, NULL, "%s", err_context());
+}
+
+static void send_change(struct supervisor *supervisor, struct control_request *request)
+{
+    if (request->first_try_ns == 0) request->first_try_ns = real_now_ns();
+    err_t err = live_submit_change(supervisor, &request->command, &request->peer_request);
+    request->sent = err == ERR_OK;
+
+    bool may_wait = real_now_ns() - request->first_try_ns < CHANGE_LEADER_WAIT_NS;
+    if (err == ERR_OK || (err == ERR_FULL && may_wait)) return;
+    reply_error(request, err == ERR_INPUT ? NULL : "fail", "%s", err_context());
 }
 
 /* Send a request to one peer. If the peer is still starting, wait, because it would lose the
@@ -279,6 +314,7 @@ void control_request_send(struct supervisor *supervisor, struct control_request 
     if (live_client_outstanding(supervisor->client) >= CLIENT_OUTSTANDING_MAX - RESERVED_SLOTS)
         return;
     if (request->wants_history) send_history(supervisor, request);
+    else if (verb_is_change(request->command.verb)) send_change(supervisor, request);
     else if (request->peer == 0) send_operation(supervisor, request);
     else send_peer_request(supervisor, request);
 }
@@ -483,7 +519,8 @@ static void on_verb(struct supervisor *supervisor, struct control_request *reque
         command_parse_line(line, supervisor->config.cluster.slots, &request->command, &error);
     if (err != ERR_OK) {
         reply_to_invalid(request, &error);
-    } else if (!verb_is_operation(request->command.verb)) {
+    } else if (!verb_is_operation(request->command.verb) &&
+               !command_awaits_change(&request->command)) {
         err = live_execute(supervisor, &request->command, &effect);
         if (err != ERR_OK) reply_error(request, NULL, "%s", err_context());
         else reply_to_verb(request, &effect);

@@ -29,15 +29,16 @@ struct control_request {
     bool subscribes; /* true if the connection receives events after this reply */
     char *line;      /* a copy of the line; the strings in `command` point into it */
     size_t line_bytes;
-    struct command command; /* the parsed command, if the request is a key-value operation */
+    struct command command; /* the parsed command, if the request is a verb */
     /* The following members describe a request to a single peer. `peer` is 0 for a key-value
      * operation, which any peer may answer. */
     uint32_t peer;
     enum message_kind kind;
     const char *body;
     uint64_t index;
-    uint64_t incarnation; /* the peer's incarnation when the request was sent */
-    uint64_t created_ns;  /* real time */
+    uint64_t incarnation;  /* the peer's incarnation when the request was sent */
+    uint64_t created_ns;   /* real time */
+    uint64_t first_try_ns; /* real time at which a change began to look for the leader, or 0 */
     bool wants_history;
     /* minimum history version that the file must contain; see history_file_get */
     uint64_t history_version;

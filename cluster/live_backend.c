@@ -85,6 +85,7 @@ struct pending_operation {
     bool has_result, unanswered;
     uint64_t index; /* index of the log entry if the operation succeeded, or 0 if it has none */
     const char *failure_reason; /* why the operation did not succeed */
+    enum change_outcome outcome;
     struct pending_operation *next;
 };
 
@@ -96,7 +97,8 @@ static void on_result(struct peer_request *peer_request, const struct client_res
     pending->has_result = true;
     pending->unanswered = result->unanswered;
     pending->failure_reason = client_result_reason(result);
-    if (result->status == RESULT_OK) pending->index = result->packet->frame.client.index;
+    if (verb_is_change(pending->command.verb)) pending->outcome = client_change_outcome(result);
+    else if (result->status == RESULT_OK) pending->index = result->packet->frame.client.index;
 }
 
 static err_t submit(void *state, const struct command *command, struct pending_operation **started)
@@ -106,8 +108,10 @@ static err_t submit(void *state, const struct command *command, struct pending_o
     pending->peer_request = (struct peer_request){ .done = on_result, .context = pending };
     pending->command = *command;
     pending->supervisor = live->supervisor;
-    err_t err = live_submit_operation(live->supervisor, &pending->command, &pending->peer_request,
-                                      &pending->history_number);
+    err_t err = verb_is_change(command->verb)
+                    ? live_submit_change(live->supervisor, command, &pending->peer_request)
+                    : live_submit_operation(live->supervisor, &pending->command,
+                                            &pending->peer_request, &pending->history_number);
     if (err != ERR_OK) {
         free(pending);
         return err;
@@ -122,6 +126,12 @@ static bool get_answer(void *state, const struct pending_operation *pending, str
 {
     struct live_backend *live = state;
     if (!pending->has_result) return false;
+    if (verb_is_change(pending->command.verb)) {
+        live_backend_await_peers(live); /* a peer replies before it publishes its state */
+        *answer = (struct answer){ .outcome = pending->outcome };
+        return true;
+    }
+
     CHECK(pending->history_number > 0);
     const struct operation *operation =
         &live->supervisor->history.others.operations[pending->history_number - 1];

@@ -105,6 +105,17 @@ static err_t send_request(void *state, enum message_kind kind, uint32_t peer, co
     return sent ? ERR_OK : err_set(ERR_FULL, "too many requests are pending");
 }
 
+static err_t send_query(struct supervisor *supervisor, struct client_query query)
+{
+    if (live_client_send_query(supervisor->client, &query)) return ERR_OK;
+    return err_set(ERR_FULL, "too many requests are pending");
+}
+
+static err_t send_change(void *state, uint32_t peer, const struct change_request *request)
+{
+    return send_query(state, client_change_query(peer, request, 0, NULL));
+}
+
 /* ---- clock, links and load ---- */
 
 static void publish_links(void *state)
@@ -242,6 +253,7 @@ static const struct cluster_driver driver = {
     .set_fault = set_fault,
     .damage_disk = damage_disk,
     .send = send_request,
+    .send_change = send_change,
     .publish_links = publish_links,
     .set_rate = set_rate,
     .step = step,
@@ -262,6 +274,24 @@ err_t live_execute(struct supervisor *supervisor, const struct command *command,
     if (err == ERR_OK) err = execute_command(&target, command, effect);
     effect->holding = cluster->page.holding != 0;
     return err;
+}
+
+err_t live_submit_change(struct supervisor *supervisor, const struct command *command,
+                         struct peer_request *peer_request)
+{
+    struct cluster *cluster = supervisor->cluster;
+    struct execute_target target = { &driver, supervisor, &cluster->links, &cluster->rng };
+    struct change_order order;
+    err_t err =
+        cluster->config.node_command != NULL ? node_restrictions_check(command, false) : ERR_OK;
+    if (err == ERR_OK) err = execute_prepare_change(&target, command, &order);
+    if (err != ERR_OK) return err;
+    if (!cluster_peer_has_started(cluster, order.peer))
+        return err_set(ERR_FULL, "peer %u is still starting", order.peer);
+
+    peer_request->change = order.request;
+    return send_query(supervisor, client_change_query(order.peer, &order.request,
+                                                      CHANGE_OUTCOME_WAIT_NS, peer_request));
 }
 
 /* Write an operation's call or answer to the supervisor's trace, for the space-time diagram. */

@@ -111,11 +111,9 @@ static int run_peer(struct cluster *cluster, uint32_t peer)
         .random = rng_next(&rng),
         .store = *store,
     };
-    peer_config_from_preset(config->preset, config->slots, &live.peer);
+    peer_config_from_settings(&config->settings, config->slots, &live.peer);
     peer_config_set_log_limit(&live.peer, config->log_limit);
     live.peer.raft.self = peer;
-    live.peer.raft.election_min_ns = region_config(cluster->region)->election_min_ns;
-    live.peer.raft.election_max_ns = region_config(cluster->region)->election_max_ns;
     return main_loop_run(&live);
 }
 

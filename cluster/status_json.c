@@ -214,7 +214,7 @@ json_t *status_json(const struct supervisor *supervisor)
     json_object_set_new(status, "name", json_string(cluster->config.name));
     json_object_set_new(status, "pid", number((uint64_t)getpid()));
     json_object_set_new(status, "region", json_string(region));
-    json_object_set_new(status, "preset", json_string(cluster->config.preset->name));
+    json_object_set_new(status, "preset", json_string(cluster->config.settings.preset));
     json_object_set_new(status, "seed", number(cluster->config.seed));
     json_object_set_new(status, "data",
                         cluster->config.data_dir ? json_string(cluster->config.data_dir)
@@ -225,10 +225,10 @@ json_t *status_json(const struct supervisor *supervisor)
     json_object_set_new(status, "clock",
                         json_pack("{s:f,s:f}", "rate", (double)cluster_clock_rate(cluster) / PPM,
                                   "now_ms", (double)now_ns / 1e6));
-    const struct preset *preset = cluster->config.preset;
+    const struct settings *settings = &cluster->config.settings;
     json_object_set_new(status, "latency_ms",
-                        json_pack("[f,f]", (double)preset->latency_min_ns / 1e6,
-                                  (double)preset->latency_max_ns / 1e6));
+                        json_pack("[f,f]", (double)settings->latency_min_ns / 1e6,
+                                  (double)settings->latency_max_ns / 1e6));
     json_object_set_new(status, "links", links);
     json_object_set_new(status, "safe", json_boolean(!supervisor->violated));
     json_object_set_new(status, "violation", violation_json(supervisor));

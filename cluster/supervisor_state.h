@@ -70,7 +70,8 @@ struct supervisor {
 struct peer_request {
     void (*done)(struct peer_request *peer_request, const struct client_result *result);
     void *context;
-    uint32_t operation_number; /* counts key-value operations from 1; 0 for other requests */
+    uint32_t operation_number;    /* counts key-value operations from 1; 0 for other requests */
+    struct change_request change; /* what live_submit_change has asked for */
 };
 
 #endif

@@ -1,5 +1,4 @@
 /* ctl/bugs.c - `ringside bugs`: list published bugs, or explain one. */
-#include "base/preset.h"
 #include "bugs/bug_story.h"
 #include "ctl/dashboard.h"
 #include "ctl/sim_run.h"
@@ -80,9 +79,9 @@ static void describe_plan(const struct bug *bug)
     printf("\n--play shows a run with %u peers. Its peer numbers, terms and steps can differ\n"
            "from the schedule above. --plan describes that run.\n",
            plan.peers);
-    if (!preset_find(plan.preset)->noop_on_election)
+    if (!plan.settings.noop_on_election)
         printf("The plan turns noops off (preset %s): a new leader appends no entry of its own.\n",
-               plan.preset);
+               plan.settings.preset);
     plan_free(&plan);
 }
 

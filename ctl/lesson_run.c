@@ -36,7 +36,6 @@ struct running_lesson {
     const struct plan *plan;
     const struct step *closing; /* the plan's last `say`, which contains the closing text */
     bool has_reached_closing;
-    struct preset preset;
     struct lesson_page page;
     struct lesson_reader reader;
     /* The last value of reader.continued that the lesson has handled. If reader.continued is higher
@@ -330,10 +329,10 @@ static err_t open_lesson(struct running_lesson *lesson, const struct plan *plan)
     const struct lesson_config *config = lesson->config;
     /* Give all messages about the same latency, so that a page shows either requests or replies,
      * but not both. */
-    lesson->preset = *preset_find(plan->preset);
-    lesson->preset.latency_min_ns = 9 * NS_PER_MS;
-    lesson->preset.latency_max_ns = 11 * NS_PER_MS;
-    lesson->preset.timeout_seed = plan->seed; /* every replay elects the same peers */
+    struct settings settings = plan->settings;
+    settings.latency_min_ns = 9 * NS_PER_MS;
+    settings.latency_max_ns = 11 * NS_PER_MS;
+    settings.timeout_seed = plan->seed; /* every replay elects the same peers */
     struct supervisor_config supervisor_config = {
         .cluster = { .name = config->dashboard.name,
                      .slots = plan->peers,
@@ -343,7 +342,7 @@ static err_t open_lesson(struct running_lesson *lesson, const struct plan *plan)
                      .has_stopped_clock = true,
                      .defers_stderr = true,
                      .bug = config->part->bug != NULL ? bug_find(config->part->bug) : NULL,
-                     .preset = &lesson->preset,
+                     .settings = settings,
                      .log_limit = plan->log_limit },
         .listen = !config->is_headless,
         .runs_if_unsafe = true,

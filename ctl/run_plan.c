@@ -52,7 +52,7 @@ static void summarize(const struct supervisor *supervisor, struct summary *summa
     summary->missed = cluster->page.missed;
     summary->stall_ms = supervisor->longest_stall_ns / NS_PER_MS;
     summary->stalled =
-        supervisor->longest_stall_ns >= region_config(cluster->region)->election_min_ns;
+        supervisor->longest_stall_ns >= region_config(cluster->region)->settings.election_min_ns;
     for (uint32_t kind = 0; kind < TRACE_KIND_COUNT; kind++)
         count_events(summary->counts, kind, trace_monitor_count(supervisor->monitor, kind));
     for (uint32_t id = 1; id <= cluster->config.slots; id++) {
@@ -223,7 +223,7 @@ static struct supervisor_config make_supervisor_config(const struct run_config *
                      .seed = plan->seed,
                      .bug = config->shared.bug,
                      .node_command = config->shared.node,
-                     .preset = preset_find(plan->preset),
+                     .settings = plan->settings,
                      .log_limit = plan->log_limit },
         .listen = has_name,
         .log = config->shared.log,

@@ -3,7 +3,6 @@
 #include "ctl/sim_run.h"
 
 #include "base/message_event.h"
-#include "base/preset.h"
 #include "bugs/bug_story.h"
 #include "ctl/recorder.h"
 #include "ctl/sim_print.h"
@@ -34,13 +33,9 @@ struct output {
 
 static struct recording_header recording_head_of(const struct plan *plan, const struct bug *bug)
 {
-    const struct preset *preset = preset_find(plan->preset);
-    struct recording_header head = { .slots = plan->peers,
-                                     .seed = plan->seed,
-                                     .name = SIMULATED_NAME,
-                                     .election_min_ns = preset->election_min_ns,
-                                     .election_max_ns = preset->election_max_ns,
-                                     .heartbeat_ns = preset->heartbeat_ns };
+    struct recording_header head = {
+        .slots = plan->peers, .seed = plan->seed, .name = SIMULATED_NAME, .settings = plan->settings
+    };
     if (bug != NULL) snprintf(head.bug, sizeof(head.bug), "%s", bug->name);
     return head;
 }

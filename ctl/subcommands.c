@@ -8,7 +8,7 @@
 
 const struct subcommand subcommands[] = {
     { "up",
-      "[-n N] [--name NAME] [--data DIR] [--preset lab|watch|fast|hand] [--headless] [--for TIME] "
+      "[-n N] [--name NAME] [--data DIR] [--preset NAME] [--headless] [--for TIME] "
       "[--seed S]",
       "start a cluster and open the dashboard", up_main },
     { "watch", "[NAME]", "open the dashboard on a running cluster", watch_main },

@@ -5,6 +5,7 @@
 #include "ctl/shared_options.h"
 #include "ctl/subcommands.h"
 
+#include "fault/settings_syntax.h"
 #include "node/external/node_warnings.h"
 #include <errno.h>
 #include <signal.h>
@@ -20,6 +21,7 @@ struct up {
     struct dashboard_options dashboard;
     struct shared_options shared;
     uint64_t duration_ns;
+    const char *overrides[SETTING_COUNT]; /* the values of --voters and so on, or NULL */
     struct recorder recorder; /* records the run if a recording or a diagram was requested */
     bool is_headless;
 };
@@ -34,9 +36,42 @@ static err_t parse_data(const char *directory, void *context)
 
 static err_t parse_preset(const char *name, void *context)
 {
-    const struct preset **preset = context;
-    *preset = preset_find(name);
-    return *preset != NULL ? ERR_OK : ERR_INPUT;
+    struct settings *settings = context;
+    if (preset_find(name) == NULL) return ERR_INPUT;
+
+    *settings = preset_settings(name);
+    return ERR_OK;
+}
+
+static struct option_rows setting_option_rows(struct up *up)
+{
+    struct option_rows rows = { 0 };
+    _Static_assert(SETTING_COUNT < COUNT(rows.row), "the last row ends the table");
+    for (size_t i = 0; i < SETTING_COUNT; i++) {
+        const struct setting_row *row = &setting_rows[i];
+        rows.row[i] =
+            (struct option_row){ row->word, 0, row->value, row->help, .text = &up->overrides[i] };
+    }
+    return rows;
+}
+
+/* Apply the settings after all options are known, so that --preset can come last. */
+static err_t override_preset(struct up *up)
+{
+    for (enum setting setting = 0; setting < SETTING_COUNT; setting++) {
+        if (up->overrides[setting] == NULL) continue;
+
+        char *value = xstrdup(up->overrides[setting]);
+        struct line_parser line;
+        struct parse_error error;
+        line_open(&line, value, value + strlen(value), 1, &error);
+        setting_parse(&line, setting, &up->config.cluster.settings);
+        err_t err = line_close(&line);
+        free(value);
+        if (err != ERR_OK)
+            return err_set(err, "invalid --%s: %s", setting_rows[setting].word, error.text);
+    }
+    return settings_check(&up->config.cluster.settings, up->config.cluster.slots);
 }
 
 static bool is_stdout(const char *path)
@@ -172,6 +207,7 @@ static int run(struct up *up)
     up->dashboard.ends_cluster = true;
     up->dashboard.name = config->cluster.name;
     err_t err = export_options_check(&up->shared.exports);
+    if (err == ERR_OK) err = override_preset(up);
     if (err == ERR_OK && !up->is_headless) err = terminal_check();
     if (err == ERR_OK) err = shared_options_build_node(&up->shared);
     config->cluster.node_command = up->shared.node;
@@ -194,7 +230,7 @@ int up_main(int argc, char **argv)
                                           "is a process. The cluster stops when this command ends.",
                                           0, 0 };
     struct up up = { .config = { .cluster = { .name = NAME_DEFAULT,
-                                              .preset = preset_find("watch"),
+                                              .settings = preset_settings("watch"),
                                               .slots = 5,
                                               .clients = LOAD_PROCESSES,
                                               .history_bytes = HISTORY_BYTES,
@@ -205,6 +241,7 @@ int up_main(int argc, char **argv)
                      .duration_ns = TIME_NEVER };
     struct cluster_config *cluster = &up.config.cluster;
     const struct option_rows shared = shared_option_rows(&up.shared),
+                             settings = setting_option_rows(&up),
                              exports = export_option_rows(&up.shared.exports),
                              display = dashboard_option_rows(&up.dashboard),
                              live = dashboard_live_option_rows(&up.dashboard);
@@ -216,8 +253,9 @@ int up_main(int argc, char **argv)
           "keep the peers' data in DIR and sync every write to disk; without this option, the "
           "data is lost when the cluster ends",
           .parse = parse_data, .context = &cluster->data_dir },
-        { "preset", 0, "NAME", "set of timeouts: watch (default), lab, fast or hand",
-          .parse = parse_preset, .context = &cluster->preset },
+        { "preset", 0, "NAME", "default settings: watch (default), lab, fast, hand or production",
+          .parse = parse_preset, .context = &cluster->settings },
+        { .table = settings.row },
         { "log-limit", 0, "BYTES",
           "take a snapshot after BYTES of log entries, such as 1M (default: 64M, or "
           "half the size of the last snapshot if that is more)",

@@ -29,6 +29,16 @@ bool verb_is_operation(enum verb verb)
     return verb >= VERB_PUT && verb <= VERB_CAS;
 }
 
+bool verb_is_change(enum verb verb)
+{
+    return verb >= VERB_ADD && verb <= VERB_TRANSFER;
+}
+
+bool command_awaits_change(const struct command *command)
+{
+    return verb_is_change(command->verb) && !command->is_nowait;
+}
+
 enum operation_kind verb_operation(enum verb verb)
 {
 #define SAME_ORDER(name, text)                                                                     \
@@ -43,12 +53,14 @@ err_t command_target_peer(const struct command *command, const struct cluster_vi
                           struct rng *rng, uint32_t *peer)
 {
     *peer = 0;
-    if (command->groups == 0) return ERR_OK;
-    peer_set peers = selector_resolve(&command->group[0], view, 0, rng);
+    uint32_t group = verb_is_change(command->verb) ? 1 : 0;
+    if (command->groups <= group) return ERR_OK;
+
+    peer_set peers = selector_resolve(&command->group[group], view, 0, rng);
     if (peers == 0) {
         char name[32];
         struct out out = { name, sizeof(name), 0 };
-        selector_print(&out, &command->group[0]);
+        selector_print(&out, &command->group[group]);
         return err_set(ERR_DOWN, "no peer matches '%s'", name);
     }
     *peer = (uint32_t)__builtin_ctzll(peers);

@@ -10,6 +10,7 @@
 #ifndef FAULT_COMMAND_H
 #define FAULT_COMMAND_H
 
+#include "base/change.h"
 #include "base/err.h"
 #include "base/kill_point.h"
 #include "base/link_rule.h"
@@ -89,10 +90,24 @@
       "deliver a held message now")                                                                \
     X(KEEP, "keep", message, 0, "PEER > PEER message N", 'h', "keep %h",                           \
       "hold a delayed message until you deliver or drop it")                                       \
+    X(HEARTBEAT, "heartbeat", peers, ON_PEERS, "PEERS", 0, NULL,                                   \
+      "make leaders send heartbeats now")                                                          \
+    X(ADD, "add", change, 0, "PEERS [as learner] [on PEER] [nowait]", 0, NULL,                     \
+      "add peers as learners, and promote them unless they are to stay learners")                  \
+    X(PROMOTE, "promote", change, 0, "PEERS [on PEER] [nowait]", 0, NULL,                          \
+      "turn learners into voters when they have caught up")                                        \
+    X(DEMOTE, "demote", change, 0, "PEERS [on PEER] [nowait]", 0, NULL,                            \
+      "turn voters into learners")                                                                 \
+    X(REMOVE, "remove", change, 0, "PEERS [on PEER] [nowait]", 0, NULL,                            \
+      "remove peers from the configuration; they keep running")                                    \
+    X(VOTERS, "voters", change, 0, "PEERS [on PEER] [nowait]", 0, NULL,                            \
+      "replace the voters with PEERS, through joint consensus")                                    \
+    X(TRANSFER, "transfer", change, 0, "PEER [on PEER] [nowait]", 0, NULL,                         \
+      "hand the leadership to another voter")                                                      \
     X(PROPOSE, "propose", propose, ON_PEERS, "VALUE [on PEERS]", 0, NULL,                          \
       "ask leaders to append an entry, without waiting for the result")                            \
     X(PUT, "put", operation, 0, "KEY VALUE [on PEER]", 'w', NULL, "write a value")                 \
-    X(GET, "get", operation, 0, "KEY [on PEER]", 0, NULL, "read a value through the log")          \
+    X(GET, "get", operation, 0, "KEY [on PEER]", 0, NULL, "read a value")                          \
     X(DEL, "del", operation, 0, "KEY [on PEER]", 0, NULL, "delete a key")                          \
     X(APPEND, "append", operation, 0, "KEY VALUE [on PEER]", 0, NULL, "append to a value")         \
     X(CAS, "cas", operation, 0, "KEY EXPECTED VALUE [on PEER]", 0, NULL,                           \
@@ -148,7 +163,7 @@ struct command {
      * two groups: group[0] sends and group[1] receives. `partition` can use all groups. Link faults
      * and `heal` use two groups for PEERS > PEERS, or one group for all links from and to its
      * peers. Other verbs use group[0]. If PEERS or LINKS is omitted, there is one group with the
-     * word `all`. */
+     * word `all`. A change has the peer after `on`, if any, in group[1]. */
     uint32_t groups;
     struct selector group[GROUPS_MAX];
     uint32_t rule_fields; /* RULE_FIELD bits for the `rule` fields that the command sets */
@@ -163,6 +178,8 @@ struct command {
     bool in_snapshot;    /* for corrupt-disk: true for the snapshot, false for the log */
     bool is_on;          /* for hold: true for `hold on`, false for `hold off` */
     bool only_cuts;      /* for heal: true to remove only cuts and keep other link faults */
+    bool as_learner;     /* for add: true if the peers are not promoted */
+    bool is_nowait;      /* for changes: true to send the request once and ignore its outcome */
     struct {
         uint32_t ops; /* bit mask of enum load_op, or 0 to turn the load off */
         uint32_t per_second, keys, clients, bytes; /* per_second is 0 if there is no limit */
@@ -221,6 +238,10 @@ bool verb_is_link_fault(enum verb verb);
 bool command_targets_message(const struct command *command);
 /* Return true for the client operations: put, get, del, append and cas. */
 bool verb_is_operation(enum verb verb);
+/* Return true for add, promote, demote, remove, voters and transfer. */
+bool verb_is_change(enum verb verb);
+/* Return true for a change without `nowait`. */
+bool command_awaits_change(const struct command *command);
 /* Return the kind of operation that the verb starts. */
 enum operation_kind verb_operation(enum verb verb);
 /* Find the peer that `on PEER` names. `*peer` is 0 if the command has no `on`. Return ERR_DOWN if

@@ -48,6 +48,10 @@ static void describe_peers(struct out *out, const struct command *command,
     }
     switch (command->verb) {
     case VERB_TIMEOUT_NOW: describe_timeout(out, effect); break;
+    case VERB_HEARTBEAT:
+        if (effect->leaders != 0) describe_command_on(out, command, effect->leaders);
+        else out_add(out, "only a leader sends heartbeats");
+        break;
     case VERB_SLOW_DISK:
         describe_subject(out, "disk", effect->peers);
         if (command->time_ns > 0) out_time(out, command->time_ns);
@@ -97,6 +101,21 @@ static void describe_message(struct out *out, const struct command *command,
             results[command->verb]);
 }
 
+static void describe_change(struct out *out, const struct command *command,
+                            const struct command_effect *effect)
+{
+    if (effect->changed == 0) {
+        out_add(out, "not sent: no leader, or no peer matches");
+        return;
+    }
+
+    struct command request = { .verb = command->verb,
+                               .groups = 1,
+                               .as_learner = command->as_learner };
+    describe_command_on(out, &request, effect->peers);
+    out_add(out, ": sent to peer %u", effect->to);
+}
+
 static void describe_time(struct out *out, const struct command *command,
                           const struct command_effect *effect)
 {
@@ -128,6 +147,7 @@ bool command_had_effect(const struct command *command, const struct command_effe
 {
     switch (command->verb) {
     case VERB_TIMEOUT_NOW: return (effect->peers & ~effect->leaders) != 0;
+    case VERB_HEARTBEAT:
     case VERB_PROPOSE: return (effect->peers & effect->leaders) != 0;
     case VERB_STEP: return effect->moved_ns > 0;
     default: break;
@@ -152,6 +172,7 @@ void command_describe(const struct command *command, const struct command_effect
     case VERB_LOAD: out_add(&out, "load %s", command->load.ops != 0 ? "on" : "off"); break;
     default:
         if (verb_rows[command->verb].flags & ON_PEERS) describe_peers(&out, command, effect);
+        else if (verb_is_change(command->verb)) describe_change(&out, command, effect);
         else if (command_targets_message(command)) describe_message(&out, command, effect);
         else describe_links(&out, command, effect);
         break;

@@ -399,6 +399,34 @@ static void print_propose(struct out *out, const struct command *command)
     print_on_peers(out, command);
 }
 
+static void parse_change(struct line_parser *line, uint32_t peers, struct command *command)
+{
+    static const char *const after[] = { "on", "nowait", "expect", "as" };
+    bool is_add = command->verb == VERB_ADD;
+    struct selector *group = &command->group[command->groups++];
+    if (command->verb == VERB_TRANSFER) selector_parse_one(line, peers, group);
+    else selector_parse(line, peers, true, after, is_add ? COUNT(after) : COUNT(after) - 1, group);
+
+    command->as_learner = is_add && line_accept(line, "as");
+    if (command->as_learner && !line_accept(line, "learner")) line_expected(line, "'learner'");
+    if (line_accept(line, "on"))
+        selector_parse_one(line, peers, &command->group[command->groups++]);
+    command->is_nowait = line_accept(line, "nowait");
+}
+
+static void print_change(struct out *out, const struct command *command)
+{
+    out_add(out, " ");
+    selector_print(out, &command->group[0]);
+    if (command->as_learner) out_add(out, " as learner");
+
+    if (command->groups > 1) {
+        out_add(out, " on ");
+        selector_print(out, &command->group[1]);
+    }
+    if (command->is_nowait) out_add(out, " nowait");
+}
+
 /* Parse what follows put, get, del, append and cas. */
 static void parse_operation(struct line_parser *line, uint32_t peers, struct command *command)
 {

@@ -7,6 +7,7 @@
 #include "trace/trace_text.h"
 
 #include <stdio.h>
+
 #include <string.h>
 
 /* ---- peers ---- */
@@ -24,6 +25,7 @@ static bool is_affected(const struct execute_target *target, enum verb verb,
     case VERB_KILL:
     case VERB_PROPOSE:
     case VERB_SNAPSHOT:
+    case VERB_HEARTBEAT:
     case VERB_TIMEOUT_NOW: return is_running;
     case VERB_PAUSE: return is_running && !paused;
     case VERB_RESUME: return paused;
@@ -34,7 +36,8 @@ static bool is_affected(const struct execute_target *target, enum verb verb,
 static bool needs_live_peer(enum verb verb)
 {
     return verb == VERB_KILL || verb == VERB_PAUSE || verb == VERB_RESUME ||
-           verb == VERB_TIMEOUT_NOW || verb == VERB_SNAPSHOT || verb == VERB_PROPOSE;
+           verb == VERB_TIMEOUT_NOW || verb == VERB_SNAPSHOT || verb == VERB_PROPOSE ||
+           verb == VERB_HEARTBEAT;
 }
 
 static void trace(const struct execute_target *target, enum trace_kind kind, uint32_t peer,
@@ -86,6 +89,7 @@ static err_t execute_on_peer(const struct execute_target *target, const struct c
     case VERB_PAUSE: return driver->change_process(state, PROCESS_PAUSE, peer);
     case VERB_RESUME: return driver->change_process(state, PROCESS_RESUME, peer);
     case VERB_TIMEOUT_NOW: return driver->send(state, MESSAGE_TIMEOUT_NOW, peer, "");
+    case VERB_HEARTBEAT: return driver->send(state, MESSAGE_HEARTBEAT_NOW, peer, "");
     case VERB_SNAPSHOT: return driver->send(state, MESSAGE_TAKE_SNAPSHOT_REQUEST, peer, "");
     case VERB_PROPOSE:
         if (strlen(command->value) > ENTRY_BYTES_MAX)
@@ -263,6 +267,29 @@ static err_t execute_on_message(const struct execute_target *target, const struc
     return err;
 }
 
+/* ---- changes ---- */
+
+err_t execute_prepare_change(const struct execute_target *target, const struct command *command,
+                             struct change_order *order)
+{
+    struct cluster_view view;
+    target->driver->view(target->state, &view);
+    return change_order_prepare(command, &view, target->links, target->rng, order);
+}
+
+/* Send a change without waiting. If there is no peer to ask, the command has no effect. */
+static err_t execute_change(const struct execute_target *target, const struct command *command,
+                            struct command_effect *effect)
+{
+    struct change_order order;
+    err_t err = execute_prepare_change(target, command, &order);
+    if (err != ERR_OK) return err == ERR_FULL || err == ERR_DOWN ? ERR_OK : err;
+
+    *effect =
+        (struct command_effect){ .peers = order.request.peers, .to = order.peer, .changed = 1 };
+    return target->driver->send_change(target->state, order.peer, &order.request);
+}
+
 /* ---- all verbs ---- */
 
 err_t execute_command(const struct execute_target *target, const struct command *command,
@@ -277,6 +304,7 @@ err_t execute_command(const struct execute_target *target, const struct command 
                        "the simulator cannot hold messages: it derives delivery times from the "
                        "seed");
     if (verb_rows[command->verb].flags & ON_PEERS) return execute_on_peers(target, command, effect);
+    if (verb_is_change(command->verb)) return execute_change(target, command, effect);
     switch (command->verb) {
     case VERB_RATE:
         changed = driver->set_rate(target->state, command->rate_ppm);

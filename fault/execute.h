@@ -8,7 +8,7 @@
 #define FAULT_EXECUTE_H
 
 #include "base/raft_types.h"
-#include "fault/command.h"
+#include "fault/change_order.h"
 
 enum process_change {
     PROCESS_KILL,
@@ -40,9 +40,11 @@ struct cluster_driver {
     bool (*set_fault)(void *state, enum peer_fault fault, uint32_t peer, uint64_t value);
     /* Return ERR_EMPTY if there is no snapshot to damage. Only dead peers are wiped. */
     err_t (*damage_disk)(void *state, enum disk_damage damage, uint32_t peer);
-    /* Send a request to one peer: TIMEOUT_NOW, TAKE_SNAPSHOT_REQUEST, or START_REQUEST with a
-     * value. */
+    /* Send a request to one peer: TIMEOUT_NOW, HEARTBEAT_NOW, TAKE_SNAPSHOT_REQUEST, or
+     * START_REQUEST with a value. */
     err_t (*send)(void *state, enum message_kind kind, uint32_t peer, const char *value);
+    /* Ask one peer for a change, and ignore its reply. */
+    err_t (*send_change)(void *state, uint32_t peer, const struct change_request *request);
 
     /* Copy the link table to the network. */
     void (*publish_links)(void *state);
@@ -64,9 +66,13 @@ struct execute_target {
     struct rng *rng; /* source of random numbers for selectors such as `random` */
 };
 
-/* Execute any command except put, get, del, append and cas. On failure, `effect->peers` lists the
- * peers that were changed before the error. */
+/* Execute any command except put, get, del, append and cas. A change is only sent. On failure,
+ * `effect->peers` lists the peers that were changed before the error. */
 err_t execute_command(const struct execute_target *target, const struct command *command,
                       struct command_effect *effect);
+/* Get ready to send a change, whose outcome the caller awaits. The errors are those of
+ * change_order_prepare. */
+err_t execute_prepare_change(const struct execute_target *target, const struct command *command,
+                             struct change_order *order);
 
 #endif

@@ -8,6 +8,7 @@
 
 static const char *const reasons[VERB_COUNT] = {
     [VERB_TIMEOUT_NOW] = "nodes have their own election timers; `pause leader` causes an election",
+    [VERB_HEARTBEAT] = "nodes have their own heartbeat timers",
     [VERB_SNAPSHOT] = "nodes decide when to take a snapshot",
     [VERB_SLOW_DISK] = "nodes write their own files",
     [VERB_CORRUPT_DISK] = "nodes write their own files",
@@ -34,6 +35,8 @@ err_t node_restrictions_check(const struct command *command, bool is_virtual)
 {
     const char *reason = reasons[command->verb];
     if (reason == NULL && !is_virtual) reason = clock_reason(command);
+    if (verb_is_change(command->verb))
+        reason = "nodes accept no requests to change their members or their leader";
     if (command->verb == VERB_KILL) reason = kill_reasons[command->kill_point];
     if (command->verb == VERB_LOAD && command->load.ops != 0 &&
         (command->load.ops & NODE_LOAD_OPS) == 0)

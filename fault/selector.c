@@ -110,7 +110,9 @@ peer_set selector_resolve(const struct selector *selector, const struct cluster_
     peer_set all = peers_up_to(n), set = selector->peers;
     peer_set leader = view->leader == PEER_NONE ? 0 : peer_bit(view->leader);
     if (selector->words & SELECT_BIT(LEADER)) set |= leader;
-    peer_set followers = all & view->alive & ~view->candidates & ~view->leaders & ~leader;
+    peer_set voting =
+        view->configuration.voters != 0 ? configuration_voters(&view->configuration) : all;
+    peer_set followers = voting & view->alive & ~view->candidates & ~view->leaders & ~leader;
     if (selector->words & SELECT_BIT(FOLLOWER)) set |= random_peer(followers, rng);
     if (selector->words & SELECT_BIT(FOLLOWERS)) set |= followers;
     if (selector->words & SELECT_BIT(CANDIDATE))

@@ -28,8 +28,9 @@ enum selector_word { SELECT_LIST(SELECT_ENUM) SELECT_COUNT };
 /* A selector such as "leader 1 3" means all peers that any of its words names. It is resolved each
  * time a command runs.
  *   leader     the peer that thinks it is the leader, in the highest term; no peer if there is none
- *   follower   one live follower, chosen at random; candidate: one live candidate
- *   followers  all live followers
+ *   follower   one live follower that is a voter, chosen at random
+ *   candidate  one live candidate or pre-candidate, chosen at random
+ *   followers  all live followers that are voters
  *   random     one peer at random, dead or alive
  *   minority   floor((n-1)/2) of the n voters at random, dead or alive; majority: floor(n/2)+1
  *   all        every peer

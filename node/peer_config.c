@@ -1,19 +1,21 @@
-/* node/peer_config.c - the only place that turns a preset into a Raft configuration. */
+/* node/peer_config.c - the only place that turns settings into a Raft configuration. */
 #include "node/peer_config.h"
 
-void peer_config_from_preset(const struct preset *preset, uint32_t peers,
-                             struct peer_config *config)
+void peer_config_from_settings(const struct settings *settings, uint32_t peers,
+                               struct peer_config *config)
 {
     *config = (struct peer_config){
         .retry_ns = 100 * NS_PER_MS,
         .raft = { .slots = peers,
-                  .election_min_ns = preset->election_min_ns,
-                  .election_max_ns = preset->election_max_ns,
-                  .timeout_seed = preset->timeout_seed,
-                  .heartbeat_ns = preset->heartbeat_ns,
-                  .notify_ns = preset->notify_ns,
+                  .voters = settings_voters(settings, peers),
+                  .features = settings->features,
+                  .election_min_ns = settings->election_min_ns,
+                  .election_max_ns = settings->election_max_ns,
+                  .timeout_seed = settings->timeout_seed,
+                  .heartbeat_ns = settings->heartbeat_ns,
+                  .notify_ns = settings->notify_ns,
                   .window = 16384,
-                  .noop_on_election = preset->noop_on_election },
+                  .noop_on_election = settings->noop_on_election },
     };
 }
 

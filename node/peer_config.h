@@ -1,4 +1,4 @@
-/* node/peer_config.h - turns a preset into the configuration of a peer, live or simulated. */
+/* node/peer_config.h - turns settings into the configuration of a peer, live or simulated. */
 #ifndef NODE_PEER_CONFIG_H
 #define NODE_PEER_CONFIG_H
 
@@ -6,8 +6,8 @@
 #include "node/peer.h"
 
 /* Fill `config` for a cluster of `peers` peers. The caller sets raft.self. */
-void peer_config_from_preset(const struct preset *preset, uint32_t peers,
-                             struct peer_config *config);
+void peer_config_from_settings(const struct settings *settings, uint32_t peers,
+                               struct peer_config *config);
 
 /* Make a peer take a snapshot after `bytes` bytes of log entries; 0 selects the default. The peer
  * keeps up to half that amount in memory for slow followers. */

@@ -99,9 +99,7 @@ struct recording_header recording_header_of(const struct region *region)
     const struct region_config *config = region_config(region);
     struct recording_header header = { .slots = MIN_OF(config->slots, PEER_MAX),
                                        .seed = config->seed,
-                                       .election_min_ns = config->election_min_ns,
-                                       .election_max_ns = config->election_max_ns,
-                                       .heartbeat_ns = config->heartbeat_ns };
+                                       .settings = config->settings };
     memcpy(header.name, config->name, sizeof(header.name) - 1);
     memcpy(header.bug, config->bug, sizeof(header.bug) - 1);
     return header;
@@ -112,8 +110,10 @@ void recording_header_init_state(const struct recording_header *header, struct c
     CHECK(header->slots >= 1);
     CHECK(header->slots <= PEER_MAX);
     state->slots = header->slots;
-    state->election_min_ns = header->election_min_ns;
-    state->election_max_ns = header->election_max_ns;
+    state->initial_voters = MIN_OF(header->settings.voters, header->slots);
+    state->features = header->settings.features;
+    state->election_min_ns = header->settings.election_min_ns;
+    state->election_max_ns = header->settings.election_max_ns;
     memcpy(state->name, header->name, sizeof(state->name));
     memcpy(state->bug, header->bug, sizeof(state->bug));
     state->page.first_violation = header->violation;

@@ -21,7 +21,8 @@
 
 struct recording_header {
     uint32_t slots;
-    uint64_t seed, election_min_ns, election_max_ns, heartbeat_ns;
+    uint64_t seed;
+    struct settings settings;
     char name[64], bug[32];            /* all strings are NUL-terminated */
     uint64_t is_shrunk, original_seed; /* see recording_set_shrunk */
     char harm_file[NAME_MAX + 1];      /* or "" */

@@ -208,6 +208,7 @@ static err_t read_header(struct input *input, struct recording_header *found)
                        "on a different kind of machine");
     *found = header.header;
     violation_sanitize(&found->violation);
+    settings_sanitize(&found->settings);
     if (header.hash != XXH3_64bits(&header, offsetof(struct file_header, hash)) ||
         found->slots < 1 || found->slots > PEER_MAX ||
         memchr(found->name, '\0', sizeof(found->name)) == NULL ||

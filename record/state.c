@@ -79,7 +79,9 @@ static uint32_t best_informed_peer(const struct cluster_state *state)
 struct configuration state_configuration(const struct cluster_state *state, uint32_t id)
 {
     if (!has_configuration(state, id)) id = best_informed_peer(state);
-    if (id == 0) return configuration_initial(state->slots);
+    if (id == 0)
+        return configuration_initial(state->initial_voters != 0 ? state->initial_voters
+                                                                : state->slots);
 
     struct configuration configuration = state->peer[id].page.configuration;
     configuration.voters &= peers_up_to(state->slots);

@@ -275,6 +275,7 @@ static err_t open_and_check(struct region *region, const char *path)
     const char *error = config_error(&header.config);
     if (error != NULL) return err_set(ERR_VERSION, "impossible configuration: %s", error);
     region->config = header.config;
+    settings_sanitize(&region->config.settings);
     layout_compute(&region->config, &region->layout);
     if (header.layout_hash != layout_hash(&region->layout))
         return err_set(ERR_VERSION,

@@ -13,6 +13,7 @@
 #define SHM_REGION_H
 
 #include "base/err.h"
+#include "base/settings.h"
 #include "shm/clock.h"
 #include "shm/cluster_page.h"
 #include "shm/control_page.h"
@@ -37,10 +38,7 @@ struct region_config {
     uint64_t ring_bytes; /* size of each ring: a power of two, at least 4096 */
     uint64_t seed;
     char name[64];
-    /* timeouts that the dashboard shows */
-    uint64_t election_min_ns, election_max_ns, heartbeat_ns;
-    /* latency of messages between peers, unless a rule delays them */
-    uint64_t latency_min_ns, latency_max_ns;
+    struct settings settings;
     char bug[32]; /* the bug switched on for all peers, or "" if there is none */
     /* directory for the files of a user's nodes, such as peer-2/log, which contains peer 2's
      * stderr. Empty if the peers are Ringside's own */

@@ -113,13 +113,13 @@ static void prefer_violation_to_check(struct sim_outcome *outcome)
 
 static void open_run(const struct runner_config *config, const struct plan *plan, struct tap *tap)
 {
-    const struct preset *preset = preset_find(plan->preset);
+    const struct settings *settings = &plan->settings;
     struct peer_config peers;
-    peer_config_from_preset(preset, plan->peers, &peers);
+    peer_config_from_settings(settings, plan->peers, &peers);
     peer_config_set_log_limit(&peers, plan->log_limit);
     world_open(&run.world, &peers, load_processes(plan_clients(plan)), 0, plan->seed);
     run.world.network.latency =
-        (struct link_latency){ preset->latency_min_ns, preset->latency_max_ns };
+        (struct link_latency){ settings->latency_min_ns, settings->latency_max_ns };
     run.world.bug = config->bug;
     run.world.oracle.reports_only_harm = config->reports_only_harm;
     run.world.user_nodes = config->user_nodes;

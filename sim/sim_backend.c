@@ -84,7 +84,7 @@ static void view(void *state, struct cluster_view *view)
         view->alive |= peer_bit(id);
         if (view->leader == PEER_NONE || view->leader == id)
             configuration_keep_newer(&view->configuration, &status.configuration);
-        if (status.role == CANDIDATE) view->candidates |= peer_bit(id);
+        if (role_is_campaigning(status.role)) view->candidates |= peer_bit(id);
         if (status.role == LEADER) view->leaders |= peer_bit(id);
         if (world_is_paused(world, id)) view->paused |= peer_bit(id);
     }
@@ -181,6 +181,12 @@ static err_t send_request(void *state, enum message_kind kind, uint32_t id, cons
     return ERR_OK;
 }
 
+static err_t send_change(void *state, uint32_t id, const struct change_request *request)
+{
+    struct sim_backend *backend = state;
+    return workload_submit_change(&backend->workload, id, request, NULL);
+}
+
 /* ---- links ---- */
 
 static void publish_links(void *state)
@@ -218,10 +224,9 @@ static err_t load(void *state, const struct command *command, bool *changed)
     return ERR_OK;
 }
 
-static err_t submit(void *state, const struct command *command, struct pending_operation **pending)
+static err_t submit_operation(struct sim_backend *backend, const struct command *command,
+                              const struct sim_client **client)
 {
-    struct sim_backend *backend = state;
-    const struct sim_client *client;
     struct cluster_view cluster;
     uint32_t peer;
     view(backend, &cluster);
@@ -229,10 +234,7 @@ static err_t submit(void *state, const struct command *command, struct pending_o
     if (backend->world->user_nodes != NULL &&
         cluster.leader != 0) /* a write may get only one try */
         client_set_leader(backend->workload.endpoints[0].client, cluster.leader);
-    if (err == ERR_OK) err = workload_submit(&backend->workload, command, peer, &client);
-    if (err == ERR_OK) /* the interpreter passes this pointer only to get_answer() */
-        *pending = (struct pending_operation *)(uintptr_t)client;
-    return err;
+    return err == ERR_OK ? workload_submit(&backend->workload, command, peer, client) : err;
 }
 
 static bool get_answer(void *state, const struct pending_operation *pending, struct answer *answer)
@@ -254,7 +256,8 @@ static bool get_answer(void *state, const struct pending_operation *pending, str
                                .unanswered = client->unanswered,
                                .found = operation->done,
                                .output = get && operation->done ? operation->output : NULL,
-                               .reason = client->failure_reason };
+                               .reason = client->failure_reason,
+                               .outcome = client->outcome };
     return true;
 }
 
@@ -263,7 +266,7 @@ static bool get_answer(void *state, const struct pending_operation *pending, str
 static void add_pending(struct history *history, const struct sim_client *client)
 {
     struct operation operation = client->operation;
-    if (!client->is_pending) return;
+    if (!client->is_pending || client->is_change) return;
     operation.status = HISTORY_UNKNOWN;
     CHECK(history_add(history, &operation) == ERR_OK);
 }
@@ -382,6 +385,7 @@ static const struct cluster_driver driver = {
     .set_fault = set_fault,
     .damage_disk = damage_disk,
     .send = send_request,
+    .send_change = send_change,
     .publish_links = publish_links,
     .set_rate = set_rate,
     .step = step,
@@ -399,6 +403,30 @@ static err_t execute(void *state, const struct command *command, struct command_
     if (err == ERR_OK) err = execute_command(&target, command, effect);
     if (command->verb == VERB_LOAD) return err;
     world->healthy_since_ns = world_is_healthy(world) ? world->now_ns : TIME_NEVER;
+    return err;
+}
+
+static err_t submit_change(struct sim_backend *backend, const struct command *command,
+                           const struct sim_client **client)
+{
+    struct world *world = backend->world;
+    struct execute_target target = { &driver, backend, &backend->table, &backend->rng };
+    struct change_order order;
+    err_t err = world->user_nodes != NULL ? node_restrictions_check(command, true) : ERR_OK;
+    if (err == ERR_OK) err = execute_prepare_change(&target, command, &order);
+    if (err != ERR_OK) return err;
+
+    world->healthy_since_ns = world_is_healthy(world) ? world->now_ns : TIME_NEVER;
+    return workload_submit_change(&backend->workload, order.peer, &order.request, client);
+}
+
+static err_t submit(void *state, const struct command *command, struct pending_operation **pending)
+{
+    const struct sim_client *client = NULL;
+    err_t err = verb_is_change(command->verb) ? submit_change(state, command, &client)
+                                              : submit_operation(state, command, &client);
+    if (err == ERR_OK) /* the interpreter passes this pointer only to get_answer() */
+        *pending = (struct pending_operation *)(uintptr_t)client;
     return err;
 }
 

@@ -2,6 +2,8 @@
  * results. */
 #include "sim/workload.h"
 
+#include "fault/change_order.h"
+
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -232,6 +234,12 @@ static void end_failed(struct workload *workload, struct sim_client *client,
 static void handle_result(struct workload *workload, const struct client_result *result)
 {
     struct sim_client *client = result->tag;
+    if (client->is_change) {
+        client->outcome = client_change_outcome(result);
+        client->is_pending = false;
+        return;
+    }
+
     client->unanswered = result->unanswered;
     client->failure_reason = client_result_reason(result);
     bool can_expire = workload->sessions > KV_SESSIONS;
@@ -361,6 +369,23 @@ bool workload_is_done(const struct workload *workload)
     return workload->is_stopping || workload->client_count == 0;
 }
 
+/* Keep the client of a plan's command until the end, or free it if nothing could be sent. */
+static err_t keep_submitted(struct workload *workload, struct sim_client *client,
+                            const struct sim_client **submitted)
+{
+    if (!client->is_pending) {
+        free(client);
+        return err_set(ERR_FULL, "too many operations are already waiting for an answer");
+    }
+
+    workload->submitted = xreallocarray(workload->submitted, workload->submitted_count + 1,
+                                        sizeof(struct sim_client *));
+    workload->submitted[workload->submitted_count++] = client;
+    schedule_wake(workload);
+    *submitted = client;
+    return ERR_OK;
+}
+
 err_t workload_submit(struct workload *workload, const struct command *command, uint32_t peer,
                       const struct sim_client **submitted)
 {
@@ -379,16 +404,28 @@ err_t workload_submit(struct workload *workload, const struct command *command, 
                        .value = history_intern(&workload->history, command->value),
                        .expect = history_intern(&workload->history, command->expected) },
     };
-    if (!submit(client, command->value, command->expected, peer, now_ns + GIVE_UP_NS)) {
-        free(client);
-        return err_set(ERR_FULL, "too many operations are already waiting for an answer");
+    submit(client, command->value, command->expected, peer, now_ns + GIVE_UP_NS);
+    return keep_submitted(workload, client, submitted);
+}
+
+err_t workload_submit_change(struct workload *workload, uint32_t peer,
+                             const struct change_request *request,
+                             const struct sim_client **submitted)
+{
+    struct client_endpoint *endpoint = &workload->endpoints[0];
+    struct client_query query = client_change_query(peer, request, 0, NULL);
+    report_losses(endpoint);
+    if (submitted == NULL) {
+        client_send_query(endpoint->client, &query);
+        return ERR_OK;
     }
-    workload->submitted = xreallocarray(workload->submitted, workload->submitted_count + 1,
-                                        sizeof(struct sim_client *));
-    workload->submitted[workload->submitted_count++] = client;
-    schedule_wake(workload);
-    *submitted = client;
-    return ERR_OK;
+
+    struct sim_client *client = xcalloc(1, sizeof(*client));
+    query.give_up_ns = workload->world->now_ns + CHANGE_OUTCOME_WAIT_NS;
+    query.tag = client;
+    client->is_change = true;
+    client->is_pending = client_send_query(endpoint->client, &query);
+    return keep_submitted(workload, client, submitted);
 }
 
 /* ---- open and close ---- */

@@ -36,6 +36,8 @@ struct sim_client { /* a simulated client, which executes one operation at a tim
     uint64_t operations;
     bool is_pending; /* true if the operation has no result yet */
     bool unanswered;
+    bool is_change; /* true if it asks for a change, which is not part of the history */
+    enum change_outcome outcome;
     const char *failure_reason; /* why the last operation did not succeed */
     /* start of the client's next operation, or TIME_NEVER if none is scheduled */
     uint64_t due_ns;
@@ -94,5 +96,9 @@ bool workload_is_done(const struct workload *workload);
  * the command does not fit in a log entry, and ERR_FULL if too many operations are pending. */
 err_t workload_submit(struct workload *workload, const struct command *command, uint32_t peer,
                       const struct sim_client **submitted);
+/* Ask `peer` for a change, like workload_submit. If `submitted` is NULL, ignore the reply. */
+err_t workload_submit_change(struct workload *workload, uint32_t peer,
+                             const struct change_request *request,
+                             const struct sim_client **submitted);
 
 #endif

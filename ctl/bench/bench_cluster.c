@@ -99,7 +99,7 @@ err_t bench_cluster_open(const struct bench *bench, const char *preset, uint64_t
                      .node_command = is_node ? BENCH_NODE : NULL,
                      .durable = disk,
                      .scratch_dir = disk ? "." : NULL,
-                     .preset = preset_find(preset) },
+                     .settings = preset_settings(preset) },
     };
     err_t err = supervisor_open(&config, &cluster->supervisor);
     if (err != ERR_OK) return err;

@@ -67,14 +67,15 @@ err_t bench_idle(const struct bench *bench, struct figures *figures)
 /* Return the expected time from a leader's crash to the first timeout of `survivors` peers [T
  * ch. 9]. The crash happens at a random time between two heartbeats. The median has no simple
  * formula, so it is simulated. Network delays and split votes are ignored. */
-static double theory_us(const struct preset *preset, uint32_t survivors, struct rng *rng)
+static double theory_us(const struct settings *settings, uint32_t survivors, struct rng *rng)
 {
     struct samples *samples = samples_new();
     for (size_t i = 0; i < DRAWS; i++) {
         uint64_t first = UINT64_MAX;
         for (uint32_t s = 0; s < survivors; s++)
-            first = MIN_OF(first, rng_range(rng, preset->election_min_ns, preset->election_max_ns));
-        samples_add(samples, first - rng_range(rng, 0, preset->heartbeat_ns));
+            first =
+                MIN_OF(first, rng_range(rng, settings->election_min_ns, settings->election_max_ns));
+        samples_add(samples, first - rng_range(rng, 0, settings->heartbeat_ns));
     }
     double median_us = samples_percentile(samples, 50);
     samples_free(samples);
@@ -112,7 +113,7 @@ err_t bench_failover(const struct bench *bench, struct figures *figures)
     figures->p50_us = samples_percentile(run.load->samples, 50);
     figures->p99_us = samples_percentile(run.load->samples, 99);
     struct cluster *cluster = run.supervisor.cluster;
-    double theory = theory_us(cluster->config.preset, bench->peers - 1, &cluster->rng);
+    double theory = theory_us(&cluster->config.settings, bench->peers - 1, &cluster->rng);
     figures->ratio = figures->p50_us / theory;
     bench_cluster_close(&run);
     return err;

@@ -29,6 +29,8 @@ struct answer {
     /* why the operation did not succeed, such as "no answer in time"; only set if status is not
      * OK */
     const char *reason;
+    /* for a change, this is the only member; it is CHANGE_PENDING if the peer did not answer */
+    enum change_outcome outcome;
 };
 struct verdict {
     err_t err; /* ERR_OK, or the reason why there is no verdict; the other members are then empty */
@@ -47,8 +49,9 @@ struct backend {
     /* Execute any command except put, get, del, append and cas. On failure, some of its changes may
      * already have been made. */
     err_t (*execute)(void *state, const struct command *command, struct command_effect *effect);
-    /* Start a put, get, del, append or cas, and add it to the history. The command is copied, but
-     * its strings are not. ERR_FULL means that the caller should try again later. */
+    /* Start a change, or start a put, get, del, append or cas and add it to the history. The
+     * command is copied, but its strings are not. ERR_FULL means that the caller should try again
+     * later. */
     err_t (*submit)(void *state, const struct command *command,
                     struct pending_operation **operation);
     /* Return false if the operation has no result yet. Every operation gets one eventually, because

@@ -79,6 +79,12 @@ static struct configuration cluster_configuration(const struct expect_view *view
     return newest.voters != 0 ? newest : configuration_initial(view->slots);
 }
 
+static peer_set cluster_members(const struct expect_view *view)
+{
+    struct configuration configuration = cluster_configuration(view);
+    return configuration_members(&configuration);
+}
+
 /* Return the live peers that think they follow `leader`, whether or not they can reach it. */
 static peer_set followers_of(const struct expect_view *view, uint32_t leader)
 {
@@ -186,6 +192,7 @@ static void describe_cuts(const struct expect_view *view, uint32_t leader, struc
 void expect_add_uncommitted(const struct expect_view *view, struct out *out)
 {
     uint32_t id = newest_leader(view, view->live), copies = 0;
+    peer_set voters = id != PEER_NONE ? configuration_voters(&view->peer[id].configuration) : 0;
     const struct expect_peer *leader = &view->peer[id];
     if (view->failed_disks != 0) {
         out_add(out, "disk writes fail on %s ",
@@ -197,10 +204,11 @@ void expect_add_uncommitted(const struct expect_view *view, struct out *out)
     if (id == 0 || leader->last_index <= leader->commit_index) return;
 
     for (uint32_t other = 1; other <= view->slots; other++)
-        copies += peer_in(view->live, other) && view->peer[other].last_term == leader->last_term &&
+        copies += peer_in(view->live & voters, other) &&
+                  view->peer[other].last_term == leader->last_term &&
                   view->peer[other].durable_index >= leader->last_index;
     out_add(out, "entry %llu is on %u of %u peers, but leader %u has not committed it; ",
-            U(leader->last_index), copies, view->slots, id);
+            U(leader->last_index), copies, peer_count(voters), id);
 }
 
 /* Return true if a majority follows `wanted`, or any leader if `wanted` is 0. */
@@ -226,6 +234,7 @@ static bool has_followed_leader(const struct expect_view *view, uint32_t wanted,
         return false;
     }
     peer_set followers = followers_of(view, leader);
+    peer_set voters = configuration_voters(&view->peer[leader].configuration);
     bool is_followed = is_quorum(view, leader, followers & view->reaches[leader]);
     if (is_followed && (wanted == 0 || wanted == leader)) return true;
     bool is_cut_off =
@@ -234,7 +243,7 @@ static bool has_followed_leader(const struct expect_view *view, uint32_t wanted,
     if (is_cut_off) describe_cuts(view, leader, &out);
     else
         out_add(&out, "peer %u leads term %llu, and %u of %u peers agree", leader,
-                U(view->peer[leader].term), peer_count(followers), view->slots);
+                U(view->peer[leader].term), peer_count(followers & voters), peer_count(voters));
     if (is_cut_off && followers == view->live) describe(observed, size, "%s", headline);
     else describe_roles(view, headline, observed, size);
     return false;
@@ -253,11 +262,12 @@ static bool has_one_leader(const struct expect_view *view, char *observed, size_
 {
     char headline[96];
     uint64_t highest = 0;
-    peer_set among = connected_peers(view);
+    peer_set among = connected_peers(view), members = cluster_members(view);
     uint32_t leader = newest_leader(view, among);
     for (uint32_t id = 1; id <= view->slots; id++) {
         if (!peer_in(among, id)) continue;
-        highest = MAX_OF(highest, view->peer[id].term);
+        /* the members ignore the term of a removed peer */
+        if (peer_in(members, id)) highest = MAX_OF(highest, view->peer[id].term);
         for (uint32_t other = id + 1; is_leader(view, id) && other <= view->slots; other++) {
             if (!peer_in(among, other) || !is_leader(view, other)) continue;
             if (view->peer[other].term != view->peer[id].term) continue;
@@ -284,7 +294,7 @@ static bool has_no_leader(const struct expect_view *view, char *observed, size_t
 static bool has_candidate(const struct expect_view *view, char *observed, size_t size)
 {
     for (uint32_t id = 1; id <= view->slots; id++)
-        if (peer_in(view->live, id) && view->peer[id].role == CANDIDATE) return true;
+        if (peer_in(view->live, id) && role_is_campaigning(view->peer[id].role)) return true;
     describe_roles(view, "no candidate", observed, size);
     return false;
 }
@@ -294,6 +304,35 @@ static bool is_dead(const struct expect_view *view, uint32_t id, char *observed,
     if (peer_in(view->dead, id)) return true;
     describe(observed, size, "peer %u is running", id);
     return false;
+}
+
+/* Return true if a live peer uses this configuration and knows that it is committed. */
+static bool is_committed(const struct expect_view *view, const struct configuration *configuration)
+{
+    for (uint32_t id = 1; id <= view->slots; id++) {
+        const struct expect_peer *peer = &view->peer[id];
+        if (!peer_in(view->live, id)) continue;
+
+        bool uses_it = peer->configuration.index == configuration->index &&
+                       configuration_has_same_sets(&peer->configuration, configuration);
+        if (uses_it && peer->commit_index >= configuration->index) return true;
+    }
+    return false;
+}
+
+static bool has_voters(const struct expect_view *view, peer_set voters, char *observed, size_t size)
+{
+    if (view->live == 0) {
+        describe_roles(view, "no peer is live", observed, size);
+        return false;
+    }
+
+    struct configuration configuration = cluster_configuration(view);
+    bool committed = is_committed(view, &configuration);
+    struct out out = { observed, size, 0 };
+    configuration_print(&out, &configuration);
+    if (!committed) out_add(&out, " (not committed)");
+    return committed && !configuration_is_joint(&configuration) && configuration.voters == voters;
 }
 
 static bool has_same_log(const struct expect_peer *a, const struct expect_peer *b)
@@ -323,7 +362,7 @@ static void describe_cut_followers(const struct expect_view *view, struct out *o
 static void describe_logs(const struct expect_view *view, char *observed, size_t size)
 {
     struct out out = { observed, size, 0 };
-    peer_set left = view->live;
+    peer_set left = view->live & cluster_members(view);
     if (size == 0) return;
     describe_cut_followers(view, &out);
     for (uint32_t id = 1; id <= view->slots; id++) {
@@ -344,22 +383,25 @@ static void describe_logs(const struct expect_view *view, char *observed, size_t
     }
     if (view->starting != 0) out_add(&out, "; %u starting", peer_count(view->starting));
     if (view->live == 0) out_add(&out, "no peer is live");
+    else if (out.length == 0) out_add(&out, "no member is live");
 }
 
 static bool has_equal_logs(const struct expect_view *view, char *observed, size_t size)
 {
+    peer_set members = cluster_members(view);
+    peer_set live = view->live & members, starting = view->starting & members;
     /* a comparison needs two live peers (EX3) */
-    if (view->slots > 1 && peer_count(view->live | view->starting) == 1) {
+    if (peer_count(members) > 1 && peer_count(live | starting) == 1) {
         describe(observed, size, "only peer %d is running: there is nothing to compare",
-                 __builtin_ctzll(view->live | view->starting));
+                 __builtin_ctzll(live | starting));
         return false;
     }
     const struct expect_peer *first = NULL;
     uint64_t hash = 0;
-    bool equal = view->live != 0 && view->starting == 0;
+    bool equal = live != 0 && starting == 0;
     for (uint32_t id = 1; id <= view->slots; id++) {
         const struct expect_peer *peer = &view->peer[id];
-        if (!peer_in(view->live, id)) continue;
+        if (!peer_in(live, id)) continue;
         if (first == NULL) first = peer;
         if (peer->last_index != first->last_index) equal = false;
         bool has_terms = peer->last_term != 0 && first->last_term != 0; /* 0 is unknown */
@@ -381,7 +423,7 @@ static bool has_caught_up(const struct expect_view *view, uint64_t index, char *
         return false;
     }
 
-    peer_set reachable = view->reaches[newest_leader(view, view->live)];
+    peer_set reachable = view->reaches[newest_leader(view, view->live)] & cluster_members(view);
     for (uint32_t id = 1; id <= view->slots; id++) {
         if (!peer_in(reachable, id) || view->peer[id].last_applied >= index) continue;
         describe(observed, size, "peer %u has applied only %llu of %llu entries", id,
@@ -502,6 +544,7 @@ bool expect_holds(const struct expect_view *view, const struct step *step,
         if (step->kind == STEP_WAIT && now->elections > since->elections) return true;
         return has_candidate(view, observed, size);
     case EXPECT_DEAD: return is_dead(view, (uint32_t)number, observed, size);
+    case EXPECT_VOTERS: return has_voters(view, step->peers, observed, size);
     case EXPECT_LOGS_EQUAL: return has_equal_logs(view, observed, size);
     case EXPECT_CAUGHT_UP: return has_caught_up(view, since->commits, observed, size);
     case EXPECT_TERM: return is_newest_term(now->term, number, observed, size);

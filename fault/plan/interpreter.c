@@ -1,4 +1,5 @@
 /* fault/plan/interpreter.c - runs the steps of a plan, its repeats and its background commands. */
+#include "fault/change_order.h"
 #include "fault/plan/interpreter_internal.h"
 #include "trace/trace_text.h"
 
@@ -139,6 +140,62 @@ static bool run_operation(struct interpreter *run, const struct step *step)
     return true;
 }
 
+/* Send a change to its peer. Return true if the step is done, because there is no such peer. */
+static bool submit_change(struct interpreter *run, const struct step *step)
+{
+    err_t err = run->backend->submit(run->backend->state, step->command, &run->pending);
+    bool may_wait = run->now_ns - run->step_start_ns < CHANGE_LEADER_WAIT_NS;
+    if (err == ERR_OK || (err == ERR_FULL && may_wait)) {
+        poll_again_soon(run);
+        return false;
+    }
+
+    char text[MESSAGE_SIZE];
+    if (err == ERR_FULL) interpreter_explain_timeout(run, err_context(), text, sizeof(text));
+    else snprintf(text, sizeof(text), "%s", err_context());
+
+    if (step->no_answer && (err == ERR_FULL || err == ERR_DOWN)) interpreter_pass_step(run, step);
+    else interpreter_fail_step(run, step, text);
+    return true;
+}
+
+static void check_outcome(struct interpreter *run, const struct step *step,
+                          enum change_outcome outcome)
+{
+    char text[MESSAGE_SIZE];
+    change_order_describe(&(struct out){ text, sizeof(text), 0 }, outcome);
+
+    /* as for a write, a deposed leader's reply does not say whether the command takes effect */
+    uint32_t expected =
+        step->no_answer ? 1u << CHANGE_PENDING | 1u << CHANGE_LEADERSHIP_LOST : step->outcomes;
+    if (expected == 0 && outcome == CHANGE_DONE) {
+        interpreter_trace_step(run, step, text);
+        interpreter_comment_step(run, step, text);
+    } else if ((expected >> outcome) & 1) {
+        interpreter_pass_step(run, step);
+    } else {
+        interpreter_fail_step(run, step, text);
+    }
+}
+
+/* Run a change or a transfer. Return true when the step is done, whether it passed or failed. */
+static bool run_change(struct interpreter *run, const struct step *step)
+{
+    struct answer answer = { .outcome = CHANGE_PENDING };
+    bool is_over = step->for_ns > 0 && has_reached(run, run->step_start_ns + step->for_ns);
+    bool is_answered = run->pending != NULL && get_answer(run, &answer);
+    if (is_answered &&
+        change_order_is_retried(step->command, answer.outcome, run->now_ns - run->step_start_ns)) {
+        run->pending = NULL;
+        wake_at(run, run->now_ns + OBSERVE_INTERVAL_NS);
+        return false;
+    }
+
+    if (!is_answered && !is_over) return run->pending == NULL && submit_change(run, step);
+    check_outcome(run, step, answer.outcome);
+    return true;
+}
+
 static struct expect_counts counts_now(const struct interpreter *run)
 {
     struct expect_view view;
@@ -161,6 +218,7 @@ static bool run_command(struct interpreter *run, const struct step *step)
 {
     char outcome[MESSAGE_SIZE] = "";
     if (verb_is_operation(step->command->verb)) return run_operation(run, step);
+    if (command_awaits_change(step->command)) return run_change(run, step);
     if (run->restarting) {
         run->restarting = !all_have_started(run);
         return !run->restarting;
@@ -298,7 +356,7 @@ static bool run_check(struct interpreter *run, const struct step *step)
 
 /* ---- expectations ---- */
 
-/* Poll the key with reads through the log. Return true once a get returns the expected
+/* Poll the key with reads. Return true once a get returns the expected
  * value. */
 static bool is_value_met(struct interpreter *run, const struct step *step)
 {

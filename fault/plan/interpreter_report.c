@@ -2,7 +2,6 @@
  * decides which failure is the result of the run. */
 #include "fault/plan/interpreter_internal.h"
 
-#include "base/preset.h"
 #include "fault/command_event.h"
 #include "trace/trace_text.h"
 
@@ -110,9 +109,8 @@ void interpreter_fail_step(struct interpreter *run, const struct step *step, con
 /* Return true if the cluster has had enough time to elect its first leader. */
 static bool could_elect(const struct interpreter *run)
 {
-    const struct preset *preset = preset_find(run->plan->preset);
     uint64_t elapsed_ns = run->backend->cluster_now(run->backend->state) - run->cluster_start_ns;
-    return elapsed_ns >= MIN_OF(preset->election_max_ns, NS_PER_S);
+    return elapsed_ns >= MIN_OF(run->plan->settings.election_max_ns, NS_PER_S);
 }
 
 void interpreter_pass_step(struct interpreter *run, const struct step *step)

@@ -1,7 +1,7 @@
 /* fault/plan/plan.c - parses plans. fault/plan/plan_print.c prints them. */
 #include "fault/plan/plan.h"
 
-#include "base/preset.h"
+#include "fault/settings_syntax.h"
 
 #include <errno.h>
 #include <stdio.h>
@@ -86,23 +86,59 @@ static void link_commands(struct plan *plan)
             plan->steps[i].command = command++;
 }
 
+/* The words after `cluster N`. The settings come first. */
+enum { OPTION_SEED = SETTING_COUNT, OPTION_PRESET, OPTION_LOG_LIMIT, OPTION_COUNT };
+
+static void parse_preset(struct line_parser *line, struct settings *settings)
+{
+    const char *names[PRESET_COUNT];
+    for (size_t i = 0; i < PRESET_COUNT; i++) names[i] = presets[i].name;
+
+    size_t i = line_one_of(line, "a preset", names, PRESET_COUNT);
+    if (i < PRESET_COUNT) *settings = preset_settings(names[i]);
+}
+
+static void parse_cluster_options(struct line_parser *line, struct plan *plan)
+{
+    const char *words[OPTION_COUNT] = {
+        [OPTION_SEED] = "seed", [OPTION_PRESET] = "preset", [OPTION_LOG_LIMIT] = "log-limit"
+    };
+    for (size_t i = 0; i < SETTING_COUNT; i++) words[i] = setting_rows[i].word;
+
+    struct line_parser values[OPTION_COUNT] = { 0 }; /* where each option's value starts */
+    while (!line_at_end(line)) {
+        for (size_t i = 0; i < OPTION_COUNT; i++)
+            if (values[i].start != NULL && line_is(line, words[i]))
+                line_error(line, "'%s' is repeated", words[i]);
+        size_t option = line_one_of(line, "the end of the line, or an option", words, OPTION_COUNT);
+        if (option == OPTION_COUNT) return;
+
+        values[option] = *line;
+        if (option == OPTION_SEED) plan->seed = line_number(line, "a seed", 0, UINT64_MAX);
+        else if (option == OPTION_PRESET) parse_preset(line, &plan->settings);
+        else if (option == OPTION_LOG_LIMIT)
+            plan->log_limit = (uint32_t)line_number(line, "a number of bytes", 1, UINT32_MAX);
+        else setting_parse(line, (enum setting)option, &plan->settings);
+    }
+
+    /* apply the settings again, because `preset` has replaced those before it */
+    for (enum setting setting = 0; setting < SETTING_COUNT && !line->failed; setting++)
+        if (values[setting].start != NULL)
+            setting_parse(&values[setting], setting, &plan->settings);
+}
+
 /* Each of the following parse_ functions parses the arguments of one statement. */
 
 static void parse_cluster(struct parser *parser, struct step *step)
 {
     UNUSED(step);
-    const char *names[PRESET_COUNT];
     struct line_parser *line = &parser->line;
     struct plan *plan = &parser->plan;
     plan->peers = (uint32_t)line_number(line, "a number of peers", 1, PEER_MAX);
-    if (line_accept(line, "seed")) plan->seed = line_number(line, "a seed", 0, UINT64_MAX);
-    if (line_accept(line, "preset")) {
-        for (size_t i = 0; i < PRESET_COUNT; i++) names[i] = presets[i].name;
-        size_t i = line_one_of(line, "a preset", names, PRESET_COUNT);
-        if (i < PRESET_COUNT) snprintf(plan->preset, sizeof(plan->preset), "%s", names[i]);
-    }
-    if (line_accept(line, "log-limit"))
-        plan->log_limit = (uint32_t)line_number(line, "a number of bytes", 1, UINT32_MAX);
+    parse_cluster_options(line, plan);
+
+    if (settings_check(&plan->settings, plan->peers) != ERR_OK)
+        line_error(line, "%s", err_context());
 }
 
 static void parse_at(struct parser *parser, struct step *step)
@@ -170,6 +206,15 @@ static void parse_within_or_for(struct line_parser *line, struct step *step)
                                   : "'for'");
 }
 
+static peer_set parse_numbered_peers(struct line_parser *line, uint32_t peers)
+{
+    peer_set set = 0;
+    do {
+        set |= peer_bit((uint32_t)line_number(line, "a peer", 1, peers));
+    } while (line_at_digit(line));
+    return set;
+}
+
 /* Parse EXPECTATION [within TIME | for TIME]. If `waits` is true, accept only expectations that a
  * plan can wait for. */
 static void parse_expectation(struct line_parser *line, uint32_t peers, bool waits,
@@ -189,6 +234,7 @@ static void parse_expectation(struct line_parser *line, uint32_t peers, bool wai
     step->expect = (enum expectation)i;
     if (i == EXPECT_DEAD || (i == EXPECT_LEADER && line_at_digit(line)))
         step->number = line_number(line, "a peer", 1, peers);
+    if (i == EXPECT_VOTERS) step->peers = parse_numbered_peers(line, peers);
     if (i == EXPECT_COMMIT) step->number = line_number(line, "a commit index", 1, INT64_MAX);
     if (i == EXPECT_TERM) step->number = line_number(line, "a term", 0, INT64_MAX);
     if (i == EXPECT_SNAPSHOTS || i == EXPECT_LOG)
@@ -259,10 +305,9 @@ static void parse_end(struct parser *parser, struct step *step)
     parser->plan.steps[step->match].match = (uint32_t)parser->plan.count;
 }
 
-/* Parse the optional [expect no answer [for TIME]] after put, get, del, append or cas. */
+/* Parse "no answer [for TIME]" after a command and `expect`. */
 static void parse_no_answer(struct line_parser *line, struct step *step)
 {
-    if (!line_accept(line, "expect")) return;
     if (!line_accept(line, "no") || !line_accept(line, "answer"))
         line_expected(line, "'no answer'");
     if (line_accept(line, "for")) step->for_ns = line_time(line, "a time", 1);
@@ -270,12 +315,30 @@ static void parse_no_answer(struct line_parser *line, struct step *step)
     step->no_answer = true;
 }
 
+/* Parse what follows a change and `expect`. */
+static void parse_outcomes(struct line_parser *line, struct step *step)
+{
+    if (line_accept(line, "refusal")) step->outcomes = OUTCOMES_REFUSAL;
+    else if (line_accept(line, "failure")) step->outcomes = OUTCOMES_FAILURE;
+    else if (line_is(line, "no")) parse_no_answer(line, step);
+    else line_expected(line, "'refusal', 'failure' or 'no answer'");
+    if (step->outcomes == 0 || line_at_end(line)) return;
+
+    size_t first = (size_t)__builtin_ctz(step->outcomes),
+           count = (size_t)__builtin_popcount(step->outcomes);
+    step->outcomes =
+        1u << (first + line_one_of(line, "a reason", change_outcome_words + first, count));
+}
+
 static void parse_command(struct parser *parser, struct step *step)
 {
     struct command command;
     if (!command_parse(&parser->line, parser->plan.peers, &command))
         report_expected_statement(&parser->line, "a verb or statement", STEP_AT);
-    else if (verb_is_operation(command.verb)) parse_no_answer(&parser->line, step);
+    else if (verb_is_operation(command.verb) && line_accept(&parser->line, "expect"))
+        parse_no_answer(&parser->line, step);
+    else if (command_awaits_change(&command) && line_accept(&parser->line, "expect"))
+        parse_outcomes(&parser->line, step);
     add_command(parser, &command);
 }
 
@@ -325,7 +388,8 @@ static err_t parse_lines(struct parser *parser, size_t length, struct parse_erro
 
 err_t plan_parse(const char *text, size_t length, struct plan *plan, struct parse_error *error)
 {
-    struct parser parser = { .plan = { .peers = 5, .seed = 1, .preset = "fast" } };
+    struct parser parser = { .plan = {
+                                 .peers = 5, .seed = 1, .settings = preset_settings("fast") } };
     *plan = (struct plan){ 0 };
     *error = (struct parse_error){ .line = 1, .column = 1 };
     if (length > PLAN_BYTES_MAX) {

@@ -19,18 +19,24 @@
  *   expect leader [1] [within 2s]          a majority follows the leader (peer 1)
  *   expect elections < 2 for 2s            must be true throughout the next 2 s
  *   put x 1 expect no answer [for 2s]      an operation that must not succeed within 2 s, or before
- *                                          its client gives up */
+ *                                          its client gives up
+ *   add 4 expect refusal [busy]            also: expect failure [REASON], expect no answer */
 #ifndef FAULT_PLAN_PLAN_H
 #define FAULT_PLAN_PLAN_H
 
 #include "base/raft_types.h"
+#include "base/settings.h"
 #include "fault/command.h"
 #include "fault/plan/pane.h"
 
 /* STATEMENT(name, word, arguments, help): the words that can start a line, other than verbs */
 #define STATEMENT_LIST(X)                                                                          \
-    X(CLUSTER, "cluster", "N [seed S] [preset lab|watch|fast|hand] [log-limit BYTES]",             \
-      "set the number of peers; must be the first statement. Peers take a snapshot after BYTES "   \
+    X(CLUSTER, "cluster",                                                                          \
+      "N [seed S] [preset lab|watch|fast|hand|production] [log-limit BYTES] [voters N] [pre-vote " \
+      "on|off] [check-quorum on|off] [reads log|index|lease] [election TIME..TIME] [heartbeat "    \
+      "TIME]",                                                                                     \
+      "set the number of peers and the settings; must be the first statement. Peers take a "       \
+      "snapshot after BYTES "                                                                      \
       "of log entries (default 64 MiB)")                                                           \
     X(AT, "at", "TIME [STATEMENT]",                                                                \
       "wait until TIME after the start of the plan, or of the current round of repeat")            \
@@ -62,13 +68,15 @@ extern const struct statement_row statement_rows[STATEMENT_COUNT];
       "no term has two reachable leaders, and the highest term has one")                           \
     X(NO_LEADER, "no leader", "", true,                                                            \
       "no peer that can reach a majority thinks it is the leader")                                 \
-    X(CANDIDATE, "candidate", "", true, "a live peer is a candidate")                              \
+    X(CANDIDATE, "candidate", "", true, "a live peer is a candidate or a pre-candidate")           \
     X(DEAD, "dead", "PEER", true, "PEER is not running")                                           \
+    X(VOTERS, "voters", "PEERS", true,                                                             \
+      "the configuration is committed, is not joint and has exactly these voters")                 \
     X(LOGS_EQUAL, "logs equal", "", true,                                                          \
-      "all live peers have the same last entry, have applied it and have the same state")          \
+      "all live members have the same last entry, have applied it and have the same state")        \
     X(CAUGHT_UP, "caught up", "", true,                                                            \
-      "all peers that the leader can reach have applied what was committed when this line began")  \
-    X(VALUE, "value", "KEY VALUE", true, "a get of KEY through the log returns VALUE")             \
+      "all members that the leader reaches have applied what was committed when this line began")  \
+    X(VALUE, "value", "KEY VALUE", true, "a get of KEY returns VALUE")                             \
     X(TERM, "term", "N", true,                                                                     \
       "the newest leader was elected in term N (0: no leader was ever elected)")                   \
     X(COMMIT, "commit", "N", true, "the highest commit index of all live peers is at least N")     \
@@ -118,6 +126,10 @@ struct direction_row {
 };
 extern const struct direction_row direction_rows[DIRECTION_COUNT];
 
+/* The outcomes of a change that `expect refusal` and `expect failure` accept. */
+#define OUTCOMES_REFUSAL ((1u << CHANGE_OUTCOME_COUNT) - (1u << CHANGE_NOT_LEADER))
+#define OUTCOMES_FAILURE ((1u << CHANGE_NOT_LEADER) - (1u << CHANGE_LEADERSHIP_LOST))
+
 #define WAIT_WITHIN_NS (30 * NS_PER_S)
 #define EVERY_MIN_NS NS_PER_MS
 #define REPEAT_DEPTH_MAX 16       /* maximum nesting depth of repeats */
@@ -143,6 +155,9 @@ struct step {
     /* For REPEAT, the number of rounds. For an expectation, its argument N or PEER; with
      * EXPECT_LEADER, 0 means any peer. */
     uint64_t number;
+    peer_set peers; /* the argument of EXPECT_VOTERS */
+    /* for a change: a bit for each expected enum change_outcome, or 0 if it must succeed */
+    uint32_t outcomes;
     const struct command *command; /* the command of a COMMAND or EVERY; otherwise NULL */
     bool no_answer;                /* for COMMAND: true if the operation must not succeed */
     /* the arguments of EXPECT_VALUE, or the text of SAY (in `value`) */
@@ -153,9 +168,9 @@ struct step {
 /* A parsed plan. A line can become more than one step: "at 2s kill leader" is an AT and a COMMAND.
  * The times of AT steps never decrease within a round. */
 struct plan {
-    uint32_t peers;  /* number of peers; the default is 5 */
-    uint64_t seed;   /* the default is 1 */
-    char preset[16]; /* name of the preset; the default is "fast" */
+    uint32_t peers;           /* number of peers; the default is 5 */
+    uint64_t seed;            /* the default is 1 */
+    struct settings settings; /* the default is the preset `fast` */
     /* peers take a snapshot after this many bytes of entries; 0 selects the default */
     uint32_t log_limit;
     struct step *steps;

@@ -2,6 +2,8 @@
  * (fault/plan/plan.h PL1). */
 #include "fault/plan/plan.h"
 
+#include "fault/settings_syntax.h"
+
 #include <stdlib.h>
 #include <string.h>
 
@@ -12,6 +14,10 @@ static void out_expectation(struct out *out, const struct step *step)
     bool has_number = strcmp(row->argument, "N") == 0 || strcmp(row->argument, "PEER") == 0;
     if (has_number || (step->expect == EXPECT_LEADER && step->number != 0))
         out_add(out, " %llu", U(step->number));
+    if (step->expect == EXPECT_VOTERS) {
+        out_add(out, " ");
+        out_peers(out, step->peers);
+    }
     if (step->expect == EXPECT_VALUE) {
         out_add(out, " ");
         out_word(out, step->key);
@@ -31,6 +37,13 @@ static void out_for(struct out *out, const struct step *step)
     out_time(out, step->for_ns);
 }
 
+static void out_outcomes(struct out *out, uint32_t outcomes)
+{
+    out_add(out, " expect %s", (outcomes & OUTCOMES_REFUSAL) != 0 ? "refusal" : "failure");
+    if (__builtin_popcount(outcomes) == 1)
+        out_add(out, " %s", change_outcome_words[__builtin_ctz(outcomes)]);
+}
+
 static void out_command(struct out *out, const struct command *command)
 {
     size_t room = out->length < out->size ? out->size - out->length : 0;
@@ -44,6 +57,7 @@ static void out_step(struct out *out, const struct step *step)
     case STEP_COMMAND:
         out_command(out, step->command);
         if (step->no_answer) out_add(out, " expect no answer");
+        if (step->outcomes != 0) out_outcomes(out, step->outcomes);
         out_for(out, step);
         break;
     case STEP_AT:
@@ -101,8 +115,10 @@ static bool follows_at(const struct step *step)
 
 static void out_header(struct out *out, const struct plan *plan)
 {
-    out_add(out, "cluster %u seed %llu preset %s", plan->peers, U(plan->seed), plan->preset);
+    out_add(out, "cluster %u seed %llu preset %s", plan->peers, U(plan->seed),
+            plan->settings.preset);
     if (plan->log_limit != 0) out_add(out, " log-limit %u", plan->log_limit);
+    settings_print_overrides(out, &plan->settings);
     out_add(out, "\n");
 }
 

@@ -140,7 +140,7 @@ bool run_summary_yaml(const struct run_fields *fields, struct tap *tap)
     write_text("recording", fields->recording, tap);
     write_text("bug", fields->bug, tap);
     tap_yaml_number(tap, "seed", fields->plan->seed);
-    tap_yaml_text(tap, "preset", fields->plan->preset);
+    tap_yaml_text(tap, "preset", fields->plan->settings.preset);
     tap_yaml_number(tap, "peers", fields->plan->peers);
     tap_yaml_number(tap, "duration_ms", fields->duration_ms);
     tap_yaml_text(tap, "safe", fields->safe);

@@ -300,11 +300,38 @@ bool client_send_query(struct client *client, const struct client_query *query)
     if (query->bytes > 0) memcpy(slot->bytes, query->body, query->bytes);
     slot->retry_at_ns = slot->give_up_ns = query->give_up_ns;
     slot->tag = query->tag;
+    if (query->ends_if_lost) { /* wait in the same way as a write that cannot be retried */
+        slot->send_once = true;
+        slot->uncertain_sends = 1;
+        slot->awaited = peer_bit(query->peer);
+        slot->retry_at_ns = 0;
+    }
+
     send_to(client, slot, query->peer, query->kind, query->index);
     if (query->give_up_ns == 0) free_slot(client, slot);
     else update_deadline(client, slot);
     client->config.net.flush(client->config.net.state);
     return true;
+}
+
+struct client_query client_change_query(uint32_t peer, const struct change_request *request,
+                                        uint64_t give_up_ns, void *tag)
+{
+    return (struct client_query){ .peer = peer,
+                                  .kind = MESSAGE_CHANGE_REQUEST,
+                                  .body = (const uint8_t *)request,
+                                  .bytes = sizeof(*request),
+                                  .give_up_ns = give_up_ns,
+                                  .tag = tag,
+                                  .ends_if_lost = true };
+}
+
+enum change_outcome client_change_outcome(const struct client_result *result)
+{
+    if (result->packet == NULL) return CHANGE_PENDING;
+
+    uint64_t outcome = result->packet->frame.client.index;
+    return outcome < CHANGE_OUTCOME_COUNT ? (enum change_outcome)outcome : CHANGE_PENDING;
 }
 
 void client_messages_lost(struct client *client, uint32_t peer)

@@ -25,6 +25,7 @@
 #ifndef NODE_CLIENT_CLIENT_H
 #define NODE_CLIENT_CLIENT_H
 
+#include "base/change.h"
 #include "node/kv.h"
 #include "node/network/net.h"
 
@@ -88,10 +89,17 @@ struct client_query { /* a request that is not a command, such as `start` or `ap
     /* when the request times out, or 0 if no reply (and so no result) is expected */
     uint64_t give_up_ns;
     void *tag;
+    bool ends_if_lost; /* true to give up soon after client_messages_lost() */
 };
 /* Send a request to one peer, once. If it does not answer, the result is FAIL and `unanswered` is
  * set. Return false if too many operations are outstanding. */
 bool client_send_query(struct client *client, const struct client_query *query);
+
+/* Return the query that asks `peer` for a change. It points to `request`. */
+struct client_query client_change_query(uint32_t peer, const struct change_request *request,
+                                        uint64_t give_up_ns, void *tag);
+/* Return the outcome of such a query, or CHANGE_PENDING if the peer did not answer. */
+enum change_outcome client_change_outcome(const struct client_result *result);
 
 /* Call this if messages to or from `peer` may have been lost, or if the peer has restarted.
  * Unanswered operations can then be resent to that peer (CL3). */

@@ -7,8 +7,9 @@
 enum change_outcome begin_transfer(struct raft *raft, peer_set target)
 {
     const struct configuration *configuration = &raft->configuration;
-    if (configuration_is_joint(configuration) || !is_configuration_committed(raft))
-        return CHANGE_BUSY;
+    if (configuration_is_joint(configuration)) return CHANGE_BUSY;
+    if (!is_configuration_committed(raft))
+        return has_own_commit(raft) ? CHANGE_BUSY : CHANGE_NO_OWN_COMMIT;
 
     peer_set others = configuration->voters & raft->recipients;
     if (peer_count(target) != 1 || (target & others) == 0) return CHANGE_BAD_TARGET;

@@ -47,7 +47,8 @@ static bool is_peer(const struct ring_net *net, uint32_t endpoint)
 static void set_rule(struct ring_net *net, struct link *link, const struct link_rule *rule)
 {
     const struct region_config *config = region_config(net->region);
-    struct link_latency latency = { config->latency_min_ns, config->latency_max_ns };
+    struct link_latency latency = { config->settings.latency_min_ns,
+                                    config->settings.latency_max_ns };
     link->rule = link_rule_with_latency(rule, &latency);
     link->is_faultless = link_rule_is_faultless(&link->rule);
 }

@@ -17,6 +17,7 @@ static inline bool command_equal(const struct command *a, const struct command *
                 memcmp(&a->rule, &b->rule, sizeof(a->rule)) == 0 && a->time_ns == b->time_ns &&
                 a->rate_ppm == b->rate_ppm && a->kill_point == b->kill_point &&
                 a->disk_errno == b->disk_errno && a->is_on == b->is_on &&
+                a->as_learner == b->as_learner && a->is_nowait == b->is_nowait &&
                 a->in_snapshot == b->in_snapshot && a->only_cuts == b->only_cuts &&
                 a->sequence == b->sequence && memcmp(&a->load, &b->load, sizeof(a->load)) == 0 &&
                 text_equal(a->key, b->key) && text_equal(a->value, b->value) &&
@@ -33,14 +34,24 @@ static inline bool step_equal(const struct step *a, const struct step *b)
     if (a->command != NULL && !command_equal(a->command, b->command)) return false;
     return a->kind == b->kind && a->time_ns == b->time_ns && a->until_ns == b->until_ns &&
            a->within_ns == b->within_ns && a->for_ns == b->for_ns && a->no_answer == b->no_answer &&
-           a->expect == b->expect && a->match == b->match && a->number == b->number &&
-           text_equal(a->key, b->key) && text_equal(a->value, b->value) && a->pane == b->pane;
+           a->expect == b->expect && a->match == b->match && a->peers == b->peers &&
+           a->outcomes == b->outcomes && a->number == b->number && text_equal(a->key, b->key) &&
+           text_equal(a->value, b->value) && a->pane == b->pane;
+}
+
+static inline bool settings_equal(const struct settings *a, const struct settings *b)
+{
+    return text_equal(a->preset, b->preset) && a->voters == b->voters &&
+           a->features.pre_vote == b->features.pre_vote &&
+           a->features.check_quorum == b->features.check_quorum &&
+           a->features.reads == b->features.reads && a->election_min_ns == b->election_min_ns &&
+           a->election_max_ns == b->election_max_ns && a->heartbeat_ns == b->heartbeat_ns;
 }
 
 static inline bool plan_equal(const struct plan *a, const struct plan *b)
 {
-    bool same = a->peers == b->peers && a->seed == b->seed && text_equal(a->preset, b->preset) &&
-                a->count == b->count;
+    bool same = a->peers == b->peers && a->seed == b->seed &&
+                settings_equal(&a->settings, &b->settings) && a->count == b->count;
     for (size_t i = 0; same && i < a->count; i++) same = step_equal(&a->steps[i], &b->steps[i]);
     return same;
 }

@@ -151,7 +151,7 @@ static void example_parses_to_its_steps(void **unused)
                                             STEP_EXPECT,  STEP_EXPECT };
     assert_int_equal(plan.peers, 5);
     assert_int_equal(plan.seed, 7);
-    assert_string_equal(plan.preset, "fast");
+    assert_string_equal(plan.settings.preset, "fast");
     assert_int_equal(plan.count, COUNT(kinds));
     for (size_t i = 0; i < COUNT(kinds); i++) assert_int_equal(plan.steps[i].kind, kinds[i]);
     assert_true(plan.steps[2].time_ns == 2 * NS_PER_S);

@@ -5,6 +5,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "base/preset.h"
 #include "fault/plan/plan.h"
 #include "shm/control_page.h"
 #include "tests/fault/fault_equal.h"
@@ -87,6 +88,15 @@ static void link_faults(struct rng *rng, uint32_t peers, struct command *command
     }
 }
 
+static void change(struct rng *rng, uint32_t peers, struct command *command)
+{
+    command->groups = (uint32_t)rng_range(rng, 1, 2);
+    for (uint32_t i = command->verb == VERB_TRANSFER ? 0 : 1; i < command->groups; i++)
+        command->group[i] = (struct selector){ .peers = peer_bit((uint32_t)number(rng, 1, peers)) };
+    command->as_learner = command->verb == VERB_ADD && below(rng, 2);
+    command->is_nowait = below(rng, 2);
+}
+
 static struct command random_command(struct rng *rng, uint32_t peers, char space[3][TEXT])
 {
     struct command command = { .verb = (enum verb)below(rng, VERB_COUNT) };
@@ -140,6 +150,7 @@ static struct command random_command(struct rng *rng, uint32_t peers, char space
         break;
     default: groups(rng, peers, 1, &command); break;
     }
+    if (verb_is_change(command.verb)) change(rng, peers, &command);
     if (command.verb == VERB_KILL) command.kill_point = (uint32_t)below(rng, KILL_OFF + 1);
     if (command.verb == VERB_SLOW_DISK) command.time_ns = number(rng, 0, TIME_MAX_NS);
     if (command.verb == VERB_FAIL_DISK)
@@ -178,16 +189,29 @@ static void random_expectation(struct rng *rng, char (*space)[TEXT], struct step
     else if (!waits && step->expect != EXPECT_VALUE && step->expect != EXPECT_LINEARIZABLE)
         step->for_ns = below(rng, 2) ? 0 : number(rng, 1, TIME_MAX_NS);
     if (strcmp(row->argument, "N") == 0) step->number = number(rng, 1, INT64_MAX);
+    if (step->expect == EXPECT_VOTERS) step->peers = number(rng, 1, 255) << 1;
     if (step->expect == EXPECT_DEAD) step->number = 1 + below(rng, GROUPS_MAX);
     if (step->expect != EXPECT_VALUE) return;
     step->key = text(rng, 1, space[0]);
     step->value = text(rng, 0, space[1]);
 }
 
+static struct settings random_settings(struct rng *rng, uint32_t peers)
+{
+    struct settings settings = preset_settings(presets[below(rng, PRESET_COUNT)].name);
+    settings.voters = (uint32_t)below(rng, peers + 1);
+    settings.features.pre_vote = below(rng, 2);
+    settings.features.reads = (enum read_mode)below(rng, READ_MODE_COUNT);
+    settings.features.check_quorum = settings.features.reads == READS_LEASE || below(rng, 2);
+    settings.election_min_ns += below(rng, 2);
+    settings.election_max_ns += below(rng, 2);
+    settings.heartbeat_ns -= below(rng, 2);
+    return settings;
+}
+
 /* Create a random plan. The caller frees its steps, commands and text. */
 static struct plan random_plan(struct rng *rng)
 {
-    static const char *const presets[] = { "lab", "watch", "fast" };
     struct plan plan = { .peers = (uint32_t)rng_range(rng, GROUPS_MAX, PEER_MAX),
                          .seed = number(rng, 0, UINT64_MAX),
                          .steps = calloc(STEPS, sizeof(struct step)),
@@ -195,7 +219,7 @@ static struct plan random_plan(struct rng *rng)
                          .text = calloc(STEPS, 3 * TEXT) };
     uint32_t open[REPEAT_DEPTH_MAX], depth = 0;
     uint64_t last[REPEAT_DEPTH_MAX + 1] = { 0 };
-    snprintf(plan.preset, sizeof(plan.preset), "%s", presets[below(rng, COUNT(presets))]);
+    plan.settings = random_settings(rng, plan.peers);
     size_t wanted = below(rng, STEPS + 1);
     while (plan.count + depth < wanted) {
         uint32_t i = (uint32_t)plan.count;
@@ -214,6 +238,9 @@ static struct plan random_plan(struct rng *rng)
         case STEP_CLUSTER: break; /* the `cluster` line is not a step */
         case STEP_COMMAND:
             step->no_answer = verb_is_operation(step->command->verb) && below(rng, 2);
+            if (command_awaits_change(step->command))
+                step->outcomes = (uint32_t[]){ 0, OUTCOMES_REFUSAL, OUTCOMES_FAILURE,
+                                               1u << CHANGE_BUSY }[below(rng, 4)];
             if (step->no_answer) step->for_ns = below(rng, 2) ? 0 : number(rng, 1, TIME_MAX_NS);
             break;
         case STEP_AT: step->time_ns = last[depth] = number(rng, last[depth], TIME_MAX_NS); break;

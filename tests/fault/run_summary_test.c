@@ -38,7 +38,7 @@ static void summary_without_replies_has_no_latency(void **state)
 {
     static const uint64_t counts[RUN_COUNT_COUNT];
     struct run_summary summary = { 0 };
-    struct plan plan = { .preset = "lab" };
+    struct plan plan = { .settings.preset = "lab" };
     struct run_fields fields = { .plan = &plan,
                                  .safe = "yes",
                                  .linearizable = "no operations",

@@ -36,7 +36,7 @@ struct supervisor *fake_cluster_open(void)
                                         .ring_bytes = 4096,
                                         .seed = 7,
                                         .name = "fake",
-                                        .election_min_ns = 150 * NS_PER_MS };
+                                        .settings.election_min_ns = 150 * NS_PER_MS };
         CHECK(region_create(&config, &cluster.region) == ERR_OK);
     }
     for (size_t i = 0; i < touched_count; i++) memset(touched[i].part, 0, touched[i].bytes);
@@ -45,7 +45,7 @@ struct supervisor *fake_cluster_open(void)
                                             .slots = FAKE_PEERS,
                                             .clients = FAKE_CLIENTS,
                                             .seed = 7,
-                                            .preset = &presets[0] },
+                                            .settings = preset_settings("lab") },
                                 .region = cluster.region };
     rng_seed(&cluster.rng, 7, 0, 0);
     clock_start(region_clock(cluster.region), real_now_ns(), PPM);

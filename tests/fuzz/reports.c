@@ -82,7 +82,7 @@ void fuzz_reports(const uint8_t *bytes, size_t length)
     uint32_t peers = input_byte(&input) % PEERS_MAX + 1;
     struct log_hashes *hashes = log_hashes_new();
     struct peer_config config;
-    peer_config_from_preset(preset_find("fast"), peers, &config);
+    peer_config_from_settings(&preset_find("fast")->settings, peers, &config);
     world_open(&world, &config, 0, 0, 1);
     world.oracle.has_user_nodes = true;
     for (uint32_t id = 1; id <= peers; id++) start(&world.machines[id], &mirrors[id], hashes);

@@ -272,7 +272,7 @@ static void open_world(struct lab_sim *sim, const struct lab_test *test, uint64_
     struct peer_config config = { 0 };
     struct rng rng;
     rng_seed(&rng, seed, 6, 0);
-    peer_config_from_preset(preset_find("lab"), test->servers, &config);
+    peer_config_from_settings(&preset_find("lab")->settings, test->servers, &config);
     world_open(world, &config, LAB_CLIENTS, SKEW_PPM, seed);
     world->bug = bug;
     world->lag_ns = rng_range(&rng, LAG_MIN_US, LAG_MAX_US) * NS_PER_US;

@@ -31,8 +31,8 @@ struct recording *sample_recording(uint64_t max_bytes, uint64_t max_ns)
 {
     struct recording_header head = { .slots = 5,
                                      .seed = 3,
-                                     .election_min_ns = 150 * NS_PER_MS,
-                                     .election_max_ns = 300 * NS_PER_MS,
+                                     .settings.election_min_ns = 150 * NS_PER_MS,
+                                     .settings.election_max_ns = 300 * NS_PER_MS,
                                      .name = "tested" };
     struct sim_outcome outcome;
     struct recording *recording = recording_new(&head, max_bytes, max_ns);

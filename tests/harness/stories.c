@@ -31,8 +31,8 @@ struct recording *record_faults(const char *faults)
 struct recording *record_seed(uint32_t seed, const char *faults)
 {
     struct recording_header head = { .slots = 5,
-                                     .election_min_ns = 150 * NS_PER_MS,
-                                     .election_max_ns = 300 * NS_PER_MS };
+                                     .settings.election_min_ns = 150 * NS_PER_MS,
+                                     .settings.election_max_ns = 300 * NS_PER_MS };
     struct recorder recorder = { .recording = recording_new(&head, 0, 0) };
     struct runner_config config = { .observer.each_event = record_event,
                                     .observer.each_message = record_event,

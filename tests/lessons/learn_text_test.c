@@ -421,7 +421,7 @@ static void legend_omits_heartbeats_if_the_preset_has_none(void **state)
     struct view *view = new_view(model, false);
     view->pane = PANE_CLUSTER;
     assert_true(shows(model, view, "▶ heartbeat"));
-    model->cluster.election_min_ns = preset_find("hand")->election_min_ns;
+    model->cluster.election_min_ns = preset_settings("hand").election_min_ns;
     assert_false(shows(model, view, "▶ heartbeat"));
     free(view);
     free(model);

@@ -56,7 +56,7 @@ static void safety_violation_stops_all_peers(void **state)
     size_t tap_bytes = 0;
     struct tap tap = { .file = open_memstream(&tap_text, &tap_bytes) };
     struct supervisor_config config = {
-        .cluster = { .name = "planted", .slots = 3, .seed = 1, .preset = preset_find("fast") }
+        .cluster = { .name = "planted", .slots = 3, .seed = 1, .settings = preset_settings("fast") }
     };
     assert_int_equal(plan_parse(text, strlen(text), &planted_plan, &error), ERR_OK);
     assert_int_equal(supervisor_open(&config, &supervisor), ERR_OK);

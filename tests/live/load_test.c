@@ -28,7 +28,7 @@ static int open_cluster(void **state)
                                                      .slots = 3,
                                                      .clients = CLIENTS,
                                                      .seed = 42,
-                                                     .preset = preset_find("fast") } };
+                                                     .settings = preset_settings("fast") } };
     sandbox_open();
     history_init(&history);
     return supervisor_open(&config, &supervisor) == ERR_OK ? 0 : -1;

@@ -24,7 +24,7 @@ static int start_cluster(void **state)
 {
     static const struct client_timeouts timeouts = { NS_PER_S, NS_PER_S, true };
     struct cluster_config config = {
-        .name = "wake", .slots = 2, .seed = 1, .preset = preset_find("hand")
+        .name = "wake", .slots = 2, .seed = 1, .settings = preset_settings("hand")
     };
     sandbox_setup(state);
     if (cluster_start(&config, &cluster) != ERR_OK) return -1;

@@ -304,7 +304,10 @@ static void every_live_message_has_a_recorded_end(void **state)
 {
     UNUSED(state);
     struct supervisor_config config = {
-        .cluster = { .name = "traffic", .slots = PEERS, .seed = 5, .preset = preset_find("fast") },
+        .cluster = { .name = "traffic",
+                     .slots = PEERS,
+                     .seed = 5,
+                     .settings = preset_settings("fast") },
     };
     struct supervisor supervisor;
     struct trace_reader readers[2 * (PEERS + 1)];

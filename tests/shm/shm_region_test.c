@@ -18,7 +18,7 @@ static const struct region_config usual = { .slots = 5,
                                             .ring_bytes = 1 << 16,
                                             .seed = 7,
                                             .name = "five",
-                                            .election_min_ns = 150,
+                                            .settings.election_min_ns = 150,
                                             .bug = "sick" };
 static const struct region_config largest = {
     .slots = PEER_MAX, .clients = CLIENT_MAX, .ring_bytes = RING_BYTES, .seed = 7, .name = "all"

@@ -63,7 +63,7 @@ static void assert_violation(const struct explore_options *options, const char *
     if (plan_parse(text, strlen(text), &plan, &error) != ERR_OK)
         fail_msg("%s\n%s", error.text, text);
     assert_int_equal(plan.peers, options->bounds.peers);
-    assert_string_equal(plan.preset, options->bounds.noop ? "fast" : "lab");
+    assert_string_equal(plan.settings.preset, options->bounds.noop ? "fast" : "lab");
     plan_free(&plan);
     free(text);
 }

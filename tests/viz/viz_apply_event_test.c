@@ -170,7 +170,8 @@ static void one_world(uint64_t seed)
     uint32_t peers = 1 + (uint32_t)(seed % 7);
     rng_seed(&rng, seed, 1, 1);
     struct cluster_state *cluster = new_cluster(peers);
-    peer_config_from_preset(preset_find(seed % 2 == 0 ? "fast" : "lab"), peers, &config);
+    peer_config_from_settings(&preset_find(seed % 2 == 0 ? "fast" : "lab")->settings, peers,
+                              &config);
     /* 0 stands for the default of 64 MiB, which this test never reaches */
     config.snapshot_bytes = seed % 3 == 0 ? 200 : 0;
     world_open(&world, &config, 1, 0, seed);
@@ -287,7 +288,7 @@ static void applied_events_match_live_status_pages(void **state)
                      .slots = 5,
                      .clients = 4,
                      .seed = 8,
-                     .preset = preset_find("fast") },
+                     .settings = preset_settings("fast") },
     };
     struct supervisor supervisor;
     assert_int_equal(supervisor_open(&config, &supervisor), ERR_OK);

@@ -187,7 +187,10 @@ static bool settled(const struct dashboard *dashboard)
 static void open_dashboard(struct dashboard *dashboard)
 {
     struct supervisor_config config = {
-        .cluster = { .name = "manual", .slots = PEERS, .seed = 5, .preset = preset_find("fast") },
+        .cluster = { .name = "manual",
+                     .slots = PEERS,
+                     .seed = 5,
+                     .settings = preset_settings("fast") },
     };
     assert_int_equal(supervisor_open(&config, &dashboard->supervisor), ERR_OK);
     dashboard->reader = live_model_new(dashboard->supervisor.cluster->region);

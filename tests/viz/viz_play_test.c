@@ -151,7 +151,7 @@ static void messages_move_in_slow_motion(void **state)
 {
     UNUSED(state);
     struct recording_header head = { .slots = 3,
-                                     .election_min_ns = 1500 * NS_PER_MS,
+                                     .settings.election_min_ns = 1500 * NS_PER_MS,
                                      .name = "slow" };
     struct recording *recording = recording_new(&head, 0, 0);
     struct viewer viewer;
@@ -314,7 +314,7 @@ static void events_recorded_at_rate_zero_play_one_at_a_time(void **state)
 {
     UNUSED(state);
     struct recording_header head = { .slots = 3,
-                                     .election_min_ns = 150 * NS_PER_MS,
+                                     .settings.election_min_ns = 150 * NS_PER_MS,
                                      .name = "hand" };
     struct recording *recording = recording_new(&head, 0, 0);
     struct trace_event rate = { .time_ns = NS_PER_S, .kind = TRACE_CLOCK_RATE };
@@ -457,7 +457,7 @@ static struct model *scene_past(void)
     /* kept for later calls, because the model does not free it */
     static struct recording *recording;
     struct recording_header head = { .slots = 3,
-                                     .election_min_ns = 150 * NS_PER_MS,
+                                     .settings.election_min_ns = 150 * NS_PER_MS,
                                      .name = "then" };
     if (recording != NULL) recording_free(recording);
     recording = recording_new(&head, 0, 0);

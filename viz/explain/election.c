@@ -58,7 +58,7 @@ static bool find_extent(const struct recording *recording, struct model *model,
 {
     struct trace_event last = { 0 }, event;
     uint64_t end = recording_end(recording), at = end;
-    uint64_t longest_ns = 2 * recording_get_header(recording)->election_max_ns;
+    uint64_t longest_ns = 2 * recording_get_header(recording)->settings.election_max_ns;
     uint64_t forced_term = 0, forced = 0; /* the term at extent->first, and its forced timeouts */
 
     *extent = (struct extent){ .first = end, .last = end - 1 };

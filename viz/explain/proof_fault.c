@@ -23,7 +23,7 @@ static void name_fault(struct out *out, const struct recording *recording, uint6
 static enum effect find_effect(const struct recording *recording, uint64_t at,
                                const struct message_event *message)
 {
-    uint64_t slow_ns = recording_get_header(recording)->heartbeat_ns;
+    uint64_t slow_ns = recording_get_header(recording)->settings.heartbeat_ns;
     enum effect effect = message->time_ns >= message->detail + slow_ns ? DELAYED : ON_TIME;
     struct trace_event event;
     struct message_event earlier;

@@ -118,7 +118,7 @@ static void explain_late_vote(const struct moment *now)
         if (!is_request) continue;
 
         uint64_t took_ns = vote->time_ns - event.time_ns,
-                 timeout_ns = recording_get_header(recording)->election_max_ns;
+                 timeout_ns = recording_get_header(recording)->settings.election_max_ns;
         if (took_ns > timeout_ns)
             out_add(now->out,
                     ". The round trip took %llu ms, and the election timeout is at most %llu ms",

@@ -109,7 +109,7 @@ static bool describe_timing(struct out *out, const struct numbers *numbers,
         out_links(out, slowest);
     } else out_add(out, "messages take %.1f ms (p99)", one_way_ms);
     if (is_safe) out_add(out, ", timeouts start at %.0f ms", timeout_ms);
-    else if (needed_ms > (double)preset_find("watch")->election_min_ns / 1e6) /* the longest */
+    else if (needed_ms > (double)preset_settings("watch").election_min_ns / 1e6) /* the longest */
         out_add(out, "; a %s should take at most %g ms, a tenth of the election timeout",
                 is_disk ? "write" : "round trip", timeout_ms / SAFE_FACTOR);
     else

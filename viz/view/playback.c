@@ -147,7 +147,7 @@ static void advance_explanation(struct view *view, const struct recording *recor
                                   *to = from + 1;
     uint64_t span_ns = to->time_ns - MIN_OF(from->time_ns, to->time_ns); /* 0 after a summary */
     uint64_t rest_ns = strlen(from->text) * READ_NS;
-    bool is_race = span_ns > recording_get_header(recording)->election_min_ns / 10;
+    bool is_race = span_ns > recording_get_header(recording)->settings.election_min_ns / 10;
     uint64_t move_ns = span_ns == 0 ? 0 : is_race ? RACE_NS : MOVE_NS;
     if (is_race) rest_ns /= 3; /* the user can read on while the timers run down */
     struct trace_event next;

@@ -19,7 +19,7 @@ uint64_t speed_next(uint64_t rate_ppm, bool faster)
 
 uint64_t speed_of_playback(const struct recording *recording)
 {
-    uint64_t timeout_ns = recording_get_header(recording)->election_min_ns;
+    uint64_t timeout_ns = recording_get_header(recording)->settings.election_min_ns;
     uint64_t rate_ppm = timeout_ns == 0 ? PPM : MIN_OF(timeout_ns, TIMEOUT_NS) * PPM / TIMEOUT_NS;
     return speed_next(rate_ppm + 1, false);
 }

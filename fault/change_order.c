@@ -1,0 +1,73 @@
+/* fault/change_order.c - finds the peers that a change names, and the peer to ask. */
+#include "fault/change_order.h"
+
+static enum change_kind kind_of(const struct command *command)
+{
+    switch (command->verb) {
+    case VERB_ADD: return command->as_learner ? CHANGE_ADD_LEARNERS : CHANGE_ADD;
+    case VERB_PROMOTE: return CHANGE_PROMOTE;
+    case VERB_DEMOTE: return CHANGE_DEMOTE;
+    case VERB_REMOVE: return CHANGE_REMOVE;
+    case VERB_VOTERS: return CHANGE_VOTERS;
+    default: CHECK(command->verb == VERB_TRANSFER); return CHANGE_TRANSFER;
+    }
+}
+
+/* Return true if the leader is paused, or if a quorum is cut off from it. It would keep a request
+ * that its successor could execute (CHO1). */
+static bool is_leader_stranded(const struct cluster_view *view, const struct link_table *links)
+{
+    uint32_t leader = view->leader;
+    if (peer_in(view->paused, leader)) return true;
+
+    peer_set cut_off = 0;
+    for (uint32_t id = 1; id <= view->slots; id++)
+        if (link_rule_blocks(&links->rule[leader][id]) ||
+            link_rule_blocks(&links->rule[id][leader]))
+            cut_off |= peer_bit(id);
+    return configuration_has_quorum(&view->configuration, cut_off & ~peer_bit(leader));
+}
+
+static err_t choose_receiver(const struct command *command, const struct cluster_view *view,
+                             const struct link_table *links, struct rng *rng, uint32_t *peer)
+{
+    err_t err = command_target_peer(command, view, rng, peer);
+    if (err != ERR_OK || *peer != PEER_NONE) return err;
+
+    *peer = view->leader;
+    if (*peer != PEER_NONE && (command->is_nowait || !is_leader_stranded(view, links)))
+        return ERR_OK;
+    return err_set(ERR_FULL, "no leader was found in time; the command had no effect");
+}
+
+err_t change_order_prepare(const struct command *command, const struct cluster_view *view,
+                           const struct link_table *links, struct rng *rng,
+                           struct change_order *order)
+{
+
+    err_t err = choose_receiver(command, view, links, rng, &order->peer);
+    if (err != ERR_OK) return err;
+
+    order->request = (struct change_request){ kind_of(command),
+                                              selector_resolve(&command->group[0], view, 0, rng) };
+    return order->request.peers != 0 ? ERR_OK : err_set(ERR_DOWN, "no peer matches");
+}
+
+bool change_order_is_retried(const struct command *command, enum change_outcome outcome,
+                             uint64_t waited_ns)
+{
+    bool names_receiver = command->groups > 1;
+    if (names_receiver || waited_ns >= CHANGE_LEADER_WAIT_NS) return false;
+    return outcome == CHANGE_NOT_LEADER || outcome == CHANGE_NO_OWN_COMMIT;
+}
+
+void change_order_describe(struct out *out, enum change_outcome outcome)
+{
+    if (outcome == CHANGE_DONE) out_add(out, "done");
+    else if (outcome == CHANGE_PENDING)
+        out_add(out,
+                "the peer died or did not answer in time; the change may or may not take effect");
+    else
+        out_add(out, "%s: %s", change_is_refused(outcome) ? "refused" : "failed",
+                change_outcome_text(outcome));
+}

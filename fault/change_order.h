@@ -1,0 +1,31 @@
+/* fault/change_order.h - turns a command such as `remove leader` into a request to one peer.
+ * Owns   the choice of that peer, and when a request is tried again.
+ * Leaves sending it to node/client/client.h, and executing it to node/core/membership.c.
+ * Always (CHO1) a request is repeated only after a refusal, so it takes effect at most once. */
+#ifndef FAULT_CHANGE_ORDER_H
+#define FAULT_CHANGE_ORDER_H
+
+#include "fault/command.h"
+
+/* How long a change waits for a leader that accepts it, and then for its outcome. */
+#define CHANGE_LEADER_WAIT_NS (8 * NS_PER_S)
+#define CHANGE_OUTCOME_WAIT_NS (60 * NS_PER_S)
+
+struct change_order {
+    struct change_request request;
+    uint32_t peer; /* the receiver */
+};
+
+/* Fill `order` for one of the verbs of verb_is_change. Return ERR_FULL if there is no leader to ask
+ * now, and ERR_DOWN if no peer matches or the peer after `on` is dead. */
+err_t change_order_prepare(const struct command *command, const struct cluster_view *view,
+                           const struct link_table *links, struct rng *rng,
+                           struct change_order *order);
+/* Return true if the outcome only says that the leader has changed, so that the command should be
+ * prepared and sent again. `waited_ns` is the time since the command was given. */
+bool change_order_is_retried(const struct command *command, enum change_outcome outcome,
+                             uint64_t waited_ns);
+/* Append "done", "refused: REASON" or "failed: REASON". CHANGE_PENDING stands for no answer. */
+void change_order_describe(struct out *out, enum change_outcome outcome);
+
+#endif

@@ -1,0 +1,71 @@
+/* fault/settings_syntax.c - parses and prints the settings of a cluster. */
+#include "fault/settings_syntax.h"
+
+/* With shorter timers, peers would do little else than handle them. */
+static const uint64_t TIMER_MIN_NS = NS_PER_MS;
+static const char *const switch_words[] = { [false] = "off", [true] = "on" };
+
+const struct setting_row setting_rows[SETTING_COUNT] = {
+#define SETTING_ROW(name, word, value, help) { word, value, help },
+    SETTING_LIST(SETTING_ROW)
+#undef SETTING_ROW
+};
+
+static bool parse_switch(struct line_parser *line)
+{
+    return line_one_of(line, "a switch", switch_words, COUNT(switch_words)) == true;
+}
+
+static void parse_election(struct line_parser *line, struct settings *settings)
+{
+    if (!line_split(line, "..")) line_expected(line, "a range like 150ms..300ms");
+    settings->election_min_ns = line_time(line, "a timeout", TIMER_MIN_NS);
+    settings->election_max_ns = line_time(line, "a maximum timeout", settings->election_min_ns);
+}
+
+void setting_parse(struct line_parser *line, enum setting setting, struct settings *settings)
+{
+    struct features *features = &settings->features;
+    switch (setting) {
+    case SETTING_VOTERS:
+        settings->voters = (uint32_t)line_number(line, "a number of voters", 1, PEER_MAX);
+        break;
+    case SETTING_PRE_VOTE: features->pre_vote = parse_switch(line); break;
+    case SETTING_CHECK_QUORUM: features->check_quorum = parse_switch(line); break;
+    case SETTING_READS:
+        features->reads =
+            (enum read_mode)line_one_of(line, "a way to read", read_mode_names, READ_MODE_COUNT);
+        break;
+    case SETTING_ELECTION: parse_election(line, settings); break;
+    case SETTING_HEARTBEAT:
+        settings->heartbeat_ns = line_time(line, "an interval", TIMER_MIN_NS);
+        break;
+    case SETTING_COUNT: break;
+    }
+}
+
+void settings_print_overrides(struct out *out, const struct settings *settings)
+{
+    const struct settings preset = preset_settings(settings->preset);
+    const struct features *features = &settings->features;
+    if (settings->voters != 0) out_add(out, " voters %u", settings->voters);
+
+    if (features->pre_vote != preset.features.pre_vote)
+        out_add(out, " pre-vote %s", switch_words[features->pre_vote]);
+    if (features->check_quorum != preset.features.check_quorum)
+        out_add(out, " check-quorum %s", switch_words[features->check_quorum]);
+    if (features->reads != preset.features.reads)
+        out_add(out, " reads %s", read_mode_names[features->reads]);
+
+    if (settings->election_min_ns != preset.election_min_ns ||
+        settings->election_max_ns != preset.election_max_ns) {
+        out_add(out, " election ");
+        out_time(out, settings->election_min_ns);
+        out_add(out, "..");
+        out_time(out, settings->election_max_ns);
+    }
+    if (settings->heartbeat_ns != preset.heartbeat_ns) {
+        out_add(out, " heartbeat ");
+        out_time(out, settings->heartbeat_ns);
+    }
+}
