@@ -54,6 +54,23 @@ bool preview_is(const struct preview_entry *entry, enum operation_kind op)
     return entry != NULL && entry->kind == PREVIEW_OPERATION && entry->op == op;
 }
 
+int preview_spell(const struct preview_entry *entry, bool has_key, char *text, size_t size)
+{
+    struct out out = { text, size, 0 };
+    int from = 0, end = preview_shown_length(entry->text);
+
+    if (preview_is(entry, OPERATION_PUT) && entry->value_at != 0) {
+        from = entry->value_at;
+        if (has_key) out_add(&out, "%.*s=", from - entry->key_at - 1, entry->text + entry->key_at);
+    } else if (entry->kind == PREVIEW_QUOTED && end > 2) {
+        from = 1;
+        end -= entry->text[end - 1] == '"'; /* a long text ends with dots */
+    }
+
+    out_add(&out, "%.*s", end - from, entry->text + from);
+    return (int)strlen(text);
+}
+
 int preview_shown_length(const char *text)
 {
     const char *value = strrchr(text, 'c');

@@ -29,6 +29,9 @@ void preview_sanitize(struct preview_entry *entry);
 /* These return false for NULL. */
 bool preview_is_noop(const struct preview_entry *entry);
 bool preview_is(const struct preview_entry *entry, enum operation_kind op);
+/* Write "put color red" as "color=red", or as "red" unless `has_key` is set. Other commands only
+ * lose their quotes. Return the length, which is less than `size`. */
+int preview_spell(const struct preview_entry *entry, bool has_key, char *text, size_t size);
 /* Return the length of a text that ends with a stored value, as screens show it. A value of the
  * load loses its padding and its final semicolon, which only separates appended values. */
 int preview_shown_length(const char *text);

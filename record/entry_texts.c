@@ -21,9 +21,11 @@ static void add_text(struct entry_texts *texts, uint32_t peer, const struct prev
                                                         : existing->term < to->entry.term;
         if (same) variants[i].peers &= ~peer_bit(peer);
         if (found) continue;
+
         found = same && strcmp(existing->text, entry->text) == 0;
         if (found || older) to = &variants[i];
     }
+
     if (!found) *to = (struct entry_text){ .entry = *entry };
     to->peers |= peer_bit(peer);
 }
@@ -41,6 +43,7 @@ void entries_add_page(struct entry_texts *texts, uint32_t peer, const struct pre
     texts->newest[peer] = 0;
     for (uint32_t i = 0; i < PREVIEW_ENTRIES; i++)
         if (page->entries[i].index != 0) entries_add(texts, peer, &page->entries[i]);
+
     texts->state[peer].keys = page->keys;
     memcpy(texts->state[peer].items, page->items, sizeof(page->items));
     for (uint32_t i = 0; i < PREVIEW_ITEMS; i++)
@@ -63,6 +66,7 @@ const struct preview_entry *entries_find(const struct entry_texts *texts, uint32
 {
     const struct preview_entry *found = NULL;
     if (texts == NULL || index == 0) return NULL;
+
     for (uint32_t i = 0; i < TEXTS_PER_INDEX; i++) {
         const struct entry_text *text = &texts->texts[index % TEXT_INDEXES][i];
         if (text->entry.index != index || text->entry.term != term) continue;
@@ -97,9 +101,11 @@ static struct proposed find_proposed(const struct entry_texts *texts,
     struct proposed found = { 0 };
     uint64_t index = event->last_index;
     bool has_load = false;
+
     for (; index >= event->first_index && index > 0; index--) {
         const struct preview_entry *command = entries_find(texts, event->self, index, event->term);
         if (command == NULL) break;
+
         if (event->first_index < event->last_index && command->is_load) {
             has_load = true;
         } else if (preview_is(command, OPERATION_GET)) {
@@ -111,6 +117,7 @@ static struct proposed find_proposed(const struct entry_texts *texts,
             found.writes[found.write_count++] = command->text;
         }
     }
+
     found.is_complete = !has_load && (index < event->first_index || index == 0);
     return found;
 }
@@ -125,10 +132,12 @@ bool entries_list_proposed(const struct entry_texts *texts, const struct trace_e
         if (found.write_count > 0) out_add(&out, "..., %s", found.writes[0]);
         return false;
     }
+
     for (uint32_t i = found.write_count; i > 0; i--)
         out_add(&out, "%s%.*s", out.length > 0 ? ", " : "",
                 preview_shown_length(found.writes[i - 1]), found.writes[i - 1]);
     if (found.read_count == 0) return true;
+
     if (out.length > 0) out_add(&out, ", ");
     if (found.has_other_reads) out_add(&out, "%llu reads", U(found.read_count));
     else out_add(&out, "%s", found.read);

@@ -64,6 +64,7 @@ static void add_command(struct phase *phase, const struct command_event *command
         }
         if (replaces(command, last)) phase->commands--;
     }
+
     phase->command[MIN_OF(phase->commands, PHASE_COMMANDS - 1)] = *command;
     phase->commands++;
 }
@@ -87,8 +88,10 @@ bool phases_add_event(struct phases *phases, const struct trace_event *event)
         if (!phases->has_new_rule) return false; /* the command has changed no link */
         phases->has_new_rule = false;
     }
+
     struct command_event command = command_of(event);
     if (command.text[0] == '\0') return false;
+
     bool is_load = command.verb == VERB_LOAD;
     /* a short time without a load would lower the rate of the load that follows */
     bool starts_load = is_load && phase->load != PHASE_LOAD_ON && phases->is_measuring;
@@ -98,6 +101,7 @@ bool phases_add_event(struct phases *phases, const struct trace_event *event)
         phase = current(phases);
     } else if (phase->commands == 1 && replaces(&command, &phase->command[0]))
         *phase = phase_after(phase); /* measure only the value at which a slider stops */
+
     add_command(phase, &command);
     if (is_load) {
         phase->load = command.is_off ? PHASE_LOAD_OFF : PHASE_LOAD_ON;

@@ -17,6 +17,7 @@ void timeline_step(struct timeline *timeline, uint64_t now_ns, bool stopped,
         timeline->ran_ns += now_ns - timeline->seen_ns;
     timeline->seen_ns = now_ns;
     timeline->end_ns = now->begin_ns;
+
     uint64_t wanted = timeline->ran_ns / TIMELINE_CELL_NS + 1;
     struct timeline_cell *cell =
         &timeline->cells[(timeline->count + TIMELINE_CELLS - 1) % TIMELINE_CELLS];
@@ -24,6 +25,7 @@ void timeline_step(struct timeline *timeline, uint64_t now_ns, bool stopped,
         cell->term = now->term;
         cell->has_leader = now->has_leader;
     }
+
     if (wanted > timeline->count + TIMELINE_CELLS) timeline->count = wanted - TIMELINE_CELLS;
     while (timeline->count < wanted) timeline->cells[timeline->count++ % TIMELINE_CELLS] = *now;
 }
@@ -42,15 +44,17 @@ void timeline_add_faults(struct timeline_faults *faults, const struct timeline_f
     for (uint32_t i = 0; i < MIN_OF(later->count, named); i++) {
         const struct timeline_fault *fault = &later->named[i];
         struct timeline_fault *last = &faults->named[(faults->count - 1) % named];
-        if (faults->count > 0 && faults->count <= named && (last->peers | fault->peers) == 0 &&
-            strcmp(last->label, fault->label) == 0)
-            continue; /* the steps of a slider have the same label */
-        if (faults->count <= named && last->peers != 0 && fault->peers != 0 &&
-            (last->peers & fault->peers) == 0 && strcmp(last->label, fault->label) == 0 &&
-            !fault->is_split_vote)
-            last->peers |= fault->peers;
+        bool has_same_label =
+            faults->count > 0 && faults->count <= named && strcmp(last->label, fault->label) == 0;
+        bool is_slider_step = has_same_label && (last->peers | fault->peers) == 0;
+        bool has_other_peers =
+            last->peers != 0 && fault->peers != 0 && (last->peers & fault->peers) == 0;
+        if (is_slider_step) continue;
+
+        if (has_same_label && has_other_peers && !fault->is_split_vote) last->peers |= fault->peers;
         else if (faults->count++ < named) faults->named[faults->count - 1] = *fault;
     }
+
     faults->count += later->count - MIN_OF(later->count, named);
 }
 
@@ -113,6 +117,7 @@ static void track_split_vote(struct timeline *timeline, const struct trace_event
         timeline_set_split_vote(timeline, is_retry);
         timeline->forced = 0;
     }
+
     if (event->kind != TRACE_TIMEOUT_FORCED || event->self > PEER_MAX) return;
     if (timeline->forced == 0) timeline->forced_cell = timeline->count - 1;
     timeline->forced |= peer_bit(event->self);
@@ -121,6 +126,7 @@ static void track_split_vote(struct timeline *timeline, const struct trace_event
 void timeline_event(struct timeline *timeline, const struct trace_event *event)
 {
     if (timeline->count == 0 || trace_confirms_kill(event)) return;
+
     struct timeline_cell *cell = &timeline->cells[(timeline->count - 1) % TIMELINE_CELLS];
     struct timeline_fault fault = timeline_fault_of(event);
     /* omit a command that changes no link, and the pause of all peers after a violation */
@@ -128,11 +134,13 @@ void timeline_event(struct timeline *timeline, const struct trace_event *event)
                       (event->kind == TRACE_PAUSED && cell->failure == TIMELINE_UNSAFE);
     if (event->kind == TRACE_RULE || event->kind == TRACE_LINKS_CHANGED)
         timeline->has_new_rule = event->kind == TRACE_RULE;
+
     if (event->kind == TRACE_UNSAFE) cell->failure = TIMELINE_UNSAFE;
     if (event->kind == TRACE_PLAN_FAILED)
         cell->failure = MAX_OF(cell->failure, TIMELINE_PLAN_FAILED);
     if (fault.label[0] != '\0' && !is_omitted)
         timeline_add_faults(&cell->faults, &(struct timeline_faults){ 1, { fault } });
+
     /* a dashboard that attaches later reads old events into its first cell */
     bool is_old = timeline->count == 1 && event->time_ns < cell->begin_ns;
     if (event->kind == TRACE_BECAME_LEADER && !is_old) cell->won |= 1ULL << event->term % 64;

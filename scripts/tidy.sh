@@ -74,6 +74,16 @@ grep -nE "$size\)? / 2 \+ 1|[<>]=? \(?[a-z_>.-]*$size( - 1\))? / 2|(\b2 \* [a-z_
 # Only the core assigns to the members of struct raft.
 grep -nE '(\braft->|(peer|exec)->raft\.|machine->peer\.raft\.)[][a-z_.]+ ?([-+|&]?= |\+\+|--)' \
     $(echo "$files" | grep -vE '^(tests|node/core)/') | sed 's|^|only node/core changes struct raft: |' >>"$found"
+# Values inside, text at the edge: only the files that read the user's input, and the line breaker, look for words or
+# numbers in a text. Not even they look into a reply or a message.
+search='\b(str(case)?str|wcsstr|memmem|sw?scanf|(str|wcs)n(case)?cmp|(str|wcs)to[a-z_]+|ato[il]|regexec|text_begins_with_word)\('
+readers='^viz/(input/|terminal_input|view/(filter|prompt|past|log_selection)\.c|paint/wrap\.c)'
+screens=$(echo "$files" | grep -E '^(viz|record)/')
+{ grep -nE "$search" $(echo "$screens" | grep -vE "$readers"); grep -nE "${search}[^,]*(reply|message|err)" $screens; } |
+    sed 's|^|use a typed value instead of searching text: |' >>"$found"
+# The name of a bug is only shown, in the header and in the titles of exports.
+{ grep -nE '[>.]bug\b' $(echo "$screens" | grep -vE '^(record/recording|viz/export/|viz/paint/header\.c)') | grep -vE 'cpy\(|printf\(|sanitize\('
+  grep -nE 'cmp\(.*[>.]bug\b' $screens; } | sed 's|^|explain what has happened, not which bug is on: |' >>"$found"
 # Only one file uses futexes, and only one writes to the terminal.
 grep -ln 'SYS_futex' $files | grep -vE '^(shm/doorbell.c|ctl/bench/bench_lower_bounds.c|tests/)' | sed 's|$|: futexes belong to shm/doorbell.c|' >>"$found"
 grep -n 'doupdate()' viz/*.c viz/*/*.c | grep -v '\* ' | sed -n '2,$p' | sed 's|$|: a second doupdate|' >>"$found"

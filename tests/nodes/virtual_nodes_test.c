@@ -104,7 +104,7 @@ static void known_plan_finds_the_bug(void **state)
 
     struct output found = RUN("sim", "--node", changed_template(sed), plan);
     assert_in_range(found.code, EXIT_UNMET, EXIT_UNSAFE);
-    assert_string_not_equal(value_after(found.out, "\n  invariant: "), "\"NODE\"");
+    assert_string_not_equal(value_after(found.out, "\n  invariant: "), "\"protocol-error\"");
     assert_cause(path, value_after(found.out, "# recording: ringside play "));
 }
 

@@ -27,7 +27,8 @@ static void museum_explores_a_bug_in_the_core(void **state)
     UNUSED(state);
     setenv("R", program_path(), 1);
     assert_int_equal(
-        system("scripts/museum.sh $R apply-all | grep -q '^apply-all  *CHECK, 4 events'"), 0);
+        system("scripts/museum.sh $R apply-all | grep -q '^apply-all  *internal-error, 4 events'"),
+        0);
 }
 
 /* A shell script that acts like a test program, and the end of the runner's output. */

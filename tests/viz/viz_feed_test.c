@@ -3,6 +3,7 @@
 #include <stdlib.h>
 
 #include "base/operation_event.h"
+#include "record/entry_texts.h"
 #include "record/recording.h"
 #include "tests/harness/event_lines.h"
 #include "tests/harness/group.h"

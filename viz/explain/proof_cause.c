@@ -39,6 +39,7 @@ static bool resets_timer(const struct suspect *now)
     uint32_t self = now->event->self;
     uint64_t at = suspect_find_last(now, TRACE_RECEIVED, self, 0, &event);
     if (at == 0 || now->state->peer[self].page.role != FOLLOWER) return false;
+
     /* another message of the same turn may have a right to reset the timer */
     struct suspect earlier = *now;
     earlier.position = at;
@@ -46,6 +47,7 @@ static bool resets_timer(const struct suspect *now)
     if (suspect_find_last(&earlier, TRACE_RECEIVED, self, 0, &other) != 0 &&
         other.time_ns == event.time_ns)
         return false;
+
     while (recording_event(now->recording, ++at, &event) && event.time_ns <= now->event->time_ns) {
         if (event.self != self) continue;
         if (event.kind == TRACE_RECEIVED || event.kind == TRACE_BECAME_FOLLOWER) break;
@@ -56,28 +58,39 @@ static bool resets_timer(const struct suspect *now)
 
 /* ---- elections ---- */
 
+static bool is_running_leader(const struct cluster_state *state, uint32_t id)
+{
+    if (id > state->slots) return false;
+
+    const struct model_peer *peer = &state->peer[id];
+    return peer->page.role == LEADER && peer->process.alive && !peer->process.paused;
+}
+
 static const struct raft_rule *check_candidacy(const struct suspect *now)
 {
     const struct trace_event *event = now->event;
     struct trace_event own, other;
     if (event->waited_ns == 0) return NULL;
-    if (has_failed(now, FAILURE_LEADER_STABILITY) &&
-        suspect_find_last(now, TRACE_LEADER_KNOWN, event->self, 0, &own) != 0 &&
-        own.other <= now->state->slots && now->state->peer[own.other].page.role == LEADER &&
-        now->state->peer[own.other].process.alive && !now->state->peer[own.other].process.paused &&
-        suspect_find_last(now, TRACE_SENT, own.other, event->self, &other) != 0 &&
-        other.time_ns + now->state->election_min_ns <= event->time_ns) {
+
+    bool is_neglected = has_failed(now, FAILURE_LEADER_STABILITY) &&
+                        suspect_find_last(now, TRACE_LEADER_KNOWN, event->self, 0, &own) != 0 &&
+                        is_running_leader(now->state, own.other) &&
+                        suspect_find_last(now, TRACE_SENT, own.other, event->self, &other) != 0 &&
+                        other.time_ns + now->state->election_min_ns <= event->time_ns;
+    if (is_neglected) {
         out_add(now->out, "leader %u has sent nothing to peer %u for %llu ms, so peer %u times out",
                 own.other, event->self, U((event->time_ns - other.time_ns) / NS_PER_MS),
                 event->self);
         return &raft_rules[MUST_HEARTBEAT_ALL];
     }
+
     if (suspect_find_last(now, TRACE_BECAME_CANDIDATE, event->self, 0, &own) == 0) return NULL;
     for (uint32_t id = 1; id <= now->state->slots && own.waited_ns == event->waited_ns; id++) {
         if (id == event->self ||
             suspect_find_last(now, TRACE_BECAME_CANDIDATE, id, 0, &other) == 0 ||
             other.term != event->term || other.waited_ns != event->waited_ns)
             continue;
+
         out_add(now->out,
                 "peers %u and %u both time out after exactly %llu ms, and split term %llu", id,
                 event->self, U(event->waited_ns / NS_PER_MS), U(event->term));
@@ -109,6 +122,7 @@ static const struct raft_rule *check_vote(const struct suspect *now)
     if (suspect_find_last(now, TRACE_VOTE_GRANTED, vote->self, 0, &earlier) != 0 &&
         earlier.term == vote->term)
         first = earlier.other;
+
     if (first != 0 && first != vote->other &&
         (has_failed(now, FAILURE_ONE_VOTE) || has_failed(now, FAILURE_ELECTION_SAFETY))) {
         out_add(now->out,
@@ -116,9 +130,11 @@ static const struct raft_rule *check_vote(const struct suspect *now)
                 vote->self, vote->other, U(vote->term), first);
         return &raft_rules[MUST_ONE_VOTE];
     }
+
     if (!find_candidacy(now, &earlier)) return NULL;
     uint64_t term = earlier.candidate_last_term, index = earlier.candidate_last_index;
     if (term > own->last_term || (term == own->last_term && index >= own->last_index)) return NULL;
+
     bool is_tie = term == own->last_term;
     out_add(
         now->out,
@@ -140,6 +156,7 @@ static const struct raft_rule *check_rejection(const struct suspect *now)
             event->self, event->other, U(event->candidate_last_term), U(event->voter_last_term));
         return &raft_rules[MUST_COMPARE_LOGS];
     }
+
     if (!resets_timer(now)) return NULL;
     out_add(now->out, "peer %u rejects peer %u's %s, but still resets its election timer",
             event->self, event->other,
@@ -157,8 +174,10 @@ static const struct raft_rule *check_count(const struct suspect *now)
                 count->self, U(page->leader), count->other);
         return &raft_rules[MUST_BE_CANDIDATE];
     }
+
     if (counted_vote_find(now->recording, now->position, &reply) == 0 || reply.term >= count->term)
         return NULL;
+
     out_add(now->out,
             "peer %u is in term %llu, but counts peer %u's vote from term %llu, which took %llu ms",
             count->self, U(count->term), count->other, U(reply.term),
@@ -174,6 +193,7 @@ static const struct raft_rule *check_node_win(const struct suspect *now)
     struct trace_event event;
     struct message_event reply;
     if (recording_violation(now->recording)->reason != VIOLATION_TOO_FEW_VOTES) return NULL;
+
     uint64_t begin = suspect_find_last(now, TRACE_BECAME_CANDIDATE, win->self, 0, &event);
     for (uint64_t at = now->position;
          at > begin && recording_event(now->recording, --at, &event);) {
@@ -229,9 +249,11 @@ static const struct raft_rule *check_restart(const struct suspect *now)
     struct trace_event promise;
     uint64_t at = suspect_find_last(now, TRACE_PROMISED, start->self, 0, &promise);
     if (at == 0 || start->log_hash == UNREPORTED) return NULL;
+
     out_add(now->out, "peer %u crashes and restarts in term %llu", start->self, U(start->term));
-    if (promise.other != PEER_NONE && promise.term >= start->term &&
-        (promise.term > start->term || start->other != promise.other))
+    bool has_lost_vote = promise.other != PEER_NONE && promise.term >= start->term &&
+                         (promise.term > start->term || start->other != promise.other);
+    if (has_lost_vote)
         out_add(now->out, "%s: it has lost its vote for peer %u in term %llu",
                 start->other == PEER_NONE ? ", with no vote" : "", promise.other, U(promise.term));
     else if (promise.term > start->term)
@@ -254,6 +276,7 @@ static const struct raft_rule *check_sync(const struct suspect *now)
         suspect_find_last(now, TRACE_ON_DISK, sent.from, 0, &write) == 0 || write.extra == 0 ||
         write.time_ns != sent.time_ns)
         return NULL;
+
     out_add(now->out, "peer %u sends %s before its write is synced", sent.from,
             proof_message_name(&sent));
     return &raft_rules[MUST_SYNC_FIRST];
@@ -265,6 +288,7 @@ static const struct raft_rule *check_snapshot_ack(const struct suspect *now,
     const struct status_page *page = &now->state->peer[ack->from].page;
     if (!page->knows_disk) return NULL; /* a user's node may report its snapshot late */
     if (!has_failed(now, FAILURE_MATCH_INDEX) || page->last_index >= ack->prev_index) return NULL;
+
     out_add(now->out, "peer %u acknowledges a snapshot up to entry %llu, but has not stored it",
             ack->from, U(ack->prev_index));
     return &raft_rules[MUST_INSTALL_FIRST];
@@ -277,14 +301,18 @@ static const struct raft_rule *check_ack(const struct suspect *now)
     if (!message_event_decode(now->event, &ack) || !ack.granted || ack.is_from_node) return NULL;
     if (ack.kind == MESSAGE_SNAPSHOT_REPLY) return check_snapshot_ack(now, &ack);
     if (ack.kind != MESSAGE_APPEND_REPLY || message_event_last_index(&ack) < index) return NULL;
+
     /* if the leader commits at once, the checker reports the commit instead of the matchIndex */
     if (!has_failed(now, FAILURE_MATCH_INDEX) && !has_failed(now, FAILURE_COMMIT_QUORUM))
         return NULL;
+
     uint64_t theirs = state_term_at(now->state, ack.from, index),
              own = state_term_at(now->state, ack.to, index);
     if (theirs == 0 || own == 0 || theirs == own || theirs > ack.term) return NULL;
+
     const struct raft_rule *rule = suspect_check_ack(now, &ack);
     if (rule != NULL || !has_failed(now, FAILURE_MATCH_INDEX)) return rule;
+
     out_add(now->out,
             "peer %u acknowledges leader %u's entry %llu, but has one of term %llu, not %llu",
             ack.from, ack.to, U(index), U(theirs), U(own));
@@ -300,6 +328,7 @@ static bool answers_alone(const struct suspect *now)
     struct trace_event event;
     peer_set heard = peer_bit(now->event->self);
     if (suspect_find_last(now, TRACE_RECEIVED, now->event->self, 0, &event) == 0) return false;
+
     for (uint64_t at = now->position; at > 0 && recording_event(now->recording, --at, &event);) {
         if (event.kind == TRACE_CALLED && event.extra == now->event->extra)
             return !state_has_quorum(now->state, now->event->self, heard);
@@ -336,16 +365,20 @@ static const struct raft_rule *check_data(const struct suspect *now)
     struct trace_event event = { 0 };
     struct suspect call = *now;
     if (write == NULL || now->proof->ignored != FAILURE_NONE) return NULL;
+
     while (event.kind != TRACE_CALLED || event.extra != read->extra)
         if (call.position == 0 || !recording_event(now->recording, --call.position, &event))
             return NULL;
+
     /* the read has gone through the log, so the peer has applied all earlier entries */
     if (suspect_find_last(now, TRACE_PROPOSED, read->self, 0, &event) <= call.position) return NULL;
+
     uint64_t index = now->state->peer[read->self].page.commit_index;
     for (uint64_t term; (term = state_term_at(now->state, read->self, index)) != 0; index--) {
         const struct preview_entry *entry =
             entries_find(recording_texts(now->recording), read->self, index, term);
         if (!is_answered_write(entry, write)) continue;
+
         out_add(now->out, "peer %u has committed entry %llu (", read->self, U(index));
         explanation_command(now->out, entry);
         out_add(now->out, "), but its data lacks that write");
@@ -359,15 +392,18 @@ static const struct raft_rule *check_read(const struct suspect *now)
     const struct status_page *page = &now->state->peer[now->event->self].page;
     struct trace_event commit;
     if (operation_event_decode(now->event).op != OPERATION_GET || page->role != LEADER) return NULL;
-    if (page->term >= now->state->term &&
-        (suspect_find_last(now, TRACE_COMMITTED, now->event->self, 0, &commit) == 0 ||
-         commit.term != page->term)) {
+
+    bool has_committed =
+        suspect_find_last(now, TRACE_COMMITTED, now->event->self, 0, &commit) != 0 &&
+        commit.term == page->term;
+    if (page->term >= now->state->term && !has_committed) {
         if (!page->knows_disk) return NULL; /* a user's node may report its commits late */
         out_add(now->out,
                 "new leader %u answers a read before it has committed an entry of term %llu",
                 now->event->self, U(page->term));
         return &raft_rules[MUST_READ_AFTER_COMMIT];
     }
+
     if (!answers_alone(now)) return page->term < now->state->term ? NULL : check_data(now);
     out_add(now->out, "%sleader %u answers a read without using the log or contacting a majority",
             summary_is_stale_leader(now->state, now->event->self) ? "stale " : "",
@@ -381,6 +417,7 @@ static const struct raft_rule *check(const struct suspect *now, bool is_last)
 {
     const struct raft_rule *rule = suspect_check_log(now);
     if (rule != NULL) return rule;
+
     switch (now->event->kind) {
     case TRACE_BECAME_CANDIDATE: return check_candidacy(now);
     case TRACE_VOTE_GRANTED: return check_vote(now);
@@ -406,8 +443,10 @@ bool proof_find_mistake(const struct recording *recording, const struct proof *p
     struct out out = { mistake->action, sizeof(mistake->action), 0 };
     recording_show(recording, position - (position > 0), model);
     if (event->self == 0 || event->self > state->slots || event->other > state->slots) return false;
+
     uint64_t index = event->kind == TRACE_SNAPSHOT_INSTALLED ? event->snapshot_index : proof->index;
     uint64_t old_term = state_term_at(state, event->self, index);
+
     recording_show(recording, position, model);
     struct out fields = { mistake->fields, sizeof(mistake->fields), 0 };
     struct suspect now = { recording, proof, event, state, position, old_term, &out, &fields };
@@ -432,6 +471,7 @@ const struct raft_rule *proof_check_stop(const struct recording *recording,
     if (!recording_event(recording, proof->end, &event) || event.kind != TRACE_UNSAFE ||
         event.failure != FAILURE_INTERNAL_ERROR || event.other == 0)
         return NULL;
+
     return suspect_check_stop(
         &(struct suspect){ recording, proof, &event, NULL, proof->end, 0, out, NULL });
 }

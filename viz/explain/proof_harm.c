@@ -2,13 +2,10 @@
 #include "viz/explain/proof_harm.h"
 
 #include "base/operation_event.h"
-#include "trace/trace_text.h"
 #include "viz/explain/proof_cause.h"
 #include "viz/model/proof_search.h"
 
 #include <ctype.h>
-#include <stdio.h>
-#include <string.h>
 
 /* Write an entry's command as the other steps do. */
 static void simplify_command(struct named_entry *entry)
@@ -49,10 +46,11 @@ static bool add_stale_answer(struct out *out, const struct proof *proof,
 {
     const struct trace_event *missed = proof_missed_operation(proof, violation);
     if (missed == NULL) return false;
+
     const struct trace_event *stale = &proof->row[proof->count - 1].event;
-    if (stale->kind != TRACE_CONFLICTING || stale == missed || stale->self == 0 ||
-        missed->self == 0)
-        return false;
+    bool are_peers_known = stale->self != 0 && missed->self != 0;
+    if (stale->kind != TRACE_CONFLICTING || stale == missed || !are_peers_known) return false;
+
     out_add(out, "peer %u answers ", stale->self);
     operation_event_describe(out, stale);
     out_add(out, ". But before the client asked, peer %u had already answered ", missed->self);
@@ -73,12 +71,14 @@ void proof_explain_failure(struct out *out, const struct proof_walk *walk,
 {
     enum failure_kind kind = violation_kind(violation);
     if (failure_is_rule(kind) && proof_is_harm(walk->proof, violation)) out_add(out, "Harm: ");
+
     if (kind == FAILURE_UNMET_EXPECTATION) {
         add_failed_command(out, violation);
         out_add(out, ": %s", violation->detail);
     } else if (!add_stale_answer(out, walk->proof, violation)) proof_add_violation(out, violation);
     out_add(out, ".");
     out->text[0] = (char)toupper((unsigned char)out->text[0]);
+
     proof_add_lost_write(out, walk, "The write");
     if (failure_is_rule(kind)) out_add(out, " %s is broken.", failure_rule_name(kind));
 }
@@ -88,6 +88,7 @@ static bool commits_again(const struct proof *proof)
 {
     if (proof->count == 0 || proof->row[proof->count - 1].event.kind != TRACE_COMMITTED)
         return false;
+
     for (uint32_t i = 0; i + 1 < proof->count; i++)
         if (proof->row[i].event.kind == TRACE_COMMITTED &&
             proof->row[i].event.index_term == proof->row[i].event.term &&
@@ -99,10 +100,10 @@ static bool commits_again(const struct proof *proof)
 bool proof_add_risk(struct out *out, const struct proof *proof, const struct violation *violation)
 {
     if (proof_is_harm(proof, violation) || proof_risk(violation) == NULL) return false;
+
     if (violation_kind(violation) == FAILURE_COMMIT_QUORUM && commits_again(proof))
         out_add(out, " No harm follows here, because the entry was already committed. In another "
-                     "run, a later "
-                     "leader could overwrite it.");
+                     "run, a later leader could overwrite it.");
     else out_add(out, " %s", proof_risk(violation));
     return true;
 }
@@ -115,6 +116,7 @@ void proof_add_harm(struct out *out, const struct proof_walk *walk,
     if (proof_add_lost_write(out, walk,
                              is_later ? "Later, the committed write" : "Harm: the committed write"))
         return;
+
     out_add(out, is_later ? " Later, " : " Harm: ");
     if (violation->reason == VIOLATION_TWO_LEADERS) proof_add_violation(out, violation);
     else if (kind == FAILURE_STATE_MACHINE_SAFETY && proof->index != 0)

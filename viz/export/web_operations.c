@@ -39,12 +39,14 @@ static void put_operation(FILE *file, const struct recording *recording, uint64_
     while (recording_event(recording, at, &answer) &&
            !(trace_is_operation(answer.kind) && answer.extra == call.extra))
         at++;
+
     bool is_answered = at < recording_end(recording);
     fprintf(file, "<li><button class='%s %s' data-call=%llu data-answer=%llu><span><b>",
             conflicts ? "conflict" : "", is_answered ? "" : "open", U(call_at), U(at));
     operation_event_print(&(struct out){ text, sizeof(text), 0 }, is_answered ? &answer : &call,
                           "→");
     put_escaped(file, text);
+
     fprintf(file, "</b><small>operation %u · %.3f", call.extra, seconds_of(&call));
     if (is_answered) fprintf(file, " to %.3f s", seconds_of(&answer));
     else fputs(" s, no answer", file);
@@ -60,13 +62,16 @@ void web_operations_write(FILE *file, const struct recording *recording)
     for (uint64_t at = first; recording_event(recording, at, &event); at++)
         if (event.kind == TRACE_CONFLICTING) wrong = event;
     if (wrong.kind != TRACE_CONFLICTING) return;
+
     for (uint64_t at = first; recording_event(recording, at, &event); at++) {
         if (event.kind != TRACE_CALLED || !has_same_key(&event, &wrong)) continue;
         calls = xreallocarray(calls, count + 1, sizeof(*calls));
         calls[count++] = at;
     }
+
     for (size_t i = 0; i < count; i++) {
         if (!is_conflicting(recording, calls[i])) continue;
+
         size_t begin = MAX_OF(next, i - MIN_OF(i, NEIGHBORS));
         if (begin > next) fprintf(file, "<li class=gap>⋮ %zu more on this key</li>", begin - next);
         for (next = begin; next < MIN_OF(i + NEIGHBORS + 1, count); next++)

@@ -386,35 +386,41 @@ static void put_lines(FILE *file, const char *text)
 static void put_part(FILE *file, const char *name, const struct page *page, const char *frames,
                      size_t size)
 {
-    if (strncmp(name, "style", 5) == 0) fputs(embedded_page_css, file);
-    else if (strncmp(name, "colors", 6) == 0) put_colors(file, page);
-    else if (strncmp(name, "script", 6) == 0)
+    if (strcmp(name, "style") == 0) fputs(embedded_page_css, file);
+    else if (strcmp(name, "colors") == 0) put_colors(file, page);
+    else if (strcmp(name, "script") == 0)
         fprintf(file, "%s%s", embedded_picture_js, embedded_page_js);
-    else if (strncmp(name, "frames", 6) == 0) put_compressed(file, frames, size);
-    else if (strncmp(name, "name", 4) == 0) put_title(file, page);
-    else if (strncmp(name, "about", 5) == 0) put_summary(file, page->first);
-    else if (strncmp(name, "verdict", 7) == 0) put_verdict(file, page->first);
-    else if (strncmp(name, "failure", 7) == 0) put_failure(file, page->first);
-    else if (strncmp(name, "explanation", 11) == 0)
+    else if (strcmp(name, "frames") == 0) put_compressed(file, frames, size);
+    else if (strcmp(name, "name") == 0) put_title(file, page);
+    else if (strcmp(name, "about") == 0) put_summary(file, page->first);
+    else if (strcmp(name, "verdict") == 0) put_verdict(file, page->first);
+    else if (strcmp(name, "failure") == 0) put_failure(file, page->first);
+    else if (strcmp(name, "explanation") == 0)
         put_explanation(file, page->first, page->selection->to_ns);
-    else if (strncmp(name, "operations", 10) == 0) web_operations_write(file, page->first);
-    else if (strncmp(name, "phases", 6) == 0)
+    else if (strcmp(name, "operations") == 0) web_operations_write(file, page->first);
+    else if (strcmp(name, "phases") == 0)
         phase_report_write_html(file, page->first, page->selection);
-    else if (strncmp(name, "omitted", 7) == 0) put_omitted(file, page->selection);
-    else if (strncmp(name, "ignored", 7) == 0) put_ignored_rule(file, page->first);
-    else if (strncmp(name, "reproducer", 6) == 0)
-        put_lines(file, recording_reproducer(page->first));
+    else if (strcmp(name, "omitted") == 0) put_omitted(file, page->selection);
+    else if (strcmp(name, "ignored") == 0) put_ignored_rule(file, page->first);
+    else if (strcmp(name, "reproducer") == 0) put_lines(file, recording_reproducer(page->first));
 }
 
 /* Write the template. Replace each {{name}} with the part that it names. */
 static void put_page(FILE *file, const struct page *page, const char *frames, size_t size)
 {
     const char *at = embedded_page_html;
-    for (const char *part; (part = strstr(at, "{{")) != NULL; at = strstr(part, "}}") + 2) {
-        fwrite(at, 1, (size_t)(part - at), file);
-        put_part(file, part + 2, page, frames, size);
+    while (*at != '\0') {
+        if (at[0] != '{' || at[1] != '{') {
+            fputc(*at++, file);
+            continue;
+        }
+
+        char name[16];
+        int length = (int)strcspn(at + 2, "}");
+        snprintf(name, sizeof(name), "%.*s", length, at + 2);
+        put_part(file, name, page, frames, size);
+        at += length + strlen("{{}}");
     }
-    fputs(at, file);
 }
 
 static err_t add_recordings(struct page *page, struct recording *const *recordings, size_t count,

@@ -166,18 +166,15 @@ function logSizes({ peers, repair, onlyLogs, isTall, isLesson }, count, isNarrow
   return isNarrow ? { name: 46, column: 380 / count, row: !peers[0].commands ? 31 : isLesson ? 34 : 42 } : { name: 46, column: count > 6 ? 34 : 48, row: 46 };
 }
 
-/* Return a command without its quotes, and "put color red" as "color=red". */
-const spellCommand = command => command.replaceAll('"', "").replace(/^put (\S+) /, "$1=");
-
 /* Name the command that an entry has overwritten, in a label on the lower edge of its cell. */
 function drawOverwritten(size, [command, wasCommitted]) {
-  const text = `was ${spellCommand(command)}${wasCommitted ? "!" : ""}`, scale = Math.min(0.8, (size.column - 2) / (14 + 8 * text.length));
+  const text = `was ${command}${wasCommitted ? "!" : ""}`, scale = Math.min(0.8, (size.column - 2) / (14 + 8 * text.length));
   return make("g", { transform: `translate(0 ${Math.max(17, size.row / 2 - 7)}) scale(${scale})` }, pill(0, 0, wasCommitted ? "was harmful" : "was", text));
 }
 
 /* Shorten "color=red" to "red" if necessary, as the dashboard does. */
 function fitCommand(command, room) {
-  let text = spellCommand(command);
+  let text = command;
   while (text.length > room && /[ =]./.test(text)) text = text.replace(/^.*?[ =]/, "");
   return text.length > room ? `…${text.slice(1 - room)}` : text;
 }

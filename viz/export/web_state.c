@@ -53,12 +53,23 @@ static json_t *votes_json(const struct cluster_state *cluster, uint32_t candidat
     return json_stringn(votes, cluster->slots);
 }
 
+/* Return the command of an entry as logs show it, or NULL if it is unknown. */
+static json_t *command_json(const struct model *model, uint32_t id, uint64_t index, uint64_t term)
+{
+    const struct preview_entry *entry = entries_find(model->texts, id, index, term);
+    if (entry == NULL) return NULL;
+
+    char text[sizeof(entry->text)];
+    preview_spell(entry, true, text, sizeof(text));
+    return json_string(text);
+}
+
 /* Return the entry that a peer has overwritten at an index as [name, was committed], or null. */
 static json_t *overwritten_json(const struct model *model, uint32_t id, uint64_t index)
 {
     uint64_t term = entries_overwritten_term(model, id, index);
     if (term == 0) return json_null();
-    json_t *command = json_string(entries_text(model->texts, id, index, term));
+    json_t *command = command_json(model, id, index, term);
     return json_pack("[o,b]", command != NULL ? command : json_sprintf("term %llu", U(term)),
                      entries_was_committed(model, index, term));
 }
@@ -96,7 +107,8 @@ static void add_deleted(json_t *json, const struct model *model, uint32_t id, ui
             bool was_committed = entries_was_committed(model, found[i].index, found[i].term);
             json_array_append_new(deleted,
                                   json_pack("[i,I,o?,b]", column, (json_int_t)found[i].term,
-                                            json_string(found[i].text), was_committed));
+                                            command_json(model, id, found[i].index, found[i].term),
+                                            was_committed));
             break;
         }
     if (json_array_size(deleted) > 0) json_object_set(json, "deleted", deleted);
@@ -109,7 +121,7 @@ static json_t *commands_json(const struct model *model, uint32_t id, uint64_t fi
     json_t *commands = json_array();
     for (uint64_t index = first, term = 0; index <= model->cluster.log_end; index++) {
         bool is_present = state_entry(&model->cluster, id, index, &term) == ENTRY_PRESENT;
-        json_t *text = json_string(is_present ? entries_text(model->texts, id, index, term) : NULL);
+        json_t *text = is_present ? command_json(model, id, index, term) : NULL;
         json_array_append_new(commands, text != NULL ? text : json_null());
     }
     return commands;

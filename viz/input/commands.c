@@ -25,6 +25,7 @@ static void save(struct view *view, const struct model *model, const char *line)
     else
         snprintf(path, sizeof(path), "ringside-%s-%llu.rec", model->cluster.name,
                  (unsigned long long)time(NULL));
+
     const char *suffix = strrchr(path, '.');
     if (model->recording == NULL || recording_end(model->recording) == 0)
         view_show_message(view, false, "nothing has been recorded yet");
@@ -75,11 +76,13 @@ static void track_operation(struct view *view, const struct model *model, const 
     snprintf(copy, sizeof(copy), "%s", line);
     if (command_parse_line(copy, model->cluster.slots, &command, &error) != ERR_OK) return;
     if (commands_controls_clock(line)) return;
+
     view->forced_term = command.verb == VERB_TIMEOUT_NOW ? model->cluster.term + 1 : 0;
     if (!verb_is_operation(command.verb)) {
         writes_dismiss(&view->writes);
         return;
     }
+
     peer_set named = command.groups > 0 ? command.group[0].peers : 0;
     writes_add(&view->writes, model, line, named != 0 ? (uint32_t)__builtin_ctzll(named) : 0);
 }
@@ -99,6 +102,7 @@ void commands_send(struct view *view, const struct model *model, const struct vi
     if (is_verb(model, view->outgoing)) strip_defer_command(view);
     bool is_jump = !view->replay && (text_begins_with_word(view->outgoing, "lesson") ||
                                      text_begins_with_word(view->outgoing, "page"));
+
     if (text_begins_with_word(view->outgoing, "save")) save(view, model, view->outgoing);
     else if (!is_jump && view_refuse_command(view)) view->next_command[0] = '\0';
     else if (view->replies_pending >= WAITING_MAX)
@@ -107,6 +111,7 @@ void commands_send(struct view *view, const struct model *model, const struct vi
         view->replies_pending++;
         track_operation(view, model, view->outgoing);
         memcpy(view->last_command, view->outgoing, sizeof(view->last_command));
+
         snprintf(reply, sizeof(reply), "%.200s ...", view->outgoing);
         /* the reply will replace this message; the `next` command of a lesson needs no message */
         bool is_silent = strcmp(view->outgoing, "next") == 0 ||
@@ -119,6 +124,7 @@ void commands_send(struct view *view, const struct model *model, const struct vi
         reply[sizeof(reply) - 1] = '\0';
         view_show_message(view, false, reply);
     }
+
     snprintf(view->outgoing, sizeof(view->outgoing), "%s", view->next_command);
     view->next_command[0] = '\0';
 }
@@ -145,11 +151,13 @@ void commands_track_election(struct view *view, const struct model *model)
                        line->event.term > view->forced_term;
         is_won |= line->event.kind == TRACE_BECAME_LEADER;
     }
+
     enum message_topic topic = view->message[0] != L'\0' ? view->message_topic : ABOUT_OTHER;
     if (is_split && topic == ABOUT_TIMEOUT) {
         view_show_message(view, true, split);
         view->message_topic = ABOUT_SPLIT_VOTE;
     }
+
     /* in the live view, v explains only the newest election */
     if (is_replaced && (topic == ABOUT_TIMEOUT || topic == ABOUT_SPLIT_VOTE))
         view->message[0] = L'\0';
@@ -171,6 +179,7 @@ static bool shorten_reply(const char *line, uint32_t peers, char *reply, size_t 
     if (command_parse_line(copy, peers, &command, &error) == ERR_OK ||
         error.column != (uint32_t)indent + 1)
         return false;
+
     if (error.suggestion != NULL)
         snprintf(reply, size, "did you mean '%s'? (? lists the commands)", error.suggestion);
     else

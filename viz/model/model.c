@@ -70,6 +70,9 @@ bool model_has_user_nodes(const struct model *model)
 enum failure_kind model_broken_rule(const struct model *model)
 {
     const struct cluster_page *page = &model->cluster.page;
-    if (page->violations > 0) return violation_kind(&page->first_violation);
+    enum failure_kind kind = violation_kind(&page->first_violation);
+    /* a run is unsafe even if the facts of its violation are missing */
+    if (page->violations > 0) return kind != FAILURE_NONE ? kind : FAILURE_KIND_COUNT;
+
     return model->position > model->proof.ignored_at ? model->proof.ignored : FAILURE_NONE;
 }

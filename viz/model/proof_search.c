@@ -32,8 +32,10 @@ static uint64_t add_acks(struct search *search, uint64_t at, uint64_t leader, pe
     while (followers != 0 && search_previous_message(search, &at, leader, &reply)) {
         bool is_snapshot = reply.kind == MESSAGE_SNAPSHOT_REPLY;
         if (reply.kind != MESSAGE_APPEND_REPLY && !is_snapshot) continue;
+
         uint64_t last = is_snapshot ? reply.prev_index : message_event_last_index(&reply);
         if (!reply.granted || last < index || !peer_in(followers, reply.from)) continue;
+
         followers &= ~peer_bit(reply.from);
         search_add(search, at);
     }
@@ -48,10 +50,13 @@ static void add_answered_request(struct search *search, uint64_t at)
     if (!recording_event(search->recording, at, &event) || !message_event_decode(&event, &reply) ||
         reply.kind != MESSAGE_APPEND_REPLY)
         return;
+
     while (at > 0 && recording_event(search->recording, --at, &event)) {
         if (event.kind != TRACE_SENT || !message_event_decode(&event, &sent)) continue;
-        if (sent.from != reply.from || sent.to != reply.to || sent.sequence != reply.sequence)
-            continue;
+        bool is_reply =
+            sent.from == reply.from && sent.to == reply.to && sent.sequence == reply.sequence;
+        if (!is_reply) continue;
+
         search_add_last_request(search, at, reply.from, reply.term, reply.prev_index);
         return;
     }
@@ -110,6 +115,7 @@ static bool is_proof(struct search *search, const struct trace_event *event)
 {
     if (event->self > PEER_MAX) return false;
     if (trace_ignored_rule(event) != FAILURE_NONE) return true;
+
     if (is_rule(search, FAILURE_LINEARIZABILITY))
         return trace_is_operation(event->kind) &&
                violation_names_operation(search->violation, event->extra);
@@ -125,7 +131,9 @@ static void add_restart(struct search *search, uint64_t from, uint64_t to, uint6
     while (to > from && recording_event(search->recording, --to, &event)) {
         bool is_death = (event.kind == TRACE_KILLED || event.kind == TRACE_DIED) &&
                         event.other == self && !trace_confirms_kill(&event);
-        if (has_started ? !is_death : event.kind != TRACE_STARTED || event.self != self) continue;
+        bool is_start = event.kind == TRACE_STARTED && event.self == self;
+        if (has_started ? !is_death : !is_start) continue;
+
         search_add(search, to);
         if (has_started) return;
         has_started = true;
@@ -141,16 +149,20 @@ static void add_vote(struct search *search, uint64_t at, const struct trace_even
     struct message_event reply;
     uint64_t arrival = counted_vote_find(search->recording, at, &reply), sent = at;
     if (arrival != 0 && reply.term != count->term) search_add(search, arrival);
+
     /* skip the votes that the voter has granted while the reply was in flight */
-    while (
-        arrival != 0 && recording_event(search->recording, sent - 1, &event) && sent > 1 &&
-        (event.kind != TRACE_VOTE_GRANTED || event.self != count->other || event.term > reply.term))
-        sent--;
+    for (; arrival != 0 && sent > 1 && recording_event(search->recording, sent - 1, &event);
+         sent--) {
+        bool is_vote = event.kind == TRACE_VOTE_GRANTED && event.self == count->other;
+        if (is_vote && event.term <= reply.term) break;
+    }
     search_add_last(search, 0, sent, TRACE_VOTE_GRANTED, count->other, count->self);
+
     for (uint32_t i = 0; i < search->count; i++) {
         if (!recording_event(search->recording, search->found[i], &event) ||
             event.kind != TRACE_VOTE_GRANTED || event.self != count->other)
             continue;
+
         uint64_t first = search->found[i];
         add_restart(search, first, at, count->other);
         if (event.other != count->self && event.term == count->term)
@@ -166,6 +178,7 @@ static void add_election(struct search *search, uint64_t at)
     while (at > 0 && recording_event(search->recording, --at, &event)) {
         if (win.self == 0 && event.kind == TRACE_BECAME_LEADER) win = event;
         if (win.self == 0 || event.term != win.term) continue;
+
         if (event.kind == TRACE_BECAME_CANDIDATE && event.self == win.self) return;
         if (event.kind == TRACE_BECAME_LEADER ||
             (event.kind == TRACE_VOTE_GRANTED && event.other == win.self))
@@ -194,10 +207,12 @@ static void search_recording(struct search *search)
         if (event.kind == TRACE_VOTE_COUNTED) add_vote(search, at, &event);
         if (trace_ignored_rule(&event) == FAILURE_LEADER_COMPLETENESS) add_election(search, at);
         if (trace_ignored_rule(&event) == FAILURE_LOG_MATCHING) add_last_appends(search, at);
+
         /* if no leader asked for the deletion, the peer's own change of role caused it */
         if (event.kind == TRACE_TRUNCATED &&
             !search_add_last_request(search, at, event.self, event.term, event.first_index))
             search_add_last(search, 0, at, TRACE_STEPPED_DOWN, event.self, 0);
+
         /* one of the acknowledgments that the leader counted may be wrong */
         if (event.kind == TRACE_COMMITTED)
             add_acks(search, at, event.self, event.holders & ~peer_bit(event.self), event.index);
@@ -205,9 +220,11 @@ static void search_recording(struct search *search)
             event.kind == TRACE_PROPOSED)
             search_add_last(search, 0, at, TRACE_BECAME_LEADER, event.self, 0);
     }
+
     /* a peer may have forgotten something when it restarted */
     for (size_t i = 0; i < NAMED_MAX && search->peer[i] != 0 && search->count > 0; i++)
         add_restart(search, search->found[0], search->end, search->peer[i]);
+
     /* for these rules, the follower's last append request is usually the cause */
     if (is_rule(search, FAILURE_LEADER_STABILITY) || is_rule(search, FAILURE_COMMIT_DURABILITY) ||
         is_rule(search, FAILURE_STATE_MACHINE_SAFETY))
@@ -216,6 +233,7 @@ static void search_recording(struct search *search)
         search->index != 0)
         search_add_last_request(search, search->end, search->peer[0], 0,
                                 search->index - is_rule(search, FAILURE_LOG_MATCHING));
+
     /* the second vote may belong to a term that has not been stored yet */
     if (is_rule(search, FAILURE_ONE_VOTE) && search->count > 0) {
         search_add_last(search, search->found[0], search->end, TRACE_BECAME_CANDIDATE,
@@ -233,6 +251,7 @@ static uint32_t find_plan_line(const struct recording *recording, uint64_t posit
     enum { STEP_MS = 200 };
     struct trace_event fault, step = { 0 };
     if (!recording_event(recording, position, &fault) || fault.self != 0) return 0;
+
     while (step.kind != TRACE_PLAN_STEP)
         if (position == 0 || !recording_event(recording, --position, &step)) return 0;
     if (step.time_ns + STEP_MS * NS_PER_MS < fault.time_ns) return 0;
@@ -254,13 +273,16 @@ static void make_rows(struct proof *proof, const struct search *search)
         recording_show(search->recording, search->found[i], model);
         struct space_time_row row = diagram->row[(diagram->rows - 1) % SPACE_TIME_ROWS];
         if (diagram->rows == 0 || row.position != search->found[i]) continue; /* invalid event */
+
         row.peers = peer_bit(row.event.self);
         row.first_ns = row.event.time_ns;
         proof->plan_line[proof->count] = find_plan_line(search->recording, row.position);
+
+        bool is_peer = row.event.self != 0 && row.event.self <= model->cluster.slots;
+        bool changes_role =
+            row.event.kind == TRACE_BECAME_LEADER || row.event.kind == TRACE_STEPPED_DOWN;
         proof->by_stale_leader[proof->count] =
-            row.event.self != 0 && row.event.self <= model->cluster.slots &&
-            row.event.kind != TRACE_BECAME_LEADER && row.event.kind != TRACE_STEPPED_DOWN &&
-            summary_is_stale_leader(&model->cluster, row.event.self);
+            is_peer && !changes_role && summary_is_stale_leader(&model->cluster, row.event.self);
         proof->row[proof->count++] = row;
     }
     model_free(model);
@@ -316,10 +338,12 @@ static void search_ignored_rule(struct search *search, const struct proof *proof
     struct message_event reply;
     uint64_t at = proof->ignored_at;
     if (proof->ignored == FAILURE_NONE || !recording_event(search->recording, at, &mark)) return;
+
     while (at > 0 && recording_event(search->recording, --at, &event) &&
            event.time_ns + 1 >= mark.time_ns) {
         if (event.kind == TRACE_ON_DISK && event.extra != 0)
             search_add_last(search, at, proof->ignored_at, TRACE_SENT, event.self, 0);
+
         if (proof->ignored == FAILURE_MATCH_INDEX && event.kind == TRACE_RECEIVED &&
             message_event_decode(&event, &reply) && reply.kind == MESSAGE_SNAPSHOT_REPLY) {
             search_add(search, at);
@@ -338,11 +362,14 @@ static bool find_proof(const struct recording *recording, const struct violation
     search.end = recording_find(recording, recording_first(recording), false,
                                 is_plan ? STOP_PLAN_FAILED : STOP_UNSAFE);
     if (!recording_event(recording, search.end, &search.unsafe)) return false;
+
     if (is_plan) search_failed_plan(&search);
     else if (is_rule(&search, FAILURE_INTERNAL_ERROR)) search_failed_check(&search);
     else search_violation(&search);
+
     find_ignored_rule(recording, search.end, proof);
     search_ignored_rule(&search, proof);
+
     proof->end = search.end;
     proof->index = search.index;
     make_rows(proof, &search);
@@ -354,6 +381,7 @@ void proof_search(struct model *model)
     const struct violation *violation = &model->cluster.page.first_violation;
     if (model->proof.is_known || violation->reason == VIOLATION_NONE || model->recording == NULL)
         return;
+
     /* a live cluster publishes the violation before the event */
     model->proof.is_known = find_proof(model->recording, violation, &model->proof) || model->past;
 }

@@ -197,8 +197,7 @@ static void paint_choices(const struct area *area, int y, const struct view *vie
 /* Copy the last sentence of a page, without its backquotes. */
 static void copy_last_sentence(char *sentence, const char *text)
 {
-    for (const char *end; (end = strstr(text, ". ")) != NULL;) text = end + 2;
-    for (; *text != '\0'; text++)
+    for (text = text_last_sentence(text); *text != '\0'; text++)
         if (*text != '`') *sentence++ = *text;
     *sentence = '\0';
 }

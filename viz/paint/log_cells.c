@@ -12,24 +12,15 @@ enum { CELL_TEXT = 100 };
 
 /* Write a command without its quotes, and "put color red" as "color=red". If a write does not fit
  * in `columns`, keep only its value. `command` may be NULL. Return the length. */
-static int spell_command(const char *command, int columns, char text[static CELL_TEXT])
+static int spell_command(const struct preview_entry *command, int columns,
+                         char text[static CELL_TEXT])
 {
-    char key[48], value[48];
     text[0] = '\0';
     if (command == NULL) return 0;
 
-    if (sscanf(command, "put %47s %47[^\n]", key, value) != 2) {
-        if (sscanf(command, "\"%47[^\"]", text) != 1) snprintf(text, CELL_TEXT, "%s", command);
-        return (int)strlen(text);
-    }
-
-    char *end = strrchr(value, ';'); /* the load ends its values with ";" and padding */
-    bool has_padding = end != NULL && end > value && (end[1] == '\0' || end[1] == '~');
-    if (has_padding) *end = '\0';
-
-    int length = snprintf(text, CELL_TEXT, "%s=%s", key, value);
-    return length <= MAX_OF(columns, COMMAND_LENGTH) ? length
-                                                     : snprintf(text, CELL_TEXT, "%s", value);
+    int length = preview_spell(command, true, text, CELL_TEXT);
+    bool fits = length <= MAX_OF(columns, COMMAND_LENGTH);
+    return fits ? length : preview_spell(command, false, text, CELL_TEXT);
 }
 
 /* Write "t4", "[t4]" or "(t4)", and return the length. */
@@ -125,7 +116,7 @@ static void paint_command_row(const struct area *row, const struct grid *grid,
     /* a neutral fill keeps the logs less bright than the diagram */
     bool is_neutral =
         cell->content == COMMITTED && !grid->is_close && row->theme->scheme == VIZ_256;
-    bool is_noop = cell->command != NULL && strcmp(cell->command, entry_kind_name(ENTRY_NOOP)) == 0;
+    bool is_noop = preview_is_noop(cell->command);
     enum ink fill = fill_ink(grid->model, cell), ink = fill;
     if (is_neutral) {
         fill = ink_of_pending(grid->model, cell->term);
@@ -242,7 +233,7 @@ bool cell_paint_deleted(const struct area *row, const struct grid *grid, uint32_
     int columns = grid->is_wide ? place.columns : (int)strlen("^ was x=right! ");
     int room = columns - (int)(strlen(prefix) + strlen("was "));
     int length =
-        spell_command(entries_text(model->texts, id, index, term), room - was_committed, name);
+        spell_command(entries_find(model->texts, id, index, term), room - was_committed, name);
     if (length == 0 || length > room - was_committed)
         length = snprintf(name, sizeof(name), "term %llu", U(term));
 

@@ -88,7 +88,7 @@ static struct log_cell cell_at(const struct grid *grid, const struct log_column 
     else cell.content = index <= page->durable_index || grid->is_wide ? UNCOMMITTED : VOLATILE;
 
     if (grid->has_commands && !cell.is_run)
-        cell.command = entries_text(model->texts, id, index, cell.term);
+        cell.command = entries_find(model->texts, id, index, cell.term);
     return cell;
 }
 

@@ -33,8 +33,8 @@ enum content {
 struct log_cell {
     enum content content;
     uint64_t term;
-    const char *command; /* NULL if it is unknown or not shown */
-    bool is_run;         /* the cell stands for several entries */
+    const struct preview_entry *command; /* NULL if it is unknown or not shown */
+    bool is_run;                         /* the cell stands for several entries */
     bool is_dimmed;
 };
 

@@ -132,10 +132,7 @@ static int paint_logs(const struct area *area, struct grid *grid, const struct l
 /* Compare two "key=value" texts by their keys. */
 static int compare_keys(const void *left, const void *right)
 {
-    const char *a = *(const char *const *)left, *b = *(const char *const *)right;
-    size_t a_length = strcspn(a, "="), b_length = strcspn(b, "=");
-    int order = strncmp(a, b, MIN_OF(a_length, b_length));
-    return order != 0 ? order : (int)a_length - (int)b_length;
+    return strverscmp(*(const char *const *)left, *(const char *const *)right);
 }
 
 /* List the newest keys of the state machine that has applied the most entries, sorted by name. Only
@@ -154,10 +151,11 @@ static void paint_values(const struct area *area, const struct model *model)
     size_t count = 0;
     uint64_t keys = model->texts->state[best].keys;
     for (int i = 0, room = area->columns - NAME; i < (int)PREVIEW_ITEMS; i++) {
-        const char *item = model->texts->state[best].items[i].text, *value = strchr(item, '=');
+        const char *item = model->texts->state[best].items[i].text;
+        bool is_users = item[0] != '\0' && strchr(item, ';') == NULL; /* see load_mix_value */
         int width = (int)strlen(item) + 2,
             rest = count + 1 < keys ? (int)strlen("and 999 more") : 0;
-        if (value == NULL || strchr(value, ';') != NULL || width + rest > room) continue;
+        if (!is_users || width + rest > room) continue;
         shown[count++] = item;
         room -= width;
     }

@@ -182,6 +182,8 @@ uint32_t first_visible(uint32_t chosen, uint32_t visible, uint32_t all);
 /* Return the next row of `text`, which is wrapped at spaces, and advance `text` past it. At the
  * end, `text` is "". */
 const char *text_wrap_next(const char **text, size_t width, int *length);
+/* Return the start of the last sentence in `text`. */
+const char *text_last_sentence(const char *text);
 /* Draw wrapped text and return the row after it. */
 int put_wrapped(const struct area *area, int y, enum ink ink, const char *text);
 

@@ -325,5 +325,7 @@ void strip_resume_command(struct view *view)
 
 bool strip_owns_command(const struct view *view)
 {
-    return strip_is_active(view) && strncmp(view->outgoing, "next", 4) == 0;
+    bool turns_page =
+        strcmp(view->outgoing, "next") == 0 || strcmp(view->outgoing, "next back") == 0;
+    return strip_is_active(view) && turns_page;
 }

@@ -104,7 +104,8 @@ bool side_predict(struct out *out, const struct cluster_state *cluster, const ch
     for (uint32_t i = 0; i < command.groups; i++) rest &= ~command.group[i].peers;
     for (uint32_t i = 0; i < command.groups; i++) {
         peer_set side = command.group[i].peers;
-        if (side == 0 && (i == 0 || i + 1 < command.groups || strstr(line, "| rest") == NULL))
+        if (side == 0 &&
+            (i == 0 || i + 1 < command.groups || command.group[i].words != SELECT_BIT(REST)))
             return false; /* only the supervisor resolves names such as "follower" */
         if (side == 0) side = rest;
         if (peer_in(side, cluster->leader)) own = side;

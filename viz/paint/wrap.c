@@ -1,0 +1,53 @@
+/* viz/paint/wrap.c - finds the places at which a text can be broken. It takes no facts from it. */
+#include "viz/paint/paint.h"
+
+#include <ctype.h>
+#include <string.h>
+
+/* Return `end`, or the previous space if a break there would split a name such as "peer 5". */
+static size_t keep_name(const char *text, size_t end)
+{
+    static const char *const words[] = { "peer", "peers", "leader", "candidate", "entry", "entries",
+                                         "term", "terms", "index",  "section",   "figure" };
+    if (text[end] != ' ' || !isdigit((unsigned char)text[end + 1])) return end;
+    const char *space = memrchr(text, ' ', end);
+    if (space == NULL || space == text) return end;
+    const char *word = space + 1 + (space[1] == '(');
+    size_t length = (size_t)(text + end - word);
+    for (size_t i = 0; i < COUNT(words); i++)
+        if (strlen(words[i]) == length && strncasecmp(word, words[i], length) == 0)
+            return (size_t)(space - text);
+    return end;
+}
+
+/* If a row that ends at `end` would split a phrase from `opening` to `closing`, return the position
+ * of that phrase. Otherwise, return `end`. */
+static size_t keep_together(const char *row, size_t end, const char *opening, char closing)
+{
+    for (size_t start = end; start > 0 && row[start] != closing; start--)
+        if (strncmp(row + start, opening, strlen(opening)) == 0) return start;
+    return end;
+}
+
+const char *text_wrap_next(const char **text, size_t width, int *length)
+{
+    const char *row = *text;
+    size_t end = strlen(row);
+    if (end > width) {
+        for (end = width; end > width / 2 && row[end] != ' ';) end--;
+        if (row[end] != ' ') end = width; /* split a word that is longer than a row */
+        end = keep_name(row, end);
+        end = keep_together(row, end, " [Raft ", ']');
+        end = keep_together(row, end, " [Thesis ", ']');
+        end = keep_together(row, end, " (prevLogIndex ", ')');
+    }
+    *length = (int)end;
+    for (*text = row + end; **text == ' ';) ++*text;
+    return row;
+}
+
+const char *text_last_sentence(const char *text)
+{
+    for (const char *end; (end = strstr(text, ". ")) != NULL;) text = end + 2;
+    return text;
+}
