@@ -40,6 +40,14 @@
       "a command that failed never takes effect")                                                  \
     X(LEADER_STABILITY, "leader-stability", "Leader stability", "needless election",               \
       "no peer starts an election while the leader works and can be reached")                      \
+    X(CONFIGURATION, "configuration", "The configuration rule", "wrong configuration",             \
+      "a peer uses the latest configuration in its log, and leaders change it in safe steps")      \
+    X(PRE_VOTE, "pre-vote", "The pre-vote rule", "pre-vote bypassed",                              \
+      "an election needs a majority of pre-votes, and a pre-vote changes no term or vote")         \
+    X(READ_FRESHNESS, "read-freshness", "Read freshness", "stale read",                            \
+      "a read sees every entry that was committed before it began")                                \
+    X(LEASE_SAFETY, "lease-safety", "Lease safety", "lease broken",                                \
+      "no leader is elected while an earlier leader has a lease")                                  \
     X(CONSISTENT_REPORTS, "consistent-reports", "The report rule", "reports conflict",             \
       "a node's state reports do not contradict each other")
 /* X(KIND, name, title, text): other failures. `text` describes the failure. */
@@ -52,6 +60,8 @@
       "a peer rejected a valid request as invalid or stale")                                       \
     X(CLIENTS_LEFT_WAITING, "clients-left-waiting", "clients left waiting",                        \
       "clients wait for a peer that is not the leader")                                            \
+    X(LEADER_WITHOUT_QUORUM, "leader-without-quorum", "leader without quorum",                     \
+      "despite check-quorum, a leader stays although it does not hear from a majority")            \
     X(ENTRIES_NOT_SENT, "entries-not-sent", "entries not sent",                                    \
       "a leader has not sent entries that it counts as sent")                                      \
     X(BUSY_LOOP, "busy-loop", "busy loop", "a peer has nothing to do, but does not sleep")         \

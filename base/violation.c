@@ -4,6 +4,7 @@
 #include "base/control_character.h"
 #include "base/trace_event.h"
 
+#include "base/features.h"
 #include <stdio.h>
 #include <string.h>
 
@@ -138,17 +139,33 @@ static uint64_t find_number(const struct violation *violation, const char *name)
 static void expand(struct out *out, const struct violation *violation, const char *text)
 {
     for (const char *open; (open = strchr(text, '{')) != NULL; text = strchr(open, '}') + 1) {
-        char name[16] = "", format[8] = "";
-        sscanf(open, "{%15[a-z_].%7[a-z]", name, format);
+        char name[24] = "", format[8] = "";
+        sscanf(open, "{%23[a-z_].%7[a-z]", name, format);
         out_add(out, "%.*s", (int)(open - text), text);
 
         if (strcmp(name, "subject") == 0) out_add(out, "%s", violation->subject);
         else if (strcmp(name, "detail") == 0) out_add(out, "%s", violation->detail);
         else if (strcmp(name, "entry") == 0) add_entry(out, &violation->entry, format);
         else if (strcmp(name, "other_entry") == 0) add_entry(out, &violation->other_entry, format);
+        else if (strcmp(name, "configuration") == 0)
+            configuration_print(out, &violation->configuration);
+        else if (strcmp(name, "other_configuration") == 0)
+            configuration_print(out, &violation->other_configuration);
         else add_number(out, find_number(violation, name), format);
     }
     out_add(out, "%s", text);
+}
+
+static void add_clock(struct out *out, const struct clock_finding *clock)
+{
+    if (clock->state == CLOCKS_WITHIN_BOUND)
+        out_add(out, "; all clocks were within the %u%% that leases allow", LEASE_DRIFT_PERCENT);
+    else if (clock->state == CLOCK_SKEWED)
+        out_add(out, "; the clock of peer %u was off by %+g%%, but leases allow only %u%%",
+                clock->peer, ((double)clock->rate_ppm - PPM) * 100 / PPM, LEASE_DRIFT_PERCENT);
+    else if (clock->state == CLOCK_JUMPED)
+        out_add(out, "; `timeout` made the clock of peer %u jump, which leases do not allow",
+                clock->peer);
 }
 
 struct violation_text violation_describe(const struct violation *violation)
@@ -166,6 +183,10 @@ struct violation_text violation_describe(const struct violation *violation)
         out_add(&out, ", peer %u has ", violation->other_entry.holder);
         add_entry(&out, &violation->other_entry, "");
     }
+
+    if (violation->configuration.index != 0 && strstr(text, "{configuration}") == NULL)
+        expand(&out, violation, " ({configuration})");
+    add_clock(&out, &violation->clock);
 
     bool has_remark = violation->detail[0] != '\0' && strstr(text, "{detail}") == NULL;
     if (has_remark) out_add(&out, " (%s)", violation->detail);

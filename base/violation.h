@@ -19,6 +19,10 @@
     X(TOO_FEW_VOTES, ELECTION_SAFETY,                                                              \
       "peer {peer} became leader of term {term} with {count.votes}; {needed} of {total} are "      \
       "needed")                                                                                    \
+    X(VOTE_NOT_CAST, ELECTION_SAFETY,                                                              \
+      "peer {peer} counts a vote of peer {other} for term {term}, which was never sent")           \
+    X(NON_VOTER_CAMPAIGNS, ELECTION_SAFETY,                                                        \
+      "peer {peer} starts an election for term {term}, but is not one of the {configuration}")     \
     X(VOTED_TWICE, ONE_VOTE, "peer {peer} voted for {vote} and for {other_vote} in term {term}")   \
     X(VOTE_FORGOTTEN, ONE_VOTE,                                                                    \
       "peer {peer} voted for {vote} in term {term}, but has no vote after a restart")              \
@@ -91,6 +95,9 @@
       "peer {peer} has a snapshot up to {index}, but only {other_index} is committed")             \
     X(WRONG_SNAPSHOT, SNAPSHOT_MATCHING,                                                           \
       "peer {peer} has a wrong snapshot up to index {index} term {term}")                          \
+    X(SNAPSHOT_CONFIGURATION, SNAPSHOT_MATCHING,                                                   \
+      "peer {peer} takes {configuration} from its snapshot, but the entries up to index {index} "  \
+      "give {other_configuration}")                                                                \
     X(COMMIT_DECREASED, COMMIT_DURABILITY,                                                         \
       "the commit index of peer {peer} decreased from {index} to {other_index}")                   \
     X(DELETES_KNOWN_COMMIT, COMMIT_DURABILITY,                                                     \
@@ -166,6 +173,44 @@
     X(NEEDLESS_TIMEOUT, LEADER_STABILITY,                                                          \
       "peer {peer} times out in term {term} despite {count} fault-free ms under leader "           \
       "{other}")                                                                                   \
+    X(SUPPORTS_RIVAL, LEADER_STABILITY,                                                            \
+      "peer {peer} helps peer {vote} to start term {term}, {count} ms after it heard from leader " \
+      "{other}")                                                                                   \
+    X(LEADER_YIELDS, LEADER_STABILITY, "leader {peer} helps peer {vote} to start term {term}")     \
+    X(NEEDLESS_STEP_DOWN, LEADER_STABILITY,                                                        \
+      "leader {peer} steps down in term {term}, but is in contact with a majority: {peers.set}")   \
+    X(TRANSFER_NOT_REQUESTED, LEADER_STABILITY,                                                    \
+      "peer {peer} claims a transfer for term {term}, but no leader has told it to take over")     \
+    X(WRONG_CONFIGURATION, CONFIGURATION,                                                          \
+      "peer {peer} uses {configuration}, but its log gives {other_configuration}")                 \
+    X(USES_DELETED_CONFIGURATION, CONFIGURATION,                                                   \
+      "peer {peer} has deleted index {index}, but still uses its {configuration}")                 \
+    X(CHANGES_OVERLAP, CONFIGURATION,                                                              \
+      "leader {peer} appends {configuration} at index {index}, before it knows that the "          \
+      "configuration at index {other_index} is committed")                                         \
+    X(CHANGES_BEFORE_OWN_COMMIT, CONFIGURATION,                                                    \
+      "leader {peer} appends {configuration} at index {index}, before it has committed an entry "  \
+      "of term {term}")                                                                            \
+    X(CHANGE_TOO_LARGE, CONFIGURATION,                                                             \
+      "leader {peer} goes from {other_configuration} to {configuration} in one step, at index "    \
+      "{index}")                                                                                   \
+    X(TOO_FEW_PRE_VOTES, PRE_VOTE,                                                                 \
+      "peer {peer} starts an election for term {term} with {count} of {total} pre-votes; "         \
+      "{needed} are needed")                                                                       \
+    X(PRE_VOTE_NOT_CAST, PRE_VOTE,                                                                 \
+      "peer {peer} counts a pre-vote of peer {other} for term {term}, which was never sent")       \
+    X(PRE_VOTE_CHANGES_STATE, PRE_VOTE,                                                            \
+      "a pre-vote request of peer {other} moves peer {peer} from term {other_term} with "          \
+      "{other_vote.vote} to term {term} with {vote.vote}")                                         \
+    X(STALE_READ, READ_FRESHNESS,                                                                  \
+      "peer {peer} answers a read from its state at index {other_index}, but {entry} was "         \
+      "committed before the read began")                                                           \
+    X(LEASES_OVERLAP, LEASE_SAFETY,                                                                \
+      "peer {peer} still has a lease for term {term} when peer {other} becomes leader of term "    \
+      "{other_term}")                                                                              \
+    X(BREAKS_LEASE, LEASE_SAFETY,                                                                  \
+      "peer {peer} helps peer {vote} to start term {term}, {count} ms after it renewed the lease " \
+      "of leader {other}")                                                                         \
     X(FALSE_REPORT, CONSISTENT_REPORTS, "peer {peer} {detail}")                                    \
     X(STEP_FAILED, UNMET_EXPECTATION, "line {line}: {subject}: {detail}")                          \
     X(RUN_FAILED, UNMET_EXPECTATION, "{subject}: {detail}")                                        \
@@ -175,6 +220,9 @@
     X(REQUEST_REJECTED, REQUEST_REJECTED, "a peer answers client {client}: {detail}")              \
     X(CLIENTS_WAIT, CLIENTS_LEFT_WAITING,                                                          \
       "peer {peer} is not the leader, but {count} clients wait for it")                            \
+    X(LEADS_WITHOUT_QUORUM, LEADER_WITHOUT_QUORUM,                                                 \
+      "peer {peer} still leads term {term}, but has been in contact with only {count} of {total} " \
+      "voters for an election timeout")                                                            \
     X(ENTRIES_NOT_SENT, ENTRIES_NOT_SENT, "peer {peer} has not sent all entries to peer {other}")  \
     X(BUSY_LOOP, BUSY_LOOP, "peer {peer} has nothing to do, but does not sleep")                   \
     X(FAILED_DISK_IGNORED, FAILED_DISK_IGNORED, "peer {peer} cannot write, but receives packets")  \
@@ -214,6 +262,14 @@ struct named_entry {
     struct preview_entry command; /* its text is "" if it is unknown */
 };
 
+/* What is known about the clocks, on which leases depend. */
+enum clock_verdict { CLOCKS_IRRELEVANT, CLOCKS_WITHIN_BOUND, CLOCK_SKEWED, CLOCK_JUMPED };
+struct clock_finding {
+    uint16_t state; /* enum clock_verdict */
+    uint16_t peer;
+    uint32_t rate_ppm; /* for CLOCK_SKEWED */
+};
+
 /* Members that the reason does not name are 0. Explanations start their search at `peer`, `term`
  * and `index`, so those are the ones at fault. */
 struct violation {
@@ -227,6 +283,8 @@ struct violation {
     uint64_t client, command;
     peer_set peers;
     struct named_entry entry, other_entry;
+    struct configuration configuration, other_configuration;
+    struct clock_finding clock;
     /* the events that contradict each other, if check/safety.h found them; they may be the same */
     struct trace_event first, second;
 

@@ -38,6 +38,11 @@ void safety_free(struct safety *safety)
     free(safety);
 }
 
+void safety_set_rules(struct safety *safety, struct safety_rules rules)
+{
+    safety->rules = rules;
+}
+
 bool report_violation(struct safety *safety, const struct trace_event *first,
                       const struct violation *violation)
 {
@@ -88,19 +93,6 @@ static bool check_term(struct safety *safety, const struct trace_event *event)
                                            .other_term = event->term);
     if (event->kind == TRACE_STARTED) violation.reason = VIOLATION_TERM_FORGOTTEN;
     return report_violation(safety, &before, &violation);
-}
-
-static bool check_election(struct safety *safety, const struct trace_event *event)
-{
-    if (event->kind != TRACE_BECAME_LEADER) return false;
-    struct leadership *leadership = find_or_add_leadership(safety, event->term);
-    if (leadership->leader.self == 0) leadership->leader = *event;
-    if (leadership->leader.self != event->self)
-        return REPORT(safety, &leadership->leader, TWO_WINNERS, .peer = leadership->leader.self,
-                      .other = event->self, .term = event->term);
-    if (event->votes > event->voters / 2) return false;
-    return REPORT(safety, event, TOO_FEW_VOTES, .peer = event->self, .term = event->term,
-                  .count = event->votes, .needed = event->voters / 2 + 1, .total = event->voters);
 }
 
 /* Return the peer that the event reports a vote for, or PEER_NONE if there is no vote. */
@@ -247,6 +239,27 @@ void safety_events_missed(struct safety *safety, uint32_t self)
     safety->peers[self].has_all_events = safety->durable[self].has_all_events = false;
     safety->peers[self].is_commit_known = safety->durable[self].is_commit_known = false;
     safety->disks[self].known = false;
+    safety->quorums[self].is_known = false;
+}
+
+static void remember_clock(struct safety *safety, const struct trace_event *event)
+{
+    const uint64_t bound_ppm = LEASE_DRIFT_PERCENT * (PPM / 100);
+    if (event->kind == TRACE_TIMEOUT_FORCED && safety->clock.state != CLOCK_SKEWED)
+        safety->clock = (struct clock_finding){ .state = CLOCK_JUMPED, .peer = event->self };
+    if (event->kind == TRACE_SKEWED && (event->a < PPM - bound_ppm || event->a > PPM + bound_ppm))
+        safety->clock = (struct clock_finding){ CLOCK_SKEWED, event->other, (uint32_t)event->a };
+}
+
+void safety_blame_clock(const struct safety *safety, struct violation *violation)
+{
+    bool may_be_clock = violation->reason == VIOLATION_LEASES_OVERLAP ||
+                        violation->reason == VIOLATION_STALE_READ ||
+                        violation->reason == VIOLATION_WRONG_ANSWER;
+    if (!may_be_clock || safety->rules.features.reads != READS_LEASE) return;
+
+    violation->clock = safety->clock;
+    if (violation->clock.peer == PEER_NONE) violation->clock.state = CLOCKS_WITHIN_BOUND;
 }
 
 bool safety_check_event(struct safety *safety, const struct trace_event *original,
@@ -270,8 +283,13 @@ bool safety_check_event(struct safety *safety, const struct trace_event *origina
         check_node_report,
         check_node_keeps_commits,
         check_learned_commit,
+        check_candidacy,
+        check_change,
+        check_configuration_in_log,
     };
+    remember_clock(safety, event);
     if (event->self == 0 || event->self > PEER_MAX) return false;
+
     safety->event = event;
     safety->violation = violation;
     safety->is_violated = false;
@@ -284,5 +302,6 @@ bool safety_check_event(struct safety *safety, const struct trace_event *origina
     /* keep going after a violation, because every check must record the event */
     for (size_t i = 0; i < COUNT(checks); i++) checks[i](safety, event);
     remember_disk(safety, event);
+    remember_quorum(safety, event);
     return safety->is_violated;
 }

@@ -23,6 +23,9 @@
  *        store-first: everything that a peer promises (a vote, its candidacy, an acknowledgment, a
  *          term) is on its disk before the message is sent, and still there after a restart
  *          [R §5.1, Fig.2]
+ *        configuration: a peer does not use a deleted configuration, and a leader appends one only
+ *          if that is safe [T §4]
+ *        pre-vote: an election follows a quorum of pre-votes, or TimeoutNow [T §9.6]
  *        consistent-reports: the state reports of a user's node (--node) do not contradict each
  *          other.
  * Leaves reading the events to its callers, and some rules to sim/oracle.h, which sees disks and
@@ -45,24 +48,39 @@
  *             crash may be missing even if safety_events_missed was not called
  *        (Y6) a user's node does not say who voted for it (BECAME_LEADER with 0 votes), or which
  *             peers have an entry that it commits (COMMITTED with 0 holders). The checker infers
- *             this from the other nodes' events, which must come first. */
+ *             this from the other nodes' events, which must come first
+ *        (Y7) each majority is a quorum of the peer's latest CONFIGURED or CONFIGURATION_LOADED
+ *             event. If there is none, or one may have been missed, only counts are compared. */
 #ifndef CHECK_SAFETY_H
 #define CHECK_SAFETY_H
 
+#include "base/features.h"
 #include "base/violation.h"
 
 #define SAFETY_APPLIED_MAX 65536u
 
 struct safety;
 
+/* The rules that not every correct Raft follows. A new checker has none of them. */
+struct safety_rules {
+    struct features features;
+    /* Peers use a configuration as soon as it is in their log, and change it as in [T §4]. */
+    bool has_thesis_membership;
+};
+
 /* Return a new checker, or NULL if out of memory. */
 struct safety *safety_new(void);
 void safety_free(struct safety *safety);
+void safety_set_rules(struct safety *safety, struct safety_rules rules);
 /* Check one event. Return true and fill `violation` if it contradicts an earlier one. Events from
- * the supervisor (self 0) are ignored. */
+ * the supervisor (self 0) never do. */
 bool safety_check_event(struct safety *safety, const struct trace_event *event,
                         struct violation *violation);
 /* Report that events of this peer were lost between its last event and its next one (Y5). */
 void safety_events_missed(struct safety *safety, uint32_t self);
+
+/* If the peers use leases and a clock could explain `violation`, say whether a clock has left the
+ * bound at any time. */
+void safety_blame_clock(const struct safety *safety, struct violation *violation);
 
 #endif

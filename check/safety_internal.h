@@ -1,12 +1,13 @@
 /* check/safety_internal.h - private declarations of the safety checker. check/safety.c checks
- * terms, votes, commit indexes and states, check/safety_log.c checks logs and promises, and
- * check/safety_node.c fills in details missing from the events of a user's nodes. Only these files
- * include it. */
+ * terms, votes, commit indexes and states, check/safety_log.c checks logs and promises,
+ * check/safety_quorum.c checks elections and configurations, and check/safety_node.c fills in
+ * details missing from the events of a user's nodes. Only these files include it. */
 #ifndef CHECK_SAFETY_INTERNAL_H
 #define CHECK_SAFETY_INTERNAL_H
 
 #include "base/hash_table.h"
 #include "base/text.h"
+#include "check/quorum.h"
 #include "check/safety.h"
 
 /* Number of indexes for which the checker remembers log ends (up to two terms per index). */
@@ -62,7 +63,22 @@ struct counted_commits {
     struct trace_event earlier;
 };
 
+/* The configuration of a running peer, and the votes that it has counted. */
+struct observed_quorum {
+    bool is_known; /* false if `latest` is empty or may be outdated */
+    struct trace_event latest;
+    peer_set previous_voters;
+    struct trace_event
+        deletion; /* the event that has deleted `latest`; its `self` is 0 if none has */
+    uint64_t start_commit_index; /* the end of the snapshot with which the peer started */
+    peer_set votes, pre_votes;
+    bool is_taking_over; /* true between TimeoutNow and the election */
+};
+
 struct safety {
+    struct safety_rules rules;
+    struct clock_finding clock; /* the latest clock that has left the bound of leases */
+    struct observed_quorum quorums[PEER_MAX + 1];
     struct vote *votes;
     /* all leaderships: a hash table by term, and the newest one */
     struct leadership *leaderships, *newest;
@@ -94,9 +110,25 @@ bool report_violation(struct safety *safety, const struct trace_event *first,
 /* Return the leadership record of this term. Create it if it does not exist. */
 struct leadership *find_or_add_leadership(struct safety *safety, uint64_t term);
 
+/* ---- defined in safety_quorum.c ---- */
+/* Return the last configuration of a peer. If it has never reported one, peers 1..voters vote. */
+struct configuration configuration_of(const struct safety *safety, uint32_t id, uint64_t voters);
+/* Return true if the peer reports configurations, but its latest one may have been missed. */
+bool is_configuration_outdated(const struct safety *safety, uint32_t id);
+/* Report `reason` unless `set` is a quorum for the peer of the current event, which has `voters`
+ * voters (Y7). */
+bool check_is_quorum(struct safety *safety, const struct trace_event *first,
+                     enum violation_reason reason, peer_set set, uint64_t voters);
+bool check_election(struct safety *safety, const struct trace_event *event);
+bool check_candidacy(struct safety *safety, const struct trace_event *event);
+bool check_change(struct safety *safety, const struct trace_event *event);
+bool check_configuration_in_log(struct safety *safety, const struct trace_event *event);
+/* Record configurations and counted votes. Call this after all checks. */
+void remember_quorum(struct safety *safety, const struct trace_event *event);
+
 /* Fill in details missing from the event of a user's node, using other nodes' reports (Y6). Defined
  * in safety_node.c. */
-void complete_event(const struct safety *safety, struct trace_event *event);
+void complete_event(struct safety *safety, struct trace_event *event);
 /* Check commit-durability: a node keeps a committed entry, even before it learns of the commit
  * [R §5.4]. */
 bool check_node_keeps_commits(struct safety *safety, const struct trace_event *event);

@@ -54,14 +54,12 @@ bool check_commit_quorum(struct safety *safety, const struct trace_event *event)
     if (event->kind != TRACE_COMMITTED || event->index_term == 0) return false;
     const struct leadership *leadership = find_or_add_leadership(safety, event->term);
     const struct trace_event *first = leadership->leader.self != 0 ? &leadership->leader : event;
-    uint32_t peers = (uint32_t)MIN_OF(event->peers, (uint64_t)PEER_MAX);
-    uint32_t holder_count = peer_count(event->holders & peers_up_to(peers));
     if (event->index_term != event->term)
         return REPORT(safety, first, COMMITS_OLD_TERM, .peer = event->self, .term = event->term,
                       .index = event->index, .other_term = event->index_term);
-    if (holder_count <= peers / 2)
-        return REPORT(safety, first, TOO_FEW_HOLDERS, .peer = event->self, .index = event->index,
-                      .count = holder_count, .total = peers);
+    if (check_is_quorum(safety, first, VIOLATION_TOO_FEW_HOLDERS, event->holders, event->peers))
+        return true;
+
     if (peer_in(event->holders, event->self) && disk->known &&
         disk->event.last_index < event->index) {
         const struct trace_event stored = disk->event;

@@ -36,21 +36,43 @@ static bool may_have_entry(const struct safety *safety, uint32_t id, uint64_t in
            (disk->event.last_term >= term || disk->event.last_term == 0);
 }
 
-void complete_event(const struct safety *safety, struct trace_event *event)
+/* Return the voters of a node, which has `count` of them unless it reports configurations. */
+static peer_set voters_of(const struct safety *safety, uint32_t id, uint64_t count)
 {
-    uint32_t peers =
-        (uint32_t)MIN_OF(event->kind == TRACE_COMMITTED ? event->peers : event->voters, PEER_MAX);
-    if (event->kind == TRACE_BECAME_LEADER && event->votes == 0) {
-        for (uint32_t id = 1; id <= peers; id++)
-            event->votes += has_voted_for(safety, id, event->term, event->self);
-        /* if a node does not even report its own vote, assume that nodes report no votes at all */
-        if (find_vote(safety, event->self, event->term) == NULL) event->votes = peers;
-    }
-    if (event->kind != TRACE_COMMITTED || event->holders != 0) return;
+    struct configuration configuration = configuration_of(safety, id, count);
+    return configuration_voters(&configuration);
+}
+
+static void complete_election(struct safety *safety, struct trace_event *event)
+{
+    peer_set voters = voters_of(safety, event->self, event->voters), votes = 0;
+    for (uint32_t id = 1; id <= PEER_MAX; id++)
+        if (peer_in(voters, id) && has_voted_for(safety, id, event->term, event->self))
+            votes |= peer_bit(id);
+
+    /* if a node does not even report its own vote, assume that nodes report no votes at all */
+    if (find_vote(safety, event->self, event->term) == NULL) votes = voters;
+
+    safety->quorums[event->self].votes = votes;
+    event->votes =
+        is_configuration_outdated(safety, event->self) ? event->voters : peer_count(votes);
+}
+
+static void complete_commit(const struct safety *safety, struct trace_event *event)
+{
     event->extra |= COMMIT_HOLDERS_GUESSED;
-    for (uint32_t id = 1; id <= peers; id++)
+    for (uint32_t id = 1; id <= PEER_MAX; id++)
         if (may_have_entry(safety, id, event->index, event->index_term))
             event->holders |= peer_bit(id);
+
+    /* any of these peers may be the only voter by now */
+    if (is_configuration_outdated(safety, event->self)) event->peers = 1;
+}
+
+void complete_event(struct safety *safety, struct trace_event *event)
+{
+    if (event->kind == TRACE_BECAME_LEADER && event->votes == 0) complete_election(safety, event);
+    if (event->kind == TRACE_COMMITTED && event->holders == 0) complete_commit(safety, event);
 }
 
 /* Remember which nodes certainly have the entry that a leader has just committed. */
@@ -103,14 +125,19 @@ bool check_learned_commit(struct safety *safety, const struct trace_event *event
                       .index = event->index, .term = event->index_term,
                       .other_term = safety->committing->term);
 
-    uint32_t peers = (uint32_t)MIN_OF(event->peers, PEER_MAX), holders = 0;
-    for (uint32_t id = 1; id <= peers; id++)
-        holders +=
-            !safety->disks[id].known || may_have_entry(safety, id, event->index, event->index_term);
-    if (!is_new || holders > peers / 2) return false;
+    if (!is_new) return false;
 
-    return REPORT(safety, event, TOO_FEW_HOLDERS, .peer = event->self, .index = event->index,
-                  .count = holders, .total = peers);
+    peer_set holders = 0;
+    for (uint32_t id = 1; id <= PEER_MAX; id++)
+        if (!safety->disks[id].known || may_have_entry(safety, id, event->index, event->index_term))
+            holders |= peer_bit(id);
+
+    /* the leader's configuration has decided, and this node may not have it yet */
+    uint32_t leader = find_or_add_leadership(safety, event->term)->leader.self;
+    struct configuration leaders = configuration_of(safety, leader, event->peers);
+    if (is_configuration_outdated(safety, leader) || quorum_is_met(&leaders, holders)) return false;
+
+    return check_is_quorum(safety, event, VIOLATION_TOO_FEW_HOLDERS, holders, event->peers);
 }
 
 bool check_node_report(struct safety *safety, const struct trace_event *event)

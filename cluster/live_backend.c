@@ -260,6 +260,7 @@ static bool check_history(void *state, struct verdict *verdict)
     verdict->err = checker_process_poll(&live->checker, &verdict->linearizable, &verdict->report);
     if (verdict->err == ERR_EMPTY) return false;
     verdict->violation = live->checker.violation;
+    safety_blame_clock(trace_monitor_safety(live->supervisor->monitor), &verdict->violation);
     live->check_state = CHECK_IDLE;
     return true;
 }

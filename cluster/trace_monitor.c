@@ -31,6 +31,10 @@ struct trace_monitor *trace_monitor_open(struct cluster *cluster,
     monitor->columns.peers = cluster->config.slots;
     monitor->safety = safety_new();
     CHECK(monitor->safety != NULL);
+    if (cluster->config.node_command == NULL)
+        safety_set_rules(monitor->safety, (struct safety_rules){ cluster->config.settings.features,
+                                                                 .has_thesis_membership = true });
+
     monitor->logs_messages = config->log != NULL && (config->topics >> TOPIC_MESSAGE) & 1;
     trace_merge_open(&monitor->traces, cluster->region, monitor->logs_messages);
     return monitor;
@@ -45,6 +49,11 @@ void trace_monitor_close(struct trace_monitor *monitor)
 uint64_t trace_monitor_count(const struct trace_monitor *monitor, enum trace_kind kind)
 {
     return monitor->counts[kind];
+}
+
+const struct safety *trace_monitor_safety(const struct trace_monitor *monitor)
+{
+    return monitor->safety;
 }
 
 /* Write the event to the log, the trace file, or both. */

@@ -33,6 +33,8 @@ void trace_monitor_poll(struct trace_monitor *monitor);
 void trace_monitor_close(struct trace_monitor *monitor);
 /* Return how many events of this kind have been seen, each with its trace_weight(). */
 uint64_t trace_monitor_count(const struct trace_monitor *monitor, enum trace_kind kind);
+/* Return the checker, which the monitor owns. */
+const struct safety *trace_monitor_safety(const struct trace_monitor *monitor);
 /* Print a binary trace file as text, one event per line. `peers` is the size of the cluster. */
 void trace_monitor_print(FILE *trace, uint32_t peers, FILE *file);
 

@@ -69,7 +69,7 @@ grep -nE '\b(x?(malloc|calloc|realloc|reallocarray|strn?dup)|array_reserve|free|
 # Mark other arithmetic of the same shape with the comment "not a quorum".
 size='(slots|peers|voters|peers\.length)\b'
 grep -nE "$size\)? / 2 \+ 1|[<>]=? \(?[a-z_>.-]*$size( - 1\))? / 2|(\b2 \* [a-z_>.()-]+|\* 2) [<>]=? [a-z_>.(-]*$size" \
-    $(echo "$files" | grep -E '^(record|viz|cluster|fault)/') viz/export/*.js | grep -v 'not a quorum' |
+    $(echo "$files" | grep -E '^(record|viz|cluster|fault|check)/|^sim/[^/]*$') viz/export/*.js | grep -v 'not a quorum' |
     sed 's|^|use base/configuration.h for majorities: |' >>"$found"
 # Only the core assigns to the members of struct raft.
 grep -nE '(\braft->|(peer|exec)->raft\.|machine->peer\.raft\.)[][a-z_.]+ ?([-+|&]?= |\+\+|--)' \

@@ -58,6 +58,18 @@ uint64_t stored_term(const struct disk_contents *disk, uint64_t index)
     return index >= 1 && index <= disk->count ? disk->log[index - 1].entry.term : 0;
 }
 
+static uint64_t configuration_index(const struct disk_contents *disk, uint64_t index)
+{
+    return index > 0 ? disk->log[index - 1].configuration_index : 0;
+}
+
+void stored_configuration(const struct disk_contents *disk, uint64_t index,
+                          struct configuration *configuration)
+{
+    uint64_t at = configuration_index(disk, index);
+    if (at != 0) configuration_from_entry(&disk->log[at - 1].entry, at, configuration);
+}
+
 void disk_contents_append(struct disk_contents *disk, struct entry_pool *pool,
                           const struct entry *entry)
 {
@@ -69,6 +81,9 @@ void disk_contents_append(struct disk_contents *disk, struct entry_pool *pool,
     stored->entry = *entry;
     stored->entry.data = data->data;
     stored->prefix_hash = XXH3_64bits(parts, sizeof(parts));
+    stored->configuration_index = entry->kind == ENTRY_CONFIGURATION
+                                      ? disk->count
+                                      : configuration_index(disk, disk->count - 1);
 }
 
 void disk_contents_save_undo(struct disk_contents *disk, const struct disk_save *save)

@@ -4,12 +4,14 @@
 #ifndef SIM_DISK_CONTENTS_H
 #define SIM_DISK_CONTENTS_H
 
+#include "base/configuration.h"
 #include "base/rng.h"
 #include "node/storage/disk.h"
 
 struct stored_entry {
-    struct entry entry;   /* a log entry, whose data is owned by a struct entry_pool */
-    uint64_t prefix_hash; /* hash of this entry and all entries before it */
+    struct entry entry;           /* a log entry, whose data is owned by a struct entry_pool */
+    uint64_t prefix_hash;         /* hash of this entry and all entries before it */
+    uint64_t configuration_index; /* the latest configuration entry up to this one, or 0 */
 };
 struct disk_contents {
     uint64_t term;
@@ -32,6 +34,10 @@ void disk_contents_free(struct disk_contents *disk);
 void entry_pool_free(struct entry_pool *pool);
 /* Return the term of an entry, or 0 if the log does not contain the entry. */
 uint64_t stored_term(const struct disk_contents *disk, uint64_t index);
+/* Get the latest configuration up to `index`, which is at most disk->count. Leave *configuration
+ * unchanged if there is none. */
+void stored_configuration(const struct disk_contents *disk, uint64_t index,
+                          struct configuration *configuration);
 /* Append a copy of an entry. */
 void disk_contents_append(struct disk_contents *disk, struct entry_pool *pool,
                           const struct entry *entry);

@@ -3,6 +3,7 @@
 #include "sim/machine_internal.h"
 
 #include "base/exit_code.h"
+#include "sim/leader_checks.h"
 #include "sim/machine_checks.h"
 
 #include <errno.h>
@@ -10,17 +11,10 @@
 #include <stdlib.h>
 #include <string.h>
 
-enum { HEALTHY_TIMEOUTS = 5 };
 /* delay before the next turn if a turn leaves work unfinished */
 static const uint64_t NEXT_TURN_NS = 50 * NS_PER_US;
 
 /* ---- time ---- */
-
-static uint64_t peer_time_ns(const struct machine *machine, uint64_t ns)
-{
-    uint64_t elapsed_ns = ns - machine->clock_base_world_ns, rate = machine->rate_ppm;
-    return machine->clock_base_local_ns + elapsed_ns / PPM * rate + elapsed_ns % PPM * rate / PPM;
-}
 
 static uint64_t world_time_ns(const struct machine *machine, uint64_t local_ns)
 {
@@ -35,8 +29,8 @@ bool machine_set_clock_rate(struct machine *machine, uint32_t rate_ppm)
     struct world *world = machine->world;
     bool changed = rate_ppm != machine->rate_ppm;
     uint64_t due_ns =
-        machine->wake_ns == TIME_NEVER ? TIME_NEVER : peer_time_ns(machine, machine->wake_ns);
-    machine->clock_base_local_ns = peer_time_ns(machine, world->now_ns);
+        machine->wake_ns == TIME_NEVER ? TIME_NEVER : machine_local_ns(machine, machine->wake_ns);
+    machine->clock_base_local_ns = machine_local_ns(machine, world->now_ns);
     machine->clock_base_world_ns = world->now_ns;
     machine->rate_ppm = rate_ppm;
     machine->wake_ns = world_time_ns(machine, due_ns);
@@ -153,29 +147,11 @@ void machine_kill(struct machine *machine)
 
 /* ---- events ---- */
 
-static void check_stable(struct machine *machine, const struct trace_event *event)
-{
-    struct world *world = machine->world;
-    uint64_t since_ns = MAX_OF(world->healthy_since_ns, world->elected_at_ns);
-    if (event->kind == TRACE_BECAME_LEADER) {
-        world->elected_at_ns = world->now_ns;
-        world->elected_peer = machine->id;
-    }
-    bool times_out = event->kind == TRACE_BECAME_CANDIDATE && event->waited_ns > 0;
-    if (!times_out || world->healthy_since_ns == TIME_NEVER) return;
-    if (world->now_ns - since_ns < HEALTHY_TIMEOUTS * world->config.raft.election_max_ns) return;
-    const struct machine *leader = &world->machines[world->elected_peer];
-    if (!leader->up || machine_status(leader).role != LEADER || leader == machine) return;
-    if (leader->paused_ns > world->now_ns) return;
-    ORACLE_REPORT(&world->oracle, NEEDLESS_TIMEOUT, .peer = machine->id, .term = event->term,
-                  .count = (world->now_ns - since_ns) / NS_PER_MS, .other = leader->id);
-}
-
 void machine_publish_event(struct machine *machine, struct trace_event event)
 {
     struct world *world = machine->world;
     oracle_check_event(&world->oracle, &event);
-    check_stable(machine, &event);
+    leader_checks_event(machine, &event);
     if (event.kind == TRACE_STARTED) event.incarnation = (uint32_t)machine->starts;
     if (event.kind == TRACE_LEASE && event.deadline_ns != 0)
         event.deadline_ns = world_time_ns(machine, event.deadline_ns);
@@ -318,6 +294,7 @@ static void publish_turn(struct machine *machine)
     struct peer_status status = peer_status(peer);
     oracle_check_commits(&world->oracle, &status, machine->commit_seen);
     oracle_check_state(&world->oracle, &status);
+    oracle_check_configuration(&world->oracle, &status);
     machine->commit_seen = status.commit_index;
     machine_check_match(machine);
 }
@@ -342,6 +319,7 @@ static uint64_t run_turn(struct machine *machine, uint64_t local_ns)
         world->running = machine->id; /* stays set if a CHECK fails */
         uint64_t next_ns = peer_turn(&machine->peer, local_ns, random);
         world->running = 0;
+        oracle_note_configuration(&world->oracle, machine->id, &machine->peer.raft.configuration);
         return next_ns;
     }
     bool was_leader = machine_status(machine).role == LEADER;
@@ -365,9 +343,9 @@ static void take_turn(struct machine *machine)
 {
     struct world *world = machine->world;
     struct peer *peer = &machine->peer;
-    uint64_t local_ns = peer_time_ns(machine, world->now_ns);
+    uint64_t local_ns = machine_local_ns(machine, world->now_ns);
     bool failing = peer->disk_errno != 0;
-    size_t per_peer_bytes = (world->peers + 1u) * sizeof(machine->bytes_sent[0]);
+    size_t per_peer_bytes = (world->slots + 1u) * sizeof(machine->bytes_sent[0]);
     machine->has_saved = machine->has_received = machine->has_truncated = false;
     machine->events_published = 0;
     machine->bytes_read = 0;
@@ -423,14 +401,14 @@ void machine_run(struct machine *machine)
 static err_t start_node(struct machine *machine, uint64_t local_ns, uint64_t random)
 {
     struct world *world = machine->world;
-    struct virtual_node_config config = { .mirror = { machine->id, world->peers,
+    struct virtual_node_config config = { .mirror = { machine->id, world->slots,
                                                       machine_node_observer(machine) },
                                           .net = machine_net(machine),
                                           .on_kill_point = reach_kill_point,
                                           .context = machine };
     err_t err = virtual_nodes_start(world->user_nodes, &config, local_ns, random);
 
-    for (uint32_t to = 1; to <= world->peers; to++)
+    for (uint32_t to = 1; to <= world->slots; to++)
         network_link(&world->network, machine->id, to)->state.keeps_order =
             virtual_nodes_traits(world->user_nodes)->needs_order;
     return err;
@@ -451,7 +429,7 @@ void machine_start(struct machine *machine)
                          disk_release, disk_close, machine };
     struct net net = machine_net(machine);
     machine->hooks = bug_install(world->bug, &machine->peer, &disk, &net, &config);
-    uint64_t local_ns = peer_time_ns(machine, world->now_ns), random = rng_next(&world->rng);
+    uint64_t local_ns = machine_local_ns(machine, world->now_ns), random = rng_next(&world->rng);
     machine->starts++;
     machine->commit_seen = 0;
     err_t err = world->user_nodes == NULL
@@ -470,6 +448,7 @@ void machine_start(struct machine *machine)
     machine->peer.context = machine;
     machine->up = true;
     machine->match_term = 0;
+    leader_checks_start(machine);
     machine->events_published = 0;
     machine->paused_ns = 0;
     machine->write_done_ns = TIME_NEVER;

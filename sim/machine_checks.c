@@ -3,6 +3,7 @@
 #include "sim/machine_checks.h"
 
 #include "base/text.h"
+#include "sim/leader_checks.h"
 
 #include <string.h>
 
@@ -62,7 +63,7 @@ static void check_limits(struct machine *machine, bool was_failing)
         peer->log_cache.bytes > peer->config.cache_bytes)
         ORACLE_REPORT(&machine->world->oracle, CACHE_TOO_LARGE, .peer = machine->id,
                       .count = peer->log_cache.bytes);
-    if (!machine->has_truncated && machine->bytes_read > SENT_MAX * world->peers + APPLIED_MAX)
+    if (!machine->has_truncated && machine->bytes_read > SENT_MAX * world->slots + APPLIED_MAX)
         ORACLE_REPORT(&machine->world->oracle, READS_TOO_MUCH, .peer = machine->id,
                       .count = machine->bytes_read);
     if (peer->disk_errno == 0 && machine->inbox.count > 0) world->counts[COUNT_TURN_FULL]++;
@@ -85,10 +86,13 @@ void machine_check_match(struct machine *machine)
     }
     for (uint32_t id = 1; id <= raft->config.slots; id++) {
         uint64_t match = raft->followers[id].match_index;
+        /* a match index starts again if its peer is removed and added */
+        if (!peer_in(machine->match_members, id)) machine->match_seen[id] = 0;
         if (match == machine->match_seen[id] || id == machine->id) continue;
         oracle_check_match(&machine->world->oracle, raft, id, machine->match_seen[id]);
         machine->match_seen[id] = match;
     }
+    machine->match_members = configuration_members(&raft->configuration);
 }
 
 void machine_check_turn(struct machine *machine, uint64_t local_ns, uint64_t due_ns,
@@ -98,4 +102,5 @@ void machine_check_turn(struct machine *machine, uint64_t local_ns, uint64_t due
     check_sleeps(machine, local_ns, due_ns);
     check_limits(machine, was_failing);
     check_sent(machine);
+    if (!was_failing) leader_checks_turn(machine);
 }

@@ -2,6 +2,7 @@
  * the oracle and to observers. */
 #include "sim/machine_internal.h"
 
+#include "sim/leader_checks.h"
 #include "sim/machine_checks.h"
 
 #include <stdlib.h>
@@ -29,8 +30,8 @@ static void trace_message(struct world *world, const struct frame *frame,
 {
     struct trace_event event;
     if (world->observer.each_message == NULL) return;
-    if (message.from < 1 || message.from > world->peers) return;
-    if (message.to < 1 || message.to > world->peers) return;
+    if (message.from < 1 || message.from > world->slots) return;
+    if (message.to < 1 || message.to > world->slots) return;
     message.time_ns = world->now_ns;
     message_event_set_frame(&message, frame);
     message_event_encode(&message, &event);
@@ -149,6 +150,8 @@ static void net_send(void *state, struct packet *packet)
 static bool net_receive(void *state, struct packet *packet)
 {
     struct machine *machine = state;
+    leader_checks_handled(machine);
+
     while (machine->inbox.count > 0) {
         free(machine->last_received);
         machine->last_received = packet_list_take(&machine->inbox);
@@ -157,7 +160,10 @@ static bool net_receive(void *state, struct packet *packet)
             machine_decode(machine->world, machine->last_received, machine->scratch, packet);
         trace_arrival(machine->world, machine->last_received,
                       valid ? TRACE_RECEIVED : TRACE_LOST_CORRUPT);
-        if (valid) return true;
+        if (!valid) continue;
+
+        leader_checks_receive(machine, &packet->frame);
+        return true;
     }
     return false;
 }

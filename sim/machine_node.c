@@ -73,6 +73,7 @@ static void check_report(void *context, const struct mirror *mirror,
     if (is_replaced) from = find_unreported_write(oracle, machine->id, log);
     write_state(machine, mirror, from);
     oracle_check_commits(oracle, &status, machine->commit_seen);
+    oracle_note_configuration(oracle, machine->id, &status.configuration);
     machine->commit_seen = status.commit_index;
 }
 

@@ -8,6 +8,21 @@
 #include "sim/snapshot_memory.h"
 #include "sim/world_state.h"
 
+/* What sim/leader_checks.c has seen of a peer's messages. Times are on the peer's clock. */
+struct contacts {
+    uint32_t leader; /* the last leader that the peer has heard from, or 0 */
+    uint64_t heard_ns;
+    /* the term and the configuration with which the peer last led, and since when */
+    uint64_t led_term, led_configuration, led_since_ns;
+    peer_set replied; /* the peers that have replied in that term */
+    uint64_t replied_ns[PEER_MAX + 1];
+    /* the vote or pre-vote request that the peer is handling, and the peer's state before it */
+    bool has_request, was_leader;
+    struct frame request;
+    uint64_t term;
+    uint32_t voted_for, reply_count;
+};
+
 struct machine {
     struct world *world;
     uint32_t id;
@@ -50,6 +65,8 @@ struct machine {
     uint64_t commit_seen; /* commit index at the last check, in the current incarnation */
     uint64_t match_term;  /* the term in which match_seen was recorded */
     uint64_t match_seen[PEER_MAX + 1];
+    peer_set match_members; /* the members when match_seen was recorded */
+    struct contacts contacts;
     /* for each peer, the last entry sent to it in the current turn */
     uint64_t last_sent_index[PEER_MAX + 1];
     struct packet_list inbox;
@@ -57,6 +74,13 @@ struct machine {
     uint64_t bytes_sent[PEER_MAX + 1], bytes_read; /* bytes sent and read during the current turn */
     struct wire_scratch *scratch;
 };
+
+/* Convert the world's time, which is not before the last change of rate, to the peer's. */
+static inline uint64_t machine_local_ns(const struct machine *machine, uint64_t ns)
+{
+    uint64_t elapsed_ns = ns - machine->clock_base_world_ns, rate = machine->rate_ppm;
+    return machine->clock_base_local_ns + elapsed_ns / PPM * rate + elapsed_ns % PPM * rate / PPM;
+}
 
 /* Return the state of the peer or the user's node on a machine that is up. */
 static inline struct peer_status machine_status(const struct machine *machine)

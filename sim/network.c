@@ -57,7 +57,7 @@ static void put_in_flight(struct network *network, struct encoded_packet *encode
 
 static bool is_peer(const struct network *network, uint32_t endpoint)
 {
-    return endpoint >= 1 && endpoint <= network->peers;
+    return endpoint >= 1 && endpoint <= network->slots;
 }
 
 struct link_outcome network_send(struct network *network, struct encoded_packet *encoded,
@@ -94,11 +94,11 @@ struct link_outcome network_send(struct network *network, struct encoded_packet 
 
 /* ---- open and close ---- */
 
-void network_open(struct network *network, uint32_t peers, uint32_t clients, uint64_t seed)
+void network_open(struct network *network, uint32_t slots, uint32_t clients, uint64_t seed)
 {
-    uint32_t endpoints = 1 + peers + clients;
+    uint32_t endpoints = 1 + slots + clients;
     size_t links = (size_t)endpoints * endpoints;
-    *network = (struct network){ .endpoints = endpoints, .peers = peers };
+    *network = (struct network){ .endpoints = endpoints, .slots = slots };
     rng_seed(&network->rng, seed, 4, 0);
     network->links = xcalloc(links, sizeof(*network->links));
     for (uint32_t from = 0; from < endpoints; from++)

@@ -33,7 +33,7 @@ struct network_link {
 
 struct network {
     uint32_t endpoints; /* number of endpoints: the supervisor (0), the peers and the clients */
-    uint32_t peers;
+    uint32_t slots;
     struct link_latency latency; /* between peers */
     struct rng rng;              /* chooses which bit of a corrupted packet to flip */
     struct network_link *links;
@@ -42,7 +42,7 @@ struct network {
     uint64_t *counts; /* the world's counters, indexed by enum run_count */
 };
 
-void network_open(struct network *network, uint32_t peers, uint32_t clients, uint64_t seed);
+void network_open(struct network *network, uint32_t slots, uint32_t clients, uint64_t seed);
 void network_close(struct network *network);
 struct network_link *network_link(const struct network *network, uint32_t from, uint32_t to);
 /* Encode a packet. The caller owns the result. */

@@ -3,6 +3,7 @@
 #include "sim/oracle.h"
 
 #include "base/hash_table.h"
+#include "check/quorum.h"
 #include "node/entry_text.h"
 
 #include <stdlib.h>
@@ -16,22 +17,34 @@ struct known_entry {
     UT_hash_handle hh;
 };
 
-void oracle_open(struct oracle *oracle, uint32_t peers)
+void oracle_open(struct oracle *oracle, const struct raft_config *config)
 {
+    uint32_t slots = config->slots;
     memset(oracle, 0, sizeof(*oracle));
-    oracle->peers = peers;
+    oracle->slots = slots;
+    oracle->initial = configuration_initial(config->voters != 0 ? config->voters : slots);
+
     oracle->safety = safety_new();
-    oracle->disks = xcalloc(peers + 1u, sizeof(*oracle->disks));
-    oracle->votes = xcalloc(peers + 1u, sizeof(*oracle->votes));
     CHECK(oracle->safety != NULL);
-    for (uint32_t id = 0; id <= peers; id++) disk_contents_init(&oracle->disks[id]);
+    safety_set_rules(oracle->safety,
+                     (struct safety_rules){ config->features, .has_thesis_membership = true });
+
+    oracle->disks = xcalloc(slots + 1u, sizeof(*oracle->disks));
+    oracle->votes = xcalloc(slots + 1u, sizeof(*oracle->votes));
+    for (uint32_t id = 0; id <= slots; id++) disk_contents_init(&oracle->disks[id]);
     oracle->commits = array_reserve(NULL, &oracle->commit_capacity, 0, sizeof(*oracle->commits));
+}
+
+void oracle_use_nodes(struct oracle *oracle, struct safety_rules rules)
+{
+    oracle->has_user_nodes = true;
+    safety_set_rules(oracle->safety, rules);
 }
 
 void oracle_close(struct oracle *oracle)
 {
     HASH_FREE(oracle->known_entries);
-    for (uint32_t id = 0; id <= oracle->peers; id++) {
+    for (uint32_t id = 0; id <= oracle->slots; id++) {
         disk_contents_free(&oracle->disks[id]);
         free(oracle->votes[id].candidate);
     }
@@ -39,6 +52,7 @@ void oracle_close(struct oracle *oracle)
     free(oracle->votes);
     command_outcomes_free(&oracle->outcomes);
     free(oracle->leaders);
+    free(oracle->proposals);
     disk_contents_free(&oracle->committed);
     entry_pool_free(&oracle->entry_pool);
     free(oracle->commits);
@@ -59,6 +73,7 @@ void oracle_report(struct oracle *oracle, const struct violation *violation)
 
     oracle->violated = true;
     oracle->violation = *violation;
+    safety_blame_clock(oracle->safety, &oracle->violation);
 }
 
 /* ---- the entries that violations name ---- */
@@ -260,9 +275,26 @@ static void check_acknowledgment(struct oracle *oracle, const struct frame *fram
                       .other_index = disk->unsynced_from);
 }
 
+/* Record pre-votes and TimeoutNow. Only the latter allows a candidate to claim a transfer. */
+static void check_permissions(struct oracle *oracle, const struct frame *frame)
+{
+    struct votes *sender = &oracle->votes[frame->from], *receiver = &oracle->votes[frame->to];
+    if (frame->kind == MESSAGE_PRE_VOTE_REPLY && frame->flag)
+        sender->pre_vote_term[frame->to] = MAX_OF(sender->pre_vote_term[frame->to], frame->term);
+    if (frame->kind == MESSAGE_TIMEOUT_NOW)
+        receiver->take_over_term = MAX_OF(receiver->take_over_term, frame->term);
+
+    bool claims_transfer = frame->kind == MESSAGE_VOTE_REQUEST && frame->flag;
+    if (claims_transfer && frame->term > sender->take_over_term + 1)
+        ORACLE_REPORT(oracle, TRANSFER_NOT_REQUESTED, .peer = frame->from, .term = frame->term);
+}
+
 void oracle_check_sent(struct oracle *oracle, const struct frame *frame)
 {
     if (!message_is_raft(frame->kind)) return;
+    check_permissions(oracle, frame);
+    if (message_has_proposed_term(frame->kind, frame->flag)) return;
+
     if (frame->term > oracle->disks[frame->from].term)
         ORACLE_REPORT(oracle, TERM_NOT_STORED, .peer = frame->from, .term = frame->term,
                       .other_term = oracle->disks[frame->from].term);
@@ -294,12 +326,94 @@ static void check_leader_completeness(struct oracle *oracle, const struct trace_
                       .other_term = oracle->commits[last].term);
 }
 
+/* Check that a vote or pre-vote was really sent. */
+static void check_counted_vote(struct oracle *oracle, const struct trace_event *event)
+{
+    bool is_counted = event->kind == TRACE_VOTE_COUNTED || event->kind == TRACE_PRE_VOTE_COUNTED;
+    if (!is_counted || event->other == event->self || oracle->has_user_nodes) return;
+
+    const struct votes *votes = &oracle->votes[event->other];
+    uint64_t term = event->vote_term;
+    bool has_voted = term < votes->capacity && votes->candidate[term] == event->self;
+    if (event->kind == TRACE_VOTE_COUNTED && !has_voted)
+        ORACLE_REPORT(oracle, VOTE_NOT_CAST, .peer = event->self, .other = event->other,
+                      .term = term);
+    if (event->kind == TRACE_PRE_VOTE_COUNTED && votes->pre_vote_term[event->self] < term)
+        ORACLE_REPORT(oracle, PRE_VOTE_NOT_CAST, .peer = event->self, .other = event->other,
+                      .term = term);
+}
+
 void oracle_check_event(struct oracle *oracle, const struct trace_event *event)
 {
-    struct violation violation;
     check_leader_completeness(oracle, event);
-    if (!oracle->reports_only_harm && safety_check_event(oracle->safety, event, &violation))
-        oracle_report(oracle, &violation);
+
+    struct violation violation;
+    bool is_violated = safety_check_event(oracle->safety, event, &violation);
+    if (oracle->reports_only_harm) return;
+
+    if (is_violated) oracle_report(oracle, &violation);
+    check_counted_vote(oracle, event);
+}
+
+/* ---- configurations ---- */
+
+static struct configuration configuration_at(const struct oracle *oracle,
+                                             const struct disk_contents *disk, uint64_t index)
+{
+    struct configuration configuration = oracle->initial;
+    stored_configuration(disk, index, &configuration);
+    return configuration;
+}
+
+static bool is_same_configuration(const struct configuration *a, const struct configuration *b)
+{
+    return a->index == b->index && configuration_has_same_sets(a, b);
+}
+
+void oracle_note_configuration(struct oracle *oracle, uint32_t id,
+                               const struct configuration *configuration)
+{
+    if (is_same_configuration(&oracle->in_use[id], configuration)) return;
+
+    oracle->proposals = array_reserve(oracle->proposals, &oracle->proposal_capacity,
+                                      oracle->proposal_count, sizeof(*oracle->proposals));
+    oracle->proposals[oracle->proposal_count++] = oracle->in_use[id] = *configuration;
+}
+
+void oracle_check_configuration(struct oracle *oracle, const struct peer_status *peer)
+{
+    const struct disk_contents *disk = &oracle->disks[peer->self];
+    struct entry_id last = log_last(&peer->log);
+    if (last.index > disk->count || stored_term(disk, last.index) != last.term) return;
+
+    struct configuration stored = configuration_at(oracle, disk, last.index);
+    if (is_same_configuration(&peer->configuration, &stored)) return;
+
+    struct violation violation = VIOLATION(
+        WRONG_CONFIGURATION, .peer = peer->self, .term = peer->term, .index = stored.index,
+        .configuration = peer->configuration, .other_configuration = stored);
+    bool is_from_snapshot = stored.index != 0 && stored.index < peer->log.first_index &&
+                            peer->configuration.index <= stored.index;
+    if (is_from_snapshot) violation.reason = VIOLATION_SNAPSHOT_CONFIGURATION;
+    oracle_report(oracle, &violation);
+}
+
+/* Return true if `set` is a quorum in another configuration that may have committed `index`. The
+ * oracle learns of a commit only after the turn; check/safety.h knows the exact moment. */
+static bool is_other_quorum(const struct oracle *oracle, const struct peer_status *peer,
+                            uint64_t index, peer_set set)
+{
+    /* a node may report a commit together with the configuration that results from it */
+    if (oracle->has_user_nodes)
+        return quorum_is_met(&oracle->in_use[peer->self], set) ||
+               quorum_is_met(&oracle->in_use[peer->leader], set);
+
+    /* a configuration also decides about the uncommitted entries before it [T §4.1] */
+    if (peer->configuration.index > index && quorum_is_met(&peer->configuration, set)) return true;
+    for (uint64_t i = oracle->proposal_count; i-- > 0;)
+        if (oracle->proposals[i].index > index && quorum_is_met(&oracle->proposals[i], set))
+            return true;
+    return false;
 }
 
 /* ---- commits ---- */
@@ -333,7 +447,7 @@ static void commit_entry(struct oracle *oracle, const struct peer_status *peer, 
 {
     uint32_t id = peer->self, holder = id;
     peer_set stored_on = 0;
-    for (uint32_t i = 1; i <= oracle->peers; i++) {
+    for (uint32_t i = 1; i <= oracle->slots; i++) {
         if (index > oracle->disks[i].count || stored_term(&oracle->disks[i], index) != term)
             continue;
         if (index >= oracle->disks[i].unsynced_from && !is_bootstrapping(oracle)) continue;
@@ -342,12 +456,19 @@ static void commit_entry(struct oracle *oracle, const struct peer_status *peer, 
     }
     /* if no disk has the entry, the run cannot continue */
     if (stored_on == 0) oracle->reports_only_harm = false;
-    uint32_t quorum = is_bootstrapping(oracle) ? 1 : oracle->peers / 2 + 1;
-    if (peer_count(stored_on) < quorum && !oracle->reports_only_harm) {
-        ORACLE_REPORT(oracle, TOO_FEW_DISKS, .peer = id, .index = index, .term = term,
-                      .count = peer_count(stored_on), .total = oracle->peers, .peers = stored_on);
+
+    struct configuration configuration = peer->configuration;
+    if (stored_on != 0 && !oracle->has_user_nodes)
+        configuration = configuration_at(oracle, &oracle->disks[holder], index);
+    bool needs_quorum = stored_on == 0 || !(oracle->reports_only_harm || is_bootstrapping(oracle));
+    if (needs_quorum && !quorum_is_met(&configuration, stored_on) &&
+        !is_other_quorum(oracle, peer, index, stored_on)) {
+        struct violation violation =
+            VIOLATION(TOO_FEW_DISKS, .peer = id, .index = index, .term = term);
+        oracle_report(oracle, quorum_explain(&violation, &configuration, stored_on));
         return;
     }
+
     struct disk_contents *committed = &oracle->committed, *disk = &oracle->disks[holder];
     const struct entry *entry = &disk->log[index - 1].entry;
     disk_contents_append(committed, &oracle->entry_pool, entry);
@@ -374,7 +495,7 @@ static void commit_entry(struct oracle *oracle, const struct peer_status *peer, 
 static const struct disk_contents *find_holder(const struct oracle *oracle, struct entry_id id)
 {
     const struct disk_contents *found = NULL;
-    for (uint32_t i = 1; i <= oracle->peers; i++) {
+    for (uint32_t i = 1; i <= oracle->slots; i++) {
         const struct disk_contents *disk = &oracle->disks[i];
         uint64_t term = stored_term(disk, id.index);
         if (disk->count < id.index || (id.term != 0 && term != id.term)) continue;
@@ -389,7 +510,8 @@ static void commit_snapshot(struct oracle *oracle, const struct peer_status *pee
 {
     struct disk_contents *own = &oracle->disks[peer->self];
     const struct disk_contents *holder = find_holder(oracle, last);
-    if (holder == NULL && (is_bootstrapping(oracle) || oracle->peers == 1)) {
+    if (holder == NULL &&
+        (is_bootstrapping(oracle) || quorum_is_met(&peer->configuration, peer_bit(peer->self)))) {
         const struct entry unknown = { .term = last.term, .kind = ENTRY_TEXT };
         restore_log(oracle, own, oracle->committed.count);
         while (own->count < last.index) disk_contents_append(own, &oracle->entry_pool, &unknown);
@@ -481,6 +603,13 @@ static uint64_t find_command(const struct oracle *oracle, uint64_t session, uint
         if (command.client == session && command.sequence == sequence) return index;
     }
     return 0;
+}
+
+void oracle_check_read(struct oracle *oracle, uint32_t id, uint64_t applied, uint64_t committed)
+{
+    if (applied < committed)
+        ORACLE_REPORT(oracle, STALE_READ, .peer = id, .other_index = applied,
+                      .entry = name_index(&oracle->committed, committed));
 }
 
 void oracle_check_success(struct oracle *oracle, uint64_t session, uint64_t sequence)

@@ -18,6 +18,9 @@
  *        one-vote: a peer votes at most once per term (checked for every message)
  *        snapshot-matching: a snapshot matches the committed entries that it replaces, and all
  *          snapshots at the same index are equal
+ *        configuration: a peer uses the latest configuration on its disk
+ *        pre-vote, election-safety: a peer counts only pre-votes and votes that were sent to it
+ *        read-freshness: a read's state includes all entries that were committed before it began
  *        write-lost: a command that was reported as successful is committed
  *        definite-failure: a command that was reported as failed is never committed
  *        and everything that check/safety.h checks.
@@ -34,6 +37,8 @@
 struct votes { /* the votes of a peer, by term */
     uint8_t *candidate;
     uint64_t capacity;
+    uint64_t pre_vote_term[PEER_MAX + 1]; /* for each peer, the highest term of a pre-vote for it */
+    uint64_t take_over_term; /* the highest term in which TimeoutNow was sent to this peer */
 };
 struct commit {
     uint64_t term;       /* the term in which the entry was first committed */
@@ -42,7 +47,7 @@ struct commit {
     uint64_t snapshot_hash;
 };
 struct oracle {
-    uint32_t peers;
+    uint32_t slots;
     struct disk_contents *disks;    /* by peer */
     struct disk_contents committed; /* a log with all committed entries */
     /* how each entry was committed, by index; commits[0] represents the empty log */
@@ -54,6 +59,11 @@ struct oracle {
     uint64_t leader_capacity;
     uint64_t newest_term; /* the newest term that has a leader */
     struct votes *votes;  /* by peer */
+    struct configuration initial;
+    struct configuration in_use[PEER_MAX + 1]; /* the last one that each peer was seen to use */
+    struct configuration
+        *proposals; /* all that peers have used, including those that no disk has */
+    uint64_t proposal_count, proposal_capacity;
     struct command_outcomes outcomes;
     struct safety *safety;
     /* Report only visible damage: two leaders, conflicting committed entries, or a wrong reply to a
@@ -64,7 +74,9 @@ struct oracle {
     struct violation violation; /* the first one */
 };
 
-void oracle_open(struct oracle *oracle, uint32_t peers);
+void oracle_open(struct oracle *oracle, const struct raft_config *config);
+/* Judge a user's nodes instead of Ringside's own Raft. They follow only the optional `rules`. */
+void oracle_use_nodes(struct oracle *oracle, struct safety_rules rules);
 void oracle_close(struct oracle *oracle);
 /* Report a violation. Only the first one is kept. */
 void oracle_report(struct oracle *oracle, const struct violation *violation);
@@ -85,6 +97,14 @@ void oracle_check_event(struct oracle *oracle, const struct trace_event *event);
 /* Check the entries that a running peer considers committed. `before` is its previous commit
  * index. */
 void oracle_check_commits(struct oracle *oracle, const struct peer_status *peer, uint64_t before);
+/* Record the configuration with which peer `id` may commit, even before it is on disk. */
+void oracle_note_configuration(struct oracle *oracle, uint32_t id,
+                               const struct configuration *configuration);
+/* Check a peer's configuration against its disk, unless the disk lags behind. */
+void oracle_check_configuration(struct oracle *oracle, const struct peer_status *peer);
+/* Check a read that peer `id` has answered after applying index `applied`. `committed` entries
+ * were committed when the read began. */
+void oracle_check_read(struct oracle *oracle, uint32_t id, uint64_t applied, uint64_t committed);
 /* Check the applied state of a peer. */
 void oracle_check_state(struct oracle *oracle, const struct peer_status *peer);
 /* Check a leader's match index for peer `id`. `before` is the previous value. */

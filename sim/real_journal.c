@@ -154,7 +154,7 @@ struct real_journal *real_journal_new(struct world *world, uint32_t id, uint64_t
                                              .durable = true,
                                              .ignores_lock = true,
                                              .peer = id,
-                                             .peers = world->peers,
+                                             .peers = world->slots,
                                              .segment_bytes = SEGMENT_BYTES,
                                              .layer = &journal->layer };
     rng_seed(&journal->rng, seed, 11, id);

@@ -55,7 +55,7 @@ static void copy_counts(const struct world *world, struct sim_outcome *outcome)
     outcome->summary.coverage = sim_backend_coverage(world);
     /* the oracle does not count a commit that breaks a rule */
     uint64_t commits = world->oracle.committed.count;
-    for (uint32_t id = 1; id <= world->peers; id++)
+    for (uint32_t id = 1; id <= world->slots; id++)
         if (world->machines[id].up)
             commits = MAX_OF(commits, machine_status(&world->machines[id]).commit_index);
     outcome->counts[COUNT_COMMITS] = commits;
@@ -95,7 +95,7 @@ static struct { /* static, because longjmp() makes local variables undefined */
 static void prefer_violation_to_check(struct sim_outcome *outcome)
 {
     struct oracle *oracle = &run.world.oracle;
-    for (uint32_t id = 1; id <= run.world.peers; id++) {
+    for (uint32_t id = 1; id <= run.world.slots; id++) {
         const struct machine *machine = &run.world.machines[id];
         if (machine->up) machine_check_commits(machine);
     }
@@ -124,7 +124,7 @@ static void open_run(const struct runner_config *config, const struct plan *plan
     run.world.oracle.reports_only_harm = config->reports_only_harm;
     run.world.user_nodes = config->user_nodes;
     if (config->user_nodes != NULL) virtual_nodes_begin(config->user_nodes, config->is_fresh);
-    run.world.oracle.has_user_nodes = config->user_nodes != NULL;
+    if (config->user_nodes != NULL) oracle_use_nodes(&run.world.oracle, (struct safety_rules){ 0 });
     run.world.lag_ns = LAG_US * NS_PER_US;
     run.world.observer = config->observer;
 

@@ -19,6 +19,7 @@ static const uint64_t STOPPED_CLOCK_TIMEOUT_NS = 8 * NS_PER_S;
 static void trace(void *state, struct trace_event *event)
 {
     const struct sim_backend *backend = state;
+    oracle_check_event(&backend->world->oracle, event);
     world_publish_event(backend->world, event);
 }
 
@@ -76,8 +77,8 @@ static bool step(void *state, uint64_t time_ns, uint64_t *moved_ns)
 static void view(void *state, struct cluster_view *view)
 {
     const struct world *world = ((const struct sim_backend *)state)->world;
-    *view = (struct cluster_view){ .slots = world->peers, .leader = world_leader(world) };
-    for (uint32_t id = 1; id <= world->peers; id++) {
+    *view = (struct cluster_view){ .slots = world->slots, .leader = world_leader(world) };
+    for (uint32_t id = 1; id <= world->slots; id++) {
         if (!world->machines[id].up) continue;
 
         struct peer_status status = machine_status(&world->machines[id]);
@@ -192,8 +193,8 @@ static err_t send_change(void *state, uint32_t id, const struct change_request *
 static void publish_links(void *state)
 {
     struct sim_backend *backend = state;
-    for (uint32_t from = 1; from <= backend->world->peers; from++)
-        for (uint32_t to = 1; to <= backend->world->peers; to++)
+    for (uint32_t from = 1; from <= backend->world->slots; from++)
+        for (uint32_t to = 1; to <= backend->world->slots; to++)
             network_link(&backend->world->network, from, to)->rule = backend->table.rule[from][to];
 }
 
@@ -287,6 +288,7 @@ static void check_operations(struct sim_backend *backend, struct verdict *verdic
     CHECK(file != NULL);
     verdict->linearizable = verdict_write(file, history, &limits, &verdict->violation);
     CHECK(fclose(file) == 0);
+    safety_blame_clock(backend->world->oracle.safety, &verdict->violation);
     history->count = completed;
 }
 
@@ -339,7 +341,7 @@ static void observe(void *state, struct expect_view *view)
 {
     struct sim_backend *backend = state;
     const struct world *world = backend->world;
-    view->slots = world->peers;
+    view->slots = world->slots;
     view->dead = view->live = view->starting = view->kill_pending = view->failed_disks = 0;
     view->coverage = sim_backend_coverage(world);
     view->counts = (struct expect_counts){ .rpcs = world->counts[COUNT_RPCS],
@@ -348,7 +350,7 @@ static void observe(void *state, struct expect_view *view)
                                            .commits = world->oracle.committed.count,
                                            .snapshots = world->counts[COUNT_SNAPSHOTS_TAKEN] +
                                                         world->counts[COUNT_SNAPSHOTS_INSTALLED] };
-    for (uint32_t id = 1; id <= world->peers; id++) {
+    for (uint32_t id = 1; id <= world->slots; id++) {
         const struct peer *peer = world_peer(world, id);
         if (machine_has_pending_kill(&world->machines[id])) view->kill_pending |= peer_bit(id);
         if (peer == NULL) view->dead |= peer_bit(id);
@@ -393,7 +395,7 @@ static const struct cluster_driver driver = {
 };
 
 /* Execute a command, and record whether the cluster is healthy afterwards. Stability
- * (leader-stability in sim/world.h) is checked only while there are no faults. */
+ * (leader-stability in sim/leader_checks.h) is checked only while there are no faults. */
 static err_t execute(void *state, const struct command *command, struct command_effect *effect)
 {
     struct sim_backend *backend = state;

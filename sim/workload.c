@@ -48,7 +48,7 @@ static void open_client(struct workload *workload, uint32_t index, uint64_t retr
     endpoint->client = client_open(&(struct client_config){
         .net = { endpoint, net_send, net_receive, net_flush },
         .self = endpoint->id,
-        .peers = workload->world->peers,
+        .peers = workload->world->slots,
         .session = new_session(endpoint),
         .new_session = new_session,
         .retry_ns = retry_ns,
@@ -73,7 +73,7 @@ static void schedule_wake(struct workload *workload)
 static void report_losses(struct client_endpoint *endpoint)
 {
     const struct world *world = endpoint->workload->world;
-    for (uint32_t id = 1; id <= world->peers; id++) {
+    for (uint32_t id = 1; id <= world->slots; id++) {
         uint64_t losses = world_count_losses(world, endpoint->id, id);
         if (losses == endpoint->losses[id]) continue;
         endpoint->losses[id] = losses;
@@ -90,6 +90,7 @@ static bool submit(struct sim_client *client, const char *value, const char *exp
     struct kv_command command = kv_command_of(operation->op, operation->key, value, expect);
     command.is_load = operation->is_load;
     struct client_request request = { &command, peer, give_up_ns, client };
+    client->committed_at_call = client->endpoint->workload->world->oracle.committed.count;
     report_losses(client->endpoint);
     client->is_pending = client_submit(client->endpoint->client, &request, operation->call_ns);
     return client->is_pending;
@@ -192,6 +193,20 @@ static void end_operation(struct workload *workload, struct sim_client *client,
     if (is_load_client(client)) schedule_next_operation(workload, client);
 }
 
+/* Reads through the log are checked only in the history, and so are users' nodes. */
+static void check_success(struct world *world, const struct sim_client *client,
+                          const struct client_result *result)
+{
+    const struct frame *reply = &result->packet->frame;
+    if (world->user_nodes != NULL) return;
+
+    if (client->operation.op != OPERATION_GET)
+        oracle_check_success(&world->oracle, result->session, result->sequence);
+    else if (world->config.raft.features.reads != READS_LOG)
+        oracle_check_read(&world->oracle, reply->from, reply->client.index,
+                          client->committed_at_call);
+}
+
 static void end_successful(struct workload *workload, struct sim_client *client,
                            const struct client_result *result)
 {
@@ -212,10 +227,7 @@ static void end_successful(struct workload *workload, struct sim_client *client,
     if (is_load_client(client))
         load_mix_record_result(&workload->mix, operation->op, client->key, operation->done, value,
                                bytes);
-    /* Skip reads, whose results are checked in the history. Also skip users' nodes, which encode
-     * commands differently. */
-    if (operation->op != OPERATION_GET && workload->world->user_nodes == NULL)
-        oracle_check_success(&workload->world->oracle, result->session, result->sequence);
+    check_success(workload->world, client, result);
     end_operation(workload, client, HISTORY_OK);
 }
 
@@ -270,7 +282,7 @@ static void receive_packet(void *clients, const struct packet *packet)
     struct workload *workload = clients;
     uint64_t *counts = workload->world->counts;
     const struct frame *frame = &packet->frame;
-    uint32_t index = frame->to == 0 ? 0 : frame->to - workload->world->peers;
+    uint32_t index = frame->to == 0 ? 0 : frame->to - workload->world->slots;
     struct client_endpoint *endpoint = &workload->endpoints[index];
     if (frame->kind == MESSAGE_APPLIED_REPLY) {
         oracle_check_applied(&workload->world->oracle, frame->from, frame->client.index,
@@ -434,11 +446,11 @@ void workload_open(struct workload *workload, struct world *world, uint64_t seed
 {
     memset(workload, 0, sizeof(*workload));
     workload->world = world;
-    workload->endpoint_count = world->network.endpoints - world->peers;
+    workload->endpoint_count = world->network.endpoints - world->slots;
     workload->endpoints = xcalloc(workload->endpoint_count, sizeof(*workload->endpoints));
     for (uint32_t i = 0; i < workload->endpoint_count; i++)
         workload->endpoints[i] =
-            (struct client_endpoint){ .workload = workload, .id = i == 0 ? 0 : world->peers + i };
+            (struct client_endpoint){ .workload = workload, .id = i == 0 ? 0 : world->slots + i };
     rng_seed(&workload->rng, seed, 3, 0);
     history_init(&workload->history);
     open_client(workload, 0, RETRY_NS);

@@ -42,6 +42,7 @@ struct sim_client { /* a simulated client, which executes one operation at a tim
     /* start of the client's next operation, or TIME_NEVER if none is scheduled */
     uint64_t due_ns;
     struct operation operation; /* the operation, whose strings belong to the history */
+    uint64_t committed_at_call; /* the highest committed index when the operation began */
     char *value;                /* the padded value that the pending operation writes, or NULL */
     uint32_t key;
     uint64_t next_ns;    /* time of the next operation, if operations are periodic */

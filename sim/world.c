@@ -13,7 +13,7 @@ static void deliver(struct world *world)
     struct encoded_packet *encoded = network_take(&world->network);
     struct packet packet;
     world_hash_event(world, encoded->delayed.order ^ world->now_ns << 8);
-    if (encoded->to >= 1 && encoded->to <= world->peers) {
+    if (encoded->to >= 1 && encoded->to <= world->slots) {
         machine_deliver(&world->machines[encoded->to], encoded);
         return;
     }
@@ -25,7 +25,7 @@ static void deliver(struct world *world)
 uint64_t world_next_ns(const struct world *world)
 {
     uint64_t next_ns = MIN_OF(world->clients.due_ns, delay_queue_due_ns(&world->network.queue));
-    for (uint32_t id = 1; id <= world->peers; id++)
+    for (uint32_t id = 1; id <= world->slots; id++)
         next_ns = MIN_OF(next_ns, machine_due_ns(&world->machines[id]));
     return next_ns;
 }
@@ -36,7 +36,7 @@ void world_run(struct world *world, uint64_t until_ns)
         uint64_t next_ns = world->clients.due_ns,
                  arrival_ns = delay_queue_due_ns(&world->network.queue);
         struct machine *turn = NULL;
-        for (uint32_t id = 1; id <= world->peers; id++) {
+        for (uint32_t id = 1; id <= world->slots; id++) {
             uint64_t due_ns = machine_due_ns(&world->machines[id]);
             if (due_ns >= next_ns) continue;
             turn = &world->machines[id];
@@ -114,7 +114,7 @@ uint32_t world_leader(const struct world *world)
 {
     uint32_t leader = 0;
     uint64_t term = 0;
-    for (uint32_t id = 1; id <= world->peers; id++) {
+    for (uint32_t id = 1; id <= world->slots; id++) {
         if (!world->machines[id].up) continue;
 
         struct peer_status status = machine_status(&world->machines[id]);
@@ -136,19 +136,17 @@ static bool link_is_healthy(struct world *world, uint32_t from, uint32_t to)
 
 bool world_is_healthy(struct world *world)
 {
-    struct configuration initial = configuration_initial(world->peers);
-    peer_set running = 0;
-    for (uint32_t id = 1; id <= world->peers; id++) {
+    for (uint32_t id = 1; id <= world->slots; id++) {
         const struct machine *machine = &world->machines[id];
         if (!machine->up || world_is_paused(world, id)) continue;
-        running |= peer_bit(id);
+
         if (machine->disk_errno != 0 || machine->read_errno != 0 || machine->write_delay_ns != 0)
             return false;
         if (machine->rate_ppm < PPM - PPM / 5 || machine->rate_ppm > PPM + PPM / 5) return false;
-        for (uint32_t to = 1; to <= world->peers; to++)
+        for (uint32_t to = 1; to <= world->slots; to++)
             if (!link_is_healthy(world, id, to)) return false;
     }
-    return configuration_has_quorum(&initial, running);
+    return true;
 }
 
 /* ---- open and close ---- */
@@ -158,15 +156,15 @@ void world_open(struct world *world, const struct peer_config *config, uint32_t 
 {
     memset(world, 0, sizeof(*world));
     world->config = *config;
-    world->peers = config->raft.slots;
+    world->slots = config->raft.slots;
     world->clients.due_ns = TIME_NEVER;
     world->healthy_since_ns = TIME_NEVER;
     rng_seed(&world->rng, seed, 2, 0);
-    oracle_open(&world->oracle, world->peers);
-    network_open(&world->network, world->peers, clients, seed);
+    oracle_open(&world->oracle, &config->raft);
+    network_open(&world->network, world->slots, clients, seed);
     world->network.counts = world->counts;
-    world->machines = xcalloc(world->peers + 1u, sizeof(*world->machines));
-    for (uint32_t id = 1; id <= world->peers; id++) {
+    world->machines = xcalloc(world->slots + 1u, sizeof(*world->machines));
+    for (uint32_t id = 1; id <= world->slots; id++) {
         struct machine *machine = &world->machines[id];
         machine->world = world;
         machine->id = id;
@@ -179,14 +177,14 @@ void world_open(struct world *world, const struct peer_config *config, uint32_t 
 
 void world_start(struct world *world)
 {
-    for (uint32_t id = 1; id <= world->peers; id++) machine_start(&world->machines[id]);
+    for (uint32_t id = 1; id <= world->slots; id++) machine_start(&world->machines[id]);
 }
 
 void world_close(struct world *world)
 {
     /* hide the final kills from the observer */
     world->observer.each_event = NULL;
-    for (uint32_t id = 1; id <= world->peers; id++) {
+    for (uint32_t id = 1; id <= world->slots; id++) {
         if (world->machines[id].up) machine_kill(&world->machines[id]);
         real_journal_free(world->machines[id].journal);
         snapshot_memory_free(world->machines[id].snapshots);

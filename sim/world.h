@@ -3,9 +3,6 @@
  * Owns   the order of turns, and the faults that the caller requests.
  * Leaves the schedule of faults to the caller, the turn of one peer to sim/machine.h, packets in
  *        flight to sim/network.h, clients to sim/workload.h, and the verdict to sim/oracle.h.
- * Checks (leader-stability) no follower times out once the cluster has had no fault and the same
- * leader for several election timeouts. Raft guarantees no more than this, because a disconnected
- * peer rejoins with a higher term (pre-vote [T §9.6] would prevent that).
  * Always (W2) a peer that crashes, even during a turn or a slow write, keeps only its disk;
  *             messages that it had sent stay in flight, and nothing that it does later has an
  *             effect
@@ -48,7 +45,7 @@ const struct peer *world_peer(const struct world *world, uint32_t id);
 bool world_is_paused(const struct world *world, uint32_t id);
 /* Return the running leader with the highest term, or 0. */
 uint32_t world_leader(const struct world *world);
-/* Return true if a majority of the peers are running with healthy disks and links. A constant
+/* Return true if all running peers have healthy clocks, disks and links. A constant
  * delay that is much shorter than an election timeout is not a fault. */
 bool world_is_healthy(struct world *world);
 

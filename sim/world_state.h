@@ -30,7 +30,7 @@ struct world {
     const struct bug *bug;
     /* a user's program that runs instead of Ringside's own node (`--node`), or NULL */
     struct virtual_nodes *user_nodes;
-    uint32_t peers;
+    uint32_t slots;
     uint32_t running; /* the peer that is taking a turn, or 0 */
     uint64_t now_ns;
     /* maximum time between the arrival of a packet and the turn that receives it */
@@ -39,7 +39,7 @@ struct world {
     /* time at which the last fault ended, or TIME_NEVER if a fault is still active; set by the
      * caller */
     uint64_t healthy_since_ns;
-    uint64_t elected_at_ns; /* time of the last successful election */
+    uint64_t settled_at_ns; /* time of the last successful election, or change of a configuration */
     uint32_t elected_peer;  /* the winner of the last successful election, or 0 if there is none */
     struct rng rng;
     struct oracle oracle;

@@ -69,7 +69,7 @@ static void start(struct machine *machine, struct mirror *mirror, struct log_has
 {
     machine->commit_seen = 0;
     struct mirror_config config = { .self = machine->id,
-                                    .slots = machine->world->peers,
+                                    .slots = machine->world->slots,
                                     .observer = machine_node_observer(machine) };
     mirror_open(mirror, &config, hashes);
 }
@@ -84,7 +84,7 @@ void fuzz_reports(const uint8_t *bytes, size_t length)
     struct peer_config config;
     peer_config_from_settings(&preset_find("fast")->settings, peers, &config);
     world_open(&world, &config, 0, 0, 1);
-    world.oracle.has_user_nodes = true;
+    oracle_use_nodes(&world.oracle, (struct safety_rules){ 0 });
     for (uint32_t id = 1; id <= peers; id++) start(&world.machines[id], &mirrors[id], hashes);
 
     while (input.left > 0) {

@@ -11,7 +11,7 @@ void heal_links(struct world *world)
 void heal_world(struct world *world)
 {
     heal_links(world);
-    for (uint32_t id = 1; id <= world->peers; id++) {
+    for (uint32_t id = 1; id <= world->slots; id++) {
         struct machine *machine = &world->machines[id];
         machine_fail_disk(machine, 0);
         machine->read_errno = 0;
@@ -27,7 +27,7 @@ bool world_has_converged(const struct world *world)
     uint32_t leader = world_leader(world);
     uint64_t last = disks[1].count;
     if (leader == 0) return false;
-    for (uint32_t id = 1; id <= world->peers; id++) {
+    for (uint32_t id = 1; id <= world->slots; id++) {
         const struct raft *raft = &world->machines[id].peer.raft;
         if (!world->machines[id].up || raft->leader != leader) return false;
         if (raft->log.last_index != last || raft->durable_index != last) return false;

@@ -279,7 +279,7 @@ static void open_world(struct lab_sim *sim, const struct lab_test *test, uint64_
     world->clients =
         (struct world_clients){ .due_ns = TIME_NEVER, .receive = receive_reply, .state = sim };
     bool slow = rng_chance(&rng, PPM / 2);
-    for (uint32_t id = 1; id <= world->peers && slow; id++)
+    for (uint32_t id = 1; id <= world->slots && slow; id++)
         world->machines[id].write_delay_ns = rng_range(&rng, 0, DISK_MAX_US) * NS_PER_US;
     world_start(world);
 }

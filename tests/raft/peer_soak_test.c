@@ -147,7 +147,7 @@ static void close_soak(struct soak *soak)
 
 static uint32_t random_peer(struct soak *soak)
 {
-    return (uint32_t)rng_range(&soak->rng, 1, soak->world.peers);
+    return (uint32_t)rng_range(&soak->rng, 1, soak->world.slots);
 }
 
 /* Choose a random peer for the next fault. The leader is chosen more often than others, because its
@@ -179,7 +179,7 @@ static struct link_rule draw_rule(struct rng *rng, bool mild)
 static void set_rules(struct soak *soak)
 {
     uint64_t what = rng_range(&soak->rng, 0, 3);
-    uint32_t id = choose_target(soak), peers = soak->world.peers;
+    uint32_t id = choose_target(soak), peers = soak->world.slots;
     struct link_rule rule = draw_rule(&soak->rng, what == 0 && rng_chance(&soak->rng, PPM / 2));
     struct network *network = &soak->world.network;
     for (uint32_t a = 1; a < network->endpoints; a++)
@@ -201,8 +201,8 @@ static void cut(struct soak *soak)
     uint64_t kind = rng_range(&soak->rng, 0, 2);
     uint32_t id = choose_target(soak), group = (uint32_t)rng_next(&soak->rng);
     bool replaces_cuts = rng_chance(&soak->rng, PPM * 3 / 4);
-    for (uint32_t a = 1; a <= world->peers; a++)
-        for (uint32_t b = 1; b <= world->peers; b++) {
+    for (uint32_t a = 1; a <= world->slots; a++)
+        for (uint32_t b = 1; b <= world->slots; b++) {
             bool is_separated = (group >> a & 1) != (group >> b & 1);
             struct link_rule *rule = &network_link(&world->network, a, b)->rule;
             if (replaces_cuts) rule->cut = 0;

@@ -103,7 +103,7 @@ static void same_world(const struct world *world, const struct cluster_state *cl
     char where[64];
     snprintf(where, sizeof(where), "seed %llu, %.6f s", (unsigned long long)seed,
              (double)world->now_ns / (double)NS_PER_S);
-    for (uint32_t id = 1; id <= world->peers; id++) {
+    for (uint32_t id = 1; id <= world->slots; id++) {
         const struct peer *peer = world_peer(world, id);
         const struct model_peer *derived = &cluster->peer[id];
         SAME("alive", derived->process.alive, peer != NULL);
@@ -119,7 +119,7 @@ static void propose(struct world *world, uint64_t request)
     static const uint8_t body[] = "x";
     struct packet packet = { .frame = { .kind = MESSAGE_START_REQUEST, .body_bytes = 1 },
                              .body = body };
-    packet.frame.from = (uint8_t)(world->peers + 1);
+    packet.frame.from = (uint8_t)(world->slots + 1);
     packet.frame.to = (uint8_t)world_leader(world);
     packet.frame.client.request = request;
     if (packet.frame.to != 0) world_send(world, &packet);
@@ -138,8 +138,8 @@ static void ignore_time(void *state)
 
 static void do_something(struct world *world, struct rng *rng)
 {
-    uint32_t id = (uint32_t)rng_range(rng, 1, world->peers);
-    uint32_t other = (uint32_t)rng_range(rng, 1, world->peers);
+    uint32_t id = (uint32_t)rng_range(rng, 1, world->slots);
+    uint32_t other = (uint32_t)rng_range(rng, 1, world->slots);
     switch (rng_range(rng, 0, 9)) {
     case 0: world_kill(world, id); break;
     case 1: world_power_cut(world, id); break;
