@@ -462,9 +462,10 @@ static void assert_picture_matches_lesson(void)
 /* The next key press reveals the solution, and the one after it turns the page. */
 static void assert_exercise_asks_first(void)
 {
-    free(browser_evaluate(browser, "Object.assign(frames[marks('p')[1]].lesson, readPage("
-                                   "frames[current].lesson.title, 'Press T.', 'Look. Who wins? "
-                                   "Peer 2 does.')), show(marks('p')[1])"));
+    free(browser_evaluate(browser,
+                          "Object.assign(frames[marks('p')[1]].lesson, readPage("
+                          "frames[current].lesson.title, 'Press T.', 'Look.', 'Who wins?', "
+                          "'Peer 2 does.')), show(marks('p')[1])"));
     assert_value("/^Look.\\s+EXERCISE\\s+Who wins.$/.test(byId('words').innerText.trim())", "true");
     browser_press(browser, "Enter");
     assert_value("byId('words').innerText.trim().endsWith('Peer 2 does.')", "true");
