@@ -434,6 +434,12 @@ static err_t submit(void *state, const struct command *command, struct pending_o
 
 /* ---- open and close ---- */
 
+static struct stall find_stall(void *state, const peer_set *reaches)
+{
+    const struct sim_backend *backend = state;
+    return stall_find(backend->world->exchanges, reaches, backend->world->now_ns);
+}
+
 void sim_backend_open(struct sim_backend *backend, struct world *world, uint64_t seed)
 {
     memset(backend, 0, sizeof(*backend));
@@ -449,6 +455,7 @@ void sim_backend_open(struct sim_backend *backend, struct world *world, uint64_t
                                          .cluster_now = cluster_now,
                                          .trace_step = trace,
                                          .record_failure = record_failure };
+    if (world->exchanges != NULL) backend->backend.find_stall = find_stall;
     backend->world = world;
     backend->rate_ppm = PPM;
     world->healthy_since_ns = world->now_ns;

@@ -191,6 +191,7 @@ void world_close(struct world *world)
         free(world->machines[id].scratch);
     }
     free(world->machines);
+    free(world->exchanges);
     network_close(&world->network);
     oracle_close(&world->oracle);
 }

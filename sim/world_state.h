@@ -5,6 +5,7 @@
 #define SIM_WORLD_STATE_H
 
 #include "bugs/bug.h"
+#include "check/stall.h"
 #include "node/external/virtual_nodes.h"
 #include "sim/counts.h"
 #include "sim/network.h"
@@ -31,6 +32,7 @@ struct world {
     /* a user's program that runs instead of Ringside's own node (`--node`), or NULL */
     struct virtual_nodes *user_nodes;
     uint32_t slots;
+    struct exchanges *exchanges; /* the RPCs of a user's nodes, or NULL; world_close frees it */
     uint32_t running; /* the peer that is taking a turn, or 0 */
     uint64_t now_ns;
     /* maximum time between the arrival of a packet and the turn that receives it */

@@ -249,6 +249,7 @@ func guessFirstIndex(kind reflect.Type, slice field) (list readers[int]) {
 	for _, origin := range origins {
 		origin := origin
 		list = append(list, origin,
+			func(r raft) int { return origin(r) - 1 },
 			func(r raft) int { return origin(r) + 1 },
 			func(r raft) int { return origin(r) + 2 },                     // the snapshot's index, counted from 0
 			func(r raft) int { return origin(r) + smaller(origin(r), 1) }) // the first snapshot drops the placeholder

@@ -12,6 +12,7 @@ import (
 	"log"
 	"os"
 	"runtime"
+	"runtime/debug"
 	"strconv"
 	"time"
 
@@ -61,6 +62,7 @@ type program struct {
 // Main runs the node. The program's argument is the part of the lab.
 func Main(lab Lab, warnings []string) {
 	runtime.GOMAXPROCS(1)
+	debug.SetGCPercent(300)
 	lab.part = part(os.Args[1])
 
 	os.Stdout = nil // the rehearsal's debug output would confuse the student
@@ -248,7 +250,7 @@ func (n *node) propose(c command) {
 	isLeader := false
 	n.waiting[c] = true
 	if n.peer.part.hasLog() {
-		_, _, isLeader = n.peer.raft.Start(string(c))
+		_, isLeader = n.peer.propose(c)
 	}
 	if !isLeader {
 		n.answer(c, body{"type": "error", "code": notLeader})

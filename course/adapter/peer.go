@@ -12,7 +12,6 @@ import (
 
 type raft interface {
 	GetState() (term int, isLeader bool)
-	Start(command any) (index, term int, isLeader bool)
 }
 
 type snapshotter interface {
@@ -103,6 +102,12 @@ func (lab Lab) start(me, peers int, state, snapshot []byte, send transport) *pee
 	}
 	p.Go(func() { p.raft = lab.makeRaft(p, ends) })
 	return p
+}
+
+// propose calls Start, whose parameter may have a named type. It must run in one of the peer's goroutines.
+func (p *peer) propose(c command) (at position, isLeader bool) {
+	results := reflect.ValueOf(p.raft).MethodByName("Start").Call([]reflect.Value{reflect.ValueOf(string(c))})
+	return position{integer(results[0], 0), integer(results[1], 0)}, results[2].Bool()
 }
 
 // handle calls an RPC handler. It must run in one of the peer's goroutines.

@@ -123,8 +123,8 @@ func (r *rehearsal) propose(count int) (last command) {
 		c := newCommand("c0", int64(len(r.started)), "read", json.RawMessage("0"))
 		r.started[c], last = position{}, c
 		leader.Go(func() {
-			if index, term, isLeader := leader.raft.Start(string(c)); isLeader {
-				r.started[c], r.isActive = position{index, term}, true
+			if at, isLeader := leader.propose(c); isLeader {
+				r.started[c], r.isActive = at, true
 			}
 		})
 	}

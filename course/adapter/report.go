@@ -67,6 +67,11 @@ func (r *reporter) report(p *peer, next status, isSaved bool) []body {
 			index-1, log.at(index-1).term, index, log.at(index).term)
 		return nil
 	}
+	if following := p.base.index + 1; log.has(following) && log.at(following).term < p.base.term {
+		sched.Fail("Raft keeps entry %d of term %d after a snapshot that ends in term %d; InstallSnapshot must "+
+			"discard a log that conflicts with the snapshot (Figure 13)", following, log.at(following).term, p.base.term)
+		return nil
+	}
 	next.first, next.last = log.first, log.last()
 	next.readProgress(p)
 
@@ -77,7 +82,8 @@ func (r *reporter) report(p *peer, next status, isSaved bool) []body {
 	}
 
 	changed := log.first
-	for changed <= log.last() && log.at(changed) == r.log.at(changed) {
+	isReplaced := log.first > r.log.first && r.log.at(log.first-1).term != p.base.term
+	for !isReplaced && changed <= log.last() && log.at(changed) == r.log.at(changed) {
 		changed++
 	}
 	if next == r.status && changed > log.last() {

@@ -97,7 +97,7 @@ func compile(lab *lab, program string) error {
 		return err
 	}
 	if _, err := runGo("build", "-ldflags=-s -w", "-o", "lab/node.out", "./lab"); err != nil {
-		return fmt.Errorf("cannot connect the code to Ringside (expected the course's Make, GetState and Start): %w", err)
+		return fmt.Errorf("cannot connect the code to Ringside (expected the course's Make and GetState): %w", err)
 	}
 	return os.Rename("lab/node.out", program)
 }

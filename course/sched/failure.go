@@ -30,7 +30,7 @@ var (
 	// Warn receives problems that the course's tests accept.
 	Warn = func(text string) {}
 
-	lastSite    site // where a goroutine last blocked or was started
+	switches    int // in this call of Run
 	lockWaiters int
 )
 
@@ -117,6 +117,12 @@ func CheckDeadlock() {
 			activity += " at " + holder.site.String()
 		}
 		Fail("deadlock: the goroutine that locked at %v %s; %v waits for it", g.wanted.site, activity, g.site)
+	}
+}
+
+func checkSwitches() {
+	if switches >= switchesMax {
+		Fail("goroutines spin at %v: they wake each other forever", currentLines())
 	}
 }
 

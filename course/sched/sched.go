@@ -89,12 +89,10 @@ func allGoroutines() []*goroutine {
 
 // Run runs goroutines until all of them are blocked, or until there is a Failure.
 func Run() {
-	for switches := 0; len(runnable) > 0 && Failure == nil; switches++ {
+	for switches = 0; len(runnable) > 0 && Failure == nil; switches++ {
 		g := runnable[0]
 		runnable = runnable[1:]
-		if switches == switchesMax {
-			Fail("goroutines spin at %v: they wake each other forever", lastSite)
-		} else if !g.group.isKilled {
+		if !g.group.isKilled {
 			g.run()
 		}
 	}
@@ -111,10 +109,13 @@ func (g *goroutine) wake() { runnable = append(runnable, g) }
 
 // block suspends the current goroutine until it is woken.
 func block(why reason) {
+	checkSwitches()
 	g := current
 	if !g.group.isKilled {
-		lastSite = here()
-		g.waitsFor, g.site, g.since = why, lastSite, now
+		if g.locks > 0 || why == forLock { // reading the stack is slow
+			g.site = here()
+		}
+		g.waitsFor, g.since = why, now
 		g.iterations, g.pauses = 0, 0
 		yielded <- struct{}{}
 		<-g.resume
@@ -146,7 +147,7 @@ func Go[F any](f F) F {
 	}
 
 	return reflect.MakeFunc(kind, func(arguments []reflect.Value) (results []reflect.Value) {
-		lastSite = here()
+		checkSwitches()
 		current.group.Go(func() { call(arguments) })
 		for i := 0; i < kind.NumOut(); i++ {
 			results = append(results, reflect.Zero(kind.Out(i)))

@@ -13,6 +13,7 @@
 
 #include "check/linearizable.h"
 #include "check/safety.h"
+#include "check/stall.h"
 #include "fault/command.h"
 #include "fault/plan/expect.h"
 #include "fault/plan/plan.h"
@@ -73,6 +74,9 @@ struct backend {
     /* Append the protocol errors of a user's nodes to a failure message. The function pointer is
      * NULL if the first such error ends the run. */
     void (*add_node_problems)(void *state, struct out *out);
+    /* Explain why a user's nodes make no progress (see stall_find()). The function pointer is NULL
+ * for Ringside's own Raft, whose events explain that. */
+    struct stall (*find_stall)(void *state, const peer_set *reaches);
     /* Show a `say` statement to the user. Return false until the user has read it. The
      * function pointer is NULL if there is no user. */
     bool (*say)(void *state, const struct step *step);

@@ -96,6 +96,17 @@ void interpreter_fail_unsafe(struct interpreter *run, const char *name,
     report_failure(run, name, violation_describe(violation).text, violation);
 }
 
+static struct stall find_stall(const struct interpreter *run, const struct step *step)
+{
+    const struct backend *backend = run->backend;
+    if (backend->find_stall == NULL || expects_absence(step))
+        return (struct stall){ .kind = STALL_NONE };
+
+    struct expect_view view;
+    backend->observe(backend->state, &view);
+    return backend->find_stall(backend->state, view.reaches);
+}
+
 void interpreter_fail_step(struct interpreter *run, const struct step *step, const char *reason)
 {
     char name[640];
@@ -103,7 +114,13 @@ void interpreter_fail_step(struct interpreter *run, const struct step *step, con
 
     struct violation violation = VIOLATION(STEP_FAILED, .line = step->line);
     add_statement(&(struct out){ violation.subject, sizeof(violation.subject), 0 }, run, step);
-    report_failure(run, name, reason, &violation);
+
+    char explained[sizeof(run->result.failure)];
+    struct out out = { explained, sizeof(explained), 0 };
+    struct stall stall = find_stall(run, step);
+    stall_describe(&stall, &out);
+    out_add(&out, "%s%s", stall.kind != STALL_NONE ? "; " : "", reason);
+    report_failure(run, name, explained, &violation);
 }
 
 /* Return true if the cluster has had enough time to elect its first leader. */
