@@ -1,0 +1,3 @@
+# A leader does not lower nextIndex after a rejection.
+# Expect: has rejected the same append from peer
+s/if reply.Index >= rf.matchIndex\[i\] && /if false \&\& /
