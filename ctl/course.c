@@ -22,6 +22,7 @@
     X(adapter, guess)                                                                              \
     X(adapter, node)                                                                               \
     X(adapter, peer)                                                                               \
+    X(adapter, protocol)                                                                           \
     X(adapter, rehearsal)                                                                          \
     X(adapter, report)                                                                             \
     X(adapter, rpc)                                                                                \

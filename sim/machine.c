@@ -333,9 +333,12 @@ static uint64_t run_turn(struct machine *machine, uint64_t local_ns)
     }
     machine->depositions += was_leader && machine_status(machine).role != LEADER;
     const char *problem = virtual_nodes_problem(world->user_nodes);
-    if (problem != NULL)
-        oracle_report(&world->oracle,
-                      violation_set_detail(&VIOLATION(NODE_PROBLEM, .peer = machine->id), problem));
+    if (problem == NULL) return due_ns;
+
+    struct violation violation = VIOLATION(NODE_PROBLEM, .peer = machine->id);
+    if (virtual_nodes_has_reported_failure(world->user_nodes))
+        violation.reason = VIOLATION_NODE_FAILED;
+    oracle_report(&world->oracle, violation_set_detail(&violation, problem));
     return due_ns;
 }
 

@@ -11,6 +11,8 @@ enum { FEW_LINES = 10, PAIR_LINES = 16 };
 /* How many seeds to try. A user's nodes are slow, so a plan that already has FEW_LINES lines gets
  * only FEW_SEEDS with them. */
 enum { SEEDS_TRIED = 20, FEW_SEEDS = 3 };
+/* After so many turns of a user's nodes, try neither other seeds nor pairs of lines. */
+enum { THOROUGH_TURNS = 150000 };
 
 struct shrink {
     struct runner_config config;
@@ -24,10 +26,12 @@ struct shrink {
     /* the steps before the failed one that are not faults, as text */
     char *non_faults;
     uint32_t runs_left;
+    uint64_t node_turns; /* of a user's nodes, in all runs so far */
     /* number of seeds to try for each candidate plan, beginning with the plan's own seed */
     uint32_t seeds;
-    char *text;    /* the smallest plan so far */
-    uint64_t hash; /* hash of the run that `text` produces */
+    bool is_thorough; /* true while other seeds or pairs of lines are tried */
+    char *text;       /* the smallest plan so far */
+    uint64_t hash;    /* hash of the run that `text` produces */
 };
 
 static bool parse_plan(const char *text, struct plan *plan)
@@ -211,12 +215,14 @@ static bool fails_like_original(struct shrink *shrink, const struct plan *plan, 
     if (plan_is_empty(plan)) return false; /* `ringside sim` rejects an empty plan */
     shrink->runs_left--;
     runner_run(&shrink->config, plan, NULL, &outcome);
+    if (shrink->config.user_nodes != NULL) shrink->node_turns += outcome.counts[COUNT_TURNS];
     *hash = outcome.hash;
     return same_failure(&outcome, shrink->failed) && is_real_failure(shrink, plan, &outcome);
 }
 
 static bool has_reached_limit(const struct shrink *shrink)
 {
+    if (shrink->is_thorough && shrink->node_turns > THOROUGH_TURNS) return true;
     return shrink->runs_left == 0 || (shrink->config.stopped != NULL && shrink->config.stopped());
 }
 
@@ -536,8 +542,12 @@ static void shrink_all(struct shrink *shrink)
     simplify_cluster(shrink);
     weaken_lines(shrink, false);
     remove_lines(shrink);
+
+    shrink->is_thorough = true;
     shrink_with_other_seeds(shrink);
     while (remove_pairs(shrink)) remove_lines(shrink);
+    shrink->is_thorough = false;
+
     remove_commands(shrink);
     simplify_cluster(shrink);
     remove_lines(shrink); /* with fewer peers, the failure may come earlier */

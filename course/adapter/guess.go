@@ -3,6 +3,7 @@ package adapter
 // This file lists the ways in which the Raft struct could store its state. The rehearsal rules them out.
 
 import (
+	"bytes"
 	"reflect"
 	"regexp"
 	"strings"
@@ -77,8 +78,11 @@ type guesses struct {
 
 // snapshotIndex returns the last index that the persisted snapshot covers, or 0.
 func (p *peer) snapshotIndex() int {
-	if last, _ := parseSnapshot(p.persister.ReadSnapshot()); last.index > p.base.index {
-		p.base = last
+	if snapshot := p.persister.ReadSnapshot(); !bytes.Equal(snapshot, p.parsed) {
+		p.parsed = snapshot
+		if last, _ := parseSnapshot(snapshot); last.index > p.base.index {
+			p.base = last
+		}
 	}
 	return p.base.index
 }

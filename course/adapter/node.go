@@ -5,7 +5,6 @@
 package adapter
 
 import (
-	"bufio"
 	"encoding/json"
 	"fmt"
 	"io"
@@ -19,37 +18,9 @@ import (
 	"ringside/sched"
 )
 
-const sleepMax = time.Second
-
-type body map[string]any
-
-type output struct {
-	Src  string `json:"src"`
-	Dest string `json:"dest"`
-	Body body   `json:"body"`
-}
-
-type input struct {
-	Src, Dest string
-	Body      struct {
-		Type                 string
-		ID                   int64    `json:"msg_id"`
-		InReplyTo            int64    `json:"in_reply_to"`
-		Nodes                []string `json:"node_ids"`
-		Key, Value, From, To json.RawMessage
-		Term                 int
-		Gob                  []byte
-		Ringside             struct {
-			Dir, Clock string
-			Now        int64 `json:"now_ms"`
-			Seed       int64
-		}
-	}
-}
-
-var (
-	stdin  = json.NewDecoder(os.Stdin)
-	stdout = bufio.NewWriterSize(os.Stdout, 64<<10)
+const (
+	sleepMax  = time.Second
+	quietTime = 50 * time.Millisecond // between two looks at a peer whose timers have no visible effect
 )
 
 // A program contains what outlasts a restart in virtual time.
@@ -72,7 +43,7 @@ func Main(lab Lab, warnings []string) {
 	log.SetOutput(logOutput)
 	os.Stdout = os.Stderr
 
-	if advice := p.guesses.advice(lab.part); advice != "" {
+	if advice := p.guesses.advice(lab.part); advice != "" && sched.Failure == nil {
 		p.warnings = append(p.warnings, advice)
 	}
 	if init := read(); init.Body.Ringside.Clock == "virtual" {
@@ -82,24 +53,8 @@ func Main(lab Lab, warnings []string) {
 	}
 }
 
-func exitOn(err error) {
-	if err != nil {
-		stdout.Flush()
-		fmt.Fprintf(os.Stderr, "\nfatal error: %v\n", err)
-		os.Exit(1)
-	}
-}
-
-func read() (message input) {
-	err := stdin.Decode(&message)
-	if err == io.EOF {
-		os.Exit(0)
-	}
-	exitOn(err)
-	return message
-}
-
 func (p program) runInVirtualTime(message input) {
+	stdin.Reset(rawStdin{})
 	for n := (*node)(nil); ; message = read() {
 		now := time.Duration(message.Body.Ringside.Now) * time.Millisecond
 		if message.Body.Type != "init" {
@@ -110,8 +65,12 @@ func (p program) runInVirtualTime(message input) {
 			n = p.start(message, now, message.Body.Ringside.Seed)
 		}
 
-		wake := sched.NextTimer(now+sleepMax) + time.Millisecond - 1
-		fmt.Fprintf(stdout, `{"src":%q,"dest":"ringside","body":{"type":"idle","wake_ms":%d}}`+"\n", n.name, wake.Milliseconds())
+		if sched.Failure != nil {
+			n.write("ringside", body{"type": "idle", "failure": sched.Failure.Error()})
+		} else {
+			wake := sched.NextTimer(now+sleepMax) + time.Millisecond - 1
+			fmt.Fprintf(stdout, `{"src":%q,"dest":"ringside","body":{"type":"idle","wake_ms":%d}}`+"\n", n.name, wake.Milliseconds())
+		}
 		exitOn(stdout.Flush())
 	}
 }
@@ -129,6 +88,7 @@ func (p program) runInRealTime(init input) {
 	n := p.start(init, offset, start.UnixNano())
 	for {
 		exitOn(stdout.Flush())
+		exitOn(sched.Failure)
 		now := offset + time.Since(start)
 		timer := time.NewTimer(sched.NextTimer(now+sleepMax) - now)
 		select {
@@ -149,8 +109,9 @@ type node struct {
 	peer     *peer
 	disk     *disk
 	reporter reporter
+	nextLook time.Duration
 	outbox   []output
-	waiting  map[command]bool // commands whose clients wait for this node's reply
+	waiting  map[command]attempt // commands whose clients wait for this node's reply
 	warned   map[string]bool
 
 	links    []link
@@ -172,7 +133,7 @@ func peerNumber(name string) int {
 
 func (p program) start(init input, now time.Duration, seed int64) *node {
 	sched.Reset(now, seed)
-	n := &node{name: init.Dest, disk: openDisk(init.Body.Ringside.Dir), waiting: map[command]bool{},
+	n := &node{name: init.Dest, disk: openDisk(init.Body.Ringside.Dir), waiting: map[command]attempt{},
 		warned: map[string]bool{}, links: make([]link, len(init.Body.Nodes)), calls: map[int64]call{},
 		lastCall: sched.Rand.Int63n(1 << 40)} // a restarted node must not get replies to old calls
 
@@ -223,10 +184,13 @@ func (n *node) warn(text string) {
 
 func (n *node) advance(now time.Duration) {
 	for sched.Advance(now) {
-		n.settle()
+		sched.Run()
+		if len(n.outbox) > 0 || n.hasProgress() || now >= n.nextLook {
+			n.settle()
+			n.nextLook = now + quietTime
+		}
 	}
 	sched.CheckDeadlock()
-	exitOn(sched.Failure)
 }
 
 func (n *node) receive(message input) {
@@ -246,9 +210,22 @@ func (n *node) receive(message input) {
 	n.settle()
 }
 
+// An attempt is a call of Start.
+type attempt struct {
+	term int
+	time time.Time
+}
+
+// propose repeats a command only as often as the course's tester does, however often the client retries.
 func (n *node) propose(c command) {
+	const retryTime = 2 * time.Second
+	last, isRetry := n.waiting[c]
+	if isRetry && last.term == n.reporter.term && sched.Since(last.time) < retryTime {
+		return
+	}
+
 	isLeader := false
-	n.waiting[c] = true
+	n.waiting[c] = attempt{n.reporter.term, sched.Now()}
 	if n.peer.part.hasLog() {
 		_, isLeader = n.peer.propose(c)
 	}
@@ -258,12 +235,18 @@ func (n *node) propose(c command) {
 }
 
 func (n *node) answer(c command, reply body) {
-	if n.waiting[c] && reply != nil {
+	if _, isWaiting := n.waiting[c]; isWaiting && reply != nil {
 		client, id, _, _ := c.parse()
 		reply["in_reply_to"] = id
 		n.send(client, reply)
 	}
 	delete(n.waiting, c)
+}
+
+func (n *node) hasProgress() bool {
+	next := n.reporter.status
+	next.readProgress(n.peer)
+	return next != n.reporter.status
 }
 
 // settle runs the student's goroutines, and publishes their effects.
@@ -272,18 +255,21 @@ func (n *node) settle() {
 	sched.Run()
 	next := last
 	isKnown := next.readRole(p)
-	exitOn(sched.Failure)
+	if sched.Failure != nil {
+		return
+	}
 
 	isSaved := n.disk.save(record{p.persister.ReadRaftState(), p.persister.ReadSnapshot(), p.vote, n.isVoteInField()})
 	hasEffect := isSaved || len(n.outbox) > 0 || last.role == ""
 	mayForgetTerm := next.term != last.term && p.part.persists() // no message depends on it yet
-	progress := next
-	progress.readProgress(p)
-	if isKnown && (hasEffect || progress != last && !mayForgetTerm) {
+	isChanged := next != last || n.hasProgress()
+	if isKnown && (hasEffect || isChanged && !mayForgetTerm) {
 		for _, report := range n.reporter.report(p, next, isSaved) {
 			n.write("ringside", report)
 		}
-		exitOn(sched.Failure)
+	}
+	if sched.Failure != nil {
+		return
 	}
 
 	for _, message := range n.outbox {

@@ -144,16 +144,18 @@ func (p *peer) learnFrom(sender int, request rpc) {
 	}
 }
 
-// getState calls GetState. It fails if another goroutine is blocked while it holds the lock.
+// getState calls GetState. If a blocked goroutine holds the lock, it returns what the RPCs have shown.
 func (p *peer) getState() (term int, isLeader, isKnown bool) {
-	if p.raft == nil || p.isQuerying {
-		return 0, false, false
+	if p.raft != nil && !p.isQuerying {
+		p.isQuerying = true
+		p.Go(func() {
+			term, isLeader = p.raft.GetState()
+			p.isQuerying = false
+		})
+		sched.Run()
 	}
-	p.isQuerying = true
-	p.Go(func() {
-		term, isLeader = p.raft.GetState()
-		p.isQuerying = false
-	})
-	sched.Run()
-	return term, isLeader, !p.isQuerying
+	if p.raft == nil || p.isQuerying {
+		return p.leader.Term, p.leader.Term > 0 && p.leader.Peer == p.me, false
+	}
+	return term, isLeader, true
 }

@@ -166,7 +166,7 @@ func (r *rehearsal) check() {
 		if isKnown {
 			r.guesses.term.keep(p.raft, func(guess int) bool { return guess == term })
 		}
-		if isKnown && isLeader && p.me != r.isolated && term > leader.Term {
+		if isLeader && p.me != r.isolated && term > leader.Term {
 			leader = fact{term, p.me}
 		}
 		if p.raft != nil {
@@ -204,12 +204,14 @@ func (r *rehearsal) checkLog(p *peer) {
 	base := p.snapshotIndex()
 	r.guesses.log.keep(p.raft, func(guess raftLog) bool { return r.fits(guess.after(base), p) })
 
+	if len(r.guesses.log) == 0 { // Raft may count its entries differently
+		r.guesses.commit = nil
+	}
+
 	// the isolated leader's entries show whether the field counts entries that are not committed
 	committed := 0
 	for _, other := range r.peers {
-		if log, isKnown := r.guesses.log.read(other.raft); !isKnown {
-			committed = 1 << 30
-		} else if other != p {
+		if log, _ := r.guesses.log.read(other.raft); other != p {
 			committed = larger(committed, larger(log.last(), other.snapshotIndex()))
 		}
 	}

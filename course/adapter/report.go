@@ -21,7 +21,7 @@ func (s *status) readRole(p *peer) bool {
 	term, isLeader, isKnown := p.getState()
 	if !isKnown {
 		term, isKnown = p.guesses.term.read(p.raft)
-		isLeader = p.leader == fact{term, p.me}
+		isLeader = isLeader && p.leader.Term == term || s.role == "leader" && s.term == term
 	}
 	if term = larger(term, 0); !isKnown {
 		return false
@@ -74,6 +74,12 @@ func (r *reporter) report(p *peer, next status, isSaved bool) []body {
 	}
 	next.first, next.last = log.first, log.last()
 	next.readProgress(p)
+	for index := larger(r.applied+1, log.first); hasLog && index <= p.applied; index++ {
+		if c, isKnown := p.commands[index]; isKnown && c != log.at(index).command {
+			sched.Warn("Raft applies a command that is not at this index of its log; " +
+				"if Ringside misreads the log, add the method RingsideState (docs/course.md)")
+		}
+	}
 
 	// a leader may send entries before it persists them [T §10.2.1]
 	mayWait := p.part.persists() && !isSaved && r.role != "" && (next.role == "leader" || next.last == r.last)

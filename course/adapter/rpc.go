@@ -47,6 +47,7 @@ var (
 	commitNames    = names(`commit`)
 	entriesNames   = names(`entr|log`)
 	grantedNames   = names(`grant|succ|accept|agree|^(is)?(ok|voted?|result)$`)
+	anyName        = names(``)
 	preVoteNames   = names(`^(is)?pre(vote|election)?$`)
 )
 
@@ -54,6 +55,7 @@ func plainName(name string) string { return strings.ToLower(strings.ReplaceAll(n
 
 func isInteger(kind reflect.Kind) bool { return kind >= reflect.Int && kind <= reflect.Uint64 }
 func isBool(kind reflect.Kind) bool    { return kind == reflect.Bool }
+func isStruct(kind reflect.Kind) bool  { return kind == reflect.Struct }
 func isSlice(kind reflect.Kind) bool   { return kind == reflect.Slice }
 
 // field returns the first field with such a name and kind, or the zero Value.
@@ -130,7 +132,11 @@ func (r rpc) requestBody(id int64) body {
 	case appendRPC:
 		b["prevLogIndex"], b["prevLogTerm"] = r.number(prevIndexNames), r.number(prevTermNames)
 		b["leaderCommit"], b["entries"] = r.number(commitNames), nil
-		if entries := r.field(entriesNames, isSlice); entries.IsValid() {
+		entries := r.field(entriesNames, isSlice)
+		if !entries.IsValid() {
+			entries = rpc{fields: r.field(entriesNames, isStruct)}.field(anyName, isSlice)
+		}
+		if entries.IsValid() {
 			b["entries"] = make([]int, entries.Len())
 		}
 	}

@@ -24,6 +24,7 @@ type service struct {
 	commands map[int]command // those applied since the start
 	onApply  func(c command, reply body)
 	base     position // of the newest snapshot that Raft has persisted
+	parsed   []byte   // the persisted snapshot, when base was last updated
 
 	watched      int // the index of an entry that Snapshot should discard, or 0
 	watchedSince time.Time

@@ -4,6 +4,7 @@ package sched
 
 import (
 	"fmt"
+	"os"
 	"path"
 	"runtime"
 	"strings"
@@ -33,6 +34,12 @@ var (
 	switches    int // in this call of Run
 	lockWaiters int
 )
+
+// Stdout is the real standard output. This package is initialized before the student's packages, and
+// redirects what they print to standard error.
+var Stdout = os.Stdout
+
+func init() { os.Stdout = os.Stderr }
 
 // Fail sets Failure.
 func Fail(format string, arguments ...any) {

@@ -1,21 +1,126 @@
 #!/bin/sh
-# tests/nodes/course.sh - build a node from tests/course, which contains the files of MIT's Raft lab, and run plans with it.
-# Needs Go. Run by .ci/run.
+# tests/nodes/course.sh - test --course with variants of tests/course, which has the layout of MIT's Raft lab.
+# Needs Go. Run by .ci/run. With LONG=1, every planted bug is also shrunk. Arguments select sections.
 set -eu
 cd "$(dirname "$0")/../.."
-[ -z "$(gofmt -l examples tests | tee /dev/stderr)" ]
-made=$(mktemp -d)
-trap 'rm -rf "$made"' EXIT
+[ -z "$(gofmt -l course examples tests | tee /dev/stderr)" ]
 root=$PWD
-(cd "$made" && "$root/examples/course/build.sh" "$root/tests/course")
-build/release/ringside grade --node "$made/raft-node" examples/1-election.plan plans/course/b3-no-majority.plan \
-    plans/course/c1-restart.plan plans/course/d1-catch-up.plan
-# The diagrams show the fields of the lab's RPCs.
-build/release/ringside run --node "$made/raft-node" --lanes "$made/lanes" examples/1-election.plan >/dev/null
-for message in 'vote? term' ' heartbeat, term' ' ack, term'; do grep -q "$message" "$made/lanes"; done
+work=$(mktemp -d)
+trap 'rm -rf "$work"' EXIT
+export GOCACHE="$(go env GOCACHE)" XDG_CACHE_HOME="$work/the cache" TMPDIR="$work"
+cp build/release/ringside "$work" # the program needs no other files
+cd "$work"
 
-# Since 2026, Persister.Copy is named Checkpoint.
-cp -r tests/course "$made/2026"
-sed -i 's/Copy()/Checkpoint()/' "$made/2026/raft/persister.go"
-(cd "$made" && "$root/examples/course/build.sh" 2026)
-build/release/ringside grade --node "$made/raft-node" examples/3-restart.plan
+fail() { cat out; echo "course.sh: $1" >&2; exit 1; }
+says() { grep -q -e "$1" out || fail "expected '$1'"; }
+never_says() { ! grep -q -e "$1" out || fail "did not expect '$1'"; }
+run() { command=$1; shift; ./ringside "$command" --course lab "$@" >out 2>&1; }
+passes() { run "$@" || fail "$* fails"; }
+fails() { ! run "$@" || fail "$* passes"; }
+is_fully_checked() { never_says 'must report\|warning\|not checked'; }
+
+# Make a new lab, and change its raft.go with the arguments of sed.
+variant() {
+    rm -rf lab
+    cp -r "$root/tests/course" lab
+    sed -i "$@" lab/raft/raft.go
+}
+
+correct() {
+    variant ''
+    passes sim --seeds 1..12 --twice
+    is_fully_checked
+    passes run --lanes - "$root/examples/2-replication.plan"
+    for message in 'vote? term' ' heartbeat, term' ' ack, term' candidate; do says "$message"; done
+    diff -r lab "$root/tests/course"
+
+    variant 's/go rf.watchTimer()/go func() { checkLanguage(); rf.watchTimer() }()/'
+    passes sim --seeds 1
+}
+
+layouts() {
+    # 2020: relative imports, no go.mod, no snapshots
+    variant 's|"6.824/|"../|; s/) Snapshot(/) trim(/; s/SnapshotValid/IsImage/'
+    sed -i 's/Save(/SaveStateAndSnapshot(/' lab/raft/*.go
+    rm lab/go.mod
+    passes sim --seeds 3
+    says 'snapshots are not tested'
+
+    # since 2025: other folders, and the Persister belongs to the tester
+    variant 's|"6.824/labrpc"|&; "6.824/tester1"|; s/\*Persister/*tester.Persister/'
+    mkdir lab/src
+    rm lab/raft/persister.go
+    mv lab/raft/config.go lab/raft/test.go
+    mv lab/raft lab/src/raft1
+    mv lab/labgob lab/go.mod lab/src
+    passes sim --seeds 3
+    is_fully_checked
+}
+
+parts() {
+    variant 's/^func (rf \*Raft) Start(.*/& panic("part B")/; /rf.persister.Save/d'
+    passes sim --part A --seeds 1..8
+    variant 's/^func (rf \*Raft) Snapshot(.*/& panic("part D")/; /rf.persister.Save/d'
+    passes sim --part B --seeds 3..8
+    is_fully_checked
+    fails sim --part C --seeds 3..8 --no-shrink
+    says 'after a restart'
+}
+
+habits() {
+    # other names, a vote that is overwritten, a placeholder, and a loop that polls
+    variant -e 's/LeaderCommit/CommitIdx/g; s/PrevLogIndex/PreIdx/g; s/Success/Ok/g; s/\bLog\b/Diary/g' \
+        -e 's/^\tif args.PreIdx > rf.last() {/rf.VotedFor = args.LeaderId; rf.persist(); &/' \
+        -e 's/^func (rf \*Raft) apply(.*/& applyCh <- ApplyMsg{CommandValid: true}; _ = sync.Map{}/' \
+        -e 's/rf.changed.Wait()/rf.mu.Unlock(); rf.mu.Lock()/'
+    passes sim --lanes - "$root/examples/3-restart.plan"
+    for text in 'placeholder at index 0' 'spins at raft.go' 'not be exactly reproducible' ' ack, term'; do says "$text"; done
+    never_says 'must report'
+
+    # the first index is stored in a way that Ringside cannot guess
+    variant 's/rf.First, rf.snapshot = index,/rf.Minus, rf.snapshot = -index,/; s/rf\.First/(-rf.Minus)/g; s/First int/Minus int/'
+    passes sim --seeds 3..4
+    says 'add this method'
+    cat >>lab/raft/raft.go <<END
+func (rf *Raft) RingsideState() (votedFor, commitIndex, firstIndex int, terms []int, commands []interface{}) {
+	for _, entry := range rf.Log {
+		terms, commands = append(terms, entry.Term), append(commands, entry.Command)
+	}
+	return rf.VotedFor, rf.commitIndex, -rf.Minus, terms, commands
+}
+END
+    passes sim --seeds 3..4
+    is_fully_checked
+}
+
+errors() {
+    variant 's/rf.Term++/rf.Trem++/'
+    fails sim --seeds 1
+    says 'compiler error: raft/raft.go:[0-9]*:.*Trem'
+    variant 's/"sort"/&; "C"/'
+    fails sim --seeds 1
+    says 'imports "C"'
+    PATH=/nowhere ./ringside sim --course lab --seeds 1 >out 2>&1 || true
+    says 'Go is not installed'
+    rm -r lab/raft
+    fails sim --seeds 1
+    says 'unknown layout'
+}
+
+bugs() {
+    for bug in "$root"/tests/course/bugs/*.sed; do
+        variant -f "$bug"
+        expected=$(sed -n 's/^# Expect: //p' "$bug")
+        if [ -z "${LONG:-}" ] && [ "${bug##*/}" != forget-vote.sed ]; then
+            fails sim --seeds 1..100 --no-shrink
+        else
+            fails sim --seeds 1..100 --record found.rec
+            says 'ringside sim --course lab found-smallest.plan'
+            fails sim found-smallest.plan
+        fi
+        says "$expected"
+    done
+}
+
+[ $# -gt 0 ] || set -- correct layouts parts habits errors bugs
+for section; do "$section"; done

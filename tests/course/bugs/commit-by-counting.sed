@@ -1,3 +1,3 @@
 # A leader commits an entry of an older term because a majority has it [R Figure 8].
-# Expect: commit
+# Expect: by counting replicas
 s/ && rf.term(index) == rf.Term {/ {/
