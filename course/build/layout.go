@@ -22,6 +22,7 @@ const labPrefix = "ringside/lab/"
 var replacedPackages = map[string]string{"labrpc": "ringside/labrpc", "tester1": "ringside/tester"}
 
 type lab struct {
+	directory       string // the folder that the user has named
 	root            string // the folder that contains the Raft package, usually src
 	version         int    // the minor Go version in go.mod, or 0
 	raft, persister string // the new import paths of the packages that define Make and MakePersister
@@ -37,7 +38,7 @@ func readLab(directory string) (*lab, error) {
 		}
 
 		root, name := filepath.Dir(folder), filepath.Base(folder)
-		l := &lab{root: root, version: goVersion(root), raft: labPrefix + name, persister: labPrefix + name,
+		l := &lab{directory: directory, root: root, version: goVersion(root), raft: labPrefix + name, persister: labPrefix + name,
 			isRead: map[string]bool{}, files: map[string]string{}}
 		return l, l.readPackage(name)
 	}
@@ -124,6 +125,13 @@ func (l *lab) readSource(name string) error {
 	return nil
 }
 
+// contains allows only the course's own packages outside the given folder, which may be one of many submissions.
+func (l *lab) contains(folder string) bool {
+	name := filepath.Join(l.root, folder)
+	isInside := strings.HasPrefix(name+"/", l.directory+"/") && folder[0] != '.'
+	return (isInside || folder == "labgob" || folder == "raftapi") && exists(name)
+}
+
 // Many students use this replacement for sync. Package sched finds deadlocks itself.
 const deadlockPackage = "github.com/sasha-s/go-deadlock"
 
@@ -147,10 +155,10 @@ func (l *lab) resolve(importer, old string) (string, error) {
 		return old, nil
 	}
 	for ; folder != ""; _, folder, _ = strings.Cut(folder, "/") {
-		if folder[0] != '.' && exists(filepath.Join(l.root, folder)) {
+		if l.contains(folder) {
 			return labPrefix + folder, l.readPackage(folder)
 		}
 	}
-	return "", fmt.Errorf("%s imports %q (expected a package of the lab, or of the standard library of Go 1.%d)",
+	return "", fmt.Errorf("%s imports %q (expected a package in the given folder, or in the standard library of Go 1.%d)",
 		importer, old, installed)
 }

@@ -100,6 +100,10 @@ errors() {
     variant 's/"sort"/&; "C"/'
     fails sim --seeds 1
     says 'imports "C"'
+    variant 's|"sort"|&; _ "../other"|'
+    cp -r lab/labgob lab/other
+    ./ringside sim --course lab/raft --seeds 1 >out 2>&1 || true
+    says 'imports "../other"'
     PATH=/nowhere ./ringside sim --course lab --seeds 1 >out 2>&1 || true
     says 'Go is not installed'
     rm -r lab/raft
