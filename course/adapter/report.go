@@ -87,6 +87,8 @@ func (r *reporter) report(p *peer, next status, isSaved bool) []body {
 		next.durable = next.last
 	}
 
+	next.durable = larger(next.durable, smaller(next.commit, next.last)) // a leader counts itself
+
 	changed := log.first
 	isReplaced := log.first > r.log.first && r.log.at(log.first-1).term != p.base.term
 	for !isReplaced && changed <= log.last() && log.at(changed) == r.log.at(changed) {

@@ -1,4 +1,4 @@
-/* tests/check/stall_test.c - peer 1 repeats an exchange with peer 3, while peer 2 is dead. */
+/* tests/check/stuck_nodes_test.c - peer 1 repeats an exchange with peer 3, while peer 2 is dead. */
 #include "check/stall.h"
 
 #include <setjmp.h>
