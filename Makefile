@@ -33,8 +33,8 @@ NEEDS := liblmdb-dev:/usr/include/lmdb.h libcmocka-dev:/usr/include/cmocka.h \
          libncurses-dev:/usr/include/ncursesw/curses.h libjansson-dev:/usr/include/jansson.h \
          libxxhash-dev:/usr/include/xxhash.h uthash-dev:/usr/include/uthash.h \
          zlib1g-dev:/usr/include/zlib.h libseccomp-dev:/usr/include/seccomp.h
-ifneq ($(filter test test-long,$(MAKECMDGOALS)),) # some tests need GNU parallel or Python
-NEEDS += parallel:/usr/bin/parallel python3:/usr/bin/python3
+ifneq ($(filter test test-long,$(MAKECMDGOALS)),) # some tests need GNU parallel, Python or bubblewrap
+NEEDS += parallel:/usr/bin/parallel python3:/usr/bin/python3 bubblewrap:/usr/bin/bwrap
 endif
 MISSING := $(strip $(foreach n,$(NEEDS),$(if $(wildcard $(lastword $(subst :, ,$(n)))),,$(firstword $(subst :, ,$(n))))))
 
@@ -144,6 +144,7 @@ $(OUT)/%.o: %.c Makefile | deps $(OUT)
 $(OUT)/ctl/lessons.o: $(wildcard plans/lessons/*.plan)
 $(OUT)/viz/export/web_page.o: $(wildcard viz/export/web_page.*) viz/export/web_picture.js
 $(OUT)/ctl/course.o: course/go.mod $(wildcard course/*/*.go)
+$(OUT)/ctl/grade_suite.o: $(wildcard plans/course/*.plan)
 $(OUT)/ctl/completion.o: $(wildcard ctl/completion/*)
 $(OUT)/bugs/bug_story.o: bugs/stories.txt node/core/rules.c node/core/election.c node/core/snapshot.c \
                         node/turn_rules.c node/peer.c node/storage/journal.c \

@@ -12,20 +12,25 @@
 bool process_stat_read(const char *directory, struct process_stat *stat)
 {
     char path[300], line[512];
-    unsigned long user = 0, system = 0;
+    unsigned long user = 0, system = 0, pages = 0;
     snprintf(path, sizeof(path), "%s/stat", directory);
     FILE *file = fopen(path, "re");
     if (file == NULL) return false;
-    const char *name_end = fgets(line, sizeof(line), file) != NULL ? strrchr(line, ')') : NULL;
+    line[fread(line, 1, sizeof(line) - 1, file)] = '\0';
     fclose(file);
+
+    const char *name_end = strrchr(line, ')');
     *stat = (struct process_stat){ 0 };
     if (name_end == NULL || sscanf(line, "%d", &stat->pid) != 1 ||
-        sscanf(name_end, ") %c %d %d %*d %*d %*d %*u %*u %*u %*u %*u %lu %lu", &stat->state,
-               &stat->parent, &stat->group, &user, &system) != 5)
+        sscanf(name_end,
+               ") %c %d %d %*d %*d %*d %*u %*u %*u %*u %*u %lu %lu "
+               "%*d %*d %*d %*d %*d %*d %*u %*u %lu",
+               &stat->state, &stat->parent, &stat->group, &user, &system, &pages) != 6)
         return false;
     const char *name = line + strcspn(line, "(") + 1;
     snprintf(stat->name, sizeof(stat->name), "%.*s", (int)(name_end - name), name);
     stat->cpu_ns = (user + system) * (NS_PER_S / (uint64_t)sysconf(_SC_CLK_TCK));
+    stat->resident_bytes = pages * (uint64_t)sysconf(_SC_PAGESIZE);
     return true;
 }
 

@@ -13,6 +13,7 @@ struct process_stat {
      * stopped */
     char state;
     uint64_t cpu_ns; /* CPU time that all threads of the process have used */
+    uint64_t resident_bytes;
 };
 /* Read the state of a process, or of one of its threads (/proc/PID/task/TID). Return false if it
  * does not exist. */

@@ -46,7 +46,7 @@ static uint32_t missing_for_rule(struct coverage coverage, const struct rule *ru
     return rule->is_impossible ? 0 : coverage_missing(coverage, STATE_BIT(TERM) | rule->needs);
 }
 
-static uint32_t missing_for_all_rules(struct coverage coverage)
+uint32_t coverage_missing_for_all_rules(struct coverage coverage)
 {
     uint32_t needs = STATE_BIT(TERM);
     for (size_t i = 0; i < COUNT(rules); i++) needs |= rules[i].needs;
@@ -55,13 +55,14 @@ static uint32_t missing_for_all_rules(struct coverage coverage)
 
 bool coverage_is_partial(struct coverage coverage)
 {
-    return missing_for_all_rules(coverage) != 0;
+    return coverage_missing_for_all_rules(coverage) != 0;
 }
 
 void coverage_merge(struct coverage *sum, struct coverage other)
 {
     sum->has_nodes |= other.has_nodes;
     sum->reported |= other.reported;
+    sum->disk_gaps |= other.disk_gaps;
 }
 
 /* ---- text ---- */
@@ -98,7 +99,7 @@ const char *coverage_describe(struct coverage coverage, char text[COVERAGE_TEXT]
     if (coverage_is_partial(coverage)) {
         name_rules(&out, coverage, false);
         out_add(&out, ": the nodes must report ");
-        coverage_name_members(&out, missing_for_all_rules(coverage));
+        coverage_name_members(&out, coverage_missing_for_all_rules(coverage));
         out_add(&out, "; ");
     }
     name_rules(&out, coverage, true);
@@ -132,6 +133,13 @@ void coverage_to_json(struct coverage coverage, json_t *object)
     }
     json_object_set_new(object, "reported", members_json(coverage.reported));
     json_object_set_new(object, "unchecked", unchecked);
+
+    json_t *faults = json_object();
+    for (unsigned gap = 0; gap < GAP_NONE; gap++)
+        if (coverage.disk_gaps >> gap & 1)
+            json_object_set_new(faults, disk_gap_rows[gap].key,
+                                json_string(disk_gap_rows[gap].text));
+    json_object_set_new(object, "unchecked_faults", faults);
 }
 
 struct coverage coverage_from_json(const json_t *object)
@@ -144,5 +152,10 @@ struct coverage coverage_from_json(const json_t *object)
             if (strcmp(name, member_names[member]) == 0)
                 coverage.reported |= (uint16_t)(1u << member);
     }
+
+    const json_t *faults = json_object_get(object, "unchecked_faults");
+    for (unsigned gap = 0; gap < GAP_NONE; gap++)
+        if (json_object_get(faults, disk_gap_rows[gap].key) != NULL)
+            coverage.disk_gaps |= (uint8_t)(1u << gap);
     return coverage;
 }

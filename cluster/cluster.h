@@ -41,6 +41,7 @@ struct cluster_config {
     const struct bug *bug; /* the bug to inject into all peers (bugs/bug.h), or NULL */
     /* command that runs the user's own node, or NULL for Ringside's node */
     const char *node_command;
+    const struct jail *jail; /* the sandbox for users' nodes, or NULL */
 };
 
 struct child {

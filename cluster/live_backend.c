@@ -311,6 +311,16 @@ static void add_node_problems(void *state, struct out *out)
         trace_event_text(event, text, sizeof(text));
         out_add(out, "; node n%u %s", event->self, text);
     }
+
+    const struct cluster *cluster = live->supervisor->cluster;
+    for (uint32_t id = 1; id <= cluster->config.slots; id++) {
+        char panic[256];
+        if (!cluster_peer_is_alive(cluster, id)) continue;
+        if (!node_files_read_panic(&cluster->node_files, id, panic, sizeof(panic))) continue;
+
+        out_add(out, NODE_PANIC_FORMAT, id, panic);
+        return;
+    }
 }
 
 static uint64_t cluster_now(void *state)

@@ -76,6 +76,7 @@ static int run_user_node(const struct cluster *cluster, uint32_t peer)
         .incarnation = cluster->children[peer].incarnation,
         .supervisor_eventfd = cluster->eventfd,
         .command = cluster->config.node_command,
+        .jail = cluster->config.jail,
         .files = &cluster->node_files,
         .seed = cluster->config.seed,
     };

@@ -65,7 +65,7 @@ static void clear_unreported(json_t *peer, const struct status_page *page)
         { "commit_index", STATE_BIT(COMMIT) },
         { "last_applied", STATE_BIT(APPLIED) },
     };
-    struct coverage coverage = { true, (uint16_t)page->node_members };
+    struct coverage coverage = { .has_nodes = true, .reported = (uint16_t)page->node_members };
 
     for (size_t i = 0; i < COUNT(never_reported); i++)
         json_object_set_new(peer, never_reported[i], json_null());

@@ -1,107 +1,215 @@
-/* ctl/grade.c - `ringside grade`: run plans on a user's node, and print a row for each. */
-#include "ctl/plan_files.h"
-#include "ctl/run_plan.h"
+/* ctl/grade.c - `ringside grade`: parse the command line, and run each test in its own process. */
+#include "cluster/spawn.h"
+#include "ctl/course.h"
+#include "ctl/grade_report.h"
+#include "ctl/shared_options.h"
 #include "ctl/subcommands.h"
+#include "node/external/child.h"
 
-#include <jansson.h>
+#include <errno.h>
+#include <fcntl.h>
 #include <limits.h>
+#include <signal.h>
+#include <stdlib.h>
 #include <string.h>
+#include <sys/mman.h>
+#include <sys/wait.h>
+#include <unistd.h>
+
+enum { TEST_SECONDS_MAX = 600, JOBS_MAX = 1024, MEMORY_BYTES = 1 << 30 };
 
 struct grade {
-    bool is_json;
-    struct run_config run;
-    struct run_outcome outcome;
-    size_t passed;
-    struct coverage coverage; /* what the nodes have reported in any plan */
+    struct shared_options shared;
+    bool no_sandbox;
+    uint32_t jobs;
+    struct jail jail;
+    char *commands[GRADE_PARTS]; /* the node's command for each part */
+    struct grade_suite suite;
+    struct grade_report report;
+};
+/* The process of one test. This struct is in shared memory. */
+struct worker {
+    const struct grade *grade;
+    const struct grade_test *test;
+    pid_t pid; /* 0 unless the test is running */
+    uint64_t started_ns;
+    struct grade_result result;
 };
 
-static void print_row(const struct grade *grade, const char *path, bool has_passed)
+/* ---- running ---- */
+
+static int run_worker(void *context)
 {
-    const struct run_outcome *outcome = &grade->outcome;
-    const struct artifacts *artifacts = &outcome->artifacts;
-    printf("%-6s %6.1f s  %s\n", has_passed ? "pass" : "FAIL", outcome->seconds, path);
-    if (has_passed) return;
-    printf("%17s%s\n", "", outcome->failure);
-    if (artifacts->recording[0] != '\0') printf("%17sringside play %s\n", "", artifacts->recording);
-    if (artifacts->logs[0] != '\0') printf("%17sstderr of the nodes: %s\n", "", artifacts->logs);
+    struct worker *worker = context;
+    const struct grade *grade = worker->grade;
+    struct grade_subject subject = { grade->shared, grade->report.jail };
+    subject.options.part = worker->test->part;
+    subject.options.node = grade->commands[worker->test->part - 'A'];
+
+    /* A cluster copies the last words of its nodes to stderr. The row quotes them safely. */
+    int nowhere = open("/dev/null", O_WRONLY | O_CLOEXEC);
+    if (nowhere < 0 || dup2(nowhere, STDERR_FILENO) < 0) return EXIT_INPUT;
+
+    alarm(TEST_SECONDS_MAX);
+    grade_run(worker->test, &subject, &worker->result);
+    return EXIT_OK;
 }
 
-static void print_json(const struct grade *grade, const char *path, bool has_passed)
+static err_t start_worker(const struct grade *grade, size_t index, struct worker *worker)
 {
-    const struct run_outcome *outcome = &grade->outcome;
-    json_t *row = json_pack("{s:s, s:b, s:f}", "plan", path, "passed", has_passed, "seconds",
-                            outcome->seconds);
-    if (!has_passed)
-        json_object_update_new(row, json_pack("{s:s, s:s, s:s}", "failure", outcome->failure,
-                                              "recording", outcome->artifacts.recording, "stderr",
-                                              outcome->artifacts.logs));
-    coverage_to_json(outcome->coverage, row);
-    json_dumpf(row, stdout, JSON_COMPACT | JSON_REAL_PRECISION(6));
-    printf("\n");
-    json_decref(row);
+    pid_t pid; /* private, because the child also stores the result of fork() */
+    *worker = (struct worker){ grade, &grade->suite.tests[index], .started_ns = real_now_ns() };
+    err_t err = process_start("ringside-grade", run_worker, worker, &pid);
+    worker->pid = pid;
+    return err;
 }
 
-static void print_total(const struct grade *grade, size_t plans)
+static void finish_worker(struct worker *worker, int status)
 {
-    char text[COVERAGE_TEXT];
-    if (grade->coverage.has_nodes)
-        printf("unchecked: %s\n", coverage_describe(grade->coverage, text));
-    printf("%zu of %zu plans passed\n", grade->passed, plans);
+    worker->pid = 0;
+    worker->result.seconds = (double)(real_now_ns() - worker->started_ns) / NS_PER_S;
+    if (status == 0) return;
+
+    bool is_late = WIFSIGNALED(status) && WTERMSIG(status) == SIGALRM;
+    grade_result_fail(&worker->result, is_late ? "the test did not finish within 10 minutes"
+                                               : "Ringside's process for this test died");
 }
 
-/* Run the plans in order and stop at the first one that cannot be run. Return the worst exit
- * code. */
-static int grade_plans(struct grade *grade, const struct plan_files *files, FILE *details)
+static void wait_for_worker(struct worker *workers, size_t count)
 {
-    struct tap tap = { .file = details };
-    int worst = EXIT_OK;
-    for (size_t i = 0; i < files->count; i++) {
-        int code;
-        grade->outcome = (struct run_outcome){ 0 };
-        bool can_continue = run_plan(&grade->run, files->paths[i], &files->plans[i], &tap, &code);
-        worst = MAX_OF(worst, code);
-        if (!can_continue) {
-            subcommand_fail("grade");
-            break;
+    for (;;) {
+        int status;
+        pid_t pid = (pid_t)TEMP_FAILURE_RETRY(wait(&status));
+        CHECK(pid > 0);
+
+        for (size_t i = 0; i < count; i++) {
+            if (workers[i].pid != pid) continue;
+            finish_worker(&workers[i], status);
+            return;
         }
-        coverage_merge(&grade->coverage, grade->outcome.coverage);
-        grade->passed += code == EXIT_OK;
-        (grade->is_json ? print_json : print_row)(grade, files->paths[i], code == EXIT_OK);
-        fflush(stdout);
     }
-    if (!grade->is_json) print_total(grade, files->count);
-    return worst;
+}
+
+/* Keep `jobs` tests running, and print their rows in order. */
+static err_t run_workers(struct grade *grade, struct worker *workers)
+{
+    size_t count = grade->suite.count, started = 0, printed = 0;
+    for (size_t finished = 0; finished < count; finished++) {
+        for (; started < MIN_OF(count, finished + grade->jobs); started++) {
+            err_t err = start_worker(grade, started, &workers[started]);
+            if (err != ERR_OK) return err;
+        }
+
+        wait_for_worker(workers, started);
+        for (; printed < started && workers[printed].pid == 0; printed++)
+            grade_report_add(&grade->report, workers[printed].test, &workers[printed].result);
+    }
+    return ERR_OK;
+}
+
+static err_t run_suite(struct grade *grade)
+{
+    size_t bytes = grade->suite.count * sizeof(struct worker);
+    void *workers = mmap(NULL, bytes, PROT_READ | PROT_WRITE, MAP_SHARED | MAP_ANONYMOUS, -1, 0);
+    if (workers == MAP_FAILED) return err_set(ERR_SYSTEM, "mmap: %s", strerror(errno));
+
+    signal(SIGCHLD, SIG_DFL); /* wait() fails if the caller has ignored this signal */
+    grade_report_begin(&grade->report);
+    err_t err = run_workers(grade, workers);
+    if (err == ERR_OK) grade_report_end(&grade->report);
+
+    munmap(workers, bytes);
+    return err;
+}
+
+/* ---- the command line ---- */
+
+static err_t parse_allow(const char *path, void *jail)
+{
+    return jail_allow(jail, path);
+}
+
+static err_t choose_tests(struct grade *grade, char **paths, size_t count)
+{
+    const struct shared_options *shared = &grade->shared;
+    char part = (char)(shared->part != 0 ? shared->part : 'D');
+    if ((shared->node == NULL) == (shared->course == NULL))
+        return err_set(ERR_INPUT, "expected either --course DIR or --node COMMAND");
+    if (count > 0) return grade_suite_load(paths, count, part, &grade->suite);
+
+    grade->suite = grade_suite_built_in(part);
+    return ERR_OK;
+}
+
+static err_t find_commands(struct grade *grade)
+{
+    const char *node = grade->shared.node;
+    char built[PATH_MAX], program[PATH_MAX];
+    err_t err = node != NULL ? child_check_path(node) : course_build(grade->shared.course, built);
+    if (err != ERR_OK) return err;
+    if (node == NULL && realpath(built, program) == NULL)
+        return err_set(ERR_SYSTEM, "%s: %s", built, strerror(errno));
+
+    for (int i = 0; i < GRADE_PARTS; i++)
+        grade->commands[i] =
+            node != NULL ? xstrdup(node) : course_command(program, (char)('A' + i));
+    return ERR_OK;
+}
+
+static err_t prepare_sandbox(struct grade *grade)
+{
+    if (child_check_jail(&(struct jail){ .memory_bytes = MEMORY_BYTES }) != ERR_OK)
+        return err_prefix(ERR_SYSTEM,
+                          "the sandbox is unavailable (if you trust the node, add --no-sandbox)");
+
+    grade->report.jail = &grade->jail;
+    return jail_allow_command(&grade->jail, grade->commands[0]);
+}
+
+static int run(struct grade *grade, char **paths, size_t count)
+{
+    err_t err = choose_tests(grade, paths, count);
+    if (err == ERR_OK) err = find_commands(grade);
+    if (err == ERR_OK && !grade->no_sandbox) err = prepare_sandbox(grade);
+    if (err == ERR_OK) err = run_suite(grade);
+
+    for (int i = 0; i < GRADE_PARTS; i++) free(grade->commands[i]);
+    grade_suite_free(&grade->suite);
+    return err == ERR_OK ? grade->report.code : subcommand_fail("grade");
 }
 
 int grade_main(int argc, char **argv)
 {
     static const struct syntax syntax = {
-        "PLAN...",
-        "Test your own Raft: run each plan on real processes, and print whether it passed. For "
-        "example: ringside grade --node ./my-raft plans/course/*.plan\v"
-        "If a plan fails, a recording and the stderr of all nodes are kept in "
-        "$TMPDIR or /tmp." EXIT_CODES_HELP,
-        1, INT_MAX
+        "[PLAN...]",
+        "Grade a Raft implementation in a sandbox: elections (part A), the log (B), persistence "
+        "(C) and snapshots (D). PLAN replaces the built-in plans and seeds. For example: ringside "
+        "grade --node ./my-raft\v"
+        "A test is \"not checked\" if the node does not report the state that the test needs. The "
+        "exit code is 0 only if all tests pass. If a test fails, a recording and the stderr of all "
+        "nodes are kept in $TMPDIR or /tmp." EXIT_CODES_HELP,
+        0, INT_MAX
     };
-    struct grade grade = { .run = { .shared.topics = TOPICS_DEFAULT } };
-    grade.run.outcome = &grade.outcome;
+    long cpus = sysconf(_SC_NPROCESSORS_ONLN);
+    struct grade grade = { .jobs = (uint32_t)MAX_OF(cpus, 1), .jail.memory_bytes = MEMORY_BYTES };
+    const struct option_rows node = node_option_rows(&grade.shared);
     const struct option_row rows[] = {
-        node_option_row(&grade.run.shared.node),
-        { "json", 'j', NULL, "print one JSON object per line", .flag = &grade.is_json },
+        { .table = node.row },
+        { "json", 'j', NULL, "print one JSON object per line", .flag = &grade.report.is_json },
+        { "jobs", 0, "N", "number of tests that run at once (default: one for each CPU)",
+          .number32 = &grade.jobs, .low = 1, .high = JOBS_MAX },
+        { "allow", 0, "PATH",
+          "let nodes read PATH, besides the files that COMMAND names; repeatable",
+          .parse = parse_allow, .context = &grade.jail },
+        { "memory", 0, "SIZE", "memory limit for each node in the sandbox (default: 1G)",
+          .bytes = &grade.jail.memory_bytes },
+        { "no-sandbox", 0, NULL, "run the nodes with all your permissions, and without limits",
+          .flag = &grade.no_sandbox },
         { 0 },
     };
-    int first = options_parse(&syntax, rows, argc, argv), code = EXIT_INPUT;
-    if (first < 0) return EXIT_INPUT;
-    if (grade.run.shared.node == NULL) {
-        err_set(ERR_INPUT, "--node is missing, for example --node ./my-raft");
-        return subcommand_fail("grade");
-    }
-    struct plan_files files = { .paths = argv + first, .count = (size_t)(argc - first) };
-    FILE *details = fopen("/dev/null", "we"); /* discards the TAP output */
-    if (details == NULL) perror("ringside grade: /dev/null");
-    else if (plan_files_load(&files, NULL) != ERR_OK) subcommand_fail("grade");
-    else code = grade_plans(&grade, &files, details);
-    plan_files_free(&files);
-    if (details != NULL) fclose(details);
+
+    int first = options_parse(&syntax, rows, argc, argv);
+    int code = first < 0 ? EXIT_INPUT : run(&grade, argv + first, (size_t)(argc - first));
+    jail_free(&grade.jail);
     return code;
 }

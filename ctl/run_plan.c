@@ -22,7 +22,6 @@ struct summary {
     uint64_t stall_ms; /* the supervisor's longest stall */
     bool stalled;      /* the longest stall was long enough to cause an election */
     struct artifacts artifacts;
-    char disk_gaps[1024]; /* the disk faults that could not be injected into nodes */
     char warnings[NODE_WARNINGS_TEXT];
 };
 
@@ -134,8 +133,8 @@ static void print_summary(const struct plan *plan, const struct bug *bug, bool s
     tap_yaml_number(tap, "longest_stall_ms", summary->stall_ms);
     tap_yaml_end(tap);
     run_summary_comment(&summary->result.summary, tap);
-    if (summary->disk_gaps[0] != '\0') tap_comment(tap, "%s", summary->disk_gaps);
     if (summary->warnings[0] != '\0') tap_comment(tap, "%s", summary->warnings);
+    run_summary_comment_gaps(summary->result.summary.coverage.disk_gaps, tap);
     if (summary->missed > 0)
         tap_comment(tap, "the safety checker missed %llu events; the verdict does not cover them",
                     U(summary->missed));
@@ -151,9 +150,10 @@ static void print_summary(const struct plan *plan, const struct bug *bug, bool s
 
 static void copy_outcome(const struct summary *summary, struct run_outcome *outcome)
 {
-    outcome->seconds = (double)summary->duration_ms / 1e3;
     memcpy(outcome->failure, summary->result.failure, sizeof(outcome->failure));
     outcome->artifacts = summary->artifacts;
+    memcpy(outcome->warnings, summary->warnings, sizeof(outcome->warnings));
+    outcome->unreported = summary->result.summary.unreported;
     outcome->coverage = summary->result.summary.coverage;
 }
 
@@ -180,6 +180,13 @@ static int exit_code_for(const struct interpreter_result *result, int expected)
     return code == EXIT_OK ? EXIT_UNMET : code;
 }
 
+static bool keeps_files(const struct run_config *config, const struct interpreter_result *result)
+{
+    bool is_inconclusive = result->end == PLAN_UNMET && result->summary.unreported != 0;
+    if (is_inconclusive && config->saves_only_evidence) return false;
+    return exit_code_for(result, config->expected_code) != EXIT_OK;
+}
+
 /* Run the plan on a running cluster, then stop the cluster. Return an error if the run was
  * interrupted. */
 static err_t run_cluster(const struct run_config *config, const struct plan *plan,
@@ -195,14 +202,14 @@ static err_t run_cluster(const struct run_config *config, const struct plan *pla
     /* a peer forgets its commit index when it restarts */
     summary->counts[COUNT_COMMITS] = live.counts.commits;
     summarize(supervisor, summary);
-    node_disk_describe_gaps(supervisor->cluster->node_files.root, summary->disk_gaps,
-                            sizeof(summary->disk_gaps));
     node_warnings_describe(supervisor->cluster->node_files.root, summary->warnings);
+    summary->result.summary.coverage.disk_gaps =
+        node_disk_gaps(supervisor->cluster->node_files.root);
     err_t err = read_history(config, supervisor, &live, summary);
     if (supervisor->stop && supervisor->stop_signal != 0)
         err = err_set(ERR_INPUT, "interrupted by SIG%s", sigabbrev_np(supervisor->stop_signal));
     else if (supervisor->stop) err = err_set(ERR_INPUT, "stopped by `down`");
-    if (exit_code_for(&summary->result, config->expected_code) != EXIT_OK)
+    if (keeps_files(config, &summary->result))
         node_files_keep(&supervisor->cluster->node_files, summary->artifacts.logs,
                         ARTIFACT_PATH_MAX);
     supervisor_close(supervisor);
@@ -224,6 +231,7 @@ static struct supervisor_config make_supervisor_config(const struct run_config *
                      .bug = config->shared.bug,
                      .node_command = config->shared.node,
                      .settings = plan->settings,
+                     .jail = config->jail,
                      .log_limit = plan->log_limit },
         .listen = has_name,
         .log = config->shared.log,
@@ -262,7 +270,7 @@ bool run_plan(const struct run_config *config, const char *title, const struct p
     if (err == ERR_OK) {
         *code = exit_code_for(&summary.result, config->expected_code);
         if (points != NULL) tap_plan(points);
-        if (*code != EXIT_OK) {
+        if (keeps_files(config, &summary.result)) {
             save_trace(supervisor_config.trace, plan->peers, summary.artifacts.trace);
             recorder_save(&recorder, config->shared.record_path, summary.artifacts.recording);
         }

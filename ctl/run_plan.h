@@ -9,20 +9,25 @@
 #include "cluster/temporary_files.h"
 #include "ctl/shared_options.h"
 #include "fault/plan/plan.h"
+#include "node/external/node_warnings.h"
 
 struct run_outcome {
-    double seconds;
     char failure[1024]; /* empty if nothing has failed */
     struct artifacts artifacts;
     struct coverage coverage;
+    char warnings[NODE_WARNINGS_TEXT];
+    uint32_t unreported; /* see struct run_summary */
 };
 struct run_config {
     const char *name; /* name of the cluster, or NULL to run without a control socket */
     /* Without a recording path, a recording is saved only if the plan fails. */
     struct shared_options shared;
+    const struct jail *jail;     /* the sandbox for users' nodes, or NULL */
     struct run_outcome *outcome; /* if not NULL, receives the result of each run */
     /* the expected exit code; a plan that demonstrates a bug is expected to fail */
     int expected_code;
+    /* keep no files if the plan fails only because the nodes do not report a member */
+    bool saves_only_evidence;
 };
 /* Run `plan` and print the result as the next test point of `tap`. Set *code to an exit code, which
  * is EXIT_OK if the result matches config->expected_code. Return false if no further plan can be

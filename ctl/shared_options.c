@@ -44,7 +44,7 @@ static err_t parse_name(const char *text, void *context)
     return cluster_name_check(text);
 }
 
-struct option_row node_option_row(const char **node)
+static struct option_row node_option_row(const char **node)
 {
     return (struct option_row){
         "node",

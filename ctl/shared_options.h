@@ -36,7 +36,6 @@ err_t shared_options_build_node(struct shared_options *options);
  * Raft. The next call overwrites the text. */
 const char *node_options_text(const struct shared_options *options);
 
-struct option_row node_option_row(const char **node);
 struct option_row html_option_row(struct export_options *exports);
 struct option_row cast_option_row(struct export_options *exports);
 struct option_row from_option_row(struct export_options *exports);

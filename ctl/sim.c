@@ -170,13 +170,6 @@ static int run_all(struct command_line *line)
     return worst;
 }
 
-static void print_disk_gaps(const struct virtual_nodes *nodes)
-{
-    char gaps[1024];
-    virtual_nodes_disk_gaps(nodes, gaps, sizeof(gaps));
-    if (gaps[0] != '\0') tap_comment(&(struct tap){ .file = stdout }, "%s", gaps);
-}
-
 static void print_warnings(const struct virtual_nodes *nodes)
 {
     char text[NODE_WARNINGS_TEXT];
@@ -196,8 +189,9 @@ static int run(struct command_line *line, const uint64_t *seed)
         (shared->node != NULL && virtual_nodes_open(shared->node, nodes) != ERR_OK))
         subcommand_fail("sim");
     else code = run_all(line);
-    if (*nodes != NULL) print_disk_gaps(*nodes);
     if (*nodes != NULL) print_warnings(*nodes);
+    if (*nodes != NULL)
+        run_summary_comment_gaps(virtual_nodes_disk_gaps(*nodes), &(struct tap){ .file = stdout });
     if (*nodes != NULL) virtual_nodes_close(*nodes);
     plan_files_free(&line->files);
     return event_log_close(shared->log, "sim", code);

@@ -245,6 +245,8 @@ static void add_results(struct range_run *run)
     }
     result->coverage.has_nodes = run->range->user_nodes != NULL;
     result->coverage.reported = atomic_load(&run->shared->reported);
+    if (result->coverage.has_nodes)
+        result->coverage.disk_gaps = virtual_nodes_disk_gaps(run->range->user_nodes);
     result->seconds = (double)(real_now_ns() - run->run_started_ns) / 1e9;
 }
 

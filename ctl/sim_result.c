@@ -274,6 +274,7 @@ bool sim_merge_results(char **paths, size_t count, const char *json_path, struct
         snprintf(title, sizeof(title), "%u shards", sum.shards);
         sum.shards = 1;
         sim_result_print(&sum, title, false, tap);
+        run_summary_comment_gaps(sum.coverage.disk_gaps, tap);
         if (json_path != NULL) err = sim_result_write(&sum, json_path);
         if (err != ERR_OK) *code = MAX_OF(*code, EXIT_INPUT);
     }

@@ -301,6 +301,14 @@ err_t sim_record_bug(const struct bug *bug, char path[ARTIFACT_PATH_MAX])
     return err;
 }
 
+void sim_record_nodes(struct virtual_nodes *nodes, const struct shared_options *node,
+                      const struct plan *plan, struct artifacts *artifacts)
+{
+    const struct sim_options options = { .range.user_nodes = nodes, .shared = *node };
+    struct sim_outcome outcome;
+    save_artifacts(&options, plan, "failed.plan", NULL, artifacts, &outcome);
+}
+
 /* Return the real time at which a run that starts now reaches the --for limit. */
 static uint64_t time_limit_deadline(const struct sim_options *options)
 {

@@ -33,4 +33,8 @@ bool sim_run_seeds(const struct sim_options *options, const char *title, const s
  * temporary file, and write its name to `path`. */
 err_t sim_record_bug(const struct bug *bug, char path[ARTIFACT_PATH_MAX]);
 
+/* Repeat a plan that a user's nodes have failed, to save its recording and the nodes' log. */
+void sim_record_nodes(struct virtual_nodes *nodes, const struct shared_options *node,
+                      const struct plan *plan, struct artifacts *artifacts);
+
 #endif

@@ -26,7 +26,7 @@ const struct subcommand subcommands[] = {
     { "history", "[NAME]", "print the operations of load clients, for ringside check",
       history_main },
     { "run", "PLAN...", "run plans on real processes and print verdicts (TAP 14)", run_main },
-    { "grade", "--node COMMAND PLAN...", "test your own Raft with many plans, and print a table",
+    { "grade", "--node COMMAND [PLAN...]", "grade your own Raft in a sandbox, and print a table",
       grade_main },
     { "sim", "PLAN... | --seeds A..B",
       "run plans or random scenarios in virtual time and print verdicts (TAP 14)", sim_main },

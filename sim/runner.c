@@ -186,15 +186,23 @@ void runner_run(const struct runner_config *config, const struct plan *plan, str
     world_close(&run.world);
 }
 
-struct node_traits runner_probe(struct virtual_nodes *nodes)
+static struct node_traits probe_cluster(struct virtual_nodes *nodes, uint32_t peers)
 {
-    static const char text[] = "cluster 3 preset fast\nwait 1s\nput 0 0\n";
+    char text[64];
     struct plan plan;
     struct parse_error error;
     struct sim_outcome outcome;
+    snprintf(text, sizeof(text), "cluster %u preset fast\nwait 1s\nput 0 0\n", peers);
     CHECK(plan_parse(text, strlen(text), &plan, &error) == ERR_OK);
 
     runner_run(&(struct runner_config){ .user_nodes = nodes }, &plan, NULL, &outcome);
     plan_free(&plan);
     return *virtual_nodes_traits(nodes);
+}
+
+struct node_traits runner_probe(struct virtual_nodes *nodes)
+{
+    enum { USUAL_PEERS = 3 };
+    struct node_traits traits = probe_cluster(nodes, USUAL_PEERS);
+    return traits.peers_min > USUAL_PEERS ? probe_cluster(nodes, traits.peers_min) : traits;
 }

@@ -322,7 +322,9 @@ static uint64_t record_failure(void *state, const struct violation *violation)
 struct coverage sim_backend_coverage(const struct world *world)
 {
     if (world->user_nodes == NULL) return (struct coverage){ 0 };
-    return (struct coverage){ true, (uint16_t)virtual_nodes_traits(world->user_nodes)->members };
+    return (struct coverage){ .has_nodes = true,
+                              .reported =
+                                  (uint16_t)virtual_nodes_traits(world->user_nodes)->members };
 }
 
 /* A simulated peer runs its whole turn when a slow write starts. Hide the progress that a real peer
@@ -440,6 +442,13 @@ static struct stall find_stall(void *state, const peer_set *reaches)
     return stall_find(backend->world->exchanges, reaches, backend->world->now_ns);
 }
 
+static void add_node_problems(void *state, struct out *out)
+{
+    const struct sim_backend *backend = state;
+    struct virtual_nodes *nodes = backend->world->user_nodes;
+    if (nodes != NULL && virtual_nodes_problem(nodes) == NULL) virtual_nodes_add_panic(nodes, out);
+}
+
 void sim_backend_open(struct sim_backend *backend, struct world *world, uint64_t seed)
 {
     memset(backend, 0, sizeof(*backend));
@@ -452,6 +461,7 @@ void sim_backend_open(struct sim_backend *backend, struct world *world, uint64_t
                                          .observe = observe,
                                          .check_history = check_history,
                                          .get_violation = get_violation,
+                                         .add_node_problems = add_node_problems,
                                          .cluster_now = cluster_now,
                                          .trace_step = trace,
                                          .record_failure = record_failure };

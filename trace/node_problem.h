@@ -22,6 +22,9 @@ enum node_problem { NODE_PROBLEM_LIST(NODE_PROBLEM_ENUM) PROBLEM_COUNT };
 #undef NODE_PROBLEM_ENUM
 const char *node_problem_text(unsigned problem); /* returns "?" for an unknown problem */
 
+/* Format that follows a failure message: a node that is still running, and its panic message. */
+#define NODE_PANIC_FORMAT "; node n%u wrote to stderr: %s"
+
 /* Exit code of a peer's process after its node has exited. The reason is on stderr. */
 #define BRIDGE_EXIT 20
 

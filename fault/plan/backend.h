@@ -71,8 +71,8 @@ struct backend {
      * interpreter calls this on every poll. The function pointer is NULL if peers cannot die this
      * way. */
     const char *(*get_crash)(void *state);
-    /* Append the protocol errors of a user's nodes to a failure message. The function pointer is
-     * NULL if the first such error ends the run. */
+    /* Append the protocol errors and panics of a user's nodes to a failure message. The function
+     * pointer may be NULL. */
     void (*add_node_problems)(void *state, struct out *out);
     /* Explain why a user's nodes make no progress (see stall_find()). The function pointer is NULL
  * for Ringside's own Raft, whose events explain that. */

@@ -513,6 +513,11 @@ static uint32_t needed_members(const struct expect_view *view, const struct step
     }
 }
 
+uint32_t expect_unreported(const struct expect_view *view, const struct step *step)
+{
+    return coverage_missing(view->coverage, needed_members(view, step));
+}
+
 void expect_add_unreported(struct out *out, uint32_t missing)
 {
     out_add(out, "the nodes have not reported ");
@@ -530,7 +535,7 @@ bool expect_holds(const struct expect_view *view, const struct step *step,
         describe_roles(view, "no peer is running, so there is nothing to check", observed, size);
         return false;
     }
-    uint32_t missing = coverage_missing(view->coverage, needed_members(view, step));
+    uint32_t missing = expect_unreported(view, step);
     if (missing != 0) {
         if (size > 0) expect_add_unreported(&(struct out){ observed, size, 0 }, missing);
         return false;

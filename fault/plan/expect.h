@@ -72,6 +72,8 @@ void expect_add_uncommitted(const struct expect_view *view, struct out *out);
 /* Return true if the step expects something not to happen. A plan with such a step can pass even if
  * no election takes place. */
 bool expects_absence(const struct step *step);
+/* Return the members that expect_holds() needs for the step, but no node has reported. */
+uint32_t expect_unreported(const struct expect_view *view, const struct step *step);
 /* Append that the nodes do not report the `missing` members. */
 void expect_add_unreported(struct out *out, uint32_t missing);
 

@@ -391,6 +391,7 @@ static bool is_met(struct interpreter *run, const struct step *step, bool last)
     if (step->kind == STEP_WAIT && step->expect == EXPECT_CANDIDATE) since = &run->latest_counts;
     bool met = expect_holds(&view, step, since, run->observed, last ? sizeof(run->observed) : 0);
     if (met) run->latest_counts = view.counts;
+    else if (last) run->result.summary.unreported = expect_unreported(&view, step);
     return met;
 }
 

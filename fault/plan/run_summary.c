@@ -132,6 +132,12 @@ void run_summary_comment_unchecked(struct coverage coverage, struct tap *tap)
     if (coverage.has_nodes) tap_comment(tap, "unchecked: %s", coverage_describe(coverage, text));
 }
 
+void run_summary_comment_gaps(uint8_t disk_gaps, struct tap *tap)
+{
+    for (unsigned gap = 0; gap < GAP_NONE; gap++)
+        if (disk_gaps >> gap & 1) tap_comment(tap, "not checked: %s", disk_gap_rows[gap].text);
+}
+
 bool run_summary_yaml(const struct run_fields *fields, struct tap *tap)
 {
     const struct run_summary *summary = fields->summary;

@@ -65,6 +65,8 @@ struct run_summary {
      * election. If no leader was ever elected, this is the length of the run. */
     uint64_t leaderless_ns;
     struct coverage coverage;
+    /* The members of a state report that the failed expectation reads, but no node has reported. */
+    uint32_t unreported;
 };
 
 /* Compute the latencies from the history. */
@@ -98,6 +100,8 @@ const char *run_summary_safe(struct coverage coverage);
 /* Write the rules that were not checked, if there are any: into a YAML block, or as a comment. */
 void run_summary_unchecked(struct coverage coverage, struct tap *tap);
 void run_summary_comment_unchecked(struct coverage coverage, struct tap *tap);
+/* Write a comment for each bit of coverage.disk_gaps. */
+void run_summary_comment_gaps(uint8_t disk_gaps, struct tap *tap);
 /* Write a comment for each line of the plan that had no effect. */
 void run_summary_comment(const struct run_summary *summary, struct tap *tap);
 /* Return true if a counter is printed to files and pipes. Of the counters that are 0, only the four

@@ -173,7 +173,7 @@ static const struct words_row {
     { { "grade", "none.plan" },
       1,
       "",
-      "ringside grade: --node is missing, for example --node ./my-raft\n" },
+      "ringside grade: expected either --course DIR or --node COMMAND\n" },
     { { "grade", "--node", "x", "none.plan" },
       1,
       "",

@@ -68,7 +68,11 @@ static void missing_seccomp_is_reported(void **state)
     UNUSED(state);
     setenv("RINGSIDE_DISK_FAULTS", "off", 1);
     assert_verdicts("power-cut 1", &(struct row){ "no-sync", EXIT_OK, "seccomp" });
+
+    RUN("sim", "--node", "python3 -S tests/nodes/storage.py fsync", "--seeds", "1..1", "--json",
+        sandbox_path("json"), sandbox_path("plan"));
     unsetenv("RINGSIDE_DISK_FAULTS");
+    assert_contains(RUN("sim", "--merge", sandbox_path("json")).out, "not checked: disk faults");
 }
 
 static void template_recovers_from_disk_faults(void **state)
@@ -86,6 +90,7 @@ static void template_recovers_from_disk_faults(void **state)
         struct output output =
             RUN(subcommands[i], "--node", "examples/raft.py", sandbox_file("plan", plan));
         if (output.code != EXIT_OK) fail_msg("%s: %s%s", subcommands[i], output.out, output.err);
+        assert_int_equal(summary_number(output.out, "disk_failures"), 1);
     }
 }
 

@@ -157,62 +157,29 @@ static void history_contains_writes_of_other_clients(void **state)
     assert_int_equal(ringside_down(&cluster), 0);
 }
 
-/* ---- grading ---- */
-
-static void grade_reports_each_plan(void **state)
-{
-    UNUSED(state);
-    const char *good_plan =
-        sandbox_file("good", "cluster 3\nput a 1\nexpect value a 1 within 10s\n");
-    const char *bad_plan = sandbox_file("bad", "cluster 3\nput a 1\nexpect leader\n");
-    struct output output =
-        RUN("grade", "--json", "--node", "tests/nodes/register.py", good_plan, bad_plan);
-    assert_int_equal(output.code, EXIT_UNMET);
-    json_t *good = json_loads(output.out, JSON_DISABLE_EOF_CHECK, NULL);
-    json_t *bad = json_loads(strchr(output.out, '\n') + 1, 0, NULL);
-    assert_true(json_flag(good, "passed"));
-    assert_false(json_flag(bad, "passed"));
-    assert_contains(json_text(bad, "failure"), "the nodes have not reported `term` and `role`");
-    assert_true(json_array_size(json_object_get(good, "unchecked")) > 0);
-    assert_int_equal(access(json_text(bad, "recording"), R_OK), 0);
-    char command[512];
-    snprintf(command, sizeof(command), "ls %s && rm -r $TMPDIR/ringside-*",
-             json_text(bad, "stderr"));
-    assert_int_equal(system(command), 0);
-    json_decref(good);
-    json_decref(bad);
-}
+/* ---- plans ---- */
 
 /* A correct leader loses a request if it is deposed right after the first election. Here, each
  * node loses its first request. */
 static void course_plan_survives_a_lost_first_request(void **state)
 {
     UNUSED(state);
-    struct output output = RUN("grade", "--node", "sed -u 2d | tests/nodes/register.py",
-                               "plans/course/a1-first-election.plan");
-    if (output.code != EXIT_OK) fail_msg("%s", output.out);
+    struct output output =
+        RUN("grade", "--no-sandbox", "--node", "sed -u 2d | tests/nodes/register.py",
+            "plans/course/b1-agreement.plan");
+    assert_contains(output.out, "no failure found");
 }
 
-/* The second plan cannot be run, because node n2 does not start. The exit code must still reflect
- * that the first plan failed. */
-static void plan_that_cannot_run_keeps_the_worst_verdict(void **state)
+/* The process survives, so there is no exit status that could explain the failure. */
+static void failure_quotes_the_panic_of_a_thread(void **state)
 {
+    static const char *const subcommands[] = { "sim", "run" };
     UNUSED(state);
-    const char *bad_plan = sandbox_file("bad", "cluster 1\nexpect leader\n");
-    const char *large_plan = sandbox_file("large", "cluster 2\nexpect leader\n");
-    const char *node = sandbox_file(
-        "node.sh",
-        "read -r init\n"
-        "case $init in *'\"node_id\":\"n2\"'*) exit 1 ;; esac\n"
-        "echo "
-        "'{\"src\":\"n1\",\"dest\":\"c0\",\"body\":{\"type\":\"init_ok\",\"in_reply_to\":1}}'\n"
-        "cat >/dev/null\n");
-    char command[300];
-    snprintf(command, sizeof(command), "sh %s", node);
-    struct output output = RUN("grade", "--node", command, bad_plan, large_plan);
-    assert_contains(output.err, "ringside grade: peer 2: the node exited with code 1");
-    assert_contains(output.out, "\n0 of 2 plans passed\n");
-    assert_int_equal(output.code, EXIT_UNMET);
+    const char *plan = sandbox_file("plan", "cluster 1\nput 0 1\n");
+    for (size_t i = 0; i < COUNT(subcommands); i++)
+        assert_contains(
+            RUN(subcommands[i], "--node", "tests/nodes/flawed.py thread-panics", plan).out,
+            "; node n1 wrote to stderr: ZeroDivisionError");
     assert_int_equal(system("rm -r $TMPDIR/ringside-*"), 0);
 }
 
@@ -425,7 +392,8 @@ static void failure_quotes_errors_without_control_characters(void **state)
     const char *node = "read line; echo '{\"src\":\"n1\",\"dest\":\"c0\",\"body\":"
                        "{\"type\":\"init_ok\",\"in_reply_to\":1}}'; read line; "
                        "printf 'debug\\033\\n'; printf 'bad\\033[2J' >&2; exit 1";
-    struct output output = RUN("grade", "--node", node, sandbox_file("a", "cluster 1\nput a 1\n"));
+    struct output output =
+        RUN("grade", "--no-sandbox", "--node", node, sandbox_file("a", "cluster 1\nput a 1\n"));
     assert_contains(output.out, "bad [2J; node n1 writes a line that is not JSON: debug");
     assert_null(strchr(output.out, '\033'));
     assert_null(strchr(output.err, '\033'));
@@ -472,8 +440,7 @@ int main(void)
         NODE_TEST(history_contains_writes_of_other_clients),
         NODE_TEST(incomplete_utf8_character_is_removed),
         NODE_TEST(failure_quotes_errors_without_control_characters),
-        NODE_TEST(grade_reports_each_plan),
-        NODE_TEST(plan_that_cannot_run_keeps_the_worst_verdict),
+        NODE_TEST(failure_quotes_the_panic_of_a_thread),
         NODE_TEST(missing_program_is_reported_once),
         NODE_TEST(wait_sleeps_if_stderr_is_closed),
         NODE_TEST(crash_at_startup_keeps_the_log),

@@ -1,0 +1,152 @@
+/* ctl/grade_run.c - runs a plan or a range of seeds, and judges the outcome (GR1). */
+#include "ctl/grade_run.h"
+
+#include "ctl/run_plan.h"
+#include "ctl/sim_run.h"
+#include "sim/random_plan.h"
+
+#include <stdlib.h>
+#include <string.h>
+#include <unistd.h>
+
+/* ---- verdicts ---- */
+
+static struct out set_verdict(struct grade_result *result, enum grade_verdict verdict, int code)
+{
+    result->verdict = verdict;
+    result->code = code;
+    return (struct out){ result->reason, sizeof(result->reason), 0 };
+}
+
+void grade_result_fail(struct grade_result *result, const char *reason)
+{
+    struct out out = set_verdict(result, GRADE_FAILED, EXIT_UNMET);
+    out_add(&out, "%s", reason);
+}
+
+/* Withhold a pass if members are missing, for the part's rules or for an `expected` state. */
+static void require_members(char part, uint32_t expected, struct grade_result *result)
+{
+    const uint32_t election = STATE_BIT(TERM) | STATE_BIT(ROLE) | STATE_BIT(VOTED_FOR);
+    uint32_t missing = coverage_missing_for_all_rules(result->coverage);
+    if (part == 'A') missing &= election;
+    if (missing == 0) missing = expected;
+    if (missing == 0 || result->verdict == GRADE_FAILED) return;
+
+    struct out out = set_verdict(result, GRADE_NOT_CHECKED, EXIT_UNMET);
+    out_add(&out, "no failure found, but ");
+    expect_add_unreported(&out, missing);
+}
+
+/* An expectation that cannot be evaluated says nothing about the node. */
+static bool is_failure(int code, uint32_t unreported)
+{
+    return code == EXIT_UNSAFE || (code != EXIT_OK && unreported == 0);
+}
+
+/* ---- real time ---- */
+
+static void run_in_real_time(const struct grade_test *test, const struct grade_subject *subject,
+                             struct grade_result *result)
+{
+    struct run_outcome outcome = { 0 };
+    struct run_config config = { .shared = subject->options,
+                                 .jail = subject->jail,
+                                 .saves_only_evidence = true,
+                                 .outcome = &outcome };
+    struct tap discarded = { .file = fopen("/dev/null", "we") };
+    CHECK(discarded.file != NULL);
+
+    int code;
+    if (!run_plan(&config, test->name, &test->plan, &discarded, &code)) {
+        grade_result_fail(result, err_context());
+    } else if (is_failure(code, outcome.unreported)) {
+        struct out out = set_verdict(result, GRADE_FAILED, code);
+        out_add(&out, "%s", outcome.failure);
+        result->artifacts = outcome.artifacts;
+    }
+    fclose(discarded.file);
+
+    result->coverage = outcome.coverage;
+    memcpy(result->warnings, outcome.warnings, sizeof(result->warnings));
+    require_members(test->part, outcome.unreported, result);
+}
+
+/* ---- virtual time ----
+ * These functions return false if the nodes do not support it. */
+
+static bool simulate(const struct grade_test *test, const struct grade_subject *subject,
+                     const struct plan *plan, struct virtual_nodes *nodes,
+                     struct grade_result *result)
+{
+    struct sim_outcome outcome;
+    runner_run(&(struct runner_config){ .user_nodes = nodes }, plan, NULL, &outcome);
+    if (outcome.end_ns == 0 && !virtual_nodes_traits(nodes)->is_virtual) return false;
+
+    int code = interpreter_exit_code(outcome.end);
+    if (is_failure(code, outcome.summary.unreported)) {
+        struct out out = set_verdict(result, GRADE_FAILED, code);
+        if (test->first_seed != 0) out_add(&out, "seed %llu: ", U(plan->seed));
+        enum failure_kind kind = violation_kind(&outcome.violation);
+        if (failure_is_rule(kind)) failure_add_label(&out, kind, true);
+        out_add(&out, "%s", outcome.failure);
+        sim_record_nodes(nodes, &subject->options, plan, &result->artifacts);
+    }
+
+    coverage_merge(&result->coverage, outcome.summary.coverage);
+    result->coverage.disk_gaps = virtual_nodes_disk_gaps(nodes);
+    require_members(test->part, outcome.summary.unreported, result);
+    return true;
+}
+
+static bool simulate_seeds(const struct grade_test *test, const struct grade_subject *subject,
+                           struct virtual_nodes *nodes, struct grade_result *result)
+{
+    struct node_traits traits = runner_probe(nodes);
+    traits.peers_min = MAX_OF(traits.peers_min, 3u); /* the course has no smaller clusters */
+    /* the part decides, so that a node cannot ask for easier plans */
+    traits.only_elects = test->part == 'A';
+    traits.is_volatile = test->part <= 'B';
+
+    bool is_virtual = traits.is_virtual;
+    for (uint64_t seed = test->first_seed; seed <= test->last_seed; seed++) {
+        if (!is_virtual || result->verdict == GRADE_FAILED) break;
+
+        struct plan plan;
+        struct parse_error error;
+        char *text = random_plan_for_user_nodes(seed, &traits);
+        CHECK(plan_parse(text, strlen(text), &plan, &error) == ERR_OK);
+
+        is_virtual = simulate(test, subject, &plan, nodes, result);
+        plan_free(&plan);
+        free(text);
+    }
+    return is_virtual;
+}
+
+void grade_run(const struct grade_test *test, const struct grade_subject *subject,
+               struct grade_result *result)
+{
+    struct virtual_nodes *nodes;
+    if (virtual_nodes_open(subject->options.node, &nodes) != ERR_OK) {
+        grade_result_fail(result, err_context());
+        return;
+    }
+
+    /* `reset` makes the seeds fast. The plans catch a node that uses it to keep its state. */
+    bool has_seeds = test->first_seed != 0;
+    virtual_nodes_confine(nodes, subject->jail, !has_seeds);
+
+    bool is_virtual = has_seeds ? simulate_seeds(test, subject, nodes, result)
+                                : simulate(test, subject, &test->plan, nodes, result);
+    virtual_nodes_warnings(nodes, result->warnings);
+    virtual_nodes_close(nodes);
+
+    if (!is_virtual && has_seeds) {
+        struct out out = set_verdict(result, GRADE_NOT_CHECKED, EXIT_UNMET);
+        out_add(&out, "seeds need virtual time (docs/node-protocol.md, level 3)");
+    } else if (!is_virtual) {
+        run_in_real_time(test, subject, result);
+    }
+    unlink(result->artifacts.trace); /* the recording has the same events */
+}

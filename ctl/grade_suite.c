@@ -1,0 +1,94 @@
+/* ctl/grade_suite.c - the table of built-in tests. */
+#include "ctl/grade_suite.h"
+
+#include "base/embed.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+EMBED(plan_a1, "plans/course/a1-first-election.plan")
+EMBED(plan_a2, "plans/course/a2-new-election.plan")
+EMBED(plan_a3, "plans/course/a3-many-elections.plan")
+EMBED(plan_b1, "plans/course/b1-agreement.plan")
+EMBED(plan_b2, "plans/course/b2-follower-fails.plan")
+EMBED(plan_b3, "plans/course/b3-no-majority.plan")
+EMBED(plan_b4, "plans/course/b4-concurrent-commands.plan")
+EMBED(plan_b5, "plans/course/b5-rejoin.plan")
+EMBED(plan_b6, "plans/course/b6-backup.plan")
+EMBED(plan_b7, "plans/course/b7-few-messages.plan")
+EMBED(plan_b8, "plans/course/b8-stale-reads.plan")
+EMBED(plan_c1, "plans/course/c1-restart.plan")
+EMBED(plan_c2, "plans/course/c2-rolling-restart.plan")
+EMBED(plan_c3, "plans/course/c3-figure-8.plan")
+EMBED(plan_c4, "plans/course/c4-unreliable.plan")
+EMBED(plan_c5, "plans/course/c5-churn.plan")
+EMBED(plan_d1, "plans/course/d1-catch-up.plan")
+EMBED(plan_d2, "plans/course/d2-catch-up-after-restart.plan")
+EMBED(plan_d3, "plans/course/d3-all-restart.plan")
+EMBED(plan_d4, "plans/course/d4-short-logs.plan")
+
+static const struct test_row {
+    const char *name;
+    char part;
+    const char *text; /* the plan, or NULL for seeds */
+    uint64_t first_seed, last_seed;
+} rows[] = {
+    { "a1-first-election", 'A', .text = embedded_plan_a1 },
+    { "a2-new-election", 'A', .text = embedded_plan_a2 },
+    { "a3-many-elections", 'A', .text = embedded_plan_a3 },
+    { "a-seeds-1..10", 'A', NULL, 1, 10 },
+    { "b1-agreement", 'B', .text = embedded_plan_b1 },
+    { "b2-follower-fails", 'B', .text = embedded_plan_b2 },
+    { "b3-no-majority", 'B', .text = embedded_plan_b3 },
+    { "b4-concurrent-commands", 'B', .text = embedded_plan_b4 },
+    { "b5-rejoin", 'B', .text = embedded_plan_b5 },
+    { "b6-backup", 'B', .text = embedded_plan_b6 },
+    { "b7-few-messages", 'B', .text = embedded_plan_b7 },
+    { "b8-stale-reads", 'B', .text = embedded_plan_b8 },
+    { "b-seeds-11..25", 'B', NULL, 11, 25 },
+    { "c1-restart", 'C', .text = embedded_plan_c1 },
+    { "c2-rolling-restart", 'C', .text = embedded_plan_c2 },
+    { "c3-figure-8", 'C', .text = embedded_plan_c3 },
+    { "c4-unreliable", 'C', .text = embedded_plan_c4 },
+    { "c5-churn", 'C', .text = embedded_plan_c5 },
+    { "c-seeds-26..50", 'C', NULL, 26, 50 },
+    { "d1-catch-up", 'D', .text = embedded_plan_d1 },
+    { "d2-catch-up-after-restart", 'D', .text = embedded_plan_d2 },
+    { "d3-all-restart", 'D', .text = embedded_plan_d3 },
+    { "d4-short-logs", 'D', .text = embedded_plan_d4 },
+    { "d-seeds-51..60", 'D', NULL, 51, 60 },
+};
+
+struct grade_suite grade_suite_built_in(char last_part)
+{
+    struct grade_suite suite = { .tests = xcalloc(COUNT(rows), sizeof(*suite.tests)) };
+    for (const struct test_row *row = rows; row < rows + COUNT(rows); row++) {
+        if (row->part > last_part) break;
+
+        struct parse_error error;
+        struct plan plan = { 0 };
+        if (row->text != NULL)
+            CHECK(plan_parse(row->text, strlen(row->text), &plan, &error) == ERR_OK);
+        suite.tests[suite.count++] =
+            (struct grade_test){ row->name, row->part, row->first_seed, row->last_seed, plan };
+    }
+    return suite;
+}
+
+err_t grade_suite_load(char **paths, size_t count, char part, struct grade_suite *suite)
+{
+    err_t err = ERR_OK;
+    *suite = (struct grade_suite){ xcalloc(count, sizeof(*suite->tests)), count };
+    for (size_t i = 0; i < count && err == ERR_OK; i++) {
+        struct parse_error error;
+        suite->tests[i] = (struct grade_test){ .name = paths[i], .part = part };
+        err = plan_load(paths[i], &suite->tests[i].plan, &error);
+    }
+    return err;
+}
+
+void grade_suite_free(struct grade_suite *suite)
+{
+    for (size_t i = 0; i < suite->count; i++) plan_free(&suite->tests[i].plan);
+    free(suite->tests);
+}

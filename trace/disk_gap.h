@@ -1,0 +1,26 @@
+/* trace/disk_gap.h - the reasons why a disk fault cannot be injected into a user's node. */
+#ifndef TRACE_DISK_GAP_H
+#define TRACE_DISK_GAP_H
+
+/* X(name, name in files and JSON, what is not checked), starting with the widest gap */
+#define DISK_GAP_LIST(X)                                                                           \
+    X(FORBIDDEN, "forbidden",                                                                      \
+      "disk faults, because seccomp user notification is unavailable or turned off")               \
+    X(UNKNOWN_CALL, "unknown-call",                                                                \
+      "loss of unsynced data and some other disk faults, because the node uses file "              \
+      "operations that Ringside cannot follow, such as io_uring")                                  \
+    X(UNDECLARED, "undeclared",                                                                    \
+      "loss of unsynced data, because init_ok lacks \"ringside\": {\"syncs\": true}")              \
+    X(NO_BACKUP, "no-backup",                                                                      \
+      "loss of unsynced data, because Ringside could not copy the node's files")                   \
+    X(UNSEEN, "unseen", "disk faults, because Ringside did not see the node write its files")
+#define DISK_GAP_ENUM(name, key, text) GAP_##name,
+enum disk_gap { DISK_GAP_LIST(DISK_GAP_ENUM) GAP_NONE };
+#undef DISK_GAP_ENUM
+
+struct disk_gap_row {
+    const char *key, *text;
+};
+extern const struct disk_gap_row disk_gap_rows[GAP_NONE];
+
+#endif
