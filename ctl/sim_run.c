@@ -184,7 +184,10 @@ static bool find_harm(const struct bug *bug, const struct plan *plan,
                       const struct sim_outcome *failed, struct sim_outcome *harm)
 {
     runner_run(&(struct runner_config){ .bug = bug, .reports_only_harm = true }, plan, NULL, harm);
-    return harm->end != PLAN_DONE && strcmp(harm->failure, failed->failure) != 0 &&
+
+    bool is_same =
+        harm->violation.reason == failed->violation.reason && harm->end_ns == failed->end_ns;
+    return harm->end != PLAN_DONE && !is_same &&
            violation_kind(&harm->violation) != FAILURE_INTERNAL_ERROR;
 }
 

@@ -149,7 +149,7 @@ int main(void)
     const struct CMUnitTest fixed[] = { IN_SANDBOX(run_says_if_only_sim_shows_a_bug) };
     GROUP_TEST(every_bug_has_a_cause_row);
     GROUP_ROWS(cause_rows, bug, explanation_blames_the_ignored_rule);
-    GROUP_ROWS(story_rows, bug, explanation_names_the_cause);
+    GROUP_ROWS(story_rows, phrases[0], explanation_names_the_cause);
     GROUP_TESTS(fixed); /* last, because TMPDIR still names the deleted sandbox afterwards */
     return group_run("proof_bugs");
 }
