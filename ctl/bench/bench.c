@@ -40,6 +40,13 @@ const struct bench benches[] = {
       "sync-write-3", "p50 <= 1.1 writes", bench_commit },
     { "disk-1024", "commits that are synced to disk, with 1024 outstanding requests", 3, 64, 1024,
       "disk", NULL, "400,000/s", bench_commit },
+    { "read-1", "ReadIndex reads on a durable cluster, with one outstanding request", 3, 64, 1,
+      "disk", "request", "p50 <= 1.25 x", bench_read_index },
+    { "lease-1", "lease reads with one outstanding request", 3, 64, 1, "process", "futex",
+      "p50 <= 1.5 x", bench_lease },
+    { "read-1024",
+      "ReadIndex reads with 1024 outstanding requests; ratio to the rate of `commit-1024`", 3, 64,
+      1024, "process", "commit-1024", ">= 2 x", bench_read_index },
     { "node",
       "the same request as in `pipe`, sent through a Ringside cluster whose nodes run `sed`", 1, 64,
       1, NULL, "pipe", "pipe + 200 us", bench_commit },
@@ -51,6 +58,11 @@ const struct bench benches[] = {
       "time from a leader's death to the next leader (election timeouts: 150-300 ms); ratio to "
       "theory",
       3, 0, 0, "process", NULL, "1.15 x theory", bench_failover },
+    { "transfer", "longest gap between commits during a leadership transfer; ratio to `failover`",
+      3, 64, 1, "process", "failover", "<= 0.1 x", bench_transfer },
+    { "replace",
+      "longest gap between commits while a new peer replaces the leader; ratio to `failover`", 10,
+      64, 1, "process", "failover", "<= 0.1 x", bench_replace },
     { "peers-63", "time from the start of 63 peers to their first commit", 63, 1, 1, "process",
       NULL, "works", bench_many_peers },
     { "dashboard", "120x40 dashboard on a busy cluster; ratio: commits with and without it", 5, 64,
@@ -175,6 +187,8 @@ static void print_json(const struct bench *bench, const struct figures *figures,
         bench->lower_bound, "ratio", figures->ratio, "goal", bench->goal, "runs", (int)runs);
     if (object != NULL && figures->bytes_per_frame > 0)
         json_object_set_new(object, "bytes_per_frame", json_real(figures->bytes_per_frame));
+    if (object != NULL && figures->cpu_s > 0 && bench->durability != NULL)
+        json_object_set_new(object, "disk_writes", json_real(figures->disk_writes));
     json_dumpf(object, stdout, JSON_COMPACT | JSON_REAL_PRECISION(6));
     printf("\n");
     json_decref(object);
@@ -195,6 +209,8 @@ static void print_row(const struct bench *bench, const struct figures *figures)
                  figures->bytes_per_frame);
     else if (figures->rss_kib > 0 && figures->cpu_percent <= 0)
         snprintf(cells[4], sizeof(cells[4]), "%.0f KiB", figures->rss_kib);
+    if (bench->run == bench_read_index)
+        snprintf(cells[4], sizeof(cells[4]), "%.0f disk writes", figures->disk_writes);
     printf("%-13s %11s %11s %11s %6s  %-22s %-19s %s\n", bench->name, cells[0], cells[1], cells[2],
            cells[3], cells[4], bench->goal, bench->help);
 }
@@ -209,9 +225,16 @@ static err_t run(const struct bench *bench, size_t count, struct figures *result
         if (err != ERR_OK) return err_prefix(err, "%s", bench->name);
     }
     *result = median(runs, count);
-    for (const struct bench *bound = benches; bench->lower_bound != NULL && bound < bench; bound++)
-        if (strcmp(bench->lower_bound, bound->name) == 0)
-            result->ratio = result->p50_us / results[bound - benches].p50_us;
+
+    for (const struct bench *bound = benches; bench->lower_bound != NULL && bound < bench;
+         bound++) {
+        const struct figures *other = &results[bound - benches];
+        if (strcmp(bench->lower_bound, bound->name) != 0) continue;
+
+        bool is_throughput = bench->outstanding > 1;
+        result->ratio =
+            is_throughput ? result->ops_per_s / other->ops_per_s : result->p50_us / other->p50_us;
+    }
     return ERR_OK;
 }
 

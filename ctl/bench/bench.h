@@ -16,6 +16,7 @@ struct figures { /* a figure is 0 if it was not measured */
     double rss_kib;     /* memory of one peer; for `check`, the peak memory of the process */
     double ratio;       /* ratio to the lower bound or to the theoretical value */
     double bytes_per_frame;
+    double disk_writes; /* by all peers while the load was measured */
 };
 struct bench {
     const char *name, *help;
@@ -23,7 +24,7 @@ struct bench {
     /* "process" if data survives a peer's crash, "disk" if it also survives a power failure, or
      * NULL if no data is stored */
     const char *durability;
-    const char *lower_bound; /* the benchmark that measures the lower bound, or NULL */
+    const char *lower_bound; /* the benchmark to compare with, usually a lower bound, or NULL */
     const char *goal;        /* the goal, as shown in the table; it is not checked */
     err_t (*run)(const struct bench *bench, struct figures *figures);
 };
@@ -52,9 +53,14 @@ err_t bench_sync_write(const struct bench *bench, struct figures *figures);
 err_t bench_core(const struct bench *bench, struct figures *figures);
 /* bench_commit.c */
 err_t bench_commit(const struct bench *bench, struct figures *figures);
+err_t bench_read_index(const struct bench *bench, struct figures *figures);
+err_t bench_lease(const struct bench *bench, struct figures *figures);
 err_t bench_idle(const struct bench *bench, struct figures *figures);
 err_t bench_failover(const struct bench *bench, struct figures *figures);
 err_t bench_many_peers(const struct bench *bench, struct figures *figures);
+/* Measure the longest gap between commits during each of several changes (bench_change.c). */
+err_t bench_transfer(const struct bench *bench, struct figures *figures);
+err_t bench_replace(const struct bench *bench, struct figures *figures);
 /* Measure `ringside check` (bench_check.c). The benchmark's name selects the history. */
 err_t bench_check(const struct bench *bench, struct figures *figures);
 /* Measure how many one-minute runs the simulator completes per second, and how much faster than

@@ -18,19 +18,24 @@ static int run_load(void *context)
     char value[1024] = "";
     uint64_t sent_ns[CLIENT_OUTSTANDING_MAX], slots[CLIENT_OUTSTANDING_MAX], sequence = 0;
     uint32_t free_slots = 0;
+    uint64_t keys = load->setup.is_reading ? MIN_OF(KEYS, bench->outstanding) : KEYS;
     struct client_timeouts timeouts = { .retry_ns = NS_PER_S / 2, .give_up_ns = 5 * NS_PER_S };
     struct live_client *client =
         live_client_open(load->cluster->region, cluster_client_endpoint(load->cluster, 0),
                          real_now_ns() | 1, &timeouts);
     memset(value, 'v', MIN_OF(bench->bytes, sizeof(value) - 1));
     for (uint32_t i = 0; i < bench->outstanding; i++) slots[free_slots++] = i;
-    uint64_t start_ns = real_now_ns(), end_ns = start_ns + load->duration_ns;
+    uint64_t start_ns = real_now_ns(), end_ns = start_ns + load->setup.load_ns,
+             replied_ns = start_ns;
+
     for (uint64_t round_ns = start_ns; round_ns < end_ns; round_ns = real_now_ns()) {
         struct client_result result;
         while (free_slots > 0) {
             char key[16];
-            snprintf(key, sizeof(key), "k%llu", U(++sequence % KEYS));
-            struct kv_command command = kv_command_of(OPERATION_PUT, key, value, NULL);
+            snprintf(key, sizeof(key), "k%llu", U(++sequence % keys));
+            bool is_read = load->setup.is_reading && sequence > keys;
+            struct kv_command command = is_read ? kv_command_of(OPERATION_GET, key, NULL, NULL)
+                                                : kv_command_of(OPERATION_PUT, key, value, NULL);
             uint64_t slot = slots[free_slots - 1];
             sent_ns[slot] = round_ns;
             if (!live_client_submit(client, &command, 0, (void *)(uintptr_t)(slot + 1))) break;
@@ -39,6 +44,10 @@ static int run_load(void *context)
         while (live_client_poll(client, &result)) {
             uint64_t slot = (uint64_t)(uintptr_t)result.tag - 1, now_ns = real_now_ns();
             slots[free_slots++] = slot;
+            if (now_ns - replied_ns > load->longest_gap_ns)
+                load->longest_gap_ns = now_ns - replied_ns;
+            replied_ns = now_ns;
+
             if (now_ns - start_ns < WARM_UP_NS) continue;
             if (atomic_load(&load->measured_from_ns) == 0)
                 atomic_store(&load->measured_from_ns, now_ns);
@@ -72,7 +81,8 @@ err_t bench_wait_for_leader(struct supervisor *supervisor, uint32_t *leader)
                 following++;
         }
         *leader = view.leader;
-        if (view.leader != 0 && following >= peer_count(view.alive)) return ERR_OK;
+        peer_set members = view.alive & configuration_members(&view.configuration);
+        if (view.leader != 0 && following >= peer_count(members)) return ERR_OK;
     }
     return err_set(ERR_TIMEOUT, "no leader within 30 s");
 }
@@ -86,7 +96,7 @@ static void unblock_signals(void)
     sigprocmask(SIG_SETMASK, &none, NULL);
 }
 
-err_t bench_cluster_open(const struct bench *bench, const char *preset, uint64_t load_ns,
+err_t bench_cluster_open(const struct bench *bench, struct bench_setup setup,
                          struct bench_cluster *cluster)
 {
     bool disk = bench->durability != NULL && strcmp(bench->durability, "disk") == 0;
@@ -99,7 +109,7 @@ err_t bench_cluster_open(const struct bench *bench, const char *preset, uint64_t
                      .node_command = is_node ? BENCH_NODE : NULL,
                      .durable = disk,
                      .scratch_dir = disk ? "." : NULL,
-                     .settings = preset_settings(preset) },
+                     .settings = setup.settings },
     };
     err_t err = supervisor_open(&config, &cluster->supervisor);
     if (err != ERR_OK) return err;
@@ -107,13 +117,24 @@ err_t bench_cluster_open(const struct bench *bench, const char *preset, uint64_t
     cluster->load = bench_alloc_shared(sizeof(*cluster->load));
     cluster->load->cluster = cluster->supervisor.cluster;
     cluster->load->bench = bench;
-    cluster->load->duration_ns = load_ns;
+    cluster->load->setup = setup;
     cluster->load->samples = samples_new();
     err = bench_wait_for_leader(&cluster->supervisor, &cluster->leader);
-    if (err == ERR_OK && load_ns > 0)
+    if (err == ERR_OK && setup.load_ns > 0)
         err = cluster_fork_client(cluster->supervisor.cluster, 0, run_load, cluster->load, NULL, 0);
     if (err != ERR_OK) bench_cluster_close(cluster);
     return err;
+}
+
+err_t bench_cluster_check(const struct bench_cluster *cluster)
+{
+    const struct supervisor *supervisor = &cluster->supervisor;
+    if (supervisor->violated)
+        return err_set(ERR_SYSTEM, "safety was violated: %s",
+                       violation_describe(&supervisor->violation).text);
+    if (atomic_load(&cluster->load->failure_count) > 0 || supervisor->stop)
+        return err_set(ERR_SYSTEM, "operations failed, or the run was interrupted");
+    return ERR_OK;
 }
 
 void bench_cluster_close(struct bench_cluster *cluster)

@@ -1,4 +1,4 @@
-/* ctl/bench/bench_commit.c - measures commits, failover, idle clusters and the largest cluster. */
+/* ctl/bench/bench_commit.c - measures commits, reads, failover, and idle and large clusters. */
 #include "ctl/bench/bench_cluster.h"
 
 #include "cluster/spawn.h"
@@ -16,28 +16,61 @@ static uint64_t peers_cpu_ns(const struct cluster *cluster)
     return sum;
 }
 
-err_t bench_commit(const struct bench *bench, struct figures *figures)
+static uint64_t count_disk_writes(const struct cluster *cluster)
+{
+    uint64_t sum = 0;
+    struct status_page page;
+    for (uint32_t id = 1; id <= cluster->config.slots; id++)
+        if (cluster_read_status(cluster, id, &page)) sum += page.disk_writes;
+    return sum;
+}
+
+static err_t measure_load(const struct bench *bench, struct bench_setup setup,
+                          struct figures *figures)
 {
     struct bench_cluster run;
-    err_t err = bench_cluster_open(bench, "fast", WARM_UP_NS + RUN_NS, &run);
+    setup.load_ns = WARM_UP_NS + RUN_NS;
+    err_t err = bench_cluster_open(bench, setup, &run);
     if (err != ERR_OK) return err;
+
     struct supervisor *supervisor = &run.supervisor;
-    uint64_t cpu_ns = peers_cpu_ns(supervisor->cluster);
-    while (supervisor->cluster->clients[0].pid != 0 && !supervisor->stop)
+    uint64_t cpu_ns = peers_cpu_ns(supervisor->cluster), early_writes = 0;
+    while (supervisor->cluster->clients[0].pid != 0 && !supervisor->stop) {
+        bool is_warming_up = atomic_load(&run.load->measured_from_ns) == 0;
         supervisor_poll(supervisor, real_now_ns() + 10 * NS_PER_MS);
+        if (is_warming_up) early_writes = count_disk_writes(supervisor->cluster);
+    }
+
+    figures->disk_writes = (double)(count_disk_writes(supervisor->cluster) - early_writes);
     uint64_t ns = atomic_load(&run.load->finished_ns) - atomic_load(&run.load->measured_from_ns);
     figures->cpu_s = (double)(peers_cpu_ns(supervisor->cluster) - cpu_ns) / 1e9;
     figures->ops_per_s = (double)atomic_load(&run.load->success_count) / ((double)ns / 1e9);
     figures->p50_us = samples_percentile(run.load->samples, 50);
     figures->p99_us = samples_percentile(run.load->samples, 99);
     figures->rss_kib = (double)process_rss_kib(supervisor->cluster->children[run.leader].pid);
-    if (supervisor->violated)
-        err = err_set(ERR_SYSTEM, "safety was violated: %s",
-                      violation_describe(&supervisor->violation).text);
-    else if (atomic_load(&run.load->failure_count) > 0 || supervisor->stop)
-        err = err_set(ERR_SYSTEM, "operations failed, or the run was interrupted");
+
+    err = bench_cluster_check(&run);
     bench_cluster_close(&run);
     return err;
+}
+
+err_t bench_commit(const struct bench *bench, struct figures *figures)
+{
+    return measure_load(bench, (struct bench_setup){ .settings = preset_settings("fast") },
+                        figures);
+}
+
+err_t bench_read_index(const struct bench *bench, struct figures *figures)
+{
+    struct bench_setup setup = { .settings = preset_settings("production"), .is_reading = true };
+    return measure_load(bench, setup, figures);
+}
+
+err_t bench_lease(const struct bench *bench, struct figures *figures)
+{
+    struct bench_setup setup = { .settings = preset_settings("production"), .is_reading = true };
+    setup.settings.features.reads = READS_LEASE;
+    return measure_load(bench, setup, figures);
 }
 
 /* Measure the CPU time and memory of the busiest peer in an idle cluster. */
@@ -45,7 +78,8 @@ err_t bench_idle(const struct bench *bench, struct figures *figures)
 {
     struct bench_cluster run;
     uint64_t before[PEER_MAX + 1], started_ns;
-    err_t err = bench_cluster_open(bench, "lab", 0, &run);
+    struct bench_setup setup = { .settings = preset_settings("lab") };
+    err_t err = bench_cluster_open(bench, setup, &run);
     if (err != ERR_OK) return err;
     const struct child *peers = run.supervisor.cluster->children;
     for (uint32_t id = 1; id <= bench->peers; id++) before[id] = process_cpu_ns(peers[id].pid);
@@ -106,7 +140,8 @@ static err_t measure_failover(struct supervisor *supervisor, struct samples *sam
 err_t bench_failover(const struct bench *bench, struct figures *figures)
 {
     struct bench_cluster run;
-    err_t err = bench_cluster_open(bench, "fast", 0, &run);
+    struct bench_setup setup = { .settings = preset_settings("fast") };
+    err_t err = bench_cluster_open(bench, setup, &run);
     if (err != ERR_OK) return err;
     for (int i = 0; i < FAILOVERS && err == ERR_OK && !run.supervisor.stop; i++)
         err = measure_failover(&run.supervisor, run.load->samples);
@@ -124,7 +159,8 @@ err_t bench_many_peers(const struct bench *bench, struct figures *figures)
 {
     struct bench_cluster run;
     uint64_t started_ns = real_now_ns();
-    err_t err = bench_cluster_open(bench, "lab", 0, &run);
+    struct bench_setup setup = { .settings = preset_settings("lab") };
+    err_t err = bench_cluster_open(bench, setup, &run);
     if (err != ERR_OK) return err;
     struct cluster *cluster = run.supervisor.cluster;
     struct kv_command command = kv_command_of(OPERATION_PUT, "k", "v", NULL);

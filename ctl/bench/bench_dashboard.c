@@ -101,7 +101,9 @@ err_t bench_dashboard(const struct bench *bench, struct figures *figures)
     struct bench_cluster cluster;
     struct bench_phases phases = { 0 };
     int terminal = -1;
-    err_t err = bench_cluster_open(bench, "fast", 2 * PAIRS * PHASE_NS + 4 * NS_PER_S, &cluster);
+    struct bench_setup setup = { .settings = preset_settings("fast"),
+                                 .load_ns = 2 * PAIRS * PHASE_NS + 4 * NS_PER_S };
+    err_t err = bench_cluster_open(bench, setup, &cluster);
     if (err != ERR_OK) return err;
     pid_t dashboard = fork_dashboard(&cluster.supervisor, &terminal);
     if (dashboard <= 0) {
