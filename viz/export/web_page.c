@@ -106,11 +106,11 @@ static void put_field(FILE *file, const char *text, size_t size)
     fputc('\t', file);
 }
 
-/* Add a lesson's title, a page's headline, its text, its web texts, the right choice and
+/* Add a lesson's number and title, a page's headline, its text, its web texts, the right choice and
  * the choices. */
 static void put_lesson(FILE *file, const struct lesson_page *page)
 {
-    fprintf(file, "\tRaft lesson %llu: ", U(page->number));
+    fprintf(file, "\t%llu\t", U(page->number));
     put_field(file, page->title, sizeof(page->title));
     put_field(file, page->headline, sizeof(page->headline));
     put_field(file, page->text, sizeof(page->text));

@@ -36,12 +36,13 @@ function readRecordings(text) {
     if (i % 2) return diagrams.push(part);
     for (const frame of part.split("\f")) {
       const [head, state, ...lines] = frame.split("\n");
-      const [time, at, mark, row, event, line, brief, caption, title, headline, text, webText, exercise, solution, right, ...choices] = head.split("\t");
+      const [time, at, mark, row, event, line, brief, caption, number, name, headline, text, webText, exercise, solution, right, ...choices] = head.split("\t");
+      const title = `Raft lesson ${number}: ${name}`;
       rows = lines.map((line, y) => line || rows[y]);
       /* outside of lessons, the reason for a failure has its own place on the page */
       lastCaption = text ? "" : mark === "x" && !lesson ? byId("verdict").textContent : caption || lastCaption;
       /* `asked` is the page whose question this page answers */
-      if (text) lesson = { ...readPage(title, text, webText, exercise, solution), choices: choices.filter(Boolean), right: right - 1,
+      if (text) lesson = { ...readPage(title, text, webText, exercise, solution), number, name, choices: choices.filter(Boolean), right: right - 1,
         asked: lesson?.right >= 0 && lesson.title === title ? lesson : null };
       frames.push({ time, at: begin + +at, mark, isEvent: caption !== "", row: +row, event: +event, caption: lastCaption, brief: brief || lastCaption,
         line: +line, lesson, headline, rows, state, part: diagrams.length });
@@ -149,8 +150,8 @@ const markUp = text => text.replace(/`([^`]*)`(s\b)?/g, "`$1$2`").split("`").fla
   part.split(/(\[(?:Raft|Thesis) .*?\]|\b(?:[Tt]erm|[Pp]eer|[Ii]ndex)[- ]\d+)/).map((words, j) =>
     make(j % 2 && words[0] === "[" ? "cite" : "span", j % 2 ? { class: "unbroken" } : {}, words)));
 
-function titleOf({ title }) {
-  const [, number, first, rest] = title.match(/^(.*?): (.?)(.*)/);
+function titleOf(lesson) {
+  const number = `Raft lesson ${lesson.number}`, first = lesson.name.slice(0, 1), rest = lesson.name.slice(1);
   return [make("small", {}, number), " ", first.toUpperCase() + rest];
 }
 
@@ -494,7 +495,7 @@ function go(number) {
   location.replace(ownLink = linkTo(current));
 }
 
-const lessonNumber = frame => frames[frame].lesson.title.match(/\d+/)[0];
+const lessonNumber = frame => frames[frame].lesson.number;
 const pagesOf = number => marks("p").filter(i => lessonNumber(i) === number);
 
 /* Return "#page=4" for a page of a lesson, "#lesson=7&page=4" if there are several lessons, or else the frame's number. */
@@ -681,7 +682,7 @@ function addChapters() {
     if (lesson?.title !== title) {
       title = lesson.title;
       byId("lessons").hidden = false;
-      byId("lessons").append(new Option(title.replace("Raft lesson ", ""), i));
+      byId("lessons").append(new Option(`${lesson.number}: ${lesson.name}`, i));
       byId("chapters").append(Object.assign(document.createElement("li"), { className: "title", textContent: title }));
     }
     item.innerHTML = `<button class="${kind}" value="${i}"><time></time><span></span></button>`;
