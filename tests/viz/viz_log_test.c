@@ -221,7 +221,7 @@ static const struct proposed_row {
       "..., put a 1" },
     { "a single command of a load is shown", { "put k8 c3-32;" }, 1, "put k8 c3-32" },
     { "a user may write the keys of a load", { "put k1 a", "put k2 5" }, 1, "put k1 a, put k2 5" },
-    { "unknown texts", { NULL }, 1, "..." },
+    { "unknown texts", { NULL }, 1, "" },
 };
 
 static void proposed_commands_are_listed(void **state)
@@ -239,7 +239,7 @@ static void proposed_commands_are_listed(void **state)
     }
     bool is_complete = entries_list_proposed(known, &event, list, sizeof(list));
     assert_string_equal(list, row->list);
-    assert_int_equal(is_complete, list[0] != '.');
+    assert_int_equal(is_complete, list[0] != '.' && list[0] != '\0');
     free(known);
 }
 
