@@ -42,6 +42,17 @@ void help_plans(FILE *file)
         print_left_column(file, words, expect_rows[i].argument);
         fprintf(file, "%s\n", expect_rows[i].help);
     }
+
+    for (size_t i = 0; i < EXPECT_COUNT; i++) {
+        const struct expect_row *row = &expect_rows[i];
+        if (expect_on_help[i] == NULL) continue;
+
+        char words[64];
+        snprintf(words, sizeof(words), "expect %s%s%s", row->words,
+                 row->argument[0] != '\0' ? " " : "", row->argument);
+        print_left_column(file, words, "on PEERS");
+        fprintf(file, "%s\n", expect_on_help[i]);
+    }
 }
 
 void help_commands(FILE *file)

@@ -482,6 +482,46 @@ static bool is_below_limit(uint64_t count, uint64_t limit, const char *singular,
     return count < limit;
 }
 
+/* Check an expectation with `on` against one peer, and append what the peer really does. */
+static bool holds_on_peer(const struct expect_peer *peer, const struct step *step, struct out *out)
+{
+    if (step->expect == EXPECT_VOTERS) {
+        out_add(out, "uses ");
+        configuration_print(out, &peer->configuration);
+        return configuration_voters(&peer->configuration) == step->peers;
+    }
+    if (step->expect == EXPECT_COMMIT) {
+        out_add(out, "has commit index %llu", U(peer->commit_index));
+        return peer->commit_index >= step->number;
+    }
+
+    out_add(out, "is a %s in term %llu", role_name((uint32_t)peer->role), U(peer->term));
+    if (step->expect == EXPECT_TERM) return peer->term == step->number;
+
+    bool has_leader = peer->leader != PEER_NONE;
+    if (!has_leader) out_add(out, ", and knows no leader");
+    else if (peer->role != LEADER) out_add(out, ", and follows %u", peer->leader);
+    if (step->expect == EXPECT_NO_LEADER) return !has_leader;
+    return step->number == 0 ? has_leader : peer->leader == step->number;
+}
+
+static bool holds_on_peers(const struct expect_view *view, const struct step *step, char *observed,
+                           size_t size)
+{
+    for (uint32_t id = 1; id <= PEER_MAX; id++) {
+        if (!peer_in(step->on, id)) continue;
+        if (!peer_in(view->live, id)) {
+            describe(observed, size, "peer %u is not running", id);
+            return false;
+        }
+
+        struct out out = { observed, size, 0 };
+        out_add(&out, "peer %u ", id);
+        if (!holds_on_peer(&view->peer[id], step, &out)) return false;
+    }
+    return true;
+}
+
 bool expects_absence(const struct step *step)
 {
     if (step->kind != STEP_EXPECT) return step->no_answer;
@@ -500,6 +540,9 @@ static uint32_t needed_members(const struct expect_view *view, const struct step
 {
     uint32_t role = STATE_BIT(TERM) | STATE_BIT(ROLE), log = STATE_BIT(TERM) | STATE_BIT(LOG);
     bool has_applied = coverage_has(view->coverage, STATE_BIT(APPLIED));
+    bool is_about_leader = step->expect == EXPECT_LEADER || step->expect == EXPECT_NO_LEADER;
+    if (step->on != 0 && is_about_leader) return role | STATE_BIT(LEADER);
+
     switch (step->expect) {
     case EXPECT_DEAD:
     case EXPECT_RPCS: return 0;
@@ -540,6 +583,8 @@ bool expect_holds(const struct expect_view *view, const struct step *step,
         if (size > 0) expect_add_unreported(&(struct out){ observed, size, 0 }, missing);
         return false;
     }
+    if (step->on != 0) return holds_on_peers(view, step, observed, size);
+
     switch (step->expect) {
     case EXPECT_LEADER: return has_followed_leader(view, (uint32_t)number, observed, size);
     case EXPECT_ONE_LEADER: return has_one_leader(view, observed, size);

@@ -23,6 +23,14 @@ const struct expect_row expect_rows[EXPECT_COUNT] = {
     EXPECT_LIST(EXPECT_ROW)
 #undef EXPECT_ROW
 };
+const char *const expect_on_help[EXPECT_COUNT] = {
+    [EXPECT_LEADER] = "each of these peers leads or follows a leader (PEER)",
+    [EXPECT_NO_LEADER] = "none of these peers leads or follows a leader",
+    [EXPECT_VOTERS] = "each of these peers uses these voters, committed or not; if its "
+                      "configuration is joint, name both sets",
+    [EXPECT_TERM] = "the current term of each of these peers is N",
+    [EXPECT_COMMIT] = "the commit index of each of these peers is at least N",
+};
 const char *const pane_titles[PANE_COUNT] = { PANE_LIST(ROW_VALUE) };
 
 struct parser {
@@ -245,6 +253,8 @@ static void parse_expectation(struct line_parser *line, uint32_t peers, bool wai
         step->key = line_text(line, "a key", 1, TEXT_MAX);
         step->value = line_text(line, "a value", 0, TEXT_MAX);
     }
+    if (expect_on_help[i] != NULL && line_accept(line, "on"))
+        step->on = parse_numbered_peers(line, peers);
     parse_within_or_for(line, step);
 }
 

@@ -17,6 +17,7 @@
  *   say "text" [on log]                    shows a text to the user and opens a pane;
  *                                          `backquotes` mark text that is visible on the screen
  *   expect leader [1] [within 2s]          a majority follows the leader (peer 1)
+ *   expect term 1 on 2 3                   the state of these peers, instead of the cluster's
  *   expect elections < 2 for 2s            must be true throughout the next 2 s
  *   put x 1 expect no answer [for 2s]      an operation that must not succeed within 2 s, or before
  *                                          its client gives up
@@ -100,6 +101,8 @@ struct expect_row {
     const char *help;
 };
 extern const struct expect_row expect_rows[EXPECT_COUNT];
+/* What each expectation means if `on PEERS` follows it, or NULL if that is not allowed. */
+extern const char *const expect_on_help[EXPECT_COUNT];
 
 /* DIRECTION(name, word, argument): what `with` adds to a page of a lesson. Those from WATCHED_PEER
  * on also hold for all later pages, and can precede the first one. See CONTRIBUTING.md. */
@@ -156,6 +159,7 @@ struct step {
      * EXPECT_LEADER, 0 means any peer. */
     uint64_t number;
     peer_set peers; /* the argument of EXPECT_VOTERS */
+    peer_set on;    /* the peers whose own state an expectation is about, or 0 for the cluster */
     /* for a change: a bit for each expected enum change_outcome, or 0 if it must succeed */
     uint32_t outcomes;
     const struct command *command; /* the command of a COMMAND or EVERY; otherwise NULL */

@@ -190,6 +190,7 @@ static void random_expectation(struct rng *rng, char (*space)[TEXT], struct step
         step->for_ns = below(rng, 2) ? 0 : number(rng, 1, TIME_MAX_NS);
     if (strcmp(row->argument, "N") == 0) step->number = number(rng, 1, INT64_MAX);
     if (step->expect == EXPECT_VOTERS) step->peers = number(rng, 1, 255) << 1;
+    if (expect_on_help[step->expect] != NULL && below(rng, 2)) step->on = number(rng, 1, 255) << 1;
     if (step->expect == EXPECT_DEAD) step->number = 1 + below(rng, GROUPS_MAX);
     if (step->expect != EXPECT_VALUE) return;
     step->key = text(rng, 1, space[0]);
