@@ -146,9 +146,8 @@ $(OUT)/viz/export/web_page.o: $(wildcard viz/export/web_page.*) viz/export/web_p
 $(OUT)/ctl/course.o: course/go.mod $(wildcard course/*/*.go)
 $(OUT)/ctl/grade_suite.o: $(wildcard plans/course/*.plan)
 $(OUT)/ctl/completion.o: $(wildcard ctl/completion/*)
-$(OUT)/bugs/bug_story.o: bugs/stories.txt node/core/rules.c node/core/election.c node/core/snapshot.c \
-                        node/turn_rules.c node/peer.c node/storage/journal.c \
-                        bugs/wrong_rules.c bugs/wrong_event_loop.c $(OUT)/bug_plans.txt
+$(OUT)/bugs/bug_story.o: bugs/stories.txt $(wildcard node/core/*.c bugs/wrong_*.c) \
+                        node/turn_rules.c node/peer.c node/storage/journal.c $(OUT)/bug_plans.txt
 $(OUT)/bug_plans.txt: $(sort $(wildcard plans/bugs/*.plan)) | $(OUT)
 	@tail -v -n +1 $^ >$@
 

@@ -1,6 +1,6 @@
 /* bugs/bug.h - published bugs that can be switched on for all peers in a cluster.
  * Owns   the table of bugs, and the code that installs a bug in a peer.
- * Leaves the correct functions to node/core/rules.c and node/turn_rules.c, the wrong ones to
+ * Leaves the correct functions to node/core and node/turn_rules.c, the wrong ones to
  *        bugs/wrong_rules.h and bugs/wrong_event_loop.h, the stories to
  *        bugs/bug_story.h, and running the peers to sim/world.h and node/main_loop.h.
  * Always (BU1) a bug replaces exactly one function of struct rules or struct turn_rules, or wraps
@@ -18,7 +18,10 @@
     X(REPLICATION, "replication and commitment")                                                   \
     X(PERSISTENCE, "persistence")                                                                  \
     X(SNAPSHOTS, "snapshots")                                                                      \
-    X(CLIENTS, "clients")
+    X(CLIENTS, "clients")                                                                          \
+    X(PRE_VOTE, "pre-vote")                                                                        \
+    X(MEMBERSHIP, "membership changes")                                                            \
+    X(FAST_READS, "ReadIndex and leases")
 #define BUG_GROUP_ENUM(name, text) BUG_##name,
 enum bug_group { BUG_GROUP_LIST(BUG_GROUP_ENUM) BUG_GROUP_COUNT };
 #undef BUG_GROUP_ENUM
@@ -41,7 +44,8 @@ struct bug {
     struct rules rules;
     struct turn_rules turn_rules;
     struct wrong_hooks hooks;
-    bool is_sim_only; /* the bug needs a disk that loses data in a power cut */
+    struct features needs; /* without them, the wrong code never runs; leases include ReadIndex */
+    bool is_sim_only;      /* the bug needs a disk that loses data in a power cut */
 };
 extern const struct bug bugs[];
 extern const size_t bug_count;
@@ -51,6 +55,9 @@ extern const size_t bug_count;
 const struct bug *bug_find(const char *name);
 /* Return the bug's number and form, such as "4b", or "-" if it has no number. */
 const char *bug_number(const struct bug *bug, char text[16]);
+/* Return a setting that `features` lack and without which the bug cannot act, such as
+ * "pre-vote on", or NULL if there is none. */
+const char *bug_missing_setting(const struct bug *bug, const struct features *features);
 /* Fill in a table of rules with the correct functions. If `bug` is not NULL, its wrong function
  * replaces the correct one. */
 void bug_rules(const struct bug *bug, struct rules *rules);

@@ -15,6 +15,13 @@ EMBED(turn_rules, "node/turn_rules.c")
 EMBED(snapshot, "node/core/snapshot.c")
 EMBED(turn, "node/peer.c")
 EMBED(journal, "node/storage/journal.c")
+EMBED(pre_vote, "node/core/pre_vote.c")
+EMBED(check_quorum, "node/core/check_quorum.c")
+EMBED(configuration_log, "node/core/configuration_log.c")
+EMBED(membership, "node/core/membership.c")
+EMBED(read_index, "node/core/read_index.c")
+EMBED(lease, "node/core/lease.c")
+EMBED(wrong_thesis_rules, "bugs/wrong_thesis_rules.c")
 EMBED(wrong_rules, "bugs/wrong_rules.c")
 EMBED(wrong_event_loop, "bugs/wrong_event_loop.c")
 
@@ -27,6 +34,13 @@ static const struct embedded {
     { "node/core/snapshot.c", embedded_snapshot },
     { "node/peer.c", embedded_turn },
     { "node/storage/journal.c", embedded_journal },
+    { "node/core/pre_vote.c", embedded_pre_vote },
+    { "node/core/check_quorum.c", embedded_check_quorum },
+    { "node/core/configuration_log.c", embedded_configuration_log },
+    { "node/core/membership.c", embedded_membership },
+    { "node/core/read_index.c", embedded_read_index },
+    { "node/core/lease.c", embedded_lease },
+    { "bugs/wrong_thesis_rules.c", embedded_wrong_thesis_rules },
     { "bugs/wrong_rules.c", embedded_wrong_rules },
     { "bugs/wrong_event_loop.c", embedded_wrong_event_loop },
 };

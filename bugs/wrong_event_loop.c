@@ -151,7 +151,7 @@ err_t send_heartbeats_anyway(struct bug_hooks *hooks, const struct disk_save *sa
                                      .commit_index = MIN_OF(raft->commit_index, match) };
         struct packet packet;
         packet_from_message(&heartbeat, &packet);
-        if (id != raft->config.self) hooks->net.send(hooks->net.state, &packet);
+        if (peer_in(raft->recipients, id)) hooks->net.send(hooks->net.state, &packet);
     }
     hooks->net.flush(hooks->net.state);
     return err;
@@ -166,10 +166,15 @@ struct snapshot_id name_newest_snapshot(const struct peer *peer, uint32_t follow
     return peer->snapshot;
 }
 
-static bool is_request(const struct packet *packet)
+static bool asks_for_vote(const struct packet *packet)
 {
     return packet->frame.kind == MESSAGE_VOTE_REQUEST ||
-           packet->frame.kind == MESSAGE_APPEND_REQUEST;
+           packet->frame.kind == MESSAGE_PRE_VOTE_REQUEST;
+}
+
+static bool is_request(const struct packet *packet)
+{
+    return asks_for_vote(packet) || packet->frame.kind == MESSAGE_APPEND_REQUEST;
 }
 
 /* Wrong idea: send requests to one peer after another, and return if one of them fails. */
@@ -224,6 +229,17 @@ bool take_term_from_snapshot(struct bug_hooks *hooks, struct packet *packet)
     return received;
 }
 
+/* Wrong idea: the vote of a learner does not count, so a learner can ignore elections. */
+bool learner_ignores_elections(struct bug_hooks *hooks, struct packet *packet)
+{
+    const struct raft *raft = &hooks->peer->raft;
+    peer_set learners = raft->configuration.learners & ~raft->configuration.old_voters;
+
+    while (correct_receive(hooks, packet))
+        if (!asks_for_vote(packet) || !peer_in(learners, raft->config.self)) return true;
+    return false;
+}
+
 /* Flush the network, and restart the next round of sends from the first peer. */
 void begin_new_round(struct bug_hooks *hooks)
 {
@@ -241,6 +257,12 @@ void discard_calls(struct bug_hooks *hooks)
     hooks->scratch = NULL;
 }
 
+static enum message_kind reply_kind_of(uint32_t request_kind)
+{
+    if (request_kind == MESSAGE_PRE_VOTE_REQUEST) return MESSAGE_PRE_VOTE_REPLY;
+    return request_kind == MESSAGE_VOTE_REQUEST ? MESSAGE_VOTE_REPLY : MESSAGE_APPEND_REPLY;
+}
+
 static void make_call(struct bug_hooks *hooks, struct rpc_call call)
 {
     struct packet packet;
@@ -249,8 +271,7 @@ static void make_call(struct bug_hooks *hooks, struct rpc_call call)
     CHECK(err == ERR_OK);
     hooks->net.send(hooks->net.state, &packet);
     hooks->callee = call.to;
-    hooks->reply_kind =
-        call.kind == MESSAGE_VOTE_REQUEST ? MESSAGE_VOTE_REPLY : MESSAGE_APPEND_REPLY;
+    hooks->reply_kind = reply_kind_of(call.kind);
     hooks->call_started_ns = hooks->peer->raft.now_ns;
 }
 
@@ -260,7 +281,7 @@ static void make_next_call(struct bug_hooks *hooks)
     struct rpc_call call = hooks->calls[0];
     hooks->call_count--;
     memmove(hooks->calls, hooks->calls + 1, hooks->call_count * sizeof(call));
-    if (call.term == hooks->peer->raft.current_term) make_call(hooks, call);
+    if (call.term >= hooks->peer->raft.current_term) make_call(hooks, call);
     free(call.bytes);
 }
 

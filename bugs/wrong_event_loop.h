@@ -31,6 +31,7 @@ struct snapshot_id name_newest_snapshot(const struct peer *peer, uint32_t follow
 void send_until_one_fails(struct bug_hooks *hooks, struct packet *packet);
 bool acknowledge_on_arrival(struct bug_hooks *hooks, struct packet *packet);
 bool take_term_from_snapshot(struct bug_hooks *hooks, struct packet *packet);
+bool learner_ignores_elections(struct bug_hooks *hooks, struct packet *packet);
 bool record_replies(struct bug_hooks *hooks, struct packet *packet);
 void begin_new_round(struct bug_hooks *hooks);
 void call_sequentially(struct bug_hooks *hooks, struct packet *packet);

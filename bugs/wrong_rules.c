@@ -16,12 +16,15 @@ uint64_t fixed_election_timeout(const struct raft_config *config, uint64_t bits)
 bool any_append_resets_timer(const struct raft *raft, const struct message *request, bool granted)
 {
     UNUSED(raft);
+    if (request->kind == MESSAGE_PRE_VOTE_REQUEST) return false;
     return granted || request->kind == MESSAGE_APPEND_REQUEST;
 }
 
 /* Wrong idea: another peer is already a candidate, so wait for the result of its election. */
 bool any_request_resets_timer(const struct raft *raft, const struct message *request, bool granted)
 {
+    if (request->kind == MESSAGE_PRE_VOTE_REQUEST) return false;
+
     bool current = request->term == raft->current_term;
     return granted || current || request->kind == MESSAGE_VOTE_REQUEST;
 }
@@ -78,7 +81,9 @@ bool followers_count_votes(const struct raft *raft, const struct message *reply)
  * odd. */
 bool half_is_enough(const struct configuration *configuration, peer_set set)
 {
-    return peer_count(set & configuration->voters) >= (peer_count(configuration->voters) + 1) / 2;
+    peer_set voters = configuration->voters, old_voters = configuration->old_voters;
+    return peer_count(set & voters) >= (peer_count(voters) + 1) / 2 &&
+           peer_count(set & old_voters) >= (peer_count(old_voters) + 1) / 2;
 }
 
 /* ---- replication ---- */
@@ -176,19 +181,33 @@ uint64_t commit_any_term(const struct raft *raft)
     return best;
 }
 
+/* Store the match indexes of `voters` in ascending order, and return their number. */
+static uint32_t sort_match_indexes(const struct raft *raft, peer_set voters, uint64_t *sorted)
+{
+    uint32_t count = 0;
+    for (uint32_t id = 1; id <= raft->config.slots; id++) {
+        if (!peer_in(voters, id)) continue;
+
+        uint32_t at = count++;
+        uint64_t match = match_index_of(raft, id);
+        for (; at > 0 && sorted[at - 1] > match; at--) sorted[at] = sorted[at - 1];
+        sorted[at] = match;
+    }
+    return count;
+}
+
 /* Wrong idea: a majority has the entry at the median match index. This is true for 3 and 5 peers,
  * but in a cluster of 4, only 2 peers may have it. */
 uint64_t upper_median(const struct raft *raft)
 {
-    uint64_t sorted[PEER_MAX] = { 0 }, index;
-    uint32_t peers = raft->config.slots;
-    for (uint32_t count = 0; count < peers; count++) {
-        uint32_t at = count;
-        uint64_t match = match_index_of(raft, count + 1);
-        for (; at > 0 && sorted[at - 1] > match; at--) sorted[at] = sorted[at - 1];
-        sorted[at] = match;
+    const peer_set sets[] = { raft->configuration.voters, raft->configuration.old_voters };
+    uint64_t index = UINT64_MAX;
+    for (size_t i = 0; i < COUNT(sets) && sets[i] != 0; i++) {
+        uint64_t sorted[PEER_MAX] = { 0 };
+        uint32_t count = sort_match_indexes(raft, sets[i], sorted);
+        index = MIN_OF(index, sorted[count / 2]);
     }
-    index = sorted[peers / 2];
+
     if (index <= raft->commit_index || log_term(&raft->log, index) != raft->current_term)
         return raft->commit_index;
     return index;

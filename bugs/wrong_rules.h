@@ -1,5 +1,5 @@
 /* bugs/wrong_rules.h - wrong Raft rules, taken from published bugs. Each one replaces a
- * function in node/core/rules.c.
+ * function of struct rules.
  * Owns   the wrong functions. Their names say what they do. `ringside bugs` shows them next to the
  *        correct ones.
  * Leaves the table of bugs to bugs/bug.c. */
@@ -47,5 +47,24 @@ uint64_t truncate_deleted_entries(const struct log *log, const struct message *a
 bool leader_may_read(const struct raft *raft);
 bool acknowledged_leader_may_read(const struct raft *raft);
 bool caught_up_leader_may_read(const struct raft *raft);
+
+/* ---- defined in wrong_thesis_rules.c ---- */
+uint32_t pre_candidate_has_no_vote(const struct raft *raft);
+bool ignore_term_of_pre_vote_reply(const struct raft *raft, const struct message *message);
+bool any_grant_resets_timer(const struct raft *raft, const struct message *request, bool granted);
+uint64_t contact_with_any_members(const struct raft *raft);
+enum change_outcome removals_never_wait(const struct raft *raft,
+                                        const struct change_request *request);
+enum change_outcome new_leader_may_change(const struct raft *raft,
+                                          const struct change_request *request);
+bool configuration_is_never_undone(const struct raft *raft, uint64_t from);
+bool higher_index_wins(const struct raft *raft, const struct configuration *snapshot);
+uint64_t leader_always_counts(const struct raft *raft);
+bool majority_of_all_voters(const struct configuration *configuration, peer_set set);
+bool new_leader_leaves_joint(const struct raft *raft);
+uint64_t one_echo_too_few(const struct raft *raft);
+uint64_t lease_until_next_check(const struct raft *raft);
+uint64_t no_promise_after_restart(const struct raft *raft);
+uint64_t lease_despite_transfer(const struct raft *raft);
 
 #endif

@@ -25,17 +25,43 @@ void plan_files_free(struct plan_files *files)
     files->plans = NULL;
 }
 
-void plan_files_explain_pass(const char *path, const struct shared_options *options, bool is_real,
-                             struct tap *tap)
+static bool changes_members(const struct plan *plan)
 {
-    if (options->bug != NULL)
-        tap_comment(tap, "the bug %s was on, but broke no rule in this run", options->bug->name);
-    if (options->bug != NULL && is_real)
+    for (size_t i = 0; i < plan->count; i++) {
+        const struct command *command = plan->steps[i].command;
+        if (command != NULL && verb_is_change(command->verb) && command->verb != VERB_TRANSFER)
+            return true;
+    }
+    return false;
+}
+
+static void explain_harmless_bug(const char *path, const struct plan *plan, const struct bug *bug,
+                                 bool is_real, struct tap *tap)
+{
+    const char *setting = bug_missing_setting(bug, &plan->settings.features);
+    if (setting != NULL) {
+        tap_comment(tap, "the bug %s cannot act without the setting `%s`", bug->name, setting);
+        return;
+    }
+    if (bug->group == BUG_MEMBERSHIP && !changes_members(plan)) {
+        tap_comment(tap, "the bug %s cannot act without a membership change", bug->name);
+        return;
+    }
+
+    tap_comment(tap, "the bug %s was on, but broke no rule in this run", bug->name);
+    if (is_real)
         tap_comment(tap, "%s: ringside sim --bug %s %s",
-                    options->bug->is_sim_only ? "only sim can show this bug"
-                                              : "real runs vary; sim is deterministic",
-                    options->bug->name, path);
+                    bug->is_sim_only ? "only sim can show this bug"
+                                     : "real runs vary; sim is deterministic",
+                    bug->name, path);
+}
+
+void plan_files_explain_pass(const char *path, const struct plan *plan,
+                             const struct shared_options *options, bool is_real, struct tap *tap)
+{
+    if (options->bug != NULL) explain_harmless_bug(path, plan, options->bug, is_real, tap);
     if (options->bug != NULL || options->node != NULL) return;
+
     for (size_t i = 0; i < bug_count; i++)
         if (strcmp(bugs[i].plan, basename(path)) == 0)
             tap_comment(tap, "no bug is turned on; to see this plan fail, add --bug %s",

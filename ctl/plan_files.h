@@ -19,7 +19,7 @@ err_t plan_files_load(struct plan_files *files, const uint64_t *seed);
 void plan_files_free(struct plan_files *files);
 /* After a plan has passed, say that its bug is off, or that the bug was on and broke no rule.
  * `is_real` is true for a run on real processes. */
-void plan_files_explain_pass(const char *path, const struct shared_options *options, bool is_real,
-                             struct tap *tap);
+void plan_files_explain_pass(const char *path, const struct plan *plan,
+                             const struct shared_options *options, bool is_real, struct tap *tap);
 
 #endif

@@ -15,7 +15,8 @@ static int run_plans(const struct run_config *config, const struct plan_files *f
         bool can_continue = run_plan(config, files->paths[i], &files->plans[i], &tap, &code);
         worst = MAX_OF(worst, code);
         if (!can_continue) return subcommand_bail_out("run", worst);
-        if (code == EXIT_OK) plan_files_explain_pass(files->paths[i], &config->shared, true, &tap);
+        if (code == EXIT_OK)
+            plan_files_explain_pass(files->paths[i], &files->plans[i], &config->shared, true, &tap);
     }
     return worst;
 }

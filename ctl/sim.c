@@ -165,7 +165,7 @@ static int run_all(struct command_line *line)
         }
         if (!can_continue) return subcommand_bail_out("sim", worst);
         if (code == EXIT_OK && path != NULL)
-            plan_files_explain_pass(path, &options->shared, false, &tap);
+            plan_files_explain_pass(path, &line->files.plans[i], &options->shared, false, &tap);
     }
     return worst;
 }

@@ -71,6 +71,12 @@ static err_t override_preset(struct up *up)
         if (err != ERR_OK)
             return err_set(err, "invalid --%s: %s", setting_rows[setting].word, error.text);
     }
+
+    const struct bug *bug = up->shared.bug;
+    const char *missing =
+        bug != NULL ? bug_missing_setting(bug, &up->config.cluster.settings.features) : NULL;
+    if (missing != NULL)
+        return err_set(ERR_INPUT, "the bug %s cannot act without --%s", bug->name, missing);
     return settings_check(&up->config.cluster.settings, up->config.cluster.slots);
 }
 

@@ -29,6 +29,8 @@ void on_pre_vote_request(struct raft *raft, const struct message *request, struc
     enum pre_vote_decision decision = decide_pre_vote(raft, request);
     bool granted = decision == PRE_VOTE_GRANT;
     note_contact(raft, request, granted);
+    if (raft->config.rules->resets_election_timer(raft, request, granted))
+        reset_election_timer(raft);
 
     enum trace_kind kind = granted ? TRACE_PRE_VOTE_GRANTED : TRACE_PRE_VOTE_REJECTED;
     struct trace_event *event = raft_trace(raft, update, kind, request->from);

@@ -13,13 +13,14 @@ static uint64_t election_timeout(const struct raft_config *config, uint64_t bits
 
 /* [R Fig.2 Followers 2] The election timer restarts after "receiving AppendEntries RPC from current
  * leader or granting vote to candidate". A vote request alone does not restart it, nor does a
- * message from a former leader. */
+ * message from a former leader, or a granted pre-vote [T §9.6]. */
 static bool resets_election_timer(const struct raft *raft, const struct message *request,
                                   bool granted)
 {
     bool is_from_leader =
         request->kind == MESSAGE_APPEND_REQUEST || request->kind == MESSAGE_SNAPSHOT_REQUEST;
-    return granted || (is_from_leader && request->term == raft->current_term);
+    bool has_voted = granted && request->kind == MESSAGE_VOTE_REQUEST;
+    return has_voted || (is_from_leader && request->term == raft->current_term);
 }
 
 /* [R §5.1] "If one server's current term is smaller than the other's, then it updates its current

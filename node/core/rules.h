@@ -22,7 +22,7 @@ struct rules {
     /* return a random election timeout; `bits` are uniformly distributed */
     uint64_t (*election_timeout)(const struct raft_config *config, uint64_t bits);
     /* return true if a request resets the election timer; `granted` is true if this peer has just
-     * voted for the sender */
+     * given the sender its vote or pre-vote */
     bool (*resets_election_timer)(const struct raft *raft, const struct message *request,
                                   bool granted);
     /* return true if this peer adopts the higher term of `message` */

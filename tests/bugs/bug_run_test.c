@@ -150,6 +150,22 @@ static void plans_show_the_harm_of_their_bugs(void **state)
         RUN("sim", "--bug", "stale-vote-reply", "plans/bugs/stale-vote-reply.plan").out, "# harm"));
 }
 
+static void run_says_why_a_bug_cannot_act(void **state)
+{
+    UNUSED(state);
+    static const char *const rows[][2] = {
+        { "pre-vote-clears-vote", "cannot act without the setting `pre-vote on`" },
+        { "learners-keep-leader", "cannot act without the setting `check-quorum on`" },
+        { "lease-by-timer", "cannot act without the setting `reads lease`" },
+        { "joint-left-early", "cannot act without a membership change" },
+        { "read-quorum-too-small", "was on, but broke no rule" },
+    };
+    const char *plan = sandbox_file("a.plan", "cluster 3 reads index\nput x 1\n");
+
+    for (size_t i = 0; i < COUNT(rows); i++)
+        assert_contains(RUN("sim", "--bug", rows[i][0], plan).out, rows[i][1]);
+}
+
 static void json_contains_every_bug(void **state)
 {
     UNUSED(state);
@@ -177,6 +193,8 @@ static struct refusal {
     { { "bugs", "nope" }, "ringside bugs: " NONE },
     { { "up", "--bug", "nope" }, "ringside up: " NONE },
     { { "run", "--bug", "nope", "plans/election.plan" }, "ringside run: " NONE },
+    { { "up", "--headless", "--bug", "lease-by-timer" },
+      "ringside up: the bug lease-by-timer cannot act without --reads lease\n" },
     { { "bugs", "6", "7" },
       "ringside bugs: unexpected argument '7' (usage: ringside bugs [NAME])\n" },
 };
@@ -289,6 +307,7 @@ int main(void)
     GROUP_TEST(recording_of_a_bug_ends_at_its_harm);
     GROUP_TEST(play_accepts_display_options_and_its_run_is_described);
     GROUP_TEST(big_type_shows_the_whole_failure);
+    GROUP_TEST(run_says_why_a_bug_cannot_act);
     GROUP_TEST(json_contains_every_bug);
     GROUP_TEST(bad_input_causes_a_one_line_error);
     GROUP_TEST(status_names_the_bug);

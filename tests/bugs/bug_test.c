@@ -422,6 +422,140 @@ static uint64_t settled_leader_reads(const struct rules *rules, struct args *arg
     return rules->may_read_without_log(&args->raft);
 }
 
+static uint64_t vote_during_pre_vote(const struct rules *rules, struct args *args)
+{
+    args->raft.voted_for = 1;
+    return rules->vote_of_pre_candidate(&args->raft);
+}
+
+static uint64_t term_of_a_rejected_pre_vote(const struct rules *rules, struct args *args)
+{
+    args->message.kind = MESSAGE_PRE_VOTE_REPLY;
+    args->message.term = 6;
+    return rules->adopts_term(&args->raft, &args->message);
+}
+
+static uint64_t granted_pre_vote_is_contact(const struct rules *rules, struct args *args)
+{
+    args->message.kind = MESSAGE_PRE_VOTE_REQUEST;
+    args->message.term = 6;
+    return rules->resets_election_timer(&args->raft, &args->message, true);
+}
+
+static uint64_t only_a_learner_replies(const struct rules *rules, struct args *args)
+{
+    args->raft.configuration =
+        (struct configuration){ .voters = peers_up_to(3), .learners = peer_bit(4) };
+    args->raft.now_ns = 90;
+    args->raft.followers[4].replied_ns = 70;
+    return rules->quorum_contact(&args->raft);
+}
+
+/* The leader has committed an entry of its term, but not the configuration that follows it. */
+static uint64_t obstacle_during_a_change(const struct rules *rules, struct args *args,
+                                         enum change_kind kind)
+{
+    log_append(&args->raft.log, 5);
+    log_append(&args->raft.log, 5);
+    args->raft.commit_index = 5;
+    args->raft.configuration.index = 6;
+    return rules->change_obstacle(&args->raft, &(struct change_request){ kind, peer_bit(1) });
+}
+
+static uint64_t removal_during_a_change(const struct rules *rules, struct args *args)
+{
+    return obstacle_during_a_change(rules, args, CHANGE_REMOVE);
+}
+
+static uint64_t demotion_during_a_change(const struct rules *rules, struct args *args)
+{
+    return obstacle_during_a_change(rules, args, CHANGE_DEMOTE);
+}
+
+static uint64_t removal_by_a_new_leader(const struct rules *rules, struct args *args)
+{
+    return rules->change_obstacle(&args->raft,
+                                  &(struct change_request){ CHANGE_REMOVE, peer_bit(1) });
+}
+
+static uint64_t deleted_configuration_is_undone(const struct rules *rules, struct args *args)
+{
+    args->raft.configuration.index = 4;
+    return rules->undoes_configuration(&args->raft, 4);
+}
+
+static uint64_t snapshot_with_an_earlier_configuration(const struct rules *rules, struct args *args)
+{
+    args->raft.configuration.index = 4;
+    return rules->takes_snapshot_configuration(
+        &args->raft, &(struct configuration){ .voters = peers_up_to(3), .index = 2 });
+}
+
+static uint64_t one_of_two_other_voters_has_it(const struct rules *rules, struct args *args)
+{
+    args->raft.configuration = configuration_initial(2);
+    log_append(&args->raft.log, 5);
+    args->raft.durable_index = args->raft.followers[1].match_index = 5;
+    return rules->leader_commit_index(&args->raft);
+}
+
+static uint64_t only_non_voters_have_it(const struct rules *rules, struct args *args)
+{
+    args->raft.configuration = configuration_initial(3);
+    log_append(&args->raft.log, 5);
+    args->raft.durable_index = 5;
+    args->raft.followers[4].match_index = args->raft.followers[5].match_index = 5;
+    return rules->leader_commit_index(&args->raft);
+}
+
+static uint64_t only_the_new_voters(const struct rules *rules, struct args *args)
+{
+    UNUSED(args);
+    peer_set voters = peer_bit(1) | peer_bit(4) | peer_bit(5);
+    return rules->is_quorum(
+        &(struct configuration){ .voters = voters, .old_voters = peers_up_to(3) }, voters);
+}
+
+static uint64_t inherited_joint_entry(const struct rules *rules, struct args *args)
+{
+    args->raft.configuration.index = 4;
+    return rules->may_leave_joint(&args->raft);
+}
+
+static uint64_t own_joint_entry(const struct rules *rules, struct args *args)
+{
+    log_append(&args->raft.log, 5);
+    args->raft.configuration.index = 5;
+    return rules->may_leave_joint(&args->raft);
+}
+
+static uint64_t one_of_four_followers_echoes(const struct rules *rules, struct args *args)
+{
+    args->raft.reads.started = 8;
+    args->raft.followers[1].echoed.number = 7;
+    return rules->confirmed_round(&args->raft);
+}
+
+static uint64_t lease_of_a_round(const struct rules *rules, struct args *args)
+{
+    args->raft.now_ns = 1010;
+    args->raft.quorum_check_ns = 1200;
+    args->raft.followers[1].echoed.sent_ns = args->raft.followers[2].echoed.sent_ns = 1000;
+    return rules->lease_end(&args->raft);
+}
+
+static uint64_t promise_at_the_start(const struct rules *rules, struct args *args)
+{
+    args->raft.config.features.reads = READS_LEASE;
+    return rules->promise_after_restart(&args->raft);
+}
+
+static uint64_t lease_after_timeout_now(const struct rules *rules, struct args *args)
+{
+    args->raft.has_sent_timeout_now = true;
+    return lease_of_a_round(rules, args);
+}
+
 static struct row {
     const char *name; /* the bug's name */
     uint64_t (*answer)(const struct rules *rules, struct args *args);
@@ -463,6 +597,28 @@ static struct row {
     { "read-without-quorum", settled_leader_reads, false, true },
     /* the leader must wait until an entry from its own term is committed */
     { "read-without-quorum", followed_leader_reads, false, false },
+    { "pre-vote-clears-vote", vote_during_pre_vote, 1, PEER_NONE },
+    { "pre-vote-term-ignored", term_of_a_rejected_pre_vote, true, false },
+    { "pre-vote-is-contact", granted_pre_vote_is_contact, false, true },
+    { "asked-is-contact", granted_pre_vote_is_contact, false, false },
+    { "old-leader-heard", granted_pre_vote_is_contact, false, false },
+    { "learners-keep-leader", only_a_learner_replies, 0, 70 },
+    { "overlapping-removals", removal_during_a_change, CHANGE_BUSY, CHANGE_PENDING },
+    { "overlapping-removals", demotion_during_a_change, CHANGE_BUSY, CHANGE_BUSY },
+    { "change-before-own-commit", removal_by_a_new_leader, CHANGE_NO_OWN_COMMIT, CHANGE_PENDING },
+    { "change-before-own-commit", removal_during_a_change, CHANGE_BUSY, CHANGE_BUSY },
+    { "config-survives-truncation", deleted_configuration_is_undone, true, false },
+    { "config-survives-snapshot", snapshot_with_an_earlier_configuration, true, false },
+    { "removed-leader-counts", one_of_two_other_voters_has_it, 2, 5 },
+    { "upper-median", only_non_voters_have_it, 2, 2 },
+    { "joint-single-count", only_the_new_voters, false, true },
+    { "half-is-enough", only_the_new_voters, false, false },
+    { "joint-left-early", inherited_joint_entry, false, true },
+    { "joint-left-early", own_joint_entry, false, false },
+    { "read-quorum-too-small", one_of_four_followers_echoes, 0, 7 },
+    { "lease-by-timer", lease_of_a_round, 1090, 1200 },
+    { "restart-forgets-lease", promise_at_the_start, 100, 0 },
+    { "lease-during-transfer", lease_after_timeout_now, 0, 1090 },
 };
 
 static void planted_bug_is_detected(void **state)
@@ -481,7 +637,7 @@ static void every_wrong_rule_has_a_row(void **state)
 {
     UNUSED(state);
     for (size_t i = 0; i < bug_count; i++) {
-        bool differs = strstr(bugs[i].wrong, "bugs/wrong_rules.c") == NULL;
+        bool differs = strstr(bugs[i].wrong, "_rules.c") == NULL;
         for (size_t r = 0; r < COUNT(rows); r++)
             differs |= strcmp(rows[r].name, bugs[i].name) == 0 && rows[r].right != rows[r].wrong;
         if (!differs) fail_msg("no test case detects the bug %s", bugs[i].name);
