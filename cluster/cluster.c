@@ -42,8 +42,8 @@ void cluster_wake_all(struct cluster *cluster)
 
 void cluster_publish_links(struct cluster *cluster)
 {
-    for (uint32_t from = 1; from <= cluster->config.slots; from++)
-        for (uint32_t to = 1; to <= cluster->config.slots; to++) {
+    for (uint32_t from = 1; from <= cluster->peers; from++)
+        for (uint32_t to = 1; to <= cluster->peers; to++) {
             struct link_rule old, *rule = &cluster->links.rule[from][to];
             struct latch *latch = region_link_rule(cluster->region, from, to);
             if (from == to) continue;
@@ -131,8 +131,8 @@ void cluster_set_clock_rate(struct cluster *cluster, uint64_t rate_ppm)
 void cluster_get_view(const struct cluster *cluster, struct cluster_view *view)
 {
     uint64_t term = 0;
-    *view = (struct cluster_view){ .slots = cluster->config.slots };
-    for (uint32_t id = 1; id <= cluster->config.slots; id++) {
+    *view = (struct cluster_view){ .slots = cluster->peers };
+    for (uint32_t id = 1; id <= cluster->peers; id++) {
         struct status_page page;
         if (!cluster_peer_is_alive(cluster, id)) continue;
         view->alive |= peer_bit(id);
@@ -165,8 +165,11 @@ err_t cluster_open_disk(const struct cluster *cluster, uint32_t peer, struct dis
 static err_t create_region(struct cluster *cluster)
 {
     const struct cluster_config *config = &cluster->config;
+    uint32_t spares =
+        config->node_command == NULL ? MIN_OF(config->spares, PEER_MAX - cluster->peers) : 0;
     struct region_config region = {
-        .slots = config->slots,
+        .slots = cluster->peers + spares,
+        .spares = spares,
         .clients = config->clients,
         .ring_bytes = config->ring_bytes != 0 ? config->ring_bytes : RING_BYTES,
         .seed = config->seed,
@@ -238,7 +241,7 @@ static err_t wait_for_start(struct cluster *cluster)
 {
     siginfo_t info = { 0 };
     bool has_started_any = false;
-    for (uint32_t id = 1; id <= cluster->config.slots; id++) {
+    for (uint32_t id = 1; id <= cluster->peers; id++) {
         err_t err = wait_for_peer(cluster, id, &info);
         if (err != ERR_OK) return err;
 
@@ -248,6 +251,59 @@ static err_t wait_for_start(struct cluster *cluster)
         has_started_any |= info.si_pid == 0;
     }
     return has_started_any ? ERR_OK : start_error(cluster, 1, &info);
+}
+
+/* Return the configuration in the most up-to-date log, if a quorum of its voters runs with it and
+ * so needs no other peer. Otherwise, return one with index 0. */
+static struct configuration settled_configuration(const struct cluster *cluster)
+{
+    struct status_page best = { 0 }, page;
+    for (uint32_t id = 1; id <= cluster->peers; id++) {
+        if (!cluster_peer_has_started(cluster, id) || !cluster_read_status(cluster, id, &page))
+            continue;
+        bool is_longer = page.last_term == best.last_term && page.last_index > best.last_index;
+        if (page.last_term > best.last_term || is_longer) best = page;
+    }
+
+    peer_set users = 0;
+    for (uint32_t id = 1; id <= cluster->peers; id++)
+        if (cluster_peer_has_started(cluster, id) && cluster_read_status(cluster, id, &page) &&
+            memcmp(&page.configuration, &best.configuration, sizeof(best.configuration)) == 0)
+            users |= peer_bit(id);
+    return configuration_has_quorum(&best.configuration, users) ? best.configuration
+                                                                : (struct configuration){ 0 };
+}
+
+/* Stop the peers that an earlier run has removed. They do not know that their removal is committed,
+ * so they would start elections forever [T §4.2.3]. */
+static void stop_removed_peers(struct cluster *cluster)
+{
+    struct configuration settled = settled_configuration(cluster);
+    for (uint32_t id = 1; id <= cluster->peers && settled.index != 0; id++) {
+        struct status_page page;
+        if (!cluster_peer_has_started(cluster, id) || !cluster_read_status(cluster, id, &page))
+            continue;
+
+        bool was_member = id <= cluster->config.settings.voters || page.last_index > 0;
+        if (was_member && !peer_in(configuration_members(&settled), id))
+            cluster_kill_peer(cluster, id, false);
+    }
+}
+
+/* Open the peers' files. An existing data directory determines the size of the cluster. */
+static err_t open_data(struct cluster *cluster)
+{
+    struct cluster_config *config = &cluster->config;
+    struct cluster_size size = { config->slots, config->settings.voters, config->adopts_size };
+    /* users' nodes create their own data files */
+    err_t err = config->node_command == NULL
+                    ? peer_stores_open(&cluster->stores, &size, config->data_dir,
+                                       config->scratch_dir, config->durable)
+                    : node_files_open(config->data_dir, config->slots, &cluster->node_files);
+
+    cluster->peers = size.peers;
+    config->settings.voters = size.voters != 0 ? size.voters : size.peers;
+    return err;
 }
 
 err_t cluster_start(const struct cluster_config *config, struct cluster **started)
@@ -263,20 +319,20 @@ err_t cluster_start(const struct cluster_config *config, struct cluster **starte
     for (uint32_t id = 0; id <= PEER_MAX; id++) cluster->children[id].pidfd = -1;
     cluster->eventfd = eventfd(0, EFD_CLOEXEC | EFD_NONBLOCK);
     cluster->stderr_fd = unnamed_file_open(NULL, O_APPEND);
-    /* users' nodes create their own data files */
-    err_t err = config->node_command == NULL
-                    ? peer_stores_open(&cluster->stores, config->slots, config->data_dir,
-                                       config->scratch_dir, cluster->config.durable)
-                    : node_files_open(config->data_dir, config->slots, &cluster->node_files);
+    err_t err = open_data(cluster);
     if (err == ERR_OK) err = create_region(cluster);
-    for (uint32_t id = 1; err == ERR_OK && id <= config->slots; id++)
+    for (uint32_t id = 1; err == ERR_OK && id <= cluster->peers; id++)
         err = cluster_fork_peer(cluster, id);
     if (err == ERR_OK) err = wait_for_start(cluster);
     if (err != ERR_OK) {
         cluster_stop(cluster);
         return err;
     }
-    if (config->node_command == NULL) peer_stores_mark(&cluster->stores);
+    if (config->node_command == NULL) {
+        peer_stores_mark(&cluster->stores);
+        stop_removed_peers(cluster);
+    }
+
     cluster->clock_started_ns = real_now_ns();
     if (config->has_stopped_clock)
         clock_stop_at(region_clock(cluster->region), cluster->clock_started_ns, 1);
@@ -284,6 +340,47 @@ err_t cluster_start(const struct cluster_config *config, struct cluster **starte
     cluster_wake_all(cluster);
     *started = cluster;
     return ERR_OK;
+}
+
+/* Return true if any peer counts `id` as a member. */
+static bool is_known_member(const struct cluster *cluster, uint32_t id)
+{
+    struct status_page page;
+    for (uint32_t other = 1; other <= cluster->peers; other++)
+        if (cluster_read_status(cluster, other, &page) &&
+            peer_in(configuration_members(&page.configuration), id))
+            return true;
+    return false;
+}
+
+static err_t add_peer(struct cluster *cluster)
+{
+    uint32_t id = cluster->peers + 1;
+    /* the ID was used before, if the data directory has lost both the peer and its marks */
+    err_t err = peer_stores_add(&cluster->stores, !is_known_member(cluster, id));
+    if (err != ERR_OK) return err;
+
+    cluster->peers = id;
+    cluster->control_page[id].hold = cluster->page.holding;
+    cluster_publish_control_page(cluster, id);
+
+    siginfo_t info;
+    err = cluster_fork_peer(cluster, id);
+    return err == ERR_OK ? wait_for_peer(cluster, id, &info) : err;
+}
+
+err_t cluster_add_peers(struct cluster *cluster, uint32_t count)
+{
+    uint32_t slots = region_config(cluster->region)->slots;
+    if (cluster->peers + count > slots)
+        return err_set(ERR_INPUT, "there is no slot for peer %u in this run (expected at most %u)",
+                       slots + 1, slots);
+
+    err_t err = ERR_OK;
+    uint64_t started_ns = real_now_ns();
+    for (; err == ERR_OK && count > 0; count--) err = add_peer(cluster);
+    cluster->waited_ns += real_now_ns() - started_ns;
+    return err;
 }
 
 void cluster_stop(struct cluster *cluster)

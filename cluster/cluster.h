@@ -20,10 +20,15 @@
 #include "shm/region.h"
 #include <sys/types.h>
 
+/* The number of peers that a user can add in one run. Every peer polls the rings of all slots. */
+#define CLUSTER_SPARES 8u
+
 struct bug;
 struct cluster_config {
     const char *name;
     uint32_t slots, clients;
+    uint32_t spares;  /* further slots for cluster_add_peers, as far as PEER_MAX allows */
+    bool adopts_size; /* true if `slots` is only a default, for a new data directory */
     uint64_t seed;
     uint64_t ring_bytes; /* 0 selects RING_BYTES */
     /* directory for the peers' data, or NULL to use unnamed files */
@@ -60,6 +65,7 @@ struct child {
 
 struct cluster {
     struct cluster_config config;
+    uint32_t peers; /* peers 1..peers have been started; the other slots are spares */
     struct region *region;
     /* files of users' nodes; used only if config.node_command is set */
     struct node_files node_files;
@@ -82,6 +88,9 @@ struct cluster {
 /* Create the region, fork all peers, and wait until each has opened its log. Peers whose data
  * is unusable stay dead, which is an error only if no peer starts. On error, undo everything. */
 err_t cluster_start(const struct cluster_config *config, struct cluster **cluster);
+/* Start `count` peers with the next IDs, outside the configuration, and wait until they run. Return
+ * ERR_INPUT if there are too few spare slots. */
+err_t cluster_add_peers(struct cluster *cluster, uint32_t count);
 /* Kill and reap all processes and free everything. */
 void cluster_stop(struct cluster *cluster);
 
@@ -104,7 +113,7 @@ err_t cluster_fork_client(struct cluster *cluster, uint32_t client, int (*run)(v
 void cluster_kill_client(struct cluster *cluster, uint32_t client);
 static inline uint32_t cluster_client_endpoint(const struct cluster *cluster, uint32_t client)
 {
-    return 1 + cluster->config.slots + client;
+    return 1 + region_config(cluster->region)->slots + client;
 }
 
 /* Read the peer's status page. If the current process has not published one yet, report a follower

@@ -112,8 +112,11 @@ static void reply_to_operation(struct control_request *request, const struct cli
     }
     enum verb verb = request->command.verb;
     const struct frame *frame = &result->packet->frame;
+    /* a follower can answer a read */
+    uint32_t leader =
+        verb == VERB_GET && frame->client.leader != 0 ? frame->client.leader : frame->from;
     json_t *object = json_pack("{s:b,s:s,s:I,s:I}", "ok", 1, "status", "ok", "index",
-                               (json_int_t)frame->client.index, "leader", (json_int_t)frame->from);
+                               (json_int_t)frame->client.index, "leader", (json_int_t)leader);
     if (verb == VERB_GET)
         json_set_output(object, frame->flag ? result->packet->body : NULL, frame->body_bytes);
     if (verb == VERB_CAS || verb == VERB_DEL)
@@ -153,16 +156,15 @@ static void reply_to_change(struct control_request *request, const struct client
     if (change_order_is_retried(&request->command, outcome, real_now_ns() - request->first_try_ns))
         return;
 
-    char text[512];
-    struct out out = { text, sizeof(text), 0 };
     if (outcome == CHANGE_DONE) {
-        change_print(&out, &request->peer_request.change);
-        reply(request, json_pack("{s:b,s:s,s:s}", "ok", 1, "status", "ok", "done", text));
+        reply(request, json_pack("{s:b,s:s,s:o}", "ok", 1, "status", "ok", "peers",
+                                 peer_set_json(request->peer_request.change.peers)));
         return;
     }
 
+    char text[256];
     bool is_unknown = outcome == CHANGE_PENDING || outcome == CHANGE_LEADERSHIP_LOST;
-    change_order_describe(&out, outcome);
+    change_order_describe(&(struct out){ text, sizeof(text), 0 }, outcome);
     reply(request,
           json_pack("{s:b,s:s,s:s,s:s}", "ok", 0, "status", is_unknown ? "unknown" : "fail",
                     "outcome", change_outcome_words[outcome], "error", text));
@@ -337,7 +339,7 @@ static uint32_t parse_peer(struct supervisor *supervisor, struct control_request
                            char **rest)
 {
     char *end;
-    uint32_t peers = supervisor->config.cluster.slots;
+    uint32_t peers = supervisor->cluster->peers;
     unsigned long peer = strtoul(*rest, &end, 10);
     if (end == *rest || peer < 1 || peer > peers || (*end != '\0' && *end != ' ')) {
         reply_error(request, NULL, "expected a peer (1..%u), found '%.32s'", peers, *rest);
@@ -515,8 +517,7 @@ static void on_verb(struct supervisor *supervisor, struct control_request *reque
 {
     struct parse_error error;
     struct command_effect effect;
-    err_t err =
-        command_parse_line(line, supervisor->config.cluster.slots, &request->command, &error);
+    err_t err = command_parse_line(line, supervisor->cluster->peers, &request->command, &error);
     if (err != ERR_OK) {
         reply_to_invalid(request, &error);
     } else if (!verb_is_operation(request->command.verb) &&
@@ -562,7 +563,7 @@ static bool is_old_compact(const struct supervisor *supervisor, const char *line
     struct command command;
     struct parse_error error;
     char *copy = xstrdup(line); /* a copy, because the parser modifies quoted text */
-    err_t err = command_parse_line(copy, supervisor->config.cluster.slots, &command, &error);
+    err_t err = command_parse_line(copy, supervisor->cluster->peers, &command, &error);
     free(copy);
     return err != ERR_OK;
 }

@@ -266,7 +266,7 @@ static bool has_spare_descriptors(const struct control_server *server)
     close(fd);
     struct rlimit limit;
     const struct cluster_config *cluster = &server->supervisor->config.cluster;
-    uint32_t reserved = cluster->slots + cluster->clients + SPARE_DESCRIPTORS;
+    uint32_t reserved = cluster->slots + cluster->spares + cluster->clients + SPARE_DESCRIPTORS;
     return getrlimit(RLIMIT_NOFILE, &limit) != 0 || (rlim_t)fd + reserved < limit.rlim_cur;
 }
 

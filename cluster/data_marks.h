@@ -10,7 +10,8 @@
 #define DATA_MARKS_FILE_NAME "cluster"
 
 struct data_marks {
-    uint64_t cluster;                    /* see struct store_config */
+    uint64_t cluster; /* see struct store_config */
+    uint32_t peers;   /* the highest ID ever used, or 0 in files of older versions */
     uint64_t transactions[PEER_MAX + 1]; /* by peer ID; each is below 2^48 */
 };
 

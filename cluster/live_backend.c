@@ -48,7 +48,7 @@ uint64_t live_backend_real_ns(const struct live_backend *live, uint64_t plan_ns)
 static bool peers_have_published(const struct cluster *cluster, uint64_t since_ns)
 {
     struct status_page page;
-    for (uint32_t id = 1; id <= cluster->config.slots; id++)
+    for (uint32_t id = 1; id <= cluster->peers; id++)
         if (cluster_peer_has_started(cluster, id) && !cluster->children[id].paused &&
             cluster->control_page[id].slow_disk_ns == 0 &&
             cluster_read_status(cluster, id, &page) && page.published_ns < since_ns)
@@ -192,7 +192,7 @@ static void observe(void *state, struct expect_view *view)
     /* Count events before reading the peers' status pages, so that the counts include all events
      * that the status pages reflect. */
     trace_monitor_poll(live->supervisor->monitor);
-    view->slots = cluster->config.slots;
+    view->slots = cluster->peers;
     view->coverage = live_backend_coverage(live);
     for (uint32_t id = 1; id <= view->slots; id++) {
         const struct expect_peer *peer = &view->peer[id];

@@ -25,37 +25,48 @@ struct live_client {
 /* Count the events that may have caused messages to or from a peer to be lost: full rings, deaths
  * and starts. Each start counts twice, once when the process begins and once when it publishes its
  * first status, because the peer loses all messages that arrive in between. */
-static uint64_t count_losses(const struct live_client *live, uint32_t peer)
+static uint64_t count_losses(const struct live_client *live, uint32_t peer,
+                             const struct status_page *page, const struct process_page *process)
 {
     struct ring to = region_ring(live->region, live->self, peer);
     struct ring from = region_ring(live->region, peer, live->self);
-    struct status_page page;
     uint64_t refused = counter_read(&to.producer->refused) + counter_read(&from.producer->refused);
-    struct process_page process;
-    bool is_consistent =
-        latch_read(region_status_page(live->region, peer), &page, STATUS_PAGE_WORDS, NULL);
-    is_consistent = is_consistent && latch_read(region_process_page(live->region, peer), &process,
-                                                PROCESS_PAGE_WORDS, NULL);
-    if (!is_consistent) return 0;
-    uint64_t deaths = process.starts - process.alive;
-    return refused + deaths + process.starts + page.incarnation;
+    uint64_t deaths = process->starts - process->alive;
+    return refused + deaths + process->starts + page->incarnation;
 }
 
-static void report_losses(struct live_client *live)
+/* Tell the client about lost messages, and about the peers that it need not ask. */
+static void report_peers(struct live_client *live)
 {
-    for (uint32_t peer = 1; peer <= live->peers; peer++) {
-        uint64_t losses = count_losses(live, peer);
+    struct configuration newest = { 0 };
+    uint32_t used = region_used_slots(live->region);
+    peer_set stopped = 0, spares = peers_up_to(live->peers) & ~peers_up_to(used);
+    for (uint32_t peer = 1; peer <= used; peer++) {
+        struct status_page page;
+        struct process_page process;
+        if (!latch_read(region_status_page(live->region, peer), &page, STATUS_PAGE_WORDS, NULL) ||
+            !latch_read(region_process_page(live->region, peer), &process, PROCESS_PAGE_WORDS,
+                        NULL))
+            continue;
+
+        if (!process.alive || process.paused) stopped |= peer_bit(peer);
+        else configuration_keep_newer(&newest, &page.configuration);
+
+        uint64_t losses = count_losses(live, peer, &page, &process);
         if (losses <= live->loss_counts[peer]) continue;
         live->loss_counts[peer] = losses;
         client_messages_lost(live->client, peer);
     }
+
+    peer_set outsiders = newest.voters != 0 ? ~configuration_members(&newest) : 0;
+    client_set_retired(live->client, spares | (stopped & outsiders));
 }
 
 /* Allow retries if a node has reported at startup that it detects duplicate commands. */
 static void check_repeat_support(struct live_client *live)
 {
     struct status_page page;
-    for (uint32_t peer = 1; peer <= live->peers; peer++) {
+    for (uint32_t peer = 1; peer <= live->peers && region_has_user_nodes(live->region); peer++) {
         bool is_read =
             latch_read(region_status_page(live->region, peer), &page, STATUS_PAGE_WORDS, NULL);
         if (is_read && page.node_can_repeat) client_allow_repeats(live->client);
@@ -140,7 +151,7 @@ static uint64_t prepare_request(struct live_client *live)
 {
     uint64_t real_ns = real_now_ns();
     if (client_outstanding(live->client) == 0) {
-        report_losses(live);
+        report_peers(live);
         check_repeat_support(live);
         live->next_check_ns = real_ns + CHECK_INTERVAL_NS;
     }
@@ -177,7 +188,7 @@ bool live_client_poll(struct live_client *live, struct client_result *result)
     uint64_t real_ns = real_now_ns(), now_ns = client_now(live, real_ns);
     ring_net_begin_turn(live->net, real_ns);
     if (real_ns >= live->next_check_ns) {
-        if (client_outstanding(live->client) > 0) report_losses(live);
+        if (client_outstanding(live->client) > 0) report_peers(live);
         live->next_check_ns = real_ns + CHECK_INTERVAL_NS;
     }
     return client_poll(live->client, now_ns, result);

@@ -52,6 +52,11 @@ static err_t change_process(void *state, enum process_change change, uint32_t pe
     return cluster_kill_peer(cluster, peer, false);
 }
 
+static err_t add_peers(void *state, uint32_t count)
+{
+    return cluster_add_peers(((struct supervisor *)state)->cluster, count);
+}
+
 static err_t damage_disk(void *state, enum disk_damage damage, uint32_t peer)
 {
     struct cluster *cluster = ((struct supervisor *)state)->cluster;
@@ -136,7 +141,7 @@ static bool set_rate(void *state, uint64_t rate_ppm)
 static uint64_t next_deadline(const struct cluster *cluster)
 {
     uint64_t next = TIME_NEVER;
-    for (uint32_t id = 1; id <= cluster->config.slots; id++) {
+    for (uint32_t id = 1; id <= cluster->peers; id++) {
         struct status_page page;
         /* until a restarted peer publishes its status, shared memory still describes its previous
          * incarnation */
@@ -193,7 +198,7 @@ static bool hold(void *state, bool on)
     bool changed = cluster->page.holding != on;
     cluster->page.holding = on;
     cluster_publish_page(cluster);
-    for (uint32_t id = 1; id <= cluster->config.slots; id++) {
+    for (uint32_t id = 1; id <= cluster->peers; id++) {
         cluster->control_page[id].hold = on;
         cluster_publish_control_page(cluster, id);
     }
@@ -250,6 +255,7 @@ static const struct cluster_driver driver = {
     .view = view,
     .trace = trace,
     .change_process = change_process,
+    .add_peers = add_peers,
     .set_fault = set_fault,
     .damage_disk = damage_disk,
     .send = send_request,

@@ -112,7 +112,7 @@ static int run_peer(struct cluster *cluster, uint32_t peer)
         .random = rng_next(&rng),
         .store = *store,
     };
-    peer_config_from_settings(&config->settings, config->slots, &live.peer);
+    peer_config_from_settings(&config->settings, region_config(cluster->region)->slots, &live.peer);
     peer_config_set_log_limit(&live.peer, config->log_limit);
     live.peer.raft.self = peer;
     return main_loop_run(&live);
@@ -200,7 +200,7 @@ static void handle_client_exit(struct child *client, const siginfo_t *info)
 void cluster_reap(struct cluster *cluster)
 {
     static const int options = WEXITED | WSTOPPED | WCONTINUED | WNOHANG;
-    for (uint32_t id = 1; id <= cluster->config.slots; id++) {
+    for (uint32_t id = 1; id <= cluster->peers; id++) {
         siginfo_t info = { 0 };
         id_t pid = (id_t)cluster->children[id].pid;
         if (pid == 0 || waitid(P_PID, pid, &info, options) != 0 || info.si_pid == 0) continue;
@@ -332,12 +332,12 @@ void cluster_kill_all(struct cluster *cluster)
 {
     for (uint32_t i = 0; i < cluster->config.clients; i++) cluster_kill_client(cluster, i);
     /* kill all peers before waiting for any, so that they exit at the same time */
-    for (uint32_t id = 1; id <= cluster->config.slots; id++) {
+    for (uint32_t id = 1; id <= cluster->peers; id++) {
         struct child *child = &cluster->children[id];
         if (child->pid != 0) signal_peer(child, SIGKILL);
     }
     uint64_t until_ns = real_now_ns() + SIGNAL_TIMEOUT_NS;
-    for (uint32_t id = 1; id <= cluster->config.slots; id++) {
+    for (uint32_t id = 1; id <= cluster->peers; id++) {
         struct child *child = &cluster->children[id];
         siginfo_t info;
         if (child->pid != 0 && !wait_for_child(cluster, child->pid, 0, until_ns, &info))

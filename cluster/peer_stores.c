@@ -50,6 +50,7 @@ struct inventory { /* what a data directory contains */
     bool has_marks;
     struct data_marks marks;
     bool has_data;       /* true if a peer has data, or had it and has lost it */
+    uint32_t peers;      /* the highest ID that has or had a directory */
     peer_set identified; /* the peers whose logs have a valid header */
     struct journal_identity identity[PEER_MAX + 1];
 };
@@ -60,13 +61,17 @@ static void take_inventory(const struct peer_stores *stores, struct inventory *f
     if (err == ERR_STORAGE)
         fprintf(stderr, "ringside: %s; cannot check if a peer's data is outdated\n", err_context());
     found->has_marks = err == ERR_OK;
+    found->peers = found->marks.peers;
 
-    for (uint32_t id = 1; id <= stores->peers; id++) {
+    for (uint32_t id = 1; id <= PEER_MAX; id++) {
         const struct store_config *store = &stores->peer[id];
+        if (access(store->directory, F_OK) != 0) continue;
+
+        found->peers = MAX_OF(found->peers, id);
         if (journal_identify(store, &found->identity[id]) == ERR_OK)
             found->identified |= peer_bit(id);
         found->has_data |= found->identity[id].is_used;
-        found->has_data |= found->has_marks && access(store->directory, F_OK) == 0;
+        found->has_data |= found->has_marks;
     }
 }
 
@@ -88,8 +93,32 @@ static uint32_t find_member(const struct inventory *found)
     return found->has_marks ? 0 : member;
 }
 
+/* Take the size from an existing cluster. The caller may have asked for any size that it has
+ * had. */
+static err_t adopt_size(struct peer_stores *stores, const struct inventory *found, uint32_t member,
+                        struct cluster_size *size)
+{
+    const char *directory = stores->peer[member].directory;
+    uint32_t voters = MIN_OF(found->identity[member].peers, PEER_MAX),
+             peers = MAX_OF(found->peers, voters);
+    if (!size->is_default && (size->peers < voters || size->peers > peers))
+        return err_set(ERR_STORAGE,
+                       "peer %u: %s belongs to a cluster of %u peers, but this one has %u", member,
+                       directory, peers, size->peers);
+    if (size->voters != 0 && size->voters != voters)
+        return err_set(ERR_STORAGE,
+                       "peer %u: %s belongs to a cluster that began with %u voters, not %u", member,
+                       directory, voters, size->voters);
+
+    *size = (struct cluster_size){ .peers = peers, .voters = voters };
+    stores->peers = peers;
+    for (uint32_t id = 1; id <= PEER_MAX; id++) stores->peer[id].peers = voters;
+    return ERR_OK;
+}
+
 /* Create the data of a new cluster (PS1), or tell each peer which data to accept. */
-static err_t create_or_check(struct peer_stores *stores, const char *data_dir)
+static err_t create_or_check(struct peer_stores *stores, const char *data_dir,
+                             struct cluster_size *size)
 {
     struct inventory found = { 0 };
     take_inventory(stores, &found);
@@ -109,10 +138,7 @@ static err_t create_or_check(struct peer_stores *stores, const char *data_dir)
             stores->marks.path);
 
     const struct journal_identity *identity = &found.identity[member];
-    if (member != 0 && identity->peers != stores->peers)
-        return err_set(ERR_STORAGE,
-                       "peer %u: %s belongs to a cluster of %u peers, but this one has %u", member,
-                       stores->peer[member].directory, identity->peers, stores->peers);
+    if (member != 0 && adopt_size(stores, &found, member, size) != ERR_OK) return ERR_STORAGE;
     if (!found.has_data) return create_all(stores);
     if (member == 0 && found.identified != 0)
         return err_set(ERR_STORAGE, "%s: the peers belong to different clusters", data_dir);
@@ -128,67 +154,98 @@ static err_t create_or_check(struct peer_stores *stores, const char *data_dir)
     return ERR_OK;
 }
 
+static err_t write_marks(const struct peer_stores *stores, uint32_t peers)
+{
+    struct data_marks marks = { .cluster = stores->peer[1].cluster, .peers = peers };
+    if (stores->marks.fd < 0) return ERR_OK;
+
+    for (uint32_t id = 1; id <= peers; id++)
+        marks.transactions[id] = atomic_load(&stores->live_marks[id]);
+    return data_marks_write(&stores->marks, &marks);
+}
+
 void peer_stores_mark(struct peer_stores *stores)
 {
-    struct data_marks marks = { .cluster = stores->peer[1].cluster };
-    if (stores->marks.fd < 0) return;
-
-    for (uint32_t id = 1; id <= stores->peers; id++)
-        marks.transactions[id] = atomic_load(&stores->live_marks[id]);
-    if (data_marks_write(&stores->marks, &marks) != ERR_OK)
+    if (write_marks(stores, stores->peers) != ERR_OK)
         fprintf(stderr, "ringside: %s\n", err_context());
 }
 
-/* Open unnamed files for a peer's data. Return false and set errno if that fails. */
-static bool open_unnamed_files(const char *scratch_dir, struct store_config *store)
+/* Open unnamed files for a peer's data, unless it has a directory. */
+static err_t open_unnamed_files(const char *scratch_dir, struct store_config *store)
 {
+    if (store->directory != NULL) return ERR_OK;
+
     store->file_fd = unnamed_file_open(scratch_dir, 0);
     bool opened = store->file_fd >= 0;
     for (uint32_t i = 0; opened && i < SNAPSHOT_FILES; i++)
         opened = (store->snapshot_fds[i] = unnamed_file_open(scratch_dir, 0)) >= 0;
-    return opened;
+    if (opened) return ERR_OK;
+    return err_set(ERR_SYSTEM, "cannot create a file for peer %u: %s", store->peer,
+                   strerror(errno));
 }
 
-err_t peer_stores_open(struct peer_stores *stores, uint32_t peers, const char *data_dir,
+static void close_unnamed_files(struct store_config *store)
+{
+    if (store->file_fd >= 0) close(store->file_fd);
+    store->file_fd = -1;
+    for (uint32_t i = 0; i < SNAPSHOT_FILES; i++) {
+        if (store->snapshot_fds[i] >= 0) close(store->snapshot_fds[i]);
+        store->snapshot_fds[i] = -1;
+    }
+}
+
+err_t peer_stores_open(struct peer_stores *stores, struct cluster_size *size, const char *data_dir,
                        const char *scratch_dir, bool durable)
 {
-    stores->peers = peers;
-    stores->marks.fd = -1;
-    stores->live_marks = NULL;
-    for (uint32_t id = 1; id <= peers; id++) {
-        stores->peer[id] =
-            (struct store_config){ .file_fd = -1, .durable = durable, .peer = id, .peers = peers };
-        for (uint32_t i = 0; i < SNAPSHOT_FILES; i++) stores->peer[id].snapshot_fds[i] = -1;
-    }
-    for (uint32_t id = 1; id <= peers; id++) {
+    *stores =
+        (struct peer_stores){ .peers = size->peers, .scratch_dir = scratch_dir, .marks.fd = -1 };
+    uint32_t voters = size->voters != 0 ? size->voters : size->peers;
+    for (uint32_t id = 1; id <= PEER_MAX; id++) {
         char *directory = NULL;
         if (data_dir != NULL) CHECK(asprintf(&directory, "%s/peer-%u", data_dir, id) > 0);
-        else if (!open_unnamed_files(scratch_dir, &stores->peer[id]))
-            return err_set(ERR_SYSTEM, "cannot create a file for peer %u: %s", id, strerror(errno));
-        stores->peer[id].directory = directory;
+        stores->peer[id] = (struct store_config){
+            .directory = directory, .file_fd = -1, .durable = durable, .peer = id, .peers = voters
+        };
+        for (uint32_t i = 0; i < SNAPSHOT_FILES; i++) stores->peer[id].snapshot_fds[i] = -1;
     }
+
+    for (uint32_t id = 1; id <= stores->peers; id++)
+        if (open_unnamed_files(scratch_dir, &stores->peer[id]) != ERR_OK) return ERR_SYSTEM;
     if (data_dir == NULL) return create_all(stores);
 
     void *shared =
         mmap(NULL, LIVE_MARKS_BYTES, PROT_READ | PROT_WRITE, MAP_SHARED | MAP_ANONYMOUS, -1, 0);
     if (shared == MAP_FAILED) return err_set(ERR_SYSTEM, "shared memory: %s", strerror(errno));
     stores->live_marks = shared;
-    for (uint32_t id = 1; id <= peers; id++) stores->peer[id].mark = &stores->live_marks[id];
+    for (uint32_t id = 1; id <= PEER_MAX; id++) stores->peer[id].mark = &stores->live_marks[id];
 
     const struct store_config top = { .directory = data_dir, .durable = durable };
     err_t err = data_file_create(&top, DATA_MARKS_FILE_NAME, -1, &stores->marks);
-    return err == ERR_OK ? create_or_check(stores, data_dir) : err;
+    return err == ERR_OK ? create_or_check(stores, data_dir, size) : err;
+}
+
+err_t peer_stores_add(struct peer_stores *stores, bool is_new)
+{
+    CHECK(stores->peers < PEER_MAX);
+    struct store_config *store = &stores->peer[stores->peers + 1];
+    store->cluster = stores->peer[1].cluster;
+
+    err_t err = open_unnamed_files(stores->scratch_dir, store);
+    if (err == ERR_OK && is_new) err = journal_create(store);
+    /* the ID must be known as used before its peer can vote (PS1) */
+    if (err == ERR_OK) err = write_marks(stores, store->peer);
+
+    if (err == ERR_OK) stores->peers++;
+    else close_unnamed_files(store);
+    return err;
 }
 
 void peer_stores_close(struct peer_stores *stores)
 {
     data_file_close(&stores->marks);
     if (stores->live_marks != NULL) munmap((void *)(uintptr_t)stores->live_marks, LIVE_MARKS_BYTES);
-    for (uint32_t id = 1; id <= stores->peers; id++) {
-        struct store_config *store = &stores->peer[id];
-        if (store->file_fd >= 0) close(store->file_fd);
-        for (uint32_t i = 0; i < SNAPSHOT_FILES; i++)
-            if (store->snapshot_fds[i] >= 0) close(store->snapshot_fds[i]);
-        free((void *)(uintptr_t)store->directory);
+    for (uint32_t id = 1; id <= PEER_MAX; id++) {
+        close_unnamed_files(&stores->peer[id]);
+        free((void *)(uintptr_t)stores->peer[id].directory);
     }
 }

@@ -25,9 +25,9 @@ static json_t *followers_json(const struct cluster *cluster, const struct status
                               uint32_t self, bool next)
 {
     json_t *object = json_object();
-    for (uint32_t id = 1; id <= cluster->config.slots && page->role == LEADER; id++) {
+    for (uint32_t id = 1; id <= cluster->peers && page->role == LEADER; id++) {
         char key[8];
-        if (id == self) continue;
+        if (id == self || !peer_in(configuration_members(&page->configuration), id)) continue;
         snprintf(key, sizeof(key), "%u", id);
         const struct follower_progress *follower = &page->followers[id];
         json_object_set_new(object, key,
@@ -40,7 +40,7 @@ struct coverage status_coverage(const struct cluster *cluster)
 {
     struct coverage coverage = { .has_nodes = cluster->config.node_command != NULL };
     struct status_page page;
-    for (uint32_t id = 1; id <= cluster->config.slots && coverage.has_nodes; id++)
+    for (uint32_t id = 1; id <= cluster->peers && coverage.has_nodes; id++)
         if (cluster_read_status(cluster, id, &page))
             coverage.reported |= (uint16_t)page.node_members;
     return coverage;
@@ -74,6 +74,13 @@ static void clear_unreported(json_t *peer, const struct status_page *page)
             json_object_set_new(peer, values[i].key, json_null());
 }
 
+static json_t *configuration_json(const struct configuration *configuration)
+{
+    return json_pack("{s:o,s:o,s:o,s:o}", "voters", peer_set_json(configuration->voters),
+                     "old_voters", peer_set_json(configuration->old_voters), "learners",
+                     peer_set_json(configuration->learners), "index", number(configuration->index));
+}
+
 static json_t *peer_json(const struct cluster *cluster, uint32_t id, uint64_t now_ns)
 {
     struct status_page page = { 0 };
@@ -89,6 +96,7 @@ static json_t *peer_json(const struct cluster *cluster, uint32_t id, uint64_t no
     json_object_set_new(peer, "voted_for", number(page.voted_for));
     json_object_set_new(peer, "leader", number(page.leader));
     json_object_set_new(peer, "votes", peer_set_json(page.votes));
+    json_object_set_new(peer, "configuration", configuration_json(&page.configuration));
     json_object_set_new(peer, "last_index", number(page.last_index));
     json_object_set_new(peer, "last_term", number(page.last_term));
     json_object_set_new(peer, "commit_index", number(page.commit_index));
@@ -199,22 +207,50 @@ static json_t *lesson_json(const struct supervisor *supervisor)
                      "text", page.text);
 }
 
+static json_t *settings_json(const struct cluster_config *config)
+{
+    const struct settings *settings = &config->settings;
+    if (config->node_command != NULL) return json_null();
+
+    return json_pack(
+        "{s:i,s:b,s:b,s:s,s:[f,f],s:f}", "initial_voters", (int)settings->voters, "pre_vote",
+        settings->features.pre_vote, "check_quorum", settings->features.check_quorum, "reads",
+        read_mode_names[settings->features.reads], "election_ms",
+        (double)settings->election_min_ns / 1e6, (double)settings->election_max_ns / 1e6,
+        "heartbeat_ms", (double)settings->heartbeat_ns / 1e6);
+}
+
+/* Return the leader's configuration, or else the newest one that any peer has published. */
+static json_t *cluster_configuration_json(const struct cluster *cluster)
+{
+    struct cluster_view view;
+    cluster_get_view(cluster, &view);
+
+    struct status_page page;
+    for (uint32_t id = 1; id <= cluster->peers && view.leader == PEER_NONE; id++)
+        if (cluster_read_status(cluster, id, &page))
+            configuration_keep_newer(&view.configuration, &page.configuration);
+    return configuration_json(&view.configuration);
+}
+
 json_t *status_json(const struct supervisor *supervisor)
 {
     char region[64];
     const struct cluster *cluster = supervisor->cluster;
     uint64_t now_ns = cluster_now_ns(cluster);
     json_t *status = json_object(), *peers = json_array(), *links = json_array();
-    for (uint32_t id = 1; id <= cluster->config.slots; id++)
+    for (uint32_t id = 1; id <= cluster->peers; id++)
         json_array_append_new(peers, peer_json(cluster, id, now_ns));
-    for (uint32_t from = 1; from <= cluster->config.slots; from++)
-        for (uint32_t to = 1; to <= cluster->config.slots; to++)
+    for (uint32_t from = 1; from <= cluster->peers; from++)
+        for (uint32_t to = 1; to <= cluster->peers; to++)
             if (from != to) json_array_append_new(links, link_json(cluster, from, to));
     snprintf(region, sizeof(region), "/proc/%d/fd/%d", (int)getpid(), region_fd(cluster->region));
     json_object_set_new(status, "name", json_string(cluster->config.name));
     json_object_set_new(status, "pid", number((uint64_t)getpid()));
     json_object_set_new(status, "region", json_string(region));
     json_object_set_new(status, "preset", json_string(cluster->config.settings.preset));
+    json_object_set_new(status, "settings", settings_json(&cluster->config));
+    json_object_set_new(status, "configuration", cluster_configuration_json(cluster));
     json_object_set_new(status, "seed", number(cluster->config.seed));
     json_object_set_new(status, "data",
                         cluster->config.data_dir ? json_string(cluster->config.data_dir)
@@ -245,10 +281,73 @@ static long long integer(json_t *object, const char *key)
     return json_integer_value(json_object_get(object, key));
 }
 
-/* Print the reasons why peers are not working, such as crashes and disk errors. */
-static void print_problems(json_t *peers, FILE *file)
+static peer_set peer_set_of(json_t *object, const char *key)
 {
-    size_t index, working = 0, size = json_array_size(peers);
+    peer_set set = 0;
+    size_t index;
+    json_t *id;
+    json_array_foreach (json_object_get(object, key), index, id)
+        set |= peer_bit((uint32_t)json_integer_value(id) % (PEER_MAX + 1));
+    return set;
+}
+
+/* Return the member `configuration` of the status or of a peer. */
+static struct configuration configuration_of(json_t *owner)
+{
+    json_t *object = json_object_get(owner, "configuration");
+    return (struct configuration){ .voters = peer_set_of(object, "voters"),
+                                   .old_voters = peer_set_of(object, "old_voters"),
+                                   .learners = peer_set_of(object, "learners") };
+}
+
+static void print_configuration(const struct configuration *configuration, FILE *file)
+{
+    char text[640] = "";
+    configuration_print(&(struct out){ text, sizeof(text), 0 }, configuration);
+    fprintf(file, "%s\n", text);
+}
+
+/* Print the cluster's configuration, and those of the running members that use another one. */
+static void print_configurations(json_t *peers, const struct configuration *cluster, FILE *file)
+{
+    print_configuration(cluster, file);
+
+    size_t index;
+    json_t *peer;
+    json_array_foreach (peers, index, peer) {
+        struct configuration own = configuration_of(peer);
+        bool is_running_member = json_is_true(json_object_get(peer, "alive")) &&
+                                 peer_in(configuration_members(cluster), (uint32_t)index + 1);
+        if (!is_running_member || own.voters == 0 || configuration_has_same_sets(&own, cluster))
+            continue;
+
+        fprintf(file, "peer %zu uses ", index + 1);
+        print_configuration(&own, file);
+    }
+}
+
+static void print_settings(json_t *settings, FILE *file)
+{
+    int pre_vote, check_quorum;
+    const char *reads;
+    double election_min_ms, election_max_ms, heartbeat_ms;
+    if (json_unpack(settings, "{s:b,s:b,s:s,s:[F,F],s:F}", "pre_vote", &pre_vote, "check_quorum",
+                    &check_quorum, "reads", &reads, "election_ms", &election_min_ms,
+                    &election_max_ms, "heartbeat_ms", &heartbeat_ms) != 0)
+        return;
+
+    fprintf(
+        file,
+        "pre-vote %s, check-quorum %s, reads %s, election %.10gms..%.10gms, heartbeat %.10gms\n",
+        pre_vote ? "on" : "off", check_quorum ? "on" : "off", reads, election_min_ms,
+        election_max_ms, heartbeat_ms);
+}
+
+/* Print the reasons why peers are not working, such as crashes and disk errors. */
+static void print_problems(json_t *peers, const struct configuration *configuration, FILE *file)
+{
+    peer_set working = 0, voters = configuration_voters(configuration);
+    size_t index;
     json_t *peer;
     json_array_foreach (peers, index, peer) {
         const char *death_reason = json_string_value(json_object_get(peer, "died_of"));
@@ -265,11 +364,11 @@ static void print_problems(json_t *peers, FILE *file)
         if (alive && integer(peer, "snapshot_errno") != 0)
             fprintf(file, "peer %lld cannot write a snapshot: %s\n", integer(peer, "id"),
                     strerror((int)integer(peer, "snapshot_errno")));
-        if (alive && disk_errno == 0) working++;
+        if (alive && disk_errno == 0) working |= peer_bit((uint32_t)index + 1);
     }
-    if (working < configuration_majority(peers_up_to((uint32_t)size)))
-        fprintf(file, "nothing can be committed: %zu of %zu peers are dead or cannot write\n",
-                size - working, size);
+    if (!configuration_has_quorum(configuration, working))
+        fprintf(file, "nothing can be committed: %u of %u peers are dead or cannot write\n",
+                peer_count(voters & ~working), peer_count(voters));
 }
 
 /* Print the numbers in a peer's row, or "?" if they are unknown. */
@@ -308,18 +407,28 @@ void status_print(json_t *status, FILE *file)
     if (rule != NULL)
         fprintf(file, "%s: %s: %s\n", rule, failure_title(failure_find(rule)),
                 json_string_value(json_object_get(violation, "text")));
-    fprintf(file, "peer  pid      state      term  vote  leader  last  durable  commit  applied\n");
+
+    struct configuration configuration = configuration_of(status);
+    fprintf(file,
+            "peer  pid      state          term  vote  leader  last  durable  commit  applied\n");
     json_array_foreach (json_object_get(status, "peers"), index, peer) {
         const char *state = json_string_value(json_object_get(peer, "role"));
         if (state == NULL) state = "running";
+        uint32_t id = (uint32_t)index + 1;
+        if (strcmp(state, role_name(FOLLOWER)) == 0 &&
+            !peer_in(configuration_voters(&configuration), id))
+            state = peer_in(configuration.learners, id) ? "learner" : "outside";
         if (json_is_true(json_object_get(peer, "disk_hangs"))) state = "disk hangs";
         if (json_is_true(json_object_get(peer, "paused"))) state = "paused";
         if (integer(peer, "start_bytes") > 0) state = "starting";
         if (!json_is_true(json_object_get(peer, "alive"))) state = "dead";
-        fprintf(file, "%-5lld %-8lld %-10s", integer(peer, "id"), integer(peer, "pid"), state);
+        fprintf(file, "%-5lld %-8lld %-14s", integer(peer, "id"), integer(peer, "pid"), state);
         print_numbers(peer, file);
     }
-    print_problems(json_object_get(status, "peers"), file);
+
+    print_configurations(json_object_get(status, "peers"), &configuration, file);
+    print_settings(json_object_get(status, "settings"), file);
+    print_problems(json_object_get(status, "peers"), &configuration, file);
     if (coverage.has_nodes)
         fprintf(file, "unchecked: %s\n", coverage_describe(coverage, unchecked));
 }

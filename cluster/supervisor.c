@@ -118,7 +118,7 @@ static nfds_t fill_poll_fds(struct supervisor *supervisor, struct pollfd *fds)
     fds[count++] = (struct pollfd){ .fd = signal_fd, .events = POLLIN };
     fds[count++] = (struct pollfd){ .fd = supervisor->cluster->eventfd, .events = POLLIN };
     fds[count++] = (struct pollfd){ .fd = event_log_fd(supervisor->config.log), .events = POLLOUT };
-    for (uint32_t id = 1; id <= supervisor->config.cluster.slots; id++) {
+    for (uint32_t id = 1; id <= supervisor->cluster->peers; id++) {
         int pidfd = supervisor->cluster->children[id].pidfd;
         if (pidfd >= 0) fds[count++] = (struct pollfd){ .fd = pidfd, .events = POLLIN };
     }
@@ -130,7 +130,7 @@ static void pause_all_peers(struct supervisor *supervisor)
 {
     supervisor->peers_paused = true;
     /* cluster_pause_peer fails for peers that are already dead or paused. */
-    for (uint32_t id = 1; id <= supervisor->config.cluster.slots; id++)
+    for (uint32_t id = 1; id <= supervisor->cluster->peers; id++)
         (void)cluster_pause_peer(supervisor->cluster, id);
     log_conflict_describe(supervisor->cluster, &supervisor->violation);
     publish_violation(supervisor);

@@ -28,7 +28,7 @@ struct trace_monitor *trace_monitor_open(struct cluster *cluster,
     struct trace_monitor *monitor = xcalloc(1, sizeof(*monitor));
     monitor->cluster = cluster;
     monitor->config = *config;
-    monitor->columns.peers = cluster->config.slots;
+    monitor->columns.peers = cluster->peers;
     monitor->safety = safety_new();
     CHECK(monitor->safety != NULL);
     if (cluster->config.node_command == NULL)

@@ -67,8 +67,8 @@ static err_t send_command(struct control_client *client, const struct cli *cli, 
     const char *error;
     *reply = NULL;
     err_t err = control_client_open(client, cli->name);
-    /* wait without a time limit, because writing a long history takes a while */
-    client->waits_forever = strcmp(line, "history") == 0;
+    /* wait without a time limit, because writing a long history or a change takes a while */
+    client->waits_forever = strcmp(line, "history") == 0 || verb_is_change(verb_of_line(line));
     if (err == ERR_OK) err = control_client_request(client, line, reply);
     if (err != ERR_OK || reply_is_ok(*reply, &error)) return err;
     make_printable(*reply);
@@ -290,8 +290,9 @@ int key_main(int argc, char **argv)
     int count = argument_counts[operation];
     const struct syntax syntax = {
         verb_rows[VERB_PUT + operation].arguments,
-        "Execute one operation on the cluster's key-value store. Every operation goes through the "
-        "Raft log, even `get`. With `on PEER`, only that peer gets the request. The exit code is 2 "
+        "Execute one operation on the cluster's key-value store. Every operation is "
+        "linearizable, even `get`. With `on PEER`, only that peer gets the request. The exit code "
+        "is 2 "
         "if no leader replies in time, or if `get` does not find the key.",
         count, count + 2
     };

@@ -97,7 +97,8 @@ static void offer_values(const struct prefix *prefix, const char *word, const ch
     else if (is_one_of(word, " --preset ")) OFFER_ROWS(presets, PRESET_COUNT, help);
     else if (is_one_of(word, " bench ")) OFFER_ROWS(benches, bench_count, help);
     else if (is_one_of(word, " learn ")) offer_lessons(prefix);
-    else if (is_one_of(word, " completion ")) offer_literals(prefix, arguments);
+    else if (is_one_of(word, " completion --pre-vote --check-quorum --reads "))
+        offer_literals(prefix, arguments);
     else if (is_one_of(word, " --format ")) offer_literals(prefix, CHART_FORMATS);
     else if (is_one_of(word, " --topics "))
         offer_literals(prefix, "all default " TOPIC_LIST(TOPIC_WORD));

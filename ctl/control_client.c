@@ -13,7 +13,7 @@
 #include <sys/socket.h>
 #include <unistd.h>
 
-/* The cluster replies to every command except `history` within 8 s. */
+/* The cluster replies to every command except `history` and changes within 8 s. */
 enum { READ_BYTES = 65536, REPLY_TIMEOUT_S = 15 };
 
 err_t control_client_open(struct control_client *client, const char *name)

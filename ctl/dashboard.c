@@ -24,8 +24,8 @@ static struct saved_terminal saved = { .fd = -1 };
 
 /* ---- in the dashboard's process ---- */
 
-/* Key-value operations on one connection are serialized, so each operation gets its own connection.
- * That way, a write to an isolated peer does not delay writes to other peers. */
+/* Key-value operations and changes on one connection are serialized, so each gets its own
+ * connection. That way, a write to an isolated peer does not delay writes to other peers. */
 struct operation_connection {
     struct control_client client; /* fd is -1 if the slot is free */
     char line[48];                /* the command that was sent, possibly shortened */
@@ -34,7 +34,7 @@ enum { OPERATIONS_MAX = 16 };
 
 struct connection {
     const char *name;
-    struct control_client client; /* connection for all verbs that are not key-value operations */
+    struct control_client client; /* connection for all other verbs */
     struct operation_connection operations[OPERATIONS_MAX];
     int epoll_fd;     /* an epoll descriptor that becomes readable when a reply arrives */
     uint64_t sent_ns; /* real time at which the last verb was sent */
@@ -65,22 +65,18 @@ static err_t send_operation(struct connection *connection, const char *line)
     return err_set(ERR_FULL, "too many commands are waiting for a reply");
 }
 
-static bool is_operation(const char *line)
+static bool waits_for_peers(const char *line)
 {
-    size_t length = strcspn(line, " ");
-    for (enum verb verb = 0; verb < VERB_COUNT; verb++)
-        if (verb_is_operation(verb) && strlen(verb_rows[verb].word) == length &&
-            strncmp(line, verb_rows[verb].word, length) == 0)
-            return true;
-    return false;
+    enum verb verb = verb_of_line(line);
+    return verb_is_operation(verb) || verb_is_change(verb);
 }
 
 static bool send_verb(void *context, const char *line, char *answer, size_t size)
 {
     struct connection *connection = context;
     connection->sent_ns = real_now_ns();
-    err_t err = is_operation(line) ? send_operation(connection, line)
-                                   : control_client_send(&connection->client, line);
+    err_t err = waits_for_peers(line) ? send_operation(connection, line)
+                                      : control_client_send(&connection->client, line);
     if (err != ERR_OK) snprintf(answer, size, "%s", err_context());
     return err == ERR_OK;
 }

@@ -36,6 +36,9 @@ void help_plans(FILE *file)
     print_left_column(file, "put|get|del|append|cas ...", "expect no answer [for TIME]");
     fprintf(file, "fail if the operation succeeds within TIME (default: until its client gives up "
                   "after 8s)\n");
+    print_left_column(file, "add|promote|demote|remove|voters|transfer ...",
+                      "expect refusal [REASON] | failure [REASON] | no answer [for TIME]");
+    fprintf(file, "fail unless the change ends in this way\n");
     for (size_t i = 0; i < EXPECT_COUNT; i++) {
         char words[64];
         snprintf(words, sizeof(words), "expect %s", expect_rows[i].words);

@@ -336,6 +336,7 @@ static err_t open_lesson(struct running_lesson *lesson, const struct plan *plan)
     struct supervisor_config supervisor_config = {
         .cluster = { .name = config->dashboard.name,
                      .slots = plan->peers,
+                     .spares = plan->spares + CLUSTER_SPARES,
                      .clients = LOAD_PROCESSES,
                      .seed = plan->seed,
                      /* keep the clock stopped until limit_clock has handled the first step */

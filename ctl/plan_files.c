@@ -2,6 +2,7 @@
 #include "ctl/plan_files.h"
 
 #include "bugs/bug.h"
+#include "fault/node_restrictions.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -13,6 +14,9 @@ err_t plan_files_load(struct plan_files *files, const uint64_t *seed)
         struct parse_error error;
         err_t err = plan_load(files->paths[i], &files->plans[i], &error);
         if (err != ERR_OK) return err;
+        if (files->is_for_nodes &&
+            node_restrictions_check_settings(&files->plans[i].settings) != ERR_OK)
+            return err_prefix(ERR_INPUT, "%s", files->paths[i]);
         if (seed != NULL) files->plans[i].seed = *seed;
     }
     return ERR_OK;

@@ -10,6 +10,7 @@
 struct plan_files {
     char **paths; /* the paths belong to the caller */
     size_t count;
+    bool is_for_nodes; /* true to refuse settings that a user's nodes would ignore */
     struct plan *plans;
 };
 

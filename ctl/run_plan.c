@@ -29,8 +29,8 @@ struct summary {
 
 static void sum_links(const struct cluster *cluster, uint64_t *counts)
 {
-    for (uint32_t from = 1; from <= cluster->config.slots; from++)
-        for (uint32_t to = 1; to <= cluster->config.slots; to++) {
+    for (uint32_t from = 1; from <= cluster->peers; from++)
+        for (uint32_t to = 1; to <= cluster->peers; to++) {
             if (from == to) continue;
             const struct link_counts *link = region_link_counts(cluster->region, from, to);
             struct ring ring = region_ring(cluster->region, from, to);
@@ -54,7 +54,7 @@ static void summarize(const struct supervisor *supervisor, struct summary *summa
         supervisor->longest_stall_ns >= region_config(cluster->region)->settings.election_min_ns;
     for (uint32_t kind = 0; kind < TRACE_KIND_COUNT; kind++)
         count_events(summary->counts, kind, trace_monitor_count(supervisor->monitor, kind));
-    for (uint32_t id = 1; id <= cluster->config.slots; id++) {
+    for (uint32_t id = 1; id <= cluster->peers; id++) {
         struct status_page page;
         if (cluster_read_status(cluster, id, &page))
             summary->counts[COUNT_COMMITS] =
@@ -226,6 +226,7 @@ static struct supervisor_config make_supervisor_config(const struct run_config *
     return (struct supervisor_config){
         .cluster = { .name = has_name ? config->name : "run",
                      .slots = plan->peers,
+                     .spares = plan->spares,
                      .clients = has_name ? LOAD_PROCESSES : load_processes(plan_clients(plan)),
                      .seed = plan->seed,
                      .bug = config->shared.bug,

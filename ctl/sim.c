@@ -183,6 +183,7 @@ static int run(struct command_line *line, const uint64_t *seed)
     struct shared_options *shared = &line->options.shared;
     struct virtual_nodes **nodes = &line->options.range.user_nodes;
     if (check_command_line(line) != ERR_OK) return subcommand_fail("sim");
+    line->files.is_for_nodes = shared->node != NULL || shared->course != NULL;
     if ((!line->should_merge && plan_files_load(&line->files, seed) != ERR_OK) ||
         shared_options_build_node(shared) != ERR_OK ||
         event_log_open(shared->log_path, false, &shared->log) != ERR_OK ||

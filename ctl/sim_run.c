@@ -36,6 +36,7 @@ static struct recording_header recording_head_of(const struct plan *plan, const 
     struct recording_header head = {
         .slots = plan->peers, .seed = plan->seed, .name = SIMULATED_NAME, .settings = plan->settings
     };
+    head.settings.voters = settings_voters(&plan->settings, plan->peers);
     if (bug != NULL) snprintf(head.bug, sizeof(head.bug), "%s", bug->name);
     return head;
 }

@@ -4,8 +4,9 @@
 #include "ctl/dashboard.h"
 #include "ctl/shared_options.h"
 #include "ctl/subcommands.h"
-
+#include "fault/node_restrictions.h"
 #include "fault/settings_syntax.h"
+
 #include "node/external/node_warnings.h"
 #include <errno.h>
 #include <signal.h>
@@ -23,7 +24,7 @@ struct up {
     uint64_t duration_ns;
     const char *overrides[SETTING_COUNT]; /* the values of --voters and so on, or NULL */
     struct recorder recorder; /* records the run if a recording or a diagram was requested */
-    bool is_headless;
+    bool is_headless, has_size;
 };
 
 static err_t parse_data(const char *directory, void *context)
@@ -77,7 +78,12 @@ static err_t override_preset(struct up *up)
         bug != NULL ? bug_missing_setting(bug, &up->config.cluster.settings.features) : NULL;
     if (missing != NULL)
         return err_set(ERR_INPUT, "the bug %s cannot act without --%s", bug->name, missing);
-    return settings_check(&up->config.cluster.settings, up->config.cluster.slots);
+
+    const struct cluster_config *cluster = &up->config.cluster;
+    bool has_nodes = up->shared.node != NULL || up->shared.course != NULL;
+    if (has_nodes && node_restrictions_check_settings(&cluster->settings) != ERR_OK)
+        return ERR_INPUT;
+    return settings_check(&cluster->settings, cluster->slots);
 }
 
 static bool is_stdout(const char *path)
@@ -184,13 +190,13 @@ static int supervise(struct up *up, struct supervisor *supervisor)
 
 /* Print the cluster's name, size, pid and seed. If standard output is used for the log or the
  * diagram, print to stderr. */
-static void print_start(const struct up *up)
+static void print_start(const struct up *up, uint32_t peers)
 {
     const struct cluster_config *cluster = &up->config.cluster;
     FILE *file =
         is_stdout(up->shared.log_path) || is_stdout(up->shared.exports.lanes) ? stderr : stdout;
     fprintf(file, "ringside: cluster %s is running: %u peers, supervisor pid %d, seed %llu\n",
-            cluster->name, cluster->slots, (int)getpid(), U(cluster->seed));
+            cluster->name, peers, (int)getpid(), U(cluster->seed));
     if (cluster->bug != NULL)
         fprintf(file, "ringside: all peers have the bug %s\n", cluster->bug->name);
 }
@@ -209,6 +215,7 @@ static int run(struct up *up)
     config->topics = up->shared.topics;
     config->cluster.bug = up->shared.bug;
 
+    config->cluster.adopts_size = !up->has_size;
     config->cluster.defers_stderr = !up->is_headless;
     up->dashboard.ends_cluster = true;
     up->dashboard.name = config->cluster.name;
@@ -221,7 +228,7 @@ static int run(struct up *up)
     if (err == ERR_OK) err = supervisor_open(config, &supervisor);
     if (err == ERR_OK) err = open_recorder(up, &supervisor);
     if (err != ERR_OK) return subcommand_fail("up");
-    if (up->is_headless) print_start(up);
+    if (up->is_headless) print_start(up, supervisor.cluster->peers);
     fflush(NULL);
     int code = supervise(up, &supervisor);
     print_warnings(supervisor.cluster);
@@ -238,6 +245,7 @@ int up_main(int argc, char **argv)
     struct up up = { .config = { .cluster = { .name = NAME_DEFAULT,
                                               .settings = preset_settings("watch"),
                                               .slots = 5,
+                                              .spares = CLUSTER_SPARES,
                                               .clients = LOAD_PROCESSES,
                                               .history_bytes = HISTORY_BYTES,
                                               .seed = real_now_ns() },
@@ -252,8 +260,8 @@ int up_main(int argc, char **argv)
                              display = dashboard_option_rows(&up.dashboard),
                              live = dashboard_live_option_rows(&up.dashboard);
     const struct option_row rows[] = {
-        { "peers", 'n', "N", "number of peers, 1 to 63 (default: 5)", .number32 = &cluster->slots,
-          .low = 1, .high = PEER_MAX },
+        { "peers", 'n', "N", "number of peers, 1 to 63 (default: 5, or as many as --data DIR has)",
+          .flag = &up.has_size, .number32 = &cluster->slots, .low = 1, .high = PEER_MAX },
         name_option_row(NAME_HELP, &cluster->name),
         { "data", 0, "DIR",
           "keep the peers' data in DIR and sync every write to disk; without this option, the "

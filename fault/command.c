@@ -39,6 +39,24 @@ bool command_awaits_change(const struct command *command)
     return verb_is_change(command->verb) && !command->is_nowait;
 }
 
+err_t command_count_new_peers(const struct command *command, uint32_t peers, uint32_t *count)
+{
+    peer_set known = peers_up_to(peers), all = known | command->group[0].peers;
+    *count = peer_count(all) - peers;
+    if (all == peers_up_to(peers + *count)) return ERR_OK;
+
+    return err_set(ERR_INPUT, "a new peer takes the next unused ID (expected %d)",
+                   __builtin_ctzll(~all & ~peer_bit(PEER_NONE)));
+}
+
+enum verb verb_of_line(const char *line)
+{
+    enum verb verb = 0;
+    while (*line == ' ') line++;
+    while (verb < VERB_COUNT && !text_begins_with_word(line, verb_rows[verb].word)) verb++;
+    return verb;
+}
+
 enum operation_kind verb_operation(enum verb verb)
 {
 #define SAME_ORDER(name, text)                                                                     \

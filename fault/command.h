@@ -242,6 +242,11 @@ bool verb_is_operation(enum verb verb);
 bool verb_is_change(enum verb verb);
 /* Return true for a change without `nowait`. */
 bool command_awaits_change(const struct command *command);
+/* Count the peers that `add` or `voters` brings into a cluster that has had `peers` peers so far.
+ * Return ERR_INPUT if the command skips an ID. */
+err_t command_count_new_peers(const struct command *command, uint32_t peers, uint32_t *count);
+/* Return the verb with which a line starts, or VERB_COUNT. */
+enum verb verb_of_line(const char *line);
 /* Return the kind of operation that the verb starts. */
 enum operation_kind verb_operation(enum verb verb);
 /* Find the peer that `on PEER` names. `*peer` is 0 if the command has no `on`. Return ERR_DOWN if

@@ -403,9 +403,11 @@ static void parse_change(struct line_parser *line, uint32_t peers, struct comman
 {
     static const char *const after[] = { "on", "nowait", "expect", "as" };
     bool is_add = command->verb == VERB_ADD;
+    uint32_t highest = is_add || command->verb == VERB_VOTERS ? PEER_MAX : peers;
     struct selector *group = &command->group[command->groups++];
     if (command->verb == VERB_TRANSFER) selector_parse_one(line, peers, group);
-    else selector_parse(line, peers, true, after, is_add ? COUNT(after) : COUNT(after) - 1, group);
+    else
+        selector_parse(line, highest, true, after, is_add ? COUNT(after) : COUNT(after) - 1, group);
 
     command->as_learner = is_add && line_accept(line, "as");
     if (command->as_learner && !line_accept(line, "learner")) line_expected(line, "'learner'");

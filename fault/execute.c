@@ -274,6 +274,13 @@ err_t execute_prepare_change(const struct execute_target *target, const struct c
 {
     struct cluster_view view;
     target->driver->view(target->state, &view);
+
+    uint32_t count;
+    err_t err = command_count_new_peers(command, view.slots, &count);
+    if (err == ERR_OK && count > 0) err = target->driver->add_peers(target->state, count);
+    if (err != ERR_OK) return err;
+
+    target->driver->view(target->state, &view);
     return change_order_prepare(command, &view, target->links, target->rng, order);
 }
 

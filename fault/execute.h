@@ -35,6 +35,9 @@ struct cluster_driver {
     void (*trace)(void *state, struct trace_event *event);
 
     err_t (*change_process)(void *state, enum process_change change, uint32_t peer);
+    /* Start `count` peers with the next IDs and empty disks. Return ERR_INPUT if there are too few
+     * spare slots. */
+    err_t (*add_peers)(void *state, uint32_t count);
     /* true if a power cut also makes dead peers lose writes that were not synced */
     bool loses_writes;
     bool (*set_fault)(void *state, enum peer_fault fault, uint32_t peer, uint64_t value);
@@ -70,8 +73,8 @@ struct execute_target {
  * `effect->peers` lists the peers that were changed before the error. */
 err_t execute_command(const struct execute_target *target, const struct command *command,
                       struct command_effect *effect);
-/* Get ready to send a change, whose outcome the caller awaits. The errors are those of
- * change_order_prepare. */
+/* Start the new peers that a change names, and fill `order`. The errors are those of
+ * command_count_new_peers, add_peers and change_order_prepare. */
 err_t execute_prepare_change(const struct execute_target *target, const struct command *command,
                              struct change_order *order);
 

@@ -44,3 +44,19 @@ err_t node_restrictions_check(const struct command *command, bool is_virtual)
     if (reason == NULL) return ERR_OK;
     return err_set(ERR_INPUT, "this command does not work with --node: %s", reason);
 }
+
+err_t node_restrictions_check_settings(const struct settings *settings)
+{
+    const struct features *features = &settings->features;
+    if (features->pre_vote || features->check_quorum || features->reads != READS_LOG)
+        return err_set(ERR_INPUT, "pre-vote, check-quorum, reads and the preset production do not "
+                                  "work with --node: nodes choose their own features");
+
+    struct settings preset = preset_settings(settings->preset);
+    bool has_preset_timers = settings->election_min_ns == preset.election_min_ns &&
+                             settings->election_max_ns == preset.election_max_ns &&
+                             settings->heartbeat_ns == preset.heartbeat_ns;
+    if (has_preset_timers) return ERR_OK;
+    return err_set(ERR_INPUT,
+                   "election and heartbeat do not work with --node: nodes have their own timers");
+}

@@ -2,6 +2,7 @@
 #ifndef FAULT_NODE_RESTRICTIONS_H
 #define FAULT_NODE_RESTRICTIONS_H
 
+#include "base/preset.h"
 #include "fault/command.h"
 
 /* The operations that nodes support. A load omits all others. */
@@ -9,5 +10,7 @@
 /* Return ERR_INPUT if the command does not work with a user's nodes. The context says why, and what
  * to do instead. If `is_virtual` is true, the nodes run in virtual time. */
 err_t node_restrictions_check(const struct command *command, bool is_virtual);
+/* Return ERR_INPUT for settings that only Ringside's own peers would obey. */
+err_t node_restrictions_check_settings(const struct settings *settings);
 
 #endif

@@ -2,6 +2,7 @@
  * Raft paper. */
 #include "record/apply_event.h"
 #include "base/exit_code.h"
+#include "trace/trace_line.h"
 
 #include <string.h>
 
@@ -299,8 +300,18 @@ static void apply_supervisor_event(struct cluster_state *state, const struct tra
     }
 }
 
+/* The slot may contain a later state, if a recording was rewound. */
+static void add_slot(struct cluster_state *state)
+{
+    uint32_t id = ++state->slots;
+    state->peer[id] = (struct model_peer){ 0 };
+    for (uint32_t other = 1; other <= id; other++)
+        state->link[id][other] = state->link[other][id] = (struct model_link){ 0 };
+}
+
 void apply_event(struct cluster_state *state, const struct trace_event *event, uint64_t seen_ns)
 {
+    if (trace_adds_slot(event, state->slots)) add_slot(state);
     /* events are untrusted (O2) */
     if (event->self > state->slots || event->other > state->slots) return;
     state->time_ns = MAX_OF(state->time_ns, event->time_ns);

@@ -76,6 +76,7 @@ static void read_link(struct reader *reader, uint32_t from, uint32_t to)
 static void read_peers(struct reader *reader, uint64_t now_ns)
 {
     struct cluster_state *cluster = reader->state;
+    cluster->slots = region_used_slots(reader->region);
     for (uint32_t to = 1; to <= cluster->slots; to++) {
         struct model_peer *peer = &cluster->peer[to];
         read_peer(reader, to, now_ns);
@@ -122,6 +123,8 @@ bool reader_next_event(struct reader *reader, struct recording *recording,
     if (reader->taken == EVENTS_PER_READ || !trace_merge_next(&reader->trace_merge, event))
         return false;
     reader->taken++;
+    if (event->kind == TRACE_STARTED) /* a peer may have been added since the pages were read */
+        reader->state->slots = region_used_slots(reader->region);
 
     /* a peer that applies many entries reports its state often; only the last report matters */
     if (event->kind == TRACE_APPLIED) trace_merge_last_of_kind(&reader->trace_merge, event);

@@ -3,6 +3,7 @@
 
 #include "record/apply_event.h"
 #include "record/entry_texts.h"
+#include "trace/trace_line.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -66,6 +67,7 @@ static void count_held(struct cluster_state *state)
 static void keyframe_restore(const struct keyframe *keyframe, struct cluster_state *state)
 {
     const struct keyframe_link *link = keyframe_links((struct keyframe *)(uintptr_t)keyframe);
+    state->slots = keyframe->slots;
     state->time_ns = keyframe->cluster_ns;
     state->last_leader_ns = keyframe->last_leader_ns;
     state->clock.rate_ppm = keyframe->rate_ppm;
@@ -97,7 +99,7 @@ static void keyframe_restore(const struct keyframe *keyframe, struct cluster_sta
 struct recording_header recording_header_of(const struct region *region)
 {
     const struct region_config *config = region_config(region);
-    struct recording_header header = { .slots = MIN_OF(config->slots, PEER_MAX),
+    struct recording_header header = { .slots = region_used_slots(region),
                                        .seed = config->seed,
                                        .settings = config->settings };
     memcpy(header.name, config->name, sizeof(header.name) - 1);
@@ -183,6 +185,7 @@ bool recording_omits_noops(const struct recording *recording)
 static void scan_event(struct recording *recording, const struct trace_event *event)
 {
     led_terms_add_event(&recording->led_terms, event);
+    if (trace_adds_slot(event, recording->header.slots)) recording->header.slots++;
     /* a user's node reports neither its votes nor its noops */
     if (event->kind == TRACE_BECAME_LEADER && event->votes != 0)
         recording->omits_noops = event->extra == 0;
@@ -315,6 +318,8 @@ void recording_resume(struct recording *recording, const struct cluster_state *n
                       uint64_t real_ns)
 {
     struct cluster_state *state = &recording->end_state;
+    state->slots = MAX_OF(state->slots, now->slots);
+    recording->header.slots = MAX_OF(recording->header.slots, state->slots);
     memcpy(state->peer, now->peer, sizeof(state->peer));
     memcpy(state->link, now->link, sizeof(state->link));
     state->in_flight = now->in_flight;

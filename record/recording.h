@@ -20,7 +20,7 @@
 #define RECORDING_MIB 64u
 
 struct recording_header {
-    uint32_t slots;
+    uint32_t slots; /* at the end; earlier states have fewer if peers were added */
     uint64_t seed;
     struct settings settings;
     char name[64], bug[32];            /* all strings are NUL-terminated */

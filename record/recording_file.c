@@ -251,9 +251,9 @@ static struct keyframe *read_keyframe(const void *bytes, size_t size, uint32_t p
     struct keyframe header;
     if (size < sizeof(header)) return NULL;
     memcpy(&header, bytes, sizeof(header));
-    if (header.slots != peers || header.transits > IN_FLIGHT_MAX ||
+    if (header.slots < 1 || header.slots > peers || header.transits > IN_FLIGHT_MAX ||
         header.links > PEER_MAX * PEER_MAX || header.bytes != size ||
-        size != keyframe_bytes(peers, header.links, header.transits))
+        size != keyframe_bytes(header.slots, header.links, header.transits))
         return NULL;
     struct keyframe *keyframe = malloc(size);
     CHECK(keyframe != NULL);

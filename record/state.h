@@ -46,7 +46,7 @@ struct model_link {
 };
 struct cluster_state {
     char name[64], bug[32];
-    uint32_t slots;
+    uint32_t slots;          /* grows when a new peer starts */
     uint32_t initial_voters; /* 0 stands for all slots */
     struct features features;
     uint64_t election_min_ns, election_max_ns; /* range of the random election timeouts */

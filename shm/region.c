@@ -180,6 +180,7 @@ static const char *config_error(const struct region_config *config)
 {
     if (config->slots < 1 || config->slots > PEER_MAX)
         return "invalid number of peers (expected 1 to 63)";
+    if (config->spares >= config->slots) return "all slots are spares";
     if (config->clients > CLIENT_MAX) return "too many clients (expected at most 16)";
     if (config->ring_bytes < RING_BYTES_MIN) return "ring size is less than 4096 bytes";
     if (config->ring_bytes > RING_BYTES_MAX) return "ring size is more than 1 GiB";
@@ -340,6 +341,14 @@ const struct region_config *region_config(const struct region *region)
 bool region_has_user_nodes(const struct region *region)
 {
     return region->config.node_files[0] != '\0';
+}
+
+uint32_t region_used_slots(const struct region *region)
+{
+    uint32_t used = region->config.slots - region->config.spares;
+    while (used < region->config.slots && latch_version(region_process_page(region, used + 1)) != 0)
+        used++;
+    return used;
 }
 
 uint32_t region_endpoint_count(const struct region *region)

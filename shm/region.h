@@ -34,6 +34,7 @@
 
 struct region_config {
     uint32_t slots;      /* number of peers, including those that are not members: 1 .. PEER_MAX */
+    uint32_t spares;     /* the last so many slots are unused until a peer is added */
     uint32_t clients;    /* 0 .. CLIENT_MAX */
     uint64_t ring_bytes; /* size of each ring: a power of two, at least 4096 */
     uint64_t seed;
@@ -61,6 +62,8 @@ int region_fd(const struct region *region);
 const struct region_config *region_config(const struct region *region);
 /* Return true if the peers run a user's program (`--node`) instead of Ringside's own node. */
 bool region_has_user_nodes(const struct region *region);
+/* Return the number of slots, without the spares that are still unused. */
+uint32_t region_used_slots(const struct region *region);
 uint32_t region_endpoint_count(const struct region *region);
 /* Return true if there is a ring between these endpoints: they differ, and at least one is a
  * peer. */

@@ -117,9 +117,13 @@ static void open_run(const struct runner_config *config, const struct plan *plan
     struct peer_config peers;
     peer_config_from_settings(settings, plan->peers, &peers);
     peer_config_set_log_limit(&peers, plan->log_limit);
+    uint32_t spares = config->user_nodes == NULL ? plan->spares : 0;
+    peers.raft.slots += spares;
+
     world_open(&run.world, &peers, load_processes(plan_clients(plan)), 0, plan->seed);
     run.world.network.latency =
         (struct link_latency){ settings->latency_min_ns, settings->latency_max_ns };
+    run.world.spares = spares;
     run.world.bug = config->bug;
     run.world.oracle.reports_only_harm = config->reports_only_harm;
     run.world.user_nodes = config->user_nodes;
@@ -131,7 +135,7 @@ static void open_run(const struct runner_config *config, const struct plan *plan
 
     bool runs_journal =
         plan->seed % JOURNAL_SEEDS == 0 && config->bug == NULL && config->user_nodes == NULL;
-    for (uint32_t id = 1; runs_journal && id <= plan->peers; id++)
+    for (uint32_t id = 1; runs_journal && id <= run.world.slots; id++)
         run.world.machines[id].journal = real_journal_new(&run.world, id, plan->seed);
 
     world_start(&run.world);

@@ -77,7 +77,8 @@ static bool step(void *state, uint64_t time_ns, uint64_t *moved_ns)
 static void view(void *state, struct cluster_view *view)
 {
     const struct world *world = ((const struct sim_backend *)state)->world;
-    *view = (struct cluster_view){ .slots = world->slots, .leader = world_leader(world) };
+    *view = (struct cluster_view){ .slots = world->slots - world->spares,
+                                   .leader = world_leader(world) };
     for (uint32_t id = 1; id <= world->slots; id++) {
         if (!world->machines[id].up) continue;
 
@@ -120,6 +121,18 @@ static err_t change_process(void *state, enum process_change change, uint32_t id
         trace_kind(backend, TRACE_KILLED, id, true);
         world_power_cut(world, id);
         break;
+    }
+    return ERR_OK;
+}
+
+static err_t add_peers(void *state, uint32_t count)
+{
+    struct world *world = ((struct sim_backend *)state)->world;
+    if (count > world->spares) return err_set(ERR_INPUT, "there is no slot for a new peer");
+
+    for (; count > 0; count--) {
+        world->spares--;
+        machine_start(&world->machines[world->slots - world->spares]);
     }
     return ERR_OK;
 }
@@ -343,7 +356,7 @@ static void observe(void *state, struct expect_view *view)
 {
     struct sim_backend *backend = state;
     const struct world *world = backend->world;
-    view->slots = world->slots;
+    view->slots = world->slots - world->spares;
     view->dead = view->live = view->starting = view->kill_pending = view->failed_disks = 0;
     view->coverage = sim_backend_coverage(world);
     view->counts = (struct expect_counts){ .rpcs = world->counts[COUNT_RPCS],
@@ -352,7 +365,7 @@ static void observe(void *state, struct expect_view *view)
                                            .commits = world->oracle.committed.count,
                                            .snapshots = world->counts[COUNT_SNAPSHOTS_TAKEN] +
                                                         world->counts[COUNT_SNAPSHOTS_INSTALLED] };
-    for (uint32_t id = 1; id <= world->slots; id++) {
+    for (uint32_t id = 1; id <= view->slots; id++) {
         const struct peer *peer = world_peer(world, id);
         if (machine_has_pending_kill(&world->machines[id])) view->kill_pending |= peer_bit(id);
         if (peer == NULL) view->dead |= peer_bit(id);
@@ -385,6 +398,7 @@ static const struct cluster_driver driver = {
     .view = view,
     .trace = trace,
     .change_process = change_process,
+    .add_peers = add_peers,
     .loses_writes = true,
     .set_fault = set_fault,
     .damage_disk = damage_disk,

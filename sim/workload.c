@@ -73,6 +73,8 @@ static void schedule_wake(struct workload *workload)
 static void report_losses(struct client_endpoint *endpoint)
 {
     const struct world *world = endpoint->workload->world;
+    if (endpoint->arrived == NULL) /* too slow to do for each reply */
+        client_set_retired(endpoint->client, world_retired_peers(world));
     for (uint32_t id = 1; id <= world->slots; id++) {
         uint64_t losses = world_count_losses(world, endpoint->id, id);
         if (losses == endpoint->losses[id]) continue;

@@ -100,6 +100,22 @@ uint64_t world_count_losses(const struct world *world, uint32_t endpoint, uint32
            network_link(&world->network, id, endpoint)->losses;
 }
 
+peer_set world_retired_peers(const struct world *world)
+{
+    peer_set stopped = 0;
+    for (uint32_t id = 1; id <= world->slots; id++)
+        if (!world->machines[id].up || world_is_paused(world, id)) stopped |= peer_bit(id);
+    if (stopped == 0) return 0;
+
+    struct configuration newest = { 0 };
+    for (uint32_t id = 1; id <= world->slots; id++) {
+        if (peer_in(stopped, id)) continue;
+        struct peer_status status = machine_status(&world->machines[id]);
+        configuration_keep_newer(&newest, &status.configuration);
+    }
+    return newest.voters != 0 ? stopped & ~configuration_members(&newest) : 0;
+}
+
 const struct peer *world_peer(const struct world *world, uint32_t id)
 {
     return world->machines[id].up ? &world->machines[id].peer : NULL;
@@ -177,7 +193,8 @@ void world_open(struct world *world, const struct peer_config *config, uint32_t 
 
 void world_start(struct world *world)
 {
-    for (uint32_t id = 1; id <= world->slots; id++) machine_start(&world->machines[id]);
+    for (uint32_t id = 1; id <= world->slots - world->spares; id++)
+        machine_start(&world->machines[id]);
 }
 
 void world_close(struct world *world)

@@ -19,7 +19,7 @@
 void world_open(struct world *world, const struct peer_config *config, uint32_t clients,
                 uint32_t skew_ppm, uint64_t seed);
 void world_close(struct world *world);
-/* Start all peers that are down. */
+/* Start all peers that are down, except the spares. */
 void world_start(struct world *world);
 /* Run the simulation until `until_ns`, or until the oracle finds a violation. */
 void world_run(struct world *world, uint64_t until_ns);
@@ -40,6 +40,8 @@ void world_pause(struct world *world, uint32_t id, uint64_t until_ns);
 /* Return a number that increases whenever messages between a client's endpoint and a peer may have
  * been lost, or the peer may have forgotten its pending requests. */
 uint64_t world_count_losses(const struct world *world, uint32_t endpoint, uint32_t id);
+/* Return the peers that are neither running nor members. */
+peer_set world_retired_peers(const struct world *world);
 /* Return a peer, or NULL if it is down. For the state of a user's node, use machine_status. */
 const struct peer *world_peer(const struct world *world, uint32_t id);
 bool world_is_paused(const struct world *world, uint32_t id);

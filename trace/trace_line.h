@@ -22,6 +22,12 @@ struct trace_columns {
     struct trace_column peer[PEER_MAX + 1];
 };
 
+/* Return true if the event is the first start of a peer that is added to `slots` others. */
+static inline bool trace_adds_slot(const struct trace_event *event, uint32_t slots)
+{
+    return event->kind == TRACE_STARTED && event->self == slots + 1 && slots < PEER_MAX;
+}
+
 #define TRACE_LINE_MAX 1024u
 /* Update the columns with an event. Call this for every event, in order, before formatting the
  * event. */

@@ -11,7 +11,7 @@ enum { FAILOVERS = 21, DRAWS = 20001 };
 static uint64_t peers_cpu_ns(const struct cluster *cluster)
 {
     uint64_t sum = 0;
-    for (uint32_t id = 1; id <= cluster->config.slots; id++)
+    for (uint32_t id = 1; id <= cluster->peers; id++)
         if (cluster->children[id].pid != 0) sum += process_cpu_ns(cluster->children[id].pid);
     return sum;
 }

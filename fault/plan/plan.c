@@ -62,6 +62,12 @@ static void *grow(struct parser *parser, void *array, size_t count, size_t *capa
     return grown;
 }
 
+/* Return the highest ID that the current line can name. */
+static uint32_t known_peers(const struct parser *parser)
+{
+    return parser->plan.peers + parser->plan.spares;
+}
+
 static void add_step(struct parser *parser, struct step step)
 {
     struct plan *plan = &parser->plan;
@@ -81,6 +87,11 @@ static void add_step(struct parser *parser, struct step step)
 static void add_command(struct parser *parser, const struct command *command)
 {
     struct plan *plan = &parser->plan;
+    uint32_t added;
+    if (command_count_new_peers(command, known_peers(parser), &added) != ERR_OK)
+        line_error(&parser->line, "%s", err_context());
+    plan->spares += added;
+
     plan->commands = grow(parser, plan->commands, parser->command_count, &parser->command_capacity,
                           sizeof(*plan->commands));
     if (!parser->line.failed) plan->commands[parser->command_count++] = *command;
@@ -181,7 +192,7 @@ static void parse_every(struct parser *parser, struct step *step)
     struct command command;
     step->time_ns = line_time(line, "a period", EVERY_MIN_NS);
     step->until_ns = line_accept(line, "until") ? line_time(line, "a time", 0) : TIME_NEVER;
-    if (!command_parse(line, parser->plan.peers, &command))
+    if (!command_parse(line, known_peers(parser), &command))
         report_expected_statement(line, "a verb", STATEMENT_COUNT);
     add_command(parser, &command);
 }
@@ -265,13 +276,13 @@ static void parse_wait(struct parser *parser, struct step *step)
         step->time_ns = line_time(line, "a time", 1);
     } else {
         step->within_ns = WAIT_WITHIN_NS;
-        parse_expectation(line, parser->plan.peers, true, step);
+        parse_expectation(line, known_peers(parser), true, step);
     }
 }
 
 static void parse_expect(struct parser *parser, struct step *step)
 {
-    parse_expectation(&parser->line, parser->plan.peers, false, step);
+    parse_expectation(&parser->line, known_peers(parser), false, step);
 }
 
 static void parse_say(struct parser *parser, struct step *step)
@@ -295,7 +306,7 @@ static void parse_with(struct parser *parser, struct step *step)
     if (direction_rows[found].argument == TAKES_TEXT)
         step->value = line_text(line, "a text", 1, TEXT_MAX);
     if (direction_rows[found].argument == TAKES_PEER)
-        step->number = line_number(line, "a peer", 1, parser->plan.peers);
+        step->number = line_number(line, "a peer", 1, known_peers(parser));
 }
 
 static void parse_repeat(struct parser *parser, struct step *step)
@@ -343,7 +354,7 @@ static void parse_outcomes(struct line_parser *line, struct step *step)
 static void parse_command(struct parser *parser, struct step *step)
 {
     struct command command;
-    if (!command_parse(&parser->line, parser->plan.peers, &command))
+    if (!command_parse(&parser->line, known_peers(parser), &command))
         report_expected_statement(&parser->line, "a verb or statement", STEP_AT);
     else if (verb_is_operation(command.verb) && line_accept(&parser->line, "expect"))
         parse_no_answer(&parser->line, step);

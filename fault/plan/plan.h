@@ -173,6 +173,7 @@ struct step {
  * The times of AT steps never decrease within a round. */
 struct plan {
     uint32_t peers;           /* number of peers; the default is 5 */
+    uint32_t spares;          /* number of further peers that `add` and `voters` start */
     uint64_t seed;            /* the default is 1 */
     struct settings settings; /* the default is the preset `fast` */
     /* peers take a snapshot after this many bytes of entries; 0 selects the default */

@@ -37,8 +37,9 @@ struct slot {
 
 struct client {
     struct client_config config;
-    uint32_t leader; /* the peer to which new commands are sent */
-    uint32_t reads;  /* number of reads that could have been spread (CL9) */
+    uint32_t leader;  /* the peer to which new commands are sent */
+    uint32_t reads;   /* number of reads that could have been spread (CL9) */
+    peer_set retired; /* never all peers */
     uint64_t sequence;
     uint64_t oldest; /* lowest sequence number that may be outstanding */
     /* argument of the last call to client_clock_moved(), or TIME_NEVER if it was never called */
@@ -199,7 +200,7 @@ static uint32_t choose_peer(const struct client *client, peer_set skipped)
 {
     uint32_t peer = client->leader;
     for (uint32_t i = 0; i < client->config.peers; i++, peer = next_peer(client, peer))
-        if (!peer_in(skipped, peer)) return peer;
+        if (!peer_in(skipped | client->retired, peer)) return peer;
     return 0;
 }
 
@@ -231,7 +232,7 @@ static void send_to_next_peer(struct client *client, struct slot *slot, uint64_t
             slot->retry_at_ns = now_ns + (may_repeat ? NS_PER_S : client->config.retry_ns);
             return;
         }
-        peer = client->leader;
+        peer = choose_peer(client, 0);
     }
     client->leader = peer; /* send other operations to this peer as well */
     send_command(client, slot, peer, now_ns,
@@ -247,6 +248,7 @@ static void send_first_time(struct client *client, struct slot *slot, enum opera
         config->has_user_nodes && is_load && op == OPERATION_GET && client->reads++ % 2 == 0;
 
     uint32_t peer = (config->self + client->reads / 2) % config->peers + 1;
+    slot->is_spread &= !peer_in(client->retired, peer);
     if (slot->is_spread) send_command(client, slot, peer, now_ns, config->retry_ns);
     else send_to_next_peer(client, slot, now_ns);
 }
@@ -291,6 +293,12 @@ void client_set_leader(struct client *client, uint32_t leader)
     CHECK(leader >= 1);
     CHECK(leader <= client->config.peers);
     client->leader = leader;
+}
+
+void client_set_retired(struct client *client, peer_set retired)
+{
+    bool leaves_any = (peers_up_to(client->config.peers) & ~retired) != 0;
+    client->retired = leaves_any ? retired : 0;
 }
 
 bool client_send_query(struct client *client, const struct client_query *query)
@@ -365,7 +373,7 @@ static bool handle_rejection(struct client *client, struct slot *slot, const str
                              uint64_t now_ns)
 {
     uint32_t leader = leader_hint(client, frame);
-    bool was_tried = peer_in(slot->tried | slot->awaited, leader);
+    bool was_tried = peer_in(slot->tried | slot->awaited | client->retired, leader);
     slot->last_reply = frame->client.status;
     slot->awaited &= ~peer_bit(frame->from);
     /* a rejected command had no effect, unless the leader was deposed */

@@ -80,6 +80,10 @@ bool client_submit(struct client *client, const struct client_request *request, 
  * commit it. */
 void client_set_leader(struct client *client, uint32_t leader);
 
+/* Name the peers that are neither running nor members. The client does not look for the leader
+ * there. */
+void client_set_retired(struct client *client, peer_set retired);
+
 struct client_query { /* a request that is not a command, such as `start` or `applied` */
     uint32_t peer;
     enum message_kind kind;

@@ -36,7 +36,8 @@ struct store_config {
     /* if true, ignore the lock and write nothing; safe only if the peer is dead or paused */
     bool read_only;
     bool ignores_lock; /* if true, write even if another process has locked the file */
-    uint32_t peer, peers;
+    uint32_t peer;
+    uint32_t peers; /* the number of initial voters; peers that were added have higher IDs */
     /* segment size for a new log, or 0 for the default; it must be larger than any entry */
     uint32_t segment_bytes;
     uint64_t cluster; /* random number that identifies the cluster; stored by every peer */

@@ -234,8 +234,8 @@ static err_t journal_write(void *state, const struct disk_save *save, int *error
                               .end = journal->end,
                               .new_records = transaction->new_records };
     transaction->new_records.first = transaction->new_records.end = 0;
-    /* journal_load() rejects votes for peers that do not exist */
-    CHECK(transaction->voted_for <= journal->header.peers);
+    /* journal_load() rejects votes for peers that cannot exist */
+    CHECK(transaction->voted_for <= PEER_MAX);
     CHECK(save->count == 0 || save->entries[save->count - 1].term <= transaction->term);
     *error = write_transaction(journal, transaction, save);
     if (*error != 0)
@@ -392,9 +392,9 @@ static err_t journal_load(void *state, const struct snapshot_id *base, struct re
         return journal_damaged(journal,
                                "the current term is %llu, but the last entry has term %llu",
                                (unsigned long long)journal->term, (unsigned long long)last_term);
-    if (journal->voted_for > journal->header.peers)
-        return journal_damaged(journal, "the vote is for peer %u, but there are only %u peers",
-                               journal->voted_for, journal->header.peers);
+    if (journal->voted_for > PEER_MAX)
+        return journal_damaged(journal, "the vote is for peer %u, but the highest ID is %u",
+                               journal->voted_for, PEER_MAX);
     *found =
         (struct restart_state){ journal->term, journal->voted_for,
                                 base != NULL ? base->last.index + 1 : first_index(journal), last };

@@ -46,6 +46,7 @@ struct supervisor *fake_cluster_open(void)
                                             .clients = FAKE_CLIENTS,
                                             .seed = 7,
                                             .settings = preset_settings("lab") },
+                                .peers = FAKE_PEERS,
                                 .region = cluster.region };
     rng_seed(&cluster.rng, 7, 0, 0);
     clock_start(region_clock(cluster.region), real_now_ns(), PPM);
@@ -152,7 +153,7 @@ void fake_cluster_reply(uint8_t how)
 bool cluster_peer_is_alive(const struct cluster *c, uint32_t peer)
 {
     CHECK(peer >= 1);
-    CHECK(peer <= c->config.slots);
+    CHECK(peer <= c->peers);
     return c->children[peer].pid != 0;
 }
 
@@ -160,6 +161,12 @@ bool cluster_read_status(const struct cluster *c, uint32_t peer, struct status_p
 {
     struct latch *latch = region_status_page(c->region, peer);
     return latch_version(latch) != 0 && latch_read(latch, page, STATUS_PAGE_WORDS, NULL);
+}
+
+err_t cluster_add_peers(struct cluster *c, uint32_t count)
+{
+    CHECK(count >= 1 && c->peers + count <= PEER_MAX);
+    return err_set(ERR_INPUT, "there is no slot for a new peer");
 }
 
 bool cluster_peer_has_started(const struct cluster *c, uint32_t peer)
@@ -193,8 +200,8 @@ void cluster_set_clock_rate(struct cluster *c, uint64_t rate_ppm)
 
 void cluster_get_view(const struct cluster *c, struct cluster_view *view)
 {
-    *view = (struct cluster_view){ .slots = c->config.slots };
-    for (uint32_t id = 1; id <= c->config.slots; id++) {
+    *view = (struct cluster_view){ .slots = c->peers };
+    for (uint32_t id = 1; id <= c->peers; id++) {
         if (cluster_peer_is_alive(c, id)) view->alive |= peer_bit(id);
         if (c->children[id].paused) view->paused |= peer_bit(id);
     }

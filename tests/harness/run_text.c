@@ -26,7 +26,7 @@ void execute_line(struct supervisor *supervisor, const char *text)
     struct command command;
     struct parse_error error;
     snprintf(line, sizeof(line), "%s", text);
-    if (command_parse_line(line, supervisor->cluster->config.slots, &command, &error) != ERR_OK)
+    if (command_parse_line(line, supervisor->cluster->peers, &command, &error) != ERR_OK)
         fail_msg("%s: %s", text, error.text);
 
     struct command_effect effect;

@@ -295,7 +295,7 @@ static uint64_t sent_from(uint32_t place)
 {
     uint64_t sum = 0;
     uint32_t endpoint = cluster_client_endpoint(supervisor.cluster, place);
-    for (uint32_t peer = 1; peer <= supervisor.cluster->config.slots; peer++)
+    for (uint32_t peer = 1; peer <= supervisor.cluster->peers; peer++)
         sum += atomic_load(&region_ring(supervisor.cluster->region, endpoint, peer).producer->sent);
     return sum;
 }

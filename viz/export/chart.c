@@ -166,7 +166,6 @@ static err_t create(FILE *file, const char *path, const struct chart_format *for
         return err;
     }
     recording_header_init_state(header, &(*chart)->state);
-    format->begin(*chart);
     return ERR_OK;
 }
 
@@ -191,8 +190,16 @@ err_t chart_draw(FILE *file, const struct recording *recording, const struct sel
     return chart_close(chart);
 }
 
+/* Write the heading as late as possible, because it fixes the number of lanes. */
+static void begin_once(struct chart *chart)
+{
+    if (!chart->has_begun) chart->format->begin(chart);
+    chart->has_begun = true;
+}
+
 void chart_event(struct chart *chart, const struct trace_event *event)
 {
+    begin_once(chart);
     uint32_t peers = chart->state.slots;
     if (event->self > peers || event->other > peers) return; /* recordings are untrusted */
     apply_event(&chart->state, event, 0);
@@ -218,6 +225,9 @@ static void write_title(struct chart *chart, const struct recording *recording)
 
 void chart_recording(struct chart *chart, const struct recording *recording)
 {
+    if (!chart->has_begun) chart->state.slots = recording_get_header(recording)->slots;
+    begin_once(chart);
+
     struct trace_event event;
     chart->events = recording_first(recording);
     proof_of_recording(recording, &chart->proof);
@@ -230,6 +240,7 @@ void chart_recording(struct chart *chart, const struct recording *recording)
 
 err_t chart_close(struct chart *chart)
 {
+    begin_once(chart);
     chart->format->end(chart);
     err_t err = export_close("--lanes", chart->path, chart->file);
     if (err == ERR_OK && chart->failed)

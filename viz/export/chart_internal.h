@@ -31,6 +31,7 @@ struct chart {
     FILE *file;
     char *path;
     struct selection selection;
+    bool has_begun;             /* true after format->begin */
     struct cluster_state state; /* the cluster after all events so far */
     struct space_time space_time;
     /* The failure and its proof are empty if the chart is written while the cluster runs. */
