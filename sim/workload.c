@@ -77,7 +77,8 @@ static void report_losses(struct client_endpoint *endpoint)
         client_set_retired(endpoint->client, world_retired_peers(world));
     for (uint32_t id = 1; id <= world->slots; id++) {
         uint64_t losses = world_count_losses(world, endpoint->id, id);
-        if (losses == endpoint->losses[id]) continue;
+        bool has_lost_change = id == endpoint->changing_peer && !world->machines[id].up;
+        if (losses == endpoint->losses[id] && !has_lost_change) continue;
         endpoint->losses[id] = losses;
         client_messages_lost(endpoint->client, id);
     }
@@ -250,6 +251,7 @@ static void handle_result(struct workload *workload, const struct client_result 
     struct sim_client *client = result->tag;
     if (client->is_change) {
         client->outcome = client_change_outcome(result);
+        workload->endpoints[0].changing_peer = PEER_NONE;
         client->is_pending = false;
         return;
     }
@@ -438,6 +440,7 @@ err_t workload_submit_change(struct workload *workload, uint32_t peer,
     query.give_up_ns = workload->world->now_ns + CHANGE_OUTCOME_WAIT_NS;
     query.tag = client;
     client->is_change = true;
+    endpoint->changing_peer = peer;
     client->is_pending = client_send_query(endpoint->client, &query);
     return keep_submitted(workload, client, submitted);
 }

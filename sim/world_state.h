@@ -33,8 +33,8 @@ struct world {
     struct virtual_nodes *user_nodes;
     uint32_t slots;
     struct exchanges *exchanges; /* the RPCs of a user's nodes, or NULL; world_close frees it */
-    uint32_t spares;  /* the last so many peers have never been started */
-    uint32_t running; /* the peer that is taking a turn, or 0 */
+    uint32_t spares;             /* the last so many peers have never been started */
+    uint32_t running;            /* the peer that is taking a turn, or 0 */
     uint64_t now_ns;
     /* maximum time between the arrival of a packet and the turn that receives it */
     uint64_t lag_ns;

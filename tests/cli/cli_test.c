@@ -154,7 +154,7 @@ static const struct words_row {
     { { "up", "--headless", "--preset", "slow" },
       1,
       "",
-      "ringside up: unknown preset 'slow' (expected one of: lab watch fast hand)\n" },
+      "ringside up: unknown preset 'slow' (expected one of: lab watch fast hand production)\n" },
     { { "up", "--headless", "--for", "soon" },
       1,
       "",

@@ -388,7 +388,8 @@ static void lines_sent_by_keys_can_be_parsed(void **unused)
     "partition, heal, drop, delay, dup, reorder, corrupt, unreliable, slow-disk, fail-disk, "      \
     "corrupt-disk, wipe-disk, "                                                                    \
     "skew, "                                                                                       \
-    "rate, step, hold, deliver, keep, propose, put, get, del, append, cas, load)"
+    "rate, step, hold, deliver, keep, heartbeat, add, promote, demote, remove, voters, transfer, " \
+    "propose, put, get, del, append, cas, load)"
 
 static const struct bad_row {
     const char *line;

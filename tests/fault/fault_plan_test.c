@@ -210,12 +210,14 @@ static void each_step_can_be_printed(void **unused)
     "kill, power-cut, restart, pause, resume, timeout, snapshot, cut, isolate, partition, "        \
     "heal, drop, delay, dup, reorder, corrupt, unreliable, slow-disk, fail-disk, corrupt-disk, "   \
     "wipe-disk, skew, rate, "                                                                      \
-    "step, hold, deliver, keep, propose, put, get, del, append, cas, load"
+    "step, hold, deliver, keep, heartbeat, add, promote, demote, remove, voters, transfer, "       \
+    "propose, put, get, del, append, cas, load"
 #define VERB_EXPECTED "expected a verb (" VERB_WORDS ")"
 #define STATEMENT_EXPECTED                                                                         \
     "expected a verb or statement (at, every, wait, expect, say, with, repeat, end, " VERB_WORDS ")"
 #define EXPECTATION_EXPECTED                                                                       \
-    "expected an expectation (leader, one leader, no leader, candidate, dead, logs equal, caught " \
+    "expected an expectation (leader, one leader, no leader, candidate, dead, voters, logs "       \
+    "equal, caught "                                                                               \
     "up, value, "                                                                                  \
     "term, commit, snapshots, log <, commits <, elections <, rpcs <, linearizable)"
 #define FOUND_END ", found the end of the line"
@@ -241,10 +243,14 @@ static const struct bad_row {
     { "cluster 5 seed -1", 1, 16, "expected a seed (0 to 18446744073709551615), found '-1'" },
     { "cluster 5 seed 18446744073709551616", 1, 16,
       "expected a seed (0 to 18446744073709551615), found '18446744073709551616'" },
-    { "cluster 5 preset slow", 1, 18, "expected a preset (lab, watch, fast, hand), found 'slow'" },
+    { "cluster 5 preset slow", 1, 18,
+      "expected a preset (lab, watch, fast, hand, production), found 'slow'" },
     { "cluster 5 preset fats", 1, 18,
-      "expected a preset (lab, watch, fast, hand), found 'fats'; did you mean 'fast'?" },
-    { "cluster 5 5", 1, 11, "expected the end of the line, found '5'" },
+      "expected a preset (lab, watch, fast, hand, production), found 'fats'; did you mean "
+      "'fast'?" },
+    { "cluster 5 5", 1, 11,
+      "expected the end of the line, or an option (voters, pre-vote, check-quorum, reads, "
+      "election, heartbeat, seed, preset, log-limit), found '5'" },
     { "cluster 5\ncluster 5", 2, 1, "'cluster' must be the first statement" },
     { "kill 1\ncluster 5", 2, 1, "'cluster' must be the first statement" },
     { "at", 1, 3, "expected a time like 300ms, 1.5s or 2m, found the end of the line" },
@@ -262,10 +268,12 @@ static const struct bad_row {
     { "every 1s until kill 1", 1, 16, "expected a time like 300ms, 1.5s or 2m, found 'kill'" },
     { "every 1s expect leader", 1, 10, VERB_EXPECTED ", found 'expect'" },
     { "wait", 1, 5,
-      "expected a time, or an expectation (leader, one leader, no leader, candidate, dead, logs "
+      "expected a time, or an expectation (leader, one leader, no leader, candidate, dead, voters, "
+      "logs "
       "equal, caught up, value, term, commit, snapshots, log <), found the end of the line" },
     { "wait linearizable", 1, 6,
-      "expected a time, or an expectation (leader, one leader, no leader, candidate, dead, logs "
+      "expected a time, or an expectation (leader, one leader, no leader, candidate, dead, voters, "
+      "logs "
       "equal, caught up, value, term, commit, snapshots, log <), found 'linearizable'" },
     { "wait 0s", 1, 6, "expected a time of 1ns or more, found '0s'" },
     { "expect", 1, 7, EXPECTATION_EXPECTED FOUND_END },
