@@ -2,6 +2,7 @@
 #include "ctl/grade_suite.h"
 
 #include "base/embed.h"
+#include "fault/node_restrictions.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -83,6 +84,9 @@ err_t grade_suite_load(char **paths, size_t count, char part, struct grade_suite
         struct parse_error error;
         suite->tests[i] = (struct grade_test){ .name = paths[i], .part = part };
         err = plan_load(paths[i], &suite->tests[i].plan, &error);
+        if (err == ERR_OK &&
+            node_restrictions_check_settings(&suite->tests[i].plan.settings) != ERR_OK)
+            err = err_prefix(ERR_INPUT, "%s", paths[i]);
     }
     return err;
 }

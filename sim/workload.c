@@ -77,8 +77,13 @@ static void report_losses(struct client_endpoint *endpoint)
         client_set_retired(endpoint->client, world_retired_peers(world));
     for (uint32_t id = 1; id <= world->slots; id++) {
         uint64_t losses = world_count_losses(world, endpoint->id, id);
-        bool has_lost_change = id == endpoint->changing_peer && !world->machines[id].up;
-        if (losses == endpoint->losses[id] && !has_lost_change) continue;
+        const struct machine *machine = &world->machines[id];
+        bool has_loss = losses != endpoint->losses[id];
+        /* a deposed leader still reports the outcome of a change, but a dead one does not */
+        if (id == endpoint->changing_peer)
+            has_loss = !machine->up || machine->starts != endpoint->changing_starts;
+        if (!has_loss) continue;
+
         endpoint->losses[id] = losses;
         client_messages_lost(endpoint->client, id);
     }
@@ -441,6 +446,7 @@ err_t workload_submit_change(struct workload *workload, uint32_t peer,
     query.tag = client;
     client->is_change = true;
     endpoint->changing_peer = peer;
+    endpoint->changing_starts = workload->world->machines[peer].starts;
     client->is_pending = client_send_query(endpoint->client, &query);
     return keep_submitted(workload, client, submitted);
 }

@@ -55,7 +55,8 @@ struct client_endpoint { /* an endpoint that several clients share */
     const struct packet *arrived; /* a packet that the client has not read yet */
     /* for each peer, the last result of world_count_losses() */
     uint64_t losses[PEER_MAX + 1];
-    uint32_t changing_peer; /* the peer that owes the outcome of a change, or 0 */
+    uint32_t changing_peer;   /* the peer that owes the outcome of a change, or 0 */
+    uint64_t changing_starts; /* how often that peer had been started when it was asked */
 };
 struct workload {
     struct world *world;

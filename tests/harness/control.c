@@ -203,9 +203,11 @@ static bool all_peers_have_started(struct ringside *ringside)
     json_t *status = control_ask_ok(&ringside->control, "status");
     size_t peers = json_array_size(json_object_get(status, "peers"));
     /* a data directory can contain peers that were added */
-    bool has_data = json_is_string(json_object_get(status, "data"));
-    bool all = has_data ? peers >= ringside->peers : peers == ringside->peers;
-    for (uint32_t id = 1; all && id <= peers; id++)
+    if (json_is_string(json_object_get(status, "data")) && peers > ringside->peers)
+        ringside->peers = (uint32_t)peers;
+
+    bool all = peers == ringside->peers;
+    for (uint32_t id = 1; all && id <= ringside->peers; id++)
         all = json_number(status_peer(status, id), "incarnation") > 0 ||
               !json_flag(status_peer(status, id), "alive");
     json_decref(status);

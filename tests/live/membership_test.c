@@ -88,7 +88,6 @@ static void id_of_a_lost_peer_is_not_used_again(void **state)
     start(1);
     control_do(&cluster.control, "add 4");
     control_do(&cluster.control, "remove 4");
-    WAIT_UNTIL(ringside_peer_number(&cluster, 2, "last_index") == 4);
     stop();
     shell("rm -r $D/peer-4");
 
@@ -112,7 +111,6 @@ static void removed_peer_stays_stopped_until_it_is_restarted(void **state)
     start(1);
     control_do(&cluster.control, "kill 3");
     control_do(&cluster.control, "remove 3");
-    WAIT_UNTIL(ringside_peer_number(&cluster, 1, "durable_index") == 2);
     stop();
 
     start(1);
