@@ -277,7 +277,7 @@ static bool has_one_leader(const struct expect_view *view, char *observed, size_
         }
     }
     if (leader != 0 && view->peer[leader].term == highest) return true;
-    snprintf(headline, sizeof(headline), "no peer leads term %llu", U(highest));
+    snprintf(headline, sizeof(headline), "no connected peer leads term %llu", U(highest));
     describe_roles(view, among == 0 ? "no peer can reach a majority" : headline, observed, size);
     return false;
 }

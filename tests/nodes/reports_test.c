@@ -103,6 +103,19 @@ static void random_plans_respect_the_needs_of_a_node(void **state)
     }
 }
 
+/* In a cluster without n5, this node reports no state. */
+static void probe_uses_the_smallest_cluster_of_the_node(void **state)
+{
+    UNUSED(state);
+    const char *node = sandbox_file("node.sh", "read -r init\n"
+                                               "case $init in *n5*) ;; *) omitted=state ;; esac\n"
+                                               "(echo \"$init\"; cat) | " VARIANT
+                                               "raft reset min_nodes=5 $omitted\n");
+    char command[300];
+    snprintf(command, sizeof(command), "sh %s", node);
+    assert_contains(RUN("sim", "--node", command, "--seeds", "1", "--show").out, "logs equal");
+}
+
 /* This node never reports its second entry as applied. Without the second write, the plan would
  * fail on a correct node too, because of the restart. */
 static void shrunk_plan_keeps_its_last_write(void **state)
@@ -135,6 +148,7 @@ static void own_messages_arrive_and_types_matter(void **state)
 int main(void)
 {
     static const struct CMUnitTest fixed[] = {
+        IN_SANDBOX(probe_uses_the_smallest_cluster_of_the_node),
         IN_SANDBOX_FAILED(shrunk_plan_keeps_its_last_write),
         IN_SANDBOX_FAILED(random_plans_respect_the_needs_of_a_node),
         IN_SANDBOX_FAILED(own_messages_arrive_and_types_matter),
