@@ -16,6 +16,7 @@
 #include "base/rng.h"
 #include "cluster/peer_stores.h"
 #include "fault/command.h"
+#include "fault/event_watch.h"
 #include "node/external/node_files.h"
 #include "shm/region.h"
 #include <sys/types.h>
@@ -76,6 +77,7 @@ struct cluster {
     struct peer_stores stores;        /* not used for users' nodes */
     peer_set damaged_on_purpose;      /* the peers that corrupt-disk or wipe-disk has hit */
     struct child clients[CLIENT_MAX]; /* processes that cluster_fork_client has started */
+    struct event_watch watch;         /* used by plans */
     struct link_table links;
     struct control_page control_page[PEER_MAX + 1];
     struct cluster_page page;

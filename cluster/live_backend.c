@@ -355,6 +355,7 @@ static uint64_t record_failure(void *state, const struct violation *violation)
 static void on_trace_event(void *context, const struct trace_event *event)
 {
     struct live_backend *live = context;
+    event_watch_see(&live->supervisor->cluster->watch, event);
     if (event->kind == TRACE_BECAME_LEADER)
         live->counts.term = MAX_OF(live->counts.term, event->term);
     if (event->kind == TRACE_COMMITTED)
@@ -379,6 +380,7 @@ void live_backend_open(struct live_backend *live, struct supervisor *supervisor)
 {
     *live = (struct live_backend){
         .backend = { .state = live,
+                     .watch = &supervisor->cluster->watch,
                      .now = now,
                      .execute = execute,
                      .submit = submit,

@@ -3,14 +3,14 @@
 
 #include <string.h>
 
-static const char *const select_words[SELECT_COUNT] = { SELECT_LIST(ROW_VALUE) };
+static const char *const select_words[SELECT_COUNT] = { SELECT_LIST(ROW_VALUE) "actor" };
 
 static void report_expected_peer(struct line_parser *line, uint32_t peers, const char *const *after,
                                  size_t after_count)
 {
     char words[256];
     struct out out = { words, sizeof(words), 0 };
-    for (size_t i = SELECT_SET + 1; i < SELECT_COUNT; i++) out_add(&out, ", %s", select_words[i]);
+    for (size_t i = SELECT_SET + 1; i < SELECT_ACTOR; i++) out_add(&out, ", %s", select_words[i]);
     for (size_t i = 0; i < after_count; i++) out_add(&out, "%s%s", i ? ", " : ") or (", after[i]);
     line_expected(line, "a peer (1..%u%s)", peers > 0 ? peers : PEER_MAX, words);
 }
@@ -59,8 +59,8 @@ void selector_parse(struct line_parser *line, uint32_t peers, bool first, const 
 
 void selector_parse_one(struct line_parser *line, uint32_t peers, struct selector *selector)
 {
-    static const uint32_t single =
-        SELECT_BIT(LEADER) | SELECT_BIT(FOLLOWER) | SELECT_BIT(CANDIDATE) | SELECT_BIT(RANDOM);
+    static const uint32_t single = SELECT_BIT(LEADER) | SELECT_BIT(FOLLOWER) |
+                                   SELECT_BIT(CANDIDATE) | SELECT_BIT(RANDOM) | SELECT_BIT(ACTOR);
     struct line_parser before = *line;
     *selector = (struct selector){ 0 };
     if (accept_name(line, peers, false, selector) && (selector->words & ~single) == 0) return;
@@ -110,6 +110,7 @@ peer_set selector_resolve(const struct selector *selector, const struct cluster_
     peer_set all = peers_up_to(n), set = selector->peers;
     peer_set leader = view->leader == PEER_NONE ? 0 : peer_bit(view->leader);
     if (selector->words & SELECT_BIT(LEADER)) set |= leader;
+    if (selector->words & SELECT_BIT(ACTOR)) set |= peer_bit(view->actor);
     peer_set voting =
         view->configuration.voters != 0 ? configuration_voters(&view->configuration) : all;
     peer_set followers = voting & view->alive & ~view->candidates & ~view->leaders & ~leader;

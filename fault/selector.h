@@ -21,7 +21,7 @@
     X(ALL, "all")                                                                                  \
     X(REST, "rest")
 #define SELECT_ENUM(name, word) SELECT_##name,
-enum selector_word { SELECT_LIST(SELECT_ENUM) SELECT_COUNT };
+enum selector_word { SELECT_LIST(SELECT_ENUM) SELECT_ACTOR, SELECT_COUNT };
 #undef SELECT_ENUM
 #define SELECT_BIT(name) (1u << SELECT_##name)
 
@@ -35,7 +35,9 @@ enum selector_word { SELECT_LIST(SELECT_ENUM) SELECT_COUNT };
  *   minority   floor((n-1)/2) of the n voters at random, dead or alive; majority: floor(n/2)+1
  *   all        every peer
  *   rest       the peers that no earlier group of the command names; before >, the peers that are
- *              not named after it */
+ *              not named after it
+ *   actor      the peer whose event has ended the last `await`. Only plans have one, so lists of
+ *              words omit it */
 struct selector {
     uint32_t words; /* one bit per enum selector_word; the SELECT_SET bit is never set */
     peer_set peers; /* the peers given by number */
@@ -47,6 +49,7 @@ struct cluster_view {
     /* the leader's configuration. Without a leader, the newest one of a running peer */
     struct configuration configuration;
     uint32_t leader; /* the live leader with the highest term, or 0 if there is none */
+    uint32_t actor;  /* see struct event_watch */
     peer_set candidates, alive;
     peer_set leaders; /* live peers that think they are the leader */
     peer_set paused;

@@ -202,7 +202,9 @@ static bool has_working_leader(const struct world *world, uint32_t id, uint64_t 
 
     struct peer_status leader = machine_status(&world->machines[world->elected_peer]);
     bool is_member = peer_in(configuration_members(&leader.configuration), id);
-    return leader.role == LEADER && leader.term >= term && is_member &&
+    bool may_be_disrupted =
+        leader.configuration.index != 0 && term > leader.term; /* by a removed peer */
+    return leader.role == LEADER && !may_be_disrupted && is_member &&
            quorum_is_met(&leader.configuration, running);
 }
 

@@ -1,64 +1,12 @@
 /* sim/random_plan.c - generates a random plan from a seed. */
 #include "sim/random_plan.h"
 
-#include "base/rng.h"
-#include "base/text.h"
+#include "sim/plan_generator.h"
 
-#include "base/configuration.h"
 #include <stdarg.h>
 #include <stdio.h>
 
-/* All actions, and their relative frequency in the plans that use them. */
-#define ACTION_LIST(X)                                                                             \
-    X(KILL, 6)                                                                                     \
-    X(KILL_AT, 6)                                                                                  \
-    X(POWER_CUT, 1)                                                                                \
-    X(PAUSE, 5)                                                                                    \
-    X(PARTITION, 6)                                                                                \
-    X(ISOLATE, 5)                                                                                  \
-    X(CUT, 6)                                                                                      \
-    X(LINKS, 4)                                                                                    \
-    X(LATE_REPLIES, 4)                                                                             \
-    X(TIMEOUT, 5)                                                                                  \
-    X(SLOW_DISK, 3)                                                                                \
-    X(FAIL_DISK, 2)                                                                                \
-    X(SKEW, 1)                                                                                     \
-    X(RESTART, 8)                                                                                  \
-    X(RESUME, 5)                                                                                   \
-    X(REPAIR_DISKS, 3)                                                                             \
-    X(HEAL, 5)
-#define ACTION_ENUM(name, weight) ACTION_##name,
-enum action { ACTION_LIST(ACTION_ENUM) ACTION_COUNT };
 static const uint32_t weights[] = { ACTION_LIST(ROW_VALUE) };
-
-struct plan_generator {
-    struct rng rng;
-    FILE *file;
-    struct node_traits traits; /* zero for Ringside's own Raft */
-    uint32_t peers;
-    uint32_t weight[ACTION_COUNT]; /* frequency of each action, or 0 if the plan does not use it */
-    uint64_t at_ms, end_ms, gap_ms, stable_ms;
-    bool uses_ranks;
-    uint32_t log_limit; /* in bytes, or 0 for the default */
-    uint32_t load_rate; /* operations per second */
-    /* the default link faults; an action can override them on some links */
-    uint32_t loss, dup, reorder, corrupt; /* percent */
-    uint32_t delay_ms;
-};
-
-static uint32_t random_between(struct plan_generator *plan, uint32_t low, uint32_t high)
-{
-    return (uint32_t)rng_range(&plan->rng, low, high);
-}
-
-/* Return a random element of an array. Use at most one PICK(), random_between() or chance() per
- * argument list: the order of evaluation depends on the compiler, which would break (RP1). */
-#define PICK(plan, array) ((array)[random_between(plan, 0, COUNT(array) - 1)])
-
-static bool chance(struct plan_generator *plan, uint32_t percent)
-{
-    return random_between(plan, 1, 100) <= percent;
-}
 
 /* ---- selectors ---- */
 
@@ -131,7 +79,7 @@ static void print_link_rule(struct plan_generator *plan, const char *links)
     print_line(plan, "%son %s", text, links);
 }
 
-static void print_network(struct plan_generator *plan)
+void generator_print_network(struct plan_generator *plan)
 {
     if (plan->loss + plan->delay_ms + plan->dup + plan->reorder + plan->corrupt > 0)
         print_link_rule(plan, "all");
@@ -253,7 +201,7 @@ static void print_skew(struct plan_generator *plan)
 {
     char name[16];
     random_target(plan, name, sizeof(name));
-    uint32_t percent = random_between(plan, 1, 40);
+    uint32_t percent = random_between(plan, 1, has_leases(plan) ? LEASE_DRIFT_PERCENT : 40);
     print_line(plan, "skew %c%u%% on %s", chance(plan, 50) ? '+' : '-', percent, name);
 }
 
@@ -282,13 +230,13 @@ static void print_action(struct plan_generator *plan, enum action action)
         print_line(plan, "fail-disk off");
         print_line(plan, "slow-disk 0ms");
         break;
-    default: print_line(plan, "heal"); print_network(plan);
+    default: print_line(plan, "heal"); generator_print_network(plan);
     }
 }
 
 /* ---- the plan ---- */
 
-static void choose_settings(struct plan_generator *plan)
+void generator_choose_settings(struct plan_generator *plan)
 {
     static const uint32_t sizes[] = { 1, 2, 3, 3, 3, 3, 3, 4, 4, 5, 5, 5, 5, 6, 7, 8, 9 };
     static const uint32_t gaps_ms[] = { 20, 60, 150, 400, 1200 };
@@ -308,7 +256,7 @@ static void choose_settings(struct plan_generator *plan)
     }
 }
 
-static void print_load(struct plan_generator *plan)
+void generator_print_load(struct plan_generator *plan)
 {
     static const char *const ops[] = { "put+get", "put+get+append", "get+append",
                                        "put+get+del+append+cas", "put+get+cas" };
@@ -325,18 +273,26 @@ static void print_load(struct plan_generator *plan)
             clients);
 }
 
-static void print_faults(struct plan_generator *plan)
+void generator_print_action(struct plan_generator *plan)
 {
     uint32_t sum = 0;
     for (uint32_t i = 0; i < ACTION_COUNT; i++) sum += plan->weight[i];
-    print_network(plan);
-    for (;;) {
-        plan->at_ms += random_between(plan, 1, 2 * (uint32_t)plan->gap_ms);
-        if (plan->at_ms >= plan->end_ms) return;
-        uint32_t at = random_between(plan, 0, sum - 1), action = 0;
-        while (at >= plan->weight[action]) at -= plan->weight[action++];
-        print_action(plan, (enum action)action);
-    }
+
+    uint32_t at = random_between(plan, 0, sum - 1), action = 0;
+    while (at >= plan->weight[action]) at -= plan->weight[action++];
+    print_action(plan, (enum action)action);
+}
+
+bool generator_advance(struct plan_generator *plan)
+{
+    plan->at_ms += random_between(plan, 1, 2 * (uint32_t)plan->gap_ms);
+    return plan->at_ms < plan->end_ms;
+}
+
+static void print_faults(struct plan_generator *plan)
+{
+    generator_print_network(plan);
+    while (generator_advance(plan)) generator_print_action(plan);
 }
 
 /* Disable some peers permanently, each in one of four ways. The remaining peers are a majority.
@@ -420,7 +376,7 @@ static void print_end(struct plan_generator *plan)
 
 /* Requested snapshots keep no entries. If a follower's delay also keeps changing, they race with
  * the append requests that are still in flight. This has its own stream of random numbers. */
-static void print_snapshot_races(struct plan_generator plan, uint64_t seed)
+void generator_print_snapshot_races(struct plan_generator plan, uint64_t seed)
 {
     rng_seed(&plan.rng, seed, 7, 1);
     if (!chance(&plan, 12)) return;
@@ -437,14 +393,14 @@ static void print_snapshot_races(struct plan_generator plan, uint64_t seed)
 
 static void print_plan(struct plan_generator *plan, uint64_t seed)
 {
-    choose_settings(plan);
+    generator_choose_settings(plan);
     fprintf(plan->file, "cluster %u seed %llu preset %s", plan->peers, U(seed),
             chance(plan, 70) ? "fast" : "lab");
     if (chance(plan, 60)) plan->log_limit = random_between(plan, 100, 10000);
     if (plan->log_limit != 0) fprintf(plan->file, " log-limit %u", plan->log_limit);
     fputc('\n', plan->file);
-    print_load(plan);
-    print_snapshot_races(*plan, seed);
+    generator_print_load(plan);
+    generator_print_snapshot_races(*plan, seed);
     print_faults(plan);
     print_end(plan);
 }
@@ -615,7 +571,9 @@ static char *generate(uint64_t seed, const struct node_traits *traits,
 
 char *random_plan(uint64_t seed)
 {
-    return generate(seed, &(struct node_traits){ 0 }, print_plan);
+    bool is_paper = seed / 10 % 2 == 0;
+    return generate(seed, &(struct node_traits){ 0 },
+                    is_paper ? print_plan : generator_print_thesis_plan);
 }
 
 char *random_plan_for_user_nodes(uint64_t seed, const struct node_traits *traits)

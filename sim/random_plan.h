@@ -13,7 +13,10 @@
  * plan has two phases. In the safety phase, any fault can occur. In the liveness phase, a majority
  * of the peers are healed, and the remaining peers' faults become permanent. The healed peers must
  * then elect a leader, commit and agree within a time limit. Between the phases, some plans
- * require a follower to catch up over slow links under load, and all logs to stay short. */
+ * require a follower to catch up over slow links under load, and all logs to stay short.
+ *
+ * Seeds 0..9 run the paper's Raft, seeds 10..19 add the thesis (sim/random_thesis_plan.c), and so
+ * on. */
 #ifndef SIM_RANDOM_PLAN_H
 #define SIM_RANDOM_PLAN_H
 

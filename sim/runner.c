@@ -147,7 +147,7 @@ static void open_run(const struct runner_config *config, const struct plan *plan
 static void run_until(uint64_t plan_ns)
 {
     uint64_t watch_ns = interpreter_watch_leader(run.interpreter);
-    while (watch_ns < plan_ns && !run.world.oracle.violated) {
+    while (watch_ns < plan_ns && !world_is_halted(&run.world)) {
         sim_backend_run(&run.backend, watch_ns);
         watch_ns = interpreter_watch_leader(run.interpreter);
     }

@@ -2,6 +2,8 @@
  * Hildebrandt 2002), and then tries small changes one by one. */
 #include "sim/shrink.h"
 
+#include "base/preset.h"
+
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -81,8 +83,8 @@ static bool needs_progress(const struct step *step)
     if (step->kind == STEP_COMMAND) return verb_is_operation(step->command->verb);
     return step->expect == EXPECT_ONE_LEADER || step->expect == EXPECT_COMMIT ||
            step->expect == EXPECT_VALUE || step->expect == EXPECT_SNAPSHOTS ||
-           step->expect == EXPECT_LOGS_EQUAL || step->expect == EXPECT_CAUGHT_UP ||
-           (step->expect == EXPECT_LEADER && step->number == 0);
+           step->expect == EXPECT_VOTERS || step->expect == EXPECT_LOGS_EQUAL ||
+           step->expect == EXPECT_CAUGHT_UP || (step->expect == EXPECT_LEADER && step->number == 0);
 }
 
 static bool waits_for_leader(const struct plan *plan)
@@ -175,6 +177,13 @@ static bool allows_progress(const struct shrink *shrink, const struct plan *plan
     return outcome.end == PLAN_DONE;
 }
 
+/* Return true if both plans have the settings that decide which faults Raft can tolerate. */
+static bool has_same_tolerance(const struct settings *a, const struct settings *b)
+{
+    return a->features.pre_vote == b->features.pre_vote &&
+           a->features.check_quorum == b->features.check_quorum && a->voters == b->voters;
+}
+
 /* Return true if a correct Raft implementation would pass `plan`, which has failed in the same way
  * as the original (SH2). */
 static bool is_real_failure(struct shrink *shrink, const struct plan *plan,
@@ -201,6 +210,8 @@ static bool is_real_failure(struct shrink *shrink, const struct plan *plan,
     /* removing faults never makes correct Raft fail a step that waits for progress, so only the
      * other steps matter */
     if (!needs_progress(shrink->failed_step)) return false;
+    if (!has_same_tolerance(&plan->settings, &shrink->original.settings)) return false;
+
     char *non_faults = print_non_faults(plan, outcome->line);
     bool same = strcmp(non_faults, shrink->non_faults) == 0;
     free(non_faults);
@@ -431,17 +442,23 @@ static void weaken_lines(struct shrink *shrink, bool only_link_faults)
     plan_free(&plan);
 }
 
+static peer_set set_without(peer_set set, uint32_t first, uint32_t count)
+{
+    return (set & peers_up_to(first - 1)) | ((set & ~peers_up_to(first + count - 1)) >> count);
+}
+
 /* Remove `count` peers, starting at peer `first`, and renumber the peers after them. */
 static void remove_peers(struct plan *plan, uint32_t first, uint32_t count)
 {
-    peer_set before = peers_up_to(first - 1);
     plan->peers -= count;
+    plan->settings.voters =
+        peer_count(set_without(peers_up_to(plan->settings.voters), first, count));
+
     for (size_t i = 0; i < plan->count; i++) {
         struct command *command = command_of(&plan->steps[i]);
-        for (uint32_t group = 0; command != NULL && group < command->groups; group++) {
-            peer_set *set = &command->group[group].peers;
-            *set = (*set & before) | ((*set & ~peers_up_to(first + count - 1)) >> count);
-        }
+        plan->steps[i].peers = set_without(plan->steps[i].peers, first, count);
+        for (uint32_t group = 0; command != NULL && group < command->groups; group++)
+            command->group[group].peers = set_without(command->group[group].peers, first, count);
     }
 }
 
@@ -472,16 +489,38 @@ static bool try_fewer_peers(struct shrink *shrink, uint32_t count)
     return improved;
 }
 
-/* Try fewer peers and the default log limit. */
+/* Give one setting its default. Return false if the number is out of range. */
+static bool reset_setting(struct plan *plan, uint32_t number)
+{
+    struct settings *settings = &plan->settings, preset = preset_settings(settings->preset);
+    switch (number) {
+    case 0: plan->log_limit = 0; return true;
+    case 1: settings->features.reads = preset.features.reads; return true;
+    case 2: settings->features.pre_vote = preset.features.pre_vote; return true;
+    case 3: settings->features.check_quorum = preset.features.check_quorum; return true;
+    case 4: settings->voters = 0; return true;
+    case 5:
+        settings->election_min_ns = preset.election_min_ns;
+        settings->election_max_ns = preset.election_max_ns;
+        settings->heartbeat_ns = preset.heartbeat_ns;
+        return true;
+    default: return false;
+    }
+}
+
+/* Try fewer peers and default settings. */
 static void simplify_cluster(struct shrink *shrink)
 {
-    struct plan plan;
     /* some bugs need an odd or an even number of peers, so also remove two at once */
     while (try_fewer_peers(shrink, 2) || try_fewer_peers(shrink, 1)) continue;
-    if (!parse_plan(shrink->text, &plan)) return;
-    plan.log_limit = 0;
-    try_plan(shrink, print_plan(&plan));
-    plan_free(&plan);
+
+    struct plan plan;
+    bool has_more = true;
+    for (uint32_t number = 0; has_more && parse_plan(shrink->text, &plan); number++) {
+        has_more = reset_setting(&plan, number);
+        if (has_more) try_plan(shrink, print_plan(&plan));
+        plan_free(&plan);
+    }
 }
 
 /* ---- the end of the plan ---- */

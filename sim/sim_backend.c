@@ -78,7 +78,8 @@ static void view(void *state, struct cluster_view *view)
 {
     const struct world *world = ((const struct sim_backend *)state)->world;
     *view = (struct cluster_view){ .slots = world->slots - world->spares,
-                                   .leader = world_leader(world) };
+                                   .leader = world_leader(world),
+                                   .actor = world->watch.actor };
     for (uint32_t id = 1; id <= world->slots; id++) {
         if (!world->machines[id].up) continue;
 
@@ -468,6 +469,7 @@ void sim_backend_open(struct sim_backend *backend, struct world *world, uint64_t
     memset(backend, 0, sizeof(*backend));
     /* get_crash is not needed, because a failed CHECK ends the whole run */
     backend->backend = (struct backend){ .state = backend,
+                                         .watch = &world->watch,
                                          .now = now,
                                          .execute = execute,
                                          .submit = submit,

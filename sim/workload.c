@@ -53,6 +53,7 @@ static void open_client(struct workload *workload, uint32_t index, uint64_t retr
         .new_session = new_session,
         .retry_ns = retry_ns,
         .has_user_nodes = nodes != NULL,
+        .spreads_reads = workload->world->config.raft.features.reads != READS_LOG,
         .can_repeat = nodes != NULL && virtual_nodes_traits(nodes)->can_retry,
     });
 }

@@ -30,9 +30,14 @@ uint64_t world_next_ns(const struct world *world)
     return next_ns;
 }
 
+bool world_is_halted(const struct world *world)
+{
+    return world->oracle.violated || event_watch_has_fired(&world->watch);
+}
+
 void world_run(struct world *world, uint64_t until_ns)
 {
-    while (!world->oracle.violated) {
+    while (!world_is_halted(world)) {
         uint64_t next_ns = world->clients.due_ns,
                  arrival_ns = delay_queue_due_ns(&world->network.queue);
         struct machine *turn = NULL;
@@ -50,7 +55,7 @@ void world_run(struct world *world, uint64_t until_ns)
         else if (turn != NULL) machine_run(turn);
         else world->clients.wake(world->clients.state);
     }
-    if (!world->oracle.violated) world->now_ns = MAX_OF(world->now_ns, until_ns);
+    if (!world_is_halted(world)) world->now_ns = MAX_OF(world->now_ns, until_ns);
 }
 
 void world_send(struct world *world, struct packet *packet)

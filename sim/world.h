@@ -21,7 +21,9 @@ void world_open(struct world *world, const struct peer_config *config, uint32_t 
 void world_close(struct world *world);
 /* Start all peers that are down, except the spares. */
 void world_start(struct world *world);
-/* Run the simulation until `until_ns`, or until the oracle finds a violation. */
+/* Return true if the oracle has found a violation, or the plan must react to an event. */
+bool world_is_halted(const struct world *world);
+/* Run the simulation until `until_ns`, or until it is halted. */
 void world_run(struct world *world, uint64_t until_ns);
 /* Return the time of the next event, or TIME_NEVER if there is none. */
 uint64_t world_next_ns(const struct world *world);

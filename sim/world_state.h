@@ -6,6 +6,7 @@
 
 #include "bugs/bug.h"
 #include "check/stall.h"
+#include "fault/event_watch.h"
 #include "node/external/virtual_nodes.h"
 #include "sim/counts.h"
 #include "sim/network.h"
@@ -49,6 +50,7 @@ struct world {
     struct network network;
     struct machine *machines; /* by id */
     uint64_t counts[COUNT_ALL];
+    struct event_watch watch;
     struct world_clients clients;
     struct world_observer observer;
 };
@@ -56,6 +58,7 @@ struct world {
 static inline void world_publish_event(struct world *world, struct trace_event *event)
 {
     event->time_ns = world->now_ns;
+    if (world->watch.is_waiting) event_watch_see(&world->watch, event);
     count_events(world->counts, event->kind, trace_weight(event));
     if (world->observer.each_event != NULL)
         world->observer.each_event(world->observer.context, event);

@@ -44,6 +44,7 @@ struct verdict {
 
 struct backend {
     void *state;
+    struct event_watch *watch; /* the backend passes all events to it */
     /* Return the time on the plan's clock, in ns. It is monotonic, and keeps running while the
      * cluster clock is stopped. Otherwise, `wait 1s` after `rate 0` would never finish. */
     uint64_t (*now)(void *state);

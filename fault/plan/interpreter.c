@@ -473,6 +473,23 @@ static bool run_say(struct interpreter *run, const struct step *step)
     return true;
 }
 
+static bool run_await(struct interpreter *run, const struct step *step)
+{
+    struct event_watch *watch = run->backend->watch;
+    if (!watch->is_waiting)
+        *watch = (struct event_watch){ .is_waiting = true, .awaited = step->awaited };
+    if (watch->actor == PEER_NONE && !has_reached(run, run->step_start_ns + step->within_ns)) {
+        poll_again_soon(run);
+        return false;
+    }
+
+    char outcome[32] = "no such event";
+    if (watch->actor != PEER_NONE) snprintf(outcome, sizeof(outcome), "peer %u", watch->actor);
+    interpreter_comment_step(run, step, outcome);
+    watch->is_waiting = false;
+    return true;
+}
+
 /* Execute a step. Return false if it has to wait. */
 static bool run_step(struct interpreter *run, const struct step *step)
 {
@@ -501,6 +518,7 @@ static bool run_step(struct interpreter *run, const struct step *step)
         else is_done = has_reached(run, run->step_start_ns + step->time_ns);
         break;
     case STEP_EXPECT: is_done = run_expect(run, step); break;
+    case STEP_AWAIT: is_done = run_await(run, step); break;
     case STEP_SAY: is_done = run_say(run, step); break;
     case STEP_WITH: break; /* the backend has read it together with its `say` */
     case STEP_REPEAT: run_repeat(run); break;

@@ -280,6 +280,15 @@ static void parse_wait(struct parser *parser, struct step *step)
     }
 }
 
+static void parse_await(struct parser *parser, struct step *step)
+{
+    struct line_parser *line = &parser->line;
+    step->awaited = (enum awaited)line_one_of(line, "an event", awaited_words, AWAITED_COUNT);
+
+    if (!line_accept(line, "within")) line_expected(line, "'within' and a time");
+    step->within_ns = line_time(line, "a time", 1);
+}
+
 static void parse_expect(struct parser *parser, struct step *step)
 {
     parse_expectation(&parser->line, known_peers(parser), false, step);
@@ -366,10 +375,10 @@ static void parse_command(struct parser *parser, struct step *step)
 static void parse_statement(struct parser *parser, bool after_at)
 {
     static void (*const parsers[])(struct parser *, struct step *) = {
-        [STEP_CLUSTER] = parse_cluster, [STEP_AT] = parse_at,         [STEP_EVERY] = parse_every,
-        [STEP_WAIT] = parse_wait,       [STEP_EXPECT] = parse_expect, [STEP_SAY] = parse_say,
-        [STEP_REPEAT] = parse_repeat,   [STEP_END] = parse_end,       [STEP_WITH] = parse_with,
-        [STEP_COMMAND] = parse_command,
+        [STEP_CLUSTER] = parse_cluster, [STEP_AT] = parse_at,           [STEP_EVERY] = parse_every,
+        [STEP_WAIT] = parse_wait,       [STEP_EXPECT] = parse_expect,   [STEP_SAY] = parse_say,
+        [STEP_REPEAT] = parse_repeat,   [STEP_END] = parse_end,         [STEP_WITH] = parse_with,
+        [STEP_AWAIT] = parse_await,     [STEP_COMMAND] = parse_command,
     };
     struct line_parser *line = &parser->line;
     struct step step = { .kind = 0 };

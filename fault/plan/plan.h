@@ -28,6 +28,7 @@
 #include "base/raft_types.h"
 #include "base/settings.h"
 #include "fault/command.h"
+#include "fault/event_watch.h"
 #include "fault/plan/pane.h"
 
 /* STATEMENT(name, word, arguments, help): the words that can start a line, other than verbs */
@@ -45,6 +46,8 @@
       "run the verb immediately, then repeat it every TIME, while the next lines run")             \
     X(WAIT, "wait", "TIME | EXPECTATION [within TIME]",                                            \
       "continue after TIME, or when the expectation is met (fails after 30s)")                     \
+    X(AWAIT, "await", "EVENT within TIME",                                                         \
+      "continue right after the next such event, or else after TIME; `actor` then names its peer") \
     X(EXPECT, "expect", "EXPECTATION [within TIME | for TIME]",                                    \
       "fail unless EXPECTATION is met: now, at some point within TIME, or throughout TIME")        \
     X(SAY, "say", "TEXT [on PANE]", "show TEXT to the user, and open a pane of the dashboard")     \
@@ -153,6 +156,7 @@ struct step {
     /* how long the expectation, or `no_answer`, must hold; 0 if the line has no `for` */
     uint64_t for_ns;
     enum expectation expect; /* for EXPECT and WAIT: the expectation to check */
+    enum awaited awaited;    /* for AWAIT, which also uses within_ns */
     /* for REPEAT, the index of the matching END, and vice versa */
     uint32_t match;
     /* For REPEAT, the number of rounds. For an expectation, its argument N or PEER; with

@@ -83,6 +83,10 @@ static void out_step(struct out *out, const struct step *step)
         if (step->time_ns > 0) out_time(out, step->time_ns);
         else out_expectation(out, step);
         break;
+    case STEP_AWAIT:
+        out_add(out, "await %s within ", awaited_words[step->awaited]);
+        out_time(out, step->within_ns);
+        break;
     case STEP_EXPECT:
         out_add(out, "expect ");
         out_expectation(out, step);

@@ -244,8 +244,8 @@ static void send_first_time(struct client *client, struct slot *slot, enum opera
 {
     const struct client_config *config = &client->config;
     bool is_load = config->self != 0 && slot->only_peer == 0;
-    slot->is_spread =
-        config->has_user_nodes && is_load && op == OPERATION_GET && client->reads++ % 2 == 0;
+    slot->is_spread = (config->has_user_nodes || config->spreads_reads) && is_load &&
+                      op == OPERATION_GET && client->reads++ % 2 == 0;
 
     uint32_t peer = (config->self + client->reads / 2) % config->peers + 1;
     slot->is_spread &= !peer_in(client->retired, peer);

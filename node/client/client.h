@@ -58,6 +58,7 @@ struct client_config {
     uint64_t (*new_session)(void *net_state); /* return another such ID (CL8) */
     uint64_t retry_ns;   /* how long to wait for a reply before trying another peer */
     bool has_user_nodes; /* true if each peer runs a user's node (CL6) */
+    bool spreads_reads;  /* true to send reads to followers even without users' nodes (CL9) */
     /* true if the user's nodes deduplicate commands; see client_allow_repeats() */
     bool can_repeat;
 };

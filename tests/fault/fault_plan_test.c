@@ -214,7 +214,8 @@ static void each_step_can_be_printed(void **unused)
     "propose, put, get, del, append, cas, load"
 #define VERB_EXPECTED "expected a verb (" VERB_WORDS ")"
 #define STATEMENT_EXPECTED                                                                         \
-    "expected a verb or statement (at, every, wait, expect, say, with, repeat, end, " VERB_WORDS ")"
+    "expected a verb or statement (at, every, wait, await, expect, say, with, repeat, "            \
+    "end, " VERB_WORDS ")"
 #define EXPECTATION_EXPECTED                                                                       \
     "expected an expectation (leader, one leader, no leader, candidate, dead, voters, logs "       \
     "equal, caught "                                                                               \

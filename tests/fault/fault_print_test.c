@@ -210,6 +210,15 @@ static struct settings random_settings(struct rng *rng, uint32_t peers)
     return settings;
 }
 
+static void random_outcome(struct rng *rng, struct step *step)
+{
+    step->no_answer = verb_is_operation(step->command->verb) && below(rng, 2);
+    if (command_awaits_change(step->command))
+        step->outcomes =
+            (uint32_t[]){ 0, OUTCOMES_REFUSAL, OUTCOMES_FAILURE, 1u << CHANGE_BUSY }[below(rng, 4)];
+    if (step->no_answer) step->for_ns = below(rng, 2) ? 0 : number(rng, 1, TIME_MAX_NS);
+}
+
 /* Create a random plan. The caller frees its steps, commands and text. */
 static struct plan random_plan(struct rng *rng)
 {
@@ -237,17 +246,15 @@ static struct plan random_plan(struct rng *rng)
         }
         switch (step->kind) {
         case STEP_CLUSTER: break; /* the `cluster` line is not a step */
-        case STEP_COMMAND:
-            step->no_answer = verb_is_operation(step->command->verb) && below(rng, 2);
-            if (command_awaits_change(step->command))
-                step->outcomes = (uint32_t[]){ 0, OUTCOMES_REFUSAL, OUTCOMES_FAILURE,
-                                               1u << CHANGE_BUSY }[below(rng, 4)];
-            if (step->no_answer) step->for_ns = below(rng, 2) ? 0 : number(rng, 1, TIME_MAX_NS);
-            break;
+        case STEP_COMMAND: random_outcome(rng, step); break;
         case STEP_AT: step->time_ns = last[depth] = number(rng, last[depth], TIME_MAX_NS); break;
         case STEP_EVERY:
             step->time_ns = number(rng, EVERY_MIN_NS, TIME_MAX_NS);
             step->until_ns = below(rng, 2) ? TIME_NEVER : number(rng, 0, TIME_MAX_NS);
+            break;
+        case STEP_AWAIT:
+            step->awaited = (enum awaited)below(rng, AWAITED_COUNT);
+            step->within_ns = number(rng, 1, TIME_MAX_NS);
             break;
         case STEP_WAIT:
         case STEP_EXPECT:

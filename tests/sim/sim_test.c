@@ -268,10 +268,31 @@ static void random_plans_use_every_verb(void **state)
 static void random_plans_contain_every_kind_of_fault(void **state)
 {
     UNUSED(state);
-    static const char *const words[] = { "preset fast", "preset lab", "power-cut", "partition",
-                                         "cut ",        "isolate",    "skew",      "enospc",
-                                         "before-send", "after-send", "> 1",       "cas",
-                                         "heal cuts" };
+    static const char *const words[] = { "preset fast",
+                                         "preset lab",
+                                         "power-cut",
+                                         "partition",
+                                         "cut ",
+                                         "isolate",
+                                         "skew",
+                                         "enospc",
+                                         "before-send",
+                                         "after-send",
+                                         "> 1",
+                                         "cas",
+                                         "heal cuts",
+                                         "reads lease",
+                                         "reads index",
+                                         "pre-vote on",
+                                         "check-quorum off",
+                                         "ms heartbeat",
+                                         "as learner",
+                                         "demote",
+                                         "transfer",
+                                         "await configuration",
+                                         "await timeout-now",
+                                         "await install",
+                                         "expect voters" };
     uint32_t sizes = 0, seen = 0;
     for (uint64_t seed = 1; seed <= 200; seed++) {
         char *text = random_plan(seed), *again = random_plan(seed);

@@ -137,6 +137,19 @@ static void verdict_names_a_slow_clock(void **state)
     }
 }
 
+static void await_continues_in_the_turn_of_its_event(void **state)
+{
+    struct sim_outcome outcome;
+    UNUSED(state);
+    simulate_plan(&(struct runner_config){ 0 },
+                  "cluster 3\ntimeout 2\nawait election within 1s\nkill actor\nexpect dead 2\n"
+                  "expect commits < 1\nawait install within 1s\nkill actor\nput a 1\n",
+                  NULL, &outcome);
+
+    assert_string_equal(outcome.failure, "");
+    assert_int_equal(outcome.counts[COUNT_KILLS], 1);
+}
+
 static const struct claim_row {
     const char *name;
     struct frame basis;       /* the message that justifies the claim */
@@ -187,6 +200,7 @@ int main(void)
 {
     GROUP_ROWS(rows, name, only_the_mistake_breaks_the_rule);
     GROUP_ROWS(claims, name, claim_needs_a_message_of_its_term);
+    GROUP_TEST(await_continues_in_the_turn_of_its_event);
     GROUP_TEST(verdict_names_a_slow_clock);
     return group_run("thesis_checks");
 }

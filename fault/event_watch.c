@@ -1,0 +1,14 @@
+/* fault/event_watch.c - recognizes the event that a plan awaits. */
+#include "fault/event_watch.h"
+
+#define AWAITED_KIND(kind, word) TRACE_##kind,
+static const enum trace_kind kinds[AWAITED_COUNT] = { AWAITED_LIST(AWAITED_KIND) };
+const char *const awaited_words[AWAITED_COUNT] = { AWAITED_LIST(ROW_VALUE) };
+
+void event_watch_see(struct event_watch *watch, const struct trace_event *event)
+{
+    if (!watch->is_waiting || watch->actor != PEER_NONE || event->self > PEER_MAX) return;
+
+    bool is_copy = event->kind == TRACE_CONFIGURED && event->extra != CONFIGURATION_PROPOSED;
+    if (event->kind == kinds[watch->awaited] && !is_copy) watch->actor = event->self;
+}

@@ -1,0 +1,38 @@
+/* fault/event_watch.h - lets a plan act right after an event, such as an election.
+ * Owns   the events that `await` accepts, and the peer that the selector `actor` names.
+ * Leaves the time limit to fault/plan/interpreter.h, and reporting events to its backends. */
+#ifndef FAULT_EVENT_WATCH_H
+#define FAULT_EVENT_WATCH_H
+
+#include "base/trace_event.h"
+
+/* X(kind of trace event, word) */
+#define AWAITED_LIST(X)                                                                            \
+    X(BECAME_PRE_CANDIDATE, "pre-candidacy")                                                       \
+    X(BECAME_CANDIDATE, "candidacy")                                                               \
+    X(VOTE_GRANTED, "vote")                                                                        \
+    X(BECAME_LEADER, "election")                                                                   \
+    X(STEPPED_DOWN, "step-down")                                                                   \
+    X(COMMITTED, "commit") X(TRUNCATED, "truncation") X(CONFIGURED, "configuration")               \
+        X(TIMEOUT_NOW_SENT, "timeout-now") X(SNAPSHOT_TAKEN, "snapshot")                           \
+            X(SNAPSHOT_INSTALLED, "install")
+#define AWAITED_ENUM(kind, word) AWAITED_##kind,
+enum awaited { AWAITED_LIST(AWAITED_ENUM) AWAITED_COUNT };
+#undef AWAITED_ENUM
+extern const char *const awaited_words[AWAITED_COUNT];
+
+struct event_watch {
+    bool is_waiting; /* true until the plan continues */
+    enum awaited awaited;
+    uint32_t actor; /* the peer of the first matching event, or 0 if there has been none */
+};
+
+/* Call this for each event of the cluster. */
+void event_watch_see(struct event_watch *watch, const struct trace_event *event);
+/* Return true if the event has occurred, and the plan has not continued yet. */
+static inline bool event_watch_has_fired(const struct event_watch *watch)
+{
+    return watch->is_waiting && watch->actor != PEER_NONE;
+}
+
+#endif
