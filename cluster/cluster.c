@@ -366,6 +366,7 @@ static err_t add_peer(struct cluster *cluster)
 
     siginfo_t info;
     err = cluster_fork_peer(cluster, id);
+    cluster_wake_all(cluster); /* the other processes open their links to the peer */
     return err == ERR_OK ? wait_for_peer(cluster, id, &info) : err;
 }
 

@@ -21,7 +21,7 @@
 #include "shm/region.h"
 #include <sys/types.h>
 
-/* The number of peers that a user can add in one run. Every peer polls the rings of all slots. */
+/* The number of peers that a user can add in one run. Each turn of a peer loops over all slots. */
 #define CLUSTER_SPARES 8u
 
 struct bug;

@@ -26,8 +26,8 @@ const struct expect_row expect_rows[EXPECT_COUNT] = {
 const char *const expect_on_help[EXPECT_COUNT] = {
     [EXPECT_LEADER] = "each of these peers leads or follows a leader (PEER)",
     [EXPECT_NO_LEADER] = "none of these peers leads or follows a leader",
-    [EXPECT_VOTERS] = "each of these peers uses these voters, committed or not; if its "
-                      "configuration is joint, name both sets",
+    [EXPECT_VOTERS] = ("each of these peers uses these voters, committed or not; if its "
+                       "configuration is joint, name both sets"),
     [EXPECT_TERM] = "the current term of each of these peers is N",
     [EXPECT_COMMIT] = "the commit index of each of these peers is at least N",
 };

@@ -27,6 +27,7 @@ struct link { /* the two rings that connect this endpoint to another one */
 struct ring_net {
     struct region *region;
     uint32_t self, peers, endpoints;
+    uint32_t linked_peers; /* the links to later slots are not open yet */
     int supervisor_eventfd;
     uint32_t next_sender; /* the sender whose ring is read next */
     struct link links[ENDPOINT_MAX];
@@ -53,6 +54,25 @@ static void set_rule(struct ring_net *net, struct link *link, const struct link_
     link->is_faultless = link_rule_is_faultless(&link->rule);
 }
 
+static void open_link(struct ring_net *net, uint32_t other)
+{
+    struct link *link = &net->links[other];
+    link->has_rings = region_has_ring(net->region, net->self, other);
+    if (!link->has_rings) return;
+
+    struct ring out = region_ring(net->region, net->self, other),
+                in = region_ring(net->region, other, net->self);
+    ring_writer_open(&link->writer, &out);
+    ring_reader_open(&link->reader, &in);
+    set_rule(net, link, &(struct link_rule){ 0 });
+}
+
+/* Open the links to peers 1..last. Those to spare slots stay closed, so that they use no memory. */
+static void open_peer_links(struct ring_net *net, uint32_t last)
+{
+    while (net->linked_peers < last) open_link(net, ++net->linked_peers);
+}
+
 struct ring_net *ring_net_open(struct region *region, uint32_t self, int supervisor_eventfd)
 {
     struct ring_net *net = xcalloc(1, sizeof(*net));
@@ -62,16 +82,12 @@ struct ring_net *ring_net_open(struct region *region, uint32_t self, int supervi
     net->endpoints = region_endpoint_count(region);
     net->supervisor_eventfd = supervisor_eventfd;
     net->traffic = (struct traffic){ .region = region, .self = self };
+
     for (uint32_t other = 0; other < net->endpoints; other++) {
-        struct link *link = &net->links[other];
-        link->has_rings = region_has_ring(region, self, other);
-        if (!link->has_rings) continue;
-        struct ring out = region_ring(region, self, other), in = region_ring(region, other, self);
-        ring_writer_open(&link->writer, &out);
-        ring_reader_open(&link->reader, &in);
-        set_rule(net, link, &(struct link_rule){ 0 });
-        link_state_init(&link->state, region_config(region)->seed, other, self);
+        link_state_init(&net->links[other].state, region_config(region)->seed, other, self);
+        if (!is_peer(net, other)) open_link(net, other);
     }
+    open_peer_links(net, region_used_slots(region));
     if (is_peer(net, self)) held_messages_open(&net->held, &net->traffic);
     return net;
 }
@@ -90,6 +106,7 @@ static void net_send(void *state, struct packet *packet)
     struct ring_net *net = state;
     uint32_t to = packet->frame.to;
     CHECK(to < net->endpoints);
+    if (is_peer(net, to)) open_peer_links(net, to);
     struct link *link = &net->links[to];
     CHECK(link->has_rings);
     void *record;
@@ -236,8 +253,10 @@ void ring_net_begin_turn(struct ring_net *net, uint64_t now_ns)
 {
     net->traffic.now_ns = MAX_OF(now_ns, net->traffic.now_ns);
     net->next_sender = (net->next_sender + 1) % net->endpoints;
+    if (net->linked_peers < net->peers) open_peer_links(net, region_used_slots(net->region));
     if (!is_peer(net, net->self)) return;
-    for (uint32_t from = 1; from <= net->peers; from++) {
+
+    for (uint32_t from = 1; from <= net->linked_peers; from++) {
         if (from == net->self) continue;
         struct link *link = &net->links[from];
         const struct latch *latch = region_link_rule(net->region, from, net->self);
