@@ -147,7 +147,7 @@ static void status_without_reports_has_unknown_numbers(void **state)
     ringside_up(&cluster, 1, (const char *[]){ "--node", SILENT_NODE, NULL });
 
     struct output status = RUN("status", cluster.name);
-    assert_contains(status.out, "running    ?     ?");
+    assert_contains(status.out, "running        ?     ?");
     assert_contains(status.out, "the nodes must report `term`, `role`,");
     assert_int_equal(ringside_down(&cluster), 0);
 }
