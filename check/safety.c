@@ -245,7 +245,9 @@ void safety_events_missed(struct safety *safety, uint32_t self)
 static void remember_clock(struct safety *safety, const struct trace_event *event)
 {
     const uint64_t bound_ppm = LEASE_DRIFT_PERCENT * (PPM / 100);
-    if (event->kind == TRACE_TIMEOUT_FORCED && safety->clock.state != CLOCK_SKEWED)
+    /* a peer in term 0 has no promise that a jump could end */
+    bool is_jump = event->kind == TRACE_TIMEOUT_FORCED && event->term > 0;
+    if (is_jump && safety->clock.state != CLOCK_SKEWED)
         safety->clock = (struct clock_finding){ .state = CLOCK_JUMPED, .peer = event->self };
     if (event->kind == TRACE_SKEWED && (event->a < PPM - bound_ppm || event->a > PPM + bound_ppm))
         safety->clock = (struct clock_finding){ CLOCK_SKEWED, event->other, (uint32_t)event->a };

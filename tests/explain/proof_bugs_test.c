@@ -1,12 +1,16 @@
 /* tests/explain/proof_bugs_test.c - `ringside bugs NAME --play` names the real cause of a
  * failure. */
 #include "bugs/bug.h"
+#include "tests/harness/files.h"
 #include "tests/harness/group.h"
 #include "tests/harness/sandbox.h"
 #include "tests/harness/stories.h"
 #include "viz/explain/proof_rules.h"
 #include "viz/explain/proof_steps.h"
 
+#include <glob.h>
+#include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
 
 /* The rule that each bug in the museum ignores. */
@@ -62,6 +66,22 @@ static const struct cause_row {
     { "failed-yet-committed", MUST_REPORT_UNKNOWN },
     { "read-while-replaying", MUST_READ_AFTER_COMMIT }, /* that commit starts the replay */
     { "followers-do-not-apply", MUST_APPLY_ALL },
+    { "pre-vote-clears-vote", MUST_KEEP_VOTE },
+    { "pre-vote-term-ignored", MUST_ADOPT_TERM },
+    { "pre-vote-is-contact", MUST_TIME_OUT },
+    { "learners-keep-leader", MUST_STEP_DOWN },
+    { "learner-never-votes", MUST_VOTE_AS_LEARNER },
+    { "overlapping-removals", MUST_CHANGE_ONE_AT_A_TIME },
+    { "change-before-own-commit", MUST_CHANGE_AFTER_COMMIT },
+    { "config-survives-truncation", MUST_UNDO_CONFIGURATION },
+    { "config-survives-snapshot", MUST_LOAD_CONFIGURATION },
+    { "removed-leader-counts", MUST_COUNT_ONLY_VOTERS },
+    { "joint-single-count", MUST_BOTH_MAJORITIES },
+    { "joint-left-early", MUST_COMMIT_JOINT },
+    { "read-quorum-too-small", MUST_READ_WITH_MAJORITY },
+    { "lease-by-timer", MUST_EXPIRE_LEASE },
+    { "restart-forgets-lease", MUST_KEEP_PROMISE },
+    { "lease-during-transfer", MUST_GIVE_UP_LEASE },
 };
 
 static void explanation_blames_the_ignored_rule(void **state)
@@ -134,6 +154,57 @@ static void explanation_names_the_cause(void **state)
     if (strstr(text, row->wrong) != NULL) fail_msg("'%s' in:\n%s", row->wrong, text);
 }
 
+static const struct raft_rule *cause_in_file(const char *path)
+{
+    struct recording *recording = load_recording(path);
+    struct explanation steps;
+    assert_true(proof_explain(recording, &steps));
+    recording_free(recording);
+    return steps.cause;
+}
+
+/* `sim` stops at the first broken rule, while `bugs --play` continues to the harm. */
+static void bugs_of_the_thesis_are_explained_without_their_harm(void **state)
+{
+    UNUSED(state);
+    for (const struct cause_row *row = cause_rows; row < cause_rows + COUNT(cause_rows); row++) {
+        char plan[128];
+        if (bug_find(row->bug)->group < BUG_PRE_VOTE) continue;
+
+        snprintf(plan, sizeof(plan), "plans/bugs/%s.plan", row->bug);
+        RUN("sim", "--bug", row->bug, "--record", sandbox_path("a.rec"), plan);
+        if (cause_in_file(sandbox_path("a.rec")) != &raft_rules[row->rule])
+            fail_msg("%s has the wrong cause", row->bug);
+    }
+}
+
+static void slow_clock_is_blamed_instead_of_a_peer(void **state)
+{
+    UNUSED(state);
+    RUN("sim", "--record", sandbox_path("a.rec"), "plans/thesis/35-lease-and-slow-clock.plan");
+    assert_ptr_equal(cause_in_file(sandbox_path("a.rec")), &raft_rules[MUST_BOUND_DRIFT]);
+}
+
+/* Make each scenario fail at its end, although all of its peers are correct (PF2). */
+static void no_peer_is_blamed_in_a_scenario(void **state)
+{
+    UNUSED(state);
+    glob_t plans;
+    assert_int_equal(glob("plans/thesis/*.plan", 0, NULL, &plans), 0);
+
+    for (char **path = plans.gl_pathv; *path != NULL; path++) {
+        char *text = file_read_text(*path), *failing;
+        assert_true(asprintf(&failing, "%sexpect term 99\n", text) > 0);
+        int code =
+            RUN("sim", "--record", sandbox_path("a.rec"), sandbox_file("a.plan", failing)).code;
+        free(failing);
+        free(text);
+
+        if (code == 2 && cause_in_file(sandbox_path("a.rec")) != NULL) fail_msg("%s", *path);
+    }
+    globfree(&plans);
+}
+
 static void run_says_if_only_sim_shows_a_bug(void **state)
 {
     UNUSED(state);
@@ -146,7 +217,12 @@ static void run_says_if_only_sim_shows_a_bug(void **state)
 
 int main(void)
 {
-    const struct CMUnitTest fixed[] = { IN_SANDBOX(run_says_if_only_sim_shows_a_bug) };
+    const struct CMUnitTest fixed[] = {
+        IN_SANDBOX(run_says_if_only_sim_shows_a_bug),
+        IN_SANDBOX(bugs_of_the_thesis_are_explained_without_their_harm),
+        IN_SANDBOX(slow_clock_is_blamed_instead_of_a_peer),
+        IN_SANDBOX(no_peer_is_blamed_in_a_scenario),
+    };
     GROUP_TEST(every_bug_has_a_cause_row);
     GROUP_ROWS(cause_rows, bug, explanation_blames_the_ignored_rule);
     GROUP_ROWS(story_rows, phrases[0], explanation_names_the_cause);

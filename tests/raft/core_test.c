@@ -194,6 +194,7 @@ static void make(struct raft *raft, enum role role)
     log_append(&log, 3);
     start(raft, 1, 3, log, 1);
     if (role == FOLLOWER) return;
+    raft->config.features.pre_vote = role == PRE_CANDIDATE;
     turn_input(raft, INPUT_TIMEOUT_NOW, 0);
     turn_input(raft, INPUT_STORED, 2);
     if (role == LEADER) give_vote(raft, 2);
@@ -315,27 +316,50 @@ static void misuse_fails_a_check(void **state)
     assert_true(stops(row->act, &raft));
 }
 
+/* Switch on random features, and start work that is waiting for messages. */
+static void make_busy(struct raft *raft, struct rng *rng)
+{
+    enum read_mode reads = (enum read_mode)rng_range(rng, 0, READ_MODE_COUNT - 1);
+    raft->config.features.reads = reads;
+    raft->config.features.pre_vote |= rng_chance(rng, PPM / 2);
+    raft->config.features.check_quorum = reads == READS_LEASE || rng_chance(rng, PPM / 2);
+    if (reads != READS_LOG) turn_input(raft, INPUT_READ, 0);
+
+    if (raft->role == FOLLOWER && rng_chance(rng, PPM / 2)) { /* a learner, or not a member */
+        peer_set learners = rng_chance(rng, PPM / 2) ? peer_bit(1) : 0;
+        raft_load_configuration(raft, &(struct configuration){ .voters = peer_bit(2) | peer_bit(3),
+                                                               .learners = learners,
+                                                               .index = 2 });
+    }
+    if (raft->role != LEADER) return;
+
+    struct change_request change = { .kind = (uint32_t)rng_range(rng, 0, CHANGE_KIND_COUNT) };
+    change.peers = rng_range(rng, 0, 15);
+    turn_input(raft, INPUT_PROPOSE, 0);
+    turn_input(raft, INPUT_STORED, 3);
+    raft_step(raft, &(struct input){ .kind = INPUT_CHANGE, .change = &change }, &update);
+}
+
 /* A peer must ignore invalid values in unused fields of a message, because the host checks only
  * addresses and entries. */
 static void invalid_messages_do_not_stop_a_peer(void **state)
 {
     UNUSED(state);
-    static const uint8_t kinds[] = { MESSAGE_VOTE_REQUEST, MESSAGE_VOTE_REPLY, MESSAGE_APPEND_REPLY,
-                                     MESSAGE_APPEND_REQUEST, MESSAGE_TIMEOUT_NOW };
+    static const enum role roles[] = { FOLLOWER, PRE_CANDIDATE, CANDIDATE, LEADER };
     static const uint64_t numbers[] = { 0, 1, 2, 3, 4, 5, 6, 7, 1000, UINT64_MAX - 1, UINT64_MAX };
     struct rng rng;
     rng_seed(&rng, 9, 9, 9);
     uint64_t leaders = 0;
-    for (uint32_t round = 0; round < 3000; round++) {
+    for (uint32_t round = 0; round < 20000; round++) {
         struct raft raft;
-        make(&raft, (enum role)(round % (LEADER + 1)));
-        if (raft.role == LEADER) turn_input(&raft, INPUT_PROPOSE, 0);
+        make(&raft, roles[round % COUNT(roles)]);
+        make_busy(&raft, &rng);
         for (uint32_t i = 0; i < 8; i++) {
             uint64_t any[6];
             for (size_t k = 0; k < COUNT(any); k++)
                 any[k] = numbers[rng_range(&rng, 0, COUNT(numbers) - 1)];
             struct message message = {
-                .kind = kinds[rng_range(&rng, 0, COUNT(kinds) - 1)],
+                .kind = (uint8_t)rng_range(&rng, 0, MESSAGE_NODE - 1),
                 .from = (uint8_t)rng_range(&rng, 2, 3),
                 .to = 1,
                 .granted = rng_chance(&rng, PPM / 2),
@@ -344,6 +368,8 @@ static void invalid_messages_do_not_stop_a_peer(void **state)
                 .commit_index = any[2],
                 .match_index = any[3],
                 .conflict = { any[4], any[2] },
+                .offset = any[4],
+                .round = { raft.reads.started + any[0], any[3] },
             };
             struct input input = { .kind = INPUT_MESSAGE,
                                    .now_ns = raft.now_ns,

@@ -74,6 +74,65 @@ static void encoded_entries_decode_to_themselves(void **state)
     free(bytes);
 }
 
+static void every_kind_of_message_decodes_to_itself(void **state)
+{
+    UNUSED(state);
+    for (uint8_t kind = 0; message_is_raft(kind); kind++) {
+        bool is_snapshot = kind == MESSAGE_SNAPSHOT_REQUEST || kind == MESSAGE_SNAPSHOT_REPLY;
+        struct message sent = { .kind = kind,
+                                .from = FROM,
+                                .to = TO,
+                                .granted = true,
+                                .term = 7,
+                                .last = { 3, 40 },
+                                .commit_index = is_snapshot ? 0 : 38,
+                                .round = { UINT64_MAX - 1, 12 } };
+        struct message received;
+        struct packet packet, back;
+        size_t length;
+
+        packet_from_message(&sent, &packet);
+        uint8_t *bytes = encoded(&packet, &length);
+        assert_int_equal(wire_decode(bytes, length, FROM, TO, &scratch, &back), ERR_OK);
+        message_from_packet(&back, &received);
+
+        assert_int_equal(received.kind, kind);
+        assert_true(received.granted);
+        assert_int_equal(received.term, sent.term);
+        assert_int_equal(received.commit_index, sent.commit_index);
+        assert_memory_equal(&received.last, &sent.last, sizeof(sent.last));
+        assert_memory_equal(&received.round, &sent.round, sizeof(sent.round));
+
+        memset(bytes + offsetof(struct frame, term), 0xff, sizeof(sent.term));
+        seal(bytes, length);
+        assert_int_equal(wire_decode(bytes, length, FROM, TO, &scratch, &back), ERR_CORRUPT);
+        free(bytes);
+    }
+}
+
+static const struct configuration_row {
+    const char *name;
+    struct configuration configuration; /* bit N of each set stands for peer N */
+    err_t result;
+} configuration_rows[] = {
+    { "a joint configuration that demotes a voter", { 0x06, 0x0e, 0x08, 0 }, ERR_OK },
+    { "a configuration without voters", { .learners = 0x02 }, ERR_CORRUPT },
+    { "a voter that is also a learner", { .voters = 0x06, .learners = 0x02 }, ERR_CORRUPT },
+    { "a configuration with peer 0", { .voters = 0x03 }, ERR_CORRUPT },
+};
+
+static void configuration_is_validated(void **state)
+{
+    const struct configuration_row *row = *state;
+    struct entry entry = configuration_to_entry(&row->configuration, 5);
+    struct packet packet = append(&entry, 1), back;
+    size_t length;
+
+    uint8_t *bytes = encoded(&packet, &length);
+    assert_int_equal(wire_decode(bytes, length, FROM, TO, &scratch, &back), row->result);
+    free(bytes);
+}
+
 static void every_flipped_bit_is_detected(void **state)
 {
     UNUSED(state);
@@ -115,6 +174,9 @@ static const struct invalid_row {
     { "an entry with term 0", sizeof(struct frame), 8, 0 },
     { "an entry longer than the message", sizeof(struct frame) + 8, 4, UINT32_MAX },
     { "an entry of an unknown kind", sizeof(struct frame) + 12, 4, ENTRY_KIND_COUNT },
+    { "a configuration of the wrong size", sizeof(struct frame) + 12, 4, ENTRY_CONFIGURATION },
+    { "a pre-vote request with entries", offsetof(struct frame, kind), 1,
+      MESSAGE_PRE_VOTE_REQUEST },
 };
 
 static void invalid_message_is_refused(void **state)
@@ -133,6 +195,8 @@ static void invalid_message_is_refused(void **state)
 int main(void)
 {
     GROUP_TEST(encoded_entries_decode_to_themselves);
+    GROUP_TEST(every_kind_of_message_decodes_to_itself);
+    GROUP_ROWS(configuration_rows, name, configuration_is_validated);
     GROUP_TEST(every_flipped_bit_is_detected);
     GROUP_ROWS(invalid_rows, name, invalid_message_is_refused);
     return group_run("wire");

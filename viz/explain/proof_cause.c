@@ -27,18 +27,20 @@ uint64_t suspect_find_last(const struct suspect *now, uint32_t kind, uint32_t se
     return 0;
 }
 
-static bool has_failed(const struct suspect *now, enum failure_kind rule)
+bool suspect_has_failed(const struct suspect *now, enum failure_kind rule)
 {
     return recording_failure(now->recording) == rule || now->proof->ignored == rule;
 }
 
-/* Return true if the peer, a follower, resets its timer because of the message that it rejects. */
+/* Return true if the peer, a follower, resets its timer because of the message that it answers. */
 static bool resets_timer(const struct suspect *now)
 {
     struct trace_event event;
     uint32_t self = now->event->self;
     uint64_t at = suspect_find_last(now, TRACE_RECEIVED, self, 0, &event);
     if (at == 0 || now->state->peer[self].page.role != FOLLOWER) return false;
+    /* any other peer restarts an expired timer without an event */
+    if (!peer_in(now->state->peer[self].page.configuration.voters, self)) return false;
 
     /* another message of the same turn may have a right to reset the timer */
     struct suspect earlier = *now;
@@ -51,6 +53,7 @@ static bool resets_timer(const struct suspect *now)
     while (recording_event(now->recording, ++at, &event) && event.time_ns <= now->event->time_ns) {
         if (event.self != self) continue;
         if (event.kind == TRACE_RECEIVED || event.kind == TRACE_BECAME_FOLLOWER) break;
+        if (event.kind == TRACE_BECAME_PRE_CANDIDATE) break;
         if (event.kind == TRACE_TIMER_RESET) return true;
     }
     return false;
@@ -72,7 +75,7 @@ static const struct raft_rule *check_candidacy(const struct suspect *now)
     struct trace_event own, other;
     if (event->waited_ns == 0) return NULL;
 
-    bool is_neglected = has_failed(now, FAILURE_LEADER_STABILITY) &&
+    bool is_neglected = suspect_has_failed(now, FAILURE_LEADER_STABILITY) &&
                         suspect_find_last(now, TRACE_LEADER_KNOWN, event->self, 0, &own) != 0 &&
                         is_running_leader(now->state, own.other) &&
                         suspect_find_last(now, TRACE_SENT, own.other, event->self, &other) != 0 &&
@@ -124,11 +127,15 @@ static const struct raft_rule *check_vote(const struct suspect *now)
         first = earlier.other;
 
     if (first != 0 && first != vote->other &&
-        (has_failed(now, FAILURE_ONE_VOTE) || has_failed(now, FAILURE_ELECTION_SAFETY))) {
+        (suspect_has_failed(now, FAILURE_ONE_VOTE) ||
+         suspect_has_failed(now, FAILURE_ELECTION_SAFETY))) {
+        bool is_pre_candidate =
+            suspect_find_last(now, TRACE_BECAME_PRE_CANDIDATE, vote->self, 0, &earlier) != 0 &&
+            earlier.term == vote->term;
         out_add(now->out,
                 "peer %u votes for peer %u in term %llu, but has already voted for peer %u",
                 vote->self, vote->other, U(vote->term), first);
-        return &raft_rules[MUST_ONE_VOTE];
+        return &raft_rules[is_pre_candidate ? MUST_KEEP_VOTE : MUST_ONE_VOTE];
     }
 
     if (!find_candidacy(now, &earlier)) return NULL;
@@ -162,6 +169,15 @@ static const struct raft_rule *check_rejection(const struct suspect *now)
             event->self, event->other,
             event->kind == TRACE_APPEND_REJECTED_TERM ? "stale AppendEntries" : "RequestVote");
     return &raft_rules[MUST_RESET_TIMER];
+}
+
+static const struct raft_rule *check_pre_vote(const struct suspect *now)
+{
+    if (!resets_timer(now)) return NULL;
+
+    out_add(now->out, "peer %u grants peer %u a pre-vote, and resets its own election timer",
+            now->event->self, now->event->other);
+    return &raft_rules[MUST_TIME_OUT];
 }
 
 static const struct raft_rule *check_count(const struct suspect *now)
@@ -222,7 +238,8 @@ static const struct raft_rule *check_win(const struct suspect *now)
     out_add(now->out, "peer %u ", win->self);
     explanation_verb(now->out, win, 0);
     out_add(now->out, " with only %s votes", quorum_share(now->state, win->self, votes).text);
-    return &raft_rules[MUST_WIN_MAJORITY];
+    bool is_joint = configuration_is_joint(&now->state->peer[win->self].page.configuration);
+    return &raft_rules[is_joint ? MUST_BOTH_MAJORITIES : MUST_WIN_MAJORITY];
 }
 
 /* Return the last index that the peer has acknowledged since it last started or deleted entries, or
@@ -287,7 +304,8 @@ static const struct raft_rule *check_snapshot_ack(const struct suspect *now,
 {
     const struct status_page *page = &now->state->peer[ack->from].page;
     if (!page->knows_disk) return NULL; /* a user's node may report its snapshot late */
-    if (!has_failed(now, FAILURE_MATCH_INDEX) || page->last_index >= ack->prev_index) return NULL;
+    if (!suspect_has_failed(now, FAILURE_MATCH_INDEX) || page->last_index >= ack->prev_index)
+        return NULL;
 
     out_add(now->out, "peer %u acknowledges a snapshot up to entry %llu, but has not stored it",
             ack->from, U(ack->prev_index));
@@ -303,7 +321,8 @@ static const struct raft_rule *check_ack(const struct suspect *now)
     if (ack.kind != MESSAGE_APPEND_REPLY || message_event_last_index(&ack) < index) return NULL;
 
     /* if the leader commits at once, the checker reports the commit instead of the matchIndex */
-    if (!has_failed(now, FAILURE_MATCH_INDEX) && !has_failed(now, FAILURE_COMMIT_QUORUM))
+    if (!suspect_has_failed(now, FAILURE_MATCH_INDEX) &&
+        !suspect_has_failed(now, FAILURE_COMMIT_QUORUM))
         return NULL;
 
     uint64_t theirs = state_term_at(now->state, ack.from, index),
@@ -311,7 +330,7 @@ static const struct raft_rule *check_ack(const struct suspect *now)
     if (theirs == 0 || own == 0 || theirs == own || theirs > ack.term) return NULL;
 
     const struct raft_rule *rule = suspect_check_ack(now, &ack);
-    if (rule != NULL || !has_failed(now, FAILURE_MATCH_INDEX)) return rule;
+    if (rule != NULL || !suspect_has_failed(now, FAILURE_MATCH_INDEX)) return rule;
 
     out_add(now->out,
             "peer %u acknowledges leader %u's entry %llu, but has one of term %llu, not %llu",
@@ -404,6 +423,13 @@ static const struct raft_rule *check_read(const struct suspect *now)
         return &raft_rules[MUST_READ_AFTER_COMMIT];
     }
 
+    /* a leader with a lease may answer alone */
+    struct trace_event round;
+    bool has_used_lease =
+        suspect_find_last(now, TRACE_READS_CONFIRMED, now->event->self, 0, &round) != 0 &&
+        round.extra == READ_BY_LEASE;
+    if (has_used_lease) return NULL;
+
     if (!answers_alone(now)) return page->term < now->state->term ? NULL : check_data(now);
     out_add(now->out, "%sleader %u answers a read without using the log or contacting a majority",
             summary_is_stale_leader(now->state, now->event->self) ? "stale " : "",
@@ -416,6 +442,7 @@ static const struct raft_rule *check_read(const struct suspect *now)
 static const struct raft_rule *check(const struct suspect *now, bool is_last)
 {
     const struct raft_rule *rule = suspect_check_log(now);
+    if (rule == NULL) rule = suspect_check_thesis(now);
     if (rule != NULL) return rule;
 
     switch (now->event->kind) {
@@ -424,6 +451,7 @@ static const struct raft_rule *check(const struct suspect *now, bool is_last)
     case TRACE_VOTE_REJECTED_LOG:
     case TRACE_VOTE_REJECTED_VOTED:
     case TRACE_APPEND_REJECTED_TERM: return check_rejection(now);
+    case TRACE_PRE_VOTE_GRANTED: return check_pre_vote(now);
     case TRACE_VOTE_COUNTED: return check_count(now);
     case TRACE_BECAME_LEADER: return check_win(now);
     case TRACE_STARTED: return check_restart(now);
@@ -481,6 +509,11 @@ const struct raft_rule *proof_violated_rule(const struct violation *violation)
     switch (violation->reason) {
     case VIOLATION_TOO_FEW_VOTES: return &raft_rules[MUST_WIN_MAJORITY];
     case VIOLATION_APPLIES_UNCOMMITTED: return &raft_rules[MUST_APPLY_COMMITTED];
+    case VIOLATION_LEADS_WITHOUT_QUORUM: return &raft_rules[MUST_STEP_DOWN];
+    case VIOLATION_USES_DELETED_CONFIGURATION:
+    case VIOLATION_WRONG_CONFIGURATION: return &raft_rules[MUST_UNDO_CONFIGURATION];
+    case VIOLATION_SNAPSHOT_CONFIGURATION: return &raft_rules[MUST_LOAD_CONFIGURATION];
+    case VIOLATION_BREAKS_LEASE: return &raft_rules[MUST_KEEP_PROMISE];
     case VIOLATION_APPEND_REPEATED: return &raft_rules[MUST_EXECUTE_ONCE];
     default: break;
     }
@@ -514,6 +547,9 @@ const char *proof_risk(const struct violation *violation)
         [FAILURE_LEADER_APPEND_ONLY] = "A write that a client saw succeed could be lost.",
         [FAILURE_COMMIT_DURABILITY] = "A write that a client saw succeed could be lost.",
         [FAILURE_COMMIT_QUORUM] = "A later leader could lack the entry and overwrite it.",
+        [FAILURE_CONFIGURATION] = "Two majorities that don't overlap could both commit entries.",
+        [FAILURE_LEASE_SAFETY] = "The old leader could answer a read with stale data.",
+        [FAILURE_LEADER_WITHOUT_QUORUM] = "Its clients could wait forever.",
         [FAILURE_MATCH_INDEX] =
             "With a wrong matchIndex, a leader could commit too early or stall.",
     };

@@ -1,4 +1,4 @@
-/* viz/explain/proof_cause_internal.h - what proof_cause.c and proof_cause_log.c share. */
+/* viz/explain/proof_cause_internal.h - what the proof_cause files share. */
 #ifndef VIZ_MODEL_PROOF_CAUSE_INTERNAL_H
 #define VIZ_MODEL_PROOF_CAUSE_INTERNAL_H
 
@@ -24,11 +24,15 @@ struct suspect {
  * must mention that peer. Return its position, or 0. */
 uint64_t suspect_find_last(const struct suspect *now, uint32_t kind, uint32_t self, uint32_t other,
                            struct trace_event *event);
+/* Return true if the run has broken `rule`, at its end or on the way to the harm. */
+bool suspect_has_failed(const struct suspect *now, enum failure_kind rule);
 /* If `ack` confirms more entries than its request has verified, describe both messages. */
 const struct raft_rule *suspect_check_ack(const struct suspect *now,
                                           const struct message_event *ack);
 /* Check an event that changes a peer's log, commit index or snapshot. */
 const struct raft_rule *suspect_check_log(const struct suspect *now);
+/* Check an event against the rules for the features of the thesis. */
+const struct raft_rule *suspect_check_thesis(const struct suspect *now);
 /* Check the peer that stopped at a failed CHECK. The event is the failure. */
 const struct raft_rule *suspect_check_stop(const struct suspect *now);
 

@@ -143,7 +143,13 @@ static const struct raft_rule *check_commit(const struct suspect *now)
     if (commit->holders == 0 || state_has_quorum(now->state, commit->self, holders)) return NULL;
     out_add(now->out, "leader %u commits entry %llu, although it knows of only %s copies",
             commit->self, U(commit->index), quorum_share(now->state, commit->self, holders).text);
-    return &raft_rules[MUST_COMMIT_MAJORITY];
+
+    const struct configuration *used = &now->state->peer[commit->self].page.configuration;
+    uint32_t copies = peer_count(holders & used->voters);
+    bool has_counted_itself =
+        !peer_in(used->voters, commit->self) && copies + 1 == configuration_majority(used->voters);
+    if (configuration_is_joint(used)) return &raft_rules[MUST_BOTH_MAJORITIES];
+    return &raft_rules[has_counted_itself ? MUST_COUNT_ONLY_VOTERS : MUST_COMMIT_MAJORITY];
 }
 
 /* Get a request that may have moved the commit index. Return false if there is none, or if one of

@@ -213,6 +213,87 @@ const struct raft_rule raft_rules[MUST_COUNT] = {
         "a candidate that hears from the leader of its term becomes a follower, and ignores all "
         "votes that arrive later. It then cannot become a second leader (section 5.2).",
     },
+    [MUST_KEEP_VOTE] = {
+        "a pre-candidate keeps its vote (thesis, section 9.6).",
+        "a pre-vote changes no term, so the vote of that term still binds the peer. It votes "
+        "again only in a later term (thesis, section 9.6).",
+    },
+    [MUST_ADOPT_TERM] = {
+        "a peer adopts the higher term in a rejection (section 5.1).",
+        "a rejected pre-vote carries the voter's real term, and the pre-candidate adopts it. Its "
+        "next attempt is then for a term that it can win (thesis, section 9.6).",
+    },
+    [MUST_TIME_OUT] = {
+        "a pre-vote leaves the timer running (thesis, section 9.6).",
+        "a peer that grants a pre-vote changes no state and no timer. A pre-candidate that cannot"
+        " win then cannot delay the other peers (thesis, section 9.6).",
+    },
+    [MUST_STEP_DOWN] = {
+        "a leader steps down unless a majority of the voters replies (thesis, section 6.2).",
+        "check-quorum counts only voters, never learners. A leader that cannot commit steps down,"
+        " so its clients look for another one (thesis, section 6.2).",
+    },
+    [MUST_VOTE_AS_LEARNER] = {
+        "even a learner answers vote requests (thesis, section 4.1).",
+        "a peer votes regardless of its own configuration, because it may have missed its "
+        "promotion. The candidate decides which votes count (thesis, section 4.1).",
+    },
+    [MUST_CHANGE_ONE_AT_A_TIME] = {
+        "each change waits for the previous one (thesis, section 4.1).",
+        "a leader refuses a change until the previous one is committed. The majorities of all "
+        "configurations that are in use then overlap (thesis, section 4.1).",
+    },
+    [MUST_CHANGE_AFTER_COMMIT] = {
+        "a change waits for that commit (thesis, section 4.1, as corrected in 2015).",
+        "a new leader first commits an entry of its own term. A peer with a competing change from"
+        " an earlier term can then no longer win (thesis, section 4.1, as corrected in 2015).",
+    },
+    [MUST_UNDO_CONFIGURATION] = {
+        "a peer uses the latest configuration in its log (thesis, section 4.1).",
+        "a peer that deletes a configuration entry returns to the previous configuration. A "
+        "change that was never committed then leaves no trace (thesis, section 4.1).",
+    },
+    [MUST_LOAD_CONFIGURATION] = {
+        "the peer loads the snapshot's configuration (Figure 13).",
+        "a snapshot that replaces the log also replaces the configuration, even one with a higher"
+        " index (section 7, Figure 13).",
+    },
+    [MUST_COUNT_ONLY_VOTERS] = {
+        "a removed leader does not count itself (thesis, section 4.2.2).",
+        "a leader that is not a voter still replicates entries, but commits them only when a "
+        "majority of the voters has them (thesis, section 4.2.2).",
+    },
+    [MUST_BOTH_MAJORITIES] = {
+        "the old and the new voters each give a majority (section 6).",
+        "during a joint change, elections and commits need separate majorities of the old and the"
+        " new voters. Neither group can then decide alone (section 6).",
+    },
+    [MUST_COMMIT_JOINT] = {
+        "the final entry waits for that commit (section 6).",
+        "a leader, even a new one, first commits the joint entry. Only then are the old voters "
+        "unable to elect a leader on their own (section 6).",
+    },
+    [MUST_EXPIRE_LEASE] = {
+        "a lease ends before a follower can vote again (thesis, section 6.4.1).",
+        "a lease starts when a heartbeat is sent, and is shorter than the minimum election "
+        "timeout. The leader compares it with its clock for each read (thesis, section 6.4.1).",
+    },
+    [MUST_KEEP_PROMISE] = {
+        "a peer that may have renewed a lease waits for an election timeout (thesis, section "
+        "6.4.1).",
+        "a peer grants no vote or pre-vote for an election timeout after it has heard from the "
+        "leader, or has restarted. Any lease has ended by then (thesis, section 6.4.1).",
+    },
+    [MUST_GIVE_UP_LEASE] = {
+        "a transfer ends the lease (thesis, section 6.4.1).",
+        "a leader gives up its lease before it sends TimeoutNow, because the followers vote for "
+        "the target at once (thesis, section 6.4.1).",
+    },
+    [MUST_BOUND_DRIFT] = {
+        "leases are used only with accurate clocks (thesis, section 6.4.1).",
+        "a lease is safe only while the drift of all clocks is within a bound. ReadIndex needs no"
+        " clocks, and is always safe (thesis, section 6.4).",
+    },
 };
 
 static const char *find_general_remedy(const struct violation *violation)

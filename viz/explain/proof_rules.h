@@ -45,10 +45,26 @@ enum {
     MUST_INSTALL_FIRST,
     MUST_FINISH_TRANSFER,
     MUST_BE_CANDIDATE,
+    MUST_KEEP_VOTE,
+    MUST_ADOPT_TERM,
+    MUST_TIME_OUT,
+    MUST_STEP_DOWN,
+    MUST_VOTE_AS_LEARNER,
+    MUST_CHANGE_ONE_AT_A_TIME,
+    MUST_CHANGE_AFTER_COMMIT,
+    MUST_UNDO_CONFIGURATION,
+    MUST_LOAD_CONFIGURATION,
+    MUST_COUNT_ONLY_VOTERS,
+    MUST_BOTH_MAJORITIES,
+    MUST_COMMIT_JOINT,
+    MUST_EXPIRE_LEASE,
+    MUST_KEEP_PROMISE,
+    MUST_GIVE_UP_LEASE,
+    MUST_BOUND_DRIFT,
     MUST_COUNT
 };
 
-/* Both texts cite the paper. */
+/* Both texts cite the paper or the thesis. */
 struct raft_rule {
     const char *demand; /* completes "Raft requires that" */
     const char *remedy; /* completes "In correct Raft," */

@@ -76,7 +76,7 @@ static bool is_about_vote(const struct search *search, const struct trace_event 
 {
     return event->self == search->peer[0] && is_named(search->term, event->term) &&
            (event->kind == TRACE_VOTE_GRANTED || event->kind == TRACE_BECAME_CANDIDATE ||
-            event->kind == TRACE_TERM_SEEN ||
+            event->kind == TRACE_TERM_SEEN || event->kind == TRACE_BECAME_PRE_CANDIDATE ||
             (event->kind == TRACE_LEADER_KNOWN && is_rule(search, FAILURE_ONE_VOTE)));
 }
 
@@ -142,7 +142,7 @@ static void add_restart(struct search *search, uint64_t from, uint64_t to, uint6
 
 /* Add the vote that `count` counts at position `at`. It may be from another term. If the proof has
  * an earlier vote of that voter, also add the events between the two at which the voter may have
- * forgotten it: a restart, or the first message from the leader. */
+ * forgotten it: a restart, a pre-vote or the first message from the leader. */
 static void add_vote(struct search *search, uint64_t at, const struct trace_event *count)
 {
     struct trace_event event;
@@ -165,6 +165,7 @@ static void add_vote(struct search *search, uint64_t at, const struct trace_even
 
         uint64_t first = search->found[i];
         add_restart(search, first, at, count->other);
+        search_add_last(search, first, sent, TRACE_BECAME_PRE_CANDIDATE, count->other, 0);
         if (event.other != count->self && event.term == count->term)
             search_add_last(search, first, sent, TRACE_LEADER_KNOWN, count->other, event.other);
         return;
@@ -369,6 +370,9 @@ static bool find_proof(const struct recording *recording, const struct violation
 
     find_ignored_rule(recording, search.end, proof);
     search_ignored_rule(&search, proof);
+    if (proof->ignored != FAILURE_NONE)
+        search_thesis_rule(&search, proof->ignored, proof->ignored_at, PEER_NONE);
+    else search_thesis_rule(&search, violation_kind(violation), search.end, violation->peer);
 
     proof->end = search.end;
     proof->index = search.index;

@@ -1,4 +1,4 @@
-/* viz/model/proof_search_internal.h - what proof_search.c and proof_search_state.c share. */
+/* viz/model/proof_search_internal.h - what the proof_search files share. */
 #ifndef VIZ_MODEL_PROOF_SEARCH_INTERNAL_H
 #define VIZ_MODEL_PROOF_SEARCH_INTERNAL_H
 
@@ -42,5 +42,8 @@ void search_open_faults(struct search *search);
 /* A failed CHECK is about the state of one peer. Find the last change to each part of that state
  * since the peer's role began. If the peer is unknown, treat the failure like a failed plan. */
 void search_failed_check(struct search *search);
+/* If `rule` belongs to a feature of the thesis, add the events that have broken it at position
+ * `at`. `peer` is the peer at fault, or 0 if it is unknown. */
+void search_thesis_rule(struct search *search, enum failure_kind rule, uint64_t at, uint32_t peer);
 
 #endif

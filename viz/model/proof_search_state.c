@@ -110,6 +110,7 @@ static bool explains_plan(struct later_events *later, const struct trace_event *
         return is_first_of_peer && (later->kind[TRACE_DISK_RESUMED] & peer) == 0;
     case TRACE_TRUNCATED: return is_first_of_peer;
     case TRACE_BECAME_LEADER: return later->elections++ == 0;
+    case TRACE_QUORUM_LOST:
     case TRACE_STEPPED_DOWN: return is_first_of_peer && later->elections <= 1;
     case TRACE_PROPOSED: /* the last write may have gone to a stale leader */
         if (event->term <= later->write_term) return false;
@@ -117,6 +118,7 @@ static bool explains_plan(struct later_events *later, const struct trace_event *
         return true;
     case TRACE_INJECTED: /* a command such as `fail-disk off` ends a fault */
         return is_first && !command.is_off;
+    case TRACE_CONFIGURED:
     case TRACE_COMMITTED: return is_first;
     case TRACE_SNAPSHOT_SENDING: /* a transfer that has not ended */
         return is_first && is_stuck(later, peer_bit(event->other)) &&
@@ -124,6 +126,9 @@ static bool explains_plan(struct later_events *later, const struct trace_event *
     case TRACE_VOTE_REJECTED_VOTED: /* if votes are late, an undivided vote would also fail */
         return is_first_of_peer && later->elections == 0 && !later->are_votes_late;
     case TRACE_BECAME_CANDIDATE:
+    case TRACE_BECAME_PRE_CANDIDATE:
+    case TRACE_PRE_VOTE_GRANTED:
+    case TRACE_PRE_VOTE_REJECTED:
     case TRACE_VOTE_REJECTED_LOG: return is_first_of_peer && later->elections == 0;
     case TRACE_APPEND_REJECTED_SHORT:
         return is_first_of_peer && is_stuck(later, peer) &&
