@@ -30,7 +30,7 @@ seeds_needed() {
 }
 
 explore() { # exploration runs only the core, so it cannot find bugs in the event loop
-    "$ringside" bugs "$1" --code | grep -q '^wrong (bugs/wrong_rules.c' || { echo "not in the core"; return; }
+    "$ringside" bugs "$1" --code | grep -q '^wrong (bugs/wrong_.*rules.c' || { echo "not in the core"; return; }
     begun=$(now)
     out=$(timeout "$EXPLORE_S" "$ringside" explore --bug "$1" --drops 0 --depth 14 2>/dev/null)
     code=$?

@@ -3,6 +3,7 @@
 #include "sim/runner.h"
 #include "tests/harness/group.h"
 #include "tests/harness/long.h"
+#include "tests/harness/run_text.h"
 
 #include <glob.h>
 #include <stdio.h>
@@ -92,6 +93,32 @@ static void first_timeout_is_not_blamed_for_a_lease(void **state)
     assert_int_equal(outcome.violation.clock.state, CLOCKS_WITHIN_BOUND);
 }
 
+/* Peer 1 leads term 1, peer 2 follows it, peer 3 has heard nothing, and peer 4 is dead. */
+static const struct unmet_row {
+    const char *expectation, *observed;
+} unmet_rows[] = {
+    { "leader on 1 2 3", "peer 3 is a follower in term 0, and knows no leader" },
+    { "leader 2 on 2", "peer 2 is a follower in term 1, and follows 1" },
+    { "no leader on 1", "peer 1 is a leader in term 1" },
+    { "no leader on 3 4", "peer 4 is not running" },
+    { "term 1 on 2 3", "peer 3 is a follower in term 0" },
+    { "commit 1 on 1 3", "peer 3 has commit index 0" },
+    { "voters 1 2 on 1 3", "peer 3 uses voters 1 2 3" },
+};
+
+static void expectation_on_peers_can_fail(void **state)
+{
+    const struct unmet_row *row = *state;
+    struct sim_outcome outcome;
+    char plan[256];
+    snprintf(plan, sizeof(plan),
+             "cluster 4 voters 3 preset watch\nkill 4\nisolate 3\ntimeout 1\nremove 3\nexpect %s\n",
+             row->expectation);
+
+    simulate_plan(&(struct runner_config){ 0 }, plan, NULL, &outcome);
+    assert_string_equal(outcome.violation.detail, row->observed);
+}
+
 int main(void)
 {
     glob_t plans;
@@ -105,6 +132,7 @@ int main(void)
         if (strcmp(*path, SLOW_CLOCK) != 0) group_add(*path, scenario_passes, *path);
     GROUP_TEST(slow_clock_is_blamed_for_the_stale_read);
     GROUP_TEST(first_timeout_is_not_blamed_for_a_lease);
+    GROUP_ROWS(unmet_rows, expectation, expectation_on_peers_can_fail);
     GROUP_ROWS(bug_rows, bug, scenario_reveals_its_bug);
 
     int failed = group_run("thesis_plans");

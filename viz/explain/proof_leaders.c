@@ -134,8 +134,9 @@ static void describe_rival(struct out *out, const struct cluster_state *state, u
     }
 
     summary_name_peers(&(struct out){ names, sizeof(names), 0 }, voters);
-    out_add(out, "Risk: entry %llu is on %s peers, but peer %u could still win and overwrite it. ",
-            U(index), quorum_share(state, leader, copies).text, rival);
+    out_add(out,
+            "Risk: entry %llu is on %u of %u peers, but peer %u could still win and overwrite it. ",
+            U(index), peer_count(copies), state->slots, rival);
     out_add(out, "%s would vote for peer %u: ", names, rival);
     if (term > newest)
         out_add(out, "its log ends in a later term (%llu > %llu).", U(term), U(newest));

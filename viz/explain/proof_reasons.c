@@ -220,6 +220,8 @@ static void explain_append(const struct moment *now)
     uint64_t term = state_term_at(state, now->event->self, index);
     uint32_t rival = 0;
     if (term == 0) return;
+
+    peer_set holders = state_holders(state, index, term);
     for (uint32_t id = 1; id <= state->slots; id++) {
         uint64_t other = state_term_at(state, id, index);
         if (other != term && other != 0) rival = id;
@@ -229,9 +231,13 @@ static void explain_append(const struct moment *now)
         out_add(now->out, " It must store entry %llu on disk before it acknowledges it.", U(index));
     else if (now->event->kind == TRACE_APPENDED && breaks(now, FAILURE_LOG_MATCHING))
         out_add(now->out, " Its log must now equal the leader's up to entry %llu.", U(index));
+    else if (now->event->kind == TRACE_APPENDED &&
+             (holders & ~state_voters(state, now->event->self)) != 0)
+        out_add(now->out, " Entry %llu of term %llu is now in %u logs.", U(index), U(term),
+                peer_count(holders));
     else if (now->event->kind == TRACE_APPENDED)
         out_add(now->out, " Entry %llu of term %llu is now in %s logs.", U(index), U(term),
-                quorum_share(state, now->event->self, state_holders(state, index, term)).text);
+                quorum_share(state, now->event->self, holders).text);
     else if (rival != 0)
         out_add(now->out,
                 " Peer %u has a different entry %llu, of term %llu. Only one of them may ever be "

@@ -275,7 +275,7 @@ static bool repeats_cause(const struct story *story)
     return story->cause.rule != NULL && story->cause_at == proof->row[proof->count - 1].position &&
            !proof_is_harm(proof, story->violation) &&
            (kind == FAILURE_ELECTION_SAFETY || kind == FAILURE_ONE_VOTE ||
-            kind == FAILURE_COMMIT_QUORUM);
+            kind == FAILURE_COMMIT_QUORUM || kind == FAILURE_CONFIGURATION);
 }
 
 /* Add the failure. The violation itself may be the first mistake. */
