@@ -457,6 +457,7 @@ static void remove_peers(struct plan *plan, uint32_t first, uint32_t count)
     for (size_t i = 0; i < plan->count; i++) {
         struct command *command = command_of(&plan->steps[i]);
         plan->steps[i].peers = set_without(plan->steps[i].peers, first, count);
+        plan->steps[i].on = set_without(plan->steps[i].on, first, count);
         for (uint32_t group = 0; command != NULL && group < command->groups; group++)
             command->group[group].peers = set_without(command->group[group].peers, first, count);
     }

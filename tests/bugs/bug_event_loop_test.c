@@ -205,6 +205,7 @@ static void open_bench(const char *name)
     bench.peer.raft.config = (struct raft_config){
         .self = 1, .slots = 4, .election_min_ns = 100, .election_max_ns = 200
     };
+    bench.peer.raft.recipients = peers_up_to(4) & ~peer_bit(1);
     bench.peer.raft.log.first_index = 1;
     bench.peer.raft.current_term = 4;
     bench.peer.raft.voted_for = 3;

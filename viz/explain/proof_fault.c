@@ -212,6 +212,12 @@ bool proof_explain_vacancy(struct out *out, const struct proof_walk *walk, uint6
         proof_contains(walk->proof, &event, peer_bit(event.self)))
         return false;
 
+    /* with new voters, the leader may have found a majority on its own side of the cut */
+    recording_show(walk->recording, to, walk->model);
+    if (event.kind == TRACE_LINKS_CHANGED &&
+        summary_cut_off(&walk->model->cluster, old.self) == NULL)
+        return false;
+
     out_add(out, "Leader %u ", old.self);
     if (event.kind == TRACE_LINKS_CHANGED) out_add(out, "is cut off from the majority");
     else if (event.kind == TRACE_PAUSED) out_add(out, "is paused");
