@@ -167,8 +167,7 @@ enum trait {
       "cannot write a snapshot[why? ({a.errno})][more?; will retry]")                              \
     X(SNAPSHOT_INSTALLED, SNAPSHOT, CONTEXT, OWN, 0,                                               \
       "install{s} a snapshot up to entry {a}[more? (term {b}[c?, hash {c.hex}])]")                 \
-    X(DISK_FAILED, DISK, CONTEXT, OWN, IS_PROBLEM,                                                 \
-      "cannot write to disk[why? ({a.errno})][more?; will wait until a write succeeds]")           \
+    X(DISK_FAILED, DISK, CONTEXT, OWN, IS_PROBLEM, "cannot write to disk[why? ({a.errno})]")       \
     X(DISK_RESUMED, DISK, CONTEXT, OWN, 0, "write{s} to disk again after {a.ms} ms")               \
     X(LOADED, DISK, CONTEXT, OWN, IS_HIDDEN, "loads {entries} of term {c} from disk")              \
     X(WRITING, DISK, CONTEXT, OWN, IS_HIDDEN,                                                      \
