@@ -463,8 +463,9 @@ static void print_node_end(struct plan_generator *plan)
     print_node_write(plan, 2);
     if (plan->traits.only_elects) return;
 
+    /* Keep writing. After another election, only a new entry commits the old ones [R §5.4.2]. */
     if (reports_all(plan, STATE_BIT(APPLIED)) && (plan->traits.members & STATE_ANY_LOG) != 0)
-        fputs("expect logs equal within 10s\n", plan->file);
+        fputs("repeat 1\nevery 3s put 0 2\nexpect logs equal within 10s\nend\n", plan->file);
     fputs("expect linearizable\n", plan->file);
 }
 

@@ -40,9 +40,14 @@ type disk struct {
 func openDisk(directory string) *disk {
 	d := &disk{path: filepath.Join(directory, "persister")}
 	data, err := os.ReadFile(d.path)
-	if !os.IsNotExist(err) {
-		exitOn(err)
+	if os.IsNotExist(err) {
+		return d
 	}
+	exitOn(err)
+
+	// the node may have been killed before it synced what it now reads
+	syncPath(d.path)
+	syncPath(directory)
 
 	var h recordHeader
 	for rest := bytes.NewBuffer(data); binary.Read(rest, binary.LittleEndian, &h) == nil; {
@@ -90,8 +95,12 @@ func (d *disk) replace(data []byte) {
 	d.append(data)
 
 	exitOn(os.Rename(file.Name(), d.path))
-	directory, err := os.Open(filepath.Dir(d.path))
+	syncPath(filepath.Dir(d.path))
+}
+
+func syncPath(path string) {
+	file, err := os.Open(path)
 	exitOn(err)
-	exitOn(directory.Sync())
-	directory.Close()
+	exitOn(file.Sync())
+	file.Close()
 }

@@ -73,7 +73,6 @@ func (list *readers[T]) keep(r raft, fits func(T) bool) {
 type guesses struct {
 	term, vote, commit readers[int]
 	log                readers[raftLog]
-	seesVotes          bool // the RPCs show each vote
 }
 
 // snapshotIndex returns the last index that the persisted snapshot covers, or 0.
@@ -160,7 +159,7 @@ func fieldsOf(outer reflect.Type, isWanted func(reflect.Kind) bool) (found []fie
 func allGuesses(r raft) guesses {
 	kind := reflect.TypeOf(r)
 	g := guesses{term: guessNumber(kind, "term"), vote: guessNumber(kind, "vote"), commit: guessNumber(kind, "commit"),
-		log: guessLog(kind), seesVotes: true}
+		log: guessLog(kind)}
 	if _, isDescribed := r.(describer); isDescribed {
 		g.vote = readers[int]{func(r raft) int { vote, _, _ := describe(r); return vote }}
 		g.commit = readers[int]{func(r raft) int { _, commit, _ := describe(r); return commit }}

@@ -182,7 +182,9 @@ func (r *rehearsal) check() {
 				votes++
 			}
 		}
-		r.guesses.seesVotes = r.guesses.seesVotes && votes > len(r.peers)/2
+		if votes <= len(r.peers)/2 { // the RPCs do not show each vote
+			r.guesses.vote = nil
+		}
 	}
 }
 
@@ -196,7 +198,7 @@ func (r *rehearsal) checkVote(p *peer) {
 	r.guesses.vote.keep(p.raft, func(guess int) bool { return guess == p.vote.Peer })
 
 	if term, _, isKnown := p.getState(); isKnown && term < p.vote.Term { // a pre-vote that looks like a vote
-		r.guesses.seesVotes = false
+		r.guesses.vote = nil
 	}
 }
 
@@ -249,7 +251,7 @@ func (log raftLog) disorder() int {
 // advice says what is unknown, or returns "".
 func (g guesses) advice(p part) string {
 	var unknown []string
-	if len(g.vote) == 0 || !g.seesVotes {
+	if len(g.vote) == 0 {
 		unknown = append(unknown, "vote")
 	}
 	if len(g.commit) == 0 && p.hasLog() {

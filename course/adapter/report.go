@@ -114,7 +114,7 @@ func (r *reporter) report(p *peer, next status, isSaved bool) []body {
 
 func (s status) body(p *peer) body {
 	b := body{"type": "state", "term": s.term, "role": s.role, "leader": nodeName(s.leader), "applied": s.applied}
-	if p.guesses.seesVotes {
+	if len(p.guesses.vote) > 0 {
 		b["voted_for"] = nodeName(s.vote)
 	}
 	if len(p.guesses.commit) > 0 {

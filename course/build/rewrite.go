@@ -23,6 +23,7 @@ var replaced = map[string]string{
 	"log":          "Fatal Fatalf Fatalln",
 	"math/rand":    "Seed",
 	"math/rand/v2": "N",
+	"net/http":     "ListenAndServe",
 	"os":           "Exit",
 	"runtime":      "Gosched",
 	"sync":         "Cond Mutex NewCond Once RWMutex WaitGroup",
@@ -40,7 +41,7 @@ var uncontrolled = map[string]string{
 
 // A type from each package in replaced. Mentioning it keeps the import in use.
 var anchors = map[string]string{"context": "Context", "log": "Logger", "math/rand": "Rand", "math/rand/v2": "Rand",
-	"os": "File", "runtime": "Error", "sync": "Locker", "time": "Time"}
+	"net/http": "Handler", "os": "File", "runtime": "Error", "sync": "Locker", "time": "Time"}
 
 func hasWord(list, word string) bool { return strings.Contains(" "+list+" ", " "+word+" ") }
 

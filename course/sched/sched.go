@@ -155,3 +155,9 @@ func Go[F any](f F) F {
 		return results
 	}).Interface().(F)
 }
+
+// ListenAndServe replaces the server that students start for pprof, which would block all goroutines.
+func ListenAndServe(address string, handler any) error {
+	block(forTime)
+	return nil
+}

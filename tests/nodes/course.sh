@@ -32,6 +32,9 @@ correct() {
     is_fully_checked
     passes run --lanes - "$root/examples/2-replication.plan"
     for message in 'vote? term' ' heartbeat, term' ' ack, term' candidate; do says "$message"; done
+    printf 'cluster 3\nload put 20/s\nrepeat 12\nput 0 0\nkill all before-write\nwait 500ms\nkill all off\n' >plan
+    printf 'restart all\npower-cut all\nrestart all\nend\n' >>plan
+    passes sim plan # the node syncs what it finds after a kill
     diff -r lab "$root/tests/course"
 
     variant 's/go rf.watchTimer()/go func() { checkLanguage(); rf.watchTimer() }()/'
@@ -122,7 +125,7 @@ bugs() {
             says 'ringside sim --course lab found-smallest.plan'
             fails sim found-smallest.plan
         fi
-        says "$expected"
+        says "^  failure: .*$expected"
     done
 }
 

@@ -1,3 +1,3 @@
 # A candidate counts votes for an earlier term.
-# Expect: election-safety
+# Expect: became leader of term .* are needed
 s/ rf.Term != args.Term || rf.role != candidate / rf.role != candidate /
