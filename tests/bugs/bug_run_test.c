@@ -212,7 +212,7 @@ static void bad_input_causes_a_one_line_error(void **state)
 
 /* ---- plans on real processes ---- */
 
-enum { AT_ONCE = 3 };
+enum { AT_ONCE = 4 };
 
 static struct run {
     const char *name; /* name shared by the bug and its plan */

@@ -10,7 +10,7 @@
 #include <stdio.h>
 #include <string.h>
 
-enum { AT_ONCE = 8, RUNS_MAX = 64 };
+enum { AT_ONCE = 16, RUNS_MAX = 64 };
 
 /* These plans check a deadline to within milliseconds. */
 static const char *const only_simulated[] = { "06-deaf-leader.plan", "33-lease-and-restart.plan",
@@ -28,7 +28,7 @@ static void start_slowly(struct run *run)
     char *text = file_read_text(run->path), *slow;
     const char *body = strstr(text, "\n\n"); /* the empty line after `cluster` */
     assert_non_null(body);
-    assert_true(asprintf(&slow, "%.*s\nrate 0.3%s", (int)(body - text), text, body + 1) > 0);
+    assert_true(asprintf(&slow, "%.*s\nrate 0.4%s", (int)(body - text), text, body + 1) > 0);
 
     const char *words[] = { "run", sandbox_file(basename(run->path), slow), NULL };
     program_start(&run->program, words);
@@ -83,7 +83,7 @@ int main(void)
     }
 
     int failed = group_run_with("thesis_live", sandbox_setup,
-                                SHORT_OR_LONG(sandbox_teardown_failed, sandbox_teardown));
+                                SHORT_OR_LONG(sandbox_teardown, sandbox_teardown_failed));
     globfree(&plans);
     return failed;
 }
