@@ -29,8 +29,12 @@ static const char description[] =
     "\v"
     "A peer handles each event completely: it saves, sends and applies everything that the event "
     "causes. The options limit the number of proposals, timeouts and faults of each kind (0 to 15, "
-    "default: 1, timeouts: 3). Deliveries and restarts are not limited. If more than "
+    "default: 1, timeouts: 3, snapshots and changes: 0). "
+    "Deliveries and restarts are not limited. If more than "
     "--messages messages are in flight, some are lost; every choice of lost messages is tried.\n\n"
+    "There is no time: a peer can time out at any moment, a follower grants a pre-vote even if it "
+    "has just heard from a leader, and a change never times out. Joint configurations, requested "
+    "transfers, check-quorum and reads are not explored; use ringside sim for them.\n\n"
     "States that differ only in the peers' numbers count as one. The search stores a 64-bit "
     "fingerprint of each state. The probability that two of n states have the same fingerprint is "
     "below n*n/2^65, which is 0.03% for 10^8 states.\n\n"
@@ -50,6 +54,22 @@ static err_t parse_bug(const char *name, void *context)
                    "--bug %s: this bug is outside the Raft core, so explore cannot find it; "
                    "use ringside sim",
                    name);
+}
+
+/* Reject a bug whose code would never run. */
+static err_t check_bug(const struct bug *bug, const struct bounds *bounds)
+{
+    if (bug == NULL) return ERR_OK;
+
+    const char *missing = bug_missing_setting(bug, &(struct features){ .pre_vote = true });
+    if (missing != NULL)
+        return err_set(ERR_INPUT, "--bug %s needs '%s', which explore lacks; use ringside sim",
+                       bug->name, missing);
+    if (bug->needs.pre_vote && !bounds->pre_vote)
+        return err_set(ERR_INPUT, "--bug %s needs --pre-vote", bug->name);
+    if (bug->group == BUG_MEMBERSHIP && bounds->budgets[BUDGET_CHANGES] == 0)
+        return err_set(ERR_INPUT, "--bug %s needs --changes 1 or more", bug->name);
+    return ERR_OK;
 }
 
 /* ---- printing ---- */
@@ -78,13 +98,17 @@ static void print_bounds(const struct command_line *line)
     static const char *const words[] = { BUDGET_LIST(BUDGET_WORD) };
 #undef BUDGET_WORD
     printf("%u peers", bounds->peers);
-    if (line->bug != NULL) printf(" with bug %u, %s", line->bug->number, line->bug->name);
+    if (bounds->voters != 0) printf(" (%u voting at first)", bounds->voters);
+    if (line->bug != NULL) printf(" with bug %s", line->bug->name);
+    if (bounds->pre_vote) printf("; pre-vote");
     printf("; limits:");
     for (uint32_t i = 0; i < BUDGET_COUNT; i++) printf(" %s %u,", words[i], bounds->budgets[i]);
     printf(" messages in flight %u%s%s%s\n", bounds->messages,
            bounds->noop ? "; a new leader appends an entry" : "",
            bounds->torn ? "; peers also crash before they save their state" : "",
            line->options.symmetry ? "" : "; symmetric states are counted separately");
+    if (bounds->budgets[BUDGET_CHANGES] > 0)
+        printf("not explored: joint configurations, and changes that time out\n");
 }
 
 static void print_end(const struct explore_result *result, const struct explore_options *options)
@@ -103,6 +127,11 @@ static void print_end(const struct explore_result *result, const struct explore_
                "sequence of up to %u events\n",
                U(options->memory_bytes) / MIB, result->depth);
         break;
+    case EXPLORED_TOO_LARGE:
+        printf("incomplete: a state holds at most %d entries, %d terms and %d configurations; no "
+               "violation found in any sequence of up to %u events\n",
+               STATE_ENTRIES, STATE_TERMS, STATE_CONFIGURATIONS, result->depth);
+        break;
     case EXPLORED_VIOLATION: break;
     }
 }
@@ -115,7 +144,8 @@ static void print_statistics(const struct explore_result *result)
     double states = (double)result->states;
     printf("%llu distinct states, %llu events:", U(result->states), U(result->events));
     for (uint32_t i = 0; i < ACTION_KINDS; i++)
-        printf("%s %llu %s", i > 0 ? "," : "", U(result->executed[i]), words[i]);
+        if (i == 0 || result->executed[i] > 0)
+            printf("%s %llu %s", i > 0 ? "," : "", U(result->executed[i]), words[i]);
     printf(
         "\n%llu elections won, %llu commits, %llu messages lost because too many were in flight\n",
         U(result->elections), U(result->commits), U(result->lost));
@@ -148,7 +178,7 @@ static int run(struct command_line *line, bool is_terminal)
     static struct explore_result result;
     const struct explore_options *options = &line->options;
     bug_rules(line->bug, &line->options.rules);
-    if (bounds_check(&options->bounds) != ERR_OK || explore(options, &result) != ERR_OK)
+    if (check_bug(line->bug, &options->bounds) != ERR_OK || explore(options, &result) != ERR_OK)
         return subcommand_fail("explore");
     if (is_terminal) fprintf(stderr, "\r\033[K");
     print_bounds(line);
@@ -197,6 +227,10 @@ int explore_main(int argc, char **argv)
               .number32 = &bounds->messages, .low = 1, .high = STATE_MESSAGES },
         { "depth", 0, "N", "maximum number of events (default: as many as the bounds allow)",
           .number32 = &options->depth, .low = 1, .high = EXPLORE_DEPTH_MAX },
+        { "voters", 0, "N", "only peers 1 to N are members at first (default: all)",
+          .number32 = &bounds->voters, .low = 1, .high = STATE_PEERS },
+        { "pre-vote", 0, NULL, "ask for pre-votes before an election [T §9.6]",
+          .flag = &bounds->pre_vote },
         { "noop", 0, NULL, "a new leader appends an empty entry [R §8]", .flag = &bounds->noop },
         { "crash-before-save", 0, NULL,
           "also crash peers that have sent messages but have not saved their state yet",

@@ -31,8 +31,14 @@ seeds_needed() {
 
 explore() { # exploration runs only the core, so it cannot find bugs in the event loop
     "$ringside" bugs "$1" --code | grep -q '^wrong (bugs/wrong_.*rules.c' || { echo "not in the core"; return; }
+    case $("$ringside" bugs --json | grep "^{\"name\":\"$1\"") in
+    *'"group":"pre-vote"'*) bounds="--pre-vote --depth 14" ;;
+    *'"group":"membership changes"'*)
+        bounds="--changes 2 --timeouts 2 --noop --snapshots 1 --proposals 0 --duplicates 0 --crashes 0 --messages 1" ;;
+    *) bounds="--depth 14" ;;
+    esac
     begun=$(now)
-    out=$(timeout "$EXPLORE_S" "$ringside" explore --bug "$1" --drops 0 --depth 14 2>/dev/null)
+    out=$(timeout "$EXPLORE_S" "$ringside" explore --bug "$1" --drops 0 $bounds 2>/dev/null)
     code=$?
     violation=$(printf '%s\n' "$out" | sed -n 's/^Shortest violation of \([a-z-]*\) (\([0-9]* events\)).*/\1, \2/p')
     if [ $code -eq 3 ]; then echo "$violation, $(since "$begun") s"; else echo "-"; fi

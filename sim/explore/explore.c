@@ -157,7 +157,7 @@ static bool add_children_with_losses(struct state_search *search, struct action 
     return true;
 }
 
-enum expanded { EXPANDED, EXPANDED_VIOLATION, EXPANDED_FULL };
+enum expanded { EXPANDED, EXPANDED_VIOLATION, EXPANDED_FULL, EXPANDED_TOO_LARGE };
 
 static enum expanded expand_state(struct state_search *search, const struct state *state)
 {
@@ -167,8 +167,11 @@ static enum expanded expand_state(struct state_search *search, const struct stat
         struct state *child = &search->children[search->count];
         search->current = actions[i];
         enum executed executed = execute_checked(&search->exec, state, actions[i], child);
-        if (executed == EXECUTED_NOTHING) continue;
         if (executed == EXECUTED_VIOLATION) return EXPANDED_VIOLATION;
+        if (executed == EXECUTED_TOO_LARGE) return EXPANDED_TOO_LARGE;
+        if (executed == EXECUTED_NOTHING) continue;
+
+        count = add_variants(&search->exec, actions[i], actions, count);
         count_event(search, actions[i], state, child);
         bool fits = child->count <= search->options->bounds.messages;
         if (fits ? !add_child(search, actions[i]) : !add_children_with_losses(search, actions[i]))
@@ -247,6 +250,7 @@ static bool expand_frontier(struct state_search *search)
             enum expanded expanded = expand_state(search, &state);
             if (expanded == EXPANDED) continue;
             if (expanded == EXPANDED_VIOLATION) record_finding(search);
+            else if (expanded == EXPANDED_TOO_LARGE) search->result->end = EXPLORED_TOO_LARGE;
             else search->result->end = EXPLORED_OUT_OF_MEMORY;
             return false;
         }
@@ -266,7 +270,7 @@ static err_t begin_search(struct state_search *search)
     if (visited_init(&search->visited, options->memory_bytes) != ERR_OK) return ERR_SYSTEM;
     struct state state;
     bool added;
-    state_init(&state, options->bounds.peers, options->bounds.budgets);
+    bounds_first_state(&options->bounds, &state);
     err_t err = visited_add(&search->visited, state_fingerprint(&search->symmetry, &state), &added);
     if (err == ERR_OK && add_state(search, &state)) return ERR_OK;
     return err_set(ERR_INPUT, "%llu bytes of memory are not enough to start the search",

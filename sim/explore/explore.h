@@ -38,8 +38,15 @@ struct explore_options {
 };
 
 /* The search ends when it has visited all states within the bounds (ALL), has reached the requested
- * depth (DEPTH), has found a violation (VIOLATION), or has run out of memory. */
-enum explore_end { EXPLORED_ALL, EXPLORED_DEPTH, EXPLORED_VIOLATION, EXPLORED_OUT_OF_MEMORY };
+ * depth (DEPTH), has found a violation (VIOLATION), has run out of memory, or has reached a state
+ * with too many entries, terms or configurations for struct state (TOO_LARGE). */
+enum explore_end {
+    EXPLORED_ALL,
+    EXPLORED_DEPTH,
+    EXPLORED_VIOLATION,
+    EXPLORED_OUT_OF_MEMORY,
+    EXPLORED_TOO_LARGE
+};
 struct explore_result {
     enum explore_end end;
     /* depth up to which all event sequences were tried; for EXPLORED_VIOLATION, the number of

@@ -58,9 +58,15 @@ void action_describe(FILE *file, const struct executor *exec, const struct state
     case ACTION_TIMEOUT: fprintf(file, "peer %u times out", id); break;
     case ACTION_HEARTBEAT: fprintf(file, "peer %u sends heartbeats", id); break;
     case ACTION_SNAPSHOT: fprintf(file, "peer %u takes a snapshot", id); break;
+    case ACTION_ADD:
+    case ACTION_PROMOTE:
+    case ACTION_REMOVE: fprintf(file, "peer %u", id); break; /* its trace names the request */
+    case ACTION_CONTINUE: fprintf(file, "peer %u continues its change", id); break;
     default: fprintf(file, "a client proposes an entry to peer %u", id);
     }
     describe_trace(file, exec);
+    if (action_is_variant(action))
+        fprintf(file, "; suppose that it chose peer %u instead", action.other);
     if (action.torn) fprintf(file, "; and crashes before anything is saved");
 }
 
@@ -70,7 +76,7 @@ void explore_describe(FILE *file, const struct explore_options *options,
     static struct executor exec;
     struct state before, after;
     executor_init(&exec, &options->bounds, &options->rules);
-    state_init(&before, options->bounds.peers, options->bounds.budgets);
+    bounds_first_state(&options->bounds, &before);
 
     enum failure_kind kind = violation_kind(&result->finding);
     fprintf(file, "Shortest violation of %s (%u events): %s\n", failure_name(kind), result->depth,

@@ -9,18 +9,14 @@
 #include <stdlib.h>
 #include <string.h>
 
-/* heartbeat intervals of the two presets; a plan uses `fast` if new leaders append a no-op entry,
- * and `lab` otherwise */
-static const uint64_t LAB_HEARTBEAT_US = 100000, FAST_HEARTBEAT_US = 50000;
 enum {
     BEGIN_US = 100000,
     SLOT_US = 10000,  /* interval between events in a plan */
     BEFORE_US = 2000, /* how long before an event the plan opens the links the event needs */
     /* how long after an event the plan closes those links again; allows for slightly late turns */
     AFTER_US = 2000,
-    SLOWDOWN = 100, /* a slow clock runs at 1/100 of the normal speed */
-    /* a fast clock runs at ten times the normal speed */
-    SPEEDUP = 10,
+    PROMISE_MS = 300, /* the shortest election timeout of a plan with pre-vote */
+    PROMISE_END_US = PROMISE_MS * 1000 / 10, /* how long that takes at ten times the normal speed */
     COPIES_MAX = 4,
     TRACKED_MAX = EXPLORE_DEPTH_MAX * (STATE_PEERS + 1),
 };
@@ -42,9 +38,6 @@ struct plan_writer {
     struct tracked_message tracked[TRACKED_MAX];
     uint32_t tracked_count;
     uint64_t at_us[EXPLORE_DEPTH_MAX];
-    /* for each leader: the elapsed part of its heartbeat interval (on its own clock), and when that
-     * was measured */
-    uint64_t since_heartbeat_us[STATE_PEERS + 1], measured_us[STATE_PEERS + 1];
 };
 
 /* ---- arrivals ---- */
@@ -95,21 +88,24 @@ static void track_messages(struct plan_writer *writer, uint32_t event)
 
 /* ---- clocks ---- */
 
-static uint64_t heartbeat_us(const struct plan_writer *writer)
+/* Return true if the event is a pre-vote request to a peer that may have heard from a leader. */
+static bool must_end_promise(const struct plan_writer *writer, uint32_t event)
 {
-    return writer->options->bounds.noop ? FAST_HEARTBEAT_US : LAB_HEARTBEAT_US;
-}
+    struct action action = writer->result->actions[event];
+    const struct state *before = &writer->states[event];
+    if (action.kind != ACTION_DELIVER) return false;
 
-static bool is_heartbeat(const struct plan_writer *writer, uint32_t event)
-{
-    return writer->result->actions[event].kind == ACTION_HEARTBEAT;
+    uint64_t message = before->messages[action.target];
+    uint64_t receiver = before->peer[FIELD_GET(message, TO) - 1];
+    bool may_have_promised = FIELD_GET(receiver, TERM) > 0 && FIELD_GET(receiver, ROLE) != LEADER;
+    return message_word_kind(message) == MESSAGE_PRE_VOTE_REQUEST && may_have_promised;
 }
 
 static void set_times(struct plan_writer *writer)
 {
     uint64_t at_us = BEGIN_US;
     for (uint32_t i = 0; i < writer->result->depth; i++) {
-        if (is_heartbeat(writer, i)) at_us += heartbeat_us(writer) / SPEEDUP;
+        if (must_end_promise(writer, i)) at_us += PROMISE_END_US;
         writer->at_us[i] = at_us;
         at_us += SLOT_US;
     }
@@ -167,23 +163,24 @@ static void close_links(struct plan_writer *writer, uint32_t event)
     }
 }
 
-/* Speed up a leader's clock, so that its next heartbeat is due at the event's time. */
-static void speed_up(struct plan_writer *writer, uint32_t event, uint32_t id)
+/* Speed up a peer's clock until its promise to the leader has ended (A7). */
+static void end_promise(struct plan_writer *writer, uint32_t event, uint32_t id)
 {
-    uint64_t at_us = writer->at_us[event], period_us = heartbeat_us(writer);
-    uint64_t elapsed_us =
-        writer->since_heartbeat_us[id] + (at_us - writer->measured_us[id]) / SLOWDOWN;
-    uint64_t left_us = elapsed_us < period_us ? period_us - elapsed_us : 0;
-    write_at(writer, at_us - left_us / SPEEDUP);
+    uint64_t end_us = writer->at_us[event] - BEFORE_US;
+    write_at(writer, end_us - PROMISE_END_US);
     fprintf(writer->file, "skew +900%% on %u\n", id);
+    write_at(writer, end_us);
+    fprintf(writer->file, "skew -99%% on %u\n", id);
 }
 
-static void slow_down(struct plan_writer *writer, uint32_t event, uint32_t id)
+static void write_request(struct plan_writer *writer, struct action action)
 {
-    write_at(writer, writer->at_us[event] + AFTER_US);
-    fprintf(writer->file, "skew -99%% on %u\n", id);
-    writer->since_heartbeat_us[id] = (uint64_t)AFTER_US * SPEEDUP;
-    writer->measured_us[id] = writer->at_us[event] + AFTER_US;
+    char text[32];
+    struct out out = { text, sizeof(text), 0 };
+    struct change_request request = action_request(action);
+
+    change_print(&out, &request);
+    fprintf(writer->file, "%s on %u nowait\n", text, action.target);
 }
 
 static bool has_highest_term(const struct state *state, uint32_t peers, uint32_t id)
@@ -204,6 +201,19 @@ static void write_action(struct plan_writer *writer, uint32_t event)
     case ACTION_TIMEOUT:
         write_at(writer, at_us);
         fprintf(writer->file, "timeout %u\n", action.target);
+        break;
+    case ACTION_HEARTBEAT:
+        write_at(writer, at_us);
+        fprintf(writer->file, "heartbeat %u\n", action.target);
+        break;
+    case ACTION_ADD:
+    case ACTION_PROMOTE:
+    case ACTION_REMOVE:
+        write_at(writer, at_us);
+        write_request(writer, action);
+        break;
+    case ACTION_CONTINUE:
+        fprintf(writer->file, "# in a plan, this directly follows the peer's previous event\n");
         break;
     case ACTION_PROPOSE:
         if (!has_highest_term(before, writer->options->bounds.peers, action.target))
@@ -234,16 +244,17 @@ static void write_event(struct plan_writer *writer, uint32_t event)
     struct action action = writer->result->actions[event];
     struct state after;
     const struct state *before = &writer->states[event];
-    bool turn = action.kind != ACTION_DROP && action.kind != ACTION_DUPLICATE;
     uint32_t id = action.target;
     if (action.kind == ACTION_DELIVER)
         id = (uint32_t)FIELD_GET(before->messages[action.target], TO);
     /* execute the event again, because action_describe() shows its trace events */
-    enum executed executed = explore_execute(&writer->exec, before, action, &after);
+    explore_execute(&writer->exec, before, action, &after);
     fprintf(writer->file, "\n# %u. ", event + 1);
     action_describe(writer->file, &writer->exec, before, action);
     fprintf(writer->file, "\n");
-    if (action.kind == ACTION_HEARTBEAT) speed_up(writer, event, id);
+    if (action_is_variant(action)) fprintf(writer->file, "# a plan cannot choose the successor\n");
+
+    if (must_end_promise(writer, event)) end_promise(writer, event, id);
     open_links(writer, event);
     if (action.torn) {
         const struct update *update = &writer->exec.update;
@@ -253,12 +264,6 @@ static void write_event(struct plan_writer *writer, uint32_t event)
     }
     write_action(writer, event);
     close_links(writer, event);
-    if (action.kind == ACTION_HEARTBEAT) slow_down(writer, event, id);
-    if (!turn || executed == EXECUTED_VIOLATION || FIELD_GET(before->peer[id - 1], ROLE) == LEADER)
-        return;
-    if (FIELD_GET(after.peer[id - 1], ROLE) != LEADER) return;
-    writer->since_heartbeat_us[id] = 0; /* a new leader has just sent its first heartbeat */
-    writer->measured_us[id] = writer->at_us[event];
 }
 
 static void write_plan(struct plan_writer *writer, const char *bug)
@@ -270,9 +275,12 @@ static void write_plan(struct plan_writer *writer, const char *bug)
             failure_name(violation_kind(&result->finding)), result->depth,
             violation_describe(&result->finding).text);
     if (bug != NULL) fprintf(writer->file, "# Run with --bug %s to reproduce it.\n", bug);
-    fprintf(writer->file, "cluster %u seed 1 preset %s\n\n", bounds->peers,
+    fprintf(writer->file, "cluster %u seed 1 preset %s", bounds->peers,
             bounds->noop ? "fast" : "lab");
-    fprintf(writer->file, "skew -99%% on all\n");
+    if (bounds->voters != 0) fprintf(writer->file, " voters %u", bounds->voters);
+    /* with such a wide range, a clock can pass the end of a promise without a timeout */
+    if (bounds->pre_vote) fprintf(writer->file, " pre-vote on election %dms..3600s", PROMISE_MS);
+    fprintf(writer->file, "\n\nskew -99%% on all\n");
     if (bounds->peers > 1) fprintf(writer->file, "drop 100%% on all\n");
     for (uint32_t i = 0; i < result->depth; i++) write_event(writer, i);
     fprintf(writer->file, "\nat ");
@@ -296,7 +304,7 @@ char *explore_plan(const struct explore_options *options, const struct explore_r
     writer->result = result;
     writer->file = file;
     executor_init(&writer->exec, &options->bounds, &options->rules);
-    state_init(&writer->states[0], options->bounds.peers, options->bounds.budgets);
+    bounds_first_state(&options->bounds, &writer->states[0]);
     for (uint32_t i = 0; i < result->depth; i++) {
         writer->states[i + 1] = (struct state){ 0 };
         explore_execute(&writer->exec, &writer->states[i], result->actions[i],

@@ -5,11 +5,11 @@
  * In the plan, links drop all messages except those that the search delivered. Just before a turn
  * sends such a message, the plan opens the link and sets a delay that makes the message arrive at
  * the right time. Clocks run at a hundredth of their normal speed, so that no timer expires
- * unintentionally. If a leader must send a heartbeat, its clock runs faster for a short time.
- * Comments in the plan mark the events that it cannot reproduce exactly: copies of a message that
- * arrive at different times, and proposals to a leader that does not have the highest term. If a
- * leader steps down, its client asks the next leader. This can create an entry that did not exist
- * in the search. */
+ * unintentionally. Before a peer gets a pre-vote request, its clock runs faster for a short time.
+ * Comments in the plan mark the events that it cannot reproduce exactly, such as copies of a
+ * message that arrive at different times, and proposals to a leader that does not have the highest
+ * term. If a leader steps down, its client asks the next leader. This can create an entry that did
+ * not exist in the search. */
 #ifndef SIM_EXPLORE_EXPLORE_PLAN_H
 #define SIM_EXPLORE_EXPLORE_PLAN_H
 

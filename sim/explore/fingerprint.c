@@ -4,6 +4,8 @@
 #define XXH_INLINE_ALL
 #include "sim/explore/fingerprint.h"
 
+#include "sim/explore/members.h"
+
 #include <string.h>
 #include <xxhash.h>
 
@@ -20,10 +22,10 @@ static void add_permutation(struct symmetry *symmetry, const uint8_t *old_index)
             (uint16_t)(new_id[ids & 7] | new_id[ids >> 3 & 7] << 3 | new_id[ids >> 6 & 7] << 6);
     for (uint32_t ends = 0; ends < 64; ends++)
         symmetry->ends[k][ends] = (uint8_t)(new_id[ends & 7] | new_id[ends >> 3 & 7] << 3);
-    for (uint32_t votes = 0; votes < 32; votes++) {
+    for (uint32_t set = 0; set < 32; set++) {
         uint32_t renamed = 0;
-        for (uint32_t i = 0; i < symmetry->peers; i++) renamed |= (votes >> old_index[i] & 1) << i;
-        symmetry->votes[k][votes] = (uint8_t)renamed;
+        for (uint32_t i = 0; i < symmetry->peers; i++) renamed |= (set >> old_index[i] & 1) << i;
+        symmetry->sets[k][set] = (uint8_t)renamed;
     }
 }
 
@@ -100,9 +102,32 @@ static uint64_t rename_followers(const struct symmetry *symmetry, uint32_t k, ui
     return renamed;
 }
 
+/* Rename the sets of peers in the lowest `bits` of a word (MB3). */
+static uint64_t rename_sets(const struct symmetry *symmetry, uint32_t k, uint64_t word,
+                            uint32_t bits)
+{
+    uint64_t renamed = word >> bits << bits;
+    for (uint32_t at = 0; at < bits; at += VOTERS_BITS)
+        renamed |= (uint64_t)symmetry->sets[k][word >> at & FIELD_MASK(VOTERS)] << at;
+    return renamed;
+}
+
+/* Write the renamed members to `words`, and return the number of words. */
+static uint32_t rename_members(const struct symmetry *symmetry, uint32_t k,
+                               const struct members *members, uint64_t *words)
+{
+    uint32_t n = 0;
+    for (uint32_t i = 0; i < symmetry->peers; i++)
+        words[n++] =
+            rename_sets(symmetry, k, members->peer[symmetry->old_index[k][i]], PEER_SETS_BITS);
+    for (uint32_t i = 0; i < STATE_CONFIGURATIONS; i++)
+        words[n++] = rename_sets(symmetry, k, members->entries[i], ENTRY_SETS_BITS);
+    return n;
+}
+
 static uint64_t hash_renamed(const struct symmetry *symmetry, uint32_t k, const struct state *state)
 {
-    uint64_t words[STATE_WORDS_MAX];
+    uint64_t words[STATE_WORDS_MAX + STATE_PEERS + STATE_CONFIGURATIONS];
     uint32_t n = 0;
     for (uint32_t i = 0; i < symmetry->peers; i++) {
         uint64_t word = state->peer[symmetry->old_index[k][i]];
@@ -110,7 +135,7 @@ static uint64_t hash_renamed(const struct symmetry *symmetry, uint32_t k, const 
     }
     for (uint32_t i = 0; i < symmetry->peers; i++) {
         uint64_t leadership = state->leadership[symmetry->old_index[k][i]];
-        uint64_t renamed = symmetry->votes[k][FIELD_GET(leadership, VOTES)];
+        uint64_t renamed = symmetry->sets[k][FIELD_GET(leadership, VOTES)];
         if (leadership >> FOLLOWER_AT != 0) renamed |= rename_followers(symmetry, k, leadership);
         renamed |= leadership & FIELD_MASK(BASE) << BASE_AT;
         words[n++] = renamed;
@@ -121,6 +146,9 @@ static uint64_t hash_renamed(const struct symmetry *symmetry, uint32_t k, const 
     words[n++] = leaders;
     words[n++] = state->committed;
     words[n++] = state->commit_terms;
+    words[n++] = state->budgets;
+    if (state_has_members(state)) n += rename_members(symmetry, k, &state->members, words + n);
+
     uint64_t *messages = words + n;
     for (uint32_t i = 0; i < state->count; i++) {
         uint64_t word = state->messages[i];

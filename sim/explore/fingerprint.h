@@ -20,7 +20,7 @@ struct symmetry {
     uint8_t old_index[PERMUTATIONS_MAX][STATE_PEERS];
     /* for each permutation: maps three packed 3-bit ids to their new values */
     uint16_t ids[PERMUTATIONS_MAX][512];
-    uint8_t votes[PERMUTATIONS_MAX][32];
+    uint8_t sets[PERMUTATIONS_MAX][32]; /* for each permutation: renames a set of peers */
     /* for each permutation: maps the sender and the receiver of a message to their new ids */
     uint8_t ends[PERMUTATIONS_MAX][64];
     /* for each peer: maps three packed ids to a code that says whether each id is 0, this peer or

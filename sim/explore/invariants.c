@@ -1,6 +1,9 @@
 /* sim/explore/invariants.c - checks the invariants on states that are packed into 64-bit words. */
 #include "sim/explore/invariants.h"
 
+#include "sim/explore/members.h"
+#include "sim/explore/quorum_invariants.h"
+
 struct turn_view { /* peer `id` before and after its turn */
     const struct state *before;
     struct state *after;
@@ -12,9 +15,6 @@ struct turn_view { /* peer `id` before and after its turn */
     struct violation *finding;
 };
 
-/* Store a violation. The result is false, which the check returns. */
-#define FOUND(finding, ...) (*(finding) = VIOLATION(__VA_ARGS__), false)
-
 static struct named_entry name_index(uint64_t log, uint32_t index)
 {
     return (struct named_entry){ .index = index, .term = log_word_term(log, index) };
@@ -24,7 +24,7 @@ static struct named_entry name_index(uint64_t log, uint32_t index)
 
 bool check_send(struct state *after, uint64_t message, struct violation *finding)
 {
-    uint32_t kind = (uint32_t)FIELD_GET(message, KIND), from = (uint32_t)FIELD_GET(message, FROM);
+    uint32_t kind = message_word_kind(message), from = (uint32_t)FIELD_GET(message, FROM);
     uint32_t vote;
     if (kind == MESSAGE_VOTE_REQUEST) vote = from;
     else if (kind == MESSAGE_VOTE_REPLY && FIELD_GET(message, GRANTED))
@@ -55,7 +55,7 @@ static uint32_t first_difference(uint64_t difference)
  * there is none. */
 static uint32_t first_committed_entry(const struct turn_view *turn, uint32_t from)
 {
-    uint64_t committed = committed_log(turn->before);
+    uint64_t committed = turn->before->committed;
     for (uint32_t i = from; i <= log_word_length(turn->old_log) && i <= log_word_length(committed);
          i++)
         if (log_word_term(turn->old_log, i) == log_word_term(committed, i) &&
@@ -126,7 +126,7 @@ bool check_one_leader(struct state *after, uint32_t id, uint32_t term, struct vi
 static bool check_new_leader(const struct turn_view *turn)
 {
     if (!check_one_leader(turn->after, turn->id, turn->term, turn->finding)) return false;
-    uint64_t committed = committed_log(turn->before);
+    uint64_t committed = turn->before->committed;
     for (uint32_t i = 1; i <= log_word_length(committed); i++) {
         uint32_t commit_term = log_word_term(turn->before->commit_terms, i);
         if (commit_term >= turn->term || log_word_term(committed, i) == log_word_term(turn->log, i))
@@ -154,6 +154,15 @@ static bool check_match(const struct turn_view *turn, uint32_t leader, uint32_t 
                  .other_index = first_difference(difference));
 }
 
+/* If a leader adds a peer that it has removed, it starts again with that peer. */
+static bool was_outsider(const struct turn_view *turn, uint32_t id)
+{
+    if (!state_has_members(turn->before)) return false;
+
+    struct configuration configuration = members_in_log(turn->before, turn->old_log);
+    return !peer_in(configuration_members(&configuration), id);
+}
+
 static bool check_matches(const struct turn_view *turn)
 {
     bool is_leader = FIELD_GET(turn->new_word, ROLE) == LEADER;
@@ -167,7 +176,7 @@ static bool check_matches(const struct turn_view *turn)
             continue;
         uint32_t old_match = match_index_of(turn->before->leadership[turn->id - 1], other);
         uint32_t new_match = match_index_of(turn->after->leadership[turn->id - 1], other);
-        if (new_match >= old_match) continue;
+        if (new_match >= old_match || was_outsider(turn, other)) continue;
         return FOUND(turn->finding, MATCH_DECREASED, .peer = turn->id, .term = turn->term,
                      .other = other, .index = old_match, .other_index = new_match);
     }
@@ -178,15 +187,11 @@ static bool check_matches(const struct turn_view *turn)
 
 static bool check_leader_commits(const struct turn_view *turn)
 {
-    uint32_t entry_term = log_word_term(turn->log, turn->commit), replicas = 0;
+    uint32_t entry_term = log_word_term(turn->log, turn->commit);
     if (entry_term != turn->term)
         return FOUND(turn->finding, COMMITS_OLD_TERM, .peer = turn->id, .term = turn->term,
                      .index = turn->commit, .other_term = entry_term);
-    for (uint32_t i = 0; i < turn->peers; i++)
-        if (log_word_term(turn->after->peer[i] >> LOG_AT, turn->commit) == entry_term) replicas++;
-    if (replicas > turn->peers / 2) return true;
-    return FOUND(turn->finding, TOO_FEW_HOLDERS, .peer = turn->id, .index = turn->commit,
-                 .count = replicas, .total = turn->peers);
+    return check_commit_holders(turn->before, turn->after, turn->peers, turn->id, turn->finding);
 }
 
 /* Check state-machine-safety, and add new entries to the committed log. */
@@ -194,11 +199,11 @@ static bool check_commits(const struct turn_view *turn)
 {
     struct state *after = turn->after;
     for (uint32_t i = 1; i <= turn->commit; i++) {
-        uint32_t term = log_word_term(turn->log, i), known = log_word_term(committed_log(after), i);
+        uint32_t term = log_word_term(turn->log, i), known = log_word_term(after->committed, i);
         uint32_t commit_term = log_word_term(after->commit_terms, i), shift = 4 * (i - 1);
         if (known != 0 && known != term)
             return FOUND(turn->finding, COMMITS_SECOND_ENTRY, .peer = turn->id, .term = term,
-                         .index = i, .entry = name_index(committed_log(after), i));
+                         .index = i, .entry = name_index(after->committed, i));
         after->committed |= (uint64_t)term << shift;
         if (known != 0 && commit_term <= turn->term) continue;
         after->commit_terms &= ~((uint64_t)15 << shift);
@@ -243,7 +248,9 @@ bool check_turn(const struct state *before, struct state *after, uint32_t peers,
         !check_new_leader(&turn))
         return false;
     if (turn.commit > turn.old_commit) {
-        if (is_leader && !check_leader_commits(&turn)) return false;
+        /* a leader that commits its own removal steps down in the same turn */
+        bool has_led = FIELD_GET(old_word, ROLE) == LEADER && turn.term == turn.old_term;
+        if ((is_leader || has_led) && !check_leader_commits(&turn)) return false;
         if (!check_commits(&turn)) return false;
         if (turn.commit > FIELD_GET(new_word, KNOWN))
             after->peer[id - 1] = FIELD_CLEAR(new_word, KNOWN) | FIELD_PUT(KNOWN, turn.commit);

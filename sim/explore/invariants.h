@@ -11,12 +11,12 @@
  *        commit-durability: commit_index never decreases while a peer runs. A peer never deletes an
  *          entry that it knew to be committed, even if it has restarted since. It also does not
  *          delete any other entry that was committed in its current term or earlier
- *        commit-quorum: a leader commits only entries of its own term that are on a majority of
- *          disks
+ *        commit-quorum: a leader commits only entries of its own term
  *        match-index: while a peer leads, its match_index for a follower never decreases, and a
  *          follower in the same term has the leader's log up to that index.
- * Leaves the events to sim/explore/successors.h. The necessary history is part of the state:
- *        `leaders`, `committed`, `commit_terms`, PROMISED and KNOWN. */
+ * Leaves quorums to sim/explore/quorum_invariants.h, and the events to sim/explore/successors.h.
+ *        The necessary history is part of the state: `leaders`, `committed`, `commit_terms`,
+ *        PROMISED and KNOWN. */
 #ifndef SIM_EXPLORE_INVARIANTS_H
 #define SIM_EXPLORE_INVARIANTS_H
 

@@ -13,7 +13,7 @@ void state_init(struct state *state, uint32_t peers, const uint32_t budgets[BUDG
     for (uint32_t i = 0; i < peers; i++) state->peer[i] = FIELD_PUT(UP, 1);
     for (uint32_t i = 0; i < BUDGET_COUNT; i++) {
         CHECK(budgets[i] <= 15);
-        state->committed |= (uint64_t)budgets[i] << (4 * STATE_ENTRIES + 4 * i);
+        state->budgets |= (uint64_t)budgets[i] << (4 * i);
     }
 }
 
@@ -58,7 +58,6 @@ void state_load(const struct state *state, uint32_t id, struct raft *raft)
                                 .commit_index = FIELD_GET(word, COMMIT),
                                 .last_applied = FIELD_GET(word, APPLIED),
                                 .log = raft->log,
-                                .configuration = configuration_initial(raft->config.slots),
                                 .votes = FIELD_GET(leadership, VOTES) << 1,
                                 .followers = followers };
     load_log(word >> LOG_AT, snapshot_end(state, id), &image.log);
@@ -73,6 +72,12 @@ void state_load(const struct state *state, uint32_t id, struct raft *raft)
         };
     }
     raft_restore(raft, &image);
+}
+
+bool state_can_hold(const struct raft *raft)
+{
+    uint64_t sent_term = raft->current_term + (raft->role == PRE_CANDIDATE);
+    return sent_term <= STATE_TERMS && raft->log.last_index <= STATE_ENTRIES;
 }
 
 void state_store(struct state *state, uint32_t id, const struct raft *raft)
@@ -102,22 +107,31 @@ void state_store(struct state *state, uint32_t id, const struct raft *raft)
 
 /* ---- messages ---- */
 
-/* Encode a message kind in two bits. Snapshot messages are encoded as append messages with special
- * field values. */
-static uint32_t encode_kind(uint32_t kind)
+/* An append request has only two bits left for its kind. A snapshot request is an append request
+ * with special field values. All other messages have room for FULL_KIND. */
+static uint64_t encode_kind(uint32_t kind)
 {
-    if (kind == MESSAGE_SNAPSHOT_REQUEST) return MESSAGE_APPEND_REQUEST;
-    if (kind == MESSAGE_SNAPSHOT_REPLY) return MESSAGE_APPEND_REPLY;
-    CHECK(kind <= MESSAGE_APPEND_REPLY);
-    return kind;
+    if (kind <= MESSAGE_APPEND_REPLY) return FIELD_PUT(KIND, kind);
+    if (kind == MESSAGE_SNAPSHOT_REQUEST) return FIELD_PUT(KIND, MESSAGE_APPEND_REQUEST);
+
+    CHECK(kind <= MESSAGE_PRE_VOTE_REPLY);
+    return FIELD_PUT(KIND, MESSAGE_APPEND_REPLY) | FIELD_PUT(FULL_KIND, kind);
+}
+
+enum message_kind message_word_kind(uint64_t word)
+{
+    enum message_kind kind = (enum message_kind)FIELD_GET(word, KIND);
+    if (kind == MESSAGE_APPEND_REQUEST)
+        return FIELD_GET(word, ENTRIES) >= SNAPSHOT_HEARTBEAT ? MESSAGE_SNAPSHOT_REQUEST : kind;
+    return FIELD_GET(word, FULL_KIND) != 0 ? (enum message_kind)FIELD_GET(word, FULL_KIND) : kind;
 }
 
 uint64_t message_encode(const struct message *message, uint64_t log)
 {
-    uint64_t word =
-        FIELD_PUT(FROM, message->from) | FIELD_PUT(TO, message->to) |
-        FIELD_PUT(KIND, encode_kind(message->kind)) | FIELD_PUT(SENT_TERM, message->term) |
-        FIELD_PUT(PREV_INDEX, message->prev.index) | FIELD_PUT(PREV_TERM, message->prev.term);
+    uint64_t word = FIELD_PUT(FROM, message->from) | FIELD_PUT(TO, message->to) |
+                    encode_kind(message->kind) | FIELD_PUT(SENT_TERM, message->term) |
+                    FIELD_PUT(PREV_INDEX, message->prev.index) |
+                    FIELD_PUT(PREV_TERM, message->prev.term);
     if (message->kind == MESSAGE_APPEND_REQUEST) {
         word |= FIELD_PUT(SENT_COMMIT, message->commit_index) | FIELD_PUT(ENTRIES, message->count) |
                 (log >> (4 * message->prev.index) & log_word_mask(message->count)) << SENT_LOG_AT;
@@ -127,8 +141,7 @@ uint64_t message_encode(const struct message *message, uint64_t log)
     } else if (message->kind != MESSAGE_VOTE_REQUEST) {
         word |= FIELD_PUT(GRANTED, message->granted) | FIELD_PUT(ACKED, message->match_index) |
                 FIELD_PUT(CONFLICT_TERM, message->conflict.term) |
-                FIELD_PUT(CONFLICT_INDEX, message->conflict.index) |
-                FIELD_PUT(INSTALLED, message->kind == MESSAGE_SNAPSHOT_REPLY);
+                FIELD_PUT(CONFLICT_INDEX, message->conflict.index);
     }
     return word;
 }
@@ -136,14 +149,13 @@ uint64_t message_encode(const struct message *message, uint64_t log)
 void message_decode(uint64_t word, struct message *message, uint64_t *terms)
 {
     *message = (struct message){
-        .kind = (uint8_t)FIELD_GET(word, KIND),
+        .kind = (uint8_t)message_word_kind(word),
         .from = (uint8_t)FIELD_GET(word, FROM),
         .to = (uint8_t)FIELD_GET(word, TO),
         .term = FIELD_GET(word, SENT_TERM),
         .prev = { FIELD_GET(word, PREV_TERM), FIELD_GET(word, PREV_INDEX) },
     };
-    if (message->kind == MESSAGE_APPEND_REQUEST && FIELD_GET(word, ENTRIES) >= SNAPSHOT_HEARTBEAT) {
-        message->kind = MESSAGE_SNAPSHOT_REQUEST;
+    if (message->kind == MESSAGE_SNAPSHOT_REQUEST) {
         message->has_chunk = FIELD_GET(word, ENTRIES) == SNAPSHOT_DATA;
     } else if (message->kind == MESSAGE_APPEND_REQUEST) {
         message->commit_index = FIELD_GET(word, SENT_COMMIT);
@@ -151,7 +163,6 @@ void message_decode(uint64_t word, struct message *message, uint64_t *terms)
         for (uint32_t i = 0; i < message->count; i++) terms[i] = word >> (SENT_LOG_AT + 4 * i) & 15;
         message->terms = terms;
     } else if (message->kind != MESSAGE_VOTE_REQUEST) {
-        if (FIELD_GET(word, INSTALLED)) message->kind = MESSAGE_SNAPSHOT_REPLY;
         message->granted = FIELD_GET(word, GRANTED);
         message->match_index = FIELD_GET(word, ACKED);
         message->conflict.term = FIELD_GET(word, CONFLICT_TERM);
@@ -177,6 +188,8 @@ void state_remove_message(struct state *state, uint32_t index)
 
 /* ---- packed states: the message count, the size of each word, then the words ---- */
 
+enum { WITH_MEMBERS = 128 }; /* added to the count if struct members follows the messages */
+
 static uint32_t significant_bytes(uint64_t word)
 {
     return word == 0 ? 0 : (71 - (uint32_t)__builtin_clzll(word)) / 8;
@@ -184,13 +197,18 @@ static uint32_t significant_bytes(uint64_t word)
 
 uint32_t state_pack(const struct state *state, uint8_t *bytes)
 {
-    uint64_t words[STATE_WORDS_MAX + 1];
+    uint64_t words[PACKED_WORDS_MAX + 1];
     CHECK(state->count <= STATE_MESSAGES);
     uint32_t n = STATE_WORDS + state->count;
     memcpy(words, state, n * sizeof(*words));
+    if (state_has_members(state)) {
+        memcpy(words + n, &state->members, sizeof(state->members));
+        n += MEMBERS_WORDS;
+    }
     words[n] = 0;
+
     uint8_t *sizes = bytes, *to = bytes + 1 + (n + 1) / 2;
-    *sizes++ = (uint8_t)state->count;
+    *sizes++ = (uint8_t)(state->count + (state_has_members(state) ? WITH_MEMBERS : 0));
     for (uint32_t i = 0; i < n; i += 2) {
         uint32_t low = significant_bytes(words[i]), high = significant_bytes(words[i + 1]);
         *sizes++ = (uint8_t)(low | high << 4);
@@ -219,13 +237,19 @@ static uint64_t next_word(struct word_reader *reader)
 
 uint32_t state_unpack(const uint8_t *bytes, struct state *state)
 {
-    uint64_t words[STATE_WORDS_MAX];
-    CHECK(*bytes <= STATE_MESSAGES);
-    state->count = *bytes;
-    uint32_t n = STATE_WORDS + state->count;
+    uint64_t words[PACKED_WORDS_MAX];
+    bool has_members = *bytes >= WITH_MEMBERS;
+    state->count = *bytes % WITH_MEMBERS;
+    CHECK(state->count <= STATE_MESSAGES);
+
+    uint32_t members_at = STATE_WORDS + state->count;
+    uint32_t n = members_at + (has_members ? MEMBERS_WORDS : 0);
     struct word_reader reader = { bytes + 1, bytes + 1 + (n + 1) / 2, 0 };
     for (uint32_t i = 0; i < n; i++) words[i] = next_word(&reader);
-    memcpy(state, words, n * sizeof(*words));
+
+    memcpy(state, words, members_at * sizeof(*words));
+    if (has_members) memcpy(&state->members, words + members_at, sizeof(state->members));
+    else state->members = (struct members){ 0 };
     return (uint32_t)(reader.from - bytes);
 }
 

@@ -17,6 +17,7 @@
 #include "node/core/raft.h"
 
 enum { STATE_PEERS = 5, STATE_ENTRIES = 9, STATE_TERMS = 15, STATE_MESSAGES = 10 };
+enum { STATE_CONFIGURATIONS = 8 }; /* including the initial one */
 
 /* A budget is the number of events of one kind that may still happen. The maximum is 15. */
 #define BUDGET_LIST(X)                                                                             \
@@ -26,7 +27,8 @@ enum { STATE_PEERS = 5, STATE_ENTRIES = 9, STATE_TERMS = 15, STATE_MESSAGES = 10
     X(DROPS, "drops", "messages dropped")                                                          \
     X(DUPLICATES, "duplicates", "messages duplicated")                                             \
     X(CRASHES, "crashes", "crashes; each may be followed by a restart")                            \
-    X(SNAPSHOTS, "snapshots", "snapshots that peers take, deleting the entries they contain")
+    X(SNAPSHOTS, "snapshots", "snapshots that peers take, deleting the entries they contain")      \
+    X(CHANGES, "changes", "requests to add, promote or remove one peer")
 #define BUDGET_ENUM(name, word, help) BUDGET_##name,
 enum budget { BUDGET_LIST(BUDGET_ENUM) BUDGET_COUNT };
 #undef BUDGET_ENUM
@@ -71,7 +73,7 @@ enum {
     FIELD(ACKED, 21, 4),
     FIELD(CONFLICT_TERM, 25, 4),
     FIELD(CONFLICT_INDEX, 29, 4),
-    FIELD(INSTALLED, 33, 1),   /* 1 if the message is the reply to a snapshot */
+    FIELD(FULL_KIND, 33, 4),   /* the kind if it does not fit into KIND; not in append requests */
     FIELD(SENT_COMMIT, 20, 4), /* this field and the next two are used only in append requests */
     FIELD(ENTRIES, 24, 4),
     FIELD(SENT_LOG, 28, 36),
@@ -86,17 +88,29 @@ enum {
 #define FIELD_PUT(name, value) ((uint64_t)(value) << name##_AT)
 #define FIELD_CLEAR(word, name) ((word) & ~(FIELD_MASK(name) << name##_AT))
 
+struct members { /* see sim/explore/members.h; all 0 if all peers always vote */
+    uint64_t peer[STATE_PEERS];
+    uint32_t entries[STATE_CONFIGURATIONS]; /* sorted by term and index, then 0 */
+};
+
 struct state {
     uint64_t peer[STATE_PEERS], leadership[STATE_PEERS]; /* peer `id` has the index id - 1 */
     /* The part of the history that later events can contradict. `leaders`: the leader of each term
      * in 3 bits; 0 if all peers have left the term. `committed`: the committed log with 4 bits for
-     * each entry, with the remaining budgets in the higher bits. `commit_terms`: the term in which
-     * a leader first committed each entry; 0 if all peers have left that term. */
+     * each entry. `commit_terms`: the term in which a leader first committed each entry; 0 if all
+     * peers have left that term. */
     uint64_t leaders, committed, commit_terms;
+    uint64_t budgets; /* what is left of each, in 4 bits */
     /* the messages in flight, sorted, with room for those of one more turn */
     uint64_t messages[STATE_MESSAGES + STATE_PEERS];
     uint32_t count;
+    struct members members;
 };
+
+static inline bool state_has_members(const struct state *state)
+{
+    return state->members.entries[0] != 0;
+}
 
 /* A log is a word with 4 bits for the term of each entry. The first entry is in the lowest bits. */
 static inline uint32_t log_word_length(uint64_t log)
@@ -116,17 +130,13 @@ static inline uint64_t snapshot_end(const struct state *state, uint32_t id)
 {
     return FIELD_GET(state->leadership[id - 1], BASE);
 }
-static inline uint64_t committed_log(const struct state *state)
-{
-    return state->committed & log_word_mask(STATE_ENTRIES);
-}
 static inline uint32_t budget_left(const struct state *state, enum budget budget)
 {
-    return (uint32_t)(state->committed >> (4 * STATE_ENTRIES + 4 * (uint32_t)budget)) & 15;
+    return (uint32_t)(state->budgets >> (4 * (uint32_t)budget)) & 15;
 }
 static inline void budget_spend(struct state *state, enum budget budget)
 {
-    state->committed -= (uint64_t)1 << (4 * STATE_ENTRIES + 4 * (uint32_t)budget);
+    state->budgets -= (uint64_t)1 << (4 * (uint32_t)budget);
 }
 static inline uint32_t leader_of(const struct state *state, uint32_t term)
 {
@@ -141,6 +151,8 @@ void state_init(struct state *state, uint32_t peers, const uint32_t budgets[BUDG
  * must have room for STATE_ENTRIES + 1 runs. A leader's heartbeats are due when now_ns is at least
  * 1. No other timer expires by itself. */
 void state_load(const struct state *state, uint32_t id, struct raft *raft);
+/* Return true if a state has room for the terms and the log of `raft`. */
+bool state_can_hold(const struct raft *raft);
 /* Copy `raft` back to the state, except for PROMISED and KNOWN. Abort if a value does not fit. */
 void state_store(struct state *state, uint32_t id, const struct raft *raft);
 
@@ -150,6 +162,7 @@ uint64_t whole_log(const struct state *state, uint32_t id, const struct log *log
 
 /* Encode a message as a word. `log` is the whole log of the sender. */
 uint64_t message_encode(const struct message *message, uint64_t log);
+enum message_kind message_word_kind(uint64_t word);
 /* Decode a message. `terms` must have room for STATE_ENTRIES terms. */
 void message_decode(uint64_t word, struct message *message, uint64_t *terms);
 void state_add_message(struct state *state, uint64_t message);
@@ -157,8 +170,12 @@ void state_remove_message(struct state *state, uint32_t index);
 
 /* Pack a state into at most STATE_BYTES_MAX bytes, or unpack it. Both functions return the packed
  * size. They may access up to 8 bytes past the end, but ignore their contents. */
-enum { STATE_WORDS = 2 * STATE_PEERS + 3, STATE_WORDS_MAX = STATE_WORDS + STATE_MESSAGES };
-enum { STATE_BYTES_MAX = 1 + STATE_WORDS_MAX / 2 + 1 + 8 * STATE_WORDS_MAX };
+enum { STATE_WORDS = 2 * STATE_PEERS + 4, STATE_WORDS_MAX = STATE_WORDS + STATE_MESSAGES };
+enum {
+    MEMBERS_WORDS = sizeof(struct members) / 8,
+    PACKED_WORDS_MAX = STATE_WORDS_MAX + MEMBERS_WORDS
+};
+enum { STATE_BYTES_MAX = 1 + PACKED_WORDS_MAX / 2 + 1 + 8 * PACKED_WORDS_MAX };
 uint32_t state_pack(const struct state *state, uint8_t *bytes);
 uint32_t state_unpack(const uint8_t *bytes, struct state *state);
 

@@ -123,7 +123,9 @@ static uint32_t next_name(uint32_t id, uint32_t peers)
 
 static void rename_all(const struct state *state, uint32_t peers, struct state *renamed)
 {
-    *renamed = (struct state){ .committed = state->committed, .commit_terms = state->commit_terms };
+    *renamed = (struct state){ .committed = state->committed,
+                               .commit_terms = state->commit_terms,
+                               .budgets = state->budgets };
     for (uint32_t id = 1; id <= peers; id++) {
         uint32_t to = next_name(id, peers);
         uint64_t word = state->peer[id - 1], lead = state->leadership[id - 1], named = 0;
@@ -193,6 +195,7 @@ static void random_states_are_consistent(void **state)
         struct bounds bounds = { .peers = 1 + round % STATE_PEERS,
                                  .messages = 1 + round % STATE_MESSAGES,
                                  .budgets = { 6, 6, 3, 6, 6, 6 },
+                                 .pre_vote = round % 3 == 0,
                                  .noop = round % 2 == 0,
                                  .torn = round % 2 == 0 };
         executor_init(&exec, &bounds, &rules_raft);

@@ -134,9 +134,9 @@ static bool ignore_previous_term(const struct log *log, struct entry_id prev)
 {
     return prev.index <= log->last_index;
 }
-static bool any_vote_is_a_quorum(peer_set set, uint32_t peers)
+static bool any_vote_is_a_quorum(const struct configuration *configuration, peer_set set)
 {
-    UNUSED(peers);
+    UNUSED(configuration);
     return set != 0;
 }
 static uint64_t acknowledge_whole_log(const struct raft *raft, const struct message *append)
@@ -189,7 +189,7 @@ static const struct wrong_row {
     { "entries are applied before they are committed",
       "1 0 1 0 0 0",
       { .apply_limit = apply_all },
-      "CHECK",
+      "internal-error",
       4 },
 };
 
@@ -299,6 +299,13 @@ static const struct command_row {
       EXIT_UNSAFE, "Shortest violation of commit-quorum" },
     { "an unknown bug", "--bug nothing", EXIT_INPUT, "unknown bug 'nothing'" },
     { "a bug outside the core", "--bug sync-rpc", EXIT_INPUT, "outside the Raft core" },
+    { "a bug that needs pre-vote", "--bug pre-vote-clears-vote", EXIT_INPUT, "needs --pre-vote" },
+    { "a bug that needs changes", "--bug overlapping-removals", EXIT_INPUT, "needs --changes" },
+    { "a bug that needs time", "--bug restart-forgets-lease", EXIT_INPUT, "use ringside sim" },
+    { "too many voters", "--voters 4", EXIT_INPUT, "too many voters: 4" },
+    { "a log outgrows the state",
+      "-n 2 --voters 1 --timeouts 1 --proposals 9 --changes 1 --messages 1 --crashes 0", EXIT_OK,
+      "incomplete: a state holds at most 9 entries" },
     { "too many peers", "-n 6", EXIT_INPUT,
       "invalid --peers '6' (expected a whole number from 1 to 5)" },
     { "an invalid budget", "--crashes many", EXIT_INPUT, "invalid --crashes 'many'" },
