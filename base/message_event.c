@@ -100,16 +100,18 @@ void message_event_describe(struct spans *spans, const struct message_event *mes
     struct out *out = spans_next(spans, (struct span){ 0 });
     uint64_t prev = message_event->prev_index, last = message_event_last_index(message_event);
     bool granted = message_event->granted;
+    const char *word = message_words_of(message_event)->word;
     switch (message_event->kind) {
     case MESSAGE_VOTE_REQUEST:
-        out_add(out, "vote? term %llu", U(message_event->term));
+    case MESSAGE_PRE_VOTE_REQUEST:
+        out_add(out, "%s term %llu", word, U(message_event->term));
         spans_add(spans, SPAN_MORE, ", log ends at %llu term %llu", U(prev),
                   U(message_event->prev_term));
         return;
     case MESSAGE_NODE: out_node_message(out, message_event); return;
-    case MESSAGE_VOTE_REPLY: out_add(out, granted ? "vote" : "no vote"); break;
+    case MESSAGE_READ_INDEX_REQUEST: out_add(out, "%s", word); return;
     case MESSAGE_APPEND_REQUEST:
-        if (message_event->count == 0) out_add(out, "heartbeat");
+        if (message_event->count == 0) out_add(out, "%s", word);
         else out_add(out, "append %llu", U(prev + 1));
         if (message_event->count > 1) out_add(out, "..%llu", U(last));
         break;
@@ -118,7 +120,7 @@ void message_event_describe(struct spans *spans, const struct message_event *mes
             out_add(out, "rejected: the term is now %llu", U(message_event->term));
             return;
         }
-        if (message_event->is_from_node) out_add(out, granted ? "ack" : "rejected");
+        if (message_event->is_from_node) out_add(out, "%s", word);
         else
             out_add(out, granted ? "ack up to %llu" : "no match at %llu", U(granted ? last : prev));
         break;
@@ -129,7 +131,7 @@ void message_event_describe(struct spans *spans, const struct message_event *mes
     case MESSAGE_SNAPSHOT_REPLY:
         out_add(out, granted ? "has snapshot up to %llu" : "next chunk of snapshot %llu", U(prev));
         break;
-    default: out_add(out, "%s", message_kind_name(message_event->kind));
+    default: out_add(out, "%s", word);
     }
     spans_add(spans, SPAN_WHY, ", term %llu", U(message_event->term));
 }
@@ -148,25 +150,28 @@ void message_event_full_text(const struct message_event *message_event, char *te
     uint64_t prev_term = message_event->prev_term, last = message_event_last_index(message_event);
     const char *granted = message_event->granted ? "true" : "false";
     bool sent = message_event->event == TRACE_SENT;
+
+    const struct message_words *words = message_words_of(message_event);
+    if (message_event->kind != MESSAGE_NODE)
+        out_add(&out, "%s%s: term %llu", words->rpc, words->is_reply ? ", results" : "", U(term));
+
     switch (message_event->kind) {
     case MESSAGE_VOTE_REQUEST:
-        out_add(&out, "RequestVote: term %llu, candidateId %u, lastLogIndex %llu, lastLogTerm %llu",
-                U(term), message_event->from, U(prev), U(prev_term));
+    case MESSAGE_PRE_VOTE_REQUEST:
+        out_add(&out, ", candidateId %u, lastLogIndex %llu, lastLogTerm %llu", message_event->from,
+                U(prev), U(prev_term));
         break;
     case MESSAGE_VOTE_REPLY:
-        out_add(&out, "RequestVote, results: term %llu, voteGranted %s", U(term), granted);
-        break;
+    case MESSAGE_PRE_VOTE_REPLY: out_add(&out, ", voteGranted %s", granted); break;
     case MESSAGE_APPEND_REQUEST:
-        out_add(&out,
-                "AppendEntries: term %llu, leaderId %u, prevLogIndex %llu, prevLogTerm %llu, "
-                "entries[] ",
-                U(term), message_event->from, U(prev), U(prev_term));
+        out_add(&out, ", leaderId %u, prevLogIndex %llu, prevLogTerm %llu, entries[] ",
+                message_event->from, U(prev), U(prev_term));
         if (message_event->count == 0) out_add(&out, "none");
         else out_add(&out, "%llu..%llu", U(prev + 1), U(last));
         if (sent) out_add(&out, ", leaderCommit %llu", U(message_event->detail));
         break;
     case MESSAGE_APPEND_REPLY:
-        out_add(&out, "AppendEntries, results: term %llu, success %s", U(term), granted);
+        out_add(&out, ", success %s", granted);
         if (message_event->is_from_node) break;
         out_add(&out, " (prevLogIndex was %llu", U(prev));
         if (message_event->granted) out_add(&out, ", matches up to %llu", U(last));
@@ -175,21 +180,21 @@ void message_event_full_text(const struct message_event *message_event, char *te
         out_add(&out, ")");
         break;
     case MESSAGE_SNAPSHOT_REQUEST:
-        out_add(&out,
-                "InstallSnapshot: term %llu, leaderId %u, lastIncludedIndex %llu, "
-                "lastIncludedTerm %llu",
-                U(term), message_event->from, U(prev), U(prev_term));
+        out_add(&out, ", leaderId %u, lastIncludedIndex %llu, lastIncludedTerm %llu",
+                message_event->from, U(prev), U(prev_term));
         if (sent && message_event->count > 0)
             out_add(&out, ", offset %llu, done %s", U(message_event->detail), granted);
         break;
     case MESSAGE_SNAPSHOT_REPLY:
-        out_add(&out, "InstallSnapshot, results: term %llu (lastIncludedIndex was %llu", U(term),
-                U(prev));
+        out_add(&out, " (lastIncludedIndex was %llu", U(prev));
         if (sent && !message_event->granted)
             out_add(&out, ", next offset %llu", U(message_event->detail));
         out_add(&out, ")");
         break;
     case MESSAGE_NODE: out_node_message(&out, message_event); break;
-    default: out_add(&out, "%s: term %llu", message_kind_name(message_event->kind), U(term));
+    case MESSAGE_READ_INDEX_REPLY:
+        if (sent) out_add(&out, ", readIndex %llu", U(message_event->detail));
+        break;
+    default: break;
     }
 }

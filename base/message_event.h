@@ -9,6 +9,7 @@
 #ifndef BASE_MESSAGE_EVENT_H
 #define BASE_MESSAGE_EVENT_H
 
+#include "base/message_words.h"
 #include "base/raft_types.h"
 #include "base/spans.h"
 #include "base/trace_event.h"
@@ -43,6 +44,11 @@ struct message_event {
      * arrived, it is the cluster time at which it was sent. */
     uint64_t detail;
 };
+
+static inline const struct message_words *message_words_of(const struct message_event *message)
+{
+    return message_words(message->kind, message->granted);
+}
 
 void message_event_encode(const struct message_event *message_event, struct trace_event *event);
 /* Decode a trace event. Return false if it is not a message event, or if its kind or peers are

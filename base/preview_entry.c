@@ -54,9 +54,33 @@ bool preview_is(const struct preview_entry *entry, enum operation_kind op)
     return entry != NULL && entry->kind == PREVIEW_OPERATION && entry->op == op;
 }
 
+static void out_digits(struct out *out, const char *prefix, uint8_t peers)
+{
+    if (peers != 0) out_add(out, "%s", prefix);
+    for (uint32_t id = 1; peers != 0; id++, peers >>= 1)
+        if ((peers & 1) != 0) out_add(out, "%u", id);
+}
+
+static void spell_configuration(struct out *out, const struct preview_entry *entry, bool is_long)
+{
+    if (entry->voters == 0) out_add(out, "%s", entry->text);
+    else if (entry->old_voters == 0) {
+        out_digits(out, is_long || entry->learners == 0 ? "v" : "", entry->voters);
+        out_digits(out, "+", entry->learners);
+    } else if (is_long) {
+        out_digits(out, "", entry->old_voters);
+        out_digits(out, ">", entry->voters);
+    } else out_add(out, "joint");
+}
+
 int preview_spell(const struct preview_entry *entry, bool has_key, char *text, size_t size)
 {
     struct out out = { text, size, 0 };
+    if (entry->kind == PREVIEW_CONFIGURATION) {
+        spell_configuration(&out, entry, has_key);
+        return (int)strlen(text);
+    }
+
     int from = 0, end = preview_shown_length(entry->text);
 
     if (preview_is(entry, OPERATION_PUT) && entry->value_at != 0) {

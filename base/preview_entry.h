@@ -12,7 +12,8 @@ enum preview_kind {
     PREVIEW_NOOP,
     PREVIEW_OPERATION,
     PREVIEW_QUOTED, /* bytes from a test program, in double quotes */
-    PREVIEW_OTHER
+    PREVIEW_OTHER,
+    PREVIEW_CONFIGURATION
 };
 struct preview_entry {
     uint64_t index, term; /* the index is 0 if there is no entry */
@@ -21,7 +22,8 @@ struct preview_entry {
     /* for PREVIEW_OPERATION */
     uint8_t op, is_load;
     uint8_t key_at, value_at; /* offsets in `text`; `value_at` is 0 if the text has no value */
-    uint8_t unused[3];        /* files must not contain padding */
+    /* For PREVIEW_CONFIGURATION. Bit 0 is peer 1. The sets are empty if a member does not fit. */
+    uint8_t voters, old_voters, learners;
 };
 
 /* Make an untrusted entry safe to use, and find the kind of a reported one. */
@@ -29,8 +31,9 @@ void preview_sanitize(struct preview_entry *entry);
 /* These return false for NULL. */
 bool preview_is_noop(const struct preview_entry *entry);
 bool preview_is(const struct preview_entry *entry, enum operation_kind op);
-/* Write "put color red" as "color=red", or as "red" unless `has_key` is set. Other commands only
- * lose their quotes. Return the length, which is less than `size`. */
+/* Write "put color red" as "color=red", or as "red" unless `has_key` is set. Write voters and
+ * learners as "v123+4" or "123+4", and a joint configuration as "123>124" or "joint". Other
+ * commands only lose their quotes. Return the length, which is less than `size`. */
 int preview_spell(const struct preview_entry *entry, bool has_key, char *text, size_t size);
 /* Return the length of a text that ends with a stored value, as screens show it. A value of the
  * load loses its padding and its final semicolon, which only separates appended values. */

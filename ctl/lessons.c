@@ -22,6 +22,12 @@ EMBED(lesson_safe_commit, "plans/lessons/08-safe-commit.plan")
 EMBED(lesson_one_way, "plans/lessons/09-one-way.plan")
 EMBED(lesson_paused_leader, "plans/lessons/10-paused-leader.plan")
 EMBED(lesson_snapshot, "plans/lessons/11-snapshot.plan")
+EMBED(lesson_partial_partition, "plans/lessons/12-partial-partition.plan")
+EMBED(lesson_pre_vote, "plans/lessons/12-pre-vote.plan")
+EMBED(lesson_spare_peer, "plans/lessons/13-spare-peer.plan")
+EMBED(lesson_replace_peer, "plans/lessons/13-replace-peer.plan")
+EMBED(lesson_stale_read, "plans/lessons/14-stale-read.plan")
+EMBED(lesson_read_index, "plans/lessons/14-read-index.plan")
 
 /* Each row has a title and a summary, and for each part its file, text, bug and exit code. */
 const struct lesson lessons[] = {
@@ -62,6 +68,18 @@ const struct lesson lessons[] = {
     { "a snapshot",
       "what a follower gets if old entries are gone",
       { { "11-snapshot.plan", embedded_lesson_snapshot, NULL, EXIT_OK } } },
+    { "a partial partition",
+      "endless elections, and how pre-vote ends them",
+      { { "12-partial-partition.plan", embedded_lesson_partial_partition, NULL, EXIT_OK },
+        { "12-pre-vote.plan", embedded_lesson_pre_vote, NULL, EXIT_OK } } },
+    { "replacing a peer",
+      "learners and joint consensus",
+      { { "13-spare-peer.plan", embedded_lesson_spare_peer, NULL, EXIT_OK },
+        { "13-replace-peer.plan", embedded_lesson_replace_peer, NULL, EXIT_OK } } },
+    { "a stale read",
+      "why reads need a majority: ReadIndex",
+      { { "14-stale-read.plan", embedded_lesson_stale_read, "read-without-quorum", EXIT_UNSAFE },
+        { "14-read-index.plan", embedded_lesson_read_index, NULL, EXIT_OK } } },
 };
 const uint32_t lesson_count = COUNT(lessons);
 

@@ -22,7 +22,7 @@
  *      dashboard key or 0, line that the key sends, help)
  * Keys that cause faults are capital letters. In the line, %m is the marked peers, %p the marked
  * peers or else the selected one, %u > %o the selected link, and %h the selected message in the
- * pending pane.
+ * pending pane. %n is the selected peer if it is a live outsider, or else the next new ID.
  * If there is no line, or the selection is missing, the dashboard asks for the arguments.
  *   PEERS    one or more of: a number, leader, follower, followers, candidate, random, minority,
  *            majority, all, rest (fault/selector.h)
@@ -92,17 +92,17 @@
       "hold a delayed message until you deliver or drop it")                                       \
     X(HEARTBEAT, "heartbeat", peers, ON_PEERS, "PEERS", 0, NULL,                                   \
       "make leaders send heartbeats now")                                                          \
-    X(ADD, "add", change, 0, "PEERS [as learner] [on PEER] [nowait]", 0, NULL,                     \
+    X(ADD, "add", change, 0, "PEERS [as learner] [on PEER] [nowait]", 'A', "add %n",               \
       "add peers as learners, and promote them unless they are to stay learners")                  \
     X(PROMOTE, "promote", change, 0, "PEERS [on PEER] [nowait]", 0, NULL,                          \
       "turn learners into voters when they have caught up")                                        \
     X(DEMOTE, "demote", change, 0, "PEERS [on PEER] [nowait]", 0, NULL,                            \
       "turn voters into learners")                                                                 \
-    X(REMOVE, "remove", change, 0, "PEERS [on PEER] [nowait]", 0, NULL,                            \
+    X(REMOVE, "remove", change, 0, "PEERS [on PEER] [nowait]", 'E', "remove %p",                   \
       "remove peers from the configuration; they keep running")                                    \
     X(VOTERS, "voters", change, 0, "PEERS [on PEER] [nowait]", 0, NULL,                            \
       "replace the voters with PEERS, through joint consensus")                                    \
-    X(TRANSFER, "transfer", change, 0, "PEER [on PEER] [nowait]", 0, NULL,                         \
+    X(TRANSFER, "transfer", change, 0, "PEER [on PEER] [nowait]", 'G', "transfer %u",              \
       "hand the leadership to another voter")                                                      \
     X(PROPOSE, "propose", propose, ON_PEERS, "VALUE [on PEERS]", 0, NULL,                          \
       "ask leaders to append an entry, without waiting for the result")                            \

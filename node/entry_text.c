@@ -89,15 +89,25 @@ static void out_command(struct out *out, const struct entry *entry, struct previ
     out_value(out, command.value, command.value_bytes, false);
 }
 
-static void out_configuration(struct out *out, const struct entry *entry)
+static void out_configuration(struct out *out, const struct entry *entry,
+                              struct preview_entry *facts)
 {
     struct configuration configuration;
-    if (configuration_from_entry(entry, 0, &configuration))
-        configuration_print(out, &configuration);
-    else out_add(out, "%u bytes that are not a configuration", entry->bytes);
+    if (!configuration_from_entry(entry, 0, &configuration)) {
+        out_add(out, "%u bytes that are not a configuration", entry->bytes);
+        return;
+    }
+
+    configuration_print(out, &configuration);
+    facts->kind = PREVIEW_CONFIGURATION;
+    if (configuration_members(&configuration) >> 1 > UINT8_MAX) return;
+
+    facts->voters = (uint8_t)(configuration.voters >> 1);
+    facts->old_voters = (uint8_t)(configuration.old_voters >> 1);
+    facts->learners = (uint8_t)(configuration.learners >> 1);
 }
 
-/* Also fill in the `facts` of an operation. */
+/* Also fill in the `facts` of an operation or a configuration. */
 static size_t describe(const struct entry *entry, char *text, size_t size,
                        struct preview_entry *facts)
 {
@@ -106,7 +116,7 @@ static size_t describe(const struct entry *entry, char *text, size_t size,
     switch (entry->kind) {
     case ENTRY_COMMAND: out_command(&out, entry, facts); break;
     case ENTRY_OPAQUE: out_value(&out, entry->data, entry->bytes, true); break;
-    case ENTRY_CONFIGURATION: out_configuration(&out, entry); break;
+    case ENTRY_CONFIGURATION: out_configuration(&out, entry, facts); break;
     case ENTRY_TEXT: out_reported(&out, entry->data, entry->bytes); break;
     default: out_add(&out, "%s", entry_kind_name(entry->kind));
     }

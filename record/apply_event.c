@@ -4,6 +4,7 @@
 #include "base/exit_code.h"
 #include "trace/trace_line.h"
 
+#include "base/change.h"
 #include <string.h>
 
 /* ---- log ---- */
@@ -94,6 +95,7 @@ static void apply_start(struct model_peer *peer, const struct trace_event *event
     page->commit_index = page->last_applied = snapshot;
 
     page->disk_errno = page->snapshot_errno = 0;
+    page->lease_end_ns = page->transfer_target = 0;
     page->disk_writes = page->disk_ns = page->proposals = page->answers = 0;
     page->timer_deadline_ns = TIME_NEVER;
     memset(page->followers, 0, sizeof(page->followers));
@@ -110,6 +112,7 @@ static void become_follower(struct model_peer *peer)
 {
     peer->page.role = FOLLOWER;
     peer->page.votes = 0;
+    peer->page.lease_end_ns = 0;
     memset(peer->page.followers, 0, sizeof(peer->page.followers));
 }
 
@@ -121,6 +124,22 @@ static void update_term(struct model_peer *peer, const struct trace_event *event
     peer->page.voted_for = 0;
     peer->page.leader = 0;
     become_follower(peer);
+}
+
+/* A leader stays in its term if it has lost its quorum, or has removed itself. */
+static void step_down(struct model_peer *peer)
+{
+    if (peer->page.role != LEADER) return;
+
+    peer->page.leader = 0;
+    become_follower(peer);
+}
+
+static void become_pre_candidate(struct status_page *page)
+{
+    page->role = PRE_CANDIDATE;
+    page->leader = 0;
+    page->votes = 0;
 }
 
 static void become_candidate(struct status_page *page, const struct trace_event *event)
@@ -147,6 +166,29 @@ static void become_leader(struct model_peer *peer, const struct trace_event *eve
 }
 
 /* ---- a leader's view of its followers ---- */
+
+/* A leader starts to probe the members that it adds. */
+static void configure(struct model_peer *peer, const struct trace_event *event)
+{
+    struct status_page *page = &peer->page;
+    peer_set known = configuration_members(&page->configuration);
+    page->configuration = trace_configuration(event);
+    if (page->role != LEADER || peer->unreported != 0) return;
+
+    peer_set added = configuration_members(&page->configuration) & ~known;
+    peer->probing |= added;
+    for (uint32_t id = 1; id <= PEER_MAX; id++)
+        if (peer_in(added, id))
+            page->followers[id] = (struct follower_progress){ page->configuration.index, 0 };
+}
+
+static void track_transfer(struct status_page *page, const struct trace_event *event)
+{
+    if (event->change_kind != CHANGE_TRANSFER || change_is_refused(event->extra)) return;
+
+    bool begins = event->extra == CHANGE_PENDING && event->change_peers != 0;
+    page->transfer_target = begins ? (uint64_t)__builtin_ctzll(event->change_peers) : 0;
+}
 
 static void acknowledge(struct cluster_state *state, const struct message_event *reply)
 {
@@ -213,15 +255,21 @@ static void apply_peer_event(struct cluster_state *state, const struct trace_eve
     case TRACE_BECAME_FOLLOWER: become_follower(peer); break;
     case TRACE_BECAME_CANDIDATE: become_candidate(page, event); break;
     case TRACE_BECAME_LEADER: become_leader(peer, event, state->slots); break;
+    case TRACE_BECAME_PRE_CANDIDATE: become_pre_candidate(page); break;
+    case TRACE_STEPPED_DOWN: step_down(peer); break;
+    case TRACE_CHANGE: track_transfer(page, event); break;
+    case TRACE_LEASE: page->lease_end_ns = event->deadline_ns; break;
+    case TRACE_LEADER_LOST: page->leader = 0; break;
     case TRACE_LEADER_KNOWN: page->leader = event->other; break;
     case TRACE_VOTE_GRANTED: page->voted_for = event->other; break;
+    case TRACE_PRE_VOTE_COUNTED:
     case TRACE_VOTE_COUNTED: page->votes |= peer_bit(MIN_OF(event->other, PEER_MAX)); break;
     case TRACE_LOADED:
         extend_log(page, event->first_index, event->last_index, event->entry_term);
         page->durable_index = page->last_index;
         break;
     case TRACE_CONFIGURATION_LOADED:
-    case TRACE_CONFIGURED: page->configuration = trace_configuration(event); break;
+    case TRACE_CONFIGURED: configure(peer, event); break;
     case TRACE_COMPACTED: compact_log(page, event->index); break;
     case TRACE_SNAPSHOT_FAILED: page->snapshot_errno = (uint32_t)event->error; break;
     case TRACE_SNAPSHOT_TAKEN: page->snapshot_errno = 0; break;
@@ -235,7 +283,8 @@ static void apply_peer_event(struct cluster_state *state, const struct trace_eve
         break;
     case TRACE_PROPOSED:
         extend_log(page, event->first_index, event->last_index, event->term);
-        page->proposals += event->last_index + 1 - event->first_index;
+        if (event->extra == PROPOSAL_CLIENTS)
+            page->proposals += event->last_index + 1 - event->first_index;
         break;
     case TRACE_TRUNCATED: truncate_log(page, event->first_index - (event->first_index > 0)); break;
     case TRACE_COMMITTED:

@@ -35,10 +35,20 @@ static void count_request(struct model_peer *peer, const struct trace_event *eve
     peer->requests.asked |= peer_bit(request.to);
 }
 
+static void count_pre_vote_reply(struct model_peer *peer, const struct trace_event *event)
+{
+    struct message_event reply;
+    if (message_event_decode(event, &reply) && reply.kind == MESSAGE_PRE_VOTE_REPLY &&
+        !reply.granted)
+        peer->pre_vote_rejections |= peer_bit(reply.from);
+}
+
 void state_count_vote(struct cluster_state *state, const struct trace_event *event)
 {
     struct model_peer *peer = &state->peer[event->self];
     if (event->kind == TRACE_SENT || event->kind == TRACE_LOST_FULL) count_request(peer, event);
+    if (event->kind == TRACE_RECEIVED) count_pre_vote_reply(peer, event);
+    if (event->kind == TRACE_BECAME_PRE_CANDIDATE) peer->pre_vote_rejections = peer->late = 0;
     if (event->kind != TRACE_VOTE_REJECTION_RECEIVED && event->kind != TRACE_VOTE_LATE) return;
     if (peer->vote_term != event->term) peer->rejections = peer->late = 0;
     peer->vote_term = event->term;
@@ -52,6 +62,7 @@ peer_set state_votes(const struct model_peer *peer)
 
 peer_set state_rejections(const struct model_peer *peer)
 {
+    if (peer->page.role == PRE_CANDIDATE) return peer->pre_vote_rejections & ~state_votes(peer);
     return peer->vote_term == peer->page.term ? peer->rejections & ~state_votes(peer) : 0;
 }
 
@@ -96,6 +107,22 @@ peer_set state_voters(const struct cluster_state *state, uint32_t id)
     return configuration_voters(&configuration);
 }
 
+peer_set state_members(const struct cluster_state *state, uint32_t id)
+{
+    struct configuration configuration = state_configuration(state, id);
+    return configuration_members(&configuration);
+}
+
+enum standing state_standing(const struct cluster_state *state, uint32_t id)
+{
+    struct configuration configuration = state_configuration(state, PEER_NONE);
+    bool is_new = peer_in(configuration.voters, id), is_old = peer_in(configuration.old_voters, id);
+
+    if (is_old) return is_new ? STANDING_VOTER : STANDING_OLD_VOTER;
+    if (is_new) return configuration_is_joint(&configuration) ? STANDING_NEW_VOTER : STANDING_VOTER;
+    return peer_in(configuration.learners, id) ? STANDING_LEARNER : STANDING_OUTSIDER;
+}
+
 bool state_has_quorum(const struct cluster_state *state, uint32_t id, peer_set set)
 {
     struct configuration configuration = state_configuration(state, id);
@@ -122,6 +149,14 @@ peer_set state_running(const struct cluster_state *state)
     for (uint32_t id = 1; id <= state->slots; id++)
         if (state->peer[id].process.alive && !state->peer[id].process.paused) set |= peer_bit(id);
     return set;
+}
+
+peer_set state_running_as(const struct cluster_state *state, enum role role)
+{
+    peer_set set = 0;
+    for (uint32_t id = 1; id <= state->slots; id++)
+        if (state->peer[id].page.role == role) set |= peer_bit(id);
+    return set & state_running(state);
 }
 
 peer_set state_linked(const struct cluster_state *state, uint32_t id)
@@ -300,6 +335,8 @@ enum entry_state state_entry(const struct cluster_state *state, uint32_t peer, u
 
 uint64_t state_behind(const struct cluster_state *state, uint32_t id)
 {
+    if (state_standing(state, id) == STANDING_OUTSIDER) return 0;
+
     uint32_t best = 1;
     for (uint32_t other = 2; other <= state->slots; other++)
         if (state->peer[other].page.commit_index > state->peer[best].page.commit_index)
@@ -388,6 +425,16 @@ uint64_t state_timer_length_ns(const struct model_peer *peer)
     return is_running ? end - start : 0;
 }
 
+bool state_has_reconfigured(const struct cluster_state *state, uint32_t id)
+{
+    const struct status_page *page = &state->peer[id].page;
+    if (page->role != LEADER || page->configuration.index == 0) return false;
+
+    uint64_t term = state_term_at(state, id, page->configuration.index);
+    if (term == 0) term = page->base_term; /* the entry is in the snapshot */
+    return term == page->term;
+}
+
 uint32_t state_chosen_candidate(const struct cluster_state *state, uint32_t id)
 {
     const struct status_page *page = &state->peer[id].page;
@@ -406,6 +453,9 @@ uint64_t state_timer_left_ns(const struct cluster_state *state, uint32_t peer)
 
 bool state_timer_left_ppm(const struct cluster_state *state, uint32_t peer, uint32_t *left_ppm)
 {
+    bool is_voter = peer_in(state_voters(state, peer), peer);
+    if (!is_voter && state->peer[peer].page.role == FOLLOWER) return false;
+
     uint64_t longest = state->election_max_ns;
     /* a timer can take longer than election_max_ns if the peer's clock is slow */
     for (uint32_t id = 1; id <= state->slots; id++)

@@ -25,7 +25,8 @@ struct model_peer {
      * after it had become the leader. page.votes contains the earlier votes. */
     peer_set rejections, late;
     uint64_t vote_term;
-    struct vote_requests { /* those that this peer has sent in its last election */
+    peer_set pre_vote_rejections; /* those since it last became a pre-candidate */
+    struct vote_requests {        /* those that this peer has sent in its last election */
         uint64_t term, first_ns;
         peer_set asked;
     } requests;
@@ -84,10 +85,23 @@ void state_track_leader(struct cluster_state *state, const struct trace_event *e
 struct configuration state_configuration(const struct cluster_state *state, uint32_t id);
 /* Return the peers whose votes count in state_configuration(state, id). */
 peer_set state_voters(const struct cluster_state *state, uint32_t id);
+/* Return those peers and the learners. */
+peer_set state_members(const struct cluster_state *state, uint32_t id);
 /* Return true if `set` is a quorum of state_configuration(state, id). */
 bool state_has_quorum(const struct cluster_state *state, uint32_t id, peer_set set);
 /* Return how many peers `set` lacks to be such a quorum. */
 uint32_t state_shortfall(const struct cluster_state *state, uint32_t id, peer_set set);
+/* A peer's place in the cluster's configuration. The peer itself may not know it yet. */
+enum standing {
+    STANDING_VOTER,
+    STANDING_OLD_VOTER, /* it is only in the old set of a joint configuration */
+    STANDING_NEW_VOTER, /* it is only in the new set */
+    STANDING_LEARNER,
+    STANDING_OUTSIDER
+};
+enum standing state_standing(const struct cluster_state *state, uint32_t id);
+/* Return the running peers that have this role. */
+peer_set state_running_as(const struct cluster_state *state, enum role role);
 /* Return the peers whose processes exist, and those that are also not paused. */
 peer_set state_alive(const struct cluster_state *state);
 peer_set state_running(const struct cluster_state *state);
@@ -141,14 +155,17 @@ uint64_t state_term_at(const struct cluster_state *state, uint32_t peer, uint64_
  * differ or because one log ends. Return 0 if there is none. */
 uint64_t state_divergence(const struct cluster_state *state, uint64_t after);
 /* Return how far a peer is behind: the number of committed entries that its log lacks. An entry of
- * another term at the same index does not count as present. */
+ * another term at the same index does not count as present. An outsider is never behind. */
 uint64_t state_behind(const struct cluster_state *state, uint32_t id);
 /* Return the first index at which two logs have entries of different terms, or 0. */
 uint64_t state_conflict(const struct cluster_state *state);
 /* Return the peers that have granted, or rejected, the vote request of `peer` in its current
- * term. */
+ * term. For a pre-candidate, they are the replies to its last pre-vote request. */
 peer_set state_votes(const struct model_peer *peer);
 peer_set state_rejections(const struct model_peer *peer);
+/* Return true if leader `id` may have changed the members since its election. Its votes then say
+ * nothing about the current voters. */
+bool state_has_reconfigured(const struct cluster_state *state, uint32_t id);
 /* Return the candidate that follower `id` has voted for in the current term, or 0. */
 uint32_t state_chosen_candidate(const struct cluster_state *state, uint32_t id);
 /* Return the duration of a peer's running election timer, or 0 if none is running. */
@@ -157,7 +174,8 @@ uint64_t state_timer_length_ns(const struct model_peer *peer);
  * dead peers. */
 uint64_t state_timer_left_ns(const struct cluster_state *state, uint32_t peer);
 /* Get the remaining time of a peer's election timer as a fraction (in ppm) of the longest timeout,
- * so that the timers of all peers can be compared. Return false if no timer is running. */
+ * so that the timers of all peers can be compared. Return false if no timer is running, or if the
+ * peer is a follower that does not see itself as a voter. */
 bool state_timer_left_ppm(const struct cluster_state *state, uint32_t peer, uint32_t *left_ppm);
 /* Return true if the links between two peers let messages through in both directions. */
 bool state_is_linked(const struct cluster_state *state, uint32_t a, uint32_t b);

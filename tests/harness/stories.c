@@ -30,19 +30,34 @@ struct recording *record_faults(const char *faults)
 
 struct recording *record_seed(uint32_t seed, const char *faults)
 {
+    char settings[32];
+    snprintf(settings, sizeof(settings), "seed %u", seed);
+    return record_settings(settings, faults);
+}
+
+struct recording *record_settings(const char *settings, const char *faults)
+{
+    char text[512];
+    struct plan plan;
+    struct parse_error error;
+    snprintf(text, sizeof(text), "cluster 5 %s\nat 0s delay 1ms on all\nat 0s timeout 1\n%s",
+             settings, faults);
+    assert_int_equal(plan_parse(text, strlen(text), &plan, &error), ERR_OK);
+
     struct recording_header head = { .slots = 5,
-                                     .settings.election_min_ns = 150 * NS_PER_MS,
-                                     .settings.election_max_ns = 300 * NS_PER_MS };
+                                     .settings = { .voters = plan.settings.voters,
+                                                   .features = plan.settings.features,
+                                                   .election_min_ns = 150 * NS_PER_MS,
+                                                   .election_max_ns = 300 * NS_PER_MS } };
+    plan_free(&plan);
+
     struct recorder recorder = { .recording = recording_new(&head, 0, 0) };
     struct runner_config config = { .observer.each_event = record_event,
                                     .observer.each_message = record_event,
                                     .observer.each_entry = record_entry,
                                     .observer.context = &recorder };
     struct sim_outcome outcome;
-    char plan[512];
-    snprintf(plan, sizeof(plan), "cluster 5 seed %u\nat 0s delay 1ms on all\nat 0s timeout 1\n%s",
-             seed, faults);
-    simulate_plan(&config, plan, NULL, &outcome);
+    simulate_plan(&config, text, NULL, &outcome);
     assert_int_equal(outcome.end, PLAN_DONE);
     return recorder.recording;
 }

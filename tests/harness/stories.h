@@ -16,6 +16,8 @@ struct replay {
 struct recording *record_faults(const char *faults);
 /* Do the same with a chosen seed. */
 struct recording *record_seed(uint32_t seed, const char *faults);
+/* Do the same with settings for the statement `cluster`, such as "voters 3". */
+struct recording *record_settings(const char *settings, const char *faults);
 /* Return the recording that `ringside bugs NAME --play` shows. The caller frees it. */
 struct recording *record_bug(const char *name);
 /* Return the recording in a file. The caller frees it. */

@@ -172,6 +172,8 @@ static void one_world(uint64_t seed)
     struct cluster_state *cluster = new_cluster(peers);
     peer_config_from_settings(&preset_find(seed % 2 == 0 ? "fast" : "lab")->settings, peers,
                               &config);
+    config.raft.features.pre_vote = seed % 5 < 2;
+    config.raft.features.check_quorum = seed % 5 == 1 || seed % 5 == 2;
     /* 0 stands for the default of 64 MiB, which this test never reaches */
     config.snapshot_bytes = seed % 3 == 0 ? 200 : 0;
     world_open(&world, &config, 1, 0, seed);
@@ -198,9 +200,11 @@ static void applied_events_match_simulated_peers(void **state)
     UNUSED(state);
     memset(seen, 0, sizeof(seen));
     for (uint64_t seed = 1; seed <= 60; seed++) one_world(seed);
-    static const uint32_t kinds[] = { TRACE_BECAME_LEADER, TRACE_TRUNCATED,     TRACE_BACKED_OFF,
-                                      TRACE_STEPPED_DOWN,  TRACE_VOTE_GRANTED,  TRACE_DIED,
-                                      TRACE_COMMITTED,     TRACE_COMMIT_LEARNED };
+    static const uint32_t kinds[] = { TRACE_BECAME_LEADER, TRACE_TRUNCATED,
+                                      TRACE_BACKED_OFF,    TRACE_STEPPED_DOWN,
+                                      TRACE_VOTE_GRANTED,  TRACE_DIED,
+                                      TRACE_COMMITTED,     TRACE_COMMIT_LEARNED,
+                                      TRACE_QUORUM_LOST,   TRACE_PRE_VOTE_COUNTED };
     for (size_t i = 0; i < COUNT(kinds); i++)
         if (seen[kinds[i]] == 0) fail_msg("no %s event", trace_kind_name(kinds[i]));
 }

@@ -26,7 +26,8 @@ struct extent {
 bool election_is_answer(uint32_t kind)
 {
     return kind == TRACE_VOTE_GRANTED || kind == TRACE_VOTE_REJECTED_TERM ||
-           kind == TRACE_VOTE_REJECTED_VOTED || kind == TRACE_VOTE_REJECTED_LOG;
+           kind == TRACE_VOTE_REJECTED_VOTED || kind == TRACE_VOTE_REJECTED_LOG ||
+           kind == TRACE_VOTE_REJECTED_LEADER;
 }
 
 bool election_is_wrong_refusal(const struct trace_event *event)
@@ -51,6 +52,25 @@ bool election_is_split(const struct group *group, const struct cluster_state *st
     uint64_t term;
     return group->event.kind == OUTCOME && summary_split_vote(state, &term) != 0 &&
            term == group->event.term;
+}
+
+/* Return true if a command has caused the candidacy at `position`. */
+static bool is_forced(const struct recording *recording, uint64_t position)
+{
+    struct trace_event origin;
+    election_origin(recording, position, &origin);
+    return origin.kind != TRACE_TIMEOUT_NOW_OBEYED && origin.waited_ns == 0;
+}
+
+/* Get an event. A peer that stays with its leader does not adopt the candidate's term, but its
+ * refusal belongs to that term's election. */
+static bool read_event(const struct recording *recording, uint64_t position,
+                       struct trace_event *event)
+{
+    if (!recording_event(recording, position, event)) return false;
+
+    if (event->kind == TRACE_VOTE_REJECTED_LEADER) event->term = event->proposed_term;
+    return true;
 }
 
 static bool find_extent(const struct recording *recording, struct model *model,
@@ -91,7 +111,7 @@ static bool find_extent(const struct recording *recording, struct model *model,
 
         if (event.term != forced_term) forced = 0;
         forced_term = event.term;
-        forced += !is_win && event.waited_ns == 0;
+        forced += !is_win && is_forced(recording, at);
         extent->first = at;
     }
 
@@ -110,9 +130,9 @@ static bool find_extent(const struct recording *recording, struct model *model,
 static struct group *find_group(struct groups *groups, const struct trace_event *event,
                                 bool may_add)
 {
-    bool is_per_candidate = event->kind == TRACE_VOTE_GRANTED ||
-                            event->kind == TRACE_VOTE_REJECTED_LOG ||
-                            event->kind == TRACE_VOTE_REJECTED_TERM;
+    bool is_per_candidate =
+        event->kind == TRACE_VOTE_REJECTED_LEADER || event->kind == TRACE_VOTE_GRANTED ||
+        event->kind == TRACE_VOTE_REJECTED_LOG || event->kind == TRACE_VOTE_REJECTED_TERM;
 
     for (struct group *group = groups->group; group < groups->group + groups->count; group++)
         if (group->event.kind == event->kind && group->event.term == event->term &&
@@ -237,9 +257,11 @@ static void merge_failed_terms(struct groups *groups)
     for (uint32_t i = 0; i < groups->count; i++) {
         const struct trace_event *event = &groups->group[i].event;
         bool is_last = event->term == merged.event.term;
+        bool is_reason =
+            event->kind == TRACE_VOTE_REJECTED_LOG || event->kind == TRACE_VOTE_REJECTED_LEADER;
         if (is_last && event->kind == OUTCOME) groups->group[count++] = merged;
         else if (event->term > merged.event.term || event->kind == TRACE_STEPPED_DOWN ||
-                 (is_last && event->kind == TRACE_VOTE_REJECTED_LOG))
+                 (is_last && is_reason))
             groups->group[count++] = groups->group[i];
     }
     groups->count = count;
@@ -267,7 +289,7 @@ static void count_missing_votes(struct group *outcome, const struct recording *r
 {
     struct trace_event event;
     struct message_event message;
-    for (uint64_t at = extent->first; at <= extent->last && recording_event(recording, at, &event);
+    for (uint64_t at = extent->first; at <= extent->last && read_event(recording, at, &event);
          at++) {
         bool is_message = message_event_decode(&event, &message);
         uint64_t term = is_message                               ? message.term
@@ -325,7 +347,8 @@ static void find_blocked_calls(struct group *outcome, const struct recording *re
         if (!peer_in(outcome->peers & working, id)) continue;
         peer_set receivers = peer_bit(id);
         uint32_t callee = find_last_call(recording, end, id, &receivers);
-        if (!peer_in(stopped, callee) || (working & ~receivers) == 0) continue;
+        if (!peer_in(stopped, callee) || (working & state_voters(state, id) & ~receivers) == 0)
+            continue;
         outcome->blocked |= peer_bit(id);
         outcome->awaited |= peer_bit(callee);
     }
@@ -360,7 +383,8 @@ static peer_set find_forced(const struct recording *recording, uint64_t position
     peer_set peers = 0;
     for (; recording_event(recording, position, &event);
          position = recording_find(recording, position, false, STOP_ELECTION))
-        if (event.kind == TRACE_BECAME_CANDIDATE && event.term == term && event.waited_ns == 0)
+        if (event.kind == TRACE_BECAME_CANDIDATE && event.term == term &&
+            is_forced(recording, position))
             peers |= explanation_peer(event.self);
     return peers;
 }
@@ -400,7 +424,7 @@ static uint32_t find_forced_candidate(const struct recording *recording, uint64_
     uint64_t split_term, at = recording_find(recording, position, true, STOP_ELECTION);
     if (state->leader != 0 || summary_split_vote(state, &split_term) != 0) return 0;
     if (!recording_event(recording, at, &event) || event.kind != TRACE_BECAME_CANDIDATE ||
-        event.waited_ns != 0 || event.self > state->slots)
+        !is_forced(recording, at) || event.self > state->slots)
         return 0;
     const struct model_peer *peer = &state->peer[event.self];
     return peer->process.alive && peer->page.role == CANDIDATE ? event.self : 0;
@@ -417,6 +441,7 @@ static void add_command(struct explanation *steps, const struct recording *recor
     } while (event.self != first.self || event.kind == TRACE_TIMER_RESET ||
              trace_is_hidden(event.kind));
     if (event.kind != TRACE_TIMEOUT_FORCED) return;
+    first.term += first.kind == TRACE_BECAME_PRE_CANDIDATE; /* the term that it asks for */
 
     recording_show(recording, position, model);
     uint32_t leader = model->cluster.leader;
@@ -452,29 +477,31 @@ static void add_race(struct explanation *steps, const struct recording *recordin
                      const struct extent *extent, struct model *model)
 {
     struct trace_event first, event;
-    recording_event(recording, extent->first, &first);
-    if (first.kind != TRACE_BECAME_CANDIDATE) return;
+    uint64_t begin = election_origin(recording, extent->first, &first);
+    election_add_origin(steps, recording, begin);
+    if (first.kind != TRACE_BECAME_CANDIDATE && first.kind != TRACE_BECAME_PRE_CANDIDATE) return;
+
     if (first.waited_ns == 0) {
-        add_command(steps, recording, extent->first, model);
+        add_command(steps, recording, begin, model);
         return;
     }
 
     uint64_t time_ns = first.time_ns - MIN_OF(first.waited_ns, first.time_ns);
     uint64_t at = MAX_OF(recording_find_time(recording, time_ns), extent->old_win);
-    uint64_t fault = recording_find(recording, extent->first, true, STOP_FAULT);
-    if (fault < extent->first) at = MAX_OF(at, fault);
-    if (at >= extent->first) return;
+    uint64_t fault = recording_find(recording, begin, true, STOP_FAULT);
+    if (fault < begin) at = MAX_OF(at, fault);
+    if (at >= begin) return;
 
-    for (uint64_t next = at + 1; next < extent->first; next++)
+    for (uint64_t next = at + 1; next < begin; next++)
         if (recording_event(recording, next, &event) && event.kind == TRACE_TIMER_RESET) at = next;
 
-    at = skip_effects(recording, at, extent->first);
+    at = skip_effects(recording, at, begin);
     struct explanation_step step = {
         at, time_ns, .peers = explanation_peer(first.self) | explanation_peer(extent->old_leader)
     };
     struct out out = explanation_add_step(steps, recording, step);
 
-    recording_show(recording, extent->first - 1, model);
+    recording_show(recording, begin - 1, model);
     if (first.self <= model->cluster.slots &&
         model->cluster.peer[first.self].page.role == CANDIDATE) {
         uint64_t term = model->cluster.peer[first.self].page.term, newest = model->cluster.term;
@@ -488,7 +515,7 @@ static void add_race(struct explanation *steps, const struct recording *recordin
             out_add(&out, " It has not learned that term %llu has already begun.", U(newest));
         return;
     }
-    election_explain_race(&out, recording, extent->first, &model->cluster, extent->old_leader);
+    election_explain_race(&out, recording, begin, &model->cluster, extent->old_leader);
 }
 
 static void put_title(struct explanation *steps, const struct groups *groups, uint64_t split_term)
@@ -525,7 +552,7 @@ static void add_steps(struct explanation *steps, const struct recording *recordi
     }
 
     for (uint64_t at = extent->first; at <= extent->last; at++)
-        if (recording_event(recording, at, &event) && !peer_in(extent->bystanders, event.self) &&
+        if (read_event(recording, at, &event) && !peer_in(extent->bystanders, event.self) &&
             (event.kind != TRACE_VOTE_REJECTED_TERM || event.stale_term > extent->old_term))
             add_event(&groups, &event, at);
 
@@ -534,10 +561,15 @@ static void add_steps(struct explanation *steps, const struct recording *recordi
     merge_failed_terms(&groups);
     update_last_outcome(&groups, recording, model);
     add_race(steps, recording, extent, model);
+    election_add_lost_quorum(steps, recording, extent->last);
 
     for (uint32_t i = 0; i < groups.count; i++) {
         struct group *group = &groups.group[i];
         if (group->event.kind == OUTCOME) count_missing_votes(group, recording, extent);
+        if (group->event.kind == TRACE_BECAME_CANDIDATE) {
+            election_origin(recording, group->position, &event);
+            group->origin = event.kind;
+        }
         uint64_t limit = i + 1 < groups.count ? group[1].position : group->position;
         uint64_t at = skip_effects(recording, group->position, limit);
         struct explanation_step step = { .position = at, .peers = group->peers };
@@ -569,7 +601,9 @@ bool election_explain(const struct recording *recording, struct explanation *ste
     struct extent extent;
     steps->count = 0;
     steps->has_summary = false;
-    if (find_extent(recording, model, &extent)) add_steps(steps, recording, &extent, model);
+    if (!election_explain_absence(steps, recording, model) &&
+        find_extent(recording, model, &extent))
+        add_steps(steps, recording, &extent, model);
     model_free(model);
     return steps->count > 0;
 }
@@ -585,7 +619,7 @@ bool election_is_due(const struct recording *recording)
     bool is_due =
         recording_event(recording, recording_find(recording, end, true, STOP_ELECTION), &last) &&
         last.kind == TRACE_BECAME_LEADER && last.self <= state->slots &&
-        state->page.violations == 0 &&
+        state->page.violations == 0 && state_running_as(state, PRE_CANDIDATE) == 0 &&
         (!state->peer[last.self].process.alive || state->peer[last.self].process.paused);
     model_free(model);
     return is_due;

@@ -11,6 +11,7 @@ struct group {
     peer_set peers;           /* the peers that reported the events; OUTCOME: the candidates */
     peer_set refused;         /* the candidates that the first of these peers has answered */
     uint64_t position;        /* the last one */
+    uint32_t origin;          /* for a candidacy, the kind of event that election_origin finds */
     /* an OUTCOME can stand for several terms, from this one to event.term */
     uint64_t first_term;
     uint32_t terms;
@@ -57,5 +58,23 @@ void election_explain_early_answers(struct out *out, const struct recording *rec
 /* Write the text of one of `groups`. `state` is the cluster at its end. */
 void election_explain_group(struct out *out, const struct groups *groups, const struct group *group,
                             const struct cluster_state *state);
+
+/* ---- election_prelude.c ---- */
+
+/* Find the event that has led to the candidacy at `position`: BECAME_PRE_CANDIDATE,
+ * TIMEOUT_NOW_OBEYED, or else the candidacy itself. Return its position. */
+uint64_t election_origin(const struct recording *recording, uint64_t position,
+                         struct trace_event *origin);
+/* Add a step for the BECAME_PRE_CANDIDATE or TIMEOUT_NOW_OBEYED event at `position`. */
+void election_add_origin(struct explanation *steps, const struct recording *recording,
+                         uint64_t position);
+/* If the last winner before `position` has since lost its quorum, add a step and return its ID.
+ * Otherwise, return 0. */
+uint32_t election_add_lost_quorum(struct explanation *steps, const struct recording *recording,
+                                  uint64_t position);
+/* If a recording ends with a pre-vote or a lost quorum that no election has followed, explain that
+ * and return true. This overwrites `model`. */
+bool election_explain_absence(struct explanation *steps, const struct recording *recording,
+                              struct model *model);
 
 #endif

@@ -126,7 +126,12 @@ static void explain_candidacy(struct out *out, const struct group *group,
     struct trace_event event = group->event;
     event.waited_ns = 0; /* each peer has waited for a different time */
 
-    put_subject(out, group->peers, "times out. It ", "time out. Each ");
+    if (group->origin == TRACE_BECAME_PRE_CANDIDATE)
+        put_subject(out, group->peers, "has a majority of pre-votes. It ",
+                    "have majorities of pre-votes. Each ");
+    else if (group->origin == TRACE_TIMEOUT_NOW_OBEYED)
+        put_subject(out, group->peers, "obeys. It ", "start elections. Each ");
+    else put_subject(out, group->peers, "times out. It ", "time out. Each ");
     explanation_verb(out, &event, 0);
     if (stalled == 0) {
         out_add(out, ", votes for itself and asks the others for their votes (RequestVote).");
@@ -216,7 +221,8 @@ static void explain_outcome(struct out *out, const struct group *group,
     }
     if (are_cut_off) out_add(out, ", because cut links block the votes");
     out_add(out, ".");
-    put_obstacles(out, state, has_majority ? stopped & group->peers : stopped);
+    put_obstacles(out, state,
+                  has_majority ? stopped & group->peers : stopped & state_voters(state, PEER_NONE));
     if (has_majority && group->blocked != 0) {
         put_obstacles(out, state, group->awaited & ~group->peers);
         out_add(out, " ");
@@ -264,6 +270,9 @@ static void explain_refusal(struct out *out, const struct group *group)
     if (event->kind == TRACE_VOTE_REJECTED_TERM)
         out_add(out, ": %u asks in term %llu, but term %llu has already begun.", event->other,
                 U(event->stale_term), U(event->term));
+    else if (event->kind == TRACE_VOTE_REJECTED_LEADER)
+        out_add(out,
+                ": with check-quorum, a peer gives no vote while it considers the leader alive.");
     else if (election_is_wrong_refusal(event))
         out_add(out,
                 ", although %u's log is up to date (it ends at index %llu, term "
@@ -292,7 +301,10 @@ static void explain_step_down(struct out *out, const struct groups *groups,
     }
 
     explanation_event(out, event, group->peers);
-    out_add(out, ": a leader that sees a higher term (%llu) becomes a follower.", U(event->term));
+    if (event->term == event->old_term) out_add(out, ", and stays in that term.");
+    else
+        out_add(out, ": a leader that sees a higher term (%llu) becomes a follower.",
+                U(event->term));
 }
 
 void election_explain_stale_leaders(struct out *out, const struct cluster_state *state,
@@ -343,20 +355,27 @@ static void put_advantage(struct out *out, const struct groups *groups,
 {
     peer_set rivals = 0, behind = 0, winner = explanation_peer(win->self);
     bool is_retry = false, is_unfair = false;
+    uint32_t origin = TRACE_BECAME_CANDIDATE;
     for (const struct group *group = groups->group; group < groups->group + groups->count;
          group++) {
         const struct trace_event *event = &group->event;
         is_retry |= event->term < win->term;
         is_unfair |= election_is_wrong_refusal(event) || votes_again(groups, group);
-        if (event->kind == TRACE_BECAME_CANDIDATE && event->term == win->term)
+        if (event->kind == TRACE_BECAME_CANDIDATE && event->term == win->term) {
             rivals |= group->peers & ~winner;
+            origin = group->origin;
+        }
         if (event->kind == TRACE_VOTE_REJECTED_LOG && !election_is_wrong_refusal(event))
             behind |= explanation_peer(event->other) & ~winner;
     }
 
     if (groups->deposer != 0)
-        out_add(out, " The cause: peer %u's higher term made leader %u step down (no pre-vote).",
-                groups->deposer, groups->deposed);
+        out_add(out, " The cause: peer %u's higher term made leader %u step down%s.",
+                groups->deposer, groups->deposed, state->features.pre_vote ? "" : " (no pre-vote)");
+    else if (rivals == 0 && origin == TRACE_TIMEOUT_NOW_OBEYED)
+        out_add(out, " It won because the old leader chose it.");
+    else if (rivals == 0 && origin == TRACE_BECAME_PRE_CANDIDATE)
+        out_add(out, " No other peer passed the pre-vote for this term.");
     else if (behind != 0) {
         out_add(out, " ");
         put_subject(out, behind, "also tried, but its log was", "also tried, but their logs were");

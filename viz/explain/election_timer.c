@@ -89,7 +89,7 @@ static peer_set find_slower(const struct cluster_state *state, uint32_t first)
         if (state->peer[id].page.role != LEADER &&
             state_skew_ppm(&state->peer[id]) < state_skew_ppm(&state->peer[first]))
             slower |= peer_bit(id);
-    return slower & ~election_stopped_peers(state);
+    return slower & state_voters(state, PEER_NONE) & ~election_stopped_peers(state);
 }
 
 static void describe_timer(struct out *out, const struct silence *silence)
@@ -99,6 +99,8 @@ static void describe_timer(struct out *out, const struct silence *silence)
     peer_set slower = find_slower(state, id);
     if (silence->late_reason != NULL)
         out_add(out, " Peer %u's timer ran out while it %s.", id, silence->late_reason);
+    else if (state_running_as(state, PRE_CANDIDATE) != 0)
+        out_add(out, " No pre-vote has succeeded yet when peer %u's timer runs out.", id);
     else if (state_skew_ppm(&state->peer[id]) > 0)
         out_add(out, " Peer %u's clock is fast, so its timer runs out early.", id);
     else if (slower != 0) {

@@ -295,7 +295,7 @@ static const struct raft_rule *check_sync(const struct suspect *now)
         return NULL;
 
     out_add(now->out, "peer %u sends %s before its write is synced", sent.from,
-            proof_message_name(&sent));
+            proof_message_name(&sent).text);
     return &raft_rules[MUST_SYNC_FIRST];
 }
 

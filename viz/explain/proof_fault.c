@@ -93,7 +93,7 @@ uint64_t proof_explain_late(struct out *out, const struct recording *recording, 
     name_fault(out, recording, command);
     if (out->text[out->length - 1] != '.') out_add(out, "."); /* a long command ends in "..." */
     out_add(out, " In term %llu, peer %u will send %s to peer %u. It will arrive ", U(message.term),
-            message.from, proof_message_name(&message), message.to);
+            message.from, proof_message_name(&message).text, message.to);
     if (effect == DUPLICATED) out_add(out, "twice.");
     else if (effect == OVERTAKEN) out_add(out, "after a newer one.");
     else out_add(out, "%llu ms late.", U((message.time_ns - message.detail) / NS_PER_MS));

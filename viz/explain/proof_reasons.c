@@ -11,6 +11,8 @@
 #include "viz/model/replay.h"
 #include "viz/model/summary.h"
 
+#include "base/message_words.h"
+#include <stdio.h>
 #include <string.h>
 
 /* An event of the proof, and the cluster just after it. */
@@ -518,17 +520,13 @@ bool proof_add_reason(struct out *out, struct proof_walk *walk, uint32_t row)
     return explain(&now);
 }
 
-const char *proof_message_name(const struct message_event *message)
+struct message_name proof_message_name(const struct message_event *message)
 {
-    static const char *const names[] = {
-        [MESSAGE_VOTE_REQUEST] = "RequestVote",
-        [MESSAGE_VOTE_REPLY] = "a reply to RequestVote",
-        [MESSAGE_APPEND_REQUEST] = "AppendEntries",
-        [MESSAGE_APPEND_REPLY] = "a reply to AppendEntries",
-        [MESSAGE_SNAPSHOT_REQUEST] = "InstallSnapshot",
-        [MESSAGE_SNAPSHOT_REPLY] = "a reply to InstallSnapshot",
-    };
-    return message->kind < COUNT(names) ? names[message->kind] : "a message";
+    struct message_name name;
+    const struct message_words *words = message_words_of(message);
+    snprintf(name.text, sizeof(name.text), "%s%s", words->is_reply ? "a reply to " : "",
+             message_is_raft(message->kind) ? words->rpc : words->phrase);
+    return name;
 }
 
 void proof_explain_message(struct out *out, const struct proof_walk *walk,
@@ -541,10 +539,10 @@ void proof_explain_message(struct out *out, const struct proof_walk *walk,
                                 text, sizeof(text));
         if (message->event == TRACE_SENT)
             out_add(out, "Peer %u sends %s to peer %u: %s.", message->from,
-                    proof_message_name(message), message->to, text);
+                    proof_message_name(message).text, message->to, text);
         else
             out_add(out, "Peer %u receives %s from peer %u: %s.", message->to,
-                    proof_message_name(message), message->from, text);
+                    proof_message_name(message).text, message->from, text);
         return;
     }
     bool is_current = message->term == walk->model->cluster.peer[message->to].page.term;

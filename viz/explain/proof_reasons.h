@@ -22,8 +22,11 @@ bool proof_add_reason(struct out *out, struct proof_walk *walk, uint32_t row);
 /* If a committed write was deleted and another entry is committed in its place, append a sentence
  * such as ` The write x=1 is lost.` and return true. Call it after the last row. */
 bool proof_add_lost_write(struct out *out, const struct proof_walk *walk, const char *subject);
+struct message_name {
+    char text[32];
+};
 /* Return the paper's name for a message, such as "a reply to RequestVote". */
-const char *proof_message_name(const struct message_event *message);
+struct message_name proof_message_name(const struct message_event *message);
 /* Write the sentence about a message that is sent or arrives at the moment of the walk's model. */
 void proof_explain_message(struct out *out, const struct proof_walk *walk,
                            const struct message_event *message);

@@ -184,6 +184,11 @@ static void describe_outlook(struct out *out, const struct stuck_entry *entry)
                 "Normally, leader %u would resend the entry with each heartbeat. This cluster has "
                 "no timers, so the leader tries again only when it gets another command.",
                 entry->leader);
+    else if (now->features.check_quorum && new_term <= entry->term)
+        out_add(out,
+                "Leader %u steps down unless it hears from a majority (check-quorum). The outcome "
+                "is open: a new leader may commit the entry or replace it.",
+                entry->leader);
     else if (now->leader == 0 || new_term <= entry->term)
         out_add(out,
                 "Leader %u keeps trying, and all later entries wait. The outcome is open: the "

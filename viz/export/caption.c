@@ -1,38 +1,34 @@
 /* viz/export/caption.c - describes a message in a sentence. */
 #include "viz/export/caption.h"
 
+#include "base/message_words.h"
 #include "viz/model/feed.h"
-
-static void add_append(struct out *out, const struct message_event *message, bool is_probe)
-{
-    uint64_t prev = message->prev_index, last = message_event_last_index(message);
-    if (message->kind == MESSAGE_APPEND_REQUEST) {
-        if (is_probe) out_add(out, "a probe for entry %llu", U(prev));
-        else if (message->count == 0) out_add(out, "a heartbeat");
-        else if (message->count == 1) out_add(out, "entry %llu", U(last));
-        else out_add(out, "entries %llu..%llu", U(prev + 1), U(last));
-    } else if (message->prev_term == PREV_TERM_UNCHECKED) out_add(out, "a stale-term rejection");
-    else if (message->is_from_node)
-        out_add(out, message->granted ? "an acknowledgment" : "a rejection");
-    else if (message->granted) out_add(out, "an acknowledgment up to entry %llu", U(last));
-    else out_add(out, "a rejection (no match at entry %llu)", U(prev));
-}
 
 static void add_message(struct out *out, const struct message_event *message, bool is_probe)
 {
     char text[128];
+    const char *phrase = message_words_of(message)->phrase;
+    uint64_t prev = message->prev_index, last = message_event_last_index(message);
+
     switch (message->kind) {
-    case MESSAGE_VOTE_REQUEST: out_add(out, "a vote request"); break;
-    case MESSAGE_VOTE_REPLY: out_add(out, message->granted ? "a vote" : "a vote rejection"); break;
     case MESSAGE_APPEND_REQUEST:
-    case MESSAGE_APPEND_REPLY: add_append(out, message, is_probe); break;
-    case MESSAGE_SNAPSHOT_REQUEST:
-        out_add(out, "a snapshot up to entry %llu", U(message->prev_index));
+        if (is_probe) out_add(out, "a probe for entry %llu", U(prev));
+        else if (message->count == 0) out_add(out, "%s", phrase);
+        else if (message->count == 1) out_add(out, "entry %llu", U(last));
+        else out_add(out, "entries %llu..%llu", U(prev + 1), U(last));
         break;
-    case MESSAGE_SNAPSHOT_REPLY: out_add(out, "a snapshot reply"); break;
-    default:
+    case MESSAGE_APPEND_REPLY:
+        if (message->prev_term == PREV_TERM_UNCHECKED) out_add(out, "a stale-term rejection");
+        else if (message->is_from_node) out_add(out, "%s", phrase);
+        else if (message->granted) out_add(out, "%s up to entry %llu", phrase, U(last));
+        else out_add(out, "%s (no match at entry %llu)", phrase, U(prev));
+        break;
+    case MESSAGE_SNAPSHOT_REQUEST: out_add(out, "%s up to entry %llu", phrase, U(prev)); break;
+    case MESSAGE_NODE:
         message_event_text(message, text, sizeof(text));
         out_add(out, "the message \"%s\"", text);
+        break;
+    default: out_add(out, "%s", phrase);
     }
 }
 

@@ -56,6 +56,7 @@ static void put_slice(struct chart *chart, const char *phase, uint32_t peer, uin
 {
     static const char *const roles[] = { [LANE_FOLLOWER] = "follower",
                                          [LANE_CANDIDATE] = "candidate",
+                                         [LANE_PRE_CANDIDATE] = "pre-candidate",
                                          [LANE_LEADER] = "leader",
                                          [LANE_PAUSED] = "paused" };
     char name[64];

@@ -47,6 +47,7 @@ static void end_lane(struct chart *chart, uint32_t peer)
 {
     static const char *const classes[] = { [LANE_FOLLOWER] = "l",
                                            [LANE_CANDIDATE] = "l s",
+                                           [LANE_PRE_CANDIDATE] = "l s",
                                            [LANE_LEADER] = "l d",
                                            [LANE_PAUSED] = "l p" };
     if (chart->lane[peer] == LANE_DEAD) return;

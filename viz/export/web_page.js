@@ -660,7 +660,7 @@ function listEvents() {
     const earlier = rows.filter(row => row.term === term);
     const row = earlier.find(row => splits.has(term) || time - row.time < 0.1) ?? rows[rows.push({ frame, term, time, peers: new Set() }) - 1];
     row.isForced ||= isForced;
-    peers.forEach((peer, i) => peer.term === term && peer.condition !== "dead" && peer.role !== "follower" &&
+    peers.forEach((peer, i) => peer.term === term && peer.condition !== "dead" && ["candidate", "leader"].includes(peer.role) &&
       !earlier.some(row => row.peers.has(i + 1)) && row.peers.add(i + 1));
   }
   return rows.map(row => row.peers?.size ? describeElection(row, splits) : { kind: "e", text: frames[row.frame].brief, ...row })

@@ -46,7 +46,7 @@ function drawTimer(steps, y) {
 
 /* A leader shows its votes only until its first client entry. After that, they would look like acknowledgments. */
 function drawPeer(peer, id, [x, y], scale, isLesson) {
-  const hasVotes = peer.votes && !peer.hasClientEntry && peer.condition === "up", left = PADDING - CARD.width / 2;
+  const hasVotes = peer.votes && !peer.hasClientEntry && !peer.authority && peer.condition === "up", left = PADDING - CARD.width / 2;
   const hasCommit = peer.commitIndex !== undefined;
   /* on a slide, the term has its own row, so that the back row can read it */
   const words = isLesson ? [at(left + 7, -18, "number", make("circle", { r: 9 }), label(0, 0, "name", id)),
@@ -56,7 +56,8 @@ function drawPeer(peer, id, [x, y], scale, isLesson) {
     [label(left, -17, "name start", `peer ${id}`), label(-left, -16, "term end", `${peer.term > 99 ? "t" : "term "}${peer.term}`),
       label(left, 2, peer.title.length > 13 ? "start long" : "start", peer.title)];
   return make("g", { class: roleClass(peer), transform: `translate(${x} ${y}) scale(${scale})` }, box(CARD.width, CARD.height, 10), ...words,
-    hasVotes ? label(left, 19, "start long", "votes") : peer.ok ? label(left, 20, "start", peer.ok) : "",
+    hasVotes ? label(left, 19, "start long", peer.role === "pre-candidate" ? "yes" : "votes") :
+    peer.authority ? label(left, 20, "start long", peer.authority) : peer.ok ? label(left, 20, "start", peer.ok) : "",
     hasVotes ? drawVotes(peer.votes) : peer.timer === undefined ? "" : drawTimer(peer.timer, peer.chosen ? 24.5 : 18),
     peer.chosen ? label(left, 16, "ballot start", `voted for ${peer.chosen}`) : "",
     peer.fault ? pill(0, CARD.height / 2 + 6, "fault", peer.fault) : "");
@@ -212,7 +213,7 @@ function voteText({ role, condition, term, votes, votedFor, cutOff, hasClientEnt
   if (condition === "dead") return "";
   const list = (word, mark) => votes.includes(mark) ? [word, ...[...votes].flatMap((vote, i) => vote === mark ? [i + 1] : [])].join(" ") : "";
   const rejected = 1 + peers.findIndex(other => other.term === term && other.votes?.[id - 1] === "n");
-  const parts = (condition === "paused" && role !== "leader") || hasClientEntry ? [] : votes ? [list("votes:", "y"), list("no:", "n")] :
+  const parts = (condition === "paused" && role !== "leader") || hasClientEntry ? [] : votes ? [list(role === "pre-candidate" ? "yes:" : "votes:", "y"), list("no:", "n")] :
     [votedFor ? `voted for ${votedFor}` : rejected ? `rejected ${rejected}` : ""];
   return [...parts, wallsOf(peers).length > 0 ? "" : cutOff].filter(Boolean).join(" · ");
 }

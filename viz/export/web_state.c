@@ -12,6 +12,7 @@
 #include "viz/view/lesson_strip.h"
 #include "viz/view/sides.h"
 
+#include "base/message_words.h"
 #include <jansson.h>
 
 enum { ENTRIES_MAX = 12, COMMANDS_MAX = 5, MESSAGES_MAX = 24 };
@@ -60,7 +61,7 @@ static json_t *command_json(const struct model *model, uint32_t id, uint64_t ind
     if (entry == NULL) return NULL;
 
     char text[sizeof(entry->text)];
-    preview_spell(entry, true, text, sizeof(text));
+    preview_spell(entry, entry->kind != PREVIEW_CONFIGURATION, text, sizeof(text));
     return json_string(text);
 }
 
@@ -143,18 +144,17 @@ static const char *condition_name(const struct cluster_state *cluster, uint32_t 
     if (peer->page.disk_errno != 0 || peer->page.snapshot_errno != 0) return "disk";
     if (peer->process.paused) return "paused";
     if (!peer->published || !state_peer_knows(peer, STATE_ROLE)) return "unknown";
+    if (peer->page.role == FOLLOWER && state_standing(cluster, id) == STANDING_OUTSIDER)
+        return "outsider";
     return summary_is_stale_leader(cluster, id) ? "stale" : "up";
 }
 
 /* Return the class of a message in web_page.css. */
 static const char *message_class(const struct message_event *message)
 {
-    switch (message->kind) {
-    case MESSAGE_VOTE_REQUEST: return "vote";
-    case MESSAGE_VOTE_REPLY: return message->granted ? "vote" : "rejection";
-    case MESSAGE_APPEND_REPLY: return message->granted ? "" : "rejection";
-    default: return "";
-    }
+    const struct message_words *words = message_words_of(message);
+    bool is_rejection = words != message_words(message->kind, true);
+    return is_rejection ? "rejection" : words->is_ballot ? "vote" : "";
 }
 
 static json_t *peer_json(const struct model *model, const struct view *view, uint32_t id,
@@ -185,7 +185,8 @@ static json_t *peer_json(const struct model *model, const struct view *view, uin
         json_object_set_new(json, "fault", json_string(state_peer_fault(peer)));
     if (state_timer_left_ppm(cluster, id, &left_ppm) && !peer->process.paused)
         json_object_set_new(json, "timer", json_integer(left_ppm / (PPM / TIMER_STEPS)));
-    if (peer->page.role != FOLLOWER && peer->page.votes != 0)
+    if (peer->page.role != FOLLOWER && peer->page.votes != 0 &&
+        !state_has_reconfigured(cluster, id))
         json_object_set_new(json, "votes", votes_json(cluster, id));
     if (!state_has_quorum(cluster, id, side_of(cluster, id)))
         json_object_set_new(json, "inMinority", json_true());
@@ -203,6 +204,9 @@ static json_t *peer_json(const struct model *model, const struct view *view, uin
             peer_count(known) == 1
                 ? json_string("no ok yet")
                 : json_sprintf("%s ok", quorum_short_share(cluster, id, known).text));
+    struct quorum_text authority = quorum_authority(cluster, id, false);
+    if (authority.text[0] != '\0')
+        json_object_set_new(json, "authority", json_string(authority.text));
     if (peer->page.last_index < first && first > 1)
         json_object_set_new(json, "endsAt", json_integer((json_int_t)peer->page.last_index));
     if (shows_only_logs(model, view)) add_details(json, model, id, first);

@@ -212,6 +212,21 @@ static void explain_peers(struct out *out, const struct command_reply *reply)
             effects[reply->verb].detail);
 }
 
+/* If a forced timeout may not start an election, say why and return true. */
+static bool explain_mere_timeout(struct out *out, const struct command_reply *reply,
+                                 const struct cluster_state *cluster)
+{
+    bool are_voters = (reply->peers & ~state_voters(cluster, PEER_NONE)) == 0;
+    if (reply->verb != VERB_TIMEOUT_NOW || reply->peers == 0) return false;
+    if (are_voters && !cluster->features.pre_vote) return false;
+
+    summary_name_peers(out, reply->peers);
+    out_add(out, " timed out. %s",
+            are_voters ? "An election needs a majority of pre-votes first."
+                       : "Only voters start elections.");
+    return true;
+}
+
 /* `heal` repairs only links. Name the peers that still have a fault of their disk or clock. */
 static void add_remaining_faults(struct out *out, const struct cluster_state *cluster)
 {
@@ -258,7 +273,7 @@ static void show_effect(struct view *view, const struct model *model,
 
     char text[MESSAGE_MAX];
     struct out out = { text, sizeof(text), 0 };
-    explain_peers(&out, reply);
+    if (!explain_mere_timeout(&out, reply, &model->cluster)) explain_peers(&out, reply);
     explain_links(&out, reply, view->last_command, &model->cluster);
 
     view_show_message(view, true, out.length > 0 ? text : reply->text);

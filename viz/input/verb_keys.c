@@ -19,7 +19,7 @@ static bool suggest_capital(struct view *view, wint_t key)
 
     for (size_t v = 0; v < VERB_COUNT; v++) {
         const struct verb_row *verb = &verb_rows[v];
-        if (verb->key != toupper((int)key)) continue;
+        if (verb->key != toupper((int)key) || verb_is_change((enum verb)v)) continue;
         if (view_refuse_command(view)) return true;
 
         char text[96];

@@ -85,6 +85,21 @@ static bool describe_skew(struct out *out, const struct cluster_state *cluster)
     return false;
 }
 
+/* Describe the first clock that makes leases unsafe [T §6.4.1]. Return false if there is none. */
+static bool describe_drift(struct out *out, const struct cluster_state *cluster)
+{
+    const int64_t bound_ppm = PPM / 100 * LEASE_DRIFT_PERCENT;
+    for (uint32_t id = 1; id <= cluster->slots; id++) {
+        int64_t skew_ppm = state_skew_ppm(&cluster->peer[id]);
+        if (MAX_OF(skew_ppm, -skew_ppm) <= bound_ppm) continue;
+
+        out_add(out, "peer %u's clock is off by more than %u%%, so lease reads can be stale", id,
+                LEASE_DRIFT_PERCENT);
+        return true;
+    }
+    return false;
+}
+
 /* Judge a delayed link by its rule instead of by samples, so that the verdict changes only if the
  * faults do. */
 static bool describe_timing(struct out *out, const struct numbers *numbers,
@@ -146,6 +161,8 @@ bool advice_write(const struct numbers *numbers, const struct cluster_state *clu
         describe_needed_timeout(&out, numbers, cluster, &slowest);
         return false;
     }
+    if (cluster->features.reads == READS_LEASE && describe_drift(&out, cluster)) return false;
+
     struct slow_disks disks = find_slow_disks(cluster);
     if (disks.longest_ms > (double)slowest.value / 1e6) {
         describe_slow_disks(&out, &disks);

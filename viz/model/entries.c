@@ -109,11 +109,12 @@ bool entries_was_committed(const struct model *model, uint64_t index, uint64_t t
     return false;
 }
 
-bool entries_has_noop(const struct model *model, uint64_t index)
+bool entries_has_kind(const struct model *model, uint64_t index, enum preview_kind kind)
 {
     for (uint32_t id = 1; id <= model->cluster.slots; id++) {
         uint64_t term = state_term_at(&model->cluster, id, index);
-        if (preview_is_noop(entries_find(model->texts, id, index, term))) return true;
+        const struct preview_entry *entry = entries_find(model->texts, id, index, term);
+        if (entry != NULL && entry->kind == kind) return true;
     }
     return false;
 }

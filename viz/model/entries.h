@@ -10,8 +10,8 @@
 /* Copy the known items of a peer's state machine, sorted by key. Return their number. */
 uint32_t entries_sorted_items(const struct entry_texts *texts, uint32_t id,
                               struct preview_item items[PREVIEW_ITEMS]);
-/* Return true if a peer has a noop at an index. */
-bool entries_has_noop(const struct model *model, uint64_t index);
+/* Return true if a peer has an entry of this kind at an index. */
+bool entries_has_kind(const struct model *model, uint64_t index, enum preview_kind kind);
 /* Return true if a peer's log has a client entry from the peer's current term. */
 bool entries_has_client_entry(const struct model *model, uint32_t peer);
 /* Return the peers that a leader knows to have its newest client entry, including itself. Return 0

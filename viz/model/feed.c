@@ -18,7 +18,13 @@ enum { MERGE_SEARCH_LINES = 96 };
 bool feed_is_milestone(uint32_t kind)
 {
     enum topic topic = trace_topic(kind);
-    return topic == TOPIC_LEAD || topic == TOPIC_FAULT || topic == TOPIC_PLAN;
+    return topic == TOPIC_LEAD || topic == TOPIC_MEMBER || topic == TOPIC_FAULT ||
+           topic == TOPIC_PLAN;
+}
+
+static bool is_candidacy(uint32_t kind)
+{
+    return kind == TRACE_BECAME_CANDIDATE || kind == TRACE_BECAME_PRE_CANDIDATE;
 }
 
 static bool has_equal_values(const struct trace_event *x, const struct trace_event *y)
@@ -26,12 +32,28 @@ static bool has_equal_values(const struct trace_event *x, const struct trace_eve
     return x->term == y->term && x->a == y->a && x->b == y->b && x->c == y->c && x->d == y->d;
 }
 
+/* Return true if two events have the same kind, and the same wording if `extra` selects it. */
+static bool is_same_kind(const struct trace_event *x, const struct trace_event *y)
+{
+    if (x->kind != y->kind) return false;
+
+    switch (x->kind) {
+    case TRACE_PROPOSED:
+    case TRACE_CHANGE:
+    case TRACE_PRE_VOTE_REJECTED:
+    case TRACE_READS_CONFIRMED: return x->extra == y->extra;
+    case TRACE_CONFIGURED:
+        return (x->extra == CONFIGURATION_RESTORED) == (y->extra == CONFIGURATION_RESTORED);
+    default: return true;
+    }
+}
+
 /* Return true if the event repeats the line exactly. A second fault or leader change on the same
  * peer does not count as a repetition (FD2). */
 static bool is_repetition(const struct feed_line *line, const struct trace_event *event)
 {
     uint64_t low = MIN_OF(line->event.time_ns, event->time_ns);
-    if (line->event.kind != event->kind || line->event.other != event->other) return false;
+    if (!is_same_kind(&line->event, event) || line->event.other != event->other) return false;
     if (!has_equal_values(&line->event, event) || event->kind == TRACE_CONFLICTING) return false;
     if (peer_count(line->others) > 1 || line->repairs > 0) return false;
 
@@ -52,7 +74,7 @@ static bool is_same_rejection(const struct trace_event *x, const struct trace_ev
  */
 static bool is_variation(const struct feed_line *line, const struct trace_event *event)
 {
-    if (line->event.kind != event->kind) return false;
+    if (!is_same_kind(&line->event, event)) return false;
     if (line->event.other != event->other && !is_same_rejection(&line->event, event)) return false;
 
     bool is_same_term = line->event.term == event->term;
@@ -159,7 +181,7 @@ static void make_room(struct feed *feed)
     for (uint32_t i = 0; i < feed->count; i++) {
         struct feed_line *line = &feed->lines[i];
         uint32_t kind = line->event.kind;
-        bool is_rare = !trace_is_frequent(kind) && kind != TRACE_BECAME_CANDIDATE;
+        bool is_rare = !trace_is_frequent(kind) && !is_candidacy(kind);
         bool is_kept = i >= feed->count - EVICT_LINES || is_rare;
         if (kind == TRACE_COMMITTED && commits.count > 0) feed_extend_back(line, &commits);
         if (kind == TRACE_COMMITTED && !is_kept) commits = *line;
@@ -176,13 +198,16 @@ static void make_room(struct feed *feed)
 /* Return true if the peer of a BECAME_FOLLOWER event was a candidate in an earlier term. */
 static bool was_outdated_candidate(const struct feed *feed, const struct trace_event *event)
 {
-    bool is_new_term = false;
+    bool is_new_term = false, was_pre_candidate = false;
     for (const struct feed_line *line = feed->lines; line < feed->lines + feed->count; line++) {
-        if (line->event.term != event->term || !peer_in(line->peers, event->self)) continue;
+        if (!peer_in(line->peers, event->self)) continue;
+        if (is_candidacy(line->event.kind))
+            was_pre_candidate = line->event.kind == TRACE_BECAME_PRE_CANDIDATE;
+        if (line->event.term != event->term) continue;
         if (line->event.kind == TRACE_STEPPED_DOWN) return false;
         is_new_term |= line->event.kind == TRACE_TERM_SEEN;
     }
-    return is_new_term;
+    return is_new_term && !was_pre_candidate;
 }
 
 /* Return true if an event adds nothing to the other events and the table of peers: a candidate's
@@ -190,9 +215,10 @@ static bool was_outdated_candidate(const struct feed *feed, const struct trace_e
  * that becomes a follower and has a STEPPED_DOWN or LEADER_KNOWN event for that. */
 static bool is_redundant(const struct feed *feed, const struct trace_event *event)
 {
+    bool is_count = event->kind == TRACE_VOTE_COUNTED || event->kind == TRACE_PRE_VOTE_COUNTED;
     return event->kind == TRACE_VOTE_LATE || event->kind == TRACE_VOTE_REJECTION_RECEIVED ||
            (event->kind == TRACE_BECAME_FOLLOWER && !was_outdated_candidate(feed, event)) ||
-           (event->kind == TRACE_VOTE_COUNTED && event->other == event->self);
+           (is_count && event->other == event->self);
 }
 
 /* Return true if `event` is the effect of a plan's step. */
@@ -376,8 +402,8 @@ const struct trace_event *feed_find_deposition(const struct feed *feed,
         if (event->kind == TRACE_BECAME_CANDIDATE) candidate_term = event->term;
         if (event->kind == TRACE_LINKS_CHANGED || feed->lines[i].is_fault_step)
             returning_term = candidate_term;
-        if (event->kind == TRACE_STEPPED_DOWN &&
-            (event->term > event->old_term + 1 || event->term == returning_term))
+        bool has_seen_term = event->kind == TRACE_STEPPED_DOWN && event->term > event->old_term;
+        if (has_seen_term && (event->term > event->old_term + 1 || event->term == returning_term))
             found = event;
     }
     return found != NULL && found->old_term == led_term ? found : NULL;

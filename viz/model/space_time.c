@@ -8,6 +8,7 @@
 #include "viz/model/feed.h"
 #include "viz/model/summary.h"
 
+#include "base/message_words.h"
 #include <stdio.h>
 #include <string.h>
 
@@ -15,7 +16,8 @@
 
 static enum lane lane_of(const struct model_peer *peer)
 {
-    static const enum lane roles[] = { LANE_FOLLOWER, LANE_CANDIDATE, LANE_LEADER };
+    static const enum lane roles[] = { LANE_FOLLOWER, LANE_CANDIDATE, LANE_LEADER,
+                                       LANE_PRE_CANDIDATE };
     if (!peer->process.alive) return LANE_DEAD;
     if (peer->process.paused) return LANE_PAUSED;
     return peer->page.role < COUNT(roles) ? roles[peer->page.role] : LANE_FOLLOWER;
@@ -32,7 +34,7 @@ bool space_time_is_rare(const struct trace_event *event)
 {
     struct message_event message;
     if (message_event_decode(event, &message))
-        return message.kind == MESSAGE_VOTE_REQUEST || message.kind == MESSAGE_VOTE_REPLY;
+        return message_words_of(&message)->is_ballot || message.kind == MESSAGE_TIMEOUT_NOW;
     enum topic topic = trace_topic(event->kind);
     return feed_is_milestone(event->kind) || topic == TOPIC_VOTE || topic == TOPIC_TERM ||
            event->kind == TRACE_TRUNCATED || event->kind == TRACE_UNSAFE;

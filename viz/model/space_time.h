@@ -12,7 +12,14 @@
 
 enum { SPACE_TIME_ROWS = 256, SPACE_TIME_KEPT = 512 };
 
-enum lane { LANE_DEAD, LANE_FOLLOWER, LANE_CANDIDATE, LANE_LEADER, LANE_PAUSED };
+enum lane {
+    LANE_DEAD,
+    LANE_FOLLOWER,
+    LANE_CANDIDATE,
+    LANE_LEADER,
+    LANE_PAUSED,
+    LANE_PRE_CANDIDATE
+};
 struct space_time_row {
     struct trace_event event; /* the newest event of the row */
     uint64_t first_ns;        /* time of the first event in the row */

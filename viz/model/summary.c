@@ -5,6 +5,7 @@
 #include "base/text.h"
 #include "viz/model/quorum_text.h"
 
+#include "viz/model/feed.h"
 #include <inttypes.h>
 #include <stdio.h>
 #include <string.h>
@@ -117,12 +118,22 @@ uint32_t summary_reachable_leader(const struct cluster_state *state, uint32_t id
     return is_only && can_reach_majority(state, (uint32_t)leader) ? 0 : (uint32_t)leader;
 }
 
+static const char *const follower_names[] = {
+    [STANDING_VOTER] = "follower",      [STANDING_OLD_VOTER] = "old voter",
+    [STANDING_NEW_VOTER] = "new voter", [STANDING_LEARNER] = "learner",
+    [STANDING_OUTSIDER] = "outsider",
+};
+
 const char *summary_peer(const struct cluster_state *state, uint32_t id)
 {
     const struct model_peer *peer = &state->peer[id];
     bool leads = has_role(state, id, LEADER);
+    bool is_dead = !peer->process.alive && peer->process.starts > 0;
+    enum standing standing = state_standing(state, id);
+
+    if (is_dead && standing == STANDING_OUTSIDER) return "dead outsider";
     if (!peer->process.alive && peer->process.is_damaged) return "dead (disk)";
-    if (!peer->process.alive) return peer->process.starts > 0 ? "dead" : "not started";
+    if (!peer->process.alive) return is_dead ? "dead" : "not started";
     if (!peer->published || peer->page.start_bytes > 0) return "starting";
     if (peer->page.disk_errno != 0) return "disk error";
     if (peer->process.paused) return leads ? "paused leader" : "paused";
@@ -130,6 +141,7 @@ const char *summary_peer(const struct cluster_state *state, uint32_t id)
     if (!state_peer_knows(peer, STATE_ROLE)) return "running";
     if (summary_is_stale_leader(state, id)) return "stale leader";
     if (leads && !can_reach_majority(state, id)) return "leader (cut)";
+    if (peer->page.role == FOLLOWER) return follower_names[standing];
     return role_name((uint32_t)MIN_OF(peer->page.role, ROLE_COUNT));
 }
 
@@ -220,8 +232,8 @@ static void describe_leader(struct summary *summary, const struct cluster_state 
     else if (working == 0) out_add(&out, "No peer is working.");
     else if (!state_knows(state, STATE_ROLE)) out_add(&out, "The leader is unknown.");
     else if (!has_majority)
-        out_add(&out, "No leader: only %s peers are working.",
-                quorum_share(state, PEER_NONE, working).text);
+        out_add(&out, "No leader: only %s %s are working.",
+                quorum_share(state, PEER_NONE, working).text, quorum_noun(state, PEER_NONE));
     else if (split) out_add(&out, "No leader: no majority can communicate.");
     else if (summary_leaders(state) != 0)
         out_add(&out, "Term %" PRIu64 " has no leader.", state->term);
@@ -422,6 +434,25 @@ static void describe_election(struct summary *summary, const struct cluster_stat
     describe(summary, candidates & working, one, several);
 }
 
+/* Name both majorities of a joint configuration, or the target of a transfer. */
+static void describe_change(struct summary *summary, const struct cluster_state *state)
+{
+    struct configuration configuration = state_configuration(state, PEER_NONE);
+    uint64_t target = state->peer[state->leader].page.transfer_target;
+
+    if (configuration_is_joint(&configuration)) {
+        struct out out = begin_sentence(summary);
+        out_add(&out, "Quorum: %u of ", configuration_majority(configuration.old_voters));
+        feed_list_peers(&out, configuration.old_voters);
+        out_add(&out, " and %u of ", configuration_majority(configuration.voters));
+        feed_list_peers(&out, configuration.voters);
+        out_add(&out, ".");
+    } else if (target != 0) {
+        struct out out = begin_sentence(summary);
+        out_add(&out, "Peer %llu is to take over.", U(target));
+    }
+}
+
 /* Return the followers that are far behind and cannot reply. They keep receiving the leader's
  * messages, so they look healthy, but the leader never learns what they lack. */
 static peer_set find_stuck(const struct cluster_state *state)
@@ -462,7 +493,13 @@ void summary_write(const struct cluster_state *state, struct summary *summary)
     }
     summary->count = 0;
     describe_election(summary, state, working, waiting);
-    describe(summary, dead, "is dead", "are dead");
+    describe_change(summary, state);
+
+    /* the card of an active peer shows its role instead of its standing */
+    peer_set members = state_members(state, PEER_NONE);
+    peer_set active = working & ~state_running_as(state, FOLLOWER);
+    describe(summary, active & ~state_voters(state, PEER_NONE), "is not a voter", "are not voters");
+    describe(summary, dead & members, "is dead", "are dead");
     stale &= ~summary_rival_leaders(state);
     uint32_t first = stale != 0 ? (uint32_t)__builtin_ctzll(stale) : 0;
     uint64_t term = state->peer[first].page.term;
@@ -472,10 +509,13 @@ void summary_write(const struct cluster_state *state, struct summary *summary)
     describe(summary, stale, still_leads, "think they lead");
     /* the diagram already shows a partition, so a second leader gets the room first */
     if (!describe_partition(summary, state)) describe_cut_off(summary, state, cut);
+    describe(summary, state_running_as(state, PRE_CANDIDATE) & working & ~cut, "asks for pre-votes",
+             "ask for pre-votes");
     describe(summary, failing, "cannot write to its disk", "cannot write to their disks");
     describe(summary, paused, "is paused", "are paused");
     describe(summary, slow, "has a slow disk", "have slow disks");
-    describe(summary, find_stuck(state), "is behind, and its replies cannot reach the leader",
+    describe(summary, find_stuck(state) & members,
+             "is behind, and its replies cannot reach the leader",
              "are behind, and their replies cannot reach the leader");
     describe_faulty_links(summary, state);
     describe(summary, skewed, "has clock skew", "have clock skew");

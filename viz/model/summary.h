@@ -8,7 +8,7 @@
 #include "base/text.h"
 #include "record/state.h"
 
-enum { SUMMARY_SENTENCES = 13, SUMMARY_BYTES = 80 };
+enum { SUMMARY_SENTENCES = 16, SUMMARY_BYTES = 80 };
 struct summary {
     uint32_t count; /* at least 1 */
     char sentence[SUMMARY_SENTENCES][SUMMARY_BYTES];
@@ -18,7 +18,8 @@ void summary_write(const struct cluster_state *state, struct summary *summary);
 void summary_name_peers(struct out *out, peer_set peers);
 
 /* Return a peer's current state: its role, or a more important state such as "dead", "disk error",
- * "leader (cut)" or "stale leader". The longest result has 13 characters. */
+ * "leader (cut)" or "stale leader". A follower that is not an ordinary voter is named after its
+ * standing, such as "learner". The longest result has 13 characters. */
 const char *summary_peer(const struct cluster_state *state, uint32_t peer);
 /* Return a label for a peer that can't receive messages from a majority, or NULL. */
 const char *summary_cut_off(const struct cluster_state *state, uint32_t id);

@@ -8,12 +8,19 @@ static peer_set reach_of(const struct cluster_state *state, uint32_t id)
     return peer_in(voters, id) ? voters & state_linked(state, id) : 0;
 }
 
+bool tie_is_supported(const struct cluster_state *state)
+{
+    return !state->features.pre_vote && !state->features.check_quorum;
+}
+
 /* Return the reason why these peers' votes cannot be controlled, or NULL. */
 static const char *find_obstacle(const struct cluster_state *state, peer_set voters)
 {
     struct configuration configuration = state_configuration(state, PEER_NONE);
     if (configuration_is_joint(&configuration))
         return "no split vote: the membership is changing; try again";
+    if (!tie_is_supported(state))
+        return "no split vote: V needs a cluster without pre-vote and check-quorum";
     if (peer_count(configuration.voters) == 1) return "no split vote: a single peer always wins";
     if (!configuration_has_quorum(&configuration, voters))
         return "no split vote: no candidate can reach a majority, so every election fails";

@@ -18,5 +18,7 @@ struct tie {
 
 /* Plan the next election. Return NULL, or the reason why the vote cannot be split. */
 const char *tie_plan(const struct cluster_state *state, struct tie *tie);
+/* Return false if the peers stay with a live leader, so that forced timeouts cannot cause a tie. */
+bool tie_is_supported(const struct cluster_state *state);
 
 #endif

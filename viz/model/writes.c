@@ -167,12 +167,20 @@ static struct out *begin_status(struct write *write)
     return spans_next(&write->status, (struct span){ 0 });
 }
 
+static bool bypasses_log(const struct write *write, const struct cluster_state *cluster)
+{
+    struct typed typed;
+    return cluster->features.reads != READS_LOG && parse(write->line, &typed) &&
+           typed.command.verb == VERB_GET;
+}
+
 /* Say why no peer has an entry for the operation yet. */
 static void describe_unstored(struct out *out, const struct write *write,
                               const struct cluster_state *cluster)
 {
     uint32_t peer = (uint32_t)__builtin_ctzll(write->peers);
-    if (peer_count(write->peers) == 1 && cluster->peer[peer].page.role != LEADER)
+    if (bypasses_log(write, cluster)) out_add(out, "waiting until a majority confirms the leader");
+    else if (peer_count(write->peers) == 1 && cluster->peer[peer].page.role != LEADER)
         out_add(out, "waiting: peer %u is not the leader", peer);
     else if (cluster->leader == 0) out_add(out, "waiting for a leader");
     else if (cluster->peer[cluster->leader].process.paused)
@@ -202,8 +210,8 @@ static void describe_waiting(struct write *write, const struct model *model)
         out_add(out, "waiting%s", reason);
         spans_add(status, SPAN_WHY, ":");
         spans_add(status, SPAN_LAST, " entry %llu is", U(write->index));
-        spans_add(status, SPAN_WHY, " on %s peers",
-                  quorum_share(cluster, write->peer, copies).text);
+        spans_add(status, SPAN_WHY, " on %s %s", quorum_share(cluster, write->peer, copies).text,
+                  quorum_noun(cluster, write->peer));
         if (missing > 0) {
             spans_add(status, SPAN_WHY | SPAN_LONG, ",");
             spans_add(status, SPAN_LAST, " but");
@@ -373,7 +381,8 @@ bool writes_reply(struct writes *writes, const struct model *model,
 
         set_outcome(write, is_done ? WRITE_DONE : WRITE_UNANSWERED, model->now_ns);
         begin_status(write);
-        spans_either(&write->status, SPAN_WHY, reply->text, is_done ? "committed" : reason);
+        const char *done = bypasses_log(write, &model->cluster) ? "answered" : "committed";
+        spans_either(&write->status, SPAN_WHY, reply->text, is_done ? done : reason);
         if (reply->outcome == COMMAND_NOT_LEADER) suggest_leader(write, &model->cluster);
         return write->visible;
     }

@@ -1,5 +1,6 @@
 /* viz/paint/card.c - draws a peer as a card: a header with its number and role, and below that its
- * term, its votes and its timer. With 256 colors, a card is filled. Otherwise it has an outline. */
+ * term, its votes and its timer. With 256 colors, a card is filled. Otherwise it has an outline,
+ * as dead peers and outsiders always do. */
 #include "viz/model/entries.h"
 #include "viz/model/quorum_text.h"
 #include "viz/model/summary.h"
@@ -14,6 +15,8 @@ enum { TALL_ROWS = 7 };                 /* such a card has room for more details
 
 bool card_has_votes(const struct model *model, uint32_t id)
 {
+    if (state_has_reconfigured(&model->cluster, id)) return false;
+
     /* users' nodes do not report their votes */
     const struct model_peer *peer = &model->cluster.peer[id];
     return peer->process.alive && peer->page.role != FOLLOWER && peer->page.votes != 0;
@@ -24,7 +27,8 @@ bool card_is_counting_votes(const struct model *model, const struct view *view, 
     const struct cluster_state *cluster = &model->cluster;
     const struct model_peer *peer = &cluster->peer[id];
     if (!card_has_votes(model, id) || peer->process.paused) return false;
-    if (peer->page.role != LEADER) return peer->page.role == CANDIDATE;
+    if (peer->page.role != LEADER) return role_is_campaigning(peer->page.role);
+    if (quorum_authority(cluster, id, true).text[0] != '\0') return false;
     if (highlight_is_about_copies(view, peer->page.last_index)) return false;
 
     /* a leader last started its timer when it became a candidate */
@@ -37,16 +41,22 @@ bool card_is_counting_votes(const struct model *model, const struct view *view, 
 unsigned card_changed_rows(const struct model *model, uint32_t id)
 {
     const struct status_page *now = &model->cluster.peer[id].page, *before = &model->before[id];
+    bool has_timer = peer_in(state_voters(&model->cluster, id), id);
     bool has_progressed = now->role == LEADER ? now->commit_index != before->commit_index
-                          : now->role == CANDIDATE
+                          : role_is_campaigning(now->role)
                               ? now->votes != before->votes
-                              : now->timer_deadline_ns != before->timer_deadline_ns;
+                              : has_timer && now->timer_deadline_ns != before->timer_deadline_ns;
     if (!model->highlights_changes || !model->cluster.peer[id].published) return 0;
     return (now->role != before->role ? 1u : 0) | (now->term != before->term ? 2u : 0) |
            (has_progressed ? 4u : 0);
 }
 
 /* ---- the outline and the header ---- */
+
+static bool is_outsider(const struct card *card)
+{
+    return state_standing(&card->model->cluster, card->id) == STANDING_OUTSIDER;
+}
 
 /* In an outline, the header of a follower or a dead peer has no fill, so that other roles stand
  * out. */
@@ -56,6 +66,7 @@ static enum ink header_ink(const struct card *card, const struct area *area)
     bool is_plain = ink == INK_PLAIN || ink == INK_DEAD;
     if (is_plain && area->rows > 1 && !area->is_card) return ink;
     if (ink == INK_PLAIN && highlight_has_peer(card->view, card->id)) return INK_BADGE_NAMED;
+    if (ink == INK_PLAIN && is_outsider(card)) return ink;
     return badge_ink(card->model, card->id);
 }
 
@@ -89,7 +100,12 @@ static void paint_heading(const struct card *card, const struct area *area)
     const char *role = summary_peer(&card->model->cluster, card->id);
     enum ink ink = header_ink(card, area);
     int corner = !area->is_card && area->rows > 1, room = area->columns - (int)strlen(role) - 1;
-    int width = snprintf(name, sizeof(name), "peer %u", card->id);
+
+    /* a card of one row has its vote in place of the word "peer" */
+    uint64_t vote = area->rows == 1 ? card->model->cluster.peer[card->id].page.voted_for : 0;
+    int number = snprintf(name, sizeof(name), "%u", card->id);
+    int width = vote != 0 ? snprintf(name, sizeof(name), "%u  %u", card->id, (uint8_t)vote)
+                          : snprintf(name, sizeof(name), "peer %u", card->id);
 
     /* a long role takes the padding, or else the word "peer" */
     int padding = width + 2 * PADDING > room && width + 2 <= room ? 1 : PADDING;
@@ -103,6 +119,7 @@ static void paint_heading(const struct card *card, const struct area *area)
 
     struct area text = area_part(area, 0, padding, 1, width);
     put_text(&text, 0, 0, ink, "%s", name);
+    if (vote != 0) put_char(&text, 0, number + 1, ink, glyph_char(area->theme, GLYPH_VOTE_YES));
     put_text(area, 0, room + 1 - padding, ink, "%s", role);
     paint_symbols(card, &text, ink);
 }
@@ -183,7 +200,7 @@ static bool paint_timer(const struct card *card, const struct area *body, int y,
         !state_timer_left_ppm(&card->model->cluster, card->id, &left_ppm))
         return false;
     put_timer(body, y, x, body->columns - x,
-              peer->page.role == CANDIDATE ? INK_CANDIDATE : term_ink(card), left_ppm);
+              role_is_campaigning(peer->page.role) ? INK_CANDIDATE : term_ink(card), left_ppm);
     return true;
 }
 
@@ -233,8 +250,8 @@ static bool paint_replicas(const struct card *card, const struct area *body, int
         if (is_pending && lacks_replies && state_has_quorum(cluster, card->id, copies))
             put_text(body, y, 0, ink, "%u peers, unacked", count);
         else
-            put_text(body, y, 0, ink, "%s peers",
-                     quorum_short_share(cluster, card->id, copies).text);
+            put_text(body, y, 0, ink, "%s %s", quorum_short_share(cluster, card->id, copies).text,
+                     quorum_noun(cluster, card->id));
     } else if (width <= body->columns) put_text(body, y, 0, ink, "%s", text);
     return has_two_rows || width <= body->columns;
 }
@@ -249,6 +266,17 @@ static bool paint_replies(const struct card *card, const struct area *body, int 
     else /* after the term, the count would run into its number */
         put_if_fits(body, y, x, INK_STRONG, x > 0 ? "ok %s" : "%s ok",
                     quorum_short_share(&card->model->cluster, card->id, known).text);
+    return true;
+}
+
+/* Draw a leader's two majorities or its lease. Return false if it needs neither. */
+static bool paint_authority(const struct card *card, const struct area *body, int y, int x)
+{
+    struct quorum_text authority = quorum_authority(&card->model->cluster, card->id, x > 0);
+    if (authority.text[0] == '\0') return false;
+
+    struct area row = area_part(body, y, x - 1, 1, body->columns + PADDING - x);
+    put_text(&row, 0, 0, INK_STRONG, " %s ", authority.text);
     return true;
 }
 
@@ -297,7 +325,8 @@ static void paint_voters(const struct card *card, const struct area *body, int y
     const struct model_peer *peer = &card->model->cluster.peer[card->id];
     int peers = (int)card->model->cluster.slots;
     for (int i = 0; i < peers && peers <= 9 && vote_pitch(card, body->columns) == 2; i++)
-        put_text(body, y, 2 * i, INK_QUIET, "%d", i + 1);
+        if (peer_in(state_voters(&card->model->cluster, card->id), (uint32_t)i + 1))
+            put_text(body, y, 2 * i, INK_QUIET, "%d", i + 1);
     uint32_t votes = peer_count(state_votes(peer));
     /* without a gap, the count would look like another voter's number */
     int width = 2 * peers + (int)strlen("2 votes") < body->columns
@@ -326,7 +355,9 @@ static bool paint_numbered_votes(const struct card *card, const struct area *bod
         !card_is_counting_votes(card->model, card->view, card->id))
         return false;
     struct area row = area_part(body, y, -1, 1, body->columns + 2); /* interrupt an outline */
-    for (int i = 0; i < peers; i++) put_text(&row, 0, PITCH * i, INK_QUIET, " %d  ", i + 1);
+    for (int i = 0; i < peers; i++)
+        if (peer_in(state_voters(&card->model->cluster, card->id), (uint32_t)i + 1))
+            put_text(&row, 0, PITCH * i, INK_QUIET, " %d  ", i + 1);
     put_votes(body, y, 1, body->columns, card->model, card->id, PITCH);
     int invalid = (int)highlight_invalid_voter(card->view, card->model, card->id);
     if (invalid != 0) put_glyph(body, y, 1 + PITCH * (invalid - 1), INK_BAD, GLYPH_VOTE_INVALID);
@@ -394,6 +425,22 @@ static void paint_small_candidate(const struct card *card, const struct area *bo
     if (body->is_big || !paint_numbered_votes(card, body, 2)) paint_votes(card, body, 2, 0);
 }
 
+/* Draw a leader that has two majorities or a lease. Return false for any other peer. */
+static bool paint_small_authority(const struct card *card, const struct area *body)
+{
+    const struct cluster_state *cluster = &card->model->cluster;
+    if (quorum_authority(cluster, card->id, true).text[0] == '\0') return false;
+
+    if (paint_label(card, body, 2)) {
+        int x = put_text(body, 1, 0, term_label_ink(card), "t%llu",
+                         U(cluster->peer[card->id].page.term));
+        return paint_authority(card, body, 1, x + 1);
+    }
+
+    paint_vote_row(card, body, 1, paint_term(card, body, 1) + 1);
+    return paint_authority(card, body, 2, 0);
+}
+
 /* The first row has the term, and the timer or a leader's votes. The second has the label or the
  * commit index, and the peer's vote. */
 static void paint_small_body(const struct card *card, const struct area *body)
@@ -446,7 +493,8 @@ static void paint_body(const struct card *card, const struct area *body)
     else if (label_row > term_row + 1) paint_own_vote(card, body, term_row + 1, 0);
 
     bool has_timer = paint_timer(card, body, main_row, 0);
-    bool is_full = has_timer || has_votes || paint_replies(card, body, main_row, 0) ||
+    bool is_full = has_timer || has_votes || paint_authority(card, body, main_row, 0) ||
+                   paint_replies(card, body, main_row, 0) ||
                    paint_replicas(card, body, main_row, has_commit && card->label[0] == '\0');
     if (body->rows >= TALL_ROWS && !is_asking) paint_log_length(card, body, term_row + 2);
     else if (!is_full) paint_log_length(card, body, main_row);
@@ -518,7 +566,7 @@ static void paint_big_body(const struct card *card, const struct area *body)
     if (has_votes) return;
 
     paint_vote_row(card, body, details + 2 * has_label, 0);
-    if (has_timer) return;
+    if (has_timer || paint_authority(card, body, details + 1, 0)) return;
 
     bool has_replies = !has_label && paint_replies(card, body, details + 1, 0);
     if (peer->process.alive) paint_commit_index(card, body, details + 1 + has_replies, 0);
@@ -530,7 +578,8 @@ void card_paint(const struct card *card, const struct area *place)
     const struct model_peer *peer = &card->model->cluster.peer[card->id];
     bool is_small = place->rows <= SMALL_CARD_ROWS, is_big = place->is_big && !is_small;
     struct area area = *place;
-    area.is_card = area.theme->scheme == VIZ_256 && area.rows > 1 && peer->process.alive;
+    area.is_card =
+        area.theme->scheme == VIZ_256 && area.rows > 1 && peer->process.alive && !is_outsider(card);
     struct area number = area_part(&area, 0, 0, area.rows, is_big ? (3 * area.rows - 1) / 2 : 0);
     struct area body = area_part(&area, 0, number.columns + PADDING, area.rows,
                                  area.columns - number.columns - 2 * PADDING);
@@ -545,6 +594,6 @@ void card_paint(const struct card *card, const struct area *place)
 
     paint_heading(card, &area);
     if (area.rows == 1 || !peer->published) return;
-    if (is_small) paint_small_body(card, &body);
-    else paint_body(card, &body);
+    if (!is_small) paint_body(card, &body);
+    else if (!paint_small_authority(card, &body)) paint_small_body(card, &body);
 }

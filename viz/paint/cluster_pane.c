@@ -134,12 +134,13 @@ static int paint_vote_legend(const struct area *area, int x, const struct model 
         bool is_missing = (state_voters(cluster, id) & ~answered) != 0;
         if (highlight_invalid_voter(view, model, id) != 0)
             x = put_symbol(area, y, x, INK_BAD, GLYPH_VOTE_INVALID, "invalid vote");
-        is_running = is_running || peer->page.role == CANDIDATE;
+        is_running = is_running || role_is_campaigning(peer->page.role);
         no = no || state_rejections(peer) != 0;
         open = open || is_missing;
         is_unreceived |= has_unreceived_vote(cluster, id);
     }
-    x = put_symbol(area, y, x, INK_GOOD, GLYPH_VOTE_YES, "vote");
+    bool has_pre_votes = state_running_as(cluster, PRE_CANDIDATE) != 0;
+    x = put_symbol(area, y, x, INK_GOOD, GLYPH_VOTE_YES, has_pre_votes ? "(pre-)vote" : "vote");
     if (no) x = put_symbol(area, y, x, INK_DEAD, GLYPH_VOTE_NO, "refused");
     /* after an election, "no reply" would seem to describe the present */
     const char *meaning = is_running ? "no reply" : is_unreceived ? "vote not received" : "no vote";

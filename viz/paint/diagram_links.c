@@ -268,7 +268,7 @@ static uint32_t find_focus(const struct diagram *diagram)
     for (uint32_t id = 1; id <= model->cluster.slots; id++) {
         if (!is_active(diagram, id) || diagram_is_isolated(diagram, id)) continue;
         active++;
-        if (model->cluster.peer[id].page.role == CANDIDATE && (focus == 0 || id == wanted))
+        if (role_is_campaigning(model->cluster.peer[id].page.role) && (focus == 0 || id == wanted))
             focus = id;
     }
     if (active <= ACTIVE_MAX || diagram->placement.sides > 1) return 0;
@@ -295,6 +295,7 @@ static void add_wires_of(struct diagram *diagram, uint32_t id)
     const struct cluster_state *cluster = &diagram->model->cluster;
     const struct model_peer *peer = &cluster->peer[id];
     peer_set others = placement_side_of(&diagram->placement, id);
+    others &= peer->page.role == LEADER ? state_members(cluster, id) : state_voters(cluster, id);
     if (state_unasked(cluster, id) != 0) others &= state_votes(peer) | state_rejections(peer);
     if (!diagram_is_isolated(diagram, id)) diagram_add_wires(diagram, id, others);
 }

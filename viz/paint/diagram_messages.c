@@ -3,6 +3,7 @@
 #include "viz/paint/diagram.h"
 #include "viz/paint/message_position.h"
 
+#include "base/message_words.h"
 #include <string.h>
 
 /* While a message moves, its label stays at this fraction of the wire. The label is closer to the
@@ -22,24 +23,15 @@ enum { FEW_MESSAGES = 4 };         /* a link that shows more messages than this 
 void transit_text(const struct transit *transit, bool several, char text[LABEL_MAX])
 {
     const struct message_event *sent = &transit->sent;
-    const char *word = sent->granted ? "ok" : "refused";
-    switch (sent->kind) {
-    case MESSAGE_VOTE_REQUEST: word = "vote?"; break;
-    case MESSAGE_VOTE_REPLY: word = sent->granted ? "yes" : "no"; break;
-    case MESSAGE_APPEND_REQUEST: word = sent->count == 0 ? "heartbeat" : "entries"; break;
-    case MESSAGE_SNAPSHOT_REQUEST: word = "snapshot"; break;
-    case MESSAGE_SNAPSHOT_REPLY: word = "ok"; break;
-    case MESSAGE_TIMEOUT_NOW: word = "timeout now"; break;
-    case MESSAGE_NODE:
-        text[0] = '\0';
-        out_characters(&(struct out){ text, LABEL_MAX, 0 },
-                       (uint64_t[]){ sent->prev_index, sent->prev_term }, 2);
-        return;
-    default: break;
-    }
-    if (sent->kind == MESSAGE_APPEND_REQUEST && sent->count > 0 && !several)
-        snprintf(text, LABEL_MAX, "+%u %s", sent->count, sent->count == 1 ? "entry" : "entries");
-    else snprintf(text, LABEL_MAX, "%s", word);
+    bool has_entries = sent->kind == MESSAGE_APPEND_REQUEST && sent->count > 0;
+    struct out out = { text, LABEL_MAX, 0 };
+    text[0] = '\0';
+
+    if (sent->kind == MESSAGE_NODE)
+        out_characters(&out, (uint64_t[]){ sent->prev_index, sent->prev_term }, 2);
+    else if (!has_entries) out_add(&out, "%s", message_words_of(sent)->label);
+    else if (several) out_add(&out, "entries");
+    else out_add(&out, "+%u %s", sent->count, sent->count == 1 ? "entry" : "entries");
 }
 
 static bool is_heartbeat(const struct message_event *sent)
@@ -57,7 +49,8 @@ static enum ink message_ink(const struct diagram *diagram, const struct drawn_me
     const struct message_event *sent = &message->transit->sent;
     enum ink ink = message->is_lost ? INK_BAD : ink_of_message(sent);
     /* a vote has the same color as its symbol in the candidate's box */
-    if (sent->kind == MESSAGE_VOTE_REPLY && !message->is_lost)
+    if (message_words_of(sent)->is_ballot && transit_is_reply(message->transit) &&
+        !message->is_lost)
         return sent->granted ? INK_GOOD : INK_DEAD;
     /* on a projector or a lesson's page, even routine messages must stand out from the wire */
     bool is_page = diagram->is_still && diagram->area->options.spells_out;
@@ -105,7 +98,8 @@ static void add_message(struct diagram *diagram, const struct transit *transit)
     if (!is_event && transit->end != 0 && !model->cluster.peer[from].process.alive) return;
     bool is_stopped = transit->end == TRACE_LOST_CUT && !is_event;
     if (is_stopped && progress >= 0.5) return;
-    if (model->past && diagram->is_still && sent->kind == MESSAGE_VOTE_REQUEST)
+    bool asks_for_vote = message_words_of(sent)->is_ballot && !transit_is_reply(transit);
+    if (model->past && diagram->is_still && asks_for_vote)
         progress = MAX_OF(progress, VOTE_PROGRESS);
     if (is_cut && progress < 0.5) progress = MIN_OF(progress, CUT_PROGRESS);
     diagram_add_wires(diagram, from, peer_bit(to));

@@ -190,7 +190,8 @@ static bool explains_failure(const struct feed_line *line, const struct model *m
     if (kind == TRACE_VOTE_GRANTED || kind == TRACE_VOTE_COUNTED)
         return rule == FAILURE_ELECTION_SAFETY || rule == FAILURE_ONE_VOTE;
     if (kind == TRACE_PROPOSED) return line->count == 1 || count_later(line, &model->feed) == 0;
-    if (kind == TRACE_BECAME_CANDIDATE) return count_later(line, &model->feed) < 2;
+    if (kind == TRACE_BECAME_CANDIDATE || kind == TRACE_BECAME_PRE_CANDIDATE)
+        return count_later(line, &model->feed) < 2;
     return trace_has(kind, IS_MAJOR);
 }
 

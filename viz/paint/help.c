@@ -232,6 +232,9 @@ static const char *const verb_key_help[VERB_COUNT] = {
     [VERB_ISOLATE] = "cut all links of the peer; it keeps running on its own",
     [VERB_PARTITION] = "split the cluster; only a side with a majority can commit",
     [VERB_HEAL] = "restore all links, and remove their faults",
+    [VERB_ADD] = "add a voter: the selected outsider, or else a new peer",
+    [VERB_REMOVE] = "expel the peer from the configuration; it keeps running",
+    [VERB_TRANSFER] = "give the leadership to the selected peer",
     [VERB_PUT] = "write a key and a value, such as \"x 1\"",
 };
 
@@ -273,6 +276,11 @@ static void paint_colors(struct page *page)
         { INK_LEADER, "leader", "accepts writes and copies them to the followers" },
         { INK_CANDIDATE, "candidate", "has timed out, and asks the other peers for votes" },
         { INK_STALE_LEADER, "stale leader", "thinks that it leads, but a newer term has begun" },
+        { INK_CANDIDATE, "pre-candidate",
+          "asks whether it could win, before it starts a new term" },
+        { INK_PLAIN, "learner", "receives entries, but counts in no majority" },
+        { INK_PLAIN, "old voter", "leaves in a joint change, in which a new voter joins" },
+        { INK_PLAIN, "outsider", "is not in the configuration" },
     };
     title(page, "Colors", "");
     for (size_t i = 0; i < COUNT(roles); i++) {

@@ -411,6 +411,7 @@ static void paint_legend(const struct area *row, const struct shown_rows *shown)
         { GLYPH_TIMELINE_UNSAFE, INK_BAD, "violation" },
         { GLYPH_LANE_PAUSED, INK_PAUSED, "paused" },
         { GLYPH_LANE, INK_QUIET, "follower" },
+        { GLYPH_LANE_PRE_CANDIDATE, INK_ELECTION, "pre-candidate" },
         { GLYPH_LANE_CANDIDATE, INK_CANDIDATE, "candidate" },
         { GLYPH_LANE_LEADER, INK_LEADER, "leader" },
         { GLYPH_LANE_LEADER, INK_STALE_LEADER, "stale leader" }, /* must be last */

@@ -265,7 +265,7 @@ static void paint_text(const struct area *area, const struct view *view)
         put_colors(area, row, 0, area->columns, INK_QUIET);
     if (is_opening_page(view) && y < area->rows)
         put_if_fits(area, area->rows - 1, margin, INK_QUIET,
-                    "There are 11 lessons. Type :lesson to choose another one.");
+                    "There are 14 lessons. Type :lesson to choose another one.");
 }
 
 void paint_strip(const struct area *area, const struct view *view)

@@ -89,7 +89,8 @@ static void paint_state(const struct area *area, const struct figure *figure, ui
     uint32_t rejected = find_rejected(&model->cluster, id);
     bool only_votes = peer->page.role == FOLLOWER || peer->process.paused;
     if (card_is_counting_votes(model, figure->grid.view, id)) {
-        x = put_voters(area, x, INK_GOOD, "votes:", state_votes(peer));
+        x = put_voters(area, x, INK_GOOD,
+                       peer->page.role == PRE_CANDIDATE ? "yes:" : "votes:", state_votes(peer));
         x = put_voters(area, x, INK_BAD, "no:", state_rejections(peer));
     } else if (only_votes && peer->page.voted_for != 0)
         put_text(area, 1, 0, INK_QUIET, "voted for %llu", U(peer->page.voted_for));
@@ -116,7 +117,8 @@ static void paint_ballot(const struct area *row, const struct model *model, uint
     bool is_election = model->cluster.leader == 0 && has_candidate(&model->cluster, page->term);
     enum ink ink = peer_ink(model, id);
 
-    if (ink != INK_PLAIN) put_text(row, 0, 1, ink, "%s", summary_peer(&model->cluster, id));
+    if (ink != INK_PLAIN || state_standing(&model->cluster, id) != STANDING_VOTER)
+        put_text(row, 0, 1, ink, "%s", summary_peer(&model->cluster, id));
     else if (is_election && page->voted_for == 0) put_text(row, 0, 1, INK_BADGE_DEAD, " votes no ");
     else if (is_election) put_text(row, 0, 1, INK_GOOD, "votes for %llu", U(page->voted_for));
 }
@@ -366,5 +368,5 @@ void paint_log_figure(const struct area *area, const struct figure_options *opti
     if (options->is_captioned) return;
 
     int x = grid_paint_legend(&footer, grid_legend_items(grid));
-    put_if_fits(&footer, 0, x + 1, INK_TITLE, "%s", grid_noop_note(grid, false));
+    put_if_fits(&footer, 0, x + 1, INK_TITLE, "%s", grid_note(grid, false));
 }

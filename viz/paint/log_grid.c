@@ -154,6 +154,8 @@ static void paint_missing(const struct area *row, struct grid *grid, uint32_t id
 static uint64_t lag_of(const struct model *model, uint32_t id)
 {
     enum { LAG_MIN = 3 };
+    if (state_standing(&model->cluster, id) == STANDING_OUTSIDER) return 0;
+
     const struct model_peer *peer = &model->cluster.peer[id];
     uint64_t commit = model->cluster.commit_index;
     uint64_t lag = MAX_OF(commit - MIN_OF(peer->page.durable_index, commit),
@@ -374,13 +376,15 @@ int grid_paint_legend(const struct area *row, uint32_t items)
     return put_items(row, items);
 }
 
-const char *grid_noop_note(const struct grid *grid, bool is_short)
+const char *grid_note(const struct grid *grid, bool is_short)
 {
     const struct model *model = grid->model;
     for (const struct log_column *at = grid->column; at < grid->column + grid->count; at++) {
         bool has_command =
             grid->has_commands && at->first == at->last && !grid_is_collapsed(grid, at->last);
-        if (has_command && entries_has_noop(model, at->last))
+        if (has_command && entries_has_kind(model, at->last, PREVIEW_CONFIGURATION))
+            return is_short ? "v: voters +learners" : "v: voters  +: learners  >: joint";
+        if (has_command && entries_has_kind(model, at->last, PREVIEW_NOOP))
             return is_short ? "noop: empty entry" : "noop: a new leader's empty entry";
     }
 

@@ -196,7 +196,7 @@ static void paint_short_legend(const struct area *row, const struct grid *grid)
 
     if (pending == both) put_text(row, 0, 1, INK_TITLE, "[ ] ( ) uncommitted");
     else if (pending != 0) grid_paint_legend(row, pending);
-    else put_text(row, 0, 1, INK_TITLE, "%s", grid_noop_note(grid, true));
+    else put_text(row, 0, 1, INK_TITLE, "%s", grid_note(grid, true));
 }
 
 /* Draw the title. If there is room, say what a noop is at the right end of the upper edge. */
@@ -205,7 +205,7 @@ static void paint_title(const struct area *box, bool is_narrow, const struct gri
     static const char *const subtitles[2][2] = { { "the term of each entry", "entry terms" },
                                                  { "each entry's term and command",
                                                    "term, command" } };
-    const char *note = grid_noop_note(grid, false);
+    const char *note = grid_note(grid, false);
     int x = box->columns - (int)strlen(note) - 4;
     bool has_note = note[0] != '\0' && x > (int)strlen("- log  term, command");
 

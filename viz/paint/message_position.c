@@ -1,6 +1,7 @@
 /* viz/paint/message_position.c - computes a message's position in a live cluster, at a recorded
  * event, or during playback. */
 #include "viz/paint/message_position.h"
+#include "base/message_words.h"
 
 /* Messages awaiting manual delivery are shown near their receiver. */
 static const double HELD_PROGRESS = 0.8;
@@ -57,9 +58,7 @@ static bool is_slow(const struct model *model, const struct transit *transit)
 
 bool transit_is_reply(const struct transit *transit)
 {
-    uint32_t kind = transit->sent.kind;
-    return kind == MESSAGE_VOTE_REPLY || kind == MESSAGE_APPEND_REPLY ||
-           kind == MESSAGE_SNAPSHOT_REPLY;
+    return message_words_of(&transit->sent)->is_reply;
 }
 
 /* Return true for a vote message whose animation would contradict the table of peers: the table
@@ -67,10 +66,10 @@ bool transit_is_reply(const struct transit *transit)
 static bool is_outdated_vote(const struct model *model, const struct transit *transit)
 {
     const struct message_event *sent = &transit->sent;
-    if (sent->kind != MESSAGE_VOTE_REQUEST && sent->kind != MESSAGE_VOTE_REPLY) return false;
+    if (!message_words_of(sent)->is_ballot) return false;
     if (transit->end == TRACE_RECEIVED) return !model->past;
     bool is_lost = transit->end != 0 || !model->cluster.peer[sent->to].process.alive;
-    return is_lost && sent->kind == MESSAGE_VOTE_REQUEST && transit->deliver_at_ns != TIME_NEVER &&
+    return is_lost && !transit_is_reply(transit) && transit->deliver_at_ns != TIME_NEVER &&
            model->cluster.peer[sent->from].page.role == LEADER;
 }
 

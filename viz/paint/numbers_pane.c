@@ -6,6 +6,7 @@
 #include "viz/model/advice.h"
 #include "viz/paint/phase_table.h"
 
+#include "base/message_words.h"
 #include <string.h>
 
 enum { TABLE_ROWS = 7 };
@@ -132,13 +133,12 @@ static void paint_totals(struct rows *rows, const struct model *model, const str
                     100 * (double)gaps->total_ns / total_ns);
     paint_total(rows, is_partial ? "sent in whole run" : "messages sent",
                 text_short(all.sent, text));
-    const uint64_t *sent = numbers->sent; /* each RPC counts with its replies */
-    paint_part(rows, "RequestVote", sent[MESSAGE_VOTE_REQUEST] + sent[MESSAGE_VOTE_REPLY]);
-    paint_part(rows, "AppendEntries", sent[MESSAGE_APPEND_REQUEST] + sent[MESSAGE_APPEND_REPLY]);
-    paint_part(rows, "InstallSnapshot",
-               sent[MESSAGE_SNAPSHOT_REQUEST] + sent[MESSAGE_SNAPSHOT_REPLY]);
-    paint_part(rows, "TimeoutNow", sent[MESSAGE_TIMEOUT_NOW]);
-    paint_part(rows, "other", sent[MESSAGE_NODE]);
+    for (uint32_t kind = 0; kind <= MESSAGE_NODE; kind++) {
+        /* each request counts with its reply, which is the next kind */
+        uint64_t sent = numbers->sent[kind];
+        if (message_words(kind + 1, true)->is_reply) sent += numbers->sent[++kind];
+        paint_part(rows, message_words(kind, true)->rpc, sent);
+    }
     paint_total(rows, is_partial ? "lost in whole run" : "messages lost",
                 text_short(all.dropped, text));
     for (enum loss_cause cause = 0; cause < LOSS_CAUSES; cause++)
@@ -155,7 +155,9 @@ static void paint_followers(const struct area *area, const struct cluster_state 
     for (uint32_t id = 1; id <= cluster->slots && cluster->leader != 0; id++) {
         uint64_t match = page->followers[id].match_index, next = page->followers[id].next_index;
         /* users' nodes do not report next_index */
-        if (id == cluster->leader || next == 0) continue;
+        if (id == cluster->leader || next == 0 ||
+            !peer_in(state_members(cluster, cluster->leader), id))
+            continue;
         if (y == 0) put_text(area, y++, 3, INK_STRONG, "peer  matchIndex  nextIndex  unacked");
         put_text(area, y, 3, INK_TITLE, "%4u", id);
         if (!cluster->peer[id].process.alive) put_text(area, y++, 11, INK_DEAD, "%8s", "dead");

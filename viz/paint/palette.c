@@ -150,7 +150,7 @@ enum ink ink_of_event(uint32_t kind)
 {
     if (kind == TRACE_UNSAFE || kind == TRACE_PLAN_FAILED) return INK_BAD;
     if (kind == TRACE_BECAME_LEADER) return INK_LEADER;
-    if (kind == TRACE_BECAME_CANDIDATE) return INK_CANDIDATE;
+    if (kind == TRACE_BECAME_CANDIDATE || kind == TRACE_BECAME_PRE_CANDIDATE) return INK_CANDIDATE;
     if (trace_is_frequent(kind) && kind != TRACE_PROPOSED) return INK_QUIET;
     if (trace_has(kind, IS_PROBLEM) || kind == TRACE_STEPPED_DOWN || kind == TRACE_CONFLICTING)
         return INK_WARN;
@@ -161,6 +161,7 @@ enum ink ink_of_event(uint32_t kind)
 enum ink ink_of_message(const struct message_event *message)
 {
     switch (message->kind) {
+    case MESSAGE_PRE_VOTE_REQUEST:
     case MESSAGE_VOTE_REQUEST: return INK_CANDIDATE;
     case MESSAGE_APPEND_REQUEST:
     case MESSAGE_SNAPSHOT_REQUEST:

@@ -142,6 +142,7 @@ _Static_assert(INK_EDGE < 64, "terminals with 8 colors have only 64 color pairs"
     X(TIMELINE_PLAN_FAILED, L'F', L'F', "timeline: the plan failed")                               \
     X(TIMELINE_UNSAFE, L'!', L'!', "timeline: safety was violated")                                \
     X(LANE, L'│', L'|', "lanes: a follower's lane; time runs downwards")                           \
+    X(LANE_PRE_CANDIDATE, L'┊', L';', "lanes: a pre-candidate's lane")                             \
     X(LANE_CANDIDATE, L'┆', L':', "lanes: a candidate's lane")                                     \
     X(LANE_LEADER, L'┃', L'H', "lanes: a leader's lane")                                           \
     X(LANE_PAUSED, L'╎', L';', "lanes: a paused peer's lane; a dead peer has none")                \

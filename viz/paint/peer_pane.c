@@ -7,6 +7,7 @@
 #include "base/text.h"
 #include "trace/trace_text.h"
 
+#include "viz/model/quorum_text.h"
 #include <inttypes.h>
 #include <stdlib.h>
 #include <string.h>
@@ -36,6 +37,22 @@ static void paint_state(struct rows *rows, const struct model *model, uint32_t i
     row_add(rows, INK_PLAIN, ", incarnation %" PRIu64, page->incarnation);
     if (peer->process.alive && page->leader != 0 && page->leader != id)
         row_add(rows, INK_PLAIN, ", follows %" PRIu64, page->leader);
+
+    struct quorum_text authority = quorum_authority(&model->cluster, id, false);
+    if (authority.text[0] != '\0') row_add(rows, INK_STRONG, ", %s", authority.text);
+}
+
+/* Draw the peer's own configuration, unless all peers have always been voters. */
+static void paint_members(struct rows *rows, const struct cluster_state *cluster, uint32_t id)
+{
+    struct configuration own = state_configuration(cluster, id);
+    if (own.index == 0 && own.voters == peers_up_to(cluster->slots)) return;
+
+    char text[256];
+    configuration_print(&(struct out){ text, sizeof(text), 0 }, &own);
+    row_begin(rows, "members");
+    row_add(rows, INK_PLAIN, "%s", text);
+    if (own.index != 0) row_add(rows, INK_QUIET, " (entry %llu)", U(own.index));
 }
 
 static void paint_process(struct rows *rows, const struct model *model, uint32_t id)
@@ -273,7 +290,8 @@ static void paint_followers(struct rows *rows, const struct model *model, uint32
     for (uint32_t i = 1; i <= model->cluster.slots; i++) {
         const struct follower_progress *follower = &page->followers[i];
         /* users' nodes do not report next_index */
-        if (i == id || follower->next_index == 0) continue;
+        if (i == id || follower->next_index == 0 || !peer_in(state_members(&model->cluster, id), i))
+            continue;
         if (shown++ == 0) {
             rows->y += gap;
             row_begin(rows, "followers");
@@ -337,6 +355,7 @@ void paint_peer(const struct area *area, const struct model *model, const struct
     }
     int gap = area->rows >= ROOMY_ROWS;
     paint_state(&rows, model, id);
+    paint_members(&rows, &model->cluster, id);
     paint_output(&rows, model, id);
     rows.y += gap;
     paint_figure_2(&rows, &model->cluster.peer[id]);

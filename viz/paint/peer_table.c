@@ -74,7 +74,7 @@ enum ink peer_ink(const struct model *model, uint32_t peer)
     if (!p->process.alive) return p->process.starts > 0 ? INK_DEAD : INK_QUIET;
     if (p->page.disk_errno != 0) return INK_DEAD;
     if (p->process.paused) return INK_PAUSED;
-    if (p->page.role == CANDIDATE) return INK_CANDIDATE;
+    if (role_is_campaigning(p->page.role)) return INK_CANDIDATE;
     if (p->page.role != LEADER) return INK_PLAIN;
     if (peer_in(summary_rival_leaders(&model->cluster), peer)) return INK_BAD;
     return summary_is_stale_leader(&model->cluster, peer) ? INK_STALE_LEADER : INK_LEADER;
@@ -98,7 +98,7 @@ void put_votes(const struct area *area, int y, int x, int width, const struct mo
 {
     const struct model_peer *peer = &model->cluster.peer[id];
     bool leads = peer->page.role == LEADER;
-    if (peer->page.role != CANDIDATE && !leads) return;
+    if (!role_is_campaigning(peer->page.role) && !leads) return;
     peer_set votes = state_votes(peer), voters = state_voters(&model->cluster, id);
     peer_set rejections = state_rejections(peer);
     /* the votes of a stale leader no longer count */
@@ -157,7 +157,8 @@ static void paint_votes(const struct cell *cell, int room)
     int length = snprintf(words, sizeof(words), "%u yes", yes);
     if (no > 0 && 2 * (int)peers + length + (int)strlen(" 1 no") <= room)
         length += snprintf(words + length, sizeof(words) - (size_t)length, " %u no", no);
-    if (summary_is_stale_leader(&cell->model->cluster, cell->id)) { /* its votes no longer count */
+    if (summary_is_stale_leader(cluster, cell->id) || state_has_reconfigured(cluster, cell->id)) {
+        /* its votes no longer count */
         put_text(cell->area, cell->y, cell->x, INK_QUIET, "won term %" PRIu64, peer->page.term);
         return;
     }
@@ -195,7 +196,11 @@ static void paint_timer(const struct cell *cell)
     bool runs = state_timer_left_ppm(cluster, cell->id, &left),
          follows = cell->peer->page.role == FOLLOWER;
     int room = cell->width - (runs ? TIME_WIDTH : 0);
-    if (!follows) paint_votes(cell, room);
+    struct quorum_text authority = quorum_authority(cluster, cell->id, false);
+
+    if (authority.text[0] != '\0')
+        put_text(cell->area, cell->y, cell->x, INK_STRONG, "%.*s", room, authority.text);
+    else if (!follows) paint_votes(cell, room);
     else if (runs) put_timer(cell->area, cell->y, cell->x, room, INK_TIMER, left);
     if (runs && (follows || (int)cluster->slots <= room)) paint_time_left(cell, cell->x + room + 1);
 }

@@ -138,8 +138,11 @@ void paint_pending(const struct area *pane, const struct model *model, const str
         if (list[i].message != NULL) paint_message(area, y, model, list[i].message);
         else {
             put_text(area, y, PEERS, peer_ink(model, list[i].peer), "%2u", list[i].peer);
+            bool is_voter = peer_in(state_voters(&model->cluster, list[i].peer), list[i].peer);
             put_text(area, y, TEXT, INK_PLAIN,
-                     list[i].is_heartbeat ? "next heartbeat" : "election timeout");
+                     list[i].is_heartbeat ? "next heartbeat"
+                     : is_voter           ? "election timeout"
+                                          : "timeout (not a voter)");
         }
         paint_due_time(area, y, model, &list[i]);
         put_hit(area, y, 0, 1, area->columns, (struct hit){ HIT_PENDING, i, 0 });

@@ -93,12 +93,43 @@ static bool timed_out_first(const struct feed *feed, const struct trace_event *w
     return timed_out && !had_rivals;
 }
 
+/* Return the winner's last event of this kind before its win, or NULL. */
+static const struct trace_event *find_before_win(const struct feed *feed,
+                                                 const struct trace_event *won,
+                                                 enum trace_kind kind)
+{
+    for (uint32_t i = feed->count; i-- > 0;) {
+        const struct feed_line *line = &feed->lines[i];
+        bool is_earlier = line->event.term < won->term;
+        if (line->event.kind == kind && is_earlier && peer_in(line->peers, won->self))
+            return &line->event;
+    }
+    return NULL;
+}
+
+/* Return true if the model's voters may differ from those at the time of a line. */
+static bool precedes_change(const struct feed_line *line, const struct feed *feed)
+{
+    for (uint32_t i = 0; i < feed->count; i++) {
+        const struct trace_event *event = &feed->lines[i].event;
+        if (event->kind == TRACE_CONFIGURED && event->time_ns >= line->event.time_ns) return true;
+    }
+    return false;
+}
+
 /* Add the cause of a win. Name only the votes that it needed, because more arrive later. */
 static void explain_win(struct spans *spans, const struct feed *feed,
                         const struct trace_event *event)
 {
     const struct trace_event *step_down = feed_find_deposition(feed, event);
-    if (step_down != NULL) {
+    const struct trace_event *order = find_before_win(feed, event, TRACE_TIMEOUT_NOW_OBEYED);
+    const struct trace_event *change = find_before_win(feed, event, TRACE_CONFIGURED);
+
+    if (order != NULL && order->term + 1 == event->term)
+        spans_add(spans, SPAN_WHY, ": leader %u handed over", order->other);
+    else if (change != NULL && trace_configuration(change).old_voters != 0)
+        spans_add(spans, SPAN_WHY, ": both majorities voted for it");
+    else if (step_down != NULL) {
         uint32_t deposer = feed_deposer(feed, step_down);
         spans_add(spans, SPAN_WHY, deposer == event->self ? ": its" : ": %u's", deposer);
         spans_add(spans, SPAN_MORE, " higher");
@@ -134,8 +165,9 @@ static bool add_result(struct spans *spans, const struct feed_line *line, const 
     if (line->is_split_vote) {
         out_add(spans_next(spans, key_words), "split the vote");
         spans_add(spans, SPAN_ALWAYS, " in term %llu", U(event->term));
-        spans_add(spans, SPAN_WHY | SPAN_LONG, ": none of them can get %s votes",
-                  quorum_needed(&model->cluster, event->self).text);
+        if (!precedes_change(line, &model->feed))
+            spans_add(spans, SPAN_WHY | SPAN_LONG, ": none of them can get %s votes",
+                      quorum_needed(&model->cluster, event->self).text);
         out_add(spans_next(spans, (struct span){ SPAN_WHY, .without = SPAN_LONG }),
                 ": no majority");
     } else if (line->ends_candidacy) {
@@ -215,6 +247,8 @@ static peer_set alive_after(const struct feed_line *line, const struct model *mo
 static void add_survivors(struct spans *spans, const struct feed_line *line,
                           const struct model *model)
 {
+    if (precedes_change(line, &model->feed)) return;
+
     peer_set alive = alive_after(line, model);
     spans_add(spans, SPAN_WHY, ": %s left", quorum_share(&model->cluster, PEER_NONE, alive).text);
     if (!state_has_quorum(&model->cluster, PEER_NONE, alive))

@@ -20,6 +20,7 @@ struct lane_cell lane_cell(enum lane lane)
     static const struct lane_cell cells[] = {
         [LANE_DEAD] = { GLYPH_COUNT, INK_PLAIN },
         [LANE_FOLLOWER] = { GLYPH_LANE, INK_QUIET },
+        [LANE_PRE_CANDIDATE] = { GLYPH_LANE_PRE_CANDIDATE, INK_ELECTION },
         [LANE_CANDIDATE] = { GLYPH_LANE_CANDIDATE, INK_CANDIDATE },
         [LANE_LEADER] = { GLYPH_LANE_LEADER, INK_LEADER },
         [LANE_PAUSED] = { GLYPH_LANE_PAUSED, INK_PAUSED },
@@ -55,6 +56,7 @@ static void draw_arrows(const struct message_event *message, peer_set receivers,
 static enum glyph mark_of(uint32_t kind)
 {
     switch (kind) {
+    case TRACE_BECAME_PRE_CANDIDATE:
     case TRACE_BECAME_CANDIDATE: return GLYPH_TIMELINE_ELECTION;
     case TRACE_KILLED:
     case TRACE_DIED: return GLYPH_TIMELINE_KILL;

@@ -4,6 +4,12 @@
 #include "base/text.h"
 #include "viz/view/pending_selection.h"
 
+static uint32_t newcomer(const struct view *view, const struct cluster_state *cluster)
+{
+    peer_set spares = state_alive(cluster) & ~state_members(cluster, PEER_NONE);
+    return peer_in(spares, view->selected) ? view->selected : cluster->slots + 1;
+}
+
 /* Substitute the selection into a verb's command template (fault/command.h). Return false if the
  * template needs something that is not selected. */
 static bool fill_line(const struct view *view, const struct model *model, const char *line,
@@ -19,6 +25,7 @@ static bool fill_line(const struct view *view, const struct model *model, const 
             return false;
         if (placeholder == '\0') out_add(&out, "%c", *line);
         else if (placeholder == 'm' || placeholder == 'p') out_peers(&out, view_targets(view));
+        else if (placeholder == 'n') out_add(&out, "%u", newcomer(view, &model->cluster));
         else if (placeholder == 'h')
             out_add(&out, "%u > %u message %llu", held.message->from, held.message->to,
                     (unsigned long long)held.message->sequence);
