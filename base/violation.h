@@ -194,6 +194,9 @@
     X(CHANGE_TOO_LARGE, CONFIGURATION,                                                             \
       "leader {peer} goes from {other_configuration} to {configuration} in one step, at index "    \
       "{index}")                                                                                   \
+    X(CHANGE_DONE_EARLY, CONFIGURATION,                                                            \
+      "leader {peer} reports a change as done, but {configuration} at index {index} is not final " \
+      "and committed")                                                                             \
     X(TOO_FEW_PRE_VOTES, PRE_VOTE,                                                                 \
       "peer {peer} starts an election for term {term} with {count} of {total} pre-votes; "         \
       "{needed} are needed")                                                                       \
@@ -205,6 +208,9 @@
     X(STALE_READ, READ_FRESHNESS,                                                                  \
       "peer {peer} answers a read from its state at index {other_index}, but {entry} was "         \
       "committed before the read began")                                                           \
+    X(READ_NOT_CONFIRMED, READ_FRESHNESS,                                                          \
+      "peer {peer} answers a read, but only {count} of {total} voters have followed leader "       \
+      "{other} since the read began")                                                              \
     X(LEASES_OVERLAP, LEASE_SAFETY,                                                                \
       "peer {peer} still has a lease for term {term} when peer {other} becomes leader of term "    \
       "{other_term}")                                                                              \

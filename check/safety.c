@@ -287,6 +287,7 @@ bool safety_check_event(struct safety *safety, const struct trace_event *origina
         check_learned_commit,
         check_candidacy,
         check_change,
+        check_change_outcome,
         check_configuration_in_log,
     };
     remember_clock(safety, event);

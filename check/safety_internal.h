@@ -122,6 +122,7 @@ bool check_is_quorum(struct safety *safety, const struct trace_event *first,
 bool check_election(struct safety *safety, const struct trace_event *event);
 bool check_candidacy(struct safety *safety, const struct trace_event *event);
 bool check_change(struct safety *safety, const struct trace_event *event);
+bool check_change_outcome(struct safety *safety, const struct trace_event *event);
 bool check_configuration_in_log(struct safety *safety, const struct trace_event *event);
 /* Record configurations and counted votes. Call this after all checks. */
 void remember_quorum(struct safety *safety, const struct trace_event *event);

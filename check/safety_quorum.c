@@ -2,6 +2,8 @@
  * against it. Each rule needs only one peer's events, which are in order (Y3). */
 #include "check/safety_internal.h"
 
+#include "base/change.h"
+
 static peer_set first_peers(uint64_t count)
 {
     return peers_up_to((uint32_t)MIN_OF(count, PEER_MAX));
@@ -133,6 +135,22 @@ bool check_change(struct safety *safety, const struct trace_event *event)
                                    .configuration = to,
                                    .other_configuration = from };
     return report_violation(safety, &quorum->latest, &violation);
+}
+
+/* Check configuration: a change succeeds only when its last entry is committed [T §4.1, §4.3]. */
+bool check_change_outcome(struct safety *safety, const struct trace_event *event)
+{
+    const struct observed_quorum *quorum = &safety->quorums[event->self];
+    bool is_done = event->kind == TRACE_CHANGE && event->extra == CHANGE_DONE &&
+                   event->change_kind != CHANGE_TRANSFER;
+    bool is_known = quorum->is_known && safety->peers[event->self].is_commit_known;
+    if (!is_done || !is_known || !safety->rules.has_thesis_membership) return false;
+
+    struct configuration latest = trace_configuration(&quorum->latest);
+    if (latest.old_voters == 0 && latest.index <= commit_index_of(safety, event->self))
+        return false;
+    return REPORT(safety, &quorum->latest, CHANGE_DONE_EARLY, .peer = event->self,
+                  .term = event->term, .index = latest.index, .configuration = latest);
 }
 
 static bool deletes_index(const struct trace_event *event, uint64_t index)

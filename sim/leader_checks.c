@@ -39,6 +39,7 @@ void leader_checks_receive(struct machine *machine, const struct frame *frame)
         if (frame->term < raft->current_term) break;
         contacts->leader = frame->from;
         contacts->heard_ns = local_now_ns(machine);
+        machine->followed_ns = machine->world->now_ns;
         break;
     case MESSAGE_APPEND_REPLY:
     case MESSAGE_SNAPSHOT_REPLY:
@@ -168,6 +169,37 @@ void leader_checks_turn(struct machine *machine)
         if (contacts->led_term == raft->current_term) check_step_down(machine);
         contacts->led_term = 0;
     }
+}
+
+/* ---- reads ---- */
+
+struct read_start leader_checks_begin_read(const struct world *world)
+{
+    const struct oracle *oracle = &world->oracle;
+    return (struct read_start){ world->now_ns, oracle->newest_term, oracle->committed.count,
+                                oracle->proposal_count };
+}
+
+/* An unconfirmed read is hardly ever stale, so also check that a confirmation was possible. */
+void leader_checks_end_read(struct world *world, const struct read_start *start,
+                            const struct frame *reply)
+{
+    struct oracle *oracle = &world->oracle;
+    oracle_check_read(oracle, reply->from, reply->client.index, start->commits);
+
+    uint32_t leader = reply->client.leader;
+    bool is_quorum_known = leader != PEER_NONE && reply->term == start->newest_term &&
+                           oracle->proposal_count == start->proposal_count;
+    if (world->config.raft.features.reads != READS_INDEX || !is_quorum_known) return;
+
+    peer_set followers = peer_bit(leader);
+    for (uint32_t id = 1; id <= world->slots; id++)
+        if (world->machines[id].followed_ns >= start->time_ns) followers |= peer_bit(id);
+    if (quorum_is_met(&oracle->in_use[leader], followers)) return;
+
+    struct violation violation =
+        VIOLATION(READ_NOT_CONFIRMED, .peer = reply->from, .other = leader, .term = reply->term);
+    oracle_report(oracle, quorum_explain(&violation, &oracle->in_use[leader], followers));
 }
 
 /* ---- events ---- */

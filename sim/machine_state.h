@@ -67,6 +67,8 @@ struct machine {
     uint64_t match_seen[PEER_MAX + 1];
     peer_set match_members; /* the members when match_seen was recorded */
     struct contacts contacts;
+    uint64_t
+        followed_ns; /* world time at which the peer last received a current leader's request */
     /* for each peer, the last entry sent to it in the current turn */
     uint64_t last_sent_index[PEER_MAX + 1];
     struct packet_list inbox;

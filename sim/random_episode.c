@@ -22,6 +22,13 @@ void generator_print_peers(struct plan_generator *plan, const char *before, peer
     fprintf(plan->file, "%s %s%s\n", before, text, after);
 }
 
+static void print_wait(struct plan_generator *plan, uint32_t max_ms)
+{
+    uint32_t ms = random_between(plan, 1, max_ms);
+    fprintf(plan->file, "wait %ums\n", ms);
+    plan->at_ms += ms;
+}
+
 /* ---- requests ---- */
 
 static void print_change(struct plan_generator *plan, const char *receiver)
@@ -60,6 +67,8 @@ enum strike {
     STRIKE_DEAFEN,
     STRIKE_MUTE,
     STRIKE_DELAY,
+    STRIKE_DELAY_ALL,
+    STRIKE_STRAGGLERS,
     STRIKE_PAUSE,
     STRIKE_KILL,
     STRIKE_BOUNCE,
@@ -70,6 +79,16 @@ enum strike {
     STRIKE_REQUEST,
     STRIKE_COUNT
 };
+
+/* Briefly delay what a peer sends, so that these messages arrive in another situation. */
+static void print_stragglers(struct plan_generator *plan, const char *peer)
+{
+    fprintf(plan->file, "delay %ums on %s > rest\n", random_between(plan, 100, 1000), peer);
+    if (chance(plan, 50)) generator_print_request(plan, peer);
+
+    print_wait(plan, 100);
+    fprintf(plan->file, "delay 0ms on %s > rest\n", peer);
+}
 
 static void print_strike(struct plan_generator *plan, uint64_t swarm, const char *peer)
 {
@@ -90,6 +109,10 @@ static void print_strike(struct plan_generator *plan, uint64_t swarm, const char
     case STRIKE_DELAY:
         fprintf(file, "delay %ums on all > %s\n", random_between(plan, 10, 600), peer);
         break;
+    case STRIKE_DELAY_ALL:
+        fprintf(file, "delay %ums on %s\n", random_between(plan, 10, 140), peer);
+        break;
+    case STRIKE_STRAGGLERS: print_stragglers(plan, peer); break;
     case STRIKE_PAUSE: fprintf(file, "pause %s\n", peer); break;
     case STRIKE_KILL: fprintf(file, "kill %s\n", peer); break;
     case STRIKE_BOUNCE: fprintf(file, "power-cut %s\nrestart %s\n", peer, peer); break;
@@ -106,13 +129,6 @@ static void print_strike(struct plan_generator *plan, uint64_t swarm, const char
 }
 
 /* ---- events ---- */
-
-static void print_wait(struct plan_generator *plan, uint32_t max_ms)
-{
-    uint32_t ms = random_between(plan, 1, max_ms);
-    fprintf(plan->file, "wait %ums\n", ms);
-    plan->at_ms += ms;
-}
 
 /* Make an event likely, and return how many milliseconds it may take. */
 static uint32_t provoke(struct plan_generator *plan, enum awaited event)

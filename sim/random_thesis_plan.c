@@ -70,6 +70,10 @@ static void print_recovery(struct plan_generator *plan)
     generator_print_network(plan);
     fputs("await commit within 1s\n", plan->file);
     plan->at_ms += 200;
+
+    if (has_leases(plan) && chance(plan, 50)) /* the worst clocks that are allowed */
+        fprintf(plan->file, "skew +%u%%\nskew -%u%% on leader\n", LEASE_DRIFT_PERCENT,
+                LEASE_DRIFT_PERCENT);
 }
 
 static void print_safety_phase(struct plan_generator *plan, uint64_t swarm)
@@ -78,9 +82,6 @@ static void print_safety_phase(struct plan_generator *plan, uint64_t swarm)
     uint32_t episodes = PICK(plan, shares), requests = random_between(plan, 0, 60);
 
     generator_print_network(plan);
-    if (has_leases(plan) && chance(plan, 50)) /* the worst clocks that are allowed */
-        fprintf(plan->file, "skew +%u%%\nskew -%u%% on majority\n", LEASE_DRIFT_PERCENT,
-                LEASE_DRIFT_PERCENT);
 
     while (generator_advance(plan)) {
         if (chance(plan, episodes)) {

@@ -181,7 +181,7 @@ static bool allows_progress(const struct shrink *shrink, const struct plan *plan
 static bool has_same_tolerance(const struct settings *a, const struct settings *b)
 {
     return a->features.pre_vote == b->features.pre_vote &&
-           a->features.check_quorum == b->features.check_quorum && a->voters == b->voters;
+           a->features.check_quorum == b->features.check_quorum;
 }
 
 /* Return true if a correct Raft implementation would pass `plan`, which has failed in the same way
@@ -189,6 +189,11 @@ static bool has_same_tolerance(const struct settings *a, const struct settings *
 static bool is_real_failure(struct shrink *shrink, const struct plan *plan,
                             const struct sim_outcome *outcome)
 {
+    /* with other settings, correct Raft could pass by mere luck */
+    if (outcome->end == PLAN_UNMET &&
+        !has_same_tolerance(&plan->settings, &shrink->original.settings))
+        return false;
+
     if (shrink->correct != NULL) {
         struct sim_outcome correct;
         shrink->runs_left -= shrink->runs_left > 0;
@@ -210,7 +215,7 @@ static bool is_real_failure(struct shrink *shrink, const struct plan *plan,
     /* removing faults never makes correct Raft fail a step that waits for progress, so only the
      * other steps matter */
     if (!needs_progress(shrink->failed_step)) return false;
-    if (!has_same_tolerance(&plan->settings, &shrink->original.settings)) return false;
+    if (plan->settings.voters != shrink->original.settings.voters) return false;
 
     char *non_faults = print_non_faults(plan, outcome->line);
     bool same = strcmp(non_faults, shrink->non_faults) == 0;

@@ -99,7 +99,7 @@ static bool submit(struct sim_client *client, const char *value, const char *exp
     struct kv_command command = kv_command_of(operation->op, operation->key, value, expect);
     command.is_load = operation->is_load;
     struct client_request request = { &command, peer, give_up_ns, client };
-    client->committed_at_call = client->endpoint->workload->world->oracle.committed.count;
+    client->start = leader_checks_begin_read(client->endpoint->workload->world);
     report_losses(client->endpoint);
     client->is_pending = client_submit(client->endpoint->client, &request, operation->call_ns);
     return client->is_pending;
@@ -212,8 +212,7 @@ static void check_success(struct world *world, const struct sim_client *client,
     if (client->operation.op != OPERATION_GET)
         oracle_check_success(&world->oracle, result->session, result->sequence);
     else if (world->config.raft.features.reads != READS_LOG)
-        oracle_check_read(&world->oracle, reply->from, reply->client.index,
-                          client->committed_at_call);
+        leader_checks_end_read(world, &client->start, reply);
 }
 
 static void end_successful(struct workload *workload, struct sim_client *client,

@@ -10,6 +10,7 @@
 #include "fault/command.h"
 #include "fault/load_mix.h"
 #include "node/client/client.h"
+#include "sim/leader_checks.h"
 #include "sim/world.h"
 
 struct load_shape {   /* the parameters of a load */
@@ -42,8 +43,8 @@ struct sim_client { /* a simulated client, which executes one operation at a tim
     /* start of the client's next operation, or TIME_NEVER if none is scheduled */
     uint64_t due_ns;
     struct operation operation; /* the operation, whose strings belong to the history */
-    uint64_t committed_at_call; /* the highest committed index when the operation began */
-    char *value;                /* the padded value that the pending operation writes, or NULL */
+    struct read_start start;
+    char *value; /* the padded value that the pending operation writes, or NULL */
     uint32_t key;
     uint64_t next_ns;    /* time of the next operation, if operations are periodic */
     uint32_t reads_left; /* number of keys that the client still has to read before it stops */

@@ -1,5 +1,6 @@
 /* tests/check/safety_quorum_test.c - tests the rules about configurations and pre-votes with the
  * events of peer 1 in term 2. Sets of peers are written as digits: 124 means peers 1, 2 and 4. */
+#include "base/change.h"
 #include "check/safety.h"
 #include "tests/harness/group.h"
 
@@ -72,6 +73,10 @@ static const struct row {
     { "a change needs an own commit",
       VIOLATION_CHANGES_BEFORE_OWN_COMMIT,
       { LEARNS(4), USES(PROPOSED, 5, 12, 0) } },
+    { "a change is done after its commit",
+      VIOLATION_CHANGE_DONE_EARLY,
+      { COMMITS(4, 12), EVENT(CHANGE, .extra = CHANGE_DONE), USES(PROPOSED, 5, 12, 0),
+        EVENT(CHANGE, .extra = CHANGE_DONE) } },
     { "two voters need a joint entry",
       VIOLATION_CHANGE_TOO_LARGE,
       { COMMITS(4, 12), USES(PROPOSED, 5, 124, 0) } },

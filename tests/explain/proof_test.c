@@ -163,7 +163,7 @@ static const struct mistake_row {
       { "\nCause: ", " ignores InstallSnapshot from leader" } },
     { "a leader sends a deleted entry",
       "append-instead-of-snapshot",
-      "30..30",
+      "60..60",
       { "\nCause: leader ", "but has deleted that entry" } },
     { "a snapshot deletes committed entries",
       "snapshot-deletes-tail",

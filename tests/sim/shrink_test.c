@@ -277,8 +277,28 @@ static void interrupted_search_prints_the_best_plan(void **state)
     check_end(&program, "Bail out! interrupted");
 }
 
+static void only_needless_settings_are_removed(void **state)
+{
+    const struct bug *bug = bug_find("pre-vote-is-contact");
+    static const char deaf[] =
+        "cluster 4 voters 3 pre-vote on check-quorum on reads index\n"
+        "put a 1\nskew +400% on leader\ncut all > leader\nexpect leader within 3s\n";
+    struct sim_outcome failed;
+    UNUSED(state);
+    run_text(deaf, bug, &failed);
+    assert_int_equal(failed.end, PLAN_UNMET);
+
+    char *smallest = shrink(bug, true, deaf, &failed);
+    check_shrunk(bug, smallest, &failed, true);
+    assert_non_null(strstr(smallest, "cluster 3 "));
+    assert_non_null(strstr(smallest, "pre-vote on check-quorum on"));
+    assert_null(strstr(smallest, "reads"));
+    free(smallest);
+}
+
 int main(void)
 {
+    GROUP_TEST(only_needless_settings_are_removed);
     GROUP_ROWS(failure_rows, name, shrunk_plan_fails_for_the_same_reason);
     if (is_long_run()) GROUP_ROWS(long_rows, name, shrunk_plan_fails_for_the_same_reason);
     GROUP_ROWS(line_rows, name, line_is_kept_or_removed);
