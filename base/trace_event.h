@@ -229,7 +229,8 @@ enum trait {
       "cannot send to {other}[why?, the ring is full][more?: {message}]")                          \
     X(LOST_DEAD, MESSAGE, CONTEXT, OWN, 0,                                                         \
       "is down and loses a message from {other}[more?: {message}]")                                \
-    X(NODE_PROBLEM, FAULT, CONTEXT, EQUAL, IS_MAJOR, "{problem}[why?: {characters}]")
+    X(NODE_PROBLEM, FAULT, CONTEXT, EQUAL, IS_MAJOR, "{problem}[why?: {characters}]")              \
+    X(CONFIGURING, MEMBER, CONTEXT, OWN, IS_HIDDEN, "begins to use {configuration}")
 #define TRACE_ENUM(name, ...) TRACE_##name,
 enum trace_kind { TRACE_LIST(TRACE_ENUM) TRACE_KIND_COUNT };
 #undef TRACE_ENUM
@@ -284,6 +285,8 @@ enum read_proof { READ_BY_QUORUM = 0, READ_BY_LEASE = 1, READ_BY_LEADER = 2 }; /
  *                  no longer a voter
  *   CHANGE         extra: enum change_outcome (base/change.h), CHANGE_PENDING if it is accepted
  *   CONFIGURED     follows the event that has changed the log; see trace_configuration()
+ *   CONFIGURING    a user's node switches to this configuration at an unknown moment before the
+ *                  next CONFIGURED
  *   CONFIGURATION_LOADED  follows LOADED. If the latest configuration is in the log, an event for
  *                  the previous one comes first
  *   LOADED         follows STARTED: one event for each of the log's newest terms, oldest first

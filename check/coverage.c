@@ -6,13 +6,12 @@
 #include <jansson.h>
 #include <string.h>
 
-static const char *const member_names[] = { STATE_MEMBER_LIST(ROW_VALUE) };
-
 static const struct rule {
     enum failure_kind kind;
     const char *part; /* NULL if the row covers the whole rule */
     uint32_t needs;   /* besides `term`, which all rules need */
     bool is_impossible;
+    bool is_optional; /* a correct Raft need not follow it; listed only for STATE_BEYOND_PAPER */
 } rules[] = {
     { FAILURE_ELECTION_SAFETY, "one leader", .needs = STATE_BIT(ROLE) },
     { FAILURE_ELECTION_SAFETY, "votes", .needs = STATE_BIT(ROLE) | STATE_BIT(VOTED_FOR) },
@@ -29,15 +28,21 @@ static const struct rule {
     { FAILURE_MATCH_INDEX, .is_impossible = true },
     { FAILURE_SNAPSHOT_MATCHING, "contents", .is_impossible = true },
     { FAILURE_LEADER_STABILITY, .is_impossible = true },
+    { FAILURE_CONFIGURATION, .needs = COVERAGE_CONFIGURATION, .is_optional = true },
+    { FAILURE_PRE_VOTE, .needs = COVERAGE_PRE_VOTE, .is_optional = true },
+    { FAILURE_CONFIGURATION, "contents", .is_impossible = true, .is_optional = true },
+    { FAILURE_READ_FRESHNESS, .is_impossible = true, .is_optional = true },
+    { FAILURE_LEASE_SAFETY, .is_impossible = true, .is_optional = true },
+    { FAILURE_LEADER_WITHOUT_QUORUM, .is_impossible = true, .is_optional = true },
 };
 
 uint32_t coverage_missing(struct coverage coverage, uint32_t needs)
 {
     if (!coverage.has_nodes) return 0;
 
-    uint32_t missing = needs & ~(uint32_t)coverage.reported;
+    uint32_t missing = needs & ~coverage.reported;
     if ((coverage.reported | needs) & STATE_BIT(ENTRIES)) missing &= ~STATE_BIT(LOG);
-    if (missing & STATE_BIT(LOG)) missing |= STATE_BIT(LAST) & ~(uint32_t)coverage.reported;
+    if (missing & STATE_BIT(LOG)) missing |= STATE_BIT(LAST) & ~coverage.reported;
     return missing;
 }
 
@@ -46,10 +51,24 @@ static uint32_t missing_for_rule(struct coverage coverage, const struct rule *ru
     return rule->is_impossible ? 0 : coverage_missing(coverage, STATE_BIT(TERM) | rule->needs);
 }
 
+/* Why a rule is listed as unchecked. */
+enum listing { NOT_LISTED, LACKS_MEMBERS, NOT_DECLARED, IMPOSSIBLE };
+
+static enum listing listing_of(struct coverage coverage, const struct rule *rule)
+{
+    if (rule->is_optional && !(coverage.reported & STATE_BEYOND_PAPER)) return NOT_LISTED;
+    if (rule->is_impossible) return IMPOSSIBLE;
+
+    uint32_t missing = missing_for_rule(coverage, rule);
+    if (missing & STATE_DECLARATIONS) return NOT_DECLARED;
+    return missing != 0 ? LACKS_MEMBERS : NOT_LISTED;
+}
+
 uint32_t coverage_missing_for_all_rules(struct coverage coverage)
 {
     uint32_t needs = STATE_BIT(TERM);
-    for (size_t i = 0; i < COUNT(rules); i++) needs |= rules[i].needs;
+    for (size_t i = 0; i < COUNT(rules); i++)
+        if (listing_of(coverage, &rules[i]) == LACKS_MEMBERS) needs |= rules[i].needs;
     return coverage_missing(coverage, needs);
 }
 
@@ -71,23 +90,23 @@ void coverage_name_members(struct out *out, uint32_t members)
 {
     for (; members != 0; members &= members - 1) {
         int left = __builtin_popcount(members);
-        out_add(out, "`%s`", member_names[__builtin_ctz(members)]);
+        out_add(out, "`%s`", state_member_names[__builtin_ctz(members)]);
         if (left > 1) out_add(out, left == 2 ? " and " : ", ");
     }
 }
 
-static void name_rules(struct out *out, struct coverage coverage, bool are_impossible)
+/* Return false if there are no such rules. */
+static bool name_rules(struct out *out, struct coverage coverage, enum listing listing)
 {
     const char *separator = "";
     for (const struct rule *rule = rules; rule < rules + COUNT(rules); rule++) {
-        bool is_named =
-            are_impossible ? rule->is_impossible : missing_for_rule(coverage, rule) != 0;
-        if (!is_named) continue;
+        if (listing_of(coverage, rule) != listing) continue;
 
         out_add(out, "%s%s", separator, failure_name(rule->kind));
         if (rule->part != NULL) out_add(out, " (%s)", rule->part);
         separator = ", ";
     }
+    return separator[0] != '\0';
 }
 
 const char *coverage_describe(struct coverage coverage, char text[COVERAGE_TEXT])
@@ -96,13 +115,13 @@ const char *coverage_describe(struct coverage coverage, char text[COVERAGE_TEXT]
     text[0] = '\0';
     if (!coverage.has_nodes) return text;
 
-    if (coverage_is_partial(coverage)) {
-        name_rules(&out, coverage, false);
+    if (name_rules(&out, coverage, LACKS_MEMBERS)) {
         out_add(&out, ": the nodes must report ");
         coverage_name_members(&out, coverage_missing_for_all_rules(coverage));
         out_add(&out, "; ");
     }
-    name_rules(&out, coverage, true);
+    if (name_rules(&out, coverage, NOT_DECLARED)) out_add(&out, ": not declared by the nodes; ");
+    name_rules(&out, coverage, IMPOSSIBLE);
     out_add(&out, ": not possible for nodes (docs/verdicts.md)");
     return text;
 }
@@ -113,7 +132,8 @@ static json_t *members_json(uint32_t members)
 {
     json_t *names = json_array();
     for (uint32_t member = 0; member < STATE_MEMBER_COUNT; member++)
-        if (members >> member & 1) json_array_append_new(names, json_string(member_names[member]));
+        if (members >> member & 1)
+            json_array_append_new(names, json_string(state_member_names[member]));
     return names;
 }
 
@@ -124,7 +144,7 @@ void coverage_to_json(struct coverage coverage, json_t *object)
     json_t *unchecked = json_array();
     for (const struct rule *rule = rules; rule < rules + COUNT(rules); rule++) {
         uint32_t missing = missing_for_rule(coverage, rule);
-        if (missing == 0 && !rule->is_impossible) continue;
+        if (listing_of(coverage, rule) == NOT_LISTED) continue;
 
         json_t *needs = rule->is_impossible ? json_null() : members_json(missing);
         json_array_append_new(unchecked,
@@ -149,8 +169,7 @@ struct coverage coverage_from_json(const json_t *object)
     for (size_t i = 0; i < json_array_size(names); i++) {
         const char *name = json_string_value(json_array_get(names, i));
         for (uint32_t member = 0; member < STATE_MEMBER_COUNT && name != NULL; member++)
-            if (strcmp(name, member_names[member]) == 0)
-                coverage.reported |= (uint16_t)(1u << member);
+            if (strcmp(name, state_member_names[member]) == 0) coverage.reported |= 1u << member;
     }
 
     const json_t *faults = json_object_get(object, "unchecked_faults");

@@ -12,12 +12,18 @@
 /* A zeroed struct stands for Ringside's own Raft, whose whole state is known. */
 struct coverage {
     bool has_nodes;
-    uint16_t reported; /* a STATE_BIT for each member that a node has reported */
+    uint32_t reported; /* a STATE_BIT for each member that a node has reported or declared */
     uint8_t disk_gaps; /* a bit for each enum disk_gap that has prevented a fault */
 };
-_Static_assert(STATE_MEMBER_COUNT <= 16, "each member has a bit");
+_Static_assert(STATE_MEMBER_COUNT < 32, "each member has a bit");
 
-enum { COVERAGE_TEXT = 640 };
+/* The members that turn on the rules `configuration` and `pre-vote`. */
+#define COVERAGE_CONFIGURATION                                                                     \
+    (STATE_BIT(THESIS_MEMBERSHIP) | STATE_BIT(VOTERS) | STATE_BIT(CONFIGURATION) |                 \
+     STATE_BIT(ROLE) | STATE_BIT(COMMIT) | STATE_BIT(LOG))
+#define COVERAGE_PRE_VOTE (STATE_BIT(PRE_VOTE) | STATE_BIT(VOTED_FOR))
+
+enum { COVERAGE_TEXT = 1024 };
 
 /* Return the members of `needs` that were never reported. `entries` also counts as `log`.
  * Without `entries`, `log` needs `last`. */

@@ -300,6 +300,7 @@ bool safety_check_event(struct safety *safety, const struct trace_event *origina
         safety_events_missed(safety, event->self);
         return false;
     }
+    adopt_declared_rules(safety, event);
     track_writes(safety, event);
     complete_event(safety, event);
     /* keep going after a violation, because every check must record the event */

@@ -50,7 +50,8 @@
  *             peers have an entry that it commits (COMMITTED with 0 holders). The checker infers
  *             this from the other nodes' events, which must come first
  *        (Y7) each majority is a quorum of the peer's latest CONFIGURED or CONFIGURATION_LOADED
- *             event. If there is none, or one may have been missed, only counts are compared. */
+ *             event. If there is none, or one may have been missed, only counts are compared.
+ *             After CONFIGURING, a quorum of that configuration also suffices. */
 #ifndef CHECK_SAFETY_H
 #define CHECK_SAFETY_H
 
@@ -61,7 +62,8 @@
 
 struct safety;
 
-/* The rules that not every correct Raft follows. A new checker has none of them. */
+/* The rules that not every correct Raft follows. A new checker has none of them. The events
+ * of a user's nodes turn on those that the nodes declare. */
 struct safety_rules {
     struct features features;
     /* Peers use a configuration as soon as it is in their log, and change it as in [T §4]. */

@@ -68,6 +68,8 @@ struct observed_quorum {
     bool is_known; /* false if `latest` is empty or may be outdated */
     struct trace_event latest;
     peer_set previous_voters;
+    struct configuration next; /* from CONFIGURING; it has no voters if none is announced */
+    struct configuration before_restart;
     struct trace_event
         deletion; /* the event that has deleted `latest`; its `self` is 0 if none has */
     uint64_t start_commit_index; /* the end of the snapshot with which the peer started */
@@ -77,6 +79,7 @@ struct observed_quorum {
 
 struct safety {
     struct safety_rules rules;
+    bool has_nodes;
     struct clock_finding clock; /* the latest clock that has left the bound of leases */
     struct observed_quorum quorums[PEER_MAX + 1];
     struct vote *votes;
@@ -127,6 +130,8 @@ bool check_configuration_in_log(struct safety *safety, const struct trace_event 
 /* Record configurations and counted votes. Call this after all checks. */
 void remember_quorum(struct safety *safety, const struct trace_event *event);
 
+/* Turn on the optional rules that a user's node declares. */
+void adopt_declared_rules(struct safety *safety, const struct trace_event *event);
 /* Fill in details missing from the event of a user's node, using other nodes' reports (Y6). Defined
  * in safety_node.c. */
 void complete_event(struct safety *safety, struct trace_event *event);

@@ -2,8 +2,20 @@
  * nodes' reports (Y6). */
 #include "check/safety_internal.h"
 
+#include "check/coverage.h"
 #include "trace/node_problem.h"
 #include "trace/trace_text.h"
+
+void adopt_declared_rules(struct safety *safety, const struct trace_event *event)
+{
+    bool lists_members = event->kind == TRACE_STARTED || event->kind == TRACE_REPORTS_MORE;
+    if (!lists_members || event->unreported == 0) return;
+
+    struct coverage coverage = { .has_nodes = true, .reported = ~event->unreported };
+    safety->has_nodes = true;
+    safety->rules.has_thesis_membership |= coverage_has(coverage, COVERAGE_CONFIGURATION);
+    safety->rules.features.pre_vote |= coverage_has(coverage, COVERAGE_PRE_VOTE);
+}
 
 static const struct vote *find_vote(const struct safety *safety, uint32_t id, uint64_t term)
 {
@@ -40,7 +52,7 @@ static bool may_have_entry(const struct safety *safety, uint32_t id, uint64_t in
 static peer_set voters_of(const struct safety *safety, uint32_t id, uint64_t count)
 {
     struct configuration configuration = configuration_of(safety, id, count);
-    return configuration_voters(&configuration);
+    return configuration_voters(&configuration) | configuration_voters(&safety->quorums[id].next);
 }
 
 static void complete_election(struct safety *safety, struct trace_event *event)
@@ -136,6 +148,9 @@ bool check_learned_commit(struct safety *safety, const struct trace_event *event
     uint32_t leader = find_or_add_leadership(safety, event->term)->leader.self;
     struct configuration leaders = configuration_of(safety, leader, event->peers);
     if (is_configuration_outdated(safety, leader) || quorum_is_met(&leaders, holders)) return false;
+
+    /* the node may have died between saving a commit and reporting it */
+    if (quorum_is_met(&safety->quorums[event->self].before_restart, holders)) return false;
 
     return check_is_quorum(safety, event, VIOLATION_TOO_FEW_HOLDERS, holders, event->peers);
 }

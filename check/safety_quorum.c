@@ -31,6 +31,7 @@ bool check_is_quorum(struct safety *safety, const struct trace_event *first,
         set = first_peers(peer_count(set));
     }
     if (quorum_is_met(&configuration, set)) return false;
+    if (quorum_is_met(&safety->quorums[event->self].next, set)) return false;
 
     struct violation violation = { .reason = reason, .peer = event->self };
     if (trace_topic(event->kind) == TOPIC_COMMIT) violation.index = event->index;
@@ -68,9 +69,12 @@ static bool may_be_candidate(const struct safety *safety, uint32_t id)
 {
     const struct observed_quorum *quorum = &safety->quorums[id];
     struct configuration latest = trace_configuration(&quorum->latest);
-    if (peer_in(configuration_voters(&latest), id)) return true;
+    if (peer_in(configuration_voters(&latest) | configuration_voters(&quorum->next), id))
+        return true;
 
-    bool was_voter = peer_in(quorum->previous_voters, id) || !safety->peers[id].has_all_events;
+    /* a user's node reports only the latest configuration in its log */
+    bool knows_previous = safety->peers[id].has_all_events && !safety->has_nodes;
+    bool was_voter = peer_in(quorum->previous_voters, id) || !knows_previous;
     return was_voter && latest.index > commit_index_of(safety, id);
 }
 
@@ -182,6 +186,7 @@ static void remember_configuration(struct observed_quorum *quorum, const struct 
 
     quorum->is_known = true;
     quorum->latest = *event;
+    quorum->next = (struct configuration){ 0 };
     quorum->deletion.self = PEER_NONE;
 }
 
@@ -191,8 +196,10 @@ void remember_quorum(struct safety *safety, const struct trace_event *event)
     switch (event->kind) {
     case TRACE_STARTED:
         *quorum = (struct observed_quorum){ .latest = quorum->latest,
+                                            .before_restart = trace_configuration(&quorum->latest),
                                             .start_commit_index = event->extra };
         break;
+    case TRACE_CONFIGURING: quorum->next = trace_configuration(event); break;
     case TRACE_CONFIGURATION_LOADED:
     case TRACE_CONFIGURED: remember_configuration(quorum, event); break;
     case TRACE_BECAME_FOLLOWER: quorum->pre_votes = 0; break;

@@ -4,6 +4,7 @@
 
 #include "check/history_event.h"
 #include "cluster/load_generator.h"
+#include "cluster/status_json.h"
 #include "fault/command_event.h"
 #include "fault/execute.h"
 #include "fault/node_restrictions.h"
@@ -275,8 +276,7 @@ err_t live_execute(struct supervisor *supervisor, const struct command *command,
     struct cluster_driver live = driver;
     live.loses_writes = cluster->config.node_command != NULL;
     struct execute_target target = { &live, supervisor, &cluster->links, &cluster->rng };
-    err_t err =
-        cluster->config.node_command != NULL ? node_restrictions_check(command, false) : ERR_OK;
+    err_t err = node_restrictions_check(command, status_coverage(cluster), false);
     if (err == ERR_OK) err = execute_command(&target, command, effect);
     effect->holding = cluster->page.holding != 0;
     return err;
@@ -288,8 +288,7 @@ err_t live_submit_change(struct supervisor *supervisor, const struct command *co
     struct cluster *cluster = supervisor->cluster;
     struct execute_target target = { &driver, supervisor, &cluster->links, &cluster->rng };
     struct change_order order;
-    err_t err =
-        cluster->config.node_command != NULL ? node_restrictions_check(command, false) : ERR_OK;
+    err_t err = node_restrictions_check(command, status_coverage(cluster), false);
     if (err == ERR_OK) err = execute_prepare_change(&target, command, &order);
     if (err != ERR_OK) return err;
     if (!cluster_peer_has_started(cluster, order.peer))

@@ -42,7 +42,7 @@ struct coverage status_coverage(const struct cluster *cluster)
     struct status_page page;
     for (uint32_t id = 1; id <= cluster->peers && coverage.has_nodes; id++)
         if (cluster_read_status(cluster, id, &page))
-            coverage.reported |= (uint16_t)page.node_members;
+            coverage.reported |= (uint32_t)page.node_members;
     return coverage;
 }
 
@@ -65,7 +65,7 @@ static void clear_unreported(json_t *peer, const struct status_page *page)
         { "commit_index", STATE_BIT(COMMIT) },
         { "last_applied", STATE_BIT(APPLIED) },
     };
-    struct coverage coverage = { .has_nodes = true, .reported = (uint16_t)page->node_members };
+    struct coverage coverage = { .has_nodes = true, .reported = (uint32_t)page->node_members };
 
     for (size_t i = 0; i < COUNT(never_reported); i++)
         json_object_set_new(peer, never_reported[i], json_null());

@@ -37,7 +37,7 @@ struct worker_slot {
 struct shared {
     _Atomic uint64_t next; /* zero-based index of the next seed in this shard */
     _Atomic bool stop;
-    _Atomic uint16_t reported; /* see struct coverage */
+    _Atomic uint32_t reported; /* see struct coverage */
     struct worker_slot slots[];
 };
 struct range_run {

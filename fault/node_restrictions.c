@@ -31,12 +31,50 @@ static const char *clock_reason(const struct command *command)
     return NULL;
 }
 
-err_t node_restrictions_check(const struct command *command, bool is_virtual)
+static bool may_name_several(const struct selector *selector)
 {
+    uint32_t singular =
+        SELECT_BIT(LEADER) | SELECT_BIT(FOLLOWER) | SELECT_BIT(CANDIDATE) | SELECT_BIT(RANDOM);
+    uint32_t names = peer_count(selector->peers) + (uint32_t)__builtin_popcount(selector->words);
+    return names > 1 || (selector->words & ~singular) != 0;
+}
+
+static uint32_t needed_declarations(const struct command *command)
+{
+    if (command->verb == VERB_TRANSFER) return STATE_BIT(TRANSFERS);
+
+    uint32_t needs = 0;
+    if (command->verb == VERB_VOTERS || may_name_several(&command->group[0]))
+        needs |= STATE_BIT(JOINT_CHANGES);
+    if (command->verb == VERB_PROMOTE || command->verb == VERB_DEMOTE || command->as_learner)
+        needs |= STATE_BIT(LEARNER_CHANGES);
+    return needs != 0 ? needs : STATE_BIT(SINGLE_CHANGES);
+}
+
+static err_t check_change(const struct command *command, struct coverage coverage)
+{
+    char names[64];
+    uint32_t missing = coverage_missing(coverage, needed_declarations(command));
+    coverage_name_members(&(struct out){ names, sizeof(names), 0 }, missing);
+    if (missing != 0)
+        return err_set(ERR_INPUT, "the nodes do not declare %s in init_ok (docs/node-protocol.md)",
+                       names);
+
+    /* otherwise, the checker would judge their reports by the wrong quorums */
+    bool hides_voters =
+        coverage_has(coverage, STATE_BIT(TERM)) && !coverage_has(coverage, STATE_BIT(VOTERS));
+    if (command->verb == VERB_TRANSFER || !hides_voters) return ERR_OK;
+    return err_set(ERR_INPUT, "the nodes have not reported `voters` (docs/node-protocol.md)");
+}
+
+err_t node_restrictions_check(const struct command *command, struct coverage coverage,
+                              bool is_virtual)
+{
+    if (!coverage.has_nodes) return ERR_OK;
+    if (verb_is_change(command->verb)) return check_change(command, coverage);
+
     const char *reason = reasons[command->verb];
     if (reason == NULL && !is_virtual) reason = clock_reason(command);
-    if (verb_is_change(command->verb))
-        reason = "nodes accept no requests to change their members or their leader";
     if (command->verb == VERB_KILL) reason = kill_reasons[command->kill_point];
     if (command->verb == VERB_LOAD && command->load.ops != 0 &&
         (command->load.ops & NODE_LOAD_OPS) == 0)

@@ -101,7 +101,7 @@ static void apply_start(struct model_peer *peer, const struct trace_event *event
     memset(page->followers, 0, sizeof(page->followers));
 
     peer->published = true;
-    peer->unreported = (uint16_t)event->unreported;
+    peer->unreported = event->unreported;
     peer->process.alive = 1;
     peer->process.paused = 0;
     peer->process.starts = event->incarnation;
@@ -250,7 +250,7 @@ static void apply_peer_event(struct cluster_state *state, const struct trace_eve
     struct status_page *page = &peer->page;
     switch (event->kind) {
     case TRACE_STARTED: apply_start(peer, event); break;
-    case TRACE_REPORTS_MORE: peer->unreported = (uint16_t)event->unreported; break;
+    case TRACE_REPORTS_MORE: peer->unreported = event->unreported; break;
     case TRACE_TERM_SEEN: update_term(peer, event); break;
     case TRACE_BECAME_FOLLOWER: become_follower(peer); break;
     case TRACE_BECAME_CANDIDATE: become_candidate(page, event); break;

@@ -210,8 +210,7 @@ void state_derive(struct cluster_state *state)
 
 static struct coverage peer_coverage(const struct model_peer *peer)
 {
-    return (struct coverage){ .has_nodes = peer->unreported != 0,
-                              .reported = (uint16_t)~peer->unreported };
+    return (struct coverage){ .has_nodes = peer->unreported != 0, .reported = ~peer->unreported };
 }
 
 struct coverage state_coverage(const struct cluster_state *state)

@@ -20,7 +20,7 @@ struct model_peer {
     uint64_t age_ns; /* real time since the peer published its status page */
     bool published;  /* the peer has published at least one status page */
     /* The members that a user's node has not reported. */
-    uint16_t unreported;
+    uint32_t unreported;
     /* In `vote_term`: peers that rejected this peer's vote request, and peers whose votes arrived
      * after it had become the leader. page.votes contains the earlier votes. */
     peer_set rejections, late;

@@ -405,6 +405,7 @@ static err_t start_node(struct machine *machine, uint64_t local_ns, uint64_t ran
 {
     struct world *world = machine->world;
     struct virtual_node_config config = { .mirror = { machine->id, world->slots,
+                                                      peer_count(world->oracle.initial.voters),
                                                       machine_node_observer(machine) },
                                           .net = machine_net(machine),
                                           .on_kill_point = reach_kill_point,

@@ -35,10 +35,10 @@ void oracle_open(struct oracle *oracle, const struct raft_config *config)
     oracle->commits = array_reserve(NULL, &oracle->commit_capacity, 0, sizeof(*oracle->commits));
 }
 
-void oracle_use_nodes(struct oracle *oracle, struct safety_rules rules)
+void oracle_use_nodes(struct oracle *oracle)
 {
     oracle->has_user_nodes = true;
-    safety_set_rules(oracle->safety, rules);
+    safety_set_rules(oracle->safety, (struct safety_rules){ 0 });
 }
 
 void oracle_close(struct oracle *oracle)

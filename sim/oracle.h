@@ -75,8 +75,8 @@ struct oracle {
 };
 
 void oracle_open(struct oracle *oracle, const struct raft_config *config);
-/* Judge a user's nodes instead of Ringside's own Raft. They follow only the optional `rules`. */
-void oracle_use_nodes(struct oracle *oracle, struct safety_rules rules);
+/* Judge a user's nodes instead of Ringside's own Raft. They declare their optional rules. */
+void oracle_use_nodes(struct oracle *oracle);
 void oracle_close(struct oracle *oracle);
 /* Report a violation. Only the first one is kept. */
 void oracle_report(struct oracle *oracle, const struct violation *violation);

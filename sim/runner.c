@@ -128,7 +128,7 @@ static void open_run(const struct runner_config *config, const struct plan *plan
     run.world.oracle.reports_only_harm = config->reports_only_harm;
     run.world.user_nodes = config->user_nodes;
     if (config->user_nodes != NULL) virtual_nodes_begin(config->user_nodes, config->is_fresh);
-    if (config->user_nodes != NULL) oracle_use_nodes(&run.world.oracle, (struct safety_rules){ 0 });
+    if (config->user_nodes != NULL) oracle_use_nodes(&run.world.oracle);
     if (config->user_nodes != NULL) run.world.exchanges = exchanges_new(run.world.slots);
     run.world.lag_ns = LAG_US * NS_PER_US;
     run.world.observer = config->observer;

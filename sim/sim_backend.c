@@ -337,8 +337,7 @@ struct coverage sim_backend_coverage(const struct world *world)
 {
     if (world->user_nodes == NULL) return (struct coverage){ 0 };
     return (struct coverage){ .has_nodes = true,
-                              .reported =
-                                  (uint16_t)virtual_nodes_traits(world->user_nodes)->members };
+                              .reported = virtual_nodes_traits(world->user_nodes)->members };
 }
 
 /* A simulated peer runs its whole turn when a slow write starts. Hide the progress that a real peer
@@ -418,7 +417,7 @@ static err_t execute(void *state, const struct command *command, struct command_
     struct sim_backend *backend = state;
     struct world *world = backend->world;
     struct execute_target target = { &driver, backend, &backend->table, &backend->rng };
-    err_t err = world->user_nodes != NULL ? node_restrictions_check(command, true) : ERR_OK;
+    err_t err = node_restrictions_check(command, sim_backend_coverage(world), true);
     if (err == ERR_OK) err = execute_command(&target, command, effect);
     if (command->verb == VERB_LOAD) return err;
     world->healthy_since_ns = world_is_healthy(world) ? world->now_ns : TIME_NEVER;
@@ -431,7 +430,7 @@ static err_t submit_change(struct sim_backend *backend, const struct command *co
     struct world *world = backend->world;
     struct execute_target target = { &driver, backend, &backend->table, &backend->rng };
     struct change_order order;
-    err_t err = world->user_nodes != NULL ? node_restrictions_check(command, true) : ERR_OK;
+    err_t err = node_restrictions_check(command, sim_backend_coverage(world), true);
     if (err == ERR_OK) err = execute_prepare_change(&target, command, &order);
     if (err != ERR_OK) return err;
 

@@ -1,5 +1,6 @@
 /* trace/state_member.h - the members of a node's state report (docs/node-protocol.md, level 2).
- * Each one is optional. What a node has never reported is unknown. */
+ * Each one is optional. What a node has never reported is unknown. The members from
+ * SINGLE_CHANGES on are declarations, which a node makes once, in `init_ok`. */
 #ifndef TRACE_STATE_MEMBER_H
 #define TRACE_STATE_MEMBER_H
 
@@ -15,7 +16,19 @@
     X(LOG, "log")                                                                                  \
     X(ENTRIES, "entries")                                                                          \
     X(SNAPSHOT, "snapshot")                                                                        \
-    X(DURABLE, "durable")
+    X(DURABLE, "durable")                                                                          \
+    X(VOTERS, "voters")                                                                            \
+    X(OLD_VOTERS, "old_voters")                                                                    \
+    X(LEARNERS, "learners")                                                                        \
+    X(CONFIGURATION, "configuration")                                                              \
+    X(PRE_VOTES, "pre_votes")                                                                      \
+    X(TIMEOUT_NOW, "timeout_now")                                                                  \
+    X(SINGLE_CHANGES, "single_changes")                                                            \
+    X(LEARNER_CHANGES, "learner_changes")                                                          \
+    X(JOINT_CHANGES, "joint_changes")                                                              \
+    X(TRANSFERS, "transfers")                                                                      \
+    X(THESIS_MEMBERSHIP, "thesis_membership")                                                      \
+    X(PRE_VOTE, "pre_vote")
 #define STATE_MEMBER_ENUM(name, text) STATE_##name,
 enum state_member { STATE_MEMBER_LIST(STATE_MEMBER_ENUM) STATE_MEMBER_COUNT };
 #undef STATE_MEMBER_ENUM
@@ -24,5 +37,13 @@ enum state_member { STATE_MEMBER_LIST(STATE_MEMBER_ENUM) STATE_MEMBER_COUNT };
 #define STATE_BIT(name) (1u << STATE_##name)
 /* Either of these members gives the terms of the log. */
 #define STATE_ANY_LOG (STATE_BIT(LOG) | STATE_BIT(ENTRIES))
+
+#define STATE_DECLARATIONS ((1u << STATE_MEMBER_COUNT) - STATE_BIT(SINGLE_CHANGES))
+#define STATE_ANY_CHANGES                                                                          \
+    (STATE_BIT(SINGLE_CHANGES) | STATE_BIT(LEARNER_CHANGES) | STATE_BIT(JOINT_CHANGES))
+/* A node with none of these members counts as the Raft of the paper, in which all nodes vote. */
+#define STATE_BEYOND_PAPER (STATE_BIT(VOTERS) | STATE_DECLARATIONS)
+
+extern const char *const state_member_names[STATE_MEMBER_COUNT];
 
 #endif

@@ -1,5 +1,5 @@
 // A key-value store on etcd's raft library, for `ringside sim`. It uses snapshots, PreVote,
-// CheckQuorum and ReadIndex. See docs/testing-a-library.md.
+// CheckQuorum, ReadIndex, membership changes and transfers. See docs/testing-a-library.md.
 package main
 
 import (
@@ -49,10 +49,13 @@ type message struct {
 	Body struct {
 		request
 		Data     []byte
+		Op       string
+		Nodes    []string
 		NodeID   string   `json:"node_id"`
 		NodeIDs  []string `json:"node_ids"`
 		Ringside struct {
 			Dir, Clock string
+			Voters     []string
 			Seed       int64
 			NowMs      int64 `json:"now_ms"`
 		}
@@ -65,6 +68,12 @@ type node struct {
 	disk       *disk
 	store      store
 	members    pb.ConfState
+	membersAt  [2]uint64 // index and term of the entry or snapshot that contains them
+	reportedAt [2]uint64
+	change     *change
+	preVotes   []string   // granted since the node became a pre-candidate
+	received   pb.Message // in this turn
+	nowMs      int64
 	applied    uint64
 	readCount  uint64
 	reads      []raft.ReadState // confirmed reads that wait until their index is applied
@@ -89,6 +98,13 @@ func nameOf(id uint64) string {
 		return ""
 	}
 	return fmt.Sprint("n", id)
+}
+
+func mapped[A, B any](items []A, convert func(A) B) (result []B) {
+	for _, item := range items {
+		result = append(result, convert(item))
+	}
+	return result
 }
 
 func (n *node) send(dest string, body object) {
@@ -125,7 +141,8 @@ func (n *node) start(m message) {
 	n.RawNode = must(raft.NewRawNode(&config))
 
 	n.reply(m.Body.request, object{"type": "init_ok",
-		"ringside": object{"clock": "virtual", "reset": true, "syncs": true}})
+		"ringside": object{"clock": "virtual", "reset": true, "syncs": true, "pre_vote": true,
+			"single_changes": true, "learner_changes": true, "joint_changes": true, "transfers": true}})
 
 	if must(n.disk.LastIndex()) > 0 {
 		saved := n.disk.contents()
@@ -134,36 +151,36 @@ func (n *node) start(m message) {
 		return
 	}
 
-	var peers []raft.Peer
-	for _, name := range m.Body.NodeIDs {
-		peers = append(peers, raft.Peer{ID: idOf(name)})
+	if options.Voters == nil {
+		options.Voters = m.Body.NodeIDs
 	}
-	check(n.Bootstrap(peers))
+	n.members.Voters = mapped(options.Voters, idOf)
+	check(n.Bootstrap(mapped(n.members.Voters, func(id uint64) raft.Peer { return raft.Peer{ID: id} })))
 }
 
 // serve passes a client's request to the library. Followers don't forward requests, because the
 // network could duplicate them.
 func (n *node) serve(r request) {
-	if n.BasicStatus().RaftState != raft.StateLeader {
+	if !n.isLeader() || n.isLeaving() {
 		n.reply(r, object{"type": "error", "code": 11, "text": "not the leader"})
 	} else if r.Type == "read" {
 		n.readCount++
 		r.Serial = n.readCount
 		n.ReadIndex(must(json.Marshal(r)))
-	} else {
-		check(n.Propose(must(json.Marshal(r))))
+	} else if n.Propose(must(json.Marshal(r))) != nil {
+		n.reply(r, object{"type": "error", "code": 11, "text": "handing over"})
 	}
 }
 
 // process does the work that the library asks for: save, send and apply.
 func (n *node) process(ready raft.Ready) {
-	change := record{n.BasicStatus().HardState, ready.Snapshot, ready.Entries}
-	n.disk.save(change, ready.MustSync)
+	saved := record{n.BasicStatus().HardState, ready.Snapshot, ready.Entries}
+	n.disk.save(saved, ready.MustSync)
 	n.restore(ready.Snapshot)
 
 	isNew := ready.SoftState != nil || ready.MustSync || !raft.IsEmptyHardState(ready.HardState)
 	if isNew {
-		n.report(change)
+		n.report(saved)
 	}
 
 	for _, m := range ready.Messages {
@@ -174,7 +191,9 @@ func (n *node) process(ready raft.Ready) {
 	for _, entry := range ready.CommittedEntries {
 		n.apply(entry)
 	}
-	if len(ready.CommittedEntries) > 0 {
+	if n.membersAt != n.reportedAt {
+		n.report(record{})
+	} else if len(ready.CommittedEntries) > 0 {
 		n.send("ringside", object{"type": "state", "applied": n.applied})
 	}
 
@@ -195,14 +214,12 @@ func (n *node) process(ready raft.Ready) {
 func (n *node) apply(entry pb.Entry) {
 	n.applied = entry.Index
 
-	if entry.Type == pb.EntryConfChange {
-		var change pb.ConfChange
-		check(change.Unmarshal(entry.Data))
-		n.members = *n.ApplyConfChange(change)
+	if entry.Type != pb.EntryNormal {
+		n.applyChange(entry)
 	} else if len(entry.Data) > 0 {
 		r := decodeRequest(entry.Data)
 		answer := n.store.execute(r)
-		if n.BasicStatus().RaftState == raft.StateLeader {
+		if n.isLeader() {
 			n.reply(r, answer)
 		}
 	}
@@ -211,6 +228,7 @@ func (n *node) apply(entry pb.Entry) {
 func (n *node) restore(snapshot pb.Snapshot) {
 	if !raft.IsEmptySnap(snapshot) {
 		n.store, n.members, n.applied = nil, snapshot.Metadata.ConfState, snapshot.Metadata.Index
+		n.membersAt = [2]uint64{n.applied, snapshot.Metadata.Term}
 		check(json.Unmarshal(snapshot.Data, &n.store))
 	}
 }
@@ -229,6 +247,20 @@ func (n *node) report(saved record) {
 		"voted_for": nameOf(status.Vote), "leader": nameOf(status.Lead),
 		"commit": status.Commit, "applied": n.applied, "last": must(n.disk.LastIndex())}
 
+	if n.reportedAt != n.membersAt || n.applied == 0 {
+		n.reportedAt = n.membersAt
+		state["configuration"] = n.membersAt
+		state["voters"] = mapped(n.members.Voters, nameOf)
+		state["old_voters"] = mapped(n.members.VotersOutgoing, nameOf)
+		state["learners"] = mapped(append(n.members.LearnersNext, n.members.Learners...), nameOf)
+	}
+
+	if n.received.Type == pb.MsgTimeoutNow {
+		state["timeout_now"] = nameOf(n.received.From)
+	} else if n.received.Type == pb.MsgPreVoteResp {
+		state["pre_votes"] = n.preVotes
+	}
+
 	if snapshot := saved.Snapshot.Metadata; snapshot.Index > 0 {
 		state["snapshot"] = []uint64{snapshot.Index, snapshot.Term}
 	}
@@ -242,26 +274,47 @@ func (n *node) report(saved record) {
 	n.send("ringside", state)
 }
 
+func (n *node) step(data []byte) {
+	check(n.received.Unmarshal(data))
+	if n.BasicStatus().RaftState != raft.StatePreCandidate {
+		n.preVotes = nil
+	} else if n.received.Type == pb.MsgPreVoteResp && !n.received.Reject {
+		n.preVotes = append(n.preVotes, nameOf(n.received.From))
+	}
+
+	if err := n.Step(n.received); err != raft.ErrStepPeerNotFound { // a removed node may reply
+		check(err)
+	}
+}
+
 func (n *node) turn(m message) {
 	m.Body.Client = m.Src
+	n.nowMs, n.received = m.Body.Ringside.NowMs, pb.Message{}
 	switch m.Body.Type {
 	case "init":
 		n.start(m)
 	case "read", "write", "cas":
 		n.serve(m.Body.request)
+	case "change":
+		if reason := n.beginChange(m.Body.request, m.Body.Op, mapped(m.Body.Nodes, idOf)); reason != "" {
+			n.reply(m.Body.request, object{"type": "error", "reason": reason})
+		}
 	case "tick":
-		n.nextTickMs = m.Body.Ringside.NowMs + tickMs
+		n.nextTickMs = n.nowMs + tickMs
 		n.Tick()
 	default:
-		var rpc pb.Message
-		check(rpc.Unmarshal(m.Body.Data))
-		check(n.Step(rpc))
+		n.step(m.Body.Data)
 	}
 
-	for n.HasReady() {
-		n.process(n.Ready())
+	for hasWork := true; hasWork; hasWork = n.HasReady() {
+		for n.HasReady() {
+			n.process(n.Ready())
+		}
+		n.advanceChanges()
 	}
-	if n.applied >= must(n.disk.FirstIndex())+snapshotEntries {
+
+	// An outgoing voter would ignore a snapshot of a joint configuration.
+	if n.applied >= must(n.disk.FirstIndex())+snapshotEntries && !n.isJoint() {
 		n.compact()
 	}
 

@@ -44,7 +44,7 @@ func (s store) execute(r request) object {
 
 // describe returns an entry's command in Ringside's words, such as "put x 1".
 func describe(entry pb.Entry) string {
-	if entry.Type == pb.EntryConfChange {
+	if entry.Type != pb.EntryNormal {
 		return fmt.Sprintf("configuration %x", entry.Data)
 	}
 	if len(entry.Data) == 0 {

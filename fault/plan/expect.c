@@ -547,6 +547,7 @@ static uint32_t needed_members(const struct expect_view *view, const struct step
     case EXPECT_DEAD:
     case EXPECT_RPCS: return 0;
     case EXPECT_LOG: return log;
+    case EXPECT_VOTERS: return role | STATE_BIT(COMMIT) | STATE_BIT(VOTERS);
     case EXPECT_LOGS_EQUAL: return has_applied ? log : log | STATE_BIT(COMMIT);
     case EXPECT_CAUGHT_UP: return role | log | STATE_BIT(COMMIT);
     case EXPECT_COMMITS: return log | STATE_BIT(COMMIT);

@@ -36,6 +36,8 @@ if has_version golang-etcd-server-dev 3.4; then
     dir=examples/etcd-raft
     node=$($dir/build.sh)
     passes sim --seeds 1..1 --twice --node "$node" $dir/snapshots.plan
+    passes sim --seeds 1..1 --twice --node "$node" $dir/members.plan
+    passes sim --seeds 1..20 --node "$node"
     passes sim --node "$node" $dir/lease.plan
     finds 'not linearizable' "$node -lease" $dir/lease.plan
 fi

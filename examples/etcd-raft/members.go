@@ -1,0 +1,242 @@
+package main
+
+import (
+	"math"
+
+	"go.etcd.io/etcd/raft"
+	pb "go.etcd.io/etcd/raft/raftpb"
+)
+
+const patienceMs = 1000 // for a learner to catch up, or for a new leader to take over
+
+// change is a request for other members or another leader. The library makes single steps, and
+// uses a configuration once its entry is applied.
+type change struct {
+	request
+	steps      []pb.ConfChangeSingle // those that are not proposed yet
+	successor  uint64
+	term       uint64
+	deadlineMs int64
+}
+
+func has(ids []uint64, id uint64) bool {
+	for _, other := range ids {
+		if other == id {
+			return true
+		}
+	}
+	return false
+}
+
+func isMember(c pb.ConfState, id uint64) bool { return has(c.Voters, id) || has(c.Learners, id) }
+
+func (n *node) isLeader() bool { return n.BasicStatus().RaftState == raft.StateLeader }
+func (n *node) isJoint() bool  { return len(n.members.VotersOutgoing) > 0 }
+
+func decodeChange(entry pb.Entry) (c pb.ConfChangeV2) {
+	if entry.Type == pb.EntryConfChange {
+		var old pb.ConfChange
+		check(old.Unmarshal(entry.Data))
+		return old.AsV2()
+	}
+	check(c.Unmarshal(entry.Data))
+	return c
+}
+
+func (n *node) unappliedChanges() (changes []pb.ConfChangeV2) {
+	if last := must(n.disk.LastIndex()); last > n.applied {
+		for _, entry := range must(n.disk.Entries(n.applied+1, last+1, math.MaxUint64)) {
+			if entry.Type != pb.EntryNormal {
+				changes = append(changes, decodeChange(entry))
+			}
+		}
+	}
+	return changes
+}
+
+// isLeaving tells whether this node is losing its vote. Such a leader must accept no writes: with
+// the longest log, it could block all candidates and yet be unable to campaign.
+func (n *node) isLeaving() bool {
+	for _, c := range n.unappliedChanges() {
+		for _, step := range c.Changes {
+			if step.NodeID == idOf(n.name) && step.Type != pb.ConfChangeAddNode {
+				return true
+			}
+		}
+	}
+	return !has(n.members.Voters, idOf(n.name))
+}
+
+// obstacle returns why the library would drop a change, or "".
+func (n *node) obstacle() string {
+	switch status := n.BasicStatus(); {
+	case !n.isLeader():
+		return "not-leader"
+	case must(n.disk.Term(n.applied)) != status.Term:
+		return "no-own-commit"
+	case status.LeadTransferee != raft.None || len(n.unappliedChanges()) > 0:
+		return "busy"
+	}
+	return ""
+}
+
+// refusal returns why an operation does not apply to a node, or "".
+func (n *node) refusal(op string, id uint64) string {
+	switch isVoter := has(n.members.Voters, id); {
+	case (op == "add" || op == "add_learners") && isMember(n.members, id):
+		return "is-member"
+	case op == "remove" && !isMember(n.members, id):
+		return "not-member"
+	case op == "promote" && !has(n.members.Learners, id):
+		return "not-learner"
+	case op == "demote" && !isVoter:
+		return "not-voter"
+	case op == "transfer" && (!isVoter || id == idOf(n.name)):
+		return "bad-target"
+	}
+	return ""
+}
+
+// plan returns the steps of an operation, and the number of voters after them.
+func (n *node) plan(op string, ids []uint64) (steps []pb.ConfChangeSingle, voters int) {
+	kind := pb.ConfChangeAddNode
+	if op == "remove" {
+		kind = pb.ConfChangeRemoveNode
+	} else if op == "demote" || op == "add_learners" {
+		kind = pb.ConfChangeAddLearnerNode
+	}
+
+	for _, id := range ids {
+		if kind == pb.ConfChangeAddNode {
+			voters++
+		}
+		if kind != pb.ConfChangeAddNode || !has(n.members.Voters, id) {
+			steps = append(steps, pb.ConfChangeSingle{Type: kind, NodeID: id})
+		}
+	}
+
+	for _, id := range n.members.Voters {
+		if !has(ids, id) && op == "voters" {
+			steps = append(steps, pb.ConfChangeSingle{Type: pb.ConfChangeRemoveNode, NodeID: id})
+		} else if !has(ids, id) {
+			voters++
+		}
+	}
+	return steps, voters
+}
+
+// beginChange returns why a request is refused, or "".
+func (n *node) beginChange(r request, op string, ids []uint64) string {
+	if reason := n.obstacle(); reason != "" {
+		return reason
+	}
+	if n.change != nil || n.isJoint() || n.isLeaving() {
+		return "busy"
+	}
+	for _, id := range ids {
+		if reason := n.refusal(op, id); reason != "" {
+			return reason
+		}
+	}
+
+	steps, voters := n.plan(op, ids)
+	if voters == 0 {
+		return "last-voter"
+	}
+
+	n.change = &change{r, steps, raft.None, n.BasicStatus().Term, n.nowMs + patienceMs}
+	if op == "transfer" {
+		n.change.successor = ids[0]
+		n.TransferLeader(ids[0])
+	}
+	return ""
+}
+
+func (n *node) endChange(reason string) {
+	if reason == "" {
+		n.reply(n.change.request, object{"type": "change_ok"})
+	} else {
+		n.reply(n.change.request, object{"type": "error", "reason": reason})
+	}
+	n.change = nil
+}
+
+// proposeSteps adds new nodes as learners, and lets future voters catch up. Then it proposes all
+// steps at once.
+func (n *node) proposeSteps() {
+	status := n.Status()
+	var next pb.ConfChangeV2
+	for _, step := range n.change.steps {
+		id := step.NodeID
+		if !isMember(n.members, id) {
+			check(n.ProposeConfChange(pb.ConfChange{Type: pb.ConfChangeAddLearnerNode, NodeID: id}))
+			return
+		}
+		if step.Type == pb.ConfChangeAddNode && status.Progress[id].Match < n.membersAt[0] {
+			if n.nowMs > n.change.deadlineMs {
+				n.endChange("learner-slow")
+			}
+			return
+		}
+		if step.Type != pb.ConfChangeAddLearnerNode || !has(n.members.Learners, id) {
+			next.Changes = append(next.Changes, step)
+		}
+	}
+
+	n.change.steps = nil
+	if len(next.Changes) > 1 {
+		next.Transition = pb.ConfChangeTransitionJointExplicit
+	}
+	if len(next.Changes) > 0 {
+		check(n.ProposeConfChange(next))
+	}
+}
+
+func (n *node) advanceRequest() {
+	switch status, c := n.BasicStatus(), n.change; {
+	case c.successor != raft.None:
+		if status.Lead == c.successor {
+			n.endChange("")
+		} else if n.nowMs > c.deadlineMs {
+			n.endChange("transfer-failed")
+		}
+	case !n.isLeader() || status.Term != c.term:
+		n.endChange("leadership-lost")
+	case n.obstacle() != "" || n.isJoint(): // wait for the previous entry
+	case len(c.steps) > 0:
+		n.proposeSteps()
+	default:
+		n.endChange("")
+	}
+}
+
+// advanceChanges also finishes the changes of earlier leaders.
+func (n *node) advanceChanges() {
+	if n.change != nil {
+		n.advanceRequest()
+	}
+	if n.obstacle() != "" {
+		return
+	}
+
+	if voters := n.members.Voters; n.isJoint() {
+		check(n.ProposeConfChange(pb.ConfChangeV2{}))
+	} else if n.isLeaving() { // the library does not step down on its own
+		n.TransferLeader(voters[libraryRandom.Intn(len(voters))])
+	}
+}
+
+func (n *node) applyChange(entry pb.Entry) {
+	before := len(n.members.Voters) + len(n.members.Learners) + len(n.members.LearnersNext)
+	n.members = *n.ApplyConfChange(decodeChange(entry))
+	n.membersAt = [2]uint64{entry.Index, entry.Term}
+	if n.isLeader() { // it may commit more entries with each configuration
+		n.report(record{})
+	}
+
+	// A node ignores a snapshot in which it is not a member.
+	hasGrown := len(n.members.Voters)+len(n.members.Learners) > before
+	if hasGrown && must(n.disk.FirstIndex()) > 1 {
+		n.compact()
+	}
+}
