@@ -543,14 +543,88 @@ static void print_node_faults(struct plan_generator *plan)
     if (chance(plan, 20) && !plan->traits.is_volatile) print_line(plan, "kill all");
 }
 
+/* Repeat some of the requests that the nodes accept, each at its own pace. */
+static void print_node_requests(struct plan_generator *plan, uint64_t until_ms)
+{
+    static const struct {
+        const char *text;
+        uint32_t needs, percent;
+    } requests[] = {
+        { "add random", STATE_BIT(SINGLE_CHANGES), 90 },
+        { "remove follower", STATE_BIT(SINGLE_CHANGES), 25 },
+        { "remove random", STATE_BIT(SINGLE_CHANGES), 30 },
+        { "add random as learner", STATE_BIT(LEARNER_CHANGES), 40 },
+        { "promote random", STATE_BIT(LEARNER_CHANGES), 80 },
+        { "demote random", STATE_BIT(LEARNER_CHANGES), 40 },
+        { "voters all", STATE_BIT(JOINT_CHANGES), 70 },
+        { "voters minority random", STATE_BIT(JOINT_CHANGES), 40 },
+        { "voters followers random", STATE_BIT(JOINT_CHANGES), 30 },
+        { "transfer follower", STATE_BIT(TRANSFERS), 60 },
+    };
+    for (size_t i = 0; i < COUNT(requests); i++)
+        if (reports_all(plan, requests[i].needs) && chance(plan, requests[i].percent))
+            fprintf(plan->file, "every %ums until %ums %s\n", random_between(plan, 100, 900),
+                    (unsigned)until_ms, requests[i].text);
+}
+
+/* Make all nodes voters again, so that the end of the plan knows what a quorum is. The write and
+ * the wait let earlier changes finish. */
+static void print_node_settling(struct plan_generator *plan)
+{
+    print_line(plan, "heal");
+    fputs("load off\nresume all\nrestart all\nrepeat 1\n", plan->file);
+    bool is_joint = reports_all(plan, STATE_BIT(JOINT_CHANGES));
+    if (is_joint) fputs("every 500ms voters all\n", plan->file);
+
+    const char *as = reports_all(plan, STATE_BIT(SINGLE_CHANGES)) ? "" : " as learner";
+    for (uint32_t id = 1; id <= plan->peers && !is_joint; id++) {
+        fprintf(plan->file, "every %ums add %u%s\n", 400 + 20 * id, id, as);
+        if (reports_all(plan, STATE_BIT(LEARNER_CHANGES)))
+            fprintf(plan->file, "every %ums promote %u\n", 410 + 20 * id, id);
+    }
+
+    fputs("every 700ms put 0 3\nexpect value 0 3 within 20s\nwait 1s\nexpect voters", plan->file);
+    for (uint32_t id = 1; id <= plan->peers; id++) fprintf(plan->file, " %u", id);
+    fputs(" within 20s\nend\nwait 500ms\n", plan->file);
+}
+
+/* Decide whether this plan has requests, and drop the declarations that it does not use. A plan
+ * must be able to see the outcome of changes, and these can leave any number of voters. */
+static bool choose_node_requests(struct plan_generator *plan)
+{
+    struct node_traits *traits = &plan->traits;
+    uint32_t requests = STATE_ANY_CHANGES | STATE_BIT(TRANSFERS);
+    bool can_change = reports_all(plan, STATE_BIT(COMMIT) | STATE_BIT(VOTERS)) &&
+                      traits->peers_min <= 1 && !traits->only_elects;
+    if (!can_change) traits->members &= ~STATE_ANY_CHANGES;
+
+    bool can_ask = (traits->members & requests) != 0 && reports_all(plan, STATE_BIT(ROLE));
+    if (can_ask && plan->peers > 1 && chance(plan, 75)) return true;
+
+    traits->members &= ~requests;
+    return false;
+}
+
 static void print_node_plan(struct plan_generator *plan, uint64_t seed)
 {
     choose_node_settings(plan);
-    fprintf(plan->file, "cluster %u seed %llu preset fast\n", plan->peers, U(seed));
+    bool has_requests = choose_node_requests(plan);
+    bool has_changes = (plan->traits.members & STATE_ANY_CHANGES) != 0;
+
+    fprintf(plan->file, "cluster %u seed %llu preset fast", plan->peers, U(seed));
+    if (has_changes && chance(plan, 30))
+        fprintf(plan->file, " voters %u", random_between(plan, 1, plan->peers - 1));
+    fputc('\n', plan->file);
+
+    uint64_t requests_end_ms = has_requests ? plan->end_ms + 1200 : 0; /* outlast a crash or two */
+    print_node_requests(plan, requests_end_ms);
     if (plan->traits.only_elects) print_faults(plan);
     else if (plan->peers >= 3 && chance(plan, 12)) print_depositions(plan);
     else print_node_faults(plan);
     if (!plan->traits.is_volatile) print_node_disk_faults(plan, seed);
+
+    plan->at_ms = MAX_OF(plan->at_ms, requests_end_ms);
+    if (has_changes) print_node_settling(plan);
     print_node_end(plan);
 }
 

@@ -4,6 +4,7 @@ package main
 
 import (
 	"bufio"
+	"encoding/base64"
 	"encoding/json"
 	"flag"
 	"fmt"
@@ -28,7 +29,6 @@ const (
 var (
 	useLease = flag.Bool("lease", false, "read with ReadOnlyLeaseBased instead of ReadOnlySafe")
 	stdout   = bufio.NewWriter(os.Stdout)
-	encoder  = json.NewEncoder(stdout)
 	roles    = map[raft.StateType]string{raft.StateFollower: "follower", raft.StateLeader: "leader",
 		raft.StatePreCandidate: "pre-candidate", raft.StateCandidate: "candidate"}
 )
@@ -108,7 +108,13 @@ func mapped[A, B any](items []A, convert func(A) B) (result []B) {
 }
 
 func (n *node) send(dest string, body object) {
-	check(encoder.Encode(object{"src": n.name, "dest": dest, "body": body}))
+	n.sendf(dest, "%s", must(json.Marshal(body)))
+}
+
+// sendf is for frequent messages, because encoding a map is slow.
+func (n *node) sendf(dest, format string, values ...any) {
+	fmt.Fprintf(stdout, `{"src":%q,"dest":%q,"body":`, n.name, dest)
+	fmt.Fprintf(stdout, format+"}\n", values...)
 }
 
 func (n *node) reply(to request, body object) {
@@ -184,8 +190,8 @@ func (n *node) process(ready raft.Ready) {
 	}
 
 	for _, m := range ready.Messages {
-		n.send(nameOf(m.To), object{"type": m.Type.String(), "term": m.Term,
-			"data": must(m.Marshal())})
+		n.sendf(nameOf(m.To), `{"type":"%s","term":%d,"data":"%s"}`, m.Type, m.Term,
+			base64.StdEncoding.EncodeToString(must(m.Marshal())))
 	}
 
 	for _, entry := range ready.CommittedEntries {
@@ -194,7 +200,7 @@ func (n *node) process(ready raft.Ready) {
 	if n.membersAt != n.reportedAt {
 		n.report(record{})
 	} else if len(ready.CommittedEntries) > 0 {
-		n.send("ringside", object{"type": "state", "applied": n.applied})
+		n.sendf("ringside", `{"type":"state","applied":%d}`, n.applied)
 	}
 
 	n.reads = append(n.reads, ready.ReadStates...)
@@ -318,7 +324,7 @@ func (n *node) turn(m message) {
 		n.compact()
 	}
 
-	n.send("ringside", object{"type": "idle", "wake_ms": n.nextTickMs})
+	n.sendf("ringside", `{"type":"idle","wake_ms":%d}`, n.nextTickMs)
 	check(stdout.Flush())
 }
 

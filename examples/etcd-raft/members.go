@@ -13,10 +13,10 @@ const patienceMs = 1000 // for a learner to catch up, or for a new leader to tak
 // uses a configuration once its entry is applied.
 type change struct {
 	request
-	steps      []pb.ConfChangeSingle // those that are not proposed yet
-	successor  uint64
-	term       uint64
-	deadlineMs int64
+	steps        []pb.ConfChangeSingle // those that are not proposed yet
+	successor    uint64
+	term, commit uint64 // at the time of the request
+	deadlineMs   int64
 }
 
 func has(ids []uint64, id uint64) bool {
@@ -144,7 +144,8 @@ func (n *node) beginChange(r request, op string, ids []uint64) string {
 		return "last-voter"
 	}
 
-	n.change = &change{r, steps, raft.None, n.BasicStatus().Term, n.nowMs + patienceMs}
+	status := n.BasicStatus()
+	n.change = &change{r, steps, raft.None, status.Term, status.Commit, n.nowMs + patienceMs}
 	if op == "transfer" {
 		n.change.successor = ids[0]
 		n.TransferLeader(ids[0])
@@ -172,7 +173,7 @@ func (n *node) proposeSteps() {
 			check(n.ProposeConfChange(pb.ConfChange{Type: pb.ConfChangeAddLearnerNode, NodeID: id}))
 			return
 		}
-		if step.Type == pb.ConfChangeAddNode && status.Progress[id].Match < n.membersAt[0] {
+		if step.Type == pb.ConfChangeAddNode && status.Progress[id].Match < n.change.commit {
 			if n.nowMs > n.change.deadlineMs {
 				n.endChange("learner-slow")
 			}

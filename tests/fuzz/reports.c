@@ -42,6 +42,19 @@ static void read_log(struct fuzz_input *input, const struct node_log *log,
     report->snapshot.term = number_near(input, node_log_term(log, report->snapshot.index));
 }
 
+static void read_configuration(struct fuzz_input *input, uint32_t peers,
+                               struct state_report *report)
+{
+    report->members |= (uint32_t)input_byte(input) << STATE_SINGLE_CHANGES & STATE_DECLARATIONS;
+    report->voters = input_byte(input) & peers_up_to(peers);
+    report->old_voters = number_near(input, 0) & peers_up_to(peers);
+    report->learners = number_near(input, 0) & peers_up_to(peers);
+    report->pre_votes = input_byte(input) & peers_up_to(peers);
+    report->timeout_now = (uint32_t)(number_near(input, PEER_NONE) % (peers + 1));
+    report->configuration.index = number_near(input, report->last);
+    report->configuration.term = number_near(input, report->term);
+}
+
 static void send_report(struct fuzz_input *input, struct mirror *mirror, uint32_t peers)
 {
     const struct node_state *now = &mirror->reporter.now;
@@ -58,6 +71,7 @@ static void send_report(struct fuzz_input *input, struct mirror *mirror, uint32_
     report.commit = number_near(input, now->commit);
     report.applied = number_near(input, now->applied);
     read_log(input, log, &report);
+    if (state_has(&report, STATE_VOTERS)) read_configuration(input, peers, &report);
 
     mirror_apply_report(mirror, &report, PEER_NONE);
     CHECK(log->base < log->first && log->first <= log->last + 1); /* NL3 */
@@ -70,6 +84,7 @@ static void start(struct machine *machine, struct mirror *mirror, struct log_has
     machine->commit_seen = 0;
     struct mirror_config config = { .self = machine->id,
                                     .slots = machine->world->slots,
+                                    .voters = machine->world->slots,
                                     .observer = machine_node_observer(machine) };
     mirror_open(mirror, &config, hashes);
 }

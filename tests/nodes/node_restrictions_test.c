@@ -32,11 +32,16 @@ static const struct row {
       "nodes support only the operations put, get and cas" },
     { "load put+del", NULL, NULL },
     { "load off", NULL, NULL },
+    { "remove leader", NULL, NULL },
+    { "remove leader 2", "`joint_changes`", "`joint_changes`" },
+    { "add 3 as learner", "`learner_changes`", "`learner_changes`" },
+    { "transfer 2", "`transfers`", "`transfers`" },
 };
 
 static void check(const struct command *command, bool is_virtual, const char *reason)
 {
-    err_t err = node_restrictions_check(command, is_virtual);
+    struct coverage coverage = { .has_nodes = true, .reported = STATE_BIT(SINGLE_CHANGES) };
+    err_t err = node_restrictions_check(command, coverage, is_virtual);
     assert_int_equal(err, reason != NULL ? ERR_INPUT : ERR_OK);
     if (reason != NULL) assert_non_null(strstr(err_context(), reason));
 }

@@ -8,6 +8,7 @@
 #include <string.h>
 
 #define SCRIPTED "tests/nodes/scripted.py "
+#define RULE(name) "invariant: \"" name
 #define VARIANT "tests/nodes/variant.py "
 
 static void assert_verdict(struct output output, const char *failure)
@@ -39,6 +40,31 @@ static const struct script {
     { SCRIPTED "counts-unsynced", "commit-quorum" },
     { SCRIPTED "loses-synced", "store-first" },
     { SCRIPTED "huge-index", "the simulator accepts indexes up to" },
+    { SCRIPTED "ignores-learners", NULL },
+    { SCRIPTED "joint-quorum", NULL },
+    { SCRIPTED "commits-then-switches", NULL },
+    { SCRIPTED "switches-then-commits", NULL },
+    { SCRIPTED "switches-then-wins", NULL },
+    { SCRIPTED "commits-and-leaves", NULL },
+    { SCRIPTED "restarts-with-older", NULL },
+    { SCRIPTED "joins-without-voters", NULL },
+    { SCRIPTED "counts-learner-vote", RULE("election-safety") },
+    { SCRIPTED "counts-learner-copy", RULE("commit-quorum") },
+    { SCRIPTED "one-tally-of-votes", RULE("election-safety") },
+    { SCRIPTED "one-tally-of-copies", RULE("commit-quorum") },
+    { SCRIPTED "commits-with-neither", RULE("commit-quorum") },
+    { SCRIPTED "commits-with-previous", RULE("commit-quorum") },
+    { SCRIPTED "voting-learner", "a voter is also a learner" },
+    { SCRIPTED "changes-overlap", NULL },
+    { SCRIPTED "changes-overlap thesis_membership", RULE("configuration") },
+    { SCRIPTED "changes-in-turn thesis_membership", NULL },
+    { SCRIPTED "change-undone thesis_membership", NULL },
+    { SCRIPTED "change-replaced thesis_membership", NULL },
+    { SCRIPTED "change-survives thesis_membership", RULE("configuration") },
+    { SCRIPTED "has-pre-votes pre_vote", NULL },
+    { SCRIPTED "takes-over pre_vote", NULL },
+    { SCRIPTED "counts-learner-pre-vote", NULL },
+    { SCRIPTED "counts-learner-pre-vote pre_vote", RULE("pre-vote") },
 };
 
 static void script_gets_its_verdict(void **state)
@@ -53,6 +79,9 @@ static const struct script real_scripts[] = {
     { SCRIPTED "differs-after-snapshot", "log-matching" },
     { SCRIPTED "deletes-committed", "commit-durability" },
     { SCRIPTED "follower-commits", "commit-quorum" },
+    { SCRIPTED "commits-then-switches", NULL },
+    { SCRIPTED "counts-learner-copy", "commit-quorum" },
+    { SCRIPTED "one-tally-of-copies", "commit-quorum" },
 };
 
 static void script_gets_its_verdict_in_real_time(void **state)
@@ -130,6 +159,49 @@ static void shrunk_plan_keeps_its_last_write(void **state)
     assert_contains(found.out, "\n# put 0 1\n# put 0 2\n# expect logs equal");
 }
 
+/* ---- changes ---- */
+
+static void changes_reach_only_nodes_that_declare_them(void **state)
+{
+    UNUSED(state);
+    static const char *const modes[] = { "sim", "run" };
+    const char *plan =
+        sandbox_file("plan", "cluster 3 voters 2\nadd 2 on 1 expect refusal is-member\nadd 3 on 1\n"
+                             "transfer 2 on 1\n");
+    const char *able = SCRIPTED "starts-as-leader single_changes transfers",
+               *limited = SCRIPTED "starts-as-leader single_changes",
+               *fixed = SCRIPTED "starts-as-leader";
+
+    for (size_t i = 0; i < COUNT(modes); i++) {
+        struct output passed = RUN(modes[i], "--node", able, plan);
+        assert_verdict(passed, NULL);
+        assert_contains(passed.out, "configuration, pre-vote: not declared by the nodes");
+        assert_verdict(RUN(modes[i], "--node", limited, plan), "do not declare `transfers`");
+
+        struct output refused = RUN(modes[i], "--node", fixed, plan);
+        const char *reason = "does not support `voters 2`";
+        assert_int_not_equal(refused.code, EXIT_OK);
+        if (strstr(refused.err, reason) == NULL) assert_contains(refused.out, reason);
+    }
+    sandbox_delete_node_logs();
+}
+
+static void random_plans_make_only_declared_requests(void **state)
+{
+    UNUSED(state);
+    static const char *const unwanted[] = { "learner", "promote", "ms voters", "transfer " };
+    const char *able = SCRIPTED "starts-as-leader learner_changes joint_changes transfers",
+               *limited = SCRIPTED "starts-as-leader single_changes";
+    struct output many = RUN("sim", "--node", able, "--seeds", "1..30", "--show");
+    struct output few = RUN("sim", "--node", limited, "--seeds", "1..30", "--show");
+
+    assert_contains(few.out, "remove random");
+    for (size_t i = 0; i < COUNT(unwanted); i++) {
+        assert_contains(many.out, unwanted[i]);
+        assert_null(strstr(few.out, unwanted[i]));
+    }
+}
+
 /* ---- messages ---- */
 
 static void own_messages_arrive_and_types_matter(void **state)
@@ -151,6 +223,8 @@ int main(void)
         IN_SANDBOX(probe_uses_the_smallest_cluster_of_the_node),
         IN_SANDBOX_FAILED(shrunk_plan_keeps_its_last_write),
         IN_SANDBOX_FAILED(random_plans_respect_the_needs_of_a_node),
+        IN_SANDBOX_FAILED(changes_reach_only_nodes_that_declare_them),
+        IN_SANDBOX_FAILED(random_plans_make_only_declared_requests),
         IN_SANDBOX_FAILED(own_messages_arrive_and_types_matter),
     };
     GROUP_TESTS(fixed);

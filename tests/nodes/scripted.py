@@ -1,6 +1,6 @@
 #!/usr/bin/python3
-"""Nodes that only report their state: scripted.py SCRIPT. A row of a script is (step, node, report). A step lasts 10 ms
-in virtual time. In real time, `get STEP on NODE` starts it. The plan restarts n1 before step 9."""
+"""Nodes that only report their state: scripted.py SCRIPT [DECLARATION...]. A row of a script is (step, node, report).
+A step lasts 10 ms in virtual time. In real time, `get STEP on NODE` starts it. The plan restarts n1 before step 9."""
 import json
 import sys
 
@@ -44,6 +44,50 @@ SCRIPTS = {
 }
 
 
+def uses(voters, old_voters="", learners="", at=(0, 0)):
+    sets = dict(voters=voters, old_voters=old_voters, learners=learners)
+    return {name: [f"n{digit}" for digit in digits] for name, digits in sets.items()} | dict(configuration=at[:2])
+
+
+def elected(configuration, voters=(2, 3)):
+    return [(0, n, EMPTY | dict(commit=0) | configuration) for n in (1, 2, 3)] + [(1, n, VOTE) for n in voters] + [(2, 1, LEAD)]
+
+
+ALL, ALONE, PAIR, JOINT = uses("123"), uses("1", learners="23"), uses("13", learners="2"), uses("12", old_voters="13")
+COPIED, SECOND = [(3, 1, log(X)), (3, 2, log(X))], (3, 1, "configuration")
+FRESH = [(0, 1, EMPTY | dict(voted_for=None)), (1, 3, VOTE), (3, 1, LEAD)]
+SETTLED = elected(ALL) + COPIED + [(4, 1, COMMIT)]
+REMOVING = SETTLED + [(5, 1, log(Y) | uses("12", at=Y))]
+DEPOSED, CAMPAIGN = dict(term=2, role="follower") | log((2, 2, "")), dict(term=1, role="candidate", voted_for="n1")
+SCRIPTS |= {
+    "starts-as-leader": [(0, 1, EMPTY | LEAD | ALONE | dict(commit=0))],
+    "ignores-learners": elected(ALONE, voters=()) + [(3, 1, log(X)), (4, 1, COMMIT)],
+    "counts-learner-vote": elected(PAIR, voters=[2]),
+    "counts-learner-copy": elected(PAIR) + COPIED + [(4, 1, COMMIT)],
+    "joint-quorum": elected(JOINT) + COPIED + [(3, 3, log(X)), (4, 1, COMMIT)],
+    "one-tally-of-votes": elected(JOINT, voters=[2]),
+    "one-tally-of-copies": elected(JOINT) + COPIED + [(4, 1, COMMIT)],
+    "commits-then-switches": elected(ALL) + COPIED + [(4, 1, COMMIT | PAIR)],
+    "switches-then-commits": elected(PAIR) + COPIED + [(4, 1, COMMIT | ALL)],
+    "switches-then-wins": elected(PAIR, voters=[2])[:-1] + [(2, 1, LEAD | ALL)],
+    "commits-with-neither": elected(JOINT) + COPIED + [(4, 1, COMMIT | PAIR)],
+    "commits-with-previous": elected(ALL) + COPIED + [(3, 1, PAIR), (4, 1, COMMIT)],
+    "commits-and-leaves": elected(ALL) + COPIED + [(4, 1, COMMIT | VOTE | uses("23"))],
+    "restarts-with-older": elected(ALL) + [(3, 1, log(X) | ALONE), (9, 1, VOTE | log(X) | COMMIT | ALL)],
+    "joins-without-voters": SETTLED + [(0, 3, uses("")), (5, 3, log(X) | COMMIT)],
+    "voting-learner": elected(uses("123", learners="3")),
+    "changes-in-turn": REMOVING + [(6, 2, log(Y)), (7, 1, log(SECOND) | uses("1", at=SECOND) | dict(commit=3))],
+    "changes-overlap": REMOVING + [(7, 1, log(SECOND) | uses("1", at=SECOND))],
+    "change-undone": REMOVING + [(6, 1, DEPOSED | ALL)],
+    "change-replaced": REMOVING + [(6, 1, DEPOSED | uses("12", at=(2, 2)))],
+    "change-survives": REMOVING + [(6, 1, DEPOSED)],
+    "has-pre-votes": FRESH + [(1, 1, dict(role="pre-candidate")), (2, 1, CAMPAIGN | dict(pre_votes=["n2"]))],
+    "takes-over": FRESH + [(2, 1, CAMPAIGN | dict(timeout_now="n2"))],
+    "counts-learner-pre-vote": FRESH + [(1, 1, PAIR), (2, 1, CAMPAIGN | dict(pre_votes=["n2"]))],
+}
+DECLARED = dict.fromkeys(sys.argv[2:], True)
+
+
 def send(dest, **body):
     print(json.dumps(dict(src=message["dest"], dest=dest, body=body)), flush=True)
 
@@ -53,7 +97,12 @@ for line in sys.stdin:
     body = message["body"]
     now = body.get("key", body.get("ringside", {}).get("now_ms", 0) // 10)
     if body["type"] == "init":
-        send("c0", type="init_ok", in_reply_to=body["msg_id"], ringside=dict(clock="virtual"))
+        send("c0", type="init_ok", in_reply_to=body["msg_id"], ringside=dict(clock="virtual") | DECLARED)
+        voters = body["ringside"].get("voters", body["node_ids"])
+    if body["type"] == "change" and body["op"] == "add" and body["nodes"][0] in voters:
+        send(message["src"], type="error", in_reply_to=body["msg_id"], reason="is-member")
+    elif body["type"] == "change":
+        send(message["src"], type="change_ok", in_reply_to=body["msg_id"])
     for step, node, report in SCRIPTS[sys.argv[1]]:
         if (step, f"n{node}") == (now, message["dest"]):
             send("ringside", type="state", **report)
