@@ -145,11 +145,13 @@ static bool add_child(struct state_search *search, struct action action)
 /* The network is over capacity. Add a child state for each set of messages it could lose. */
 static bool add_children_with_losses(struct state_search *search, struct action action)
 {
-    struct state full = search->children[search->count];
+    struct state full;
+    state_copy(&full, &search->children[search->count]);
+
     for (uint32_t lost = losses_first(&search->exec, &full); lost != 0;
          lost = losses_next(&full, lost), action.loss++) {
         struct state *child = &search->children[search->count];
-        *child = full;
+        state_copy(child, &full);
         state_remove_messages(child, lost);
         search->result->lost += peer_count(lost);
         if (!add_child(search, action)) return false;

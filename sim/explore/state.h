@@ -16,6 +16,9 @@
 
 #include "node/core/raft.h"
 
+#include <stddef.h>
+#include <string.h>
+
 enum { STATE_PEERS = 5, STATE_ENTRIES = 9, STATE_TERMS = 15, STATE_MESSAGES = 10 };
 enum { STATE_CONFIGURATIONS = 8 }; /* including the initial one */
 
@@ -106,6 +109,13 @@ struct state {
     uint32_t count;
     struct members members;
 };
+
+/* This is faster than an assignment, for which GCC uses `rep movs` at this size. */
+static inline void state_copy(struct state *to, const struct state *from)
+{
+    memcpy(to, from, offsetof(struct state, members));
+    to->members = from->members;
+}
 
 static inline bool state_has_members(const struct state *state)
 {

@@ -373,7 +373,7 @@ enum executed execute_action(struct executor *exec, const struct state *before,
 {
     struct input input = { .kind = INPUT_TIMEOUT_NOW };
     struct change_request request;
-    *after = *before;
+    state_copy(after, before);
     exec->other_successors = 0;
 
     switch (action.kind) {
