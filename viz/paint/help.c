@@ -6,6 +6,7 @@
 
 #include "fault/command.h"
 
+#include "viz/model/tie.h"
 #include <string.h>
 
 enum { KEY = 2, WORD = 5, TEXT = 16, TEXT_END = 110 }; /* columns */
@@ -155,6 +156,13 @@ void paint_help_overview(const struct layout *layout, const struct model *model,
                              "The leader must be dead." }
             : (struct note){ "Split the vote.",
                              "The clock freezes at the tie. e freezes every election." };
+    bool can_split = tie_is_supported(&model->cluster);
+    struct note members = { "Add a peer.",
+                            "E removes the selected peer, and G makes it the leader." };
+    const char *isolated = model->cluster.features.check_quorum
+                               ? "Soon it steps down. H heals the links."
+                               : "Soon there are two leaders. H heals the links.";
+
     const struct {
         const char *key;
         struct note text;
@@ -164,8 +172,8 @@ void paint_help_overview(const struct layout *layout, const struct model *model,
               { "Kill the leader.", "The others elect a new one. r restarts the dead peer." } },
             { "w",
               { "Write: type \"x 1\".", "In a partition, the next w picks the other leader." } },
-            { "g I", { "Isolate the leader.", "Soon there are two leaders. H heals the links." } },
-            { "V", split },
+            { "g I", { "Isolate the leader.", isolated } },
+            { can_split ? "V" : "A", can_split ? split : members },
             { "v",
               { "Explain an election, a lost or stuck write, or a failure.", "Esc returns." } },
         },

@@ -10,6 +10,7 @@
 #include "base/text.h"
 #include "fault/command.h"
 
+#include "viz/model/tie.h"
 #include <string.h>
 
 enum { GAP = 2 };            /* spaces between two keys */
@@ -275,7 +276,7 @@ static void paint_selection_keys(struct area edge, int x, const struct model *mo
     add_view_key(&bar, VIEW_LEADER, "leader");
     /* Ringside cannot force a timeout on a user's node */
     if (view->pane == PANE_CLUSTER && !strip_is_active(view) && !model_has_user_nodes(model))
-        add_keys(&bar, "V");
+        add_keys(&bar, tie_is_supported(&model->cluster) ? "V" : "AEG");
     paint_row(&bar, x);
 }
 
