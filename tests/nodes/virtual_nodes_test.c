@@ -80,7 +80,7 @@ static void seeds_find_the_bug(void **state)
         assert_contains(frame.out, "UNSAFE: peer ");
 
     assert_cause(*state, recording);
-    assert_int_equal(sscanf(value_after(found.out, "raft.py' "), "%511[^`]", smallest), 1);
+    assert_int_equal(sscanf(value_after(found.out, "raft.py "), "%511[^`]", smallest), 1);
     struct output repeated = RUN("sim", "--node", node, smallest);
     snprintf(again, sizeof(again), "\n  invariant: \"%s\"", invariant);
     assert_contains(repeated.out, again);
