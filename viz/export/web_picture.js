@@ -193,9 +193,10 @@ function drawEntry(x, size, term, isCommitted, was, command) {
   const font = Math.min((command ? 0.36 : 0.45) * size.row, 1.45 * size.column / (name.length + 2));
   const isSmall = size.column < 60 || size.row < 50, top = (command ? (isSmall ? -0.18 * size.row : -9) : 0) - (was ? 7 : 0);
   const color = colorOf(size.colors, term);
+  const isLarge = size.isLarge && !/\d{3}/.test(command); /* digits are wider than most letters */
   return at(x, 0, `entry t${color} ${isCommitted ? "committed" : ""}`, shape, make("text", { y: top, "font-size": font }, text),
-    command ? label(0, was ? 4 : isSmall ? 0.2 * size.row : 13, isSmall ? "command small" : size.isLarge ? "command large" : "command",
-      fitCommand(command, Math.floor(size.column / (isSmall ? 8 : size.isLarge ? 12 : 9)))) : "",
+    command ? label(0, was ? 4 : isSmall ? 0.2 * size.row : 13, isSmall ? "command small" : isLarge ? "command large" : "command",
+      fitCommand(command, Math.floor(size.column / (isSmall ? 8 : isLarge ? 12 : 9)))) : "",
     was ? drawOverwritten(size, was) : "");
 }
 
