@@ -3,6 +3,7 @@
 #include "tests/harness/group.h"
 #include "tests/harness/sandbox.h"
 #include "tests/harness/stories.h"
+#include "tests/harness/wording.h"
 #include "viz/explain/proof_steps.h"
 #include "viz/model/proof_search.h"
 #include "viz/model/replay.h"
@@ -16,11 +17,11 @@ static const struct proof_row {
 } proof_rows[] = {
     { "the proof of two leaders includes a stale vote",
       "stale-vote-reply",
-      { "2 votes for 1 in term 3", "1 receives vote from 2 for term 3",
-        "1 becomes leader of term 4", "2 becomes leader of term 4" } },
+      { "2 <<VOTE_GRANTED other=1 term=3>>", "1 receives vote from 2 for term 3",
+        "1 <<BECAME_LEADER term=4>>", "2 <<BECAME_LEADER term=4>>" } },
     { "the proof of a changed vote shows both votes",
       "vote-forgotten",
-      { "3 votes for 1 in term 2", "3 votes for 2 in term 2" } },
+      { "3 <<VOTE_GRANTED other=1 term=2>>", "3 <<VOTE_GRANTED other=2 term=2>>" } },
     { "the proof of a lost entry shows its whole life",
       "rollback-on-step-down",
       { "1 appends entry 1 from a client: put x 6", "1 commits up to 1", "2 deletes entry 1" } },
@@ -32,7 +33,7 @@ static const struct proof_row {
       { "3 > 2 append 38..40" } },
     { "the proof of a vote in the wrong term shows the candidacy",
       "vote-then-term",
-      { "1 votes for 3 in term 1", "1 becomes candidate in term 2" } },
+      { "1 <<VOTE_GRANTED other=3 term=1>>", "1 <<BECAME_CANDIDATE term=2>>" } },
     { "the proof of an ignored write error shows the fault",
       "failed-write-unsaid",
       { "fail-disk " } },
@@ -53,7 +54,7 @@ static void lanes_keep_the_proof(void **state)
     RUN("sim", "--bug", row->bug, "--record", path, plan);
     const char *frame = RUN("play", path, "--dump", "lanes", "--size", "80x24").out;
     for (size_t i = 0; i < COUNT(row->rows) && row->rows[i] != NULL; i++) {
-        const char *line = strstr(frame, row->rows[i]);
+        const char *line = strstr(frame, worded(row->rows[i]));
         assert_contains(frame, row->rows[i]);
         while (line[-1] != '\n') line--;
         assert_memory_equal(line, "▌", strlen("▌"));
@@ -251,7 +252,7 @@ static void exports_mark_the_proof(void **state)
     const char *path = sandbox_path("a.rec");
     RUN("sim", "--bug", "stale-vote-reply", "--record", path, "plans/bugs/stale-vote-reply.plan");
     const char *text = RUN("play", path, "--lanes", "-", "--from", "2.9s").out;
-    assert_contains(text, "▌2 votes for 1 in term 3");
+    assert_contains(text, "▌2 <<VOTE_GRANTED other=1 term=3>>");
     assert_contains(text, "▌ marks the proof of election-safety: ");
     text = RUN("play", path, "--lanes", "-", "--format", "svg", "--from", "3.4s").out;
     assert_contains(text, "<title>proof of the failure</title>");
@@ -294,9 +295,10 @@ static void steps_explain_a_violation_and_its_harm(void **state)
     assert_steps(
         path,
         (const char *[]){
-            "Peer 2 could still win and overwrite the entry.", "\nPeer 1 wins term 2.",
+            "Peer 2 could still win and overwrite the entry.",
+            "\nPeer 1 <<BECAME_LEADER story term=2>>.",
             "\nPeer 1 appends entry 1 (\"apple\") in term 2", "but leader 1 is cut off.",
-            "\nLeader 1 is cut off from the majority. Peer 2 wins term 3",
+            "\nLeader 1 is cut off from the majority. Peer 2 <<BECAME_LEADER story term=3>>",
             "followers that lack it.", "\nPeer 3 tells peer 1 that their logs match",
             "must not count this copy",
             "Cause: leader 1 of term 4 commits entry 1 (\"apple\") of term 2",
@@ -327,12 +329,14 @@ static void steps_say_why_each_event_matters(void **state)
     static const struct {
         const char *bug, *phrases[5];
     } rows[] = {
-        { "vote-forgotten", { "Cause: peer 3 votes for peer 2 in term 2, but has already voted" } },
+        { "vote-forgotten",
+          { "Cause: peer 3 <<VOTE_GRANTED story other=2 term=2>>, but has already voted" } },
         { "stale-vote-reply",
           { "\nFault: delay 500ms on 2 > 1. In term 3, peer 2 will send a reply to RequestVote",
             "already in term 4, so it must ignore this reply",
             "Cause: peer 1 is in term 4, but counts peer 2's", "But peer 1 has already won" } },
-        { "half-is-enough", { "Cause: peer 2 wins term 1 with only 2 of 4 votes" } },
+        { "half-is-enough",
+          { "Cause: peer 2 <<BECAME_LEADER story term=1>> with only 2 of 4 votes" } },
         { "longer-log-wins",
           { "Cause: peer 3 votes for peer 1, whose log is longer but older", "last terms first",
             "only in a tie (section 5.4.1)", "Leader Completeness is broken" } },
@@ -381,7 +385,7 @@ static void harm_shows_the_restart_that_loses_a_vote(void **state)
         value_after(output.out, " of the harm: ringside play "),
         (const char *[]){ "In short: peer 3 crashes and restarts in term 2", "both lead term 2",
                           "peer 3 votes in term 1, but the vote is not on its disk",
-                          "Peer 3 votes for peer 1 in term 2",
+                          "Peer 3 <<VOTE_GRANTED story other=1 term=2>>",
                           "Cause: peer 3 crashes and restarts in term 2, with no vote",
                           "has already voted for peer 1", "Election Safety is broken", NULL });
     output = RUN("sim", "--bug", "failed-write-unsaid", "plans/bugs/failed-write-unsaid.plan");
@@ -485,9 +489,9 @@ static void cause_names_the_vote_that_has_arrived(void **state)
                  (const char *[]){
                      "in term 9, but counts peer 2's vote from term 2, which took 1553 ms", NULL });
     const char *text = RUN("play", path, "--lanes", "-").out;
-    assert_contains(text, "▌2 votes for 1 in term 2");
+    assert_contains(text, "▌2 <<VOTE_GRANTED other=1 term=2>>");
     assert_contains(text, "▌2 > 1 vote, term 2, 1553");
-    assert_null(strstr(text, "▌2 votes for 1 in term 8"));
+    assert_null(strstr(text, worded("▌2 <<VOTE_GRANTED other=1 term=8>>")));
 }
 
 static void late_reply_that_moves_match_index_back_is_a_step(void **state)
@@ -531,7 +535,7 @@ static void steps_explain_a_failed_plan_or_check(void **state)
                            "Fault: kill 1.", "Peers 1 and 2 are now stopped",
                            "The plan fails at \"expect leader within 1s\": peer 3 leads", NULL });
     RUN("sim", "--bug", "apply-all", "--record", path, plan);
-    assert_steps(path, (const char *[]){ "becomes candidate", "to RequestVote from", "\nCause: ",
+    assert_steps(path, (const char *[]){ "<<BECAME_CANDIDATE>>", "to RequestVote from", "\nCause: ",
                                          " has applied an entry beyond its commit index", NULL });
 }
 
@@ -542,9 +546,9 @@ static void failed_plan_shows_why_the_leader_stepped_down(void **state)
     RUN("sim", "--record", path,
         sandbox_file("a.plan", "cluster 5 seed 11\nwait leader\nput a 1\ncut rest > 2\n"
                                "expect elections < 1 for 3s\n"));
-    assert_steps(path, (const char *[]){ "cut rest > 2", "Peer 2 becomes candidate in term 2",
+    assert_steps(path, (const char *[]){ "cut rest > 2", "Peer 2 <<BECAME_CANDIDATE term=2>>",
                                          " steps down as leader of term 1: peer 2 has term 2",
-                                         " wins term ", NULL });
+                                         " <<BECAME_LEADER story>>", NULL });
     const char *frame = RUN("play", path, "--dump", "--size", "80x24").out;
     assert_contains(frame, " steps down");
     assert_contains(frame, " hidden: routine (f detail), minor (z zoom)");

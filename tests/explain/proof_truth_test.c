@@ -5,6 +5,7 @@
 #include "tests/harness/long.h"
 #include "tests/harness/sandbox.h"
 #include "tests/harness/stories.h"
+#include "tests/harness/wording.h"
 #include "viz/explain/election.h"
 #include "viz/explain/proof_steps.h"
 #include "viz/model/proof_search.h"
@@ -32,6 +33,7 @@ struct claims {
 /* Return true if the text contains `pattern`, and store the numbers that each '#' stands for. */
 static bool says(const struct claims *claims, const char *pattern, uint32_t *numbers)
 {
+    pattern = worded(pattern);
     for (const char *start = claims->text; *start != '\0'; start++) {
         const char *at = start, *want = pattern;
         for (uint32_t *number = numbers; *want != '\0'; want++) {
@@ -78,7 +80,8 @@ static void check_peers(const struct claims *claims)
         EXPECT(claims, !leads(now, n[0]));
     if (says(claims, "The heartbeats of leader # do not", n)) EXPECT(claims, leads(now, n[0]));
     if (says(claims, "Leader # is dead", n)) EXPECT(claims, !now->peer[n[0]].process.alive);
-    if (says(claims, "Peer # wins term #", n) || says(claims, ": peer # wins term #", n))
+    if (says(claims, "Peer # <<BECAME_LEADER story term=#>>", n) ||
+        says(claims, ": peer # <<BECAME_LEADER story term=#>>", n))
         EXPECT(claims, leads(now, n[0]) && now->peer[n[0]].page.term == n[1]);
     for (uint32_t id = 1; id <= now->slots; id++) count += is_running(now, id);
     if (says(claims, "That leaves # of # peers", n)) {
@@ -138,11 +141,12 @@ static void check_voters(const struct claims *claims, const struct recording *re
     peer_set named = 0, granted = 0;
     struct trace_event event;
     const char *end = strstr(claims->text, " voted for it,");
-    if (end != NULL && says(claims, "eer # wins term #", n + 1)) {
+    if (end != NULL && says(claims, "eer # <<BECAME_LEADER story term=#>>", n + 1)) {
         for (const char *at = end; *at != '.'; at--)
             if (at[-1] == ' ') named |= explanation_peer((uint32_t)strtoul(at, NULL, 10));
         EXPECT(claims, named != 0);
-    } else if (says(claims, "eer # votes for peer # in term #", n)) named = peer_bit(n[0]);
+    } else if (says(claims, "eer # <<VOTE_GRANTED story other=# term=#>>", n))
+        named = peer_bit(n[0]);
     else return;
     for (uint64_t at = recording_first(recording);
          at <= position && recording_event(recording, at, &event); at++)
@@ -221,12 +225,13 @@ static void lost_elections_are_one_step_and_no_leader_is_skipped(void **state)
                      "cluster 5 seed 11\nwait leader\nkill 1 2 5\nexpect leader within 3s\n"));
     const char *steps = check_steps(path);
     assert_contains(steps, "\nPeers 3 and 4 lose 15 elections in terms 2-16.");
-    assert_null(strstr(steps, "becomes candidate"));
+    assert_null(strstr(steps, worded("<<BECAME_CANDIDATE>>")));
     RUN("sim", "--record", path,
         sandbox_file(
             "a.plan",
             "cluster 5 seed 11\nwait leader\ncut rest > 2\nexpect elections < 4 for 5s\n"));
-    assert_contains(check_steps(path), "Later, peer 5 wins term 3, then peer 3 wins term 5, then");
+    assert_contains(check_steps(path), "Later, peer 5 <<BECAME_LEADER story term=3>>, then peer 3 "
+                                       "<<BECAME_LEADER story term=5>>, then");
 }
 
 static void steps_of_every_bug_plan_are_true(void **state)

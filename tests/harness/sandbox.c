@@ -5,6 +5,7 @@
 #include "sim/runner.h"
 #include "tests/harness/cmocka.h"
 #include "tests/harness/files.h"
+#include "tests/harness/wording.h"
 
 #include <dirent.h>
 #include <errno.h>
@@ -375,6 +376,7 @@ size_t count_matches(const char *text, const char *part)
 
 void assert_contains(const char *text, const char *part)
 {
+    part = worded(part);
     if (strstr(text, part) != NULL) return;
     fputs(text, stderr); /* the output may be too long for a cmocka message */
     fail_msg("the output above does not contain '%s'", part);

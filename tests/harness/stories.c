@@ -6,6 +6,7 @@
 #include "tests/harness/cmocka.h"
 #include "tests/harness/frames.h"
 #include "tests/harness/run_text.h"
+#include "tests/harness/wording.h"
 #include "viz/model/replay.h"
 
 #include <stdio.h>
@@ -97,5 +98,6 @@ void replay_close(struct replay *replay)
 void assert_phrases(const char *text, const char *const *phrases)
 {
     for (const char *at = text; *phrases != NULL; phrases++)
-        if ((at = strstr(at, *phrases)) == NULL) fail_msg("no '%s' in:\n%s", *phrases, text);
+        if ((at = strstr(at, worded(*phrases))) == NULL)
+            fail_msg("no '%s' in:\n%s", *phrases, text);
 }

@@ -6,6 +6,7 @@
 #include "fault/plan/interpreter.h"
 #include "tests/harness/cmocka.h"
 #include "tests/harness/sandbox.h"
+#include "tests/harness/wording.h"
 
 #include <signal.h>
 #include <stdio.h>
@@ -81,7 +82,7 @@ static void safety_violation_stops_all_peers(void **state)
     assert_non_null(strstr(tap_text, "# first: at "));
     assert_non_null(strstr(tap_text, "# second: at "));
     /* the report shows both conflicting events */
-    assert_true(count_matches(tap_text, "leader of term ") >= 2);
+    assert_true(count_matches(tap_text, worded("<<BECAME_LEADER>>")) >= 2);
     free(tap_text);
 }
 

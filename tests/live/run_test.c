@@ -177,7 +177,7 @@ static void log_contains_the_selected_topics(void **state)
     const char *words[] = { "run", plan, "--log", path, "--topics", "leader,fault", NULL };
     assert_int_equal(run(words), 0);
     char *log = file_read_text(path);
-    assert_contains(log, "leader of term ");
+    assert_contains(log, "<<BECAME_LEADER>>");
     assert_contains(log, "ringside kills ");
     assert_null(strstr(log, "candidate in term"));
     assert_null(strstr(log, "commits up to"));
@@ -211,7 +211,7 @@ static void trace_and_recording_of_a_failure_are_saved(void **state)
     free(trace);
     const char *lanes[] = { "play", recording, "--lanes", "-", NULL };
     assert_int_equal(run(lanes), 0);
-    assert_contains(out, "leader of term");
+    assert_contains(out, "<<BECAME_LEADER>>");
     assert_contains(out, "vote? term");
     assert_contains(out, "appends entry 2");
 }

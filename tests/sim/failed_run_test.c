@@ -5,6 +5,7 @@
 #include "tests/harness/cmocka.h"
 #include "tests/harness/sandbox.h"
 #include "tests/harness/terminal.h"
+#include "tests/harness/wording.h"
 
 /* The web page of this run also has eight steps. */
 static void summary_is_not_counted_as_a_step(void **state)
@@ -31,7 +32,7 @@ static void steps_have_a_title_and_plain_words(void **state)
         assert_contains(frame, " Step 1 of 6 ");
     }
     const char *page = RUN("play", path, "--html", "-").out;
-    assert_contains(page, " wins term 2. Peer 1 has not heard");
+    assert_contains(page, " <<BECAME_LEADER story term=2>>. Peer 1 has not heard");
     assert_contains(page, "sends entry 2 (a noop) from term 2. Same index, different term: ");
     assert_contains(page, ". A noop is the empty entry");
     RUN("sim", "--bug", "commit-by-counting", "--record", path,
@@ -85,7 +86,7 @@ static void n_opens_the_harm_and_goes_back(void **state)
     press_until(&terminal, "\033[C\f", "press n.");
     press_until(&terminal, "n\f", "What happens next: the harm");
     press_until(&terminal, "\f", "Step 1 of 4");
-    press_until(&terminal, "\f", "Peer 2 wins term 5.");
+    press_until(&terminal, "\f", worded("Peer 2 <<BECAME_LEADER story term=5>>."));
     press_until(&terminal, "y\f", "arrived");
     press_until(&terminal, "n\f", "Step 8 of 9");
     press_until(&terminal, "n\033[Hq", "a-harm.rec --at 0");

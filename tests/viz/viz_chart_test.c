@@ -12,6 +12,7 @@
 #include "tests/harness/files.h"
 #include "tests/harness/run_text.h"
 #include "tests/harness/sandbox.h"
+#include "tests/harness/wording.h"
 #include "viz/export/film.h"
 #include "viz/paint/paint.h"
 
@@ -98,7 +99,7 @@ static void text_chart_contains_every_event(void **state)
     assert_int_equal(count_matches(text, ": lost\n"), events_of(TRACE_LOST_LOSS, TRACE_LOST_LOSS));
     assert_int_equal(count_matches(text, ": the link is cut\n"),
                      events_of(TRACE_LOST_CUT, TRACE_LOST_CUT));
-    assert_int_equal(count_matches(text, " of 5 votes suffice"),
+    assert_int_equal(count_matches(text, worded("<<BECAME_LEADER>>")),
                      events_of(TRACE_BECAME_LEADER, TRACE_BECAME_LEADER));
     assert_true(count_matches(text, ", again") > 0);
     assert_true(count_matches(text, "action: kill") == 1);

@@ -6,6 +6,7 @@
 #include "tests/harness/group.h"
 #include "tests/harness/scenes.h"
 
+#include "tests/harness/wording.h"
 #include "viz/model/entries.h"
 #include "viz/paint/sentence.h"
 
@@ -54,7 +55,7 @@ static char *pane_text(const struct model *model, const struct view *view)
 static void assert_pane(const struct model *model, const struct view *view, const char *shown)
 {
     char *text = pane_text(model, view);
-    if (strstr(text, shown) == NULL) fail_msg("no '%s' in\n%s", shown, text);
+    if (strstr(text, worded(shown)) == NULL) fail_msg("no '%s' in\n%s", shown, text);
     free(text);
 }
 
@@ -67,7 +68,7 @@ static void side_pane_shows_episodes_without_details(void **state)
     assert_pane(model, view,
                 "  1.000  action: kill 1: 4 of 5 left\n"
                 "  1.201  peers 3,5 vote for 2 in term 2\n"
-                "  1.210  peer 2 becomes leader of term 2\n"
+                "  1.210  peer 2 <<BECAME_LEADER term=2>>\n"
                 "\n"
                 "  9.000  action: restart 1\n"
                 "\n\n");
@@ -130,7 +131,7 @@ static void side_pane_leaves_out_the_rejections_of_a_split_vote(void **state)
 
 static void only_the_key_word_has_a_color(void **state)
 {
-    static const char line[] = "         peer 2 becomes leader of term 2";
+    const char *line = worded("         peer 2 <<BECAME_LEADER term=2>>");
     UNUSED(state);
     struct model *model = scene_story();
     struct view *view = new_view(model, true);

@@ -5,6 +5,7 @@
 #include "tests/harness/frames.h"
 #include "tests/harness/group.h"
 #include "tests/harness/stories.h"
+#include "tests/harness/wording.h"
 #include "viz/model/replay.h"
 
 #define EVENTS "\xf2z/"
@@ -16,10 +17,11 @@ static const struct filter_row {
     const char *name, *keys, *shown, *hidden;
 } filter_rows[] = {
     { "a peer is found in a list of peers", EVENTS "peer 3\n", "peers 2-5 vote for 1", "kill 5" },
-    { "a fault involves its target", EVENTS "Peer 5\n", "kill 5", "becomes leader" },
+    { "a fault involves its target", EVENTS "Peer 5\n", "kill 5", "<<BECAME_LEADER>>" },
     { "a text narrows a peer's events", EVENTS "peer 3 FOLLOW\n", "follow 1", "vote for 1" },
     { "a peer's events include link faults", EVENTS "peer 4\n", "cut 1 > 4", "kill 5" },
-    { "a link selects what its receiver does", EVENTS "1 > 4\n", "vote for 1", "becomes leader" },
+    { "a link selects what its receiver does", EVENTS "1 > 4\n", "vote for 1",
+      "<<BECAME_LEADER>>" },
     { "a text needs no peer", EVENTS "kill\n", "kill 5", "cut 1 > 4" },
     { "an invalid peer matches no row", EVENTS "peer 65 vote\n", "no event matches", "vote for" },
     { "a peer's lanes omit other links", LANES "peer 2\n", "2 > 1 ack", "3 > 1" },
@@ -38,7 +40,7 @@ static void filter_selects_rows(void **state)
     char *frame = frame_text(replay.model, replay.view, 140, 60);
     for (int i = 0; i < BOTTOM_ROWS; i++) *strrchr(frame, '\n') = '\0';
     assert_phrases(frame, (const char *[]){ row->shown, NULL });
-    if (strstr(frame, row->hidden) != NULL) fail_msg("'%s' is in:\n%s", row->hidden, frame);
+    if (strstr(frame, worded(row->hidden)) != NULL) fail_msg("'%s' is in:\n%s", row->hidden, frame);
     free(frame);
     replay_close(&replay);
 }

@@ -8,6 +8,7 @@
 #include "tests/harness/sample_recording.h"
 #include "tests/harness/scenes.h"
 
+#include "tests/harness/wording.h"
 #include "viz/model/entries.h"
 
 static struct model *scene_with(uint64_t entries, double commits_per_s)
@@ -180,13 +181,13 @@ static const struct home_row {
       120,
       40,
       "2\xf6",
-      { "-++ peer ", "nextIndex  matchIndex", "becomes leader of term 4", "!timeout or votes" } },
+      { "-++ peer ", "nextIndex  matchIndex", "<<BECAME_LEADER term=4>>", "!timeout or votes" } },
     { "the peer's page omits other peers' events",
       scene_steady,
       120,
       40,
       "1\xf6",
-      { "votedFor     2", "unread bytes", "last report", "!becomes leader" } },
+      { "votedFor     2", "unread bytes", "last report", "!<<BECAME_LEADER>>" } },
     { "wide tabs get a strip of peers",
       scene_steady,
       120,
@@ -312,7 +313,7 @@ static void frame_has_its_parts(void **state)
     type_keys(view, model, row->keys);
     char *frame = frame_text(model, view, row->columns, row->rows);
     for (size_t i = 0; i < COUNT(row->parts) && row->parts[i] != NULL; i++) {
-        if (row->parts[i][0] == '!') assert_null(strstr(frame, row->parts[i] + 1));
+        if (row->parts[i][0] == '!') assert_null(strstr(frame, worded(row->parts[i] + 1)));
         else assert_contains(frame, row->parts[i]);
     }
     free(frame);

@@ -10,6 +10,7 @@
 #include "tests/harness/sample_recording.h"
 #include "tests/harness/sandbox.h"
 #include "tests/harness/skip.h"
+#include "tests/harness/wording.h"
 #include "viz/export/web_page.h"
 
 static struct browser *browser;
@@ -191,7 +192,7 @@ static void controls_work(const struct browser_screen *look)
     assert_value("playing", "0");
     assert_value("Math.abs(timeShare(current) - 0.5) < 0.05", "true");
     browser_click(browser, "#chapters li:nth-child(2) button");
-    assert_value("frames[current].caption.includes('becomes leader')", "true");
+    assert_value(worded("frames[current].caption.includes('<<BECAME_LEADER>>')"), "true");
     assert_value("document.documentElement.scrollWidth <= innerWidth", "true");
     /* A click on the diagram goes to the row in its middle, which is a later one. */
     int64_t before = number("current");
