@@ -89,7 +89,9 @@ void machine_check_match(struct machine *machine)
         /* a match index starts again if its peer is removed and added */
         if (!peer_in(machine->match_members, id)) machine->match_seen[id] = 0;
         if (match == machine->match_seen[id] || id == machine->id) continue;
-        oracle_check_match(&machine->world->oracle, raft, id, machine->match_seen[id]);
+
+        struct peer_status status = machine_status(machine);
+        oracle_check_match(&machine->world->oracle, &status, id, match, machine->match_seen[id]);
         machine->match_seen[id] = match;
     }
     machine->match_members = configuration_members(&raft->configuration);

@@ -574,21 +574,20 @@ void oracle_check_state(struct oracle *oracle, const struct peer_status *peer)
                       .other_hash = oracle->commits[index].state_hash);
 }
 
-void oracle_check_match(struct oracle *oracle, const struct raft *leader, uint32_t id,
-                        uint64_t before)
+void oracle_check_match(struct oracle *oracle, const struct peer_status *leader, uint32_t id,
+                        uint64_t match, uint64_t before)
 {
-    uint64_t match = leader->followers[id].match_index, term = log_term(&leader->log, match);
+    uint64_t term = log_term(&leader->log, match);
     const struct disk_contents *disk = &oracle->disks[id];
     /* the leader no longer has this entry, so its term is unknown */
     if (match + 1 < leader->log.first_index) return;
     if (match < before)
-        ORACLE_REPORT(oracle, MATCH_DECREASED, .peer = leader->config.self,
-                      .term = leader->current_term, .other = id, .index = before,
-                      .other_index = match);
+        ORACLE_REPORT(oracle, MATCH_DECREASED, .peer = leader->self, .term = leader->term,
+                      .other = id, .index = before, .other_index = match);
     /* a newer leader may have replaced the follower's entry */
-    if (disk->term > leader->current_term) return;
+    if (disk->term > leader->term) return;
     if (stored_term(disk, match) != term)
-        ORACLE_REPORT(oracle, MATCH_WRONG, .peer = leader->config.self, .other = id, .index = match,
+        ORACLE_REPORT(oracle, MATCH_WRONG, .peer = leader->self, .other = id, .index = match,
                       .term = term, .entry = name_index(disk, match));
 }
 

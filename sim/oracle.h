@@ -108,8 +108,8 @@ void oracle_check_read(struct oracle *oracle, uint32_t id, uint64_t applied, uin
 /* Check the applied state of a peer. */
 void oracle_check_state(struct oracle *oracle, const struct peer_status *peer);
 /* Check a leader's match index for peer `id`. `before` is the previous value. */
-void oracle_check_match(struct oracle *oracle, const struct raft *leader, uint32_t id,
-                        uint64_t before);
+void oracle_check_match(struct oracle *oracle, const struct peer_status *leader, uint32_t id,
+                        uint64_t match, uint64_t before);
 /* Check that a command that was reported as successful is committed. */
 void oracle_check_success(struct oracle *oracle, uint64_t session, uint64_t sequence);
 /* Check that a command that was reported as failed is not committed, now or later. */
