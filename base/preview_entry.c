@@ -7,8 +7,7 @@
 #include <stdio.h>
 #include <string.h>
 
-/* A node does not say who has sent a command, so go by the keys and values of fault/load_mix.h. */
-static bool looks_like_load(const char *key)
+bool preview_looks_like_load(const char *key)
 {
     int length = 0;
     sscanf(key, "k%*[0-9]%n", &length);
@@ -28,7 +27,7 @@ static void read_reported(struct preview_entry *entry)
         sscanf(text, "%*s %n%*s %n", &key_at, &value_at);
         entry->kind = PREVIEW_OPERATION;
         entry->op = (uint8_t)op;
-        entry->is_load = looks_like_load(text + key_at);
+        entry->is_load = preview_looks_like_load(text + key_at);
         entry->key_at = (uint8_t)key_at;
         entry->value_at = (uint8_t)value_at;
     }
@@ -81,7 +80,7 @@ int preview_spell(const struct preview_entry *entry, bool has_key, char *text, s
         return (int)strlen(text);
     }
 
-    int from = 0, end = preview_shown_length(entry->text);
+    int from = 0, end = preview_length(entry);
 
     if (preview_is(entry, OPERATION_PUT) && entry->value_at != 0) {
         from = entry->value_at;
@@ -103,4 +102,9 @@ int preview_shown_length(const char *text)
     /* the load pads its values with ~, and a long text ends with dots */
     bool ends_here = is_load && value[end + (int)strspn(value + end, "~.")] == '\0';
     return ends_here ? (int)(value - text) + end - 1 : (int)strlen(text);
+}
+
+int preview_length(const struct preview_entry *entry)
+{
+    return entry->is_load ? preview_shown_length(entry->text) : (int)strlen(entry->text);
 }

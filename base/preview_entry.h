@@ -38,5 +38,10 @@ int preview_spell(const struct preview_entry *entry, bool has_key, char *text, s
 /* Return the length of a text that ends with a stored value, as screens show it. A value of the
  * load loses its padding and its final semicolon, which only separates appended values. */
 int preview_shown_length(const char *text);
+/* Do the same for an entry. A user's value is shown in full, whatever it looks like. */
+int preview_length(const struct preview_entry *entry);
+/* Return true if a key, which its value may follow, looks like the load's (fault/load_mix.h). This
+ * is for stored items and users' nodes, which do not say who has written them. */
+bool preview_looks_like_load(const char *key);
 
 #endif

@@ -4,6 +4,7 @@
 #include "base/embed.h"
 #include "ctl/subcommands.h"
 
+#include "base/text.h"
 #include <stdio.h>
 #include <string.h>
 
@@ -117,9 +118,17 @@ void lesson_set_text(struct lesson_page *page, const char *text)
     SET_TEXT(page->text, text);
 
     memset(page->choices, 0, sizeof(page->choices));
-    page->right_choice = page->selected_peer = 0;
+    page->right_choice = page->question_at = page->selected_peer = 0;
     page->headline[0] = page->solution[0] = '\0';
     page->web_text[0] = page->web_question[0] = page->web_answer[0] = '\0';
+}
+
+static void add_question(struct lesson_page *page, const char *question)
+{
+    struct out out = { page->text, sizeof(page->text), strlen(page->text) };
+    out_add(&out, " ");
+    page->question_at = strlen(page->text);
+    out_add(&out, "%s", question);
 }
 
 void lesson_apply_directions(struct lesson_page *page, const struct plan *plan,
@@ -139,6 +148,7 @@ void lesson_apply_directions(struct lesson_page *page, const struct plan *plan,
             choices++;
             if (step->direction == WITH_RIGHT_CHOICE) page->right_choice = choices;
             break;
+        case WITH_QUESTION: add_question(page, step->value); break;
         case WITH_HEADLINE: SET_TEXT(page->headline, step->value); break;
         case WITH_ANSWER: SET_TEXT(page->solution, step->value); break;
         case WITH_WEB_TEXT: SET_TEXT(page->web_text, step->value); break;

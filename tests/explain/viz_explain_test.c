@@ -8,6 +8,7 @@
 #include "tests/harness/frames.h"
 #include "tests/harness/scenes.h"
 #include "tests/harness/stories.h"
+#include "tests/harness/wording.h"
 #include "viz/explain/election.h"
 #include "viz/explain/lost_entry.h"
 #include "viz/model/replay.h"
@@ -75,13 +76,13 @@ static void assert_explanation(const char *faults, const char *const *phrases)
 static void election_steps_give_reasons(void **state)
 {
     UNUSED(state);
-    assert_explanation(
-        "at 1s kill 1\nwait 1s\n",
-        (const char *[]){
-            "How peer ", " won term 2\nLeader 1 is dead", "times out", "not voted for another peer",
-            "The votes are on their way.",
-            "wins term 2 once it has 3 of 5 votes, a majority. It won because it timed out first. ",
-            NULL });
+    assert_explanation("at 1s kill 1\nwait 1s\n",
+                       (const char *[]){ "How peer ", " won term 2\nLeader 1 is dead", "times out",
+                                         "not voted for another peer",
+                                         "The votes are on their way.",
+                                         "<<BECAME_LEADER story term=2>> once it has 3 of 5 votes, "
+                                         "a majority. It won because it timed out first. ",
+                                         NULL });
     assert_explanation(
         "at 1s timeout all\nwait 1s\n",
         (const char *[]){
@@ -90,7 +91,7 @@ static void election_steps_give_reasons(void **state)
             "Leader 1 is now stale", "Peer 1 steps down", ": a leader that sees a higher term (2)",
             "The vote is split: a peer has one vote per term",
             "Peers 1 and 3 voted for 3; peers 2, 4 and 5 for themselves. The new timers",
-            "wins term 3", "timed out first this time", NULL });
+            "<<BECAME_LEADER story term=3>>", "timed out first this time", NULL });
     assert_explanation(
         "at 1s kill 1\ntimeout all\nwait 50ms\ntimeout all\nwait 50ms\n",
         (const char *[]){ "Why the vote in term 3 split\n", "The vote is split", NULL });
@@ -116,16 +117,18 @@ static void election_steps_give_reasons(void **state)
                           "All links work now. Peer 5's failed elections have raised its term",
                           "reaches leader 1. Peer 1 steps down",
                           "peer 5's higher term made leader 1 step down (no pre-vote).", NULL });
-    assert_explanation(
-        "at 1s isolate 5\nkill 1\nwait 2s\n",
-        (const char *[]){ "Leader 1 is dead", "wins term 2", "first on its side", NULL });
+    assert_explanation("at 1s isolate 5\nkill 1\nwait 2s\n",
+                       (const char *[]){ "Leader 1 is dead", "<<BECAME_LEADER story term=2>>",
+                                         "first on its side", NULL });
     assert_explanation(
         "at 1s delay 20ms on 2 > 3\nkill 1\ncut 2 > 4\ncut 2 > 5\ntimeout 2\ntimeout 3\n"
         "timeout 3\ndelay 30ms on 3 > 4\ndelay 30ms on 3 > 5\nwait 200ms\n",
-        (const char *[]){ "Peers 2 and 3 each have fewer than", "wins term 3", NULL });
+        (const char *[]){ "Peers 2 and 3 each have fewer than", "<<BECAME_LEADER story term=3>>",
+                          NULL });
     assert_explanation("at 1s isolate 5\nput a b\nkill 1\nheal\ntimeout 5\nwait 1s\n",
                        (const char *[]){ " 5: 5's log is behind",
-                                         "Peer 5 has fewer than the 3 votes needed", "wins term",
+                                         "Peer 5 has fewer than the 3 votes needed",
+                                         "<<BECAME_LEADER story>>",
                                          "Peer 5 also tried, but its log was behind.", NULL });
 }
 
@@ -231,7 +234,7 @@ static void old_election_is_named_and_starts_at_the_kill(void **state)
     assert_int_equal(replay.model->cluster.leaderless_ns, 0);
     assert_int_equal(steps->step[2].peers,
                      steps->step[1].peers); /* the candidate, not its voters */
-    assert_int_equal(strip_rows(replay.view, 80), 0);
+    assert_int_equal(strip_rows(replay.view, &(struct area){ .columns = 80 }), 0);
     replay_close(&replay);
 }
 
@@ -269,9 +272,10 @@ static void lost_write_is_explained(void **state)
     assert_explanation(
         "at 1s partition 1 2 | rest\nwait 1s\npropose 1\nwait 100ms\nheal\nwait 1s\n",
         (const char *[]){
-            "Why \"1\" was lost\nLeader 1 is cut off", "wins term 2. Peer 1 has not heard",
-            "Leader 1 appends entry 2", "cut off from the majority", "All links work now",
-            "steps down", "sends entry 2 (a noop) from term 2. ",
+            "Why \"1\" was lost\nLeader 1 is cut off",
+            "<<BECAME_LEADER story term=2>>. Peer 1 has not heard", "Leader 1 appends entry 2",
+            "cut off from the majority", "All links work now", "steps down",
+            "sends entry 2 (a noop) from term 2. ",
             "Same index, different term: peer 1 deletes entry 2", "Peer 2 also deletes entry 2",
             "now have leader", "only 2 of 5 peers and was never committed",
             "no client got \"ok\" for it. That makes the loss safe", NULL });
@@ -360,7 +364,7 @@ static void win_outranks_a_late_candidacy(void **state)
     for (size_t i = 0; i < COUNT(events); i++) feed_add(&model->feed, &events[i]);
     struct view *view = new_view(model, true);
     char *text = frame_text(model, view, 80, 24);
-    assert_non_null(strstr(text, "\n 01:40.000 peer 1 becomes leader of term 30"));
+    assert_non_null(strstr(text, worded("\n 01:40.000 peer 1 <<BECAME_LEADER term=30>>")));
     free(text);
     free(view);
     free(model);
@@ -389,7 +393,8 @@ static void latest_event_offers_the_explanation(void **state)
     model->cluster.time_ns = 4 * NS_PER_S;
     struct view *view = new_view(model, true);
     char *text = frame_text(model, view, 80, 24);
-    assert_non_null(strstr(text, "leader of term 14: 5's higher term deposed leader 1"));
+    assert_non_null(
+        strstr(text, worded("<<BECAME_LEADER term=14>>: 5's higher term deposed leader 1")));
     assert_non_null(strstr(text, " v explain why leader 1 stepped down"));
     free(text);
     model->cluster.time_ns = 20 * NS_PER_S;

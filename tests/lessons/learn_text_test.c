@@ -41,7 +41,7 @@ static bool check_page(const struct model *model, struct view *view)
     const struct lesson_page *page = &model->lesson;
     uint32_t marks = 0, choices = strip_choice_count(view);
     for (const char *c = page->text; *c != '\0'; c++) marks += *c == '`';
-    if (strip_rows(view, COLUMNS) > STRIP_ROWS || marks % 2 != 0)
+    if (strip_rows(view, &(struct area){ .columns = COLUMNS }) > STRIP_ROWS || marks % 2 != 0)
         fail_msg("too long, or a ` is missing: %s", page->text);
     char web[sizeof(page->text)];
     snprintf(web, sizeof(web), "%s%s%s", page->web_text, page->web_question, page->web_answer);
@@ -97,7 +97,8 @@ static uint32_t check_part(const struct lesson_part *part)
     if (model->lesson.web_text[0] != '\0' ||
         model->lesson.web_question[0] != '\0') { /* the page is an exercise */
         type_keys(view, model, "a");
-        if (!shows(model, view, "a exercise") || strip_rows(view, COLUMNS) > STRIP_ROWS)
+        if (!shows(model, view, "a exercise") ||
+            strip_rows(view, &(struct area){ .columns = COLUMNS }) > STRIP_ROWS)
             fail_msg("the answer is missing or too long: %s", part->file);
     }
     plan_free(&plan);
@@ -130,7 +131,8 @@ static void next_page_reveals_the_answer(void **state)
     for (size_t i = 0; i < COUNT(rows); i++) {
         struct model *model = scene_steady();
         struct view *view = new_view(model, false);
-        add_page(view, model, "with choice one\nwith right-choice two\nLook. How `many`?");
+        add_page(view, model,
+                 "with choice one\nwith right-choice two\nwith question \"How `many`?\"\nLook.");
         type_keys(view, model, rows[i].keys);
         assert_true(shows(model, view, rows[i].choices));
         strip_forward(view, model);

@@ -77,13 +77,13 @@ static void cells_keep_keys_and_the_word_term_if_they_fit(void **state)
 static void values_are_sorted_and_omit_those_of_the_load(void **state)
 {
     UNUSED(state);
-    static const char *const items[] = { "color=blue", "k3=c3-4;", "a=1" };
+    static const char *const items[] = { "color=blue", "k3=c3-4;", "a=1;" };
     struct model *model = scene_conflict();
     strcpy(model->texts->state[1].items[0].text, "color=old");
     for (size_t i = 0; i < COUNT(items); i++)
         strcpy(model->texts->state[2].items[i].text, items[i]);
     model->texts->state[2].keys = 18;
-    assert_true(shows(model, "values a=1  color=blue  and 16 more ", 120, 40));
+    assert_true(shows(model, "values a=1;  color=blue  and 16 more ", 120, 40));
     free(model->texts);
     free(model);
 }

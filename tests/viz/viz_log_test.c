@@ -481,7 +481,8 @@ static void entries_are_formatted(void **state)
     state_derive(&model->cluster);
     uint32_t count = entries_at(model, row->index, found);
     for (uint32_t i = 0; i < count; i++) {
-        fprintf(file, "%u %s", (unsigned)found[i].term, found[i].text ? found[i].text : "?");
+        fprintf(file, "%u %s", (unsigned)found[i].term,
+                found[i].command ? found[i].command->text : "?");
         write_set(file, found[i].logs);
         write_set(file, found[i].durable);
         write_set(file, found[i].committed);

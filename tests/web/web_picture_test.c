@@ -9,6 +9,7 @@
 #include "tests/harness/pages.h"
 #include "tests/harness/sandbox.h"
 #include "tests/harness/skip.h"
+#include "tests/harness/wording.h"
 
 /* The page opens at step 1. At the cause, peer 1 counts a vote that has just arrived. */
 static void explanation_draws_the_message_of_its_step(void **state)
@@ -78,17 +79,18 @@ static void page_describes_a_lost_write_and_a_split_vote(void **state)
                     "[0, 1].map(() => ['offer', 'numbers'].find(id => byId(id).offsetHeight > 0) + "
                     "(byId('offer').click() ?? byId('numbers').offsetHeight > 0)).join()",
                     "offertrue,numberstrue");
-    assert_page_has("story.html",
-                    "[...document.querySelectorAll('#chapters span')].slice(2)"
-                    ".map(row => row.innerText).join('\\n')",
-                    "partition 1 2 | 3 4 5\n"
-                    "write to peer 1: \"red\"\n"
-                    "peer 3 is candidate in term 2 (forced timeout)\n"
-                    "peer 3 becomes leader of term 2\n"
-                    "write to peer 3: put color blue\n"
-                    "heal\n"
-                    "lost write: \"red\"\n"
-                    "split vote in term 3: peers 1, 2, 4, 5 are candidates (forced timeout)");
+    assert_page_has(
+        "story.html",
+        "[...document.querySelectorAll('#chapters span')].slice(2)"
+        ".map(row => row.innerText).join('\\n')",
+        worded("partition 1 2 | 3 4 5\n"
+               "write to peer 1: \"red\"\n"
+               "peer 3 is candidate in term 2 (forced timeout)\n"
+               "peer 3 <<BECAME_LEADER term=2>>\n"
+               "write to peer 3: put color blue\n"
+               "heal\n"
+               "lost write: \"red\"\n"
+               "split vote in term 3: peers 1, 2, 4, 5 are candidates (forced timeout)"));
     assert_page_has("story.html",
                     "actions.explain() ?? explanationSteps()[0].innerText.includes('red') + "
                     "' ' + document.querySelector('.log').textContent",
@@ -109,7 +111,7 @@ static void page_explains_a_stall(void **state)
                     ".map(part => document.querySelector(part).textContent.trim()).join('|') + "
                     "'|' + document.querySelectorAll('.ring .cut').length",
                     "Peer 1 leads term 1. No commit for 2 s.|slow disk|"
-                    "Explain why peer 1 cannot commit entry 2|1");
+                    "Explain: Why peer 1 cannot commit entry 2|1");
     assert_page_has("stall.html", "document.title.split(': ')[1]",
                     "lost messages, a slow disk and a crash · Ringside");
 }
@@ -129,7 +131,7 @@ static void part_of_a_run_explains_its_own_stall(void **state)
                     "byId('offer').hidden + ' ' + byId('chapters').innerText.match(/slow-disk.*/g)",
                     "true slow-disk 1ms on 1 2");
     assert_page_has("part.html", "byId('offer').textContent",
-                    "Explain why peer 1 cannot commit entry 2");
+                    "Explain: Why peer 1 cannot commit entry 2");
 }
 
 /* Two steps of this explanation share a frame. */

@@ -69,7 +69,7 @@ static void put_lost(struct out *out, const struct loss *loss, const struct trac
 
         /* the final ; of a generated value would look like a separator */
         struct preview_entry shown = *command;
-        shown.text[preview_shown_length(shown.text)] = '\0';
+        shown.text[preview_length(&shown)] = '\0';
         if (named > 0) out_add(&list, ", ");
         explanation_command(&list, count > 1 ? &shown : command);
         explanation_mention(loss->steps, command);

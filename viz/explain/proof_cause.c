@@ -132,9 +132,9 @@ static const struct raft_rule *check_vote(const struct suspect *now)
         bool is_pre_candidate =
             suspect_find_last(now, TRACE_BECAME_PRE_CANDIDATE, vote->self, 0, &earlier) != 0 &&
             earlier.term == vote->term;
-        out_add(now->out,
-                "peer %u votes for peer %u in term %llu, but has already voted for peer %u",
-                vote->self, vote->other, U(vote->term), first);
+        out_add(now->out, "peer %u ", vote->self);
+        explanation_verb(now->out, vote, 0);
+        out_add(now->out, ", but has already voted for peer %u", first);
         return &raft_rules[is_pre_candidate ? MUST_KEEP_VOTE : MUST_ONE_VOTE];
     }
 

@@ -198,17 +198,27 @@ static const struct raft_rule *check_commit_learned(const struct suspect *now)
     return &raft_rules[MUST_COMMIT_VERIFIED];
 }
 
+/* Narrate the suspected deletion, but only for the entry that matters. */
+static void put_deletion(const struct suspect *now, uint64_t index)
+{
+    struct trace_event event = { .kind = TRACE_TRUNCATED,
+                                 .first_index = index,
+                                 .last_index = index };
+    out_add(now->out, "peer %u ", now->event->self);
+    explanation_verb(now->out, &event, 0);
+}
+
 static const struct raft_rule *check_deletion(const struct suspect *now)
 {
     const struct trace_event *event = now->event;
     uint64_t term = state_term_at(now->state, event->other, now->proof->index);
-    if (event->other == event->self)
-        out_add(now->out, "peer %u deletes entry %llu, although no leader has asked for that",
-                event->self, U(event->first_index));
-    else if (term != 0 && term == now->old_term)
-        out_add(now->out, "peer %u deletes entry %llu, although leader %u has the same entry",
-                event->self, U(now->proof->index), event->other);
-    else return NULL;
+    if (event->other == event->self) {
+        put_deletion(now, event->first_index);
+        out_add(now->out, ", although no leader has asked for that");
+    } else if (term != 0 && term == now->old_term) {
+        put_deletion(now, now->proof->index);
+        out_add(now->out, ", although leader %u has the same entry", event->other);
+    } else return NULL;
     return &raft_rules[MUST_DELETE_CONFLICTS];
 }
 

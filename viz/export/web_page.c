@@ -106,8 +106,8 @@ static void put_field(FILE *file, const char *text, size_t size)
     fputc('\t', file);
 }
 
-/* Add a lesson's number and title, a page's headline, its text, its web texts, the right choice and
- * the choices. */
+/* Add a lesson's number and title, a page's headline, its text, its web texts, the offset of its
+ * question, the right choice and the choices. */
 static void put_lesson(FILE *file, const struct lesson_page *page)
 {
     fprintf(file, "\t%llu\t", U(page->number));
@@ -117,7 +117,7 @@ static void put_lesson(FILE *file, const struct lesson_page *page)
     put_field(file, page->web_text, sizeof(page->web_text));
     put_field(file, page->web_question, sizeof(page->web_question));
     put_field(file, page->web_answer, sizeof(page->web_answer));
-    fprintf(file, "%llu\t", U(page->right_choice));
+    fprintf(file, "%llu\t%llu\t", U(page->question_at), U(page->right_choice));
     for (size_t i = 0; i < LESSON_CHOICES; i++)
         put_field(file, page->choices[i], sizeof(page->choices[i]));
 }

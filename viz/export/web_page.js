@@ -36,13 +36,14 @@ function readRecordings(text) {
     if (i % 2) return diagrams.push(part);
     for (const frame of part.split("\f")) {
       const [head, state, ...lines] = frame.split("\n");
-      const [time, at, mark, row, event, line, brief, caption, number, name, headline, text, webText, exercise, solution, right, ...choices] = head.split("\t");
+      const [time, at, mark, row, event, line, brief, caption, number, name, headline, text, webText, exercise, solution, questionAt, right, ...choices] = head.split("\t");
       const title = `Raft lesson ${number}: ${name}`;
       rows = lines.map((line, y) => line || rows[y]);
       /* outside of lessons, the reason for a failure has its own place on the page */
       lastCaption = text ? "" : mark === "x" && !lesson ? byId("verdict").textContent : caption || lastCaption;
       /* `asked` is the page whose question this page answers */
       if (text) lesson = { ...readPage(title, text, webText, exercise, solution), number, name, choices: choices.filter(Boolean), right: right - 1,
+        question: exercise || text.slice(+questionAt),
         asked: lesson?.right >= 0 && lesson.title === title ? lesson : null };
       frames.push({ time, at: begin + +at, mark, isEvent: caption !== "", row: +row, event: +event, caption: lastCaption, brief: brief || lastCaption,
         line: +line, lesson, headline, rows, state, part: diagrams.length });
@@ -155,15 +156,13 @@ function titleOf(lesson) {
   return [make("small", {}, number), " ", first.toUpperCase() + rest];
 }
 
-/* The question of a prediction is the last sentence of its page. */
-const questionOf = ({ exercise, text }) => exercise ?? text.split(/(?<=[.!]) (?=[A-Z])/).at(-1);
 /* Return the answer to a page's exercise or prediction, or undefined if the page has neither. */
 const answerOf = ({ solution, choices, right }) => solution ?? choices[right];
 
 /* Mark up the text of a page, and emphasize the question of a prediction. */
 function textOf(lesson) {
   if (lesson.choices.length === 0 || lesson.exercise) return markUp(lesson.text);
-  const question = questionOf(lesson);
+  const question = lesson.question;
   return [...markUp(lesson.text.slice(0, -question.length)), make("strong", {}, ...markUp(question))];
 }
 
@@ -174,7 +173,7 @@ function showPrediction({ choices, choice, asked }) {
     make("button", { "data-do": "choose", value: i, "aria-pressed": i === choice }, text)));
   byId("answer").hidden = byId("question").hidden = !asked;
   if (!asked) return;
-  byId("question").replaceChildren(...markUp(questionOf(asked)));
+  byId("question").replaceChildren(...markUp(asked.question));
   const [style, verdict] = asked.choice === undefined ? ["", ""] : asked.choice === asked.right ? ["right", "Right! "] : ["wrong", "Not quite. "];
   byId("answer").className = style;
   byId("answer").replaceChildren(make("b", {}, verdict), `Answer: ${answerOf(asked)}.`,
@@ -244,7 +243,7 @@ function addExplanation() {
   /* a run that did not fail only offers its explanation */
   byId("explanation").hidden = byId("numbers").hidden = isLoss;
   byId("offer").hidden = !isLoss;
-  byId("offer").textContent = byId("explanation").firstElementChild.textContent.replace(/^Why/, "Explain why");
+  byId("offer").textContent = `Explain: ${byId("explanation").firstElementChild.textContent}`;
   byId("plan").open = false;
   addCaptions();
   byId("keys").insertAdjacentHTML("beforeend", " &ensp;<kbd>↑</kbd> <kbd>↓</kbd> explain");
@@ -698,7 +697,7 @@ function drawAnswerKey() {
   const rows = marks("p").filter(i => answerOf(frames[i].lesson)).map(i => {
     const { lesson } = frames[i], number = lessonNumber(i);
     return make("div", { class: "answer" }, make("h2", {}, `Lesson ${number}, page ${pagesOf(number).indexOf(i) + 1}`),
-      make("b", {}, ...markUp(questionOf(lesson))), make("p", {}, "Answer: ", ...markUp(answerOf(lesson).replace(/\.?$/, "."))));
+      make("b", {}, ...markUp(lesson.question)), make("p", {}, "Answer: ", ...markUp(answerOf(lesson).replace(/\.?$/, "."))));
   });
   return rows.length > 0 ? [make("h1", {}, "Answer key"), ...rows] : [];
 }

@@ -36,11 +36,12 @@ static void add_peer(const struct model *model, uint32_t id, uint64_t index,
     uint64_t term = 0;
     enum entry_state state = state_entry(&model->cluster, id, index, &term);
     if (state != ENTRY_PRESENT && state != ENTRY_UNKNOWN) return;
-    const char *text = entries_text(model->texts, id, index, term);
+    const struct preview_entry *command = entries_find(model->texts, id, index, term);
     uint32_t i = 0;
-    while (i < *count && (found[i].term != term || found[i].text != text)) i++;
+    while (i < *count && (found[i].term != term || found[i].command != command)) i++;
     if (i == ENTRIES_AT_MAX) return;
-    if (i == *count) found[(*count)++] = (struct entry_copies){ index, term, text, 0, 0, 0, 0, 0 };
+    if (i == *count)
+        found[(*count)++] = (struct entry_copies){ index, term, command, 0, 0, 0, 0, 0 };
     found[i].logs |= peer_bit(id);
     if (index <= page->durable_index) found[i].durable |= peer_bit(id);
     if (index <= page->commit_index) found[i].committed |= peer_bit(id);
@@ -59,9 +60,11 @@ static void add_deleted(const struct model *model, uint64_t index,
         while (i < *count && (found[i].deleted == 0 || found[i].term != event->entry_term)) i++;
         if (i == ENTRIES_AT_MAX) return;
         if (i == *count) {
-            const char *text = entries_text(model->texts, event->self, index, event->entry_term);
-            found[(*count)++] =
-                (struct entry_copies){ .index = index, .term = event->entry_term, .text = text };
+            const struct preview_entry *command =
+                entries_find(model->texts, event->self, index, event->entry_term);
+            found[(*count)++] = (struct entry_copies){ .index = index,
+                                                       .term = event->entry_term,
+                                                       .command = command };
         }
         found[i].deleted |= model->feed.lines[line].peers;
     }
@@ -161,7 +164,9 @@ uint32_t entries_sorted_items(const struct entry_texts *texts, uint32_t id,
     uint32_t count = 0;
     for (uint32_t i = 0; i < PREVIEW_ITEMS; i++)
         if (texts->state[id].items[i].text[0] != '\0') items[count++] = texts->state[id].items[i];
-    for (uint32_t i = 0; i < count; i++) items[i].text[preview_shown_length(items[i].text)] = '\0';
+    for (uint32_t i = 0; i < count; i++)
+        if (preview_looks_like_load(items[i].text))
+            items[i].text[preview_shown_length(items[i].text)] = '\0';
     qsort(items, count, sizeof(items[0]), compare_items);
     return count;
 }

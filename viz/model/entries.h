@@ -29,8 +29,8 @@ bool entries_have_state(const struct model *model, uint32_t peer);
 
 /* An entry and the peers that have it. If logs diverge, an index has several such entries. */
 struct entry_copies {
-    uint64_t index, term;   /* `term` is 0 if the entry is so old that its term is unknown */
-    const char *text;       /* the command, or NULL if it is unknown */
+    uint64_t index, term; /* `term` is 0 if the entry is so old that its term is unknown */
+    const struct preview_entry *command; /* NULL if it is unknown */
     peer_set logs, durable; /* peers that have the entry, and peers that have it on disk */
     /* peers that know that the entry is committed, and peers that applied it */
     peer_set committed, applied;

@@ -123,22 +123,24 @@ enum ink diagram_label_ink(const struct diagram *diagram, enum ink ink)
     }
 }
 
-void diagram_paint_label(const struct diagram *diagram, struct point at, enum ink ink, char *text,
-                         uint32_t from, uint32_t to)
+void diagram_paint_label(const struct diagram *diagram, struct point at, enum ink ink,
+                         const struct spans *label, bool marks_omission, struct hit link)
 {
     struct point p;
-    bool is_cut = false;
-    /* leave a free cell on each side of the label */
-    while (!place_label(diagram, at, (int)strlen(text) + 2, &p)) {
-        char *space = strrchr(text, ' ');
-        if (space == NULL) return;
-        *space = '\0';
-        is_cut = true;
+    detail_set kept = SPAN_ALL;
+    int full = spans_width(label, kept), width = full;
+    while (!place_label(diagram, at, width + 2, &p)) { /* a free cell on each side */
+        kept = spans_fit(label, width - 1);
+        if (spans_width(label, kept) >= width) return;
+        width = spans_width(label, kept);
     }
+
+    char text[SPANS_BYTES];
+    spans_text(label, kept, text, sizeof(text));
     int end = put_text(diagram->area, p.y, p.x, diagram_label_ink(diagram, ink), " %s ", text);
-    /* "+2" is complete without the word "entries" */
-    if (is_cut && text[0] != '+') put_glyph(diagram->area, p.y, end - 1, ink, GLYPH_MORE_RIGHT);
-    put_hit(diagram->area, p.y, p.x, 1, end - p.x, (struct hit){ HIT_LINK, from, to });
+    if (marks_omission && width < full)
+        put_glyph(diagram->area, p.y, end - 1, ink, GLYPH_MORE_RIGHT);
+    put_hit(diagram->area, p.y, p.x, 1, end - p.x, link);
 }
 
 void diagram_find_room(const struct diagram *diagram, const char *text, struct point *at)

@@ -55,10 +55,10 @@ bool diagram_reserve(const struct diagram *diagram, struct point p, int width);
 void diagram_count_wire(const struct diagram *diagram, const struct route *wire);
 /* Return the colors of a label. In big type, `ink` becomes the background. */
 enum ink diagram_label_ink(const struct diagram *diagram, enum ink ink);
-/* Draw `text` next to a cell of the link `from` > `to`. If there is not enough room, omit the last
- * words, or the whole label. */
-void diagram_paint_label(const struct diagram *diagram, struct point at, enum ink ink, char *text,
-                         uint32_t from, uint32_t to);
+/* Draw a label next to a cell of a link. If there is not enough room, omit its details, or the
+ * whole label. */
+void diagram_paint_label(const struct diagram *diagram, struct point at, enum ink ink,
+                         const struct spans *label, bool marks_omission, struct hit link);
 /* Return true if there is room for the label `text` next to a cell, clear of all wires. */
 bool diagram_has_clear_place(const struct diagram *diagram, struct point at, const char *text);
 /* Find a cell of `wire` that has room for the label `text` next to it, clear of all wires. Return

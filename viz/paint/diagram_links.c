@@ -16,10 +16,8 @@ const struct link_rule *diagram_rule(const struct diagram *diagram, uint32_t fro
 
 static bool have_same_faults(const struct link_rule *a, const struct link_rule *b)
 {
-    char text_a[128] = "", text_b[128] = "";
-    if (link_rule_is_faultless(a)) return link_rule_is_faultless(b);
     if (a->cut || b->cut) return a->cut == b->cut;
-    return strcmp(text_rule(a, text_a, sizeof(text_a)), text_rule(b, text_b, sizeof(text_b))) == 0;
+    return memcmp(a, b, sizeof(*a)) == 0;
 }
 
 /* Return the number of links that are not cut and have the faults of `rule`. If `rule` is NULL,
@@ -423,7 +421,6 @@ static void paint_link_fault(const struct diagram *diagram, uint32_t from, uint3
     if (rule->cut && !is_both) step = find_cut_step(diagram, wire, step);
     struct point p = route_cell(wire, step);
     enum ink ink = rule->cut ? INK_BAD : INK_FAULT;
-    char faults[128] = "", text[sizeof(faults) + LABEL_MAX];
     if (!is_label) put_hit(diagram->area, p.y, p.x - 1, 1, 3, (struct hit){ HIT_LINK, from, to });
     if (!diagram_is_marked(diagram, from, to)) return;
     if (is_both && from > to && diagram_is_marked(diagram, to, from)) return;
@@ -435,13 +432,17 @@ static void paint_link_fault(const struct diagram *diagram, uint32_t from, uint3
             return;
         struct link_rule own =
             diagram->all_share_rule ? shared_faults_remove(*rule, diagram->common_rule) : *rule;
-        text_rule(&own, faults, sizeof(faults));
-        if (faults[0] == '\0') snprintf(faults, sizeof(faults), "faultless");
-        if (is_both) snprintf(text, sizeof(text), "%s", faults);
-        else snprintf(text, sizeof(text), "%u>%u %s", from, to, faults);
+        struct spans label = { 0 };
+        if (!is_both) spans_add(&label, SPAN_ALWAYS, "%u>%u ", from, to);
+        uint32_t before = label.count;
+        spans_add_rule(&label, &own);
+        if (label.count == before) spans_add(&label, SPAN_ALWAYS, "faultless");
+
+        char text[SPANS_BYTES];
+        spans_text(&label, SPAN_ALL, text, sizeof(text));
         p = diagram_clear_cell(diagram, wire, step, text);
         if (!is_both) diagram_find_room(diagram, text, &p); /* the label names its link */
-        diagram_paint_label(diagram, p, ink, text, from, to);
+        diagram_paint_label(diagram, p, ink, &label, true, (struct hit){ HIT_LINK, from, to });
     }
 }
 

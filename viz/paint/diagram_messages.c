@@ -192,6 +192,7 @@ void diagram_paint_arrowheads(struct diagram *diagram, bool still)
 }
 
 struct message_label {
+    char brief[LABEL_MAX]; /* replaces `text` if that does not fit; may be empty */
     const struct drawn_message *message;
     char text[LABEL_MAX];
     bool is_drawn;
@@ -228,6 +229,7 @@ static struct message_label label_of(const struct diagram *diagram,
 
     const struct message_event *sent = &message->transit->sent;
     bool has_count = sent->kind == MESSAGE_APPEND_REQUEST && sent->count > 0 && !several;
+    if (has_count) snprintf(label.brief, sizeof(label.brief), "+%u", sent->count);
     if (is_crowded && has_count) snprintf(label.text, sizeof(label.text), "+%u", sent->count);
 
     uint32_t backlog = count_backlog(diagram, message->transit);
@@ -243,8 +245,12 @@ static void paint_message_label(const struct diagram *diagram, struct message_la
     int step = moves ? diagram_own_step_at(diagram, &message->wire, LABEL_PROGRESS) : message->step;
     struct point at = moves ? diagram_clear_cell(diagram, &message->wire, step, label->text)
                             : route_cell(&message->wire, step);
-    diagram_paint_label(diagram, at, message_ink(diagram, message), label->text, transit->sent.from,
-                        transit->sent.to);
+
+    struct spans spans = { 0 };
+    spans_either(&spans, SPAN_LONG, label->text,
+                 label->brief[0] != '\0' ? label->brief : label->text);
+    diagram_paint_label(diagram, at, message_ink(diagram, message), &spans, false,
+                        (struct hit){ HIT_LINK, transit->sent.from, transit->sent.to });
     label->is_drawn = true;
 }
 

@@ -86,22 +86,20 @@ static void paint_command(const struct area *area, int y, int x, const struct en
 {
     struct area cell = *area;
     cell.columns = x;
-    if (copies->text != NULL)
-        put_text(&cell, y, COMMAND, INK_PLAIN, "%.*s", preview_shown_length(copies->text),
-                 copies->text);
+    const struct preview_entry *entry = copies->command;
+    int length = entry != NULL ? preview_length(entry) : 0;
+
+    if (entry != NULL) put_text(&cell, y, COMMAND, INK_PLAIN, "%.*s", length, entry->text);
     else
         put_text(&cell, y, COMMAND, INK_QUIET,
                  view->replay                            ? "not recorded"
                  : copies->index > entries_newest(model) ? "not known yet"
                                                          : "no longer known");
-    if (copies->text != NULL &&
-        preview_is_noop(entries_find(model->texts, PEER_NONE, copies->index, copies->term))) {
-        int end = COMMAND + (int)strlen(copies->text) + 1;
-        if (put_if_fits(&cell, y, end, INK_QUIET, "(new leader)") == end)
-            put_if_fits(&cell, y, end, INK_QUIET, "(election)");
+    if (preview_is_noop(entry)) {
+        int end = COMMAND + length + 1;
+        put_either(&cell, y, end, INK_QUIET, "(new leader)", "(election)");
     }
-    if (copies->text != NULL && COMMAND + preview_shown_length(copies->text) > x)
-        put_glyph(&cell, y, x - 1, INK_QUIET, GLYPH_MORE_RIGHT);
+    if (COMMAND + length > x) put_glyph(&cell, y, x - 1, INK_QUIET, GLYPH_MORE_RIGHT);
 }
 
 static void paint_entry_copies(const struct area *area, int y, const struct entry_copies *copies,

@@ -68,10 +68,12 @@ static void paint_cuts(const struct area *area, int y, const struct cluster_stat
         count += peer_count(receivers);
     }
     put_text(area, y, TITLE, INK_PLAIN, "cut links");
+
+    char brief[48];
+    snprintf(brief, sizeof(brief), "%u one-way links; F4 shows them", count);
+    bool is_complete = out.length + 1 < sizeof(text);
     if (count == 0) put_text(area, y, VALUE, INK_QUIET, "none");
-    else if (out.length + 1 >= sizeof(text) ||
-             put_if_fits(area, y, VALUE, INK_DEAD, "%s", text) == VALUE)
-        put_text(area, y, VALUE, INK_DEAD, "%u one-way links; F4 shows them", count);
+    else put_either(area, y, VALUE, INK_DEAD, is_complete ? text : brief, brief);
 }
 
 static void paint_failed_disks(const struct area *area, int y, const struct cluster_state *cluster)

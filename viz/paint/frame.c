@@ -193,29 +193,24 @@ static void paint_parts(WINDOW *window, const struct model *model, const struct 
     all.options = layout_options(view);
     struct layout layout = layout_compute(&all, model, view);
     int legend_x = 0;
-    if (view->help && view->help_top > 0) {
-        struct area page = area_part(&all, 1, 0, all.rows - 2, all.columns);
+    bool has_manual = layout.manual.rows > 0;
+    if (has_manual) {
         paint_header(&layout.part[AREA_HEADER], model, view);
-        paint_help(&page, view);
-    } else if (strip_is_preparing(view) && !view->help)
+        paint_help(&layout.manual, view);
+    } else if (strip_is_preparing(view) && !all.options.has_callouts)
         paint_strip(&layout.part[AREA_LESSON], view);
     else legend_x = paint_areas(&layout, model, view);
 
     paint_keys(&layout, legend_x, model, view);
     paint_prompt(&layout, model, view);
-    if (view->help && view->help_top == 0) paint_help_overview(&layout, model, view);
+    if (all.options.has_callouts && !has_manual) paint_help_overview(&layout, model, view);
 }
 
 void paint_frame(WINDOW *window, const struct model *model, const struct view *view,
                  struct hits *hits)
 {
     struct model *before = highlight_undo_deletions(view, model);
-    if (before != NULL) model = before;
-    if (view->help) {
-        /* the help annotates the normal layout; zoom and big type return when it closes */
-        struct view normal = *view;
-        normal.zoom = normal.big_type = false;
-        paint_parts(window, model, &normal, hits);
-    } else paint_parts(window, model, view, hits);
+    struct view copy;
+    paint_parts(window, before != NULL ? before : model, layout_view(view, &copy), hits);
     free(before);
 }

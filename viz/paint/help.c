@@ -2,7 +2,6 @@
 #include "viz/view/key_table.h"
 
 #include "viz/paint/panes.h"
-#include "viz/view/lesson_strip.h"
 
 #include "fault/command.h"
 
@@ -193,8 +192,8 @@ void paint_help_overview(const struct layout *layout, const struct model *model,
     put_fill(&rule, 0, 0, rule.columns, INK_FAINT, glyph_char(area.theme, GLYPH_RULE));
     int count = MIN_OF(TIPS, area.rows - y - roomy - 2); /* the last two rows matter more */
     put_title(&rule, 1, count == TIPS ? "Five things to try" : "Things to try",
-              strip_is_active(view) ? "Left and Right turn pages; :page N and :lesson N jump"
-                                    : "for more, run \"ringside learn\" or \"ringside bugs\"");
+              area.options.turns_pages ? "Left and Right turn pages; :page N and :lesson N jump"
+                                       : "for more, run \"ringside learn\" or \"ringside bugs\"");
     for (int i = 0; i < count; i++, y++) {
         put_text(&area, y, KEY, INK_KEY, "%s", tips[view->replay][i].key);
         explain(&area, y, KEY + 6, tips[view->replay][i].text);

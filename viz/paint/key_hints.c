@@ -152,7 +152,7 @@ static const char *label_of(const struct key_bar *bar, enum view_key key, char t
     enum pane pane = bar->view->pane;
     if (key == VIEW_MANUAL && bar->model->cluster.page.holding) return "resume";
     if (key == VIEW_MANUAL && pane != PANE_PENDING && columns < WIDE_COLUMNS) return "step";
-    bool is_home = pane == PANE_CLUSTER && !strip_is_active(bar->view);
+    bool is_home = pane == PANE_CLUSTER && !bar->area->options.turns_pages;
     if (key == VIEW_PROMPT && is_home && columns < TIGHT_COLUMNS) return "cmd";
     if (key != VIEW_FILTER || pane != PANE_LANES || bar->view->link_to == 0)
         return key_rows[key].word;
@@ -240,7 +240,7 @@ static void add_common_keys(struct key_bar *bar, bool has_room)
         !state_is_faultless(cluster) && bar->view->marked == 0 && !lesson_owns_faults(bar->view);
     add_keys(bar, needs_heal && !has_room && !bar->is_listed['H'] ? "H" : "P");
     end_slot(bar, x, "P partition");
-    if (has_room && strip_is_active(bar->view)) add_keys(bar, "H");
+    if (has_room && bar->area->options.turns_pages) add_keys(bar, "H");
     else if (has_room)
         add_hint(bar, "H", verb_rows[VERB_HEAL].word, (struct hit){ HIT_KEY, 'H', 0 });
     add_keys(bar, "v:");
@@ -259,7 +259,7 @@ static void add_right_keys(struct key_bar *bar, bool has_speed)
     if (has_speed) add_pair(bar, VIEW_SLOWER, VIEW_FASTER, "speed");
 
     bar->row.item = previous;
-    if (!bar->view->big_type) add_view_key(bar, VIEW_BIG_TYPE, "big");
+    if (!bar->area->options.is_distant) add_view_key(bar, VIEW_BIG_TYPE, "big");
 }
 
 /* ---- rows ---- */
@@ -275,7 +275,7 @@ static void paint_selection_keys(struct area edge, int x, const struct model *mo
     add_hint(&bar, digits, "select", key_hit(VIEW_DIGITS));
     add_view_key(&bar, VIEW_LEADER, "leader");
     /* Ringside cannot force a timeout on a user's node */
-    if (view->pane == PANE_CLUSTER && !strip_is_active(view) && !model_has_user_nodes(model))
+    if (view->pane == PANE_CLUSTER && !edge.options.turns_pages && !model_has_user_nodes(model))
         add_keys(&bar, tie_is_supported(&model->cluster) ? "V" : "AEG");
     paint_row(&bar, x);
 }
@@ -351,14 +351,14 @@ static void add_playback_keys(struct key_bar *bar)
     }
     if (!bar->view->replay) add_view_key(bar, VIEW_LIVE, key_rows[VIEW_LIVE].word);
     add_keys(bar, "v");
-    if (strip_is_active(bar->view)) add_pair(bar, VIEW_MESSAGE_BACK, VIEW_STEP, "event");
+    if (bar->area->options.turns_pages) add_pair(bar, VIEW_MESSAGE_BACK, VIEW_STEP, "event");
     else add_pair(bar, VIEW_EVENT_BACK, VIEW_EVENT, "event");
     add_pair(bar, VIEW_ELECTION_BACK, VIEW_ELECTION, "election");
     add_pair(bar, VIEW_FAULT_BACK, VIEW_FAULT, "fault");
     add_pair(bar, VIEW_SLOWER, VIEW_FASTER, "speed");
     if (bar->view->replay) add_view_key(bar, VIEW_FAILURE, "failure");
     if (bar->area->columns + QUIT_COLUMNS < WIDE_COLUMNS) return;
-    if (!strip_is_active(bar->view)) add_pair(bar, VIEW_MESSAGE_BACK, VIEW_STEP, "message");
+    if (!bar->area->options.turns_pages) add_pair(bar, VIEW_MESSAGE_BACK, VIEW_STEP, "message");
     add_keys(bar, "fz/");
 }
 
@@ -366,7 +366,7 @@ static void add_playback_keys(struct key_bar *bar)
 static void add_big_type_keys(struct key_bar *bar)
 {
     const struct view *view = bar->view;
-    bool can_switch = !strip_is_active(view) && view->playback.explanation.count == 0;
+    bool can_switch = !bar->area->options.turns_pages && view->playback.explanation.count == 0;
     add_view_key(bar, VIEW_BIG_TYPE, can_switch ? "small" : "small type");
     if (!can_switch) return;
     enum pane other = view->pane == PANE_LOG ? PANE_CLUSTER : PANE_LOG;
@@ -379,7 +379,7 @@ void paint_keys(const struct layout *layout, int legend_x, const struct model *m
                 const struct view *view)
 {
     bool is_playback = view->past && model->recording != NULL && !strip_is_on_earlier_page(view);
-    bool has_boxes = !view->help || view->help_top == 0;
+    bool has_boxes = layout->manual.rows == 0;
     bool has_peer_keys =
         !is_playback && has_boxes && paint_edge_keys(layout, legend_x, model, view);
     if (view->prompt.open) return;
@@ -394,21 +394,21 @@ void paint_keys(const struct layout *layout, int legend_x, const struct model *m
     row.columns -= QUIT_COLUMNS;
 
     add_keys(&bar, "?");
-    if (view->big_type) add_big_type_keys(&bar);
+    if (row.options.is_distant) add_big_type_keys(&bar);
     if (is_playback) {
         add_playback_keys(&bar);
         if (is_wide) add_right_keys(&bar, false);
         paint_row(&bar, 1);
         return;
     }
-    if (strip_is_active(view)) add_pair(&bar, VIEW_EVENT_BACK, VIEW_EVENT, "page");
+    if (row.options.turns_pages) add_pair(&bar, VIEW_EVENT_BACK, VIEW_EVENT, "page");
     /* the pane's keys follow the common ones, unless they might not fit there */
     if (!is_wide || !has_peer_keys || view->pane == PANE_PENDING) add_pane_keys(&bar);
     if (!has_peer_keys) add_peer_keys(&bar);
     add_common_keys(&bar, is_wide && has_peer_keys && view->pane != PANE_PENDING);
     add_pane_keys(&bar);
-    if (is_wide && !strip_is_active(view)) add_look_back(&bar);
-    if (!strip_is_active(view)) add_keys(&bar, "S");
+    if (is_wide && !row.options.turns_pages) add_look_back(&bar);
+    if (!row.options.turns_pages) add_keys(&bar, "S");
     if (layout->part[AREA_KEYS].columns >= WIDE_COLUMNS) add_keys(&bar, "SR");
     if (is_wide) add_right_keys(&bar, true);
     paint_row(&bar, 1);

@@ -333,7 +333,7 @@ static struct layout arrange(const struct layout *base, struct screen *screen,
 static int place_bottom(struct area *part, const struct screen *screen, const struct area *all)
 {
     const struct view *view = screen->view;
-    int columns = all->columns, y = all->rows - 1, lesson = strip_rows(view, columns);
+    int columns = all->columns, y = all->rows - 1, lesson = strip_rows(view, all);
     bool is_busy = view->message[0] != L'\0' || (has_writes(view) && !has(screen, HELP));
     bool has_labels = !has(screen, BIG) && all->rows >= (lesson > 0 ? ROOMY_SCREEN : MEDIUM_SCREEN);
     /* lessons and the help need the room, so their timeline also uses the idle status row */
@@ -407,6 +407,15 @@ static unsigned find_traits(const struct model *model, const struct view *view)
            FILM * view->is_film | BIG * view->big_type | ZOOM * view->zoom | HELP * view->help;
 }
 
+const struct view *layout_view(const struct view *view, struct view *copy)
+{
+    if (!view->help) return view;
+
+    *copy = *view;
+    copy->zoom = copy->big_type = false;
+    return copy;
+}
+
 struct paint_options layout_options(const struct view *view)
 {
     bool is_lesson = strip_is_active(view);
@@ -414,7 +423,9 @@ struct paint_options layout_options(const struct view *view)
                                    .spells_out = is_lesson,
                                    .omits_remarks = is_lesson,
                                    .omits_keys = view->is_film,
-                                   .has_callouts = view->help };
+                                   .has_callouts = view->help,
+                                   .turns_pages = is_lesson,
+                                   .is_distant = view->big_type };
 }
 
 struct layout layout_compute(const struct area *all, const struct model *model,
@@ -438,6 +449,8 @@ struct layout layout_compute(const struct area *all, const struct model *model,
 
     struct layout layout = arrange(&base, &screen, all, end, 0);
     if (view->help) place_help(layout.part, view, all->columns);
+    if (view->help && view->help_top > 0)
+        layout.manual = area_part(all, 1, 0, all->rows - 2, all->columns);
     if (explanation == 0 || place_steps(layout.part, &screen)) return layout;
 
     /* The explanation covers the timeline and the latest event. A long one also covers the lower

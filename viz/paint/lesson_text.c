@@ -18,74 +18,77 @@ static const char *shown_text(const struct view *view)
 
 /* Return the number of empty columns on each side of the text. In big type, a wide screen has short
  * lines, with an empty row above and below them. */
-static int margin_of(const struct view *view, int columns)
+static int margin_of(const struct area *area)
 {
-    return view->big_type && columns >= WIDE ? (columns - CAPTION_COLUMNS) / 2 : 1;
+    return area->options.is_distant && area->columns >= WIDE ? (area->columns - CAPTION_COLUMNS) / 2
+                                                             : 1;
 }
 
 /* Return true if the choices are stacked next to the text. Below the text, they would need more
  * rows, and the diagram would move. */
-static bool stacks_choices(const struct view *view, int columns)
+static bool stacks_choices(const struct view *view, const struct area *area)
 {
-    return strip_choice_count(view) > 0 && columns >= WIDE && !view->big_type &&
+    return strip_choice_count(view) > 0 && area->columns >= WIDE && !area->options.is_distant &&
            strip_answered(view) == NULL;
 }
 
-static size_t text_columns(const struct view *view, int columns)
+static size_t text_columns(const struct view *view, const struct area *area)
 {
-    return (size_t)((stacks_choices(view, columns) ? CHOICES_X - 2 : columns) -
-                    2 * margin_of(view, columns));
+    return (size_t)((stacks_choices(view, area) ? CHOICES_X - 2 : area->columns) -
+                    2 * margin_of(area));
 }
 
-static int text_rows(const struct view *view, int columns)
+static int text_rows(const struct view *view, const struct area *area)
 {
     int rows = 0, length;
     for (const char *text = shown_text(view); *text != '\0'; rows++)
-        text_wrap_next(&text, text_columns(view, columns), &length);
+        text_wrap_next(&text, text_columns(view, area), &length);
     return rows;
 }
 
 /* Return true if the reader sees the first page of the first lesson in a terminal. */
-static bool is_opening_page(const struct view *view)
+static bool is_opening_page(const struct view *view, const struct area *area)
 {
-    if (!strip_is_active(view) || strip_is_returning(view) || view->is_film) return false;
+    if (!strip_is_active(view) || strip_is_returning(view) || area->options.omits_keys)
+        return false;
     const struct lesson_page *page = &strip_shown(&view->strip)->page;
     return page->number == 1 && page->page == 1;
 }
 
 /* Return the least height of a strip without margins. Big type has no status row, so its strip has
  * room for a headline. */
-static int min_rows(const struct view *view)
+static int min_rows(const struct area *area)
 {
-    return MIN_ROWS + view->big_type;
+    return MIN_ROWS + area->options.is_distant;
 }
 
 /* Return the headline above the text, or "". A narrow screen shows it only if a row is free. A page
  * with the answer to a prediction reserves no row for it; see paint_heading. */
-static const char *headline_of(const struct view *view, int columns)
+static const char *headline_of(const struct view *view, const struct area *area)
 {
     if (!strip_is_active(view) || strip_is_returning(view) || strip_answered(view) != NULL)
         return "";
     const struct strip_page *shown = strip_shown(&view->strip);
     /* below a statement, "Answer: Yes" would seem to confirm it */
     if (shown->shows_solution && strchr(shown->page.headline, '?') == NULL) return "";
-    int rows = 2 + text_rows(view, columns) + (strip_choice_count(view) > 0);
-    return columns >= WIDE || rows + is_opening_page(view) <= min_rows(view) ? shown->page.headline
-                                                                             : "";
+    int rows = 2 + text_rows(view, area) + (strip_choice_count(view) > 0);
+    return area->columns >= WIDE || rows + is_opening_page(view, area) <= min_rows(area)
+               ? shown->page.headline
+               : "";
 }
 
-int strip_rows(const struct view *view, int columns)
+int strip_rows(const struct view *view, const struct area *area)
 {
     if (view->strip.lesson.state == LESSON_NONE || view->strip.is_hidden) return 0;
     if (view->playback.explanation.count > 0) return 0; /* its steps replace the lesson's text */
     /* if possible, use the same height for all pages, so that the rest of the screen does not
      * move */
-    int rows = MIN_OF(1 + text_rows(view, columns), STRIP_ROWS), margin = margin_of(view, columns);
+    int rows = MIN_OF(1 + text_rows(view, area), STRIP_ROWS), margin = margin_of(area);
     /* choices, answers and headlines each need a row; in a caption, they use an empty one */
     if (margin == 1)
-        rows += (strip_choice_count(view) > 0 && !stacks_choices(view, columns)) +
-                (strip_answered(view) != NULL || headline_of(view, columns)[0] != '\0');
-    return margin > 1 ? MAX_OF(rows, 4) + 2 : MAX_OF(rows, min_rows(view));
+        rows += (strip_choice_count(view) > 0 && !stacks_choices(view, area)) +
+                (strip_answered(view) != NULL || headline_of(view, area)[0] != '\0');
+    return margin > 1 ? MAX_OF(rows, 4) + 2 : MAX_OF(rows, min_rows(area));
 }
 
 int put_bar_key(const struct area *area, int x, const wchar_t *name, const char *word,
@@ -147,7 +150,7 @@ static void paint_title(const struct area *area, const struct view *view)
     if (is_running(view) && x + (int)strlen("  running") < area->columns - keys)
         put_text(area, 0, x + 2, INK_BAR_WARN, "running");
     x = area->columns - keys;
-    if (wants_prediction(view) && stacks_choices(view, area->columns))
+    if (wants_prediction(view) && stacks_choices(view, area))
         put_bar_key(area, x - (int)(wcslen(choice_keys(view)) + strlen(" to choose  ")),
                     choice_keys(view), "to choose", (struct hit){ HIT_KEY, 'a', 0 });
     x = put_bar_key(area, x, enter, word, (struct hit){ HIT_KEY, 'n', 0 });
@@ -156,7 +159,8 @@ static void paint_title(const struct area *area, const struct view *view)
                     (struct hit){ HIT_KEY, 'a', 0 });
     else if (has_previous)
         put_bar_key(area, x, back_key, "back", (struct hit){ HIT_FUNCTION_KEY, KEY_PPAGE, 0 });
-    else if (!view->big_type) put_bar_key(area, x, L"b", "big type", key_hit(VIEW_BIG_TYPE));
+    else if (!area->options.is_distant)
+        put_bar_key(area, x, L"b", "big type", key_hit(VIEW_BIG_TYPE));
 }
 
 /* Draw one choice of a prediction, and return the column after it. */
@@ -185,7 +189,7 @@ static void paint_stacked_choices(const struct area *area, const struct view *vi
 /* Draw the choices of a prediction in row y. */
 static void paint_choices(const struct area *area, int y, const struct view *view)
 {
-    int left = margin_of(view, area->columns);
+    int left = margin_of(area);
     int x = wants_prediction(view)
                 ? put_text(area, y, left, INK_WARN, "%ls to choose:", choice_keys(view))
                 : put_text(area, y, left, INK_KEY, "Your prediction:");
@@ -194,12 +198,12 @@ static void paint_choices(const struct area *area, int y, const struct view *vie
         x = put_choice(area, y, x + 1, view, choice);
 }
 
-/* Copy the last sentence of a page, without its backquotes. */
-static void copy_last_sentence(char *sentence, const char *text)
+/* Copy the question of a page, without its backquotes. */
+static void copy_question(char *question, const struct lesson_page *page)
 {
-    for (text = text_last_sentence(text); *text != '\0'; text++)
-        if (*text != '`') *sentence++ = *text;
-    *sentence = '\0';
+    for (const char *text = page->text + page->question_at; *text != '\0'; text++)
+        if (*text != '`') *question++ = *text;
+    *question = '\0';
 }
 
 /* Repeat the previous page's question in the first row if it fits, and reveal the answer. */
@@ -208,12 +212,12 @@ static void paint_answer(const struct area *area, const struct view *view)
     const struct strip_page *previous = strip_answered(view);
     const char *answer = previous->page.choices[previous->page.right_choice - 1];
     char sentence[sizeof(previous->page.text)];
-    int x = margin_of(view, area->columns);
+    int x = margin_of(area);
     bool is_wrong = previous->choice != 0 && previous->choice != previous->page.right_choice;
     const char *chosen = is_wrong ? previous->page.choices[previous->choice - 1] : "";
     size_t length = strlen(" Not quite.  Answer: .") + strlen(answer) +
                     (is_wrong ? strlen(" You chose: .") + strlen(chosen) : 0);
-    copy_last_sentence(sentence, previous->page.text);
+    copy_question(sentence, &previous->page);
     if (x + (int)(strlen(sentence) + length) < area->columns)
         x = put_text(area, 1, x, INK_QUIET, "%s ", sentence);
     if (previous->choice == previous->page.right_choice)
@@ -227,14 +231,14 @@ static void paint_answer(const struct area *area, const struct view *view)
  * answer to a prediction if a row is free. */
 static int paint_heading(const struct area *area, const struct view *view)
 {
-    int margin = margin_of(view, area->columns);
+    int margin = margin_of(area);
     if (strip_answered(view) == NULL) {
-        const char *headline = headline_of(view, area->columns);
+        const char *headline = headline_of(view, area);
         put_text(area, 1, margin, INK_STRONG, "%s", headline);
         return 1 + (margin > 1 || headline[0] != '\0');
     }
     const char *headline = strip_shown(&view->strip)->page.headline;
-    int rows = 3 + text_rows(view, area->columns) + (strip_choice_count(view) > 0);
+    int rows = 3 + text_rows(view, area) + (strip_choice_count(view) > 0);
     paint_answer(area, view);
     if (headline[0] == '\0' || rows > area->rows) return 2;
     put_text(area, 2, margin, INK_STRONG, "%s", headline);
@@ -246,13 +250,13 @@ static void paint_text(const struct area *area, const struct view *view)
 {
     const char *text = shown_text(view);
     enum ink ink = INK_PLAIN;
-    int margin = margin_of(view, area->columns);
+    int margin = margin_of(area);
     for (int y = 1; y < area->rows; y++) put_fill(area, y, 0, area->columns, INK_PLAIN, L' ');
-    if (stacks_choices(view, area->columns)) paint_stacked_choices(area, view);
+    if (stacks_choices(view, area)) paint_stacked_choices(area, view);
     else if (strip_choice_count(view) > 0) paint_choices(area, area->rows - 1, view);
     int y = paint_heading(area, view);
     for (int length; *text != '\0'; y++) {
-        const char *row = text_wrap_next(&text, text_columns(view, area->columns), &length);
+        const char *row = text_wrap_next(&text, text_columns(view, area), &length);
         for (int i = 0, x = margin; i < length; i++)
             if (row[i] == '`') ink = ink == INK_PLAIN ? INK_KEY : INK_PLAIN;
             else { /* a plural ending belongs to the marked word */
@@ -263,7 +267,7 @@ static void paint_text(const struct area *area, const struct view *view)
     /* the text describes an earlier moment than the picture */
     for (int row = 1; row < y && is_running(view); row++)
         put_colors(area, row, 0, area->columns, INK_QUIET);
-    if (is_opening_page(view) && y < area->rows)
+    if (is_opening_page(view, area) && y < area->rows)
         put_if_fits(area, area->rows - 1, margin, INK_QUIET,
                     "There are 14 lessons. Type :lesson to choose another one.");
 }

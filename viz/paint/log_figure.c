@@ -166,7 +166,7 @@ static void paint_outcome(const struct area *area, const struct model *model)
 {
     struct entry_copies found[ENTRIES_AT_MAX];
     uint32_t count = entries_at(model, model->cluster.log_end, found);
-    if (count == 0 || found[count - 1].deleted == 0 || found[count - 1].text == NULL) return;
+    if (count == 0 || found[count - 1].deleted == 0 || found[count - 1].command == NULL) return;
 
     const struct entry_copies *old = &found[count - 1];
     bool was_committed = entries_was_committed(model, old->index, old->term);
@@ -177,7 +177,7 @@ static void paint_outcome(const struct area *area, const struct model *model)
     snprintf(text, sizeof(text),
              was_committed ? "%s was committed, so a client could get an ok. Now it is lost."
                            : "No leader committed %s, so no client could get an ok.",
-             old->text);
+             old->command->text);
     put_wrapped(area, 0, was_committed ? INK_BAD : INK_STRONG, text);
 }
 

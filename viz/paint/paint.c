@@ -74,14 +74,37 @@ int put_text(const struct area *area, int y, int x, enum ink ink, const char *fo
     return x;
 }
 
+/* Draw the details that fit. Return the column after them. */
+static int put_fitted(const struct area *area, int y, int x, enum ink ink,
+                      const struct spans *spans)
+{
+    char text[SPANS_BYTES];
+    spans_text(spans, spans_fit(spans, area->columns - x), text, sizeof(text));
+    return put_text(area, y, x, ink, "%s", text);
+}
+
 int put_if_fits(const struct area *area, int y, int x, enum ink ink, const char *format, ...)
 {
     char text[256];
     va_list arguments;
     va_start(arguments, format);
-    int width = vsnprintf(text, sizeof(text), format, arguments);
+    vsnprintf(text, sizeof(text), format, arguments);
     va_end(arguments);
-    return x + width > area->columns ? x : put_text(area, y, x, ink, "%s", text) + 1;
+
+    struct spans spans = { 0 };
+    spans_add(&spans, SPAN_LONG, "%s", text);
+    int end = put_fitted(area, y, x, ink, &spans);
+    return end + (end > x);
+}
+
+void put_either(const struct area *area, int y, int x, enum ink ink, const char *text,
+                const char *brief)
+{
+    struct spans spans = { 0 };
+    spans_add(&spans, SPAN_DETAIL(0), "%s", text);
+    out_add(spans_next(&spans, (struct span){ SPAN_DETAIL(1), .without = SPAN_DETAIL(0) }), "%s",
+            brief);
+    put_fitted(area, y, x, ink, &spans);
 }
 
 int put_drawn_symbols(const struct area *area, int y, int x, const struct symbol *symbols,
@@ -254,18 +277,36 @@ void text_failure(struct out *out, const struct violation *violation)
                 violation_describe(violation).text);
 }
 
+void spans_add_rule(struct spans *spans, const struct link_rule *rule)
+{
+    const bool has_fault[VERB_COUNT] = {
+        [VERB_DROP] = rule->loss_ppm > 0,
+        [VERB_DELAY] = rule->delay_max_ns > 0,
+        [VERB_DUP] = rule->dup_ppm > 0,
+        [VERB_REORDER] = rule->reorder_ppm > 0,
+        [VERB_CORRUPT] = rule->corrupt_ppm > 0,
+        [VERB_UNRELIABLE] = rule->unreliable != UNRELIABLE_OFF,
+    };
+    detail_set earlier = rule->cut ? SPAN_DETAIL(0) : 0;
+    if (rule->cut) spans_add(spans, SPAN_ALWAYS, "cut");
+
+    for (enum verb verb = 0; verb < VERB_COUNT; verb++) {
+        if (!has_fault[verb]) continue;
+
+        detail_set own = earlier + 1;
+        char fault[64] = "";
+        link_faults_print(&(struct out){ fault, sizeof(fault), 0 }, rule, RULE_FIELD(verb));
+        if (earlier == 0) spans_either(spans, own, fault, verb_rows[verb].word);
+        else spans_add(spans, earlier | own, " %s", fault);
+        earlier |= own;
+    }
+}
+
 const char *text_rule(const struct link_rule *rule, char *text, size_t size)
 {
-    struct out out = { text, size, 0 };
-    uint32_t fields = (rule->loss_ppm > 0 ? RULE_FIELD(VERB_DROP) : 0) |
-                      (rule->delay_max_ns > 0 ? RULE_FIELD(VERB_DELAY) : 0) |
-                      (rule->dup_ppm > 0 ? RULE_FIELD(VERB_DUP) : 0) |
-                      (rule->reorder_ppm > 0 ? RULE_FIELD(VERB_REORDER) : 0) |
-                      (rule->corrupt_ppm > 0 ? RULE_FIELD(VERB_CORRUPT) : 0) |
-                      (rule->unreliable != UNRELIABLE_OFF ? RULE_FIELD(VERB_UNRELIABLE) : 0);
-    out_add(&out, "%s%s", rule->cut ? "cut" : "", rule->cut && fields != 0 ? " " : "");
-    link_faults_print(&out, rule, fields);
-    return text;
+    struct spans spans = { 0 };
+    spans_add_rule(&spans, rule);
+    return spans_text(&spans, SPAN_ALL, text, size);
 }
 
 void frame_write(WINDOW *window, FILE *file)

@@ -9,6 +9,7 @@
 #ifndef VIZ_PAINT_PAINT_H
 #define VIZ_PAINT_PAINT_H
 
+#include "base/spans.h"
 #include "viz/paint/palette.h"
 #include "viz/view/key_table.h"
 
@@ -50,6 +51,8 @@ struct paint_options {
     bool omits_remarks; /* omit offers and notes that would distract from such a text */
     bool omits_keys;    /* no keys can be pressed */
     bool has_callouts;  /* the help covers the panes, and numbers the corners of the boxes */
+    bool turns_pages;   /* Left and Right turn pages, so they do not step through events */
+    bool is_distant;    /* the reader is far away: lines are short, and there are no tabs */
 };
 struct area {
     WINDOW *window;
@@ -98,6 +101,7 @@ struct layout {
     struct area part[AREA_COUNT]; /* a part that is not shown has no rows */
     bool has_boxes;               /* the areas of the panes and the table include a box */
     struct figure_options figure;
+    struct area manual; /* if it has rows, a later page of the help replaces the panes */
 };
 
 /* Return a part of an area. `y` and `x` are relative to the area. */
@@ -124,6 +128,9 @@ int put_number(const struct area *area, int y, int x, enum ink ink, int width, u
  * nothing was drawn. */
 int put_if_fits(const struct area *area, int y, int x, enum ink ink, const char *format, ...)
     __attribute__((format(printf, 5, 6)));
+/* Draw `text`, or `brief` if only that fits. */
+void put_either(const struct area *area, int y, int x, enum ink ink, const char *text,
+                const char *brief);
 /* Draw a symbol and its meaning, if both fit. Return the column for the next symbol. */
 int put_symbol(const struct area *area, int y, int x, enum ink ink, enum glyph glyph,
                const char *meaning);
@@ -182,8 +189,6 @@ uint32_t first_visible(uint32_t chosen, uint32_t visible, uint32_t all);
 /* Return the next row of `text`, which is wrapped at spaces, and advance `text` past it. At the
  * end, `text` is "". */
 const char *text_wrap_next(const char **text, size_t width, int *length);
-/* Return the start of the last sentence in `text`. */
-const char *text_last_sentence(const char *text);
 /* Draw wrapped text and return the row after it. */
 int put_wrapped(const struct area *area, int y, enum ink ink, const char *text);
 
@@ -217,6 +222,9 @@ void text_failure(struct out *out, const struct violation *violation);
 /* Format the faults of a link as "drop 5% delay 1ms..20ms". Without faults, the result is "". */
 const char *text_rule(const struct link_rule *rule, char *text, size_t size);
 
+/* Add the same to `spans`. Later faults are omitted first, and then the amount of the first. */
+void spans_add_rule(struct spans *spans, const struct link_rule *rule);
+
 enum { LABEL_MAX = 24 };
 /* Write a message's label. If `several` messages are on the link, omit the number of entries,
  * because it would change constantly. */
@@ -239,6 +247,9 @@ void put_votes(const struct area *area, int y, int x, int width, const struct mo
 /* Draw the remaining time of a timer as a bar. It turns yellow shortly before the timeout. */
 void put_timer(const struct area *area, int y, int x, int width, enum ink ink, uint32_t left_ppm);
 
+/* Return the view to draw. The help annotates the normal layout, so it suspends zoom and big type
+ * in `copy`. */
+const struct view *layout_view(const struct view *view, struct view *copy);
 /* Return the options for all areas of a frame. */
 struct paint_options layout_options(const struct view *view);
 /* Divide a screen of at least VIEW_COLUMNS_MIN by VIEW_ROWS_MIN cells. */
@@ -333,7 +344,7 @@ bool explanation_fits_list(const struct view *view, const struct area *box);
 void paint_explanation_list(const struct area *box, const struct model *model,
                             const struct view *view);
 /* Return the height of the strip that shows a lesson; 0 without a lesson. */
-int strip_rows(const struct view *view, int columns);
+int strip_rows(const struct view *view, const struct area *area);
 void paint_strip(const struct area *area, const struct view *view);
 /* Draw a clickable key and its label in a bar. Return the column for the next key. */
 int put_bar_key(const struct area *area, int x, const wchar_t *name, const char *word,

@@ -21,8 +21,7 @@ static void list_deleted(struct out *out, const struct trace_event *event,
         const struct preview_entry *command =
             entries_find(texts, event->self, event->first_index + i, event->entry_term);
         if (command == NULL || (count > 1 && command->is_load)) continue;
-        out_add(out, "%s%.*s", listed++ == 0 ? "" : ", ", preview_shown_length(command->text),
-                command->text);
+        out_add(out, "%s%.*s", listed++ == 0 ? "" : ", ", preview_length(command), command->text);
     }
     if (listed > 0 && listed < count) out_add(out, ", ...");
 }

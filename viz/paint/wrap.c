@@ -45,9 +45,3 @@ const char *text_wrap_next(const char **text, size_t width, int *length)
     for (*text = row + end; **text == ' ';) ++*text;
     return row;
 }
-
-const char *text_last_sentence(const char *text)
-{
-    for (const char *end; (end = strstr(text, ". ")) != NULL;) text = end + 2;
-    return text;
-}

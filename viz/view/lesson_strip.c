@@ -59,6 +59,7 @@ static void sanitize(struct lesson_page *page)
     text_sanitize(page->solution, sizeof(page->solution));
     for (uint32_t i = 0; i < LESSON_CHOICES; i++)
         text_sanitize(page->choices[i], sizeof(page->choices[i]));
+    if (page->question_at > strlen(page->text)) page->question_at = 0;
     if (page->right_choice > LESSON_CHOICES) page->right_choice = 0;
     if (page->pane >= PANE_COUNT) page->pane = PANE_CLUSTER;
 }
