@@ -55,6 +55,7 @@ bool message_event_decode(const struct trace_event *event, struct message_event 
     if (!trace_is_message(event->kind) || kind > MESSAGE_NODE) return false;
     if (event->self < 1 || event->self > PEER_MAX || event->other < 1 || event->other > PEER_MAX)
         return false;
+
     bool is_sender = sender_writes(event->kind);
     *message_event = (struct message_event){
         .time_ns = event->time_ns,
@@ -101,6 +102,7 @@ void message_event_describe(struct spans *spans, const struct message_event *mes
     uint64_t prev = message_event->prev_index, last = message_event_last_index(message_event);
     bool granted = message_event->granted;
     const char *word = message_words_of(message_event)->word;
+
     switch (message_event->kind) {
     case MESSAGE_VOTE_REQUEST:
     case MESSAGE_PRE_VOTE_REQUEST:

@@ -42,6 +42,7 @@ static void compact_log(struct status_page *page, uint64_t index)
     while (removed < page->term_run_count && page->term_runs[removed].first_index <= index)
         removed++;
     if (removed > 0) page->base_term = page->term_runs[removed - 1].term;
+
     bool split =
         removed > 0 && index < page->last_index &&
         (removed == page->term_run_count || page->term_runs[removed].first_index > index + 1);

@@ -81,6 +81,7 @@ static void read_peers(struct reader *reader, uint64_t now_ns)
         struct model_peer *peer = &cluster->peer[to];
         read_peer(reader, to, now_ns);
         peer->inbox_bytes = 0;
+
         for (uint32_t from = 1; from <= cluster->slots; from++) {
             if (from == to) continue;
             read_link(reader, from, to);

@@ -21,6 +21,7 @@ static struct keyframe *keyframe_take(const struct cluster_state *state)
     for (uint32_t from = 1; from <= state->slots; from++)
         for (uint32_t to = 1; to <= state->slots; to++)
             links += !is_unused_link(&state->link[from][to]);
+
     size_t bytes = keyframe_bytes(state->slots, links, state->in_flight.count);
     struct keyframe *keyframe = calloc(1, bytes);
     CHECK(keyframe != NULL);
@@ -35,6 +36,7 @@ static struct keyframe *keyframe_take(const struct cluster_state *state)
     memcpy(keyframe_peers(keyframe), &state->peer[1], state->slots * sizeof(state->peer[0]));
     memcpy(keyframe_transits(keyframe), state->in_flight.transit,
            keyframe->transits * sizeof(struct transit));
+
     struct keyframe_link *link = keyframe_links(keyframe);
     for (uint32_t from = 1; from <= state->slots; from++)
         for (uint32_t to = 1; to <= state->slots; to++)
@@ -74,12 +76,14 @@ static void keyframe_restore(const struct keyframe *keyframe, struct cluster_sta
     state->page.violations = keyframe->violations;
     memcpy(&state->peer[1], keyframe_peers((struct keyframe *)(uintptr_t)keyframe),
            state->slots * sizeof(state->peer[0]));
+
     for (uint32_t id = 1; id <= state->slots; id++) {
         struct status_page *page = &state->peer[id].page;
         page->term_run_count = MIN_OF(page->term_run_count, TERM_RUNS_MAX);
         /* peers don't trace the heartbeat timer, so its deadline is unknown */
         page->heartbeat_deadline_ns = TIME_NEVER;
     }
+
     memset(&state->in_flight, 0, sizeof(state->in_flight));
     state->in_flight.count = MIN_OF(keyframe->transits, IN_FLIGHT_MAX);
     memcpy(state->in_flight.transit, keyframe_transits((struct keyframe *)(uintptr_t)keyframe),
@@ -87,6 +91,7 @@ static void keyframe_restore(const struct keyframe *keyframe, struct cluster_sta
     for (uint32_t from = 1; from <= state->slots; from++)
         for (uint32_t to = 1; to <= state->slots; to++)
             state->link[from][to] = (struct model_link){ 0 };
+
     for (uint32_t i = 0; i < keyframe->links; i++)
         if (link[i].from >= 1 && link[i].from <= state->slots && link[i].to >= 1 &&
             link[i].to <= state->slots && link_rule_is_valid(&link[i].link.rule))
@@ -251,6 +256,7 @@ static struct block *append_block(struct recording *recording, struct keyframe *
         recording->blocks = realloc(recording->blocks, recording->capacity * sizeof(void *));
         CHECK(recording->blocks != NULL);
     }
+
     struct block *block = malloc(sizeof(*block));
     CHECK(block != NULL);
     block->count = 0;
@@ -343,11 +349,13 @@ void recording_insert(struct recording *recording, const struct trace_event *eve
     struct block **blocks = recording->blocks;
     uint32_t count = recording->count;
     if (events_left == 0) return;
+
     recording->max_bytes = 0; /* no limit, so that inserted events do not evict others */
     /* add all events again, because the keyframes depend on them */
     recording->blocks = NULL;
     recording->bytes = recording->count = recording->capacity = 0;
     recording->end = recording->first;
+
     for (uint32_t at = 0; at < count; at++) {
         struct block *block = blocks[at];
         if (at == 0 || block->keyframe->gap) {
@@ -356,6 +364,7 @@ void recording_insert(struct recording *recording, const struct trace_event *eve
             state_derive(&recording->end_state);
             append_block(recording, block->keyframe, block->real_ns);
         } else free(block->keyframe);
+
         for (uint32_t i = 0; i < block->count; i++) {
             for (; events_left > 0 && precedes(events, &block->events[i]); events_left--)
                 recording_add(recording, events++, block->real_ns);

@@ -130,6 +130,7 @@ static err_t output_open(struct output *output, const char *path)
     const char *slash = strrchr(path, '/');
     int length = slash == NULL ? 1 : slash == path ? 1 : (int)(slash - path);
     bool exists = lstat(path, &info) == 0;
+
     snprintf(directory, sizeof(directory), "%.*s", length, slash == NULL ? "." : path);
     output->fd = -1;
     if (!exists || S_ISREG(info.st_mode))
@@ -163,16 +164,19 @@ err_t recording_save(const struct recording *recording, const char *path)
     struct output output;
     err_t err = output_open(&output, path);
     if (err != ERR_OK) return err;
+
     FILE *file = fdopen(output.fd, "w");
     CHECK(file != NULL);
     bool ok =
         recording_write(recording, file) && (!output.is_unnamed || link_file(output.fd, path));
     int error = errno;
+
     if (fclose(file) != 0 && ok) {
         error = errno;
         ok = false;
     }
     if (ok) return ERR_OK;
+
     if (output.is_created) unlink(path);
     return err_set(ERR_SYSTEM, "%s: %s", path, strerror(error));
 }
@@ -198,6 +202,7 @@ static err_t read_header(struct input *input, struct recording_header *found)
     struct file_header header;
     const void *bytes = read_bytes(input, sizeof(header));
     if (bytes == NULL) return err_set(ERR_INPUT, "this is not a Ringside recording");
+
     memcpy(&header, bytes, sizeof(header));
     if (memcmp(header.magic, magic, sizeof(magic)) != 0)
         return err_set(ERR_INPUT, "this is not a Ringside recording");
@@ -206,13 +211,16 @@ static err_t read_header(struct input *input, struct recording_header *found)
         return err_set(ERR_VERSION,
                        "the recording was written by a different version of Ringside, or "
                        "on a different kind of machine");
+
     *found = header.header;
     violation_sanitize(&found->violation);
     settings_sanitize(&found->settings);
-    if (header.hash != XXH3_64bits(&header, offsetof(struct file_header, hash)) ||
-        found->slots < 1 || found->slots > PEER_MAX ||
-        memchr(found->name, '\0', sizeof(found->name)) == NULL ||
-        memchr(found->bug, '\0', sizeof(found->bug)) == NULL)
+
+    bool is_intact = header.hash == XXH3_64bits(&header, offsetof(struct file_header, hash));
+    bool has_slots = found->slots >= 1 && found->slots <= PEER_MAX;
+    bool has_names = memchr(found->name, '\0', sizeof(found->name)) != NULL &&
+                     memchr(found->bug, '\0', sizeof(found->bug)) != NULL;
+    if (!is_intact || !has_slots || !has_names)
         return err_set(ERR_CORRUPT, "the recording is damaged: invalid header");
     return ERR_OK;
 }
@@ -228,12 +236,14 @@ static bool read_section(struct input *input, struct section *section, const voi
         *is_truncated = *is_truncated || input->left > 0;
         return false;
     }
+
     memcpy(section, header, sizeof(*section));
     *bytes = read_bytes(input, section->bytes);
     if (*bytes == NULL) {
         *is_truncated = true;
         return false;
     }
+
     *damaged = section->reserved != 0 || section->hash != XXH3_64bits(*bytes, section->bytes);
     return !*damaged;
 }
@@ -250,19 +260,24 @@ static struct keyframe *read_keyframe(const void *bytes, size_t size, uint32_t p
 {
     struct keyframe header;
     if (size < sizeof(header)) return NULL;
+
     memcpy(&header, bytes, sizeof(header));
-    if (header.slots < 1 || header.slots > peers || header.transits > IN_FLIGHT_MAX ||
-        header.links > PEER_MAX * PEER_MAX || header.bytes != size ||
+    bool has_valid_counts = header.slots >= 1 && header.slots <= peers &&
+                            header.transits <= IN_FLIGHT_MAX && header.links <= PEER_MAX * PEER_MAX;
+    if (!has_valid_counts || header.bytes != size ||
         size != keyframe_bytes(header.slots, header.links, header.transits))
         return NULL;
+
     struct keyframe *keyframe = malloc(size);
     CHECK(keyframe != NULL);
     memcpy(keyframe, bytes, size);
+
     for (uint32_t i = 0; i < keyframe->slots; i++) {
         struct model_peer *peer = &keyframe_peers(keyframe)[i];
         normalize_bool(&peer->published);
         peer->process.death_reason[sizeof(peer->process.death_reason) - 1] = '\0';
     }
+
     for (uint32_t i = 0; i < keyframe->transits; i++) {
         struct transit *transit = &keyframe_transits(keyframe)[i];
         normalize_bool(&transit->is_copy);
@@ -307,9 +322,11 @@ err_t recording_read(const void *bytes, size_t size, struct recording **recordin
     struct keyframe *keyframe = NULL;
     const void *body;
     bool damaged = false;
+
     *is_truncated = false;
     err_t err = read_header(&input, &header);
     if (err != ERR_OK) return err;
+
     struct recording *recording = recording_new(&header, 0, 0);
     while (!damaged && read_section(&input, &section, &body, is_truncated, &damaged)) {
         if (section.kind == SECTION_EVENTS) {
@@ -324,18 +341,21 @@ err_t recording_read(const void *bytes, size_t size, struct recording **recordin
             damaged = !read_texts(recording, body, section.bytes);
             continue;
         }
+
         free(keyframe);
         keyframe = section.kind == SECTION_KEYFRAME
                        ? read_keyframe(body, section.bytes, header.slots)
                        : NULL;
         damaged = keyframe == NULL;
     }
+
     free(keyframe);
     if (!damaged) {
         recording_restore_end_state(recording);
         *recording_found = recording;
         return ERR_OK;
     }
+
     uint64_t events = recording->end;
     recording_free(recording);
     return err_set(ERR_CORRUPT, "the recording is damaged after event %llu",

@@ -192,16 +192,19 @@ void state_derive(struct cluster_state *state)
     state->term = 0;
     state->leader = 0;
     state->commit_index = state->log_end = 0;
+
     for (uint32_t i = 1; i <= state->slots; i++) {
         const struct model_peer *peer = &state->peer[i];
         if (!peer->published) continue;
+
         led_terms_add_page(&state->led_terms, &peer->page);
         state->commit_index = MAX_OF(state->commit_index, peer->page.commit_index);
         state->log_end = MAX_OF(state->log_end, MIN_OF(peer->page.last_index, INDEX_MAX));
         if (!peer->process.alive) continue;
+
         state->term = MAX_OF(state->term, peer->page.term);
-        if (peer->page.role == LEADER && !state_is_outdated(state, i) &&
-            (state->leader == 0 || peer->page.term > leader_term)) {
+        bool leads = peer->page.role == LEADER && !state_is_outdated(state, i);
+        if (leads && (state->leader == 0 || peer->page.term > leader_term)) {
             state->leader = i;
             leader_term = peer->page.term;
         }

@@ -134,11 +134,12 @@ static struct group *find_group(struct groups *groups, const struct trace_event 
         event->kind == TRACE_VOTE_REJECTED_LEADER || event->kind == TRACE_VOTE_GRANTED ||
         event->kind == TRACE_VOTE_REJECTED_LOG || event->kind == TRACE_VOTE_REJECTED_TERM;
 
-    for (struct group *group = groups->group; group < groups->group + groups->count; group++)
-        if (group->event.kind == event->kind && group->event.term == event->term &&
-            election_is_wrong_refusal(&group->event) == election_is_wrong_refusal(event) &&
-            (!is_per_candidate || group->event.other == event->other))
-            return group;
+    for (struct group *group = groups->group; group < groups->group + groups->count; group++) {
+        bool is_alike =
+            group->event.kind == event->kind && group->event.term == event->term &&
+            election_is_wrong_refusal(&group->event) == election_is_wrong_refusal(event);
+        if (is_alike && (!is_per_candidate || group->event.other == event->other)) return group;
+    }
     if (!may_add) return NULL;
 
     if (groups->count < COUNT(groups->group)) groups->count++;
@@ -423,9 +424,9 @@ static uint32_t find_forced_candidate(const struct recording *recording, uint64_
     struct trace_event event;
     uint64_t split_term, at = recording_find(recording, position, true, STOP_ELECTION);
     if (state->leader != 0 || summary_split_vote(state, &split_term) != 0) return 0;
-    if (!recording_event(recording, at, &event) || event.kind != TRACE_BECAME_CANDIDATE ||
-        !is_forced(recording, at) || event.self > state->slots)
-        return 0;
+    bool was_forced = recording_event(recording, at, &event) &&
+                      event.kind == TRACE_BECAME_CANDIDATE && is_forced(recording, at);
+    if (!was_forced || event.self > state->slots) return 0;
     const struct model_peer *peer = &state->peer[event.self];
     return peer->process.alive && peer->page.role == CANDIDATE ? event.self : 0;
 }

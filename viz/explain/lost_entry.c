@@ -182,14 +182,15 @@ static void explain_causes(struct loss *loss)
     while ((at = recording_find(loss->recording, at, true, STOP_EVENT)) != end &&
            recording_event(loss->recording, at, &event) && loss->steps->count < CAUSES_MAX) {
         if (event.self < 1 || event.self > loss->model->cluster.slots) continue;
-        if (event.kind == TRACE_PROPOSED && event.term == loss->term &&
-            event.last_index >= loss->index && !has_writes) {
+        bool proposes_lost_entry = event.kind == TRACE_PROPOSED && event.term == loss->term &&
+                                   event.last_index >= loss->index;
+        if (proposes_lost_entry && !has_writes) {
             explain_writes(loss, &event, at);
             has_writes = true;
         }
-        if (event.kind == TRACE_PROPOSED && event.term == loss->deletion.term &&
-            event.term != loss->term &&
-            !entries_are_reads(recording_texts(loss->recording), &event)) {
+        bool is_from_successor = event.kind == TRACE_PROPOSED &&
+                                 event.term == loss->deletion.term && event.term != loss->term;
+        if (is_from_successor && !entries_are_reads(recording_texts(loss->recording), &event)) {
             loss->rival = last_write(loss->recording, event);
             rival_at = at;
         }
@@ -244,11 +245,12 @@ static void put_other_deleters(struct out *out, const struct loss *loss)
         if (own->position == 0 || peer_in(named, id)) continue;
 
         peer_set same = 0;
-        for (uint32_t other = id; other <= PEER_MAX; other++)
-            if (loss->deleted[other].first == own->first &&
-                loss->deleted[other].last == own->last && loss->deleted[other].term == own->term &&
-                !peer_in(named, other))
-                same |= peer_bit(other);
+        for (uint32_t other = id; other <= PEER_MAX; other++) {
+            bool deletes_the_same = loss->deleted[other].first == own->first &&
+                                    loss->deleted[other].last == own->last &&
+                                    loss->deleted[other].term == own->term;
+            if (deletes_the_same && !peer_in(named, other)) same |= peer_bit(other);
+        }
 
         named |= same;
         out_add(out, " ");
@@ -298,10 +300,11 @@ static uint64_t find_replacement(const struct loss *loss)
     uint64_t end = recording_end(loss->recording), at = loss->last;
     struct trace_event event;
     while ((at = recording_find(loss->recording, at, false, STOP_EVENT)) != end &&
-           recording_event(loss->recording, at, &event))
-        if (event.kind == TRACE_APPENDED && event.self == loss->deletion.self &&
-            event.first_index <= loss->index && loss->index <= event.last_index)
-            return at;
+           recording_event(loss->recording, at, &event)) {
+        bool is_own_append = event.kind == TRACE_APPENDED && event.self == loss->deletion.self;
+        bool covers_index = event.first_index <= loss->index && loss->index <= event.last_index;
+        if (is_own_append && covers_index) return at;
+    }
     return loss->last;
 }
 

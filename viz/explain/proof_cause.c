@@ -89,10 +89,10 @@ static const struct raft_rule *check_candidacy(const struct suspect *now)
 
     if (suspect_find_last(now, TRACE_BECAME_CANDIDATE, event->self, 0, &own) == 0) return NULL;
     for (uint32_t id = 1; id <= now->state->slots && own.waited_ns == event->waited_ns; id++) {
-        if (id == event->self ||
-            suspect_find_last(now, TRACE_BECAME_CANDIDATE, id, 0, &other) == 0 ||
-            other.term != event->term || other.waited_ns != event->waited_ns)
-            continue;
+        bool is_rival = id != event->self &&
+                        suspect_find_last(now, TRACE_BECAME_CANDIDATE, id, 0, &other) != 0 &&
+                        other.term == event->term;
+        if (!is_rival || other.waited_ns != event->waited_ns) continue;
 
         out_add(now->out,
                 "peers %u and %u both time out after exactly %llu ms, and split term %llu", id,
@@ -126,9 +126,10 @@ static const struct raft_rule *check_vote(const struct suspect *now)
         earlier.term == vote->term)
         first = earlier.other;
 
-    if (first != 0 && first != vote->other &&
-        (suspect_has_failed(now, FAILURE_ONE_VOTE) ||
-         suspect_has_failed(now, FAILURE_ELECTION_SAFETY))) {
+    bool is_second_vote = first != 0 && first != vote->other;
+    bool has_done_harm = suspect_has_failed(now, FAILURE_ONE_VOTE) ||
+                         suspect_has_failed(now, FAILURE_ELECTION_SAFETY);
+    if (is_second_vote && has_done_harm) {
         bool is_pre_candidate =
             suspect_find_last(now, TRACE_BECAME_PRE_CANDIDATE, vote->self, 0, &earlier) != 0 &&
             earlier.term == vote->term;
@@ -213,10 +214,11 @@ static const struct raft_rule *check_node_win(const struct suspect *now)
     uint64_t begin = suspect_find_last(now, TRACE_BECAME_CANDIDATE, win->self, 0, &event);
     for (uint64_t at = now->position;
          at > begin && recording_event(now->recording, --at, &event);) {
-        if (event.kind != TRACE_RECEIVED || !message_event_decode(&event, &reply) ||
-            reply.to != win->self || reply.kind != MESSAGE_VOTE_REPLY || !reply.granted ||
-            reply.term >= win->term)
-            continue;
+        bool reaches_winner = event.kind == TRACE_RECEIVED &&
+                              message_event_decode(&event, &reply) && reply.to == win->self;
+        bool is_stale_vote = reaches_winner && reply.kind == MESSAGE_VOTE_REPLY && reply.granted &&
+                             reply.term < win->term;
+        if (!is_stale_vote) continue;
 
         out_add(now->out, "peer %u ", win->self);
         explanation_verb(now->out, win, 0);
@@ -253,9 +255,9 @@ static uint64_t acknowledged_index(const struct suspect *now)
         if (event.kind == TRACE_STARTED || event.kind == TRACE_TRUNCATED ||
             event.kind == TRACE_SNAPSHOT_INSTALLED)
             break;
-        if (event.kind == TRACE_SENT && message_event_decode(&event, &ack) &&
-            ack.kind == MESSAGE_APPEND_REPLY && ack.granted)
-            return message_event_last_index(&ack);
+        bool is_reply = event.kind == TRACE_SENT && message_event_decode(&event, &ack) &&
+                        ack.kind == MESSAGE_APPEND_REPLY;
+        if (is_reply && ack.granted) return message_event_last_index(&ack);
     }
     return 0;
 }
@@ -288,11 +290,11 @@ static const struct raft_rule *check_sync(const struct suspect *now)
 {
     struct message_event sent;
     struct trace_event write;
-    if (!message_event_decode(now->event, &sent) ||
-        (sent.kind != MESSAGE_VOTE_REQUEST && !sent.granted) ||
-        suspect_find_last(now, TRACE_ON_DISK, sent.from, 0, &write) == 0 || write.extra == 0 ||
-        write.time_ns != sent.time_ns)
-        return NULL;
+    bool is_promise = message_event_decode(now->event, &sent) &&
+                      (sent.kind == MESSAGE_VOTE_REQUEST || sent.granted);
+    bool follows_write =
+        is_promise && suspect_find_last(now, TRACE_ON_DISK, sent.from, 0, &write) != 0;
+    if (!follows_write || write.extra == 0 || write.time_ns != sent.time_ns) return NULL;
 
     out_add(now->out, "peer %u sends %s before its write is synced", sent.from,
             proof_message_name(&sent).text);
@@ -496,9 +498,9 @@ const struct raft_rule *proof_check_stop(const struct recording *recording,
                                          const struct proof *proof, struct out *out)
 {
     struct trace_event event;
-    if (!recording_event(recording, proof->end, &event) || event.kind != TRACE_UNSAFE ||
-        event.failure != FAILURE_INTERNAL_ERROR || event.other == 0)
-        return NULL;
+    bool is_internal_error = recording_event(recording, proof->end, &event) &&
+                             event.kind == TRACE_UNSAFE && event.failure == FAILURE_INTERNAL_ERROR;
+    if (!is_internal_error || event.other == 0) return NULL;
 
     return suspect_check_stop(
         &(struct suspect){ recording, proof, &event, NULL, proof->end, 0, out, NULL });

@@ -19,6 +19,7 @@ static uint32_t find_requests(const struct suspect *now, struct message_event fo
     uint32_t count = 0;
     uint64_t at = now->position, end_ns = now->event->time_ns + now->state->election_min_ns / 2;
     while (recording_event(now->recording, at, &event) && event.time_ns <= end_ns) at++;
+
     while (at > 0 && recording_event(now->recording, --at, &event)) {
         if (event.kind != TRACE_RECEIVED || event.self != now->event->self) continue;
         if (event.time_ns < now->event->time_ns) break;
@@ -39,11 +40,12 @@ static uint64_t find_snapshot(const struct suspect *now, uint32_t self, uint64_t
                               struct message_event *request)
 {
     struct trace_event event;
-    for (uint64_t at = now->position; at > 0 && recording_event(now->recording, --at, &event);)
-        if (event.kind == TRACE_RECEIVED && event.self == self &&
-            message_event_decode(&event, request) && request->kind == MESSAGE_SNAPSHOT_REQUEST &&
-            (index == 0 || request->prev_index == index))
-            return at;
+    for (uint64_t at = now->position; at > 0 && recording_event(now->recording, --at, &event);) {
+        bool is_received = event.kind == TRACE_RECEIVED && event.self == self &&
+                           message_event_decode(&event, request);
+        bool is_snapshot = is_received && request->kind == MESSAGE_SNAPSHOT_REQUEST;
+        if (is_snapshot && (index == 0 || request->prev_index == index)) return at;
+    }
     return 0;
 }
 
@@ -61,10 +63,11 @@ static void quote_leader_commit(const struct suspect *now, const struct message_
     struct trace_event event;
     struct message_event sent;
     for (uint64_t at = now->position; at > 0 && recording_event(now->recording, --at, &event);) {
-        if (event.kind != TRACE_SENT || !message_event_decode(&event, &sent) ||
-            sent.from != request->from || sent.to != request->to ||
-            sent.sequence != request->sequence || sent.time_ns != request->detail)
-            continue;
+        bool is_on_link = event.kind == TRACE_SENT && message_event_decode(&event, &sent) &&
+                          sent.from == request->from && sent.to == request->to;
+        bool is_same_message =
+            is_on_link && sent.sequence == request->sequence && sent.time_ns == request->detail;
+        if (!is_same_message) continue;
         out_add(now->fields, ", leaderCommit %llu", U(sent.detail));
         return;
     }
@@ -76,15 +79,18 @@ const struct raft_rule *suspect_check_ack(const struct suspect *now,
     struct trace_event event;
     struct message_event request, answered = { 0 };
     for (uint64_t at = now->position; at > 0 && recording_event(now->recording, --at, &event);) {
-        if (event.kind != TRACE_RECEIVED || event.time_ns > ack->detail ||
-            !message_event_decode(&event, &request) || request.kind != MESSAGE_APPEND_REQUEST ||
-            request.from != ack->to || request.to != ack->from || request.term != ack->term ||
-            request.prev_index != ack->prev_index)
-            continue;
+        bool is_earlier_request = event.kind == TRACE_RECEIVED && event.time_ns <= ack->detail &&
+                                  message_event_decode(&event, &request) &&
+                                  request.kind == MESSAGE_APPEND_REQUEST;
+        bool is_acknowledged = is_earlier_request && request.from == ack->to &&
+                               request.to == ack->from && request.term == ack->term &&
+                               request.prev_index == ack->prev_index;
+        if (!is_acknowledged) continue;
         if (request.count >= ack->count) return NULL; /* this request justifies the reply */
         if (answered.from == 0) answered = request;
     }
     if (answered.from == 0) return NULL;
+
     out_add(now->out, "peer %u acknowledges index %llu, but the request verified only up to %llu",
             ack->from, U(message_event_last_index(ack)), U(message_event_last_index(&answered)));
     quote_request(now, &answered);
@@ -116,6 +122,7 @@ static const struct raft_rule *check_append(const struct suspect *now)
                 event->self, U(event->term), event->other, U(term));
         return &raft_rules[MUST_REJECT_OLD_TERM];
     }
+
     for (uint64_t index = event->first_index;
          index <= event->last_index && index - event->first_index <= UINT16_MAX; index++) {
         const char *own = entries_text(texts, event->self, index, event->entry_term),
@@ -160,6 +167,7 @@ static bool find_unjustified(const struct suspect *now, struct message_event *re
     struct message_event requests[REQUESTS_MAX];
     bool is_found = false, is_matching = false;
     if (find_snapshot(now, commit->self, commit->index, request) != 0) return false;
+
     for (uint32_t i = find_requests(now, requests); i-- > 0;) {
         uint64_t own = state_term_at(now->state, commit->self, requests[i].prev_index);
         bool matches = own == 0 || own == requests[i].prev_term;
@@ -178,6 +186,7 @@ static const struct raft_rule *check_commit_learned(const struct suspect *now)
     const struct trace_event *commit = now->event;
     struct message_event request;
     if (!find_unjustified(now, &request)) return NULL;
+
     uint64_t own = state_term_at(now->state, commit->self, request.prev_index);
     if (own != 0 && own != request.prev_term) {
         out_add(now->out,
@@ -189,6 +198,7 @@ static const struct raft_rule *check_commit_learned(const struct suspect *now)
     if (now->old_term == 0 ||
         state_term_at(now->state, request.from, now->proof->index) == now->old_term)
         return NULL;
+
     out_add(now->out,
             "peer %u commits up to %llu, but AppendEntries verified its log only up to %llu",
             commit->self, U(commit->index), U(message_event_last_index(&request)));
@@ -230,9 +240,10 @@ static const struct raft_rule *check_disk(const struct suspect *now)
     for (uint64_t at = now->position; recording_event(now->recording, ++at, &event);) {
         if (event.self != now->event->self) continue;
         if (event.kind == TRACE_DISK_RESUMED || event.kind == TRACE_STARTED) break;
-        if (event.kind != TRACE_SENT || event.time_ns < deadline_ns ||
-            !message_event_decode(&event, &message) || message.kind != MESSAGE_APPEND_REQUEST)
-            continue;
+        bool is_sent_late = event.kind == TRACE_SENT && event.time_ns >= deadline_ns;
+        bool is_late_append = is_sent_late && message_event_decode(&event, &message) &&
+                              message.kind == MESSAGE_APPEND_REQUEST;
+        if (!is_late_append) continue;
         out_add(now->out, "leader %u cannot write to its disk, but keeps sending heartbeats",
                 event.self);
         return &raft_rules[MUST_STOP_WITHOUT_DISK];
@@ -245,9 +256,10 @@ static const struct raft_rule *check_disk(const struct suspect *now)
 static const struct raft_rule *check_request(const struct suspect *now)
 {
     struct message_event request;
-    if (!message_event_decode(now->event, &request) || request.kind != MESSAGE_APPEND_REQUEST ||
-        request.is_from_node || request.prev_index == 0 || request.prev_term != 0)
-        return NULL;
+    bool is_append = message_event_decode(now->event, &request) &&
+                     request.kind == MESSAGE_APPEND_REQUEST && !request.is_from_node;
+    bool lacks_term = is_append && request.prev_index != 0 && request.prev_term == 0;
+    if (!lacks_term) return NULL;
     out_add(
         now->out,
         "leader %u sends peer %u AppendEntries that follows entry %llu, but has deleted that entry",
@@ -275,6 +287,7 @@ static const struct raft_rule *check_installation(const struct suspect *now)
                 event->self, U(event->snapshot_index), U(event->snapshot_index + 1));
         return &raft_rules[MUST_KEEP_TAIL];
     }
+
     uint64_t at = suspect_find_last(now, event->kind, event->self, 0, &earlier);
     if (at <= suspect_find_last(now, TRACE_STARTED, event->self, 0, &start) ||
         earlier.snapshot_index < event->snapshot_index)
@@ -318,14 +331,18 @@ static const struct raft_rule *check_timeout(const struct suspect *now)
     struct trace_event reset;
     struct suspect earlier = *now;
     uint64_t at;
+
     /* a request that arrives in the turn of the timeout may come too late */
     while ((at = find_snapshot(&earlier, event->self, 0, &request)) != 0 &&
            request.time_ns >= event->time_ns)
         earlier.position = at;
-    if (at == 0 || event->waited_ns == 0 || request.term + 1 < event->term ||
-        suspect_find_last(now, TRACE_TIMER_RESET, event->self, 0, &reset) == 0 ||
-        reset.time_ns + now->state->election_min_ns / 2 >= request.time_ns)
-        return NULL;
+
+    bool follows_request = at != 0 && event->waited_ns != 0 && request.term + 1 >= event->term;
+    bool missed_reset = follows_request &&
+                        suspect_find_last(now, TRACE_TIMER_RESET, event->self, 0, &reset) != 0 &&
+                        reset.time_ns + now->state->election_min_ns / 2 < request.time_ns;
+    if (!missed_reset) return NULL;
+
     out_add(now->out, "peer %u ignores InstallSnapshot from leader %u of term %llu, and times out",
             event->self, request.from, U(request.term));
     return &raft_rules[MUST_HEAR_SNAPSHOT];
@@ -376,10 +393,13 @@ const struct raft_rule *suspect_check_stop(const struct suspect *now)
                 self, U(last.prev_index + 1));
         return &raft_rules[MUST_SKIP_COVERED];
     }
-    if (reason == VIOLATION_COMPACTS_PAST_SNAPSHOT &&
-        suspect_find_last(now, TRACE_SNAPSHOT_TAKEN, self, 0, &event) != 0 &&
-        find_snapshot(now, self, 0, &last) != 0 && last.time_ns > event.time_ns &&
-        last.prev_index < event.snapshot_index)
+
+    bool has_own_snapshot = reason == VIOLATION_COMPACTS_PAST_SNAPSHOT &&
+                            suspect_find_last(now, TRACE_SNAPSHOT_TAKEN, self, 0, &event) != 0;
+    bool has_received_older = has_own_snapshot && find_snapshot(now, self, 0, &last) != 0 &&
+                              last.time_ns > event.time_ns &&
+                              last.prev_index < event.snapshot_index;
+    if (has_received_older)
         return blame_old_snapshot(now, self, last.prev_index, event.snapshot_index);
     /* without a message, only the installation of a snapshot can shorten the log */
     if (reason == VIOLATION_COMMIT_PAST_LOG && !has_message &&

@@ -28,9 +28,8 @@ static enum effect find_effect(const struct recording *recording, uint64_t at,
     struct trace_event event;
     struct message_event earlier;
     while (at > 0 && recording_event(recording, --at, &event) && event.time_ns >= message->detail) {
-        if (event.kind != TRACE_RECEIVED || !message_event_decode(&event, &earlier) ||
-            earlier.from != message->from || earlier.to != message->to)
-            continue;
+        bool is_received = event.kind == TRACE_RECEIVED && message_event_decode(&event, &earlier);
+        if (!is_received || earlier.from != message->from || earlier.to != message->to) continue;
         if (earlier.sequence == message->sequence) return DUPLICATED;
         if (earlier.sequence > message->sequence) effect = OVERTAKEN;
     }
@@ -60,13 +59,13 @@ static uint64_t find_command(const struct recording *recording, uint64_t arrival
     uint64_t command = 0, current = 0;
     uint32_t from, to;
     bool has_changed = false;
+
     for (uint64_t at = recording_first(recording);
          at < arrival && recording_event(recording, at, &event); at++) {
         struct message_event sent;
-        if (event.kind == TRACE_SENT && message_event_decode(&event, &sent) &&
-            sent.from == message->from && sent.to == message->to &&
-            sent.sequence == message->sequence)
-            break;
+        bool is_on_link = event.kind == TRACE_SENT && message_event_decode(&event, &sent) &&
+                          sent.from == message->from && sent.to == message->to;
+        if (is_on_link && sent.sequence == message->sequence) break;
         if (link_rule_decode(&event, &from, &to, &rule) && from == message->from &&
             to == message->to) {
             has_changed |= strength(&rule, effect, message) != current;
@@ -86,9 +85,11 @@ uint64_t proof_explain_late(struct out *out, const struct recording *recording, 
     if (!recording_event(recording, arrival, &event) || event.kind != TRACE_RECEIVED ||
         !message_event_decode(&event, &message))
         return 0;
+
     enum effect effect = find_effect(recording, arrival, &message);
     uint64_t command = effect != ON_TIME ? find_command(recording, arrival, &message, effect) : 0;
     if (command == 0) return 0;
+
     out_add(out, "Fault: ");
     name_fault(out, recording, command);
     if (out->text[out->length - 1] != '.') out_add(out, "."); /* a long command ends in "..." */
@@ -114,6 +115,7 @@ static uint64_t find_open_fault(const struct recording *recording, uint64_t posi
     uint32_t from, to;
     /* when each link was cut, and in row 0, when each peer was stopped; 0 if it works */
     uint64_t since[PEER_MAX + 1][PEER_MAX + 1] = { 0 }, found = 0;
+
     for (uint64_t at = recording_first(recording);
          at < position && recording_event(recording, at, &event); at++) {
         if (link_rule_decode(&event, &from, &to, &rule)) {
@@ -124,6 +126,7 @@ static uint64_t find_open_fault(const struct recording *recording, uint64_t posi
         else if (event.kind == TRACE_RESUMED) since[0][event.other] = 0;
         else if (event.kind == TRACE_STARTED) since[0][event.self] = 0;
     }
+
     for (from = 0; from <= PEER_MAX; from++)
         for (to = 1; to <= PEER_MAX; to++) found = MAX_OF(found, since[from][to]);
     /* the changed rules precede their command */
@@ -151,9 +154,10 @@ static uint64_t find_vacancy(const struct recording *recording, struct model *mo
     const struct cluster_state *state = &model->cluster;
     struct trace_event old, win, event;
     uint64_t paused = 0, cut = 0;
-    if (!recording_event(recording, from, &old) || !recording_event(recording, to, &win) ||
-        old.self > state->slots || win.self > state->slots)
-        return 0;
+    bool has_events =
+        recording_event(recording, from, &old) && recording_event(recording, to, &win);
+    if (!has_events || old.self > state->slots || win.self > state->slots) return 0;
+
     for (uint64_t at = from; at < to && recording_event(recording, at, &event); at++) {
         /* a step-down in the winner's term is an effect of the election, not its cause */
         if (event.kind == TRACE_STEPPED_DOWN && event.self == old.self)
@@ -191,10 +195,12 @@ void proof_add_healing(struct explanation_step *step, const struct proof_walk *w
     } while (rows[previous].event.kind != TRACE_BECAME_LEADER);
     recording_show(walk->recording, rows[previous].position, walk->model);
     if (summary_cut_off(state, winner) == NULL) return;
+
     peer_set before = find_linked(state, winner);
     recording_show(walk->recording, rows[row].position, walk->model);
     peer_set healed = find_linked(state, winner) & ~before;
     if (healed == 0) return;
+
     char names[EXPLANATION_TEXT] = "", text[EXPLANATION_TEXT] = "";
     summary_name_peers(&(struct out){ names, sizeof(names), 0 }, healed);
     out_add(&(struct out){ text, sizeof(text), 0 }, "The links between peer %u and p%s are healed.",
@@ -207,10 +213,9 @@ bool proof_explain_vacancy(struct out *out, const struct proof_walk *walk, uint6
 {
     struct trace_event old, event;
     uint64_t at = find_vacancy(walk->recording, walk->model, from, to);
-    if (at == 0 || !recording_event(walk->recording, from, &old) ||
-        !recording_event(walk->recording, at, &event) ||
-        proof_contains(walk->proof, &event, peer_bit(event.self)))
-        return false;
+    bool has_events = at != 0 && recording_event(walk->recording, from, &old) &&
+                      recording_event(walk->recording, at, &event);
+    if (!has_events || proof_contains(walk->proof, &event, peer_bit(event.self))) return false;
 
     /* with new voters, the leader may have found a majority on its own side of the cut */
     recording_show(walk->recording, to, walk->model);

@@ -114,8 +114,9 @@ static uint32_t find_rival(const struct cluster_state *state, uint32_t leader, u
     for (uint32_t id = 1; id <= state->slots && committed != 0; id++) {
         uint64_t term = state_term_at(state, id, index);
         bool lacks = state->peer[id].page.last_index < index || (term != 0 && term != committed);
-        if (lacks && state->peer[id].published && peer_in(state_voters(state, id), id) &&
-            state_has_quorum(state, id, find_voters(state, id) | peer_bit(id)))
+        bool may_campaign =
+            lacks && state->peer[id].published && peer_in(state_voters(state, id), id);
+        if (may_campaign && state_has_quorum(state, id, find_voters(state, id) | peer_bit(id)))
             return id;
     }
     return 0;

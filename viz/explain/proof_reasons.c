@@ -166,10 +166,11 @@ static peer_set find_voters(const struct moment *now)
     struct trace_event vote;
     peer_set voters = 0;
     for (uint64_t at = now->walk->proof->row[now->row].position;
-         at > 0 && recording_event(now->walk->recording, --at, &vote);)
-        if (vote.kind == TRACE_VOTE_GRANTED && vote.other == now->event->self &&
-            vote.term == now->event->term && vote.self != vote.other)
-            voters |= explanation_peer(vote.self);
+         at > 0 && recording_event(now->walk->recording, --at, &vote);) {
+        bool is_for_winner = vote.kind == TRACE_VOTE_GRANTED && vote.other == now->event->self &&
+                             vote.term == now->event->term;
+        if (is_for_winner && vote.self != vote.other) voters |= explanation_peer(vote.self);
+    }
     return voters;
 }
 
@@ -290,6 +291,7 @@ static bool explain_ack(const struct moment *now, const struct message_event *ac
                 U(index), U(own));
         return true;
     }
+
     out_add(now->out, " The leader concludes that peer %u also has entry %llu", ack->from,
             U(index));
     if (ends_before(now->state, ack->from, index))
@@ -359,11 +361,13 @@ static void explain_commit(const struct moment *now)
         out_add(now->out, " Up to this point, the cluster makes progress.");
         return;
     }
+
     for (uint32_t id = 1; id <= state->slots; id++) {
         uint64_t other = state_term_at(state, id, index);
         bool conflicts = other != 0 && term != 0 && other != term;
         if (conflicts || ends_before(state, id, index)) lacking |= peer_bit(id);
     }
+
     if (earlier != 0 && term != 0 && term != earlier)
         out_add(now->out, " Its entry %llu is of term %llu, but the committed one is of term %llu.",
                 U(index), U(term), U(earlier));
@@ -545,6 +549,7 @@ void proof_explain_message(struct out *out, const struct proof_walk *walk,
                     proof_message_name(message).text, message->from, text);
         return;
     }
+
     bool is_current = message->term == walk->model->cluster.peer[message->to].page.term;
     if (is_current) out_add(out, "Peer ");
     else out_add(out, "In a reply from term %llu, peer ", U(message->term));

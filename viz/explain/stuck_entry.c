@@ -116,6 +116,7 @@ static bool find_entry(const struct recording *recording, const struct cluster_s
     uint64_t appended_ns = 0;
     *entry = (struct stuck_entry){ now, leader, .term = page->term };
     if (page->last_index <= page->commit_index) return false;
+
     for (uint64_t at = recording_end(recording);
          at > 0 && recording_event(recording, --at, &event);) {
         if (event.kind != TRACE_PROPOSED || event.self != leader) continue;
@@ -125,9 +126,11 @@ static bool find_entry(const struct recording *recording, const struct cluster_s
         appended_ns = event.time_ns;
     }
     if (entry->appended_at <= after) return false;
+
     bool can_commit = state_has_quorum(now, leader, sort_peers(entry));
     uint64_t patience_ns = state_has_timers(now) ? now->election_min_ns : NS_PER_S;
     if (!can_commit || appended_ns + patience_ns <= now->time_ns) return true;
+
     /* under load, some entry is always waiting, so old faults must not hide a later election */
     entry->is_only_slow =
         !stuck_entry_has_fast_majority(now, leader) && has_new_fault(recording, after);
@@ -155,6 +158,7 @@ static void describe_causes(struct out *out, const struct stuck_entry *entry)
     out_add(out, "The entry is on %s disks%s.",
             quorum_share(entry->now, entry->leader, entry->copies).text,
             has_quorum ? ", but the leader is still waiting" : "");
+
     for (enum cause cause = 0; cause < CAUSES; cause++) {
         if (entry->hindered[cause] == 0) continue;
         hindered |= entry->hindered[cause];
@@ -213,6 +217,7 @@ static void add_steps(struct explanation *steps, const struct recording *recordi
     *steps = (struct explanation){ 0 };
     snprintf(steps->title, sizeof(steps->title), "Why peer %u %s commit entry %llu", entry->leader,
              entry->is_only_slow ? "is slow to" : "cannot", U(entry->index));
+
     struct out out = explanation_add_step(steps, recording, step);
     describe_append(&out, steps, recording, entry);
     step.position = recording_end(recording) - 1;

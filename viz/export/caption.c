@@ -53,6 +53,7 @@ bool caption_of_message(struct out *out, const struct space_time_row *row)
 {
     struct message_event message;
     if (!message_event_decode(&row->event, &message)) return false;
+
     bool is_sent = message.event == TRACE_SENT, is_received = message.event == TRACE_RECEIVED;
     peer_set receivers = is_sent || peer_count(row->peers) > 1 ? row->peers : peer_bit(message.to);
     if (is_received) {
@@ -60,12 +61,14 @@ bool caption_of_message(struct out *out, const struct space_time_row *row)
         out_add(out, peer_count(receivers) > 1 ? " receive " : " receives ");
     } else if (is_sent) out_add(out, "peer %u sends ", message.from);
     else out_add(out, "the network %s ", message.event == TRACE_HELD ? "holds" : "loses");
+
     add_message(out, &message, row->is_probe);
     if (!is_sent) out_add(out, " from peer %u%s", message.from, row->is_copy ? " again" : "");
     if (!is_received) {
         out_add(out, " to ");
         add_receivers(out, receivers);
     }
+
     if (message.kind != MESSAGE_NODE) out_add(out, " (term %llu)", U(message.term));
     out_add(out, "%s", loss_reason(message.event));
     return true;

@@ -165,6 +165,7 @@ static err_t create(FILE *file, const char *path, const struct chart_format *for
         free_chart(*chart);
         return err;
     }
+
     recording_header_init_state(header, &(*chart)->state);
     return ERR_OK;
 }

@@ -140,8 +140,10 @@ static void mark_write(struct film *film, struct trace_event event)
     bool is_deletion = event.kind == TRACE_TRUNCATED;
     char writes[160] = "";
     bool is_short = film_has_few_entries(film->recording);
+
     if (!is_short) mark_call(frame, &event);
     if (!is_deletion && (event.kind != TRACE_PROPOSED || !is_short)) return;
+
     if (is_deletion) {
         event.term = event.entry_term;
         if (!is_lost(film->recording, event.first_index, event.term)) return;
@@ -149,11 +151,12 @@ static void mark_write(struct film *film, struct trace_event event)
             entries_find(texts, event.self, event.first_index, event.term);
         if (preview_is_noop(first)) event.first_index++;
     }
+
     const struct preview_entry *last =
         entries_find(texts, event.self, event.last_index, event.term);
-    if (last == NULL || last->is_load || entries_are_reads(texts, &event) ||
-        !entries_list_proposed(texts, &event, writes, sizeof(writes)))
-        return;
+    bool is_users_write = last != NULL && !last->is_load && !entries_are_reads(texts, &event);
+    if (!is_users_write || !entries_list_proposed(texts, &event, writes, sizeof(writes))) return;
+
     frame->mark = is_deletion ? FILM_LOST_WRITE : FILM_WRITE;
     if (is_deletion) snprintf(frame->brief, sizeof(frame->brief), "lost write: %s", writes);
     snprintf(frame->caption, sizeof(frame->caption),
@@ -177,6 +180,7 @@ static void paint_row(struct film *film, uint64_t back)
     if (film->frame.mark == FILM_FAILURE && recording_failure(film->recording) != FAILURE_NONE)
         text_failure(&(struct out){ film->frame.caption, sizeof(film->frame.caption), 0 },
                      recording_violation(film->recording));
+
     paint(film, row->event.time_ns);
     film->hold_ms = hold_ms[selection_detail_of(&row->event)];
     film->has_new_row = false;
@@ -212,6 +216,7 @@ static void paint_pages(struct film *film, uint64_t before)
     uint64_t position;
     const struct lesson_page *page;
     struct trace_event event = { 0 };
+
     while ((page = recording_page(film->recording, film->pages, &position)) != NULL &&
            position < before) {
         if (film->has_new_row) paint_row(film, 0);
@@ -242,6 +247,7 @@ static void paint_all(struct film *film, const struct selection *selection)
     for (; recording_event(film->recording, position, &event); position++) {
         if (event.time_ns > selection->to_ns) break;
         if (event.time_ns < selection->from_ns) continue;
+
         paint_pages(film, position);
         if (film->has_new_row && event.time_ns > last.time_ns) paint_row(film, 0);
         while (film->hold_ms > 0 && film->frame.time_ns + film->tick_ns < event.time_ns)
@@ -252,6 +258,7 @@ static void paint_all(struct film *film, const struct selection *selection)
             paint_moment(film, position, event.time_ns, FILM_NO_MARK);
         last = event;
     }
+
     if (film->has_new_row) paint_row(film, 0);
     paint_pages(film, position);
     if (film->frame.position + 1 != position)
@@ -264,6 +271,7 @@ static void open_film(struct film *film, const struct selection *selection)
     struct trace_event first = { 0 }, last = { 0 };
     recording_event(recording, recording_first(recording), &first);
     recording_event(recording, recording_end(recording) - 1, &last);
+
     uint64_t from_ns = MAX_OF(first.time_ns, selection->from_ns);
     uint64_t to_ns = MAX_OF(MIN_OF(last.time_ns, selection->to_ns), from_ns);
     film->model = recording_model(recording);
@@ -290,6 +298,7 @@ err_t film_paint(struct recording *recording, struct selection *selection, bool 
     struct offscreen offscreen;
     err_t err = offscreen_open(&offscreen, FILM_ROWS, FILM_COLUMNS);
     if (err != ERR_OK) return err;
+
     char *locale = strdup(setlocale(LC_CTYPE, NULL));
     setlocale(LC_CTYPE, "C.UTF-8"); /* character widths depend on the locale */
     film.frame.window = offscreen.window;

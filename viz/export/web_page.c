@@ -87,6 +87,7 @@ static char *row_text(struct page *page, WINDOW *window, int y)
     FILE *row = open_memstream(&text, &size);
     struct style last = { 0 };
     CHECK(row != NULL);
+
     for (int x = 0; x < FILM_COLUMNS; x++) {
         struct style style;
         wchar_t character = cell_read(window, y, x, &style);
@@ -95,6 +96,7 @@ static char *row_text(struct page *page, WINDOW *window, int y)
         put_utf8(row, character >= FIRST_STYLE ? L'?' : character);
         last = style;
     }
+
     fclose(row);
     return text;
 }
@@ -142,6 +144,7 @@ static void add_frame(void *context, const struct film_frame *frame)
     };
     struct page *page = context;
     char mark[2] = { frame->mark != FILM_NO_MARK ? marks[frame->mark] : '\0', '\0' };
+
     fprintf(page->text, "%s%.6f\t%llu\t%s\t%llu\t%llu\t%u\t%s\t%s", page->is_first ? "" : "\f",
             (double)frame->time_ns / 1e9, (unsigned long long)frame->at_ms, mark,
             (unsigned long long)frame->row, (unsigned long long)frame->position, frame->plan_line,
@@ -151,6 +154,7 @@ static void add_frame(void *context, const struct film_frame *frame)
     if (frame->mark == FILM_PAGE) put_lesson(page->text, frame->page);
     fputc('\n', page->text);
     web_state_write(page->text, frame->model, frame->view, &frame->event);
+
     for (int y = 0; y < FILM_ROWS; y++) {
         char *row = row_text(page, frame->window, y);
         bool same = page->row[y] != NULL && strcmp(page->row[y], row) == 0;
@@ -199,12 +203,14 @@ static void put_styles(FILE *file, const struct page *page, bool is_light)
         const char *background_property = style->reversed ? "color" : "background";
         int foreground = is_light ? style->light_foreground : style->foreground;
         int background = is_light ? style->light_background : style->background;
+
         fprintf(file, ".s%u{", i);
         if (foreground >= 0) fprintf(file, "%s:#%06x;", text, color_rgb(foreground, 0));
         else if (style->reversed) fputs("background:var(--text);", file);
         if (background >= 0)
             fprintf(file, "%s:#%06x;", background_property, color_rgb(background, 0));
         else if (style->reversed) fputs("color:var(--screen);", file);
+
         fprintf(file, "%s%s}\n", style->bold ? "font-weight:bold;" : "",
                 style->underlined ? "text-decoration:underline" : "");
     }
@@ -332,9 +338,11 @@ static void put_explanation(FILE *file, const struct recording *recording, uint6
         stuck_entry_explain(shown, &steps);
         free(shown);
     }
+
     fputs("<h2>", file);
     put_escaped(file, steps.title);
     fputs("</h2><ol>", file);
+
     /* the summary has its own place; see put_cause */
     for (const struct explanation_step *step = steps.step + steps.has_summary;
          step < steps.step + steps.count; step++) {
@@ -448,6 +456,7 @@ err_t web_page_write(const char *path, struct recording *const *recordings, size
     FILE *file;
     err_t err = export_open("--html", path, &file);
     if (err != ERR_OK) return err;
+
     page.text = open_memstream(&text, &size);
     CHECK(page.text != NULL);
     err = add_recordings(&page, recordings, count, selection);
@@ -455,6 +464,7 @@ err_t web_page_write(const char *path, struct recording *const *recordings, size
     if (err == ERR_OK) put_page(file, &page, text, size);
     for (int y = 0; y < FILM_ROWS; y++) free(page.row[y]);
     free(text);
+
     err_t close_err = export_close("--html", path, file);
     return err != ERR_OK ? err : close_err;
 }

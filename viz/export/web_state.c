@@ -112,6 +112,7 @@ static void add_deleted(json_t *json, const struct model *model, uint32_t id, ui
                                             was_committed));
             break;
         }
+
     if (json_array_size(deleted) > 0) json_object_set(json, "deleted", deleted);
     json_decref(deleted);
 }
@@ -165,12 +166,14 @@ static json_t *peer_json(const struct model *model, const struct view *view, uin
     char label[4];
     uint32_t left_ppm;
     json_t *cut = json_array(), *faulty = json_array();
+
     for (uint32_t to = 1; to <= cluster->slots; to++) {
         struct link_rule rule = cluster->link[id][to].rule;
         rule.delay_min_ns = rule.delay_max_ns = 0; /* a slow link is drawn like any other */
         if (to != id && !link_rule_is_faultless(&rule))
             json_array_append_new(link_rule_blocks(&rule) ? cut : faulty, json_integer(to));
     }
+
     json_t *json = json_pack("{s:s,s:s,s:I,s:o,s:i,s:o}", "title", summary_peer(cluster, id),
                              "label", strip_peer_label(view, id, label), "term",
                              (json_int_t)peer->page.term, "log", log_json(cluster, id, first),
@@ -188,6 +191,7 @@ static json_t *peer_json(const struct model *model, const struct view *view, uin
     if (peer->page.role != FOLLOWER && peer->page.votes != 0 &&
         !state_has_reconfigured(cluster, id))
         json_object_set_new(json, "votes", votes_json(cluster, id));
+
     if (!state_has_quorum(cluster, id, side_of(cluster, id)))
         json_object_set_new(json, "inMinority", json_true());
     if (peer->process.alive && state_chosen_candidate(cluster, id) != 0)
@@ -197,6 +201,7 @@ static json_t *peer_json(const struct model *model, const struct view *view, uin
     /* a card has little room, so it shows the commit index only if the plan asks for it */
     if (strip_is_active(view) && view->strip.lesson.shows_commit)
         json_object_set_new(json, "commitIndex", json_integer((json_int_t)peer->page.commit_index));
+
     peer_set known = strip_is_active(view) ? entries_known_copies(model, id) : 0;
     if (known > 0)
         json_object_set_new(
@@ -204,6 +209,7 @@ static json_t *peer_json(const struct model *model, const struct view *view, uin
             peer_count(known) == 1
                 ? json_string("no ok yet")
                 : json_sprintf("%s ok", quorum_short_share(cluster, id, known).text));
+
     struct quorum_text authority = quorum_authority(cluster, id, false);
     if (authority.text[0] != '\0')
         json_object_set_new(json, "authority", json_string(authority.text));
@@ -240,13 +246,14 @@ static json_t *messages_json(const struct model *model)
     json_t *messages = json_array();
     char label[LABEL_MAX];
     double progress;
+
     for (uint32_t i = 0; i < MIN_OF(cluster->in_flight.count, MESSAGES_MAX); i++) {
         const struct transit *transit = &cluster->in_flight.transit[i];
         uint32_t from = transit->sent.from, to = transit->sent.to;
-        if (MIN_OF(from, to) == 0 || MAX_OF(from, to) > cluster->slots || from == to ||
-            cluster->link[from][to].rule.cut || !cluster->peer[to].process.alive ||
-            !message_position(model, transit, &progress))
-            continue;
+        bool is_link = MIN_OF(from, to) != 0 && MAX_OF(from, to) <= cluster->slots && from != to;
+        bool can_arrive =
+            is_link && !cluster->link[from][to].rule.cut && cluster->peer[to].process.alive;
+        if (!can_arrive || !message_position(model, transit, &progress)) continue;
         transit_text(transit, false, label);
         json_array_append_new(messages, json_pack("[i,i,s,s]", (int)from, (int)to, label,
                                                   message_class(&transit->sent)));
@@ -295,18 +302,21 @@ void web_state_write(FILE *file, const struct model *model, const struct view *v
     summary_write(cluster, &summary);
     for (uint32_t i = 0; i < summary.count; i++)
         json_array_append_new(sentences, json_string(summary.sentence[i]));
+
     char stall[64];
     struct out out = { stall, sizeof(stall), 0 };
     if (!strip_is_active(view) && numbers_describe_stall(&out, &model->numbers, cluster))
         json_array_insert_new(sentences, 1, json_string(stall));
     for (uint32_t id = 1; id <= cluster->slots; id++)
         json_array_append_new(peers, peer_json(model, view, id, first));
+
     enum failure_kind broken = model_broken_rule(model);
     bool has_gaps = cluster->page.missed > 0 || coverage_is_partial(state_coverage(cluster));
     const char *verdict = broken != FAILURE_NONE ? "UNSAFE" : has_gaps ? "unverified" : "safe";
     json_t *state = json_pack("{s:o,s:s,s:b,s:I,s:o,s:o}", "summary", sentences, "verdict", verdict,
                               "onlyLogs", shows_only_logs(model, view), "first", (json_int_t)first,
                               "peers", peers, "messages", messages_json(model));
+
     json_object_set_new(state, "colors", colors_json(model, strip_watched_peer(view) != 0));
     json_object_set_new(state, "groups", groups_json(cluster));
     if (strip_label(view)[0] != '\0')
@@ -318,6 +328,7 @@ void web_state_write(FILE *file, const struct model *model, const struct view *v
     if (strip_watched_peer(view) != 0)
         json_object_set_new(state, "repair", repair_json(cluster, strip_watched_peer(view), first));
     if (cluster->bug[0] != '\0') json_object_set_new(state, "bug", json_string(cluster->bug));
+
     uint64_t term;
     if (summary_split_vote(cluster, &term) != 0)
         json_object_set_new(state, "splitTerm", json_integer((json_int_t)term));
@@ -327,6 +338,7 @@ void web_state_write(FILE *file, const struct model *model, const struct view *v
     if (broken != FAILURE_NONE)
         json_object_set_new(state, "violation",
                             json_string(strip_violation_title(view, model, failure_title(broken))));
+
     json_dumpf(state, file, JSON_COMPACT | JSON_ENSURE_ASCII);
     json_decref(state);
 }

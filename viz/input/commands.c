@@ -238,6 +238,7 @@ static void add_remaining_faults(struct out *out, const struct cluster_state *cl
         if (state_skew_ppm(peer) != 0) clocks |= peer_bit(id);
     }
     if ((disks | clocks) == 0) return;
+
     out_add(out, " ");
     summary_name_peers(out, disks | clocks);
     out_add(out,

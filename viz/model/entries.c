@@ -36,10 +36,12 @@ static void add_peer(const struct model *model, uint32_t id, uint64_t index,
     uint64_t term = 0;
     enum entry_state state = state_entry(&model->cluster, id, index, &term);
     if (state != ENTRY_PRESENT && state != ENTRY_UNKNOWN) return;
+
     const struct preview_entry *command = entries_find(model->texts, id, index, term);
     uint32_t i = 0;
     while (i < *count && (found[i].term != term || found[i].command != command)) i++;
     if (i == ENTRIES_AT_MAX) return;
+
     if (i == *count)
         found[(*count)++] = (struct entry_copies){ index, term, command, 0, 0, 0, 0, 0 };
     found[i].logs |= peer_bit(id);
@@ -56,9 +58,11 @@ static void add_deleted(const struct model *model, uint64_t index,
         const struct trace_event *event = &model->feed.lines[line].event;
         if (event->kind != TRACE_TRUNCATED || event->entry_term == 0) continue;
         if (index < event->first_index || index > event->last_index) continue;
+
         uint32_t i = 0;
         while (i < *count && (found[i].deleted == 0 || found[i].term != event->entry_term)) i++;
         if (i == ENTRIES_AT_MAX) return;
+
         if (i == *count) {
             const struct preview_entry *command =
                 entries_find(model->texts, event->self, index, event->entry_term);

@@ -52,6 +52,7 @@ static void read_held(struct model *model, const struct region *region)
     for (uint32_t id = 1; id <= model->cluster.slots; id++) {
         const struct model_peer *peer = &model->cluster.peer[id];
         if (peer->page.held == 0 || !peer->process.alive) continue;
+
         for (uint32_t slot = 0; slot < HELD_SLOTS; slot++) {
             struct held_message message;
             if (!latch_read(region_held_message(region, id, slot), &message, HELD_MESSAGE_WORDS,
@@ -141,11 +142,13 @@ static double rate_of(struct rate *rate, uint64_t now_ns, uint64_t value)
         rate->next = (rate->next + 1) % capacity;
         rate->count = MIN_OF(rate->count + 1, capacity);
     }
+
     uint32_t oldest = (rate->next + capacity - rate->count) % capacity;
     while (rate->count > 1 && now_ns - rate->time_ns[oldest] > RATE_WINDOW_NS) {
         oldest = (oldest + 1) % capacity;
         rate->count--;
     }
+
     uint64_t span_ns = now_ns - rate->time_ns[oldest];
     if (span_ns < RATE_WINDOW_NS / 4) return 0;
     return (double)(value - rate->value[oldest]) * (double)NS_PER_S / (double)span_ns;

@@ -86,12 +86,15 @@ static bool explains_plan(struct later_events *later, const struct trace_event *
     if (event->kind >= TRACE_KIND_COUNT || event->self > PEER_MAX || event->other > PEER_MAX)
         return false;
     if (trace_ignored_rule(event) != FAILURE_NONE) return true;
+
     peer_set peer = event->self != 0 ? peer_bit(event->self) : trace_others(event);
     struct command_event command = command_event_decode(event);
     if (command.verb == VERB_LOAD) return false; /* a load is not a fault */
+
     bool is_first = later->kind[event->kind] == 0;
     bool is_first_of_peer = (peer & ~later->kind[event->kind]) != 0;
     later->kind[event->kind] |= peer;
+
     switch (event->kind) {
     case TRACE_KILLED:
     case TRACE_DIED:
@@ -272,9 +275,9 @@ static bool add_pending_snapshot(struct search *search, uint64_t from, uint32_t 
          at > from && recording_event(search->recording, --at, &event);) {
         if (event.self != self) continue;
         if (event.kind == TRACE_SNAPSHOT_INSTALLED) break;
-        if (event.kind != TRACE_RECEIVED || !message_event_decode(&event, &chunk) ||
-            chunk.kind != MESSAGE_SNAPSHOT_REQUEST || chunk.count == 0)
-            continue;
+        bool is_chunk = event.kind == TRACE_RECEIVED && message_event_decode(&event, &chunk) &&
+                        chunk.kind == MESSAGE_SNAPSHOT_REQUEST;
+        if (!is_chunk || chunk.count == 0) continue;
         search_add(search, at);
         return true;
     }
@@ -300,6 +303,7 @@ void search_failed_check(struct search *search)
         search_failed_plan(search);
         return;
     }
+
     while (since > 0 && recording_event(search->recording, --since, &event))
         if (event.self == self && begins_role(event.kind)) break;
     search_add(search, since);

@@ -121,12 +121,15 @@ static void mark_gap(struct space_time *diagram, const struct trace_event *rejec
     struct message_event lost;
     for (uint64_t age = 0; age < MIN_OF(diagram->rows, (uint64_t)SPACE_TIME_ROWS); age++) {
         struct space_time_row *row = &diagram->row[(diagram->rows - 1 - age) % SPACE_TIME_ROWS];
-        if (row->event.kind == TRACE_SENT || row->event.kind == TRACE_RECEIVED ||
-            !message_event_decode(&row->event, &lost) || lost.kind != MESSAGE_APPEND_REQUEST ||
-            lost.from != rejection->other || lost.to != rejection->self ||
-            lost.prev_index > rejection->last_index ||
-            message_event_last_index(&lost) <= rejection->last_index)
-            continue;
+        bool is_lost_append = row->event.kind != TRACE_SENT && row->event.kind != TRACE_RECEIVED &&
+                              message_event_decode(&row->event, &lost) &&
+                              lost.kind == MESSAGE_APPEND_REQUEST;
+        bool is_on_link =
+            is_lost_append && lost.from == rejection->other && lost.to == rejection->self;
+        bool leaves_gap = is_on_link && lost.prev_index <= rejection->last_index &&
+                          message_event_last_index(&lost) > rejection->last_index;
+        if (!leaves_gap) continue;
+
         row->is_cause = true;
         return;
     }
@@ -140,16 +143,18 @@ static void mark_cause(struct space_time *diagram, const struct trace_event *eff
     struct message_event message;
     for (uint64_t age = MIN_OF(diagram->rows, (uint64_t)SPACE_TIME_ROWS); age > 0; age--) {
         struct space_time_row *row = &diagram->row[(diagram->rows - age) % SPACE_TIME_ROWS];
-        if (row->event.kind != TRACE_RECEIVED || !message_event_decode(&row->event, &message) ||
-            message.to != effect->self || message.from != effect->other ||
-            message.term != effect->term)
-            continue;
+        bool is_received =
+            row->event.kind == TRACE_RECEIVED && message_event_decode(&row->event, &message);
+        bool is_on_link =
+            is_received && message.to == effect->self && message.from == effect->other;
+        if (!is_on_link || message.term != effect->term) continue;
         if (effect->kind == TRACE_BECAME_FOLLOWER && message.kind != MESSAGE_APPEND_REQUEST)
             continue;
         if (effect->kind == TRACE_TRUNCATED &&
             (message.kind != MESSAGE_APPEND_REQUEST || message.prev_index >= effect->first_index ||
              message_event_last_index(&message) < effect->first_index))
             continue;
+
         row->is_cause = true;
         return;
     }
@@ -188,9 +193,9 @@ bool space_time_event(struct space_time *diagram, const struct cluster_state *st
     if (trace_is_message(event->kind) && !message_event_decode(event, &message)) return false;
 
     if (event->kind == TRACE_APPEND_REJECTED_SHORT) mark_gap(diagram, event);
-    if (event->kind == TRACE_TRUNCATED || event->kind == TRACE_STEPPED_DOWN ||
-        event->kind == TRACE_TERM_SEEN || event->kind == TRACE_BECAME_FOLLOWER)
-        mark_cause(diagram, event);
+    bool is_reaction = event->kind == TRACE_TRUNCATED || event->kind == TRACE_STEPPED_DOWN ||
+                       event->kind == TRACE_TERM_SEEN || event->kind == TRACE_BECAME_FOLLOWER;
+    if (is_reaction) mark_cause(diagram, event);
 
     uint32_t self = event->kind == TRACE_SENT ? event->other : event->self;
     struct space_time_row *row =
@@ -239,9 +244,9 @@ uint64_t space_time_prompt_send(const struct space_time *diagram, uint64_t age)
             !peer_in(space_time_receivers(row), message.to))
             continue;
         if (other.event == TRACE_RECEIVED && other.sequence > message.sequence) return 0;
-        if (other.event != TRACE_SENT || other.time_ns != message.detail ||
-            other.kind != message.kind || other.prev_index != message.prev_index)
-            continue;
+        bool is_sent_then = other.event == TRACE_SENT && other.time_ns == message.detail;
+        bool is_alike = other.kind == message.kind && other.prev_index == message.prev_index;
+        if (!is_sent_then || !is_alike) continue;
         /* Most elections have votes that arrive just after the win. */
         bool has_same_receiver = row->lanes[message.to] == end->lanes[message.to] ||
                                  end->lanes[message.to] == LANE_LEADER;
@@ -268,12 +273,15 @@ uint64_t space_time_round_trips(const struct space_time *diagram, int count,
     for (uint64_t age = 0; age < SPACE_TIME_ROWS && count > 0; age++) {
         if (!decode_arrival(diagram, age, MESSAGE_APPEND_REPLY, &ack) || !ack.granted) continue;
         if (chosen_ns[ack.from] == ack.detail) continue; /* leave room for other followers */
+
         for (uint64_t older = age + 1; older < SPACE_TIME_ROWS; older++) {
-            if (!decode_arrival(diagram, older, MESSAGE_APPEND_REQUEST, &append) ||
-                append.to != ack.from || append.term != ack.term ||
-                (!ack.is_from_node &&
-                 message_event_last_index(&append) != message_event_last_index(&ack)))
+            bool reaches_follower =
+                decode_arrival(diagram, older, MESSAGE_APPEND_REQUEST, &append) &&
+                append.to == ack.from && append.term == ack.term;
+            if (!reaches_follower || (!ack.is_from_node && message_event_last_index(&append) !=
+                                                               message_event_last_index(&ack)))
                 continue;
+
             is_chosen[age] = is_chosen[older] = true;
             chosen_ns[ack.from] = ack.detail;
             end = MAX_OF(end, older + 1);

@@ -111,9 +111,8 @@ peer_set summary_rival_leaders(const struct cluster_state *state)
 uint32_t summary_reachable_leader(const struct cluster_state *state, uint32_t id)
 {
     uint64_t leader = state->peer[id].page.leader;
-    if (leader < 1 || leader > state->slots || !has_role(state, (uint32_t)leader, LEADER) ||
-        !peer_in(connected_peers(state, id), (uint32_t)leader))
-        return 0;
+    bool leads = leader >= 1 && leader <= state->slots && has_role(state, (uint32_t)leader, LEADER);
+    if (!leads || !peer_in(connected_peers(state, id), (uint32_t)leader)) return 0;
     bool is_only = peer_count(summary_leaders(state)) == 1;
     return is_only && can_reach_majority(state, (uint32_t)leader) ? 0 : (uint32_t)leader;
 }
@@ -215,6 +214,7 @@ static void describe_leader(struct summary *summary, const struct cluster_state 
     bool split = is_split(state, working);
     struct out out = begin_sentence(summary);
     char cut[32];
+
     snprintf(cut, sizeof(cut), ", but %s", cut_texts[cut_of(state, state->leader)][0]);
     peer_set rivals = summary_rival_leaders(state);
     if (rivals != 0) {
@@ -251,12 +251,14 @@ static bool describe_partition(struct summary *summary, const struct cluster_sta
     struct out out = { .text = text, .size = sizeof(text) };
     peer_set groups[PEER_MAX];
     uint32_t count = summary_partition(state, groups), large_groups = 0;
+
     for (uint32_t i = 0; i < count; i++) {
         out_add(&out, i == 0 ? "Partition: " : " | ");
         out_peers(&out, groups[i]);
         large_groups += peer_count(groups[i]) > 1;
     }
     if (large_groups < 2 || state->slots > NAMED_MAX) return false;
+
     out = begin_sentence(summary);
     out_add(&out, "%s.", text);
     return true;
@@ -281,6 +283,7 @@ static void describe_cut_off(struct summary *summary, const struct cluster_state
         out_add(&out, "Link %u > %u is cut.", sender, receiver);
         return;
     }
+
     for (uint32_t id = 1; id <= state->slots; id++)
         if (peer_in(peers, id)) by_cut[cut_of(state, id)] |= peer_bit(id);
     for (uint32_t cut = 0; cut < CUT_COUNT; cut++)
@@ -319,6 +322,7 @@ static void describe_faulty_links(struct summary *summary, const struct cluster_
     peer_set common = peers_up_to(state->slots); /* the peers that all faulty links have */
     bool are_equal = true;
     const char *word = "slow";
+
     for (uint32_t from = 1; from <= state->slots; from++)
         for (uint32_t to = 1; to <= state->slots; to++) {
             const struct link_rule *rule = &state->link[from][to].rule;
@@ -335,6 +339,7 @@ static void describe_faulty_links(struct summary *summary, const struct cluster_
             receiver = to;
         }
     if (faulty == 0) return;
+
     struct out out = begin_sentence(summary);
     uint32_t peer = peer_in(common, sender) ? sender : receiver;
     bool is_one_peer = common != 0 && faulty == count_uncut(state, peer);
@@ -396,12 +401,14 @@ static void put_votes(struct out *out, const struct cluster_state *state, peer_s
     peer_set votes[PEER_MAX + 1] = { 0 };
     char separator = ' ';
     if (peer_count(candidates) > CANDIDATES_MAX) return;
+
     for (uint32_t id = 1; id <= state->slots; id++) {
         const struct status_page *page = &state->peer[id].page;
         votes[id] |= page->votes | peer_bit(id);
         if (page->term == term && page->voted_for <= state->slots)
             votes[page->voted_for] |= peer_bit(id);
     }
+
     for (uint32_t count = state->slots; count > 0; count--)
         for (uint32_t id = 1; id <= state->slots; id++) {
             if (!peer_in(candidates, id) || peer_count(votes[id]) != count) continue;
@@ -426,6 +433,7 @@ static void describe_election(struct summary *summary, const struct cluster_stat
             describe_leader(summary, state, working, waiting);
         return;
     }
+
     describe_leader(summary, state, working, waiting);
     snprintf(one, sizeof(one), "asks for votes in term %llu", U(term));
     snprintf(several, sizeof(several), "ask for votes in term %llu", U(term));
@@ -462,10 +470,11 @@ static peer_set find_stuck(const struct cluster_state *state)
     peer_set stuck = 0;
     for (uint32_t id = 1; id <= state->slots && state->leader != 0; id++) {
         const struct model_peer *peer = &state->peer[id];
-        if (has_role(state, id, FOLLOWER) && !peer->process.paused &&
-            state->link[id][state->leader].rule.cut && !state->link[state->leader][id].rule.cut &&
-            peer->page.last_index + STUCK_ENTRIES < leader->commit_index)
-            stuck |= peer_bit(id);
+        bool follows = has_role(state, id, FOLLOWER) && !peer->process.paused;
+        bool cannot_reply =
+            state->link[id][state->leader].rule.cut && !state->link[state->leader][id].rule.cut;
+        bool is_behind = peer->page.last_index + STUCK_ENTRIES < leader->commit_index;
+        if (follows && cannot_reply && is_behind) stuck |= peer_bit(id);
     }
     return stuck;
 }

@@ -315,6 +315,7 @@ bool writes_update(struct writes *writes, const struct model *model)
     for (uint32_t i = 0; i < WRITES; i++) {
         struct write *write = &writes->write[i];
         if (write->line[0] == '\0') continue;
+
         uint64_t age_ns = model->now_ns - MIN_OF(write->changed_ns, model->now_ns);
         if (write->state == WRITE_WAITING) {
             write->visible = write->visible || age_ns >= SHOW_AFTER_NS;

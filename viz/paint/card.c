@@ -196,8 +196,8 @@ static bool paint_timer(const struct card *card, const struct area *body, int y,
 {
     const struct model_peer *peer = &card->model->cluster.peer[card->id];
     uint32_t left_ppm;
-    if (!peer->process.alive || peer->process.paused || peer->page.role == LEADER ||
-        !state_timer_left_ppm(&card->model->cluster, card->id, &left_ppm))
+    bool can_time_out = peer->process.alive && !peer->process.paused && peer->page.role != LEADER;
+    if (!can_time_out || !state_timer_left_ppm(&card->model->cluster, card->id, &left_ppm))
         return false;
     put_timer(body, y, x, body->columns - x,
               role_is_campaigning(peer->page.role) ? INK_CANDIDATE : term_ink(card), left_ppm);
@@ -304,15 +304,18 @@ static bool paint_votes(const struct card *card, const struct area *body, int y,
     if (!card_is_counting_votes(card->model, card->view, card->id) ||
         (peers > width && peer->page.role == LEADER))
         return false;
+
     put_votes(body, y, x, width, card->model, card->id, pitch);
     int invalid = (int)highlight_invalid_voter(card->view, card->model, card->id);
     if (invalid != 0 && peers <= width)
         put_glyph(body, y, x + pitch * (invalid - 1), INK_BAD, GLYPH_VOTE_INVALID);
+
     uint32_t missing = state_shortfall(cluster, card->id, state_votes(peer));
     int length = missing > 0 ? snprintf(count, sizeof(count), "%u to go", missing)
                              : snprintf(count, sizeof(count),
                                         peer->page.role == LEADER ? "elected" : "enough");
     bool has_own_row = missing > 0 && body->is_big && body->rows > SMALL_CARD_ROWS;
+
     if (!has_own_row && has_room_after_votes(card, width, length))
         put_text(body, y, body->columns - length, INK_PLAIN, "%s", count);
     return true;

@@ -142,9 +142,11 @@ static void label_faults(struct diagram *diagram, uint32_t id)
         if (in->cut) out = NULL;
         else in = NULL;
     }
+
     const struct link_rule *rule = out != NULL ? out : in;
     bool is_behind_wall = diagram->placement.sides > 1 && diagram_is_isolated(diagram, id);
     if (rule == NULL || is_behind_wall) return;
+
     const char *cut = in == NULL ? "cannot send" : out == NULL ? "cannot receive" : "isolated";
     const char *direction = in == NULL ? "out: " : out == NULL ? "in: " : "";
     int length = snprintf(label->text, sizeof(label->text), " %s%s ", rule->cut ? cut : direction,
@@ -153,6 +155,7 @@ static void label_faults(struct diagram *diagram, uint32_t id)
     label->outgoing = out;
     label->incoming = in;
     if (length < (int)sizeof(label->text)) return;
+
     snprintf(label->long_text, sizeof(label->long_text), "peer %u%s%s%s", id,
              direction[0] == '\0' ? ": " : " ", direction, faults);
     snprintf(label->text, sizeof(label->text), " faulty links ");
@@ -208,6 +211,7 @@ void diagram_add_wires(struct diagram *diagram, uint32_t a, peer_set others)
 {
     others &= ~(peer_bit(a) | diagram->wired[a]);
     if (others == 0) return;
+
     struct fan fan = { .from = diagram->placement.card[a] };
     for (uint32_t b = 1; b <= PLACED_MAX; b++) {
         if (!peer_in(others, b)) continue;
@@ -217,6 +221,7 @@ void diagram_add_wires(struct diagram *diagram, uint32_t a, peer_set others)
         fan.target[fan.count++].ends =
             is_cut || !is_usable(diagram, a, b) ? 0 : peer_bit(a) | peer_bit(b);
     }
+
     router_add(diagram->router, &fan);
     for (uint32_t b = 1, i = 0; b <= PLACED_MAX; b++)
         if (peer_in(others, b)) store_wire(diagram, a, b, &fan.target[i++].route);
@@ -262,6 +267,7 @@ static uint32_t find_focus(const struct diagram *diagram)
     uint32_t candidate = is_explained ? playback->explanation.step[playback->step].candidate : 0;
     peer_set named = is_explained ? playback->explanation.step[playback->step].peers : 0;
     uint32_t active = 0, focus = 0, wanted = candidate != 0 ? candidate : diagram->view->selected;
+
     if (candidate == 0 && peer_count(named) == 1) wanted = (uint32_t)__builtin_ctzll(named);
     for (uint32_t id = 1; id <= model->cluster.slots; id++) {
         if (!is_active(diagram, id) || diagram_is_isolated(diagram, id)) continue;
@@ -279,8 +285,9 @@ bool diagram_shows_focus(const struct diagram *diagram)
     for (uint32_t i = 0; i < MIN_OF(cluster->in_flight.count, IN_FLIGHT_MAX); i++) {
         const struct transit *transit = &cluster->in_flight.transit[i];
         uint32_t from = transit->sent.from, to = transit->sent.to;
-        if (diagram->focus != 0 && (transit_is_reply(transit) ? to : from) == diagram->focus &&
-            to <= cluster->slots && cluster->peer[to].process.alive)
+        bool belongs_to_focus =
+            diagram->focus != 0 && (transit_is_reply(transit) ? to : from) == diagram->focus;
+        if (belongs_to_focus && to <= cluster->slots && cluster->peer[to].process.alive)
             return true;
     }
     return false;

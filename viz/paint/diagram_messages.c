@@ -82,22 +82,27 @@ static void add_message(struct diagram *diagram, const struct transit *transit)
     if (from == 0 || from > peers || to == 0 || to > peers || from == to) return;
     if (transit->end != 0 && !model->past && transit->ended_ns < diagram->view->strip.continued_ns)
         return; /* the message was lost before the current page of the lesson appeared */
+
     uint32_t requester = transit_is_reply(transit) ? to : from;
     if (diagram->focus != 0 && transit->deliver_at_ns != TIME_NEVER &&
         (requester != diagram->focus || !model->cluster.peer[to].process.alive))
         return;
+
     bool is_cut = diagram_rule(diagram, from, to)->cut;
     if (is_cut && !peer_in(diagram->wired[from], to) && transit->deliver_at_ns != TIME_NEVER)
         return; /* the message would seem to cross a wall */
     if (is_noise(diagram, transit) || !message_position(model, transit, &progress)) return;
+
     bool is_event = model->past && model->play_ppm == 0;
     bool is_to_dead = transit->end == 0 && !model->cluster.peer[to].process.alive;
     /* Messages to a dead peer disappear when they arrive, and do not reappear when it restarts. */
     if (!is_event && (transit->end == TRACE_LOST_DEAD || (is_to_dead && progress >= 1))) return;
     /* a message that has really arrived must not seem to leave a dead peer */
     if (!is_event && transit->end != 0 && !model->cluster.peer[from].process.alive) return;
+
     bool is_stopped = transit->end == TRACE_LOST_CUT && !is_event;
     if (is_stopped && progress >= 0.5) return;
+
     bool asks_for_vote = message_words_of(sent)->is_ballot && !transit_is_reply(transit);
     if (model->past && diagram->is_still && asks_for_vote)
         progress = MAX_OF(progress, VOTE_PROGRESS);
@@ -176,12 +181,14 @@ void diagram_paint_arrowheads(struct diagram *diagram, bool still)
         const struct transit *transit = message->transit;
         bool is_held = !message->is_lost && transit->deliver_at_ns == TIME_NEVER;
         if ((diagram->is_still || message->is_lost || is_held) != still) continue;
+
         /* at normal speed, one mark stands for all losses at the same place */
         bool lines_up = diagram->is_still || is_held;
         int step = message->step, last = lines_up ? MAX_OF(step - QUEUE_MAX, 1) : step;
         while (step >= last && !diagram_reserve(diagram, route_cell(&message->wire, step), 1))
             step--;
         if (step < last) continue;
+
         struct point p = route_cell(&message->wire, message->step = step);
         bool is_copy = transit->is_copy && !is_held && !message->is_stream;
         put_glyph(diagram->area, p.y, p.x, message_ink(diagram, message),
@@ -210,6 +217,7 @@ static uint32_t count_backlog(const struct diagram *diagram, const struct transi
         transit->deliver_at_ns == TIME_NEVER ||
         now_ns - MIN_OF(vote->time_ns + OVERDUE_NS, now_ns) <= delay_ns)
         return 0;
+
     for (uint32_t i = 0; i < diagram->messages; i++) {
         const struct message_event *sent = &diagram->message[i].transit->sent;
         appends += sent->kind == MESSAGE_APPEND_REQUEST && sent->from == vote->from &&
@@ -267,6 +275,7 @@ static void paint_labels(const struct diagram *diagram, struct message_label *la
             diagram_has_clear_place(diagram, at, label->text))
             paint_message_label(diagram, label);
     }
+
     for (struct message_label *label = labels; label < labels + count; label++) {
         bool is_needed = !label->is_drawn;
         for (const struct message_label *other = labels; other < labels + count; other++)
@@ -305,6 +314,7 @@ void diagram_paint_message_labels(const struct diagram *diagram)
         const struct drawn_message *message;
         uint32_t count;
     } links[PLACED_MAX + 1][PLACED_MAX + 1] = { 0 }, *link;
+
     uint32_t used = 0;
     for (uint32_t i = 0; i < diagram->messages; i++) {
         const struct drawn_message *message = &diagram->message[i];
@@ -316,13 +326,16 @@ void diagram_paint_message_labels(const struct diagram *diagram)
         link->message = message;
         link->count = now > before ? 1 : link->count + 1;
     }
+
     const struct message_event *previous = NULL;
     bool is_crowded = used > 2 * diagram->model->cluster.slots;
     struct message_label labels[COUNT(links) * COUNT(links[0])];
     size_t count = 0, limit = diagram->is_still ? COUNT(labels) : diagram->model->cluster.slots - 1;
+
     for (size_t i = 0; i < COUNT(labels) && count < limit; i++) {
         link = &links[i / COUNT(links)][i % COUNT(links)];
         if (link->count == 0 || !needs_label(diagram, link->message)) continue;
+
         /* one label is enough for a broadcast that has only just left its sender */
         const struct message_event *sent = &link->message->transit->sent;
         if (diagram->is_still && link->message->step <= QUEUE_MAX) {

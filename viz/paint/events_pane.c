@@ -102,8 +102,10 @@ static uint32_t combine_routine(struct range *range, const struct feed_line *lin
     const struct preview_entry *newest =
         entries_find(texts, proposed.self, proposed.last_index, proposed.term);
     /* one command of the load would seem to describe the whole range */
-    if (proposed.self != 0 && proposed.first_index <= highest && newest != NULL &&
-        !newest->is_load && entries_list_proposed(texts, &proposed, commands, sizeof(commands)))
+    bool is_in_range = proposed.self != 0 && proposed.first_index <= highest;
+    bool is_users = newest != NULL && !newest->is_load;
+    if (is_in_range && is_users &&
+        entries_list_proposed(texts, &proposed, commands, sizeof(commands)))
         snprintf(range->commands, sizeof(range->commands), ": %s", commands);
     return combined;
 }

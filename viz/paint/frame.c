@@ -46,6 +46,7 @@ static bool put_hidden_events(const struct area *area, int x, bool hides_minor,
         x = put_wide(area, 0, put_text(area, 0, x, INK_SELECTED, " /"), INK_SELECTED, view->filter);
         x = put_text(area, 0, x, INK_SELECTED, " ");
     }
+
     /* name each key as the key bar does */
     if (view->hide_routine)
         x = put_text(area, 0, x, INK_QUIET, " hidden: routine%s ",
@@ -53,6 +54,7 @@ static bool put_hidden_events(const struct area *area, int x, bool hides_minor,
     else if (hides_minor)
         x = put_text(area, 0, x, INK_QUIET, " hidden: minor events%s ",
                      area->options.omits_keys ? "" : " (z zoom)");
+
     if (view->pane == PANE_EVENTS && view->scroll_offset > 0)
         x = put_text(area, 0, x, INK_WARN, " %u newer ", view->scroll_offset);
     if (model->skipped > 0)

@@ -69,6 +69,7 @@ static int explain_screen(const struct layout *layout, const struct area *area, 
                  : (struct note){ "Keys.", "Capital letters cause faults. K and I act on the "
                                            "selected peer." } },
     };
+
     for (int i = 0; i < (int)COUNT(parts); i++, y++) {
         put_callout(parts[i].area, parts[i].x, i + 1);
         put_text(area, y, KEY, INK_KEY, "%d", i + 1);
@@ -136,10 +137,12 @@ static void explain_the_rest(const struct area *area, int y, bool replay)
         { "W", "client load" },
         { ":save run.html", "web page" },
     };
+
     enum { REPLAY_KEYS = 4 };
     put_text(area, y, KEY, INK_KEY, "tab");
     put_terms(area, y, KEY + 6, INK_PLAIN, tabs, COUNT(tabs));
     put_text(area, y + 1, KEY, INK_KEY, "down");
+
     int x = put_text(area, y + 1, KEY + 6, INK_QUIET, "all keys") + 2;
     put_terms(area, y + 1, x, INK_KEY, keys, replay ? REPLAY_KEYS : COUNT(keys));
 }
@@ -289,14 +292,17 @@ static void paint_colors(struct page *page)
         { INK_PLAIN, "old voter", "leaves in a joint change, in which a new voter joins" },
         { INK_PLAIN, "outsider", "is not in the configuration" },
     };
+
     title(page, "Colors", "");
     for (size_t i = 0; i < COUNT(roles); i++) {
         put_text(page->area, page->row, KEY, roles[i].ink, "%s", roles[i].name);
         describe(page, TEXT, INK_PLAIN, roles[i].text);
     }
+
     for (int term = 1; term <= 4; term++)
         put_text(page->area, page->row, KEY + 3 * (term - 1),
                  (enum ink)(INK_COMMITTED_0 + term - 1), " %d ", term);
+
     describe(page, TEXT, INK_PLAIN,
              "terms, in the logs and the timeline; each has at most one leader");
 }
@@ -332,6 +338,7 @@ void paint_help(const struct area *area, const struct view *view)
     put_text(area, --body.rows, KEY, INK_QUIET,
              "up, down, pgup, pgdn scroll; esc closes the help; other keys also take effect");
     if (!view->replay) paint_verb_keys(&page);
+
     for (enum view_key key = 0; key < VIEW_KEY_COUNT; key++) {
         const char *help = key_help(key, view->replay);
         if (key_rows[key].topic != NULL)
@@ -340,6 +347,7 @@ void paint_help(const struct area *area, const struct view *view)
         put_text(&body, page.row, KEY, INK_KEY, "%s", key_rows[key].shown);
         describe(&page, TEXT, INK_PLAIN, help);
     }
+
     if (!view->replay) paint_commands(&page);
     paint_colors(&page);
     paint_symbols(&page);

@@ -29,6 +29,7 @@ static struct visible_lanes visible_lanes(const struct area *area, const struct 
     uint32_t spare = (uint32_t)MAX_OF(area->columns - TIME_WIDTH - ROOMY_SENTENCE, 0);
     /* lanes shrink to twice their minimum width before the text does */
     room = MIN_OF(room, MAX_OF(spare, 2 * LANE_MIN * count));
+
     uint32_t width = MIN_OF(room / MAX_OF(count, 1), (uint32_t)LANE_ROOMY);
     /* a zoomed pane has longer sentences */
     int unused =
@@ -58,12 +59,14 @@ static void paint_lane_titles(const struct area *area, const struct model *model
         else put_text(area, 0, x - (id > 9), peer_ink(model, id), "%u", id);
         put_hit(area, 0, x - 1, 1, lanes->width, (struct hit){ HIT_PEER, id, 0 });
     }
+
     int x = text_column(lanes);
     if (model->proof.count > 0) x = put_symbol(area, 0, x, INK_BAD, GLYPH_PROOF, "proof");
     x = put_symbol(area, 0, x, INK_PLAIN, GLYPH_LANE_FROM, "sent");
     x = put_symbol(area, 0, x, INK_PLAIN, GLYPH_LANE_RIGHT, "arrived");
     x = put_symbol(area, 0, x, INK_PLAIN, GLYPH_LINK_CUT, "lost");
     x = put_symbol(area, 0, x, INK_PLAIN, GLYPH_LANE_MARK, "event");
+
     int title = area->columns - 1 - (int)strlen("flight time");
     if (!area->options.shows_details && title >= x)
         put_text(area, 0, title, INK_TITLE, "flight time");
@@ -126,11 +129,15 @@ static void paint_lanes(const struct area *area, int y, const struct model *mode
     struct lane_cell cells[LANE_CELLS_MAX];
     space_time_cells(row, model->cluster.slots, lanes->width, ink, cells);
     struct message_event message;
-    if (row->event.kind == TRACE_RECEIVED && message_event_decode(&row->event, &message) &&
-        message.kind == MESSAGE_VOTE_REQUEST && message.from <= model->cluster.slots)
+    bool is_vote_request = row->event.kind == TRACE_RECEIVED &&
+                           message_event_decode(&row->event, &message) &&
+                           message.kind == MESSAGE_VOTE_REQUEST;
+
+    if (is_vote_request && message.from <= model->cluster.slots)
         /* an earlier row has the mark for "sent" */
         cells[lane_column(message.from, lanes->width)] =
             lane_cell((enum lane)row->lanes[message.from]);
+
     int columns = (int)lanes->count * lanes->width, skip = (int)(lanes->first - 1) * lanes->width;
     for (int x = 0; x < columns; x++)
         if (cells[skip + x].glyph != GLYPH_COUNT)
@@ -174,12 +181,14 @@ static int paint_row(const struct area *area, int y, const struct model *model,
     enum ink ink = is_quiet ? INK_QUIET : space_time_ink(row);
     struct space_time_row idle = { .stale = row->stale }; /* the same lanes without an event */
     const char *rest = text;
+
     memcpy(idle.lanes, row->lanes, sizeof(idle.lanes));
     if (lane_is_violation(row, model)) ink = INK_BAD;
     else if (is_proof && ink == INK_QUIET) ink = INK_PLAIN;
     else if (!is_proof && ink != INK_BAD && model->proof.count > 0 &&
              model_broken_rule(model) != FAILURE_NONE)
         ink = INK_QUIET; /* after a violation, only its proof stands out */
+
     for (int i = 0; i < rows; i++) {
         int indent = (i > 0) * WRAP_INDENT, length = (int)strlen(text);
         const char *part =
@@ -189,6 +198,7 @@ static int paint_row(const struct area *area, int y, const struct model *model,
         if (put_text(area, y + i, x + indent, ink, "%.*s", length, part) > area->columns)
             put_glyph(area, y + i, area->columns - 1, INK_QUIET, GLYPH_MORE_RIGHT);
     }
+
     if (!lane_is_shown_in_full(area, row, view))
         paint_flight_time(area, y, x + (int)strlen(text), area->columns - 1, &row->event);
     put_hit(area, y, 0, rows, area->columns, (struct hit){ HIT_MOMENT, row->position, 0 });
@@ -348,14 +358,17 @@ static void choose_rows(struct shown_rows *shown, const struct model *model,
     bool folds_rejections = is_limited && is_under_load(model);
     bool is_sampled[AGES] = { false };
     int older = 0;
+
     shown->count = 0;
     shown->searched = -1;
     shown->fresh = is_limited && skip == 0 ? routine_share(model, view, rows) : 0;
+
     uint64_t sample_end =
         folds_rejections ? space_time_round_trips(diagram, (shown->fresh + 1) / 2, is_sampled) : 0;
     shown->is_sample = sample_end > 0;
     is_sampled[0] |= model->cluster.clock.rate_ppm == 0; /* the result of a single step */
     rows -= shown->fresh > 0;                            /* for the line between the two parts */
+
     for (uint64_t age = 0; age < ages && space_time_row_at(diagram, age) != NULL; age++) {
         if (age == SPACE_TIME_ROWS && view->filter[0] != L'\0' && skip == 0 &&
             shown->count < rows) {
@@ -365,21 +378,26 @@ static void choose_rows(struct shown_rows *shown, const struct model *model,
         if (!take_row(&next, model, age, drawn) || is_hidden(row, model, view, false)) continue;
         if (!proof_contains(&model->proof, &row->event, row->peers) && fold_loss(shown, row))
             continue;
+
         bool is_fresh = shown->is_sample ? is_sampled[age] : shown->count < shown->fresh;
         if (is_limited && !is_fresh && is_hidden(row, model, view, true)) continue;
+
         if (folds_rejections) fold_rejection(shown, &next);
         if (skip > 0 && skip-- > 0) continue;
         if (shown->count >= rows) break;
+
         int before = view->filter[0] == L'\0' ? proof_before(&model->proof, row) : 0;
         /* away from the failure, the user also needs to see what has just happened */
         bool is_needed =
             shown->count == 0 ||
             (ink_of_event(shown->at[0].row.event.kind) != INK_BAD && shown->count < rows / 3);
         if (!is_needed && before > 0 && shown->count + before + 2 > rows) break;
+
         shown->at[shown->count++] = next;
         if (age < sample_end) shown->fresh = shown->count;
         older = before;
     }
+
     shown->recent = shown->count;
     add_proof(shown, &model->proof, older, rows - 1);
 }
@@ -418,6 +436,7 @@ static void paint_legend(const struct area *row, const struct shown_rows *shown)
     };
     peer_set stale = 0;
     for (int i = 0; i < shown->count; i++) stale |= shown->at[i].row.stale;
+
     size_t count = COUNT(symbols) - (stale == 0);
     int width = put_drawn_symbols(row, -1, 0, symbols, count); /* row -1 is clipped */
     put_drawn_symbols(row, 0, MAX_OF(row->columns + 1 - width, 1), symbols, count);
@@ -474,6 +493,7 @@ void paint_space_time(const struct area *pane, const struct model *model, const 
     /* in a low pane, a proof or a lesson needs every row */
     bool is_tight = model->proof.count > 0 || area->options.omits_remarks;
     bool has_legend = pane->rows >= (is_tight ? GLOSSARY_ROWS : LEGEND_ROWS);
+
     rest.drawn = drawn;
     rest.rows -= has_legend;
     struct area legend = area_part(area, area->rows, 0, has_legend, area->columns);
@@ -481,31 +501,37 @@ void paint_space_time(const struct area *pane, const struct model *model, const 
     struct visible_lanes lanes = visible_lanes(area, model, view);
     char time[32];
     int y = 1;
+
     paint_lane_titles(area, model, &lanes);
     fit_rows(&shown, area, model, view, area->columns - text_column(&lanes));
     const char *limit = " older routine events are not searched; < and { go back ";
     if (shown.count > 0 && shown.searched == shown.count) paint_divider(area, y++, limit);
+
     for (int i = shown.count - 1; i >= 0; i--) {
         const struct space_time_row *row = &shown.at[i].row;
         bool is_first = i + 1 == shown.count || i + 1 == shown.recent;
         if (trace_is_operation(row->event.kind) && lanes.count == model->cluster.slots)
             put_text(area, 0, TIME_WIDTH + (lanes.width >= 4) - (int)strlen("clients"), INK_QUIET,
                      "clients");
+
         uint64_t us = row->first_ns / NS_PER_US;
         uint64_t above_us = is_first ? 0 : shown.at[i + 1].row.first_ns / NS_PER_US;
         if (is_first || us / 1000 != above_us / 1000)
             put_text(area, y, 1, INK_QUIET, "%s", text_time(row->first_ns, time));
         else if (us != above_us && view->past && !view->playback.on) /* else it would flicker */
             put_text(area, y, 1, INK_QUIET, "%+6d us", (int)(us % 1000));
+
         y += paint_row(area, y, model, view, &shown.at[i], &lanes);
         if (i == shown.searched) paint_divider(area, y++, limit);
         if (i != shown.recent && (i != shown.fresh || i == 0)) continue;
+
         paint_divider(area, y++,
                       i == shown.recent ? " only the proof is shown above this line "
                       : shown.is_sample
                           ? " the latest entries and acks; f shows all events "
                           : " routine events are hidden above this line; f shows all ");
     }
+
     paint_legend(&legend, &shown);
     if (shown.count == 0 && model->space_time.rows > 0 && view->filter[0] != L'\0')
         paint_no_match(area, &model->space_time);

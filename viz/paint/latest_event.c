@@ -51,9 +51,9 @@ static bool is_failure_listed(const struct area *area, const struct model *model
 {
     enum { LAST_LINES = 3 };
     const struct feed *feed = &model->feed;
-    if (view->pane != PANE_EVENTS || area->options.has_callouts || area->is_big ||
-        view->scroll_offset > 0 || view->filter[0] != L'\0')
-        return false;
+    bool has_list = view->pane == PANE_EVENTS && !area->options.has_callouts && !area->is_big;
+    bool shows_newest = view->scroll_offset <= 0 && view->filter[0] == L'\0';
+    if (!has_list || !shows_newest) return false;
     for (uint32_t i = feed->count; i > 0 && i + LAST_LINES > feed->count; i--)
         if (ink_of_event(feed->lines[i - 1].event.kind) == INK_BAD) return true;
     return false;
@@ -79,8 +79,8 @@ static const struct feed_line *shown_line(const struct model *model, const struc
     if (!view->past && model->commits_per_s < 2) line = latest_write(&model->feed, line);
 
     /* During playback and between two events, keep showing the last important event. */
-    if (view->past && !view->playback.on && view->playback.time_ns == 0 &&
-        recording_event(model->recording, view->at, &recorded->event)) {
+    bool is_at_event = view->past && !view->playback.on && view->playback.time_ns == 0;
+    if (is_at_event && recording_event(model->recording, view->at, &recorded->event)) {
         if (recorded->event.self <= PEER_MAX) recorded->peers = peer_bit(recorded->event.self);
         recorded->others = trace_others(&recorded->event);
         line = recorded;

@@ -135,6 +135,7 @@ static void paint_title(const struct area *area, const struct view *view)
                        : strip_shown(strip)->choice == 0 ? "shows answer"
                                                          : "checks guess";
     int keys = (int)(wcslen(enter) + strlen(word) + strlen("   b big type "));
+
     put_fill(area, 0, 0, area->columns, INK_BAR, L' ');
     int x = put_text(area, 0, 1, INK_BAR_STRONG, "lesson %u: %.*s", (unsigned)page->number,
                      TITLE_MAX, page->title);
@@ -144,15 +145,18 @@ static void paint_title(const struct area *area, const struct view *view)
         return;
     }
     if (!strip_is_active(view)) return;
+
     x = put_text(area, 0, x + 1, INK_BAR_QUIET, area->columns < WIDE ? "%u/%u" : " page %u of %u",
                  (unsigned)page->page, (unsigned)page->pages);
     /* the page's text stays, although the cluster has moved on */
     if (is_running(view) && x + (int)strlen("  running") < area->columns - keys)
         put_text(area, 0, x + 2, INK_BAR_WARN, "running");
+
     x = area->columns - keys;
     if (wants_prediction(view) && stacks_choices(view, area))
         put_bar_key(area, x - (int)(wcslen(choice_keys(view)) + strlen(" to choose  ")),
                     choice_keys(view), "to choose", (struct hit){ HIT_KEY, 'a', 0 });
+
     x = put_bar_key(area, x, enter, word, (struct hit){ HIT_KEY, 'n', 0 });
     if (strip_has_solution(view))
         put_bar_key(area, x, L"a", strip_shown(strip)->shows_solution ? "exercise" : "answer",
@@ -217,12 +221,14 @@ static void paint_answer(const struct area *area, const struct view *view)
     const char *chosen = is_wrong ? previous->page.choices[previous->choice - 1] : "";
     size_t length = strlen(" Not quite.  Answer: .") + strlen(answer) +
                     (is_wrong ? strlen(" You chose: .") + strlen(chosen) : 0);
+
     copy_question(sentence, &previous->page);
     if (x + (int)(strlen(sentence) + length) < area->columns)
         x = put_text(area, 1, x, INK_QUIET, "%s ", sentence);
     if (previous->choice == previous->page.right_choice)
         x = put_text(area, 1, x, INK_GOOD, "Right!") + 2;
     else if (previous->choice != 0) x = put_text(area, 1, x, INK_WARN, "Not quite.") + 2;
+
     x = put_text(area, 1, x, INK_STRONG, "Answer: %s. ", answer);
     if (is_wrong) put_if_fits(area, 1, x, INK_QUIET, "You chose: %s.", chosen);
 }
@@ -254,6 +260,7 @@ static void paint_text(const struct area *area, const struct view *view)
     for (int y = 1; y < area->rows; y++) put_fill(area, y, 0, area->columns, INK_PLAIN, L' ');
     if (stacks_choices(view, area)) paint_stacked_choices(area, view);
     else if (strip_choice_count(view) > 0) paint_choices(area, area->rows - 1, view);
+
     int y = paint_heading(area, view);
     for (int length; *text != '\0'; y++) {
         const char *row = text_wrap_next(&text, text_columns(view, area), &length);
@@ -264,9 +271,11 @@ static void paint_text(const struct area *area, const struct view *view)
                 x = put_char(area, y, x, is_ending ? INK_KEY : ink, (wchar_t)row[i]);
             }
     }
+
     /* the text describes an earlier moment than the picture */
     for (int row = 1; row < y && is_running(view); row++)
         put_colors(area, row, 0, area->columns, INK_QUIET);
+
     if (is_opening_page(view, area) && y < area->rows)
         put_if_fits(area, area->rows - 1, margin, INK_QUIET,
                     "There are 14 lessons. Type :lesson to choose another one.");

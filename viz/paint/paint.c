@@ -218,9 +218,9 @@ const struct hit *hits_find(const struct hits *hits, int y, int x)
 {
     for (uint32_t i = hits->count; i > 0; i--) {
         int top = hits->place[i - 1].y, left = hits->place[i - 1].x;
-        if (y >= top && y < top + hits->place[i - 1].rows && x >= left &&
-            x < left + hits->place[i - 1].columns)
-            return &hits->place[i - 1].hit;
+        bool has_row = y >= top && y < top + hits->place[i - 1].rows;
+        bool has_column = x >= left && x < left + hits->place[i - 1].columns;
+        if (has_row && has_column) return &hits->place[i - 1].hit;
     }
     return NULL;
 }
@@ -326,6 +326,7 @@ void frame_write(WINDOW *window, FILE *file)
                 blanks++;
                 continue;
             }
+
             for (; blanks > 0; blanks--) fputc(' ', file);
             char bytes[MB_LEN_MAX];
             mbstate_t state = { 0 };

@@ -161,6 +161,7 @@ static void paint_runs(struct rows *rows, const struct model *model, const struc
     if (page->first_index > 1)
         row_add(rows, INK_PLAIN, "snapshot up to %" PRIu64 " (term %" PRIu64 ")  ",
                 page->first_index - 1, page->base_term);
+
     if (page->term_run_count == 0) row_add(rows, INK_QUIET, "empty");
     if (shown < page->term_run_count) row_add(rows, INK_QUIET, "... ");
     for (uint64_t i = page->term_run_count - shown; i < page->term_run_count; i++) {
@@ -198,6 +199,7 @@ static void paint_disk(struct rows *rows, const struct model_peer *peer)
         row_add(rows, INK_BAD, "fails with %s, ", errno_name(page->disk_errno));
     else if (page->snapshot_errno != 0)
         row_add(rows, INK_BAD, "snapshots fail with %s, ", errno_name(page->snapshot_errno));
+
     row_add(rows, INK_PLAIN, "%s write%s", text_count(page->disk_writes, writes),
             page->disk_writes == 1 ? "" : "s");
     if (added_ns > 0)
@@ -265,6 +267,7 @@ static void paint_own_events(struct rows *rows, const struct model *model, uint3
     for (uint32_t i = 0; i < feed->count; i++)
         if (is_own_event(&feed->lines[i], id)) lines[count++] = &feed->lines[i];
     qsort_r(lines, count, sizeof(const struct feed_line *), compare_own_times, &id);
+
     for (uint32_t i = count - MIN_OF(count, room); i < count; i++) {
         struct sentence sentence;
         struct feed_line own = *lines[i];
@@ -274,6 +277,7 @@ static void paint_own_events(struct rows *rows, const struct model *model, uint3
         label = "";
         row_add(rows, INK_QUIET, "%*s  ", time_width,
                 text_brief_time(feed_own_time(&own, id), time));
+
         int width = MAX_OF(rows->area->columns - rows->x - 1, 1);
         sentence_make(&sentence, &own, model, (struct sentence_form){ .width = width });
         row_add(rows, trace_has(sentence.kind, IS_PROBLEM) ? INK_WARN : INK_PLAIN, "%s",
@@ -287,16 +291,19 @@ static void paint_followers(struct rows *rows, const struct model *model, uint32
     const struct status_page *page = &model->cluster.peer[id].page;
     uint32_t shown = 0;
     if (page->role != LEADER || !model->cluster.peer[id].process.alive) return;
+
     for (uint32_t i = 1; i <= model->cluster.slots; i++) {
         const struct follower_progress *follower = &page->followers[i];
         /* users' nodes do not report next_index */
         if (i == id || follower->next_index == 0 || !peer_in(state_members(&model->cluster, id), i))
             continue;
+
         if (shown++ == 0) {
             rows->y += gap;
             row_begin(rows, "followers");
             row_add(rows, INK_TITLE, "peer  nextIndex  matchIndex    unacked");
         }
+
         uint64_t match = follower->match_index;
         row_begin(rows, "");
         row_add(rows, INK_PLAIN, "%4u", i);
@@ -316,6 +323,7 @@ static void paint_link(struct rows *rows, const struct model *model, const struc
             text_short(link->dropped, lost), U(link->held));
     if (!model->past) /* recordings do not contain the rings */
         row_add(rows, INK_QUIET, " %13s", text_short(link->queued_bytes, queued));
+
     struct link_rule own = shared_faults_remove(link->rule, shared);
     int length = (int)strlen(text_rule(&own, rule, sizeof(rule)));
     if (length > 0 && rows->x + 2 + length > rows->area->columns) {
@@ -335,6 +343,7 @@ static void paint_peer_links(struct rows *rows, const struct model *model, uint3
         row_add(rows, INK_FAULT, "all of them: %s", text);
         row_begin(rows, "");
     }
+
     row_add(rows, INK_TITLE, "from > to   sent   lost  in flight%s",
             model->past ? "" : "  unread bytes");
     for (uint32_t i = 1; i <= model->cluster.slots; i++) {
@@ -353,6 +362,7 @@ void paint_peer(const struct area *area, const struct model *model, const struct
         put_text(area, 0, 1, INK_QUIET, "the peer has not published its state yet");
         return;
     }
+
     int gap = area->rows >= ROOMY_ROWS;
     paint_state(&rows, model, id);
     paint_members(&rows, &model->cluster, id);
@@ -371,6 +381,7 @@ void paint_peer(const struct area *area, const struct model *model, const struct
     paint_unchecked(&rows, model);
     paint_process(&rows, model, id);
     rows.y += gap;
+
     /* a page has the links only if they leave room for events; zoom makes more room */
     int link_rows = 2 * (int)model->cluster.slots;
     bool has_room = area->columns >= WIDE_COLUMNS && rows.y + link_rows + EVENT_ROWS < area->rows;
@@ -378,8 +389,10 @@ void paint_peer(const struct area *area, const struct model *model, const struct
         paint_peer_links(&rows, model, id);
         rows.y += is_page(&rows);
     }
+
     if (is_page(&rows)) paint_own_events(&rows, model, id);
     if (rows.y < area->rows) return;
+
     put_fill(area, area->rows - 1, 0, area->columns, INK_PLAIN, L' ');
     put_text(area, area->rows - 1, LABEL, INK_QUIET, "%d more rows (j scrolls down)",
              rows.y - area->rows + 2);

@@ -99,6 +99,7 @@ void put_votes(const struct area *area, int y, int x, int width, const struct mo
     const struct model_peer *peer = &model->cluster.peer[id];
     bool leads = peer->page.role == LEADER;
     if (!role_is_campaigning(peer->page.role) && !leads) return;
+
     peer_set votes = state_votes(peer), voters = state_voters(&model->cluster, id);
     peer_set rejections = state_rejections(peer);
     /* the votes of a stale leader no longer count */
@@ -107,6 +108,7 @@ void put_votes(const struct area *area, int y, int x, int width, const struct mo
         put_text(area, y, x, INK_PLAIN, "%s", quorum_fraction(&model->cluster, id, votes).text);
         return;
     }
+
     for (uint32_t i = 1; i <= model->cluster.slots; i++) {
         if (!peer_in(voters, i)) continue;
         bool yes = peer_in(votes, i), no = peer_in(rejections, i);
@@ -154,6 +156,7 @@ static void paint_votes(const struct cell *cell, int room)
     uint32_t no = peer_count(state_rejections(peer) & voters);
     char words[64];
     if (yes == 0) return; /* users' nodes do not report their votes */
+
     int length = snprintf(words, sizeof(words), "%u yes", yes);
     if (no > 0 && 2 * (int)peers + length + (int)strlen(" 1 no") <= room)
         length += snprintf(words + length, sizeof(words) - (size_t)length, " %u no", no);
@@ -162,9 +165,11 @@ static void paint_votes(const struct cell *cell, int room)
         put_text(cell->area, cell->y, cell->x, INK_QUIET, "won term %" PRIu64, peer->page.term);
         return;
     }
+
     if (peer->page.role == LEADER)
         length = snprintf(words, sizeof(words), "%s vote%s", share.text,
                           peer_count(voters) > 1 ? "s" : "");
+
     if (peer->page.role == LEADER && 2 * (int)peers + length > room)
         length = snprintf(words, sizeof(words), "%s", share.text);
     int pitch = 2 * (int)peers + length <= room ? 2 : 1, x = pitch * ((int)peers - 1) + 2;
@@ -356,11 +361,13 @@ static bool paint_row(const struct area *area, const struct model *model, const 
                  U(peer->page.start_bytes >> 20));
         return false;
     }
+
     for (int i = 0; i < COLUMN_COUNT; i++) {
         if (widths[i] == 0) continue;
         cell.width = widths[i];
         cell.field = columns[i].field;
         cell.reference = columns[i].reference;
+
         bool changed =
             model->highlights_changes && cell.field != NO_FIELD &&
             value_at(&model->before[id], cell.field) != value_at(&peer->page, cell.field);
@@ -370,6 +377,7 @@ static bool paint_row(const struct area *area, const struct model *model, const 
         marks_changes = marks_changes || changed;
         cell.x += cell.width + GAP;
     }
+
     if (highlight_has_peer(view, id) && y < cell.area->rows)
         put_colors(cell.area, y, 0, LABEL + widths[COLUMN_ROLE], badge_ink(model, id));
     return marks_changes;

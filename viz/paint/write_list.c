@@ -102,9 +102,10 @@ void paint_step_down_offer(const struct area *area, const struct model *model,
     const uint64_t keep_ns = 15 * NS_PER_S;
     const struct trace_event *event = sentence_latest_deposition(&model->feed);
     char label[64];
-    if (event == NULL || model->cluster.time_ns > event->time_ns + keep_ns || view->past ||
-        area->options.has_callouts || area->options.omits_remarks || has_writes(view))
-        return;
+    bool is_recent =
+        event != NULL && model->cluster.time_ns <= event->time_ns + keep_ns && !view->past;
+    bool allows_offer = !area->options.has_callouts && !area->options.omits_remarks;
+    if (!is_recent || !allows_offer || has_writes(view)) return;
 
     int length = snprintf(label, sizeof(label), "explain why leader %u stepped down", event->self);
     if ((int)wcslen(view->message) + length + 2 * GAP <= area->columns)
@@ -119,9 +120,10 @@ bool paint_pause_reason(const struct area *area, const struct model *model, cons
         has_paused |= cluster->peer[id].process.alive && cluster->peer[id].process.paused;
         has_running |= cluster->peer[id].process.alive && !cluster->peer[id].process.paused;
     }
-    if (cluster->page.violations == 0 || !has_paused || has_running || view->past ||
-        area->options.has_callouts || view->prompt.open || area->options.omits_remarks)
-        return false;
+    bool is_halted = cluster->page.violations != 0 && has_paused && !has_running && !view->past;
+    bool allows_remark =
+        !area->options.has_callouts && !view->prompt.open && !area->options.omits_remarks;
+    if (!is_halted || !allows_remark) return false;
 
     put_text(area, 0, 1, INK_WARN, "Ringside paused all peers, because a safety rule was broken.");
     offer_explanation(area, "explain");
