@@ -173,11 +173,21 @@ void leader_checks_turn(struct machine *machine)
 
 /* ---- reads ---- */
 
+/* TimeoutNow can arrive at any time, so it ends the leases of its term [T §6.4.1]. */
+static bool may_use_lease(const struct world *world)
+{
+    if (world->config.raft.features.reads != READS_LEASE) return false;
+
+    for (uint32_t id = 1; id <= world->slots; id++)
+        if (world->oracle.votes[id].take_over_term == world->oracle.newest_term) return false;
+    return true;
+}
+
 struct read_start leader_checks_begin_read(const struct world *world)
 {
     const struct oracle *oracle = &world->oracle;
     return (struct read_start){ world->now_ns, oracle->newest_term, oracle->committed.count,
-                                oracle->proposal_count };
+                                oracle->proposal_count, may_use_lease(world) };
 }
 
 /* An unconfirmed read is hardly ever stale, so also check that a confirmation was possible. */
@@ -190,7 +200,7 @@ void leader_checks_end_read(struct world *world, const struct read_start *start,
     uint32_t leader = reply->client.leader;
     bool is_quorum_known = leader != PEER_NONE && reply->term == start->newest_term &&
                            oracle->proposal_count == start->proposal_count;
-    if (world->config.raft.features.reads != READS_INDEX || !is_quorum_known) return;
+    if (start->may_use_lease || !is_quorum_known) return;
 
     peer_set followers = peer_bit(leader);
     for (uint32_t id = 1; id <= world->slots; id++)

@@ -6,7 +6,7 @@
  *          helps no rival, and such a leader does not step down on its own [T §4.2.3, §6.2]
  *        leader-without-quorum: with check-quorum, any other leader does step down
  *        pre-vote: a request changes no term and no vote [T §9.6]
- *        read-freshness: with ReadIndex, a quorum follows the leader after a read begins [T §6.4]
+ *        read-freshness: without a lease, a quorum follows the leader after a read begins [T §6.4]
  *        lease-safety: no leader is elected during the lease of an earlier one [T §6.4.1].
  * Leaves the verdict to sim/oracle.h. */
 #ifndef SIM_LEADER_CHECKS_H
@@ -24,6 +24,7 @@ void leader_checks_event(struct machine *machine, const struct trace_event *even
 
 struct read_start { /* the world when a client sent a read */
     uint64_t time_ns, newest_term, commits, proposal_count;
+    bool may_use_lease;
 };
 struct read_start leader_checks_begin_read(const struct world *world);
 /* Check the successful reply to a read that has bypassed the log. */
