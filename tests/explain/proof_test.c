@@ -472,9 +472,10 @@ static void broken_rule_without_harm_says_so(void **state)
                                "at 9ms partition 2 | rest\nat 1.056s partition 1 | rest\n"
                                "at 1.16s heal\nwait 2s\n"));
     assert_steps(path,
-                 (const char *[]){ "In short: ", "No harm follows here", "appends entry 23 (k1=c",
-                                   "Leader 3 stepped down: peer 2 had term 2. Peer 1 wins",
-                                   "Cause: ", "The commit rule is broken", NULL });
+                 (const char *[]){
+                     "In short: ", "No harm follows here", "appends entry 23 (k1=c",
+                     "Leader 3 stepped down: peer 2 had term 2. Peer 1 <<BECAME_LEADER story>>",
+                     "Cause: ", "The commit rule is broken", NULL });
 }
 
 /* Peer 2 votes for peer 1 in several terms. Only its oldest votes have arrived. */

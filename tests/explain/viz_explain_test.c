@@ -286,8 +286,9 @@ static void lost_write_is_explained(void **state)
                           "(prevLogIndex) to be from term 2 (prevLogTerm)", "retries",
                           "from term 2. ", "peer 1 deletes entries 2..3 (\"1\", a=b)",
                           "Its entry 5 (c=d) survives", "<1 2 @5>", "never committed", NULL });
-    assert_explanation("at 1s isolate 1\npropose 1\nwait 1s\nheal\nwait 1s\ntimeout 1\nwait 1s\n",
-                       (const char *[]){ "Peer 1 times out", "Peer 1 wins", NULL });
+    assert_explanation(
+        "at 1s isolate 1\npropose 1\nwait 1s\nheal\nwait 1s\ntimeout 1\nwait 1s\n",
+        (const char *[]){ "Peer 1 times out", "Peer 1 <<BECAME_LEADER story>>", NULL });
 }
 
 /* The leader needs several requests to send all the entries that peers 1 and 2 lack. */

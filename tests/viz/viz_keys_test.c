@@ -529,7 +529,7 @@ static void filter_hides_other_events(void **state)
     struct view *view = new_view(model, true);
     type_keys(view, model, "\xf2");
     char *all = frame_text(model, view, 120, 40);
-    type_keys(view, model, "/LEADER of");
+    type_keys(view, model, "/LEADER");
     char *some = frame_text(model, view, 120, 40);
     type_keys(view, model, "\033");
     char *again = frame_text(model, view, 120, 40);
