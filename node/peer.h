@@ -174,12 +174,14 @@ static inline struct peer_status peer_status(const struct peer *peer)
                                  .role = raft->role,
                                  .leader = raft->leader,
                                  .term = raft->current_term,
+                                 .voted_for = raft->voted_for,
                                  .log = raft->log,
                                  .durable_index = raft->durable_index,
                                  .commit_index = raft->commit_index,
                                  .last_applied = raft->last_applied,
                                  .state_hash = peer->applied_sum.hash,
-                                 .configuration = raft->configuration };
+                                 .configuration = raft->configuration,
+                                 .followers = raft->followers };
 }
 
 #endif

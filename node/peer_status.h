@@ -7,15 +7,19 @@
 #include "base/configuration.h"
 #include "node/core/log.h"
 
+struct follower;
+
 struct peer_status {
     uint32_t self;
     enum role role;
     uint32_t leader; /* 0 if it is unknown */
     uint64_t term;
-    struct log log; /* borrows the peer's runs, so it is valid only until the peer continues */
+    uint32_t voted_for; /* 0 for none, and for a user's node */
+    struct log log;     /* borrows the peer's runs, so it is valid only until the peer continues */
     uint64_t durable_index, commit_index, last_applied;
     uint64_t state_hash; /* of all applied entries */
     struct configuration configuration;
+    const struct follower *followers; /* a leader's, by peer ID; NULL for a user's node */
 };
 
 #endif

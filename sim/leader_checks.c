@@ -31,12 +31,12 @@ void leader_checks_start(struct machine *machine)
 void leader_checks_receive(struct machine *machine, const struct frame *frame)
 {
     struct contacts *contacts = &machine->contacts;
-    const struct raft *raft = &machine->peer.raft;
+    const struct peer_status status = peer_status(&machine->peer);
 
     switch (frame->kind) {
     case MESSAGE_APPEND_REQUEST:
     case MESSAGE_SNAPSHOT_REQUEST:
-        if (frame->term < raft->current_term) break;
+        if (frame->term < status.term) break;
         contacts->leader = frame->from;
         contacts->heard_ns = local_now_ns(machine);
         machine->followed_ns = machine->world->now_ns;
@@ -54,9 +54,9 @@ void leader_checks_receive(struct machine *machine, const struct frame *frame)
     case MESSAGE_PRE_VOTE_REQUEST:
         contacts->has_request = true;
         contacts->request = *frame;
-        contacts->was_leader = raft->role == LEADER;
-        contacts->term = raft->current_term;
-        contacts->voted_for = raft->voted_for;
+        contacts->was_leader = status.role == LEADER;
+        contacts->term = status.term;
+        contacts->voted_for = status.voted_for;
         contacts->reply_count = machine->peer.update.after_write_count;
         break;
     default: break;
@@ -87,8 +87,8 @@ void leader_checks_handled(struct machine *machine)
     if (!before->has_request) return;
     before->has_request = false;
 
-    const struct raft *raft = &machine->peer.raft;
-    bool has_changed = raft->current_term != before->term || raft->voted_for != before->voted_for;
+    const struct peer_status status = peer_status(&machine->peer);
+    bool has_changed = status.term != before->term || status.voted_for != before->voted_for;
     if (before->request.kind == MESSAGE_VOTE_REQUEST) {
         bool is_transfer = before->request.flag;
         if (has_changed && !is_transfer && config_of(machine)->features.check_quorum)
@@ -100,9 +100,8 @@ void leader_checks_handled(struct machine *machine)
     bool has_replied = update->after_write_count > before->reply_count;
     if (has_changed)
         ORACLE_REPORT(&machine->world->oracle, PRE_VOTE_CHANGES_STATE, .peer = machine->id,
-                      .other = before->request.from, .term = raft->current_term,
-                      .vote = raft->voted_for, .other_term = before->term,
-                      .other_vote = before->voted_for);
+                      .other = before->request.from, .term = status.term, .vote = status.voted_for,
+                      .other_term = before->term, .other_vote = before->voted_for);
     else if (has_replied && update->after_write[before->reply_count].granted)
         check_support(machine);
 }
@@ -123,50 +122,50 @@ static peer_set recent_contacts(const struct machine *machine, uint64_t now_ns)
 
 static void check_step_down(struct machine *machine)
 {
-    const struct raft *raft = &machine->peer.raft;
+    const struct peer_status status = peer_status(&machine->peer);
     peer_set recent = recent_contacts(machine, local_now_ns(machine));
-    bool is_removed = !peer_in(configuration_voters(&raft->configuration), machine->id);
+    bool is_removed = !peer_in(configuration_voters(&status.configuration), machine->id);
 
-    if (!is_removed && quorum_is_met(&raft->configuration, recent))
+    if (!is_removed && quorum_is_met(&status.configuration, recent))
         ORACLE_REPORT(&machine->world->oracle, NEEDLESS_STEP_DOWN, .peer = machine->id,
-                      .term = raft->current_term, .peers = recent);
+                      .term = status.term, .peers = recent);
 }
 
 /* A new leader, and a leader with new members, have one election timeout to get replies. */
 static void check_staying(struct machine *machine)
 {
     struct contacts *contacts = &machine->contacts;
-    const struct raft *raft = &machine->peer.raft;
+    const struct peer_status status = peer_status(&machine->peer);
     uint64_t now_ns = local_now_ns(machine);
 
-    bool is_new = contacts->led_term != raft->current_term;
+    bool is_new = contacts->led_term != status.term;
     if (is_new) contacts->replied = 0;
-    if (is_new || contacts->led_configuration != raft->configuration.index)
+    if (is_new || contacts->led_configuration != status.configuration.index)
         contacts->led_since_ns = now_ns;
-    contacts->led_term = raft->current_term;
-    contacts->led_configuration = raft->configuration.index;
+    contacts->led_term = status.term;
+    contacts->led_configuration = status.configuration.index;
     if (now_ns - contacts->led_since_ns <= config_of(machine)->election_max_ns) return;
 
     peer_set recent = recent_contacts(machine, now_ns);
-    if (quorum_is_met(&raft->configuration, recent)) return;
+    if (quorum_is_met(&status.configuration, recent)) return;
 
     struct violation violation =
-        VIOLATION(LEADS_WITHOUT_QUORUM, .peer = machine->id, .term = raft->current_term);
+        VIOLATION(LEADS_WITHOUT_QUORUM, .peer = machine->id, .term = status.term);
     oracle_report(&machine->world->oracle,
-                  quorum_explain(&violation, &raft->configuration, recent));
+                  quorum_explain(&violation, &status.configuration, recent));
 }
 
 void leader_checks_turn(struct machine *machine)
 {
     struct contacts *contacts = &machine->contacts;
-    const struct raft *raft = &machine->peer.raft;
+    const struct peer_status status = peer_status(&machine->peer);
     contacts->has_request = false; /* in a full turn, the last request is followed by other steps */
     if (!config_of(machine)->features.check_quorum) return;
 
-    if (raft->role == LEADER) {
+    if (status.role == LEADER) {
         check_staying(machine);
     } else if (contacts->led_term != 0) {
-        if (contacts->led_term == raft->current_term) check_step_down(machine);
+        if (contacts->led_term == status.term) check_step_down(machine);
         contacts->led_term = 0;
     }
 }
@@ -219,10 +218,10 @@ static void check_leases(struct world *world, const struct trace_event *election
 {
     for (uint32_t id = 1; id <= world->slots; id++) {
         const struct machine *other = &world->machines[id];
-        const struct raft *raft = &other->peer.raft;
-        if (other->up && raft->current_term < election->term &&
-            local_now_ns(other) < raft_lease_end(raft))
-            ORACLE_REPORT(&world->oracle, LEASES_OVERLAP, .peer = id, .term = raft->current_term,
+        const struct peer_status status = peer_status(&other->peer);
+        if (other->up && status.term < election->term &&
+            local_now_ns(other) < raft_lease_end(&other->peer.raft))
+            ORACLE_REPORT(&world->oracle, LEASES_OVERLAP, .peer = id, .term = status.term,
                           .other = election->self, .other_term = election->term);
     }
 }

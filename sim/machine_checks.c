@@ -16,7 +16,8 @@ static const uint64_t APPLIED_MAX = (8u << 20) + ENTRY_BYTES_MAX;
 static void check_pending(struct machine *machine)
 {
     const struct peer *peer = &machine->peer;
-    if (peer->raft.role == LEADER || peer->pending_replies.count == 0 || peer->disk_errno != 0)
+    if (peer_status(peer).role == LEADER || peer->pending_replies.count == 0 ||
+        peer->disk_errno != 0)
         return;
     ORACLE_REPORT(&machine->world->oracle, CLIENTS_WAIT, .peer = machine->id,
                   .count = peer->pending_replies.count);
@@ -36,15 +37,15 @@ static void check_sleeps(struct machine *machine, uint64_t local_ns, uint64_t du
  * stayed within the per-turn limit. */
 static void check_sent(struct machine *machine)
 {
-    const struct raft *raft = &machine->peer.raft;
-    if (raft->role != LEADER || machine->disk_errno != 0) return;
+    const struct peer_status status = peer_status(&machine->peer);
+    if (status.role != LEADER || machine->disk_errno != 0) return;
     if (machine->hooks != NULL) return; /* a peer with a bug may hold messages back */
-    for (uint32_t id = 1; id <= raft->config.slots; id++) {
-        if (machine->last_sent_index[id] == TIME_NEVER || raft->followers[id].probing) continue;
+    for (uint32_t id = 1; id <= machine->world->slots; id++) {
+        if (machine->last_sent_index[id] == TIME_NEVER || status.followers[id].probing) continue;
         if (machine->bytes_sent[id] > SENT_MAX)
             ORACLE_REPORT(&machine->world->oracle, SENDS_TOO_MUCH, .peer = machine->id,
                           .count = machine->bytes_sent[id]);
-        if (machine->last_sent_index[id] + 1 != raft->followers[id].next_index)
+        if (machine->last_sent_index[id] + 1 != status.followers[id].next_index)
             ORACLE_REPORT(&machine->world->oracle, ENTRIES_NOT_SENT, .peer = machine->id,
                           .other = id);
     }
@@ -55,10 +56,10 @@ static void check_limits(struct machine *machine, bool was_failing)
 {
     struct world *world = machine->world;
     const struct peer *peer = &machine->peer;
-    const struct raft *raft = &peer->raft;
+    const struct peer_status status = peer_status(peer);
     if (was_failing && machine->has_received)
         ORACLE_REPORT(&machine->world->oracle, FAILED_DISK_IGNORED, .peer = machine->id);
-    uint64_t needed = MIN_OF(raft->last_applied, raft->durable_index) + 1;
+    uint64_t needed = MIN_OF(status.last_applied, status.durable_index) + 1;
     if (peer->disk_errno == 0 && peer->log_cache.first_index < needed &&
         peer->log_cache.bytes > peer->config.cache_bytes)
         ORACLE_REPORT(&machine->world->oracle, CACHE_TOO_LARGE, .peer = machine->id,
@@ -67,7 +68,7 @@ static void check_limits(struct machine *machine, bool was_failing)
         ORACLE_REPORT(&machine->world->oracle, READS_TOO_MUCH, .peer = machine->id,
                       .count = machine->bytes_read);
     if (peer->disk_errno == 0 && machine->inbox.count > 0) world->counts[COUNT_TURN_FULL]++;
-    if (raft->last_applied < raft->commit_index) world->counts[COUNT_APPLY_FULL]++;
+    if (status.last_applied < status.commit_index) world->counts[COUNT_APPLY_FULL]++;
 }
 
 void machine_check_commits(const struct machine *machine)
@@ -78,23 +79,23 @@ void machine_check_commits(const struct machine *machine)
 
 void machine_check_match(struct machine *machine)
 {
-    const struct raft *raft = &machine->peer.raft;
-    if (raft->role != LEADER) return;
-    if (machine->match_term != raft->current_term) {
-        machine->match_term = raft->current_term;
-        memset(machine->match_seen, 0, (raft->config.slots + 1u) * sizeof(machine->match_seen[0]));
+    const struct peer_status status = peer_status(&machine->peer);
+    if (status.role != LEADER) return;
+    if (machine->match_term != status.term) {
+        machine->match_term = status.term;
+        memset(machine->match_seen, 0,
+               (machine->world->slots + 1u) * sizeof(machine->match_seen[0]));
     }
-    for (uint32_t id = 1; id <= raft->config.slots; id++) {
-        uint64_t match = raft->followers[id].match_index;
+    for (uint32_t id = 1; id <= machine->world->slots; id++) {
+        uint64_t match = status.followers[id].match_index;
         /* a match index starts again if its peer is removed and added */
         if (!peer_in(machine->match_members, id)) machine->match_seen[id] = 0;
         if (match == machine->match_seen[id] || id == machine->id) continue;
 
-        struct peer_status status = machine_status(machine);
         oracle_check_match(&machine->world->oracle, &status, id, match, machine->match_seen[id]);
         machine->match_seen[id] = match;
     }
-    machine->match_members = configuration_members(&raft->configuration);
+    machine->match_members = configuration_members(&status.configuration);
 }
 
 void machine_check_turn(struct machine *machine, uint64_t local_ns, uint64_t due_ns,
