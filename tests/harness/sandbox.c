@@ -233,7 +233,7 @@ void sandbox_delete_node_logs(void)
 {
     glob_t kept;
     assert_int_equal(glob(sandbox_path("tmp/ringside-nodes-*"), 0, NULL, &kept), 0);
-    node_files_delete(kept.gl_pathv[0]);
+    for (size_t i = 0; i < kept.gl_pathc; i++) node_files_delete(kept.gl_pathv[i]);
     globfree(&kept);
 }
 

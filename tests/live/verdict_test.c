@@ -537,6 +537,7 @@ static void missing_majority_is_reported(void **state)
         json_pack("{s:s, s:[{s:b}, {s:b, s:i}, {s:b}, {s:b}]}", "name", "main", "peers", "alive", 0,
                   "alive", 1, "disk_errno", ENOSPC, "alive", 1, "alive", 1);
     assert_non_null(status);
+    json_object_set_new(status, "configuration", json_pack("{s:[iiii]}", "voters", 1, 2, 3, 4));
     status_print(status, file);
     fclose(file);
     assert_contains(text, "nothing can be committed: 2 of 4 peers are dead or cannot write\n");
