@@ -45,6 +45,7 @@ func NewLab[R raft, P persister, M any](makeRaft func([]*labrpc.ClientEnd, int, 
 			applied := make(chan M)
 			p.Go(func() {
 				for message, isOpen := <-sched.Receive(applied); isOpen; message, isOpen = <-sched.Receive(applied) {
+					p.appliesSnapshots = indirect(reflect.ValueOf(message)).FieldByName("SnapshotValid").IsValid()
 					p.apply(convertApplyMsg(message))
 				}
 			})

@@ -26,6 +26,8 @@ type service struct {
 	base     position // of the newest snapshot that Raft has persisted
 	parsed   []byte   // the persisted snapshot, when base was last updated
 
+	appliesSnapshots bool // in the course's way; until 2020, each student invented one
+
 	watched      int // the index of an entry that Snapshot should discard, or 0
 	watchedSince time.Time
 }
@@ -117,6 +119,11 @@ func (p *peer) takeSnapshot() {
 		sched.Warn("snapshots are not tested, because Raft has no method Snapshot(index int, snapshot []byte)")
 		return
 	}
+	if !p.appliesSnapshots {
+		sched.Warn("snapshots are not tested, because ApplyMsg has no field SnapshotValid")
+		return
+	}
+
 	log, _ := p.readLog()
 	raft.Snapshot(p.applied, p.store.snapshot(position{p.applied, log.at(p.applied).term}))
 	p.checkDiscarded()

@@ -38,11 +38,17 @@ func readLab(directory string) (*lab, error) {
 		}
 
 		root, name := filepath.Dir(folder), filepath.Base(folder)
-		l := &lab{directory: directory, root: root, version: goVersion(root), raft: labPrefix + name, persister: labPrefix + name,
+		raft := labPrefix + importable(name)
+		l := &lab{directory: directory, root: root, version: goVersion(root), raft: raft, persister: raft,
 			isRead: map[string]bool{}, files: map[string]string{}}
 		return l, l.readPackage(name)
 	}
 	return nil, errors.New("unknown layout (expected raft.go in this folder, or in src/raft, src/raft1, raft or raft1)")
+}
+
+// importable replaces what an import path cannot contain. A submission's folder may have any name.
+func importable(folder string) string {
+	return regexp.MustCompile(`[^\w./-]`).ReplaceAllString(folder, "_")
 }
 
 // exists does not follow symbolic links, because a submission could link to another submission.
@@ -103,6 +109,10 @@ func (l *lab) readSource(name string) error {
 	if err != nil || isTester(name, text) {
 		return err
 	}
+	if isBuilt, err := build.Default.MatchFile(filepath.Split(filepath.Join(l.root, name))); err == nil && !isBuilt {
+		return nil
+	}
+
 	positions := token.NewFileSet()
 	file, err := parser.ParseFile(positions, name, text, parser.ImportsOnly)
 	if err != nil {
@@ -121,7 +131,7 @@ func (l *lab) readSource(name string) error {
 		}
 		e.replace(spec.Path.Pos(), spec.Path.End(), strconv.Quote(resolved))
 	}
-	l.files["lab/"+name] = e.result()
+	l.files[path.Join("lab", importable(path.Dir(name)), path.Base(name))] = e.result()
 	return nil
 }
 
@@ -156,7 +166,7 @@ func (l *lab) resolve(importer, old string) (string, error) {
 	}
 	for ; folder != ""; _, folder, _ = strings.Cut(folder, "/") {
 		if l.contains(folder) {
-			return labPrefix + folder, l.readPackage(folder)
+			return labPrefix + importable(folder), l.readPackage(folder)
 		}
 	}
 	return "", fmt.Errorf("%s imports %q (expected a package in the given folder, or in the standard library of Go 1.%d)",

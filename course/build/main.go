@@ -68,11 +68,12 @@ func buildNode(directory, program string) error {
 }
 
 func compile(lab *lab, program string) error {
-	// The version decides whether loop variables are shared. The rewritten code needs generics.
+	// The version decides whether loop variables are shared. They are until 1.21, which Go assumes without go.mod.
 	version := lab.version
-	if version < 18 {
-		version = 18
-	} else if version > installed {
+	if version < 21 {
+		version = 21
+	}
+	if version > installed {
 		version = installed
 	}
 	lab.files["go.mod"] = fmt.Sprintf("module ringside\n\ngo 1.%d\n", version)

@@ -123,8 +123,13 @@ func (r *rewriter) visit(node ast.Node) {
 		if r.info.Uses[n] == types.Universe.Lookup("close") {
 			r.replace(n.Pos(), n.End(), "_sched.Close")
 		}
+		r.rewriteName(n, "", n) // it may come from a dot import
 	case *ast.SelectorExpr:
-		r.rewriteName(n)
+		qualifier, _ := n.X.(*ast.Ident)
+		if _, isPackage := r.info.Uses[qualifier].(*types.PkgName); isPackage {
+			r.rewriteName(n, qualifier.Name+".", n.Sel)
+			return
+		}
 	case *ast.ForStmt:
 		r.insert(n.Body.Lbrace+1, "_sched.Loop();")
 	case *ast.BranchStmt:
@@ -166,22 +171,23 @@ func (r *rewriter) warn(node ast.Node, what string) {
 		filepath.Base(r.file.Name()), r.file.Line(node.Pos()), what))
 }
 
-func (r *rewriter) rewriteName(n *ast.SelectorExpr) {
-	qualifier, _ := n.X.(*ast.Ident)
-	imported, isPackage := r.info.Uses[qualifier].(*types.PkgName)
-	if !isPackage {
+// rewriteName takes an expression that consists of a qualifier, such as "time." or "", and an identifier.
+func (r *rewriter) rewriteName(n ast.Expr, qualifier string, identifier *ast.Ident) {
+	object := r.info.Uses[identifier]
+	isGlobal := object != nil && object.Pkg() != nil && object.Pkg().Scope().Lookup(object.Name()) == object
+	if !isGlobal {
 		return
 	}
-	path, name := imported.Imported().Path(), n.Sel.Name
-	_, isFunction := r.info.Uses[n.Sel].(*types.Func)
+	path, name := object.Pkg().Path(), object.Name()
+	_, isFunction := object.(*types.Func)
 	drawsNumber := strings.HasPrefix(path, "math/rand") && isFunction && !strings.HasPrefix(name, "New")
 
 	switch {
 	case hasWord(replaced[path], name):
-		r.replace(qualifier.Pos(), qualifier.End(), "_sched")
-		r.trailer += fmt.Sprintf("var _ %s.%s\n", qualifier.Name, anchors[path])
+		r.replace(n.Pos(), identifier.Pos(), "_sched.")
+		r.trailer += fmt.Sprintf("var _ %s%s\n", qualifier, anchors[path])
 	case drawsNumber:
-		r.insert(qualifier.End(), ".New(_sched.Rand)")
+		r.insert(identifier.Pos(), "New(_sched.Rand).")
 	case hasWord(uncontrolled[path], name):
 		r.warn(n, r.source(n))
 	}
@@ -191,6 +197,9 @@ func (r *rewriter) rewriteGo(n *ast.GoStmt) {
 	r.replace(n.Go, n.Go+2, "")
 
 	name, _ := n.Call.Fun.(*ast.Ident)
+	if qualified, found := n.Call.Fun.(*ast.SelectorExpr); found {
+		name = qualified.Sel
+	}
 	_, isGeneric := r.info.Instances[name]
 	if isGeneric || r.info.Types[n.Call.Fun].IsBuiltin() { // these functions are not values
 		r.rewriteGoWithClosure(n.Call)

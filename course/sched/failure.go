@@ -8,6 +8,7 @@ import (
 	"path"
 	"runtime"
 	"strings"
+	"syscall"
 	"time"
 )
 
@@ -39,7 +40,15 @@ var (
 // redirects what they print to standard error.
 var Stdout = os.Stdout
 
-func init() { os.Stdout = os.Stderr }
+func init() {
+	os.Stdout = os.Stderr
+
+	// Some solutions panic if they cannot create a log file. In the sandbox, they can in its private /tmp.
+	const mayWrite = 2
+	if syscall.Access(".", mayWrite) == syscall.EROFS {
+		os.Chdir(os.TempDir())
+	}
+}
 
 // Fail sets Failure.
 func Fail(format string, arguments ...any) {

@@ -79,6 +79,7 @@ func (m *RWMutex) RUnlock() {
 		m.holder = m.readers[0]
 	}
 	m.waiting.wakeAll()
+	pauseIfBusy()
 }
 
 type readLocker struct{ *RWMutex }

@@ -169,6 +169,7 @@ func (t *Ticker) Reset(period time.Duration) {
 type cancelable struct {
 	context.Context
 	children   []*cancelable
+	deadline   time.Time // or zero
 	hasExpired bool
 }
 
@@ -186,6 +187,21 @@ func (c *cancelable) Err() error {
 		return context.DeadlineExceeded
 	}
 	return c.Context.Err()
+}
+
+func (c *cancelable) Deadline() (time.Time, bool) {
+	inherited, isInherited := c.Context.Deadline()
+	if c.deadline.IsZero() || isInherited && inherited.Before(c.deadline) {
+		return inherited, isInherited
+	}
+	return c.deadline, true
+}
+
+func (c *cancelable) expire() {
+	c.hasExpired = c.hasExpired || c.Err() == nil
+	for _, child := range c.children {
+		child.expire()
+	}
 }
 
 func (c *cancelable) wakeWaiters() {
@@ -209,8 +225,9 @@ func WithCancel(parent context.Context) (context.Context, context.CancelFunc) {
 
 func WithTimeout(parent context.Context, timeout time.Duration) (context.Context, context.CancelFunc) {
 	c, cancel := WithCancel(parent)
+	c.(*cancelable).deadline = Now().Add(timeout)
 	Schedule(timeout, func() {
-		c.(*cancelable).hasExpired = c.Err() == nil
+		c.(*cancelable).expire()
 		cancel()
 	})
 	return c, cancel

@@ -60,6 +60,22 @@ layouts() {
     is_fully_checked
 }
 
+oddities() {
+    # snapshots in the student's own format, a subpackage with a dot import, and a file that Go ignores
+    variant -e 's/SnapshotValid/IsImage/; s|"6.824/labrpc"|&; "./later"|' \
+        -e 's/go rf.watchTimer()/&; go checkLanguage(); go later.Check(1)/'
+    mkdir lab/raft/later
+    cat >lab/raft/later/later.go <<END
+package later
+import ("time"; . "time")
+func Check[T any](T) { start := time.Now(); Sleep(Millisecond); if time.Since(start) < Millisecond { panic("real sleep") } }
+END
+    printf '//go:build ignore\n\npackage main\nimport "example.org/plot"\n' >lab/raft/plot.go
+    mv lab/raft 'lab/Zoë (late)'
+    ./ringside sim --course 'lab/Zoë (late)' --seeds 3 >out 2>&1 || fail 'unusual code fails'
+    says 'no field SnapshotValid'
+}
+
 parts() {
     variant 's/^func (rf \*Raft) Start(.*/& panic("part B")/; /rf.persister.Save/d'
     passes sim --part A --seeds 1..8
@@ -129,5 +145,5 @@ bugs() {
     done
 }
 
-[ $# -gt 0 ] || set -- correct layouts parts habits errors bugs
+[ $# -gt 0 ] || set -- correct layouts oddities parts habits errors bugs
 for section; do "$section"; done

@@ -25,6 +25,10 @@ expect() { grep -Eq "$1" table || { cat table; echo "expected: $1"; exit 1; }; }
 grade ''
 expect '^total +24 +0 +0 +passed$'
 
+grade 's/"sort"/&; "os"/
+$a func init() { if _, err := os.Create("debug.log"); err != nil { panic(err) } }' "$root/plans/course/a1-first-election.plan"
+expect '^total .* passed$'
+
 grade '/^func (rf \*Raft) Snapshot(/a return' "$root/plans/course/d4-short-logs.plan"
 expect '^D .* failed$'
 expect 'Snapshot|log < 100'

@@ -22,6 +22,7 @@ func checkLanguage() {
 	checkSelect()
 	checkMaps()
 	checkTimers()
+	checkPolling()
 }
 
 type numbers chan int
@@ -93,4 +94,16 @@ func checkTimers() {
 	defer cancelChild()
 	<-child.Done()
 	expect(parent.Err() == context.DeadlineExceeded && clock.Since(start) > 7*clock.Millisecond)
+	deadline, hasDeadline := child.Deadline()
+	expect(child.Err() == context.DeadlineExceeded && hasDeadline && deadline.After(start))
+}
+
+func checkPolling() {
+	var lock sync.RWMutex
+	isDone := false
+	go func() { lock.Lock(); isDone = true; lock.Unlock() }()
+	for lock.RLock(); !isDone; lock.RLock() {
+		lock.RUnlock()
+	}
+	lock.RUnlock()
 }
