@@ -130,6 +130,9 @@ func (r *rewriter) visit(node ast.Node) {
 			r.rewriteName(n, qualifier.Name+".", n.Sel)
 			return
 		}
+		if object := r.info.Uses[qualifier]; isGlobal(object) && hasWord("sync.Once *sync.Once", object.Type().String()) {
+			r.replace(n.Sel.Pos(), n.Sel.End(), "DoForAllPeers")
+		}
 	case *ast.ForStmt:
 		r.insert(n.Body.Lbrace+1, "_sched.Loop();")
 	case *ast.BranchStmt:
@@ -171,11 +174,14 @@ func (r *rewriter) warn(node ast.Node, what string) {
 		filepath.Base(r.file.Name()), r.file.Line(node.Pos()), what))
 }
 
+func isGlobal(object types.Object) bool {
+	return object != nil && object.Pkg() != nil && object.Pkg().Scope().Lookup(object.Name()) == object
+}
+
 // rewriteName takes an expression that consists of a qualifier, such as "time." or "", and an identifier.
 func (r *rewriter) rewriteName(n ast.Expr, qualifier string, identifier *ast.Ident) {
 	object := r.info.Uses[identifier]
-	isGlobal := object != nil && object.Pkg() != nil && object.Pkg().Scope().Lookup(object.Name()) == object
-	if !isGlobal {
+	if !isGlobal(object) {
 		return
 	}
 	path, name := object.Pkg().Path(), object.Name()

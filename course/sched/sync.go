@@ -152,3 +152,12 @@ func (o *Once) Do(f func()) {
 		f()
 	}
 }
+
+// DoForAllPeers replaces Do for a global variable. What f starts, such as a logger, outlives the peer.
+func (o *Once) DoForAllPeers(f func()) {
+	o.Do(func() {
+		defer func(own *Group) { current.group = own }(current.group)
+		current.group = root.group
+		f()
+	})
+}

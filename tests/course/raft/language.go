@@ -23,6 +23,7 @@ func checkLanguage() {
 	checkMaps()
 	checkTimers()
 	checkPolling()
+	checkLogger()
 }
 
 type numbers chan int
@@ -106,4 +107,24 @@ func checkPolling() {
 		lock.RUnlock()
 	}
 	lock.RUnlock()
+}
+
+var (
+	loggerOnce sync.Once
+	logLines   = make(chan string)
+)
+
+// The logger must outlive the peer that has started it.
+func checkLogger() {
+	loggerOnce.Do(func() {
+		go func() {
+			for range logLines {
+			}
+		}()
+	})
+	select {
+	case logLines <- "started":
+	case <-clock.After(clock.Millisecond):
+		expect(false)
+	}
 }
