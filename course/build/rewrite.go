@@ -21,8 +21,8 @@ import (
 var replaced = map[string]string{
 	"context":      "WithCancel WithDeadline WithTimeout",
 	"log":          "Fatal Fatalf Fatalln",
-	"math/rand":    "Seed",
-	"math/rand/v2": "N",
+	"math/rand":    "NewSource Seed",
+	"math/rand/v2": "N NewPCG",
 	"net/http":     "ListenAndServe",
 	"os":           "Exit",
 	"runtime":      "Gosched",

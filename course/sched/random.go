@@ -21,6 +21,21 @@ func seedRandom(seed int64) {
 // draw different numbers even if they set the same seed.
 func Seed(int64) {}
 
+type sharedSource struct{ *rand.Rand }
+
+func (sharedSource) Seed(int64) {}
+
+// NewSource ignores the seed of a global generator, for the same reason.
+func NewSource(seed int64) rand.Source {
+	if current.group == root.group {
+		return sharedSource{Rand}
+	}
+	return rand.NewSource(seed)
+}
+
+// NewPCG does the same for math/rand/v2.
+func NewPCG(high, low uint64) rand.Source64 { return rand.New(NewSource(int64(31*high + low))) }
+
 // N replaces the function of math/rand/v2.
 func N[T ~int | ~int32 | ~int64 | ~uint | ~uint32 | ~uint64](limit T) T {
 	return T(Rand.Int63n(int64(limit)))

@@ -74,6 +74,10 @@ END
     mv lab/raft 'lab/Zoë (late)'
     ./ringside sim --course 'lab/Zoë (late)' --seeds 3 >out 2>&1 || fail 'unusual code fails'
     says 'no field SnapshotValid'
+
+    # a global generator must not give all peers the same timeouts
+    variant 's/rand.Int63n/dice.Int63n/; $a var dice = rand.New(rand.NewSource(time.Now().UnixNano()))'
+    passes sim --part A --seeds 1..3 --twice
 }
 
 parts() {
