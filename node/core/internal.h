@@ -62,6 +62,8 @@ void append_own_entry(struct raft *raft, enum proposal_kind proposal, struct upd
 /* Append an empty entry, unless the log has an entry of this leader's term [R §8]. */
 void ensure_own_entry(struct raft *raft, struct update *update);
 void flush_appends(struct raft *raft, struct update *update);
+/* Send the commit index to these recipients now, except to those that need a snapshot. */
+void announce_commit(struct raft *raft, peer_set peers, struct update *update);
 /* Add an event for the client entries appended since the last PROPOSED event. */
 void trace_proposed(struct raft *raft, struct update *update);
 void on_sent_partly(struct raft *raft, const struct message *append, uint64_t sent_to);

@@ -146,7 +146,10 @@ void advance_membership(struct raft *raft, struct update *update)
         if (raft->config.rules->may_leave_joint(raft)) append_configuration(raft, final, update);
     } else if (!is_voter(raft, raft->config.self)) {
         /* [T §4.2.2] a leader that has removed itself leads until that is committed */
-        if (is_configuration_committed(raft)) hand_over(raft, update);
+        if (!is_configuration_committed(raft)) return;
+
+        announce_commit(raft, leaving_peers(raft), update); /* the successor will not tell them */
+        hand_over(raft, update);
     } else if (is_preparing(raft)) {
         advance_request(raft, update);
     }

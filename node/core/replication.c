@@ -256,6 +256,12 @@ void flush_appends(struct raft *raft, struct update *update)
     }
 }
 
+void announce_commit(struct raft *raft, peer_set peers, struct update *update)
+{
+    for (uint32_t id = 1; id <= raft->config.slots; id++)
+        if (peer_in(peers, id) && !needs_snapshot(raft, id)) send_append(raft, id, 0, update);
+}
+
 /* Rewind next_index, because the host has sent only some of the entries. The rest go out in a later
  * flush, at the latest after the follower's next reply or with the next heartbeat. */
 void on_sent_partly(struct raft *raft, const struct message *append, uint64_t sent_to)

@@ -19,6 +19,10 @@ static const struct plan_row {
     { "changes need no empty entry",
       "cluster 3 preset lab\nadd 4\nremove leader\ntransfer follower\n", EXIT_OK,
       "follower: done" },
+    { "peers that leave with the leader stay quiet",
+      "cluster 5 voters 3 preset fast\ntimeout 1\nwait leader 1\nvoters 3 4 5\nwait 3s\n"
+      "expect term 2\n",
+      EXIT_OK, "voters 3 4 5: done" },
     { "a refusal fails the plan", LED_BY_1 "promote 2\n", EXIT_UNMET,
       "refused: only learners can be promoted" },
     { "a refusal is expected",
