@@ -181,6 +181,12 @@
       "leader {peer} steps down in term {term}, but is in contact with a majority: {peers.set}")   \
     X(TRANSFER_NOT_REQUESTED, LEADER_STABILITY,                                                    \
       "peer {peer} claims a transfer for term {term}, but no leader has told it to take over")     \
+    X(TRANSFER_TARGET_BEHIND, LEADER_STABILITY,                                                    \
+      "leader {peer} tells peer {other} to take over, before that peer has {entry}")               \
+    X(TRANSFER_DONE_EARLY, LEADER_STABILITY,                                                       \
+      "peer {peer} reports a transfer as done, but its target does not lead term {term}")          \
+    X(NEW_VOTER_BEHIND, CONFIGURATION,                                                             \
+      "leader {peer} makes peer {other} a voter, before that peer has {entry}")                    \
     X(WRONG_CONFIGURATION, CONFIGURATION,                                                          \
       "peer {peer} uses {configuration}, but its log gives {other_configuration}")                 \
     X(USES_DELETED_CONFIGURATION, CONFIGURATION,                                                   \

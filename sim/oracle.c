@@ -343,6 +343,67 @@ static void check_counted_vote(struct oracle *oracle, const struct trace_event *
                       .term = term);
 }
 
+/* Report each of `peers` that lacks the leader's entry at `index`. */
+static void check_caught_up(struct oracle *oracle, const struct trace_event *event, peer_set peers,
+                            uint64_t index, enum violation_reason reason)
+{
+    const struct disk_contents *leader = &oracle->disks[event->self];
+    for (uint32_t id = 1; id <= oracle->slots; id++) {
+        const struct disk_contents *disk = &oracle->disks[id];
+        bool may_be_replaced = MAX_OF(disk->term, leader->term) > event->term;
+        if (!peer_in(peers, id) || may_be_replaced) continue;
+
+        if (stored_term(disk, index) != stored_term(leader, index))
+            oracle_report(oracle, &(struct violation){ .reason = reason,
+                                                       .peer = event->self,
+                                                       .other = id,
+                                                       .term = event->term,
+                                                       .entry = name_index(leader, index) });
+    }
+}
+
+static struct configuration configuration_at(const struct oracle *oracle,
+                                             const struct disk_contents *disk, uint64_t index)
+{
+    struct configuration configuration = oracle->initial;
+    stored_configuration(disk, index, &configuration);
+    return configuration;
+}
+
+/* [T §4.2.1] A learner that has caught up has at least the previous configuration. */
+static void check_promotion(struct oracle *oracle, const struct trace_event *event)
+{
+    if (event->kind != TRACE_CONFIGURED || event->extra != CONFIGURATION_PROPOSED) return;
+
+    const struct disk_contents *disk = &oracle->disks[event->self];
+    struct configuration to = trace_configuration(event);
+    struct configuration from = configuration_at(oracle, disk, MIN_OF(to.index - 1, disk->count));
+    check_caught_up(oracle, event, to.voters & ~from.voters, from.index,
+                    VIOLATION_NEW_VOTER_BEHIND);
+}
+
+/* [T §3.10] The target needs the whole log. A removed leader does not wait for that. */
+static void check_transfer_target(struct oracle *oracle, const struct trace_event *event)
+{
+    if (event->kind != TRACE_TIMEOUT_NOW_SENT) return;
+
+    const struct disk_contents *disk = &oracle->disks[event->self];
+    if (peer_in(configuration_at(oracle, disk, disk->count).voters, event->self))
+        check_caught_up(oracle, event, peer_bit(event->other), disk->count,
+                        VIOLATION_TRANSFER_TARGET_BEHIND);
+}
+
+static void check_transfer_outcome(struct oracle *oracle, const struct trace_event *event)
+{
+    bool is_transfer = event->kind == TRACE_CHANGE && event->change_kind == CHANGE_TRANSFER;
+    if (!is_transfer || event->extra != CHANGE_DONE) return;
+
+    uint32_t leader =
+        event->term < oracle->leader_capacity ? oracle->leaders[event->term] : PEER_NONE;
+    if (!peer_in(event->change_peers, leader))
+        ORACLE_REPORT(oracle, TRANSFER_DONE_EARLY, .peer = event->self, .term = event->term);
+}
+
 void oracle_check_event(struct oracle *oracle, const struct trace_event *event)
 {
     check_leader_completeness(oracle, event);
@@ -353,17 +414,14 @@ void oracle_check_event(struct oracle *oracle, const struct trace_event *event)
 
     if (is_violated) oracle_report(oracle, &violation);
     check_counted_vote(oracle, event);
+    if (oracle->has_user_nodes) return;
+
+    check_promotion(oracle, event);
+    check_transfer_target(oracle, event);
+    check_transfer_outcome(oracle, event);
 }
 
 /* ---- configurations ---- */
-
-static struct configuration configuration_at(const struct oracle *oracle,
-                                             const struct disk_contents *disk, uint64_t index)
-{
-    struct configuration configuration = oracle->initial;
-    stored_configuration(disk, index, &configuration);
-    return configuration;
-}
 
 static bool is_same_configuration(const struct configuration *a, const struct configuration *b)
 {

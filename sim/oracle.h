@@ -18,7 +18,8 @@
  *        one-vote: a peer votes at most once per term (checked for every message)
  *        snapshot-matching: a snapshot matches the committed entries that it replaces, and all
  *          snapshots at the same index are equal
- *        configuration: a peer uses the latest configuration on its disk
+ *        configuration: a peer uses the latest configuration on its disk; new voters have caught up
+ *        leader-stability: a transfer's target has caught up, and leads when the transfer is done
  *        pre-vote, election-safety: a peer counts only pre-votes and votes that were sent to it
  *        read-freshness: a read's state includes all entries that were committed before it began
  *        write-lost: a command that was reported as successful is committed

@@ -204,10 +204,60 @@ static void claim_needs_a_message_of_its_term(void **state)
     }
 }
 
+static const struct step_row {
+    const char *name;
+    struct trace_event step; /* of peer 1, which relies on peer 2 */
+    enum violation_reason reason;
+} steps[] = {
+    { "a new voter has caught up",
+      { .kind = TRACE_CONFIGURED, .extra = CONFIGURATION_PROPOSED, .a = 1 << 1 | 1 << 2, .d = 2 },
+      VIOLATION_NEW_VOTER_BEHIND },
+    { "a target has caught up",
+      { .kind = TRACE_TIMEOUT_NOW_SENT, .other = 2 },
+      VIOLATION_TRANSFER_TARGET_BEHIND },
+    { "a target leads",
+      { .kind = TRACE_CHANGE,
+        .extra = CHANGE_DONE,
+        .change_kind = CHANGE_TRANSFER,
+        .change_peers = 1 << 2 },
+      VIOLATION_TRANSFER_DONE_EARLY },
+};
+
+static void step_waits_for_the_other_peer(void **state)
+{
+    static const struct frame append = {
+        .kind = MESSAGE_APPEND_REQUEST, .from = 2, .to = 1, .term = 1
+    };
+    const struct step_row *row = *state;
+    struct configuration configuration = { .voters = peer_bit(1), .learners = peer_bit(2) };
+    struct entry entry = configuration_to_entry(&configuration, 1);
+    struct disk_save save = {
+        .has_term_and_vote = true, .term = 1, .first_index = 1, .count = 1, .entries = &entry
+    };
+    struct trace_event step = row->step;
+    step.self = 1;
+    step.term = 1;
+
+    for (int is_ready = 0; is_ready <= 1; is_ready++) {
+        struct oracle oracle;
+        oracle_open(&oracle, &(struct raft_config){ .slots = 2, .voters = 1 });
+        oracle_write(&oracle, 1, &save);
+        if (is_ready) {
+            oracle_write(&oracle, 2, &save);
+            oracle_check_sent(&oracle, &append);
+        }
+
+        oracle_check_event(&oracle, &step);
+        assert_int_equal(oracle.violation.reason, is_ready ? VIOLATION_NONE : row->reason);
+        oracle_close(&oracle);
+    }
+}
+
 int main(void)
 {
     GROUP_ROWS(rows, name, only_the_mistake_breaks_the_rule);
     GROUP_ROWS(claims, name, claim_needs_a_message_of_its_term);
+    GROUP_ROWS(steps, name, step_waits_for_the_other_peer);
     GROUP_TEST(await_continues_in_the_turn_of_its_event);
     GROUP_TEST(verdict_names_a_slow_clock);
     return group_run("thesis_checks");
