@@ -13,9 +13,11 @@
     X(VOTE_GRANTED, "vote")                                                                        \
     X(BECAME_LEADER, "election")                                                                   \
     X(STEPPED_DOWN, "step-down")                                                                   \
-    X(COMMITTED, "commit") X(TRUNCATED, "truncation") X(CONFIGURED, "configuration")               \
-        X(TIMEOUT_NOW_SENT, "timeout-now") X(SNAPSHOT_TAKEN, "snapshot")                           \
-            X(SNAPSHOT_INSTALLED, "install")
+    X(COMMITTED, "commit")                                                                         \
+    X(TRUNCATED, "truncation")                                                                     \
+    X(CONFIGURED, "configuration")                                                                 \
+    X(TIMEOUT_NOW_SENT, "timeout-now")                                                             \
+    X(SNAPSHOT_TAKEN, "snapshot") X(SNAPSHOT_INSTALLED, "install")
 #define AWAITED_ENUM(kind, word) AWAITED_##kind,
 enum awaited { AWAITED_LIST(AWAITED_ENUM) AWAITED_COUNT };
 #undef AWAITED_ENUM
