@@ -43,11 +43,15 @@ var Stdout = os.Stdout
 func init() {
 	os.Stdout = os.Stderr
 
-	// Some solutions panic if they cannot create a log file. In the sandbox, they can in its private /tmp.
+	// Some solutions create log files. The current directory may be the student's folder, so use the
+	// cache, or the private /tmp of the sandbox.
 	const mayWrite = 2
-	if syscall.Access(".", mayWrite) == syscall.EROFS {
-		os.Chdir(os.TempDir())
+	files := os.Args[0] + "-files"
+	os.Mkdir(files, 0o700)
+	if syscall.Access(files, mayWrite) != nil {
+		files = os.TempDir()
 	}
+	os.Chdir(files)
 }
 
 // Fail sets Failure.

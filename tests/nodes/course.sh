@@ -75,6 +75,10 @@ END
     ./ringside sim --course 'lab/Zoë (late)' --seeds 3 >out 2>&1 || fail 'unusual code fails'
     says 'no field SnapshotValid'
 
+    variant 's|"6.824/labrpc"|&; files "os"|; $a var _, _ = files.Create("debug.log")'
+    passes sim --part A --seeds 1
+    [ ! -e debug.log ] || fail 'a log file is in the current directory'
+
     # a global generator must not give all peers the same timeouts
     variant 's/rand.Int63n/dice.Int63n/; $a var dice = rand.New(rand.NewSource(time.Now().UnixNano()))'
     passes sim --part A --seeds 1..3 --twice
