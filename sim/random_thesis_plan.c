@@ -120,20 +120,33 @@ static void print_partial_cuts(struct plan_generator *plan, uint32_t id)
     }
 }
 
-static void print_lasting_fault(struct plan_generator *plan, uint32_t id, bool may_lead)
+/* These two faults must not occur together. A follower that cannot store a snapshot still replies,
+ * so check-quorum would keep a partly connected leader that cannot commit without it. */
+struct lasting_faults {
+    bool has_failed_disk, has_partial_cuts;
+};
+
+static void print_lasting_fault(struct plan_generator *plan, uint32_t id, bool may_lead,
+                                struct lasting_faults *printed)
 {
-    static const char *const faults[] = { "kill", "pause", "isolate", "fail-disk eio on" };
+    static const char fail_disk[] = "fail-disk eio on";
+    static const char *const faults[] = { "kill", "pause", "isolate", fail_disk };
+    bool may_cut_partly = tolerates_partial_cuts(plan) && may_lead && !printed->has_failed_disk;
 
     if (tolerates_partial_cuts(plan) && chance(plan, 35)) {
         fprintf(plan->file, "cut all > %u\n", id);
         if (!has_leases(plan) && chance(plan, 60))
             fprintf(plan->file, "skew +%u%% on %u\n", random_between(plan, 50, 400), id);
-    } else if (tolerates_partial_cuts(plan) && may_lead && chance(plan, 50)) {
+    } else if (may_cut_partly && chance(plan, 50)) {
         print_partial_cuts(plan, id);
+        printed->has_partial_cuts = true;
     } else if (chance(plan, 20)) {
         fprintf(plan->file, "cut %u > rest\n", id);
     } else {
-        fprintf(plan->file, "%s %u\n", PICK(plan, faults), id);
+        const char *fault = PICK(plan, faults);
+        if (fault == fail_disk && printed->has_partial_cuts) fault = "kill";
+        printed->has_failed_disk |= fault == fail_disk;
+        fprintf(plan->file, "%s %u\n", fault, id);
     }
 }
 
@@ -144,6 +157,7 @@ static void print_trial(struct plan_generator *plan, const struct configuration 
     fputs(REPAIR, plan->file);
     if (chance(plan, 40)) fprintf(plan->file, "delay %ums on all\n", random_between(plan, 1, 18));
 
+    struct lasting_faults printed = { 0 };
     peer_set healthy = peers_up_to(plan->peers);
     uint32_t first = random_between(plan, 1, plan->peers);
     for (uint32_t i = 0; i < plan->peers; i++) {
@@ -153,7 +167,7 @@ static void print_trial(struct plan_generator *plan, const struct configuration 
             continue;
 
         healthy &= ~peer_bit(id);
-        print_lasting_fault(plan, id, !configuration_is_joint(spared));
+        print_lasting_fault(plan, id, !configuration_is_joint(spared), &printed);
     }
 
     uint32_t value = random_between(plan, 1, 999);

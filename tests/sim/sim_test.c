@@ -519,6 +519,15 @@ static void bad_input_causes_one_line_of_error(void **state)
     assert_int_equal(strcspn(output.err, "\n") + 1, strlen(output.err));
 }
 
+/* The plans of these seeds once demanded progress that Raft does not guarantee. */
+static void random_plans_demand_only_what_raft_promises(void **state)
+{
+    UNUSED(state);
+    static const char *const seeds[] = { "114157" };
+    for (size_t i = 0; i < COUNT(seeds); i++)
+        assert_int_equal(RUN("sim", "--seeds", seeds[i], "--no-shrink").code, EXIT_OK);
+}
+
 int main(void)
 {
     GROUP_ROWS(verdict_rows, name, plan_gets_the_expected_verdict);
@@ -527,6 +536,7 @@ int main(void)
     const struct CMUnitTest others[] = {
         IN_SANDBOX_FAILED(every_saved_seed_passes),
         IN_SANDBOX_FAILED(every_plan_passes),
+        IN_SANDBOX_FAILED(random_plans_demand_only_what_raft_promises),
         IN_SANDBOX_FAILED(lines_without_effect_are_listed),
         IN_SANDBOX_FAILED(load_starts_the_requested_number_of_clients),
         IN_SANDBOX_FAILED(same_seed_gives_the_same_run),
