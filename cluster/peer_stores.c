@@ -106,9 +106,10 @@ static err_t adopt_size(struct peer_stores *stores, const struct inventory *foun
                        "peer %u: %s belongs to a cluster of %u peers, but this one has %u", member,
                        directory, peers, size->peers);
     if (size->voters != 0 && size->voters != voters)
-        return err_set(ERR_STORAGE,
-                       "peer %u: %s belongs to a cluster that began with %u voters, not %u", member,
-                       directory, voters, size->voters);
+        return err_set(
+            ERR_STORAGE,
+            "peer %u: %s belongs to a cluster whose initial number of voters was %u, not %u",
+            member, directory, voters, size->voters);
 
     *size = (struct cluster_size){ .peers = peers, .voters = voters };
     stores->peers = peers;

@@ -19,7 +19,7 @@ const struct subcommand subcommands[] = {
     { "do", "VERB... [--name NAME]",
       "inject a fault or execute another verb, for example: ringside do kill leader", do_main },
     { "put", "KEY VALUE", "write a value", key_main },
-    { "get", "KEY", "read a value through the log", key_main },
+    { "get", "KEY", "read a value", key_main },
     { "del", "KEY", "delete a key", key_main },
     { "append", "KEY VALUE", "append to a value", key_main },
     { "cas", "KEY EXPECTED VALUE", "replace a value if it equals EXPECTED", key_main },

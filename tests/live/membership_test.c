@@ -122,7 +122,7 @@ static void removed_peer_stays_stopped_until_it_is_restarted(void **state)
     const char *data = sandbox_path("d");
     assert_contains(RUN("up", "--headless", "--for", "1ms", "--data", data).out, " 4 peers");
     assert_contains(RUN("up", "--headless", "--for", "1ms", "--data", data, "--voters", "4").err,
-                    "began with 3 voters");
+                    "initial number of voters was 3");
 }
 
 static void change_is_answered_when_it_has_ended(void **state)
