@@ -23,7 +23,8 @@ struct bar {
 void bar_next(struct bar *bar);
 /* Add text to the current item. The other arguments are those of printf. */
 #define bar_add(bar, ink, ...)                                                                     \
-    out_add(spans_next(&(bar)->spans, (struct span){ (bar)->item, .style = (ink) }), __VA_ARGS__)
+    out_add(spans_next(&(bar)->spans, (struct span){ (bar)->item, .style = (uint16_t)(ink) }),     \
+            __VA_ARGS__)
 /* Add a character that is one column wide. */
 void bar_add_symbol(struct bar *bar, enum ink ink, wchar_t symbol);
 /* Make the last span a mouse target. */

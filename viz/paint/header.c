@@ -37,7 +37,8 @@ struct header {
 static struct out *begin(struct header *header, enum rank rank, enum rank other, enum ink ink)
 {
     header->bar.item = (SPAN_DETAIL(rank) | SPAN_DETAIL(other)) & ~SPAN_DETAIL(RANK_ALWAYS);
-    return spans_next(&header->bar.spans, (struct span){ header->bar.item, .style = ink });
+    return spans_next(&header->bar.spans,
+                      (struct span){ header->bar.item, .style = (uint16_t)ink });
 }
 
 /* Add a field on the right, and the dot after it. The last dot is beyond the edge of the screen. */
