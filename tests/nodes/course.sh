@@ -3,7 +3,7 @@
 # Needs Go. Run by .ci/run. With LONG=1, every planted bug is also shrunk. Arguments select sections.
 set -eu
 cd "$(dirname "$0")/../.."
-[ -z "$(gofmt -l course examples tests | tee /dev/stderr)" ]
+[ -z "$(gofmt -l course examples tests | tee -a /dev/stderr)" ]
 root=$PWD
 work=$(mktemp -d)
 trap 'rm -rf "$work"' EXIT
