@@ -16,13 +16,6 @@ struct encoded_packet *network_take(struct network *network)
 
 /* ---- links ---- */
 
-struct network_link *network_link(const struct network *network, uint32_t from, uint32_t to)
-{
-    CHECK(from < network->endpoints);
-    CHECK(to < network->endpoints);
-    return &network->links[from * network->endpoints + to];
-}
-
 /* ---- sending ---- */
 
 struct encoded_packet *encode_packet(struct network *network, struct packet *packet,

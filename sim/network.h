@@ -44,7 +44,13 @@ struct network {
 
 void network_open(struct network *network, uint32_t slots, uint32_t clients, uint64_t seed);
 void network_close(struct network *network);
-struct network_link *network_link(const struct network *network, uint32_t from, uint32_t to);
+static inline struct network_link *network_link(const struct network *network, uint32_t from,
+                                                uint32_t to)
+{
+    CHECK(from < network->endpoints);
+    CHECK(to < network->endpoints);
+    return &network->links[from * network->endpoints + to];
+}
 /* Encode a packet. The caller owns the result. */
 struct encoded_packet *encode_packet(struct network *network, struct packet *packet,
                                      uint64_t now_ns);

@@ -45,11 +45,6 @@ uint64_t log_term(const struct log *log, uint64_t index)
     return log->runs[find_run(log, index)].term;
 }
 
-struct entry_id log_last(const struct log *log)
-{
-    return (struct entry_id){ .term = log_term(log, log->last_index), .index = log->last_index };
-}
-
 uint64_t log_first_with_same_term(const struct log *log, uint64_t index)
 {
     CHECK(index >= log->first_index);

@@ -32,7 +32,13 @@ uint32_t log_free_runs(const struct log *log);
 
 /* Return the term of `index`. Return 0 for index 0 and for indexes outside the log. */
 uint64_t log_term(const struct log *log, uint64_t index);
-struct entry_id log_last(const struct log *log);
+/* This is inline because every step and its checks call it several times. */
+static inline struct entry_id log_last(const struct log *log)
+{
+    bool is_empty = log->last_index < log->first_index;
+    return (struct entry_id){ is_empty ? log->base_term : log->runs[log->count - 1].term,
+                              log->last_index };
+}
 /* Return the first index in the log that has the same term as `index`. */
 uint64_t log_first_with_same_term(const struct log *log, uint64_t index);
 /* Return the last index with this term (it can be first_index - 1), or 0 if there is none. */
