@@ -17,7 +17,7 @@
 #include <sys/stat.h>
 
 #define TEMPLATE "examples/raft.py"
-enum { SMALLEST_LINES = 12 };
+enum { SMALLEST_LINES = 6 }; /* of a shrunk plan, without the expectation that fails */
 
 /* ---- changed templates ---- */
 
@@ -87,10 +87,12 @@ static void seeds_find_the_bug(void **state)
     if (strcmp(invariant, "unmet-expectation") == 0)
         assert_int_equal(RUN("sim", "--node", TEMPLATE, "--seeds", "1..5", smallest).code, EXIT_OK);
 
+    char *plan = file_read_text(smallest);
     int lines = 0;
-    for (const char *at = strstr(found.out, "\n# cluster "); at != NULL; at = strchr(at + 1, '\n'))
-        lines++;
-    if (lines > SMALLEST_LINES) fail_msg("%s", found.out);
+    for (const char *at = plan; *at != '\0'; at = strchr(at, '\n') + 1) lines += *at != '#';
+    bool has_expectation = found.code == EXIT_UNMET;
+    if (lines > SMALLEST_LINES + has_expectation) fail_msg("%s", plan);
+    free(plan);
 }
 
 /* Next to each bug's file is the shrunk plan that the search has found. */
