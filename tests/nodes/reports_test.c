@@ -217,10 +217,18 @@ static void own_messages_arrive_and_types_matter(void **state)
     sandbox_delete_node_logs();
 }
 
+/* This benchmark starts its node without the simulator. */
+static void turn_benchmark_starts_its_node(void **state)
+{
+    UNUSED(state);
+    assert_int_equal(RUN("bench", "--runs", "1", "turn").code, EXIT_OK);
+}
+
 int main(void)
 {
     static const struct CMUnitTest fixed[] = {
         IN_SANDBOX(probe_uses_the_smallest_cluster_of_the_node),
+        IN_SANDBOX(turn_benchmark_starts_its_node),
         IN_SANDBOX_FAILED(shrunk_plan_keeps_its_last_write),
         IN_SANDBOX_FAILED(random_plans_respect_the_needs_of_a_node),
         IN_SANDBOX_FAILED(changes_reach_only_nodes_that_declare_them),
