@@ -9,6 +9,8 @@
 
 /* Further reads are rejected if the waiting ones take this much memory. */
 static const uint64_t PENDING_BYTES_MAX = 8u << 20;
+/* Clients work on the first replies of a large batch while the rest is being answered. */
+enum { REPLIES_PER_WAKE_UP = 64 };
 
 struct pending_read {
     struct pending_read *next;
@@ -120,9 +122,10 @@ void client_reads_answer(struct peer *peer)
         reads->unconfirmed->index = raft->reads.index;
         reads->unconfirmed = reads->unconfirmed->next;
     }
-    while (reads->first != NULL && reads->first != reads->unconfirmed) {
+    for (uint32_t count = 1; reads->first != NULL && reads->first != reads->unconfirmed; count++) {
         if (reads->first->index > raft->last_applied) break;
         finish_read(peer, dequeue(reads), REPLY_OK);
+        if (count % REPLIES_PER_WAKE_UP == 0) peer->net.flush(peer->net.state);
     }
 
     redirect_if_leader_changed(peer);
