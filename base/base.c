@@ -22,15 +22,9 @@ void check_set_context(const char *name, const char *bug)
     active_bug = bug;
 }
 
-/* Return true if the condition failed because memory ran out, which is not a bug in Ringside. */
-static bool is_out_of_memory(const char *condition)
-{
-    return errno == ENOMEM && strstr(condition, " != NULL") != NULL;
-}
-
 void check_format(const struct failed_check *check, char *text, size_t size)
 {
-    if (is_out_of_memory(check->condition))
+    if (check->is_out_of_memory)
         snprintf(text, size, "out of memory at %s:%d", check->file, check->line);
     else
         snprintf(text, size, "internal error at %s:%d: CHECK failed: %s", check->file, check->line,
@@ -39,19 +33,17 @@ void check_format(const struct failed_check *check, char *text, size_t size)
 
 _Noreturn void check_failed(const char *file, int line, const char *condition)
 {
-    check_abort(&(struct failed_check){ file, line, condition, 0 });
+    check_abort(&(struct failed_check){ file, line, .condition = condition });
 }
 
 _Noreturn void check_abort(const struct failed_check *check)
 {
     char text[512];
-    int saved_errno = errno;
     if (failure_handler != NULL) failure_handler(check);
 
     check_format(check, text, sizeof(text));
     fprintf(stderr, "ringside: %s%s\n", message_prefix, text);
-    errno = saved_errno;
-    if (is_out_of_memory(check->condition))
+    if (check->is_out_of_memory)
         fprintf(stderr, "ringside: check the available memory with: ulimit -v; free -m\n");
     else if (active_bug != NULL)
         fprintf(stderr, "ringside: this is caused by the bug %s, which is switched on\n",
@@ -64,9 +56,14 @@ _Noreturn void check_abort(const struct failed_check *check)
     abort();
 }
 
+_Noreturn void check_out_of_memory(const char *file, int line)
+{
+    check_abort(&(struct failed_check){ file, line, "", .is_out_of_memory = true });
+}
+
 void *check_allocated(void *memory, const char *file, int line)
 {
-    if (memory == NULL) check_failed(file, line, "memory != NULL");
+    if (memory == NULL) check_out_of_memory(file, line);
     return memory;
 }
 

@@ -29,7 +29,8 @@ struct failed_check {
     const char *file;
     int line;
     const char *condition;
-    uint32_t reason; /* of a CHECK_RAFT (base/violation.h), or 0 */
+    uint32_t reason;       /* of a CHECK_RAFT (base/violation.h), or 0 */
+    bool is_out_of_memory; /* this is not a bug in Ringside */
 };
 /* Call the handler, print a message and abort. */
 _Noreturn void check_abort(const struct failed_check *check);
@@ -51,6 +52,10 @@ void check_set_handler(void (*handler)(const struct failed_check *check));
 #define xreallocarray(old, n, size) check_allocated(reallocarray(old, n, size), __FILE__, __LINE__)
 #define xstrdup(text) check_allocated(strdup(text), __FILE__, __LINE__)
 #define xstrndup(text, length) check_allocated(strndup(text, length), __FILE__, __LINE__)
+/* Do the same for the result of another function that can only run out of memory. */
+#define CHECK_ALLOCATED(memory)                                                                    \
+    ((memory) != NULL ? (void)0 : check_out_of_memory(__FILE__, __LINE__))
+_Noreturn void check_out_of_memory(const char *file, int line);
 void *check_allocated(void *memory, const char *file, int line) __attribute__((returns_nonnull));
 /* Grow the array so that array[index] is valid, and zero the new elements. Return the array, which
  * may have moved. */

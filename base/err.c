@@ -9,6 +9,7 @@
 #include <string.h>
 
 static _Thread_local char context[1024];
+static _Thread_local size_t cause_at; /* the length of the prefixes in `context` */
 
 __attribute__((format(printf, 1, 0))) static void prepend_context(const char *format,
                                                                   va_list arguments)
@@ -20,6 +21,7 @@ __attribute__((format(printf, 1, 0))) static void prepend_context(const char *fo
     text_replace_controls(context);
     if (length < 0) length = 0;
     size_t used = MIN_OF((size_t)length, sizeof(context) - 1);
+    cause_at = previous[0] != '\0' ? cause_at + used + 2 : 0;
     if (previous[0] == '\0' || used + 2 >= sizeof(context)) return;
     memcpy(context + used, ": ", 2);
     size_t kept = MIN_OF(strlen(previous), sizeof(context) - 3 - used);
@@ -70,4 +72,9 @@ err_t err_set(err_t err, const char *format, ...)
 const char *err_context(void)
 {
     return context;
+}
+
+const char *err_cause(void)
+{
+    return context + MIN_OF(cause_at, strlen(context));
 }

@@ -32,5 +32,7 @@ err_t err_prefix(err_t err, const char *format, ...) __attribute__((format(print
 err_t err_set(err_t err, const char *format, ...) __attribute__((format(printf, 2, 3)));
 /* Return this thread's context, outermost part first, or "" if there is none. */
 const char *err_context(void);
+/* Return the context without its prefixes. */
+const char *err_cause(void);
 
 #endif

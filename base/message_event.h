@@ -9,9 +9,7 @@
 #ifndef BASE_MESSAGE_EVENT_H
 #define BASE_MESSAGE_EVENT_H
 
-#include "base/message_words.h"
 #include "base/raft_types.h"
-#include "base/spans.h"
 #include "base/trace_event.h"
 
 /* The prev_term of an append reply that rejects the request's term, without comparing the logs. */
@@ -45,23 +43,10 @@ struct message_event {
     uint64_t detail;
 };
 
-static inline const struct message_words *message_words_of(const struct message_event *message)
-{
-    return message_words(message->kind, message->granted);
-}
-
 void message_event_encode(const struct message_event *message_event, struct trace_event *event);
 /* Decode a trace event. Return false if it is not a message event, or if its kind or peers are
  * invalid. */
 bool message_event_decode(const struct trace_event *event, struct message_event *message_event);
-/* Describe the message briefly: "append 3..5, term 2". The description is the same for every event
- * of a message. It is null-terminated and truncated to `size` bytes. */
-void message_event_text(const struct message_event *message_event, char *text, size_t size);
-/* Add the same text to a line that will be fitted. */
-void message_event_describe(struct spans *spans, const struct message_event *message_event);
-/* Describe all fields, using their names from the paper [R Fig.2]. The result is null-terminated
- * and truncated to `size` bytes. */
-void message_event_full_text(const struct message_event *message_event, char *text, size_t size);
 /* Return the last index carried by an append request, or acknowledged by its reply. */
 uint64_t message_event_last_index(const struct message_event *append);
 /* Store the type of a message between nodes, such as "append_entries", in two 64-bit words. Only

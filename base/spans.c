@@ -15,6 +15,13 @@ struct out *spans_next(struct spans *spans, struct span span)
     return &spans->out;
 }
 
+struct out *spans_next_form(struct spans *spans)
+{
+    CHECK(spans->count < 64);
+    detail_set own = SPAN_DETAIL(spans->count);
+    return spans_next(spans, (struct span){ .with = own, .without = own - 1 });
+}
+
 void spans_either(struct spans *spans, detail_set detail, const char *text, const char *brief)
 {
     spans_add(spans, detail, "%s", text);

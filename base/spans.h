@@ -43,6 +43,9 @@ struct out *spans_next(struct spans *spans, struct span span);
     out_add(spans_next((spans), (struct span){ .with = (details) }), __VA_ARGS__)
 /* Add a phrase that belongs to a single detail, and its short form. */
 void spans_either(struct spans *spans, detail_set detail, const char *text, const char *brief);
+/* Begin another form of a line that has nothing but such forms, at most 64. The line shows the
+ * first one that fits, or nothing. */
+struct out *spans_next_form(struct spans *spans);
 
 /* Return the details to keep in `width` columns: each one that still fits, in the order of their
  * importance. The line can be too wide even without details. */

@@ -91,16 +91,35 @@ void out_decimal(struct out *out, uint64_t value, uint64_t scale)
     out_add(out, ".%0*llu", digits, U(rest));
 }
 
-void out_time(struct out *out, uint64_t ns)
+static const struct unit *unit_of(uint64_t ns)
 {
     const struct unit *unit = ns == 0 ? &units[UNIT_S] : &units[0];
     for (size_t i = 1; i < COUNT(units); i++) { /* use m and h only for whole minutes and hours */
         CHECK(units[i].ns > 0);
         if (ns >= units[i].ns && (i <= UNIT_S || ns % units[i].ns == 0)) unit = &units[i];
     }
+    return unit;
+}
+
+static void out_time_number(struct out *out, uint64_t ns)
+{
+    const struct unit *unit = unit_of(ns);
     if (unit > &units[UNIT_S]) out_decimal(out, ns / unit->ns, 1);
     else out_decimal(out, ns, unit->ns);
-    out_add(out, "%s", unit->name);
+}
+
+void out_time(struct out *out, uint64_t ns)
+{
+    out_time_number(out, ns);
+    out_add(out, "%s", unit_of(ns)->name);
+}
+
+void out_time_range(struct out *out, uint64_t min_ns, uint64_t max_ns)
+{
+    bool shares_unit = min_ns == 0 || unit_of(min_ns) == unit_of(max_ns);
+    out_time_number(out, min_ns);
+    out_add(out, "%s-", shares_unit ? "" : unit_of(min_ns)->name);
+    out_time(out, max_ns);
 }
 
 static bool is_bare_word(const char *word)

@@ -33,6 +33,8 @@ void out_add(struct out *out, const char *format, ...) __attribute__((format(pri
 /* Print `value` divided by `scale`, without rounding. `scale` must be a power of ten. */
 void out_decimal(struct out *out, uint64_t value, uint64_t scale);
 void out_time(struct out *out, uint64_t ns);
+/* Print "10-20ms" or "500ms-2s". */
+void out_time_range(struct out *out, uint64_t min_ns, uint64_t max_ns);
 /* Print the peer IDs, such as "1 3 5". */
 void out_peers(struct out *out, peer_set peers);
 /* Print "entry 3" or "entries 3..5". */

@@ -83,7 +83,8 @@ enum trait {
     X(TERM_SEEN, TERM, CONTEXT, EQUAL, IS_MINOR,                                                   \
       "update{s} term from {a} to {term}[other?[why? (message from peer {other})]]")               \
     X(STEPPED_DOWN, LEAD, CONTEXT, EQUAL, IS_MAJOR,                                                \
-      "*step{s} down*[long? as leader of term {a}][other?[why?: peer {other} has term {term}]]")   \
+      "*step{s} down*[a?[long? as leader of term {a}]][other?[why?: peer {other} has term "        \
+      "{term}]]")                                                                                  \
     X(LEADER_KNOWN, LEAD, CONTEXT, EQUAL, IS_MINOR, "follow{s} {other} in term {term}")            \
     X(VOTE_GRANTED, VOTE, CONTEXT, OWN, IS_CHORUS,                                                 \
       "vote{s} for [story?peer ]{other} in term {term}")                                           \
@@ -105,7 +106,8 @@ enum trait {
     X(BECAME_PRE_CANDIDATE, VOTE, DETAIL, OWN, IS_MAJOR,                                           \
       "become{s} *pre-candidate[many?s]*[c?[long? after waiting {c.whole_ms} ms]]"                 \
       "[more?; the term stays {term}]")                                                            \
-    X(PRE_VOTE_GRANTED, VOTE, CONTEXT, OWN, IS_CHORUS, "would vote for {other} in term {a}")       \
+    X(PRE_VOTE_GRANTED, VOTE, CONTEXT, OWN, IS_CHORUS,                                             \
+      "would vote for [story?peer ]{other} in term {a}")                                           \
     X(PRE_VOTE_REJECTED, VOTE, CONTEXT, OWN, IS_PROBLEM | IS_CHORUS,                               \
       "would not vote for {other}[why?: [extra=1?term {a} has already begun]"                      \
       "[extra=2?the leader is alive][extra=3?{other}'s log is behind]]")                           \
@@ -118,7 +120,7 @@ enum trait {
     X(LEADER_LOST, LEAD, CONTEXT, OWN, IS_MINOR,                                                   \
       "lose{s} contact with leader {other}[why?, but cannot start an election]")                   \
     X(TIMEOUT_NOW_SENT, LEAD, MAIN, OWN, IS_MAJOR,                                                 \
-      "tell{s} {other} to take over[more? (TimeoutNow)]")                                          \
+      "tell{s} [story?peer ]{other} to take over[more? (TimeoutNow)]")                             \
     X(TIMEOUT_NOW_OBEYED, LEAD, CONTEXT, OWN, 0,                                                   \
       "start{s} an election[why? because leader {other} asks]")                                    \
     X(CHANGE, MEMBER, MAIN, EQUAL, IS_MAJOR,                                                       \
@@ -235,26 +237,21 @@ enum trait {
 enum trace_kind { TRACE_LIST(TRACE_ENUM) TRACE_KIND_COUNT };
 #undef TRACE_ENUM
 
-/* `extra` of a user's node's COMMITTED and COMMIT_LEARNED events */
-enum commit_flag {
-    COMMIT_HOLDERS_GUESSED = 1, /* the safety checker has inferred `holders` */
-    COMMIT_NOT_DURABLE = 2      /* the node has not written this index yet [T §10.2.1] */
-};
-
 /* Values of `extra`. The texts in TRACE_LIST refer to them by number. */
 enum proposal_kind { PROPOSAL_CLIENTS, PROPOSAL_EMPTY, PROPOSAL_CONFIGURATION }; /* PROPOSED */
-enum pre_vote_decision { /* PRE_VOTE_GRANTED and PRE_VOTE_REJECTED */
-                         PRE_VOTE_GRANT = 0,
-                         PRE_VOTE_STALE_TERM = 1,
-                         PRE_VOTE_LIVE_LEADER = 2,
-                         PRE_VOTE_OLD_LOG = 3
+/* for PRE_VOTE_GRANTED and PRE_VOTE_REJECTED */
+enum pre_vote_decision {
+    PRE_VOTE_GRANT = 0,
+    PRE_VOTE_STALE_TERM = 1,
+    PRE_VOTE_LIVE_LEADER = 2,
+    PRE_VOTE_OLD_LOG = 3
 };
-enum configuration_source {                             /* CONFIGURED */
-                            CONFIGURATION_PROPOSED = 0, /* this leader has appended it */
-                            CONFIGURATION_RECEIVED = 1,
-                            CONFIGURATION_RESTORED = 2, /* a later one was deleted */
-                            CONFIGURATION_INSTALLED =
-                                3 /* it is from a snapshot that has replaced the log */
+/* for CONFIGURED */
+enum configuration_source {
+    CONFIGURATION_PROPOSED = 0, /* this leader has appended it */
+    CONFIGURATION_RECEIVED = 1,
+    CONFIGURATION_RESTORED = 2, /* a later one was deleted */
+    CONFIGURATION_INSTALLED = 3 /* it is from a snapshot that has replaced the log */
 };
 enum read_proof { READ_BY_QUORUM = 0, READ_BY_LEASE = 1, READ_BY_LEADER = 2 }; /* READS_CONFIRMED */
 
@@ -311,7 +308,6 @@ enum read_proof { READ_BY_QUORUM = 0, READ_BY_LEASE = 1, READ_BY_LEADER = 2 }; /
  *                  The peer of an answer is 0 if and only if the answer is an error
  *   CONFLICTING    replaces ANSWERED if the operation proves that the history is not linearizable
  * The hash of a log is the sum of the hashes of its entries, including their indexes and terms. */
-#define UNREPORTED UINT64_MAX
 struct trace_event {
     uint64_t time_ns; /* cluster time */
     uint16_t kind;    /* enum trace_kind */
@@ -425,10 +421,10 @@ bool trace_is_frequent(uint32_t kind);
 /* Return true if the event merely confirms that a peer killed by a command has died. */
 bool trace_confirms_kill(const struct trace_event *event);
 /* Return the line of the plan in a PLAN_STEP event. */
-enum { TRACE_LINE_MAX = (1 << 23) - 1 };
+enum { STEP_LINE_MAX = (1 << 22) - 1 };
 static inline uint32_t trace_line_of(const struct trace_event *step)
 {
-    return step->extra & TRACE_LINE_MAX;
+    return step->extra & STEP_LINE_MAX;
 }
 
 #define TRACE_COMMAND_MAX (5 * sizeof(uint64_t)) /* the fields term, a, b, c and d */

@@ -21,7 +21,7 @@ _Noreturn void violation_abort(const char *file, int line, const char *condition
 {
     char text[256];
     snprintf(text, sizeof(text), "%s (%s)", reasons[reason].text, condition);
-    check_abort(&(struct failed_check){ file, line, text, reason });
+    check_abort(&(struct failed_check){ file, line, text, .reason = reason });
 }
 
 struct violation violation_from_check(const struct failed_check *check, uint32_t peer)
@@ -136,12 +136,20 @@ static uint64_t find_number(const struct violation *violation, const char *name)
     check_failed(__FILE__, __LINE__, "each placeholder names a member");
 }
 
-static void expand(struct out *out, const struct violation *violation, const char *text)
+/* The optional members that a text has a place for. */
+struct placed {
+    bool configuration, detail;
+};
+
+static struct placed expand(struct out *out, const struct violation *violation, const char *text)
 {
+    struct placed placed = { 0 };
     for (const char *open; (open = strchr(text, '{')) != NULL; text = strchr(open, '}') + 1) {
         char name[24] = "", format[8] = "";
         sscanf(open, "{%23[a-z_].%7[a-z]", name, format);
         out_add(out, "%.*s", (int)(open - text), text);
+        placed.configuration |= strcmp(name, "configuration") == 0;
+        placed.detail |= strcmp(name, "detail") == 0;
 
         if (strcmp(name, "subject") == 0) out_add(out, "%s", violation->subject);
         else if (strcmp(name, "detail") == 0) out_add(out, "%s", violation->detail);
@@ -153,7 +161,9 @@ static void expand(struct out *out, const struct violation *violation, const cha
             configuration_print(out, &violation->other_configuration);
         else add_number(out, find_number(violation, name), format);
     }
+
     out_add(out, "%s", text);
+    return placed;
 }
 
 static void add_clock(struct out *out, const struct clock_finding *clock)
@@ -175,7 +185,7 @@ struct violation_text violation_describe(const struct violation *violation)
     const char *text = reasons[violation->reason].text;
     if (violation_kind(violation) == FAILURE_INTERNAL_ERROR) /* the detail includes the text */
         text = violation->peer != PEER_NONE ? "peer {peer} stopped: {detail}" : "{detail}";
-    expand(&out, violation, text);
+    struct placed placed = expand(&out, violation, text);
 
     if (violation->entry.holder != PEER_NONE) {
         out_add(&out, "; peer %u has ", violation->entry.holder);
@@ -184,11 +194,11 @@ struct violation_text violation_describe(const struct violation *violation)
         add_entry(&out, &violation->other_entry, "");
     }
 
-    if (violation->configuration.index != 0 && strstr(text, "{configuration}") == NULL)
+    if (violation->configuration.index != 0 && !placed.configuration)
         expand(&out, violation, " ({configuration})");
     add_clock(&out, &violation->clock);
 
-    bool has_remark = violation->detail[0] != '\0' && strstr(text, "{detail}") == NULL;
+    bool has_remark = violation->detail[0] != '\0' && !placed.detail;
     if (has_remark) out_add(&out, " (%s)", violation->detail);
     return result;
 }

@@ -2,6 +2,8 @@
  * rule about terms, votes, commits and states. */
 #include "check/safety_internal.h"
 
+#include "trace/state_member.h"
+
 #include <stdlib.h>
 #include <string.h>
 

@@ -1,6 +1,8 @@
 /* check/safety_log.c - checks what peers store and promise, and what leaders assume about it. */
 #include "check/safety_internal.h"
 
+#include "trace/state_member.h"
+
 static bool has_disk_state(const struct trace_event *event)
 {
     return event->kind == TRACE_STORED || event->kind == TRACE_STARTED;

@@ -4,6 +4,7 @@
 
 #include "check/coverage.h"
 #include "trace/node_problem.h"
+#include "trace/state_member.h"
 #include "trace/trace_text.h"
 
 void adopt_declared_rules(struct safety *safety, const struct trace_event *event)

@@ -1,6 +1,8 @@
 /* check/stall.c - counts repetitions on each link, and looks for exchanges that lead nowhere. */
 #include "check/stall.h"
 
+#include "trace/message_text.h"
+
 #include <stdlib.h>
 
 enum { APPENDS_MIN = 8, ELECTIONS_MIN = 3 };         /* fewer repetitions are normal */

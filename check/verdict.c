@@ -267,7 +267,7 @@ static struct violation violation_of(const struct history *history,
     const struct reason *reason = &result->reason;
     struct violation violation = { .reason = VIOLATION_WRONG_ANSWER };
     FILE *detail = fmemopen(violation.detail, sizeof(violation.detail) - 1, "w");
-    CHECK(detail != NULL);
+    CHECK_ALLOCATED(detail);
     write_summary(&(struct report){ detail, history, origin_of(history), 0 }, result);
     fclose(detail);
 

@@ -30,7 +30,7 @@ struct trace_monitor *trace_monitor_open(struct cluster *cluster,
     monitor->config = *config;
     monitor->columns.peers = cluster->peers;
     monitor->safety = safety_new();
-    CHECK(monitor->safety != NULL);
+    CHECK_ALLOCATED(monitor->safety);
     if (cluster->config.node_command == NULL)
         safety_set_rules(monitor->safety, (struct safety_rules){ cluster->config.settings.features,
                                                                  .has_thesis_membership = true });

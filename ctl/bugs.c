@@ -35,7 +35,7 @@ static char *join_functions(const char *code, size_t *bytes)
     char *text = NULL;
     struct excerpt function;
     FILE *file = open_memstream(&text, bytes);
-    CHECK(file != NULL);
+    CHECK_ALLOCATED(file);
     for (const char *at = code; code_next(code, &at, &function);)
         fprintf(file, "%s%.*s\n", ftell(file) > 0 ? "\n" : "", (int)function.bytes, function.text);
     fclose(file);

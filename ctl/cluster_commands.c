@@ -238,7 +238,7 @@ static int run_words(const struct cli *cli, const char *verb, int count, char **
     size_t size = strlen(verb) + 1;
     for (int i = 0; i < count; i++) size += 4 * strlen(words[i]) + 4;
     struct out line = { malloc(size), size, 0 };
-    CHECK(line.text != NULL);
+    CHECK_ALLOCATED(line.text);
     out_add(&line, "%s", verb);
     for (int i = 0; i < count; i++) {
         bool quote = i < quoted || words[i][0] == '\0' || strpbrk(words[i], " \t\"#\\\n") != NULL;

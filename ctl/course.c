@@ -84,7 +84,7 @@ static bool run_script(const char *directory, const char *script, const char *fi
 
     close(ends[1]);
     FILE *file = fdopen(ends[0], "r");
-    CHECK(file != NULL);
+    CHECK_ALLOCATED(file);
     size_t length = fread(output, 1, OUTPUT_SIZE - 1, file);
     fclose(file);
     if (pid > 0) waitpid(pid, &status, 0);

@@ -118,7 +118,7 @@ void lesson_set_text(struct lesson_page *page, const char *text)
     SET_TEXT(page->text, text);
 
     memset(page->choices, 0, sizeof(page->choices));
-    page->right_choice = page->question_at = page->selected_peer = 0;
+    page->right_choice = page->question_at = page->selected_peer = page->headline_asks = 0;
     page->headline[0] = page->solution[0] = '\0';
     page->web_text[0] = page->web_question[0] = page->web_answer[0] = '\0';
 }
@@ -149,7 +149,11 @@ void lesson_apply_directions(struct lesson_page *page, const struct plan *plan,
             if (step->direction == WITH_RIGHT_CHOICE) page->right_choice = choices;
             break;
         case WITH_QUESTION: add_question(page, step->value); break;
-        case WITH_HEADLINE: SET_TEXT(page->headline, step->value); break;
+        case WITH_HEADLINE:
+        case WITH_QUESTION_HEADLINE:
+            SET_TEXT(page->headline, step->value);
+            page->headline_asks = step->direction == WITH_QUESTION_HEADLINE;
+            break;
         case WITH_ANSWER: SET_TEXT(page->solution, step->value); break;
         case WITH_WEB_TEXT: SET_TEXT(page->web_text, step->value); break;
         case WITH_WEB_QUESTION: SET_TEXT(page->web_question, step->value); break;

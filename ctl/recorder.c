@@ -122,8 +122,8 @@ void recorder_add_plan(struct recorder *recorder, const struct plan *plan, const
     char *reproducer = NULL, *lines = plan_print_same_lines(plan);
     size_t length;
     FILE *file = open_memstream(&reproducer, &length);
-    CHECK(file != NULL);
-    CHECK(lines != NULL);
+    CHECK_ALLOCATED(file);
+    CHECK_ALLOCATED(lines);
     fprintf(file, "ringside %s --seed %llu", recorder->reader != NULL ? "run" : "sim",
             U(plan->seed));
     if (bug[0] != '\0') fprintf(file, " --bug %s", bug);

@@ -99,7 +99,7 @@ void sim_print_run(const struct runner_config *config, const char *title, const 
     bool is_held = !is_streamed && tap_is_terminal(tap);
     struct tap subtest = { .file = is_held ? open_memstream(&text, &size) : tap->file,
                            .indent = tap->indent };
-    CHECK(subtest.file != NULL);
+    CHECK_ALLOCATED(subtest.file);
     tap_comment(&subtest, "Subtest: %s", title);
     subtest.indent += 4;
     runner_run(config, plan, &subtest, outcome);

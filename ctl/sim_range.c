@@ -269,7 +269,7 @@ static err_t run_workers(struct range_run *run)
 static void hash_plan(const struct plan *plan, char *text, size_t size)
 {
     char *lines = plan_print(plan);
-    CHECK(lines != NULL);
+    CHECK_ALLOCATED(lines);
     snprintf(text, size, "%016llx", U(XXH3_64bits(lines, strlen(lines))));
     free(lines);
 }

@@ -116,7 +116,7 @@ err_t sim_result_write(const struct sim_result *result, const char *path)
         (json_int_t)result->to, "shard", (int)result->shard, "shards", (int)result->shards, "bug",
         result->bug, "plan", result->plan, "seeds", (json_int_t)result->seeds, "hash", hash,
         "seconds", result->seconds, "failures", pack_failures(result), "counts", counts);
-    CHECK(object != NULL);
+    CHECK_ALLOCATED(object);
     coverage_to_json(result->coverage, object);
     char *text = json_dumps(object, JSON_COMPACT), *line;
     CHECK(asprintf(&line, "%s\n", text) >= 0);
@@ -249,8 +249,7 @@ static err_t add_file(struct sim_result *sum, bool **seen, const char *path)
         sum->shard = 1;
         memcpy(sum->bug, shard.bug, sizeof(sum->bug));
         memcpy(sum->plan, shard.plan, sizeof(sum->plan));
-        *seen = calloc(shard.shards + 1u, sizeof(**seen));
-        CHECK(*seen != NULL);
+        *seen = xcalloc(shard.shards + 1u, sizeof(**seen));
     }
     err = sim_result_add_shard(sum, &shard, *seen);
     if (err != ERR_OK) err_prefix(err, "%s", path);

@@ -33,9 +33,11 @@ struct output {
 
 static struct recording_header recording_head_of(const struct plan *plan, const struct bug *bug)
 {
-    struct recording_header head = {
-        .slots = plan->peers, .seed = plan->seed, .name = SIMULATED_NAME, .settings = plan->settings
-    };
+    struct recording_header head = { .slots = plan->peers,
+                                     .seed = plan->seed,
+                                     .name = "simulated",
+                                     .is_simulated = true,
+                                     .settings = plan->settings };
     head.settings.voters = settings_voters(&plan->settings, plan->peers);
     if (bug != NULL) snprintf(head.bug, sizeof(head.bug), "%s", bug->name);
     return head;
@@ -433,7 +435,7 @@ bool sim_run_plan(const struct sim_options *options, const char *title, const st
     print_verdict(options->range.bug, &outcome, &artifacts, &harm, tap);
     if (outcome.end != PLAN_DONE && options->shrink && !failed_at_start(&outcome)) {
         char *text = plan_print(plan);
-        CHECK(text != NULL);
+        CHECK_ALLOCATED(text);
         const struct sim_options smallest = without_files(options); /* they hold the whole plan */
         shrink_and_record(&smallest, text, &outcome, until_ns, tap);
         free(text);
@@ -510,7 +512,7 @@ static err_t print_first_failure(const struct sim_options *options, const struct
     seeded.seed = failure->seed;
     char *text =
         plan != NULL ? plan_print(&seeded) : sim_range_plan(&options->range, failure->seed);
-    CHECK(text != NULL);
+    CHECK_ALLOCATED(text);
     if (can_rerun) err = rerun_seed(options, text, path, failure, until_ns, tap);
     else {
         sim_print_seed(failure, tap);

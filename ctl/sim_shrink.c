@@ -140,7 +140,7 @@ char *sim_shrink_to_harm(const struct sim_range *range, uint64_t until_ns, uint6
         struct plan plan;
         *seed = first + i;
         char *text = plan_of_seed(range, *seed);
-        CHECK(text != NULL);
+        CHECK_ALLOCATED(text);
         CHECK(plan_parse(text, strlen(text), &plan, &error) == ERR_OK);
         runner_run(&config, &plan, NULL, &harm);
         /* a run also stops at a broken rule or check if it cannot continue */

@@ -17,7 +17,7 @@ static char *run_logged(const struct runner_config *config, const struct plan *p
     char *text = NULL;
     size_t bytes;
     FILE *log = open_memstream(&text, &bytes);
-    CHECK(log != NULL);
+    CHECK_ALLOCATED(log);
     if (config->user_nodes != NULL) virtual_nodes_log(config->user_nodes, log, false);
     runner_run(config, plan, NULL, outcome);
     if (config->user_nodes != NULL) virtual_nodes_log(config->user_nodes, NULL, false);

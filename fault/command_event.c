@@ -5,7 +5,12 @@
 
 /* The low bits have a step's line, or else two lengths. The verb is stored plus 1, so that 0 means
  * no command. */
-enum { LENGTH_BITS = 8, OFF_BIT = TRACE_LINE_MAX + 1, VERB_SHIFT = 24 };
+enum {
+    LENGTH_BITS = 8,
+    NUMBERED_BIT = STEP_LINE_MAX + 1,
+    OFF_BIT = NUMBERED_BIT << 1,
+    VERB_SHIFT = 24
+};
 
 static bool is_off(const struct command *command)
 {
@@ -16,6 +21,22 @@ static bool is_off(const struct command *command)
     bool is_everywhere = command->groups == 0 ||
                          (command->groups == 1 && (command->group[0].words & SELECT_BIT(ALL)) != 0);
     return is_everywhere && !command->only_cuts;
+}
+
+static bool has_numbered_peers(const struct command *command)
+{
+    for (uint32_t i = 0; i < command->groups; i++)
+        if (command->group[i].words != 0) return false;
+    return true;
+}
+
+static size_t setting_length_of(const struct command *command)
+{
+    if (!verb_is_link_fault(command->verb) || command_targets_message(command)) return 0;
+
+    struct command setting = *command;
+    setting.groups = 0;
+    return MIN_OF(command_print(&setting, NULL, 0), TRACE_COMMAND_MAX);
 }
 
 struct trace_event command_event_encode(enum trace_kind kind, const struct command *command,
@@ -29,12 +50,10 @@ struct trace_event command_event_encode(enum trace_kind kind, const struct comma
     else if (command->load.per_second != 0) out_add(&out, "load %u/s", command->load.per_second);
     else out_add(&out, "load on");
 
-    /* in the grammar of faults, `on` separates the setting from its target */
-    const char *on = strstr(text, " on ");
-    size_t setting_length = on != NULL ? (size_t)(on - text) + strlen(" on") : 0;
     if (kind != TRACE_PLAN_STEP)
-        event.extra = (uint32_t)(setting_length << LENGTH_BITS | strlen(text));
+        event.extra = (uint32_t)(setting_length_of(command) << LENGTH_BITS | strlen(text));
     event.extra |= (command->verb + 1u) << VERB_SHIFT | (is_off(command) ? OFF_BIT : 0);
+    if (has_numbered_peers(command)) event.extra |= NUMBERED_BIT;
 
     out_add(&out, "%s", remark);
     trace_event_set_command(&event, text);
@@ -74,6 +93,7 @@ struct command_event command_event_decode(const struct trace_event *event)
     if (!has_text(event)) return command;
 
     command.is_off = (event->extra & OFF_BIT) != 0;
+    command.has_numbered_peers = (event->extra & NUMBERED_BIT) != 0;
     size_t length = strlen(trace_event_command(event, command.text));
     if (event->kind == TRACE_PLAN_STEP) return command;
 

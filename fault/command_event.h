@@ -11,9 +11,10 @@ struct command_event {
     enum verb verb; /* VERB_COUNT if the event stands for no command */
     bool is_off;    /* the command ends a fault or a load. For heal: it ends all faults of links */
     peer_set peers; /* the peers that the event names, which may be none */
+    bool has_numbered_peers;          /* `text` names no peer by a word such as `leader` */
     char text[TRACE_COMMAND_MAX + 1]; /* "delay 5ms on leader (3)"; "" if the kind has no text */
-    /* Only for LINKS_CHANGED and INJECTED: the length of `text` without the remark, and up to the
-     * end of the word `on` (0 if there is none). */
+    /* Only for LINKS_CHANGED and INJECTED: the length of `text` without the remark, and that of a
+     * link fault's setting, such as "delay 5ms" (0 for other commands). */
     uint8_t typed_length, setting_length;
 };
 

@@ -4,7 +4,8 @@
  *              that are empty or contain a space are in double quotes
  *        (ET2) a description that is too long is truncated at a character boundary and ends with
  *              "..."
- *        (ET3) bytes that do not fit into the description are not read. */
+ *        (ET3) bytes that do not fit into the description are not read, except for the
+ *              padding in the text of a user's node. */
 #ifndef NODE_ENTRY_TEXT_H
 #define NODE_ENTRY_TEXT_H
 
@@ -21,7 +22,9 @@ size_t entry_text(const struct entry *entry, char *text, size_t size);
 /* Return the entry at `index` as screens show it, or as a violation names it. */
 struct preview_entry entry_preview(uint64_t index, const struct entry *entry);
 struct named_entry entry_name(uint64_t index, const struct entry *entry);
-/* Describe a key and its value: color=red. */
+/* Return true if an item has the form of the load's. The store does not know who has written it. */
+bool kv_item_is_load(const struct kv_item *item);
+/* Describe a key and its value: color=red. The load's values lose their final semicolon. */
 size_t kv_item_text(const struct kv_item *item, char *text, size_t size);
 
 #endif

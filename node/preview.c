@@ -57,6 +57,7 @@ static bool add_item(void *context, const struct kv_item *item)
     struct item_collector *collector = context;
     struct preview_item *to = &collector->page->items[collector->items++];
     kv_item_text(item, to->text, sizeof(to->text));
+    to->is_load = kv_item_is_load(item);
     return collector->items < PREVIEW_ITEMS;
 }
 

@@ -87,7 +87,7 @@ const char *entries_text(const struct entry_texts *texts, uint32_t peer, uint64_
 
 enum { WRITES_LISTED = 3 };
 struct proposed {
-    const char *writes[WRITES_LISTED]; /* newest first */
+    const struct preview_entry *writes[WRITES_LISTED]; /* newest first */
     uint32_t write_count;
     const char *read;
     uint64_t read_count;
@@ -114,7 +114,7 @@ static struct proposed find_proposed(const struct entry_texts *texts,
             found.read_count++;
         } else {
             if (found.write_count == WRITES_LISTED) break;
-            found.writes[found.write_count++] = command->text;
+            found.writes[found.write_count++] = command;
         }
     }
 
@@ -129,13 +129,13 @@ bool entries_list_proposed(const struct entry_texts *texts, const struct trace_e
     struct out out = { text, size, 0 };
     if (!found.is_complete) {
         text[0] = '\0';
-        if (found.write_count > 0) out_add(&out, "..., %s", found.writes[0]);
+        if (found.write_count > 0) out_add(&out, "..., %s", found.writes[0]->text);
         return false;
     }
 
     for (uint32_t i = found.write_count; i > 0; i--)
-        out_add(&out, "%s%.*s", out.length > 0 ? ", " : "",
-                preview_shown_length(found.writes[i - 1]), found.writes[i - 1]);
+        out_add(&out, "%s%.*s", out.length > 0 ? ", " : "", preview_length(found.writes[i - 1]),
+                found.writes[i - 1]->text);
     if (found.read_count == 0) return true;
 
     if (out.length > 0) out_add(&out, ", ");

@@ -32,7 +32,6 @@ static struct command_event command_of(const struct trace_event *event)
         out_add(&out, "%s ", verb_rows[command.verb].word);
         out_time(&out, event->a);
         out_add(&out, " on");
-        command.setting_length = (uint8_t)strlen(command.text);
     } else if (command.text[0] == '\0') {
         out_add(&out, "%s", timeline_fault_of(event).label);
     } else {
@@ -42,17 +41,24 @@ static struct command_event command_of(const struct trace_event *event)
 }
 
 /* Return true if `later` only sets another value of the same fault or load, as a slider does. */
-static bool replaces(const struct command_event *later, const struct command_event *earlier)
+static bool links_include(const struct link_set *links, const struct link_set *part)
 {
-    if (later->verb != earlier->verb || later->peers != earlier->peers) return false;
-    if (later->verb == VERB_LOAD) return true;
-
-    const char *target = later->text + later->setting_length;
-    return later->setting_length != 0 &&
-           strcmp(target, earlier->text + earlier->setting_length) == 0;
+    for (uint32_t from = 0; from <= PEER_MAX; from++)
+        if ((part->receivers[from] & ~links->receivers[from]) != 0) return false;
+    return true;
 }
 
-static void add_command(struct phase *phase, const struct command_event *command)
+/* Return true if `later` only sets another value of the same fault or load, as a slider does.
+ * `covers_links` is true if it changes all the links that `earlier` has changed. */
+static bool replaces(const struct command_event *later, const struct command_event *earlier,
+                     bool covers_links)
+{
+    if (later->verb != earlier->verb || later->peers != earlier->peers) return false;
+    if (verb_is_link_fault(later->verb)) return covers_links && earlier->setting_length != 0;
+    return later->verb == VERB_LOAD || later->verb == VERB_SLOW_DISK;
+}
+
+static void add_command(struct phase *phase, const struct command_event *command, bool covers_links)
 {
     if (phase->commands == 0) {
         phase->command_ns = phase->end_ns;
@@ -62,7 +68,7 @@ static void add_command(struct phase *phase, const struct command_event *command
             last->peers |= command->peers;
             return;
         }
-        if (replaces(command, last)) phase->commands--;
+        if (replaces(command, last, covers_links)) phase->commands--;
     }
 
     phase->command[MIN_OF(phase->commands, PHASE_COMMANDS - 1)] = *command;
@@ -82,11 +88,18 @@ bool phases_add_event(struct phases *phases, const struct trace_event *event)
 {
     struct phase *phase = current(phases);
     if (event->kind == TRACE_BECAME_LEADER && phases->is_measuring) phase->new_leaders++;
-    if (event->kind == TRACE_RULE) phases->has_new_rule = true;
+    if (event->kind == TRACE_RULE && event->other <= PEER_MAX && event->to <= PEER_MAX)
+        phases->changing.receivers[event->other] |= peer_bit((uint32_t)event->to);
     if (event->self != 0 && event->kind != TRACE_TIMEOUT_FORCED) return false;
+
+    bool covers_links = false;
     if (event->kind == TRACE_LINKS_CHANGED) {
-        if (!phases->has_new_rule) return false; /* the command has changed no link */
-        phases->has_new_rule = false;
+        static const struct link_set none;
+        if (links_include(&none, &phases->changing)) return false;
+
+        covers_links = links_include(&phases->changing, &phases->changed);
+        phases->changed = phases->changing;
+        phases->changing = none;
     }
 
     struct command_event command = command_of(event);
@@ -99,10 +112,10 @@ bool phases_add_event(struct phases *phases, const struct trace_event *event)
         phases->newest++;
         *current(phases) = phase_after(phase);
         phase = current(phases);
-    } else if (phase->commands == 1 && replaces(&command, &phase->command[0]))
+    } else if (phase->commands == 1 && replaces(&command, &phase->command[0], covers_links))
         *phase = phase_after(phase); /* measure only the value at which a slider stops */
 
-    add_command(phase, &command);
+    add_command(phase, &command, covers_links);
     if (is_load) {
         phase->load = command.is_off ? PHASE_LOAD_OFF : PHASE_LOAD_ON;
         phase->baseline = phases->newest;

@@ -37,12 +37,17 @@ struct phase {
     uint32_t histogram[PHASE_BUCKETS]; /* of commit latencies, on a logarithmic scale */
 };
 
+struct link_set {
+    peer_set receivers[PEER_MAX + 1]; /* by sender */
+};
+
 /* A zeroed struct has one empty phase. */
 struct phases {
     uint64_t newest; /* the number of the current phase, from 0 */
     bool is_measuring;
-    uint64_t committed_ns; /* the time of the last commit, or the last idle moment */
-    bool has_new_rule;     /* a link has changed, and the event of its command follows */
+    uint64_t committed_ns;    /* the time of the last commit, or the last idle moment */
+    struct link_set changing; /* the links with a new rule; the event of their command follows */
+    struct link_set changed;  /* the links that the previous command on links has changed */
     struct phase phase[PHASES_MAX];
 };
 

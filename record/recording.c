@@ -23,8 +23,7 @@ static struct keyframe *keyframe_take(const struct cluster_state *state)
             links += !is_unused_link(&state->link[from][to]);
 
     size_t bytes = keyframe_bytes(state->slots, links, state->in_flight.count);
-    struct keyframe *keyframe = calloc(1, bytes);
-    CHECK(keyframe != NULL);
+    struct keyframe *keyframe = xcalloc(1, bytes);
     keyframe->bytes = bytes;
     keyframe->slots = state->slots;
     keyframe->links = links;
@@ -117,6 +116,7 @@ void recording_header_init_state(const struct recording_header *header, struct c
     CHECK(header->slots >= 1);
     CHECK(header->slots <= PEER_MAX);
     state->slots = header->slots;
+    state->is_simulated = header->is_simulated != 0;
     state->initial_voters = MIN_OF(header->settings.voters, header->slots);
     state->features = header->settings.features;
     state->election_min_ns = header->settings.election_min_ns;
@@ -130,13 +130,11 @@ void recording_header_init_state(const struct recording_header *header, struct c
 struct recording *recording_new(const struct recording_header *header, uint64_t max_bytes,
                                 uint64_t max_ns)
 {
-    struct recording *recording = calloc(1, sizeof(*recording));
-    CHECK(recording != NULL);
+    struct recording *recording = xcalloc(1, sizeof(*recording));
     recording->header = *header;
     recording->max_bytes = max_bytes;
     recording->max_ns = max_ns;
-    recording->texts = calloc(1, sizeof(*recording->texts));
-    CHECK(recording->texts != NULL);
+    recording->texts = xcalloc(1, sizeof(*recording->texts));
     recording_header_init_state(header, &recording->end_state);
     return recording;
 }
@@ -201,8 +199,7 @@ void recording_add_page(struct recording *recording, const struct lesson_page *p
     uint32_t count = recording->page_count;
     if (page->say_count == 0 || recording->end == 0) return;
     if (count > 0 && recording->pages[count - 1].page.say_count == page->say_count) return;
-    recording->pages = realloc(recording->pages, (count + 1) * sizeof(recording->pages[0]));
-    CHECK(recording->pages != NULL);
+    recording->pages = xrealloc(recording->pages, (count + 1) * sizeof(recording->pages[0]));
     recording->pages[recording->page_count++] = (struct recorded_page){ recording->end - 1, *page };
 }
 
@@ -253,12 +250,10 @@ static struct block *append_block(struct recording *recording, struct keyframe *
 {
     if (recording->count == recording->capacity) {
         recording->capacity = MAX_OF(2 * recording->capacity, 64u);
-        recording->blocks = realloc(recording->blocks, recording->capacity * sizeof(void *));
-        CHECK(recording->blocks != NULL);
+        recording->blocks = xrealloc(recording->blocks, recording->capacity * sizeof(void *));
     }
 
-    struct block *block = malloc(sizeof(*block));
-    CHECK(block != NULL);
+    struct block *block = xmalloc(sizeof(*block));
     block->count = 0;
     block->first = recording->end;
     block->real_ns = real_ns;

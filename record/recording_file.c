@@ -17,7 +17,7 @@
 #include <unistd.h>
 #include <xxhash.h>
 
-enum { FILE_VERSION = 6, SECTION_ITEMS = 128 /* events or commands per section */ };
+enum { FILE_VERSION = 7, SECTION_ITEMS = 128 /* events or commands per section */ };
 enum section_kind { SECTION_KEYFRAME = 1, SECTION_EVENTS, SECTION_TEXTS, SECTION_REPRODUCER };
 static const char magic[16] = "ringside record";
 
@@ -166,7 +166,7 @@ err_t recording_save(const struct recording *recording, const char *path)
     if (err != ERR_OK) return err;
 
     FILE *file = fdopen(output.fd, "w");
-    CHECK(file != NULL);
+    CHECK_ALLOCATED(file);
     bool ok =
         recording_write(recording, file) && (!output.is_unnamed || link_file(output.fd, path));
     int error = errno;
@@ -268,8 +268,7 @@ static struct keyframe *read_keyframe(const void *bytes, size_t size, uint32_t p
         size != keyframe_bytes(header.slots, header.links, header.transits))
         return NULL;
 
-    struct keyframe *keyframe = malloc(size);
-    CHECK(keyframe != NULL);
+    struct keyframe *keyframe = xmalloc(size);
     memcpy(keyframe, bytes, size);
 
     for (uint32_t i = 0; i < keyframe->slots; i++) {
@@ -367,13 +366,11 @@ err_t recording_read(const void *bytes, size_t size, struct recording **recordin
 static uint8_t *read_all(FILE *file, size_t *size)
 {
     size_t capacity = 1 << 20;
-    uint8_t *bytes = malloc(capacity);
-    CHECK(bytes != NULL);
+    uint8_t *bytes = xmalloc(capacity);
     for (size_t got = *size = 0; (got = fread(bytes + *size, 1, capacity - *size, file)) > 0;) {
         *size += got;
         if (*size < capacity) continue;
-        bytes = realloc(bytes, capacity *= 2);
-        CHECK(bytes != NULL);
+        bytes = xrealloc(bytes, capacity *= 2);
     }
     if (!ferror(file)) return bytes;
     free(bytes);
@@ -387,7 +384,8 @@ err_t recording_load(const char *path, struct recording **recording, bool *is_tr
     uint8_t *bytes = file == NULL ? NULL : read_all(file, &size);
     int error = errno;
     if (file != NULL) fclose(file);
-    if (bytes == NULL) return err_set(ERR_SYSTEM, "%s: %s", path, strerror(error));
+    if (bytes == NULL) return err_prefix(err_set(ERR_SYSTEM, "%s", strerror(error)), "%s", path);
+
     err_t err = recording_read(bytes, size, recording, is_truncated);
     free(bytes);
     return err == ERR_OK ? ERR_OK : err_prefix(err, "%s", path);

@@ -14,7 +14,7 @@ bool state_is_lost_silently(const struct cluster_state *state, const struct mess
 {
     const struct model_peer *receiver = &state->peer[message->to];
     return message->event == TRACE_SENT && receiver->published && !receiver->process.alive &&
-           strcmp(state->name, SIMULATED_NAME) != 0;
+           !state->is_simulated;
 }
 
 void state_count_loss(struct cluster_state *state, const struct message_event *message,

@@ -11,8 +11,6 @@
 #include "record/led_terms.h"
 #include "shm/region.h"
 
-#define SIMULATED_NAME "simulated" /* the name of each simulated cluster */
-
 struct model_peer {
     struct status_page page;
     struct process_page process;
@@ -47,6 +45,7 @@ struct model_link {
 };
 struct cluster_state {
     char name[64], bug[32];
+    bool is_simulated;
     uint32_t slots;          /* grows when a new peer starts */
     uint32_t initial_voters; /* 0 stands for all slots */
     struct features features;

@@ -89,7 +89,9 @@ struct timeline_fault timeline_fault_of(const struct trace_event *event)
     if (fault.name == NULL) return fault;
 
     /* the peers follow the label, and "delay 5" would look like a time */
-    if (fault.peers != 0) command.text[command.setting_length] = '\0';
+    struct out setting = { command.text, sizeof(command.text), command.setting_length };
+    if (fault.peers != 0) out_add(&setting, "%s", command.setting_length != 0 ? " on" : "");
+
     size_t length = strlen(command.text);
     bool is_whole = command.verb != VERB_FAIL_DISK && length > 0 && length < sizeof(fault.label);
     out_add(&(struct out){ fault.label, sizeof(fault.label), 0 }, "%s",

@@ -31,7 +31,8 @@ struct lesson_page {
     /* If the text ends with a question, the reader can predict the answer. The next page reveals
      * it. `right_choice` counts from 1, and is 0 without a question. Unused choices are empty. */
     uint64_t right_choice;
-    uint64_t question_at; /* the offset of the question in `text` */
+    uint64_t question_at;   /* the offset of the question in `text` */
+    uint64_t headline_asks; /* 1 if `solution` answers the headline */
     char choices[LESSON_CHOICES][32];
     char title[96];  /* title of the lesson; all strings are null-terminated */
     char enter[72];  /* what the Enter key does, such as "continues" */

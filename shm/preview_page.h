@@ -9,7 +9,8 @@
 #define PREVIEW_ENTRIES 32u
 #define PREVIEW_ITEMS 32u
 struct preview_item {
-    char text[64]; /* printable ASCII, such as "color=red", or "" if there is no item */
+    char text[63]; /* printable ASCII, such as "color=red", or "" if there is no item */
+    uint8_t is_load;
 };
 struct preview_page {
     /* The entry at `index` is entries[index % PREVIEW_ENTRIES]. */

@@ -25,7 +25,7 @@ void oracle_open(struct oracle *oracle, const struct raft_config *config)
     oracle->initial = configuration_initial(config->voters != 0 ? config->voters : slots);
 
     oracle->safety = safety_new();
-    CHECK(oracle->safety != NULL);
+    CHECK_ALLOCATED(oracle->safety);
     safety_set_rules(oracle->safety,
                      (struct safety_rules){ config->features, .has_thesis_membership = true });
 

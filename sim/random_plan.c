@@ -638,7 +638,7 @@ static char *generate(uint64_t seed, const struct node_traits *traits,
     size_t bytes;
     rng_seed(&plan.rng, seed, 7, 0);
     plan.file = open_memstream(&text, &bytes);
-    CHECK(plan.file != NULL);
+    CHECK_ALLOCATED(plan.file);
     print(&plan, seed);
     CHECK(fclose(plan.file) == 0);
     return text;

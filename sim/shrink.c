@@ -45,7 +45,7 @@ static bool parse_plan(const char *text, struct plan *plan)
 static char *print_plan(const struct plan *plan)
 {
     char *text = plan_print(plan);
-    CHECK(text != NULL);
+    CHECK_ALLOCATED(text);
     return text;
 }
 
@@ -63,7 +63,7 @@ static char *print_non_faults(const struct plan *plan, uint32_t end)
     char line[512], *text = NULL;
     size_t bytes;
     FILE *file = open_memstream(&text, &bytes);
-    CHECK(file != NULL);
+    CHECK_ALLOCATED(file);
     for (size_t i = 0; i < plan->count && plan->steps[i].line < end; i++) {
         const struct step *step = &plan->steps[i];
         if (step->kind == STEP_COMMAND && command_is_fault(step->command)) continue;
@@ -613,7 +613,7 @@ char *shrink_plan(const struct runner_config *config, const struct runner_config
                              .text = strdup(text),
                              .hash = failed->hash };
     struct sim_outcome outcome;
-    CHECK(shrink.text != NULL);
+    CHECK_ALLOCATED(shrink.text);
     if (!parse_plan(text, &shrink.original)) return shrink.text;
     if (correct != NULL) runner_run(correct, &shrink.original, NULL, &outcome);
     if (correct != NULL && outcome.end != PLAN_DONE) shrink.correct = NULL;

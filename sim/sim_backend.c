@@ -299,7 +299,7 @@ static void check_operations(struct sim_backend *backend, struct verdict *verdic
     for (uint32_t i = 0; i < workload->client_count; i++)
         add_pending(history, &workload->clients[i]);
     FILE *file = open_memstream(&verdict->report, &bytes);
-    CHECK(file != NULL);
+    CHECK_ALLOCATED(file);
     verdict->linearizable = verdict_write(file, history, &limits, &verdict->violation);
     CHECK(fclose(file) == 0);
     safety_blame_clock(backend->world->oracle.safety, &verdict->violation);

@@ -4,6 +4,8 @@
 #ifndef TRACE_STATE_MEMBER_H
 #define TRACE_STATE_MEMBER_H
 
+#include <stdint.h>
+
 #define STATE_MEMBER_LIST(X)                                                                       \
     X(TERM, "term")                                                                                \
     X(ROLE, "role")                                                                                \
@@ -43,6 +45,15 @@ enum state_member { STATE_MEMBER_LIST(STATE_MEMBER_ENUM) STATE_MEMBER_COUNT };
     (STATE_BIT(SINGLE_CHANGES) | STATE_BIT(LEARNER_CHANGES) | STATE_BIT(JOINT_CHANGES))
 /* A node with none of these members counts as the Raft of the paper, in which all nodes vote. */
 #define STATE_BEYOND_PAPER (STATE_BIT(VOTERS) | STATE_DECLARATIONS)
+
+/* `extra` of a user's node's COMMITTED and COMMIT_LEARNED events */
+enum commit_flag {
+    COMMIT_HOLDERS_GUESSED = 1, /* the safety checker has inferred `holders` */
+    COMMIT_NOT_DURABLE = 2      /* the node has not written this index yet [T §10.2.1] */
+};
+
+/* `log_hash` of the STARTED event of a node that has not reported its state */
+#define UNREPORTED UINT64_MAX
 
 extern const char *const state_member_names[STATE_MEMBER_COUNT];
 

@@ -6,6 +6,7 @@
 #include "base/message_event.h"
 #include "base/operation_event.h"
 #include "base/text.h"
+#include "trace/message_text.h"
 #include "trace/node_problem.h"
 #include "trace/state_member.h"
 

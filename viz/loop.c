@@ -420,8 +420,7 @@ static struct theme open_theme(const struct viz_options *options)
 static struct view *open_view(struct scene *scene, const struct viz_options *options,
                               struct theme theme, const struct recording *first)
 {
-    struct view *view = calloc(1, sizeof(*view));
-    CHECK(view != NULL);
+    struct view *view = xcalloc(1, sizeof(*view));
     open_scene(scene, options);
     view_init(view, scene->live != NULL ? scene->live : scene->past, theme);
     if (scene->live == NULL) open_replay(view, scene, options);
@@ -466,8 +465,8 @@ static bool visit_harm(const struct viz_options *options, struct view *first)
     snprintf(path, sizeof(path), "%.*s%s", directory, options->replay_path, name);
     bool is_truncated;
     if (past_load(path, &harm.replay, &is_truncated) != ERR_OK) {
-        const char *reason = strrchr(err_context(), ':'); /* the path may be too long for a line */
-        snprintf(text, sizeof(text), "cannot open %s%s", name, reason != NULL ? reason : "");
+        /* the path may be too long for a line */
+        snprintf(text, sizeof(text), "cannot open %s: %s", name, err_cause());
         view_show_message(first, false, text);
         return true;
     }
@@ -566,9 +565,8 @@ static void dump_scene(const struct viz_options *options, const struct viz_dump 
                        WINDOW *frame, FILE *file)
 {
     struct scene scene = { 0 };
-    struct view *view = calloc(1, sizeof(*view));
+    struct view *view = xcalloc(1, sizeof(*view));
     struct theme theme = theme_choose(VIZ_MONO, options->ascii);
-    CHECK(view != NULL);
     open_scene(&scene, options);
     /* An SVG drawing reads the color numbers from the palette, so no color pairs are needed.
      * Text also depends on the colors: only 256 colors have half blocks and thin outlines. */

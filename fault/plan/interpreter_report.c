@@ -33,7 +33,7 @@ void interpreter_trace_step(const struct interpreter *run, const struct step *st
     if (run->backend->trace_step == NULL) return;
 
     if (step->command != NULL) event = command_event_encode(TRACE_PLAN_STEP, step->command, "");
-    event.extra |= MIN_OF(step->line, (uint32_t)TRACE_LINE_MAX);
+    event.extra |= MIN_OF(step->line, (uint32_t)STEP_LINE_MAX);
 
     size_t length = step_print(step, text, sizeof(text));
     /* if there is no room for both, show only the step, not its result */

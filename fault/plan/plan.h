@@ -111,6 +111,7 @@ extern const char *const expect_on_help[EXPECT_COUNT];
  * on also hold for all later pages, and can precede the first one. See CONTRIBUTING.md. */
 #define DIRECTION_LIST(X)                                                                          \
     X(HEADLINE, "headline", TEXT)                                                                  \
+    X(QUESTION_HEADLINE, "question-headline", TEXT)                                                \
     X(QUESTION, "question", TEXT)                                                                  \
     X(CHOICE, "choice", TEXT)                                                                      \
     X(RIGHT_CHOICE, "right-choice", TEXT)                                                          \

@@ -2,6 +2,7 @@
  * prints the trace events that the core emits. */
 #include "sim/explore/explore_describe.h"
 #include "base/message_event.h"
+#include "trace/message_text.h"
 #include "trace/trace_text.h"
 
 /* Describe a message, for example "1->2 RequestVote: term 1, candidateId 1, ...". */

@@ -5,6 +5,7 @@
 #include "check/safety.h"
 #include "tests/harness/frames.h"
 #include "tests/harness/group.h"
+#include "trace/state_member.h"
 
 #include <string.h>
 

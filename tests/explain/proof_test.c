@@ -117,7 +117,7 @@ static const struct seed_row {
       "at 466ms isolate random\nat 467ms kill leader after-write\nat 581ms heal\n"
       "fail-disk eio on 5\nexpect leader within 15s\n",
       { "▌3 rejects vote request from 1, although 1's log is newer" },
-      "Cause: peer 3 refuses peer 1" },
+      "Cause: peer 3 rejects vote request from 1" },
     { "the proof of a failed check shows the state of the peer and its late message",
       "append-deleted-again",
       "cluster 5 seed 296 preset lab log-limit 315\nload put 30/s keys 1 clients 8\n"
@@ -301,7 +301,7 @@ static void steps_explain_a_violation_and_its_harm(void **state)
             "\nLeader 1 is cut off from the majority. Peer 2 <<BECAME_LEADER story term=3>>",
             "followers that lack it.", "\nPeer 3 tells peer 1 that their logs match",
             "must not count this copy",
-            "Cause: leader 1 of term 4 commits entry 1 (\"apple\") of term 2",
+            "Cause: leader 1 of term 4 commits up to entry 1 (\"apple\") of term 2",
             "Figure 8). The commit rule is broken.\nRisk: entry 1 is on 2 of 3 peers, but peer 2 ",
             "could still win and overwrite it. Peers 1 and 3 would vote for peer 2: its log ends ",
             "in a later term (3 > 2). To see the harm, run \"ringside play a-harm.rec\".", NULL });
@@ -338,8 +338,9 @@ static void steps_say_why_each_event_matters(void **state)
         { "half-is-enough",
           { "Cause: peer 2 <<BECAME_LEADER story term=1>> with only 2 of 4 votes" } },
         { "longer-log-wins",
-          { "Cause: peer 3 votes for peer 1, whose log is longer but older", "last terms first",
-            "only in a tie (section 5.4.1)", "Leader Completeness is broken" } },
+          { "Cause: peer 3 votes for peer 1 in term 6, but 1's log is longer but older",
+            "last terms first", "only in a tie (section 5.4.1)",
+            "Leader Completeness is broken" } },
         { "truncate-on-overlap",
           { "only up to index 1", "Cause: peer 2 deletes entry 2", "only 1 of 3 peers have it" } },
         { "prev-by-index",
@@ -383,15 +384,15 @@ static void harm_shows_the_restart_that_loses_a_vote(void **state)
         RUN("sim", "--bug", "vote-not-stored", "plans/bugs/vote-not-stored.plan");
     assert_steps(
         value_after(output.out, " of the harm: ringside play "),
-        (const char *[]){ "In short: peer 3 crashes and restarts in term 2", "both lead term 2",
+        (const char *[]){ "In short: peer 3 crashes, and then starts in term 2", "both lead term 2",
                           "peer 3 votes in term 1, but the vote is not on its disk",
                           "Peer 3 <<VOTE_GRANTED story other=1 term=2>>",
-                          "Cause: peer 3 crashes and restarts in term 2, with no vote",
+                          "Cause: peer 3 crashes, and then starts in term 2, with no vote",
                           "has already voted for peer 1", "Election Safety is broken", NULL });
     output = RUN("sim", "--bug", "failed-write-unsaid", "plans/bugs/failed-write-unsaid.plan");
-    assert_steps(
-        value_after(output.out, " of the harm: ringside play "),
-        (const char *[]){ "Cause: peer 2 crashes and restarts in term 2 without entry 4", NULL });
+    assert_steps(value_after(output.out, " of the harm: ringside play "),
+                 (const char *[]){
+                     "Cause: peer 2 crashes, and then starts in term 2 without entry 4", NULL });
 }
 
 /* Return the recording of the harm that a bug's plan causes. */

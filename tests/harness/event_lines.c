@@ -3,6 +3,8 @@
 
 #include "check/history_event.h"
 #include "fault/command_event.h"
+#include "node/entry_text.h"
+#include <string.h>
 
 void event_set_line(struct trace_event *event, const char *line)
 {
@@ -29,4 +31,19 @@ void event_set_line(struct trace_event *event, const char *line)
     made.self = event->self;
     made.other = event->other;
     *event = made;
+}
+
+struct preview_entry preview_from_line(const struct preview_entry *line)
+{
+    const struct entry entry = { .term = line->term,
+                                 .kind = ENTRY_TEXT,
+                                 .bytes = (uint32_t)strlen(line->text),
+                                 .data = (const uint8_t *)line->text };
+    return line->kind != PREVIEW_OTHER ? *line : entry_preview(line->index, &entry);
+}
+
+void add_entry_line(struct entry_texts *texts, uint32_t peer, const struct preview_entry *line)
+{
+    struct preview_entry preview = preview_from_line(line);
+    entries_add(texts, peer, &preview);
 }

@@ -56,7 +56,9 @@ static void set_texts(struct model *model, uint32_t id)
     static const char *const commands[] = { "put color red", "get color", "append color dish",
                                             "put size \"not so big\"", "cas size big small" };
     const struct status_page *page = &model->cluster.peer[id].page;
-    struct preview_page preview = { .keys = 2, .items = { { "size=small" }, { "color=reddish" } } };
+    struct preview_page preview = {
+        .keys = 2, .items = { { .text = "size=small" }, { .text = "color=reddish" } }
+    };
     uint64_t last = page->last_index;
     for (uint64_t index = last; index > 0 && index + PREVIEW_ENTRIES > last; index--) {
         struct preview_entry *entry = &preview.entries[index % PREVIEW_ENTRIES];
@@ -66,6 +68,7 @@ static void set_texts(struct model *model, uint32_t id)
         entry->index = index;
         snprintf(entry->text, sizeof(entry->text), "%s",
                  before != entry->term ? "noop" : commands[index % COUNT(commands)]);
+        *entry = preview_from_line(entry);
     }
     entries_add_page(model->texts, id, &preview);
 }
@@ -471,6 +474,7 @@ struct model *scene_unsafe(void)
     model->cluster.clock.rate_ppm = 0;
     set_role(model, 3, LEADER, 4, 3, 0x2a);
     struct preview_page preview = { .entries = { { 14, 4, "put color blue" } } };
+    preview.entries[0] = preview_from_line(&preview.entries[0]);
     entries_add_page(model->texts, 3, &preview);
     model->cluster.page.first_violation = VIOLATION(TWO_LEADERS, .peer = 2, .other = 3, .term = 4);
     add_event(model, 3000, 0, TRACE_UNSAFE, 3, 4, FAILURE_ELECTION_SAFETY, 0, 0, 0);

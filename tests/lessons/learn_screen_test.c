@@ -135,8 +135,17 @@ static void answer_does_not_follow_a_statement(void **state)
     free(frame);
 }
 
+static void answer_follows_a_question(void **state)
+{
+    UNUSED(state);
+    open_page("with question-headline \"Does it work?\"\nwith answer \"Answer: Yes.\"\nTry it.");
+    type_keys(view, model, "a");
+    assert_shown(80, "\n Does it work?\n Answer: Yes.\n");
+}
+
 int main(void)
 {
+    GROUP_TEST(answer_follows_a_question);
     GROUP_ROWS(menu_rows, name, menu_follows_the_keys);
     GROUP_TEST(wide_screen_stacks_the_choices);
     GROUP_TEST(page_selects_the_peer_to_watch);

@@ -8,6 +8,7 @@
 #include "ctl/lessons.h"
 #include "record/recording.h"
 #include "tests/harness/cmocka.h"
+#include "tests/harness/event_lines.h"
 #include "tests/harness/frames.h"
 #include "tests/harness/lesson_pages.h"
 #include "tests/harness/sandbox.h"
@@ -319,7 +320,8 @@ static void leader_counts_replies_and_labels_its_votes_after_a_command(void **st
     model->cluster.clock.rate_ppm = 0;
     model->lesson.pane = PANE_CLUSTER;
     model->texts = calloc(1, sizeof(*model->texts));
-    entries_add(model->texts, 1, &(struct preview_entry){ .index = 1, .term = 1, .text = "pear" });
+    add_entry_line(model->texts, 1,
+                   &(struct preview_entry){ .index = 1, .term = 1, .text = "pear" });
     struct view *view = new_view(model, false);
     add_page(view, model, "Look.");
     state_derive(&model->cluster);

@@ -1,3 +1,3 @@
 # A node votes for a candidate that lacks committed entries [R §5.4.1].
-# Cause: whose log is older
+# Cause: 's log is older
 s/ and up_to_date$//

@@ -7,6 +7,7 @@
 #include "tests/harness/group.h"
 #include "tests/harness/sandbox.h"
 #include "tests/harness/stories.h"
+#include "trace/message_text.h"
 
 #define APPEND "'type':'a','prev_log_index':4,'prev_log_term':2,'leader_commit':3"
 

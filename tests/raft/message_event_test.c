@@ -7,6 +7,7 @@
 #include "tests/harness/group.h"
 #include "tests/harness/run_text.h"
 #include "tests/harness/sandbox.h"
+#include "trace/message_text.h"
 #include "trace/trace_text.h"
 
 #include <stdlib.h>

@@ -23,7 +23,10 @@ static struct text_row {
     { "text of a get", OPERATION_GET, "k", "", "", 99, "get k" },
     { "text of a del", OPERATION_DEL, "k", "", "", 99, "del k" },
     { "text of an append", OPERATION_APPEND, "k", "more", "", 99, "append k more" },
-    { "the load's padding is omitted", OPERATION_PUT, "k", "c1-2;~~~", "", 99, "put k c1-2;" },
+    { "the load's padding is omitted", OPERATION_PUT, "k0", "c1-2;~~~", "", 99, "put k0 c1-2;" },
+    { "long padding is omitted", OPERATION_PUT, "k0", "c1-2;~~~~~~~~~~~~~", "", 14,
+      "put k0 c1-2;" },
+    { "a user's value is shown in full", OPERATION_PUT, "k1", "c1-2;~", "", 99, "put k1 c1-2;~" },
     { "tildes that are not padding are kept", OPERATION_PUT, "~", "a~~", "", 99, "put ~ a~~" },
     { "text of a cas", OPERATION_CAS, "k", "new", "old", 99, "cas k old new" },
     { "special bytes are escaped", OPERATION_PUT, "\x01\n", "\xff\"\\", "", 99,
@@ -37,12 +40,13 @@ static struct text_row {
     { "text in a one-byte buffer", OPERATION_PUT, "key", "value", "", 1, "" },
 };
 
-/* Create an entry with a command. The caller frees its bytes. */
+/* Create an entry with a command. The key k0 is the load's. The caller frees its bytes. */
 static struct entry entry_of(uint64_t term, enum operation_kind op, const char *key,
                              const char *value, const char *expected)
 {
     struct kv_command command = {
         .op = op,
+        .is_load = strcmp(key, "k0") == 0,
         .key_bytes = (uint32_t)strlen(key),
         .value_bytes = (uint32_t)strlen(value),
         .expected_bytes = (uint32_t)strlen(expected),
@@ -106,6 +110,28 @@ static void key_is_formatted(void **state)
     assert_string_equal(text, "color=\"\"");
     kv_item_text(&odd, text, sizeof(text));
     assert_string_equal(text, "\\x0a=\"a b\"");
+}
+
+static void only_the_load_loses_its_separator(void **state)
+{
+    UNUSED(state);
+    struct entry own = entry_of(1, OPERATION_PUT, "k0", "c1-2;~", "");
+    struct entry users = entry_of(1, OPERATION_PUT, "k1", "c1-2;", "");
+    const struct entry reported = { 1, ENTRY_TEXT, 13, (const uint8_t *)"put k1 c1-2;~" };
+    const struct preview_entry previews[] = { entry_preview(1, &own), entry_preview(1, &users),
+                                              entry_preview(1, &reported) };
+    assert_int_equal(preview_length(&previews[0]), strlen("put k0 c1-2"));
+    assert_int_equal(preview_length(&previews[1]), strlen("put k1 c1-2;"));
+    assert_int_equal(preview_length(&previews[2]), strlen("put k1 c1-2"));
+    entry_free(&own);
+    entry_free(&users);
+
+    char text[64];
+    struct kv_item item = { 2, 6, (const uint8_t *)"k1", (const uint8_t *)"c1-2;~" };
+    kv_item_text(&item, text, sizeof(text));
+    assert_string_equal(text, "k1=c1-2");
+    item.key = (const uint8_t *)"k;";
+    assert_false(kv_item_is_load(&item));
 }
 
 /* A preview reads only the beginning of a large value (ET3). In this test, reading the rest would

@@ -4,6 +4,7 @@
 #include <wchar.h>
 
 #include "tests/harness/cmocka.h"
+#include "tests/harness/event_lines.h"
 #include "tests/harness/frames.h"
 #include "tests/harness/scenes.h"
 #include "viz/model/entries.h"
@@ -27,7 +28,7 @@ static struct model *scene_five_entries(void)
     for (size_t i = 0; i < COUNT(commands); i++) {
         struct preview_entry entry = { .index = i + 1, .term = 5 };
         snprintf(entry.text, sizeof(entry.text), "%s", commands[i]);
-        entries_add(model->texts, 1, &entry);
+        add_entry_line(model->texts, 1, &entry);
     }
     state_derive(&model->cluster);
     return model;
@@ -80,8 +81,8 @@ static void step_shows_the_command_of_an_uncommitted_entry_at_every_width(void *
         }
     }
     /* a long word goes below the term */
-    entries_add(model->texts, 2,
-                &(struct preview_entry){ .index = 2, .term = 5, .text = "magenta" });
+    add_entry_line(model->texts, 2,
+                   &(struct preview_entry){ .index = 2, .term = 5, .text = "magenta" });
     char *frame = frame_text(model, view, 100, 40);
     assert_non_null(strstr(frame, "magenta"));
     free(frame);
@@ -99,8 +100,8 @@ static void overwritten_write_is_inside_the_cell_of_its_peer(void **state)
     struct trace_event deletion = { .kind = TRACE_TRUNCATED, .self = 2, .entry_term = 2 };
     deletion.first_index = deletion.last_index = 3;
     model_event(model, &deletion, &model->cluster, 0);
-    entries_add(model->texts, 2,
-                &(struct preview_entry){ .index = 3, .term = 2, .text = "put color tan" });
+    add_entry_line(model->texts, 2,
+                   &(struct preview_entry){ .index = 3, .term = 2, .text = "put color tan" });
     view->big_type = true;
     view->pane = PANE_LOG;
     for (int rows = 24; rows <= 44; rows += 5) {
@@ -283,7 +284,8 @@ static void narrow_log_explains_its_newest_entry(void **state)
     UNUSED(state);
     struct model *model = scene_five_entries();
     struct view *view = new_view(model, false);
-    entries_add(model->texts, 1, &(struct preview_entry){ .index = 6, .term = 5, .text = "noop" });
+    add_entry_line(model->texts, 1,
+                   &(struct preview_entry){ .index = 6, .term = 5, .text = "noop" });
     static const char *const legends[] = { "( ) not on disk", "[ ] awaiting commit",
                                            "noop: empty entry" };
     for (size_t i = 0; i < COUNT(legends); i++) {
@@ -344,8 +346,8 @@ static void big_type_omits_a_command_instead_of_cutting_it(void **state)
     UNUSED(state);
     struct model *model = scene_five_entries();
     struct view *view = new_view(model, false);
-    entries_add(model->texts, 1,
-                &(struct preview_entry){ .index = 6, .term = 5, .text = "firstborn" });
+    add_entry_line(model->texts, 1,
+                   &(struct preview_entry){ .index = 6, .term = 5, .text = "firstborn" });
     for (uint32_t id = 1; id <= 5; id++) model->cluster.peer[id].page.last_index = 6;
     state_derive(&model->cluster);
     model->lesson =
@@ -397,7 +399,7 @@ static void shortened_command_ends_with_an_ellipsis(void **state)
         struct preview_entry entry = { .index = 5, .term = 5 };
         snprintf(entry.text, sizeof(entry.text), "%s", rows[i].command);
         memset(model->texts, 0, sizeof(*model->texts));
-        entries_add(model->texts, 1, &entry);
+        add_entry_line(model->texts, 1, &entry);
         type_keys(view, model, rows[i].keys);
         char *frame = frame_text(model, view, 120, 40);
         if (strstr(frame, rows[i].shown) == NULL) fail_msg("no '%s' in:\n%s", rows[i].shown, frame);

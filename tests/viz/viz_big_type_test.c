@@ -4,6 +4,7 @@
 #include <string.h>
 
 #include "tests/harness/cmocka.h"
+#include "tests/harness/event_lines.h"
 #include "tests/harness/frames.h"
 #include "tests/harness/scenes.h"
 #include "viz/model/entries.h"
@@ -106,8 +107,10 @@ static void short_figure_shows_roles_votes_and_overwritten_entries(void **state)
     free(frame);
     assert_true(page_shows(model, PANE_LOG, " was term 2"));
     model->texts = calloc(1, sizeof(*model->texts));
-    entries_add(model->texts, 2, &(struct preview_entry){ .index = 2, .term = 2, .text = "old" });
-    entries_add(model->texts, 2, &(struct preview_entry){ .index = 2, .term = 3, .text = "new" });
+    add_entry_line(model->texts, 2,
+                   &(struct preview_entry){ .index = 2, .term = 2, .text = "old" });
+    add_entry_line(model->texts, 2,
+                   &(struct preview_entry){ .index = 2, .term = 3, .text = "new" });
     assert_true(page_shows(model, PANE_LOG, "[term 3] new"));
     assert_true(page_shows(model, PANE_LOG, " was old "));
     assert_true(page_shows(model, PANE_LOG, "No leader") && page_shows(model, PANE_LOG, " ok."));
@@ -124,7 +127,8 @@ static void short_figure_shows_roles_votes_and_overwritten_entries(void **state)
     /* a deleted entry beyond the end of all logs also gets a label */
     deletion.first_index = deletion.last_index = 3;
     model_event(model, &deletion, &model->cluster, 0);
-    entries_add(model->texts, 2, &(struct preview_entry){ .index = 3, .term = 2, .text = "x=3" });
+    add_entry_line(model->texts, 2,
+                   &(struct preview_entry){ .index = 3, .term = 2, .text = "x=3" });
     assert_true(page_shows(model, PANE_LOG, "was x=3"));
     free(model->texts);
     free(view);
@@ -469,8 +473,8 @@ static void live_logs_show_commands_and_a_stale_leader(void **state)
     }
     state_derive(&model->cluster);
     model->texts = calloc(1, sizeof(*model->texts));
-    entries_add(model->texts, 1,
-                &(struct preview_entry){ .index = 5, .term = 4, .text = "put color red" });
+    add_entry_line(model->texts, 1,
+                   &(struct preview_entry){ .index = 5, .term = 4, .text = "put color red" });
     view->big_type = true;
     view->pane = PANE_LOG;
     char *frame = frame_text(model, view, 80, 24);
@@ -497,8 +501,8 @@ static void narrow_uncommitted_cell_shows_its_command(void **state)
     }
     state_derive(&model->cluster);
     model->texts = calloc(1, sizeof(*model->texts));
-    entries_add(model->texts, 1,
-                &(struct preview_entry){ .index = 5, .term = 5, .text = "put x old" });
+    add_entry_line(model->texts, 1,
+                   &(struct preview_entry){ .index = 5, .term = 5, .text = "put x old" });
     view->big_type = true;
     view->pane = PANE_LOG;
     char *frame = frame_text(model, view, 92, 24);

@@ -4,6 +4,7 @@
 #include <string.h>
 
 #include "tests/harness/cmocka.h"
+#include "tests/harness/event_lines.h"
 #include "tests/harness/frames.h"
 #include "tests/harness/scenes.h"
 #include "viz/model/entries.h"
@@ -12,7 +13,7 @@ static void add_command(struct model *model, uint64_t index, uint64_t term, cons
 {
     struct preview_entry entry = { .index = index, .term = term };
     snprintf(entry.text, sizeof(entry.text), "%s", command);
-    entries_add(model->texts, 1, &entry);
+    add_entry_line(model->texts, 1, &entry);
 }
 
 /* Return a cluster with four committed entries. Peer 1 has a different, uncommitted entry 4. */
@@ -82,6 +83,7 @@ static void values_are_sorted_and_omit_those_of_the_load(void **state)
     strcpy(model->texts->state[1].items[0].text, "color=old");
     for (size_t i = 0; i < COUNT(items); i++)
         strcpy(model->texts->state[2].items[i].text, items[i]);
+    model->texts->state[2].items[1].is_load = true;
     model->texts->state[2].keys = 18;
     assert_true(shows(model, "values a=1;  color=blue  and 16 more ", 120, 40));
     free(model->texts);

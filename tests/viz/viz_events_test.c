@@ -6,6 +6,7 @@
 #include "tests/harness/group.h"
 #include "tests/harness/scenes.h"
 
+#include "tests/harness/event_lines.h"
 #include "tests/harness/wording.h"
 #include "viz/model/entries.h"
 #include "viz/paint/sentence.h"
@@ -234,7 +235,7 @@ static void deletion_lists_only_the_commands_of_the_user(void **state)
     struct feed_line line = { .event = { .kind = TRACE_TRUNCATED, .self = 1, .other = 2 } };
     struct sentence sentence;
     model->texts = &texts;
-    for (size_t i = 0; i < COUNT(entries); i++) entries_add(&texts, 1, &entries[i]);
+    for (size_t i = 0; i < COUNT(entries); i++) add_entry_line(&texts, 1, &entries[i]);
     line.event.first_index = line.event.entry_term = 1;
     line.event.last_index = 4;
     sentence_make(&sentence, &line, model, (struct sentence_form){ 0 });

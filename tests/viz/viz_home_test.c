@@ -8,6 +8,7 @@
 #include "tests/harness/sample_recording.h"
 #include "tests/harness/scenes.h"
 
+#include "tests/harness/event_lines.h"
 #include "tests/harness/wording.h"
 #include "viz/model/entries.h"
 
@@ -83,7 +84,7 @@ static struct model *conflict_at(uint64_t index)
         page->term_run_count = id == 1 ? 1 : 2;
         page->commit_index -= id == 1;
         strcpy(entry.text, id == 1 ? "put color red" : "put color blue");
-        entries_add(&texts, id, &entry);
+        add_entry_line(&texts, id, &entry);
     }
     return model;
 }

@@ -4,6 +4,7 @@
 #include <string.h>
 
 #include "tests/harness/control.h"
+#include "tests/harness/event_lines.h"
 #include "tests/harness/frames.h"
 #include "tests/harness/group.h"
 #include "tests/harness/scenes.h"
@@ -235,7 +236,7 @@ static void proposed_commands_are_listed(void **state)
     for (uint64_t i = 0; i < COUNT(row->commands) && row->commands[i] != NULL; i++) {
         struct preview_entry entry = { .index = event.last_index = i + 1, .term = 1 };
         snprintf(entry.text, sizeof(entry.text), "%s", row->commands[i]);
-        entries_add(known, 2, &entry);
+        add_entry_line(known, 2, &entry);
     }
     bool is_complete = entries_list_proposed(known, &event, list, sizeof(list));
     assert_string_equal(list, row->list);

@@ -226,7 +226,7 @@ static void messages_to_a_dead_peer_are_counted_as_lost(void **state)
     assert_int_equal(cluster.link[1][2].dropped, 1);
     assert_int_equal(numbers.cells[0].lost, 1);
     /* the simulator reports the loss itself */
-    strcpy(cluster.name, SIMULATED_NAME);
+    cluster.is_simulated = true;
     send(5, TRACE_SENT, 0);
     send(6, TRACE_LOST_DEAD, 5);
     assert_int_equal(lost(LOSS_DOWN), 2);
@@ -308,7 +308,7 @@ static void change_links(uint64_t ms, const char *command)
 {
     struct trace_event event = { .time_ns = ms * NS_PER_MS, .kind = TRACE_LINKS_CHANGED };
     event_set_line(&event, command);
-    numbers.phases.has_new_rule = true;
+    numbers.phases.changing.receivers[1] = peer_bit(2);
     numbers_event(&numbers, &event, &cluster);
 }
 

@@ -231,7 +231,7 @@ static void reads_do_not_push_out_a_write(void **state)
         struct preview_entry entry = { .index = index, .term = 1 };
         struct trace_event event = { .time_ns = index * NS_PER_MS, .kind = TRACE_PROPOSED };
         strcpy(entry.text, index == 1 ? "put early b" : "get early");
-        entries_add(recording_texts(recording), 1, &entry);
+        add_entry_line(recording_texts(recording), 1, &entry);
         event.self = 1;
         event.term = 1;
         event.first_index = event.last_index = index;
@@ -359,7 +359,7 @@ static void timeline_marks_neither_writes_nor_reads(void **state)
     for (uint64_t i = 0; i < COUNT(commands); i++) {
         struct preview_entry entry = { .index = i + 1, .term = 1 };
         strcpy(entry.text, commands[i]);
-        entries_add(recording_texts(recording), 1, &entry);
+        add_entry_line(recording_texts(recording), 1, &entry);
         struct trace_event event = { .time_ns = i * NS_PER_S, .kind = TRACE_PROPOSED, .self = 1 };
         event.term = 1;
         event.first_index = event.last_index = entry.index;
@@ -408,7 +408,7 @@ static void past_does_not_report_writes_as_lost(void **state)
         struct status_page *page = &model->cluster.peer[id].page;
         page->last_index = 16;
         page->term_runs[page->term_run_count++] = (struct term_run){ 16, entries[id].term };
-        entries_add(model->texts, id, &entries[id]);
+        add_entry_line(model->texts, id, &entries[id]);
     }
     model->cluster.peer[3].page.commit_index = 16;
     state_derive(&model->cluster);

@@ -4,6 +4,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "tests/harness/event_lines.h"
 #include "tests/harness/frames.h"
 #include "tests/harness/group.h"
 #include "tests/harness/scenes.h"
@@ -22,7 +23,7 @@ static void append(struct model *model, uint32_t id, uint64_t term, const char *
     struct preview_entry entry = { .index = ++page->last_index, .term = term };
     page->term_runs[page->term_run_count++] = (struct term_run){ entry.index, term };
     snprintf(entry.text, sizeof(entry.text), "%s", text);
-    entries_add(model->texts, id, &entry);
+    add_entry_line(model->texts, id, &entry);
 }
 
 /* Each row has three steps. First, the user sends the command in `line`, and peer 1 appends the

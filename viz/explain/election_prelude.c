@@ -2,6 +2,7 @@
  * [T §9.6], a leader's lost quorum [T §6.2] and a transfer [T §3.10]. */
 #include "viz/explain/election_internal.h"
 
+#include "trace/trace_text.h"
 #include "viz/model/quorum_text.h"
 #include "viz/model/replay.h"
 #include "viz/model/summary.h"
@@ -61,16 +62,19 @@ void election_add_origin(struct explanation *steps, const struct recording *reco
     peer_set peers = explanation_peer(event.self) | explanation_peer(event.other);
     if (event.kind == TRACE_TIMEOUT_NOW_OBEYED) {
         struct out out = add_step(steps, recording, position, peers);
-        out_add(&out,
-                "Leader %u hands over: it tells peer %u to start an election at once (TimeoutNow). "
-                "So the cluster does not wait for a timer.",
-                event.other, event.self);
+        const struct trace_event request = { .kind = TRACE_TIMEOUT_NOW_SENT,
+                                             .self = event.other,
+                                             .other = event.self };
+        explanation_clause(&out, "Leader", &request);
+        out_add(&out, " (TimeoutNow). So the cluster does not wait for a timer.");
     } else if (event.kind == TRACE_BECAME_PRE_CANDIDATE) {
         struct out out = add_step(steps, recording, position, peers);
+        event.waited_ns = 0;
+        out_add(&out, "Peer %u times out and ", event.self);
+        explanation_verb(&out, &event, 0);
         out_add(&out,
-                "Peer %u times out and becomes a pre-candidate. It stays in term %llu, and asks "
-                "whether the voters would elect it (PreVote).",
-                event.self, U(event.term));
+                ". It stays in term %llu, and asks whether the voters would elect it (PreVote).",
+                U(event.term));
     }
 }
 
@@ -82,10 +86,11 @@ uint32_t election_add_lost_quorum(struct explanation *steps, const struct record
         return 0;
 
     struct out out = add_step(steps, recording, position, peer_bit(event.self));
-    out_add(&out,
-            "Leader %u has not heard from a majority for %llu ms, so it steps down (check-quorum). "
-            "It stays in term %llu.",
-            event.self, U(event.duration_ns / NS_PER_MS), U(event.term));
+    out_add(&out, "Leader %u ", event.self);
+    narrate_in_full(&out, &(struct narration){ &event, .voice = VOICE_STORY });
+    out_add(&out, ", so it ");
+    explanation_verb(&out, &(struct trace_event){ .kind = TRACE_STEPPED_DOWN }, 0);
+    out_add(&out, " (check-quorum). It stays in term %llu.", U(event.term));
     return event.self;
 }
 

@@ -326,8 +326,11 @@ void election_explain_early_answers(struct out *out, const struct recording *rec
     for (uint64_t at = first; at <= last && recording_event(recording, at, &event); at++) {
         if (event.term != term) continue;
         has_answer |= election_is_answer(event.kind);
-        if (event.kind == TRACE_STEPPED_DOWN)
-            out_add(out, " Leader %u sees this higher term and steps down.", event.self);
+        if (event.kind != TRACE_STEPPED_DOWN) continue;
+
+        out_add(out, " Leader %u sees this higher term and ", event.self);
+        explanation_verb(out, &(struct trace_event){ .kind = event.kind }, 0);
+        out_add(out, ".");
     }
     if (has_answer) explanation_remark(out, "Some peers have already replied.");
 }

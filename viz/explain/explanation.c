@@ -113,6 +113,12 @@ void explanation_event(struct out *out, const struct trace_event *event, peer_se
     explanation_verb(out, event, peers);
 }
 
+void explanation_clause(struct out *out, const char *title, const struct trace_event *event)
+{
+    out_add(out, "%s %u ", title, event->self);
+    explanation_verb(out, event, 0);
+}
+
 void explanation_proposal(struct out *out, struct explanation *explanation,
                           const struct recording *recording, uint32_t leader, uint64_t index,
                           uint64_t term)
@@ -134,7 +140,6 @@ void explanation_command(struct out *out, const struct preview_entry *entry)
     enum { BYTES_MAX = 24 };
     const char *text = entry->text;
     int length = (int)strnlen(text, BYTES_MAX), key = entry->key_at, value = entry->value_at;
-    length = MIN_OF(length, preview_shown_length(text) + 1); /* keep the semicolon */
     bool is_cut = text[length] != '\0', is_quoted = entry->kind == PREVIEW_QUOTED;
     bool is_assignment = preview_is(entry, OPERATION_PUT) && value > 0 && value < length;
 

@@ -64,6 +64,8 @@ void explanation_define_terms(struct explanation *explanation);
 void explanation_verb(struct out *out, const struct trace_event *event, peer_set peers);
 /* Do the same at the start of a sentence: "Peers 1 and 4 vote for peer 2 in term 3". */
 void explanation_event(struct out *out, const struct trace_event *event, peer_set peers);
+/* Do the same for one peer that has a title: "leader 2 steps down". */
+void explanation_clause(struct out *out, const char *title, const struct trace_event *event);
 /* Write "appends entry 3 (x=1) in term 2" for the newest step. */
 void explanation_proposal(struct out *out, struct explanation *explanation,
                           const struct recording *recording, uint32_t leader, uint64_t index,

@@ -3,6 +3,7 @@
 
 #include "base/operation_event.h"
 #include "base/text.h"
+#include "trace/state_member.h"
 #include "trace/trace_text.h"
 #include "viz/explain/explanation.h"
 #include "viz/explain/proof_cause_internal.h"
@@ -133,8 +134,7 @@ static const struct raft_rule *check_vote(const struct suspect *now)
         bool is_pre_candidate =
             suspect_find_last(now, TRACE_BECAME_PRE_CANDIDATE, vote->self, 0, &earlier) != 0 &&
             earlier.term == vote->term;
-        out_add(now->out, "peer %u ", vote->self);
-        explanation_verb(now->out, vote, 0);
+        explanation_clause(now->out, "peer", vote);
         out_add(now->out, ", but has already voted for peer %u", first);
         return &raft_rules[is_pre_candidate ? MUST_KEEP_VOTE : MUST_ONE_VOTE];
     }
@@ -144,12 +144,10 @@ static const struct raft_rule *check_vote(const struct suspect *now)
     if (term > own->last_term || (term == own->last_term && index >= own->last_index)) return NULL;
 
     bool is_tie = term == own->last_term;
-    out_add(
-        now->out,
-        "peer %u votes for peer %u, whose log is %solder: its last %s is %llu, the voter's %llu",
-        vote->self, vote->other, index > own->last_index ? "longer but " : "",
-        is_tie ? "index" : "term", U(is_tie ? index : term),
-        U(is_tie ? own->last_index : own->last_term));
+    explanation_clause(now->out, "peer", vote);
+    out_add(now->out, ", but %u's log is %solder: its last %s is %llu, the voter's %llu",
+            vote->other, index > own->last_index ? "longer but " : "", is_tie ? "index" : "term",
+            U(is_tie ? index : term), U(is_tie ? own->last_index : own->last_term));
     return &raft_rules[MUST_COMPARE_LOGS];
 }
 
@@ -158,17 +156,17 @@ static const struct raft_rule *check_rejection(const struct suspect *now)
     const struct trace_event *event = now->event;
     if (event->kind == TRACE_VOTE_REJECTED_LOG &&
         event->candidate_last_term > event->voter_last_term) {
-        out_add(
-            now->out,
-            "peer %u refuses peer %u, whose log is newer: its last term is %llu, the voter's %llu",
-            event->self, event->other, U(event->candidate_last_term), U(event->voter_last_term));
+        explanation_clause(now->out, "peer", event);
+        out_add(now->out, ", whose log is newer: its last term is %llu, the voter's %llu",
+                U(event->candidate_last_term), U(event->voter_last_term));
         return &raft_rules[MUST_COMPARE_LOGS];
     }
 
     if (!resets_timer(now)) return NULL;
-    out_add(now->out, "peer %u rejects peer %u's %s, but still resets its election timer",
-            event->self, event->other,
-            event->kind == TRACE_APPEND_REJECTED_TERM ? "stale AppendEntries" : "RequestVote");
+
+    explanation_clause(now->out, "peer", event);
+    out_add(now->out, "%s, but still resets its election timer",
+            event->kind == TRACE_APPEND_REJECTED_TERM ? " as stale" : "");
     return &raft_rules[MUST_RESET_TIMER];
 }
 
@@ -220,8 +218,7 @@ static const struct raft_rule *check_node_win(const struct suspect *now)
                              reply.term < win->term;
         if (!is_stale_vote) continue;
 
-        out_add(now->out, "peer %u ", win->self);
-        explanation_verb(now->out, win, 0);
+        explanation_clause(now->out, "peer", win);
         out_add(now->out, " without a majority, after it receives peer %u's vote from term %llu",
                 reply.from, U(reply.term));
         return &raft_rules[MUST_IGNORE_OLD_VOTES];
@@ -237,8 +234,7 @@ static const struct raft_rule *check_win(const struct suspect *now)
     peer_set votes = now->state->peer[win->self].page.votes;
     if (state_has_quorum(now->state, win->self, votes)) return NULL;
 
-    out_add(now->out, "peer %u ", win->self);
-    explanation_verb(now->out, win, 0);
+    explanation_clause(now->out, "peer", win);
     out_add(now->out, " with only %s votes", quorum_share(now->state, win->self, votes).text);
     bool is_joint = configuration_is_joint(&now->state->peer[win->self].page.configuration);
     return &raft_rules[is_joint ? MUST_BOTH_MAJORITIES : MUST_WIN_MAJORITY];
@@ -269,7 +265,9 @@ static const struct raft_rule *check_restart(const struct suspect *now)
     uint64_t at = suspect_find_last(now, TRACE_PROMISED, start->self, 0, &promise);
     if (at == 0 || start->log_hash == UNREPORTED) return NULL;
 
-    out_add(now->out, "peer %u crashes and restarts in term %llu", start->self, U(start->term));
+    out_add(now->out, "peer %u crashes, and then ", start->self);
+    explanation_verb(now->out, start, 0);
+
     bool has_lost_vote = promise.other != PEER_NONE && promise.term >= start->term &&
                          (promise.term > start->term || start->other != promise.other);
     if (has_lost_vote)
@@ -372,9 +370,7 @@ static bool is_answered_write(const struct preview_entry *entry, const struct tr
     if (write.op == OPERATION_CAS) out_add(&out, " %s", write.expected);
     if (write.op != OPERATION_DEL) out_add(&out, " %s", write.value);
 
-    const char *stored = entry->text + entry->key_at;
-    int length = preview_shown_length(stored); /* generated values are padded */
-    return length == preview_shown_length(arguments) && memcmp(stored, arguments, length) == 0;
+    return strcmp(entry->text + entry->key_at, arguments) == 0;
 }
 
 /* Check a wrong answer of the newest leader: it may have applied the write that it misses. */

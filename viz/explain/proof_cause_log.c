@@ -140,16 +140,18 @@ static const struct raft_rule *check_commit(const struct suspect *now)
     const struct trace_event *commit = now->event;
     peer_set holders = commit->holders | peer_bit(commit->self);
     if (commit->index_term != 0 && commit->index_term < commit->term) {
-        out_add(now->out, "leader %u of term %llu commits entry %llu", commit->self,
-                U(commit->term), U(commit->index));
+        out_add(now->out, "leader %u of term %llu ", commit->self, U(commit->term));
+        explanation_verb(now->out, commit, 0);
         explanation_value(now->out, now->recording, commit->self, commit->index,
                           commit->index_term);
         out_add(now->out, " of term %llu by counting copies", U(commit->index_term));
         return &raft_rules[MUST_COMMIT_OWN_TERM];
     }
     if (commit->holders == 0 || state_has_quorum(now->state, commit->self, holders)) return NULL;
-    out_add(now->out, "leader %u commits entry %llu, although it knows of only %s copies",
-            commit->self, U(commit->index), quorum_share(now->state, commit->self, holders).text);
+
+    explanation_clause(now->out, "leader", commit);
+    out_add(now->out, ", although it knows of only %s copies",
+            quorum_share(now->state, commit->self, holders).text);
 
     const struct configuration *used = &now->state->peer[commit->self].page.configuration;
     uint32_t copies = peer_count(holders & used->voters);
@@ -199,9 +201,9 @@ static const struct raft_rule *check_commit_learned(const struct suspect *now)
         state_term_at(now->state, request.from, now->proof->index) == now->old_term)
         return NULL;
 
-    out_add(now->out,
-            "peer %u commits up to %llu, but AppendEntries verified its log only up to %llu",
-            commit->self, U(commit->index), U(message_event_last_index(&request)));
+    explanation_clause(now->out, "peer", commit);
+    out_add(now->out, ", but AppendEntries verified its log only up to %llu",
+            U(message_event_last_index(&request)));
     quote_request(now, &request);
     quote_leader_commit(now, &request);
     out_add(now->fields, ".");
@@ -214,8 +216,7 @@ static void put_deletion(const struct suspect *now, uint64_t index)
     struct trace_event event = { .kind = TRACE_TRUNCATED,
                                  .first_index = index,
                                  .last_index = index };
-    out_add(now->out, "peer %u ", now->event->self);
-    explanation_verb(now->out, &event, 0);
+    explanation_clause(now->out, "peer", &event);
 }
 
 static const struct raft_rule *check_deletion(const struct suspect *now)
@@ -270,9 +271,11 @@ static const struct raft_rule *check_request(const struct suspect *now)
 static const struct raft_rule *blame_old_snapshot(const struct suspect *now, uint32_t self,
                                                   uint64_t index, uint64_t own_index)
 {
-    out_add(now->out,
-            "peer %u installs a snapshot up to entry %llu, but already has one up to %llu", self,
-            U(index), U(own_index));
+    const struct trace_event event = { .kind = TRACE_SNAPSHOT_INSTALLED,
+                                       .self = (uint8_t)self,
+                                       .snapshot_index = index };
+    explanation_clause(now->out, "peer", &event);
+    out_add(now->out, ", but already has one up to %llu", U(own_index));
     return &raft_rules[MUST_SKIP_OLD_SNAPSHOT];
 }
 
@@ -281,10 +284,9 @@ static const struct raft_rule *check_installation(const struct suspect *now)
     const struct trace_event *event = now->event;
     struct trace_event earlier, start;
     if (event->extra != 0 && now->old_term == event->snapshot_term) {
-        out_add(now->out,
-                "peer %u installs a snapshot up to entry %llu that matches its log, but also "
-                "deletes entry %llu",
-                event->self, U(event->snapshot_index), U(event->snapshot_index + 1));
+        explanation_clause(now->out, "peer", event);
+        out_add(now->out, " that matches its log, but also deletes entry %llu",
+                U(event->snapshot_index + 1));
         return &raft_rules[MUST_KEEP_TAIL];
     }
 

@@ -167,8 +167,9 @@ static const struct raft_rule *check_deleted_configuration(const struct suspect 
         is_reconfigured(now, is_snapshot ? CONFIGURATION_INSTALLED : CONFIGURATION_RESTORED))
         return NULL;
 
-    out_add(now->out, "peer %u %s entry %llu, but still uses that entry's ", event->self,
-            is_snapshot ? "installs a snapshot that replaces" : "deletes", U(used->index));
+    explanation_clause(now->out, "peer", event);
+    out_add(now->out, ", but still uses the %s entry %llu: ", is_snapshot ? "replaced" : "deleted",
+            U(used->index));
     configuration_print(now->out, used);
     return &raft_rules[is_snapshot ? MUST_LOAD_CONFIGURATION : MUST_UNDO_CONFIGURATION];
 }
@@ -251,8 +252,8 @@ static const struct raft_rule *check_promise(const struct suspect *now)
     uint64_t elapsed_ns = grant->time_ns - start.time_ns;
     if (elapsed_ns >= promise_ns) return NULL;
 
-    out_add(now->out, "peer %u grants peer %u a %s only %llu ms after its restart", grant->self,
-            grant->other, is_vote ? "vote" : "pre-vote", U(elapsed_ns / NS_PER_MS));
+    explanation_clause(now->out, "peer", grant);
+    out_add(now->out, ", only %llu ms after its restart", U(elapsed_ns / NS_PER_MS));
     return &raft_rules[MUST_KEEP_PROMISE];
 }
 
@@ -266,7 +267,10 @@ static const struct raft_rule *check_lease(const struct suspect *now, uint32_t l
     bool is_renewed = state_has_quorum(now->state, leader, replied);
     if (is_renewed && !has_handed_over && !has_bad_clock(now)) return NULL;
 
-    out_add(now->out, "leader %u still has a lease when peer %u wins, ", leader, now->event->self);
+    out_add(now->out, "leader %u still has a lease when ", leader);
+    explanation_clause(now->out, "peer", now->event);
+    out_add(now->out, ", ");
+
     if (has_handed_over) {
         out_add(now->out, "although it has sent TimeoutNow");
         return &raft_rules[MUST_GIVE_UP_LEASE];

@@ -11,7 +11,8 @@
 #include "viz/model/replay.h"
 #include "viz/model/summary.h"
 
-#include "base/message_words.h"
+#include "trace/message_text.h"
+#include "trace/message_words.h"
 #include <stdio.h>
 #include <string.h>
 

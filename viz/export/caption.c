@@ -1,7 +1,8 @@
 /* viz/export/caption.c - describes a message in a sentence. */
 #include "viz/export/caption.h"
 
-#include "base/message_words.h"
+#include "trace/message_text.h"
+#include "trace/message_words.h"
 #include "viz/model/feed.h"
 
 static void add_message(struct out *out, const struct message_event *message, bool is_probe)

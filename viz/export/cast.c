@@ -61,7 +61,7 @@ static void add_frame(void *context, const struct film_frame *frame)
     char *text = NULL;
     size_t size;
     FILE *changes = open_memstream(&text, &size);
-    CHECK(changes != NULL);
+    CHECK_ALLOCATED(changes);
     if (!cast->has_begun) fputs("\033[?25l\033[2J", changes); /* hide cursor, clear screen */
     cast->has_begun = true;
     for (int y = 0; y < FILM_ROWS; y++) put_row(cast, frame->window, y, changes);
@@ -85,8 +85,7 @@ static void put_header(FILE *file, const char *title)
 err_t cast_write(const char *path, struct recording *const *recordings, size_t count,
                  struct selection *selection)
 {
-    struct cast *cast = calloc(1, sizeof(*cast));
-    CHECK(cast != NULL);
+    struct cast *cast = xcalloc(1, sizeof(*cast));
     err_t err = export_open("--cast", path, &cast->file);
     if (err == ERR_OK) {
         const struct selection wanted = *selection;

@@ -91,8 +91,7 @@ struct sent *chart_send(struct chart *chart, const struct message_event *message
     struct sent *sent = chart_sent(chart, message);
     if (sent == NULL && HASH_COUNT(chart->sent) == CHART_SENT_MAX) sent = chart->sent;
     if (sent != NULL) HASH_DEL(chart->sent, sent);
-    else sent = malloc(sizeof(*sent));
-    CHECK(sent != NULL);
+    else sent = xmalloc(sizeof(*sent));
     memset(sent, 0, sizeof(*sent));
     sent->key = key_of(message);
     sent->number = ++chart->sends;
@@ -151,8 +150,7 @@ static err_t create(FILE *file, const char *path, const struct chart_format *for
                     const struct recording_header *header, const struct selection *selection,
                     struct chart **chart)
 {
-    *chart = calloc(1, sizeof(**chart));
-    CHECK(*chart != NULL);
+    *chart = xcalloc(1, sizeof(**chart));
     **chart = (struct chart){ .format = format,
                               .file = file,
                               .path = strdup(path),

@@ -60,6 +60,17 @@ static void follow_plan(struct film *film)
             film->frame.plan_line = trace_line_of(&event);
 }
 
+static void find_rows(struct film_frame *frame, const struct layout *layout)
+{
+    const struct area *part = layout->part;
+    frame->tabs_row = part[AREA_TABS].rows > 0 ? part[AREA_TABS].y : -1;
+
+    frame->panes_end = 0;
+    for (enum area_name name = AREA_HEADER; name < AREA_TIMELINE; name++)
+        if (part[name].rows > 0)
+            frame->panes_end = MAX_OF(frame->panes_end, part[name].y + part[name].rows);
+}
+
 /* Paint the view's current moment, at cluster time `time_ns`. */
 static void paint(struct film *film, uint64_t time_ns)
 {
@@ -71,7 +82,9 @@ static void paint(struct film *film, uint64_t time_ns)
     frame->position = film->view->at;
     follow_plan(film);
     playback_show(film->view, film->model);
-    paint_frame(frame->window, film->model, film->view, NULL);
+
+    struct layout layout = paint_frame(frame->window, film->model, film->view, NULL);
+    find_rows(frame, &layout);
     film->on_frame(film->context, frame);
 }
 
@@ -278,8 +291,7 @@ static void open_film(struct film *film, const struct selection *selection)
     film->model->recording = recording;
     film->model->texts = recording_texts(recording);
     proof_of_recording(recording, &film->model->proof);
-    film->view = calloc(1, sizeof(*film->view));
-    CHECK(film->view != NULL);
+    film->view = xcalloc(1, sizeof(*film->view));
     past_timeline(recording, NS_PER_MS, &film->model->timeline);
     view_init(film->view, film->model, (struct theme){ .scheme = VIZ_256 });
     film->view->replay = true;

@@ -28,6 +28,8 @@ enum film_mark {
 };
 struct film_frame {
     WINDOW *window;            /* the dashboard */
+    int tabs_row;              /* the row of `window` with the tabs, or -1 */
+    int panes_end;             /* the row below the panes, where the timeline and the keys begin */
     const struct model *model; /* what the dashboard shows */
     const struct view *view;
     uint64_t position; /* position of the newest event in the recording */

@@ -4,7 +4,8 @@
  *     text    = recording { \v recording }
  *     recording = frame { \f frame } \v diagram, as SVG
  *     frame   = time \t time in the film \t mark \t row of the diagram \t number of the event
- *              \t line of the plan \t brief caption \t caption \n state { \n row }
+ *              \t line of the plan \t row of the tabs \t row below the panes
+ *              \t brief caption \t caption \n state { \n row }
  *     state   = the cluster as JSON (viz/export/web_state.h)
  *     row     = nothing, if it is the same as in the previous frame, or { style text }
  *     style   = a character from U+E000: the number of a CSS class */
@@ -86,7 +87,7 @@ static char *row_text(struct page *page, WINDOW *window, int y)
     size_t size;
     FILE *row = open_memstream(&text, &size);
     struct style last = { 0 };
-    CHECK(row != NULL);
+    CHECK_ALLOCATED(row);
 
     for (int x = 0; x < FILM_COLUMNS; x++) {
         struct style style;
@@ -145,10 +146,11 @@ static void add_frame(void *context, const struct film_frame *frame)
     struct page *page = context;
     char mark[2] = { frame->mark != FILM_NO_MARK ? marks[frame->mark] : '\0', '\0' };
 
-    fprintf(page->text, "%s%.6f\t%llu\t%s\t%llu\t%llu\t%u\t%s\t%s", page->is_first ? "" : "\f",
-            (double)frame->time_ns / 1e9, (unsigned long long)frame->at_ms, mark,
-            (unsigned long long)frame->row, (unsigned long long)frame->position, frame->plan_line,
-            frame->brief, frame->caption);
+    fprintf(page->text, "%s%.6f\t%llu\t%s\t%llu\t%llu\t%u\t%d\t%d\t%s\t%s",
+            page->is_first ? "" : "\f", (double)frame->time_ns / 1e9,
+            (unsigned long long)frame->at_ms, mark, (unsigned long long)frame->row,
+            (unsigned long long)frame->position, frame->plan_line, frame->tabs_row,
+            frame->panes_end, frame->brief, frame->caption);
     page->is_first = false;
     add_topics(page, frame);
     if (frame->mark == FILM_PAGE) put_lesson(page->text, frame->page);
@@ -170,7 +172,7 @@ static err_t add_diagram(struct page *page, const struct recording *recording,
     char *text = NULL;
     size_t size;
     FILE *file = open_memstream(&text, &size);
-    CHECK(file != NULL);
+    CHECK_ALLOCATED(file);
     err_t err = chart_draw(file, recording, selection);
     if (err == ERR_OK) fprintf(page->text, "\v%s", text);
     free(text);
@@ -184,8 +186,7 @@ static void put_compressed(FILE *file, const char *text, size_t size)
 {
     static const char digits[] = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+/";
     uLongf length = compressBound(size);
-    uint8_t *bytes = calloc(1, length + 2);
-    CHECK(bytes != NULL);
+    uint8_t *bytes = xcalloc(1, length + 2);
     CHECK(compress2(bytes, &length, (const uint8_t *)text, size, Z_BEST_COMPRESSION) == Z_OK);
     for (size_t i = 0; i < length; i += 3) {
         uint32_t group = (uint32_t)bytes[i] << 16 | (uint32_t)bytes[i + 1] << 8 | bytes[i + 2];
@@ -269,8 +270,7 @@ static void put_title(FILE *file, const struct page *page)
 static void put_summary(FILE *file, const struct recording *recording)
 {
     const struct recording_header *header = recording_get_header(recording);
-    fprintf(file, "%s · %u peer%s",
-            strcmp(header->name, SIMULATED_NAME) == 0 ? "simulated" : "real processes",
+    fprintf(file, "%s · %u peer%s", header->is_simulated ? "simulated" : "real processes",
             header->slots, header->slots == 1 ? "" : "s");
     if (!header->is_shrunk) fprintf(file, " · seed %llu", U(header->seed));
 }
@@ -458,7 +458,7 @@ err_t web_page_write(const char *path, struct recording *const *recordings, size
     if (err != ERR_OK) return err;
 
     page.text = open_memstream(&text, &size);
-    CHECK(page.text != NULL);
+    CHECK_ALLOCATED(page.text);
     err = add_recordings(&page, recordings, count, selection);
     fclose(page.text);
     if (err == ERR_OK) put_page(file, &page, text, size);

@@ -36,7 +36,7 @@ function readRecordings(text) {
     if (i % 2) return diagrams.push(part);
     for (const frame of part.split("\f")) {
       const [head, state, ...lines] = frame.split("\n");
-      const [time, at, mark, row, event, line, brief, caption, number, name, headline, text, webText, exercise, solution, questionAt, right, ...choices] = head.split("\t");
+      const [time, at, mark, row, event, line, tabsRow, panesEnd, brief, caption, number, name, headline, text, webText, exercise, solution, questionAt, right, ...choices] = head.split("\t");
       const title = `Raft lesson ${number}: ${name}`;
       rows = lines.map((line, y) => line || rows[y]);
       /* outside of lessons, the reason for a failure has its own place on the page */
@@ -46,7 +46,7 @@ function readRecordings(text) {
         question: exercise || text.slice(+questionAt),
         asked: lesson?.right >= 0 && lesson.title === title ? lesson : null };
       frames.push({ time, at: begin + +at, mark, isEvent: caption !== "", row: +row, event: +event, caption: lastCaption, brief: brief || lastCaption,
-        line: +line, lesson, headline, rows, state, part: diagrams.length });
+        line: +line, tabsRow: +tabsRow, panesEnd: +panesEnd, lesson, headline, rows, state, part: diagrams.length });
     }
     begin = frames.at(-1).at + 1000;
   });
@@ -98,18 +98,16 @@ function pictureOf({ state, lesson, headline, mark, named }, isNarrow, isTall) {
 const hasTallStage = () => innerWidth >= 900 && (frames[current].lesson || innerHeight >= 860 || !document.body.matches(".explained"));
 
 function drawScreen() {
-  const { rows } = frames[current];
+  const { rows, tabsRow, panesEnd } = frames[current];
   if (screenBox.hidden) return byId("picture").replaceChildren(...pictureOf(frames[current], isPhone(), hasTallStage()));
-  /* the timeline and the keys of the terminal, which don't work here, begin below the last border */
-  const lastRow = Math.max(rows.findLastIndex(row => /^.?╰/.test(row)), ROWS - 2);
   rows.forEach((row, y) => {
     const line = screenBox.children[y] ?? screenBox.appendChild(document.createElement("div"));
-    line.hidden = y > lastRow;
+    /* the timeline, the keys and the tabs of the terminal don't work here */
+    line.hidden = y >= Math.max(panesEnd, ROWS - 1);
+    line.className = y === tabsRow ? "tabs" : "";
     if (drawn[y] === row) return;
     drawn[y] = row;
     line.replaceChildren(...drawRow(row));
-    /* hide the terminal's tab bar, whose keys don't work here */
-    line.className = line.textContent.startsWith(" F2 events") ? "tabs" : "";
   });
 }
 

@@ -12,7 +12,8 @@
 #include "viz/view/lesson_strip.h"
 #include "viz/view/sides.h"
 
-#include "base/message_words.h"
+#include "trace/message_text.h"
+#include "trace/message_words.h"
 #include <jansson.h>
 
 enum { ENTRIES_MAX = 12, COMMANDS_MAX = 5, MESSAGES_MAX = 24 };
@@ -61,7 +62,7 @@ static json_t *command_json(const struct model *model, uint32_t id, uint64_t ind
     if (entry == NULL) return NULL;
 
     char text[sizeof(entry->text)];
-    preview_spell(entry, entry->kind != PREVIEW_CONFIGURATION, text, sizeof(text));
+    entries_spell(entry, entry->kind != PREVIEW_CONFIGURATION, text, sizeof(text));
     return json_string(text);
 }
 

@@ -168,9 +168,49 @@ uint32_t entries_sorted_items(const struct entry_texts *texts, uint32_t id,
     uint32_t count = 0;
     for (uint32_t i = 0; i < PREVIEW_ITEMS; i++)
         if (texts->state[id].items[i].text[0] != '\0') items[count++] = texts->state[id].items[i];
-    for (uint32_t i = 0; i < count; i++)
-        if (preview_looks_like_load(items[i].text))
-            items[i].text[preview_shown_length(items[i].text)] = '\0';
     qsort(items, count, sizeof(items[0]), compare_items);
     return count;
+}
+
+/* ---- commands in cells ---- */
+
+static void out_digits(struct out *out, const char *prefix, uint8_t peers)
+{
+    if (peers != 0) out_add(out, "%s", prefix);
+    for (uint32_t id = 1; peers != 0; id++, peers >>= 1)
+        if ((peers & 1) != 0) out_add(out, "%u", id);
+}
+
+static void spell_configuration(struct out *out, const struct preview_entry *entry, bool is_long)
+{
+    if (entry->voters == 0) out_add(out, "%s", entry->text);
+    else if (entry->old_voters == 0) {
+        out_digits(out, is_long || entry->learners == 0 ? "v" : "", entry->voters);
+        out_digits(out, "+", entry->learners);
+    } else if (is_long) {
+        out_digits(out, "", entry->old_voters);
+        out_digits(out, ">", entry->voters);
+    } else out_add(out, "joint");
+}
+
+int entries_spell(const struct preview_entry *entry, bool has_key, char *text, size_t size)
+{
+    struct out out = { text, size, 0 };
+    if (entry->kind == PREVIEW_CONFIGURATION) {
+        spell_configuration(&out, entry, has_key);
+        return (int)strlen(text);
+    }
+
+    int from = 0, end = preview_length(entry);
+
+    if (preview_is(entry, OPERATION_PUT) && entry->value_at != 0) {
+        from = entry->value_at;
+        if (has_key) out_add(&out, "%.*s=", from - entry->key_at - 1, entry->text + entry->key_at);
+    } else if (entry->kind == PREVIEW_QUOTED && end > 2) {
+        from = 1;
+        end -= entry->text[end - 1] == '"'; /* a long text ends with dots */
+    }
+
+    out_add(&out, "%.*s", end - from, entry->text + from);
+    return (int)strlen(text);
 }

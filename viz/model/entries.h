@@ -49,5 +49,9 @@ uint64_t entries_overwritten_term(const struct model *model, uint32_t peer, uint
 /* Return true if the entry with this index and term is known to have been committed, even if peers
  * have deleted it since. Losing such an entry violates safety [R §5.4]. */
 bool entries_was_committed(const struct model *model, uint64_t index, uint64_t term);
+/* Write "put color red" as "color=red", or as "red" unless `has_key` is set. Write voters and
+ * learners as "v123+4" or "123+4", and a joint configuration as "123>124" or "joint". Other
+ * commands only lose their quotes. Return the length, which is less than `size`. */
+int entries_spell(const struct preview_entry *entry, bool has_key, char *text, size_t size);
 
 #endif

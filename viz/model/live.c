@@ -18,8 +18,7 @@ enum { BUSY_RATE = 8000, OVERLOAD_RATE = 40000 };
 struct live_model *live_model_new(const struct region *region)
 {
     struct recording_header header = recording_header_of(region);
-    struct live_model *live = calloc(1, sizeof(*live));
-    CHECK(live != NULL);
+    struct live_model *live = xcalloc(1, sizeof(*live));
 
     live->model = model_new(&header);
     live->model->past = false;

@@ -7,8 +7,7 @@
 
 struct model *model_new(const struct recording_header *header)
 {
-    struct model *model = calloc(1, sizeof(*model));
-    CHECK(model != NULL);
+    struct model *model = xcalloc(1, sizeof(*model));
     recording_header_init_state(header, &model->cluster);
     model->past = true;
     model->position = UINT64_MAX;

@@ -7,6 +7,7 @@
 #define VIZ_MODEL_SPACE_TIME_H
 
 #include "base/message_event.h"
+#include "base/spans.h"
 #include "base/text.h"
 #include "record/state.h"
 

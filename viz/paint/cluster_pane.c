@@ -273,9 +273,8 @@ void paint_cluster(const struct area *area, const struct model *model, const str
         paint_card_rows(area, model, view);
         return;
     }
-    diagram.occupied = calloc((size_t)inside.rows, (size_t)inside.columns);
-    diagram.wire_count = calloc((size_t)inside.rows, (size_t)inside.columns);
-    CHECK(diagram.occupied != NULL && diagram.wire_count != NULL);
+    diagram.occupied = xcalloc((size_t)inside.rows, (size_t)inside.columns);
+    diagram.wire_count = xcalloc((size_t)inside.rows, (size_t)inside.columns);
     diagram.router = router_new(&inside);
     diagram.is_still =
         model->past ? !view->playback.on : model->cluster.clock.rate_ppm <= PPM / SLOW_CLOCK;

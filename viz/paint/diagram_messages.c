@@ -3,7 +3,8 @@
 #include "viz/paint/diagram.h"
 #include "viz/paint/message_position.h"
 
-#include "base/message_words.h"
+#include "trace/message_text.h"
+#include "trace/message_words.h"
 #include <string.h>
 
 /* While a message moves, its label stays at this fraction of the wire. The label is closer to the

@@ -176,8 +176,8 @@ static void paint_too_small(const struct area *all)
     put_text(all, all->rows / 2, MAX_OF((all->columns - length) / 2, 0), INK_STRONG, "%s", text);
 }
 
-static void paint_parts(WINDOW *window, const struct model *model, const struct view *view,
-                        struct hits *hits)
+static struct layout paint_parts(WINDOW *window, const struct model *model, const struct view *view,
+                                 struct hits *hits)
 {
     struct area all = { .window = window, .theme = &view->theme, .hits = hits };
     getmaxyx(window, all.rows, all.columns);
@@ -185,11 +185,11 @@ static void paint_parts(WINDOW *window, const struct model *model, const struct 
     if (hits != NULL) hits->count = 0;
     if (all.rows < VIEW_ROWS_MIN || all.columns < VIEW_COLUMNS_MIN) {
         paint_too_small(&all);
-        return;
+        return (struct layout){ 0 };
     }
     if (view->menu.selected != 0) {
         paint_lesson_menu(&all, view);
-        return;
+        return (struct layout){ 0 };
     }
 
     all.options = layout_options(view);
@@ -206,13 +206,16 @@ static void paint_parts(WINDOW *window, const struct model *model, const struct 
     paint_keys(&layout, legend_x, model, view);
     paint_prompt(&layout, model, view);
     if (all.options.has_callouts && !has_manual) paint_help_overview(&layout, model, view);
+    return layout;
 }
 
-void paint_frame(WINDOW *window, const struct model *model, const struct view *view,
-                 struct hits *hits)
+struct layout paint_frame(WINDOW *window, const struct model *model, const struct view *view,
+                          struct hits *hits)
 {
     struct model *before = highlight_undo_deletions(view, model);
     struct view copy;
-    paint_parts(window, before != NULL ? before : model, layout_view(view, &copy), hits);
+    struct layout layout =
+        paint_parts(window, before != NULL ? before : model, layout_view(view, &copy), hits);
     free(before);
+    return layout;
 }

@@ -202,11 +202,11 @@ static void paint_time_axis(const struct area *axis, const struct graph *graph)
         step = steps_s[i] * NUMBER_CELLS_PER_S;
     for (uint64_t i = graph->first; i < graph->first + graph->span; i++) {
         int x = column_of(graph, i);
-        int length = (int)strcspn(text_time(i * NUMBER_CELL_NS, time), ".");
+        int length = (int)strlen(text_whole_time(i * NUMBER_CELL_NS, time));
         if (i <= numbers->cell && numbers->cells[i % NUMBER_CELLS].has_new_leader)
             put_glyph(axis, 0, x, INK_CANDIDATE, GLYPH_TIMELINE_ELECTION);
         if (i % step == 0 && x + length <= graph->columns)
-            put_text(axis, 1, x, INK_QUIET, "%.*s", length, time);
+            put_text(axis, 1, x, INK_QUIET, "%s", time);
     }
 }
 
@@ -271,8 +271,8 @@ int paint_graphs(const struct area *area, const struct model *model, const struc
     paint_time_axis(&axis, &graph);
     if (graph.numbers->attached_ns > graph.first * NUMBER_CELL_NS) {
         char time[32];
-        int length = (int)strcspn(text_time(graph.numbers->attached_ns, time), ".");
-        put_text(area, y + 2, 0, INK_WARN, "incomplete before %.*s", length, time);
+        text_whole_time(graph.numbers->attached_ns, time);
+        put_text(area, y + 2, 0, INK_WARN, "incomplete before %s", time);
     }
     return y + 3;
 }

@@ -70,7 +70,7 @@ static const char *headline_of(const struct view *view, const struct area *area)
         return "";
     const struct strip_page *shown = strip_shown(&view->strip);
     /* below a statement, "Answer: Yes" would seem to confirm it */
-    if (shown->shows_solution && strchr(shown->page.headline, '?') == NULL) return "";
+    if (shown->shows_solution && !shown->page.headline_asks) return "";
     int rows = 2 + text_rows(view, area) + (strip_choice_count(view) > 0);
     return area->columns >= WIDE || rows + is_opening_page(view, area) <= min_rows(area)
                ? shown->page.headline

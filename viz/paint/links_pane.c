@@ -12,51 +12,48 @@
 enum { LABEL = 7, CELL_WIDEST = 18, CELL_DETAILED = 8, RANKS = 6, TABLE_COLUMNS = 59 };
 enum { DETAILS_ROWS = 8 }; /* the selected link needs these rows for its counters and a few bars */
 
-/* Add a delay in at most `width` columns: "+20ms", "10-20ms", "<20ms" or else "slow". */
-static void out_delay(struct out *out, const struct link_rule *rule, int width)
+static void add_delay_words(struct spans *words, const struct link_rule *rule)
 {
-    char min[32], max[32];
-    int max_length = (int)time_print(rule->delay_max_ns, max, sizeof(max));
-    int min_length = (int)time_print(rule->delay_min_ns, min, sizeof(min));
-    int digits = (int)strspn(min, "0123456789.");
+    char max[32];
+    time_print(rule->delay_max_ns, max, sizeof(max));
     bool is_range = rule->delay_min_ns != rule->delay_max_ns;
-    if (rule->delay_min_ns == 0 || strcmp(min + digits, max + strspn(max, "0123456789.")) == 0)
-        min_length = digits;
-    const char *sign = is_range ? "<" : "+";
-    if (is_range && min_length + 1 + max_length <= width)
-        out_add(out, "%.*s-%s", min_length, min, max);
-    else if ((int)strlen(sign) + max_length <= width) out_add(out, "%s%s", sign, max);
-    else out_add(out, "slow");
+
+    if (is_range) out_time_range(spans_next_form(words), rule->delay_min_ns, rule->delay_max_ns);
+    out_add(spans_next_form(words), "%s%s", is_range ? "<" : "+", max);
+    out_add(spans_next_form(words), "slow");
 }
 
-/* Return true if `text` fits in `width` columns. Text with spaces needs one more column. */
-static bool fits_cell(const char *text, int width)
+static void add_loss_forms(struct spans *phrases, struct spans *words, const struct link_rule *rule)
 {
-    return (int)strlen(text) + (strchr(text, ' ') != NULL) <= width;
+    double percent = (double)rule->loss_ppm * 100 / PPM;
+    bool is_slow = rule->delay_max_ns > 0;
+    out_add(spans_next_form(phrases), "drop %g%%%s", percent, is_slow ? " slow" : "");
+
+    if (is_slow) out_add(spans_next_form(words), "drop+slow");
+    else out_add(spans_next_form(words), "-%g%%", percent);
+    out_add(spans_next_form(words), "drop");
 }
 
-/* Format a link's faults compactly: "cut", "drop 5% slow", "-5%", "10-20ms" or a fault's name. */
-static void rule_summary(struct out *out, const struct link_rule *rule, int width)
+/* Write a link's faults in at most `width` >= 7 columns: in full, or as "drop 5% slow", "-5%",
+ * "10-20ms" or a fault's name. */
+static void fit_faults(const struct link_rule *rule, int width, char *text, size_t size)
 {
-    if (rule->cut) {
-        out_add(out, "cut");
-        return;
-    }
-    if (rule->loss_ppm > 0) {
-        const char *slow = rule->delay_max_ns > 0 ? " slow" : "";
-        out_add(out, "drop %g%%%s", (double)rule->loss_ppm * 100 / PPM, slow);
-        if (fits_cell(out->text, width)) return;
-        out->length = 0;
-        if (slow[0] == '\0') out_add(out, "-%g%%", (double)rule->loss_ppm * 100 / PPM);
-        if (slow[0] == '\0' && (int)out->length <= width) return;
-        out->length = 0;
-        out_add(out, slow[0] != '\0' && fits_cell("drop+slow", width) ? "drop+slow" : "drop");
-    } else if (rule->delay_max_ns > 0) out_delay(out, rule, width);
-    if (out->length > 0) return;
-    out_add(out, rule->dup_ppm > 0       ? "dup"
-                 : rule->reorder_ppm > 0 ? "reorder"
-                 : rule->corrupt_ppm > 0 ? "corrupt"
-                                         : "unreliable");
+    struct spans phrases = { 0 }, words = { 0 };
+    out_add(spans_next_form(&phrases), "%s", text_rule(rule, text, size));
+
+    if (rule->cut) out_add(spans_next_form(&words), "cut");
+    if (rule->loss_ppm > 0 && !rule->cut) add_loss_forms(&phrases, &words, rule);
+    if (rule->delay_max_ns > 0) add_delay_words(&words, rule);
+    if (rule->dup_ppm > 0) out_add(spans_next_form(&words), "dup");
+    if (rule->reorder_ppm > 0) out_add(spans_next_form(&words), "reorder");
+    if (rule->corrupt_ppm > 0) out_add(spans_next_form(&words), "corrupt");
+    out_add(spans_next_form(&words), "unreliable");
+    out_add(spans_next_form(&words), "lossy");
+
+    /* a phrase needs a gap that is wider than its own spaces */
+    detail_set kept = spans_fit(&phrases, width - 1);
+    if (spans_width(&phrases, kept) > 0) spans_text(&phrases, kept, text, size);
+    else spans_text(&words, spans_fit(&words, width), text, size);
 }
 
 /* Return the recent messages per second. The newest of the recent cells is incomplete. */
@@ -73,15 +70,16 @@ static uint64_t recent_rate(const struct model *model, uint32_t from, uint32_t t
 static int paint_cell(const struct area *area, int y, int x, int width,
                       const struct link_rule *rule, uint64_t rate)
 {
-    char text[128], count[32];
+    char text[128] = "", count[32];
     int end = x + width - 1;
-    enum ink ink = rule->cut ? INK_DEAD : INK_FAULT;
-    if (!fits_cell(text_rule(rule, text, sizeof(text)), width - 1))
-        rule_summary(&(struct out){ .text = text, .size = sizeof(text) }, rule, width - 1);
-    if (text[0] == '\0' && rate > 0) {
-        snprintf(text, sizeof(text), "%s/s", text_short(rate, count));
-        ink = INK_QUIET;
-    } else if (text[0] == '\0') put_glyph(area, y, --end, INK_QUIET, GLYPH_LINK_FINE);
+    enum ink ink = INK_QUIET;
+
+    if (!link_rule_is_faultless(rule)) {
+        fit_faults(rule, width - 1, text, sizeof(text));
+        ink = rule->cut ? INK_DEAD : INK_FAULT;
+    } else if (rate > 0) snprintf(text, sizeof(text), "%s/s", text_short(rate, count));
+    else put_glyph(area, y, --end, INK_QUIET, GLYPH_LINK_FINE);
+
     x = MAX_OF(x, end - (int)strlen(text));
     put_text(area, y, x, ink, "%.*s", end - x, text);
     return x;
@@ -103,14 +101,15 @@ static int link_rank(const struct model *model, const struct link_rule *shared, 
     return link->dropped > 0 ? 5 : RANKS;
 }
 
-/* Write the share of the recent messages that were lost, or "-" if there were none. Return the ink
- * for the text. */
-static enum ink recent_loss(const struct model *model, uint32_t from, uint32_t to, char text[32])
+/* Write the share of the recent messages that were lost, or `idle` if there were none. Return the
+ * ink for the text. */
+static enum ink recent_loss(const struct model *model, uint32_t from, uint32_t to, const char *idle,
+                            char text[32])
 {
     struct link_traffic recent =
         numbers_recent_traffic(&model->numbers, from, to, model->cluster.time_ns);
     uint64_t total = MAX_OF(recent.sent, recent.lost);
-    if (total == 0) snprintf(text, 32, "-");
+    if (total == 0) snprintf(text, 32, "%s", idle);
     else snprintf(text, 32, "%llu%% lost", U((100ull * recent.lost + total - 1) / total));
     return recent.lost > 0 ? INK_FAULT : INK_QUIET;
 }
@@ -129,7 +128,7 @@ static void paint_table_row(const struct area *area, int y, const struct model *
     char text[128], sent[32], lost[32], held[32];
     int x = put_text(area, y, 1, INK_PLAIN, "%2u > %-2u %5s %5s ", from, to,
                      text_short(link->sent, sent), text_short(link->dropped, lost));
-    enum ink ink = recent_loss(model, from, to, text);
+    enum ink ink = recent_loss(model, from, to, "-", text);
     x = put_text(area, y, x, ink, "%10s", text);
     x = put_text(area, y, x, INK_PLAIN, " %10s  ", text_short(link->held, held));
     struct rows row = { area, 0, y, x };
@@ -268,8 +267,8 @@ static void paint_losses(const struct area *area, int y, const struct model *mod
     int x = put_text(area, y, 1, INK_QUIET, "lost ");
     x = put_text(area, y, x, INK_PLAIN, "%s", text_short(link->dropped, count));
     x = put_text(area, y, x, INK_QUIET, "%s  last %d s: ", text, RECENT_S);
-    enum ink ink = recent_loss(model, from, to, count);
-    put_text(area, y, x, ink, "%s", count[0] == '-' ? "nothing sent" : count);
+    enum ink ink = recent_loss(model, from, to, "nothing sent", count);
+    put_text(area, y, x, ink, "%s", count);
 }
 
 /* Draw all details of one link. */

@@ -18,9 +18,9 @@ static int spell_command(const struct preview_entry *command, int columns,
     text[0] = '\0';
     if (command == NULL) return 0;
 
-    int length = preview_spell(command, true, text, CELL_TEXT);
+    int length = entries_spell(command, true, text, CELL_TEXT);
     bool fits = length <= MAX_OF(columns, COMMAND_LENGTH);
-    return fits ? length : preview_spell(command, false, text, CELL_TEXT);
+    return fits ? length : entries_spell(command, false, text, CELL_TEXT);
 }
 
 /* Write "t4", "[t4]" or "(t4)", and return the length. */

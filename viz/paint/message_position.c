@@ -1,7 +1,8 @@
 /* viz/paint/message_position.c - computes a message's position in a live cluster, at a recorded
  * event, or during playback. */
 #include "viz/paint/message_position.h"
-#include "base/message_words.h"
+#include "trace/message_text.h"
+#include "trace/message_words.h"
 
 /* Messages awaiting manual delivery are shown near their receiver. */
 static const double HELD_PROGRESS = 0.8;

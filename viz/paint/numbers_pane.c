@@ -6,7 +6,8 @@
 #include "viz/model/advice.h"
 #include "viz/paint/phase_table.h"
 
-#include "base/message_words.h"
+#include "trace/message_text.h"
+#include "trace/message_words.h"
 #include <string.h>
 
 enum { TABLE_ROWS = 7 };

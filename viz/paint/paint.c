@@ -259,11 +259,19 @@ const char *text_time(uint64_t cluster_ns, char text[32])
     return text;
 }
 
+const char *text_whole_time(uint64_t cluster_ns, char text[32])
+{
+    uint64_t seconds = cluster_ns / NS_PER_S;
+    snprintf(text, 32, "%02llu:%02llu", U(seconds / 60), U(seconds % 60));
+    return text;
+}
+
 const char *text_brief_time(uint64_t time_ns, char text[32])
 {
-    const char *brief = text_time(time_ns, text);
-    while ((*brief == '0' || *brief == ':') && brief[1] != '.') brief++;
-    return brief;
+    uint64_t ms = time_ns / NS_PER_MS, seconds = ms / 1000;
+    if (seconds < 60) snprintf(text, 32, "%llu.%03llu", U(seconds), U(ms % 1000));
+    else snprintf(text, 32, "%llu:%02llu.%03llu", U(seconds / 60), U(seconds % 60), U(ms % 1000));
+    return text;
 }
 
 void text_failure(struct out *out, const struct violation *violation)

@@ -215,6 +215,8 @@ const char *text_count(uint64_t number, char text[32]);
 const char *text_short(uint64_t number, char text[32]);
 /* Format a time as mm:ss.mmm. */
 const char *text_time(uint64_t cluster_ns, char text[32]);
+/* Format a time as mm:ss, rounded down. */
+const char *text_whole_time(uint64_t cluster_ns, char text[32]);
 /* Format a time without leading zeros: "8.873" or "1:08.873". */
 const char *text_brief_time(uint64_t time_ns, char text[32]);
 /* Write "UNSAFE: " or "PLAN FAILED", and the reason. */
@@ -354,9 +356,10 @@ void paint_lesson_menu(const struct area *all, const struct view *view);
 /* Draw the prompt in place of the keys, or the status row above them. */
 void paint_prompt(const struct layout *layout, const struct model *model, const struct view *view);
 
-/* Erase `window` and draw a whole frame. `hits` receives the mouse targets, or is NULL. */
-void paint_frame(WINDOW *window, const struct model *model, const struct view *view,
-                 struct hits *hits);
+/* Erase `window` and draw a whole frame. `hits` receives the mouse targets, or is NULL.
+ * Return the layout, which is empty if the frame shows no cluster. */
+struct layout paint_frame(WINDOW *window, const struct model *model, const struct view *view,
+                          struct hits *hits);
 /* Write the cells of `window` as lines of text, without trailing spaces. */
 void frame_write(WINDOW *window, FILE *file);
 /* Write the cells of `window` as an SVG drawing, in color. */

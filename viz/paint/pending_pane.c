@@ -4,6 +4,7 @@
 
 #include "fault/command.h"
 #include "record/recording.h"
+#include "trace/message_text.h"
 #include "viz/model/pending.h"
 
 #include <inttypes.h>

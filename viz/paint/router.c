@@ -156,8 +156,7 @@ static size_t cells_size(const struct area *area)
 
 struct router *router_new(const struct area *area)
 {
-    struct router *router = calloc(1, sizeof(*router) + cells_size(area));
-    CHECK(router != NULL);
+    struct router *router = xcalloc(1, sizeof(*router) + cells_size(area));
     router->area = area;
     /* the border of the pane is next to the first and the last column */
     for (int y = 0; y < area->rows && area->columns > 0; y++)

@@ -140,18 +140,16 @@ static void explain_win(struct spans *spans, const struct feed *feed,
     } else spans_add(spans, SPAN_WHY, ": first to get the %llu votes needed", U(event->votes));
 }
 
-/* Name the peers that a step of a plan affected, unless its author has ended it with their
- * numbers: "kill leader (peer 3)". */
+/* Name the peers that a step of a plan affected, unless the step has their numbers:
+ * "kill leader (peer 3)". */
 static void add_affected(struct spans *spans, const struct trace_event *step, peer_set peers)
 {
-    char text[SENTENCE_MAX] = " ", command[TRACE_COMMAND_MAX + 1];
-    struct out names = { text, sizeof(text), 1 };
-    out_peers(&names, peers);
+    if (peers == 0 || command_event_decode(step).has_numbered_peers) return;
 
-    size_t length = strlen(trace_event_command(step, command));
-    bool are_named = length > names.length && strcmp(command + length - names.length, text) == 0;
-    if (peers != 0 && !are_named)
-        spans_add(spans, SPAN_WHY, " (peer%s%s)", peer_count(peers) > 1 ? "s" : "", text);
+    struct out *out = spans_next(spans, (struct span){ .with = SPAN_WHY });
+    out_add(out, " (peer%s ", peer_count(peers) > 1 ? "s" : "");
+    out_peers(out, peers);
+    out_add(out, ")");
 }
 
 /* If a line states the result of its events instead of the events, add it and return true. */

@@ -283,9 +283,8 @@ static void paint_marks(const struct columns *columns)
 static void put_time(const struct area *area, int x, uint64_t time_ns, bool is_short)
 {
     char text[32];
-    text_time(time_ns, text);
-    if (is_short) put_text(area, 0, x, INK_TITLE, "%s", text + strlen("00:0"));
-    else put_text(area, 0, x, INK_TITLE, "%.*s", (int)strcspn(text, "."), text);
+    put_text(area, 0, x, INK_TITLE, "%s",
+             is_short ? text_brief_time(time_ns, text) : text_whole_time(time_ns, text));
 }
 
 void paint_timeline(const struct area *area, const struct model *model, const struct view *view)

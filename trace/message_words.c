@@ -1,5 +1,5 @@
-/* base/message_words.c - the table of words for messages. */
-#include "base/message_words.h"
+/* trace/message_words.c - the table of words for messages. */
+#include "trace/message_words.h"
 
 #define REQUEST .is_reply = false
 #define REPLY .is_reply = true

@@ -1,8 +1,8 @@
-/* base/message_words.h - what people call the messages between peers.
+/* trace/message_words.h - what people call the messages between peers.
  * Owns   one row of words for each kind of message.
- * Leaves texts with a message's indexes and terms to base/message_event.h. */
-#ifndef BASE_MESSAGE_WORDS_H
-#define BASE_MESSAGE_WORDS_H
+ * Leaves texts with a message's indexes and terms to trace/message_text.h. */
+#ifndef TRACE_MESSAGE_WORDS_H
+#define TRACE_MESSAGE_WORDS_H
 
 #include "base/raft_types.h"
 
