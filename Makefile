@@ -98,9 +98,9 @@ kills: all
 	@sed 's/^repeat .*/repeat 150/' plans/kills.plan | $(PROGRAM) run -
 	@sed 's/^repeat .*/repeat 30/; s/^kill /power-cut /' plans/kills.plan | $(PROGRAM) sim -
 
-# Regenerate known seeds, expected transcripts, screens and the tables in docs/; review the diff.
+# Regenerate known seeds, expected transcripts, screens, and the pictures and tables in docs/; review the diff.
 REWRITES := museum docs transcript safety viz viz_sliders viz_in_flight viz_play
-rewrite: all $(REWRITES:%=$(OUT)/tests/%_test)
+rewrite: pictures $(REWRITES:%=$(OUT)/tests/%_test)
 	@for t in $(REWRITES); do REWRITE=1 $(OUT)/tests/$${t}_test; done
 
 # Regenerate the README's pictures by running Ringside.

@@ -130,10 +130,10 @@ static void plans_show_the_harm_of_their_bugs(void **state)
 {
     UNUSED(state);
     static const char *const rows[][3] = {
-        { "vote-not-stored", "store-first", "peer 1 and peer 2 both lead term 2" },
-        { "term-not-stored", "store-first", "peer 1 and peer 2 both lead term 2" },
-        { "vote-forgotten", "one-vote", "peer 1 and peer 2 both lead term 2" },
-        { "commit-by-counting", "commit-quorum", "commits an entry of term 3 at index 1" },
+        { "vote-not-stored", "store-first", "<<TWO_LEADERS peer=1 other=2 term=2>>" },
+        { "term-not-stored", "store-first", "<<TWO_LEADERS peer=1 other=2 term=2>>" },
+        { "vote-forgotten", "one-vote", "<<TWO_LEADERS peer=1 other=2 term=2>>" },
+        { "commit-by-counting", "commit-quorum", "<<COMMITS_SECOND_ENTRY term=3 index=1>>" },
         { "sync-rpc", "leader-stability", "no leader: " },
     };
     for (size_t i = 0; i < COUNT(rows); i++) {
@@ -226,7 +226,7 @@ static struct run {
     { .name = "vote-forgotten", .with = true, .code = 3, .says = "safe: \"no\"" },
     { .name = "vote-not-stored", .with = true, .code = 3, .says = "safe: \"no\"" },
     { .name = "sync-rpc", .with = true, .code = 2, .says = "expect leader within 5s" },
-    { .name = "retry-executed-twice", .with = true, .code = 3, .says = "not linearizable" },
+    { .name = "retry-executed-twice", .with = true, .code = 3, .says = "<<WRONG_ANSWER>>" },
 };
 static size_t run_count = 4;
 

@@ -1,5 +1,7 @@
 /* tests/explain/narrator_test.c - the table of events, and fitting text with spans. */
+#include "base/violation.h"
 #include "tests/harness/group.h"
+#include "tests/harness/wording.h"
 #include "trace/trace_text.h"
 
 #include <string.h>
@@ -56,8 +58,40 @@ static void every_kind_has_a_text_in_every_voice(void **state)
         }
 }
 
+static void first_form_that_fits_is_shown(void **state)
+{
+    UNUSED(state);
+    struct spans spans = { 0 };
+    char text[16];
+    out_add(spans_next_form(&spans), "10-20ms");
+    out_add(spans_next_form(&spans), "slow");
+
+    assert_string_equal(spans_text(&spans, spans_fit(&spans, 11), text, sizeof(text)), "10-20ms");
+    assert_string_equal(spans_text(&spans, spans_fit(&spans, 6), text, sizeof(text)), "slow");
+    assert_string_equal(spans_text(&spans, spans_fit(&spans, 3), text, sizeof(text)), "");
+}
+
+static void pattern_matches_only_its_row_and_its_values(void **state)
+{
+    UNUSED(state);
+    char text[128];
+    trace_event_text(&(struct trace_event){ .kind = TRACE_TERM_SEEN, .term = 3 }, text,
+                     sizeof(text));
+    assert_non_null(find_worded(text, "<<TERM_SEEN term=3>>"));
+    assert_null(find_worded(text, "<<TERM_SEEN term=4>>"));
+    assert_null(find_worded(text, "<<TERM_SEEN other=2 why>>"));
+    assert_null(find_worded(text, "<<BECAME_FOLLOWER>>"));
+
+    struct violation_text sentence = violation_describe(&VIOLATION(TWO_LEADERS, .peer = 1));
+    assert_non_null(find_worded(sentence.text, "<<TWO_LEADERS peer=1>>"));
+    assert_null(find_worded(sentence.text, "<<TWO_LEADERS other=1>>"));
+    assert_null(find_worded(sentence.text, "<<TWO_WINNERS>>"));
+}
+
 int main(void)
 {
+    GROUP_TEST(first_form_that_fits_is_shown);
+    GROUP_TEST(pattern_matches_only_its_row_and_its_values);
     GROUP_ROWS(fit_rows, name, details_are_kept_by_rank);
     GROUP_TEST(too_much_text_is_cut_off);
     GROUP_TEST(every_kind_has_a_text_in_every_voice);

@@ -5,6 +5,7 @@
 #include "tests/harness/group.h"
 #include "tests/harness/sandbox.h"
 #include "tests/harness/stories.h"
+#include "tests/harness/wording.h"
 #include "viz/explain/proof_rules.h"
 #include "viz/explain/proof_steps.h"
 
@@ -116,7 +117,7 @@ static const struct story_row {
       { "Fault: isolate 1.", "Peer 1 sends AppendEntries to peer 3" },
       "Peer 3 receives" },
     { "snapshot-deletes-tail",
-      { "Cause: peer 3 installs a snapshot up to entry 2", "deletes entry 3",
+      { "Cause: peer 3 <<SNAPSHOT_INSTALLED a=2>>", "deletes entry 3",
         "its log lacks the committed entry 3" },
       "It has entry 3" },
     { "ack-before-sync",
@@ -128,7 +129,7 @@ static const struct story_row {
         "x=2 is lost" },
       "does not show" },
     { "ack-before-install",
-      { "Fault: fail-disk eio on 3.", "sends a snapshot to 3",
+      { "Fault: fail-disk eio on 3.", "<<SNAPSHOT_SENDING other=3>>",
         "Cause: peer 3 acknowledges a snapshot up to entry 2" },
       "Fault: fail-disk off" },
     { "votes-for-a-follower",
@@ -137,7 +138,7 @@ static const struct story_row {
       "a candidate ignores" },
     { "old-snapshot-installed",
       { "Fault: delay 1s", "Peer 3 receives InstallSnapshot",
-        "Cause: peer 3 installs a snapshot up to entry 1, but already has one up to 2" },
+        "Cause: peer 3 <<SNAPSHOT_INSTALLED a=1>>, but already has one up to 2" },
       "does not show" },
 };
 
@@ -152,7 +153,7 @@ static void explanation_names_the_cause(void **state)
     recording_free(recording);
     for (uint32_t i = 0; i < steps.count; i++) out_add(&out, "%s\n", steps.step[i].text);
     assert_phrases(text, row->phrases);
-    if (strstr(text, row->wrong) != NULL) fail_msg("'%s' in:\n%s", row->wrong, text);
+    if (find_worded(text, row->wrong) != NULL) fail_msg("'%s' in:\n%s", row->wrong, text);
 }
 
 static const struct raft_rule *cause_in_file(const char *path)

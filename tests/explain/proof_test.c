@@ -17,14 +17,15 @@ static const struct proof_row {
 } proof_rows[] = {
     { "the proof of two leaders includes a stale vote",
       "stale-vote-reply",
-      { "2 <<VOTE_GRANTED other=1 term=3>>", "1 receives vote from 2 for term 3",
+      { "2 <<VOTE_GRANTED other=1 term=3>>", "1 <<VOTE_COUNTED other=2 c=3>>",
         "1 <<BECAME_LEADER term=4>>", "2 <<BECAME_LEADER term=4>>" } },
     { "the proof of a changed vote shows both votes",
       "vote-forgotten",
       { "3 <<VOTE_GRANTED other=1 term=2>>", "3 <<VOTE_GRANTED other=2 term=2>>" } },
     { "the proof of a lost entry shows its whole life",
       "rollback-on-step-down",
-      { "1 appends entry 1 from a client: put x 6", "1 commits up to 1", "2 deletes entry 1" } },
+      { "1 <<PROPOSED entries='entry 1' extra=0 long single commands='put x 6'>>",
+        "1 <<COMMITTED a=1>>", "2 <<TRUNCATED entries='entry 1'>>" } },
     { "the proof of a wrong match_index shows the acknowledgment",
       "ack-own-last",
       { "1 > 3 heartbeat", " ack up to " } },
@@ -39,10 +40,12 @@ static const struct proof_row {
       { "fail-disk " } },
     { "the proof of a failed expectation shows the open faults and the last rejection",
       "asked-is-contact",
-      { "action: kill 1", "action: skew +300% on 3", "2 rejects peer 3: 3's log is behind" } },
+      { "action: kill 1", "action: skew +300% on 3",
+        "2 <<VOTE_REJECTED_LOG others=3 other=3 newer=0>>" } },
     { "the proof of a stale read shows the operations",
       "read-without-quorum",
-      { "3 answers put k2 ", "1 answers put k2 ", "client calls get k2", "3 answers get k2 " } },
+      { "3 <<ANSWERED operation='put k2 '>>", "1 <<ANSWERED operation='put k2 '>>",
+        "<<CALLED operation='get k2'>>", "3 <<ANSWERED operation='get k2 '>>" } },
 };
 
 static void lanes_keep_the_proof(void **state)
@@ -54,7 +57,7 @@ static void lanes_keep_the_proof(void **state)
     RUN("sim", "--bug", row->bug, "--record", path, plan);
     const char *frame = RUN("play", path, "--dump", "lanes", "--size", "80x24").out;
     for (size_t i = 0; i < COUNT(row->rows) && row->rows[i] != NULL; i++) {
-        const char *line = strstr(frame, worded(row->rows[i]));
+        const char *line = find_worded(frame, row->rows[i]);
         assert_contains(frame, row->rows[i]);
         while (line[-1] != '\n') line--;
         assert_memory_equal(line, "▌", strlen("▌"));
@@ -116,23 +119,23 @@ static const struct seed_row {
       "cluster 5 seed 1332 preset fast\nload put 5/s keys 1 clients 8\nat 289ms isolate minority\n"
       "at 466ms isolate random\nat 467ms kill leader after-write\nat 581ms heal\n"
       "fail-disk eio on 5\nexpect leader within 15s\n",
-      { "▌3 rejects vote request from 1, although 1's log is newer" },
-      "Cause: peer 3 rejects vote request from 1" },
+      { "▌3 <<VOTE_REJECTED_LOG others=1 other=1 newer>>" },
+      "Cause: peer 3 <<VOTE_REJECTED_LOG others=1>>" },
     { "the proof of a failed check shows the state of the peer and its late message",
       "append-deleted-again",
       "cluster 5 seed 296 preset lab log-limit 315\nload put 30/s keys 1 clients 8\n"
       "at 24ms kill minority before-send\nat 46ms drop 7% dup 2% reorder 30% on all\n"
       "at 269ms kill minority\nat 393ms restart all\nat 1.037s\n",
-      { "▌4 > 1 append 30", "▌1 deletes log entries up to 29", "▌4 > 1 append 28" },
+      { "▌4 > 1 append 30", "▌1 <<COMPACTED a=29>>", "▌4 > 1 append 28" },
       "Cause: peer 1 tries to replace entry 28, which is already in its snapshot" },
     { "the proof of a stuck follower shows that it repeats a snapshot",
       "old-snapshot-installed",
       "cluster 3 seed 482 preset fast log-limit 3679\nload put+get 200/s keys 1 clients 8\n"
       "at 2.911s drop 6% dup 6% on all\nat 3.272s partition 1 | rest\nat 3.661s timeout random\n"
       "at 7.8s heal\nat 7.8s drop 6% delay 0s..1ms dup 6% on all\nisolate 3\nput last word\n",
-      { "▌1 installs a snapshot up to entry 1470", "▌2 sends a snapshot to 1",
-        "▌1 installs a snapshot up to entry 1470" },
-      "Cause: peer 1 installs a snapshot up to entry 1470, but already has one" },
+      { "▌1 <<SNAPSHOT_INSTALLED a=1470>>", "▌2 <<SNAPSHOT_SENDING other=1>>",
+        "▌1 <<SNAPSHOT_INSTALLED a=1470>>" },
+      "Cause: peer 1 <<SNAPSHOT_INSTALLED a=1470>>, but already has one" },
 };
 
 static void proof_of_a_seed_is_marked(void **state)
@@ -140,7 +143,7 @@ static void proof_of_a_seed_is_marked(void **state)
     const struct seed_row *row = *state;
     const char *text = lanes_of(row->bug, sandbox_file("a.plan", row->plan));
     for (size_t i = 0; i < COUNT(row->rows) && row->rows[i] != NULL; i++) {
-        text = strstr(text + 1, row->rows[i]);
+        text = find_worded(text + 1, row->rows[i]);
         if (text == NULL) fail_msg("missing: %s", row->rows[i]);
     }
     assert_steps(sandbox_path("a.rec"), (const char *[]){ row->cause, NULL });
@@ -202,8 +205,8 @@ static void proof_blames_no_request_for_a_rollback(void **state)
 {
     UNUSED(state);
     const char *text = lanes_of("rollback-on-step-down", "plans/bugs/rollback-on-step-down.plan");
-    assert_contains(text, "▌2 steps down");
-    assert_contains(text, "▌2 deletes entry 1: no other peer asked for this");
+    assert_contains(text, "▌2 <<STEPPED_DOWN>>");
+    assert_contains(text, "▌2 <<TRUNCATED entries='entry 1' why own>>");
     assert_null(strstr(text, "▌1 > 2 append"));
 }
 
@@ -237,11 +240,12 @@ static void lanes_show_the_current_row_in_full(void **state)
         sandbox_file("a.plan", "cluster 1 seed 1\nwait leader\nwait 1s\n"));
     char at[16];
     bool is_wrapped = false;
+    const char *row = worded("<<BECAME_CANDIDATE term=1 more>>"), *row_end = row + strlen(row) - 16;
     for (int event = 0; event < 12 && !is_wrapped; event++) {
         snprintf(at, sizeof(at), "%d", event);
         const char *frame = RUN("play", path, "--dump", "lanes", "--size", "80x24", "--at", at).out;
         const char *lanes = strstr(frame, " sent ");
-        is_wrapped = lanes != NULL && strstr(lanes, "votes for itself") != NULL;
+        is_wrapped = lanes != NULL && strstr(lanes, row_end) != NULL;
     }
     assert_true(is_wrapped);
 }
@@ -268,7 +272,7 @@ static void small_screen_explains_logs_that_differ(void **state)
         sandbox_file("a.plan", "cluster 5 seed 3\nwait leader\npartition 1 2 | rest\nwait 3s\n"
                                "put a b\nexpect logs equal within 2s\n"));
     const char *frame = RUN("play", path, "--dump", "--size", "80x24").out;
-    assert_contains(frame, "plan line 3: partition 1 2 | rest");
+    assert_contains(frame, "plan <<PLAN_STEP line=3 command='partition 1 2 | rest'>>");
     assert_contains(frame, "\n PLAN FAILED at line 6: expect logs equal within 2s\n");
     assert_contains(frame, "the logs of peers 1 2 end at index ");
 }
@@ -297,11 +301,12 @@ static void steps_explain_a_violation_and_its_harm(void **state)
         (const char *[]){
             "Peer 2 could still win and overwrite the entry.",
             "\nPeer 1 <<BECAME_LEADER story term=2>>.",
-            "\nPeer 1 appends entry 1 (\"apple\") in term 2", "but leader 1 is cut off.",
+            "\nPeer 1 <<PROPOSED story entries='entry 1' commands=\"apple\" term=2>>",
+            "but leader 1 is cut off.",
             "\nLeader 1 is cut off from the majority. Peer 2 <<BECAME_LEADER story term=3>>",
             "followers that lack it.", "\nPeer 3 tells peer 1 that their logs match",
             "must not count this copy",
-            "Cause: leader 1 of term 4 commits up to entry 1 (\"apple\") of term 2",
+            "Cause: leader 1 of term 4 <<COMMITTED story a=1>> (\"apple\") of term 2",
             "Figure 8). The commit rule is broken.\nRisk: entry 1 is on 2 of 3 peers, but peer 2 ",
             "could still win and overwrite it. Peers 1 and 3 would vote for peer 2: its log ends ",
             "in a later term (3 > 2). To see the harm, run \"ringside play a-harm.rec\".", NULL });
@@ -311,7 +316,7 @@ static void steps_explain_a_violation_and_its_harm(void **state)
             "Later, the committed write \"apple\" is lost. This is Figure 8 of the Raft paper.",
             "must not count this copy", "(section 5.4.2, Figure 8). The commit rule is broken.",
             "lacks the committed entry 1 (\"apple\") of term 2. ", "Peer 3 voted for it",
-            "\nPeer 3 deletes entry 1",
+            "\nPeer 3 <<TRUNCATED story entries='entry 1'>>",
             "Entry 1 (\"apple\") was committed, and this copy is now lost.",
             "\nHarm: ", "\"apple\" is lost. State Machine Safety is broken", NULL });
     const char *frame = RUN("play", path, "--dump", "--size", "80x24").out;
@@ -338,15 +343,16 @@ static void steps_say_why_each_event_matters(void **state)
         { "half-is-enough",
           { "Cause: peer 2 <<BECAME_LEADER story term=1>> with only 2 of 4 votes" } },
         { "longer-log-wins",
-          { "Cause: peer 3 votes for peer 1 in term 6, but 1's log is longer but older",
+          { "Cause: peer 3 <<VOTE_GRANTED story other=1 term=6>>, but 1's log is longer but older",
             "last terms first", "only in a tie (section 5.4.1)",
             "Leader Completeness is broken" } },
         { "truncate-on-overlap",
-          { "only up to index 1", "Cause: peer 2 deletes entry 2", "only 1 of 3 peers have it" } },
+          { "only up to index 1", "Cause: peer 2 <<TRUNCATED story entries='entry 2'>>",
+            "only 1 of 3 peers have it" } },
         { "prev-by-index",
           { "(prevLogTerm), but the follower's is of term 2", "Cause: peer 1 accepts" } },
         { "commit-own-tail",
-          { "a noop", "Cause: peer 3 commits",
+          { "a noop", "Cause: peer 3 <<COMMIT_LEARNED range=0>>",
             "Request: prevLogIndex 153, 0 entries, leaderCommit " } },
         { "ack-own-last",
           { "Cause: peer 3 acknowledges index 185, but the request verified only up to 153",
@@ -384,15 +390,18 @@ static void harm_shows_the_restart_that_loses_a_vote(void **state)
         RUN("sim", "--bug", "vote-not-stored", "plans/bugs/vote-not-stored.plan");
     assert_steps(
         value_after(output.out, " of the harm: ringside play "),
-        (const char *[]){ "In short: peer 3 crashes, and then starts in term 2", "both lead term 2",
-                          "peer 3 votes in term 1, but the vote is not on its disk",
-                          "Peer 3 <<VOTE_GRANTED story other=1 term=2>>",
-                          "Cause: peer 3 crashes, and then starts in term 2, with no vote",
-                          "has already voted for peer 1", "Election Safety is broken", NULL });
+        (const char *[]){
+            "In short: peer 3 crashes, and then <<STARTED knows_term term=2 why=0>>",
+            "<<TWO_LEADERS term=2>>", "peer 3 votes in term 1, but the vote is not on its disk",
+            "Peer 3 <<VOTE_GRANTED story other=1 term=2>>",
+            "Cause: peer 3 crashes, and then <<STARTED knows_term term=2 why=0>>, with no vote",
+            "has already voted for peer 1", "Election Safety is broken", NULL });
     output = RUN("sim", "--bug", "failed-write-unsaid", "plans/bugs/failed-write-unsaid.plan");
-    assert_steps(value_after(output.out, " of the harm: ringside play "),
-                 (const char *[]){
-                     "Cause: peer 2 crashes, and then starts in term 2 without entry 4", NULL });
+    assert_steps(
+        value_after(output.out, " of the harm: ringside play "),
+        (const char *[]){
+            "Cause: peer 2 crashes, and then <<STARTED knows_term term=2 why=0>> without entry 4",
+            NULL });
 }
 
 /* Return the recording of the harm that a bug's plan causes. */
@@ -406,12 +415,12 @@ static const char *harm_of(const char *bug)
 static void long_story_opens_with_its_summary_and_merges_steps(void **state)
 {
     UNUSED(state);
-    assert_steps(
-        harm_of("longer-log-wins"),
-        (const char *[]){ "In short: peer 3 votes for peer 1", "Later, the peers disagree",
-                          "\nCause: ", "Raft requires that", "Peer 2 makes the same mistake",
-                          "term 6 (terms 4-5 had no winner)", "Leader Completeness is broken",
-                          "but an entry of term 3 (a noop) is already committed there", NULL });
+    assert_steps(harm_of("longer-log-wins"),
+                 (const char *[]){
+                     "In short: peer 3 <<VOTE_GRANTED story other=1>>", "Later, the peers disagree",
+                     "\nCause: ", "Raft requires that", "Peer 2 makes the same mistake",
+                     "term 6 (terms 4-5 had no winner)", "Leader Completeness is broken",
+                     "<<COMMITS_SECOND_ENTRY entry='term 3 (a noop)'>>", NULL });
     assert_steps(
         harm_of("half-is-enough"),
         (const char *[]){ "a unique value.", "votes. This is the same mistake again.", NULL });
@@ -474,7 +483,8 @@ static void broken_rule_without_harm_says_so(void **state)
                                "at 1.16s heal\nwait 2s\n"));
     assert_steps(path,
                  (const char *[]){
-                     "In short: ", "No harm follows here", "appends entry 23 (k1=c",
+                     "In short: ", "No harm follows here",
+                     "<<PROPOSED story entries='entry 23' commands=k1=c*>>",
                      "Leader 3 stepped down: peer 2 had term 2. Peer 1 <<BECAME_LEADER story>>",
                      "Cause: ", "The commit rule is broken", NULL });
 }
@@ -493,7 +503,7 @@ static void cause_names_the_vote_that_has_arrived(void **state)
     const char *text = RUN("play", path, "--lanes", "-").out;
     assert_contains(text, "▌2 <<VOTE_GRANTED other=1 term=2>>");
     assert_contains(text, "▌2 > 1 vote, term 2, 1553");
-    assert_null(strstr(text, worded("▌2 <<VOTE_GRANTED other=1 term=8>>")));
+    assert_null(find_worded(text, "▌2 <<VOTE_GRANTED other=1 term=8>>"));
 }
 
 static void late_reply_that_moves_match_index_back_is_a_step(void **state)
@@ -549,10 +559,10 @@ static void failed_plan_shows_why_the_leader_stepped_down(void **state)
         sandbox_file("a.plan", "cluster 5 seed 11\nwait leader\nput a 1\ncut rest > 2\n"
                                "expect elections < 1 for 3s\n"));
     assert_steps(path, (const char *[]){ "cut rest > 2", "Peer 2 <<BECAME_CANDIDATE term=2>>",
-                                         " steps down as leader of term 1: peer 2 has term 2",
+                                         " <<STEPPED_DOWN a=1 long other=2 term=2>>",
                                          " <<BECAME_LEADER story>>", NULL });
     const char *frame = RUN("play", path, "--dump", "--size", "80x24").out;
-    assert_contains(frame, " steps down");
+    assert_contains(frame, " <<STEPPED_DOWN>>");
     assert_contains(frame, " hidden: routine (f detail), minor (z zoom)");
     assert_null(strstr(frame, "\n\n\n")); /* minor events fill the free rows */
     /* a web page has the same frames as a cast, but compresses them */
@@ -567,8 +577,9 @@ static void steps_of_a_stale_read_name_the_fault_and_the_stale_leader(void **sta
     const char *path = sandbox_path("a.rec");
     RUN("sim", "--bug", "read-without-quorum", "--record", path,
         "plans/bugs/read-without-quorum.plan");
-    assert_steps(path, (const char *[]){ "Peer 3 answers put", "isolate leader (peer 3)",
-                                         "Peer 1 answers put",
+    assert_steps(path, (const char *[]){ "Peer 3 <<ANSWERED operation=put>>",
+                                         "<<LINKS_CHANGED command='isolate leader' other=3 why>>",
+                                         "Peer 1 <<ANSWERED operation=put>>",
                                          "Cause: stale leader 3 answers a read without using "
                                          "the log or contacting a majority",
                                          "Linearizability is broken", NULL });

@@ -128,7 +128,7 @@ static void check_faults(const struct claims *claims)
             lasting_cuts +=
                 claims->now->link[from][to].rule.cut && claims->at_cause->link[from][to].rule.cut;
     if (says(claims, "Fault: kill #", n) || says(claims, "Fault: pause #", n) ||
-        says(claims, "Fault: peer # has died", n))
+        says(claims, "Fault: <<DIED other=#>>", n))
         EXPECT(claims, !is_running(claims->at_cause, n[0]));
     else EXPECT(claims, lasting_cuts > 0);
 }
@@ -225,7 +225,7 @@ static void lost_elections_are_one_step_and_no_leader_is_skipped(void **state)
                      "cluster 5 seed 11\nwait leader\nkill 1 2 5\nexpect leader within 3s\n"));
     const char *steps = check_steps(path);
     assert_contains(steps, "\nPeers 3 and 4 lose 15 elections in terms 2-16.");
-    assert_null(strstr(steps, worded("<<BECAME_CANDIDATE>>")));
+    assert_null(find_worded(steps, "<<BECAME_CANDIDATE>>"));
     RUN("sim", "--record", path,
         sandbox_file(
             "a.plan",
@@ -351,7 +351,7 @@ static void merged_commits_keep_their_range(void **state)
                                      "at 9ms partition 2 | rest\nat 1.056s partition 1 | rest\n"
                                      "at 1.16s heal\nwait 2s\n");
     assert_contains(RUN("play", path, "--dump", "events", "--size", "200x100").out,
-                    " peer 3 commits 2..23 in 0.6 s");
+                    " peer 3 <<COMMITTED range='2..23 in 0.6 s'>>");
 }
 
 static void events_with_different_numbers_are_no_repetitions(void **state)
@@ -363,11 +363,11 @@ static void events_with_different_numbers_are_no_repetitions(void **state)
     feed_add(&model->feed, &event);
     feed_add(&model->feed, &event);
     sentence_make(&sentence, model->feed.lines, model, (struct sentence_form){ 0 });
-    assert_contains(sentence.text, "from 9 to 8, 2 times");
+    assert_contains(sentence.text, "<<BACKED_OFF a=9 b=8>>, 2 times");
     event.b = 5;
     feed_add(&model->feed, &event);
     sentence_make(&sentence, model->feed.lines, model, (struct sentence_form){ 0 });
-    assert_contains(sentence.text, "from 9 to 5 (last of 3)");
+    assert_contains(sentence.text, "<<BACKED_OFF a=9 b=5>> (last of 3)");
     model_free(model);
 }
 
@@ -378,7 +378,7 @@ static void step_shows_where_a_vote_must_be_kept(void **state)
     struct explanation steps = { 0 };
     assert_true(proof_explain(recording, &steps));
     assert_contains(steps.step[explanation_find_cause(&steps) - 1].text,
-                    "Peer 3 follows 1 in term 2. It must keep its vote");
+                    "Peer 3 <<LEADER_KNOWN other=1 term=2>>. It must keep its vote");
     recording_free(recording);
 }
 

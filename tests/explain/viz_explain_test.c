@@ -88,7 +88,8 @@ static void election_steps_give_reasons(void **state)
         (const char *[]){
             "Why the vote in term 2 split\nPeer 1 leads term 1. ",
             "The plan makes peers 2, 3, 4 and 5 time out early.", "Peers 2, 3, 4 and 5 time out",
-            "Leader 1 is now stale", "Peer 1 steps down", ": a leader that sees a higher term (2)",
+            "Leader 1 is now stale", "Peer 1 <<STEPPED_DOWN>>",
+            ": a leader that sees a higher term (2)",
             "The vote is split: a peer has one vote per term",
             "Peers 1 and 3 voted for 3; peers 2, 4 and 5 for themselves. The new timers",
             "<<BECAME_LEADER story term=3>>", "timed out first this time", NULL });
@@ -99,14 +100,16 @@ static void election_steps_give_reasons(void **state)
         "at 1s cut 2 > 3 4 5\ntimeout 2\nwait 15ms\ntimeout 3\nwait 1s\n",
         (const char *[]){
             "Peers 2 and 3 time out",
-            "Leader 1 sees this higher term and steps down. Some peers have already replied.",
+            "Leader 1 sees this higher term and <<STEPPED_DOWN>>. Some peers have already replied.",
             "because its request reached its voters first", NULL });
     assert_explanation("at 1s kill 1\nrestart 1\nskew -50% on 1\nwait 1s\n",
                        (const char *[]){ "Peer 1 no longer leads", NULL });
     /* the new leader cannot send, so the step must not promise a commit */
-    assert_explanation("at 1s isolate 1\npropose old on 1\ntimeout 2\nwait 100ms\ncut 2 > rest\n"
-                       "propose new on 2\nwait 10ms\nheal\nwait 1s\n",
-                       (const char *[]){ "peer 2, appends entry 3 (\"new\") in term 2. <", NULL });
+    assert_explanation(
+        "at 1s isolate 1\npropose old on 1\ntimeout 2\nwait 100ms\ncut 2 > rest\n"
+        "propose new on 2\nwait 10ms\nheal\nwait 1s\n",
+        (const char *[]){ "peer 2, <<PROPOSED story entries='entry 3' commands=\"new\" term=2>>. <",
+                          NULL });
     assert_explanation("at 1s partition 1 | 2 3 | 4 5\nwait 1s\n",
                        (const char *[]){ "Why no candidate has won yet\n", " elections in terms ",
                                          "cut links block the votes", " vote messages are lost",
@@ -115,7 +118,7 @@ static void election_steps_give_reasons(void **state)
         "at 1s isolate 5\nwait 2s\nheal\nwait 1s\n",
         (const char *[]){ "Peer 5 was cut off when it asked",
                           "All links work now. Peer 5's failed elections have raised its term",
-                          "reaches leader 1. Peer 1 steps down",
+                          "reaches leader 1. Peer 1 <<STEPPED_DOWN>>",
                           "peer 5's higher term made leader 1 step down (no pre-vote).", NULL });
     assert_explanation("at 1s isolate 5\nkill 1\nwait 2s\n",
                        (const char *[]){ "Leader 1 is dead", "<<BECAME_LEADER story term=2>>",
@@ -164,24 +167,30 @@ static void all_lost_writes_are_named(void **state)
     assert_explanation(
         "at 1s partition 1 2 | rest\npropose a on 1\nwait 10ms\ncut 1 > 2\npropose b on 1\n"
         "wait 1s\nheal\nwait 1s\n",
+        (const char *[]){ "Why entries 2..3 were lost",
+                          "<<PROPOSED story entries='entries 2..3' commands='\"a\", \"b\"'>>",
+                          "peer 1 <<TRUNCATED story entries='entries 2..3' commands='\"a\", "
+                          "\"b\"'>> and takes the current leader's entries. ",
+                          "Peer 2 also <<TRUNCATED story entries='entry 2'>>.",
+                          "no client got \"ok\" for them", NULL });
+    assert_explanation(
+        "at 1s load put 50/s\npartition 1 2 | rest\nwait 1s\nheal\nwait 1s\n",
         (const char *[]){
-            "Why entries 2..3 were lost", "appends entries 2..3 (\"a\", \"b\") in",
-            "peer 1 deletes entries 2..3 (\"a\", \"b\") and takes the current leader's entries. ",
-            "Peer 2 also deletes entry 2.", "no client got \"ok\" for them", NULL });
-    assert_explanation("at 1s load put 50/s\npartition 1 2 | rest\nwait 1s\nheal\nwait 1s\n",
-                       (const char *[]){ "Leader 1 appends entries 2..", " (k", "=c",
-                                         " more) in term 1", "Peer 2 also deletes entries 2..",
-                                         NULL });
+            "Leader 1 <<PROPOSED story entries='entries 2..*' commands='k*=c* more' term=1>>",
+            "Peer 2 also <<TRUNCATED story entries='entries 2..'>>", NULL });
     assert_explanation("at 1s fail-disk eio on 1\npropose a on 1\nwait 20ms\npropose b on 1\n"
                        "wait 1s\nfail-disk off\nwait 1s\n",
                        (const char *[]){ "so it sends no heartbeats", "already in a later term",
-                                         "\nPeer 1 steps down", NULL });
+                                         "\nPeer 1 <<STEPPED_DOWN>>", NULL });
     /* two partitions leave two stale leaders */
     assert_explanation(
         "at 1s isolate 1\npropose a on 1\ntimeout 2\nwait 100ms\npartition 1 | 2 | rest\n"
         "propose b on 2\npropose c on 2\nwait 1300ms\nheal\nwait 1s\n",
-        (const char *[]){ "peer 1 deletes entry 2 (\"a\") and takes the current leader's entries. ",
-                          "Peer 2 also deletes entries 3..4 (\"b\", \"c\").", NULL });
+        (const char *[]){
+            "peer 1 <<TRUNCATED story entries='entry 2' commands='\"a\"'>> and takes the current "
+            "leader's entries. ",
+            "Peer 2 also <<TRUNCATED story entries='entries 3..4' commands='\"b\", \"c\"'>>.",
+            NULL });
 }
 
 static void split_vote_takes_six_steps_in_the_order_of_terms(void **state)
@@ -201,7 +210,8 @@ static void split_vote_takes_six_steps_in_the_order_of_terms(void **state)
         for (const struct explanation_step *step = steps.step; step < steps.step + 6; step++) {
             stale += strstr(step->text, "is now stale") != NULL;
             if (has_term_3) assert_null(strstr(step->text, "term 2"));
-            has_term_3 |= strstr(step->text, "term 3") != NULL;
+            has_term_3 |= strstr(step->text, "term 3") != NULL ||
+                          find_worded(step->text, "<<BECAME_CANDIDATE term=3>>") != NULL;
         }
         assert_int_equal(stale, 1);
         recording_free(recording);
@@ -215,7 +225,7 @@ static void candidacy_in_the_old_leaders_term_is_left_out(void **state)
         record_faults("at 1s kill 1\nwait 1s\nrestart 1\ntimeout all\nwait 1s\n");
     struct explanation steps;
     assert_true(election_explain(recording, &steps));
-    assert_non_null(strstr(steps.step[1].text, "candidate in term 3"));
+    assert_non_null(find_worded(steps.step[1].text, "<<BECAME_CANDIDATE term=3>>"));
     for (uint32_t i = 1; i < steps.count; i++) assert_null(strstr(steps.step[i].text, "in term 2"));
     recording_free(recording);
 }
@@ -267,24 +277,27 @@ static void lost_write_is_explained(void **state)
     recording_free(recording);
     assert_explanation("at 1s partition 1 2 | rest\nwait 1s\npropose 1\nwait 100ms\nheal\n"
                        "delay 20ms on 3 4 5 > 2\nwait 1s\n",
-                       (const char *[]){ "peer 1 deletes entry 2", "Peer 2 also deletes entry 2",
+                       (const char *[]){ "peer 1 <<TRUNCATED story entries='entry 2'>>",
+                                         "Peer 2 also <<TRUNCATED story entries='entry 2'>>",
                                          "@2> term 1 is deleted on 1 2\n", NULL });
     assert_explanation(
         "at 1s partition 1 2 | rest\nwait 1s\npropose 1\nwait 100ms\nheal\nwait 1s\n",
         (const char *[]){
             "Why \"1\" was lost\nLeader 1 is cut off",
-            "<<BECAME_LEADER story term=2>>. Peer 1 has not heard", "Leader 1 appends entry 2",
-            "cut off from the majority", "All links work now", "steps down",
-            "sends entry 2 (a noop) from term 2. ",
-            "Same index, different term: peer 1 deletes entry 2", "Peer 2 also deletes entry 2",
-            "now have leader", "only 2 of 5 peers and was never committed",
+            "<<BECAME_LEADER story term=2>>. Peer 1 has not heard",
+            "Leader 1 <<PROPOSED story entries='entry 2'>>", "cut off from the majority",
+            "All links work now", "<<STEPPED_DOWN>>", "sends entry 2 (a noop) from term 2. ",
+            "Same index, different term: peer 1 <<TRUNCATED story entries='entry 2'>>",
+            "Peer 2 also <<TRUNCATED story entries='entry 2'>>", "now have leader",
+            "only 2 of 5 peers and was never committed",
             "no client got \"ok\" for it. That makes the loss safe", NULL });
     assert_explanation(
         "at 1s isolate 1\npropose 1\nwait 1s\nput a b\nkill 2 3 4 5\nrestart 2 3 4 5\nwait 1s\nput "
         "c d\nheal\nwait 1s\n",
         (const char *[]){ "The new leader", "requires entry ",
                           "(prevLogIndex) to be from term 2 (prevLogTerm)", "retries",
-                          "from term 2. ", "peer 1 deletes entries 2..3 (\"1\", a=b)",
+                          "from term 2. ",
+                          "peer 1 <<TRUNCATED story entries='entries 2..3' commands='\"1\", a=b'>>",
                           "Its entry 5 (c=d) survives", "<1 2 @5>", "never committed", NULL });
     assert_explanation(
         "at 1s isolate 1\npropose 1\nwait 1s\nheal\nwait 1s\ntimeout 1\nwait 1s\n",
@@ -365,7 +378,7 @@ static void win_outranks_a_late_candidacy(void **state)
     for (size_t i = 0; i < COUNT(events); i++) feed_add(&model->feed, &events[i]);
     struct view *view = new_view(model, true);
     char *text = frame_text(model, view, 80, 24);
-    assert_non_null(strstr(text, worded("\n 01:40.000 peer 1 <<BECAME_LEADER term=30>>")));
+    assert_non_null(find_worded(text, "\n 01:40.000 peer 1 <<BECAME_LEADER term=30>>"));
     free(text);
     free(view);
     free(model);
@@ -395,7 +408,7 @@ static void latest_event_offers_the_explanation(void **state)
     struct view *view = new_view(model, true);
     char *text = frame_text(model, view, 80, 24);
     assert_non_null(
-        strstr(text, worded("<<BECAME_LEADER term=14>>: 5's higher term deposed leader 1")));
+        find_worded(text, "<<BECAME_LEADER term=14>>: 5's higher term deposed leader 1"));
     assert_non_null(strstr(text, " v explain why leader 1 stepped down"));
     free(text);
     model->cluster.time_ns = 20 * NS_PER_S;

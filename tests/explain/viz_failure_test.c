@@ -6,6 +6,7 @@
 #include "tests/harness/group.h"
 #include "tests/harness/scenes.h"
 #include "tests/harness/stories.h"
+#include "tests/harness/wording.h"
 #include "viz/explain/explanation.h"
 #include "viz/model/proof_search.h"
 #include "viz/paint/paint.h"
@@ -79,7 +80,7 @@ static void summary_states_the_rule_and_how_to_continue(void **state)
 static void lanes_highlight_the_violation_with_its_terms(void **state)
 {
     UNUSED(state);
-    static const char violation[] = "1 commits up to 1: entry term 2, current term 4";
+    static const char violation[] = "1 <<COMMITTED a=1>>: entry term 2, current term 4";
     struct replay replay = open_figure_8();
     struct view *view = replay.view;
     WINDOW *window = newpad(50, 160);
@@ -90,7 +91,8 @@ static void lanes_highlight_the_violation_with_its_terms(void **state)
     for (int y = 0; y < 50; y++) {
         char row[161] = "";
         for (int x = 0; x < 160; x++) row[x] = (char)MAX_OF(mvwinch(window, y, x) & 0x7f, ' ');
-        const char *bad = strstr(row, violation), *quiet = strstr(row, "1 receives vote from 3");
+        const char *bad = find_worded(row, violation),
+                   *quiet = find_worded(row, "1 <<VOTE_COUNTED other=3>>");
         if (bad == NULL && quiet == NULL) continue;
         assert_int_equal(PAIR_NUMBER(mvwinch(window, y, (int)((bad != NULL ? bad : quiet) - row))),
                          ink_pair(&view->theme, bad != NULL ? INK_BAD : INK_QUIET));

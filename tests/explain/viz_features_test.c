@@ -6,6 +6,7 @@
 #include "tests/harness/frames.h"
 #include "tests/harness/group.h"
 #include "tests/harness/stories.h"
+#include "tests/harness/wording.h"
 #include "viz/explain/election.h"
 #include "viz/input/keys.h"
 #include "viz/model/replay.h"
@@ -25,7 +26,7 @@ static const struct row screens[] = {
       THREE,
       "at 1s add 4 as learner\nwait 1s\n",
       { "learner", "outsider", "123+4" },
-      "from a client" },
+      "<<PROPOSED extra=0 long single>>" },
     { "a pre-candidate",
       THREE,
       PARTIAL "wait 1s\ntimeout 3\nwait 10ms\n",
@@ -60,11 +61,11 @@ static const struct row screens[] = {
       THREE,
       "at 1s pause 2\ntransfer 2 nowait\nwait 60ms\n",
       { "Peer 2 is to take over" },
-      "completes" },
+      "<<CHANGE extra=1>>" },
     { "a failed transfer",
       THREE,
       "at 1s pause 2\ntransfer 2 nowait\nwait 1s\n",
-      { "gives up" },
+      { "<<CHANGE extra=9 refused=0>>" },
       "is to take over" },
 };
 
@@ -72,7 +73,8 @@ static const struct row stories[] = {
     { "an election after a pre-vote",
       PRODUCTION,
       "at 1s kill 1\nwait 1s\n",
-      { "Leader 1 is dead", "pre-candidate", "majority of pre-votes", "wins term 2" },
+      { "Leader 1 is dead", "pre-candidate", "majority of pre-votes",
+        "<<BECAME_LEADER story term=2>>" },
       "early" },
     { "a forced pre-vote",
       PRODUCTION,
@@ -82,17 +84,17 @@ static const struct row stories[] = {
     { "a transfer",
       PRODUCTION,
       "at 1s transfer 2\nwait 1s\n",
-      { "Leader 1 tells peer 2 to take over", "old leader chose it" },
+      { "Leader 1 <<TIMEOUT_NOW_SENT story other=2>>", "old leader chose it" },
       " out" },
     { "a leader that removes itself",
       THREE,
       "at 1s remove 1\nwait 1s\n",
-      { "Leader 1 tells peer 2 to take over", "2 of 2 votes" },
+      { "Leader 1 <<TIMEOUT_NOW_SENT story other=2>>", "2 of 2 votes" },
       "higher term" },
     { "check-quorum",
       PRODUCTION,
       "at 1s cut all > 1\nwait 2s\n",
-      { "steps down (check-quorum)", "wins term" },
+      { "<<STEPPED_DOWN>> (check-quorum)", "<<BECAME_LEADER story>>" },
       "higher term" },
     { "a refused pre-vote",
       THREE,
@@ -114,8 +116,8 @@ static const struct row stories[] = {
 static void check_text(const struct row *row, const char *text)
 {
     for (const char *const *phrase = row->phrases; *phrase != NULL; phrase++)
-        if (strstr(text, *phrase) == NULL) fail_msg("no '%s' in:\n%s", *phrase, text);
-    if (strstr(text, row->wrong) != NULL) fail_msg("'%s' in:\n%s", row->wrong, text);
+        if (find_worded(text, *phrase) == NULL) fail_msg("no '%s' in:\n%s", *phrase, text);
+    if (find_worded(text, row->wrong) != NULL) fail_msg("'%s' in:\n%s", row->wrong, text);
 }
 
 static struct replay open_at_end(const char *settings, const char *faults)

@@ -2,6 +2,7 @@
  * which operations are called, and when. */
 #include "fault/plan/interpreter.h"
 #include "tests/harness/cmocka.h"
+#include "tests/harness/wording.h"
 #include "trace/trace_text.h"
 
 #include <stdio.h>
@@ -303,7 +304,8 @@ static void history_determines_the_verdict(void **state)
     fake.check_ns = NS_PER_S;
     play("cluster 1\nput a b\nwait 1s\nexpect linearizable\nkill 1\n");
     assert_int_equal(played.end, PLAN_UNSAFE);
-    assert_string_equal(played.failure, "line 4: expect linearizable: not linearizable: no order");
+    assert_string_equal(played.failure,
+                        worded("line 4: expect linearizable: <<WRONG_ANSWER detail='no order'>>"));
     assert_int_equal(fake.checked, 1);
     assert_int_equal(fake.executed, 0);
 }
@@ -354,8 +356,9 @@ static void safety_violation_ends_a_wait(void **state)
     fake.linearizable = LINEARIZABLE_NO;
     play("cluster 1\nput a b\nwait 1h\n");
     assert_int_equal(played.end, PLAN_UNSAFE);
-    assert_string_equal(played.failure,
-                        "election-safety: invalid leader: peer 1 and peer 2 both lead term 3");
+    assert_string_equal(
+        played.failure,
+        worded("election-safety: invalid leader: <<TWO_LEADERS peer=1 other=2 term=3>>"));
     assert_int_equal(fake.checked, 0);
 }
 
@@ -367,8 +370,9 @@ static void last_step_can_violate_safety(void **state)
     fake.violated_by = "kill 1";
     play("cluster 1\nkill 1\n");
     assert_int_equal(played.end, PLAN_UNSAFE);
-    assert_string_equal(played.failure,
-                        "election-safety: invalid leader: peer 1 and peer 2 both lead term 3");
+    assert_string_equal(
+        played.failure,
+        worded("election-safety: invalid leader: <<TWO_LEADERS peer=1 other=2 term=3>>"));
 }
 
 static void crash_ends_the_plan_with_a_failure(void **state)
@@ -390,10 +394,14 @@ static void steps_are_added_to_the_trace(void **unused)
     play("cluster 1\n\nwait leader # a comment\nput x 1\nkill 1\nwait 1s\nat 2s get x\n"
          "put x 2 on leader expect no answer for 1ms\nput x \"a long text with 33 characters\"\n");
     assert_int_equal(played.end, PLAN_DONE);
-    assert_string_equal(fake.steps, "line 3: wait leader: ok\nline 4: put x 1: ok\n"
-                                    "line 5: kill 1\nline 7: get x: value: 1\n"
-                                    "line 8: put x 2 on leader expect no answer fo...\n"
-                                    "line 9: put x \"a long text with 33 characters\"\n");
+    assert_string_equal(
+        fake.steps,
+        worded("<<PLAN_STEP line=3 command='wait leader: ok'>>\n"
+               "<<PLAN_STEP line=4 command='put x 1: ok'>>\n"
+               "<<PLAN_STEP line=5 command='kill 1'>>\n"
+               "<<PLAN_STEP line=7 command='get x: value: 1'>>\n"
+               "<<PLAN_STEP line=8 command='put x 2 on leader expect no answer fo...'>>\n"
+               "<<PLAN_STEP line=9 command='put x \"a long text with 33 characters\"'>>\n"));
 }
 
 static void rejected_operation_names_the_leader(void **unused)

@@ -370,14 +370,14 @@ struct output program_run(const char *const *words)
 size_t count_matches(const char *text, const char *part)
 {
     size_t count = 0;
-    for (const char *at = text; (at = strstr(at, part)) != NULL; at += strlen(part)) count++;
+    for (const char *at = text; (at = find_worded(at, part)) != NULL; at += strlen(worded(part)))
+        count++;
     return count;
 }
 
 void assert_contains(const char *text, const char *part)
 {
-    part = worded(part);
-    if (strstr(text, part) != NULL) return;
+    if (find_worded(text, part) != NULL) return;
     fputs(text, stderr); /* the output may be too long for a cmocka message */
     fail_msg("the output above does not contain '%s'", part);
 }

@@ -6,6 +6,7 @@
 #include "tests/harness/cmocka.h"
 #include "tests/harness/frames.h"
 #include "tests/harness/run_text.h"
+#include "tests/harness/sandbox.h"
 #include "tests/harness/wording.h"
 #include "viz/model/replay.h"
 
@@ -98,6 +99,16 @@ void replay_close(struct replay *replay)
 void assert_phrases(const char *text, const char *const *phrases)
 {
     for (const char *at = text; *phrases != NULL; phrases++)
-        if ((at = strstr(at, worded(*phrases))) == NULL)
-            fail_msg("no '%s' in:\n%s", *phrases, text);
+        if ((at = find_worded(at, *phrases)) == NULL) fail_msg("no '%s' in:\n%s", *phrases, text);
+}
+
+void assert_shows_violation(const char *frame, const char *recording_path)
+{
+    struct recording *recording = load_recording(recording_path);
+    char start[32];
+    snprintf(start, sizeof(start), "UNSAFE: %.16s",
+             violation_describe(&recording_get_header(recording)->violation).text);
+    recording_free(recording);
+
+    assert_contains(frame, start);
 }

@@ -27,5 +27,7 @@ struct replay replay_open(struct recording *recording);
 void replay_close(struct replay *replay);
 /* Check that `text` contains the phrases, in this order. The last phrase is NULL. */
 void assert_phrases(const char *text, const char *const *phrases);
+/* Check that a frame shows the description of the violation in a recording, not only its rule. */
+void assert_shows_violation(const char *frame, const char *recording_path);
 
 #endif

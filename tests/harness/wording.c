@@ -1,44 +1,190 @@
-/* tests/harness/wording.c - asks the narrator for the events in a pattern. */
+/* tests/harness/wording.c - turns the rows in a pattern into text, or into a regular expression. */
 #include "tests/harness/wording.h"
 
-#include "trace/trace_text.h"
+#include "base/text.h"
+#include "base/violation.h"
 
+#include <regex.h>
 #include <stdio.h>
-#include <stdlib.h>
 #include <string.h>
 
-/* No description contains this number, so it can mark the place of a field. */
-#define ANY "61"
+#define EVENT_ROW(name, topic, weight, merging, traits, text) { #name, text },
+#define VIOLATION_ROW(name, kind, text) { #name, text },
+static const struct row {
+    const char *name, *text;
+} rows[] = { TRACE_LIST(EVENT_ROW) VIOLATION_LIST(VIOLATION_ROW) };
 
-static uint64_t field_of(const char *fields, const char *name)
+struct expansion {
+    struct out *out;
+    bool is_regex;
+    bool has_ended; /* plain text has reached a value that is not given */
+    uint32_t count;
+    struct field {
+        char name[24], value[128];
+    } fields[8];
+};
+
+/* ---- names ---- */
+
+static bool is_name(const char *at, const char *name)
 {
-    const char *at = strstr(fields, name), *value = at != NULL ? at + strlen(name) : "#";
-    return strtoull(value[0] == '#' ? ANY : value, NULL, 10);
+    return strcspn(at, ".=?}") == strlen(name) && strncmp(at, name, strlen(name)) == 0;
 }
 
-static void add_event(struct out *out, const char *source)
+static bool mentions(const char *at, const char *end, const char *name)
 {
-#define KIND_NAME(name, ...) #name,
-    static const char *const names[] = { TRACE_LIST(KIND_NAME) };
-#undef KIND_NAME
-    struct trace_event event = { .term = field_of(source, "term="),
-                                 .other = (uint8_t)field_of(source, "other=") };
-    while (event.kind < COUNT(names) && !text_begins_with_word(source, names[event.kind]))
-        event.kind++;
-    CHECK(event.kind < COUNT(names));
+    for (; at < end; at++)
+        if ((*at == '{' || *at == '[') && is_name(at + 1, name)) return true;
+    return false;
+}
 
-    char text[256] = "";
-    enum voice voice = strstr(source, " story") != NULL ? VOICE_STORY : VOICE_SCREEN;
-    narrate_in_full(&(struct out){ text, sizeof(text), 0 },
-                    &(struct narration){ &event, voice, .is_bare = true });
+/* Any row accepts these names, and they require no optional part. */
+static bool is_form(const struct field *field)
+{
+    static const char *const forms[] = { "story", "many", "why", "long", "more" };
+    for (size_t i = 0; i < COUNT(forms); i++)
+        if (strcmp(field->name, forms[i]) == 0) return true;
+    return false;
+}
 
-    const char *rest = text;
-    for (const char *any; (any = strstr(rest, ANY)) != NULL; rest = any + strlen(ANY)) {
-        out_add(out, "%.*s", (int)(any - rest), rest);
-        if (strchr(source, '#') == NULL) return;
-        out_add(out, "#");
+/* Return the value of the name that begins at `at`, or NULL. */
+static const char *value_of(const struct expansion *row, const char *at)
+{
+    for (uint32_t i = 0; i < row->count; i++)
+        if (is_name(at, row->fields[i].name)) return row->fields[i].value;
+    return is_name(at, "story") || is_name(at, "trace") ? "0" : NULL;
+}
+
+/* ---- the text of a row ---- */
+
+static void add_character(const struct expansion *row, char character)
+{
+    bool is_special = row->is_regex && strchr("\\^$.|?*+()[{", character) != NULL;
+    out_add(row->out, "%s%c", is_special ? "\\" : "", character);
+}
+
+static void add_value(struct expansion *row, const char *name)
+{
+    const char *value = value_of(row, name);
+    bool is_plural = value_of(row, "many") != NULL;
+
+    if (is_name(name, "s")) out_add(row->out, "%s", is_plural ? "" : row->is_regex ? "s?" : "s");
+    else if (value == NULL && row->is_regex) out_add(row->out, ".+");
+    else if (value == NULL) row->has_ended = true;
+
+    for (; value != NULL && *value != '\0'; value++)
+        if (*value == '*') out_add(row->out, ".*");
+        else add_character(row, *value);
+}
+
+/* Return the | or ] that ends the branch which begins at `at`. */
+static const char *end_of_branch(const char *at)
+{
+    for (int depth = 0; depth > 0 || (*at != '|' && *at != ']'); at++)
+        depth += (*at == '[') - (*at == ']');
+    return at;
+}
+
+/* The parts of "[condition?yes|no]". */
+struct choice {
+    const char *condition, *yes, *yes_end, *no, *end;
+};
+enum side { YES, NO, EITHER };
+
+static enum side choose(const struct expansion *row, const char *text, const struct choice *choice)
+{
+    const char *value = value_of(row, choice->condition);
+    bool is_comparison = choice->yes[-3] == '=';
+    if (value != NULL && is_comparison) return value[0] == choice->yes[-2] ? YES : NO;
+    if (value != NULL) return strcmp(value, "0") != 0 ? YES : NO;
+
+    for (const struct field *field = row->fields; field < row->fields + row->count; field++) {
+        bool is_elsewhere = mentions(text, choice->condition, field->name);
+        bool is_in_yes = mentions(choice->yes, choice->yes_end, field->name);
+        bool is_in_no = mentions(choice->no, choice->end, field->name);
+        if (is_in_yes != is_in_no && !is_elsewhere && !is_form(field)) return is_in_yes ? YES : NO;
     }
-    out_add(out, "%s", rest);
+
+    if (row->is_regex) return EITHER;
+    return is_name(choice->condition, "long") ? YES : NO;
+}
+
+/* Add the part of a row's `text` from `at` to `end`. */
+static void expand(struct expansion *row, const char *text, const char *at, const char *end)
+{
+    for (; at < end && !row->has_ended; at++) {
+        if (*at == '{') {
+            add_value(row, at + 1);
+            at = strchr(at, '}');
+        } else if (*at == '[') {
+            struct choice choice = { .condition = at + 1, .yes = strchr(at, '?') + 1 };
+            choice.yes_end = end_of_branch(choice.yes);
+            choice.no = choice.yes_end + (*choice.yes_end == '|');
+            at = choice.end = end_of_branch(choice.no);
+
+            enum side side = choose(row, text, &choice);
+            if (side == EITHER) out_add(row->out, "(");
+            if (side != NO) expand(row, text, choice.yes, choice.yes_end);
+            if (side == EITHER) out_add(row->out, "|");
+            if (side != YES) expand(row, text, choice.no, choice.end);
+            if (side == EITHER) out_add(row->out, ")");
+        } else if (*at != '*') add_character(row, *at);
+    }
+}
+
+/* ---- patterns ---- */
+
+/* Add the row whose name begins at `at`. Return the rest of the pattern. */
+static const char *add_row(struct expansion expansion, const char *at)
+{
+    char name[40];
+    int length = 0;
+    CHECK(sscanf(at, "%39[A-Z_]%n", name, &length) == 1);
+    const struct row *row = rows;
+    while (row < rows + COUNT(rows) && strcmp(row->name, name) != 0) row++;
+    CHECK(row < rows + COUNT(rows));
+    const char *end = row->text + strlen(row->text);
+
+    for (at += length; *at == ' '; at += length) {
+        CHECK(expansion.count < COUNT(expansion.fields));
+        struct field *field = &expansion.fields[expansion.count++];
+        CHECK(sscanf(at, " %23[a-z_]%n", field->name, &length) == 1);
+        CHECK(is_form(field) || mentions(row->text, end, field->name));
+
+        at += length;
+        length = 0;
+        bool has_value = sscanf(at, "='%127[^']'%n", field->value, &length) == 1 ||
+                         sscanf(at, "=%127[^ >]%n", field->value, &length) == 1;
+        if (!has_value) strcpy(field->value, "1");
+    }
+
+    CHECK(strncmp(at, ">>", 2) == 0);
+    expand(&expansion, row->text, row->text, end);
+    return at + 2;
+}
+
+static void translate(struct out *out, const char *pattern, bool is_regex)
+{
+    const struct expansion expansion = { .out = out, .is_regex = is_regex };
+    while (*pattern != '\0')
+        if (strncmp(pattern, "<<", 2) == 0) pattern = add_row(expansion, pattern + 2);
+        else add_character(&expansion, *pattern++);
+    CHECK(out->length > 0 && out->length < out->size);
+}
+
+const char *find_worded(const char *text, const char *pattern)
+{
+    if (strstr(pattern, "<<") == NULL) return strstr(text, pattern);
+
+    char source[4096];
+    regex_t regex;
+    translate(&(struct out){ source, sizeof(source), 0 }, pattern, true);
+    CHECK(regcomp(&regex, source, REG_EXTENDED | REG_NEWLINE) == 0);
+
+    regmatch_t match;
+    bool is_found = regexec(&regex, text, 1, &match, 0) == 0;
+    regfree(&regex);
+    return is_found ? text + match.rm_so : NULL;
 }
 
 const char *worded(const char *pattern)
@@ -48,13 +194,6 @@ const char *worded(const char *pattern)
     if (strstr(pattern, "<<") == NULL) return pattern;
 
     struct out out = { texts[next++ % COUNT(texts)], sizeof(texts[0]), 0 };
-    while (*pattern != '\0') {
-        char source[128];
-        int length = 0;
-        if (sscanf(pattern, "<<%127[^>]>>%n", source, &length) == 1 && length > 0) {
-            add_event(&out, source);
-            pattern += length;
-        } else out_add(&out, "%c", *pattern++);
-    }
+    translate(&out, pattern, false);
     return out.text;
 }

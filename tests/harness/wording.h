@@ -1,14 +1,19 @@
-/* tests/harness/wording.h - lets tests name events instead of quoting the narrator.
- * Owns   the notation <<KIND field=value ...>>, which stands for an event's description without its
- *        subject and reason. KIND is from TRACE_LIST, and the fields are `term` and `other`. The
- *        word `story` selects the voice of explanations. The value # stays in the text. Without a
- *        term, the description ends before it.
- * Leaves the wording itself to the files that `make rewrite` updates. */
+/* tests/harness/wording.h - lets tests name events and violations instead of quoting them.
+ * Owns   the notation <<ROW name=value name='several words' name>>. ROW is from TRACE_LIST or
+ *        VIOLATION_LIST, and the names are those in its text. A name alone stands for name=1.
+ *        Values are written as they are shown, and * in a value stands for any text. The optional
+ *        part that contains a given name must be present. `story` and `trace` are 0 unless given.
+ * Leaves the wording itself to the files that `make rewrite` updates. scripts/reword.py finds the
+ *        tests that quote it. */
 #ifndef TESTS_HARNESS_WORDING_H
 #define TESTS_HARNESS_WORDING_H
 
-/* Return `pattern` with its events described. The result stays valid for the next three calls.
- * assert_contains and assert_phrases call this function. */
+/* Like strstr, but `pattern` may name rows. A value that is not given matches any value.
+ * assert_contains, assert_phrases and count_matches use this function. */
+const char *find_worded(const char *text, const char *pattern);
+/* Return `pattern` with its rows as plain text, in their long forms and without other details. A
+ * row ends before the first value that is not given. The result stays valid for the next three
+ * calls. */
 const char *worded(const char *pattern);
 
 #endif

@@ -14,6 +14,7 @@
 #include "tests/harness/group.h"
 #include "tests/harness/tap.h"
 #include "tests/harness/terminal.h"
+#include "tests/harness/wording.h"
 #include "viz/paint/paint.h"
 #include "viz/view/key_table.h"
 
@@ -107,7 +108,7 @@ static void check_marks(struct walk *walk, const char *keys, const char *size, b
         report_error(walk, "the logs are not on the screen:\n%s", frame);
     /* changes of the clock's rate are not listed as events, and a page about replies shows no late
      * requests */
-    else if (strstr(frame, " the clock at ") != NULL ||
+    else if (find_worded(frame, "<<CLOCK_RATE a=*x>>") != NULL ||
              (strstr(walk->text, "The replies ") != NULL &&
               (shows(frame, "vote?", 5) || shows(frame, "+1 entry", 8))))
         report_error(walk, "the screen distracts from the text:\n%s", frame);

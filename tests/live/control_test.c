@@ -2,6 +2,7 @@
  * misbehave. */
 #include "tests/harness/cmocka.h"
 #include "tests/harness/control.h"
+#include "tests/harness/wording.h"
 
 #include <signal.h>
 #include <stdio.h>
@@ -453,7 +454,7 @@ static void subscribers_receive_trace_events(void **unused)
         if (seen) {
             assert_string_equal(json_text(event, "topic"), "fault");
             assert_int_equal(json_number(event, "other"), 2);
-            assert_string_equal(json_text(event, "text"), "kills 2 (SIGKILL)");
+            assert_string_equal(json_text(event, "text"), worded("<<KILLED trace other=2>>"));
         }
         json_decref(event);
     }

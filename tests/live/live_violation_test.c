@@ -131,11 +131,11 @@ static void violation_pauses_all_peers(void **state)
     restore_backup(restored);
     WAIT_UNTIL(!is_safe());
     assert_true(all_paused());
-    snprintf(part, sizeof(part), "the term of peer %u went back", restored);
+    snprintf(part, sizeof(part), "<<TERM_DECREASED peer=%u>>", restored);
     reports("monotonic-term", part);
     struct output status = RUN("status", "--name", cluster.name);
     assert_contains(status.out, "UNSAFE");
-    assert_contains(status.out, "monotonic-term: term decreased: the term of peer ");
+    assert_contains(status.out, "monotonic-term: term decreased: <<TERM_DECREASED>>");
     assert_contains(RUN("watch", "--dump", "--name", cluster.name).out, "UNSAFE");
     /* the peers resume, but the status still reports the violation */
     control_do(&cluster.control, "resume all");
@@ -156,8 +156,8 @@ static void lanes_show_operations(void **state)
     control_do(&cluster.control, "get color");
     const char *frame =
         RUN("watch", cluster.name, "--dump", "lanes", "--size", "120x200", "--keys", "f").out;
-    assert_contains(frame, " client calls put color red (operation 1)");
-    assert_contains(frame, " answers get color with red (operation 2)");
+    assert_contains(frame, " <<CALLED operation='put color red' extra=1>>");
+    assert_contains(frame, " <<ANSWERED operation='get color with red' extra=2>>");
     assert_null(strstr(frame, "cluster answers"));
     assert_int_equal(ringside_down(&cluster), 0);
 }

@@ -6,6 +6,7 @@
 #include "tests/harness/group.h"
 #include "tests/harness/sandbox.h"
 #include "tests/harness/tap.h"
+#include "tests/harness/wording.h"
 
 #include <signal.h>
 #include <stdio.h>
@@ -178,9 +179,9 @@ static void log_contains_the_selected_topics(void **state)
     assert_int_equal(run(words), 0);
     char *log = file_read_text(path);
     assert_contains(log, "<<BECAME_LEADER>>");
-    assert_contains(log, "ringside kills ");
-    assert_null(strstr(log, "candidate in term"));
-    assert_null(strstr(log, "commits up to"));
+    assert_contains(log, "ringside <<KILLED trace>>");
+    assert_null(find_worded(log, "<<BECAME_CANDIDATE>>"));
+    assert_null(find_worded(log, "<<COMMITTED range=0>>"));
     free(log);
 }
 
@@ -191,7 +192,7 @@ static void log_can_go_to_standard_output(void **state)
     const char *words[] = { "run", "--log", "-", plan, NULL };
     assert_int_equal(run(words), 0);
     assert_contains(out, "TAP version 14\n1..1\n");
-    assert_contains(out, " candidate in term ");
+    assert_contains(out, "<<BECAME_CANDIDATE>>");
     assert_contains(out, "\nok 1 - ");
 }
 
@@ -206,14 +207,14 @@ static void trace_and_recording_of_a_failure_are_saved(void **state)
     const char *recording = value_after(out, "\n# recording: ringside play ");
     assert_int_equal(strncmp(path, getenv("TMPDIR"), strlen(getenv("TMPDIR"))), 0);
     char *trace = file_read_text(path);
-    assert_contains(trace, "candidate in term");
-    assert_contains(trace, "commits up to");
+    assert_contains(trace, "<<BECAME_CANDIDATE>>");
+    assert_contains(trace, "<<COMMITTED range=0>>");
     free(trace);
     const char *lanes[] = { "play", recording, "--lanes", "-", NULL };
     assert_int_equal(run(lanes), 0);
     assert_contains(out, "<<BECAME_LEADER>>");
     assert_contains(out, "vote? term");
-    assert_contains(out, "appends entry 2");
+    assert_contains(out, "<<PROPOSED entries='entry 2'>>");
 }
 
 static void history_can_be_checked(void **state)
@@ -260,8 +261,9 @@ static void time_begins_when_all_peers_have_started(void **state)
     UNUSED(state);
     const char *plan = sandbox_file("a.plan", "cluster 5 preset fast\nwait leader\n");
     assert_int_equal(run((const char *const[]){ "run", "--log", "-", plan, NULL }), 0);
-    assert_int_equal(count_matches(out, "starts: incarnation 1"), 5);
-    for (const char *at = out; (at = strstr(at, "starts: incarnation 1")) != NULL; at++) {
+    assert_int_equal(count_matches(out, "<<STARTED trace incarnation=1>>"), 5);
+    for (const char *at = out; (at = find_worded(at, "<<STARTED trace incarnation=1>>")) != NULL;
+         at++) {
         const char *line = at;
         while (line > out && line[-1] != '\n') line--;
         assert_true(strtod(line, NULL) == 0);

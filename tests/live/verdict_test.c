@@ -8,8 +8,10 @@
 #include "tests/harness/group.h"
 #include "tests/harness/sandbox.h"
 #include "tests/harness/skip.h"
+#include "tests/harness/stories.h"
 #include "tests/harness/tap.h"
 #include "tests/harness/terminal.h"
+#include "tests/harness/wording.h"
 
 #include <errno.h>
 #include <stdio.h>
@@ -67,37 +69,41 @@ static const struct failure_row {
       NULL,
       UNMET,
       "PLAN FAILED at line 5: a is b (expect value a c)",
-      { "plan line 2: wait leader: ok", " from a client: put a b", "plan line 3: put a b: ok" } },
+      { "plan <<PLAN_STEP line=2 command='wait leader: ok'>>",
+        "<<PROPOSED extra=0 long single commands='put a b'>>",
+        "plan <<PLAN_STEP line=3 command='put a b: ok'>>" } },
     { "sim: a recording opens at an unmet expectation",
       "sim",
       NULL,
       UNMET,
       "PLAN FAILED at line 5: a is b (expect value a c)",
-      { "plan line 2: wait leader: ok", " from a client: put a b", "plan line 3: put a b: ok" } },
+      { "plan <<PLAN_STEP line=2 command='wait leader: ok'>>",
+        "<<PROPOSED extra=0 long single commands='put a b'>>",
+        "plan <<PLAN_STEP line=3 command='put a b: ok'>>" } },
     { "run: a recording opens at a violation",
       "run",
       "vote-not-stored",
       KILLS_DURING_WRITES,
-      "UNSAFE: peer ",
+      "UNSAFE: ",
       { NULL } },
     { "sim: a recording opens at a violation",
       "sim",
       "vote-not-stored",
       KILLS_DURING_WRITES,
-      "UNSAFE: peer ",
+      "UNSAFE: ",
       { NULL } },
     { "sim: an unanswered operation reports the missing majority",
       "sim",
       NULL,
       "cluster 3 seed 1\nwait leader\nkill 1 2\nput a b\n",
       "peers 1 2 are dead or paused; ",
-      { "plan line 3: kill 1 2" } },
+      { "plan <<PLAN_STEP line=3 command='kill 1 2'>>" } },
     { "sim: a recording opens at a failed check",
       "sim",
       "apply-all",
       "cluster 3 seed 1\nload put 10/s\nwait 1s\n",
       " stopped: internal error",
-      { "plan line 2: load put 10/s" } },
+      { "plan <<PLAN_STEP line=2 command='load put 10/s'>>" } },
 };
 
 /* The TAP output, the recording and the dashboard show the same time for a failure. */
@@ -115,6 +121,7 @@ static void recording_opens_at_the_failure(void **state)
     run((const char *const[]){ "play", recording, "--dump", "events", "--size", "200x40", NULL });
     assert_contains(out, time);
     assert_contains(out, row->event);
+    if (row->bug != NULL) assert_shows_violation(out, recording);
     for (size_t i = 0; i < COUNT(row->earlier) && row->earlier[i] != NULL; i++)
         assert_contains(out, row->earlier[i]);
 }
@@ -237,19 +244,20 @@ static void recording_shows_a_stale_read(void **state)
             skip_for_feature(
                 "an idle machine"); /* on a busy machine, another peer can become the leader */
         char *text = file_read_text(lanes);
-        assert_contains(text, " client calls put other 0 (operation 1)\n");
+        assert_contains(text, " <<CALLED operation='put other 0' extra=1>>\n");
         assert_contains(text, " ◀────○ ");
-        assert_contains(text, "▌1 answers get x with 1 (operation 4)\n");
+        assert_contains(text, "▌1 <<ANSWERED operation='get x with 1' extra=4>>\n");
         free(text);
-        assert_contains(RUN("play", path, "--dump", "lanes").out, " 1 answers get x with 1");
+        assert_contains(RUN("play", path, "--dump", "lanes").out,
+                        " 1 <<ANSWERED operation='get x with 1'>>");
         const char *frame = RUN("play", path, "--dump", "events", "--size", "200x60").out;
-        assert_contains(frame, " 1 answers put x 1 with ok (operation 2)");
-        assert_contains(frame, " answers put x 2 with ok (operation 3)");
+        assert_contains(frame, " 1 <<ANSWERED operation='put x 1 with ok' extra=2>>");
+        assert_contains(frame, " <<ANSWERED operation='put x 2 with ok' extra=3>>");
         assert_null(strstr(frame, " answers put other"));
         if (i == 0) assert_contains(strstr(frame, "╯\n\n 0"), " term 3 ");
         RUN("play", path, "--lanes", sandbox_path("a.svg"));
         text = file_read_text(sandbox_path("a.svg"));
-        assert_contains(text, ">1 answers get x with 1 (operation 4)<");
+        assert_contains(text, ">1 <<ANSWERED operation='get x with 1' extra=4>><");
         free(text);
     }
 }
@@ -297,14 +305,15 @@ static void small_screen_shows_the_cause(void **state)
 {
     UNUSED(state);
     assert_contains(small_screen("vote-not-stored", "plans/bugs/vote-not-stored.plan"),
-                    " 3 starts in term 2, with no vote\n");
+                    " 3 <<STARTED knows_term term=2 b=0 other=0 knows_vote why long>>\n");
     assert_contains(small_screen("stale-vote-reply", "plans/bugs/stale-vote-reply.plan"),
-                    " 1 receives vote from 2 ");
+                    " 1 <<VOTE_COUNTED other=2>> ");
     assert_contains(small_screen("read-without-quorum", "plans/bugs/read-without-quorum.plan"),
                     "the lanes (F7) show the calls and answers");
     const char *plan = "cluster 3 seed 1\nwait leader\nload put 100/s\ndrop 30% on all\nwait 5s\n"
                        "expect no leader\n";
-    assert_contains(small_screen(NULL, sandbox_file("a.plan", plan)), "line 4: drop 30% on all");
+    assert_contains(small_screen(NULL, sandbox_file("a.plan", plan)),
+                    "<<PLAN_STEP line=4 command='drop 30% on all'>>");
     const char *path = sandbox_path("a.rec");
     RUN("sim", "--record", path, sandbox_file("a.plan", plan));
     assert_contains(RUN("play", path, "--dump", "lanes", "--size", "80x200").out,
@@ -316,13 +325,13 @@ static void failure_is_described_once(void **state)
     UNUSED(state);
     static const char *const panes[] = { "events", "cluster" }, *const sizes[] = { "80x24",
                                                                                    "200x50" };
-    static const char details[] = "peer 1 and peer 2 both lead term 4";
+    static const char details[] = "<<TWO_LEADERS peer=1 other=2 term=4>>";
     const char *path = sandbox_path("a.rec");
     RUN("sim", "--bug", "stale-vote-reply", "--record", path, "plans/bugs/stale-vote-reply.plan");
     for (size_t i = 0; i < 4; i++) {
         const char *frame = RUN("play", path, "--dump", panes[i % 2], "--size", sizes[i / 2]).out;
         assert_contains(frame, details);
-        assert_null(strstr(strstr(frame, details) + 1, details));
+        assert_null(find_worded(find_worded(frame, details) + 1, details));
     }
 }
 
@@ -399,7 +408,7 @@ static void terminal_gets_no_counters_or_abbreviations_after_a_failure(void **st
     const char *text = terminal_output(words, "# to see why: ringside play ", 3);
     assert_contains(text, ".rec, continues to the harm: peers diverge\r\n# to see why: ");
     assert_null(strstr(strstr(text, "ringside play") + 1, "ringside play"));
-    assert_contains(text, "\n# failed: early commit: peer 1 leads term 4");
+    assert_contains(text, "\n# failed: early commit: <<COMMITS_OLD_TERM peer=1 term=4>>");
     assert_null(strstr(text, "commit-quorum"));
     assert_null(strstr(text, "elections: "));
     run(words);
@@ -426,9 +435,10 @@ static void link_commands_name_the_chosen_peers(void **state)
                                               "cut leader > follower\nheal\nisolate leader\n");
     assert_contains(RUN("sim", "--record", path, plan).out, "follower: 1 link cut (2 > 1)\n");
     const char *frame = RUN("play", path, "--dump", "events", "--size", "80x40").out;
-    assert_contains(frame, "plan line 4: cut leader > follower (2 > 1)");
+    assert_contains(frame, "plan <<PLAN_STEP line=4 command='cut leader > follower (2 > 1)'>>");
     assert_null(strstr(frame, "action: cut"));
-    assert_contains(RUN("play", path, "--lanes", "-").out, "action: isolate leader (peer 2)\n");
+    assert_contains(RUN("play", path, "--lanes", "-").out,
+                    "action: <<LINKS_CHANGED command='isolate leader' other=2 why>>\n");
 }
 
 static void plan_of_a_bug_names_the_option(void **state)
@@ -480,18 +490,18 @@ static const struct message_row {
     { "run: a violation shows the entries of both peers",
       "run",
       "skip-large-entry",
-      { "the entries up to index ", " has index ", "), peer " },
+      { "<<LOG_HASHES_DIFFER>>", " has index ", "), peer " },
       NULL },
     { "sim: a forgotten vote is not reported as a vote for 0",
       "sim",
       "vote-forgotten",
-      { "one-vote: vote changed: peer ", " had stored a vote for ", ", but now erases it" },
+      { "one-vote: vote changed: <<VOTE_ERASED>>" },
       "cluster 3 seed 1 preset lab\nwait leader\ndelay 50ms on 1 > 2\ndelay 50ms on 2 > 1\n"
       "delay 300ms on 2 > 3\ntimeout 1 2\nwait 800ms\n" },
     { "sim: a violation shows the entries of both peers",
       "sim",
       "skip-large-entry",
-      { " stores index ", " term 1 (put k", ", but peer " },
+      { "<<ENTRIES_DIFFER other_entry='* term 1 (put k*'>>" },
       NULL },
 };
 
@@ -502,13 +512,14 @@ static void message_shows_both_sides(void **state)
     snprintf(plan, sizeof(plan), "plans/bugs/%s.plan", row->bug);
     const char *path = row->plan != NULL ? sandbox_file("a.plan", row->plan) : plan;
     assert_int_equal(run((const char *const[]){ row->command, "--bug", row->bug, path, NULL }), 3);
-    for (size_t i = 0; i < COUNT(row->says); i++) assert_contains(out, row->says[i]);
+    for (size_t i = 0; i < COUNT(row->says) && row->says[i] != NULL; i++)
+        assert_contains(out, row->says[i]);
 }
 
 /* ---- clusters in which peers cannot work ---- */
 
 #define UNCOMMITTED                                                                                \
-    "CHECK failed: the peer applied an uncommitted entry (raft->last_applied <= "                  \
+    "CHECK failed: <<APPLIED_PAST_COMMIT>> (raft->last_applied <= "                                \
     "raft->commit_index)"
 
 static void a_failed_check_is_explained(void **state)

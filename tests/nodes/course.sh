@@ -3,6 +3,7 @@
 # Needs Go. Run by .ci/run. With LONG=1, every planted bug is also shrunk. Arguments select sections.
 set -eu
 cd "$(dirname "$0")/../.."
+. tests/nodes/wording.sh
 [ -z "$(gofmt -l course examples tests | tee -a /dev/stderr)" ]
 root=$PWD
 work=$(mktemp -d)
@@ -91,7 +92,7 @@ parts() {
     passes sim --part B --seeds 3..8
     is_fully_checked
     fails sim --part C --seeds 3..8 --no-shrink
-    says 'after a restart'
+    says "$(worded '<<TERM_FORGOTTEN>>')"
 }
 
 habits() {
@@ -149,7 +150,7 @@ bugs() {
             says 'ringside sim --course lab found-smallest.plan'
             fails sim found-smallest.plan
         fi
-        says "^  failure: .*$expected"
+        says "^  failure: .*$(worded "$expected")"
     done
 }
 

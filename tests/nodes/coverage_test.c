@@ -99,7 +99,7 @@ static void recording_knows_which_members_were_reported(void **state)
     UNUSED(state);
     struct output partial = replay_restart("tests/nodes/omits.py voted_for commit applied");
     assert_contains(partial.out, "partly checked");
-    assert_contains(partial.out, "starts in term 1");
+    assert_contains(partial.out, "<<STARTED knows_term term=1>>");
     assert_null(strstr(partial.out, "no vote"));
 
     struct output full = replay_restart("tests/nodes/omits.py");

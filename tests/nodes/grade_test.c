@@ -16,7 +16,8 @@ static const struct verdict_row {
     const char *name, *node, *plan, *verdict, *reason;
 } verdicts[] = {
     { "reads through the log pass", "examples/raft.py", "b8-stale-reads", "passed", NULL },
-    { "reads from memory fail", FLAWED "reads-memory", "b8-stale-reads", "failed", "linearizable" },
+    { "reads from memory fail", FLAWED "reads-memory", "b8-stale-reads", "failed",
+      "<<WRONG_ANSWER>>" },
     { "a deadlock under load fails", FLAWED "deadlocks", "b1-agreement", "failed", "value 99" },
     { "state in memory fails", FLAWED "persists-in-memory", "c1-restart", "failed", "restart" },
     { "snapshots pass", "tests/nodes/snapshots.py", "d4-short-logs", "passed", NULL },

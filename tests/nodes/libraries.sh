@@ -3,6 +3,7 @@
 # Needs Go and the packages that the page lists. Run by .ci/run.
 set -eu
 cd "$(dirname "$0")/../.."
+. tests/nodes/wording.sh
 TMPDIR=$(mktemp -d)
 export TMPDIR
 trap 'rm -rf "$TMPDIR"' EXIT
@@ -12,7 +13,7 @@ expect() {
     wanted=$1 pattern=$2 code=0
     shift 2
     build/release/ringside "$@" >"$TMPDIR/output" 2>&1 || code=$?
-    if [ "$code" != "$wanted" ] || ! grep -q "$pattern" "$TMPDIR/output"; then
+    if [ "$code" != "$wanted" ] || ! grep -q "$(worded "$pattern")" "$TMPDIR/output"; then
         cat "$TMPDIR/output"
         echo "not ok - ringside $*: exit code $code (expected $wanted and '$pattern')"
         exit 1
@@ -39,20 +40,20 @@ if has_version golang-etcd-server-dev 3.4; then
     passes sim --seeds 1..1 --twice --node "$node" $dir/members.plan
     passes sim --seeds 1..20 --node "$node"
     passes sim --node "$node" $dir/lease.plan
-    finds 'not linearizable' "$node -lease" $dir/lease.plan
+    finds '<<WRONG_ANSWER>>' "$node -lease" $dir/lease.plan
 fi
 
 if has_version python3-pysyncobj 0.3.11; then
     dir=examples/pysyncobj
     passes sim --seeds 1..1 --twice --node "$dir/node.py --snapshot-entries 20" $dir/replication.plan
-    finds 'went back' $dir/node.py $dir/term.plan
-    finds 'by counting' $dir/node.py $dir/new-leader.plan
+    finds '<<TERM_FORGOTTEN>>' $dir/node.py $dir/term.plan
+    finds '<<COMMITS_OLD_TERM>>' $dir/node.py $dir/new-leader.plan
     finds 'read old' "$dir/node.py --no-reports" $dir/lost-write.plan
-    finds 'not linearizable' "$dir/node.py --no-reports --snapshot-entries 20" $dir/snapshot.plan
+    finds '<<WRONG_ANSWER>>' "$dir/node.py --no-reports --snapshot-entries 20" $dir/snapshot.plan
 fi
 
 if has_version etcd-server 3.4; then
     dir=examples/etcd-server
     passes run --node $dir/node.py $dir/isolation.plan
-    expect 3 'not linearizable' run --node "$dir/node.py --serializable" $dir/isolation.plan
+    expect 3 '<<WRONG_ANSWER>>' run --node "$dir/node.py --serializable" $dir/isolation.plan
 fi

@@ -62,7 +62,7 @@ static void example_shows_its_rpcs_and_commands(void **state)
     assert_phrases(
         RUN("sim", "--node", "examples/raft.py", "--record", path, "--lanes", "-", plan).out,
         (const char *[]){ "vote? term 1", " vote, term 1", "append 1", " ack, term 1",
-                          "action: restart 1", "1 starts", NULL });
+                          "action: restart 1", "1 <<STARTED>>", NULL });
     assert_contains(RUN("play", path, "--dump", "cluster", "--size", "120x40").out, " x=1 ");
 }
 

@@ -5,6 +5,7 @@
 #include "node/external/protocol.h"
 #include "tests/harness/control.h"
 #include "tests/harness/group.h"
+#include "tests/harness/wording.h"
 #include "trace/node_problem.h"
 #include "trace/trace_text.h"
 
@@ -45,7 +46,7 @@ static int count_events(const char *text)
     int count = 0;
     FILE *log = fopen(sandbox_path("log"), "r");
     assert_non_null(log);
-    while (fgets(line, sizeof(line), log) != NULL) count += strstr(line, text) != NULL;
+    while (fgets(line, sizeof(line), log) != NULL) count += find_worded(line, text) != NULL;
     fclose(log);
     return count;
 }
@@ -339,7 +340,7 @@ static void unknown_sender_is_not_named(void **state)
     char text[100];
     struct trace_event event = { .kind = TRACE_TERM_SEEN, .term = 1 };
     trace_event_text(&event, text, sizeof(text));
-    assert_string_equal(text, "updates term from 0 to 1");
+    assert_string_equal(text, worded("<<TERM_SEEN a=0 term=1 other=0>>"));
 }
 
 static void missing_init_ok_is_explained(void **state)
@@ -383,7 +384,7 @@ static void death_of_a_node_is_explained(void **state)
     control_do(&cluster.control, "put x 3");
     control_do(&cluster.control, "restart 2");
     assert_int_equal(ringside_down(&cluster), 0);
-    assert_true(count_events("detects that 2 has died: its program failed") > 0);
+    assert_true(count_events("<<DIED trace other=2 death='its program failed'>>") > 0);
 }
 
 static void failure_quotes_errors_without_control_characters(void **state)

@@ -39,7 +39,7 @@ static const struct script {
     { SCRIPTED "uncommitted-snapshot", "commit-quorum" },
     { SCRIPTED "counts-unsynced", "commit-quorum" },
     { SCRIPTED "loses-synced", "store-first" },
-    { SCRIPTED "huge-index", "the simulator accepts indexes up to" },
+    { SCRIPTED "huge-index", "<<INDEX_TOO_HIGH>>" },
     { SCRIPTED "ignores-learners", NULL },
     { SCRIPTED "joint-quorum", NULL },
     { SCRIPTED "commits-then-switches", NULL },
@@ -212,7 +212,7 @@ static void own_messages_arrive_and_types_matter(void **state)
     for (size_t i = 0; i < COUNT(modes); i++) {
         assert_verdict(RUN(modes[i], "--node", "tests/nodes/relay.py", plan), NULL);
         assert_verdict(RUN(modes[i], "--node", "tests/nodes/relay.py text", plan),
-                       "not linearizable");
+                       "<<WRONG_ANSWER>>");
     }
     sandbox_delete_node_logs();
 }

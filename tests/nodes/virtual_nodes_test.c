@@ -74,10 +74,7 @@ static void seeds_find_the_bug(void **state)
     struct output frame = RUN("play", "--dump", "--size", "120x40", recording);
     /* look for the event, which says more than the verdict in the header */
     if (strcmp(invariant, "unmet-expectation") == 0) assert_contains(frame.out, "PLAN FAILED");
-    else if (strcmp(invariant, "monotonic-term") == 0)
-        assert_contains(frame.out, "UNSAFE: the term of peer ");
-    else if (strstr(frame.out, "UNSAFE: not linearizable: ") == NULL)
-        assert_contains(frame.out, "UNSAFE: peer ");
+    else assert_shows_violation(frame.out, recording);
 
     assert_cause(*state, recording);
     assert_int_equal(sscanf(value_after(found.out, "raft.py "), "%511[^`]", smallest), 1);
@@ -222,8 +219,7 @@ static void first_difference_is_named(void **state)
     const char *node = changed_template("'s/random.Random(seed)$/random.Random()/'");
     struct output output = RUN("sim", "--node", node, "--seeds", "1..1", "--twice");
     assert_int_equal(output.code, EXIT_UNSAFE);
-    assert_contains(output.out,
-                    "not-deterministic: two runs with the same seed differ: at 0 ms, n1 writes ");
+    assert_contains(output.out, "not-deterministic: <<RUNS_DIFFER detail='at 0 ms, n1 writes '>>");
     assert_contains(output.out, ", but in the second run at 0 ms, n1 writes ");
 }
 
@@ -330,23 +326,23 @@ static struct false_report {
     {                                                                                              \
         "false " member " " value, "tests/nodes/false_report.py " member " '" value "'", failure   \
     }
-    FALSE("term", "0", "went back from 1 to 0"),
-    FALSE("role", "\"leader\"", "both became leader of term 1"),
+    FALSE("term", "0", "<<TERM_DECREASED term=1 other_term=0>>"),
+    FALSE("role", "\"leader\"", "<<TWO_WINNERS term=1>>"),
     FALSE("role", "\"candidate\"", "impossible: candidate, vote for n"),
     FALSE("voted_for", "null", "impossible: vote for n"),
     FALSE("leader", "\"n2\"", "impossible: follows itself"),
-    FALSE("commit", "0", "the commit index of peer 2 decreased"),
+    FALSE("commit", "0", "<<COMMIT_DECREASED peer=2>>"),
     FALSE("commit", "2305843009213693951", "impossible: commit 2305843009213693951"),
-    FALSE("applied", "0", "applies index 0, but has already applied"),
-    FALSE("applied", "2305843009213693951", "applies index 2305843009213693951"),
+    FALSE("applied", "0", "<<APPLIES_AGAIN index=0>>"),
+    FALSE("applied", "2305843009213693951", "<<APPLIES_UNCOMMITTED index=2305843009213693951>>"),
     FALSE("first", "2305843009213693951", "impossible: first 2305843009213693951"),
-    FALSE("last", "3", "deletes index 4.."),
+    FALSE("last", "3", "<<DELETES_KNOWN_COMMIT index=4>>"),
     FALSE("last", "2305843009213693951", "impossible: last 2305843009213693951"),
     FALSE("log", "[[1,1],[2305843009213693951,1]]", "goes past last"),
-    FALSE("entries", "[[1,1,\"x\"]]", "peer 2 deletes index"),
-    FALSE("entries", "[[2305843009213693951,1,\"x\"]]", "accepts indexes up to"),
+    FALSE("entries", "[[1,1,\"x\"]]", "<<DELETES_KNOWN_COMMIT peer=2>>"),
+    FALSE("entries", "[[2305843009213693951,1,\"x\"]]", "<<INDEX_TOO_HIGH>>"),
     FALSE("snapshot", "[5,9]", "impossible: snapshot 5, next entry"),
-    FALSE("snapshot", "[2305843009213693951,1]", "commits index 2305843009213693951"),
+    FALSE("snapshot", "[2305843009213693951,1]", "<<TOO_FEW_HOLDERS index=2305843009213693951>>"),
 #undef FALSE
 };
 

@@ -7,6 +7,7 @@
 #include "tests/harness/group.h"
 #include "tests/harness/run_text.h"
 #include "tests/harness/sandbox.h"
+#include "tests/harness/wording.h"
 #include "trace/message_text.h"
 #include "trace/trace_text.h"
 
@@ -83,15 +84,16 @@ static const struct sentence_row {
     const char *text;
     struct message_event message_event;
 } sentence_rows[] = {
-    { "sends to 3: ack up to 35, term 2",
+    { "<<SENT other=3 message='ack up to 35, term 2'>>",
       { .event = TRACE_SENT, .kind = MESSAGE_APPEND_REPLY, .granted = true } },
-    { "receives from 2: ack up to 35, term 2",
+    { "<<RECEIVED other=2 message='ack up to 35, term 2'>>",
       { .event = TRACE_RECEIVED, .kind = MESSAGE_APPEND_REPLY, .granted = true } },
-    { "receives from 2: no match at 33, term 2",
+    { "<<RECEIVED other=2 message='no match at 33, term 2'>>",
       { .event = TRACE_RECEIVED, .kind = MESSAGE_APPEND_REPLY } },
-    { "loses a message from 2 (link is cut): append 34..35, term 2",
+    { "<<LOST_CUT other=2 why message='append 34..35, term 2'>>",
       { .event = TRACE_LOST_CUT, .kind = MESSAGE_APPEND_REQUEST } },
-    { "receives from 2: no vote, term 2", { .event = TRACE_RECEIVED, .kind = MESSAGE_VOTE_REPLY } },
+    { "<<RECEIVED other=2 message='no vote, term 2'>>",
+      { .event = TRACE_RECEIVED, .kind = MESSAGE_VOTE_REPLY } },
 };
 
 static void event_text_describes_the_message(void **state)
@@ -108,7 +110,7 @@ static void event_text_describes_the_message(void **state)
     message_event.prev_index = 33;
     message_event_encode(&message_event, &event);
     trace_event_text(&event, text, sizeof(text));
-    assert_string_equal(text, row->text);
+    assert_string_equal(text, worded(row->text));
 }
 
 /* ---- commands ---- */

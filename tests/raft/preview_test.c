@@ -371,6 +371,7 @@ int main(void)
         group_add(text_rows[i].name, command_is_formatted, &text_rows[i]);
     group_add("text for non-command entries", entries_without_a_command_are_formatted, NULL);
     group_add("text of a key", key_is_formatted, NULL);
+    GROUP_TEST(only_the_load_loses_its_separator);
     group_add("only the beginning of a large value is read",
               only_the_start_of_a_large_value_is_read, NULL);
     group_add("the newest entries are shown", newest_entries_are_shown, NULL);

@@ -8,6 +8,7 @@
 #include "tests/harness/files.h"
 #include "tests/harness/group.h"
 #include "tests/harness/transcript.h"
+#include "tests/harness/wording.h"
 
 #define FILES_MIN 25
 
@@ -66,14 +67,15 @@ static void error_names_the_line(void **state)
     UNUSED(state);
     char error[512], real_line[256], written_line[256];
     bool well;
-    const char *written = "cluster 3\n----\nok\n\n# a comment\ntimeout 2\nflight to=3\n----\n"
-                          "2 starts an election on request\n"
-                          "2 becomes candidate in term 7, and votes for itself\n";
+    const char *written =
+        worded("cluster 3\n----\nok\n\n# a comment\ntimeout 2\nflight to=3\n----\n"
+               "2 <<TIMEOUT_FORCED trace>>\n"
+               "2 <<BECAME_CANDIDATE term=7 more>>\n");
     char *real = play(written, error, sizeof(error), &well);
     assert_true(well);
     assert_int_equal(first_difference(real, written, real_line, written_line, sizeof(real_line)),
                      10);
-    assert_string_equal(real_line, "2 becomes candidate in term 1, and votes for itself");
+    assert_string_equal(real_line, worded("2 <<BECAME_CANDIDATE term=1 more>>"));
     /* the transcript passes after it has been rewritten */
     char *again = play(real, error, sizeof(error), &well);
     assert_string_equal(real, again);

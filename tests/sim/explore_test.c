@@ -20,6 +20,7 @@
 #include "tests/harness/capture.h"
 #include "tests/harness/group.h"
 #include "tests/harness/long.h"
+#include "tests/harness/wording.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -291,8 +292,8 @@ static const struct command_row {
     { "the depth limit is too low for an election", "--depth 2", EXIT_INPUT, "nothing was tested" },
     { "the search finds a bug", "--bug 6 --drops 0", EXIT_UNSAFE,
       "Shortest violation of election-safety (7 events): invalid leader\n"
-      "  peer 1 and peer 2 both became leader of term 2\n\n"
-      "  1. peer 1 times out: becomes candidate in term 1" },
+      "  <<TWO_WINNERS peer=1 other=2 term=2>>\n\n"
+      "  1. peer 1 times out: <<BECAME_CANDIDATE term=1>>" },
     { "the counterexample is written as a plan", "--bug stale-vote-reply --plan -", EXIT_UNSAFE,
       "\ncluster 3 seed 1 preset lab\n" },
     { "a bug is found with no-op entries enabled", "--bug commit-by-counting --noop --proposals 0",
@@ -333,7 +334,7 @@ static void command_gives_the_expected_result(void **state)
     const struct command_row *row = *state;
     static char output[65536];
     assert_int_equal(run_command(row->arguments, output, sizeof(output)), row->code);
-    if (strstr(output, row->says) == NULL) assert_string_equal(output, row->says);
+    if (find_worded(output, row->says) == NULL) assert_string_equal(output, row->says);
     /* an error message is a single line, unless the search has already printed its result */
     if (row->code == EXIT_INPUT && strstr(output, "limits: ") == NULL)
         assert_ptr_equal(strchr(output, '\n'), output + strlen(output) - 1);

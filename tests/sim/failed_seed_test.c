@@ -41,7 +41,8 @@ static void deletion_after_a_commit_is_not_an_early_commit(void **state)
         sandbox_file("a.plan", "cluster 2 seed 9 preset lab\nload put 10/s keys 1 clients 4\n"
                                "at 0s reorder 47% on all\nat 228ms\n");
     assert_contains(RUN("sim", "--bug", "truncate-on-overlap", plan).out,
-                    "\n# failed: commit-durability: commit undone: peer 2 deletes index 3 ");
+                    "\n# failed: commit-durability: commit undone: <<DELETES_COMMITTED peer=2 "
+                    "entry='index 3 *'>>");
 }
 
 static void early_stop_is_reported(void **state)
@@ -69,9 +70,9 @@ static void harm_gets_a_small_plan_of_its_own(void **state)
     assert_contains(out, "\n# harm, with another plan: election-safety: ");
     assert_string_equal(value_after(out, " with harm: ringside sim --bug vote-not-stored "), plan);
     assert_string_equal(value_after(out, " of the harm: ringside play "), harm);
-    assert_contains(RUN("play", harm, "--dump").out, " both lead term ");
+    assert_contains(RUN("play", harm, "--dump").out, "<<TWO_LEADERS>>");
     assert_contains(RUN("play", sandbox_path("f.rec"), "--html", "-").out, "f-harm.rec");
-    assert_contains(RUN("sim", "--bug", "vote-not-stored", plan).out, " both lead term ");
+    assert_contains(RUN("sim", "--bug", "vote-not-stored", plan).out, "<<TWO_LEADERS>>");
     assert_int_equal(RUN("sim", plan).code, 0);
 }
 
@@ -81,7 +82,7 @@ static void shrunk_plan_names_the_seed_that_found_it(void **state)
     const char *path = sandbox_path("a.rec");
     struct output output =
         RUN("sim", "--seeds", "8..8", "--bug", "read-without-quorum", "--record", path);
-    assert_contains(output.out, "seed 8: linearizability: not linearizable: key ");
+    assert_contains(output.out, "seed 8: linearizability: <<WRONG_ANSWER detail='key '>>");
     assert_contains(output.out, "\n# at 3.03s  # run until this time\n");
     assert_contains(RUN("sim", "--bug", "read-without-quorum", sandbox_path("a-smallest.plan")).out,
                     "a read sees every write completed before it");
@@ -117,7 +118,7 @@ static void commit_that_breaks_a_rule_is_counted(void **state)
     UNUSED(state);
     struct output output = RUN("sim", "--no-shrink", "--bug", "commit-by-counting",
                                "plans/bugs/commit-by-counting.plan");
-    assert_contains(output.out, "but commits index 1 ");
+    assert_contains(output.out, "<<COMMITS_OLD_TERM index=1>>");
     assert_contains(output.out, "\n  commits: 1\n");
     assert_contains(output.out, " line 7: timeout 1\n"); /* the result would repeat the command */
 }

@@ -56,7 +56,7 @@ static char *pane_text(const struct model *model, const struct view *view)
 static void assert_pane(const struct model *model, const struct view *view, const char *shown)
 {
     char *text = pane_text(model, view);
-    if (strstr(text, worded(shown)) == NULL) fail_msg("no '%s' in\n%s", shown, text);
+    if (find_worded(text, shown) == NULL) fail_msg("no '%s' in\n%s", shown, text);
     free(text);
 }
 
@@ -68,13 +68,14 @@ static void side_pane_shows_episodes_without_details(void **state)
     view->pane = PANE_CLUSTER;
     assert_pane(model, view,
                 "  1.000  action: kill 1: 4 of 5 left\n"
-                "  1.201  peers 3,5 vote for 2 in term 2\n"
+                "  1.201  peers 3,5 <<VOTE_GRANTED many other=2 term=2>>\n"
                 "  1.210  peer 2 <<BECAME_LEADER term=2>>\n"
                 "\n"
                 "  9.000  action: restart 1\n"
                 "\n\n");
     model->cluster.page.holding = 1; /* in step mode, the newest event is always shown */
-    assert_pane(model, view, "restart 1\n  9.100  peer 3 loses a message from 4");
+    assert_pane(model, view,
+                "restart 1\n  9.100  peer 3 <<DROPPED_CUT messages='a message' other=4>>");
     free(view);
     free(model);
 }
@@ -86,7 +87,7 @@ static void forced_timeout_begins_an_episode(void **state)
     struct view *view = new_view(model, true);
     feed_add(&model->feed, &(struct trace_event){
                                .kind = TRACE_TIMEOUT_FORCED, .self = 4, .time_ns = 5 * NS_PER_S });
-    assert_pane(model, view, "\n\n  5.000  peer 4 is forced to time out by a command\n");
+    assert_pane(model, view, "\n\n  5.000  peer 4 <<TIMEOUT_FORCED is=is why=0>>\n");
     free(view);
     free(model);
 }
@@ -99,8 +100,8 @@ static void key_f_opens_the_details(void **state)
     view->pane = PANE_CLUSTER;
     type_keys(view, model, "f");
     assert_false(view->message_is_error);
-    assert_pane(model, view, "  1.200  peer 3 updates term from 1 to 2");
-    assert_pane(model, view, "  1.220  peer 3 advances commit index to 4");
+    assert_pane(model, view, "  1.200  peer 3 <<TERM_SEEN a=1 term=2>>");
+    assert_pane(model, view, "  1.220  peer 3 <<COMMIT_LEARNED a=4>>");
     type_keys(view, model, "f");
     assert_true(view->hide_routine);
     free(view);
@@ -120,14 +121,26 @@ static void side_pane_leaves_out_the_rejections_of_a_split_vote(void **state)
                                  .a = 3 };
     view->pane = PANE_CLUSTER;
     feed_add(&model->feed, &event);
-    assert_pane(model, view, "peer 3 rejects peer 4: voted for 3\n");
+    assert_pane(model, view, "peer 3 <<VOTE_REJECTED_VOTED others=4 a=3>>\n");
     event.kind = TRACE_VOTE_REJECTION_RECEIVED;
     feed_add_split_vote(&model->feed, &event, peer_bit(3) | peer_bit(4));
     assert_pane(model, view, "restart 1\n 10.000  peers 3,4 split the vote");
     view->pane = PANE_EVENTS;
-    assert_pane(model, view, "peer 3 rejects");
+    assert_pane(model, view, "peer 3 <<VOTE_REJECTED_VOTED>>");
     free(view);
     free(model);
+}
+
+static const char *key_words(enum trace_kind kind)
+{
+    static char words[64];
+    assert_int_equal(sscanf(strchr(trace_row(kind)->text, '*'), "*%63[^*]", words), 1);
+
+    char *to = words;
+    for (const char *at = words; *at != '\0'; at++)
+        if (*at != '{' && *at != '}') *to++ = *at; /* {s} becomes s */
+    *to = '\0';
+    return words;
 }
 
 static void only_the_key_word_has_a_color(void **state)
@@ -141,10 +154,12 @@ static void only_the_key_word_has_a_color(void **state)
         .window = newpad(16, 56), .theme = &view->theme, .rows = 16, .columns = 56
     };
     paint_events(&area, model, view);
-    int word = (int)(strstr(line, "leader") - line);
+    int word = (int)(strstr(line, key_words(TRACE_BECAME_LEADER)) - line);
     for (int x = (int)strspn(line, " "); line[x] != '\0'; x++) {
         chtype cell = mvwinch(area.window, 2, x);
-        enum ink ink = x >= word && x < word + (int)strlen("leader") ? INK_GOOD : INK_PLAIN;
+        enum ink ink = x >= word && x < word + (int)strlen(key_words(TRACE_BECAME_LEADER))
+                           ? INK_GOOD
+                           : INK_PLAIN;
         assert_int_equal(cell & (A_CHARTEXT | A_BOLD), line[x]);
         assert_int_equal(PAIR_NUMBER(cell), ink_pair(&view->theme, ink));
     }
@@ -165,9 +180,10 @@ static void both_words_of_a_step_down_have_a_color(void **state)
     struct area area = { .window = newpad(1, 56), .theme = &view->theme, .rows = 1, .columns = 56 };
     put_sentence(&area, 0, 0, &sentence, sentence.text, (int)strlen(sentence.text));
     for (int x = 0; sentence.text[x] != '\0'; x++)
-        assert_int_equal(
-            PAIR_NUMBER(mvwinch(area.window, 0, x)),
-            ink_pair(&view->theme, x < (int)strlen("steps down") ? INK_WARN : INK_PLAIN));
+        assert_int_equal(PAIR_NUMBER(mvwinch(area.window, 0, x)),
+                         ink_pair(&view->theme, x < (int)strlen(key_words(TRACE_STEPPED_DOWN))
+                                                    ? INK_WARN
+                                                    : INK_PLAIN));
     delwin(area.window);
     free(view);
     free(model);
@@ -191,7 +207,7 @@ static void summary_of_a_load_ignores_old_commits(void **state)
     event = (struct trace_event){ 20 * NS_PER_S, TRACE_COMMITTED, 2, .term = 2, .index = 2800 };
     for (; event.index <= 2935; event.index++) feed_add(&model->feed, &event);
     char *text = pane_text(model, view);
-    assert_non_null(strstr(text, "peer 2 commits up to 2935\n"));
+    assert_non_null(find_worded(text, "peer 2 <<COMMITTED a=2935>>\n"));
     free(text);
     free(view);
     free(model);
@@ -207,18 +223,18 @@ static void merged_lines_have_a_range_and_a_duration(void **state)
         feed_add(&model->feed, &event);
     feed_add(&model->feed,
              &(struct trace_event){ event.time_ns, TRACE_COMMIT_LEARNED, 4, .term = 2, .a = 511 });
-    assert_pane(model, view, "peer 2 commits 206..511 in 6.1 s\n");
+    assert_pane(model, view, "peer 2 <<COMMITTED range='206..511 in 6.1 s'>>\n");
     view->pane = PANE_CLUSTER; /* the side pane hides lost messages, so they split no range */
     feed_add(&model->feed,
              &(struct trace_event){ event.time_ns, TRACE_DROPPED_CUT, 2, .other = 1 });
     event = (struct trace_event){ event.time_ns, TRACE_PROPOSED, 2, .term = 2, .a = 512, .b = 512 };
     feed_add(&model->feed, &event);
-    assert_pane(model, view, "peer 2 commits 206..511 in 6.1 s\n");
+    assert_pane(model, view, "peer 2 <<COMMITTED range='206..511 in 6.1 s'>>\n");
     feed_add(&model->feed, &(struct trace_event){ 30 * NS_PER_S, TRACE_PAUSED, .other = 1 });
     event = (struct trace_event){ 31 * NS_PER_S, TRACE_PROPOSED, 5, .term = 1, .a = 6, .b = 6 };
     for (; event.a <= 8; event.b = ++event.a, event.time_ns += 150 * NS_PER_MS)
         feed_add(&model->feed, &event);
-    assert_pane(model, view, "peer 5 appends 6..8 in 0.3 s");
+    assert_pane(model, view, "peer 5 <<PROPOSED range='6..8 in 0.3 s'>>");
     free(view);
     free(model);
 }
@@ -256,11 +272,11 @@ static void side_pane_keeps_separate_commits_and_hides_the_clock(void **state)
         feed_add(&model->feed, &event);
     feed_add(&model->feed, &(struct trace_event){ event.time_ns, TRACE_CLOCK_RATE, .a = 0 });
     view->pane = PANE_EVENTS;
-    assert_pane(model, view, "stop the clock");
+    assert_pane(model, view, "<<CLOCK_RATE a=0>>");
     view->pane = PANE_CLUSTER;
-    assert_pane(model, view, "peer 2 commits up to 42\n");
+    assert_pane(model, view, "peer 2 <<COMMITTED a=42>>\n");
     char *text = pane_text(model, view);
-    assert_null(strstr(text, "stop the clock"));
+    assert_null(find_worded(text, "<<CLOCK_RATE a=0>>"));
     free(text);
     free(view);
     free(model);
@@ -311,7 +327,7 @@ static void candidate_that_sees_a_higher_term_has_a_line(void **state)
     model->feed.count = 0;
     for (size_t i = 0; i < COUNT(events); i++) feed_add(&model->feed, &events[i]);
     assert_pane(model, view,
-                "peer 1 steps down: peer 2 has term 4\n"
+                "peer 1 <<STEPPED_DOWN long=0 other=2 term=4>>\n"
                 "         peer 3 steps down as candidate: sees term 4\n\n");
     free(view);
     free(model);

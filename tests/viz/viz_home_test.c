@@ -314,7 +314,7 @@ static void frame_has_its_parts(void **state)
     type_keys(view, model, row->keys);
     char *frame = frame_text(model, view, row->columns, row->rows);
     for (size_t i = 0; i < COUNT(row->parts) && row->parts[i] != NULL; i++) {
-        if (row->parts[i][0] == '!') assert_null(strstr(frame, worded(row->parts[i] + 1)));
+        if (row->parts[i][0] == '!') assert_null(find_worded(frame, row->parts[i] + 1));
         else assert_contains(frame, row->parts[i]);
     }
     free(frame);

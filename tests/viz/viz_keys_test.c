@@ -493,7 +493,7 @@ static void winner_after_a_failed_election_was_not_the_first(void **state)
         struct view *view = new_view(model, true);
         type_keys(view, model, "\xf7");
         char *text = frame_text(model, view, 116, 40);
-        assert_non_null(strstr(text, worded("<<BECAME_LEADER term=4>>")));
+        assert_non_null(find_worded(text, "<<BECAME_LEADER term=4>>"));
         assert_int_equal(strstr(text, "first to time out") != NULL, rivals == 0);
         assert_int_equal(strstr(text, "first to get ") != NULL, rivals > 0);
         free(text);
@@ -513,8 +513,8 @@ static void election_names_the_peer_that_deposed_the_leader(void **state)
     feed_add(&model->feed, &event);
     struct view *view = new_view(model, true);
     char *text = frame_text(model, view, 120, 40);
-    assert_non_null(strstr(text, "peer 1 steps down: peer 5 has term 3"));
-    assert_non_null(strstr(text, worded("<<BECAME_LEADER term=4>>")));
+    assert_non_null(find_worded(text, "peer 1 <<STEPPED_DOWN long=0 other=5 term=3>>"));
+    assert_non_null(find_worded(text, "<<BECAME_LEADER term=4>>"));
     free(text);
     free(view);
     free(model);
@@ -533,9 +533,9 @@ static void filter_hides_other_events(void **state)
     char *some = frame_text(model, view, 120, 40);
     type_keys(view, model, "\033");
     char *again = frame_text(model, view, 120, 40);
-    assert_non_null(strstr(all, worded("<<BECAME_LEADER>>")));
+    assert_non_null(find_worded(all, "<<BECAME_LEADER>>"));
     assert_non_null(strstr(all, "action: kill"));
-    assert_non_null(strstr(some, worded("<<BECAME_LEADER>>")));
+    assert_non_null(find_worded(some, "<<BECAME_LEADER>>"));
     assert_null(strstr(some, "action: kill"));
     assert_string_equal(all, again);
     free(all);

@@ -8,6 +8,7 @@
 
 #include "tests/harness/event_lines.h"
 #include "tests/harness/stories.h"
+#include "tests/harness/wording.h"
 #include "trace/trace_text.h"
 #include "viz/paint/space_time_cells.h"
 
@@ -143,7 +144,8 @@ static void loss_that_causes_a_rejection_outlasts_routine_rows(void **state)
     assert_non_null(strstr(frame, "2 > 1 append 7, term 4: lost"));
     assert_null(strstr(frame, "2 > 1 append 8"));
     /* the folded rejections stay above their effect */
-    assert_phrases(frame, (const char *[]){ "lacks entry 8 x20", "from 99 to 7", NULL });
+    assert_phrases(frame, (const char *[]){ "<<APPEND_REJECTED_SHORT a=8>> x20",
+                                            "<<BACKED_OFF a=99 b=7>>", NULL });
     free(frame);
     free(view);
     free(model);
@@ -171,7 +173,7 @@ static void lost_write_and_its_causes_outlast_a_load(void **state)
     model->commits_per_s = 200;
     type_keys(view, model, "\xf7");
     char *frame = frame_text(model, view, 120, 40);
-    assert_non_null(strstr(frame, "calls put a 1"));
+    assert_non_null(find_worded(frame, "<<CALLED operation='put a 1'>>"));
     assert_null(strstr(frame, "calls put k1"));
     assert_non_null(strstr(frame, "2 > 1 append 1,"));
     assert_null(strstr(frame, "2 > 1 append 5,"));
@@ -234,7 +236,7 @@ static int count_round_trips(const struct model *model)
         snprintf(request, sizeof(request), "append %d,", atoi(ack + strlen("ack up to ")));
         assert_non_null(memmem(frame, (size_t)(ack - frame), request, strlen(request)));
     }
-    assert_null(strstr(frame, "applies"));
+    assert_null(find_worded(frame, "<<APPLIED>>"));
     free(frame);
     free(view);
     return count;
@@ -294,7 +296,7 @@ static void assert_lanes_contain(const struct model *model, const char *keys, co
     struct view *view = new_view(model, true);
     type_keys(view, model, keys);
     char *frame = frame_text(model, view, 120, 40);
-    if (strstr(frame, text) == NULL) fail_msg("no '%s' in\n%s", text, frame);
+    if (find_worded(frame, text) == NULL) fail_msg("no '%s' in\n%s", text, frame);
     free(frame);
     free(view);
 }
@@ -347,13 +349,13 @@ static void call_is_marked_until_its_answer_arrives(void **state)
     event_set_line(&event, "put x old");
     model_event(model, &event, &model->cluster, 0);
     numbers_event(&model->numbers, &event, &model->cluster);
-    assert_lanes_contain(model, "\xf7", "calls put x old (operation 1)  ");
+    assert_lanes_contain(model, "\xf7", "<<CALLED operation='put x old' extra=1>>  ");
     assert_lanes_contain(model, "\xf7", "o---->  ");
     model->cluster.time_ns += NS_PER_S;
-    assert_lanes_contain(model, "\xf7", "calls put x old (operation 1): no answer");
+    assert_lanes_contain(model, "\xf7", "<<CALLED operation='put x old' extra=1>>: no answer");
     event.kind = TRACE_ANSWERED;
     numbers_event(&model->numbers, &event, &model->cluster);
-    assert_lanes_contain(model, "\xf7", "calls put x old (operation 1)  ");
+    assert_lanes_contain(model, "\xf7", "<<CALLED operation='put x old' extra=1>>  ");
     free(model);
 }
 
@@ -379,15 +381,15 @@ static void lost_write_has_the_same_name_in_every_pane(void **state)
     assert_true(write->is_lost);
     writes_dismiss(&view->writes);
     static const char *const rows[][2] = {
-        { "\xf7", "put x 1 (operation 1): no answer" },
+        { "\xf7", "<<CALLED operation='put x 1' extra=1>>: no answer" },
         { "\xf7", "put x 2: lost" },
-        { "z", "put x 2 (operation 2): lost (the client got no answer)" },
+        { "z", "<<CALLED operation='put x 2' extra=2>>: lost (the client got no answer)" },
         { "\xf8", "unanswered calls         2  including 1 lost write" },
     };
     for (size_t i = 0; i < COUNT(rows); i++) {
         type_keys(view, model, rows[i][0]);
         char *frame = frame_text(model, view, 160, 50);
-        if (strstr(frame, rows[i][1]) == NULL) fail_msg("no '%s' in\n%s", rows[i][1], frame);
+        if (find_worded(frame, rows[i][1]) == NULL) fail_msg("no '%s' in\n%s", rows[i][1], frame);
         free(frame);
     }
     free(view);
@@ -402,9 +404,9 @@ static void message_that_changes_a_role_or_term_is_always_shown(void **state)
         uint16_t effect;
         uint8_t kind;
         const char *shown; /* the start of the effect's row */
-    } rows[] = { { TRACE_TERM_SEEN, MESSAGE_APPEND_REQUEST, "1 updates term" },
-                 { TRACE_BECAME_FOLLOWER, MESSAGE_APPEND_REQUEST, "1 becomes follower" },
-                 { TRACE_STEPPED_DOWN, MESSAGE_APPEND_REPLY, "1 steps down" } };
+    } rows[] = { { TRACE_TERM_SEEN, MESSAGE_APPEND_REQUEST, "1 <<TERM_SEEN>>" },
+                 { TRACE_BECAME_FOLLOWER, MESSAGE_APPEND_REQUEST, "1 <<BECAME_FOLLOWER>>" },
+                 { TRACE_STEPPED_DOWN, MESSAGE_APPEND_REPLY, "1 <<STEPPED_DOWN>>" } };
     for (size_t i = 0; i < COUNT(rows); i++) {
         struct model *model = empty_lanes();
         struct view *view = new_view(model, true);
@@ -419,7 +421,7 @@ static void message_that_changes_a_role_or_term_is_always_shown(void **state)
         model->commits_per_s = 200;
         type_keys(view, model, "\xf7");
         char *frame = frame_text(model, view, 120, 40), *cause = strstr(frame, " 2 > 1 ");
-        if (cause == NULL || strstr(cause, rows[i].shown) == NULL)
+        if (cause == NULL || find_worded(cause, rows[i].shown) == NULL)
             fail_msg("no message before '%s' in\n%s", rows[i].shown, frame);
         free(frame);
         free(view);

@@ -7,6 +7,7 @@
 #include "tests/harness/group.h"
 #include "tests/harness/sandbox.h"
 #include "tests/harness/stories.h"
+#include "tests/harness/wording.h"
 #include "trace/trace_text.h"
 #include "viz/view/past.h"
 #include "viz/view/playback.h"
@@ -60,7 +61,7 @@ static void frame_has_phrase(void **state)
     struct replay replay = replay_open(record_faults(row->faults));
     char *text = last_frame(&replay, row->keys);
     assert_contains(text, row->phrase);
-    if (strstr(text, row->wrong) != NULL) fail_msg("'%s' in:\n%s", row->wrong, text);
+    if (find_worded(text, row->wrong) != NULL) fail_msg("'%s' in:\n%s", row->wrong, text);
     free(text);
     replay_close(&replay);
 }
@@ -103,7 +104,8 @@ static void commits_before_a_stall_stay_in_the_list(void **state)
         if (index <= 200) recording_add(replay.recording, &event, event.time_ns);
     }
     char *text = last_frame(&replay, "");
-    assert_phrases(text, (const char *[]){ "commits 2..200", "appends 2..300", NULL });
+    assert_phrases(
+        text, (const char *[]){ "<<COMMITTED range=2..200>>", "<<PROPOSED range=2..300>>", NULL });
     free(text);
     replay_close(&replay);
 }

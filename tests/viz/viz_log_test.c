@@ -8,6 +8,7 @@
 #include "tests/harness/frames.h"
 #include "tests/harness/group.h"
 #include "tests/harness/scenes.h"
+#include "tests/harness/wording.h"
 #include "viz/model/entries.h"
 #include "viz/view/log_selection.h"
 
@@ -397,7 +398,8 @@ static void deleted_entry_is_shown_with_its_command(void **state)
     struct view *view = new_view(model, true);
     type_keys(view, model, "\xf2z");
     char *text = frame_text(model, view, 120, 40);
-    assert_non_null(strstr(text, "deletes entry 16 (put x lost): conflict with leader 2"));
+    assert_non_null(
+        find_worded(text, "<<TRUNCATED entries='entry 16' commands='put x lost' why other=2>>"));
     free(text);
     /* the log pane shows index 16, where the deleted entry was */
     for (uint32_t id = 1; id <= model->cluster.slots; id++)

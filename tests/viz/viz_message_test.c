@@ -8,6 +8,7 @@
 #include "tests/harness/sample_recording.h"
 #include "tests/harness/scenes.h"
 
+#include "tests/harness/wording.h"
 #include "trace/trace_text.h"
 #include "viz/input/commands.h"
 #include "viz/input/keys.h"
@@ -79,7 +80,7 @@ static void retry_does_not_count_from_a_heartbeat(void **state)
     struct trace_event event = { .kind = TRACE_BECAME_CANDIDATE, .extra = 1 };
     event.waited_ns = 2554 * NS_PER_MS;
     trace_event_text(&event, text, sizeof(text));
-    assert_non_null(strstr(text, "after waiting 2554 ms for a majority"));
+    assert_non_null(find_worded(text, "<<BECAME_CANDIDATE c=2554 extra>>"));
 }
 
 static void listed_kill_keeps_its_wording(void **state)

@@ -11,6 +11,7 @@
 #include "tests/harness/sample_recording.h"
 #include "tests/harness/sandbox.h"
 #include "tests/harness/scenes.h"
+#include "tests/harness/wording.h"
 #include "trace/trace_text.h"
 #include "viz/input/commands.h"
 #include "viz/model/entries.h"
@@ -275,8 +276,8 @@ static void candidates_do_not_push_out_a_fault(void **state)
     view_show_pane(view, PANE_EVENTS);
     char *frame = frame_text(model, view, 100, 30);
     assert_non_null(strstr(frame, "pause 1"));
-    assert_non_null(strstr(frame, "candidate in term 99"));
-    assert_non_null(strstr(frame, "candidate in term 100"));
+    assert_non_null(find_worded(frame, "<<BECAME_CANDIDATE term=99>>"));
+    assert_non_null(find_worded(frame, "<<BECAME_CANDIDATE term=100>>"));
     free(frame);
     free(view);
     model_free(model);
@@ -449,7 +450,7 @@ static void shortened_plan_step_keeps_its_command(void **state)
     event_set_line(&event, "delay 1116ms..3041ms on leader > rest");
     feed_add(&model->feed, &event);
     char *frame = frame_text(model, view, 120, 40);
-    assert_non_null(strstr(frame, "plan line 769: delay"));
+    assert_non_null(find_worded(frame, "plan <<PLAN_STEP line=769 command='delay'>>"));
     free(frame);
     free(view);
     free(model);

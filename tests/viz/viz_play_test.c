@@ -10,6 +10,7 @@
 #include "tests/harness/long.h"
 #include "tests/harness/sample_recording.h"
 #include "tests/harness/scenes.h"
+#include "tests/harness/wording.h"
 #include "viz/model/replay.h"
 #include "viz/view/past.h"
 #include "viz/view/playback.h"
@@ -225,7 +226,7 @@ static bool shows(const struct viewer *viewer, const char *text)
 {
     char *small = frame_text(viewer->past, viewer->view, 80, 24);
     char *large = frame_text(viewer->past, viewer->view, 160, 50);
-    bool is_shown = strstr(small, text) != NULL && strstr(large, text) != NULL;
+    bool is_shown = find_worded(small, text) != NULL && find_worded(large, text) != NULL;
     free(small);
     free(large);
     return is_shown;
@@ -245,7 +246,7 @@ static void last_election_can_be_watched(void **state)
     assert_true(shows(&viewer, " Step 1 of ") && shows(&viewer, "out first"));
     keys_handle(view, viewer.past, true, KEY_RIGHT);
     assert_false(view->playback.on);
-    assert_true(shows(&viewer, " Step 2 of ") && shows(&viewer, "becomes candidate"));
+    assert_true(shows(&viewer, " Step 2 of ") && shows(&viewer, "<<BECAME_CANDIDATE>>"));
     keys_handle(view, viewer.past, true, KEY_LEFT);
     press_space(&viewer);
     while (view->playback.on) {
@@ -506,12 +507,12 @@ static void old_rejection_stays_in_the_lanes_with_its_reason(void **state)
     model->commits_per_s = 50;
     type_keys(view, model, "\367");
     char *frame = frame_text(model, view, 80, 24);
-    assert_non_null(strstr(frame, " 3: 3's log is behind"));
+    assert_non_null(find_worded(frame, "<<VOTE_REJECTED_LOG others=3 other=3 newer=0>>"));
     assert_non_null(strstr(frame, "routine events are hidden above this line"));
     free(frame);
     type_keys(view, model, "f");
     frame = frame_text(model, view, 80, 24);
-    assert_null(strstr(frame, " 1 rejects "));
+    assert_null(find_worded(frame, " 1 <<VOTE_REJECTED_LOG>>"));
     free(frame);
     free(view);
     free(model);

@@ -8,6 +8,7 @@
 #include "tests/harness/frames.h"
 #include "tests/harness/group.h"
 #include "tests/harness/scenes.h"
+#include "tests/harness/wording.h"
 #include "viz/paint/panes.h"
 
 /* ---- screens ---- */
@@ -310,8 +311,8 @@ static void steady_writes_leave_room_for_the_election(void **state)
     }
     type_keys(view, model, "\xf2");
     char *text = frame_text(model, view, 80, 24);
-    assert_non_null(strstr(text, "appends entry 59"));
-    assert_non_null(strstr(text, " 2 becomes candidate in term 4"));
+    assert_non_null(find_worded(text, "<<PROPOSED entries='entry 59'>>"));
+    assert_non_null(find_worded(text, " 2 <<BECAME_CANDIDATE term=4>>"));
     assert_null(strstr(text, "appends entry 55"));
     free(text);
     free(view);

@@ -141,7 +141,7 @@ static void each_step_is_a_large_caption_that_does_not_scroll(void **state)
     if (browser == NULL) skip_for_package("chromium");
     write_page(story, "caption.html");
     assert_page_has("caption.html", "byId('sentences').innerText.trim()",
-                    "Peers 1-5 start in term 0");
+                    worded("Peers 1-5 <<STARTED many knows_term term=0>>"));
     browser_set_screen(browser, &(struct browser_screen){ 1280, 720, false, false });
     char *wrong = browser_evaluate(
         browser, "explanationSteps().filter(step => (actions['explain-next'](), "

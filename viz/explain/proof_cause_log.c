@@ -213,9 +213,9 @@ static const struct raft_rule *check_commit_learned(const struct suspect *now)
 /* Narrate the suspected deletion, but only for the entry that matters. */
 static void put_deletion(const struct suspect *now, uint64_t index)
 {
-    struct trace_event event = { .kind = TRACE_TRUNCATED,
-                                 .first_index = index,
-                                 .last_index = index };
+    struct trace_event event = {
+        .kind = TRACE_TRUNCATED, .self = now->event->self, .first_index = index, .last_index = index
+    };
     explanation_clause(now->out, "peer", &event);
 }
 

@@ -1,3 +1,3 @@
 # A candidate counts votes for an earlier term.
-# Expect: became leader of term .* are needed
+# Expect: <<TOO_FEW_VOTES>>
 s/ rf.Term != args.Term || rf.role != candidate / rf.role != candidate /

@@ -1,3 +1,3 @@
 # A node votes for a candidate that lacks committed entries [R §5.4.1].
-# Expect: became leader of term .* was committed
+# Expect: <<WINNER_LACKS_ENTRY>>
 s/isUpToDate := /&true || /

@@ -1,0 +1,29 @@
+#!/usr/bin/env python3
+"""Misspell every event and violation, to find the code and the tests that depend on their wording.
+
+Run it in a scratch clone, because it changes the two tables in place:
+
+    scripts/reword.py && make rewrite && make test
+"""
+import pathlib
+import re
+
+TABLES = [("base/trace_event.h", "#define TEXT_", "#define TRACE_ENUM"),
+          ("base/violation.h", "#define VIOLATION_LIST", "#define VIOLATION_ENUM")]
+NOTATION = r"\{[^}]*\}|\[[a-z_=0-9]+\?"
+COMMANDS = r"\b(?:power-cut|slow-disk|kill|pause|resume|restart|skew|timeout(?= \{peers)|on(?= \{other))\b"
+TAUGHT = "pre-candidate"  # a lesson points at this term on the screen
+VOWELS = str.maketrans("aeiou", "eioua")
+
+
+def misspell(string):
+    """Change the words of a string literal, but not their lengths."""
+    return re.sub(f"{NOTATION}|{COMMANDS}|{TAUGHT}|([a-z]+)",
+                  lambda word: word[1].translate(VOWELS) if word[1] else word[0], string[0])
+
+
+for name, first, last in TABLES:
+    path = pathlib.Path(name)
+    text = path.read_text(encoding="utf-8")
+    table = text[text.index(first):text.index(last)]
+    path.write_text(text.replace(table, re.sub(r'"(?:\\.|[^"\\\n])*"', misspell, table)), encoding="utf-8")
