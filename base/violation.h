@@ -307,7 +307,7 @@ struct violation {
     uint32_t operations[4];    /* the last operations of the counterexample */
 
     /* For people only. If the reason's text has no place for `detail`, it follows the text. */
-    char subject[160]; /* the statement that failed, or the value that was appended twice */
+    char subject[160]; /* the statement that failed, or a brief `detail` for APPEND_REPEATED */
     char detail[768];
 };
 /* Example: VIOLATION(BUSY_LOOP, .peer = 2). */

@@ -111,11 +111,13 @@ static bool check_vote(struct safety *safety, const struct trace_event *event)
     struct vote *vote = NULL;
     struct vote_key key = { event->term, event->self };
     if (voted_for == PEER_NONE && event->kind != TRACE_STARTED) return false;
+
     HASH_FIND(hh, safety->votes, &key, sizeof(key), vote);
     if (vote != NULL && voted_for == PEER_NONE)
         return REPORT(safety, &vote->event, VOTE_FORGOTTEN, .peer = event->self,
                       .vote = vote_of(&vote->event), .term = event->term);
     if (voted_for == PEER_NONE) return false;
+
     if (vote == NULL) {
         vote = xcalloc(1, sizeof(*vote));
         vote->key = key;
@@ -124,6 +126,7 @@ static bool check_vote(struct safety *safety, const struct trace_event *event)
         peer->new_votes = vote;
         HASH_ADD(hh, safety->votes, key, sizeof(vote->key), vote);
     }
+
     if (vote_of(&vote->event) == voted_for) return false;
     return REPORT(safety, &vote->event, VOTED_TWICE, .peer = event->self,
                   .vote = vote_of(&vote->event), .other_vote = voted_for, .term = event->term);
@@ -144,6 +147,7 @@ static bool check_commit_index(struct safety *safety, const struct trace_event *
 {
     struct observed_peer *peer = &safety->peers[event->self];
     if (event->kind == TRACE_STARTED) peer->is_commit_known = false;
+
     if (event->kind == TRACE_TRUNCATED && event->first_index <= peer->committed.index) {
         struct trace_event committed = peer->committed;
         peer->committed.index = event->first_index - (event->first_index > 0);
@@ -151,6 +155,7 @@ static bool check_commit_index(struct safety *safety, const struct trace_event *
                       .index = event->first_index, .last_index = event->last_index,
                       .other_index = committed.index);
     }
+
     if ((event->kind == TRACE_STORED || event->kind == TRACE_STARTED) &&
         event->last_index < peer->committed.index) {
         struct trace_event committed = peer->committed;
@@ -158,6 +163,7 @@ static bool check_commit_index(struct safety *safety, const struct trace_event *
         return REPORT(safety, &committed, COMMIT_NOT_ON_DISK, .peer = event->self,
                       .index = committed.index, .last_index = event->last_index);
     }
+
     if (event->kind != TRACE_COMMITTED && event->kind != TRACE_COMMIT_LEARNED) return false;
     struct trace_event before = peer->commit;
     bool known = peer->is_commit_known;
@@ -165,6 +171,7 @@ static bool check_commit_index(struct safety *safety, const struct trace_event *
     peer->is_commit_known = true;
     if (event->index > peer->committed.index && !(event->extra & COMMIT_NOT_DURABLE))
         peer->committed = *event;
+
     if (!known || event->index >= before.index) return false;
     return REPORT(safety, &before, COMMIT_DECREASED, .peer = event->self, .index = before.index,
                   .other_index = event->index);

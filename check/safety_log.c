@@ -195,12 +195,14 @@ bool check_log_matching(struct safety *safety, const struct trace_event *event)
 {
     const struct log_end end = log_end_of(event);
     if (end.index == 0 || end.hash == 0) return false;
+
     struct trace_event *slots = &safety->stored[2 * (end.index % SAFETY_STORED_MAX)];
     const struct log_end ends[2] = { log_end_of(&slots[0]), log_end_of(&slots[1]) };
     for (uint32_t i = 0; i < 2; i++) {
         const struct trace_event other = slots[i];
         if (ends[i].index != end.index || ends[i].term != end.term) continue;
         if (ends[i].hash == end.hash) return false;
+
         slots[i] = *event; /* compare later events with the newer one (Y2) */
         bool logs = !is_snapshot(event) && !is_snapshot(&other);
         struct violation violation =
@@ -209,6 +211,7 @@ bool check_log_matching(struct safety *safety, const struct trace_event *event)
         if (!logs) violation.reason = VIOLATION_SNAPSHOT_HASH_DIFFERS;
         return report_violation(safety, &other, &violation);
     }
+
     /* make room by evicting a log end recorded for a different index or, failing that, the one with
      * the lower term */
     uint32_t oldest =

@@ -275,7 +275,8 @@ static struct violation violation_of(const struct history *history,
         violation.missed_operation = (uint64_t)(reason->other - history->operations) + 1;
     if (reason->kind == REASON_APPEND_REPEATED) {
         violation.reason = VIOLATION_APPEND_REPEATED;
-        snprintf(violation.subject, sizeof(violation.subject), "%.*s", VALUE_SHOWN,
+        snprintf(violation.subject, sizeof(violation.subject),
+                 "a client appended \"%.*s\" once, but a read returns it twice", VALUE_SHOWN,
                  reason->other->value);
         text_make_printable(violation.subject);
     }

@@ -86,22 +86,26 @@ static json_t *peer_json(const struct cluster *cluster, uint32_t id, uint64_t no
     struct status_page page = { 0 };
     const struct child *child = &cluster->children[id];
     cluster_read_status(cluster, id, &page);
+
     json_t *peer = json_object();
     json_object_set_new(peer, "id", number(id));
     json_object_set_new(peer, "pid", number((uint64_t)child->pid));
     json_object_set_new(peer, "alive", json_boolean(child->pid != 0));
     json_object_set_new(peer, "paused", json_boolean(child->paused));
+
     json_object_set_new(peer, "role", json_string(role_name((uint32_t)page.role)));
     json_object_set_new(peer, "term", number(page.term));
     json_object_set_new(peer, "voted_for", number(page.voted_for));
     json_object_set_new(peer, "leader", number(page.leader));
     json_object_set_new(peer, "votes", peer_set_json(page.votes));
     json_object_set_new(peer, "configuration", configuration_json(&page.configuration));
+
     json_object_set_new(peer, "last_index", number(page.last_index));
     json_object_set_new(peer, "last_term", number(page.last_term));
     json_object_set_new(peer, "commit_index", number(page.commit_index));
     json_object_set_new(peer, "last_applied", number(page.last_applied));
     json_object_set_new(peer, "durable_index", number(page.durable_index));
+
     bool has_timer =
         child->pid != 0 && page.timer_deadline_ns != TIME_NEVER && page.timer_deadline_ns > now_ns;
     double left_ms = has_timer ? (double)(page.timer_deadline_ns - now_ns) / 1e6 : 0;
@@ -109,6 +113,7 @@ static json_t *peer_json(const struct cluster *cluster, uint32_t id, uint64_t no
     json_object_set_new(peer, "election_in_ms", is_leader ? json_null() : json_real(left_ms));
     json_object_set_new(peer, "next_index", followers_json(cluster, &page, id, true));
     json_object_set_new(peer, "match_index", followers_json(cluster, &page, id, false));
+
     json_object_set_new(peer, "incarnation", number(page.incarnation));
     json_object_set_new(peer, "start_bytes", number(page.start_bytes));
     json_object_set_new(peer, "disk_hangs",
@@ -119,6 +124,7 @@ static json_t *peer_json(const struct cluster *cluster, uint32_t id, uint64_t no
                         child->death_reason[0] != '\0' ? json_string(child->death_reason)
                                                        : json_null());
     json_object_set_new(peer, "held", number(page.held));
+
     if (cluster->config.node_command != NULL) {
         struct node_paths paths;
         node_files_paths(&cluster->node_files, id, &paths);
@@ -126,6 +132,7 @@ static json_t *peer_json(const struct cluster *cluster, uint32_t id, uint64_t no
         json_object_set_new(peer, "protocol_errors", number(page.node_problems));
         clear_unreported(peer, &page);
     }
+
     uint64_t real_ns = real_now_ns();
     double age_ms = page.published_ns != 0 && real_ns > page.published_ns
                         ? (double)(real_ns - page.published_ns) / 1e6
@@ -152,9 +159,11 @@ static json_t *link_json(const struct cluster *cluster, uint32_t from, uint32_t 
     const struct link_rule *rule = &cluster->links.rule[from][to];
     const struct link_counts *counts = region_link_counts(cluster->region, from, to);
     struct ring ring = region_ring(cluster->region, from, to);
+
     json_t *link = json_object();
     json_object_set_new(link, "from", number(from));
     json_object_set_new(link, "to", number(to));
+
     json_object_set_new(link, "loss", json_real((double)rule->loss_ppm / PPM));
     json_object_set_new(
         link, "delay_ms",
@@ -165,10 +174,12 @@ static json_t *link_json(const struct cluster *cluster, uint32_t from, uint32_t 
     json_object_set_new(link, "unreliable",
                         json_string(modes[rule->unreliable % UNRELIABLE_COUNT]));
     json_object_set_new(link, "cut", json_boolean(rule->cut != 0));
+
     json_object_set_new(link, "sent", number(counter_read(&ring.producer->sent)));
     json_object_set_new(link, "sent_bytes", number(counter_read(&ring.producer->bytes)));
     json_object_set_new(link, "delivered", number(counter_read(&counts->delivered)));
     json_object_set_new(link, "requests", number(counter_read(&counts->requests)));
+
     uint64_t dropped = counter_read(&ring.producer->refused) + counter_read(&counts->lost) +
                        counter_read(&counts->cut) + counter_read(&counts->corrupted);
     json_object_set_new(link, "dropped", number(dropped));
@@ -176,6 +187,7 @@ static json_t *link_json(const struct cluster *cluster, uint32_t from, uint32_t 
     json_object_set_new(link, "dropped_loss", number(counter_read(&counts->lost)));
     json_object_set_new(link, "dropped_cut", number(counter_read(&counts->cut)));
     json_object_set_new(link, "dropped_corrupt", number(counter_read(&counts->corrupted)));
+
     json_object_set_new(link, "duplicated", number(counter_read(&counts->duplicated)));
     json_object_set_new(link, "delayed", number(counter_read(&counts->delayed)));
     json_object_set_new(link, "queued", number(count_queued(cluster, from, to)));
@@ -238,12 +250,14 @@ json_t *status_json(const struct supervisor *supervisor)
     char region[64];
     const struct cluster *cluster = supervisor->cluster;
     uint64_t now_ns = cluster_now_ns(cluster);
+
     json_t *status = json_object(), *peers = json_array(), *links = json_array();
     for (uint32_t id = 1; id <= cluster->peers; id++)
         json_array_append_new(peers, peer_json(cluster, id, now_ns));
     for (uint32_t from = 1; from <= cluster->peers; from++)
         for (uint32_t to = 1; to <= cluster->peers; to++)
             if (from != to) json_array_append_new(links, link_json(cluster, from, to));
+
     snprintf(region, sizeof(region), "/proc/%d/fd/%d", (int)getpid(), region_fd(cluster->region));
     json_object_set_new(status, "name", json_string(cluster->config.name));
     json_object_set_new(status, "pid", number((uint64_t)getpid()));
@@ -255,6 +269,7 @@ json_t *status_json(const struct supervisor *supervisor)
     json_object_set_new(status, "data",
                         cluster->config.data_dir ? json_string(cluster->config.data_dir)
                                                  : json_null());
+
     const struct bug *bug = cluster->config.bug;
     json_object_set_new(status, "bug", bug != NULL ? json_string(bug->name) : json_null());
     json_object_set_new(status, "peers", peers);
@@ -266,6 +281,7 @@ json_t *status_json(const struct supervisor *supervisor)
                         json_pack("[f,f]", (double)settings->latency_min_ns / 1e6,
                                   (double)settings->latency_max_ns / 1e6));
     json_object_set_new(status, "links", links);
+
     json_object_set_new(status, "safe", json_boolean(!supervisor->violated));
     json_object_set_new(status, "violation", violation_json(supervisor));
     coverage_to_json(status_coverage(cluster), status);

@@ -149,17 +149,20 @@ static err_t execute_on_peers(const struct execute_target *target, const struct 
     uint32_t dead = PEER_NONE;
     target->driver->view(target->state, &view);
     peer_set peers = choose_peers(target, command, &view, &dead);
+
     /* trace first, because a peer may report the effect at once */
     trace_peer_fault(target, command, peers, dead != PEER_NONE);
     for (uint32_t peer = 1; peer <= view.slots; peer++) {
         bool changed = true;
         if (!peer_in(peers, peer)) continue;
+
         err_t err = execute_on_peer(target, command, peer, &changed);
         if (err != ERR_OK) return err;
         effect->peers |= peer_bit(peer);
         effect->leaders |= peer_bit(peer) & view.leaders;
         if (!changed) effect->unchanged |= peer_bit(peer);
     }
+
     if (dead == PEER_NONE) return ERR_OK;
     return err_set(ERR_DOWN, "peer %u is %sdead", dead,
                    command->verb == VERB_KILL ? "already " : "");

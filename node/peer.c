@@ -71,16 +71,19 @@ static void process_packet(struct peer *peer, const struct packet *packet, struc
 {
     uint32_t from = packet->frame.from, kind = packet->frame.kind;
     bool is_peer = from >= 1 && from <= peer->config.raft.slots;
+
     if (kind == MESSAGE_TIMEOUT_NOW && !is_peer) {
         input->kind = INPUT_TIMEOUT_NOW;
         step_core(peer, input);
         return;
     }
+
     if (!message_is_raft(kind)) {
         client_requests_receive(peer, packet, input);
         cache_own_entries(peer);
         return;
     }
+
     if (!is_peer) return; /* only peers can send Raft messages */
     peer->heard_ns[from] = input->now_ns;
     struct message message;
@@ -89,6 +92,7 @@ static void process_packet(struct peer *peer, const struct packet *packet, struc
     input->message = &message;
     step_core(peer, input);
     input->message = NULL;
+
     /* the core may have deleted entries of an old term */
     if (peer->log_cache.last_index > peer->raft.log.last_index)
         log_cache_truncate(&peer->log_cache, peer->raft.log.last_index + 1);
@@ -211,6 +215,7 @@ static void trace_promises(struct peer *peer, const struct message *messages, ui
 {
     uint64_t term = 0, match = 0;
     uint32_t vote = PEER_NONE;
+
     for (uint32_t i = 0; i < count; i++) {
         const struct message *message = &messages[i];
         if (message_has_proposed_term(message->kind, message->granted)) continue;
@@ -220,11 +225,13 @@ static void trace_promises(struct peer *peer, const struct message *messages, ui
             match = 0;
             vote = PEER_NONE;
         }
+
         if (message->kind == MESSAGE_VOTE_REQUEST) vote = message->from;
         if (message->kind == MESSAGE_VOTE_REPLY && message->granted) vote = message->to;
         if (message->kind == MESSAGE_APPEND_REPLY && message->success)
             match = MAX_OF(match, message->match_index);
     }
+
     if (vote == PEER_NONE && term <= peer->disk_term && match <= peer->disk_last_index) return;
     struct trace_event *event = peer_trace(peer, TRACE_PROMISED);
     event->term = term;
@@ -304,6 +311,7 @@ static bool write_update(struct peer *peer)
     struct entry *entries = NULL;
     CHECK(peer->log_cache.last_index == last);
     CHECK(raft->current_term >= peer->disk_term);
+
     if (from != 0) {
         CHECK(from <= peer->disk_last_index + 1); /* the log on disk must not have a gap */
         save.truncate_from = from <= peer->disk_last_index ? from : 0;
@@ -318,12 +326,14 @@ static bool write_update(struct peer *peer)
         }
         save.entries = entries;
     }
+
     int error = 0;
     struct log_sum sum = sum_after_save(peer, &save);
     peer_reach_kill_point(peer, KILL_BEFORE_WRITE);
     uint64_t before_ns = peer->disk_ns;
     err_t err = peer->disk.write(peer->disk.write_state, &save, &error);
     free(entries);
+
     if (err != ERR_OK) {
         CHECK(error > 0);
         if (peer->disk_errno == 0) {
@@ -333,6 +343,7 @@ static bool write_update(struct peer *peer)
         peer->disk_errno = error;
         return false;
     }
+
     record_save(peer, &save, &sum);
     trace_stored(peer, &save, peer->disk_ns - before_ns);
     peer_reach_kill_point(peer, KILL_AFTER_WRITE);
@@ -426,14 +437,17 @@ uint64_t peer_turn(struct peer *peer, uint64_t now_ns, uint64_t random)
     struct input input = { .now_ns = MAX_OF(now_ns, raft->now_ns), .random = random };
     uint64_t committed = raft->commit_index;
     bool has_more_work = true;
+
     if (peer->disk_errno == 0) {
         begin_update(peer);
         peer_snapshots_poll(peer, &input);
         has_more_work = process_packets(peer, &input);
+
         input.kind = INPUT_TICK;
         step_core(peer, &input);
         input.kind = INPUT_FLUSH;
         step_core(peer, &input);
+
         cache_own_entries(peer);
         reach_commit_kill_point(peer, &committed);
         send_messages(peer, peer->update.before_write, &peer->update.before_write_count);

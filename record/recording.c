@@ -91,10 +91,12 @@ static void keyframe_restore(const struct keyframe *keyframe, struct cluster_sta
         for (uint32_t to = 1; to <= state->slots; to++)
             state->link[from][to] = (struct model_link){ 0 };
 
-    for (uint32_t i = 0; i < keyframe->links; i++)
-        if (link[i].from >= 1 && link[i].from <= state->slots && link[i].to >= 1 &&
-            link[i].to <= state->slots && link_rule_is_valid(&link[i].link.rule))
+    for (uint32_t i = 0; i < keyframe->links; i++) {
+        bool has_sender = link[i].from >= 1 && link[i].from <= state->slots;
+        bool has_receiver = link[i].to >= 1 && link[i].to <= state->slots;
+        if (has_sender && has_receiver && link_rule_is_valid(&link[i].link.rule))
             state->link[link[i].from][link[i].to] = link[i].link;
+    }
     clear_held(state);
 }
 
@@ -284,10 +286,15 @@ bool recording_restore_events(struct recording *recording, const struct trace_ev
 static void begin_block(struct recording *recording, uint64_t real_ns)
 {
     append_block(recording, keyframe_take(&recording->end_state), real_ns);
-    while (recording->count > 2 &&
-           ((recording->max_bytes > 0 && recording->bytes > recording->max_bytes) ||
-            (recording->max_ns > 0 && real_ns - recording->blocks[1]->real_ns > recording->max_ns)))
-        drop_oldest_block(recording); /* stay within the limits (RC1) */
+
+    while (recording->count > 2) {
+        bool is_too_large = recording->max_bytes > 0 && recording->bytes > recording->max_bytes;
+        bool is_too_old =
+            recording->max_ns > 0 && real_ns - recording->blocks[1]->real_ns > recording->max_ns;
+        if (!is_too_large && !is_too_old) break;
+
+        drop_oldest_block(recording);
+    } /* stay within the limits (RC1) */
 }
 
 void recording_add(struct recording *recording, const struct trace_event *event, uint64_t real_ns)

@@ -78,7 +78,7 @@ grep -nE '(\braft->|(peer|exec)->raft\.|machine->peer\.raft\.)[][a-z_.]+ ?([-+|&
 # numbers in a text. Not even they look into a reply or a message.
 search='\b(str(case)?str|wcsstr|memmem|sw?scanf|(str|wcs)n(case)?cmp|(str|wcs)to[a-z_]+|ato[il]|regexec|text_begins_with_word)\('
 readers='^viz/(input/|terminal_input|view/(filter|prompt|past|log_selection)\.c|paint/wrap\.c)'
-screens=$(echo "$files" | grep -E '^(viz|record)/')
+screens=$(echo "$files" | grep -E '^(viz/|record/|fault/command_event|base/(preview_entry|[a-z]+_event)\.)')
 { grep -nE "$search" $(echo "$screens" | grep -vE "$readers"); grep -nE "${search}[^,]*(reply|message|err)" $screens; } |
     sed 's|^|use a typed value instead of searching text: |' >>"$found"
 # The name of a bug is only shown, in the header and in the titles of exports.

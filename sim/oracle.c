@@ -602,8 +602,9 @@ void oracle_check_commits(struct oracle *oracle, const struct peer_status *peer,
     /* [R §5.4.2] "only log entries from the leader's current term are committed by counting". For a
      * user's node, check/safety.h checks this. */
     uint64_t last = log_term(&peer->log, peer->commit_index);
-    if (peer->role == LEADER && peer->commit_index > before && last != peer->term &&
-        peer->commit_index > oracle->committed.count && !oracle->has_user_nodes)
+    bool is_first_to_commit = peer->role == LEADER && peer->commit_index > before &&
+                              peer->commit_index > oracle->committed.count;
+    if (is_first_to_commit && last != peer->term && !oracle->has_user_nodes)
         ORACLE_REPORT(oracle, COMMITS_OLD_TERM, .peer = id, .term = peer->term,
                       .index = peer->commit_index, .other_term = last);
     for (uint64_t i = before + 1; i <= peer->commit_index && !oracle->violated; i++) {
@@ -692,9 +693,9 @@ void oracle_check_applied(struct oracle *oracle, uint32_t id, uint64_t index,
         /* oracle_write_snapshot() checks snapshots */
         if (reported->kind == ENTRY_SNAPSHOT) continue;
         if (index <= oracle->committed.count) ours = &oracle->committed.log[index - 1].entry;
-        if (ours == NULL || reported->term != ours->term || reported->kind != ours->kind ||
-            reported->bytes != ours->bytes ||
-            memcmp(reported->data, ours->data, reported->bytes) != 0)
+        bool has_same_header = ours != NULL && reported->term == ours->term &&
+                               reported->kind == ours->kind && reported->bytes == ours->bytes;
+        if (!has_same_header || memcmp(reported->data, ours->data, reported->bytes) != 0)
             ORACLE_REPORT(oracle, APPLIES_WRONG_ENTRY, .peer = id,
                           .entry = entry_name(index, reported),
                           .other_entry = name_index(&oracle->committed, index));

@@ -171,6 +171,7 @@ void runner_run(const struct runner_config *config, const struct plan *plan, str
     memset(outcome, 0, sizeof(*outcome));
     check_jump.outcome = outcome;
     open_run(config, plan, tap);
+
     if (setjmp(check_jump.buffer) == 0) {
         check_set_handler(handle_failed_check);
         bool has_ended = run_all_steps(config);
@@ -185,6 +186,7 @@ void runner_run(const struct runner_config *config, const struct plan *plan, str
         copy_counts(&run.world, outcome);
         outcome->hash = run.world.hash;
     }
+
     interpreter_close(run.interpreter);
     sim_backend_close(&run.backend);
     world_close(&run.world);

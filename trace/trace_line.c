@@ -79,11 +79,13 @@ size_t trace_line_format(const struct trace_columns *columns, const struct trace
     uint64_t ms = event->time_ns / NS_PER_MS;
     struct out out = { .text = line, .size = TRACE_LINE_MAX - 1 };
     out_add(&out, "%10.3f %-7s", (double)ms / 1e3, topic_name(trace_topic(event->kind)));
+
     for (uint32_t id = 1; id <= MIN_OF(columns->peers, COLUMNS_MAX); id++) {
         char cell[24];
         put_column(&(struct out){ cell, sizeof(cell), 0 }, &columns->peer[id]);
         out_add(&out, " %c%-4s", event->self == id ? '>' : ' ', cell);
     }
+
     struct message_event message_event;
     trace_event_text(event, text, sizeof(text));
     if (event->self == 0) out_add(&out, "  ringside %s", text);
@@ -91,6 +93,7 @@ size_t trace_line_format(const struct trace_columns *columns, const struct trace
     /* print the message's number, which distinguishes it from similar messages */
     if (message_event_decode(event, &message_event))
         out_add(&out, ", message %llu", U(message_event.sequence));
+
     size_t length = MIN_OF(out.length, TRACE_LINE_MAX - 2);
     line[length] = '\n';
     line[length + 1] = '\0';

@@ -130,27 +130,32 @@ static void describe_roles(const struct expect_view *view, const char *headline,
     struct out out = { observed, size, 0 };
     peer_set described = 0;
     if (size == 0) return;
+
     out_add(&out, "%s:", headline);
     for (uint32_t id = 1; id <= view->slots; id++) {
         const struct expect_peer *peer = &view->peer[id];
         peer_set same_state = 0;
         if (!peer_in(view->live, id) || peer_in(described, id)) continue;
+
         for (uint32_t other = id; other <= view->slots; other++) {
             const struct expect_peer *theirs = &view->peer[other];
             if (!peer_in(view->live, other)) continue;
             if (theirs->role != peer->role || theirs->term != peer->term) continue;
             same_state |= peer_bit(other);
         }
+
         add_subject(&out, same_state, described == 0);
         out_add(&out, peer_count(same_state) == 1 ? "a %s in term %llu" : "%ss in term %llu",
                 role_name((uint32_t)peer->role), U(peer->term));
         described |= same_state;
     }
+
     if (view->starting != 0) {
         add_subject(&out, view->starting, described == 0);
         out_add(&out, "starting");
         described |= view->starting;
     }
+
     if (described == peers_up_to(view->slots)) return;
     add_subject(&out, peers_up_to(view->slots) & ~described, described == 0);
     out_add(&out, "dead or paused");
@@ -217,6 +222,7 @@ static bool has_followed_leader(const struct expect_view *view, uint32_t wanted,
 {
     char headline[256];
     struct out out = { headline, sizeof(headline), 0 };
+
     uint32_t leader = newest_leader(view, view->live);
     if (leader == 0) {
         struct configuration configuration = cluster_configuration(view);
@@ -233,10 +239,12 @@ static bool has_followed_leader(const struct expect_view *view, uint32_t wanted,
                                      : "dead or paused");
         return false;
     }
+
     peer_set followers = followers_of(view, leader);
     peer_set voters = configuration_voters(&view->peer[leader].configuration);
     bool is_followed = is_quorum(view, leader, followers & view->reaches[leader]);
     if (is_followed && (wanted == 0 || wanted == leader)) return true;
+
     bool is_cut_off =
         !is_followed && is_quorum(view, leader, view->live) &&
         (is_quorum(view, leader, followers) || !is_quorum(view, leader, view->reaches[leader]));
@@ -244,6 +252,7 @@ static bool has_followed_leader(const struct expect_view *view, uint32_t wanted,
     else
         out_add(&out, "peer %u leads term %llu, and %u of %u peers agree", leader,
                 U(view->peer[leader].term), peer_count(followers & voters), peer_count(voters));
+
     if (is_cut_off && followers == view->live) describe(observed, size, "%s", headline);
     else describe_roles(view, headline, observed, size);
     return false;
@@ -264,6 +273,7 @@ static bool has_one_leader(const struct expect_view *view, char *observed, size_
     uint64_t highest = 0;
     peer_set among = connected_peers(view), members = cluster_members(view);
     uint32_t leader = newest_leader(view, among);
+
     for (uint32_t id = 1; id <= view->slots; id++) {
         if (!peer_in(among, id)) continue;
         /* the members ignore the term of a removed peer */
@@ -276,6 +286,7 @@ static bool has_one_leader(const struct expect_view *view, char *observed, size_
             return false;
         }
     }
+
     if (leader != 0 && view->peer[leader].term == highest) return true;
     snprintf(headline, sizeof(headline), "no connected peer leads term %llu", U(highest));
     describe_roles(view, among == 0 ? "no peer can reach a majority" : headline, observed, size);
@@ -364,15 +375,18 @@ static void describe_logs(const struct expect_view *view, char *observed, size_t
     struct out out = { observed, size, 0 };
     peer_set left = view->live & cluster_members(view);
     if (size == 0) return;
+
     describe_cut_followers(view, &out);
     for (uint32_t id = 1; id <= view->slots; id++) {
         const struct expect_peer *peer = &view->peer[id];
         peer_set same = 0;
         if (!peer_in(left, id)) continue;
+
         for (uint32_t other = id; other <= view->slots; other++)
             if (peer_in(left, other) && has_same_log(peer, &view->peer[other]))
                 same |= peer_bit(other);
         left &= ~same;
+
         bool is_single = peer_count(same) == 1;
         out_add(&out, "%sthe %s ", out.length > 0 ? "; " : "",
                 is_single ? "log of peer" : "logs of peers");
@@ -381,6 +395,7 @@ static void describe_logs(const struct expect_view *view, char *observed, size_t
                 is_single ? "ends" : "end", U(peer->last_index), U(peer->last_term),
                 U(peer->last_applied), U(peer->state_hash & 0xffff));
     }
+
     if (view->starting != 0) out_add(&out, "; %u starting", peer_count(view->starting));
     if (view->live == 0) out_add(&out, "no peer is live");
     else if (out.length == 0) out_add(&out, "no member is live");
@@ -390,12 +405,14 @@ static bool has_equal_logs(const struct expect_view *view, char *observed, size_
 {
     peer_set members = cluster_members(view);
     peer_set live = view->live & members, starting = view->starting & members;
+
     /* a comparison needs two live peers (EX3) */
     if (peer_count(members) > 1 && peer_count(live | starting) == 1) {
         describe(observed, size, "only peer %d is running: there is nothing to compare",
                  __builtin_ctzll(live | starting));
         return false;
     }
+
     const struct expect_peer *first = NULL;
     uint64_t hash = 0;
     bool equal = live != 0 && starting == 0;
@@ -403,6 +420,7 @@ static bool has_equal_logs(const struct expect_view *view, char *observed, size_
         const struct expect_peer *peer = &view->peer[id];
         if (!peer_in(live, id)) continue;
         if (first == NULL) first = peer;
+
         if (peer->last_index != first->last_index) equal = false;
         bool has_terms = peer->last_term != 0 && first->last_term != 0; /* 0 is unknown */
         if (has_terms && peer->last_term != first->last_term) equal = false;
@@ -410,6 +428,7 @@ static bool has_equal_logs(const struct expect_view *view, char *observed, size_
         if (hash == 0) hash = peer->state_hash;
         if (peer->state_hash != 0 && peer->state_hash != hash) equal = false;
     }
+
     if (!equal) describe_logs(view, observed, size);
     return equal;
 }

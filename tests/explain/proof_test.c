@@ -348,7 +348,7 @@ static void steps_say_why_each_event_matters(void **state)
             "Leader Completeness is broken" } },
         { "truncate-on-overlap",
           { "only up to index 1", "Cause: peer 2 <<TRUNCATED story entries='entry 2'>>",
-            "only 1 of 3 peers have it" } },
+            "<<TOO_FEW_DISKS count=1 total=3>>" } },
         { "prev-by-index",
           { "(prevLogTerm), but the follower's is of term 2", "Cause: peer 1 accepts" } },
         { "commit-own-tail",
@@ -360,10 +360,12 @@ static void steps_say_why_each_event_matters(void **state)
             "requires" } },
         { "two-terms", { "Cause: peer 3 is in term 4, but accepts entries" } },
         { "retry-executed-twice", { "In short: a client appended \"c2-94;\" once, but a read" } },
-        { "conflict-by-leader-term", { "entry 3 (k3=c4-1;...)" } },
-        { "rollback-on-step-down", { "must keep its log", "Cause: peer 2 deletes entry 1" } },
-        { "failed-write-unsaid", { "what it cannot write", "Cause: peer 2 acknowledges" } },
-        { "asked-is-contact", { "Cause: peer 2 rejects", "still resets its election timer" } },
+        { "conflict-by-leader-term", { "entry 3 (k3=c4-1;)" } },
+        { "rollback-on-step-down",
+          { "must keep its log", "Cause: peer 2 <<TRUNCATED story entries='entry 1'>>" } },
+        { "failed-write-unsaid", { "what it cannot write", "Cause: <<LOG_NOT_STORED peer=2>>" } },
+        { "asked-is-contact",
+          { "Cause: peer 2 <<VOTE_REJECTED_LOG why=0>>", "still resets its election timer" } },
         { "same-timeout", { "Cause: peers 2 and 3 both time out after exactly 150 ms" } },
         { "sync-rpc", { "Cause: leader 2 has sent nothing to peer 3" } },
         { "heartbeats-without-disk", { "Cause: leader 3 cannot write to its disk" } },
@@ -416,11 +418,12 @@ static void long_story_opens_with_its_summary_and_merges_steps(void **state)
 {
     UNUSED(state);
     assert_steps(harm_of("longer-log-wins"),
-                 (const char *[]){
-                     "In short: peer 3 <<VOTE_GRANTED story other=1>>", "Later, the peers disagree",
-                     "\nCause: ", "Raft requires that", "Peer 2 makes the same mistake",
-                     "term 6 (terms 4-5 had no winner)", "Leader Completeness is broken",
-                     "<<COMMITS_SECOND_ENTRY entry='term 3 (a noop)'>>", NULL });
+                 (const char *[]){ "In short: peer 3 <<VOTE_GRANTED story other=1>>",
+                                   "Later, the peers disagree", "\nCause: ", "Raft requires that",
+                                   "Peer 2 makes the same mistake",
+                                   "<<BECAME_LEADER story term=6>> (terms 4-5 had no winner)",
+                                   "Leader Completeness is broken",
+                                   "<<COMMITS_SECOND_ENTRY entry='term 3 (a noop)'>>", NULL });
     assert_steps(
         harm_of("half-is-enough"),
         (const char *[]){ "a unique value.", "votes. This is the same mistake again.", NULL });

@@ -4,6 +4,7 @@
 #include "base/text.h"
 #include "base/violation.h"
 
+#include <ctype.h>
 #include <regex.h>
 #include <stdio.h>
 #include <string.h>
@@ -128,6 +129,8 @@ static void expand(struct expansion *row, const char *text, const char *at, cons
             if (side == EITHER) out_add(row->out, "|");
             if (side != YES) expand(row, text, choice.no, choice.end);
             if (side == EITHER) out_add(row->out, ")");
+        } else if (at == text && row->is_regex && islower(*at)) {
+            out_add(row->out, "[%c%c]", *at, toupper(*at)); /* it may begin a sentence */
         } else if (*at != '*') add_character(row, *at);
     }
 }

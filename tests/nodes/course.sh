@@ -8,7 +8,7 @@ cd "$(dirname "$0")/../.."
 root=$PWD
 work=$(mktemp -d)
 trap 'rm -rf "$work"' EXIT
-export GOCACHE="$(go env GOCACHE)" XDG_CACHE_HOME="$work/the cache" TMPDIR="$work"
+export LC_ALL=C.UTF-8 GOCACHE="$(go env GOCACHE)" XDG_CACHE_HOME="$work/the cache" TMPDIR="$work"
 cp build/release/ringside "$work" # the program needs no other files
 cd "$work"
 
@@ -32,7 +32,8 @@ correct() {
     passes sim --seeds 1..12 --twice
     is_fully_checked
     passes run --lanes - "$root/examples/2-replication.plan"
-    for message in 'vote? term' ' heartbeat, term' ' ack, term' candidate; do says "$message"; done
+    for message in 'vote? term' ' heartbeat, term' ' ack, term'; do says "$message"; done
+    says '◇' # a peer becomes candidate
     printf 'cluster 3\nload put 20/s\nrepeat 12\nput 0 0\nkill all before-write\nwait 500ms\nkill all off\n' >plan
     printf 'restart all\npower-cut all\nrestart all\nend\n' >>plan
     passes sim plan # the node syncs what it finds after a kill

@@ -2,11 +2,13 @@
 violations=$(printf '#include "base/violation.h"\n#define ROW(name, kind, text) @name text\nVIOLATION_LIST(ROW)\n' |
     gcc -E -P -I. - | tr @ '\n')
 
-# worded PATTERN: print PATTERN for grep. <<ROW>> alone stands for that row of VIOLATION_LIST, with any values.
+# worded PATTERN: print PATTERN for grep. <<NAME>> alone stands for the rows of VIOLATION_LIST that begin with NAME.
 worded() {
     case $1 in
-    '<<'*'>>') printf '%s\n' "$violations" | sed -n "s/^$(echo "$1" | tr -d '<>') \"\(.*\)\" *$/\1/p" |
-        sed 's/" *"//g; s/{[^}]*}/.*/g' | grep . || echo "there is no row $1" ;;
+    '<<'*'>>')
+        rows=$(printf '%s\n' "$violations" | sed -n "s/^$(echo "$1" | tr -d '<>')[A-Z_]* \"\(.*\)\" *$/\1/p" |
+            paste -s -d '|' | sed 's/" *"//g; s/{[^}]*}/.*/g; s/|/\\|/g')
+        printf '\\(%s\\)\n' "${rows:-there is no row $1}" ;;
     *) printf '%s\n' "$1" ;;
     esac
 }

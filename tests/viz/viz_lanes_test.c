@@ -388,7 +388,7 @@ static void lost_write_has_the_same_name_in_every_pane(void **state)
     };
     for (size_t i = 0; i < COUNT(rows); i++) {
         type_keys(view, model, rows[i][0]);
-        char *frame = frame_text(model, view, 160, 50);
+        char *frame = frame_text(model, view, 200, 50);
         if (find_worded(frame, rows[i][1]) == NULL) fail_msg("no '%s' in\n%s", rows[i][1], frame);
         free(frame);
     }

@@ -90,6 +90,7 @@ static bool find_extent(const struct recording *recording, struct model *model,
         recording_event(recording, at, &event);
         bool is_win = event.kind == TRACE_BECAME_LEADER;
         if (!is_win && peer_in(extent->bystanders, event.self)) continue;
+
         if (extent->first == end) {
             last = event;
             if (is_win) {

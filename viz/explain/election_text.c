@@ -219,10 +219,12 @@ static void explain_outcome(struct out *out, const struct group *group,
         out_add(out, " fewer than the %u votes needed to win term %llu", needed,
                 U(group->event.term));
     }
+
     if (are_cut_off) out_add(out, ", because cut links block the votes");
     out_add(out, ".");
     put_obstacles(out, state,
                   has_majority ? stopped & group->peers : stopped & state_voters(state, PEER_NONE));
+
     if (has_majority && group->blocked != 0) {
         put_obstacles(out, state, group->awaited & ~group->peers);
         out_add(out, " ");

@@ -27,8 +27,7 @@ void proof_add_violation(struct out *out, const struct violation *violation)
     if (failure_is_rule(kind) && kind != FAILURE_CONSISTENT_REPORTS) simple.detail[0] = '\0';
 
     if (violation->reason == VIOLATION_APPEND_REPEATED) /* the whole value is too long to show */
-        out_add(out, "a client appended \"%s\" once, but a read returns it twice",
-                violation->subject);
+        out_add(out, "%s", violation->subject);
     else if (kind == FAILURE_LINEARIZABILITY) out_add(out, "%s", violation->detail);
     else out_add(out, "%s", violation_describe(&simple).text);
 }

@@ -276,8 +276,9 @@ static bool explain_ack(const struct moment *now, const struct message_event *ac
     const struct status_page *leader = &now->state->peer[ack->to].page;
     uint64_t match = leader->followers[ack->from].match_index;
     bool is_late = ack->granted ? message_event_last_index(ack) < match : ack->prev_index <= match;
-    if (is_late && match > 0 && leader->role == LEADER && leader->term == ack->term &&
-        now->row + 1 == now->walk->proof->count) {
+    bool still_leads = leader->role == LEADER && leader->term == ack->term;
+    bool is_last_row = now->row + 1 == now->walk->proof->count;
+    if (is_late && match > 0 && still_leads && is_last_row) {
         out_add(now->out,
                 " But peer %u has already acknowledged entry %llu, so the leader must ignore this "
                 "late reply.",

@@ -287,10 +287,12 @@ static void open_film(struct film *film, const struct selection *selection)
 
     uint64_t from_ns = MAX_OF(first.time_ns, selection->from_ns);
     uint64_t to_ns = MAX_OF(MIN_OF(last.time_ns, selection->to_ns), from_ns);
+
     film->model = recording_model(recording);
     film->model->recording = recording;
     film->model->texts = recording_texts(recording);
     proof_of_recording(recording, &film->model->proof);
+
     film->view = xcalloc(1, sizeof(*film->view));
     past_timeline(recording, NS_PER_MS, &film->model->timeline);
     view_init(film->view, film->model, (struct theme){ .scheme = VIZ_256 });
@@ -298,6 +300,7 @@ static void open_film(struct film *film, const struct selection *selection)
     film->view->is_film = true;
     film->view->rows = FILM_ROWS;
     film->view->columns = FILM_COLUMNS;
+
     past_show(film->view, recording, 0);
     film->tick_ns =
         MAX_OF(TICK_NS / PPM * film->view->playback.rate_ppm, (to_ns - from_ns) / TIME_FRAMES);
@@ -313,14 +316,17 @@ err_t film_paint(struct recording *recording, struct selection *selection, bool 
 
     char *locale = strdup(setlocale(LC_CTYPE, NULL));
     setlocale(LC_CTYPE, "C.UTF-8"); /* character widths depend on the locale */
+
     film.frame.window = offscreen.window;
     selection_fit(selection, recording, EVENT_FRAMES, HEARTBEATS_PER_EVENT);
     open_film(&film, selection);
     film.frame.model = film.model;
     film.frame.view = film.view;
     film.view->strip.is_hidden = !with_lesson_text;
+
     skip_pages(&film, selection->from_ns);
     paint_all(&film, selection);
+
     model_free(film.model);
     free(film.view);
     setlocale(LC_CTYPE, locale);

@@ -485,10 +485,12 @@ void summary_write(const struct cluster_state *state, struct summary *summary)
     peer_set working = 0, slow = 0, skewed = 0;
     uint32_t waiting = 0;
     char still_leads[48];
+
     for (uint32_t id = 1; id <= state->slots; id++) {
         const struct model_peer *peer = &state->peer[id];
         bool alive = peer->process.alive, stopped = alive && peer->process.paused;
         bool fails = alive && peer->published && peer->page.disk_errno != 0;
+
         if (alive && !stopped && !fails) working |= peer_bit(id);
         waiting += !alive && peer->process.starts == 0;
         if (!alive && peer->process.starts > 0) dead |= peer_bit(id);
@@ -496,10 +498,12 @@ void summary_write(const struct cluster_state *state, struct summary *summary)
         if (fails) failing |= peer_bit(id);
         else if (alive && peer->control_page.slow_disk_ns > 0) slow |= peer_bit(id);
         if (alive && state_skew_ppm(peer) != 0) skewed |= peer_bit(id);
+
         if (id == state->leader) continue;
         if (has_role(state, id, LEADER)) stale |= peer_bit(id);
         else if (alive && !can_reach_majority(state, id)) cut |= peer_bit(id);
     }
+
     summary->count = 0;
     describe_election(summary, state, working, waiting);
     describe_change(summary, state);
@@ -509,6 +513,7 @@ void summary_write(const struct cluster_state *state, struct summary *summary)
     peer_set active = working & ~state_running_as(state, FOLLOWER);
     describe(summary, active & ~state_voters(state, PEER_NONE), "is not a voter", "are not voters");
     describe(summary, dead & members, "is dead", "are dead");
+
     stale &= ~summary_rival_leaders(state);
     uint32_t first = stale != 0 ? (uint32_t)__builtin_ctzll(stale) : 0;
     uint64_t term = state->peer[first].page.term;
@@ -516,10 +521,12 @@ void summary_write(const struct cluster_state *state, struct summary *summary)
         snprintf(still_leads, sizeof(still_leads), "thinks it leads");
     else snprintf(still_leads, sizeof(still_leads), "thinks it leads term %" PRIu64, term);
     describe(summary, stale, still_leads, "think they lead");
+
     /* the diagram already shows a partition, so a second leader gets the room first */
     if (!describe_partition(summary, state)) describe_cut_off(summary, state, cut);
     describe(summary, state_running_as(state, PRE_CANDIDATE) & working & ~cut, "asks for pre-votes",
              "ask for pre-votes");
+
     describe(summary, failing, "cannot write to its disk", "cannot write to their disks");
     describe(summary, paused, "is paused", "are paused");
     describe(summary, slow, "has a slow disk", "have slow disks");

@@ -33,8 +33,9 @@ static const char *find_obstacle(const struct cluster_state *state, peer_set vot
             return "no split vote: a peer cannot save its vote; type :fail-disk off";
         for (uint32_t to = 1; to <= state->slots; to++) {
             const struct link_rule *rule = &state->link[id][to].rule;
-            if (to != id && peer_in(voters, to) &&
-                (rule->loss_ppm > 0 || rule->corrupt_ppm > 0 || rule->unreliable != UNRELIABLE_OFF))
+            bool is_lossy =
+                rule->loss_ppm > 0 || rule->corrupt_ppm > 0 || rule->unreliable != UNRELIABLE_OFF;
+            if (to != id && peer_in(voters, to) && is_lossy)
                 return "no split vote: the links may lose votes; H heals them";
         }
     }
@@ -88,11 +89,13 @@ const char *tie_plan(const struct cluster_state *state, struct tie *tie)
 {
     peer_set connected = 0, eligible = 0;
     *tie = (struct tie){ 0 };
+
     for (uint32_t id = 1; id <= state->slots; id++)
         if (peer_count(reach_of(state, id)) > peer_count(tie->voters))
             tie->voters = reach_of(state, id);
     const char *obstacle = find_obstacle(state, tie->voters);
     if (obstacle != NULL) return obstacle;
+
     for (uint32_t id = 1; id <= state->slots; id++)
         if (peer_in(tie->voters, id)) tie->term = MAX_OF(tie->term, state->peer[id].page.term + 1);
     for (uint32_t id = 1; id <= state->slots; id++) {
@@ -102,6 +105,7 @@ const char *tie_plan(const struct cluster_state *state, struct tie *tie)
         /* a leader has no election timer */
         if (page->role != LEADER && page->term + 1 == tie->term) eligible |= peer_bit(id);
     }
+
     if (divide_voters(state, eligible, tie)) return NULL;
     if (peer_count(connected) < 2 + peer_count(tie->voters) % 2)
         return "no split vote: too few peers can reach all voters; H heals the links";

@@ -261,10 +261,12 @@ static void update(struct write *write, const struct model *model)
     const struct cluster_state *cluster = &model->cluster;
     bool has_one_peer = peer_count(write->peers) == 1;
     uint64_t index = write->index;
+
     bool conflict = index != 0 && has_conflict(model, write);
     if (index == 0 || (conflict && (!has_one_peer || is_deleted(cluster, write))))
         find_entry(write, model);
     if (write->index != 0) conflict = has_conflict(model, write);
+
     if (write->index != 0 && is_committed(cluster, write)) {
         set_outcome(write, WRITE_DONE, model->now_ns);
         describe_commit(write);

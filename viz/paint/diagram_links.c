@@ -424,13 +424,16 @@ static void paint_link_fault(const struct diagram *diagram, uint32_t from, uint3
                            *back = diagram_rule(diagram, to, from);
     const struct route *wire = &diagram->wire[from][to];
     bool is_both = have_same_faults(rule, back);
+
     int step = diagram_own_step_at(diagram, wire, is_both ? 0.5 : 0.72);
     if (rule->cut && !is_both) step = find_cut_step(diagram, wire, step);
     struct point p = route_cell(wire, step);
     enum ink ink = rule->cut ? INK_BAD : INK_FAULT;
+
     if (!is_label) put_hit(diagram->area, p.y, p.x - 1, 1, 3, (struct hit){ HIT_LINK, from, to });
     if (!diagram_is_marked(diagram, from, to)) return;
     if (is_both && from > to && diagram_is_marked(diagram, to, from)) return;
+
     if (!is_label) {
         if (diagram_reserve(diagram, p, 1))
             put_glyph(diagram->area, p.y, p.x, ink, rule->cut ? GLYPH_LINK_CUT : GLYPH_LINK_FAULTY);

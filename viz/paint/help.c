@@ -188,15 +188,18 @@ void paint_help_overview(const struct layout *layout, const struct model *model,
             { "v", { "Explain the failure in steps.", "If there is none, explain an election." } },
         },
     };
+
     int roomy;
     struct area area = make_room(layout, &roomy);
     int y = explain_screen(layout, &area, roomy, view->replay) + roomy;
+
     struct area rule = area_part(&area, y++, 0, 1, area.columns);
     put_fill(&rule, 0, 0, rule.columns, INK_FAINT, glyph_char(area.theme, GLYPH_RULE));
     int count = MIN_OF(TIPS, area.rows - y - roomy - 2); /* the last two rows matter more */
     put_title(&rule, 1, count == TIPS ? "Five things to try" : "Things to try",
               area.options.turns_pages ? "Left and Right turn pages; :page N and :lesson N jump"
                                        : "for more, run \"ringside learn\" or \"ringside bugs\"");
+
     for (int i = 0; i < count; i++, y++) {
         put_text(&area, y, KEY, INK_KEY, "%s", tips[view->replay][i].key);
         explain(&area, y, KEY + 6, tips[view->replay][i].text);

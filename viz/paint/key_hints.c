@@ -308,6 +308,7 @@ static bool paint_edge_keys(const struct layout *layout, int legend_x, const str
         paint_peer_keys(diagram, diagram->columns - 2, model, view);
         return true;
     }
+
     if (layout->part[AREA_PEER_STRIP].rows > 0) {
         const struct area *box = &layout->part[AREA_PANE];
         int x = box->columns - (int)strlen("1-5 select  g leader -+");
@@ -315,12 +316,14 @@ static bool paint_edge_keys(const struct layout *layout, int legend_x, const str
         paint_peer_keys(box, x - 1, model, view);
         return true;
     }
+
     if (table->rows > 0 && layout->has_boxes) {
         paint_selection_keys(area_part(table, 0, 0, 1, table->columns / 2),
                              (int)strlen("- peers - "), model, view);
         paint_peer_keys(table, legend_x, model, view);
         return true;
     }
+
     /* the legend does not always leave room for the selected peer's keys */
     if (layout->part[AREA_TABLE].rows > 0)
         paint_selection_keys(area_part(&layout->part[AREA_RULE], 0, 0, 1, legend_x), 2, model,
@@ -337,18 +340,22 @@ static void add_playback_keys(struct key_bar *bar)
     bool shows_cause =
         bar->view->pane == PANE_LANES && playback->explanation.step[playback->step].is_cause;
     const char *play = explains && !has_cause ? "play all" : "play";
+
     if (explains)
         add_pair(bar, VIEW_EVENT_BACK, VIEW_EVENT, has_cause ? "steps" : "previous or next step");
     if (has_cause) add_view_key(bar, VIEW_CAUSE, shows_cause ? "diagram" : "show messages");
+
     int x = width_of(bar);
     add_view_key(bar, VIEW_CLOCK, bar->view->playback.on ? "stop" : play);
     end_slot(bar, x, explains && !has_cause ? "space play all" : "space play");
+
     if (bar->view->harm != HARM_NONE)
         add_view_key(bar, VIEW_HARM, bar->view->harm == HARM_SHOWN ? "back" : "see the harm");
     if (explains) {
         add_view_key(bar, VIEW_CLEAR, "close");
         return;
     }
+
     if (!bar->view->replay) add_view_key(bar, VIEW_LIVE, key_rows[VIEW_LIVE].word);
     add_keys(bar, "v");
     if (bar->area->options.turns_pages) add_pair(bar, VIEW_MESSAGE_BACK, VIEW_STEP, "event");
@@ -357,6 +364,7 @@ static void add_playback_keys(struct key_bar *bar)
     add_pair(bar, VIEW_FAULT_BACK, VIEW_FAULT, "fault");
     add_pair(bar, VIEW_SLOWER, VIEW_FASTER, "speed");
     if (bar->view->replay) add_view_key(bar, VIEW_FAILURE, "failure");
+
     if (bar->area->columns + QUIT_COLUMNS < WIDE_COLUMNS) return;
     if (!bar->area->options.turns_pages) add_pair(bar, VIEW_MESSAGE_BACK, VIEW_STEP, "message");
     add_keys(bar, "fz/");
@@ -383,11 +391,13 @@ void paint_keys(const struct layout *layout, int legend_x, const struct model *m
     bool has_peer_keys =
         !is_playback && has_boxes && paint_edge_keys(layout, legend_x, model, view);
     if (view->prompt.open) return;
+
     struct area row = layout->part[AREA_KEYS];
     bool is_wide = row.columns >= LONG_LABEL_COLUMNS;
     struct key_bar bar = { &row, model, view, .key_ink = INK_BAR_STRONG,
                            .label_ink = INK_BAR_QUIET },
                    quit = bar;
+
     put_fill(&row, 0, 0, row.columns, INK_BAR, L' ');
     add_keys(&quit, "q");
     paint_row(&quit, row.columns - QUIT_COLUMNS + GAP);
@@ -401,12 +411,14 @@ void paint_keys(const struct layout *layout, int legend_x, const struct model *m
         paint_row(&bar, 1);
         return;
     }
+
     if (row.options.turns_pages) add_pair(&bar, VIEW_EVENT_BACK, VIEW_EVENT, "page");
     /* the pane's keys follow the common ones, unless they might not fit there */
     if (!is_wide || !has_peer_keys || view->pane == PANE_PENDING) add_pane_keys(&bar);
     if (!has_peer_keys) add_peer_keys(&bar);
     add_common_keys(&bar, is_wide && has_peer_keys && view->pane != PANE_PENDING);
     add_pane_keys(&bar);
+
     if (is_wide && !row.options.turns_pages) add_look_back(&bar);
     if (!row.options.turns_pages) add_keys(&bar, "S");
     if (layout->part[AREA_KEYS].columns >= WIDE_COLUMNS) add_keys(&bar, "SR");

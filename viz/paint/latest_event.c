@@ -16,10 +16,9 @@ static const struct feed_line *latest_write(const struct feed *feed, const struc
     if (line == NULL || line->event.kind == TRACE_UNSAFE) return line;
     for (const struct feed_line *later = line; later < feed->lines + feed->count; later++) {
         uint32_t kind = later->event.kind;
-        if (kind == TRACE_PROPOSED || kind == TRACE_SNAPSHOT_TAKEN ||
-            kind == TRACE_SNAPSHOT_INSTALLED ||
-            (kind == TRACE_COMMITTED && line->event.kind == TRACE_PROPOSED))
-            line = later;
+        bool is_snapshot = kind == TRACE_SNAPSHOT_TAKEN || kind == TRACE_SNAPSHOT_INSTALLED;
+        bool ends_proposal = kind == TRACE_COMMITTED && line->event.kind == TRACE_PROPOSED;
+        if (kind == TRACE_PROPOSED || is_snapshot || ends_proposal) line = later;
     }
     return line;
 }

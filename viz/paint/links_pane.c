@@ -151,9 +151,11 @@ static void paint_table(const struct area *area, int y, const struct model *mode
     int count = 0, omitted = 0, faulty = 0;
     put_text(area, y++, 1, INK_TITLE, " link    sent  lost   last %d s  in flight  faults",
              RECENT_S);
+
     for (uint32_t from = 1; from <= peers; from++)
         for (uint32_t to = 1; to <= peers; to++)
             count += link_rank(model, shared, from, to) < RANKS;
+
     int end = area->rows - (y + count > area->rows);
     for (int rank = 0; rank < RANKS; rank++)
         for (uint32_t from = 1; from <= peers; from++)
@@ -167,6 +169,7 @@ static void paint_table(const struct area *area, int y, const struct model *mode
                     faulty += !link_rule_is_faultless(&own);
                 }
             }
+
     if (omitted == 0) return;
     int x = put_text(area, y, 2, INK_QUIET, "%d more links", omitted);
     if (faulty > 0) x = put_text(area, y, x, INK_QUIET, ", %d with faults", faulty);
@@ -231,17 +234,20 @@ static void paint_latencies(const struct area *area, int y, const uint32_t bucke
         max_count = MAX_OF(max_count, latencies[into]);
         total += buckets[i];
     }
+
     int x = put_text(area, y, 1, INK_TITLE, "took");
     if (total == 0) put_text(area, y, x + 2, INK_QUIET, "no messages since the link last changed");
     for (int i = 0, row = 0; total > 0 && i < NUMBER_BUCKETS; i++) {
         char time[32];
         if (latencies[i] == 0) continue;
+
         /* the last bucket has no upper bound, so it shows its lower one */
         uint64_t bound_ns = (64ull << MIN_OF(i, NUMBER_BUCKETS - 2)) * 1000;
         time_print(bound_ns >= NS_PER_MS ? bound_ns / NS_PER_MS * NS_PER_MS : bound_ns, time,
                    sizeof(time));
         x = put_text(area, y + row, 7, INK_QUIET, "%s%-7s", i + 1 < NUMBER_BUCKETS ? "< " : "> ",
                      time);
+
         int bar = (int)(latencies[i] * BAR * 4 / max_count);
         for (int c = 0; c < MAX_OF(bar, 1); c++)
             put_glyph(area, y + row, x + c, INK_TIMER, GLYPH_TIMER);
@@ -287,6 +293,7 @@ static void paint_link_details(const struct area *area, int y, const struct mode
         { "duplicated", link->duplicated },
         { "unread bytes", model->past || !is_paused ? 0 : link->queued_bytes },
     };
+
     char rule[128], count[32];
     int x = put_text(area, y, 1, INK_SELECTED, "link %u > %u", from, to);
     text_rule(&link->rule, rule, sizeof(rule));
@@ -296,10 +303,12 @@ static void paint_link_details(const struct area *area, int y, const struct mode
         x = put_if_fits(area, y, x, INK_FAULT, "; %u has a slow disk", to);
     x = put_symbol(area, y, x + 4, INK_SELECTED, GLYPH_SELECTED, "sender");
     put_symbol(area, y++, x, INK_SELECTED, GLYPH_OTHER, "receiver");
+
     x = 1;
     for (size_t i = 0; i < COUNT(counters); i++) {
         enum { ALWAYS = 3 }; /* later counters are shown only if they are not 0 */
         if (i >= ALWAYS && counters[i].count == 0) continue;
+
         /* reserve the same width for every count, so that the rows stay where they are */
         int width = (int)strlen(counters[i].label) + (int)strlen(" 1.2k");
         if (x + width > area->columns) {
@@ -310,6 +319,7 @@ static void paint_link_details(const struct area *area, int y, const struct mode
                  "%s", text_short(counters[i].count, count));
         x += width + 1;
     }
+
     paint_losses(area, y + 1, model, from, to);
     paint_latencies(area, y + 2, model->numbers.delivery_buckets[from][to]);
 }
@@ -342,21 +352,25 @@ void paint_links(const struct area *pane, const struct model *model, const struc
     bool drawn[GLYPH_COUNT] = { false };
     struct area tracked = *pane, *area = &tracked;
     tracked.drawn = drawn;
+
     int peers = (int)model->cluster.slots;
     int room = area->rows - 1 - (area->rows <= peers); /* the last row counts omitted peers */
     int width = MIN_OF((area->columns - LABEL) / peers, CELL_WIDEST);
     int skip = (int)first_visible(view->selected, (uint32_t)MAX_OF(room, 0), (uint32_t)peers) - 1;
     bool chosen = view->link_to != 0 && view->link_to <= model->cluster.slots;
+
     /* if there is no room for the matrix as well, show only the selected link */
     if (chosen && area->rows < peers + 2 + DETAILS_ROWS) {
         paint_link_details(area, 0, model, view->selected, view->link_to);
         return;
     }
+
     /* without a row for the shared faults, each cell shows them */
     struct link_rule shared =
         room > peers ? shared_faults_find(&model->cluster, 0) : (struct link_rule){ 0 };
     width = MAX_OF(width, 1);
     if (width < CELL_DETAILED) width = MIN_OF(width, 3);
+
     paint_titles(area, model, width);
     for (int row = 0; row < room && row + skip < peers; row++) {
         uint32_t from = (uint32_t)(row + skip + 1);
@@ -374,6 +388,7 @@ void paint_links(const struct area *pane, const struct model *model, const struc
                 put_glyph(area, row + 1, x - 1, INK_SELECTED, GLYPH_SELECTED);
         }
     }
+
     int y = paint_shared_faults(area, peers + 1, &shared);
     if (chosen) {
         drawn[GLYPH_SELECTED] = false; /* the details explain it */
@@ -382,10 +397,12 @@ void paint_links(const struct area *pane, const struct model *model, const struc
         paint_link_details(area, y, model, view->selected, view->link_to);
         return;
     }
+
     bool can_zoom = view->pane == PANE_LINKS && !area->options.shows_details;
     if (room < peers)
         put_text(area, room + 1, 1, INK_QUIET, "%d more peers (j and k scroll)", peers - room);
     if (room <= y) return;
+
     y = paint_warning(area, y, model);
     if (area->rows - y > 3) paint_legend(area, y++, width);
     y += area->rows - y > 2 * peers; /* a gap, if all of the leader's links still fit */

@@ -51,8 +51,8 @@ int put_char(const struct area *area, int y, int x, enum ink ink, wchar_t charac
 
 int put_glyph(const struct area *area, int y, int x, enum ink ink, enum glyph glyph)
 {
-    if (area->drawn != NULL && y >= 0 && y < area->rows && x >= 0 && x < area->columns)
-        area->drawn[glyph] = true;
+    bool is_inside = y >= 0 && y < area->rows && x >= 0 && x < area->columns;
+    if (area->drawn != NULL && is_inside) area->drawn[glyph] = true;
     return put_char(area, y, x, ink, glyph_char(area->theme, glyph));
 }
 

@@ -20,9 +20,10 @@ static bool fill_line(const struct view *view, const struct model *model, const 
     bool has_message = pending_selected(view, model, &held) && held.message != NULL;
     for (; *line != '\0'; line++) {
         char placeholder = line[0] == '%' ? *++line : '\0';
-        if ((placeholder == 'o' && view->link_to == 0) ||
-            (placeholder == 'm' && view->marked == 0) || (placeholder == 'h' && !has_message))
-            return false;
+        bool lacks_value = (placeholder == 'o' && view->link_to == 0) ||
+                           (placeholder == 'm' && view->marked == 0) ||
+                           (placeholder == 'h' && !has_message);
+        if (lacks_value) return false;
         if (placeholder == '\0') out_add(&out, "%c", *line);
         else if (placeholder == 'm' || placeholder == 'p') out_peers(&out, view_targets(view));
         else if (placeholder == 'n') out_add(&out, "%u", newcomer(view, &model->cluster));
