@@ -47,6 +47,8 @@ static const struct name_row {
     { "a slider that keeps moving has one row",
       LOAD "drop 1% on all\nwait 300ms\ndrop 2% on all\nwait 300ms\ndrop 5% on all\nwait 1s\n",
       "[load put 100/s][drop 5% on all]" },
+    { "a fault on other links replaces nothing", LOAD "drop 1% on 2\ndrop 5% on 3\nwait 1s\n",
+      "[load put 100/s][drop 1% on 2, drop 5% on 3]" },
     { "a command that changes no link has no row", LOAD "heal\nwait 1s\nheal\nwait 1s\n",
       "[load put 100/s][heal]" },
 };
