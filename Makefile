@@ -185,10 +185,11 @@ tidy:
 LINT_STEPS ?= 20000
 LINT_FLAGS := -std=gnu11 -D_GNU_SOURCE -I. -Xclang -analyzer-config -Xclang max-nodes=$(LINT_STEPS)
 CODE := $(foreach f,$(LAYERS) tests/*,$(wildcard $(f)/*.[ch]))
+# Each file gets its own clang-tidy. With several, version 14 can report a leaked va_list in a file that has none.
 lint: tidy
 	@clang-tidy --version >/dev/null
 	@clang-format --dry-run -Werror $(CODE)
-	@printf '%s\n' $(filter-out tests/%,$(filter %.c,$(CODE))) | xargs -P $$(nproc) -n 4 \
+	@printf '%s\n' $(filter-out tests/%,$(filter %.c,$(CODE))) | xargs -P $$(nproc) -n 1 \
 	    sh -c 'clang-tidy --quiet "$$@" -- $(LINT_FLAGS) 2>&1' clang-tidy | \
 	    { ! grep -E 'warning:|error:'; }
 
