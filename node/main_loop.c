@@ -144,10 +144,8 @@ static void publish_events(struct main_loop *loop)
 {
     struct trace *trace = region_trace(loop->region, loop->config->self);
     const struct update *update = &loop->peer.update;
-    struct trace_event writing = { .time_ns = event_time(loop),
-                                   .kind = TRACE_WRITING,
-                                   .self = (uint8_t)loop->config->self,
-                                   .term = loop->peer.raft.current_term };
+    struct trace_event writing = peer_writing_event(&loop->peer);
+    writing.time_ns = event_time(loop);
     if (loop->events_published < update->trace_count && peer_has_unsaved_state(&loop->peer))
         trace_write(trace, &writing);
     for (; loop->events_published < update->trace_count; loop->events_published++) {

@@ -357,6 +357,19 @@ bool peer_has_unsaved_state(const struct peer *peer)
     return peer->update.save_term_and_vote || peer->update.save_log_from != 0;
 }
 
+struct trace_event peer_writing_event(const struct peer *peer)
+{
+    return (struct trace_event){ .time_ns = peer->raft.now_ns,
+                                 .kind = TRACE_WRITING,
+                                 .self = (uint8_t)peer->raft.config.self,
+                                 .term = peer->raft.current_term };
+}
+
+uint64_t peer_lease_end(const struct peer *peer)
+{
+    return raft_lease_end(&peer->raft);
+}
+
 static bool write_if_needed(struct peer *peer, struct input *input)
 {
     if (!peer_has_unsaved_state(peer)) return true;

@@ -163,9 +163,14 @@ err_t peer_open(struct peer *peer, const struct peer_config *config, const struc
 uint64_t peer_turn(struct peer *peer, uint64_t now_ns, uint64_t random);
 /* Return true if this turn has made changes that are not yet on disk (U4). */
 bool peer_has_unsaved_state(const struct peer *peer);
+/* Return the WRITING event that announces those changes. */
+struct trace_event peer_writing_event(const struct peer *peer);
 void peer_close(struct peer *peer);
 /* Return the size of this peer's stored log, excluding its snapshot. */
 uint64_t peer_log_bytes(const struct peer *peer);
+/* Return the end of the peer's lease on its own clock, or 0 if it has none. peer_status omits it,
+ * because it takes time to compute. */
+uint64_t peer_lease_end(const struct peer *peer);
 
 static inline struct peer_status peer_status(const struct peer *peer)
 {

@@ -220,7 +220,7 @@ static void check_leases(struct world *world, const struct trace_event *election
         const struct machine *other = &world->machines[id];
         const struct peer_status status = peer_status(&other->peer);
         if (other->up && status.term < election->term &&
-            local_now_ns(other) < raft_lease_end(&other->peer.raft))
+            local_now_ns(other) < peer_lease_end(&other->peer))
             ORACLE_REPORT(&world->oracle, LEASES_OVERLAP, .peer = id, .term = status.term,
                           .other = election->self, .other_term = election->term);
     }

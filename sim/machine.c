@@ -169,10 +169,7 @@ static void publish_events(struct machine *machine, uint32_t count)
 {
     const struct peer *peer = &machine->peer;
     if (machine->events_published < count && peer_has_unsaved_state(peer))
-        machine_publish_event(machine, (struct trace_event){ .time_ns = peer->raft.now_ns,
-                                                             .kind = TRACE_WRITING,
-                                                             .self = (uint8_t)machine->id,
-                                                             .term = peer->raft.current_term });
+        machine_publish_event(machine, peer_writing_event(peer));
     for (; machine->events_published < count; machine->events_published++)
         machine_publish_event(machine, peer->update.trace[machine->events_published]);
 }
@@ -319,7 +316,9 @@ static uint64_t run_turn(struct machine *machine, uint64_t local_ns)
         world->running = machine->id; /* stays set if a CHECK fails */
         uint64_t next_ns = peer_turn(&machine->peer, local_ns, random);
         world->running = 0;
-        oracle_note_configuration(&world->oracle, machine->id, &machine->peer.raft.configuration);
+
+        struct configuration configuration = peer_status(&machine->peer).configuration;
+        oracle_note_configuration(&world->oracle, machine->id, &configuration);
         return next_ns;
     }
     bool was_leader = machine_status(machine).role == LEADER;

@@ -91,8 +91,10 @@ static void check_append(struct machine *machine, const struct packet *packet)
     const struct frame *frame = &packet->frame;
     uint64_t bytes = 0;
     if (frame->kind != MESSAGE_APPEND_REQUEST) return;
+
+    const struct log log = peer_status(&machine->peer).log;
     for (uint32_t i = 0; i <= frame->count; i++) { /* i == 0 checks prevLogIndex and prevLogTerm */
-        uint64_t index = frame->raft.prev.index + i, own = log_term(&machine->peer.raft.log, index);
+        uint64_t index = frame->raft.prev.index + i, own = log_term(&log, index);
         uint64_t sent = i == 0 ? frame->raft.prev.term : packet->entries[i - 1].term;
         if (i > 0) bytes += packet->entries[i - 1].bytes;
         if (sent != own)
