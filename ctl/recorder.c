@@ -105,13 +105,15 @@ err_t recorder_open_live(struct recorder *recorder, struct supervisor *superviso
 
 /* ---- the reproducer ---- */
 
-/* Write a file name that needs no quotes. Omit the directory, which other machines do not have. */
-static void put_plan_name(FILE *file, const char *path)
+/* Return a file name that needs no quotes. Omit the directory, which other machines do not have.
+ * The caller frees the name. */
+static char *plan_name(const char *path)
 {
-    const char *name = path != NULL ? basename(path) : "";
-    if (!isalnum((unsigned char)name[0])) name = "run.plan";
-    for (; *name != '\0'; name++)
-        fputc(isalnum((unsigned char)*name) || *name == '.' || *name == '-' ? *name : '_', file);
+    const char *base = path != NULL ? basename(path) : "";
+    char *name = xstrdup(isalnum((unsigned char)base[0]) ? base : "run.plan");
+    for (char *at = name; *at != '\0'; at++)
+        if (!isalnum((unsigned char)*at) && *at != '.' && *at != '-') *at = '_';
+    return name;
 }
 
 void recorder_add_plan(struct recorder *recorder, const struct plan *plan, const char *path,
@@ -119,22 +121,25 @@ void recorder_add_plan(struct recorder *recorder, const struct plan *plan, const
 {
     enum { REPRODUCER_BYTES_MAX = 64 << 10 };
     const char *bug = recording_get_header(recorder->recording)->bug;
-    char *reproducer = NULL, *lines = plan_print_same_lines(plan);
+    char *command = NULL, *name = plan_name(path), *lines = plan_print_same_lines(plan);
     size_t length;
-    FILE *file = open_memstream(&reproducer, &length);
+    FILE *file = open_memstream(&command, &length);
     CHECK_ALLOCATED(file);
     CHECK_ALLOCATED(lines);
+
     fprintf(file, "ringside %s --seed %llu", recorder->reader != NULL ? "run" : "sim",
             U(plan->seed));
     if (bug[0] != '\0') fprintf(file, " --bug %s", bug);
-    fputs(node_options, file);
-    fputc(' ', file);
-    put_plan_name(file, path);
-    fprintf(file, "\n%s", lines);
+    fprintf(file, "%s %s", node_options, name);
     fclose(file);
-    if (length <= REPRODUCER_BYTES_MAX)
-        recording_add_reproducer(recorder->recording, reproducer, length);
-    free(reproducer);
+
+    if (length + strlen(lines) <= REPRODUCER_BYTES_MAX) {
+        recording_set_reproducer(recorder->recording, REPRODUCER_COMMAND, command, length);
+        recording_set_reproducer(recorder->recording, REPRODUCER_FILE_NAME, name, strlen(name));
+        recording_set_reproducer(recorder->recording, REPRODUCER_PLAN, lines, strlen(lines));
+    }
+    free(command);
+    free(name);
     free(lines);
 }
 

@@ -158,22 +158,20 @@ void recording_free(struct recording *recording)
     free(recording->blocks);
     free(recording->texts);
     free(recording->pages);
-    free(recording->reproducer);
+    for (size_t i = 0; i < REPRODUCER_PART_COUNT; i++) free(recording->reproducer[i]);
     free(recording);
 }
 
-void recording_add_reproducer(struct recording *recording, const char *text, size_t length)
+void recording_set_reproducer(struct recording *recording, enum reproducer_part part,
+                              const char *text, size_t length)
 {
-    recording->reproducer =
-        xrealloc(recording->reproducer, recording->reproducer_length + length + 1);
-    memcpy(recording->reproducer + recording->reproducer_length, text, length);
-    recording->reproducer_length += length;
-    recording->reproducer[recording->reproducer_length] = '\0';
+    free(recording->reproducer[part]);
+    recording->reproducer[part] = xstrndup(text, length);
 }
 
-const char *recording_reproducer(const struct recording *recording)
+const char *recording_reproducer(const struct recording *recording, enum reproducer_part part)
 {
-    return recording->reproducer != NULL ? recording->reproducer : "";
+    return recording->reproducer[part] != NULL ? recording->reproducer[part] : "";
 }
 
 struct entry_texts *recording_texts(const struct recording *recording)

@@ -41,6 +41,13 @@ enum recording_stop {
     STOP_UNSAFE,
     STOP_PLAN_FAILED
 };
+/* The texts that tell how to repeat a run. */
+enum reproducer_part {
+    REPRODUCER_COMMAND,   /* for a shell */
+    REPRODUCER_FILE_NAME, /* of the plan that the command runs */
+    REPRODUCER_PLAN,      /* the contents of that file */
+    REPRODUCER_PART_COUNT
+};
 struct recording;
 
 struct recording_header recording_header_of(const struct region *region);
@@ -58,15 +65,15 @@ void recording_set_violation(struct recording *recording, const struct violation
 /* Return that violation. Its reason is VIOLATION_NONE if the run has not failed. */
 const struct violation *recording_violation(const struct recording *recording);
 enum failure_kind recording_failure(const struct recording *recording);
-/* Append `length` bytes to the reproducer, which tells how to repeat the run. Its first line is a
- * shell command whose last word is the name of a plan file. The other lines are that file. */
-void recording_add_reproducer(struct recording *recording, const char *text, size_t length);
+/* Replace a part of the reproducer with a copy of `length` bytes. */
+void recording_set_reproducer(struct recording *recording, enum reproducer_part part,
+                              const char *text, size_t length);
 /* Note that the plan was shrunk from the random plan of this seed. */
 void recording_set_shrunk(struct recording *recording, uint64_t seed);
 /* Note the name of the file that continues to the harm. */
 void recording_set_harm_file(struct recording *recording, const char *name);
-/* Return the reproducer, or "" if the recording has none. */
-const char *recording_reproducer(const struct recording *recording);
+/* Return a part of the reproducer, or "" if the recording has none. */
+const char *recording_reproducer(const struct recording *recording, enum reproducer_part part);
 /* Copy the name of the file that continues to the harm. That file is in the same directory as this
  * recording. Return false if the recording names no such file. */
 bool recording_harm_file(const struct recording *recording, char name[NAME_MAX + 1]);

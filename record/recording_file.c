@@ -17,8 +17,13 @@
 #include <unistd.h>
 #include <xxhash.h>
 
-enum { FILE_VERSION = 7, SECTION_ITEMS = 128 /* events or commands per section */ };
-enum section_kind { SECTION_KEYFRAME = 1, SECTION_EVENTS, SECTION_TEXTS, SECTION_REPRODUCER };
+enum { FILE_VERSION = 8, SECTION_ITEMS = 128 /* events or commands per section */ };
+enum section_kind {
+    SECTION_KEYFRAME = 1,
+    SECTION_EVENTS,
+    SECTION_TEXTS,
+    SECTION_REPRODUCER /* plus an enum reproducer_part */
+};
 static const char magic[16] = "ringside record";
 
 struct file_header {
@@ -95,17 +100,24 @@ static bool put_texts(FILE *file, const struct entry_texts *texts)
     return ok && (count == 0 || put_section(file, SECTION_TEXTS, batch, count * sizeof(batch[0])));
 }
 
+static bool put_reproducer(FILE *file, const struct recording *recording)
+{
+    for (uint32_t part = 0; part < REPRODUCER_PART_COUNT; part++) {
+        const char *text = recording_reproducer(recording, part);
+        if (!put_section(file, SECTION_REPRODUCER + part, text, strlen(text))) return false;
+    }
+    return true;
+}
+
 bool recording_write(const struct recording *recording, FILE *file)
 {
     struct file_header header = { .version = FILE_VERSION,
                                   .byte_order = 1,
                                   .layout_hash = layout_hash() };
-    const char *reproducer = recording_reproducer(recording);
     header.header = recording->header;
     memcpy(header.magic, magic, sizeof(header.magic));
     header.hash = XXH3_64bits(&header, offsetof(struct file_header, hash));
-    if (!write_bytes(file, &header, sizeof(header)) ||
-        !put_section(file, SECTION_REPRODUCER, reproducer, strlen(reproducer)))
+    if (!write_bytes(file, &header, sizeof(header)) || !put_reproducer(file, recording))
         return false;
     for (uint32_t i = 0; i < recording->count; i++)
         if (!put_block(file, recording->blocks[i])) return false;
@@ -332,8 +344,9 @@ err_t recording_read(const void *bytes, size_t size, struct recording **recordin
             damaged = !read_events(recording, &keyframe, body, section.bytes);
             continue;
         }
-        if (section.kind == SECTION_REPRODUCER) {
-            recording_add_reproducer(recording, body, section.bytes);
+        uint32_t part = section.kind - SECTION_REPRODUCER;
+        if (section.kind >= SECTION_REPRODUCER && part < REPRODUCER_PART_COUNT) {
+            recording_set_reproducer(recording, part, body, section.bytes);
             continue;
         }
         if (section.kind == SECTION_TEXTS) {

@@ -68,8 +68,7 @@ struct recording {
     struct entry_texts *texts;
     struct recorded_page *pages; /* oldest first */
     uint32_t page_count;
-    char *reproducer; /* NUL-terminated, or NULL */
-    size_t reproducer_length;
+    char *reproducer[REPRODUCER_PART_COUNT]; /* NUL-terminated, or NULL */
 };
 
 /* Start a block with a saved keyframe and take ownership of the keyframe. At least one event must

@@ -161,10 +161,10 @@ static void check_plan_lines(const struct recording *recording)
     struct proof proof;
     proof_of_recording(recording, &proof);
     for (uint32_t row = 0; row < proof.count; row++) {
-        const char *line = recording_reproducer(recording); /* its first line is a shell command */
+        const char *line = recording_reproducer(recording, REPRODUCER_PLAN);
         char verb[128] = "";
         if (proof.plan_line[row] == 0) continue;
-        for (uint32_t i = 0; i < proof.plan_line[row]; i++) line = strchr(line, '\n') + 1;
+        for (uint32_t i = 1; i < proof.plan_line[row]; i++) line = strchr(line, '\n') + 1;
         feed_describe(&(struct out){ verb, sizeof(verb), 0 }, &proof.row[row].event, peer_bit(0));
         verb[strcspn(verb, " ")] = '\0';
         if (strcmp(verb, "kill") == 0 && memmem(line, strcspn(line, "\n"), "power-", 6) != NULL)

@@ -329,11 +329,27 @@ static void unmet_expectation_can_be_repeated_from_the_page(void **state)
     assert_value("showView('picture') ?? document.querySelector('.badges').textContent",
                  "safePLAN FAILED");
     assert_value("byId('command').textContent", "ringside sim --seed 1 unmet.plan");
+    assert_value("byId('download').download", "unmet.plan");
     char *text =
         browser_evaluate(browser, "decodeURIComponent(byId('download').href.split(',')[1])");
     struct output again = RUN("sim", "--seed", "1", sandbox_file("again.plan", text));
     assert_contains(again.out, "failed: line 6: expect value a c: a is <b>&amp;");
     free(text);
+}
+
+static void shortened_command_does_not_look_like_another(void **state)
+{
+    UNUSED(state);
+    if (browser == NULL) skip_for_package("chromium");
+    visit_failure("long.plan",
+                  "cluster 3\nwait leader\nput background red\nput a threshold=7\n"
+                  "del elephant\nappend a b\nwait 1s\nexpect value a c\n",
+                  NULL, 2);
+    browser_click(browser, "#verdict");
+    assert_value("showView('picture') ?? [...document.querySelector('.log')"
+                 ".querySelectorAll('.command')].map(text => text.textContent)"
+                 ".map(text => text[0] == '…' ? 'cut' : text).slice(1, 5).join()",
+                 "red,cut,cut,cut");
 }
 
 static void violation_is_explained_once_and_has_a_proof(void **state)
@@ -593,6 +609,7 @@ int main(void)
         cmocka_unit_test(passing_run_shows_its_plan_and_the_newest_step),
         cmocka_unit_test(long_indexes_are_complete_and_do_not_touch),
         cmocka_unit_test(unmet_expectation_can_be_repeated_from_the_page),
+        cmocka_unit_test(shortened_command_does_not_look_like_another),
         cmocka_unit_test(violation_is_explained_once_and_has_a_proof),
         cmocka_unit_test(page_contains_the_text_of_a_lesson),
         cmocka_unit_test(recorded_lesson_can_be_read_on_a_phone),

@@ -213,13 +213,14 @@ void chart_event(struct chart *chart, const struct trace_event *event)
 /* The title is the command that repeats the run, or else the name of the cluster. */
 static void write_title(struct chart *chart, const struct recording *recording)
 {
-    const char *command = recording_reproducer(recording);
+    const char *command = recording_reproducer(recording, REPRODUCER_COMMAND);
     const struct recording_header *header = recording_get_header(recording);
     struct out out = { chart->title, sizeof(chart->title), 0 };
-    if (command[0] != '\0') out_add(&out, "%.*s", (int)strcspn(command, "\n"), command);
+    if (command[0] != '\0') out_add(&out, "%s", command);
     else
         out_add(&out, "Cluster %s%s%s", header->name, header->bug[0] != '\0' ? ", bug " : "",
                 header->bug);
+    text_replace_controls(chart->title);
 }
 
 void chart_recording(struct chart *chart, const struct recording *recording)

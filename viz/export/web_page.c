@@ -240,12 +240,8 @@ static void put_topics(FILE *file, uint32_t shown)
 /* Write the name of the plan's file, if there is one. */
 static void put_source(FILE *file, const struct recording *recording)
 {
-    const char *reproducer = recording_reproducer(recording);
-    const char *end = strchrnul(reproducer, '\n'),
-               *space = memrchr(reproducer, ' ', (size_t)(end - reproducer));
-    char text[128] = "Raft";
-    if (space != NULL) snprintf(text, sizeof(text), "%.*s", (int)(end - space - 1), space + 1);
-    put_escaped(file, text);
+    const char *name = recording_reproducer(recording, REPRODUCER_FILE_NAME);
+    put_escaped(file, name[0] != '\0' ? name : "Raft");
 }
 
 /* The title names the bug or the source, and then the failure or else what happened. A shrunk plan
@@ -387,7 +383,7 @@ static void put_omitted(FILE *file, const struct selection *selection)
 static void put_lines(FILE *file, const char *text)
 {
     for (; *text != '\0'; text++)
-        if (*text == '<' || *text == '&') fprintf(file, "&#%d;", *text);
+        if (*text == '"' || *text == '<' || *text == '&') fprintf(file, "&#%d;", *text);
         else fputc(*text, file);
 }
 
@@ -410,7 +406,12 @@ static void put_part(FILE *file, const char *name, const struct page *page, cons
         phase_report_write_html(file, page->first, page->selection);
     else if (strcmp(name, "omitted") == 0) put_omitted(file, page->selection);
     else if (strcmp(name, "ignored") == 0) put_ignored_rule(file, page->first);
-    else if (strcmp(name, "reproducer") == 0) put_lines(file, recording_reproducer(page->first));
+    else if (strcmp(name, "command") == 0)
+        put_lines(file, recording_reproducer(page->first, REPRODUCER_COMMAND));
+    else if (strcmp(name, "file") == 0)
+        put_lines(file, recording_reproducer(page->first, REPRODUCER_FILE_NAME));
+    else if (strcmp(name, "plan") == 0)
+        put_lines(file, recording_reproducer(page->first, REPRODUCER_PLAN));
 }
 
 /* Write the template. Replace each {{name}} with the part that it names. */

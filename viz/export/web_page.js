@@ -301,13 +301,12 @@ const followOperations = () => byId("operations").style.setProperty("--now", pla
 
 const failedLine = +byId("failure").querySelector("h2")?.dataset.line;
 
-/* The template holds the recording's reproducer (recording.h). Leave the command there, and move the plan to its list. */
+/* List the plan, and offer it for download. The command may wrap, but not between an option and its value. */
 function addPlan() {
-  const [command, ...lines] = byId("command").textContent.split("\n");
+  const command = byId("command").textContent, { plan } = byId("download").dataset, lines = plan.split("\n");
   byId("plan").hidden = byId("repeat").hidden = !command;
   byId("command").replaceChildren(...command.split(/ (?=--|\S+$)/).flatMap((words, i) => [i ? " " : "", make("span", {}, words)]));
-  byId("download").download = command.split(" ").at(-1);
-  byId("download").href = "data:application/octet-stream," + encodeURIComponent(lines.join("\n"));
+  byId("download").href = "data:application/octet-stream," + encodeURIComponent(plan);
   byId("steps").append(...lines.flatMap((text, i) => text ? make("li", { value: i + 1, class: i + 1 === failedLine ? "failed" : "" }, text) : []));
 }
 

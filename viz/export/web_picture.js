@@ -168,15 +168,14 @@ function logSizes({ peers, repair, onlyLogs, isTall, isLesson }, count, isNarrow
 }
 
 /* Name the command that an entry has overwritten, in a label on the lower edge of its cell. */
-function drawOverwritten(size, [command, wasCommitted]) {
-  const text = `was ${command}${wasCommitted ? "!" : ""}`, scale = Math.min(0.8, (size.column - 2) / (14 + 8 * text.length));
+function drawOverwritten(size, [term, command, wasCommitted]) {
+  const text = `was ${command?.[0] ?? "term " + term}${wasCommitted ? "!" : ""}`, scale = Math.min(0.8, (size.column - 2) / (14 + 8 * text.length));
   return make("g", { transform: `translate(0 ${Math.max(17, size.row / 2 - 7)}) scale(${scale})` }, pill(0, 0, wasCommitted ? "was harmful" : "was", text));
 }
 
 /* Shorten "color=red" to "red" if necessary, as the dashboard does. */
-function fitCommand(command, room) {
-  let text = command;
-  while (text.length > room && /[ =]./.test(text)) text = text.replace(/^.*?[ =]/, "");
+function fitCommand([long, short], room) {
+  const text = long.length <= room ? long : short;
   return text.length > room ? `…${text.slice(1 - room)}` : text;
 }
 
@@ -193,7 +192,7 @@ function drawEntry(x, size, term, isCommitted, was, command) {
   const font = Math.min((command ? 0.36 : 0.45) * size.row, 1.45 * size.column / (name.length + 2));
   const isSmall = size.column < 60 || size.row < 50, top = (command ? (isSmall ? -0.18 * size.row : -9) : 0) - (was ? 7 : 0);
   const color = colorOf(size.colors, term);
-  const isLarge = size.isLarge && !/\d{3}/.test(command); /* digits are wider than most letters */
+  const isLarge = size.isLarge && !/\d{3}/.test(command?.[0]); /* digits are wider than most letters */
   return at(x, 0, `entry t${color} ${isCommitted ? "committed" : ""}`, shape, make("text", { y: top, "font-size": font }, text),
     command ? label(0, was ? 4 : isSmall ? 0.2 * size.row : 13, isSmall ? "command small" : isLarge ? "command large" : "command",
       fitCommand(command, Math.floor(size.column / (isSmall ? 8 : isLarge ? 12 : 9)))) : "",

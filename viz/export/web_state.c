@@ -55,24 +55,24 @@ static json_t *votes_json(const struct cluster_state *cluster, uint32_t candidat
     return json_stringn(votes, cluster->slots);
 }
 
-/* Return the command of an entry as logs show it, or NULL if it is unknown. */
+/* Return the command of an entry as [text, short text], or NULL if it is unknown. */
 static json_t *command_json(const struct model *model, uint32_t id, uint64_t index, uint64_t term)
 {
     const struct preview_entry *entry = entries_find(model->texts, id, index, term);
     if (entry == NULL) return NULL;
 
-    char text[sizeof(entry->text)];
+    char text[sizeof(entry->text)], short_text[sizeof(text)];
     entries_spell(entry, entry->kind != PREVIEW_CONFIGURATION, text, sizeof(text));
-    return json_string(text);
+    entries_spell(entry, false, short_text, sizeof(short_text));
+    return json_pack("[s,s]", text, short_text);
 }
 
-/* Return the entry that a peer has overwritten at an index as [name, was committed], or null. */
+/* Return the entry that a peer has overwritten as [term, command, was committed], or null. */
 static json_t *overwritten_json(const struct model *model, uint32_t id, uint64_t index)
 {
     uint64_t term = entries_overwritten_term(model, id, index);
     if (term == 0) return json_null();
-    json_t *command = command_json(model, id, index, term);
-    return json_pack("[o,b]", command != NULL ? command : json_sprintf("term %llu", U(term)),
+    return json_pack("[I,o?,b]", (json_int_t)term, command_json(model, id, index, term),
                      entries_was_committed(model, index, term));
 }
 
