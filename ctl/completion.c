@@ -121,10 +121,11 @@ static void offer_verb_arguments(const struct prefix *prefix, const char *verb)
     for (size_t i = 0; i < VERB_COUNT; i++) {
         if (strcmp(verb_rows[i].word, verb) != 0) continue;
         offer_literals(prefix, verb_rows[i].arguments);
-#define SELECTOR_WORD(name, word) word " "
-        if (strstr(verb_rows[i].arguments, "PEER") != NULL ||
-            strstr(verb_rows[i].arguments, "LINKS") != NULL)
-            offer_literals(prefix, SELECT_LIST(SELECTOR_WORD));
+
+        uint32_t accepted = verb_selector_words((enum verb)i);
+#define SELECTOR_WORD(name, word)                                                                  \
+    if (accepted & SELECT_BIT(name)) offer_literals(prefix, word);
+        SELECT_LIST(SELECTOR_WORD)
 #undef SELECTOR_WORD
     }
 }

@@ -85,3 +85,9 @@ err_t command_target_peer(const struct command *command, const struct cluster_vi
     if (peer_in(view->alive, *peer)) return ERR_OK;
     return err_set(ERR_DOWN, "peer %u is dead; the command had no effect", *peer);
 }
+
+uint32_t verb_selector_words(enum verb verb)
+{
+    if (verb_rows[verb].flags & NO_PEERS) return 0;
+    return verb_rows[verb].flags & ONE_PEER ? SELECT_ONE_PEER : ~SELECT_BIT(SET);
+}

@@ -51,10 +51,11 @@
       "make election timers expire now; several at once can split the vote")                       \
     X(SNAPSHOT, "snapshot", peers, ON_PEERS, "PEERS", 0, "snapshot %p",                            \
       "take a snapshot, and delete the log entries that it contains")                              \
-    X(CUT, "cut", cut, FAULT, "PEERS > PEERS", 'X', "cut %u > %o", "cut links in one direction")   \
+    X(CUT, "cut", cut, FAULT | PEER_GROUPS, "PEERS > PEERS", 'X', "cut %u > %o",                   \
+      "cut links in one direction")                                                                \
     X(ISOLATE, "isolate", peers, FAULT, "PEERS", 'I', "isolate %p",                                \
       "cut all links from and to peers")                                                           \
-    X(PARTITION, "partition", partition, FAULT, "PEERS | PEERS [| PEERS...]", 'P',                 \
+    X(PARTITION, "partition", partition, FAULT | PEER_GROUPS, "PEERS | PEERS [| PEERS...]", 'P',   \
       "partition %m | rest", "cut links between groups; cuts add up until heal")                   \
     X(HEAL, "heal", heal, 0, "[cuts] [PEERS [> PEERS]]", 'H', "heal",                              \
       "remove cuts and link faults, or only cuts: everywhere, at some peers or on some links")     \
@@ -80,15 +81,15 @@
       "kill peers and erase their data; they refuse to restart")                                   \
     X(SKEW, "skew", skew, ON_PEERS, "PERCENT [on PEERS]", 0, NULL,                                 \
       "make a peer's clock run fast (+5%) or slow (-5%)")                                          \
-    X(RATE, "rate", rate, 0, "FACTOR", 0, NULL,                                                    \
+    X(RATE, "rate", rate, NO_PEERS, "FACTOR", 0, NULL,                                             \
       "set the speed of the cluster clock: 1 is real time, 0 stops it, 100 is the maximum")        \
-    X(STEP, "step", step, 0, "[TIME]", 0, NULL,                                                    \
+    X(STEP, "step", step, NO_PEERS, "[TIME]", 0, NULL,                                             \
       "advance a stopped clock by TIME, or to the next timeout or delivery")                       \
-    X(HOLD, "hold", hold, 0, "on|off", 0, NULL,                                                    \
+    X(HOLD, "hold", hold, NO_PEERS, "on|off", 0, NULL,                                             \
       "hold all messages between peers until you deliver or drop them")                            \
-    X(DELIVER, "deliver", message, 0, "PEER > PEER message N", 0, NULL,                            \
+    X(DELIVER, "deliver", message, ONE_PEER, "PEER > PEER message N", 0, NULL,                     \
       "deliver a held message now")                                                                \
-    X(KEEP, "keep", message, 0, "PEER > PEER message N", 'h', "keep %h",                           \
+    X(KEEP, "keep", message, ONE_PEER, "PEER > PEER message N", 'h', "keep %h",                    \
       "hold a delayed message until you deliver or drop it")                                       \
     X(HEARTBEAT, "heartbeat", peers, ON_PEERS, "PEERS", 0, NULL,                                   \
       "make leaders send heartbeats now")                                                          \
@@ -102,17 +103,18 @@
       "remove peers from the configuration; they keep running")                                    \
     X(VOTERS, "voters", change, 0, "PEERS [on PEER] [nowait]", 0, NULL,                            \
       "replace the voters with PEERS, through joint consensus")                                    \
-    X(TRANSFER, "transfer", change, 0, "PEER [on PEER] [nowait]", 'G', "transfer %u",              \
+    X(TRANSFER, "transfer", change, ONE_PEER, "PEER [on PEER] [nowait]", 'G', "transfer %u",       \
       "hand the leadership to another voter")                                                      \
     X(PROPOSE, "propose", propose, ON_PEERS, "VALUE [on PEERS]", 0, NULL,                          \
       "ask leaders to append an entry, without waiting for the result")                            \
-    X(PUT, "put", operation, 0, "KEY VALUE [on PEER]", 'w', NULL, "write a value")                 \
-    X(GET, "get", operation, 0, "KEY [on PEER]", 0, NULL, "read a value")                          \
-    X(DEL, "del", operation, 0, "KEY [on PEER]", 0, NULL, "delete a key")                          \
-    X(APPEND, "append", operation, 0, "KEY VALUE [on PEER]", 0, NULL, "append to a value")         \
-    X(CAS, "cas", operation, 0, "KEY EXPECTED VALUE [on PEER]", 0, NULL,                           \
+    X(PUT, "put", operation, ONE_PEER, "KEY VALUE [on PEER]", 'w', NULL, "write a value")          \
+    X(GET, "get", operation, ONE_PEER, "KEY [on PEER]", 0, NULL, "read a value")                   \
+    X(DEL, "del", operation, ONE_PEER, "KEY [on PEER]", 0, NULL, "delete a key")                   \
+    X(APPEND, "append", operation, ONE_PEER, "KEY VALUE [on PEER]", 0, NULL, "append to a value")  \
+    X(CAS, "cas", operation, ONE_PEER, "KEY EXPECTED VALUE [on PEER]", 0, NULL,                    \
       "replace a value if it equals EXPECTED")                                                     \
-    X(LOAD, "load", load, 0, "[OPS] [RATE/s] [keys N] [clients N] [bytes N] | off", 0, NULL,       \
+    X(LOAD, "load", load, NO_PEERS, "[OPS] [RATE/s] [keys N] [clients N] [bytes N] | off", 0,      \
+      NULL,                                                                                        \
       "start or stop clients, as in load 50/s or load off. The clients send random operations "    \
       "and record a history. OPS is one or more of put+get+del+append+cas (default: put+get, "     \
       "16 clients, 16 keys, 16-byte values). A value such as c3-4; comes from operation 4 of "     \
@@ -122,8 +124,11 @@ enum verb { VERB_LIST(VERB_ENUM) VERB_COUNT };
 #undef VERB_ENUM
 
 enum verb_flag {
-    FAULT = 1,   /* the verb injects a fault; see command_is_fault() */
-    ON_PEERS = 2 /* the verb is executed on each peer of group[0] */
+    FAULT = 1,       /* the verb injects a fault; see command_is_fault() */
+    ON_PEERS = 2,    /* the verb is executed on each peer of group[0] */
+    NO_PEERS = 4,    /* no argument names a peer */
+    ONE_PEER = 8,    /* no argument names more than one peer */
+    PEER_GROUPS = 16 /* it requires several groups, each of any number of words */
 };
 struct verb_row {
     const char *word, *arguments;
@@ -240,6 +245,8 @@ bool command_targets_message(const struct command *command);
 bool verb_is_operation(enum verb verb);
 /* Return true for add, promote, demote, remove, voters and transfer. */
 bool verb_is_change(enum verb verb);
+/* Return the selector words that the verb's arguments may contain, as a mask of SELECT_BIT. */
+uint32_t verb_selector_words(enum verb verb);
 /* Return true for a change without `nowait`. */
 bool command_awaits_change(const struct command *command);
 /* Count the peers that `add` or `voters` brings into a cluster that has had `peers` peers so far.

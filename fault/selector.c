@@ -59,11 +59,10 @@ void selector_parse(struct line_parser *line, uint32_t peers, bool first, const 
 
 void selector_parse_one(struct line_parser *line, uint32_t peers, struct selector *selector)
 {
-    static const uint32_t single = SELECT_BIT(LEADER) | SELECT_BIT(FOLLOWER) |
-                                   SELECT_BIT(CANDIDATE) | SELECT_BIT(RANDOM) | SELECT_BIT(ACTOR);
     struct line_parser before = *line;
     *selector = (struct selector){ 0 };
-    if (accept_name(line, peers, false, selector) && (selector->words & ~single) == 0) return;
+    if (accept_name(line, peers, false, selector) && (selector->words & ~SELECT_ONE_PEER) == 0)
+        return;
     *line = before;
     line_expected(line, "one peer (1..%u, leader, follower, candidate or random)",
                   peers > 0 ? peers : PEER_MAX);

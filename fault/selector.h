@@ -24,6 +24,10 @@
 enum selector_word { SELECT_LIST(SELECT_ENUM) SELECT_ACTOR, SELECT_COUNT };
 #undef SELECT_ENUM
 #define SELECT_BIT(name) (1u << SELECT_##name)
+/* the words that name at most one peer */
+#define SELECT_ONE_PEER                                                                            \
+    (SELECT_BIT(LEADER) | SELECT_BIT(FOLLOWER) | SELECT_BIT(CANDIDATE) | SELECT_BIT(RANDOM) |      \
+     SELECT_BIT(ACTOR))
 
 /* A selector such as "leader 1 3" means all peers that any of its words names. It is resolved each
  * time a command runs.

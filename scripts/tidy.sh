@@ -74,6 +74,8 @@ grep -nE "$size\)? / 2 \+ 1|[<>]=? \(?[a-z_>.-]*$size( - 1\))? / 2|(\b2 \* [a-z_
 # Only the core assigns to the members of struct raft.
 grep -nE '(\braft->|(peer|exec)->raft\.|machine->peer\.raft\.)[][a-z_.]+ ?([-+|&]?= |\+\+|--)' \
     $(echo "$files" | grep -vE '^(tests|node/core)/') | sed 's|^|only node/core changes struct raft: |' >>"$found"
+grep -nE 'peer(\.|->)raft\b|struct raft\b' $(echo "$files" | grep -E '^(check/|sim/[^/]+$)') |
+    sed 's|^|read peer_status instead of struct raft: |' >>"$found"
 # Values inside, text at the edge: only the files that read the user's input, and the line breaker, look for words or
 # numbers in a text. Not even they look into a reply or a message.
 search='\b(str(case)?str|wcsstr|memmem|sw?scanf|(str|wcs)n(case)?cmp|(str|wcs)to[a-z_]+|ato[il]|regexec|text_begins_with_word)\('
@@ -81,6 +83,8 @@ readers='^viz/(input/|terminal_input|view/(filter|prompt|past|log_selection)\.c|
 screens=$(echo "$files" | grep -E '^(viz/|record/|fault/command_event|base/(preview_entry|[a-z]+_event)\.)')
 { grep -nE "$search" $(echo "$screens" | grep -vE "$readers"); grep -nE "${search}[^,]*(reply|message|err)" $screens; } |
     sed 's|^|use a typed value instead of searching text: |' >>"$found"
+grep -nE '\b(str(case)?str|wcsstr|memmem)\(' $(echo "$screens" | grep -E "$readers" | grep -v viz/view/filter.c) |
+    sed 's|^|only the filter searches for a phrase: |' >>"$found"
 # The name of a bug is only shown, in the header and in the titles of exports.
 { grep -nE '[>.]bug\b' $(echo "$screens" | grep -vE '^(record/recording|viz/export/|viz/paint/header\.c)') | grep -vE 'cpy\(|printf\(|sanitize\('
   grep -nE 'cmp\(.*[>.]bug\b' $screens; } | sed 's|^|explain what has happened, not which bug is on: |' >>"$found"

@@ -37,6 +37,9 @@ static const struct key_case {
     { "Tab completes", ":fai\teio\n", "fail-disk eio", PPM },
     { "Tab completes a verb's arguments", ":kill 2 after-w\t\n", "kill 2 after-write ", PPM },
     { "Tab completes names of peers", ":pause le\t\n", "pause leader ", PPM },
+    { "Tab completes a single peer", ":transfer fol\t\n", "transfer follower ", PPM },
+    { "Tab completes the peer of an operation", ":get a on le\t\n", "get a on leader ", PPM },
+    { "Tab does not take a key for a peer", ":get le\t\n", "get le", PPM },
     { "Tab completes the common prefix of several words", ":re\ts\tu\t1\n", "resume 1", PPM },
     { "a filter sends nothing", "/kill\n", "", PPM },
     { "filters are not in the history", "/kill\n:\020get a\n", "get a", PPM },
@@ -348,8 +351,9 @@ static void write_on_a_cut_off_leader_waits(void **state)
     type_keys(view, model, "1wcolor red\n");
     assert_string_equal(view->outgoing, "put color red on 2");
     view->outgoing[0] = '\0';
-    type_keys(view, model, "3wcolor red\n"); /* peer 3's side must first elect a leader */
+    type_keys(view, model, "3wlight on\n"); /* peer 3's side must first elect a leader */
     assert_true(!view->prompt.open && view->outgoing[0] == '\0' && view->held_side != 0);
+    assert_string_equal(view->held_write, "put light on");
     free(view);
     free(model);
 }

@@ -289,11 +289,10 @@ static void handle_key(struct view *view, const struct model *model, bool is_fun
     view->message[0] = L'\0';
     if (view->quit) return;
     if (view->prompt.open) {
-        uint32_t side = view->prompt.side;
         prompt_keys_handle(view, model, is_function_key, key);
         handle_typed_label(view, model);
         menu_keys_open(view);
-        if (!view->prompt.open) prompt_keys_check(view, model, side);
+        if (!view->prompt.open) prompt_keys_check(view, model);
         return;
     }
     if (view->help && handle_help_key(view, is_function_key, key)) return;

@@ -58,17 +58,17 @@ static bool steer_to_side(struct view *view, const struct cluster_state *cluster
 }
 
 /* If the outgoing write goes to a side that is electing a leader, keep it until there is one. */
-static void hold_write(struct view *view, const struct model *model, uint32_t side)
+static void hold_write(struct view *view, const struct model *model)
 {
-    const char *end = view->outgoing;
+    uint32_t side = view->prompt.side;
     if (side == 0 || !side_is_electing(&model->cluster, side)) return;
-    for (const char *on = end; (on = strstr(on, " on ")) != NULL; on++) end = on;
-    if (end == view->outgoing) return;
+
+    size_t suffix_bytes = view->prompt.length - find_side(&view->prompt); /* it is ASCII */
     if (view->held_side != 0)
         view_show_message(view, false, "not sent: an earlier write still waits for a leader");
     else {
-        snprintf(view->held_write, sizeof(view->held_write), "%.*s", (int)(end - view->outgoing),
-                 view->outgoing);
+        snprintf(view->held_write, sizeof(view->held_write), "%.*s",
+                 (int)(strlen(view->outgoing) - suffix_bytes), view->outgoing);
         view->held_side = side;
         view->writes.written |= peer_bit(side); /* the next write goes to another side */
     }
@@ -224,7 +224,7 @@ void prompt_keys_reopen(struct view *view, const char *line, uint32_t column, co
     view_show_message(view, false, error);
 }
 
-void prompt_keys_check(struct view *view, const struct model *model, uint32_t side)
+void prompt_keys_check(struct view *view, const struct model *model)
 {
     struct parse_error error;
     char *line = view->outgoing, fixed[LINE_MAX_BYTES];
@@ -237,7 +237,7 @@ void prompt_keys_check(struct view *view, const struct model *model, uint32_t si
         (is_link_fault || is_peer_fault) && reorder_fault(line, model->cluster.slots, fixed);
     add_percent_signs(line, sizeof(view->outgoing), model->cluster.slots);
     if (parses(line, model->cluster.slots, &error)) {
-        hold_write(view, model, side);
+        hold_write(view, model);
         return;
     }
     /* only the supervisor knows all first words, so it reports an unknown one */

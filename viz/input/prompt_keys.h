@@ -14,8 +14,8 @@ void prompt_keys_open(struct view *view, const struct model *model, enum verb ve
 void prompt_keys_handle(struct view *view, const struct model *model, bool is_function_key,
                         wint_t key);
 /* If the line that the user has entered has a syntax error, reopen the prompt instead of sending
- * the line. If it is a write for `side`, and that side is electing a leader, let it wait. */
-void prompt_keys_check(struct view *view, const struct model *model, uint32_t side);
+ * the line. If it is a write for a side that is electing a leader, let it wait. */
+void prompt_keys_check(struct view *view, const struct model *model);
 /* Send a write that waits for an election, if the election is over. Call it once per frame. */
 void prompt_keys_release_write(struct view *view, const struct model *model);
 /* Open the prompt with a rejected line and its error. The cursor follows the word at `column`. */

@@ -8,7 +8,6 @@
 
 #include <ctype.h>
 #include <stdio.h>
-#include <string.h>
 
 /* If a letter has no function here, but its capital runs a verb, suggest the capital. */
 static bool suggest_capital(struct view *view, wint_t key)
@@ -31,19 +30,16 @@ static bool suggest_capital(struct view *view, wint_t key)
     return false;
 }
 
-static bool uses_marks(const struct view *view, enum verb verb)
-{
-    const char *line = verb_rows[verb].line;
-    return view->marked != 0 && (strstr(line, "%p") != NULL || strstr(line, "%m") != NULL);
-}
-
 bool verb_keys_handle(struct view *view, const struct model *model, wint_t key)
 {
     for (size_t v = 0; key != 0 && v < VERB_COUNT; v++) {
         if (verb_rows[v].key == 0 || (wint_t)verb_rows[v].key != key) continue;
         if (view_refuse_command(view)) return true;
-        if (verb_line(view, model, (enum verb)v, view->outgoing, sizeof(view->outgoing))) {
-            view->marks_used = view->marks_used || uses_marks(view, (enum verb)v);
+
+        enum line_source source =
+            verb_line(view, model, (enum verb)v, view->outgoing, sizeof(view->outgoing));
+        if (source != LINE_FROM_PROMPT) {
+            view->marks_used |= source == LINE_FROM_MARKS;
             return true;
         }
         view->outgoing[0] = '\0';

@@ -127,8 +127,9 @@ static void add_verb(struct key_bar *bar, enum verb verb)
     bool has_user_nodes = model_has_user_nodes(bar->model);
     /* Ringside cannot force a timeout on a user's node */
     if (verb == VERB_TIMEOUT_NOW && has_user_nodes) return;
-    bool has_target = (verb == VERB_CUT || verb == VERB_PARTITION) &&
-                      verb_line(bar->view, bar->model, verb, command, sizeof(command));
+    bool has_target =
+        (verb == VERB_CUT || verb == VERB_PARTITION) &&
+        verb_line(bar->view, bar->model, verb, command, sizeof(command)) != LINE_FROM_PROMPT;
     add_hint(bar, shown, has_target ? command : verb == VERB_PUT ? "write" : row->word, hit);
 }
 

@@ -108,7 +108,7 @@ void prompt_missing(const struct prompt *prompt, char *text, size_t size)
         if (verb == &verb_rows[VERB_PUT] && wmemchr(at, L'=', length) != NULL) return; /* x=1 */
         at += length;
         /* PEERS can be any number of words, so the next argument is unknown: show no hint */
-        if (strncmp(missing, "PEERS", 5) == 0) return;
+        if (verb->flags & PEER_GROUPS) return;
         missing += strcspn(missing, " ");
         missing += strspn(missing, " ");
     }
@@ -149,15 +149,16 @@ static void add_argument_completions(struct words *words, const wchar_t *typed,
     }
 }
 
-static void add_peer_completions(struct words *words, const wchar_t *typed)
+static void add_peer_completions(struct words *words, const wchar_t *typed, enum verb verb)
 {
     static const char *const names[] = {
 #define SELECT_WORD(name, word) word,
         SELECT_LIST(SELECT_WORD)
 #undef SELECT_WORD
     };
-    for (size_t i = SELECT_SET + 1; i < COUNT(names); i++)
-        add_completion(words, typed, names[i], strlen(names[i]));
+    for (size_t i = 0; i < COUNT(names); i++)
+        if (verb_selector_words(verb) & 1u << i)
+            add_completion(words, typed, names[i], strlen(names[i]));
 }
 
 /* Find completions for the last word of the line and set *typed to that word. */
@@ -177,8 +178,10 @@ static void find_words(const struct prompt *prompt, struct words *words, const w
     bool is_first = space == prompt->text + strlen(verb->word);
     for (size_t i = 0; verb == &verb_rows[VERB_LOAD] && is_first && i < OPERATION_COUNT; i++)
         add_completion(words, *typed, operation_names[i], strlen(operation_names[i]));
-    if (strstr(verb->arguments, "PEERS") != NULL || strstr(verb->arguments, "LINKS") != NULL)
-        add_peer_completions(words, *typed);
+
+    enum verb id = (enum verb)(verb - verb_rows);
+    bool is_key_or_value = verb_is_operation(id) && wcsncmp(space - 3, L" on", 3) != 0;
+    if (!is_key_or_value) add_peer_completions(words, *typed, id);
 }
 
 uint32_t prompt_candidates(const struct prompt *prompt, char *text, size_t size)

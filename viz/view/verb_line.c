@@ -10,40 +10,45 @@ static uint32_t newcomer(const struct view *view, const struct cluster_state *cl
     return peer_in(spares, view->selected) ? view->selected : cluster->slots + 1;
 }
 
-/* Substitute the selection into a verb's command template (fault/command.h). Return false if the
- * template needs something that is not selected. */
-static bool fill_line(const struct view *view, const struct model *model, const char *line,
-                      char *text, size_t size)
+/* Substitute the selection into a verb's command template (fault/command.h). */
+static enum line_source fill_line(const struct view *view, const struct model *model,
+                                  const char *line, char *text, size_t size)
 {
     struct out out = { .text = text, .size = size };
     struct pending held = { 0 };
     bool has_message = pending_selected(view, model, &held) && held.message != NULL;
+    enum line_source source = LINE_FROM_SELECTION;
+
     for (; *line != '\0'; line++) {
         char placeholder = line[0] == '%' ? *++line : '\0';
         bool lacks_value = (placeholder == 'o' && view->link_to == 0) ||
                            (placeholder == 'm' && view->marked == 0) ||
                            (placeholder == 'h' && !has_message);
-        if (lacks_value) return false;
+        if (lacks_value) return LINE_FROM_PROMPT;
+
+        bool names_targets = placeholder == 'm' || placeholder == 'p';
+        if (names_targets && view->marked != 0) source = LINE_FROM_MARKS;
+
         if (placeholder == '\0') out_add(&out, "%c", *line);
-        else if (placeholder == 'm' || placeholder == 'p') out_peers(&out, view_targets(view));
+        else if (names_targets) out_peers(&out, view_targets(view));
         else if (placeholder == 'n') out_add(&out, "%u", newcomer(view, &model->cluster));
         else if (placeholder == 'h')
             out_add(&out, "%u > %u message %llu", held.message->from, held.message->to,
                     (unsigned long long)held.message->sequence);
         else out_add(&out, "%u", placeholder == 'u' ? view->selected : view->link_to);
     }
-    return true;
+    return source;
 }
 
 /* If the selected link is already cut, the key of `cut` removes the cut and keeps the link's other
  * faults. */
-bool verb_line(const struct view *view, const struct model *model, enum verb verb, char *text,
-               size_t size)
+enum line_source verb_line(const struct view *view, const struct model *model, enum verb verb,
+                           char *text, size_t size)
 {
     bool cut = verb == VERB_CUT && view->link_to != 0 &&
                model->cluster.link[view->selected][view->link_to].rule.cut != 0;
     const char *line = cut ? "heal cuts %u > %o" : verb_rows[verb].line;
-    return line != NULL && fill_line(view, model, line, text, size);
+    return line != NULL ? fill_line(view, model, line, text, size) : LINE_FROM_PROMPT;
 }
 
 const char *verb_line_example(enum verb verb)

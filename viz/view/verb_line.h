@@ -6,10 +6,12 @@
 
 #include "viz/view/view.h"
 
-/* Write the command that the key of `verb` would send now. Return false if the key opens the
- * prompt. */
-bool verb_line(const struct view *view, const struct model *model, enum verb verb, char *text,
-               size_t size);
+enum line_source { LINE_FROM_PROMPT, LINE_FROM_SELECTION, LINE_FROM_MARKS };
+
+/* Write the command that the key of `verb` would send now, and return where its arguments come
+ * from. After LINE_FROM_PROMPT, `text` is undefined: the user must type them. */
+enum line_source verb_line(const struct view *view, const struct model *model, enum verb verb,
+                           char *text, size_t size);
 /* If the prompt waits for the arguments of `load` or `partition`, write those that Enter accepts
  * and return true. The load starts or stops. In the partition, the selected peer and the peers
  * after it form the largest possible minority. Until the user selects a peer, the leader takes
