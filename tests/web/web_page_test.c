@@ -63,19 +63,21 @@ static int64_t number(const char *expression)
     return value;
 }
 
-static bool has_value(const char *expression, const char *wanted)
-{
-    char *text = browser_evaluate(browser, expression);
-    bool is_equal = strcmp(text, wanted) == 0;
-    free(text);
-    return is_equal;
-}
-
 /* Wait until a JavaScript expression has this value, because the browser does not handle touches
  * immediately. */
 static void assert_value(const char *expression, const char *wanted)
 {
-    WAIT_UNTIL(has_value(expression, wanted));
+    struct patience patience = patience_begin();
+    for (;;) {
+        char mismatch[1024], *value = browser_evaluate(browser, expression);
+        bool is_equal = strcmp(value, wanted) == 0;
+        snprintf(mismatch, sizeof(mismatch), "%.300s is \"%.300s\", not \"%.300s\"", expression,
+                 value, wanted);
+        free(value);
+
+        if (is_equal) return;
+        patience_wait(&patience, mismatch, __FILE__, __LINE__);
+    }
 }
 
 static void frames_match_the_dashboard(void **state)
