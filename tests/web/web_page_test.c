@@ -174,6 +174,15 @@ static void page_plays_at_the_chosen_speed(void **state)
     assert_value("playing", "0"); /* playback stops at the end */
 }
 
+/* Click the play button with no speed selected. Playback then stays at the current frame, however
+ * long the test's next step takes. */
+static void play_without_advancing(void)
+{
+    free(browser_evaluate(browser, "speed.selectedIndex = -1"));
+    browser_click(browser, "[data-do=play]");
+    assert_value("playing > 0", "true");
+}
+
 /* Each control of the web page works when it is clicked or touched. */
 static void controls_work(const struct browser_screen *look)
 {
@@ -187,8 +196,7 @@ static void controls_work(const struct browser_screen *look)
     assert_value("frames[current].mark", "e");
     browser_click(browser, "[data-do=fault]");
     assert_value("frames[current].mark", "f");
-    browser_click(browser, "[data-do=play]");
-    assert_value("playing > 0", "true");
+    play_without_advancing();
     /* A click on the slider goes to the middle of the run's time, and stops playback. */
     browser_click(browser, "#slider");
     assert_value("playing", "0");
@@ -243,6 +251,19 @@ static void mouse_and_touch_work(void **state)
         snprintf(path, sizeof(path), "%s/%d%s.png", photos, looks[i].width,
                  looks[i].is_dark ? "-dark" : "");
         browser_save_screenshot(browser, path);
+    }
+}
+
+static void pressing_the_handle_of_the_slider_stops_playback(void **state)
+{
+    UNUSED(state);
+    if (browser == NULL) skip_for_package("chromium");
+    for (size_t i = 0; i < COUNT(looks); i++) {
+        browser_set_screen(browser, &looks[i]);
+        free(browser_evaluate(browser, "(go(frameAt(0.5)), slider.value = 0.5)"));
+        play_without_advancing();
+        browser_click(browser, "#slider");
+        assert_value("playing", "0");
     }
 }
 
@@ -606,6 +627,7 @@ int main(void)
         cmocka_unit_test(page_plays_at_the_chosen_speed),
         cmocka_unit_test(controls_stay_in_place),
         cmocka_unit_test(mouse_and_touch_work),
+        cmocka_unit_test(pressing_the_handle_of_the_slider_stops_playback),
         cmocka_unit_test(page_fits_a_small_window),
         cmocka_unit_test(malformed_link_opens_the_usual_first_frame),
         cmocka_unit_test(passing_run_shows_its_plan_and_the_newest_step),

@@ -556,6 +556,7 @@ const keys = {
 const lessonKeys = { ArrowLeft: "page-back", ArrowRight: "page" };
 
 function listen() {
+  slider.addEventListener("pointerdown", () => go(current)); /* pressing the handle causes no input event */
   slider.addEventListener("input", () => go(frameAt(+slider.value)));
   for (const menu of [byId("lessons"), byId("pages")]) menu.addEventListener("change", () => { go(+menu.value); menu.blur(); });
   document.addEventListener("click", event => {
