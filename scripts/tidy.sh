@@ -74,7 +74,7 @@ grep -nE "$size\)? / 2 \+ 1|[<>]=? \(?[a-z_>.-]*$size( - 1\))? / 2|(\b2 \* [a-z_
 # Only the core assigns to the members of struct raft.
 grep -nE '(\braft->|(peer|exec)->raft\.|machine->peer\.raft\.)[][a-z_.]+ ?([-+|&]?= |\+\+|--)' \
     $(echo "$files" | grep -vE '^(tests|node/core)/') | sed 's|^|only node/core changes struct raft: |' >>"$found"
-grep -nE 'peer(\.|->)raft\b|struct raft\b' $(echo "$files" | grep -E '^(check/|sim/[^/]+$)') |
+grep -nE 'peer(\.|->)raft\b|struct raft\b' $(echo "$files" | grep -E '^(check/|sim/[^/]+$|sim/explore/.*invariants)') |
     sed 's|^|read peer_status instead of struct raft: |' >>"$found"
 # Values inside, text at the edge: only the files that read the user's input, and the line breaker, look for words or
 # numbers in a text. Not even they look into a reply or a message.

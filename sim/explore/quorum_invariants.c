@@ -129,13 +129,13 @@ bool check_members(const struct state *before, const struct state *after, uint32
     return false;
 }
 
-bool check_new_configuration(const struct state *before, const struct raft *leader,
+bool check_new_configuration(const struct state *before, const struct leader_status *leader,
                              const struct configuration *next, struct violation *finding)
 {
-    uint32_t id = leader->config.self;
+    uint32_t id = leader->self;
     struct configuration last = members_in_log(before, FIELD_GET(before->peer[id - 1], LOG));
     bool is_single = next->voters != 0 && peer_count(last.voters ^ next->voters) <= 1;
-    bool has_committed = log_term(&leader->log, leader->commit_index) == leader->current_term;
+    bool has_committed = leader->commit_term == leader->term;
 
     enum violation_reason reason;
     if (!is_single) reason = VIOLATION_CHANGE_TOO_LARGE;
@@ -145,7 +145,7 @@ bool check_new_configuration(const struct state *before, const struct raft *lead
 
     *finding = (struct violation){ .reason = reason,
                                    .peer = id,
-                                   .term = leader->current_term,
+                                   .term = leader->term,
                                    .index = next->index,
                                    .other_index = last.index,
                                    .configuration = *next,

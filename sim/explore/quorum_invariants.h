@@ -17,6 +17,13 @@
 /* Store a violation. The result is false, which the check returns. */
 #define FOUND(finding, ...) (*(finding) = VIOLATION(__VA_ARGS__), false)
 
+/* A leader in the middle of a turn, before it is stored in a state. */
+struct leader_status {
+    uint32_t self;
+    uint64_t term, commit_index;
+    uint64_t commit_term; /* of the entry at commit_index; 0 if nothing is committed */
+};
+
 /* Check a turn in which leader `id` has advanced its commit index. */
 bool check_commit_holders(const struct state *before, const struct state *after, uint32_t peers,
                           uint32_t id, struct violation *finding);
@@ -27,7 +34,7 @@ bool check_pre_vote(const struct state *before, const struct state *after, uint3
 bool check_members(const struct state *before, const struct state *after, uint32_t id,
                    struct violation *finding);
 /* Check the configuration that `leader` has just appended in a turn that began in `before`. */
-bool check_new_configuration(const struct state *before, const struct raft *leader,
+bool check_new_configuration(const struct state *before, const struct leader_status *leader,
                              const struct configuration *next, struct violation *finding);
 
 #endif

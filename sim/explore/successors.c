@@ -241,7 +241,11 @@ static enum executed record_changes(struct executor *exec, struct state *after)
         struct configuration next;
         if (!configuration_from_entry(&entry, index, &next)) continue;
 
-        if (!check_new_configuration(exec->before, raft, &next, &exec->finding))
+        struct leader_status leader = { .self = raft->config.self,
+                                        .term = raft->current_term,
+                                        .commit_index = raft->commit_index,
+                                        .commit_term = log_term(&raft->log, raft->commit_index) };
+        if (!check_new_configuration(exec->before, &leader, &next, &exec->finding))
             return EXECUTED_VIOLATION;
         if (!members_add_entry(after, &next, entry.term)) return EXECUTED_TOO_LARGE;
     }

@@ -144,7 +144,7 @@ static void wrong_rules_are_detected(void **state)
 
 static void wrong_states_are_detected(void **state)
 {
-    static const struct raft leader = { .config.self = 1, .log.first_index = 1 };
+    static const struct leader_status leader = { .self = 1 };
     struct violation finding;
     struct state before, after;
     UNUSED(state);
