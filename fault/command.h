@@ -11,6 +11,7 @@
 #define FAULT_COMMAND_H
 
 #include "base/change.h"
+#include "base/disk_work.h"
 #include "base/err.h"
 #include "base/kill_point.h"
 #include "base/link_rule.h"
@@ -70,8 +71,10 @@
       'C', "corrupt %h", "flip a bit in some messages, or in one held message")                    \
     X(UNRELIABLE, "unreliable", link_faults, FAULT, "[long|off] [on LINKS]", 0, NULL,              \
       "drop 10% and delay requests by up to 26ms; long: also delay replies by up to 2.2s")         \
-    X(SLOW_DISK, "slow-disk", slow_disk, FAULT | ON_PEERS, "TIME [on PEERS]", 0, NULL,             \
-      "add TIME to every disk write; 0 removes the delay")                                         \
+    X(SLOW_DISK, "slow-disk", slow_disk, FAULT | ON_PEERS,                                         \
+      "TIME [for writes|applies|snapshots] [on PEERS]", 0, NULL,                                   \
+      "add TIME to every disk write, or to one kind of work that a node defers; 0 removes the "    \
+      "delay")                                                                                     \
     X(FAIL_DISK, "fail-disk", fail_disk, FAULT | ON_PEERS, "eio|enospc|off [on PEERS]", 0, NULL,   \
       "make every disk write fail with EIO or ENOSPC")                                             \
     X(CORRUPT_DISK, "corrupt-disk", corrupt_disk, FAULT | ON_PEERS, "PEERS [log|snapshot]", 0,     \
@@ -179,6 +182,7 @@ struct command {
     uint64_t time_ns;
     uint64_t rate_ppm;   /* for rate and skew: the speed of a clock in ppm; PPM is real time */
     uint32_t kill_point; /* for kill: an enum kill_point; KILL_NOWHERE kills immediately */
+    enum disk_work work; /* for slow-disk: the work that it delays */
     uint32_t disk_errno; /* for fail-disk: the errno value, or 0 to turn the fault off */
     bool in_snapshot;    /* for corrupt-disk: true for the snapshot, false for the log */
     bool is_on;          /* for hold: true for `hold on`, false for `hold off` */

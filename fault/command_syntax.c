@@ -281,7 +281,12 @@ static void print_fault_or_message(struct out *out, const struct command *comman
 
 static void parse_slow_disk(struct line_parser *line, uint32_t peers, struct command *command)
 {
+    const char *const kinds[] = { disk_work_plural(WORK_WRITE), disk_work_plural(WORK_APPLY),
+                                  disk_work_plural(WORK_SNAPSHOT) };
     command->time_ns = line_time(line, "a time", 0);
+    if (line_accept(line, "for"))
+        command->work =
+            (enum disk_work)(WORK_WRITE + line_one_of(line, "a kind of work", kinds, COUNT(kinds)));
     parse_on_peers(line, peers, command);
 }
 
@@ -289,6 +294,7 @@ static void print_slow_disk(struct out *out, const struct command *command)
 {
     out_add(out, " ");
     out_time(out, command->time_ns);
+    if (command->work != WORK_ANY) out_add(out, " for %s", disk_work_plural(command->work));
     print_on_peers(out, command);
 }
 

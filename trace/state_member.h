@@ -4,6 +4,8 @@
 #ifndef TRACE_STATE_MEMBER_H
 #define TRACE_STATE_MEMBER_H
 
+#include "base/disk_work.h"
+
 #include <stdint.h>
 
 #define STATE_MEMBER_LIST(X)                                                                       \
@@ -19,6 +21,7 @@
     X(ENTRIES, "entries")                                                                          \
     X(SNAPSHOT, "snapshot")                                                                        \
     X(DURABLE, "durable")                                                                          \
+    X(STORING_SNAPSHOT, "storing_snapshot")                                                        \
     X(VOTERS, "voters")                                                                            \
     X(OLD_VOTERS, "old_voters")                                                                    \
     X(LEARNERS, "learners")                                                                        \
@@ -30,7 +33,12 @@
     X(JOINT_CHANGES, "joint_changes")                                                              \
     X(TRANSFERS, "transfers")                                                                      \
     X(THESIS_MEMBERSHIP, "thesis_membership")                                                      \
-    X(PRE_VOTE, "pre_vote")
+    X(PRE_VOTE, "pre_vote")                                                                        \
+    X(HALF_COMMITS, "half_commits")                                                                \
+    X(SNAPSHOTS, "snapshots")                                                                      \
+    X(DEFERS_WRITES, "defers_writes")                                                              \
+    X(DEFERS_APPLIES, "defers_applies")                                                            \
+    X(DEFERS_SNAPSHOTS, "defers_snapshots")
 #define STATE_MEMBER_ENUM(name, text) STATE_##name,
 enum state_member { STATE_MEMBER_LIST(STATE_MEMBER_ENUM) STATE_MEMBER_COUNT };
 #undef STATE_MEMBER_ENUM
@@ -44,7 +52,11 @@ enum state_member { STATE_MEMBER_LIST(STATE_MEMBER_ENUM) STATE_MEMBER_COUNT };
 #define STATE_ANY_CHANGES                                                                          \
     (STATE_BIT(SINGLE_CHANGES) | STATE_BIT(LEARNER_CHANGES) | STATE_BIT(JOINT_CHANGES))
 /* A node with none of these members counts as the Raft of the paper, in which all nodes vote. */
-#define STATE_BEYOND_PAPER (STATE_BIT(VOTERS) | STATE_DECLARATIONS)
+#define STATE_BEYOND_PAPER                                                                         \
+    (STATE_BIT(VOTERS) | STATE_ANY_CHANGES | STATE_BIT(TRANSFERS) | STATE_BIT(THESIS_MEMBERSHIP) | \
+     STATE_BIT(PRE_VOTE))
+/* The declaration that a node defers this enum disk_work, which is not WORK_ANY. */
+#define STATE_DEFERS(work) (STATE_BIT(DEFERS_WRITES) << ((work)-WORK_WRITE))
 
 /* `extra` of a user's node's COMMITTED and COMMIT_LEARNED events */
 enum commit_flag {
