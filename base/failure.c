@@ -41,6 +41,11 @@ bool failure_is_rule(enum failure_kind kind)
     return row_of(kind)->is_rule;
 }
 
+bool failure_is_found_by_plan(enum failure_kind kind)
+{
+    return kind == FAILURE_UNMET_EXPECTATION || kind == FAILURE_LINEARIZABILITY;
+}
+
 enum failure_kind failure_find(const char *name)
 {
     for (enum failure_kind kind = 0; kind < FAILURE_KIND_COUNT; kind++)
@@ -51,8 +56,7 @@ enum failure_kind failure_find(const char *name)
 void failure_add_label(struct out *out, enum failure_kind kind, bool has_name)
 {
     bool is_in_name = has_name && !failure_is_rule(kind);
-    bool is_in_text = kind == FAILURE_UNMET_EXPECTATION || kind == FAILURE_LINEARIZABILITY ||
-                      kind == FAILURE_INTERNAL_ERROR;
+    bool is_in_text = failure_is_found_by_plan(kind) || kind == FAILURE_INTERNAL_ERROR;
 
     if (has_name) out_add(out, "%s: ", failure_name(kind));
     if (!is_in_name && !is_in_text) out_add(out, "%s: ", failure_title(kind));

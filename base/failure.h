@@ -77,6 +77,8 @@
       "the real journal does not contain what was written")                                        \
     X(NODE_FAILED, "node-failed", "node failed", "your own node reported a fatal error")           \
     X(PROTOCOL_ERROR, "protocol-error", "protocol error", "your own node broke the protocol")      \
+    X(MESSAGE_STORM, "message-storm", "message storm",                                             \
+      "your own nodes exchange a flood of messages without progress")                              \
     X(NOT_DETERMINISTIC, "not-deterministic", "not deterministic",                                 \
       "two runs with the same seed differ")                                                        \
     X(INTERNAL_ERROR, "internal-error", "internal error", "an internal check of Ringside failed")  \
@@ -96,6 +98,8 @@ const char *failure_title(enum failure_kind kind);
 const char *failure_text(enum failure_kind kind);
 /* Return true if the kind is in SAFETY_RULE_LIST. */
 bool failure_is_rule(enum failure_kind kind);
+/* Return true if a line of a plan finds this kind, instead of a checker that halts the peers. */
+bool failure_is_found_by_plan(enum failure_kind kind);
 /* Return the kind with this name, or FAILURE_NONE. */
 enum failure_kind failure_find(const char *name);
 /* Write what precedes the text of a violation: "commit-quorum: early commit: ". The title is

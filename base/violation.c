@@ -7,6 +7,7 @@
 #include "base/features.h"
 #include <stdio.h>
 #include <string.h>
+#include <xxhash.h>
 
 #define REASON_ROW(reason, kind, text) { FAILURE_##kind, text },
 static const struct {
@@ -28,6 +29,7 @@ struct violation violation_from_check(const struct failed_check *check, uint32_t
 {
     struct violation violation = VIOLATION(CHECK_FAILED, .peer = peer);
     if (check->reason != VIOLATION_NONE) violation.reason = check->reason;
+    violation.signature = XXH3_64bits(check->condition, strlen(check->condition));
     check_format(check, violation.detail, sizeof(violation.detail));
     return violation;
 }

@@ -247,6 +247,8 @@
     X(NODE_PROBLEM, PROTOCOL_ERROR, "{detail}")                                                    \
     X(INDEX_TOO_HIGH, PROTOCOL_ERROR,                                                              \
       "node n{peer} reports index {index}; the simulator accepts indexes up to {last_index}")      \
+    X(MESSAGE_STORM, MESSAGE_STORM,                                                                \
+      "peers {peer} and {other} exchanged {count} messages in {total} ms without progress")        \
     X(RUNS_DIFFER, NOT_DETERMINISTIC, "two runs with the same seed differ: {detail}")              \
     X(CHECK_FAILED, INTERNAL_ERROR, "{detail}")                                                    \
     X(COMPACTED_UNAPPLIED, INTERNAL_ERROR, "the peer deleted an entry that it has not applied")    \
@@ -294,6 +296,7 @@ struct violation {
     uint64_t count, needed, total;
     uint64_t hash, other_hash;
     uint64_t client, command;
+    uint64_t signature; /* if not 0, a hash that distinguishes failures with the same reason */
     peer_set peers;
     struct named_entry entry, other_entry;
     struct configuration configuration, other_configuration;

@@ -45,10 +45,15 @@ void safety_set_rules(struct safety *safety, struct safety_rules rules)
     safety->rules = rules;
 }
 
+void safety_ignore(struct safety *safety, struct ignore_list *ignored)
+{
+    safety->ignored = ignored;
+}
+
 bool report_violation(struct safety *safety, const struct trace_event *first,
                       const struct violation *violation)
 {
-    if (safety->is_violated) return true;
+    if (safety->is_violated || ignore_list_passes(safety->ignored, violation)) return true;
 
     safety->is_violated = true;
     *safety->violation = *violation;

@@ -57,6 +57,7 @@
 
 #include "base/features.h"
 #include "base/violation.h"
+#include "check/ignore_list.h"
 
 #define SAFETY_APPLIED_MAX 65536u
 
@@ -74,6 +75,8 @@ struct safety_rules {
 struct safety *safety_new(void);
 void safety_free(struct safety *safety);
 void safety_set_rules(struct safety *safety, struct safety_rules rules);
+/* Count violations in `ignored` instead of reporting them, if a run can continue past them. */
+void safety_ignore(struct safety *safety, struct ignore_list *ignored);
 /* Check one event. Return true and fill `violation` if it contradicts an earlier one. Events from
  * the supervisor (self 0) never do. */
 bool safety_check_event(struct safety *safety, const struct trace_event *event,

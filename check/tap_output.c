@@ -89,6 +89,17 @@ void tap_yaml_text(struct tap *tap, const char *key, const char *text)
     write_quoted(tap->file, text, strlen(text));
 }
 
+void tap_yaml_optional(struct tap *tap, const char *key, const char *text)
+{
+    if (text[0] != '\0') tap_yaml_text(tap, key, text);
+}
+
+struct tap tap_yaml_nest(struct tap *tap, const char *key)
+{
+    fprintf(tap->file, "%*s  %s:\n", tap->indent, "", key);
+    return (struct tap){ .file = tap->file, .indent = tap->indent + 2 };
+}
+
 void tap_yaml_lines(struct tap *tap, const char *key, const char *lines)
 {
     fprintf(tap->file, "%*s  %s:%s\n", tap->indent, "", key, *lines == '\0' ? " []" : "");

@@ -24,6 +24,10 @@ void tap_plan(struct tap *tap);
 /* Write a YAML block after a test point: begin, any number of members, end. */
 void tap_yaml_begin(struct tap *tap);
 void tap_yaml_text(struct tap *tap, const char *key, const char *text);
+/* Write the member only if `text` is not empty. */
+void tap_yaml_optional(struct tap *tap, const char *key, const char *text);
+/* Write "KEY:", and return a tap that writes the members of this nested mapping. */
+struct tap tap_yaml_nest(struct tap *tap, const char *key);
 /* Write a YAML list with one item for each line in `lines`. */
 void tap_yaml_lines(struct tap *tap, const char *key, const char *lines);
 void tap_yaml_number(struct tap *tap, const char *key, uint64_t value);

@@ -381,6 +381,7 @@ void live_backend_open(struct live_backend *live, struct supervisor *supervisor)
     *live = (struct live_backend){
         .backend = { .state = live,
                      .watch = &supervisor->cluster->watch,
+                     .ignored = supervisor->config.ignored,
                      .now = now,
                      .execute = execute,
                      .submit = submit,

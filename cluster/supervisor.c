@@ -82,6 +82,7 @@ err_t supervisor_open(const struct supervisor_config *config, struct supervisor 
     struct trace_monitor_config monitor = { .log = config->log,
                                             .trace = config->trace,
                                             .topics = config->topics,
+                                            .ignored = config->ignored,
                                             .on_event = on_trace_event,
                                             .on_violation = on_violation,
                                             .context = supervisor };

@@ -32,6 +32,7 @@ struct supervisor_config {
     struct event_log *log; /* log for the selected topics, or NULL */
     FILE *trace;           /* file for events of all topics, or NULL */
     uint32_t topics;
+    struct ignore_list *ignored; /* counts the failures of --ignore; may be NULL */
 };
 
 struct supervisor {

@@ -68,16 +68,3 @@ void artifact_close(FILE *file, char path[ARTIFACT_PATH_MAX])
     if (!is_complete)
         snprintf(path + length, ARTIFACT_PATH_MAX - length, " (incomplete: %s)", strerror(errno));
 }
-
-void artifacts_print_logs(const struct artifacts *artifacts, struct tap *tap)
-{
-    if (artifacts->trace[0] != '\0') tap_comment(tap, "trace: %s", artifacts->trace);
-    if (artifacts->logs[0] != '\0') tap_comment(tap, "stderr of the nodes: %s", artifacts->logs);
-}
-
-void artifacts_print_recording(const struct artifacts *artifacts, struct tap *tap)
-{
-    const char *play = access(artifacts->recording, R_OK) == 0 ? "ringside play " : "";
-    if (artifacts->recording[0] != '\0')
-        tap_comment(tap, "recording: %s%s", play, artifacts->recording);
-}

@@ -5,7 +5,6 @@
 #ifndef CLUSTER_TEMPORARY_FILES_H
 #define CLUSTER_TEMPORARY_FILES_H
 
-#include "check/tap_output.h"
 #include <stddef.h>
 #include <stdio.h>
 #include <sys/types.h>
@@ -34,9 +33,5 @@ int unnamed_file_open(const char *directory, int flags);
 /* Copy the contents of `fd` from `offset` onward to the stream `to`. Return the end-of-file
  * offset. */
 off_t file_copy(int fd, off_t offset, FILE *to);
-/* Print the paths of the trace and the nodes' stderr as TAP comments. */
-void artifacts_print_logs(const struct artifacts *artifacts, struct tap *tap);
-/* Print the command that opens the recording as a TAP comment. */
-void artifacts_print_recording(const struct artifacts *artifacts, struct tap *tap);
 
 #endif

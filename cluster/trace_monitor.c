@@ -31,6 +31,7 @@ struct trace_monitor *trace_monitor_open(struct cluster *cluster,
     monitor->columns.peers = cluster->peers;
     monitor->safety = safety_new();
     CHECK_ALLOCATED(monitor->safety);
+    safety_ignore(monitor->safety, config->ignored);
     if (cluster->config.node_command == NULL)
         safety_set_rules(monitor->safety, (struct safety_rules){ cluster->config.settings.features,
                                                                  .has_thesis_membership = true });

@@ -21,6 +21,7 @@ struct trace_monitor_config {
     /* The file for events of all topics, or NULL. It is binary, because formatting each event would
      * make the monitor slower than a busy cluster. */
     FILE *trace;
+    struct ignore_list *ignored; /* see safety_ignore(); may be NULL */
     /* Called for each event, in time order. May be NULL. */
     void (*on_event)(void *context, const struct trace_event *event);
     void (*on_violation)(void *context, const struct violation *violation);

@@ -1,6 +1,7 @@
 /* ctl/grade_run.c - runs a plan or a range of seeds, and judges the outcome (GR1). */
 #include "ctl/grade_run.h"
 
+#include "ctl/result_print.h"
 #include "ctl/run_plan.h"
 #include "ctl/sim_run.h"
 #include "sim/random_plan.h"
@@ -38,10 +39,20 @@ static void require_members(char part, uint32_t expected, struct grade_result *r
     expect_add_unreported(&out, missing);
 }
 
-/* An expectation that cannot be evaluated says nothing about the node. */
-static bool is_failure(int code, uint32_t unreported)
+/* Add one run of a test to its result. */
+static void judge(const struct grade_test *test, uint64_t seed, const struct run_result *run,
+                  struct grade_result *result)
 {
-    return code == EXIT_UNSAFE || (code != EXIT_OK && unreported == 0);
+    /* an expectation that cannot be evaluated says nothing about the node */
+    bool has_failed = run->end == PLAN_UNSAFE || (run->end == PLAN_UNMET && run->unreported == 0);
+    if (has_failed) {
+        struct out out = set_verdict(result, GRADE_FAILED, interpreter_exit_code(run->end));
+        if (test->first_seed != 0) out_add(&out, "seed %llu: ", U(seed));
+        result_add_failure(&out, run, true);
+    }
+
+    coverage_merge(&result->coverage, run->coverage);
+    require_members(test->part, run->unreported, result);
 }
 
 /* ---- real time ---- */
@@ -49,27 +60,22 @@ static bool is_failure(int code, uint32_t unreported)
 static void run_in_real_time(const struct grade_test *test, const struct grade_subject *subject,
                              struct grade_result *result)
 {
-    struct run_outcome outcome = { 0 };
+    struct finished_run run = { 0 };
     struct run_config config = { .shared = subject->options,
                                  .jail = subject->jail,
                                  .saves_only_evidence = true,
-                                 .outcome = &outcome };
+                                 .finished = &run };
     struct tap discarded = { .file = fopen("/dev/null", "we") };
     CHECK(discarded.file != NULL);
 
     int code;
-    if (!run_plan(&config, test->name, &test->plan, &discarded, &code)) {
-        grade_result_fail(result, err_context());
-    } else if (is_failure(code, outcome.unreported)) {
-        struct out out = set_verdict(result, GRADE_FAILED, code);
-        out_add(&out, "%s", outcome.failure);
-        result->artifacts = outcome.artifacts;
-    }
+    if (run_plan(&config, test->name, &test->plan, &discarded, &code))
+        judge(test, test->plan.seed, &run.result, result);
+    else grade_result_fail(result, err_context());
     fclose(discarded.file);
 
-    result->coverage = outcome.coverage;
-    memcpy(result->warnings, outcome.warnings, sizeof(result->warnings));
-    require_members(test->part, outcome.unreported, result);
+    result->artifacts = run.artifacts;
+    memcpy(result->warnings, run.warnings, sizeof(result->warnings));
 }
 
 /* ---- virtual time ----
@@ -79,23 +85,14 @@ static bool simulate(const struct grade_test *test, const struct grade_subject *
                      const struct plan *plan, struct virtual_nodes *nodes,
                      struct grade_result *result)
 {
-    struct sim_outcome outcome;
+    struct run_result outcome;
     runner_run(&(struct runner_config){ .user_nodes = nodes }, plan, NULL, &outcome);
     if (outcome.end_ns == 0 && !virtual_nodes_traits(nodes)->is_virtual) return false;
 
-    int code = interpreter_exit_code(outcome.end);
-    if (is_failure(code, outcome.summary.unreported)) {
-        struct out out = set_verdict(result, GRADE_FAILED, code);
-        if (test->first_seed != 0) out_add(&out, "seed %llu: ", U(plan->seed));
-        enum failure_kind kind = violation_kind(&outcome.violation);
-        if (failure_is_rule(kind)) failure_add_label(&out, kind, true);
-        out_add(&out, "%s", outcome.failure);
+    judge(test, plan->seed, &outcome, result);
+    if (result->verdict == GRADE_FAILED)
         sim_record_nodes(nodes, &subject->options, plan, &result->artifacts);
-    }
-
-    coverage_merge(&result->coverage, outcome.summary.coverage);
     result->coverage.disk_gaps = virtual_nodes_disk_gaps(nodes);
-    require_members(test->part, outcome.summary.unreported, result);
     return true;
 }
 

@@ -264,8 +264,7 @@ static void supervise(struct running_lesson *lesson, uint64_t until_ns)
 
 /* Show the closing text, or put the lesson on hold if its plan did not end as expected. The reader
  * can then experiment. The clock runs only if the text is an exercise. */
-static void show_closing_page(struct running_lesson *lesson,
-                              const struct interpreter_result *result)
+static void show_closing_page(struct running_lesson *lesson, const struct run_result *result)
 {
     const struct lesson_config *config = lesson->config;
     struct lesson_page *page = &lesson->page;

@@ -63,6 +63,8 @@ static void explain_harmless_bug(const char *path, const struct plan *plan, cons
 void plan_files_explain_pass(const char *path, const struct plan *plan,
                              const struct shared_options *options, bool is_real, struct tap *tap)
 {
+    if (options->ignored.count > 0) return; /* the run may have broken a rule */
+
     if (options->bug != NULL) explain_harmless_bug(path, plan, options->bug, is_real, tap);
     if (options->bug != NULL || options->node != NULL) return;
 

@@ -117,10 +117,9 @@ static char *plan_name(const char *path)
 }
 
 void recorder_add_plan(struct recorder *recorder, const struct plan *plan, const char *path,
-                       const char *node_options)
+                       const char *options)
 {
     enum { REPRODUCER_BYTES_MAX = 64 << 10 };
-    const char *bug = recording_get_header(recorder->recording)->bug;
     char *command = NULL, *name = plan_name(path), *lines = plan_print_same_lines(plan);
     size_t length;
     FILE *file = open_memstream(&command, &length);
@@ -129,8 +128,7 @@ void recorder_add_plan(struct recorder *recorder, const struct plan *plan, const
 
     fprintf(file, "ringside %s --seed %llu", recorder->reader != NULL ? "run" : "sim",
             U(plan->seed));
-    if (bug[0] != '\0') fprintf(file, " --bug %s", bug);
-    fprintf(file, "%s %s", node_options, name);
+    fprintf(file, "%s %s", options, name);
     fclose(file);
 
     if (length + strlen(lines) <= REPRODUCER_BYTES_MAX) {

@@ -38,9 +38,9 @@ err_t recorder_open(struct recorder *recorder, const struct recording_header *he
 err_t recorder_open_live(struct recorder *recorder, struct supervisor *supervisor,
                          const struct export_options *exports, bool is_streamed);
 /* Store the plan and the command that repeats the run. `path` is the plan's file, or NULL if it has
- * none. `node_options` is from node_options_text(). Very long plans are not stored. */
+ * none. `options` is from rerun_options_text(). Very long plans are not stored. */
 void recorder_add_plan(struct recorder *recorder, const struct plan *plan, const char *path,
-                       const char *node_options);
+                       const char *options);
 /* Record the new events of a live cluster without waiting for the next poll. `now_ns` is the real
  * time. */
 void recorder_read(struct recorder *recorder, uint64_t now_ns);

@@ -50,6 +50,7 @@ int run_main(int argc, char **argv)
         { "history", 0, "FILE", "save the clients' operations to FILE, for ringside check",
           .output = &config.shared.history_path },
         name_option_row("name the cluster, so that other commands can connect to it", &config.name),
+        ignore_option_row(&config.shared.ignored),
         { .table = shared.row },
         { .table = exports.row },
         { 0 },

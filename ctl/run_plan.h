@@ -8,22 +8,21 @@
 #include "cluster/supervisor.h"
 #include "cluster/temporary_files.h"
 #include "ctl/shared_options.h"
-#include "fault/plan/plan.h"
+#include "fault/plan/run_result.h"
 #include "node/external/node_warnings.h"
 
-struct run_outcome {
-    char failure[1024]; /* empty if nothing has failed */
+/* A run's result, and what else remains of its cluster. */
+struct finished_run {
+    struct run_result result;
     struct artifacts artifacts;
-    struct coverage coverage;
     char warnings[NODE_WARNINGS_TEXT];
-    uint32_t unreported; /* see struct run_summary */
 };
 struct run_config {
     const char *name; /* name of the cluster, or NULL to run without a control socket */
     /* Without a recording path, a recording is saved only if the plan fails. */
     struct shared_options shared;
-    const struct jail *jail;     /* the sandbox for users' nodes, or NULL */
-    struct run_outcome *outcome; /* if not NULL, receives the result of each run */
+    const struct jail *jail;       /* the sandbox for users' nodes, or NULL */
+    struct finished_run *finished; /* if not NULL, receives each run */
     /* the expected exit code; a plan that demonstrates a bug is expected to fail */
     int expected_code;
     /* keep no files if the plan fails only because the nodes do not report a member */

@@ -5,6 +5,7 @@
 
 #include "base/text.h"
 #include "ctl/course.h"
+#include "fault/plan/run_result.h"
 #include <ctype.h>
 #include <stdlib.h>
 #include <string.h>
@@ -87,16 +88,41 @@ err_t shared_options_build_node(struct shared_options *options)
     return ERR_OK;
 }
 
-const char *node_options_text(const struct shared_options *options)
+const char *rerun_options_text(const struct shared_options *options)
 {
-    static char text[2 * PATH_MAX];
+    static char text[3 * PATH_MAX];
     struct out out = { text, sizeof(text), 0 };
-    if (options->node == NULL) return "";
+    text[0] = '\0';
 
-    out_add(&out, options->course != NULL ? " --course " : " --node ");
-    out_shell_word(&out, options->course != NULL ? options->course : options->node);
+    if (options->bug != NULL) out_add(&out, " --bug %s", options->bug->name);
+    if (options->node != NULL) {
+        out_add(&out, options->course != NULL ? " --course " : " --node ");
+        out_shell_word(&out, options->course != NULL ? options->course : options->node);
+    }
     if (options->course != NULL && options->part != 0) out_add(&out, " --part %c", options->part);
+
+    for (size_t i = 0; i < options->ignored.count; i++)
+        out_add(&out, " --ignore %s", options->ignored.items[i].name.text);
     return text;
+}
+
+static err_t parse_ignore(const char *name, void *ignored)
+{
+    if (failure_id_check(name) != ERR_OK) return err_prefix(ERR_INPUT, "--ignore");
+    if (ignore_list_add(ignored, name) != NULL) return ERR_OK;
+    return err_set(ERR_INPUT, "--ignore accepts at most %d names", IGNORED_MAX);
+}
+
+struct option_row ignore_option_row(struct ignore_list *ignored)
+{
+    return (struct option_row){
+        "ignore",
+        0,
+        "NAME",
+        "count a rule or a known failure's ID instead of failing; can be repeated",
+        .parse = parse_ignore,
+        .context = ignored
+    };
 }
 
 struct option_rows shared_option_rows(struct shared_options *options)

@@ -3,6 +3,7 @@
 #define CTL_SHARED_OPTIONS_H
 
 #include "bugs/bug.h"
+#include "check/ignore_list.h"
 #include "cluster/control_socket.h"
 #include "cluster/event_log.h"
 #include "ctl/options.h"
@@ -22,8 +23,10 @@ struct shared_options {
     const char *node;      /* command that runs a user's node instead of Ringside's own, or NULL */
     const char *course;    /* the folder of a student's lab, or NULL */
     char part; /* the last part of the lab to test, 'A' to 'D'; 0 if --part was not given */
+    struct ignore_list ignored; /* only for run and sim */
 };
 struct option_rows shared_option_rows(struct shared_options *options);
+struct option_row ignore_option_row(struct ignore_list *ignored);
 /* If an option that requires a single plan was given, return its name. Otherwise, return NULL. */
 const char *single_plan_option(const struct shared_options *options);
 
@@ -32,9 +35,9 @@ struct option_rows node_option_rows(struct shared_options *options);
 /* With --course, build the lab and set `node`, which is valid until the next call. Return ERR_INPUT
  * if the options cannot be combined, or an error of course_build(). */
 err_t shared_options_build_node(struct shared_options *options);
-/* Return the options that select the same node again, each after a space, or "" for Ringside's own
- * Raft. The next call overwrites the text. */
-const char *node_options_text(const struct shared_options *options);
+/* Return the options that select the same Raft and ignore the same failures again, each after a
+ * space. The next call overwrites the text. */
+const char *rerun_options_text(const struct shared_options *options);
 
 struct option_row html_option_row(struct export_options *exports);
 struct option_row cast_option_row(struct export_options *exports);

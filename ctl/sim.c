@@ -103,6 +103,9 @@ static err_t check_command_line(struct command_line *line)
     if (line->should_merge && plans == 0)
         return err_set(ERR_INPUT,
                        "--merge expects files, for example: ringside sim --merge result-*.json");
+    if (line->should_merge && shared->ignored.count > 0)
+        return err_set(ERR_INPUT,
+                       "--ignore changes the runs; give it to each shard instead of --merge");
     if (line->should_merge) return ERR_OK;
     if (plans == 0 && !options->has_seeds)
         return err_set(ERR_INPUT,
@@ -236,7 +239,7 @@ int sim_main(int argc, char **argv)
           .number32 = &range->jobs, .low = 1, .high = 1024 },
         { "for", 0, "TIME", "after TIME, start no new seeds and stop shrinking plans",
           .time_ns = &range->time_limit_ns },
-        { "all", 0, NULL, "continue after the first seed that fails",
+        { "all", 0, NULL, "run all seeds, and list and shrink each distinct failure",
           .flag = &range->continues_after_failure },
         { "twice", 0, NULL, "run each seed twice, and fail if the two runs differ",
           .flag = &range->runs_twice },
@@ -259,6 +262,7 @@ int sim_main(int argc, char **argv)
           .flag = &line.should_merge },
         { "history", 0, "FILE", "save the clients' operations to FILE, for ringside check",
           .output = &options->shared.history_path },
+        ignore_option_row(&options->shared.ignored),
         { .table = shared.row },
         { .table = exports.row },
         { 0 },
@@ -266,6 +270,7 @@ int sim_main(int argc, char **argv)
     int first = options_parse(&syntax, rows, argc, argv);
     if (first < 0) return EXIT_INPUT;
     range->bug = options->shared.bug;
+    range->ignored = &options->shared.ignored;
     line.files = (struct plan_files){ .paths = argv + first, .count = (size_t)(argc - first) };
     return run(&line, line.has_seed ? &seed : NULL);
 }

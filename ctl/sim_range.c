@@ -33,6 +33,7 @@ struct worker_slot {
     _Atomic uint64_t seed, started_ns;
     _Atomic uint64_t seeds, hash;
     _Atomic uint64_t counts[COUNT_PRINTED];
+    struct ignore_list ignored; /* read only after the worker has ended */
 };
 struct shared {
     _Atomic uint64_t next; /* zero-based index of the next seed in this shard */
@@ -58,21 +59,36 @@ static void counter_increase(_Atomic uint64_t *word, uint64_t value)
 
 /* ---- a worker ---- */
 
-static void simulate(const struct sim_range *range, const struct plan *plan,
-                     struct sim_outcome *outcome)
+struct runner_config sim_range_config(const struct sim_range *range)
 {
-    struct runner_config config = { .bug = range->bug, .user_nodes = range->user_nodes };
+    return (struct runner_config){ .bug = range->bug,
+                                   .user_nodes = range->user_nodes,
+                                   .ignored = range->ignored };
+}
+
+static void simulate(const struct sim_range *range, const struct plan *plan,
+                     struct run_result *outcome)
+{
+    struct runner_config config = sim_range_config(range);
     if (range->runs_twice) sim_twice(&config, plan, outcome);
     else runner_run(&config, plan, NULL, outcome);
 }
 
 char *sim_range_plan(const struct sim_range *range, uint64_t seed)
 {
+    if (range->plan != NULL) {
+        struct plan seeded = *range->plan;
+        seeded.seed = seed;
+        char *text = plan_print(&seeded);
+        CHECK_ALLOCATED(text);
+        return text;
+    }
+
     return range->user_nodes != NULL ? random_plan_for_user_nodes(seed, &range->traits)
                                      : random_plan(seed);
 }
 
-static void run_seed(const struct sim_range *range, uint64_t seed, struct sim_outcome *outcome)
+static void run_seed(const struct sim_range *range, uint64_t seed, struct run_result *outcome)
 {
     struct parse_error error;
     struct plan plan;
@@ -89,12 +105,9 @@ static void run_seed(const struct sim_range *range, uint64_t seed, struct sim_ou
     free(text);
 }
 
-static void report_failure(int fd, uint64_t seed, const struct sim_outcome *outcome)
+static void report_failure(int fd, uint64_t seed, const struct run_result *outcome)
 {
-    struct sim_failure failure = { .seed = seed, .end = outcome->end };
-    failure.kind = violation_kind(&outcome->violation);
-    snprintf(failure.failure, sizeof(failure.failure), "%s",
-             violation_describe(&outcome->violation).text);
+    struct failed_seed failure = failed_seed_of(seed, outcome);
     /* the struct is smaller than PIPE_BUF, so the write is atomic */
     ssize_t written = write(fd, &failure, sizeof(failure));
     CHECK(written == sizeof(failure));
@@ -123,7 +136,7 @@ static int run_seeds(void *context)
     mallopt(M_MMAP_THRESHOLD, 1 << 28);
     mallopt(M_TRIM_THRESHOLD, 1 << 28);
     while (!atomic_load(&run->shared->stop)) {
-        struct sim_outcome outcome;
+        struct run_result outcome;
         uint64_t number = atomic_fetch_add(&run->shared->next, 1);
         if (number >= run->total || real_now_ns() - run->run_started_ns >= range->time_limit_ns)
             return 0;
@@ -134,9 +147,10 @@ static int run_seeds(void *context)
         atomic_store(&slot->started_ns, 0);
         counter_increase(&slot->seeds, 1);
         counter_increase(&slot->hash, outcome.hash);
-        atomic_fetch_or(&run->shared->reported, outcome.summary.coverage.reported);
+        atomic_fetch_or(&run->shared->reported, outcome.coverage.reported);
         for (uint32_t i = 0; i < COUNT_PRINTED; i++)
             counter_increase(&slot->counts[i], outcome.counts[i]);
+        ignore_list_merge(&slot->ignored, &outcome.ignored);
         if (outcome.end == PLAN_DONE) continue;
         report_failure(run->pipe[1], seed, &outcome);
         if (!range->continues_after_failure) atomic_store(&run->shared->stop, true);
@@ -178,7 +192,7 @@ static void print_progress(struct range_run *run, bool is_final)
     fprintf(stderr, "%ssim: %llu of %llu seeds, %.*f/s, %u:%02u:%02u left, %zu failed%s",
             terminal ? "\r\033[K" : "", U(done), U(run->total), per_s < 10, per_s,
             (unsigned)left_s / 3600, (unsigned)left_s / 60 % 60, (unsigned)left_s % 60,
-            run->result->failure_count, terminal ? "" : "\n");
+            run->result->failures.seed_count, terminal ? "" : "\n");
     fflush(stderr);
 }
 
@@ -186,9 +200,9 @@ static void read_failures(struct range_run *run, int timeout_ms)
 {
     struct pollfd fd = { .fd = run->pipe[0], .events = POLLIN };
     while (poll(&fd, 1, timeout_ms) > 0 && (fd.revents & POLLIN)) {
-        struct sim_failure failure;
+        struct failed_seed failure;
         if (read(run->pipe[0], &failure, sizeof(failure)) != sizeof(failure)) return;
-        sim_result_add_failure(run->result, &failure);
+        failure_list_add(&run->result->failures, &failure);
         timeout_ms = 0;
     }
 }
@@ -197,17 +211,18 @@ static void read_failures(struct range_run *run, int timeout_ms)
 static void handle_exit(struct range_run *run, uint32_t job, int status)
 {
     struct worker_slot *slot = &run->shared->slots[job];
-    struct sim_failure failure = { .seed = atomic_load(&slot->seed), .end = PLAN_UNSAFE };
+    struct failed_seed failure = { .seed = atomic_load(&slot->seed), .end = PLAN_UNSAFE };
     run->pids[job] = 0;
     if (!WIFSIGNALED(status) && WEXITSTATUS(status) == 0) return;
     bool hung = WIFSIGNALED(status) && WTERMSIG(status) == SIGALRM;
     failure.kind = hung ? FAILURE_SIMULATOR_HUNG : FAILURE_SIMULATOR_CRASHED;
+    failure.id = failure_id_make(failure.kind, "");
     if (hung) snprintf(failure.failure, sizeof(failure.failure), "the seed did not finish in time");
     else if (WIFSIGNALED(status))
         snprintf(failure.failure, sizeof(failure.failure), "the simulator died: %s",
                  strsignal(WTERMSIG(status)));
     else snprintf(failure.failure, sizeof(failure.failure), "the simulator exited unexpectedly");
-    sim_result_add_failure(run->result, &failure);
+    failure_list_add(&run->result->failures, &failure);
     counter_increase(&slot->seeds, 1);
     atomic_store(&slot->started_ns, 0);
     if (!run->range->continues_after_failure) atomic_store(&run->shared->stop, true);
@@ -240,6 +255,7 @@ static void add_results(struct range_run *run)
         const struct worker_slot *slot = &run->shared->slots[job];
         result->seeds += atomic_load(&slot->seeds);
         result->hash += atomic_load(&slot->hash);
+        ignore_list_merge(&result->ignored, &slot->ignored);
         for (uint32_t i = 0; i < COUNT_PRINTED; i++)
             result->counts[i] += atomic_load(&slot->counts[i]);
     }
@@ -282,6 +298,7 @@ err_t sim_range_run(const struct sim_range *range, struct sim_result *result)
     };
     if (range->bug != NULL) snprintf(result->bug, sizeof(result->bug), "%s", range->bug->name);
     if (range->plan != NULL) hash_plan(range->plan, result->plan, sizeof(result->plan));
+    if (range->ignored != NULL) result->ignored = *range->ignored;
     run.total = sim_result_total(result);
     run.printed_ns = run.run_started_ns;
     run.shared_bytes = sizeof(*run.shared) + range->jobs * sizeof(struct worker_slot);

@@ -11,8 +11,9 @@
 
 struct sim_range {
     const struct bug *bug;
-    struct virtual_nodes *user_nodes; /* a user's nodes, which replace Ringside's Raft, or NULL */
-    struct node_traits traits;        /* what random plans assume about `user_nodes` */
+    struct virtual_nodes *user_nodes;  /* a user's nodes, which replace Ringside's Raft, or NULL */
+    struct node_traits traits;         /* what random plans assume about `user_nodes` */
+    const struct ignore_list *ignored; /* may be NULL */
     const struct plan *plan; /* plan to run with each seed, or NULL to generate one from the seed */
     uint64_t from, to;       /* first and last seed */
     uint32_t shard, shards;  /* run only seeds with (seed - from) % shards == shard - 1 */
@@ -22,7 +23,9 @@ struct sim_range {
     bool continues_after_failure;
     bool hides_progress;
 };
-/* Return the random plan that a seed runs if `range->plan` is NULL. The caller frees it. */
+/* Return the configuration with which each seed runs. */
+struct runner_config sim_range_config(const struct sim_range *range);
+/* Return the plan that a seed runs. The caller frees it. */
 char *sim_range_plan(const struct sim_range *range, uint64_t seed);
 /* Run the seeds in the range. The run may stop early, in which case result->seeds is less than
  * sim_result_total(). Return ERR_SYSTEM if a process could not be created. */

@@ -3,6 +3,7 @@
 
 #include "base/text.h"
 #include "ctl/options.h"
+#include "ctl/result_print.h"
 #include "ctl/subcommands.h"
 
 #include <errno.h>
@@ -10,26 +11,10 @@
 #include <stdlib.h>
 #include <string.h>
 
-enum { SHOWN_MAX = 10 };
-
 void sim_result_free(struct sim_result *result)
 {
-    free(result->failures);
+    failure_list_free(&result->failures);
     *result = (struct sim_result){ 0 };
-}
-
-static int compare_seeds(const void *left, const void *right)
-{
-    const struct sim_failure *a = left, *b = right;
-    return a->seed < b->seed ? -1 : a->seed > b->seed;
-}
-
-void sim_result_add_failure(struct sim_result *result, const struct sim_failure *failure)
-{
-    result->failures =
-        xreallocarray(result->failures, result->failure_count + 1, sizeof(*result->failures));
-    result->failures[result->failure_count++] = *failure;
-    qsort(result->failures, result->failure_count, sizeof(*result->failures), compare_seeds);
 }
 
 uint64_t sim_result_total(const struct sim_result *result)
@@ -37,36 +22,21 @@ uint64_t sim_result_total(const struct sim_result *result)
     return (result->to - result->from + 1 + result->shards - result->shard) / result->shards;
 }
 
-int sim_result_exit_code(const struct sim_result *result)
-{
-    int code = EXIT_OK;
-    for (size_t i = 0; i < result->failure_count; i++)
-        code = MAX_OF(code, interpreter_exit_code(result->failures[i].end));
-    return code;
-}
-
 /* ---- printing ---- */
 
 static void print_totals(const struct sim_result *result, bool is_brief, struct tap *tap)
 {
-    char text[1200];
+    char text[128];
     bool is_terminal = tap_is_terminal(tap); /* programs rely on the complete output */
-    if (is_brief && is_terminal && result->failure_count > 0) {
+    if (is_brief && is_terminal && result->failures.seed_count > 0) {
         run_summary_comment_unchecked(result->coverage, tap);
         return;
     }
     tap_yaml_begin(tap);
-    for (size_t i = 0; i < MIN_OF(result->failure_count, (size_t)SHOWN_MAX); i++) {
-        const struct sim_failure *failure = &result->failures[i];
-        struct out out = { text, sizeof(text), 0 };
-        out_add(&out, "seed %llu: ", U(failure->seed));
-        failure_add_label(&out, failure->kind, !is_terminal);
-        out_add(&out, "%s", failure->failure);
-        tap_yaml_text(tap, i == 0 ? "failure" : "also", text);
-    }
+    failure_list_print(&result->failures, tap);
     if (result->bug[0] != '\0') tap_yaml_text(tap, "bug", result->bug);
     tap_yaml_number(tap, "seeds", result->seeds);
-    tap_yaml_number(tap, "failed", result->failure_count);
+    tap_yaml_number(tap, "failed", result->failures.seed_count);
     run_summary_unchecked(result->coverage, tap);
     snprintf(text, sizeof(text), "%016llx", U(result->hash));
     tap_yaml_text(tap, "hash", text);
@@ -75,28 +45,25 @@ static void print_totals(const struct sim_result *result, bool is_brief, struct 
     snprintf(text, sizeof(text), "%.1f s, %.*f seeds/s, %.0f times real time", result->seconds,
              per_s < 10, per_s, virtual_s / result->seconds);
     if (result->seconds > 0) tap_yaml_text(tap, "speed", text);
-    if (is_terminal && result->failure_count == 0)
+    if (is_terminal && result->failures.seed_count == 0)
         run_summary_main_counts(result->counts, result->coverage, tap);
     else if (!is_terminal) {
         run_summary_counts(result->counts, result->coverage, tap);
-        for (uint32_t i = RUN_COUNT_COUNT; i < COUNT_PRINTED; i++)
-            if (run_summary_shows(i, result->counts[i]))
-                tap_yaml_number(tap, count_label(i), result->counts[i]);
+        run_summary_sim_counts(result->counts, tap);
     }
     tap_yaml_end(tap);
 }
 
 /* ---- JSON ---- */
 
-static json_t *pack_failures(const struct sim_result *result)
+static json_t *pack_ignored(const struct ignore_list *list)
 {
     json_t *array = json_array();
-    for (size_t i = 0; i < result->failure_count; i++) {
-        const struct sim_failure *failure = &result->failures[i];
-        json_array_append_new(array,
-                              json_pack("{sI,sb,ss,ss}", "seed", (json_int_t)failure->seed,
-                                        "safety", failure->end == PLAN_UNSAFE, "invariant",
-                                        failure_name(failure->kind), "failure", failure->failure));
+    for (size_t i = 0; i < list->count; i++) {
+        const struct ignored *item = &list->items[i];
+        json_array_append_new(array, json_pack("{ss,sI,sI}", "name", item->name.text, "count",
+                                               (json_int_t)item->runs, "ended_early",
+                                               (json_int_t)item->ended_early));
     }
     return array;
 }
@@ -115,8 +82,9 @@ err_t sim_result_write(const struct sim_result *result, const char *path)
         "{sI,sI,si,si,ss,ss,sI,ss,sf,so,so}", "from", (json_int_t)result->from, "to",
         (json_int_t)result->to, "shard", (int)result->shard, "shards", (int)result->shards, "bug",
         result->bug, "plan", result->plan, "seeds", (json_int_t)result->seeds, "hash", hash,
-        "seconds", result->seconds, "failures", pack_failures(result), "counts", counts);
+        "seconds", result->seconds, "ignored", pack_ignored(&result->ignored), "counts", counts);
     CHECK_ALLOCATED(object);
+    failure_list_to_json(&result->failures, object);
     coverage_to_json(result->coverage, object);
     char *text = json_dumps(object, JSON_COMPACT), *line;
     CHECK(asprintf(&line, "%s\n", text) >= 0);
@@ -127,25 +95,23 @@ err_t sim_result_write(const struct sim_result *result, const char *path)
     return err;
 }
 
-static bool unpack_failures(struct sim_result *result, json_t *array)
+static bool unpack_ignored(struct ignore_list *list, const json_t *array)
 {
     size_t i;
     json_t *object;
     json_array_foreach (array, i, object) {
-        struct sim_failure failure = { 0 };
-        json_int_t seed;
-        int safety;
-        const char *invariant, *text;
-        if (json_unpack(object, "{sI,sb,ss,ss}", "seed", &seed, "safety", &safety, "invariant",
-                        &invariant, "failure", &text) != 0)
+        const char *name;
+        json_int_t runs, ended_early;
+        if (json_unpack(object, "{ss,sI,sI}", "name", &name, "count", &runs, "ended_early",
+                        &ended_early) != 0)
             return false;
-        failure.seed = (uint64_t)seed;
-        failure.end = safety ? PLAN_UNSAFE : PLAN_UNMET;
-        failure.kind = failure_find(invariant);
-        snprintf(failure.failure, sizeof(failure.failure), "%s", text);
-        sim_result_add_failure(result, &failure);
+
+        struct ignored *item = ignore_list_add(list, name);
+        if (item == NULL || failure_id_check(name) != ERR_OK) return false;
+        item->runs = (uint64_t)runs;
+        item->ended_early = (uint64_t)ended_early;
     }
-    return json_is_array(array);
+    return true;
 }
 
 static bool unpack(struct sim_result *result, json_t *object)
@@ -153,11 +119,10 @@ static bool unpack(struct sim_result *result, json_t *object)
     json_int_t from, to, seeds;
     int shard, shards;
     const char *bug, *plan, *hash;
-    json_t *failures, *counts;
-    if (json_unpack(object, "{sI,sI,si,si,ss,ss,sI,ss,sF,so,so}", "from", &from, "to", &to, "shard",
+    json_t *counts;
+    if (json_unpack(object, "{sI,sI,si,si,ss,ss,sI,ss,sF,so}", "from", &from, "to", &to, "shard",
                     &shard, "shards", &shards, "bug", &bug, "plan", &plan, "seeds", &seeds, "hash",
-                    &hash, "seconds", &result->seconds, "failures", &failures, "counts",
-                    &counts) != 0)
+                    &hash, "seconds", &result->seconds, "counts", &counts) != 0)
         return false;
     if (shard < 1 || shards < shard || from < 0 || to < from || seeds < 0) return false;
     result->from = (uint64_t)from;
@@ -171,10 +136,11 @@ static bool unpack(struct sim_result *result, json_t *object)
     snprintf(result->plan, sizeof(result->plan), "%s", plan);
     for (uint32_t i = 0; i < COUNT_PRINTED; i++)
         result->counts[i] = (uint64_t)json_integer_value(json_object_get(counts, count_label(i)));
-    return unpack_failures(result, failures);
+    return unpack_ignored(&result->ignored, json_object_get(object, "ignored")) &&
+           failure_list_from_json(&result->failures, object);
 }
 
-err_t sim_result_read(struct sim_result *result, const char *path)
+static err_t read_result(struct sim_result *result, const char *path)
 {
     json_error_t error;
     json_t *object = json_load_file(path, 0, &error);
@@ -188,7 +154,7 @@ err_t sim_result_read(struct sim_result *result, const char *path)
     return err_set(ERR_INPUT, "%s: not a result of `ringside sim --seeds A..B --json FILE`", path);
 }
 
-err_t sim_result_add_shard(struct sim_result *sum, const struct sim_result *shard, bool *seen)
+static err_t add_shard(struct sim_result *sum, const struct sim_result *shard, bool *seen)
 {
     if (shard->from != sum->from || shard->to != sum->to || shard->shards != sum->shards ||
         strcmp(shard->bug, sum->bug) != 0)
@@ -200,6 +166,9 @@ err_t sim_result_add_shard(struct sim_result *sum, const struct sim_result *shar
             sum->bug);
     if (strcmp(shard->plan, sum->plan) != 0)
         return err_set(ERR_INPUT, "its seeds ran a different plan than the first file's");
+    if (!ignore_list_has_same_names(&shard->ignored, &sum->ignored))
+        return err_set(ERR_INPUT,
+                       "its seeds ran with other --ignore options than the first file's");
     if (seen[shard->shard])
         return err_set(ERR_INPUT, "shard %u of %u occurs twice", shard->shard, shard->shards);
     seen[shard->shard] = true;
@@ -208,29 +177,30 @@ err_t sim_result_add_shard(struct sim_result *sum, const struct sim_result *shar
     coverage_merge(&sum->coverage, shard->coverage);
     sum->seconds = MAX_OF(sum->seconds, shard->seconds);
     for (uint32_t i = 0; i < COUNT_PRINTED; i++) sum->counts[i] += shard->counts[i];
-    for (size_t i = 0; i < shard->failure_count; i++)
-        sim_result_add_failure(sum, &shard->failures[i]);
+    ignore_list_merge(&sum->ignored, &shard->ignored);
+    failure_list_merge(&sum->failures, &shard->failures);
     return ERR_OK;
 }
 
 void sim_result_print(const struct sim_result *result, const char *title, bool is_brief,
                       struct tap *tap)
 {
-    bool passed = result->failure_count == 0;
+    bool passed = result->failures.seed_count == 0;
     char count[40] = "";
     if (passed && result->seeds < sim_result_total(result))
         snprintf(count, sizeof(count), "%llu of the ", U(result->seeds));
     tap_point(tap, passed, "%s, %sseeds %llu..%llu", title, count, U(result->from), U(result->to));
     print_totals(result, is_brief, tap);
+    result_print_ignored(&result->ignored, result->seeds, tap);
 }
 
 void sim_result_print_early_stop(const struct sim_result *result, bool stops_at_failure,
                                  struct tap *tap)
 {
     uint64_t total = sim_result_total(result);
-    bool has_failed = stops_at_failure && result->failure_count > 0;
+    bool has_failed = stops_at_failure && result->failures.seed_count > 0;
     if (has_failed && tap_is_terminal(tap))
-        tap_comment(tap, "seed %llu failed%s", U(result->failures[0].seed),
+        tap_comment(tap, "seed %llu failed%s", U(result->failures.seeds[0].seed),
                     result->seeds < total ? "; --all also runs the remaining seeds" : "");
     else if (result->seeds < total)
         tap_comment(tap, "stopped early, after %llu of %llu seeds: %s", U(result->seeds), U(total),
@@ -242,16 +212,18 @@ void sim_result_print_early_stop(const struct sim_result *result, bool stops_at_
 static err_t add_file(struct sim_result *sum, bool **seen, const char *path)
 {
     struct sim_result shard;
-    err_t err = sim_result_read(&shard, path);
+    err_t err = read_result(&shard, path);
     if (err != ERR_OK) return err;
     if (*seen == NULL) {
         *sum = (struct sim_result){ .from = shard.from, .to = shard.to, .shards = shard.shards };
         sum->shard = 1;
         memcpy(sum->bug, shard.bug, sizeof(sum->bug));
         memcpy(sum->plan, shard.plan, sizeof(sum->plan));
+        for (size_t i = 0; i < shard.ignored.count; i++)
+            ignore_list_add(&sum->ignored, shard.ignored.items[i].name.text);
         *seen = xcalloc(shard.shards + 1u, sizeof(**seen));
     }
-    err = sim_result_add_shard(sum, &shard, *seen);
+    err = add_shard(sum, &shard, *seen);
     if (err != ERR_OK) err_prefix(err, "%s", path);
     sim_result_free(&shard);
     return err;
@@ -267,7 +239,7 @@ bool sim_merge_results(char **paths, size_t count, const char *json_path, struct
     for (uint32_t shard = 1; err == ERR_OK && shard <= sum.shards; shard++)
         if (!seen[shard]) err = err_set(ERR_INPUT, "shard %u of %u is missing", shard, sum.shards);
     if (err == ERR_OK && sum.seeds == 0) err = err_set(ERR_INPUT, "no seed was run");
-    *code = err == ERR_OK ? sim_result_exit_code(&sum) : EXIT_INPUT;
+    *code = err == ERR_OK ? failure_list_exit_code(&sum.failures) : EXIT_INPUT;
     if (err == ERR_OK) {
         char title[32];
         snprintf(title, sizeof(title), "%u shards", sum.shards);

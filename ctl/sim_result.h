@@ -1,17 +1,12 @@
 /* ctl/sim_result.h - the results of running a range of seeds.
- * Owns   the totals, the list of failed seeds, and their JSON format.
- * Leaves running seeds to ctl/sim_range.h. */
+ * Owns   the totals and their JSON format.
+ * Leaves running seeds to ctl/sim_range.h, and the failed ones to ctl/failure_list.h. */
 #ifndef CTL_SIM_RESULT_H
 #define CTL_SIM_RESULT_H
 
+#include "ctl/failure_list.h"
 #include "sim/runner.h"
 
-struct sim_failure {
-    uint64_t seed;
-    enum interpreter_end end;
-    enum failure_kind kind;
-    char failure[VIOLATION_TEXT];
-};
 struct sim_result {
     uint64_t from, to;      /* first and last seed of the whole range */
     uint32_t shard, shards; /* shard number, starting at 1, and total number of shards */
@@ -20,27 +15,18 @@ struct sim_result {
     uint64_t seeds;         /* number of seeds that were run */
     uint64_t hash;          /* sum of all runs' hashes; the same seeds give the same sum */
     uint64_t counts[COUNT_PRINTED];
-    struct coverage coverage;     /* what the nodes have reported in any run */
-    double seconds;               /* real time */
-    struct sim_failure *failures; /* sorted by seed */
-    size_t failure_count;
+    struct coverage coverage; /* what the nodes have reported in any run */
+    double seconds;           /* real time */
+    struct failure_list failures;
+    struct ignore_list ignored;
 };
 
 void sim_result_free(struct sim_result *result);
-void sim_result_add_failure(struct sim_result *result, const struct sim_failure *failure);
 /* Return how many seeds this shard of the range contains. */
 uint64_t sim_result_total(const struct sim_result *result);
-/* Return the exit code of the worst failure. */
-int sim_result_exit_code(const struct sim_result *result);
 
 /* Write the result as a JSON object. Return ERR_SYSTEM if the file cannot be written. */
 err_t sim_result_write(const struct sim_result *result, const char *path);
-/* Read a result. Return ERR_INPUT if the file does not exist or has the wrong format, with the
- * complete message in err_context(). */
-err_t sim_result_read(struct sim_result *result, const char *path);
-/* Add another shard of the same range. Return ERR_INPUT if the shard belongs to a different range,
- * or was already added. */
-err_t sim_result_add_shard(struct sim_result *sum, const struct sim_result *shard, bool *seen);
 /* Print the test point for a range. If --for stopped the range early, say how many seeds ran, so as
  * not to claim that all of them passed. */
 void sim_result_print(const struct sim_result *result, const char *title, bool is_brief,

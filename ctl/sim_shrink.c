@@ -2,18 +2,15 @@
  * signal. */
 #include "ctl/sim_shrink.h"
 
-#include "base/text.h"
-#include "cluster/temporary_files.h"
-#include "sim/shrink.h"
-
 #include <signal.h>
 #include <stdlib.h>
 #include <string.h>
 
-enum { RUNS_MAX = 10000, PRINTED_LINES_MAX = 40, HARM_SEEDS_MAX = 200 };
+enum { PRINTED_LINES_MAX = 40, HARM_SEEDS_MAX = 200 };
 
 static volatile sig_atomic_t interrupted;
 static uint64_t limit_ns; /* real time at which the search stops */
+static struct sigaction old_sigint, old_sigterm;
 
 bool sim_shrink_was_interrupted(void)
 {
@@ -40,117 +37,66 @@ static void catch_signal(int number, struct sigaction *old_action)
     if (old_action->sa_handler != SIG_IGN) sigaction(number, &action, NULL);
 }
 
-static char *search(const struct runner_config *original, const char *text,
-                    const struct sim_outcome *failed, struct tap *tap)
+static struct runner_config begin_search(const struct sim_range *range, uint64_t until_ns,
+                                         const char *progress, struct tap *tap)
 {
-    const struct runner_config config = { .bug = original->bug,
-                                          .user_nodes = original->user_nodes,
-                                          .stopped = should_stop };
-    const struct runner_config correct = { .stopped = should_stop };
-    struct sigaction old_sigint, old_sigterm;
+    limit_ns = until_ns;
     catch_signal(SIGINT, &old_sigint);
     catch_signal(SIGTERM, &old_sigterm);
-    tap_progress(tap, "shrinking the plan; Ctrl-C prints the smallest plan found so far");
-    bool is_own_bug = original->bug == NULL && original->user_nodes == NULL;
-    char *smallest = shrink_plan(&config, is_own_bug ? NULL : &correct, text, failed, RUNS_MAX);
+    tap_progress(tap, progress);
+
+    struct runner_config config = sim_range_config(range);
+    config.stopped = should_stop;
+    return config;
+}
+
+static void end_search(struct tap *tap)
+{
     tap_progress(tap, NULL);
     sigaction(SIGINT, &old_sigint, NULL);
     sigaction(SIGTERM, &old_sigterm, NULL);
-    return smallest;
 }
 
-/* A last line such as "at 3s" looks cut off, so add a comment to it. Takes ownership of `plan`. */
-static char *explain_last_line(char *plan)
+void sim_shrink(const struct sim_range *range, const struct trial *failed, uint64_t until_ns,
+                struct trial *smallest, struct tap *tap)
 {
-    int length = (int)strlen(plan) - 1; /* without the last newline */
-    const char *last = length > 0 ? memrchr(plan, '\n', (size_t)length) : NULL;
-    if (last == NULL || !text_begins_with_word(last + 1, "at") ||
-        strchr(last + strlen("\nat "), ' ') != NULL)
-        return plan;
-    char *explained;
-    CHECK(asprintf(&explained, "%.*s  # run until this time\n", length, plan) >= 0);
-    free(plan);
-    return explained;
-}
+    struct runner_config config = begin_search(
+        range, until_ns, "shrinking the plan; Ctrl-C prints the smallest plan found so far", tap);
+    investigate_smallest(&config, failed, smallest);
+    end_search(tap);
 
-static void print_plan(const char *text, struct tap *tap)
-{
-    size_t lines = 0;
-    for (const char *c = text; *c != '\0'; c++) lines += *c == '\n';
-    if (lines > PRINTED_LINES_MAX) tap_comment(tap, "(%zu lines; see the file)", lines);
-    else
-        for (const char *line = text; lines-- > 0; line = strchr(line, '\n') + 1)
-            tap_comment(tap, "%s%.*s", tap_is_terminal(tap) ? "    " : "", (int)strcspn(line, "\n"),
-                        line);
-}
-
-char *sim_shrink(const struct runner_config *config, const char *text,
-                 const struct sim_outcome *failed, uint64_t until_ns, const char *record_path,
-                 char path[ARTIFACT_PATH_MAX], struct tap *tap)
-{
-    limit_ns = until_ns;
-    char *smallest = explain_last_line(search(config, text, failed, tap));
-    FILE *file = artifact_open_beside(record_path, "smallest", ".plan", path);
-    if (file != NULL) {
-        /* put the comment last, so that line numbers in the file match those in the recording */
-        fprintf(file, "%s# before shrinking: %s\n", smallest, failed->failure);
-        artifact_close(file, path);
-    }
     if (should_stop())
         tap_comment(tap, "shrinking stopped %s: a longer search may find a smaller plan",
                     interrupted ? "by a signal" : "at the --for limit");
-    return smallest;
+}
+
+bool sim_shrink_to_harm(const struct sim_range *range, uint64_t until_ns, uint64_t *seed,
+                        struct trial *smallest, struct tap *tap)
+{
+    struct runner_config config = begin_search(
+        range, until_ns, "this plan does no harm; searching for a small plan that does", tap);
+    bool is_found = false;
+    uint64_t first = *seed, last = MIN_OF(range->to - first, HARM_SEEDS_MAX - 1);
+    for (uint64_t i = 0; !is_found && i <= last && !should_stop(); i++) {
+        *seed = first + i;
+        is_found = investigate_smallest_harm(&config, sim_range_plan(range, *seed), smallest);
+    }
+    end_search(tap);
+    return is_found;
 }
 
 void sim_shrink_print(const struct shared_options *options, const char *smallest, const char *path,
                       struct tap *tap)
 {
-    const struct bug *bug = options->bug;
-    tap_comment(tap, "the smallest plan%s, for `ringside sim%s%s%s %s`:",
-                tap_is_terminal(tap) ? "" : " that fails in the same way",
-                bug != NULL ? " --bug " : "", bug != NULL ? bug->name : "",
-                node_options_text(options), path);
-    print_plan(smallest, tap);
-}
+    bool is_terminal = tap_is_terminal(tap);
+    tap_comment(tap, "the smallest plan%s, for `ringside sim%s %s`:",
+                is_terminal ? "" : " that fails in the same way", rerun_options_text(options),
+                path);
 
-/* Return the text of the plan for a seed of the range. The caller frees it. */
-static char *plan_of_seed(const struct sim_range *range, uint64_t seed)
-{
-    if (range->plan == NULL) return sim_range_plan(range, seed);
-    struct plan seeded = *range->plan;
-    seeded.seed = seed;
-    return plan_print(&seeded);
-}
-
-char *sim_shrink_to_harm(const struct sim_range *range, uint64_t until_ns, uint64_t *seed)
-{
-    const struct runner_config config = { .bug = range->bug,
-                                          .reports_only_harm = true,
-                                          .stopped = should_stop };
-    const struct runner_config correct = { .stopped = should_stop };
-    struct sigaction old_sigint, old_sigterm;
-    struct parse_error error;
-    char *smallest = NULL;
-    limit_ns = until_ns;
-    catch_signal(SIGINT, &old_sigint);
-    catch_signal(SIGTERM, &old_sigterm);
-    uint64_t first = *seed, last = MIN_OF(range->to - first, HARM_SEEDS_MAX - 1);
-    for (uint64_t i = 0; smallest == NULL && i <= last && !should_stop(); i++) {
-        struct sim_outcome harm;
-        struct plan plan;
-        *seed = first + i;
-        char *text = plan_of_seed(range, *seed);
-        CHECK_ALLOCATED(text);
-        CHECK(plan_parse(text, strlen(text), &plan, &error) == ERR_OK);
-        runner_run(&config, &plan, NULL, &harm);
-        /* a run also stops at a broken rule or check if it cannot continue */
-        if (harm.end == PLAN_UNSAFE && violation_kind(&harm.violation) != FAILURE_INTERNAL_ERROR &&
-            violation_kind(&harm.violation) != FAILURE_COMMIT_QUORUM)
-            smallest = shrink_plan(&config, &correct, text, &harm, RUNS_MAX);
-        plan_free(&plan);
-        free(text);
-    }
-    sigaction(SIGINT, &old_sigint, NULL);
-    sigaction(SIGTERM, &old_sigterm, NULL);
-    return smallest;
+    size_t lines = 0;
+    for (const char *c = smallest; *c != '\0'; c++) lines += *c == '\n';
+    if (lines > PRINTED_LINES_MAX) tap_comment(tap, "(%zu lines; see the file)", lines);
+    else
+        for (const char *line = smallest; lines-- > 0; line = strchr(line, '\n') + 1)
+            tap_comment(tap, "%s%.*s", is_terminal ? "    " : "", (int)strcspn(line, "\n"), line);
 }

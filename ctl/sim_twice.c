@@ -12,7 +12,7 @@ enum {
 /* Run the plan. Return the nodes' messages, one per line, or an empty string if the peers are
  * Ringside's own. */
 static char *run_logged(const struct runner_config *config, const struct plan *plan,
-                        struct sim_outcome *outcome)
+                        struct run_result *outcome)
 {
     char *text = NULL;
     size_t bytes;
@@ -47,9 +47,9 @@ static void describe_difference(const char *first_log, const char *second_log, c
 }
 
 void sim_twice(const struct runner_config *config, const struct plan *plan,
-               struct sim_outcome *outcome)
+               struct run_result *outcome)
 {
-    struct sim_outcome first;
+    struct run_result first;
     char difference[sizeof(outcome->failure) - 64] = "";
     char *first_log = run_logged(config, plan, &first),
          *second_log = run_logged(config, plan, outcome);
@@ -62,5 +62,5 @@ void sim_twice(const struct runner_config *config, const struct plan *plan,
     if (difference[0] == '\0') return;
 
     struct violation violation = { .reason = VIOLATION_RUNS_DIFFER };
-    runner_set_violation(outcome, violation_set_detail(&violation, difference));
+    run_result_set_unsafe(outcome, violation_set_detail(&violation, difference));
 }

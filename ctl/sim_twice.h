@@ -9,6 +9,6 @@
 /* Run the plan twice. If the runs differ, `outcome` reports not-deterministic and describes the
  * first difference. Otherwise, it is the outcome of the second run. */
 void sim_twice(const struct runner_config *config, const struct plan *plan,
-               struct sim_outcome *outcome);
+               struct run_result *outcome);
 
 #endif

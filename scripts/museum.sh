@@ -21,7 +21,7 @@ now() { date +%s.%N; }
 since() { echo "$1 $(now)" | awk '{ printf "%.1f", $2 - $1 }'; }
 # Print the violated invariant from the TAP output of `ringside run`.
 invariant() {
-    sed -n 's/^  failure: "\([a-z-]*\): .*/\1/p; s/^  failure: ".*: not linearizable.*/linearizability/p; s/^  failure: "line .*/unmet-expectation/p; s/^  failure: ".*\(CHECK\|died: \).*/internal-error/p' | head -n 1
+    sed -n 's/^  failure: ".*\(CHECK\|died: \).*/internal-error/p; s/^  invariant: "\(.*\)"/\1/p' | head -n 1
 }
 
 # Print the violated invariant and the number of seeds from the TAP output of `ringside sim`.

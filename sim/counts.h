@@ -1,28 +1,12 @@
 /* sim/counts.h - the counters of a simulated run.
- * Owns   the list of counters. Each part of the simulator increments its own counters.
- * Leaves the counters shared with live runs to fault/plan/run_summary.h, and printing to
- *        ctl/sim_run.c. */
+ * Owns   the counters of rare events. Each part of the simulator increments its own counters.
+ * Leaves the printed counters to fault/plan/run_summary.h. */
 #ifndef SIM_COUNTS_H
 #define SIM_COUNTS_H
 
 #include "base/kill_point.h"
 #include "fault/plan/run_summary.h"
 
-/* X(name, label): counters specific to simulated runs. They are numbered after
- * enum run_count. */
-#define SIM_COUNT_LIST(X)                                                                          \
-    X(VIRTUAL_MS, "virtual_ms")                                                                    \
-    X(TURNS, "turns")                                                                              \
-    X(DOWN, "dropped_down")                                                                        \
-    X(OVERTOOK, "overtook")                                                                        \
-    X(KILLS_IN_TURN, "kills_in_turn")                                                              \
-    X(KILLS_IN_WRITE, "kills_in_write")                                                            \
-    X(POWER_CUTS, "power_cuts")                                                                    \
-    X(WRITES_SLOWED, "writes_slowed")                                                              \
-    X(WRITES_FAILED, "writes_failed")                                                              \
-    X(JOURNAL_WRITES, "journal_writes")                                                            \
-    X(WRITES_UNDONE, "writes_undone")
-enum sim_count { SIM_COUNT_FIRST = RUN_COUNT_COUNT - 1, SIM_COUNT_LIST(COUNT_ENUM) COUNT_PRINTED };
 /* X(name, text): counters of rare events, which are not printed. Tests check that each of these
  * events occurs. */
 #define RARE_COUNT_LIST(X)                                                                         \

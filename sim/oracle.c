@@ -66,14 +66,22 @@ static bool is_harm(enum failure_kind kind)
            kind == FAILURE_DEFINITE_FAILURE || kind == FAILURE_WRITE_LOST;
 }
 
-void oracle_report(struct oracle *oracle, const struct violation *violation)
+/* Report a violation that the run cannot continue past. */
+static void halt(struct oracle *oracle, const struct violation *violation)
 {
-    bool is_ignored = oracle->reports_only_harm && !is_harm(violation_kind(violation));
-    if (oracle->violated || is_ignored) return;
+    if (oracle->violated) return;
 
     oracle->violated = true;
     oracle->violation = *violation;
     safety_blame_clock(oracle->safety, &oracle->violation);
+}
+
+void oracle_report(struct oracle *oracle, const struct violation *violation)
+{
+    bool is_harmless = oracle->reports_only_harm && !is_harm(violation_kind(violation));
+    if (oracle->violated || is_harmless) return;
+
+    if (!ignore_list_passes(oracle->ignored, violation)) halt(oracle, violation);
 }
 
 /* ---- the entries that violations name ---- */
@@ -512,19 +520,19 @@ static void commit_entry(struct oracle *oracle, const struct peer_status *peer, 
         holder = i;
         stored_on |= peer_bit(i);
     }
-    /* if no disk has the entry, the run cannot continue */
-    if (stored_on == 0) oracle->reports_only_harm = false;
 
     struct configuration configuration = peer->configuration;
     if (stored_on != 0 && !oracle->has_user_nodes)
         configuration = configuration_at(oracle, &oracle->disks[holder], index);
-    bool needs_quorum = stored_on == 0 || !(oracle->reports_only_harm || is_bootstrapping(oracle));
+    bool needs_quorum = stored_on == 0 || !is_bootstrapping(oracle);
     if (needs_quorum && !quorum_is_met(&configuration, stored_on) &&
         !is_other_quorum(oracle, peer, index, stored_on)) {
         struct violation violation =
             VIOLATION(TOO_FEW_DISKS, .peer = id, .index = index, .term = term);
-        oracle_report(oracle, quorum_explain(&violation, &configuration, stored_on));
-        return;
+        quorum_explain(&violation, &configuration, stored_on);
+        if (stored_on == 0) halt(oracle, &violation); /* the entry is unknown */
+        else oracle_report(oracle, &violation);
+        if (oracle->violated) return;
     }
 
     struct disk_contents *committed = &oracle->committed, *disk = &oracle->disks[holder];

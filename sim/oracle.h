@@ -70,6 +70,7 @@ struct oracle {
     /* Report only visible damage: two leaders, conflicting committed entries, or a wrong reply to a
      * client. */
     bool reports_only_harm;
+    struct ignore_list *ignored; /* see safety_ignore(); may be NULL */
     bool has_user_nodes; /* true if all knowledge comes from state reports (sim/machine_node.c) */
     bool violated;
     struct violation violation; /* the first one */

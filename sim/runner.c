@@ -14,101 +14,61 @@
 enum { LAG_US = 100 };
 enum { JOURNAL_SEEDS = 8 }; /* seeds that are multiples of this also run the real journal */
 
-const char *count_label(uint32_t count)
-{
-    static const char *const labels[] = { RUN_COUNT_LIST(ROW_VALUE) SIM_COUNT_LIST(ROW_VALUE) };
-    return labels[count];
-}
+static struct { /* static, because longjmp() makes local variables undefined */
+    struct world world;
+    struct sim_backend backend;
+    struct interpreter *interpreter;
+    struct ignore_list ignored;
+    jmp_buf check_jump;
+    struct violation failed_check;
+} run;
 
 /* ---- failed CHECKs ---- */
-
-static struct {
-    jmp_buf buffer;
-    struct sim_outcome *outcome;
-} check_jump;
 
 static void handle_failed_check(const struct failed_check *check)
 {
     check_set_handler(NULL); /* if another CHECK fails, the simulator itself has a bug */
-    struct sim_outcome *outcome = check_jump.outcome;
-    outcome->end = PLAN_UNSAFE;
-    outcome->violation = violation_from_check(check, PEER_NONE);
-    snprintf(outcome->subject, sizeof(outcome->subject), "%s:%d: %.200s", check->file, check->line,
-             check->condition);
-    longjmp(check_jump.buffer, 1);
+    run.failed_check = violation_from_check(check, run.world.running);
+    longjmp(run.check_jump, 1);
 }
 
-/* ---- results ---- */
-
-void runner_set_violation(struct sim_outcome *outcome, const struct violation *violation)
+/* A CHECK in the core can fail before the oracle has had a chance to detect a violated invariant.
+ * In that case, return the violation instead of the failed CHECK. */
+static struct violation explain_failed_check(void)
 {
-    outcome->end = PLAN_UNSAFE;
-    outcome->violation = *violation;
-    snprintf(outcome->failure, sizeof(outcome->failure), "%s", violation_describe(violation).text);
+    for (uint32_t id = 1; id <= run.world.slots; id++) {
+        const struct machine *machine = &run.world.machines[id];
+        if (machine->up) machine_check_commits(machine);
+    }
+    if (!run.world.oracle.violated) return run.failed_check;
+
+    struct violation violation = run.world.oracle.violation;
+    if (violation.detail[0] == '\0') violation_set_detail(&violation, run.failed_check.detail);
+    return violation;
 }
 
-static void copy_counts(const struct world *world, struct sim_outcome *outcome)
+/* ---- running ---- */
+
+static void collect_result(struct run_result *result)
 {
-    memcpy(outcome->counts, world->counts, sizeof(outcome->counts));
-    outcome->counts[COUNT_VIRTUAL_MS] = world->now_ns / NS_PER_MS;
-    outcome->end_ns = world->now_ns;
-    outcome->summary.coverage = sim_backend_coverage(world);
+    const struct world *world = &run.world;
+    *result = *interpreter_result(run.interpreter);
+    result->is_simulated = true;
+    result->hash = world->hash;
+    result->end_ns = world->now_ns;
+    result->coverage = sim_backend_coverage(world);
+    result->ignored = run.ignored;
+    if (world->oracle.violated) run_result_set_unsafe(result, &world->oracle.violation);
+
+    memcpy(result->counts, world->counts, sizeof(result->counts));
+    result->counts[COUNT_VIRTUAL_MS] = world->now_ns / NS_PER_MS;
+
     /* the oracle does not count a commit that breaks a rule */
     uint64_t commits = world->oracle.committed.count;
     for (uint32_t id = 1; id <= world->slots; id++)
         if (world->machines[id].up)
             commits = MAX_OF(commits, machine_status(&world->machines[id]).commit_index);
-    outcome->counts[COUNT_COMMITS] = commits;
-}
-
-static void collect_results(const struct runner_config *config, struct sim_backend *backend,
-                            const struct interpreter_result *result, struct sim_outcome *outcome)
-{
-    const struct world *world = backend->world;
-    const struct oracle *oracle = &world->oracle;
-    outcome->end = result->end;
-    outcome->checked = result->checked;
-    outcome->linearizable = result->linearizable;
-    outcome->hash = world->hash;
-    snprintf(outcome->failure, sizeof(outcome->failure), "%s", result->failure);
-    outcome->summary = result->summary;
-    copy_counts(world, outcome);
-    if (outcome->end == PLAN_UNMET && !oracle->violated && result->failed != NULL) {
-        outcome->line = result->failed->line;
-        step_print(result->failed, outcome->subject, sizeof(outcome->subject));
-    }
-    outcome->violation = result->violation;
-    if (oracle->violated) runner_set_violation(outcome, &oracle->violation);
-
-    if (config->each_history != NULL)
-        config->each_history(config->observer.context, &backend->workload.history);
-}
-
-static struct { /* static, because longjmp() makes local variables undefined */
-    struct world world;
-    struct sim_backend backend;
-    struct interpreter *interpreter;
-} run;
-
-/* A CHECK in the core can fail before the oracle has had a chance to detect a violated invariant.
- * In that case, report the violation instead of the failed CHECK. Otherwise, name the peer. */
-static void prefer_violation_to_check(struct sim_outcome *outcome)
-{
-    struct oracle *oracle = &run.world.oracle;
-    for (uint32_t id = 1; id <= run.world.slots; id++) {
-        const struct machine *machine = &run.world.machines[id];
-        if (machine->up) machine_check_commits(machine);
-    }
-
-    struct violation violation = outcome->violation;
-    violation.peer = run.world.running;
-    if (oracle->violated) {
-        violation = oracle->violation;
-        if (violation.detail[0] == '\0')
-            violation_set_detail(&violation, outcome->violation.detail);
-        outcome->subject[0] = '\0';
-    }
-    runner_set_violation(outcome, &violation);
+    result->counts[COUNT_COMMITS] = commits;
 }
 
 static void open_run(const struct runner_config *config, const struct plan *plan, struct tap *tap)
@@ -132,6 +92,10 @@ static void open_run(const struct runner_config *config, const struct plan *plan
     if (config->user_nodes != NULL) run.world.exchanges = exchanges_new(run.world.slots);
     run.world.lag_ns = LAG_US * NS_PER_US;
     run.world.observer = config->observer;
+
+    run.ignored = config->ignored != NULL ? *config->ignored : (struct ignore_list){ 0 };
+    run.world.oracle.ignored = &run.ignored;
+    safety_ignore(run.world.oracle.safety, &run.ignored);
 
     bool runs_journal =
         plan->seed % JOURNAL_SEEDS == 0 && config->bug == NULL && config->user_nodes == NULL;
@@ -166,25 +130,27 @@ static bool run_all_steps(const struct runner_config *config)
 }
 
 void runner_run(const struct runner_config *config, const struct plan *plan, struct tap *tap,
-                struct sim_outcome *outcome)
+                struct run_result *outcome)
 {
     memset(outcome, 0, sizeof(*outcome));
-    check_jump.outcome = outcome;
     open_run(config, plan, tap);
 
-    if (setjmp(check_jump.buffer) == 0) {
+    if (setjmp(run.check_jump) == 0) {
         check_set_handler(handle_failed_check);
         bool has_ended = run_all_steps(config);
         check_set_handler(NULL);
         if (has_ended) {
-            collect_results(config, &run.backend, interpreter_result(run.interpreter), outcome);
-            if (tap != NULL) run_summary_latency(&outcome->summary, &run.backend.workload.history);
+            const struct history *history = &run.backend.workload.history;
+            collect_result(outcome);
+            if (tap != NULL) run_result_latency(outcome, history);
+            if (config->each_history != NULL)
+                config->each_history(config->observer.context, history);
         }
     } else { /* a CHECK failed, which becomes the run's verdict (RN1) */
-        prefer_violation_to_check(outcome);
-        run.backend.backend.record_failure(&run.backend, &outcome->violation);
-        copy_counts(&run.world, outcome);
-        outcome->hash = run.world.hash;
+        struct violation violation = explain_failed_check();
+        run.backend.backend.record_failure(&run.backend, &violation);
+        collect_result(outcome);
+        run_result_set_unsafe(outcome, &violation);
     }
 
     interpreter_close(run.interpreter);
@@ -197,7 +163,7 @@ static struct node_traits probe_cluster(struct virtual_nodes *nodes, uint32_t pe
     char text[64];
     struct plan plan;
     struct parse_error error;
-    struct sim_outcome outcome;
+    struct run_result outcome;
     snprintf(text, sizeof(text), "cluster %u preset fast\nwait 1s\nput 0 0\n", peers);
     CHECK(plan_parse(text, strlen(text), &plan, &error) == ERR_OK);
 

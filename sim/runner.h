@@ -14,14 +14,12 @@
 #include "fault/plan/plan.h"
 #include "sim/world.h"
 
-/* Return the label of a counter from either list (enum run_count, enum sim_count). */
-const char *count_label(uint32_t count);
-
 struct runner_config {
-    const struct bug *bug;            /* NULL if Raft runs without a bug */
-    struct virtual_nodes *user_nodes; /* see struct world */
-    bool is_fresh;                    /* start new processes for the user's nodes */
-    bool reports_only_harm;           /* see struct oracle */
+    const struct bug *bug;             /* NULL if Raft runs without a bug */
+    struct virtual_nodes *user_nodes;  /* see struct world */
+    bool is_fresh;                     /* start new processes for the user's nodes */
+    bool reports_only_harm;            /* see struct oracle */
+    const struct ignore_list *ignored; /* may be NULL */
     struct world_observer observer;
     /* Polled during the run. If it returns true, the run stops and its outcome remains
      * PLAN_RUNNING. May be NULL. */
@@ -31,25 +29,10 @@ struct runner_config {
     void (*each_history)(void *context, const struct history *history);
     bool whole_values; /* keep the padding of values in the history */
 };
-struct sim_outcome {
-    enum interpreter_end end;
-    struct violation violation; /* why the run failed */
-    char failure[1024];         /* the failure message, or "" if the run passed */
-    char subject[256];          /* a short description of what failed: the plan line or the CHECK */
-    uint32_t line; /* line number of the statement that failed, or 0 if there is none */
-    enum linearizable_verdict linearizable;
-    bool checked; /* true if a history was checked */
-    uint64_t hash;
-    uint64_t end_ns; /* the cluster time at which the run ended */
-    uint64_t counts[COUNT_PRINTED];
-    struct run_summary summary; /* if `tap` is NULL, only `coverage` is set */
-};
 
 /* Run a plan. Write test points and comments to `tap`, unless it is NULL. */
 void runner_run(const struct runner_config *config, const struct plan *plan, struct tap *tap,
-                struct sim_outcome *outcome);
-/* Make the outcome unsafe because of `violation`. */
-void runner_set_violation(struct sim_outcome *outcome, const struct violation *violation);
+                struct run_result *outcome);
 /* Run a user's nodes briefly to learn their traits. If they fail, the first real run says so. */
 struct node_traits runner_probe(struct virtual_nodes *nodes);
 

@@ -21,7 +21,7 @@ struct shrink {
     /* the configuration for correct Raft; NULL if the bug is in Ringside itself, or if the original
      * plan also fails on correct Raft */
     const struct runner_config *correct;
-    const struct sim_outcome *failed;
+    const struct run_result *failed;
     struct plan original;
     /* the step of `original` that failed, or NULL if there is none */
     const struct step *failed_step;
@@ -49,10 +49,10 @@ static char *print_plan(const struct plan *plan)
     return text;
 }
 
-static bool same_failure(const struct sim_outcome *a, const struct sim_outcome *b)
+static bool same_failure(const struct run_result *a, const struct run_result *b)
 {
-    return a->end == b->end && violation_kind(&a->violation) == violation_kind(&b->violation) &&
-           strcmp(a->subject, b->subject) == 0;
+    bool has_same_step = a->end != PLAN_UNMET || strcmp(a->subject, b->subject) == 0;
+    return failure_id_equals(a->id, b->id.text) && has_same_step;
 }
 
 /* ---- does the code have a bug, or is the plan too strict? ---- */
@@ -171,7 +171,7 @@ static bool allows_progress(const struct shrink *shrink, const struct plan *plan
             return false;
 
     struct plan other = *plan;
-    struct sim_outcome outcome = { .end = PLAN_DONE };
+    struct run_result outcome = { .end = PLAN_DONE };
     for (int i = 0; i < CORRECT_RUNS && outcome.end == PLAN_DONE; i++, other.seed++)
         runner_run(shrink->correct, &other, NULL, &outcome);
     return outcome.end == PLAN_DONE;
@@ -187,7 +187,7 @@ static bool has_same_tolerance(const struct settings *a, const struct settings *
 /* Return true if a correct Raft implementation would pass `plan`, which has failed in the same way
  * as the original (SH2). */
 static bool is_real_failure(struct shrink *shrink, const struct plan *plan,
-                            const struct sim_outcome *outcome)
+                            const struct run_result *outcome)
 {
     /* with other settings, correct Raft could pass by mere luck */
     if (outcome->end == PLAN_UNMET &&
@@ -195,7 +195,7 @@ static bool is_real_failure(struct shrink *shrink, const struct plan *plan,
         return false;
 
     if (shrink->correct != NULL) {
-        struct sim_outcome correct;
+        struct run_result correct;
         shrink->runs_left -= shrink->runs_left > 0;
         if (shrink->config.user_nodes != NULL &&
             violation_kind(&outcome->violation) == FAILURE_UNMET_EXPECTATION)
@@ -227,7 +227,7 @@ static bool is_real_failure(struct shrink *shrink, const struct plan *plan,
 
 static bool fails_like_original(struct shrink *shrink, const struct plan *plan, uint64_t *hash)
 {
-    struct sim_outcome outcome;
+    struct run_result outcome;
     if (plan_is_empty(plan)) return false; /* `ringside sim` rejects an empty plan */
     shrink->runs_left--;
     runner_run(&shrink->config, plan, NULL, &outcome);
@@ -600,11 +600,12 @@ static void shrink_all(struct shrink *shrink)
 }
 
 char *shrink_plan(const struct runner_config *config, const struct runner_config *correct,
-                  const char *text, const struct sim_outcome *failed, uint32_t runs_max)
+                  const char *text, const struct run_result *failed, uint32_t runs_max)
 {
     struct shrink shrink = { .config = { .bug = config->bug,
                                          .user_nodes = config->user_nodes,
                                          .reports_only_harm = config->reports_only_harm,
+                                         .ignored = config->ignored,
                                          .stopped = config->stopped },
                              .correct = correct,
                              .failed = failed,
@@ -612,7 +613,7 @@ char *shrink_plan(const struct runner_config *config, const struct runner_config
                              .seeds = 1,
                              .text = strdup(text),
                              .hash = failed->hash };
-    struct sim_outcome outcome;
+    struct run_result outcome;
     CHECK_ALLOCATED(shrink.text);
     if (!parse_plan(text, &shrink.original)) return shrink.text;
     if (correct != NULL) runner_run(correct, &shrink.original, NULL, &outcome);

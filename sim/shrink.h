@@ -2,8 +2,8 @@
  * Owns   the search: remove lines, then weaken the rest (fewer peers, clients and kinds of faults,
  *        shorter waits).
  * Leaves running the plans to sim/runner.h, and the decision to stop early to the caller.
- * Always (SH1) the result fails in the same way as the original: it violates the same invariant, or
- *              fails at the same step
+ * Always (SH1) the result fails in the same way as the original: the failure has the same ID,
+ *              and an unmet expectation is the same statement
  *        (SH2) correct Raft passes the result if it passes the original, because each step of the
  *              search also runs the plan on Ringside's own Raft. If the bug is in Ringside's own
  *              Raft, the search removes only faults and lines that have no effect
@@ -18,6 +18,6 @@
  * configuration with a correct Raft, or NULL if Ringside itself has the bug. Return the smallest
  * plan as text; the caller frees it. */
 char *shrink_plan(const struct runner_config *config, const struct runner_config *correct,
-                  const char *text, const struct sim_outcome *failed, uint32_t runs_max);
+                  const char *text, const struct run_result *failed, uint32_t runs_max);
 
 #endif

@@ -469,6 +469,7 @@ void sim_backend_open(struct sim_backend *backend, struct world *world, uint64_t
     /* get_crash is not needed, because a failed CHECK ends the whole run */
     backend->backend = (struct backend){ .state = backend,
                                          .watch = &world->watch,
+                                         .ignored = world->oracle.ignored,
                                          .now = now,
                                          .execute = execute,
                                          .submit = submit,

@@ -45,9 +45,9 @@ err_t bench_sim(const struct bench *bench, struct figures *figures)
                                .time_limit_ns = TIME_NEVER,
                                .hides_progress = true };
     err = sim_range_run(&range, &result);
-    if (err == ERR_OK && result.failure_count > 0)
-        err = err_set(ERR_INPUT, "seed %llu: %s", U(result.failures[0].seed),
-                      result.failures[0].failure);
+    if (err == ERR_OK && result.failures.seed_count > 0)
+        err = err_set(ERR_INPUT, "seed %llu: %s", U(result.failures.seeds[0].seed),
+                      result.failures.seeds[0].failure);
     if (err == ERR_OK) {
         figures->ops_per_s = (double)result.seeds / result.seconds;
         figures->ratio = (double)result.counts[COUNT_VIRTUAL_MS] / 1000 / result.seconds;

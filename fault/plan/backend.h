@@ -44,7 +44,8 @@ struct verdict {
 
 struct backend {
     void *state;
-    struct event_watch *watch; /* the backend passes all events to it */
+    struct event_watch *watch;   /* the backend passes all events to it */
+    struct ignore_list *ignored; /* shared with the checkers; may be NULL */
     /* Return the time on the plan's clock, in ns. It is monotonic, and keeps running while the
      * cluster clock is stopped. Otherwise, `wait 1s` after `rate 0` would never finish. */
     uint64_t (*now)(void *state);

@@ -45,7 +45,7 @@ static void measure_leaderless_time(struct interpreter *run)
     struct expect_view view;
     backend->observe(backend->state, &view);
     leader_gaps_update(&run->leader_gaps, backend->cluster_now(backend->state), &view);
-    run->result.summary.leaderless_ns = run->leader_gaps.longest_ns;
+    run->result.leaderless_ns = run->leader_gaps.longest_ns;
 }
 
 uint64_t interpreter_watch_leader(struct interpreter *run)
@@ -391,7 +391,7 @@ static bool is_met(struct interpreter *run, const struct step *step, bool last)
     if (step->kind == STEP_WAIT && step->expect == EXPECT_CANDIDATE) since = &run->latest_counts;
     bool met = expect_holds(&view, step, since, run->observed, last ? sizeof(run->observed) : 0);
     if (met) run->latest_counts = view.counts;
-    else if (last) run->result.summary.unreported = expect_unreported(&view, step);
+    else if (last) run->result.unreported = expect_unreported(&view, step);
     return met;
 }
 
@@ -660,7 +660,7 @@ const struct step *interpreter_current_step(const struct interpreter *run)
     return run->pc < run->plan->count ? &run->plan->steps[run->pc] : NULL;
 }
 
-const struct interpreter_result *interpreter_result(const struct interpreter *run)
+const struct run_result *interpreter_result(const struct interpreter *run)
 {
     return &run->result;
 }

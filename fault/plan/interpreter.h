@@ -19,31 +19,12 @@
 #ifndef FAULT_PLAN_INTERPRETER_H
 #define FAULT_PLAN_INTERPRETER_H
 
-#include "base/exit_code.h"
 #include "check/tap_output.h"
 #include "fault/plan/backend.h"
 #include "fault/plan/plan.h"
-#include "fault/plan/run_summary.h"
+#include "fault/plan/run_result.h"
 
 struct interpreter;
-
-enum interpreter_end { PLAN_RUNNING, PLAN_DONE, PLAN_UNMET, PLAN_UNSAFE };
-/* Return the exit code of a command whose plan has finished. */
-static inline int interpreter_exit_code(enum interpreter_end end)
-{
-    return end == PLAN_UNSAFE ? EXIT_UNSAFE : end == PLAN_DONE ? EXIT_OK : EXIT_UNMET;
-}
-struct interpreter_result {
-    enum interpreter_end end;
-    /* the first failure, such as "line 12: expect no leader: peer 1 ...", or "" if there is none */
-    char failure[1024];
-    struct violation violation; /* the same failure as a value */
-    /* the step that was running when the plan failed, or NULL if there is none */
-    const struct step *failed;
-    struct run_summary summary;
-    bool checked; /* true if there was a history; `linearizable` is then valid */
-    enum linearizable_verdict linearizable;
-};
 
 /* Write test points and comments to `tap`, unless it is NULL. The backend, the plan and `tap` must
  * outlive the interpreter. */
@@ -61,7 +42,7 @@ uint64_t interpreter_wake_ns(const struct interpreter *run);
 uint64_t interpreter_watch_leader(struct interpreter *run);
 /* Return the current step, or NULL after the last one. */
 const struct step *interpreter_current_step(const struct interpreter *run);
-const struct interpreter_result *interpreter_result(const struct interpreter *run);
+const struct run_result *interpreter_result(const struct interpreter *run);
 void interpreter_close(struct interpreter *run);
 
 #endif

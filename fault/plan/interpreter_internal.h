@@ -32,7 +32,7 @@ struct interpreter {
     const struct backend *backend;
     const struct plan *plan;
     struct tap *tap;
-    struct interpreter_result result;
+    struct run_result result;
     enum phase phase;
     size_t pc;
     uint32_t depth;

@@ -50,8 +50,32 @@ static double seconds(uint64_t cluster_ns)
     return (double)ms / 1e3;
 }
 
+/* If the failure is ignored, say so, let the plan end, and return true. */
+static bool excuse(struct interpreter *run, enum failure_kind kind, struct failure_id id,
+                   const char *reason)
+{
+    bool halts_peers = !failure_is_found_by_plan(kind);
+    bool skips_steps = run->phase == PHASE_STEPS && run->pc + 1 < run->plan->count;
+    if (!ignore_list_excuses(run->backend->ignored, kind, id, halts_peers || skips_steps))
+        return false;
+
+    if (run->result.end == PLAN_RUNNING) run->result.end = PLAN_DONE;
+    if (run->tap != NULL) tap_comment(run->tap, "ignoring %s: %s", id.text, reason);
+    return true;
+}
+
+static void set_failed_step(struct run_result *result, const struct step *step)
+{
+    if (result->violation.line == 0) result->violation.line = step->line;
+    if (result->end != PLAN_UNMET) return;
+
+    result->line = step->line;
+    result->step_kind = step->kind;
+    step_print(step, result->subject, sizeof(result->subject));
+}
+
 static void report_failure(struct interpreter *run, const char *name, const char *cause,
-                           const struct violation *violation)
+                           const struct violation *violation, struct failure_id id)
 {
     char reason[sizeof(run->result.failure)];
     struct out out = { reason, sizeof(reason), 0 };
@@ -59,18 +83,23 @@ static void report_failure(struct interpreter *run, const char *name, const char
     if (run->backend->add_node_problems != NULL)
         run->backend->add_node_problems(run->backend->state, &out);
 
+    enum failure_kind kind = violation_kind(violation);
+    if (excuse(run, kind, id, reason)) return;
+
     const struct step *step = interpreter_current_step(run);
-    struct interpreter_result *result = &run->result;
-    bool is_unmet = violation_kind(violation) == FAILURE_UNMET_EXPECTATION;
+    struct run_result *result = &run->result;
+    bool is_unmet = kind == FAILURE_UNMET_EXPECTATION;
     enum interpreter_end end = is_unmet ? PLAN_UNMET : PLAN_UNSAFE;
     if (end > result->end) {
         struct out failure = { result->failure, sizeof(result->failure), 0 };
-        out_add(&failure, "%s: %s", name, reason);
-        result->failed = step;
+        if (failure_is_found_by_plan(kind)) out_add(&failure, "%s: ", name);
+        out_add(&failure, "%s", reason);
+
         result->end = end;
+        result->id = id;
         result->violation = *violation;
-        if (violation->line == 0 && step != NULL) result->violation.line = step->line;
         if (is_unmet) violation_set_detail(&result->violation, reason);
+        if (step != NULL) set_failed_step(result, step);
     }
 
     uint64_t at_ns = run->backend->record_failure(run->backend->state, &result->violation);
@@ -87,13 +116,14 @@ void interpreter_fail(struct interpreter *run, const char *name, const char *rea
 {
     struct violation violation = { .reason = VIOLATION_RUN_FAILED };
     snprintf(violation.subject, sizeof(violation.subject), "%s", name);
-    report_failure(run, name, reason, &violation);
+    report_failure(run, name, reason, &violation, failure_id_of(&violation));
 }
 
 void interpreter_fail_unsafe(struct interpreter *run, const char *name,
                              const struct violation *violation)
 {
-    report_failure(run, name, violation_describe(violation).text, violation);
+    report_failure(run, name, violation_describe(violation).text, violation,
+                   failure_id_of(violation));
 }
 
 static struct stall find_stall(const struct interpreter *run, const struct step *step)
@@ -120,7 +150,7 @@ void interpreter_fail_step(struct interpreter *run, const struct step *step, con
     struct stall stall = find_stall(run, step);
     stall_describe(&stall, &out);
     out_add(&out, "%s%s", stall.kind != STALL_NONE ? "; " : "", reason);
-    report_failure(run, name, explained, &violation);
+    report_failure(run, name, explained, &violation, failure_id_of_step(step));
 }
 
 /* Return true if the cluster has had enough time to elect its first leader. */
@@ -166,8 +196,8 @@ void interpreter_list_ineffective(struct interpreter *run)
     /* Maximum length of a line. It leaves room for a final line that says how many lines were
      * omitted. */
     enum { LINE_MAX_BYTES = 640 };
-    char statement[256], *text = run->result.summary.no_effect;
-    struct out out = { text, sizeof(run->result.summary.no_effect), 0 };
+    char statement[256], *text = run->result.no_effect;
+    struct out out = { text, sizeof(run->result.no_effect), 0 };
     struct expect_view view;
     size_t omitted = 0;
     if (run->effects == NULL) return;

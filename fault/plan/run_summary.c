@@ -1,42 +1,16 @@
-/* fault/plan/run_summary.c - computes latencies, and prints the summary of a run. */
+/* fault/plan/run_summary.c - counts events, and prints counters and coverage. */
 #include "fault/plan/run_summary.h"
 
 #include <stdlib.h>
 #include <string.h>
 
-static const char *const labels[] = { RUN_COUNT_LIST(ROW_VALUE) };
+static const char *const labels[] = { RUN_COUNT_LIST(ROW_VALUE) SIM_COUNT_LIST(ROW_VALUE) };
 static const enum run_count main_counts[] = { COUNT_COMMITS, COUNT_ELECTIONS, COUNT_KILLS,
                                               COUNT_LINK_CHANGES };
 
-static int compare_latencies(const void *left, const void *right)
+const char *count_label(uint32_t count)
 {
-    uint64_t a = *(const uint64_t *)left, b = *(const uint64_t *)right;
-    return (a > b) - (a < b);
-}
-
-void run_summary_latency(struct run_summary *summary, const struct history *history)
-{
-    uint64_t *times_ns = xcalloc(history->count + 1, sizeof(*times_ns)), count = 0;
-    for (size_t i = 0; i < history->count; i++) {
-        const struct operation *operation = &history->operations[i];
-        if (operation->status == HISTORY_OK)
-            times_ns[count++] = operation->return_ns - operation->call_ns;
-    }
-    qsort(times_ns, count, sizeof(*times_ns), compare_latencies);
-    summary->answered = count;
-    if (count > 0) {
-        summary->p50_ns = times_ns[(count - 1) * 50 / 100];
-        summary->p99_ns = times_ns[(count - 1) * 99 / 100];
-        summary->max_ns = times_ns[count - 1];
-    }
-    free(times_ns);
-}
-
-static void write_latency(const struct run_summary *summary, const char *key, uint64_t latency_ns,
-                          struct tap *tap)
-{
-    if (summary->answered == 0) tap_yaml_null(tap, key);
-    else tap_yaml_number(tap, key, latency_ns / NS_PER_US);
+    return labels[count];
 }
 
 enum run_count count_of_operation(enum operation_kind op, enum history_status status)
@@ -68,12 +42,8 @@ void count_events(uint64_t *counts, enum trace_kind kind, uint64_t times)
     if (counters[kind] != 0) counts[counters[kind]] += times;
 }
 
-static void write_text(const char *key, const char *text, struct tap *tap)
-{
-    if (text != NULL && text[0] != '\0') tap_yaml_text(tap, key, text);
-}
-
-bool run_summary_shows(uint32_t counter, uint64_t value)
+/* Of the counters that are 0, only the main ones are printed. Others would hide the verdict. */
+static bool is_shown(uint32_t counter, uint64_t value)
 {
     for (size_t i = 0; i < COUNT(main_counts); i++)
         if (counter == main_counts[i]) return true;
@@ -98,13 +68,19 @@ static void write_count(const uint64_t *counts, uint32_t counter, struct coverag
                         struct tap *tap)
 {
     if (!run_summary_knows(counter, coverage)) tap_yaml_null(tap, labels[counter]);
-    else if (run_summary_shows(counter, counts[counter]))
+    else if (is_shown(counter, counts[counter]))
         tap_yaml_number(tap, labels[counter], counts[counter]);
 }
 
 void run_summary_counts(const uint64_t *counts, struct coverage coverage, struct tap *tap)
 {
     for (uint32_t i = 0; i < RUN_COUNT_COUNT; i++) write_count(counts, i, coverage, tap);
+}
+
+void run_summary_sim_counts(const uint64_t *counts, struct tap *tap)
+{
+    for (uint32_t i = RUN_COUNT_COUNT; i < COUNT_PRINTED; i++)
+        if (counts[i] != 0) tap_yaml_number(tap, labels[i], counts[i]);
 }
 
 void run_summary_main_counts(const uint64_t *counts, struct coverage coverage, struct tap *tap)
@@ -123,7 +99,7 @@ const char *run_summary_safe(struct coverage coverage)
 void run_summary_unchecked(struct coverage coverage, struct tap *tap)
 {
     char text[COVERAGE_TEXT];
-    write_text("unchecked", coverage_describe(coverage, text), tap);
+    tap_yaml_optional(tap, "unchecked", coverage_describe(coverage, text));
 }
 
 void run_summary_comment_unchecked(struct coverage coverage, struct tap *tap)
@@ -136,42 +112,4 @@ void run_summary_comment_gaps(uint8_t disk_gaps, struct tap *tap)
 {
     for (unsigned gap = 0; gap < GAP_NONE; gap++)
         if (disk_gaps >> gap & 1) tap_comment(tap, "not checked: %s", disk_gap_rows[gap].text);
-}
-
-bool run_summary_yaml(const struct run_fields *fields, struct tap *tap)
-{
-    const struct run_summary *summary = fields->summary;
-    write_text("failure", fields->failure, tap);
-    write_text("trace", fields->trace, tap);
-    write_text("recording", fields->recording, tap);
-    write_text("bug", fields->bug, tap);
-    tap_yaml_number(tap, "seed", fields->plan->seed);
-    tap_yaml_text(tap, "preset", fields->plan->settings.preset);
-    tap_yaml_number(tap, "peers", fields->plan->peers);
-    tap_yaml_number(tap, "duration_ms", fields->duration_ms);
-    tap_yaml_text(tap, "safe", fields->safe);
-    run_summary_unchecked(summary->coverage, tap);
-    tap_yaml_text(tap, "linearizable", fields->linearizable);
-    if (tap_is_terminal(tap)) {
-        run_summary_main_counts(fields->counts, summary->coverage, tap);
-        return false;
-    }
-    run_summary_counts(fields->counts, summary->coverage, tap);
-    write_latency(summary, "latency_p50_us", summary->p50_ns, tap);
-    write_latency(summary, "latency_p99_us", summary->p99_ns, tap);
-    write_latency(summary, "latency_max_us", summary->max_ns, tap);
-    if (!coverage_has(summary->coverage, STATE_BIT(ROLE)))
-        tap_yaml_null(tap, "longest_leaderless_ms");
-    else tap_yaml_number(tap, "longest_leaderless_ms", summary->leaderless_ns / NS_PER_MS);
-    tap_yaml_lines(tap, "lines_without_effect", summary->no_effect);
-    return true;
-}
-
-void run_summary_comment(const struct run_summary *summary, struct tap *tap)
-{
-    const char *line = summary->no_effect;
-    for (size_t length; *line != '\0'; line += length + (line[length] != '\0')) {
-        length = strcspn(line, "\n");
-        tap_comment(tap, "no effect: %.*s", (int)length, line);
-    }
 }

@@ -31,7 +31,7 @@ static unsigned known_seed(const struct bug *bug)
 
 static bool seed_fails(unsigned seed, const struct bug *bug)
 {
-    struct sim_outcome outcome;
+    struct run_result outcome;
     char *text = random_plan(seed);
     simulate_plan(&(struct runner_config){ .bug = bug }, text, NULL, &outcome);
     free(text);
@@ -60,7 +60,7 @@ static void plan_reproduces_bug(const struct bug *bug)
     char path[256];
     struct parse_error error;
     struct plan plan;
-    struct sim_outcome wrong = { .end = PLAN_DONE }, right;
+    struct run_result wrong = { .end = PLAN_DONE }, right;
     snprintf(path, sizeof(path), "plans/bugs/%s", bug->plan);
     if (plan_load(path, &plan, &error) != ERR_OK) fail_msg("%s", err_context());
     uint64_t first = plan.seed, last = first + PLAN_SEEDS_MAX;

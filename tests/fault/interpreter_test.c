@@ -165,7 +165,7 @@ static const struct backend fake_backend = {
     .record_failure = fake_record_failure,
 };
 
-static struct interpreter_result played;
+static struct run_result played;
 
 /* Run the plan without output. Whenever it waits, advance the clock to the end of the wait. Return
  * the number of calls to interpreter_poll. */

@@ -1,6 +1,6 @@
 /* tests/fault/run_summary_test.c - latency and the longest time without a leader in a run's
  * summary. */
-#include "fault/plan/run_summary.h"
+#include "ctl/result_print.h"
 #include "sim/random_plan.h"
 #include "tests/harness/cmocka.h"
 #include "tests/harness/run_text.h"
@@ -19,14 +19,14 @@ static void add(struct history *history, uint64_t latency_ns, enum history_statu
  * affect the latency in the summary. */
 static void latency_counts_only_successful_operations(void **state)
 {
-    struct run_summary summary = { 0 };
+    struct run_result summary = { 0 };
     struct history history;
     UNUSED(state);
     history_init(&history);
     for (uint64_t us = 100; us > 0; us--) add(&history, us * NS_PER_US, HISTORY_OK);
     add(&history, NS_PER_S, HISTORY_FAIL);
     add(&history, 0, HISTORY_UNKNOWN);
-    run_summary_latency(&summary, &history);
+    run_result_latency(&summary, &history);
     history_free(&history);
     assert_int_equal(summary.answered, 100);
     assert_int_equal(summary.p50_ns, 50 * NS_PER_US);
@@ -36,31 +36,24 @@ static void latency_counts_only_successful_operations(void **state)
 
 static void summary_without_replies_has_no_latency(void **state)
 {
-    static const uint64_t counts[RUN_COUNT_COUNT];
-    struct run_summary summary = { 0 };
+    static const struct artifacts no_files;
+    struct run_result result = { .end = PLAN_DONE };
     struct plan plan = { .settings.preset = "lab" };
-    struct run_fields fields = { .plan = &plan,
-                                 .safe = "yes",
-                                 .linearizable = "no operations",
-                                 .counts = counts,
-                                 .summary = &summary };
     char *text = NULL;
     size_t bytes;
     UNUSED(state);
     struct tap tap = { .file = open_memstream(&text, &bytes) };
     assert_non_null(tap.file);
-    run_summary_yaml(&fields, &tap);
+    result_print(&(struct result_report){ "plan", &plan, NULL, &result, &no_files, true }, &tap);
     fclose(tap.file);
-    const char *latency = strstr(text, "  latency_p50");
-    assert_non_null(latency);
-    assert_string_equal(latency, "  latency_p50_us: null\n  latency_p99_us: null\n"
+    assert_non_null(strstr(text, "  latency_p50_us: null\n  latency_p99_us: null\n"
                                  "  latency_max_us: null\n  longest_leaderless_ms: 0\n"
-                                 "  lines_without_effect: []\n");
+                                 "  lines_without_effect: []\n"));
     free(text);
 }
 
 /* Run a plan. The simulator collects summary metrics only if `has_output` is true. */
-static void run_text(const char *text, bool has_output, struct sim_outcome *outcome)
+static void run_text(const char *text, bool has_output, struct run_result *outcome)
 {
     char *out = NULL;
     size_t bytes;
@@ -73,9 +66,9 @@ static void run_text(const char *text, bool has_output, struct sim_outcome *outc
 
 static uint64_t leaderless_ms(const char *text)
 {
-    struct sim_outcome outcome;
+    struct run_result outcome;
     run_text(text, true, &outcome);
-    return outcome.summary.leaderless_ns / NS_PER_MS;
+    return outcome.leaderless_ns / NS_PER_MS;
 }
 
 static void longest_time_without_a_leader_is_measured(void **state)
@@ -106,7 +99,7 @@ static void summary_does_not_change_the_run(void **state)
 {
     UNUSED(state);
     for (uint64_t seed = 1; seed <= 20; seed++) {
-        struct sim_outcome with, without;
+        struct run_result with, without;
         char *text = random_plan(seed);
         run_text(text, true, &with);
         run_text(text, false, &without);

@@ -10,7 +10,7 @@
 #include <string.h>
 
 void simulate_plan(const struct runner_config *config, const char *text, struct tap *tap,
-                   struct sim_outcome *outcome)
+                   struct run_result *outcome)
 {
     struct parse_error error;
     struct plan plan;

@@ -8,7 +8,7 @@
 
 /* Run a plan in virtual time (see runner_run). */
 void simulate_plan(const struct runner_config *config, const char *text, struct tap *tap,
-                   struct sim_outcome *outcome);
+                   struct run_result *outcome);
 /* Execute a command on a live cluster. Fail the test if the command fails. */
 void execute_line(struct supervisor *supervisor, const char *text);
 

@@ -34,7 +34,7 @@ struct recording *sample_recording(uint64_t max_bytes, uint64_t max_ns)
                                      .settings.election_min_ns = 150 * NS_PER_MS,
                                      .settings.election_max_ns = 300 * NS_PER_MS,
                                      .name = "tested" };
-    struct sim_outcome outcome;
+    struct run_result outcome;
     struct recording *recording = recording_new(&head, max_bytes, max_ns);
     struct runner_config config = { .observer.each_event = record_event,
                                     .observer.each_message = record_event,

@@ -58,7 +58,7 @@ struct recording *record_settings(const char *settings, const char *faults)
                                     .observer.each_message = record_event,
                                     .observer.each_entry = record_entry,
                                     .observer.context = &recorder };
-    struct sim_outcome outcome;
+    struct run_result outcome;
     simulate_plan(&config, text, NULL, &outcome);
     assert_int_equal(outcome.end, PLAN_DONE);
     return recorder.recording;

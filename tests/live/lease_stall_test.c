@@ -40,8 +40,8 @@ static void lease_ends_during_a_stalled_turn(void **state)
 {
     UNUSED(state);
     static const struct bug stall = { .name = "stall", .hooks.receive = stall_until_request };
-    struct run_outcome outcome;
-    struct run_config config = { .shared.bug = &stall, .outcome = &outcome };
+    struct finished_run run;
+    struct run_config config = { .shared.bug = &stall, .finished = &run };
     struct parse_error error;
     struct plan plan;
     assert_int_equal(plan_parse(PLAN, sizeof(PLAN) - 1, &plan, &error), ERR_OK);
@@ -54,7 +54,7 @@ static void lease_ends_during_a_stalled_turn(void **state)
     fclose(tap.file);
     plan_free(&plan);
 
-    if (code != 0) fail_msg("%s", outcome.failure);
+    if (code != 0) fail_msg("%s", run.result.failure);
     assert_true(*had_lease);
 }
 

@@ -140,7 +140,7 @@ static void faults_are_traced_as_typed(void **state)
                                 "heal\n";
     const struct runner_config config = { .observer.each_event = collect_fault };
     char text[512] = "";
-    struct sim_outcome outcome;
+    struct run_result outcome;
     faults = (struct out){ .text = text, .size = sizeof(text) };
     simulate_plan(&config, lines, NULL, &outcome);
     assert_string_equal(text, "drop 80% on 2 > 3\n"
@@ -164,7 +164,7 @@ static void isolated_leader_is_traced(void **state)
     uint32_t peers[2] = { 0 }; /* the leader and the isolated peer */
     const struct runner_config config = { .observer = { .each_event = store_isolated_peer,
                                                         .context = peers } };
-    struct sim_outcome outcome;
+    struct run_result outcome;
     simulate_plan(&config, "cluster 3 seed 1\nwait leader\nisolate leader\n", NULL, &outcome);
     assert_int_not_equal(peers[1], 0);
     assert_int_equal(peers[0], peers[1]);
@@ -267,7 +267,7 @@ static void every_simulated_message_has_a_recorded_end(void **state)
                                "at 5s restart 3\n"
                                "at 7s load off\n"
                                "expect leader within 5s\n";
-    struct sim_outcome outcome;
+    struct run_result outcome;
     simulate_plan(&(struct runner_config){ .observer.each_message = see }, text, NULL, &outcome);
     assert_int_equal(outcome.end, PLAN_DONE);
     static const uint32_t kinds[] = { TRACE_SENT,      TRACE_HELD,     TRACE_RECEIVED,

@@ -8,7 +8,7 @@
 #include <stdio.h>
 #include <string.h>
 
-static void run(const char *text, struct sim_outcome *outcome)
+static void run(const char *text, struct run_result *outcome)
 {
     simulate_plan(&(struct runner_config){ 0 }, text, NULL, outcome);
     if (outcome->end != PLAN_DONE) fail_msg("%s\n%s", outcome->failure, text);
@@ -31,7 +31,7 @@ static void majority_answers(uint32_t peers, uint32_t leader, peer_set side,
                              const struct fault *fault)
 {
     char text[512], names[64] = "";
-    struct sim_outcome outcome;
+    struct run_result outcome;
     struct out out = { names, sizeof(names), 0 };
     out_peers(&out, side);
     snprintf(text, sizeof(text),
@@ -73,7 +73,7 @@ static void client_finds_the_majority(void **state)
 static void client_finds_a_leader_among_63_peers(void **state)
 {
     char text[256], names[128];
-    struct sim_outcome outcome;
+    struct run_result outcome;
     struct out out = { names, sizeof(names), 0 };
     UNUSED(state);
     out_peers(&out, peers_up_to(31));
@@ -87,7 +87,7 @@ static void client_finds_a_leader_among_63_peers(void **state)
 /* The old leader stops accepting commands and replies that it is busy. */
 static void client_gives_up_on_a_busy_leader(void **state)
 {
-    struct sim_outcome outcome;
+    struct run_result outcome;
     UNUSED(state);
     run("cluster 5 seed 3\n"
         "wait leader\n"
@@ -114,7 +114,7 @@ static void client_gives_up_on_a_busy_leader(void **state)
 static uint64_t commits_of(const char *fault)
 {
     char text[256];
-    struct sim_outcome outcome;
+    struct run_result outcome;
     snprintf(text, sizeof(text),
              "cluster 3 seed 2 preset watch\n"
              "wait leader\n"
@@ -150,7 +150,7 @@ static void client_asks_only_the_selected_peer(void **state)
     UNUSED(state);
     for (uint32_t op = 0; op < OPERATION_COUNT; op++) {
         char text[512], line[64];
-        struct sim_outcome outcome;
+        struct run_result outcome;
         snprintf(line, sizeof(line), "%s %s on", operation_name(op), texts[op]);
         snprintf(text, sizeof(text),
                  "cluster 5 seed 4\n"
@@ -178,7 +178,7 @@ static void client_asks_only_the_selected_peer(void **state)
  * election. */
 static void client_waits_for_its_candidate(void **state)
 {
-    struct sim_outcome outcome;
+    struct run_result outcome;
     UNUSED(state);
     run("cluster 3\nwait leader\ndelay 20ms on all\ntimeout follower\nwait candidate\n"
         "put x 1 on candidate\n",
@@ -187,7 +187,7 @@ static void client_waits_for_its_candidate(void **state)
 
 static void dead_peer_gets_no_operations(void **state)
 {
-    struct sim_outcome outcome;
+    struct run_result outcome;
     UNUSED(state);
     run("cluster 3\nwait leader\nkill 3\nput x 1 on 3 expect no answer\n"
         "get x on 3 expect no answer\nput x 1\n",
@@ -205,7 +205,7 @@ static void load_sends_only_the_named_operations(void **state)
     UNUSED(state);
     for (uint32_t op = 0; op < OPERATION_COUNT; op++) {
         char text[128];
-        struct sim_outcome outcome;
+        struct run_result outcome;
         snprintf(text, sizeof(text),
                  "cluster 3\nwait leader\nload %s 500/s\nwait 1s\nload off\n"
                  "expect linearizable\n",

@@ -53,7 +53,7 @@ static const struct row {
 static void plan_passes(void **state)
 {
     const struct row *row = *state;
-    struct sim_outcome outcome;
+    struct run_result outcome;
     simulate_plan(&(struct runner_config){ 0 }, row->plan, NULL, &outcome);
     assert_string_equal(outcome.failure, "");
     assert_in_range(outcome.counts[row->count], row->low, row->high);
@@ -62,7 +62,7 @@ static void plan_passes(void **state)
 static void caught_up_ignores_only_unreachable_peers(void **state)
 {
     UNUSED(state);
-    struct sim_outcome outcome;
+    struct run_result outcome;
     simulate_plan(
         &(struct runner_config){ 0 },
         LEADER_1("3") "isolate 3\nput a 1\nexpect caught up within 100ms\nheal\nexpect caught up\n",

@@ -18,7 +18,7 @@ enum { SEEDS_MAX = 1000, LINES_MAX = 30, RUNS_MAX = 300 };
 
 static const struct runner_config correct = { .bug = NULL };
 
-static void run_text(const char *text, const struct bug *bug, struct sim_outcome *outcome)
+static void run_text(const char *text, const struct bug *bug, struct run_result *outcome)
 {
     struct parse_error error;
     struct plan plan;
@@ -32,7 +32,7 @@ static void run_text(const char *text, const struct bug *bug, struct sim_outcome
 /* Find the next failing seed and return its plan, which consists of `lines`, or of random lines if
  * that is NULL. The failure's subject must start with `subject`. */
 static char *failing_plan(const struct bug *bug, const char *lines, const char *subject,
-                          uint64_t *seed, struct sim_outcome *outcome)
+                          uint64_t *seed, struct run_result *outcome)
 {
     for (uint64_t last = *seed + SEEDS_MAX; *seed <= last; ++*seed) {
         char *text = NULL;
@@ -55,7 +55,7 @@ static size_t count_lines(const char *text)
 }
 
 static char *shrink(const struct bug *bug, bool known, const char *text,
-                    const struct sim_outcome *failed)
+                    const struct run_result *failed)
 {
     return shrink_plan(&(struct runner_config){ .bug = bug }, known ? &correct : NULL, text, failed,
                        RUNS_MAX);
@@ -80,10 +80,10 @@ static const struct failure_row long_rows[] = {
     { "a safety violation", "commit-by-counting", "", NULL },
 };
 
-static void check_shrunk(const struct bug *bug, const char *text, const struct sim_outcome *failed,
+static void check_shrunk(const struct bug *bug, const char *text, const struct run_result *failed,
                          bool is_short)
 {
-    struct sim_outcome wrong, right;
+    struct run_result wrong, right;
     run_text(text, bug, &wrong);
     run_text(text, NULL, &right);
     assert_int_equal(wrong.end, failed->end);
@@ -99,7 +99,7 @@ static void shrunk_plan_fails_for_the_same_reason(void **state)
 {
     const struct failure_row *row = *state;
     const struct bug *bug = bug_find(row->bug);
-    struct sim_outcome failed;
+    struct run_result failed;
     uint64_t seed = 1;
     char *text = failing_plan(bug, row->lines, row->subject, &seed, &failed);
     for (int known = 0; known <= 1; known++) {
@@ -140,7 +140,7 @@ static const struct line_row {
 static void line_is_kept_or_removed(void **state)
 {
     const struct line_row *row = *state;
-    struct sim_outcome failed;
+    struct run_result failed;
     run_text(row->plan, NULL, &failed);
     assert_int_equal(failed.end, PLAN_UNMET);
     char *smallest = shrink(NULL, false, row->plan, &failed);
@@ -155,7 +155,7 @@ static void line_after_the_failure_is_removed(void **state)
     UNUSED(state);
     static const char plan[] = "cluster 3 seed 1 preset fast\nat 5s pause leader\n";
     const struct bug *bug = bug_find("ack-before-write");
-    struct sim_outcome failed;
+    struct run_result failed;
     run_text(plan, bug, &failed);
     char *smallest = shrink(bug, true, plan, &failed);
     assert_contains(smallest, "\nwait leader\n");
@@ -169,7 +169,7 @@ static void last_wait_ends_at_the_failure(void **state)
     static const char plan[] = "cluster 4 seed 3 preset fast\n"
                                "at 4.1s delay 899ms..1.627s on all > 1\nat 9s\n";
     const struct bug *bug = bug_find("stale-vote-reply");
-    struct sim_outcome failed;
+    struct run_result failed;
     run_text(plan, bug, &failed);
     char *smallest = shrink(bug, true, plan, &failed);
     struct plan parsed;
@@ -191,7 +191,7 @@ static void named_peers_are_removed(void **state)
                                "drop 25% delay 0s..1ms dup 6% on all\n"
                                "at 554ms partition 4 7 8 9 | rest\nat 4s\n";
     const struct runner_config config = { .bug = bug_find("read-without-quorum") };
-    struct sim_outcome failed;
+    struct run_result failed;
     run_text(plan, config.bug, &failed);
     char *smallest = shrink_plan(&config, &correct, plan, &failed, 10 * RUNS_MAX);
     check_shrunk(config.bug, smallest, &failed, true);
@@ -213,7 +213,7 @@ static void stopped_search_returns_the_best_so_far(void **state)
 {
     UNUSED(state);
     const struct bug *bug = bug_find("commit-by-counting");
-    struct sim_outcome failed, again;
+    struct run_result failed, again;
     uint64_t seed = 1;
     char *text = failing_plan(bug, NULL, "", &seed, &failed);
     calls = 0;
@@ -248,7 +248,7 @@ static void check_end(struct program *program, const char *reason)
     assert_int_equal(sscanf(value_after(output.out, "/ringside-smallest-"), "%63[^`]", name), 1);
     snprintf(path, sizeof(path), "%s/ringside-smallest-%s", getenv("TMPDIR"), name);
     struct parse_error error;
-    struct sim_outcome outcome;
+    struct run_result outcome;
     struct plan plan;
     assert_int_equal(plan_load(path, &plan, &error), ERR_OK);
     runner_run(&correct, &plan, NULL, &outcome);
@@ -283,7 +283,7 @@ static void only_needless_settings_are_removed(void **state)
     static const char deaf[] =
         "cluster 4 voters 3 pre-vote on check-quorum on reads index\n"
         "put a 1\nskew +400% on leader\ncut all > leader\nexpect leader within 3s\n";
-    struct sim_outcome failed;
+    struct run_result failed;
     UNUSED(state);
     run_text(deaf, bug, &failed);
     assert_int_equal(failed.end, PLAN_UNMET);

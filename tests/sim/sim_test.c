@@ -225,7 +225,7 @@ static const struct verdict_row {
 static void plan_gets_the_expected_verdict(void **state)
 {
     const struct verdict_row *row = *state;
-    struct sim_outcome outcome;
+    struct run_result outcome;
     simulate_plan(&(struct runner_config){ 0 }, row->plan, NULL, &outcome);
     if (strstr(outcome.failure, row->says) == NULL)
         fail_msg("unexpected failure: %s", outcome.failure);
@@ -324,7 +324,7 @@ static void votes_arrive_several_terms_late(void **state)
     uint32_t plans = 0, late = 0;
     for (uint64_t seed = 1; plans < 40; seed++) {
         struct parse_error error;
-        struct sim_outcome outcome;
+        struct run_result outcome;
         struct plan plan;
         char *text = random_plan(seed);
         assert_in_range(seed, 1, 1000);

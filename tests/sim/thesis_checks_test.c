@@ -116,7 +116,7 @@ static const struct row {
 static void only_the_mistake_breaks_the_rule(void **state)
 {
     const struct row *row = *state;
-    struct sim_outcome outcome;
+    struct run_result outcome;
     simulate_plan(&(struct runner_config){ 0 }, row->plan, NULL, &outcome);
     assert_string_equal(outcome.failure, "");
 
@@ -136,7 +136,7 @@ static void verdict_names_a_slow_clock(void **state)
     UNUSED(state);
 
     for (int only_harm = 0; only_harm <= 1; only_harm++) {
-        struct sim_outcome outcome;
+        struct run_result outcome;
         simulate_plan(&(struct runner_config){ .reports_only_harm = only_harm }, plan, NULL,
                       &outcome);
         assert_int_equal(violation_kind(&outcome.violation),
@@ -147,7 +147,7 @@ static void verdict_names_a_slow_clock(void **state)
 
 static void await_continues_in_the_turn_of_its_event(void **state)
 {
-    struct sim_outcome outcome;
+    struct run_result outcome;
     UNUSED(state);
     simulate_plan(&(struct runner_config){ 0 },
                   "cluster 3\ntimeout 2\nawait election within 1s\nkill actor\nexpect dead 2\n"

@@ -12,10 +12,10 @@
 enum { SCENARIOS = 36 };
 static const char SLOW_CLOCK[] = "plans/thesis/35-lease-and-slow-clock.plan";
 
-static struct sim_outcome simulate(const char *path, uint64_t seed, struct runner_config config)
+static struct run_result simulate(const char *path, uint64_t seed, struct runner_config config)
 {
     struct parse_error error;
-    struct sim_outcome outcome;
+    struct run_result outcome;
     struct plan plan;
     if (plan_load(path, &plan, &error) != ERR_OK) fail_msg("%s", err_context());
 
@@ -28,7 +28,7 @@ static struct sim_outcome simulate(const char *path, uint64_t seed, struct runne
 static void scenario_passes(void **state)
 {
     for (unsigned seed = 1; seed <= SHORT_OR_LONG(5, 200); seed++) {
-        struct sim_outcome outcome = simulate(*state, seed, (struct runner_config){ 0 });
+        struct run_result outcome = simulate(*state, seed, (struct runner_config){ 0 });
         if (outcome.end != PLAN_DONE) fail_msg("seed %u: %s", seed, outcome.failure);
     }
 }
@@ -38,7 +38,7 @@ static void slow_clock_is_blamed_for_the_stale_read(void **state)
     UNUSED(state);
     for (unsigned seed = 1; seed <= 10; seed++) {
         bool continues = seed % 2 == 0;
-        struct sim_outcome outcome =
+        struct run_result outcome =
             simulate(SLOW_CLOCK, seed, (struct runner_config){ .reports_only_harm = continues });
 
         assert_int_equal(violation_kind(&outcome.violation),
@@ -89,7 +89,7 @@ static void first_timeout_is_not_blamed_for_a_lease(void **state)
 {
     UNUSED(state);
     struct runner_config config = { .bug = bug_find("lease-during-transfer") };
-    struct sim_outcome outcome = simulate("plans/thesis/34-lease-and-transfer.plan", 1, config);
+    struct run_result outcome = simulate("plans/thesis/34-lease-and-transfer.plan", 1, config);
     assert_int_equal(outcome.violation.clock.state, CLOCKS_WITHIN_BOUND);
 }
 
@@ -109,7 +109,7 @@ static const struct unmet_row {
 static void expectation_on_peers_can_fail(void **state)
 {
     const struct unmet_row *row = *state;
-    struct sim_outcome outcome;
+    struct run_result outcome;
     char plan[256];
     snprintf(plan, sizeof(plan),
              "cluster 4 voters 3 preset watch\nkill 4\nisolate 3\ntimeout 1\nremove 3\nexpect %s\n",

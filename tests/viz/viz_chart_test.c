@@ -38,7 +38,7 @@ static int simulate(void **state)
                                "at 6s resume all\n"
                                "wait leader\n";
     struct recording_header head = { .slots = PEERS, .seed = 3, .name = "a<b>&c" };
-    struct sim_outcome outcome;
+    struct run_result outcome;
     sandbox_open();
     assert_int_equal(recorder_open(&kept, &head, NULL), ERR_OK);
     struct runner_config config = { .observer.each_event = keep,

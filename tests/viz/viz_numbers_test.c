@@ -377,7 +377,7 @@ static void numbers_match_the_simulator_counters(void **state)
                                "at 8s heal\n"
                                "at 9s load off\n"
                                "wait leader\n";
-    struct sim_outcome outcome;
+    struct run_result outcome;
     struct tap tap = { .file = tmpfile() };
     assert_non_null(tap.file);
     struct runner_config config = { .observer.each_event = take, .observer.each_message = take };
@@ -394,8 +394,8 @@ static void numbers_match_the_simulator_counters(void **state)
     assert_int_equal(lost(LOSS_DROP), outcome.counts[COUNT_LOST]);
     assert_int_equal(lost(LOSS_CUT), outcome.counts[COUNT_CUT]);
     /* the results may differ, because the run summary is only sampled every 10 ms */
-    assert_in_range(numbers.leader_gaps.longest_ns + 20 * NS_PER_MS, outcome.summary.leaderless_ns,
-                    outcome.summary.leaderless_ns + 40 * NS_PER_MS);
+    assert_in_range(numbers.leader_gaps.longest_ns + 20 * NS_PER_MS, outcome.leaderless_ns,
+                    outcome.leaderless_ns + 40 * NS_PER_MS);
 }
 
 static void pane_shows_clients_and_followers_if_it_has_room(void **state)

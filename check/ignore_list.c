@@ -1,0 +1,101 @@
+/* check/ignore_list.c - matches failures against the names of --ignore, and counts them. */
+#include "check/ignore_list.h"
+
+#include <stdio.h>
+
+/* Return the index of the item with this name, or list->count. */
+static size_t find(const struct ignore_list *list, const char *name)
+{
+    size_t i = 0;
+    while (i < list->count && !failure_id_equals(list->items[i].name, name)) i++;
+    return i;
+}
+
+static bool contains(const struct ignore_list *list, const char *name)
+{
+    return find(list, name) < list->count;
+}
+
+struct ignored *ignore_list_add(struct ignore_list *list, const char *name)
+{
+    size_t i = find(list, name);
+    if (i == IGNORED_MAX) return NULL;
+
+    struct ignored *item = &list->items[i];
+    snprintf(item->name.text, sizeof(item->name.text), "%s", name);
+    list->count = MAX_OF(list->count, i + 1);
+    return item;
+}
+
+/* These rules are precautions, or concern only elections and clients (IG1). */
+static bool leaves_logs_intact(const struct violation *violation)
+{
+    switch (violation_kind(violation)) {
+    case FAILURE_ONE_VOTE:
+    case FAILURE_MONOTONIC_TERM:
+    case FAILURE_COMMIT_QUORUM:
+    case FAILURE_MATCH_INDEX:
+    case FAILURE_STORE_FIRST:
+    case FAILURE_DEFINITE_FAILURE:
+    case FAILURE_LEADER_STABILITY:
+    case FAILURE_CONFIGURATION:
+    case FAILURE_PRE_VOTE:
+    case FAILURE_READ_FRESHNESS:
+    case FAILURE_LEASE_SAFETY: return true;
+    default: return violation->reason == VIOLATION_COMMIT_DECREASED;
+    }
+}
+
+bool ignore_list_passes(struct ignore_list *list, const struct violation *violation)
+{
+    if (list == NULL || !leaves_logs_intact(violation)) return false;
+
+    struct failure_id id = failure_id_of(violation);
+    if (contains(list, id.text)) return false; /* (IG2) */
+    if (!ignore_list_excuses(list, violation_kind(violation), id, false)) return false;
+
+    if (list->first_passed.text[0] == '\0') list->first_passed = id;
+    return true;
+}
+
+bool ignore_list_excuses(struct ignore_list *list, enum failure_kind kind, struct failure_id id,
+                         bool is_early)
+{
+    if (list == NULL) return false;
+
+    size_t i = find(list, contains(list, id.text) ? id.text : failure_name(kind));
+    if (i == list->count) return false;
+
+    list->items[i].runs = 1;
+    list->items[i].ended_early |= is_early;
+    return true;
+}
+
+static void add_counts(struct ignored *sum, const struct ignored *other)
+{
+    sum->runs += other->runs;
+    sum->ended_early += other->ended_early;
+}
+
+struct ignored ignore_list_total(const struct ignore_list *list)
+{
+    struct ignored total = { 0 };
+    for (size_t i = 0; i < list->count; i++) add_counts(&total, &list->items[i]);
+    return total;
+}
+
+bool ignore_list_has_same_names(const struct ignore_list *a, const struct ignore_list *b)
+{
+    for (size_t i = 0; i < a->count; i++)
+        if (!contains(b, a->items[i].name.text)) return false;
+    return a->count == b->count;
+}
+
+void ignore_list_merge(struct ignore_list *sum, const struct ignore_list *other)
+{
+    for (size_t i = 0; i < other->count; i++) {
+        struct ignored *item = ignore_list_add(sum, other->items[i].name.text);
+        CHECK(item != NULL);
+        add_counts(item, &other->items[i]);
+    }
+}

@@ -1,0 +1,42 @@
+/* check/ignore_list.h - the rules and failures that the user has named with --ignore.
+ * Owns   how often each has occurred, and the decision whether a run continues past it.
+ * Always (IG1) a run continues past an ignored rule only if all logs still agree afterwards, so
+ *              that the other rules keep their meaning
+ *        (IG2) a run ends at a failure whose ID is ignored, so that the consequences of a known bug
+ *              are never reported as new failures. */
+#ifndef CHECK_IGNORE_LIST_H
+#define CHECK_IGNORE_LIST_H
+
+#include "check/failure_id.h"
+
+enum { IGNORED_MAX = 32 };
+
+struct ignored {
+    struct failure_id name; /* the name of a kind, or a whole ID */
+    uint64_t runs;          /* number of runs in which it has occurred */
+    uint64_t ended_early;   /* number of those runs that it has cut short */
+};
+/* Each run counts in its own copy. */
+struct ignore_list {
+    size_t count;
+    struct ignored items[IGNORED_MAX];
+    struct failure_id first_passed; /* the first failure that the run has continued past, or "" */
+};
+
+/* Return the item with this name, after adding it if it is new. Return NULL if the list is full. */
+struct ignored *ignore_list_add(struct ignore_list *list, const char *name);
+
+/* These two count an occurrence if they return true. `list` may be NULL. */
+/* Return true if a checker must not report the violation, because the run continues. */
+bool ignore_list_passes(struct ignore_list *list, const struct violation *violation);
+/* Return true if the failure that has ended a run is ignored. */
+bool ignore_list_excuses(struct ignore_list *list, enum failure_kind kind, struct failure_id id,
+                         bool is_early);
+
+/* Return the sums of all items, without a name. */
+struct ignored ignore_list_total(const struct ignore_list *list);
+bool ignore_list_has_same_names(const struct ignore_list *a, const struct ignore_list *b);
+/* Add the items and the counts of `other`. `sum` is empty or has the same names. */
+void ignore_list_merge(struct ignore_list *sum, const struct ignore_list *other);
+
+#endif

@@ -1,0 +1,86 @@
+/* fault/plan/run_result.c - computes latencies, and names failures. */
+#include "fault/plan/run_result.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+static int compare_latencies(const void *left, const void *right)
+{
+    uint64_t a = *(const uint64_t *)left, b = *(const uint64_t *)right;
+    return (a > b) - (a < b);
+}
+
+void run_result_latency(struct run_result *result, const struct history *history)
+{
+    uint64_t *times_ns = xcalloc(history->count + 1, sizeof(*times_ns)), count = 0;
+    for (size_t i = 0; i < history->count; i++) {
+        const struct operation *operation = &history->operations[i];
+        if (operation->status == HISTORY_OK)
+            times_ns[count++] = operation->return_ns - operation->call_ns;
+    }
+    qsort(times_ns, count, sizeof(*times_ns), compare_latencies);
+    result->answered = count;
+    if (count > 0) {
+        result->p50_ns = times_ns[(count - 1) * 50 / 100];
+        result->p99_ns = times_ns[(count - 1) * 99 / 100];
+        result->max_ns = times_ns[count - 1];
+    }
+    free(times_ns);
+}
+
+void run_result_set_unsafe(struct run_result *result, const struct violation *violation)
+{
+    struct failure_id id = failure_id_of(violation);
+    if (ignore_list_excuses(&result->ignored, violation_kind(violation), id, true)) {
+        if (result->end == PLAN_RUNNING) result->end = PLAN_DONE;
+        return;
+    }
+
+    result->end = PLAN_UNSAFE;
+    result->violation = *violation;
+    result->id = id;
+    snprintf(result->failure, sizeof(result->failure), "%s", violation_describe(violation).text);
+}
+
+/* ---- IDs ---- */
+
+static struct failure_id unmet_id(const char *words)
+{
+    return failure_id_make(FAILURE_UNMET_EXPECTATION, words);
+}
+
+struct failure_id failure_id_of_step(const struct step *step)
+{
+    if (step->no_answer) return unmet_id("no answer");
+    return unmet_id(step->command != NULL ? verb_rows[step->command->verb].word
+                                          : expect_rows[step->expect].words);
+}
+
+static bool is_id_of_step(const char *name)
+{
+    for (enum verb verb = 0; verb < VERB_COUNT; verb++)
+        if (failure_id_equals(unmet_id(verb_rows[verb].word), name)) return true;
+    for (enum expectation expect = 0; expect < EXPECT_COUNT; expect++)
+        if (failure_id_equals(unmet_id(expect_rows[expect].words), name)) return true;
+    return failure_id_equals(unmet_id("no answer"), name);
+}
+
+err_t failure_id_check(const char *name)
+{
+    const char *slash = strchr(name, '/');
+    uint64_t signature = slash != NULL ? strtoull(slash + 1, NULL, 16) : 0;
+    for (uint32_t reason = VIOLATION_NONE + 1; reason < VIOLATION_REASON_COUNT; reason++) {
+        struct violation violation = { .reason = reason };
+        if (strcmp(failure_name(violation_kind(&violation)), name) == 0) return ERR_OK;
+        if (failure_id_equals(failure_id_of(&violation), name)) return ERR_OK;
+
+        violation.signature = signature;
+        if (failure_id_equals(failure_id_of(&violation), name)) return ERR_OK;
+    }
+
+    if (is_id_of_step(name)) return ERR_OK;
+    return err_set(ERR_INPUT,
+                   "unknown failure '%.64s' (expected a rule such as commit-quorum, or an ID from "
+                   "`sim --all` such as commit-quorum/commits-old-term)",
+                   name);
+}

@@ -1,0 +1,65 @@
+/* fault/plan/run_result.h - the result of one run of a plan, on real processes or in virtual time.
+ * Owns   the type, the latencies, and the IDs of failed steps.
+ * Leaves the verdict to fault/plan/interpreter.h, the other members to sim/runner.h and
+ *        ctl/run_plan.h, and printing to ctl/result_print.h. */
+#ifndef FAULT_PLAN_RUN_RESULT_H
+#define FAULT_PLAN_RUN_RESULT_H
+
+#include "base/exit_code.h"
+#include "check/ignore_list.h"
+#include "check/linearizable.h"
+#include "fault/plan/run_summary.h"
+
+enum interpreter_end { PLAN_RUNNING, PLAN_DONE, PLAN_UNMET, PLAN_UNSAFE };
+/* Return the exit code of a command whose plan has finished. */
+static inline int interpreter_exit_code(enum interpreter_end end)
+{
+    return end == PLAN_UNSAFE ? EXIT_UNSAFE : end == PLAN_DONE ? EXIT_OK : EXIT_UNMET;
+}
+
+struct run_result {
+    enum interpreter_end end;
+    bool checked; /* true if a history was checked; `linearizable` is then valid */
+    enum linearizable_verdict linearizable;
+    struct coverage coverage;
+    struct ignore_list ignored;
+
+    /* The first failure of the most serious kind. These members are empty if the run has passed. */
+    struct violation violation;
+    struct failure_id id;
+    char failure[VIOLATION_TEXT]; /* such as "line 12: expect no leader: peer 1 ..." */
+    /* For PLAN_UNMET, the step that was running, if any. */
+    uint32_t line;
+    enum step_kind step_kind;
+    char subject[256];
+    uint32_t unreported; /* the members of a state report that it reads, but no node has reported */
+
+    bool is_simulated;
+    uint64_t end_ns; /* the length of the run, in virtual or real time */
+    uint64_t counts[COUNT_PRINTED];
+    uint64_t hash;             /* identifies a simulated run */
+    uint64_t events_missed;    /* by the checker of real processes */
+    uint64_t longest_stall_ns; /* for which their supervisor had no CPU */
+
+    /* The rest is set only if the run has TAP output. */
+    /* Lines that never had an effect, each as "line 4: kill leader: no peer matches\n". If there
+     * are too many, the last line says how many more. */
+    char no_effect[4096];
+    /* The number of operations that succeeded, and their latency on the history's clock. */
+    uint64_t answered, p50_ns, p99_ns, max_ns;
+    /* The longest time without a leader, in cluster time, not counting the time before the first
+     * election. If no leader was ever elected, this is the length of the run. */
+    uint64_t leaderless_ns;
+};
+
+/* Compute the latencies from the history. */
+void run_result_latency(struct run_result *result, const struct history *history);
+/* End the run at `violation`, which replaces any earlier failure unless it is ignored. */
+void run_result_set_unsafe(struct run_result *result, const struct violation *violation);
+
+/* Return the ID for a step that has failed. It names the expectation or the verb. */
+struct failure_id failure_id_of_step(const struct step *step);
+/* Return ERR_INPUT unless `name` is a kind of failure or an ID that a run can end with. */
+err_t failure_id_check(const char *name);
+
+#endif
