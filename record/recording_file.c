@@ -17,7 +17,7 @@
 #include <unistd.h>
 #include <xxhash.h>
 
-enum { FILE_VERSION = 8, SECTION_ITEMS = 128 /* events or commands per section */ };
+enum { FILE_VERSION = 9, SECTION_ITEMS = 128 /* events or commands per section */ };
 enum section_kind {
     SECTION_KEYFRAME = 1,
     SECTION_EVENTS,

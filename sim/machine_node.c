@@ -47,8 +47,20 @@ static void write_state(struct machine *machine, const struct mirror *mirror, ui
                               .count = count };
     machine_publish_entries(machine, &save);
     oracle_write(oracle, machine->id, &save);
-    if (now->durable < now->end.index) disk->unsynced_from = now->durable + 1;
     free(entries);
+}
+
+/* Return the last index that a restart cannot lose. Call this before the copy is changed. During an
+ * installation, that is where the old log stops agreeing with the snapshot (RT4). */
+static uint64_t find_durable_index(const struct oracle *oracle, uint32_t id,
+                                   const struct node_state *now)
+{
+    if (!now->is_installing) return now->durable;
+
+    const struct disk_contents *disk = &oracle->disks[id];
+    uint64_t index = MIN_OF(now->durable, disk->unsynced_from - 1);
+    while (stored_term(disk, index) != stored_term(&oracle->committed, index)) index--;
+    return index;
 }
 
 static void check_report(void *context, const struct mirror *mirror,
@@ -63,6 +75,7 @@ static void check_report(void *context, const struct mirror *mirror,
     if (oracle->violated || !reporter_has_log(&mirror->reporter)) return;
 
     struct peer_status status = mirror_status(mirror);
+    uint64_t durable = find_durable_index(oracle, machine->id, &mirror->reporter.now);
     bool is_replaced = effect->is_new_log || effect->log.snapshot.index != 0;
     if (is_replaced && log->base > 0)
         oracle_write_node_snapshot(oracle, &status,
@@ -72,6 +85,8 @@ static void check_report(void *context, const struct mirror *mirror,
     uint64_t from = effect->log.added_from != 0 ? effect->log.added_from : log->last + 1;
     if (is_replaced) from = find_unreported_write(oracle, machine->id, log);
     write_state(machine, mirror, from);
+    if (durable < log->last) oracle->disks[machine->id].unsynced_from = durable + 1;
+
     oracle_check_commits(oracle, &status, machine->commit_seen);
     oracle_note_configuration(oracle, machine->id, &status.configuration);
     machine->commit_seen = status.commit_index;

@@ -43,6 +43,23 @@ SCRIPTS = {
     "huge-index": ELECTED + [(3, 1, dict(log=[[1, 1]], last=2**61))],
 }
 
+STORING, STORED, BOTH = RESTORED | dict(storing_snapshot=True), dict(storing_snapshot=False), dict(commit=2)
+# n2 leads term 2 and has committed Z, while n1 still has X and Y
+FOLLOW, W = dict(term=2, role="follower", voted_for="n2"), (2, 2, "put w 4")
+DIVERGED = ELECTED + [(2, 1, log(X, Y)), (3, 1, FOLLOW), (3, 2, FOLLOW | dict(role="leader") | log(Z, W)),
+                      (3, 3, FOLLOW | log(Z, W)), (4, 2, BOTH)]
+RECEIVING = DIVERGED + [(5, 1, dict(snapshot=[2, 2], last=2, storing_snapshot=True))]
+SCRIPTS |= {
+    "loses-unstored-snapshot": RECEIVING + [(6, 1, log((3, 2, "")) | dict(term=3)), (9, 1, dict(term=3) | log(X, Y))],
+    "keeps-unreported-snapshot": RECEIVING + [(9, 1, FOLLOW | dict(snapshot=[2, 2], last=2, entries=[]))],
+    "loses-stored-snapshot": RECEIVING + [(6, 1, STORED), (9, 1, FOLLOW | log(X))],
+    "loses-own-snapshot": COMMITTED + [(5, 1, STORING), (9, 1, VOTE | log(X))],
+    "loses-log-with-snapshot": COMMITTED + [(5, 1, STORING), (9, 1, VOTE | log())],
+    "loses-unwritten-repair": DIVERGED + [(5, 1, log(Z, W) | BOTH | dict(durable=0, applied=1)), (9, 1, FOLLOW | log(X, Y))],
+    "counts-unstored-snapshot": COMMITTED + [(5, 3, STORING | log(Y)), (6, 1, log(Y) | BOTH)],
+    "counts-stored-snapshot": COMMITTED + [(5, 3, STORING | log(Y)), (5, 3, STORED), (6, 1, log(Y) | BOTH)],
+}
+
 
 def uses(voters, old_voters="", learners="", at=(0, 0)):
     sets = dict(voters=voters, old_voters=old_voters, learners=learners)
