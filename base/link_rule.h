@@ -20,6 +20,9 @@ enum unreliable_mode { UNRELIABLE_OFF, UNRELIABLE_ON, UNRELIABLE_LONG, UNRELIABL
 #define UNRELIABLE_HOLD_MS 200u
 #define UNRELIABLE_SPREAD_MS 1999u
 
+/* All clients share their rules. Tables of rules use this number for them, next to peer IDs. */
+#define LINK_CLIENTS 0u
+
 /* The faults on one direction of a link. An all-zero rule has no faults. */
 struct link_rule {
     /* each message is delayed by a random time in this range (inclusive) */

@@ -42,8 +42,8 @@ void cluster_wake_all(struct cluster *cluster)
 
 void cluster_publish_links(struct cluster *cluster)
 {
-    for (uint32_t from = 1; from <= cluster->peers; from++)
-        for (uint32_t to = 1; to <= cluster->peers; to++) {
+    for (uint32_t from = LINK_CLIENTS; from <= cluster->peers; from++)
+        for (uint32_t to = LINK_CLIENTS; to <= cluster->peers; to++) {
             struct link_rule old, *rule = &cluster->links.rule[from][to];
             struct latch *latch = region_link_rule(cluster->region, from, to);
             if (from == to) continue;

@@ -22,17 +22,24 @@ struct live_client {
 
 /* ---- losses ---- */
 
-/* Count the events that may have caused messages to or from a peer to be lost: full rings, deaths
+static uint64_t count_dropped(const struct region *region, uint32_t from, uint32_t to)
+{
+    const struct link_counts *counts = region_link_counts(region, from, to);
+    return counter_read(&region_ring(region, from, to).producer->refused) +
+           counter_read(&counts->lost) + counter_read(&counts->cut) +
+           counter_read(&counts->corrupted);
+}
+
+/* Count the events that may have caused messages to or from a peer to be lost: drops, deaths
  * and starts. Each start counts twice, once when the process begins and once when it publishes its
  * first status, because the peer loses all messages that arrive in between. */
 static uint64_t count_losses(const struct live_client *live, uint32_t peer,
                              const struct status_page *page, const struct process_page *process)
 {
-    struct ring to = region_ring(live->region, live->self, peer);
-    struct ring from = region_ring(live->region, peer, live->self);
-    uint64_t refused = counter_read(&to.producer->refused) + counter_read(&from.producer->refused);
+    uint64_t dropped = count_dropped(live->region, live->self, peer) +
+                       count_dropped(live->region, peer, live->self);
     uint64_t deaths = process->starts - process->alive;
-    return refused + deaths + process->starts + page->incarnation;
+    return dropped + deaths + process->starts + page->incarnation;
 }
 
 /* Tell the client about lost messages, and about the peers that it need not ask. */
@@ -90,6 +97,11 @@ static uint64_t new_session(void *net_state)
     return live_client_new_session();
 }
 
+static uint64_t count_duplicates(void *net_state)
+{
+    return ring_net_count_duplicates(net_state);
+}
+
 struct live_client *live_client_open(struct region *region, uint32_t self, uint64_t session,
                                      const struct client_timeouts *timeouts)
 {
@@ -105,6 +117,8 @@ struct live_client *live_client_open(struct region *region, uint32_t self, uint6
                                     .peers = live->peers,
                                     .session = session,
                                     .new_session = new_session,
+                                    .count_duplicates = count_duplicates,
+                                    .features = region_config(region)->settings.features,
                                     .retry_ns = timeouts->retry_ns,
                                     .has_user_nodes = region_has_user_nodes(region) };
     live->client = client_open(&config);
@@ -132,7 +146,9 @@ static uint64_t client_now(struct live_client *live, uint64_t real_ns)
 
 uint64_t live_client_deadline(const struct live_client *live)
 {
-    return client_outstanding(live->client) > 0 ? live->next_check_ns : TIME_NEVER;
+    if (client_outstanding(live->client) == 0) return TIME_NEVER;
+    return MIN_OF(live->next_check_ns,
+                  clock_when(&live->clock.state, ring_net_deadline(live->net)));
 }
 
 void live_client_sleep(struct live_client *live, uint64_t until_ns)
@@ -186,7 +202,7 @@ bool live_client_poll(struct live_client *live, struct client_result *result)
 {
     ring_net_listen(live->net);
     uint64_t real_ns = real_now_ns(), now_ns = client_now(live, real_ns);
-    ring_net_begin_turn(live->net, real_ns);
+    ring_net_begin_turn(live->net, live->clock.now_ns);
     if (real_ns >= live->next_check_ns) {
         if (client_outstanding(live->client) > 0) report_peers(live);
         live->next_check_ns = real_ns + CHECK_INTERVAL_NS;

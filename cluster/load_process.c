@@ -11,8 +11,8 @@
 #include <stdlib.h>
 #include <string.h>
 
-static const struct client_timeouts timeouts = { .retry_ns = 100 * NS_PER_MS,
-                                                 .give_up_ns = 5 * NS_PER_S };
+static const struct client_timeouts timeouts = { .retry_ns = LOAD_RETRY_NS,
+                                                 .give_up_ns = LOAD_GIVE_UP_NS };
 static const uint64_t DRAIN_NS = NS_PER_S;
 
 struct load_client { /* one of the clients that this process simulates */

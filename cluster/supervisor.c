@@ -14,8 +14,8 @@
 
 enum { OWN_FDS = 3, FDS_MAX = OWN_FDS + PEER_MAX + 1 + CONTROL_CONNECTIONS_MAX };
 static const uint64_t TRACE_INTERVAL_NS = 10 * NS_PER_MS; /* how often traces are read */
-static const struct client_timeouts timeouts = { .retry_ns = 300 * NS_PER_MS,
-                                                 .give_up_ns = 8 * NS_PER_S,
+static const struct client_timeouts timeouts = { .retry_ns = COMMAND_RETRY_NS,
+                                                 .give_up_ns = COMMAND_GIVE_UP_NS,
                                                  .is_interactive = true };
 
 /* This descriptor receives the signals that stop a cluster. All clusters in this process share

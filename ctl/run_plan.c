@@ -18,9 +18,10 @@
 
 static void sum_links(const struct cluster *cluster, uint64_t *counts)
 {
-    for (uint32_t from = 1; from <= cluster->peers; from++)
-        for (uint32_t to = 1; to <= cluster->peers; to++) {
-            if (from == to) continue;
+    uint32_t endpoints = region_endpoint_count(cluster->region);
+    for (uint32_t from = 0; from < endpoints; from++)
+        for (uint32_t to = 0; to < endpoints; to++) {
+            if (!region_has_ring(cluster->region, from, to)) continue;
             const struct link_counts *link = region_link_counts(cluster->region, from, to);
             struct ring ring = region_ring(cluster->region, from, to);
             counts[COUNT_LOST] += counter_read(&link->lost);

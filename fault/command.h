@@ -28,7 +28,8 @@
  *   PEERS    one or more of: a number, leader, follower, followers, candidate, random, minority,
  *            majority, all, rest (fault/selector.h)
  *   PEER     one peer: a number, leader, follower, candidate or random
- *   LINKS    `all` (the default), PEERS > PEERS, or PEERS: all links from and to them
+ *   LINKS    `all` (the default), PEERS > PEERS, or PEERS: all links from and to them. The
+ *            word `clients` adds the links of clients, which `all` omits, except in `heal`
  *   PERCENT  0% to 100%, with up to four decimals (skew: with a sign, -99% to +900%)
  *   TIME     300ms, 1.5s, 20us, 2m
  * One line can combine drop, delay, dup, reorder, corrupt and unreliable: "drop 5% delay 1ms..20ms
@@ -265,7 +266,7 @@ enum operation_kind verb_operation(enum verb verb);
 err_t command_target_peer(const struct command *command, const struct cluster_view *view,
                           struct rng *rng, uint32_t *peer);
 
-/* The rules for all links, as rule[from][to]. Row and column 0 are unused. */
+/* The rules for all links, as rule[from][to]. Row and column LINK_CLIENTS are for all clients. */
 struct link_table {
     struct link_rule rule[PEER_MAX + 1][PEER_MAX + 1];
     /* Peers that `isolate` cut off. Their links stay cut until `heal` names these peers or heals
@@ -278,8 +279,8 @@ struct link_table {
  * keep their links. Return the number of links whose rule changed. */
 uint32_t command_apply_links(const struct command *command, const struct cluster_view *view,
                              struct rng *rng, struct link_table *table);
-/* Call `each` with a trace event for every rule that differs between the two tables. The callback
- * must set the event's time. */
+/* Call `each` with a trace event for every rule between peers that differs in the two tables.
+ * The callback must set the event's time. */
 void link_table_events(const struct link_table *before, const struct link_table *after,
                        uint32_t peers, void (*each)(void *context, struct trace_event *event),
                        void *context);

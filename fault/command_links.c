@@ -26,6 +26,7 @@ static bool affects_link(const struct link_change *change, uint32_t from, uint32
     }
     if (change->groups == 2)
         return peer_in(change->group[0], from) && peer_in(change->group[1], to);
+    if (from == LINK_CLIENTS || to == LINK_CLIENTS) return peer_in(change->group[0], LINK_CLIENTS);
     return peer_in(change->group[0], from) || peer_in(change->group[0], to);
 }
 
@@ -71,14 +72,18 @@ uint32_t command_apply_links(const struct command *command, const struct cluster
     if (!is_cut && command->verb != VERB_HEAL && !verb_is_link_fault(command->verb)) return 0;
     selector_resolve_groups(command->group, change.groups, view, rng, change.group);
     update_isolated(&change, &table->isolated);
-    for (uint32_t from = 1; from <= view->slots; from++) {
-        for (uint32_t to = 1; to <= view->slots; to++) {
+    for (uint32_t i = 0; i < change.groups; i++)
+        if (command->group[i].has_clients) change.group[i] |= peer_bit(LINK_CLIENTS);
+
+    for (uint32_t from = LINK_CLIENTS; from <= view->slots; from++) {
+        for (uint32_t to = LINK_CLIENTS; to <= view->slots; to++) {
             if (from == to || !affects_link(&change, from, to)) continue;
             struct link_rule *rule = &table->rule[from][to], old = *rule;
             peer_set ends = peer_bit(from) | peer_bit(to);
+            bool is_isolated = (table->isolated & ends) != 0 && !peer_in(ends, LINK_CLIENTS);
             if (is_cut) rule->cut = 1;
             else if (command->verb == VERB_HEAL)
-                heal_link(command, rule, change.groups == 1 && (table->isolated & ends) != 0);
+                heal_link(command, rule, change.groups == 1 && is_isolated);
             else set_fields(command, rule);
             changed += memcmp(rule, &old, sizeof(old)) != 0;
         }

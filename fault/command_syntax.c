@@ -56,19 +56,30 @@ static void print_on_peers(struct out *out, const struct command *command)
     out_groups(out, command, " on ", " > ");
 }
 
+static void parse_link_end(struct line_parser *line, uint32_t peers, struct command *command)
+{
+    selector_parse_link_end(line, peers, command->groups == 0, &command->group[command->groups]);
+    command->groups++;
+}
+
+static void parse_links(struct line_parser *line, uint32_t peers, struct command *command)
+{
+    parse_link_end(line, peers, command);
+    if (line_accept(line, ">")) parse_link_end(line, peers, command);
+}
+
 static void parse_heal(struct line_parser *line, uint32_t peers, struct command *command)
 {
     command->only_cuts = line_accept(line, "cuts");
     if (line_at_end(line)) select_all_peers(command);
-    else parse_peers(line, peers, command);
-    if (line_accept(line, ">")) parse_peers(line, peers, command);
+    else parse_links(line, peers, command);
 }
 
 static void print_heal(struct out *out, const struct command *command)
 {
     const struct selector *first = &command->group[0];
-    bool is_everywhere =
-        command->groups == 1 && first->words == SELECT_BIT(ALL) && first->peers == 0;
+    bool is_everywhere = command->groups == 1 && first->words == SELECT_BIT(ALL) &&
+                         first->peers == 0 && !first->has_clients;
     if (command->only_cuts) out_add(out, " cuts");
     if (!is_everywhere) print_peers(out, command);
 }
@@ -94,9 +105,9 @@ static void print_kill(struct out *out, const struct command *command)
 
 static void parse_cut(struct line_parser *line, uint32_t peers, struct command *command)
 {
-    parse_peers(line, peers, command);
+    parse_link_end(line, peers, command);
     if (!line_accept(line, ">")) line_expected(line, "'>' and the peers that receive the messages");
-    parse_peers(line, peers, command);
+    parse_link_end(line, peers, command);
 }
 
 static void print_cut(struct out *out, const struct command *command)
@@ -211,8 +222,8 @@ static void parse_link_faults(struct line_parser *line, uint32_t peers, struct c
     } while (verb_is_link_fault(verb) && line_accept(line, verb_rows[verb].word));
     if (!line_is(line, "on") && !line_at_end(line))
         line_expected(line, "'on' and links, another link fault, or the end of the line");
-    parse_on_peers(line, peers, command);
-    if (line_accept(line, ">")) parse_peers(line, peers, command);
+    if (line_accept(line, "on")) parse_links(line, peers, command);
+    else select_all_peers(command);
 }
 
 void link_faults_print(struct out *out, const struct link_rule *rule, uint32_t fields)

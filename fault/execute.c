@@ -181,17 +181,22 @@ static void resolve_words(struct command *command, const struct cluster_view *vi
     selector_resolve_groups(command->group, groups, view, rng, sets);
     /* a peer has no link to itself, so "all > 5" is shown as "1 2 3 4 > 5" */
     for (uint32_t i = 0; i < 2 && groups == 2 && command->verb != VERB_PARTITION; i++)
-        if (peer_count(sets[i]) > 1 && peer_count(sets[1 - i]) == 1) sets[i] &= ~sets[1 - i];
+        if (peer_count(sets[i]) > 1 && peer_count(sets[1 - i]) == 1 &&
+            !command->group[1 - i].has_clients)
+            sets[i] &= ~sets[1 - i];
     for (uint32_t i = 0; i < groups; i++) {
         struct selector *group = &command->group[i];
         has_choice |= (group->words & ~(SELECT_BIT(ALL) | SELECT_BIT(REST))) != 0;
-        *group = (struct selector){ .peers = sets[i] };
-        is_any_empty |= group->peers == 0;
+        bool heals_all =
+            command->verb == VERB_HEAL && groups == 1 && (group->words & SELECT_BIT(ALL));
+        *group =
+            (struct selector){ .peers = sets[i], .has_clients = group->has_clients || heals_all };
+        is_any_empty |= group->peers == 0 && !group->has_clients;
     }
     for (uint32_t i = 0; has_choice && !is_any_empty && i < groups; i++) {
         if (i > 0) out_add(chosen, command->verb == VERB_PARTITION ? " | " : " > ");
         else if (groups == 1) out_add(chosen, peer_count(sets[0]) == 1 ? "peer " : "peers ");
-        out_peers(chosen, command->group[i].peers);
+        selector_print(chosen, &command->group[i]);
     }
 }
 
@@ -241,8 +246,8 @@ static err_t execute_on_links(const struct execute_target *target, const struct 
     effect->changed = command_apply_links(&resolved, &view, target->rng, target->links);
     if (view.slots > 2 && effect->changed == 2 * (view.slots - 1))
         effect->hub = find_hub(&before, target->links, view.slots);
-    for (uint32_t from = 1; from <= view.slots; from++)
-        for (uint32_t to = 1; to <= view.slots; to++)
+    for (uint32_t from = LINK_CLIENTS; from <= view.slots; from++)
+        for (uint32_t to = LINK_CLIENTS; to <= view.slots; to++)
             effect->cut += target->links->rule[from][to].cut != 0;
     link_table_events(&before, target->links, view.slots, target->driver->trace, target->state);
     trace_links(target, command, &resolved, effect->chosen);

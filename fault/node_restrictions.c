@@ -67,6 +67,12 @@ static err_t check_change(const struct command *command, struct coverage coverag
     return err_set(ERR_INPUT, "the nodes have not reported `voters` (docs/node-protocol.md)");
 }
 
+static bool duplicates_on_clients(const struct command *command)
+{
+    return command->rule.dup_ppm > 0 &&
+           (command->group[0].has_clients || command->group[1].has_clients);
+}
+
 err_t node_restrictions_check(const struct command *command, struct coverage coverage,
                               bool is_virtual)
 {
@@ -79,6 +85,8 @@ err_t node_restrictions_check(const struct command *command, struct coverage cov
     if (command->verb == VERB_LOAD && command->load.ops != 0 &&
         (command->load.ops & NODE_LOAD_OPS) == 0)
         reason = "nodes support only the operations put, get and cas";
+    if (duplicates_on_clients(command) && !coverage_has(coverage, STATE_BIT(RETRIES)))
+        reason = "`dup` on clients needs nodes that declare `retries` in init_ok";
     if (reason == NULL) return ERR_OK;
     return err_set(ERR_INPUT, "this command does not work with --node: %s", reason);
 }

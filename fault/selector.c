@@ -4,6 +4,7 @@
 #include <string.h>
 
 static const char *const select_words[SELECT_COUNT] = { SELECT_LIST(ROW_VALUE) "actor" };
+static const char *const clients_word = "clients";
 
 static void report_expected_peer(struct line_parser *line, uint32_t peers, const char *const *after,
                                  size_t after_count)
@@ -39,6 +40,11 @@ static bool accept_name(struct line_parser *line, uint32_t peers, bool first,
     return false;
 }
 
+static bool is_end_of_group(const struct line_parser *line)
+{
+    return line_at_end(line) || line_is(line, "|") || line_is(line, ">");
+}
+
 void selector_parse(struct line_parser *line, uint32_t peers, bool first, const char *const *after,
                     size_t after_count, struct selector *selector)
 {
@@ -47,7 +53,7 @@ void selector_parse(struct line_parser *line, uint32_t peers, bool first, const 
         report_expected_peer(line, peers, NULL, 0);
         return;
     }
-    while (!line_at_end(line) && !line_is(line, "|") && !line_is(line, ">")) {
+    while (!is_end_of_group(line)) {
         for (size_t i = 0; i < after_count; i++)
             if (line_is(line, after[i])) return;
         if (!accept_name(line, peers, first, selector)) {
@@ -55,6 +61,20 @@ void selector_parse(struct line_parser *line, uint32_t peers, bool first, const 
             return;
         }
     }
+}
+
+void selector_parse_link_end(struct line_parser *line, uint32_t peers, bool first,
+                             struct selector *selector)
+{
+    *selector = (struct selector){ 0 };
+    do {
+        if (line_accept(line, clients_word)) {
+            selector->has_clients = true;
+        } else if (!accept_name(line, peers, first, selector)) {
+            report_expected_peer(line, peers, NULL, 0);
+            return;
+        }
+    } while (!is_end_of_group(line));
 }
 
 void selector_parse_one(struct line_parser *line, uint32_t peers, struct selector *selector)
@@ -70,7 +90,8 @@ void selector_parse_one(struct line_parser *line, uint32_t peers, struct selecto
 
 void selector_print(struct out *out, const struct selector *selector)
 {
-    const char *separator = "";
+    const char *separator = selector->has_clients ? " " : "";
+    if (selector->has_clients) out_add(out, "%s", clients_word);
     for (uint32_t i = SELECT_SET + 1; i < SELECT_COUNT; i++) {
         if (!((selector->words >> i) & 1)) continue;
         out_add(out, "%s%s", separator, select_words[i]);

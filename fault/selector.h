@@ -43,8 +43,9 @@ enum selector_word { SELECT_LIST(SELECT_ENUM) SELECT_ACTOR, SELECT_COUNT };
  *   actor      the peer whose event has ended the last `await`. Only plans have one, so lists of
  *              words omit it */
 struct selector {
-    uint32_t words; /* one bit per enum selector_word; the SELECT_SET bit is never set */
-    peer_set peers; /* the peers given by number */
+    uint32_t words;   /* one bit per enum selector_word; the SELECT_SET bit is never set */
+    peer_set peers;   /* the peers given by number */
+    bool has_clients; /* true if it names `clients`, which only an end of links can */
 };
 
 /* The state of a cluster that selectors and commands depend on. */
@@ -75,6 +76,9 @@ void selector_resolve_groups(const struct selector *groups, uint32_t count,
  * end of the line, at "|" or ">", or before any word in `after`. */
 void selector_parse(struct line_parser *line, uint32_t peers, bool first, const char *const *after,
                     size_t after_count, struct selector *selector);
+/* Parse one end of links: like selector_parse, but also accept `clients`. */
+void selector_parse_link_end(struct line_parser *line, uint32_t peers, bool first,
+                             struct selector *selector);
 /* Parse exactly one name for a single peer: a number, leader, follower, candidate or random. */
 void selector_parse_one(struct line_parser *line, uint32_t peers, struct selector *selector);
 void selector_print(struct out *out, const struct selector *selector);

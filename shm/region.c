@@ -37,7 +37,7 @@ struct area {
     uint64_t start, end;
     uint64_t producers,
         consumers; /* offsets of the producer and consumer ring state that this endpoint owns */
-    uint64_t link_counts; /* only peers have counters for incoming links */
+    uint64_t link_counts;                              /* the counters of the incoming links */
     uint64_t status_page, preview_page, held_messages; /* only peers have these pages */
     /* only the supervisor and the peers have a trace */
     uint64_t trace;
@@ -109,9 +109,8 @@ static void reserve_area(const struct region_config *config, struct layout *layo
     if (endpoint == SUPERVISOR) reserve_supervisor(config, layout, cursor);
     area->producers = reserve(cursor, count * sizeof(struct ring_producer), 2 * CACHE_LINE);
     area->consumers = reserve(cursor, count * sizeof(struct ring_consumer), 2 * CACHE_LINE);
+    area->link_counts = reserve(cursor, count * sizeof(struct link_counts), CACHE_LINE);
     if (is_peer(config, endpoint)) {
-        area->link_counts =
-            reserve(cursor, (config->slots + 1) * sizeof(struct link_counts), CACHE_LINE);
         area->status_page = reserve(cursor, latch_stride(STATUS_PAGE_WORDS), CACHE_LINE);
         area->preview_page = reserve(cursor, latch_stride(PREVIEW_PAGE_WORDS), CACHE_LINE);
         area->held_messages =
@@ -432,8 +431,9 @@ struct latch *region_held_message(const struct region *region, uint32_t peer, ui
 
 struct link_counts *region_link_counts(const struct region *region, uint32_t from, uint32_t to)
 {
-    CHECK(is_peer(&region->config, from));
-    return address(region, peer_area(region, to)->link_counts + from * sizeof(struct link_counts));
+    CHECK(from < endpoint_count(&region->config));
+    return address(region,
+                   endpoint_area(region, to)->link_counts + from * sizeof(struct link_counts));
 }
 
 struct latch *region_clock(const struct region *region)
@@ -453,8 +453,8 @@ struct latch *region_lesson_page(const struct region *region)
 
 struct latch *region_link_rule(const struct region *region, uint32_t from, uint32_t to)
 {
-    CHECK(is_peer(&region->config, from));
-    CHECK(is_peer(&region->config, to));
+    CHECK(from <= region->config.slots);
+    CHECK(to <= region->config.slots);
     /* the rules for all links to one receiver are contiguous */
     uint64_t row = to * (region->config.slots + 1);
     return address(region,

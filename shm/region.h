@@ -84,7 +84,7 @@ struct latch *region_preview_page(const struct region *region, uint32_t peer);
 struct latch *region_held_message(const struct region *region, uint32_t peer, uint32_t slot);
 struct link_counts *region_link_counts(const struct region *region, uint32_t from, uint32_t to);
 struct latch *region_clock(const struct region *region);
-/* both endpoints must be peers */
+/* each end is a peer, or 0 for all clients */
 struct latch *region_link_rule(const struct region *region, uint32_t from, uint32_t to);
 struct latch *region_process_page(const struct region *region, uint32_t peer);
 struct latch *region_control_page(const struct region *region, uint32_t peer);

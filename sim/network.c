@@ -14,8 +14,6 @@ struct encoded_packet *network_take(struct network *network)
     return (struct encoded_packet *)delay_queue_take(&network->queue);
 }
 
-/* ---- links ---- */
-
 /* ---- sending ---- */
 
 struct encoded_packet *encode_packet(struct network *network, struct packet *packet,
@@ -53,16 +51,24 @@ static bool is_peer(const struct network *network, uint32_t endpoint)
     return endpoint >= 1 && endpoint <= network->slots;
 }
 
+uint32_t network_rule_index(const struct network *network, uint32_t endpoint)
+{
+    return is_peer(network, endpoint) ? endpoint : LINK_CLIENTS;
+}
+
 struct link_outcome network_send(struct network *network, struct encoded_packet *encoded,
                                  uint64_t now_ns)
 {
     struct network_link *link = network_link(network, encoded->from, encoded->to);
     struct link_outcome outcome;
     struct link_rule rule = link->rule;
-    if (is_peer(network, encoded->from) && is_peer(network, encoded->to))
-        rule = link_rule_with_latency(&rule, &network->latency);
     const struct frame *frame = (const void *)encoded->bytes;
-    bool is_request = message_is_request(frame->kind, frame->flag);
+    bool is_between_peers = is_peer(network, encoded->from) && is_peer(network, encoded->to);
+    if (is_between_peers) rule = link_rule_with_latency(&rule, &network->latency);
+    else if (!link_affects_client_message(frame->kind)) rule = (struct link_rule){ 0 };
+
+    bool is_request = is_between_peers ? message_is_request(frame->kind, frame->flag)
+                                       : is_peer(network, encoded->to);
     link_decide(&link->state, &rule, is_request, now_ns, &outcome);
     link->sent_bytes += encoded->length;
     network->counts[COUNT_CUT] += outcome.cause == LINK_CUT;
@@ -81,6 +87,7 @@ struct link_outcome network_send(struct network *network, struct encoded_packet 
     put_in_flight(network, encoded, outcome.deliver_at_ns[0], link);
     if (second == NULL) return outcome;
     network->counts[COUNT_DUPLICATED]++;
+    link->duplicates++;
     put_in_flight(network, second, outcome.deliver_at_ns[1], link);
     return outcome;
 }

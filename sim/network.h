@@ -29,6 +29,7 @@ struct network_link {
     uint64_t latest_ns;  /* the latest delivery time so far on this link */
     uint64_t sent_bytes; /* includes lost messages */
     uint64_t losses;     /* number of messages lost for any reason */
+    uint64_t duplicates;
 };
 
 struct network {
@@ -51,6 +52,8 @@ static inline struct network_link *network_link(const struct network *network, u
     CHECK(to < network->endpoints);
     return &network->links[from * network->endpoints + to];
 }
+/* Return the number that stands for an endpoint in a table of rules. */
+uint32_t network_rule_index(const struct network *network, uint32_t endpoint);
 /* Encode a packet. The caller owns the result. */
 struct encoded_packet *encode_packet(struct network *network, struct packet *packet,
                                      uint64_t now_ns);

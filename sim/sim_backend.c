@@ -12,7 +12,6 @@
 #include <stdlib.h>
 #include <string.h>
 
-static const uint64_t LOAD_RETRY_NS = 100 * NS_PER_MS, LOAD_GIVE_UP_NS = 5 * NS_PER_S;
 /* how long clients wait for an answer if the clock stops */
 static const uint64_t STOPPED_CLOCK_TIMEOUT_NS = 8 * NS_PER_S;
 
@@ -207,9 +206,12 @@ static err_t send_change(void *state, uint32_t id, const struct change_request *
 static void publish_links(void *state)
 {
     struct sim_backend *backend = state;
-    for (uint32_t from = 1; from <= backend->world->slots; from++)
-        for (uint32_t to = 1; to <= backend->world->slots; to++)
-            network_link(&backend->world->network, from, to)->rule = backend->table.rule[from][to];
+    const struct network *network = &backend->world->network;
+    for (uint32_t from = 0; from < network->endpoints; from++) {
+        const struct link_rule *rules = backend->table.rule[network_rule_index(network, from)];
+        for (uint32_t to = 0; to < network->endpoints; to++)
+            network_link(network, from, to)->rule = rules[network_rule_index(network, to)];
+    }
 }
 
 /* ---- clients ---- */
@@ -230,8 +232,7 @@ static err_t load(void *state, const struct command *command, bool *changed)
                                 .ops = command->load.ops,
                                 .think_ns = NS_PER_MS,
                                 .retry_ns = LOAD_RETRY_NS,
-                                .give_up_ns = LOAD_GIVE_UP_NS,
-                                .trusts_rejections = true };
+                                .give_up_ns = LOAD_GIVE_UP_NS };
     if (backend->world->user_nodes != NULL) shape.ops &= NODE_LOAD_OPS;
     if (command->load.per_second > 0)
         shape.period_ns = NS_PER_S * shape.clients / command->load.per_second;

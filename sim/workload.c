@@ -8,9 +8,6 @@
 #include <stdlib.h>
 #include <string.h>
 
-/* timeouts for a plan's own operations; the supervisor uses the same values */
-static const uint64_t RETRY_NS = 300 * NS_PER_MS, GIVE_UP_NS = 8 * NS_PER_S;
-
 /* ---- the clients' network ---- */
 
 static void net_send(void *state, struct packet *packet)
@@ -39,6 +36,17 @@ static uint64_t new_session(void *state)
     return ++endpoint->workload->sessions;
 }
 
+static uint64_t count_duplicates(void *state)
+{
+    const struct client_endpoint *endpoint = state;
+    const struct network *network = &endpoint->workload->world->network;
+    uint64_t count = 0;
+    for (uint32_t id = 1; id <= network->slots; id++)
+        count += network_link(network, endpoint->id, id)->duplicates +
+                 network_link(network, id, endpoint->id)->duplicates;
+    return count;
+}
+
 /* Replace the endpoint's client, if there is one. */
 static void open_client(struct workload *workload, uint32_t index, uint64_t retry_ns)
 {
@@ -51,9 +59,10 @@ static void open_client(struct workload *workload, uint32_t index, uint64_t retr
         .peers = workload->world->slots,
         .session = new_session(endpoint),
         .new_session = new_session,
+        .count_duplicates = count_duplicates,
         .retry_ns = retry_ns,
         .has_user_nodes = nodes != NULL,
-        .spreads_reads = workload->world->config.raft.features.reads != READS_LOG,
+        .features = workload->world->config.raft.features,
         .can_repeat = nodes != NULL && virtual_nodes_traits(nodes)->can_retry,
     });
 }
@@ -244,11 +253,9 @@ static void end_successful(struct workload *workload, struct sim_client *client,
 static void end_failed(struct workload *workload, struct sim_client *client,
                        const struct client_result *result)
 {
-    bool is_trusted = workload->shape.trusts_rejections || !is_load_client(client);
-    if (result->reply == REPLY_TOO_LARGE) is_trusted = true;
-    else if (is_trusted && workload->world->user_nodes == NULL)
+    if (result->reply != REPLY_TOO_LARGE && workload->world->user_nodes == NULL)
         oracle_check_failure(&workload->world->oracle, result->session, result->sequence);
-    end_operation(workload, client, is_trusted ? HISTORY_FAIL : HISTORY_UNKNOWN);
+    end_operation(workload, client, HISTORY_FAIL);
 }
 
 static void handle_result(struct workload *workload, const struct client_result *result)
@@ -425,7 +432,7 @@ err_t workload_submit(struct workload *workload, const struct command *command, 
                        .value = history_intern(&workload->history, command->value),
                        .expect = history_intern(&workload->history, command->expected) },
     };
-    submit(client, command->value, command->expected, peer, now_ns + GIVE_UP_NS);
+    submit(client, command->value, command->expected, peer, now_ns + COMMAND_GIVE_UP_NS);
     return keep_submitted(workload, client, submitted);
 }
 
@@ -464,7 +471,7 @@ void workload_open(struct workload *workload, struct world *world, uint64_t seed
             (struct client_endpoint){ .workload = workload, .id = i == 0 ? 0 : world->slots + i };
     rng_seed(&workload->rng, seed, 3, 0);
     history_init(&workload->history);
-    open_client(workload, 0, RETRY_NS);
+    open_client(workload, 0, COMMAND_RETRY_NS);
     world->clients = (struct world_clients){ TIME_NEVER, wake_clients, receive_packet, workload };
 }
 

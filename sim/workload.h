@@ -26,9 +26,6 @@ struct load_shape {   /* the parameters of a load */
     uint64_t give_up_ns;     /* how long a client waits before it gives up */
     uint32_t no_timeout_ppm; /* fraction of operations that never time out */
     uint32_t large_ppm;      /* fraction of values that are close to a size limit */
-    /* true if a rejection proves that a command had no effect, which requires that client links
-     * never duplicate messages */
-    bool trusts_rejections;
 };
 
 struct sim_client { /* a simulated client, which executes one operation at a time */

@@ -34,6 +34,7 @@
     X(TRANSFERS, "transfers")                                                                      \
     X(THESIS_MEMBERSHIP, "thesis_membership")                                                      \
     X(PRE_VOTE, "pre_vote")                                                                        \
+    X(RETRIES, "retries")                                                                          \
     X(HALF_COMMITS, "half_commits")                                                                \
     X(SNAPSHOTS, "snapshots")                                                                      \
     X(DEFERS_WRITES, "defers_writes")                                                              \

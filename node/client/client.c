@@ -25,6 +25,7 @@ struct slot {
     uint32_t next_free;
     /* number of sends that may have added the command to a leader's log (CL2) */
     uint32_t uncertain_sends;
+    uint64_t duplicates_before; /* the result of count_duplicates before the first send */
     peer_set awaited;    /* peers to which the command was sent, and which may still answer (CL3) */
     peer_set tried;      /* peers to which the command was sent in this round (CL4) */
     uint32_t last_reply; /* status of the last rejection (enum reply_status) */
@@ -142,6 +143,16 @@ static void free_slot(struct client *client, struct slot *slot)
     client->outstanding--;
 }
 
+/* Return true if a command may take effect through a copy other than the `refused` ones whose
+ * replies are being handled. After a duplicate, counting rejections proves nothing (CL2). */
+static bool may_take_effect(const struct client *client, const struct slot *slot, uint32_t refused)
+{
+    const struct client_config *config = &client->config;
+    if (!slot->is_command) return false;
+    return slot->uncertain_sends > refused ||
+           config->count_duplicates(config->net.state) != slot->duplicates_before;
+}
+
 /* ---- sending ---- */
 
 static void update_deadline(struct client *client, const struct slot *slot)
@@ -239,13 +250,13 @@ static void send_to_next_peer(struct client *client, struct slot *slot, uint64_t
                  slot->awaited == 0 ? client->config.retry_ns : REJECTED_DELAY_NS);
 }
 
-static void send_first_time(struct client *client, struct slot *slot, enum operation_kind op,
-                            uint64_t now_ns)
+static void send_first_time(struct client *client, struct slot *slot,
+                            const struct kv_command *command, uint64_t now_ns)
 {
     const struct client_config *config = &client->config;
-    bool is_load = config->self != 0 && slot->only_peer == 0;
-    slot->is_spread = (config->has_user_nodes || config->spreads_reads) && is_load &&
-                      op == OPERATION_GET && client->reads++ % 2 == 0;
+    bool may_skip_log = config->has_user_nodes || config->features.reads != READS_LOG;
+    bool is_load_read = command->is_load && command->op == OPERATION_GET && slot->only_peer == 0;
+    slot->is_spread = may_skip_log && is_load_read && client->reads++ % 2 == 0;
 
     uint32_t peer = (config->self + client->reads / 2) % config->peers + 1;
     slot->is_spread &= !peer_in(client->retired, peer);
@@ -283,7 +294,8 @@ bool client_submit(struct client *client, const struct client_request *request, 
     slot->started_ns = now_ns;
     slot->give_up_ns = request->give_up_ns;
     slot->tag = request->tag;
-    send_first_time(client, slot, numbered.op, now_ns);
+    slot->duplicates_before = client->config.count_duplicates(client->config.net.state);
+    send_first_time(client, slot, &numbered, now_ns);
     update_deadline(client, slot);
     return true;
 }
@@ -393,7 +405,7 @@ static bool renew_session(struct client *client, struct slot *slot, uint64_t now
 {
     struct client_config *config = &client->config;
     if (slot->session == config->session) config->session = config->new_session(config->net.state);
-    if (slot->uncertain_sends != 1) return false;
+    if (may_take_effect(client, slot, 1)) return false;
 
     slot->session = config->session;
     kv_set_client(slot->bytes, slot->session);
@@ -426,8 +438,12 @@ static void finish_operation(struct client *client, struct slot *slot, struct cl
     uint32_t hint = leader_hint(client, frame); /* a follower may have answered a read */
     if (slot->is_command && !is_rejected && !slot->is_spread)
         client->leader = hint != 0 ? hint : frame->from;
+
+    bool is_refused = frame->client.status == REPLY_REFUSED;
+    bool has_other_copy =
+        (is_rejected || is_refused) && may_take_effect(client, slot, is_refused ? 1 : 0);
     if (frame->client.status == REPLY_STALE || frame->client.status == REPLY_OUTCOME_UNKNOWN ||
-        (is_rejected && slot->uncertain_sends > 0))
+        has_other_copy)
         result->status = RESULT_UNKNOWN;
     else if (slot->is_command && frame->client.status != REPLY_OK) result->status = RESULT_FAIL;
     else result->status = RESULT_OK;
@@ -496,8 +512,7 @@ static bool check_slot(struct client *client, struct slot *slot, uint64_t now_ns
                                           .reply = slot->last_reply,
                                           .session = slot->session,
                                           .sequence = slot->sequence };
-        result->status =
-            slot->is_command && slot->uncertain_sends > 0 ? RESULT_UNKNOWN : RESULT_FAIL;
+        result->status = may_take_effect(client, slot, 0) ? RESULT_UNKNOWN : RESULT_FAIL;
         free_slot(client, slot);
         return true;
     }

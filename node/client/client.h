@@ -6,7 +6,8 @@
  *        and the meaning of commands to node/kv.h.
  * Always (CL1) a command always has the same sequence number, so it is applied at most once [R §8]
  *        (CL2) an operation has the result FAIL only if it had no effect. If it times out and a
- *              peer may have received the command, the result is UNKNOWN
+ *              peer may have received the command, the result is UNKNOWN. So it is after a
+ *              rejection, if another copy of the command may still be executed
  *        (CL3) a command is not sent again to a peer that may still answer. So each write becomes
  *              only one entry in a leader's log, even if disks, messages or the clock are slow
  *        (CL4) an operation is sent to all other peers before it is sent to the same peer again. A
@@ -20,16 +21,25 @@
  *        (CL7) the caller provides the time, so the same calls send the same packets
  *        (CL8) if its session has expired, the client opens a new one. A command moves to the new
  *              session only if no copy of it can have been applied in the old one [T §6.3]
- *        (CL9) under load, every second read for users' nodes starts at each node in turn, so that
- *              followers and deposed leaders get their chance to answer with a stale value. */
+ *        (CL9) under load, every second read starts at each peer in turn, unless reads are known to
+ *              go through the log. So followers and deposed leaders get their chance to answer
+ *              with a stale value. */
 #ifndef NODE_CLIENT_CLIENT_H
 #define NODE_CLIENT_CLIENT_H
 
 #include "base/change.h"
+#include "base/settings.h"
 #include "node/kv.h"
 #include "node/network/net.h"
 
 #define CLIENT_OUTSTANDING_MAX 2048u
+
+/* When clients ask another peer and when they give up, in real and in virtual time: the clients of
+ * a load, and the client that executes commands such as `put`. */
+#define LOAD_RETRY_NS (100 * NS_PER_MS)
+#define LOAD_GIVE_UP_NS (5 * NS_PER_S)
+#define COMMAND_RETRY_NS (300 * NS_PER_MS)
+#define COMMAND_GIVE_UP_NS (8 * NS_PER_S)
 
 #define RESULT_ENUM(name, text) RESULT_##name,
 enum result_status { OUTCOME_LIST(RESULT_ENUM) };
@@ -56,9 +66,11 @@ struct client_config {
     /* client ID; must exceed that of every earlier client of this cluster's data */
     uint64_t session;
     uint64_t (*new_session)(void *net_state); /* return another such ID (CL8) */
-    uint64_t retry_ns;   /* how long to wait for a reply before trying another peer */
-    bool has_user_nodes; /* true if each peer runs a user's node (CL6) */
-    bool spreads_reads;  /* true to send reads to followers even without users' nodes (CL9) */
+    /* return how many of this endpoint's requests and replies the links have duplicated (CL2) */
+    uint64_t (*count_duplicates)(void *net_state);
+    uint64_t retry_ns;        /* how long to wait for a reply before trying another peer */
+    bool has_user_nodes;      /* true if each peer runs a user's node (CL6) */
+    struct features features; /* those of Ringside's own Raft (CL9) */
     /* true if the user's nodes deduplicate commands; see client_allow_repeats() */
     bool can_repeat;
 };

@@ -74,6 +74,8 @@ void held_messages_open(struct held_messages *held, const struct traffic *traffi
 {
     struct region *region = traffic->region;
     *held = (struct held_messages){ .traffic = traffic };
+    if (!traffic_is_between_peers(traffic, traffic->self)) return; /* a client has no pages */
+
     for (int slot = 0; slot < (int)HELD_SLOTS; slot++)
         if (latch_version(region_held_message(region, traffic->self, (uint32_t)slot)) != 0)
             write_page(held, slot, &(struct held_message){ 0 });
@@ -91,7 +93,7 @@ void held_messages_add(struct held_messages *held, uint32_t from, const void *by
                        uint64_t deliver_at_ns, bool is_copy)
 {
     struct frame frame = frame_of(bytes, length);
-    bool has_frame = length >= sizeof(frame);
+    bool is_published = length >= sizeof(frame) && traffic_is_between_peers(held->traffic, from);
     if (held->queue.count == HELD_MAX) { /* the queue is full, so drop the message (M1) */
         traffic_lost(held->traffic, from, &frame, TRACE_LOST_LOSS);
         return;
@@ -101,10 +103,10 @@ void held_messages_add(struct held_messages *held, uint32_t from, const void *by
                                         .from = from,
                                         .length = (uint32_t)length,
                                         .flags = is_copy ? HELD_COPY : 0,
-                                        .slot = has_frame ? reserve_page(held) : NO_SLOT };
+                                        .slot = is_published ? reserve_page(held) : NO_SLOT };
     memcpy(message->bytes, bytes, length);
     publish_page(held, message);
-    if (has_frame) traffic_held(held->traffic, from, &frame, deliver_at_ns, is_copy);
+    if (is_published) traffic_held(held->traffic, from, &frame, deliver_at_ns, is_copy);
     traffic_count_held(held->traffic, from, deliver_at_ns);
     delay_queue_add(&held->queue, &message->delayed);
 }

@@ -1,10 +1,17 @@
 /* node/network/link_faults.c - decides what happens to each message, and when it is delivered. */
 #include "node/network/link_faults.h"
 
+#include "base/raft_types.h"
+
 /* Add two times, saturating at TIME_NEVER. */
 static uint64_t add_time(uint64_t now_ns, uint64_t delay_ns)
 {
     return delay_ns < TIME_NEVER - now_ns ? now_ns + delay_ns : TIME_NEVER;
+}
+
+bool link_affects_client_message(uint32_t kind)
+{
+    return kind == MESSAGE_CLIENT_REQUEST || kind == MESSAGE_CLIENT_REPLY;
 }
 
 void link_state_init(struct link_state *state, uint64_t seed, uint32_t from, uint32_t to)

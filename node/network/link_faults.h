@@ -37,6 +37,9 @@ struct link_state {
     bool keeps_order;         /* true if F2 holds even when the rule changes, as in TCP */
 };
 
+/* Return true if the rule of a client's link applies to this enum message_kind. The other messages
+ * on such a link control the cluster. */
+bool link_affects_client_message(uint32_t kind);
 void link_state_init(struct link_state *state, uint64_t seed, uint32_t from, uint32_t to);
 /* Decide what happens to a message at time `now_ns`, which must never decrease for a given link.
  * `is_request` is false for replies (message_is_request). The rule can be invalid, because shared

@@ -17,7 +17,6 @@ struct link { /* the two rings that connect this endpoint to another one */
     struct ring_reader reader;
     bool has_rings;
     bool must_ring_doorbell; /* true if a message has been sent since the last flush */
-    /* these members are used only on links between peers */
     struct link_rule rule;
     struct link_state state;
     uint64_t rule_version;
@@ -45,12 +44,15 @@ static bool is_peer(const struct ring_net *net, uint32_t endpoint)
     return endpoint >= 1 && endpoint <= net->peers;
 }
 
-static void set_rule(struct ring_net *net, struct link *link, const struct link_rule *rule)
+static void set_rule(struct ring_net *net, uint32_t from, const struct link_rule *rule)
 {
+    struct link *link = &net->links[from];
     const struct region_config *config = region_config(net->region);
     struct link_latency latency = { config->settings.latency_min_ns,
                                     config->settings.latency_max_ns };
-    link->rule = link_rule_with_latency(rule, &latency);
+    link->rule = traffic_is_between_peers(&net->traffic, from)
+                     ? link_rule_with_latency(rule, &latency)
+                     : *rule;
     link->is_faultless = link_rule_is_faultless(&link->rule);
 }
 
@@ -64,7 +66,7 @@ static void open_link(struct ring_net *net, uint32_t other)
                 in = region_ring(net->region, other, net->self);
     ring_writer_open(&link->writer, &out);
     ring_reader_open(&link->reader, &in);
-    set_rule(net, link, &(struct link_rule){ 0 });
+    set_rule(net, other, &(struct link_rule){ 0 });
 }
 
 /* Open the links to peers 1..last. Those to spare slots stay closed, so that they use no memory. */
@@ -88,7 +90,7 @@ struct ring_net *ring_net_open(struct region *region, uint32_t self, int supervi
         if (!is_peer(net, other)) open_link(net, other);
     }
     open_peer_links(net, region_used_slots(region));
-    if (is_peer(net, self)) held_messages_open(&net->held, &net->traffic);
+    held_messages_open(&net->held, &net->traffic);
     return net;
 }
 
@@ -149,11 +151,13 @@ static void advance_past(struct ring_net *net, uint64_t sent_ns)
     net->traffic.now_ns = MAX_OF(net->traffic.now_ns, arrival_ns);
 }
 
-/* Decode a message from a peer. Return false if it is damaged. */
+/* Decode a message. Return false if it is damaged. */
 static bool decode_message(struct ring_net *net, uint32_t from, const void *bytes, size_t length,
                            struct packet *packet)
 {
     if (wire_decode(bytes, length, from, net->self, &net->scratch, packet) == ERR_OK) {
+        if (!traffic_is_between_peers(&net->traffic, from)) return true;
+
         advance_past(net, packet->frame.sent_ns);
         traffic_received(&net->traffic, from, &packet->frame);
         return true;
@@ -185,8 +189,12 @@ static bool apply_rule(struct ring_net *net, uint32_t from, size_t length)
     struct link_outcome outcome;
     struct frame frame = { 0 }; /* a message that is too short is rejected when it is decoded */
     if (length >= sizeof(frame)) memcpy(&frame, net->record, sizeof(frame));
-    link_decide(&link->state, &link->rule, message_is_request(frame.kind, frame.flag), now_ns,
-                &outcome);
+    bool is_between_peers = traffic_is_between_peers(&net->traffic, from);
+    if (!is_between_peers && !link_affects_client_message(frame.kind)) return true; /* (RE1) */
+
+    bool is_request =
+        is_between_peers ? message_is_request(frame.kind, frame.flag) : is_peer(net, net->self);
+    link_decide(&link->state, &link->rule, is_request, now_ns, &outcome);
     if (outcome.copies == 0) {
         traffic_lost(&net->traffic, from, &frame,
                      outcome.cause == LINK_CUT ? TRACE_LOST_CUT : TRACE_LOST_LOSS);
@@ -196,7 +204,8 @@ static bool apply_rule(struct ring_net *net, uint32_t from, size_t length)
         uint64_t bit = rng_range(&link->state.rng, 0, length * 8 - 1);
         net->record[bit / 8] ^= (uint8_t)(1u << (bit % 8));
     }
-    if (net->held.is_manual) outcome.deliver_at_ns[0] = outcome.deliver_at_ns[1] = TIME_NEVER;
+    if (net->held.is_manual && is_between_peers)
+        outcome.deliver_at_ns[0] = outcome.deliver_at_ns[1] = TIME_NEVER;
     if (outcome.copies == 2) {
         traffic_duplicated(&net->traffic, from);
         held_messages_add(&net->held, from, net->record, length, outcome.deliver_at_ns[1], true);
@@ -210,15 +219,11 @@ static bool apply_rule(struct ring_net *net, uint32_t from, size_t length)
 static bool read_ring(struct ring_net *net, uint32_t from, struct packet *packet)
 {
     struct link *link = &net->links[from];
-    /* link rules apply only between peers (RE1) */
-    bool between_peers = is_peer(net, from) && is_peer(net, net->self);
     size_t length;
     err_t err = ring_read(&link->reader, net->record, sizeof(net->record), &length);
-    if (err == ERR_CORRUPT && between_peers)
-        traffic_event(&net->traffic, TRACE_DROPPED_CORRUPT, from);
+    if (err == ERR_CORRUPT) traffic_event(&net->traffic, TRACE_DROPPED_CORRUPT, from);
     if (err != ERR_OK) return false;
-    if (!between_peers)
-        return wire_decode(net->record, length, from, net->self, &net->scratch, packet) == ERR_OK;
+
     bool has_rule = !link->is_faultless || net->held.is_manual || link->state.keeps_order;
     if (has_rule && !apply_rule(net, from, length)) return false;
     return decode_message(net, from, net->record, length, packet);
@@ -249,23 +254,28 @@ struct net ring_net_interface(struct ring_net *net)
 
 /* ---- the turn ---- */
 
+static void read_rule(struct ring_net *net, uint32_t from)
+{
+    struct link *link = &net->links[from];
+    const struct latch *latch =
+        region_link_rule(net->region, is_peer(net, from) ? from : LINK_CLIENTS,
+                         is_peer(net, net->self) ? net->self : LINK_CLIENTS);
+    if (latch_version(latch) == link->rule_version) return;
+
+    struct link_rule rule;
+    if (!latch_read(latch, &rule, LINK_RULE_WORDS, &link->rule_version)) return;
+    if (!link_rule_is_valid(&rule)) rule = (struct link_rule){ 0 };
+    set_rule(net, from, &rule);
+}
+
 void ring_net_begin_turn(struct ring_net *net, uint64_t now_ns)
 {
     net->traffic.now_ns = MAX_OF(now_ns, net->traffic.now_ns);
     net->next_sender = (net->next_sender + 1) % net->endpoints;
     if (net->linked_peers < net->peers) open_peer_links(net, region_used_slots(net->region));
-    if (!is_peer(net, net->self)) return;
 
-    for (uint32_t from = 1; from <= net->linked_peers; from++) {
-        if (from == net->self) continue;
-        struct link *link = &net->links[from];
-        const struct latch *latch = region_link_rule(net->region, from, net->self);
-        if (latch_version(latch) == link->rule_version) continue;
-        struct link_rule rule;
-        if (!latch_read(latch, &rule, LINK_RULE_WORDS, &link->rule_version)) continue;
-        if (!link_rule_is_valid(&rule)) rule = (struct link_rule){ 0 };
-        set_rule(net, link, &rule);
-    }
+    for (uint32_t from = 0; from < net->endpoints; from++)
+        if (net->links[from].has_rings) read_rule(net, from);
 }
 
 uint64_t ring_net_time(const struct ring_net *net)
@@ -296,6 +306,15 @@ void ring_net_keep_order(struct ring_net *net)
 uint64_t ring_net_held_count(const struct ring_net *net)
 {
     return net->held.queue.count;
+}
+
+uint64_t ring_net_count_duplicates(const struct ring_net *net)
+{
+    uint64_t count = 0;
+    for (uint32_t peer = 1; peer <= net->linked_peers; peer++)
+        count += counter_read(&region_link_counts(net->region, net->self, peer)->duplicated) +
+                 counter_read(&region_link_counts(net->region, peer, net->self)->duplicated);
+    return count;
 }
 
 void ring_net_listen(struct ring_net *net)

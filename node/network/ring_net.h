@@ -3,8 +3,8 @@
  * Leaves the contents of messages to node/peer.c, the effect of a rule to
  *        node/network/link_faults.c, delayed messages to node/network/held_messages.h, and trace
  *        events and counters to node/network/traffic.h.
- * Always (RE1) link rules apply only between peers; clients and the supervisor have perfect
- *              links. */
+ * Always (RE1) between a peer and a client or the supervisor, link rules apply only to operations
+ *              and their replies. These links have no latency, and `hold` does not affect them. */
 #ifndef NODE_NETWORK_RING_NET_H
 #define NODE_NETWORK_RING_NET_H
 
@@ -39,6 +39,8 @@ uint64_t ring_net_commands_done(const struct ring_net *net);
 uint64_t ring_net_deadline(const struct ring_net *net);
 /* Return the number of messages that are held. */
 uint64_t ring_net_held_count(const struct ring_net *net);
+/* Return how many messages between this endpoint and the peers have been duplicated. */
+uint64_t ring_net_count_duplicates(const struct ring_net *net);
 /* Sleep until something new has been published for this endpoint since ring_net_listen, or until
  * real time `deadline_ns` (see doorbell_wait). Drain all pending messages before calling this. */
 void ring_net_sleep(struct ring_net *net, uint64_t deadline_ns);

@@ -6,6 +6,11 @@ static bool is_peer(const struct traffic *traffic, uint32_t endpoint)
     return endpoint >= 1 && endpoint <= region_config(traffic->region)->slots;
 }
 
+bool traffic_is_between_peers(const struct traffic *traffic, uint32_t other)
+{
+    return is_peer(traffic, traffic->self) && is_peer(traffic, other);
+}
+
 static struct link_counts *counts_from(const struct traffic *traffic, uint32_t from)
 {
     return region_link_counts(traffic->region, from, traffic->self);
@@ -25,7 +30,7 @@ static void write_event(const struct traffic *traffic, enum trace_kind kind, uin
 
 void traffic_event(const struct traffic *traffic, enum trace_kind kind, uint32_t other)
 {
-    write_event(traffic, kind, other, 0);
+    if (traffic_is_between_peers(traffic, other)) write_event(traffic, kind, other, 0);
 }
 
 /* Write an event for a message. The caller has set the kind of event, the peers and the detail in

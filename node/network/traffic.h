@@ -3,7 +3,7 @@
  *        each link (struct link_counts).
  * Leaves deciding what happens to a message to node/network/ring_net.c and
  *        node/network/held_messages.c.
- * Always (TF1) only messages between peers are published. */
+ * Always (TF1) only messages between peers have events. The links of clients only count faults. */
 #ifndef NODE_NETWORK_TRAFFIC_H
 #define NODE_NETWORK_TRAFFIC_H
 
@@ -16,6 +16,8 @@ struct traffic {
     uint64_t now_ns; /* cluster time at which the current turn began; set by the owner */
 };
 
+/* Return true if both this endpoint and `other` are peers. */
+bool traffic_is_between_peers(const struct traffic *traffic, uint32_t other);
 /* Write an event about the endpoint `other` to this peer's trace. */
 void traffic_event(const struct traffic *traffic, enum trace_kind kind, uint32_t other);
 

@@ -48,7 +48,7 @@ static const char *text(struct rng *rng, size_t min, char *space)
 
 static struct selector selector(struct rng *rng, uint32_t peers, peer_set but, bool first)
 {
-    struct selector s;
+    struct selector s = { 0 };
     do {
         s.words = (uint32_t)below(rng, 1u << SELECT_COUNT) & ~SELECT_BIT(SET);
         s.peers = rng_next(rng) & peers_up_to(peers) & ~but;

@@ -31,6 +31,12 @@ static void flush(void *state)
     UNUSED(state);
 }
 
+static uint64_t count_duplicates(void *state)
+{
+    UNUSED(state);
+    return 0;
+}
+
 static uint64_t new_session(void *state)
 {
     UNUSED(state);
@@ -54,6 +60,7 @@ static void stale_reply_is_handled(void **state)
                                           .peers = 3,
                                           .session = 1,
                                           .new_session = new_session,
+                                          .count_duplicates = count_duplicates,
                                           .retry_ns = NS_PER_MS };
     const struct kv_command command = { .op = OPERATION_DEL,
                                         .key = (const uint8_t *)"a",
