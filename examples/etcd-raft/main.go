@@ -1,20 +1,20 @@
 // A key-value store on etcd's raft library, for `ringside sim`. It uses snapshots, PreVote,
 // CheckQuorum, ReadIndex, membership changes and transfers. See docs/testing-a-library.md.
+//
+// This file passes input to the library, and ready.go does the work that the library asks for.
 package main
 
 import (
 	"bufio"
-	"encoding/base64"
 	"encoding/json"
 	"flag"
-	"fmt"
 	"io"
 	"log"
+	"math"
 	"math/rand"
-	"os"
 	"runtime"
-	"strconv"
 	"sync"
+	"syscall"
 	_ "unsafe" // for go:linkname
 
 	"go.etcd.io/etcd/raft"
@@ -22,16 +22,18 @@ import (
 )
 
 const (
-	tickMs          = 50
-	snapshotEntries = 50
+	tickMs        = 50
+	electionTicks = 8 // a timeout takes up to twice as many
 )
 
-var (
-	useLease = flag.Bool("lease", false, "read with ReadOnlyLeaseBased instead of ReadOnlySafe")
-	stdout   = bufio.NewWriter(os.Stdout)
-	roles    = map[raft.StateType]string{raft.StateFollower: "follower", raft.StateLeader: "leader",
-		raft.StatePreCandidate: "pre-candidate", raft.StateCandidate: "candidate"}
-)
+var useLease = flag.Bool("lease", false, "read with ReadOnlyLeaseBased instead of ReadOnlySafe")
+
+var declarations = map[string]any{
+	"clock": "virtual", "reset": true, "syncs": true, "retries": true,
+	"pre_vote": true, "election_timeout_ms": 2 * electionTicks * tickMs,
+	"single_changes": true, "learner_changes": true, "joint_changes": true, "transfers": true,
+	"snapshots": true, "defers_writes": true, "defers_applies": true, "defers_snapshots": true,
+}
 
 // The library draws its election timeouts from this private generator, and has no way to seed it.
 //
@@ -41,43 +43,33 @@ var libraryRandom *struct {
 	*rand.Rand
 }
 
-type object = map[string]any
-
-// message has the members of all messages that a node receives.
-type message struct {
-	Src  string
-	Body struct {
-		request
-		Data     []byte
-		Op       string
-		Nodes    []string
-		NodeID   string   `json:"node_id"`
-		NodeIDs  []string `json:"node_ids"`
-		Ringside struct {
-			Dir, Clock string
-			Voters     []string
-			Seed       int64
-			NowMs      int64 `json:"now_ms"`
-		}
-	}
-}
-
 type node struct {
 	*raft.RawNode
-	name       string
-	disk       *disk
-	store      store
-	members    pb.ConfState
-	membersAt  [2]uint64 // index and term of the entry or snapshot that contains them
-	reportedAt [2]uint64
-	change     *change
-	preVotes   []string   // granted since the node became a pre-candidate
-	received   pb.Message // in this turn
-	nowMs      int64
-	applied    uint64
-	readCount  uint64
-	reads      []raft.ReadState // confirmed reads that wait until their index is applied
-	nextTickMs int64
+	port
+	id                uint64
+	disk              *disk
+	nowMs, nextTickMs uint64
+
+	isBusy    bool // with saving or applying ready
+	ready     raft.Ready
+	readyView view
+
+	store     store
+	applied   position
+	readCount uint64
+	reads     []raft.ReadState // confirmed reads that wait until their index is applied
+
+	snapshotEntries  uint64 // between two snapshots
+	snapshotIndex    uint64 // of the last snapshot that was taken or applied
+	receivedSnapshot uint64 // index of the last snapshot that the library has accepted
+
+	members   pb.ConfState
+	membersAt position // of the entry or snapshot that contains them
+	change    *change
+
+	reported   view
+	preVotes   []uint64   // granted since the node became a pre-candidate
+	permission permission // for its last election
 }
 
 func check(err error) {
@@ -91,54 +83,49 @@ func must[T any](value T, err error) T {
 	return value
 }
 
-func idOf(name string) uint64 { return must(strconv.ParseUint(name[1:], 10, 64)) }
-
-func nameOf(id uint64) string {
-	if id == raft.None {
-		return ""
-	}
-	return fmt.Sprint("n", id)
-}
-
-func mapped[A, B any](items []A, convert func(A) B) (result []B) {
-	for _, item := range items {
-		result = append(result, convert(item))
+func mapped[A, B any](items []A, convert func(A) B) []B {
+	result := make([]B, len(items))
+	for i, item := range items {
+		result[i] = convert(item)
 	}
 	return result
 }
 
-func (n *node) send(dest string, body object) {
-	n.sendf(dest, "%s", must(json.Marshal(body)))
+func has[T comparable](items []T, wanted T) bool {
+	for _, item := range items {
+		if item == wanted {
+			return true
+		}
+	}
+	return false
 }
 
-// sendf is for frequent messages, because encoding a map is slow.
-func (n *node) sendf(dest, format string, values ...any) {
-	fmt.Fprintf(stdout, `{"src":%q,"dest":%q,"body":`, n.name, dest)
-	fmt.Fprintf(stdout, format+"}\n", values...)
-}
-
-func (n *node) reply(to request, body object) {
-	body["in_reply_to"] = to.MsgID
-	n.send(to.Client, body)
-}
+// draw lets the seed choose a value.
+func draw(values ...uint64) uint64 { return values[libraryRandom.Intn(len(values))] }
 
 // start handles init. It discards all state that is not on disk.
 func (n *node) start(m message) {
-	options := m.Body.Ringside
-	if options.Clock != "virtual" {
+	if m.word("clock") != "virtual" {
 		log.Fatal("this node runs only in virtual time; use ringside sim")
 	}
 	if n.disk != nil {
 		n.disk.file.Close()
 	}
 
-	libraryRandom.Seed(options.Seed)
-	*n = node{name: m.Body.NodeID, disk: openDisk(options.Dir), store: store{}}
-	n.nextTickMs = options.NowMs + 1 + libraryRandom.Int63n(tickMs)
+	libraryRandom.Seed(int64(m.number("seed")))
+	*n = node{
+		port:            port{name: m.word("node_id"), deferred: map[string][]func(){}},
+		id:              idOf(m.word("node_id")),
+		disk:            openDisk(decode[string](m, "dir")),
+		nextTickMs:      m.number("now_ms") + 1 + libraryRandom.Uint64()%tickMs,
+		store:           newStore(),
+		snapshotEntries: draw(5, 20, 50, 1000),
+	}
 
 	config := raft.Config{
-		ID: idOf(n.name), Storage: n.disk, HeartbeatTick: 2, ElectionTick: 8,
-		PreVote: true, CheckQuorum: true, MaxSizePerMsg: 64 << 10, MaxInflightMsgs: 16,
+		ID: n.id, Storage: n.disk, HeartbeatTick: 2, ElectionTick: electionTicks,
+		PreVote: true, CheckQuorum: true, MaxInflightMsgs: 16,
+		MaxSizePerMsg: draw(1, 200, 64<<10), MaxCommittedSizePerReady: draw(1, 200, 64<<10),
 		Logger: &raft.DefaultLogger{Logger: log.New(io.Discard, "", 0)},
 	}
 	if *useLease {
@@ -146,197 +133,149 @@ func (n *node) start(m message) {
 	}
 	n.RawNode = must(raft.NewRawNode(&config))
 
-	n.reply(m.Body.request, object{"type": "init_ok",
-		"ringside": object{"clock": "virtual", "reset": true, "syncs": true, "pre_vote": true,
-			"single_changes": true, "learner_changes": true, "joint_changes": true, "transfers": true}})
+	n.reply(m.request(), `"type":"init_ok","ringside":`+string(must(json.Marshal(declarations))))
+	n.endReport()
 
 	if must(n.disk.LastIndex()) > 0 {
-		saved := n.disk.contents()
-		n.restore(saved.Snapshot)
-		n.report(saved)
+		n.restart()
+	} else if m.from("voters") != "" {
+		n.bootstrap(decode[[]string](m, "voters"))
+	} else {
+		n.bootstrap(decode[[]string](m, "node_ids"))
+	}
+}
+
+// restart leaves the log to be applied in the next turn, when the node knows whether that is slow.
+func (n *node) restart() {
+	snapshot := must(n.disk.Snapshot())
+	n.restore(snapshot)
+
+	n.reportView(n.view())
+	n.reportLog(snapshot, n.disk.entriesAfter(0))
+	n.report("applied", number(n.applied.index))
+}
+
+func (n *node) bootstrap(voters []string) {
+	n.members.Voters = mapped(voters, idOf)
+	check(n.Bootstrap(mapped(n.members.Voters, func(id uint64) raft.Peer { return raft.Peer{ID: id} })))
+	n.work()
+}
+
+// serve passes a client's request to the library.
+func (n *node) serve(r request) {
+	// The library confuses reads with the same context. So each read gets a serial number, and
+	// followers don't forward reads, because the network could duplicate them.
+	isRead, hasLeader := r.kind == "read", n.BasicStatus().Lead != raft.None
+	mayForward := isRead && hasLeader && exposes.repeatedRead
+	if isRead && !exposes.repeatedRead {
+		n.readCount++
+		r.serial = number(n.readCount)
+	}
+
+	if !(n.isLeader() || mayForward) || n.isLeaving() {
+		n.reply(r, `"type":"error","code":11,"text":"not the leader"`)
+	} else if isRead {
+		n.ReadIndex(r.encode())
+	} else if n.Propose(r.encode()) != nil {
+		n.reply(r, `"type":"error","code":11,"text":"handing over"`)
+	}
+}
+
+func (n *node) tick() {
+	n.nextTickMs = n.nowMs + tickMs
+	if n.isLeader() || n.mayCampaign() {
+		n.Tick()
+	} else {
+		n.TickQuiesced()
+	}
+}
+
+// accepts tells whether the library can handle a message now. If not, the message is lost.
+func (n *node) accepts(m pb.Message) bool {
+	switch m.Type {
+	case pb.MsgTimeoutNow:
+		return n.mayCampaign()
+	case pb.MsgReadIndex:
+		return !n.isLeaving()
+	case pb.MsgSnap: // the library uses its configuration at once, so no older change may follow
+		return len(changesIn(n.ready.CommittedEntries)) == 0
+	}
+	return true
+}
+
+// step passes another node's message to the library.
+func (n *node) step(data []byte) {
+	var m pb.Message
+	check(m.Unmarshal(data))
+	if !n.accepts(m) {
 		return
 	}
 
-	if options.Voters == nil {
-		options.Voters = m.Body.NodeIDs
-	}
-	n.members.Voters = mapped(options.Voters, idOf)
-	check(n.Bootstrap(mapped(n.members.Voters, func(id uint64) raft.Peer { return raft.Peer{ID: id} })))
-}
-
-// serve passes a client's request to the library. Followers don't forward requests, because the
-// network could duplicate them.
-func (n *node) serve(r request) {
-	if !n.isLeader() || n.isLeaving() {
-		n.reply(r, object{"type": "error", "code": 11, "text": "not the leader"})
-	} else if r.Type == "read" {
-		n.readCount++
-		r.Serial = n.readCount
-		n.ReadIndex(must(json.Marshal(r)))
-	} else if n.Propose(must(json.Marshal(r))) != nil {
-		n.reply(r, object{"type": "error", "code": 11, "text": "handing over"})
-	}
-}
-
-// process does the work that the library asks for: save, send and apply.
-func (n *node) process(ready raft.Ready) {
-	saved := record{n.BasicStatus().HardState, ready.Snapshot, ready.Entries}
-	n.disk.save(saved, ready.MustSync)
-	n.restore(ready.Snapshot)
-
-	isNew := ready.SoftState != nil || ready.MustSync || !raft.IsEmptyHardState(ready.HardState)
-	if isNew {
-		n.report(saved)
-	}
-
-	for _, m := range ready.Messages {
-		n.sendf(nameOf(m.To), `{"type":"%s","term":%d,"data":"%s"}`, m.Type, m.Term,
-			base64.StdEncoding.EncodeToString(must(m.Marshal())))
-	}
-
-	for _, entry := range ready.CommittedEntries {
-		n.apply(entry)
-	}
-	if n.membersAt != n.reportedAt {
-		n.report(record{})
-	} else if len(ready.CommittedEntries) > 0 {
-		n.sendf("ringside", `{"type":"state","applied":%d}`, n.applied)
-	}
-
-	n.reads = append(n.reads, ready.ReadStates...)
-	for ; len(n.reads) > 0 && n.reads[0].Index <= n.applied; n.reads = n.reads[1:] {
-		r := decodeRequest(n.reads[0].RequestCtx)
-		n.reply(r, n.store.execute(r))
-	}
-
-	n.Advance(ready)
-	for _, m := range ready.Messages {
-		if m.Type == pb.MsgSnap { // if it is lost, the follower rejects the next append
-			n.ReportSnapshot(m.To, raft.SnapshotFinish)
-		}
-	}
-}
-
-func (n *node) apply(entry pb.Entry) {
-	n.applied = entry.Index
-
-	if entry.Type != pb.EntryNormal {
-		n.applyChange(entry)
-	} else if len(entry.Data) > 0 {
-		r := decodeRequest(entry.Data)
-		answer := n.store.execute(r)
-		if n.isLeader() {
-			n.reply(r, answer)
-		}
-	}
-}
-
-func (n *node) restore(snapshot pb.Snapshot) {
-	if !raft.IsEmptySnap(snapshot) {
-		n.store, n.members, n.applied = nil, snapshot.Metadata.ConfState, snapshot.Metadata.Index
-		n.membersAt = [2]uint64{n.applied, snapshot.Metadata.Term}
-		check(json.Unmarshal(snapshot.Data, &n.store))
-	}
-}
-
-func (n *node) compact() {
-	snapshot := must(n.disk.CreateSnapshot(n.applied, &n.members, must(json.Marshal(n.store))))
-	check(n.disk.Compact(n.applied))
-	n.disk.rewrite()
-	n.report(record{Snapshot: snapshot})
-}
-
-// report tells Ringside the node's state, and the snapshot and entries that it has just saved.
-func (n *node) report(saved record) {
-	status := n.BasicStatus()
-	state := object{"type": "state", "term": status.Term, "role": roles[status.RaftState],
-		"voted_for": nameOf(status.Vote), "leader": nameOf(status.Lead),
-		"commit": status.Commit, "applied": n.applied, "last": must(n.disk.LastIndex())}
-
-	if n.reportedAt != n.membersAt || n.applied == 0 {
-		n.reportedAt = n.membersAt
-		state["configuration"] = n.membersAt
-		state["voters"] = mapped(n.members.Voters, nameOf)
-		state["old_voters"] = mapped(n.members.VotersOutgoing, nameOf)
-		state["learners"] = mapped(append(n.members.LearnersNext, n.members.Learners...), nameOf)
-	}
-
-	if n.received.Type == pb.MsgTimeoutNow {
-		state["timeout_now"] = nameOf(n.received.From)
-	} else if n.received.Type == pb.MsgPreVoteResp {
-		state["pre_votes"] = n.preVotes
-	}
-
-	if snapshot := saved.Snapshot.Metadata; snapshot.Index > 0 {
-		state["snapshot"] = []uint64{snapshot.Index, snapshot.Term}
-	}
-
-	rows := [][]any{}
-	for _, entry := range saved.Entries {
-		rows = append(rows, []any{entry.Index, entry.Term, describe(entry)})
-	}
-	state["entries"] = rows
-
-	n.send("ringside", state)
-}
-
-func (n *node) step(data []byte) {
-	check(n.received.Unmarshal(data))
-	if n.BasicStatus().RaftState != raft.StatePreCandidate {
+	before := n.BasicStatus()
+	if before.RaftState != raft.StatePreCandidate {
 		n.preVotes = nil
-	} else if n.received.Type == pb.MsgPreVoteResp && !n.received.Reject {
-		n.preVotes = append(n.preVotes, nameOf(n.received.From))
+	} else if m.Type == pb.MsgPreVoteResp && !m.Reject {
+		n.preVotes = append(n.preVotes, m.From)
 	}
 
-	if err := n.Step(n.received); err != raft.ErrStepPeerNotFound { // a removed node may reply
+	if err := n.Step(m); err != raft.ErrStepPeerNotFound { // a removed node may reply
 		check(err)
 	}
+
+	switch after := n.BasicStatus(); {
+	case m.Type == pb.MsgSnap && after.Commit > before.Commit:
+		n.receivedSnapshot = after.Commit
+	case m.Type == pb.MsgPreVoteResp && after.Term > before.Term:
+		n.permission = permission{preVotes: n.preVotes}
+	case m.Type == pb.MsgTimeoutNow && after.Term > before.Term:
+		n.permission = permission{timeoutNow: m.From}
+	}
 }
 
-func (n *node) turn(m message) {
-	m.Body.Client = m.Src
-	n.nowMs, n.received = m.Body.Ringside.NowMs, pb.Message{}
-	switch m.Body.Type {
-	case "init":
+func (n *node) handle(m message) {
+	kind := m.word("type")
+	if kind == "init" {
 		n.start(m)
+		return
+	}
+
+	n.nowMs = m.number("now_ms")
+	switch kind {
 	case "read", "write", "cas":
-		n.serve(m.Body.request)
+		n.serve(m.request())
 	case "change":
-		if reason := n.beginChange(m.Body.request, m.Body.Op, mapped(m.Body.Nodes, idOf)); reason != "" {
-			n.reply(m.Body.request, object{"type": "error", "reason": reason})
+		ids := mapped(decode[[]string](m, "nodes"), idOf)
+		if reason := n.beginChange(m.request(), m.word("op"), ids); reason != "" {
+			n.answerChange(m.request(), reason)
 		}
 	case "tick":
-		n.nextTickMs = n.nowMs + tickMs
-		n.Tick()
+		n.tick()
+	case "snapshot":
+		n.takeSnapshot()
+	case "slow":
+		n.slowWork = decode[[]string](m, "work")
+	case "finish":
+		n.finish(m.word("work"))
 	default:
-		n.step(m.Body.Data)
+		n.step(fromText(m.word("data")))
 	}
-
-	for hasWork := true; hasWork; hasWork = n.HasReady() {
-		for n.HasReady() {
-			n.process(n.Ready())
-		}
-		n.advanceChanges()
-	}
-
-	// An outgoing voter would ignore a snapshot of a joint configuration.
-	if n.applied >= must(n.disk.FirstIndex())+snapshotEntries && !n.isJoint() {
-		n.compact()
-	}
-
-	n.sendf("ringside", `{"type":"idle","wake_ms":%d}`, n.nextTickMs)
-	check(stdout.Flush())
+	n.work()
 }
 
 func main() {
+	bugs := flag.String("expose", "", "stop avoiding these `bugs`, separated by commas: "+bugNames)
 	flag.Parse()
 	log.SetFlags(0)
+	if *bugs != "" {
+		check(expose(*bugs))
+	}
 	runtime.GOMAXPROCS(1) // Ringside runs one simulation on each CPU
 
 	var n node
-	for decoder := json.NewDecoder(os.Stdin); decoder.More(); {
-		var m message
-		check(decoder.Decode(&m))
-		n.turn(m)
+	lines := bufio.NewScanner(directFile(syscall.Stdin))
+	for lines.Buffer(nil, math.MaxInt); lines.Scan(); {
+		n.handle(message(lines.Text()))
+		n.endTurn(n.nextTickMs)
 	}
+	check(lines.Err())
 }

@@ -1,8 +1,6 @@
 package main
 
 import (
-	"math"
-
 	"go.etcd.io/etcd/raft"
 	pb "go.etcd.io/etcd/raft/raftpb"
 )
@@ -16,16 +14,7 @@ type change struct {
 	steps        []pb.ConfChangeSingle // those that are not proposed yet
 	successor    uint64
 	term, commit uint64 // at the time of the request
-	deadlineMs   int64
-}
-
-func has(ids []uint64, id uint64) bool {
-	for _, other := range ids {
-		if other == id {
-			return true
-		}
-	}
-	return false
+	deadlineMs   uint64
 }
 
 func isMember(c pb.ConfState, id uint64) bool { return has(c.Voters, id) || has(c.Learners, id) }
@@ -43,15 +32,17 @@ func decodeChange(entry pb.Entry) (c pb.ConfChangeV2) {
 	return c
 }
 
-func (n *node) unappliedChanges() (changes []pb.ConfChangeV2) {
-	if last := must(n.disk.LastIndex()); last > n.applied {
-		for _, entry := range must(n.disk.Entries(n.applied+1, last+1, math.MaxUint64)) {
-			if entry.Type != pb.EntryNormal {
-				changes = append(changes, decodeChange(entry))
-			}
+func changesIn(entries []pb.Entry) (changes []pb.ConfChangeV2) {
+	for _, entry := range entries {
+		if entry.Type != pb.EntryNormal {
+			changes = append(changes, decodeChange(entry))
 		}
 	}
 	return changes
+}
+
+func (n *node) unappliedChanges() []pb.ConfChangeV2 {
+	return append(changesIn(n.disk.entriesAfter(n.applied.index)), changesIn(n.ready.Entries)...)
 }
 
 // isLeaving tells whether this node is losing its vote. Such a leader must accept no writes: with
@@ -59,12 +50,12 @@ func (n *node) unappliedChanges() (changes []pb.ConfChangeV2) {
 func (n *node) isLeaving() bool {
 	for _, c := range n.unappliedChanges() {
 		for _, step := range c.Changes {
-			if step.NodeID == idOf(n.name) && step.Type != pb.ConfChangeAddNode {
+			if step.NodeID == n.id && step.Type != pb.ConfChangeAddNode {
 				return true
 			}
 		}
 	}
-	return !has(n.members.Voters, idOf(n.name))
+	return !has(n.members.Voters, n.id)
 }
 
 // obstacle returns why the library would drop a change, or "".
@@ -72,7 +63,7 @@ func (n *node) obstacle() string {
 	switch status := n.BasicStatus(); {
 	case !n.isLeader():
 		return "not-leader"
-	case must(n.disk.Term(n.applied)) != status.Term:
+	case n.applied.term != status.Term:
 		return "no-own-commit"
 	case status.LeadTransferee != raft.None || len(n.unappliedChanges()) > 0:
 		return "busy"
@@ -91,7 +82,7 @@ func (n *node) refusal(op string, id uint64) string {
 		return "not-learner"
 	case op == "demote" && !isVoter:
 		return "not-voter"
-	case op == "transfer" && (!isVoter || id == idOf(n.name)):
+	case op == "transfer" && (!isVoter || id == n.id):
 		return "bad-target"
 	}
 	return ""
@@ -153,12 +144,16 @@ func (n *node) beginChange(r request, op string, ids []uint64) string {
 	return ""
 }
 
-func (n *node) endChange(reason string) {
+func (n *node) answerChange(r request, reason string) {
 	if reason == "" {
-		n.reply(n.change.request, object{"type": "change_ok"})
+		n.reply(r, `"type":"change_ok"`)
 	} else {
-		n.reply(n.change.request, object{"type": "error", "reason": reason})
+		n.reply(r, `"type":"error","reason":"`+reason+`"`)
 	}
+}
+
+func (n *node) endChange(reason string) {
+	n.answerChange(n.change.request, reason)
 	n.change = nil
 }
 
@@ -170,7 +165,8 @@ func (n *node) proposeSteps() {
 	for _, step := range n.change.steps {
 		id := step.NodeID
 		if !isMember(n.members, id) {
-			check(n.ProposeConfChange(pb.ConfChange{Type: pb.ConfChangeAddLearnerNode, NodeID: id}))
+			next.Changes = []pb.ConfChangeSingle{{Type: pb.ConfChangeAddLearnerNode, NodeID: id}}
+			check(n.ProposeConfChange(next))
 			return
 		}
 		if step.Type == pb.ConfChangeAddNode && status.Progress[id].Match < n.change.commit {
@@ -185,7 +181,7 @@ func (n *node) proposeSteps() {
 	}
 
 	n.change.steps = nil
-	if len(next.Changes) > 1 {
+	if len(next.Changes) > 1 && !exposes.autoLeave {
 		next.Transition = pb.ConfChangeTransitionJointExplicit
 	}
 	if len(next.Changes) > 0 {
@@ -211,33 +207,33 @@ func (n *node) advanceRequest() {
 	}
 }
 
-// advanceChanges also finishes the changes of earlier leaders.
+// advanceChanges also finishes the changes of earlier leaders. It runs just before Ready, so that
+// unappliedChanges sees what it proposes.
 func (n *node) advanceChanges() {
 	if n.change != nil {
 		n.advanceRequest()
 	}
-	if n.obstacle() != "" {
+
+	isSettled := !n.isJoint() && has(n.members.Voters, n.id)
+	if isSettled || n.members.AutoLeave || n.obstacle() != "" {
 		return
 	}
 
-	if voters := n.members.Voters; n.isJoint() {
+	if n.isJoint() {
 		check(n.ProposeConfChange(pb.ConfChangeV2{}))
-	} else if n.isLeaving() { // the library does not step down on its own
-		n.TransferLeader(voters[libraryRandom.Intn(len(voters))])
+	} else { // the library does not step down on its own
+		n.TransferLeader(draw(n.members.Voters...))
 	}
 }
 
 func (n *node) applyChange(entry pb.Entry) {
 	before := len(n.members.Voters) + len(n.members.Learners) + len(n.members.LearnersNext)
 	n.members = *n.ApplyConfChange(decodeChange(entry))
-	n.membersAt = [2]uint64{entry.Index, entry.Term}
-	if n.isLeader() { // it may commit more entries with each configuration
-		n.report(record{})
-	}
+	n.membersAt = n.applied
 
 	// A node ignores a snapshot in which it is not a member.
 	hasGrown := len(n.members.Voters)+len(n.members.Learners) > before
-	if hasGrown && must(n.disk.FirstIndex()) > 1 {
-		n.compact()
+	if hasGrown && n.snapshotIndex > 0 {
+		n.takeSnapshot()
 	}
 }

@@ -1,0 +1,124 @@
+package main
+
+import (
+	"encoding/json"
+
+	"go.etcd.io/etcd/raft"
+	pb "go.etcd.io/etcd/raft/raftpb"
+)
+
+// work runs the loop from the library's documentation: save, send, apply and advance. While a slow
+// step holds up one Ready, the library still gets messages and ticks, as it does in raft.Node.
+func (n *node) work() {
+	for !n.isBusy {
+		n.advanceChanges()
+		if !n.HasReady() && n.membersAt == n.reported.membersAt {
+			return
+		}
+
+		n.ready, n.readyView, n.isBusy = n.Ready(), n.view(), true
+		if snapshot := n.ready.Snapshot; !raft.IsEmptySnap(snapshot) {
+			n.readyView.members, n.readyView.membersAt = snapshot.Metadata.ConfState, endOf(snapshot)
+			n.begin("snapshot", n.saveAndSend)
+		} else if n.ready.MustSync {
+			n.begin("write", n.saveAndSend)
+		} else {
+			n.saveAndSend()
+		}
+	}
+}
+
+func (n *node) saveAndSend() {
+	ready, hasSnapshot := &n.ready, !raft.IsEmptySnap(n.ready.Snapshot)
+	change := record{state: n.readyView.HardState, received: ready.Snapshot, entries: ready.Entries}
+	n.disk.save(change, ready.MustSync || hasSnapshot)
+
+	n.endReport()
+	n.reportView(n.readyView)
+	if hasSnapshot || len(ready.Entries) > 0 {
+		n.reportLog(ready.Snapshot, ready.Entries)
+	}
+
+	for _, m := range ready.Messages {
+		n.send(nameOf(m.To), `"type":"`, m.Type.String(), `","term":`, number(m.Term),
+			`,"data":"`, toText(m.Marshal()), `"`)
+		if m.Type == pb.MsgSnap { // if it is lost, the follower rejects the next append
+			n.ReportSnapshot(m.To, raft.SnapshotFinish)
+		}
+	}
+
+	if hasSnapshot || len(ready.CommittedEntries) > 0 {
+		n.begin("apply", n.applyAndAdvance)
+	} else {
+		n.advance()
+	}
+}
+
+func (n *node) applyAndAdvance() {
+	n.restore(n.ready.Snapshot)
+	for _, entry := range n.ready.CommittedEntries {
+		n.apply(entry)
+	}
+	n.report("applied", number(n.applied.index))
+	n.advance()
+
+	if n.applied.index >= n.snapshotIndex+n.snapshotEntries {
+		n.takeSnapshot()
+	}
+}
+
+func (n *node) advance() {
+	n.reads = append(n.reads, n.ready.ReadStates...)
+	for ; len(n.reads) > 0 && n.reads[0].Index <= n.applied.index; n.reads = n.reads[1:] {
+		r := decodeRequest(n.reads[0].RequestCtx)
+		n.reply(r, n.store.execute(r))
+	}
+
+	n.Advance(n.ready)
+	n.ready, n.isBusy = raft.Ready{}, false
+}
+
+func (n *node) apply(entry pb.Entry) {
+	n.applied = position{entry.Index, entry.Term}
+
+	if entry.Type != pb.EntryNormal {
+		n.applyChange(entry)
+	} else if len(entry.Data) > 0 {
+		r := decodeRequest(entry.Data)
+		if answer := n.store.executeOnce(r); answer != "" && n.isLeader() {
+			n.reply(r, answer)
+		}
+	}
+}
+
+func (n *node) restore(snapshot pb.Snapshot) {
+	if raft.IsEmptySnap(snapshot) {
+		return
+	}
+
+	n.applied, n.snapshotIndex = endOf(snapshot), snapshot.Metadata.Index
+	n.members, n.membersAt = snapshot.Metadata.ConfState, n.applied
+	n.store = store{}
+	check(json.Unmarshal(snapshot.Data, &n.store))
+}
+
+// takeSnapshot copies the state machine now, and compacts the log when the copy is stored.
+func (n *node) takeSnapshot() {
+	wouldBeRefused := n.isJoint() && !exposes.jointSnapshot // by an outgoing voter
+	if wouldBeRefused || n.applied.index == n.snapshotIndex {
+		return
+	}
+
+	n.snapshotIndex = n.applied.index
+	snapshot := pb.Snapshot{Data: must(json.Marshal(n.store)), Metadata: pb.SnapshotMetadata{
+		ConfState: n.members, Index: n.applied.index, Term: n.applied.term}}
+
+	n.begin("snapshot", func() {
+		if snapshot.Metadata.Index < must(n.disk.FirstIndex()) { // a leader has sent a newer one
+			return
+		}
+		n.disk.save(record{state: n.disk.state(), taken: snapshot}, true)
+		n.endReport()
+		n.report("snapshot", endOf(snapshot).pair())
+	})
+}
