@@ -29,6 +29,9 @@ class Raft:
         self.majority = len(nodes) // 2 + 1
         self.messages = []
 
+        # Some bugs show only if entries arrive in small batches, so simulations try two sizes.
+        self.batch_size = 3 if seed is not None and seed % 2 else ENTRIES_MAX
+
         # Persistent state. An entry of the log is [term, command]. The paper counts entries from 1,
         # so log[0] is only a placeholder.
         self.current_term, self.voted_for = journal.vote
@@ -111,12 +114,15 @@ class Raft:
         """Send the entries that the others may lack. Without entries, this is a heartbeat."""
         self.timeout = self.now + HEARTBEAT_MS
         for node in self.others:
-            first = self.next_index[node]
-            entries = self.log[first:first + ENTRIES_MAX]
-            self.send(node, "append_entries", term=self.current_term, prev_log_index=first - 1,
-                      prev_log_term=self.log[first - 1][0], leader_commit=self.commit_index,
-                      entries=entries)
-            self.next_index[node] += len(entries)   # if lost, the next append is rejected
+            self.send_batch(node)
+
+    def send_batch(self, node):
+        first = self.next_index[node]
+        entries = self.log[first:first + self.batch_size]
+        self.send(node, "append_entries", term=self.current_term, prev_log_index=first - 1,
+                  prev_log_term=self.log[first - 1][0], leader_commit=self.commit_index,
+                  entries=entries)
+        self.next_index[node] += len(entries)   # if lost, the next append is rejected
 
     def on_append_entries(self, src, term, prev_log_index, prev_log_term, leader_commit, entries):
         if term < self.current_term:            # the sender is no longer the leader
@@ -140,6 +146,8 @@ class Raft:
         if success:
             self.match_index[src] = max(self.match_index[src], index)
             self.next_index[src] = max(self.next_index[src], index + 1)
+            if index + 1 == self.next_index[src] < len(self.log):   # it waits for the next batch
+                self.send_batch(src)
         elif index + 1 < self.next_index[src]:
             self.next_index[src] = index + 1
             self.timeout = self.now             # send earlier entries in this turn

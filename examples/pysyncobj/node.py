@@ -16,6 +16,8 @@ from pysyncobj.transport import Transport
 TICK_MS = 50                                    # the library's default autoTickPeriod
 ROLES = "follower", "candidate", "leader"
 VERBS = {"read": "get", "write": "put", "cas": "cas"}
+DECLARATIONS = {"clock": "virtual", "reset": True, "ordered_links": True, "snapshots": True,
+                "election_timeout_ms": round(SyncObjConf().raftMaxTimeout * 1000)}
 
 
 class Store(SyncObj):
@@ -68,7 +70,9 @@ class Adapter(Transport):
         others = [node_of(name) for name in init["node_ids"] if name != self.name]
         super().__init__(None, node_of(self.name), others)
         self.store = Store(node_of(self.name), others, transport=self, conf=SyncObjConf(
-            autoTick=False, useFork=False, logCompactionMinEntries=options.snapshot_entries,
+            autoTick=False, useFork=False,
+            logCompactionMinEntries=random.choice((5, 20, 50, 5000)),
+            appendEntriesBatchSizeBytes=random.choice((200, 1 << 16)),
             journalFile=ringside["dir"] + "/journal", fullDumpFile=ringside["dir"] + "/snapshot"))
         for node in others:
             self._onNodeConnected(node)
@@ -118,6 +122,8 @@ class Adapter(Transport):
         self.now_ms = body["ringside"]["now_ms"]
         if body["type"] in VERBS:
             self.serve(src, body)
+        elif body["type"] == "snapshot":
+            self.store.forceLogCompaction()
         elif "data" in body:
             self._onMessageReceived(node_of(src), pickle.loads(base64.b64decode(body["data"])))
             self.report()
@@ -134,8 +140,6 @@ class Adapter(Transport):
 
 def main():
     parser = argparse.ArgumentParser(description=__doc__)
-    parser.add_argument("--snapshot-entries", type=int, default=5000, metavar="N",
-                        help="take a snapshot if the log has more than N entries")
     parser.add_argument("--no-reports", action="store_true",
                         help="report no state, so that a run continues until clients see harm")
     options = parser.parse_args()
@@ -149,7 +153,7 @@ def main():
                 sys.exit("this node runs only in virtual time; use ringside sim")
             adapter = Adapter(body, options)
             adapter.write(src, {"type": "init_ok", "in_reply_to": body["msg_id"],
-                                "ringside": {"clock": "virtual", "reset": True, "ordered_links": True}})
+                                "ringside": DECLARATIONS})
         adapter.turn(src, body)
 
 

@@ -45,11 +45,11 @@ fi
 
 if has_version python3-pysyncobj 0.3.11; then
     dir=examples/pysyncobj
-    passes sim --seeds 1..1 --twice --node "$dir/node.py --snapshot-entries 20" $dir/replication.plan
+    passes sim --seeds 1..1 --twice --node "$dir/node.py" $dir/replication.plan
     finds '<<TERM_FORGOTTEN>>' $dir/node.py $dir/term.plan
     finds '<<COMMITS_OLD_TERM>>' $dir/node.py $dir/new-leader.plan
     finds 'read old' "$dir/node.py --no-reports" $dir/lost-write.plan
-    finds '<<WRONG_ANSWER>>' "$dir/node.py --no-reports --snapshot-entries 20" $dir/snapshot.plan
+    finds '<<WRONG_ANSWER>>' "$dir/node.py --no-reports" $dir/snapshot.plan
 fi
 
 if has_version etcd-server 3.4; then

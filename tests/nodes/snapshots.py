@@ -59,16 +59,11 @@ class Raft(raft.Raft):
         if base > self.log.base + KEPT:
             self.log.begin(base, self.log[base:])
 
-    def send_entries(self):
-        others, self.others = self.others, []
-        for other in others:
-            if self.next_index[other] > self.log.base:
-                self.others.append(other)
-            else:
-                self.send(other, "install", term=self.current_term, state=self.state(),
-                          last_term=self.log[self.last_applied][0])
-        super().send_entries()
-        self.others = others
+    def send_batch(self, other):
+        if self.next_index[other] > self.log.base:
+            return super().send_batch(other)
+        self.send(other, "install", term=self.current_term, state=self.state(),
+                  last_term=self.log[self.last_applied][0])
 
     def on_install(self, src, term, state, last_term):
         if term < self.current_term:
