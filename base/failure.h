@@ -75,6 +75,7 @@
       "a peer keeps too many bytes of entries in memory")                                          \
     X(JOURNAL_DIFFERS, "journal-differs", "journal differs",                                       \
       "the real journal does not contain what was written")                                        \
+    X(CRASH, "crash", "node crashed", "your own node panicked, failed an assertion or exited")     \
     X(NODE_FAILED, "node-failed", "node failed", "your own node reported a fatal error")           \
     X(PROTOCOL_ERROR, "protocol-error", "protocol error", "your own node broke the protocol")      \
     X(MESSAGE_STORM, "message-storm", "message storm",                                             \

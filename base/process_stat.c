@@ -6,6 +6,7 @@
 
 #include <dirent.h>
 #include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
 #include <unistd.h>
 
@@ -47,4 +48,38 @@ void process_stat_each(const char *directory,
         if (process_stat_read(path, &stat)) visit(context, &stat);
     }
     closedir(entries);
+}
+
+struct process_list {
+    struct process_stat *stats;
+    size_t count;
+};
+
+static void append_process(void *context, const struct process_stat *stat)
+{
+    struct process_list *list = context;
+    list->stats = xreallocarray(list->stats, list->count + 1, sizeof(*stat));
+    list->stats[list->count++] = *stat;
+}
+
+void process_stat_each_descendant(pid_t ancestor,
+                                  void (*visit)(void *context, const struct process_stat *stat),
+                                  void *context)
+{
+    struct process_list list = { 0 };
+    process_stat_each("/proc", append_process, &list);
+
+    /* search breadth first, with the front of the list as the queue */
+    for (size_t found = 0, next = 0; next <= found; next++) {
+        pid_t parent = next == 0 ? ancestor : list.stats[next - 1].pid;
+        for (size_t i = found; i < list.count; i++) {
+            struct process_stat stat = list.stats[i];
+            if (stat.parent != parent) continue;
+
+            list.stats[i] = list.stats[found];
+            list.stats[found++] = stat;
+            visit(context, &stat);
+        }
+    }
+    free(list.stats);
 }

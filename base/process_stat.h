@@ -22,5 +22,9 @@ bool process_stat_read(const char *directory, struct process_stat *stat);
 void process_stat_each(const char *directory,
                        void (*visit)(void *context, const struct process_stat *stat),
                        void *context);
+/* Call visit() for each descendant of a process, parents first. */
+void process_stat_each_descendant(pid_t ancestor,
+                                  void (*visit)(void *context, const struct process_stat *stat),
+                                  void *context);
 
 #endif

@@ -205,7 +205,8 @@ enum trait {
     X(INJECTED, FAULT, MAIN, EQUAL, IS_MAJOR | IS_ACTION, "{command}")                             \
     X(CLOCK_RATE, FAULT, MAIN, EQUAL, IS_ACTION,                                                   \
       "[trace?sets the cluster clock to {a.x}|[a?run the clock at {a.x}|stop the clock]]")         \
-    X(SLOW_DISK, FAULT, MAIN, EQUAL, IS_MAJOR | IS_ACTION, "slow-disk {a.time} on {others}")       \
+    X(SLOW_DISK, FAULT, MAIN, EQUAL, IS_MAJOR | IS_ACTION,                                         \
+      "slow-disk {a.time}[extra? for {extra.work}] on {others}")                                   \
     X(SKEWED, FAULT, MAIN, EQUAL, IS_MAJOR | IS_ACTION, "skew {a.skew} on {other}")                \
     X(UNSAFE, FAULT, MAIN, EQUAL, IS_MAJOR, "UNSAFE: {a.failure}[more? ({a.rule})]")               \
     X(PLAN_STEP, PLAN, MAIN, EQUAL, IS_MAJOR, "line {line}: *{command}*")                          \

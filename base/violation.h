@@ -243,8 +243,9 @@
     X(FRAME_TOO_LARGE, MESSAGE_TOO_LARGE, "peer {peer} sends {count} bytes in one frame")          \
     X(CACHE_TOO_LARGE, TOO_MUCH_MEMORY, "peer {peer} caches {count} bytes of entries")             \
     X(JOURNAL_DIFFERS, JOURNAL_DIFFERS, "peer {peer}: {detail}")                                   \
-    X(NODE_FAILED, NODE_FAILED, "{detail}")                                                        \
-    X(NODE_PROBLEM, PROTOCOL_ERROR, "{detail}")                                                    \
+    X(NODE_CRASHED, CRASH, "node n{peer} {detail}")                                                \
+    X(NODE_FAILED, NODE_FAILED, "node n{peer} {detail}")                                           \
+    X(NODE_PROBLEM, PROTOCOL_ERROR, "node n{peer} {detail}")                                       \
     X(INDEX_TOO_HIGH, PROTOCOL_ERROR,                                                              \
       "node n{peer} reports index {index}; the simulator accepts indexes up to {last_index}")      \
     X(MESSAGE_STORM, MESSAGE_STORM,                                                                \

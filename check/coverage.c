@@ -74,13 +74,15 @@ uint32_t coverage_missing_for_all_rules(struct coverage coverage)
 
 bool coverage_is_partial(struct coverage coverage)
 {
-    return coverage_missing_for_all_rules(coverage) != 0;
+    return coverage_missing_for_all_rules(coverage) != 0 ||
+           (coverage.problems & PROBLEMS_HIDING_REPORTS) != 0;
 }
 
 void coverage_merge(struct coverage *sum, struct coverage other)
 {
     sum->has_nodes |= other.has_nodes;
     sum->reported |= other.reported;
+    sum->problems |= other.problems;
     sum->disk_gaps |= other.disk_gaps;
 }
 
@@ -115,6 +117,10 @@ const char *coverage_describe(struct coverage coverage, char text[COVERAGE_TEXT]
     text[0] = '\0';
     if (!coverage.has_nodes) return text;
 
+    for (unsigned problem = 0; problem < PROBLEM_COUNT; problem++)
+        if ((coverage.problems & PROBLEMS_HIDING_REPORTS) >> problem & 1)
+            out_add(&out, "dropped lines: a node %s; ", node_problem_text(problem));
+
     if (name_rules(&out, coverage, LACKS_MEMBERS)) {
         out_add(&out, ": the nodes must report ");
         coverage_name_members(&out, coverage_missing_for_all_rules(coverage));
@@ -127,6 +133,9 @@ const char *coverage_describe(struct coverage coverage, char text[COVERAGE_TEXT]
 }
 
 /* ---- JSON ---- */
+
+#define PROBLEM_KEY(name, text) #name,
+static const char *const problem_keys[] = { NODE_PROBLEM_LIST(PROBLEM_KEY) };
 
 static json_t *members_json(uint32_t members)
 {
@@ -160,6 +169,13 @@ void coverage_to_json(struct coverage coverage, json_t *object)
             json_object_set_new(faults, disk_gap_rows[gap].key,
                                 json_string(disk_gap_rows[gap].text));
     json_object_set_new(object, "unchecked_faults", faults);
+
+    json_t *dropped = json_object();
+    for (unsigned problem = 0; problem < PROBLEM_COUNT; problem++)
+        if ((coverage.problems & PROBLEMS_HIDING_REPORTS) >> problem & 1)
+            json_object_set_new(dropped, problem_keys[problem],
+                                json_string(node_problem_text(problem)));
+    json_object_set_new(object, "dropped_lines", dropped);
 }
 
 struct coverage coverage_from_json(const json_t *object)
@@ -176,5 +192,10 @@ struct coverage coverage_from_json(const json_t *object)
     for (unsigned gap = 0; gap < GAP_NONE; gap++)
         if (json_object_get(faults, disk_gap_rows[gap].key) != NULL)
             coverage.disk_gaps |= (uint8_t)(1u << gap);
+
+    const json_t *dropped = json_object_get(object, "dropped_lines");
+    for (unsigned problem = 0; problem < PROBLEM_COUNT; problem++)
+        if (json_object_get(dropped, problem_keys[problem]) != NULL)
+            coverage.problems |= 1u << problem;
     return coverage;
 }

@@ -7,12 +7,14 @@
 
 #include "base/text.h"
 #include "trace/disk_gap.h"
+#include "trace/node_problem.h"
 #include "trace/state_member.h"
 
 /* A zeroed struct stands for Ringside's own Raft, whose whole state is known. */
 struct coverage {
     bool has_nodes;
     uint32_t reported; /* a STATE_BIT for each member that a node has reported or declared */
+    uint32_t problems; /* a bit for each enum node_problem that did not end the run */
     uint8_t disk_gaps; /* a bit for each enum disk_gap that has prevented a fault */
 };
 _Static_assert(STATE_MEMBER_COUNT < 32, "each member has a bit");
@@ -34,7 +36,7 @@ static inline bool coverage_has(struct coverage coverage, uint32_t needs)
 }
 /* Return the members that would enable more safety rules. */
 uint32_t coverage_missing_for_all_rules(struct coverage coverage);
-/* Return true if more members would enable more safety rules. */
+/* Return true if more members would enable more safety rules, or a report may have been dropped. */
 bool coverage_is_partial(struct coverage coverage);
 void coverage_merge(struct coverage *sum, struct coverage other);
 
@@ -45,7 +47,8 @@ void coverage_name_members(struct out *out, uint32_t members);
 const char *coverage_describe(struct coverage coverage, char text[COVERAGE_TEXT]);
 
 struct json_t;
-/* Add `reported`, `unchecked` and `unchecked_faults` to a JSON object, if the peers are nodes. */
+/* Add `reported`, `unchecked`, `unchecked_faults` and `dropped_lines` to a JSON object, if the
+ * peers are nodes. */
 void coverage_to_json(struct coverage coverage, struct json_t *object);
 struct coverage coverage_from_json(const struct json_t *object);
 

@@ -270,6 +270,7 @@ static bool check_history(void *state, struct verdict *verdict)
 static const struct violation *get_violation(void *state)
 {
     const struct live_backend *live = state;
+    if (live->node_failure.reason != VIOLATION_NONE) return &live->node_failure;
     return live->supervisor->violated ? &live->supervisor->violation : NULL;
 }
 
@@ -304,8 +305,8 @@ static void add_node_problems(void *state, struct out *out)
     const struct live_backend *live = state;
     for (unsigned problem = 0; problem < PROBLEM_COUNT; problem++) {
         const struct trace_event *event = &live->problems[problem];
-        /* a false report is a violation, which has its own message */
-        if (event->self == 0 || problem == PROBLEM_FALSE_REPORT) continue;
+        bool has_own_message = problem == PROBLEM_FALSE_REPORT || problem == PROBLEM_BAD_REPORT;
+        if (event->self == 0 || has_own_message) continue;
 
         char text[128];
         trace_event_text(event, text, sizeof(text));
@@ -352,6 +353,16 @@ static uint64_t record_failure(void *state, const struct violation *violation)
     return event.time_ns;
 }
 
+/* After an invalid report, the checker would judge the node by an outdated state. */
+static void note_problem(struct live_backend *live, const struct trace_event *event)
+{
+    if (live->problems[event->extra].self == 0) live->problems[event->extra] = *event;
+    if (event->extra != PROBLEM_BAD_REPORT || get_violation(live) != NULL) return;
+
+    live->node_failure = VIOLATION(NODE_PROBLEM, .peer = event->self, .signature = event->extra);
+    trace_event_text(event, live->node_failure.detail, sizeof(live->node_failure.detail));
+}
+
 static void on_trace_event(void *context, const struct trace_event *event)
 {
     struct live_backend *live = context;
@@ -360,18 +371,22 @@ static void on_trace_event(void *context, const struct trace_event *event)
         live->counts.term = MAX_OF(live->counts.term, event->term);
     if (event->kind == TRACE_COMMITTED)
         live->counts.commits = MAX_OF(live->counts.commits, event->index);
-    bool is_problem = event->kind == TRACE_NODE_PROBLEM && event->extra < PROBLEM_COUNT;
-    if (is_problem && live->problems[event->extra].self == 0) live->problems[event->extra] = *event;
+    if (node_problem_bit(event) != 0) note_problem(live, event);
     if (event->kind != TRACE_DIED) return;
     if (event->signal_number == SIGKILL) {
         live->kills++;
         return;
     }
-    if (live->crash[0] != '\0') return;
+    if (live->crash[0] != '\0' || get_violation(live) != NULL) return;
     const struct cluster *cluster = live->supervisor->cluster;
     const struct child *child = &cluster->children[event->other];
     bool is_damaged = event->signal_number == 0 && event->b == PEER_EXIT_DAMAGED;
     if (is_damaged && peer_in(cluster->damaged_on_purpose, event->other)) return;
+
+    bool has_node_ended = event->signal_number == 0 && event->b == BRIDGE_EXIT;
+    if (has_node_ended &&
+        node_files_read_failure(&cluster->node_files, event->other, &live->node_failure))
+        return;
     snprintf(live->crash, sizeof(live->crash), "peer %u died: %s", event->other,
              child->death_reason);
 }

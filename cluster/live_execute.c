@@ -58,11 +58,25 @@ static err_t add_peers(void *state, uint32_t count)
     return cluster_add_peers(((struct supervisor *)state)->cluster, count);
 }
 
+static err_t damage_node_disk(const struct node_files *files, enum disk_damage damage,
+                              uint32_t peer)
+{
+    struct node_disk_id id = { files->root, 0, peer };
+    struct node_paths paths;
+    node_files_paths(files, peer, &paths);
+
+    if (damage == DAMAGE_WIPE) return node_disk_wipe(id, paths.files);
+    return node_disk_corrupt(id, paths.files, damage == DAMAGE_SNAPSHOT);
+}
+
 static err_t damage_disk(void *state, enum disk_damage damage, uint32_t peer)
 {
     struct cluster *cluster = ((struct supervisor *)state)->cluster;
     const struct store_config *store = &cluster->stores.peer[peer];
     cluster->damaged_on_purpose |= peer_bit(peer);
+    if (cluster->config.node_command != NULL)
+        return damage_node_disk(&cluster->node_files, damage, peer);
+
     if (damage == DAMAGE_WIPE) return damage_wipe(store);
     return damage == DAMAGE_LOG ? damage_log(store) : damage_snapshots(store);
 }
@@ -78,6 +92,7 @@ static bool set_fault(void *state, enum peer_fault fault, uint32_t peer, uint64_
         no_fault = KILL_OFF;
         break;
     case FAULT_SLOW_DISK: member = &page->slow_disk_ns; break;
+    case FAULT_SLOW_WORK: return false; /* it is always WORK_ANY in real time */
     case FAULT_FAIL_DISK: member = &page->fail_disk; break;
     case FAULT_CLOCK_RATE:
         member = &page->skew_ppm;

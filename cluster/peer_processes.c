@@ -9,6 +9,7 @@
 #include "cluster/spawn.h"
 #include "cluster/temporary_files.h"
 #include "node/external/bridge.h"
+#include "node/external/reaper.h"
 #include "node/main_loop.h"
 #include "node/peer_config.h"
 
@@ -182,6 +183,7 @@ static void set_paused(struct cluster *cluster, uint32_t peer, bool is_paused)
     struct child *child = &cluster->children[peer];
     if (child->paused == is_paused) return;
     child->paused = is_paused;
+    if (cluster->config.node_command != NULL) reaper_pause_programs(child->pid, is_paused);
     publish_process_page(cluster, peer);
     cluster_add_event(cluster, is_paused ? TRACE_PAUSED : TRACE_RESUMED, peer, 0, 0);
 }
@@ -221,8 +223,8 @@ void cluster_reap(struct cluster *cluster)
 
 /* ---- kill, pause, resume, restart ---- */
 
-/* Send a signal to a peer and, if it is a user's node, to the processes that it has started. Each
- * peer has its own process group. */
+/* Send a signal to a peer and, if it is a user's node, to the processes that have stayed in its
+ * process group. node/external/reaper.h reaches the others. */
 static void signal_peer(const struct child *child, int signal_number)
 {
     kill(-child->pid, signal_number);

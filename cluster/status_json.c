@@ -38,7 +38,8 @@ static json_t *followers_json(const struct cluster *cluster, const struct status
 
 struct coverage status_coverage(const struct cluster *cluster)
 {
-    struct coverage coverage = { .has_nodes = cluster->config.node_command != NULL };
+    struct coverage coverage = { .has_nodes = cluster->config.node_command != NULL,
+                                 .problems = (uint32_t)cluster->page.node_problems };
     struct status_page page;
     for (uint32_t id = 1; id <= cluster->peers && coverage.has_nodes; id++)
         if (cluster_read_status(cluster, id, &page))

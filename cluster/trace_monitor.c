@@ -4,6 +4,7 @@
 
 #include "base/message_event.h"
 #include "shm/trace_merge.h"
+#include "trace/node_problem.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -96,6 +97,7 @@ static void handle_event(struct trace_monitor *monitor, const struct trace_event
     report_missed_events(monitor, event->self);
     monitor->counts[event->kind] += trace_weight(event);
     monitor->cluster->page.checked++;
+    monitor->cluster->page.node_problems |= node_problem_bit(event);
     trace_columns_update(&monitor->columns, event);
     write_event(monitor, event);
     if (monitor->config.on_event != NULL) monitor->config.on_event(monitor->config.context, event);

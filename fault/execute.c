@@ -99,6 +99,7 @@ static err_t execute_on_peer(const struct execute_target *target, const struct c
     case VERB_WIPE_DISK: return wipe_disk(target, peer);
     case VERB_SLOW_DISK:
         *changed = driver->set_fault(state, FAULT_SLOW_DISK, peer, command->time_ns);
+        *changed |= driver->set_fault(state, FAULT_SLOW_WORK, peer, command->work);
         return ERR_OK;
     case VERB_FAIL_DISK:
         *changed = driver->set_fault(state, FAULT_FAIL_DISK, peer, command->disk_errno);
@@ -120,7 +121,11 @@ static void trace_peer_fault(const struct execute_target *target, const struct c
     if (peers == 0) return;
     bool is_damage = command->verb == VERB_CORRUPT_DISK || command->verb == VERB_WIPE_DISK;
     if (is_partial || is_damage) injected.group[0] = (struct selector){ .peers = peers };
-    if (command->verb == VERB_SLOW_DISK) trace(target, TRACE_SLOW_DISK, 0, command->time_ns, peers);
+
+    struct trace_event slowed = {
+        .kind = TRACE_SLOW_DISK, .extra = command->work, .a = command->time_ns, .disks = peers
+    };
+    if (command->verb == VERB_SLOW_DISK) target->driver->trace(target->state, &slowed);
     else if (is_damage || command->verb == VERB_FAIL_DISK || command->kill_point != KILL_NOWHERE)
         trace_injected(target, &injected);
 }

@@ -21,6 +21,7 @@ enum process_change {
 enum peer_fault {
     FAULT_KILL_POINT, /* where the peer is killed (enum kill_point) */
     FAULT_SLOW_DISK,  /* time in ns added to every write */
+    FAULT_SLOW_WORK,  /* the enum disk_work to which FAULT_SLOW_DISK applies */
     FAULT_FAIL_DISK,  /* errno value with which every write fails, or 0 */
     FAULT_CLOCK_RATE  /* speed of the peer's clock in ppm */
 };

@@ -9,10 +9,6 @@
 static const char *const reasons[VERB_COUNT] = {
     [VERB_TIMEOUT_NOW] = "nodes have their own election timers; `pause leader` causes an election",
     [VERB_HEARTBEAT] = "nodes have their own heartbeat timers",
-    [VERB_SNAPSHOT] = "nodes decide when to take a snapshot",
-    [VERB_SLOW_DISK] = "nodes write their own files",
-    [VERB_CORRUPT_DISK] = "nodes write their own files",
-    [VERB_WIPE_DISK] = "nodes write their own files",
 };
 
 static const char *const kill_reasons[KILL_OFF + 1] = {
@@ -24,6 +20,7 @@ static const char *const kill_reasons[KILL_OFF + 1] = {
 
 static const char *clock_reason(const struct command *command)
 {
+    if (command->work != WORK_ANY) return "in real time, Ringside can delay only syncs; omit `for`";
     if (command->verb == VERB_SKEW) return OWN_CLOCK;
     if (command->verb == VERB_STEP) return OWN_CLOCK "; `rate 1` lets them continue";
     if (command->verb == VERB_RATE && command->rate_ppm != 0 && command->rate_ppm != PPM)
@@ -42,6 +39,9 @@ static bool may_name_several(const struct selector *selector)
 static uint32_t needed_declarations(const struct command *command)
 {
     if (command->verb == VERB_TRANSFER) return STATE_BIT(TRANSFERS);
+    if (command->verb == VERB_SNAPSHOT) return STATE_BIT(SNAPSHOTS);
+    if (command->work != WORK_ANY) return STATE_DEFERS(command->work);
+    if (!verb_is_change(command->verb)) return 0;
 
     uint32_t needs = 0;
     if (command->verb == VERB_VOTERS || may_name_several(&command->group[0]))
@@ -51,7 +51,7 @@ static uint32_t needed_declarations(const struct command *command)
     return needs != 0 ? needs : STATE_BIT(SINGLE_CHANGES);
 }
 
-static err_t check_change(const struct command *command, struct coverage coverage)
+static err_t check_declarations(const struct command *command, struct coverage coverage)
 {
     char names[64];
     uint32_t missing = coverage_missing(coverage, needed_declarations(command));
@@ -63,7 +63,8 @@ static err_t check_change(const struct command *command, struct coverage coverag
     /* otherwise, the checker would judge their reports by the wrong quorums */
     bool hides_voters =
         coverage_has(coverage, STATE_BIT(TERM)) && !coverage_has(coverage, STATE_BIT(VOTERS));
-    if (command->verb == VERB_TRANSFER || !hides_voters) return ERR_OK;
+    bool changes_members = verb_is_change(command->verb) && command->verb != VERB_TRANSFER;
+    if (!changes_members || !hides_voters) return ERR_OK;
     return err_set(ERR_INPUT, "the nodes have not reported `voters` (docs/node-protocol.md)");
 }
 
@@ -76,8 +77,11 @@ static bool duplicates_on_clients(const struct command *command)
 err_t node_restrictions_check(const struct command *command, struct coverage coverage,
                               bool is_virtual)
 {
+    if (!coverage.has_nodes && command->work != WORK_ANY)
+        return err_set(
+            ERR_INPUT,
+            "`for` needs a --node that defers work; Ringside's Raft waits for each write");
     if (!coverage.has_nodes) return ERR_OK;
-    if (verb_is_change(command->verb)) return check_change(command, coverage);
 
     const char *reason = reasons[command->verb];
     if (reason == NULL && !is_virtual) reason = clock_reason(command);
@@ -87,7 +91,7 @@ err_t node_restrictions_check(const struct command *command, struct coverage cov
         reason = "nodes support only the operations put, get and cas";
     if (duplicates_on_clients(command) && !coverage_has(coverage, STATE_BIT(RETRIES)))
         reason = "`dup` on clients needs nodes that declare `retries` in init_ok";
-    if (reason == NULL) return ERR_OK;
+    if (reason == NULL) return check_declarations(command, coverage);
     return err_set(ERR_INPUT, "this command does not work with --node: %s", reason);
 }
 

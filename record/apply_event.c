@@ -365,6 +365,7 @@ void apply_event(struct cluster_state *state, const struct trace_event *event, u
     /* events are untrusted (O2) */
     if (event->self > state->slots || event->other > state->slots) return;
     state->time_ns = MAX_OF(state->time_ns, event->time_ns);
+    state->page.node_problems |= node_problem_bit(event);
     state_count_vote(state, event);
     /* call apply_message for all events, because messages also end when a peer starts or dies */
     apply_message(state, event, seen_ns);

@@ -19,10 +19,11 @@ struct cluster_page {
     uint64_t checked;    /* number of trace events that the safety checker has read */
     /* Number of trace events overwritten before the checker could read them. */
     uint64_t missed;
-    uint64_t operations; /* number of successful operations of all loads */
-    uint64_t load_on;    /* 1 if the load is running, otherwise 0 */
-    uint64_t load_per_s; /* the load's target rate, or 0 if it runs at full speed */
-    uint64_t holding;    /* 1 if the user delivers messages manually, otherwise 0 */
+    uint64_t node_problems; /* a bit for each enum node_problem that has occurred */
+    uint64_t operations;    /* number of successful operations of all loads */
+    uint64_t load_on;       /* 1 if the load is running, otherwise 0 */
+    uint64_t load_per_s;    /* the load's target rate, or 0 if it runs at full speed */
+    uint64_t holding;       /* 1 if the user delivers messages manually, otherwise 0 */
     struct load_report load;
     struct violation first_violation;
 };

@@ -131,7 +131,7 @@ void machine_kill(struct machine *machine)
     free(machine->pending_save);
     machine->last_received = NULL;
     machine->pending_save = NULL;
-    machine->up = machine->has_crashed = false;
+    machine->up = machine->has_crashed = machine->is_blocked = false;
     machine->crash_at = KILL_NOWHERE;
     machine->wake_ns = machine->write_done_ns = TIME_NEVER;
     machine->world->healthy_since_ns = TIME_NEVER;
@@ -307,6 +307,34 @@ static void finish_write(struct machine *machine)
     while (machine->outbox.count > 0) machine_send(machine, packet_list_take(&machine->outbox));
 }
 
+static uint64_t run_node_turn(struct machine *machine, uint64_t local_ns)
+{
+    struct world *world = machine->world;
+    bool was_leader = machine_status(machine).role == LEADER;
+    struct session_faults faults = { .disk_error = machine->disk_errno,
+                                     .is_kill_pending = machine->crash_at == KILL_BEFORE_WRITE,
+                                     .slow_disk = { machine->write_delay_ns, machine->slow_work } };
+    uint64_t due_ns = virtual_nodes_turn(world->user_nodes, machine->id, local_ns, &faults);
+    machine->depositions += was_leader && machine_status(machine).role != LEADER;
+
+    const struct violation *problem = virtual_nodes_problem(world->user_nodes);
+    if (problem != NULL) {
+        oracle_report(&world->oracle, problem);
+        return due_ns;
+    }
+
+    const struct session *session = virtual_nodes_session(world->user_nodes, machine->id);
+    machine->is_blocked = session_is_blocked(session);
+    world->counts[COUNT_WRITES_SLOWED] += machine->is_blocked;
+    if (session->end == SESSION_DAMAGED) stop_for_damage(machine);
+    if (session->end == SESSION_KILLED && !machine->has_crashed) {
+        world->counts[COUNT_WRITES_FAILED]++;
+        world->counts[COUNT_KILLS_IN_TURN]++;
+        machine_crash_in_turn(machine);
+    }
+    return due_ns;
+}
+
 /* Run a turn. Return the time at which the next turn is due. */
 static uint64_t run_turn(struct machine *machine, uint64_t local_ns)
 {
@@ -321,24 +349,7 @@ static uint64_t run_turn(struct machine *machine, uint64_t local_ns)
         oracle_note_configuration(&world->oracle, machine->id, &configuration);
         return next_ns;
     }
-    bool was_leader = machine_status(machine).role == LEADER;
-    virtual_nodes_set_disk(world->user_nodes, machine->id, machine->disk_errno,
-                           machine->crash_at == KILL_BEFORE_WRITE);
-    uint64_t due_ns = virtual_nodes_turn(world->user_nodes, machine->id, local_ns);
-    if (virtual_nodes_has_died(world->user_nodes, machine->id) && !machine->has_crashed) {
-        world->counts[COUNT_WRITES_FAILED]++;
-        world->counts[COUNT_KILLS_IN_TURN]++;
-        machine_crash_in_turn(machine);
-    }
-    machine->depositions += was_leader && machine_status(machine).role != LEADER;
-    const char *problem = virtual_nodes_problem(world->user_nodes);
-    if (problem == NULL) return due_ns;
-
-    struct violation violation = VIOLATION(NODE_PROBLEM, .peer = machine->id);
-    if (virtual_nodes_has_reported_failure(world->user_nodes))
-        violation.reason = VIOLATION_NODE_FAILED;
-    oracle_report(&world->oracle, violation_set_detail(&violation, problem));
-    return due_ns;
+    return run_node_turn(machine, local_ns);
 }
 
 static void take_turn(struct machine *machine)
@@ -370,7 +381,7 @@ static void take_turn(struct machine *machine)
     if (machine->pending_save == NULL) publish_turn(machine);
     machine->wake_ns = world->now_ns + NEXT_TURN_NS;
     /* a peer that cannot write receives nothing, so waiting packets must not wake it */
-    if (due_ns != 0 && (machine->inbox.count == 0 || peer->disk_errno != 0))
+    if (due_ns != 0 && (machine->inbox.count == 0 || peer->disk_errno != 0 || machine->is_blocked))
         machine->wake_ns = MAX_OF(machine->wake_ns, world_time_ns(machine, due_ns));
     if (peer->disk_errno == 0)
         machine_schedule_turn(machine, MAX_OF(snapshot_memory_due_ns(machine->snapshots),
@@ -403,12 +414,14 @@ void machine_run(struct machine *machine)
 static err_t start_node(struct machine *machine, uint64_t local_ns, uint64_t random)
 {
     struct world *world = machine->world;
-    struct virtual_node_config config = { .mirror = { machine->id, world->slots,
-                                                      peer_count(world->oracle.initial.voters),
-                                                      machine_node_observer(machine) },
-                                          .net = machine_net(machine),
-                                          .on_kill_point = reach_kill_point,
-                                          .context = machine };
+    struct session_peer config = { .mirror = { .self = machine->id,
+                                               .slots = world->slots,
+                                               .voters = peer_count(world->oracle.initial.voters),
+                                               .observer = machine_node_observer(machine) },
+                                   .is_restart = machine->starts > 1,
+                                   .net = machine_net(machine),
+                                   .on_kill_point = reach_kill_point,
+                                   .context = machine };
     err_t err = virtual_nodes_start(world->user_nodes, &config, local_ns, random);
 
     for (uint32_t to = 1; to <= world->slots; to++)
@@ -440,7 +453,7 @@ void machine_start(struct machine *machine)
                     : start_node(machine, local_ns, random);
     if (err != ERR_OK) {
         struct trace_event died = death_by_damage(machine);
-        if (world->user_nodes == NULL) world_publish_event(world, &died);
+        world_publish_event(world, &died);
         machine->starts--;
         world->counts[COUNT_START_FAILED]++;
         bug_remove(machine->hooks);

@@ -26,6 +26,8 @@ void machine_fail_disk(struct machine *machine, int error);
 void machine_kill(struct machine *machine);
 /* Deliver a packet to the machine, which takes ownership of it. */
 void machine_deliver(struct machine *machine, struct encoded_packet *encoded);
+/* Run the next turn at `at_ns`, unless it is due earlier. */
+void machine_schedule_turn(struct machine *machine, uint64_t at_ns);
 /* Return the time of the peer's next action. */
 uint64_t machine_due_ns(const struct machine *machine);
 /* Execute the peer's next action: run a turn, or complete a slow write. */

@@ -5,8 +5,6 @@
 #include "sim/machine.h"
 
 /* sim/machine.c */
-/* Run the next turn at `at_ns`, unless it is due earlier. */
-void machine_schedule_turn(struct machine *machine, uint64_t at_ns);
 /* Make the peer crash at this point in its turn. */
 void machine_crash_in_turn(struct machine *machine);
 /* Pass an event to the oracle and to observers. */

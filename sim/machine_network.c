@@ -66,6 +66,7 @@ void machine_deliver(struct machine *machine, struct encoded_packet *encoded)
     const struct frame *frame = (const struct frame *)(const void *)encoded->bytes;
     world->counts[COUNT_RPCS] += message_is_request(frame->kind, frame->flag);
     packet_list_add(&machine->inbox, encoded);
+    if (machine->is_blocked) return;
     machine_schedule_turn(machine, world->now_ns + rng_range(&world->rng, 0, world->lag_ns));
 }
 

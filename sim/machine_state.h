@@ -51,6 +51,8 @@ struct machine {
     bool has_found_damage;        /* true if damage is the reason for `has_crashed` */
     struct real_journal *journal; /* can be NULL */
     uint64_t write_delay_ns;      /* duration of a write */
+    enum disk_work slow_work;     /* the work of a user's node that takes so long */
+    bool is_blocked;              /* true while a user's node waits for a slow write */
     /* time of the peer's next turn, unless it is paused or writing */
     uint64_t wake_ns;
     uint64_t paused_ns;     /* time until which the peer is paused */

@@ -149,6 +149,13 @@ static bool set_fault(void *state, enum peer_fault fault, uint32_t id, uint64_t 
     case FAULT_SLOW_DISK:
         before = machine->write_delay_ns;
         machine->write_delay_ns = value;
+        /* a node's unfinished work may be due now */
+        if (machine->world->user_nodes != NULL)
+            machine_schedule_turn(machine, machine->world->now_ns);
+        break;
+    case FAULT_SLOW_WORK:
+        before = machine->slow_work;
+        machine->slow_work = (enum disk_work)value;
         break;
     case FAULT_FAIL_DISK:
         before = (uint64_t)machine->disk_errno;
@@ -163,6 +170,11 @@ static err_t damage_disk(void *state, enum disk_damage damage, uint32_t id)
 {
     struct world *world = ((struct sim_backend *)state)->world;
     struct machine *machine = &world->machines[id];
+    if (world->user_nodes != NULL && damage == DAMAGE_WIPE)
+        return virtual_nodes_wipe(world->user_nodes, id);
+    if (world->user_nodes != NULL)
+        return virtual_nodes_corrupt(world->user_nodes, id, damage == DAMAGE_SNAPSHOT);
+
     if (damage == DAMAGE_SNAPSHOT)
         return snapshot_memory_damage(machine->snapshots) ? ERR_OK : ERR_EMPTY;
 

@@ -5,6 +5,8 @@
 #ifndef TRACE_NODE_PROBLEM_H
 #define TRACE_NODE_PROBLEM_H
 
+#include "base/trace_event.h"
+
 #define NODE_PROBLEM_LIST(X)                                                                       \
     X(NONE, "has no problem")                                                                      \
     X(NOT_JSON, "writes a line that is not JSON")                                                  \
@@ -21,6 +23,20 @@
 enum node_problem { NODE_PROBLEM_LIST(NODE_PROBLEM_ENUM) PROBLEM_COUNT };
 #undef NODE_PROBLEM_ENUM
 const char *node_problem_text(unsigned problem); /* returns "?" for an unknown problem */
+
+/* Return the bit of the problem that an event reports, or 0. */
+static inline uint32_t node_problem_bit(const struct trace_event *event)
+{
+    bool is_problem = event->kind == TRACE_NODE_PROBLEM && event->extra < PROBLEM_COUNT;
+    return is_problem ? 1u << event->extra : 0;
+}
+
+/* The problems that drop a line which may have been meant as a state report. */
+#define PROBLEMS_HIDING_REPORTS                                                                    \
+    (1u << PROBLEM_NOT_JSON | 1u << PROBLEM_TOO_LONG | 1u << PROBLEM_NOT_A_MESSAGE |               \
+     1u << PROBLEM_NO_SUCH_DEST | 1u << PROBLEM_BAD_REPORT | 1u << PROBLEM_TOO_EARLY)
+
+#define NODE_QUOTE_MAX 300u /* maximum number of bytes of a line that a message quotes */
 
 /* Format that follows a failure message: a node that is still running, and its panic message. */
 #define NODE_PANIC_FORMAT "; node n%u wrote to stderr: %s"

@@ -138,6 +138,7 @@ static void put_number(struct out *out, uint64_t value, struct name unit)
     else if (is(unit, "time")) out_time(out, value);
     else if (is(unit, "errno")) out_add(out, "%s", errno_name(value));
     else if (is(unit, "outcome")) out_add(out, "%s", change_outcome_text(value));
+    else if (is(unit, "work")) out_add(out, "%s", disk_work_plural((unsigned)value));
     else if (is(unit, "x")) out_add(out, "%gx", (double)value / PPM);
     else if (is(unit, "skew")) out_add(out, "%+g%%", ((double)value / PPM - 1) * 100);
     else if (is(unit, "hex")) out_add(out, "%08llx", U(value & UINT32_MAX));

@@ -96,7 +96,7 @@ err_t bench_turn(const struct bench *bench, struct figures *figures)
     err_t err = virtual_nodes_open("echo '" INIT_OK "'; " LOOP, &nodes);
     if (err != ERR_OK) return err;
 
-    struct virtual_node_config config = {
+    struct session_peer config = {
         .mirror = { .self = 1, .slots = 1, .voters = 1, .observer.on_event = ignore_event },
         .net.receive = receive_nothing
     };
@@ -107,11 +107,11 @@ err_t bench_turn(const struct bench *bench, struct figures *figures)
     uint64_t started_ns = real_now_ns(), due_ns = NS_PER_MS;
     for (int i = 0; i < TURNS && err == ERR_OK; i++) {
         uint64_t before_ns = real_now_ns();
-        due_ns = virtual_nodes_turn(nodes, 1, due_ns);
+        due_ns = virtual_nodes_turn(nodes, 1, due_ns, &(struct session_faults){ 0 });
         samples_add(samples, real_now_ns() - before_ns);
 
-        const char *problem = virtual_nodes_problem(nodes);
-        if (problem != NULL) err = err_set(ERR_SYSTEM, "%s", problem);
+        const struct violation *problem = virtual_nodes_problem(nodes);
+        if (problem != NULL) err = err_set(ERR_SYSTEM, "%s", violation_describe(problem).text);
     }
     summarize(samples, started_ns, figures);
 

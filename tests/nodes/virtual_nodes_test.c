@@ -68,7 +68,8 @@ static void seeds_find_the_bug(void **state)
     const char *node = changed_template(sed);
     struct output found = RUN("sim", "--node", node, "--seeds", "1..500");
     assert_int_equal(sscanf(value_after(found.out, "\"seed "), "%*u: %31[a-z-]", invariant), 1);
-    if (strcmp(invariant, "protocol-error") == 0 || found.code < EXIT_UNMET)
+    if (strcmp(invariant, "protocol-error") == 0 || strcmp(invariant, "crash") == 0 ||
+        found.code < EXIT_UNMET)
         fail_msg("%s", found.out);
     const char *recording = value_after(found.out, "# recording: ringside play ");
     struct output frame = RUN("play", "--dump", "--size", "120x40", recording);
@@ -104,6 +105,7 @@ static void known_plan_finds_the_bug(void **state)
     struct output found = RUN("sim", "--node", changed_template(sed), plan);
     assert_in_range(found.code, EXIT_UNMET, EXIT_UNSAFE);
     assert_string_not_equal(value_after(found.out, "\n  invariant: "), "\"protocol-error\"");
+    assert_string_not_equal(value_after(found.out, "\n  invariant: "), "\"crash\"");
     assert_cause(path, value_after(found.out, "# recording: ringside play "));
 }
 
@@ -195,10 +197,10 @@ static void nodes_die_at_kill_points(void **state)
 static void unsupported_command_fails(void **state)
 {
     UNUSED(state);
-    const char *plan = sandbox_file("plan", "cluster 3 seed 5\nwait leader\nslow-disk 1ms on 1\n");
+    const char *plan = sandbox_file("plan", "cluster 3 seed 5\nwait leader\ntimeout 1\n");
     struct output output = RUN("sim", "--node", TEMPLATE, plan);
     assert_int_equal(output.code, EXIT_UNMET);
-    assert_contains(output.out, "does not work with --node: nodes write their own files");
+    assert_contains(output.out, "does not work with --node: nodes have their own election timers");
 }
 
 /* `propose` writes a value to the `proposed` key. */
@@ -243,7 +245,7 @@ static struct mistake {
     { "a node replies to an unknown client",
       "'s/self.send(client, in_reply_to/self.send(\"c77\", in_reply_to/'",
       "examples/2-replication.plan",
-      "answers a request that does not exist (client c77 has sent no request)" },
+      "answers a request that does not exist (c77 has not sent this msg_id)" },
 };
 
 static void mistake_is_explained(void **state)
@@ -265,8 +267,9 @@ static void exception_is_reported(void **state)
     const char *node = changed_template("'s/self.votes.add(src)/1 \\/ 0/'");
     struct output output = RUN("sim", "--node", node, "--seeds", "2..2");
     assert_int_equal(output.code, EXIT_UNSAFE);
-    assert_contains(output.out,
-                    " exited with code 1: ZeroDivisionError: division by zero; it had read: ");
+    assert_contains(
+        output.out,
+        " exited with code 1: ZeroDivisionError: division by zero (at 1 / 0); it had read: ");
     snprintf(command, sizeof(command), "grep -q 'writes to stderr: ZeroDivisionError' %s",
              value_after(output.out, "# stderr of the nodes: "));
     assert_int_equal(system(command), 0);
