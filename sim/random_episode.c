@@ -5,182 +5,304 @@
 
 #include "fault/event_watch.h"
 
-peer_set generator_choose_peers(struct plan_generator *plan, uint32_t percent)
-{
-    peer_set peers = 0;
-    for (uint32_t id = 1; id <= plan->peers; id++)
-        if (chance(plan, percent)) peers |= peer_bit(id);
-
-    return peers != 0 ? peers : peer_bit(random_between(plan, 1, plan->peers));
-}
-
-void generator_print_peers(struct plan_generator *plan, const char *before, peer_set peers,
-                           const char *after)
-{
-    char text[3 * PEER_MAX];
-    out_peers(&(struct out){ text, sizeof(text), 0 }, peers);
-    fprintf(plan->file, "%s %s%s\n", before, text, after);
-}
-
-static void print_wait(struct plan_generator *plan, uint32_t max_ms)
-{
-    uint32_t ms = random_between(plan, 1, max_ms);
-    fprintf(plan->file, "wait %ums\n", ms);
-    plan->at_ms += ms;
-}
-
 /* ---- requests ---- */
 
-static void print_change(struct plan_generator *plan, const char *receiver)
+/* Return the peers that one change names. There may be none. */
+static peer_set choose_changed(struct plan_generator *plan)
 {
-    static const char *const verbs[] = { "add", "add", "promote", "demote", "remove" };
-    char end[48];
-    uint32_t kind = random_between(plan, 1, 100);
-    snprintf(end, sizeof(end), "%s on %s nowait", kind <= 8 ? " as learner" : "", receiver);
-
-    if (kind <= 8) {
-        generator_print_peers(plan, "add", generator_choose_peers(plan, 0), end);
-    } else if (kind <= 20) {
-        fprintf(plan->file, "%s %s%s\n", chance(plan, 50) ? "remove" : "demote", receiver, end);
-    } else if (kind <= 50) {
-        generator_print_peers(plan, "voters", generator_choose_peers(plan, 70), end);
-    } else {
-        const char *verb = PICK(plan, verbs);
-        generator_print_peers(plan, verb, generator_choose_peers(plan, 15), end);
-    }
+    return generator_choose_peers(plan, has(plan, JOINT_CHANGES) ? 15 : 0) & ~plan->retired;
 }
 
-void generator_print_request(struct plan_generator *plan, const char *receiver)
+/* The plan cannot know whether a removal succeeds, so the request alone retires the peers. */
+static void note_removal(struct plan_generator *plan, peer_set peers)
 {
-    do {
-        if (plan->has_changes && chance(plan, 80)) print_change(plan, receiver);
-        else fprintf(plan->file, "transfer follower on %s nowait\n", receiver);
-    } while (chance(plan, 40));
+    if (!has(plan, REJOINS)) plan->retired |= peers;
+}
+
+static void print_add(struct plan_generator *plan)
+{
+    emit_peers(plan, "add", choose_changed(plan), " on @ nowait");
+}
+
+static void print_add_learners(struct plan_generator *plan)
+{
+    emit_peers(plan, "add", choose_changed(plan), " as learner on @ nowait");
+}
+
+static void print_role_change(struct plan_generator *plan)
+{
+    emit_peers(plan, "{promote,demote}", choose_changed(plan), " on @ nowait");
+}
+
+static void print_remove(struct plan_generator *plan)
+{
+    peer_set peers = choose_changed(plan) & plan->removable;
+    emit_peers(plan, "remove", peers, " on @ nowait");
+    note_removal(plan, peers);
+}
+
+static void print_voters(struct plan_generator *plan)
+{
+    peer_set removed = (plan->removable & ~generator_choose_peers(plan, 70)) | plan->retired;
+    emit_peers(plan, "voters", peers_up_to(plan->peers) & ~removed, " on @ nowait");
+    note_removal(plan, removed);
+}
+
+static const struct move requests[] = {
+    { 20, SINGLE_CHANGES, .print = print_add },
+    { 10, SINGLE_CHANGES, .print = print_remove },
+    { 6, SINGLE_CHANGES | REJOINS, .lines = "remove @ on @ nowait" },
+    { 8, LEARNER_CHANGES, .print = print_add_learners },
+    { 20, LEARNER_CHANGES, .print = print_role_change },
+    { 6, LEARNER_CHANGES, .lines = "demote @ on @ nowait" },
+    { 30, JOINT_CHANGES, .print = print_voters },
+    { 25, TRANSFERS, .lines = "transfer follower on @ nowait" },
+};
+
+void generator_print_requests(struct plan_generator *plan)
+{
+    do emit_move(plan, requests, COUNT(requests), ALL_MOVES);
+    while (chance(plan, 40));
 }
 
 /* ---- strikes ---- */
 
-enum strike {
-    STRIKE_ISOLATE,
-    STRIKE_PARTITION,
-    STRIKE_ONE_LINK,
-    STRIKE_DEAFEN,
-    STRIKE_MUTE,
-    STRIKE_DELAY,
-    STRIKE_DELAY_ALL,
-    STRIKE_STRAGGLERS,
-    STRIKE_PAUSE,
-    STRIKE_KILL,
-    STRIKE_BOUNCE,
-    STRIKE_BOUNCE_OTHERS,
-    STRIKE_SLOW_DISK,
-    STRIKE_TIMEOUT,
-    STRIKE_SNAPSHOT,
-    STRIKE_REQUEST,
-    STRIKE_COUNT
-};
-
-/* Briefly delay what a peer sends, so that these messages arrive in another situation. */
-static void print_stragglers(struct plan_generator *plan, const char *peer)
+static void print_partition(struct plan_generator *plan)
 {
-    fprintf(plan->file, "delay %ums on %s > rest\n", random_between(plan, 100, 1000), peer);
-    if (chance(plan, 50)) generator_print_request(plan, peer);
-
-    print_wait(plan, 100);
-    fprintf(plan->file, "delay 0ms on %s > rest\n", peer);
+    emit_peers(plan, "partition @", generator_choose_peers(plan, 30), " | rest");
 }
 
-static void print_strike(struct plan_generator *plan, uint64_t swarm, const char *peer)
+/* Briefly delay what a peer sends, so that these messages arrive in another situation. */
+static void print_stragglers(struct plan_generator *plan)
 {
-    FILE *file = plan->file;
-    uint32_t strike = random_between(plan, 0, STRIKE_COUNT - 1);
-    while (strike != STRIKE_REQUEST && (swarm >> strike & 1) == 0)
-        strike = random_between(plan, 0, STRIKE_COUNT - 1);
+    emit(plan, "delay {100..1000}ms on @ > rest");
+    if (chance(plan, 50)) generator_print_requests(plan);
 
-    switch (strike) {
-    case STRIKE_ISOLATE: fprintf(file, "isolate %s\n", peer); break;
-    case STRIKE_PARTITION:
-        fputs("partition ", file);
-        generator_print_peers(plan, peer, generator_choose_peers(plan, 30), " | rest");
-        break;
-    case STRIKE_ONE_LINK: fprintf(file, "partition %s | random\n", peer); break;
-    case STRIKE_DEAFEN: fprintf(file, "cut all > %s\n", peer); break;
-    case STRIKE_MUTE: fprintf(file, "cut %s > rest\n", peer); break;
-    case STRIKE_DELAY:
-        fprintf(file, "delay %ums on all > %s\n", random_between(plan, 10, 600), peer);
-        break;
-    case STRIKE_DELAY_ALL:
-        fprintf(file, "delay %ums on %s\n", random_between(plan, 10, 140), peer);
-        break;
-    case STRIKE_STRAGGLERS: print_stragglers(plan, peer); break;
-    case STRIKE_PAUSE: fprintf(file, "pause %s\n", peer); break;
-    case STRIKE_KILL: fprintf(file, "kill %s\n", peer); break;
-    case STRIKE_BOUNCE: fprintf(file, "power-cut %s\nrestart %s\n", peer, peer); break;
-    case STRIKE_BOUNCE_OTHERS: fputs("power-cut majority\nrestart all\n", file); break;
-    case STRIKE_SLOW_DISK:
-        fprintf(file, "slow-disk %ums on %s\n", random_between(plan, 1, 200), peer);
-        break;
-    case STRIKE_TIMEOUT:
-        if (!has_leases(plan)) fprintf(file, "timeout %s\n", chance(plan, 50) ? peer : "followers");
-        break;
-    case STRIKE_SNAPSHOT: fputs("snapshot all\n", file); break;
-    default: generator_print_request(plan, peer);
-    }
+    emit_wait(plan, 1, 100);
+    emit(plan, "delay 0ms on @ > rest");
+}
+
+static const struct move strikes[] = {
+    { 2, 0, .lines = "isolate @" },
+    { 2, 0, .print = print_partition },
+    { 2, 0, .lines = "partition @ | random" },
+    { 2, 0, .lines = "cut all > @" },
+    { 2, 0, .lines = "cut @ > rest" },
+    { 2, 0, .lines = "delay {10..600}ms on all > @" },
+    { 2, 0, .lines = "delay {10..140}ms on @" },
+    { 2, 0, .print = print_stragglers },
+    { 2, 0, .lines = "pause @" },
+    { 2, RESTARTS, .lines = "kill @" },
+    { 2, RESTARTS, .lines = "power-cut @\nrestart @" },
+    { 2, RESTARTS, .lines = "power-cut majority\nrestart all" },
+    { 2, TIMEOUTS, .lines = "timeout {@,followers}" },
+    { 2, BUILT_IN /* LATER */, .lines = "slow-disk {1..200}ms on @" },
+    { 2, SLOW_WRITES, .lines = "slow-disk {50..800}ms for writes on @" },
+    { 2, SLOW_APPLIES, .lines = "slow-disk {50..1500}ms for applies on {@,followers}" },
+    { 2, SNAPSHOTS, .lines = "snapshot all" },
+    { 2, 0, .print = generator_print_requests, .is_in_every_swarm = true },
+};
+
+static void print_strike(struct plan_generator *plan, const char *subject)
+{
+    plan->subject = subject;
+    emit_move(plan, strikes, COUNT(strikes), plan->strike_swarm);
 }
 
 /* ---- events ---- */
 
-/* Make an event likely, and return how many milliseconds it may take. */
-static uint32_t provoke(struct plan_generator *plan, enum awaited event)
+static void print_await(struct plan_generator *plan, enum awaited event, uint32_t within_ms)
 {
-    static const char *const depositions[] = { "isolate leader", "pause leader",
-                                               "kill leader\nrestart all",
-                                               "partition leader random | rest" };
-    switch (event) {
-    case AWAITED_COMMITTED: return 200;
-    case AWAITED_CONFIGURED: generator_print_request(plan, "leader"); return 200;
-    case AWAITED_TIMEOUT_NOW_SENT: fputs("transfer follower nowait\n", plan->file); return 200;
-    case AWAITED_SNAPSHOT_TAKEN: fputs("snapshot all\n", plan->file); return 100;
-    case AWAITED_SNAPSHOT_INSTALLED:
-    case AWAITED_TRUNCATED:
-        print_wait(plan, 700); /* let the logs diverge */
-        if (event == AWAITED_SNAPSHOT_INSTALLED) fputs("snapshot all\nwait 30ms\n", plan->file);
-        fputs("heal cuts\nresume all\nrestart all\n", plan->file);
-        return 300;
-    default:
-        if (chance(plan, 60)) fprintf(plan->file, "%s\n", PICK(plan, depositions));
-        return 700;
-    }
+    do {
+        emit(plan, "await %s within %ums", awaited_words[event], within_ms);
+        plan->at_ms += within_ms / 2;
+    } while (chance(plan, 20));
 }
 
-static enum awaited choose_event(struct plan_generator *plan)
+static void print_deposition(struct plan_generator *plan)
 {
-    if (plan->has_changes && chance(plan, 30)) return AWAITED_CONFIGURED;
-    if (chance(plan, 25)) return AWAITED_BECAME_LEADER;
-
-    enum awaited event = (enum awaited)random_between(plan, 0, AWAITED_COUNT - 1);
-    if (event == AWAITED_CONFIGURED && !plan->has_changes) return AWAITED_TIMEOUT_NOW_SENT;
-    if (event == AWAITED_BECAME_PRE_CANDIDATE && !plan->features.pre_vote)
-        return AWAITED_BECAME_CANDIDATE;
-    return event;
+    static const struct move depositions[] = {
+        { 2, 0, .lines = "{isolate,pause} leader" },
+        { 1, 0, .lines = "partition leader random | rest" },
+        { 1, RESTARTS, .lines = "kill leader\nrestart all" },
+    };
+    emit_move(plan, depositions, COUNT(depositions), ALL_MOVES);
 }
 
-void generator_print_episode(struct plan_generator *plan, uint64_t swarm)
+static void provoke_election(struct plan_generator *plan)
+{
+    static const enum awaited steps[] = { AWAITED_BECAME_PRE_CANDIDATE, AWAITED_BECAME_CANDIDATE,
+                                          AWAITED_VOTE_GRANTED, AWAITED_STEPPED_DOWN };
+    enum awaited event = chance(plan, 54) ? AWAITED_BECAME_LEADER : PICK(plan, steps);
+    bool is_unseen = (event == AWAITED_BECAME_PRE_CANDIDATE && !has(plan, PRE_VOTE)) ||
+                     (event == AWAITED_VOTE_GRANTED && !has(plan, VOTES));
+
+    if (chance(plan, 60)) print_deposition(plan);
+    print_await(plan, is_unseen ? AWAITED_BECAME_CANDIDATE : event, 700);
+}
+
+static void await_commit(struct plan_generator *plan)
+{
+    print_await(plan, AWAITED_COMMITTED, 200);
+}
+
+static void await_snapshot(struct plan_generator *plan)
+{
+    print_await(plan, AWAITED_SNAPSHOT_TAKEN, 100);
+}
+
+/* A node's reports show only the election that TimeoutNow starts. */
+static void await_transfer(struct plan_generator *plan)
+{
+    print_await(plan, has(plan, BUILT_IN) ? AWAITED_TIMEOUT_NOW_SENT : AWAITED_BECAME_CANDIDATE,
+                200);
+}
+
+static void provoke_change(struct plan_generator *plan)
+{
+    plan->subject = "leader";
+    generator_print_requests(plan);
+    print_await(plan, AWAITED_CONFIGURED, 200);
+}
+
+static void print_reunion(struct plan_generator *plan)
+{
+    emit(plan, "heal cuts\nresume all");
+    if (has(plan, RESTARTS)) emit(plan, "restart all");
+}
+
+static void provoke_truncation(struct plan_generator *plan)
+{
+    emit_wait(plan, 1, 700); /* let the logs diverge */
+    print_reunion(plan);
+    print_await(plan, AWAITED_TRUNCATED, 300);
+}
+
+static void provoke_install(struct plan_generator *plan)
+{
+    emit_wait(plan, 1, 700);
+    if (has(plan, SNAPSHOTS)) emit(plan, "snapshot all\nwait 30ms");
+    if (has(plan, SLOW_SNAPSHOTS) && chance(plan, 70))
+        emit(plan, "slow-disk {50..1200}ms for snapshots");
+
+    print_reunion(plan);
+    print_await(plan, AWAITED_SNAPSHOT_INSTALLED, 300);
+}
+
+static const struct move events[] = {
+    { 9, ROLES, .print = provoke_election },
+    { 1, LOGS, .print = await_commit },
+    { 1, LOGS, .print = provoke_truncation },
+    { 1, INSTALLS, .print = provoke_install },
+    { 1, INSTALLS | SNAPSHOTS, "snapshot all", .print = await_snapshot },
+    { 7, CHANGES, .print = provoke_change },
+    { 2, TRANSFERS, "transfer follower nowait", .print = await_transfer },
+};
+
+/* ---- episodes ---- */
+
+static void print_chain(struct plan_generator *plan)
 {
     /* after an earlier strike, the first event is known to only a part of the cluster */
-    if (chance(plan, 40)) print_strike(plan, swarm, "leader");
+    if (chance(plan, 40)) print_strike(plan, "leader");
 
     for (uint32_t links = random_between(plan, 1, 4); links > 0; links--) {
-        enum awaited event = choose_event(plan);
-        uint32_t within_ms = provoke(plan, event);
-        do {
-            fprintf(plan->file, "await %s within %ums\n", awaited_words[event], within_ms);
-            plan->at_ms += within_ms / 2;
-        } while (chance(plan, 20));
+        emit_move(plan, events, COUNT(events), ALL_MOVES);
 
-        if (chance(plan, 20)) print_wait(plan, 2 * MIN_OF(plan->delay_ms, 50) + 2);
-        if (chance(plan, 20)) fputs("heal cuts\n", plan->file);
-        do print_strike(plan, swarm, chance(plan, 80) ? "actor" : "follower");
+        if (chance(plan, 20)) emit_wait(plan, 1, 2 * MIN_OF(plan->network.delay_ms, 50) + 2);
+        if (chance(plan, 20)) emit(plan, "heal cuts");
+        do print_strike(plan, chance(plan, 80) ? "actor" : "follower");
         while (chance(plan, 40));
     }
+}
+
+/* A peer crashes or gets another leader while it installs a snapshot. */
+static void print_interrupted_install(struct plan_generator *plan)
+{
+    emit(plan, "isolate {follower,follower,leader}");
+    provoke_install(plan);
+    if (chance(plan, 50)) emit_wait(plan, 1, 100);
+
+    if (has(plan, RESTARTS) && chance(plan, 40)) emit(plan, "{kill,power-cut} actor\nrestart all");
+    else if (chance(plan, 60)) print_deposition(plan);
+    else print_strike(plan, "actor");
+    emit_wait(plan, 100, 600);
+}
+
+/* A follower learns of a change, which may be incomplete, only from a snapshot. */
+static void print_snapshot_of_change(struct plan_generator *plan)
+{
+    emit(plan, "isolate follower");
+    provoke_change(plan);
+    if (chance(plan, 50)) await_commit(plan);
+
+    emit(plan, "snapshot all\nheal cuts");
+    print_strike(plan, chance(plan, 50) ? "leader" : "follower");
+    emit_wait(plan, 100, 600);
+}
+
+/* Peers must elect a leader although they have not applied several changes. The fewer voters
+ * remain, the more likely is a quorum of the old ones that contains none of them. */
+static void print_unapplied_changes(struct plan_generator *plan)
+{
+    static const struct move changes[] = {
+        { 2, SINGLE_CHANGES | REJOINS, .lines = "remove follower nowait" },
+        { 1, LEARNER_CHANGES, .lines = "demote follower nowait" },
+        { 2, JOINT_CHANGES | REJOINS, .lines = "voters leader{, #} nowait" },
+        { 2, 0, .print = generator_print_requests },
+    };
+    emit(plan, "slow-disk {800..3000}ms for applies on {followers,followers,follower,majority}");
+    for (uint32_t count = random_between(plan, 2, 4); count > 0; count--) {
+        emit_move(plan, changes, COUNT(changes), ALL_MOVES);
+        emit(plan, "await configuration within 200ms");
+        emit_wait(plan, 1, 80);
+    }
+
+    if (has(plan, TRANSFERS) && chance(plan, 40))
+        emit(plan, "transfer follower nowait\nawait candidacy within 100ms");
+    emit(plan, "partition leader{,, #} | rest");
+    emit_wait(plan, 400, 900);
+}
+
+/* The removal of a peer overtakes the message that tells it to take over. */
+static void print_overtaken_transfer(struct plan_generator *plan)
+{
+    uint32_t id = generator_choose_peer(plan, plan->removable);
+    emit(plan, "delay {300..900}ms on leader > %u\ntransfer %u nowait", id, id);
+    emit_wait(plan, 1, 10);
+    emit(plan, "delay 0ms on all > %u", id);
+    emit_wait(plan, 1, 400);
+
+    emit(plan, "remove %u nowait", id);
+    note_removal(plan, peer_bit(id));
+    emit_wait(plan, 300, 600);
+}
+
+/* A peer's entries are replaced, perhaps twice, while it is still writing them. */
+static void print_overtaken_writes(struct plan_generator *plan)
+{
+    emit(plan, "slow-disk {200..1200}ms for writes on {leader,follower,minority}");
+    for (uint32_t count = random_between(plan, 1, 3); count > 0; count--) {
+        emit_wait(plan, 1, 100);
+        print_deposition(plan);
+        print_await(plan, AWAITED_BECAME_LEADER, 700);
+        print_reunion(plan);
+    }
+    print_strike(plan, "follower");
+}
+
+static const struct move episodes[] = {
+    { 20, ROLES, .print = print_chain },
+    { 2, THREE_VOTERS | INSTALLS, .print = print_interrupted_install },
+    { 3, THREE_VOTERS | INSTALLS | SLOW_SNAPSHOTS, .print = print_interrupted_install },
+    { 2, THREE_VOTERS | CHANGES | SNAPSHOTS | LOGS, .print = print_snapshot_of_change },
+    { 5, THREE_VOTERS | CHANGES | SLOW_APPLIES, .print = print_unapplied_changes },
+    { 1, TWO_VOTERS | SINGLE_CHANGES | TRANSFERS | DISORDER, .print = print_overtaken_transfer },
+    { 3, THREE_VOTERS | ROLES | SLOW_WRITES, .print = print_overtaken_writes },
+};
+
+void generator_print_episode(struct plan_generator *plan)
+{
+    plan->subject = "leader";
+    emit_move(plan, episodes, COUNT(episodes), ALL_MOVES);
 }
