@@ -30,10 +30,8 @@ static const char *clock_reason(const struct command *command)
 
 static bool may_name_several(const struct selector *selector)
 {
-    uint32_t singular =
-        SELECT_BIT(LEADER) | SELECT_BIT(FOLLOWER) | SELECT_BIT(CANDIDATE) | SELECT_BIT(RANDOM);
     uint32_t names = peer_count(selector->peers) + (uint32_t)__builtin_popcount(selector->words);
-    return names > 1 || (selector->words & ~singular) != 0;
+    return names > 1 || (selector->words & ~SELECT_ONE_PEER) != 0;
 }
 
 static uint32_t needed_declarations(const struct command *command)
