@@ -251,8 +251,9 @@ enum pre_vote_decision {
 enum configuration_source {
     CONFIGURATION_PROPOSED = 0, /* this leader has appended it */
     CONFIGURATION_RECEIVED = 1,
-    CONFIGURATION_RESTORED = 2, /* a later one was deleted */
-    CONFIGURATION_INSTALLED = 3 /* it is from a snapshot that has replaced the log */
+    CONFIGURATION_RESTORED = 2,  /* a later one was deleted */
+    CONFIGURATION_INSTALLED = 3, /* it is from a snapshot that has replaced the log */
+    CONFIGURATION_ADOPTED = 4    /* this leader, a user's node, had appended it earlier */
 };
 enum read_proof { READ_BY_QUORUM = 0, READ_BY_LEASE = 1, READ_BY_LEADER = 2 }; /* READS_CONFIRMED */
 

@@ -9,6 +9,8 @@ void event_watch_see(struct event_watch *watch, const struct trace_event *event)
 {
     if (!watch->is_waiting || watch->actor != PEER_NONE || event->self > PEER_MAX) return;
 
-    bool is_copy = event->kind == TRACE_CONFIGURED && event->extra != CONFIGURATION_PROPOSED;
+    bool is_by_leader =
+        event->extra == CONFIGURATION_PROPOSED || event->extra == CONFIGURATION_ADOPTED;
+    bool is_copy = event->kind == TRACE_CONFIGURED && !is_by_leader;
     if (event->kind == kinds[watch->awaited] && !is_copy) watch->actor = event->self;
 }

@@ -35,7 +35,8 @@ void generator_choose_network(struct plan_generator *plan)
 {
     plan->uses_ranks = plan->peers > 1 && chance(plan, 33);
     plan->network = choose_link_faults(plan);
-    if (has(plan, CLIENTS | LATER) && chance(plan, 20)) plan->client_network = choose_client_faults(plan);
+    if (has(plan, CLIENTS | LATER) && chance(plan, 20))
+        plan->client_network = choose_client_faults(plan);
 }
 
 static bool has_faults(struct link_faults faults)
@@ -167,7 +168,7 @@ void generator_print_skew(struct plan_generator *plan)
 static void print_disk_repair(struct plan_generator *plan)
 {
     if (has(plan, BUILT_IN)) /* LATER */
-    emit(plan, "slow-disk 0ms");
+        emit(plan, "slow-disk 0ms");
     if (has(plan, DISK_ERRORS)) emit(plan, "fail-disk off");
     else /* `kill` would fail if the peer has exited */
         emit_peers(plan, "fail-disk off\npower-cut", plan->failed_disks, "");

@@ -2,6 +2,7 @@
 #include "sim/random_plan.h"
 
 #include "base/settings.h"
+#include "check/coverage.h"
 #include "sim/plan_generator.h"
 
 /* ---- traits ---- */
@@ -32,12 +33,12 @@ static uint32_t traits_of_node(const struct node_traits *node)
         { STATE_BIT(PRE_VOTE), PRE_VOTE | IGNORES_REMOVED },
         { STATE_BIT(THESIS_MEMBERSHIP), THESIS_MEMBERSHIP },
     };
-    uint32_t members = node->members;
-    if ((members & STATE_ANY_LOG) != 0) members |= STATE_BIT(LOG);
+    struct coverage coverage = { .has_nodes = true, .reported = node->members };
 
-    uint32_t traits = VIRTUAL_CLOCK | RESTARTS | DISORDER | CLIENTS | RETRIES | REJOINS | ANY_TIMING;
+    uint32_t traits =
+        VIRTUAL_CLOCK | RESTARTS | DISORDER | CLIENTS | RETRIES | REJOINS | ANY_TIMING;
     for (size_t i = 0; i < COUNT(rows); i++)
-        if ((members & rows[i].members) == rows[i].members) traits |= rows[i].traits;
+        if (coverage_has(coverage, rows[i].members)) traits |= rows[i].traits;
 
     uint32_t lacks = 0;
     if (!node->is_virtual) lacks |= VIRTUAL_CLOCK | SLOW_WRITES | SLOW_APPLIES | SLOW_SNAPSHOTS;

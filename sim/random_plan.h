@@ -4,7 +4,8 @@
  * Leaves running the plan to sim/runner.h. The plan is text, so it can be printed, shrunk, and run
  *        on real processes.
  * Always (RP1) the same seed gives the same plan
- *        (RP2) correct Raft passes every plan.
+ *        (RP2) correct Raft passes every plan
+ *        (RP3) less than a tenth of the seeds have only one or two peers.
  *
  * Each kind of fault is either absent or frequent in a plan (swarm testing: Groce et al. 2012),
  * because some bugs appear only without a certain fault, and others only with it. Delays are either
@@ -12,11 +13,10 @@
  * (after Burckhardt et al. 2010). Some votes and acknowledgments arrive several elections later. A
  * plan has two phases. In the safety phase, any fault can occur. In the liveness phase, a majority
  * of the peers are healed, and the remaining peers' faults become permanent. The healed peers must
- * then elect a leader, commit and agree within a time limit. Between the phases, some plans
- * require a follower to catch up over slow links under load, and all logs to stay short.
+ * then elect a leader, commit and agree within a time limit. 
  *
- * Seeds 0..9 run the paper's Raft, seeds 10..19 add the thesis (sim/random_thesis_plan.c), and so
- * on. */
+ * All plans come from the same tables (sim/plan_generator.h). Ringside's Raft differs from a user's
+ * node only in its traits. */
 #ifndef SIM_RANDOM_PLAN_H
 #define SIM_RANDOM_PLAN_H
 
