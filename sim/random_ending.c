@@ -168,6 +168,13 @@ static void print_episode_and_trial(struct plan_generator *plan)
     print_bare_quorum(plan);
 }
 
+/* Require another election, although one voter is already of no help. */
+static void replace_leader(struct plan_generator *plan)
+{
+    emit(plan, has(plan, FIVE_VOTERS) ? "pause leader" : "kill leader\nrestart all");
+    expect_leader(plan);
+}
+
 /* A deposed leader hears nothing and keeps sending, while the others must replace its successor. It
  * is silent until they all know the new term, because they may be loyal to a leader that they hear.
  * If it steps down, it may disturb every later leader, so no write has to succeed. */
@@ -177,8 +184,18 @@ static void print_deaf_leader(struct plan_generator *plan)
     expect_leader(plan);
 
     emit(plan, "wait 1s\ndrop 0%% on all");
-    emit(plan, has(plan, FIVE_VOTERS) ? "pause leader" : "kill leader\nrestart all");
+    replace_leader(plan);
+}
+
+/* A peer that hears nothing asks for pre-votes all the time. The others must still time out. */
+static void print_deaf_pre_candidate(struct plan_generator *plan)
+{
+    uint32_t id = generator_choose_peer(plan, plan->voters);
+    emit(plan, "cut all > %u\ndrop 100%% on %u > rest", id, id);
     expect_leader(plan);
+
+    emit(plan, "wait 1s\ndrop 0%% on all\nskew +{150..400}%% on %u", id);
+    replace_leader(plan);
 }
 
 /* The peer that always times out first cannot win. It must not keep the others from trying. */
@@ -197,9 +214,13 @@ static void print_diverged_logs(struct plan_generator *plan)
 {
     emit(plan, "load off\nisolate leader");
     emit(plan, "repeat 1\nevery 10ms put %u 1 on leader\nwait {20..60}ms\nend", new_key(plan));
-    expect_progress(plan);
 
-    emit(plan, "pause leader\nheal");
+    if (has(plan, VOTES) && chance(plan, 40)) {
+        emit(plan, "await vote within 1s\npause candidate\nheal");
+    } else {
+        expect_progress(plan);
+        emit(plan, "pause leader\nheal");
+    }
     expect_progress(plan);
 }
 
@@ -210,7 +231,11 @@ static void print_slow_return(struct plan_generator *plan)
     enum { ENTRY_BYTES_MIN = 50, PENDING_MAX = 50 };
     uint32_t id = generator_choose_peer(plan, plan->voters);
     emit(plan, "kill %u\nwait {500..1500}ms\ndelay {20..60}ms on %u\nrestart %u", id, id, id);
+
+    bool has_newer_snapshots = has(plan, SNAPSHOTS) && chance(plan, 50);
+    if (has_newer_snapshots) emit(plan, "repeat 1\nevery {40..200}ms snapshot leader");
     expect_logs(plan, "caught up");
+    if (has_newer_snapshots) emit(plan, "end");
 
     uint32_t entries = 2 * plan->log_limit / ENTRY_BYTES_MIN + plan->load_rate + PENDING_MAX;
     if (plan->log_limit != 0 && !has(plan, CHANGES))
@@ -289,6 +314,8 @@ static const struct move endings[] = {
     { 1, FIVE_VOTERS | ROLES, .print = print_deaf_leader },
     { 1, THREE_VOTERS | ROLES | CLIENTS | VIRTUAL_CLOCK | ANY_TIMING,
       .print = print_hasty_candidate },
+    { 1, THREE_VOTERS | ROLES | RESTARTS | PRE_VOTE | VIRTUAL_CLOCK | ANY_TIMING,
+      .print = print_deaf_pre_candidate },
     { 2, THREE_VOTERS | ROLES | CLIENTS, .print = print_diverged_logs },
     { 3, THREE_VOTERS | LOGS | RESTARTS, .print = print_slow_return },
     { 2, THREE_VOTERS | LOGS | RESTARTS | SNAPSHOTS, .print = print_narrow_miss },

@@ -241,6 +241,27 @@ static void print_snapshot_of_change(struct plan_generator *plan)
     emit_wait(plan, 100, 600);
 }
 
+/* A snapshot replaces a change that a deposed leader could not commit. */
+static void print_replaced_change(struct plan_generator *plan)
+{
+    emit(plan, "isolate leader");
+    generator_print_requests(plan);
+    print_await(plan, AWAITED_BECAME_LEADER, 700);
+    provoke_install(plan);
+}
+
+/* A leader is deposed before it learns that its last entries have reached the others. */
+static void print_unanswered_leader(struct plan_generator *plan)
+{
+    emit(plan, "cut all > leader");
+    emit_wait(plan, 20, 200);
+    emit(plan, "isolate leader");
+
+    print_await(plan, chance(plan, 50) ? AWAITED_BECAME_CANDIDATE : AWAITED_BECAME_LEADER, 700);
+    emit(plan, "heal cuts");
+    emit_wait(plan, 1, 300);
+}
+
 /* Peers must elect a leader although they have not applied several changes. The fewer voters
  * remain, the more likely is a quorum of the old ones that contains none of them. */
 static void print_unapplied_changes(struct plan_generator *plan)
@@ -293,6 +314,8 @@ static void print_overtaken_writes(struct plan_generator *plan)
 
 static const struct move episodes[] = {
     { 20, ROLES, .print = print_chain },
+    { 2, THREE_VOTERS | ROLES | CLIENTS, .print = print_unanswered_leader },
+    { 2, THREE_VOTERS | CHANGES | INSTALLS, .print = print_replaced_change },
     { 2, THREE_VOTERS | INSTALLS, .print = print_interrupted_install },
     { 3, THREE_VOTERS | INSTALLS | SLOW_SNAPSHOTS, .print = print_interrupted_install },
     { 2, THREE_VOTERS | CHANGES | SNAPSHOTS | LOGS, .print = print_snapshot_of_change },

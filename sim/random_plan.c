@@ -188,7 +188,7 @@ static void print_mixed_moves(struct plan_generator *plan)
     uint32_t gap_ms = choose_pace(plan);
 
     if (has(plan, CLIENTS)) print_load(plan);
-    if (has(plan, SNAPSHOTS | ROLES) && chance(plan, 12)) print_snapshot_races(plan);
+    if (has(plan, SNAPSHOTS | ROLES) && chance(plan, 20)) print_snapshot_races(plan);
     plan->is_timed = true;
     generator_print_network(plan);
 
