@@ -83,6 +83,7 @@ void coverage_merge(struct coverage *sum, struct coverage other)
     sum->has_nodes |= other.has_nodes;
     sum->reported |= other.reported;
     sum->problems |= other.problems;
+    sum->election_ms = MAX_OF(sum->election_ms, other.election_ms);
     sum->disk_gaps |= other.disk_gaps;
 }
 

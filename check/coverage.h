@@ -13,9 +13,10 @@
 /* A zeroed struct stands for Ringside's own Raft, whose whole state is known. */
 struct coverage {
     bool has_nodes;
-    uint32_t reported; /* a STATE_BIT for each member that a node has reported or declared */
-    uint32_t problems; /* a bit for each enum node_problem that did not end the run */
-    uint8_t disk_gaps; /* a bit for each enum disk_gap that has prevented a fault */
+    uint32_t reported;    /* a STATE_BIT for each member that a node has reported or declared */
+    uint32_t problems;    /* a bit for each enum node_problem that did not end the run */
+    uint32_t election_ms; /* the longest election timeout that a node has declared, or 0 */
+    uint8_t disk_gaps;    /* a bit for each enum disk_gap that has prevented a fault */
 };
 _Static_assert(STATE_MEMBER_COUNT < 32, "each member has a bit");
 

@@ -2,6 +2,7 @@
  * CR2). */
 #include "cluster/control_request.h"
 
+#include "base/time_scale.h"
 #include "cluster/control_json.h"
 #include "cluster/live_execute.h"
 #include "cluster/status_json.h"
@@ -149,11 +150,20 @@ static void reply_to_invalid(struct control_request *request, const struct parse
                     bytes_json((const uint8_t *)text, strlen(text)), "column", (int)error->column));
 }
 
+static bool may_wait_for_leader(const struct supervisor *supervisor,
+                                const struct control_request *request)
+{
+    uint32_t election_ms = status_coverage(supervisor->cluster).election_ms;
+    return real_now_ns() - request->first_try_ns <
+           time_scale_wait(CHANGE_LEADER_WAIT_NS, election_ms);
+}
+
 /* If the request gets no reply here, it is sent again. */
 static void reply_to_change(struct control_request *request, const struct client_result *result)
 {
     enum change_outcome outcome = client_change_outcome(result);
-    if (change_order_is_retried(&request->command, outcome, real_now_ns() - request->first_try_ns))
+    if (change_order_is_retried(&request->command, outcome,
+                                may_wait_for_leader(request->peer_request.context, request)))
         return;
 
     if (outcome == CHANGE_DONE) {
@@ -261,7 +271,7 @@ static void send_change(struct supervisor *supervisor, struct control_request *r
     err_t err = live_submit_change(supervisor, &request->command, &request->peer_request);
     request->sent = err == ERR_OK;
 
-    bool may_wait = real_now_ns() - request->first_try_ns < CHANGE_LEADER_WAIT_NS;
+    bool may_wait = may_wait_for_leader(supervisor, request);
     if (err == ERR_OK || (err == ERR_FULL && may_wait)) return;
     reply_error(request, err == ERR_INPUT ? NULL : "fail", "%s", err_context());
 }

@@ -69,14 +69,15 @@ static void report_peers(struct live_client *live)
     client_set_retired(live->client, spares | (stopped & outsiders));
 }
 
-/* Allow retries if a node has reported at startup that it detects duplicate commands. */
-static void check_repeat_support(struct live_client *live)
+/* Follow what the nodes have declared at startup. */
+static void check_declarations(struct live_client *live)
 {
     struct status_page page;
     for (uint32_t peer = 1; peer <= live->peers && region_has_user_nodes(live->region); peer++) {
         bool is_read =
             latch_read(region_status_page(live->region, peer), &page, STATUS_PAGE_WORDS, NULL);
         if (is_read && page.node_can_repeat) client_allow_repeats(live->client);
+        if (is_read) client_allow_election_time(live->client, page.node_election_ms);
     }
 }
 
@@ -168,7 +169,7 @@ static uint64_t prepare_request(struct live_client *live)
     uint64_t real_ns = real_now_ns();
     if (client_outstanding(live->client) == 0) {
         report_peers(live);
-        check_repeat_support(live);
+        check_declarations(live);
         live->next_check_ns = real_ns + CHECK_INTERVAL_NS;
     }
     return client_now(live, real_ns);
@@ -178,10 +179,12 @@ bool live_client_submit(struct live_client *live, const struct kv_command *comma
                         void *tag)
 {
     uint64_t now_ns = prepare_request(live);
-    struct client_request request = { .command = command,
-                                      .peer = peer,
-                                      .give_up_ns = now_ns + live->timeouts.give_up_ns,
-                                      .tag = tag };
+    struct client_request request = {
+        .command = command,
+        .peer = peer,
+        .give_up_ns = now_ns + client_patience_ns(live->client, live->timeouts.give_up_ns),
+        .tag = tag
+    };
     return client_submit(live->client, &request, now_ns);
 }
 
@@ -194,7 +197,8 @@ bool live_client_send_query(struct live_client *live, const struct client_query 
 {
     uint64_t now_ns = prepare_request(live);
     struct client_query timed = *query;
-    if (timed.give_up_ns > 0) timed.give_up_ns += now_ns;
+    if (timed.give_up_ns > 0)
+        timed.give_up_ns = now_ns + client_patience_ns(live->client, timed.give_up_ns);
     return client_send_query(live->client, &timed);
 }
 

@@ -1,6 +1,7 @@
 /* cluster/status_json.c - the state of a cluster as one JSON object. */
 #include "cluster/status_json.h"
 
+#include "base/time_scale.h"
 #include "bugs/bug.h"
 
 #include <string.h>
@@ -43,7 +44,10 @@ struct coverage status_coverage(const struct cluster *cluster)
     struct status_page page;
     for (uint32_t id = 1; id <= cluster->peers && coverage.has_nodes; id++)
         if (cluster_read_status(cluster, id, &page))
-            coverage.reported |= (uint32_t)page.node_members;
+            coverage_merge(&coverage,
+                           (struct coverage){ .reported = (uint32_t)page.node_members,
+                                              .election_ms = MIN_OF(page.node_election_ms,
+                                                                    (uint32_t)ELECTION_MS_MAX) });
     return coverage;
 }
 

@@ -104,6 +104,7 @@ static bool simulate_seeds(const struct grade_test *test, const struct grade_sub
     /* the part decides, so that a node cannot ask for easier plans */
     traits.only_elects = test->part == 'A';
     traits.is_volatile = test->part <= 'B';
+    traits.election_ms = 0;
 
     bool is_virtual = traits.is_virtual;
     for (uint64_t seed = test->first_seed; seed <= test->last_seed; seed++) {

@@ -54,10 +54,10 @@ err_t change_order_prepare(const struct command *command, const struct cluster_v
 }
 
 bool change_order_is_retried(const struct command *command, enum change_outcome outcome,
-                             uint64_t waited_ns)
+                             bool may_wait)
 {
     bool names_receiver = command->groups > 1;
-    if (names_receiver || waited_ns >= CHANGE_LEADER_WAIT_NS) return false;
+    if (names_receiver || !may_wait) return false;
     return outcome == CHANGE_NOT_LEADER || outcome == CHANGE_NO_OWN_COMMIT;
 }
 

@@ -24,7 +24,7 @@ err_t change_order_prepare(const struct command *command, const struct cluster_v
 /* Return true if the outcome only says that the leader has changed, so that the command should be
  * prepared and sent again. `waited_ns` is the time since the command was given. */
 bool change_order_is_retried(const struct command *command, enum change_outcome outcome,
-                             uint64_t waited_ns);
+                             bool may_wait);
 /* Append "done", "refused: REASON" or "failed: REASON". CHANGE_PENDING stands for no answer. */
 void change_order_describe(struct out *out, enum change_outcome outcome);
 

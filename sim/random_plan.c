@@ -2,8 +2,13 @@
 #include "sim/random_plan.h"
 
 #include "base/settings.h"
+#include "base/time_scale.h"
 #include "check/coverage.h"
+#include "fault/plan/plan.h"
 #include "sim/plan_generator.h"
+
+#include <stdlib.h>
+#include <string.h>
 
 /* ---- traits ---- */
 
@@ -275,5 +280,17 @@ char *random_plan(uint64_t seed)
 
 char *random_plan_for_user_nodes(uint64_t seed, const struct node_traits *traits)
 {
-    return generate(seed, traits_of_node(traits), traits->peers_min);
+    char *text = generate(seed, traits_of_node(traits), traits->peers_min);
+    if (traits->election_ms == 0) return text;
+
+    struct plan plan;
+    struct parse_error error;
+    CHECK(plan_parse(text, strlen(text), &plan, &error) == ERR_OK);
+    free(text);
+
+    plan_scale(&plan, USUAL_ELECTION_MS, traits->election_ms);
+    text = plan_print(&plan);
+    CHECK_ALLOCATED(text);
+    plan_free(&plan);
+    return text;
 }

@@ -3,6 +3,7 @@
 #include "sim/shrink.h"
 
 #include "base/preset.h"
+#include "base/time_scale.h"
 
 #include <stdio.h>
 #include <stdlib.h>
@@ -56,6 +57,41 @@ static bool same_failure(const struct run_result *a, const struct run_result *b)
 }
 
 /* ---- does the code have a bug, or is the plan too strict? ---- */
+
+/* Casting away const is safe, because the plan owns its commands. */
+static struct command *command_of(struct step *step)
+{
+    return (struct command *)(uintptr_t)step->command;
+}
+
+/* Change a plan for a user's nodes, so that it demands the same of Ringside's Raft. */
+static void adapt_plan(struct plan *plan, const struct node_traits *traits)
+{
+    if (traits->election_ms != 0) plan_scale(plan, traits->election_ms, USUAL_ELECTION_MS);
+    plan->settings.features.pre_vote = (traits->members & STATE_BIT(PRE_VOTE)) != 0;
+
+    for (size_t i = 0; i < plan->count; i++)
+        if (plan->steps[i].command != NULL) command_of(&plan->steps[i])->work = WORK_ANY;
+}
+
+/* Return true if correct Raft passes the plan with each of so many seeds. */
+static bool correct_raft_passes(const struct shrink *shrink, const struct plan *plan, int seeds)
+{
+    struct plan copy;
+    char *text = print_plan(plan);
+    bool is_valid = parse_plan(text, &copy);
+    free(text);
+    if (!is_valid) return false;
+
+    const struct virtual_nodes *nodes = shrink->config.user_nodes;
+    if (nodes != NULL) adapt_plan(&copy, virtual_nodes_traits(nodes));
+
+    struct run_result outcome = { .end = PLAN_DONE };
+    for (int i = 0; i < seeds && outcome.end == PLAN_DONE; i++, copy.seed++)
+        runner_run(shrink->correct, &copy, NULL, &outcome);
+    plan_free(&copy);
+    return outcome.end == PLAN_DONE;
+}
 
 /* Return all steps before line `end` that are not faults, as text. The caller frees it. */
 static char *print_non_faults(const struct plan *plan, uint32_t end)
@@ -119,6 +155,8 @@ static bool is_repaired(const struct plan *plan, size_t index, uint32_t end)
         return restarts && (fault->kill_point == KILL_NOWHERE || turns_off || loses_power);
     case VERB_POWER_CUT: return restarts;
     case VERB_FAIL_DISK: return turns_off && loses_power; /* a node may refuse to go on */
+    case VERB_SLOW_DISK:
+    case VERB_SKEW: return turns_off;
     case VERB_PAUSE: return is_followed_by(plan, index, end, VERB_RESUME);
     default: return is_followed_by(plan, index, end, VERB_HEAL);
     }
@@ -170,11 +208,7 @@ static bool allows_progress(const struct shrink *shrink, const struct plan *plan
             count_lasting_faults(&shrink->original, shrink->failed->line, verb))
             return false;
 
-    struct plan other = *plan;
-    struct run_result outcome = { .end = PLAN_DONE };
-    for (int i = 0; i < CORRECT_RUNS && outcome.end == PLAN_DONE; i++, other.seed++)
-        runner_run(shrink->correct, &other, NULL, &outcome);
-    return outcome.end == PLAN_DONE;
+    return correct_raft_passes(shrink, plan, CORRECT_RUNS);
 }
 
 /* Return true if both plans have the settings that decide which faults Raft can tolerate. */
@@ -195,14 +229,12 @@ static bool is_real_failure(struct shrink *shrink, const struct plan *plan,
         return false;
 
     if (shrink->correct != NULL) {
-        struct run_result correct;
         shrink->runs_left -= shrink->runs_left > 0;
         if (shrink->config.user_nodes != NULL &&
             violation_kind(&outcome->violation) == FAILURE_UNMET_EXPECTATION)
             return allows_progress(shrink, plan, outcome->line);
 
-        runner_run(shrink->correct, plan, NULL, &correct);
-        return correct.end == PLAN_DONE;
+        return correct_raft_passes(shrink, plan, 1);
     }
     /* the run is unchanged, so the removed lines had no effect */
     if (outcome->hash == shrink->hash) return true;
@@ -352,12 +384,6 @@ static void remove_commands(struct shrink *shrink)
 }
 
 /* ---- changes within a line ---- */
-
-/* Casting away const is safe, because the plan owns its commands. */
-static struct command *command_of(struct step *step)
-{
-    return (struct command *)(uintptr_t)step->command;
-}
 
 /* Make one small change to a command. Return false if the change number is out of range. */
 static bool weaken_command(struct command *command, uint32_t change)
@@ -613,11 +639,10 @@ char *shrink_plan(const struct runner_config *config, const struct runner_config
                              .seeds = 1,
                              .text = strdup(text),
                              .hash = failed->hash };
-    struct run_result outcome;
     CHECK_ALLOCATED(shrink.text);
     if (!parse_plan(text, &shrink.original)) return shrink.text;
-    if (correct != NULL) runner_run(correct, &shrink.original, NULL, &outcome);
-    if (correct != NULL && outcome.end != PLAN_DONE) shrink.correct = NULL;
+    if (correct != NULL && !correct_raft_passes(&shrink, &shrink.original, 1))
+        shrink.correct = NULL;
     for (size_t i = 0; i < shrink.original.count; i++)
         if (shrink.original.steps[i].line == failed->line)
             shrink.failed_step = &shrink.original.steps[i];

@@ -64,7 +64,13 @@ static void open_client(struct workload *workload, uint32_t index, uint64_t retr
         .has_user_nodes = nodes != NULL,
         .features = workload->world->config.raft.features,
         .can_repeat = nodes != NULL && virtual_nodes_traits(nodes)->can_retry,
+        .election_ms = nodes != NULL ? virtual_nodes_traits(nodes)->election_ms : 0,
     });
+}
+
+static uint64_t patience_ns(const struct workload *workload, uint64_t usual_ns)
+{
+    return client_patience_ns(workload->endpoints[0].client, usual_ns);
 }
 
 static void schedule_wake(struct workload *workload)
@@ -171,7 +177,9 @@ static void begin_operation(struct workload *workload, struct sim_client *client
         client->operation.expect = intern_value(workload, expect, strlen(expect));
     }
     bool waits_forever = workload->is_stopping || rng_chance(&workload->rng, shape->no_timeout_ppm);
-    uint64_t give_up_ns = waits_forever ? TIME_NEVER : workload->world->now_ns + shape->give_up_ns;
+    uint64_t give_up_ns = waits_forever
+                              ? TIME_NEVER
+                              : workload->world->now_ns + patience_ns(workload, shape->give_up_ns);
     bool sent = submit(client, client->value, expect, 0, give_up_ns);
     CHECK(sent);
     client->due_ns = TIME_NEVER;
@@ -449,7 +457,7 @@ err_t workload_submit_change(struct workload *workload, uint32_t peer,
     }
 
     struct sim_client *client = xcalloc(1, sizeof(*client));
-    query.give_up_ns = workload->world->now_ns + CHANGE_OUTCOME_WAIT_NS;
+    query.give_up_ns = workload->world->now_ns + patience_ns(workload, CHANGE_OUTCOME_WAIT_NS);
     query.tag = client;
     client->is_change = true;
     endpoint->changing_peer = peer;

@@ -1,4 +1,5 @@
 /* fault/plan/interpreter.c - runs the steps of a plan, its repeats and its background commands. */
+#include "base/time_scale.h"
 #include "fault/change_order.h"
 #include "fault/plan/interpreter_internal.h"
 #include "trace/trace_text.h"
@@ -7,6 +8,7 @@
 #include <string.h>
 
 enum { STEPS_PER_POLL = 64, BACKGROUND_RUNS_PER_POLL = 16 };
+static const uint64_t WAIT_WITHIN_NS = 30 * NS_PER_S;
 /* interval between gets while polling for a value */
 static const uint64_t GET_INTERVAL_NS = 20 * NS_PER_MS;
 /* interval between checks of an expectation */
@@ -32,6 +34,14 @@ static void poll_again_soon(struct interpreter *run)
 {
     run->may_finish_early = true;
     wake_at(run, run->now_ns + OBSERVE_INTERVAL_NS);
+}
+
+/* Adapt a time limit that the plan has not chosen to the peers' election timeout. */
+static uint64_t patience_ns(const struct interpreter *run, uint64_t usual_ns)
+{
+    struct expect_view view;
+    run->backend->observe(run->backend->state, &view);
+    return time_scale_wait(usual_ns, view.coverage.election_ms);
 }
 
 uint64_t interpreter_wake_ns(const struct interpreter *run)
@@ -140,11 +150,16 @@ static bool run_operation(struct interpreter *run, const struct step *step)
     return true;
 }
 
+static bool may_wait_for_leader(const struct interpreter *run)
+{
+    return run->now_ns - run->step_start_ns < patience_ns(run, CHANGE_LEADER_WAIT_NS);
+}
+
 /* Send a change to its peer. Return true if the step is done, because there is no such peer. */
 static bool submit_change(struct interpreter *run, const struct step *step)
 {
     err_t err = run->backend->submit(run->backend->state, step->command, &run->pending);
-    bool may_wait = run->now_ns - run->step_start_ns < CHANGE_LEADER_WAIT_NS;
+    bool may_wait = may_wait_for_leader(run);
     if (err == ERR_OK || (err == ERR_FULL && may_wait)) {
         poll_again_soon(run);
         return false;
@@ -185,7 +200,7 @@ static bool run_change(struct interpreter *run, const struct step *step)
     bool is_over = step->for_ns > 0 && has_reached(run, run->step_start_ns + step->for_ns);
     bool is_answered = run->pending != NULL && get_answer(run, &answer);
     if (is_answered &&
-        change_order_is_retried(step->command, answer.outcome, run->now_ns - run->step_start_ns)) {
+        change_order_is_retried(step->command, answer.outcome, may_wait_for_leader(run))) {
         run->pending = NULL;
         wake_at(run, run->now_ns + OBSERVE_INTERVAL_NS);
         return false;
@@ -370,7 +385,7 @@ static bool is_value_met(struct interpreter *run, const struct step *step)
     }
     if (!get_answer(run, &answer)) return false;
     run->pending = NULL;
-    run->next_get_ns = run->now_ns + GET_INTERVAL_NS;
+    run->next_get_ns = run->now_ns + patience_ns(run, GET_INTERVAL_NS);
     wake_at(run, run->next_get_ns);
     if (answer.status != HISTORY_OK) {
         interpreter_answer_text(&get, &answer, run->observed, sizeof(run->observed));
@@ -415,7 +430,10 @@ static bool run_expect(struct interpreter *run, const struct step *step)
 {
     if (step->expect == EXPECT_LINEARIZABLE) return run_check(run, step);
     if (step->for_ns > 0) return run_expect_for(run, step);
-    uint64_t until_ns = run->step_start_ns + step->within_ns;
+
+    uint64_t within_ns =
+        step->within_ns == WITHIN_DEFAULT ? patience_ns(run, WAIT_WITHIN_NS) : step->within_ns;
+    uint64_t until_ns = run->step_start_ns + within_ns;
     if (is_met(run, step, run->now_ns >= until_ns)) {
         interpreter_pass_step(run, step);
         return true;

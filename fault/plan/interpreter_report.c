@@ -157,6 +157,10 @@ void interpreter_fail_step(struct interpreter *run, const struct step *step, con
 static bool could_elect(const struct interpreter *run)
 {
     uint64_t elapsed_ns = run->backend->cluster_now(run->backend->state) - run->cluster_start_ns;
+    struct expect_view view;
+    run->backend->observe(run->backend->state, &view);
+
+    if (view.coverage.election_ms != 0) return elapsed_ns >= view.coverage.election_ms * NS_PER_MS;
     return elapsed_ns >= MIN_OF(run->plan->settings.election_max_ns, NS_PER_S);
 }
 

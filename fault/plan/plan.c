@@ -275,7 +275,7 @@ static void parse_wait(struct parser *parser, struct step *step)
     if (line_at_digit(line)) {
         step->time_ns = line_time(line, "a time", 1);
     } else {
-        step->within_ns = WAIT_WITHIN_NS;
+        step->within_ns = WITHIN_DEFAULT;
         parse_expectation(line, known_peers(parser), true, step);
     }
 }

@@ -138,7 +138,7 @@ extern const struct direction_row direction_rows[DIRECTION_COUNT];
 #define OUTCOMES_REFUSAL ((1u << CHANGE_OUTCOME_COUNT) - (1u << CHANGE_NOT_LEADER))
 #define OUTCOMES_FAILURE ((1u << CHANGE_NOT_LEADER) - (1u << CHANGE_LEADERSHIP_LOST))
 
-#define WAIT_WITHIN_NS (30 * NS_PER_S)
+#define WITHIN_DEFAULT TIME_NEVER /* the interpreter chooses the time limit */
 #define EVERY_MIN_NS NS_PER_MS
 #define REPEAT_DEPTH_MAX 16       /* maximum nesting depth of repeats */
 #define PLAN_STEPS_MAX (2u << 20) /* maximum number of steps; longer plans are rejected */
@@ -153,7 +153,7 @@ struct step {
     /* for EVERY: when to stop, or TIME_NEVER to run until the round or plan ends */
     uint64_t until_ns;
     /* Time limit for an expectation. For EXPECT, 0 means that it must be met immediately. For WAIT,
-     * the default is WAIT_WITHIN_NS. */
+     * the default is WITHIN_DEFAULT. */
     uint64_t within_ns;
     /* how long the expectation, or `no_answer`, must hold; 0 if the line has no `for` */
     uint64_t for_ns;
@@ -202,6 +202,9 @@ char *plan_print(const struct plan *plan);
 /* Print the plan like plan_print, but keep the line number of every step. Comments become empty
  * lines. If a step is on line 1, the header is omitted, and so is the seed. */
 char *plan_print_same_lines(const struct plan *plan);
+/* Adapt a plan for an election timeout of `from_ms` to one of `to_ms`. Neither may be 0. As in
+ * time_scale_wait(), deadlines ignore timeouts that are shorter than usual. */
+void plan_scale(struct plan *plan, uint32_t from_ms, uint32_t to_ms);
 void plan_free(struct plan *plan);
 /* Return true if the plan has no commands and no expectations. Such a plan tests nothing. */
 bool plan_is_empty(const struct plan *plan);

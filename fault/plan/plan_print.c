@@ -28,7 +28,7 @@ static void out_expectation(struct out *out, const struct step *step)
         out_add(out, " on ");
         out_peers(out, step->on);
     }
-    if (row->is_waitable && step->within_ns != (step->kind == STEP_WAIT ? WAIT_WITHIN_NS : 0)) {
+    if (row->is_waitable && step->within_ns != (step->kind == STEP_WAIT ? WITHIN_DEFAULT : 0)) {
         out_add(out, " within ");
         out_time(out, step->within_ns);
     }

@@ -2,6 +2,8 @@
  * operation has a slot. The request number in a reply identifies the slot. */
 #include "node/client/client.h"
 
+#include "base/time_scale.h"
+
 #include <stdlib.h>
 #include <string.h>
 
@@ -196,7 +198,7 @@ static void send_command(struct client *client, struct slot *slot, uint32_t peer
     slot->tried |= peer_bit(peer);
     slot->awaited |= peer_bit(peer);
     slot->uncertain_sends++;
-    slot->retry_at_ns = now_ns + wait_ns;
+    slot->retry_at_ns = now_ns + client_patience_ns(client, wait_ns);
     send_to(client, slot, peer, MESSAGE_CLIENT_REQUEST, 0);
 }
 
@@ -221,7 +223,7 @@ static void send_to_only_peer(struct client *client, struct slot *slot, uint64_t
     uint64_t wait_ns = client->config.retry_ns;
     if (!peer_in(slot->awaited, slot->only_peer))
         send_command(client, slot, slot->only_peer, now_ns, wait_ns);
-    else slot->retry_at_ns = now_ns + wait_ns;
+    else slot->retry_at_ns = now_ns + client_patience_ns(client, wait_ns);
 }
 
 /* Send the command to the next peer (CL4), skipping peers that may still answer (CL3). A follower
@@ -240,7 +242,9 @@ static void send_to_next_peer(struct client *client, struct slot *slot, uint64_t
             /* a user's node may never reply (CL6) */
             bool may_repeat = client->config.has_user_nodes;
             if (may_repeat) slot->awaited = 0;
-            slot->retry_at_ns = now_ns + (may_repeat ? NS_PER_S : client->config.retry_ns);
+            slot->retry_at_ns =
+                now_ns +
+                client_patience_ns(client, may_repeat ? NS_PER_S : client->config.retry_ns);
             return;
         }
         peer = choose_peer(client, 0);
@@ -359,6 +363,17 @@ void client_messages_lost(struct client *client, uint32_t peer)
     for (uint32_t i = 0; i < client->slot_count; i++) client->slots[i].awaited &= ~peer_bit(peer);
 }
 
+void client_allow_election_time(struct client *client, uint32_t election_ms)
+{
+    if (election_ms > client->config.election_ms && election_ms <= ELECTION_MS_MAX)
+        client->config.election_ms = election_ms;
+}
+
+uint64_t client_patience_ns(const struct client *client, uint64_t usual_ns)
+{
+    return time_scale_wait(usual_ns, client->config.election_ms);
+}
+
 void client_allow_repeats(struct client *client)
 {
     client->config.can_repeat = true;
@@ -391,7 +406,7 @@ static bool handle_rejection(struct client *client, struct slot *slot, const str
     /* a rejected command had no effect, unless the leader was deposed */
     if (frame->client.status != REPLY_LEADERSHIP_LOST && slot->uncertain_sends > 0)
         slot->uncertain_sends--;
-    slot->retry_at_ns = now_ns + REJECTED_DELAY_NS;
+    slot->retry_at_ns = now_ns + client_patience_ns(client, REJECTED_DELAY_NS);
     if (slot->only_peer != 0) return frame->client.status == REPLY_NOT_LEADER && leader != 0;
     if (leader == 0 || was_tried || (slot->send_once && slot->uncertain_sends > 0)) return false;
     client->leader = leader;
@@ -412,7 +427,7 @@ static bool renew_session(struct client *client, struct slot *slot, uint64_t now
     slot->generation++;
     slot->uncertain_sends = 0;
     slot->awaited = slot->tried = 0;
-    slot->retry_at_ns = now_ns + REJECTED_DELAY_NS;
+    slot->retry_at_ns = now_ns + client_patience_ns(client, REJECTED_DELAY_NS);
     return true;
 }
 
@@ -496,7 +511,7 @@ static void keep_waiting(struct client *client, struct slot *slot, uint64_t now_
     if (peer_in(slot->tried & slot->awaited, client->leader))
         client->leader = next_peer(client, client->leader);
     slot->tried = 0; /* move on only once */
-    slot->retry_at_ns = now_ns + client->config.retry_ns;
+    slot->retry_at_ns = now_ns + client_patience_ns(client, client->config.retry_ns);
 }
 
 /* Retry or abandon an operation whose deadline has passed. Return true if it was abandoned; *result

@@ -73,6 +73,7 @@ struct client_config {
     struct features features; /* those of Ringside's own Raft (CL9) */
     /* true if the user's nodes deduplicate commands; see client_allow_repeats() */
     bool can_repeat;
+    uint32_t election_ms; /* see client_allow_election_time() */
 };
 struct client *client_open(const struct client_config *config);
 void client_close(struct client *client);
@@ -124,6 +125,10 @@ void client_messages_lost(struct client *client, uint32_t peer);
 /* Allow the client to resend writes. Call this once the user's nodes have reported that they
  * deduplicate commands. */
 void client_allow_repeats(struct client *client);
+/* Retry more slowly if a user's node has declared a long election timeout (base/time_scale.h). */
+void client_allow_election_time(struct client *client, uint32_t election_ms);
+/* Return how long to wait for these peers, if `usual_ns` suits the usual election timeout. */
+uint64_t client_patience_ns(const struct client *client, uint64_t usual_ns);
 /* Report that the cluster clock last advanced at `moved_ns`. If the clock stays stopped for a
  * second, the client gives up on all waiting commands. Call this only if the client's own clock is
  * not the cluster clock. */
