@@ -42,12 +42,13 @@ struct coverage status_coverage(const struct cluster *cluster)
     struct coverage coverage = { .has_nodes = cluster->config.node_command != NULL,
                                  .problems = (uint32_t)cluster->page.node_problems };
     struct status_page page;
-    for (uint32_t id = 1; id <= cluster->peers && coverage.has_nodes; id++)
-        if (cluster_read_status(cluster, id, &page))
-            coverage_merge(&coverage,
-                           (struct coverage){ .reported = (uint32_t)page.node_members,
-                                              .election_ms = MIN_OF(page.node_election_ms,
-                                                                    (uint32_t)ELECTION_MS_MAX) });
+    for (uint32_t id = 1; id <= cluster->peers && coverage.has_nodes; id++) {
+        if (!cluster_read_status(cluster, id, &page)) continue;
+
+        coverage.reported |= (uint32_t)page.node_members;
+        if (page.node_election_ms <= ELECTION_MS_MAX)
+            coverage.election_ms = MAX_OF(coverage.election_ms, page.node_election_ms);
+    }
     return coverage;
 }
 

@@ -22,7 +22,7 @@ err_t change_order_prepare(const struct command *command, const struct cluster_v
                            const struct link_table *links, struct rng *rng,
                            struct change_order *order);
 /* Return true if the outcome only says that the leader has changed, so that the command should be
- * prepared and sent again. `waited_ns` is the time since the command was given. */
+ * prepared and sent again. `may_wait` is false if it has waited long enough for a leader. */
 bool change_order_is_retried(const struct command *command, enum change_outcome outcome,
                              bool may_wait);
 /* Append "done", "refused: REASON" or "failed: REASON". CHANGE_PENDING stands for no answer. */

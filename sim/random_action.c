@@ -3,8 +3,6 @@
 
 #include "base/features.h"
 
-enum { LATER = 1 << 30 }; /* faults that the simulator does not have yet */
-
 /* ---- the network ---- */
 
 static struct link_faults choose_link_faults(struct plan_generator *plan)
@@ -27,7 +25,7 @@ static struct link_faults choose_client_faults(struct plan_generator *plan)
     struct link_faults faults = { .delay_ms = PICK(plan, delays_ms) };
 
     if (chance(plan, 60)) faults.loss = random_between(plan, 1, 15);
-    if (has(plan, RETRIES) && chance(plan, 60)) faults.dup = random_between(plan, 5, 40);
+    if (has(plan, RETRIES | DISORDER) && chance(plan, 60)) faults.dup = random_between(plan, 5, 40);
     return faults;
 }
 
@@ -35,8 +33,7 @@ void generator_choose_network(struct plan_generator *plan)
 {
     plan->uses_ranks = plan->peers > 1 && chance(plan, 33);
     plan->network = choose_link_faults(plan);
-    if (has(plan, CLIENTS | LATER) && chance(plan, 20))
-        plan->client_network = choose_client_faults(plan);
+    if (has(plan, CLIENTS) && chance(plan, 20)) plan->client_network = choose_client_faults(plan);
 }
 
 static bool has_faults(struct link_faults faults)
@@ -167,8 +164,7 @@ void generator_print_skew(struct plan_generator *plan)
 
 static void print_disk_repair(struct plan_generator *plan)
 {
-    if (has(plan, BUILT_IN)) /* LATER */
-        emit(plan, "slow-disk 0ms");
+    emit(plan, "slow-disk 0ms");
     if (has(plan, DISK_ERRORS)) emit(plan, "fail-disk off");
     else /* `kill` would fail if the peer has exited */
         emit_peers(plan, "fail-disk off\npower-cut", plan->failed_disks, "");
@@ -212,9 +208,9 @@ static const struct move actions[] = {
     { 4, 0, .print = print_link_faults },
     { 4, 0, .print = print_late_replies },
     { 2, TIMEOUTS | FIVE_VOTERS, .print = print_late_acknowledgments },
-    { 2, CLIENTS | LATER, .print = print_client_faults },
+    { 2, CLIENTS, .print = print_client_faults },
 
-    { 3, BUILT_IN /* LATER */, .lines = "slow-disk {1..200}ms on {@,#}" },
+    { 3, 0, .lines = "slow-disk {1..200}ms on {@,#}" },
     { 3, SLOW_WRITES, .lines = "slow-disk {1..600}ms for writes on {@,#,all}" },
     { 3, SLOW_APPLIES, .lines = "slow-disk {1..1500}ms for applies on {@,#,all}" },
     { 3, SLOW_SNAPSHOTS, .lines = "slow-disk {1..1500}ms for snapshots on {@,#,all}" },

@@ -274,7 +274,6 @@ char *random_plan(uint64_t seed)
 {
     /* Ringside's Raft has every trait, except that its disk has one speed for all work */
     uint32_t lacks = SLOW_WRITES | SLOW_APPLIES | SLOW_SNAPSHOTS;
-    lacks |= 1u << 30; /* LATER */
     return generate(seed, ~lacks, 1);
 }
 

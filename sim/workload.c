@@ -440,7 +440,8 @@ err_t workload_submit(struct workload *workload, const struct command *command, 
                        .value = history_intern(&workload->history, command->value),
                        .expect = history_intern(&workload->history, command->expected) },
     };
-    submit(client, command->value, command->expected, peer, now_ns + COMMAND_GIVE_UP_NS);
+    submit(client, command->value, command->expected, peer,
+           now_ns + patience_ns(workload, COMMAND_GIVE_UP_NS));
     return keep_submitted(workload, client, submitted);
 }
 

@@ -242,9 +242,8 @@ static void send_to_next_peer(struct client *client, struct slot *slot, uint64_t
             /* a user's node may never reply (CL6) */
             bool may_repeat = client->config.has_user_nodes;
             if (may_repeat) slot->awaited = 0;
-            slot->retry_at_ns =
-                now_ns +
-                client_patience_ns(client, may_repeat ? NS_PER_S : client->config.retry_ns);
+            uint64_t wait_ns = may_repeat ? NS_PER_S : client->config.retry_ns;
+            slot->retry_at_ns = now_ns + client_patience_ns(client, wait_ns);
             return;
         }
         peer = choose_peer(client, 0);
