@@ -23,6 +23,19 @@ bool configuration_has_quorum(const struct configuration *configuration, peer_se
     return !configuration_is_joint(configuration) || shortfall(configuration->old_voters, set) == 0;
 }
 
+static bool has_half(peer_set voters, peer_set set)
+{
+    return 2 * peer_count(voters & set) >= peer_count(voters);
+}
+
+bool configuration_can_commit(const struct configuration *configuration, peer_set set,
+                              bool half_commits)
+{
+    if (!half_commits) return configuration_has_quorum(configuration, set);
+    return configuration->voters != 0 && has_half(configuration->voters, set) &&
+           has_half(configuration->old_voters, set);
+}
+
 uint32_t configuration_shortfall(const struct configuration *configuration, peer_set set)
 {
     uint32_t of_new = shortfall(configuration->voters, set);

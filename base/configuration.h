@@ -57,6 +57,10 @@ uint32_t configuration_majority(peer_set voters);
 /* Return true if `set` contains a majority of the voters, and of the old voters if there are any.
  * Return false if there are no voters. */
 bool configuration_has_quorum(const struct configuration *configuration, peer_set set);
+/* Return true if a leader can commit with `set`. If users' nodes declare `half_commits`, half of an
+ * even number of voters counts like a majority. */
+bool configuration_can_commit(const struct configuration *configuration, peer_set set,
+                              bool half_commits);
 /* Return the smallest number of peers that must be added to `set` to make it a quorum. */
 uint32_t configuration_shortfall(const struct configuration *configuration, peer_set set);
 

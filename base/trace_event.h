@@ -64,7 +64,7 @@ enum trait {
 #define TRACE_LIST(X)                                                                              \
     X(STARTED, FAULT, CONTEXT, EQUAL, IS_MAJOR,                                                    \
       "[trace?starts: incarnation {incarnation}, [knows_term?term {term}|state unknown]"           \
-      "[knows_log?, log ends at index {b} (term {c})]|"                                            \
+      "[knows_log?, log ends at index {b}[knows_last_term? (term {c})]]|"                          \
       "start{s} in [knows_term?term {term}|an unknown state]"                                      \
       "[b?[why?[long? with entries up to|, last entry] {b}]]"                                      \
       "[other?[why?, [long?with a vote for|voted] {other}]|"                                       \
@@ -134,7 +134,7 @@ enum trait {
       "[extra=2?with leader {other}]]")                                                            \
     X(LEASE, RESET, CONTEXT, OWN, IS_HIDDEN, "has [a?a lease until {a.ms} ms|no lease]")           \
     X(APPENDED, APPEND, DETAIL, RANGE, IS_MINOR,                                                   \
-      "append{s} [range?{range}|{entries}] from leader {other}")                                   \
+      "append{s} [range?{range}|{entries}][other? from leader {other}]")                           \
     X(PROPOSED, APPEND, MAIN, RANGE, 0,                                                            \
       "append{s} [range?{range}|{entries}]"                                                        \
       "[story?[commands? ({commands})] in term {term}|"                                            \
@@ -142,7 +142,8 @@ enum trait {
       "[commands?[single?: {commands}|[why?: {commands}]]]]")                                      \
     X(TRUNCATED, APPEND, MAIN, OWN, IS_PROBLEM | IS_MAJOR,                                         \
       "delete{s} {entries}[commands?[story? ({commands})|[why? ({commands})]]]"                    \
-      "[why?[long?: [own?no other peer asked for this|conflict[more? with leader {other}]]]]")     \
+      "[why?[long?: [own?no other peer asked for this|conflict[other?[more? with leader "          \
+      "{other}]]]]]")                                                                              \
     X(APPEND_REJECTED_TERM, APPEND, CONTEXT, OWN, IS_PROBLEM | IS_MINOR | IS_CHORUS,               \
       TEXT_REJECTS_APPEND TEXT_STALE_TERM)                                                         \
     X(APPEND_REJECTED_SHORT, APPEND, CONTEXT, OWN, IS_PROBLEM | IS_MINOR,                          \
@@ -156,9 +157,9 @@ enum trait {
     X(COMMIT_LEARNED, COMMIT, CONTEXT, RANGE, IS_MINOR,                                            \
       "[range?learn{s} of commits {range}|advance{s} commit index to {a}]")                        \
     X(APPLIED, COMMIT, CONTEXT, RANGE, IS_MINOR,                                                   \
-      "[many?apply|applies] [range?{range}|entries up to {a}][trace? (state {b.hex})]")            \
+      "[many?apply|applies] [range?{range}|entries up to {a}][trace?[b? (state {b.hex})]]")        \
     X(SNAPSHOT_TAKEN, SNAPSHOT, CONTEXT, OWN, 0,                                                   \
-      "take{s} a snapshot up to entry {a}[more? (term {b}[c?, hash {c.hex}])]")                    \
+      "take{s} a snapshot up to entry {a}[b?[more? (term {b}[c?, hash {c.hex}])]]")                \
     X(COMPACTED, SNAPSHOT, CONTEXT, OWN, 0,                                                        \
       "delete{s} log entries up to {a}[why?, which are in its snapshot]")                          \
     X(SNAPSHOT_SENDING, SNAPSHOT, CONTEXT, OWN, 0,                                                 \
@@ -168,15 +169,15 @@ enum trait {
     X(SNAPSHOT_FAILED, SNAPSHOT, CONTEXT, OWN, 0,                                                  \
       "cannot write a snapshot[why? ({a.errno})][more?; will retry]")                              \
     X(SNAPSHOT_INSTALLED, SNAPSHOT, CONTEXT, OWN, 0,                                               \
-      "install{s} a snapshot up to entry {a}[more? (term {b}[c?, hash {c.hex}])]")                 \
+      "install{s} a snapshot up to entry {a}[b?[more? (term {b}[c?, hash {c.hex}])]]")             \
     X(DISK_FAILED, DISK, CONTEXT, OWN, IS_PROBLEM, "cannot write to disk[why? ({a.errno})]")       \
     X(DISK_RESUMED, DISK, CONTEXT, OWN, 0, "write{s} to disk again after {a.ms} ms")               \
     X(LOADED, DISK, CONTEXT, OWN, IS_HIDDEN, "loads {entries} of term {c} from disk")              \
     X(WRITING, DISK, CONTEXT, OWN, IS_HIDDEN,                                                      \
       "starts writing to disk[why?: if killed mid-write, the changes that follow may be lost]")    \
     X(STORED, DISK, CONTEXT, OWN, IS_HIDDEN,                                                       \
-      "has stored term {term}, " TEXT_STORED_VOTE                                                  \
-      "[why?, log up to {b} of term {c}][more? ({d.hex})]")                                        \
+      "has stored term {term}[other?, a vote for {other}]"                                         \
+      "[b?[why?, log up to {b}[c? of term {c}]]][d?[more? ({d.hex})]]")                            \
     X(ON_DISK, DISK, CONTEXT, OWN, IS_HIDDEN,                                                      \
       "has term {term} and " TEXT_STORED_VOTE " on its disk")                                      \
     X(PROMISED, DISK, CONTEXT, OWN, IS_HIDDEN,                                                     \
@@ -233,6 +234,7 @@ enum trait {
     X(LOST_DEAD, MESSAGE, CONTEXT, OWN, 0,                                                         \
       "is down and loses a message from {other}[more?: {message}]")                                \
     X(NODE_PROBLEM, FAULT, CONTEXT, EQUAL, IS_MAJOR, "{problem}[why?: {characters}]")              \
+    X(ILLEGAL_STATE, FAULT, MAIN, EQUAL, IS_MAJOR, "report{s} a state that breaks {broken_rule}")  \
     X(CONFIGURING, MEMBER, CONTEXT, OWN, IS_HIDDEN, "begins to use {configuration}")
 #define TRACE_ENUM(name, ...) TRACE_##name,
 enum trace_kind { TRACE_LIST(TRACE_ENUM) TRACE_KIND_COUNT };
@@ -302,6 +304,7 @@ enum read_proof { READ_BY_QUORUM = 0, READ_BY_LEASE = 1, READ_BY_LEADER = 2 }; /
  *                  each peer, which is in `other`
  *   DIED           signal_number: 0 if the peer exited, and b is its exit code. by_command: 1 if a
  *                  command killed it with this signal
+ *   ILLEGAL_STATE  see violation_to_illegal_state() in base/violation.h
  *   UNSAFE         marks the time of a violation, whose facts are stored outside the trace
  *   CALLED, ANSWERED  the supervisor writes them for its own operations. `other` is the peer that
  *                  the client tries first (0 if unknown), or the peer that has answered.

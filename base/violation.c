@@ -90,6 +90,32 @@ struct trace_event violation_event(const struct violation *violation)
     return (struct trace_event){ .kind = TRACE_UNSAFE, .other = (uint8_t)peer, .failure = kind };
 }
 
+struct trace_event violation_to_illegal_state(const struct violation *violation)
+{
+    return (struct trace_event){ .kind = TRACE_ILLEGAL_STATE,
+                                 .self = (uint8_t)violation->peer,
+                                 .other = (uint8_t)MAX_OF(violation->other, violation->vote),
+                                 .extra = violation->reason,
+                                 .a = violation->index,
+                                 .b = violation->other_index,
+                                 .c = violation->term,
+                                 .d = violation->other_term };
+}
+
+struct violation violation_from_illegal_state(const struct trace_event *event)
+{
+    struct violation violation = { .reason = event->extra,
+                                   .peer = event->self,
+                                   .other = event->other,
+                                   .vote = event->other,
+                                   .index = event->a,
+                                   .other_index = event->b,
+                                   .term = event->c,
+                                   .other_term = event->d };
+    violation_sanitize(&violation);
+    return violation;
+}
+
 /* ---- text ---- */
 
 static void add_entry(struct out *out, const struct named_entry *entry, const char *format)
@@ -100,7 +126,8 @@ static void add_entry(struct out *out, const struct named_entry *entry, const ch
     }
 
     if (strcmp(format, "term") != 0) out_add(out, "index %llu ", U(entry->index));
-    out_add(out, "term %llu", U(entry->term));
+    if (entry->term == 0 && entry->index != 0) out_add(out, "term unknown");
+    else out_add(out, "term %llu", U(entry->term));
     if (entry->command.text[0] != '\0') out_add(out, " (%s)", entry->command.text);
 }
 

@@ -223,7 +223,42 @@
     X(BREAKS_LEASE, LEASE_SAFETY,                                                                  \
       "peer {peer} helps peer {vote} to start term {term}, {count} ms after it renewed the lease " \
       "of leader {other}")                                                                         \
-    X(FALSE_REPORT, CONSISTENT_REPORTS, "peer {peer} {detail}")                                    \
+    X(QUORUMS_DISJOINT, COMMIT_QUORUM,                                                             \
+      "peer {peer} commits index {index} with half of the new {configuration}, but peers "         \
+      "{peers.set} lack it and can still elect a leader of the {other_configuration}")             \
+    X(KEEPS_CONFLICTING_TAIL, LOG_MATCHING,                                                        \
+      "peer {peer} installs a snapshot at index {index} of term {term}, but keeps entry "          \
+      "{other_index} of term {other_term}, which follows a conflicting entry")                     \
+    X(ENTRY_TERMS_DECREASE, LOG_MATCHING,                                                          \
+      "peer {peer} has entry {index} of term {term} after an entry of term {other_term}, so it "   \
+      "has mixed the logs of two leaders")                                                         \
+    X(COMMITS_PAST_END, COMMIT_QUORUM,                                                             \
+      "peer {peer} treats index {index} as committed, but its log ends at {other_index}")          \
+    X(COMPACTS_PAST_END, SNAPSHOT_MATCHING,                                                        \
+      "peer {peer} discards the entries before index {index}, but its log ends at {other_index}")  \
+    X(GAP_AFTER_SNAPSHOT, SNAPSHOT_MATCHING,                                                       \
+      "peer {peer} has a snapshot up to index {index} and a log from index {other_index}, but "    \
+      "lacks the entries between them")                                                            \
+    X(DURABLE_PAST_END, STORE_FIRST,                                                               \
+      "peer {peer} counts index {index} as stored, but its log ends at {other_index}")             \
+    X(TERM_BEHIND_LOG, MONOTONIC_TERM,                                                             \
+      "peer {peer} has entry {index} of term {other_term}, but is in term {term}: it has lost "    \
+      "its leader's term, or never adopted it")                                                    \
+    X(LEADER_FOLLOWS, ELECTION_SAFETY,                                                             \
+      "peer {peer} accepts peer {other} as the leader of term {term}, but does not step down")     \
+    X(CAMPAIGNS_AFTER_VOTE, ONE_VOTE,                                                              \
+      "peer {peer} is a candidate or the leader in term {term}, but has given its vote to {vote}") \
+    X(FOLLOWS_ITSELF, CONSISTENT_REPORTS,                                                          \
+      "peer {peer} is a follower in term {term}, but still names itself as the leader")            \
+    X(VOTER_IS_LEARNER, CONSISTENT_REPORTS,                                                        \
+      "peer {peer} uses a configuration in which peer {other} is both a voter and a learner")      \
+    X(VOTERS_UNREPORTED, CONSISTENT_REPORTS,                                                       \
+      "peer {peer} reports `old_voters` or `learners` without `voters`")                           \
+    X(ENTRIES_UNREPORTED, CONSISTENT_REPORTS,                                                      \
+      "peer {peer} reports that its log ends at {index}, but has reported entries only up to "     \
+      "{other_index}")                                                                             \
+    X(RUN_PAST_END, CONSISTENT_REPORTS,                                                            \
+      "peer {peer} reports a term for index {index} in `log`, but its log ends at {other_index}")  \
     X(STEP_FAILED, UNMET_EXPECTATION, "line {line}: {subject}: {detail}")                          \
     X(RUN_FAILED, UNMET_EXPECTATION, "{subject}: {detail}")                                        \
     X(WRITE_LOST, WRITE_LOST,                                                                      \
@@ -338,6 +373,10 @@ uint64_t violation_index(const struct violation *violation);
 bool violation_names_operation(const struct violation *violation, uint32_t number);
 /* Return the UNSAFE or PLAN_FAILED event that marks the violation in a trace. Its time is 0. */
 struct trace_event violation_event(const struct violation *violation);
+/* Convert between a violation in one node's reports and its ILLEGAL_STATE event, which holds two
+ * indexes, two terms, and either `other` or `vote`. A damaged event gives VIOLATION_NONE. */
+struct trace_event violation_to_illegal_state(const struct violation *violation);
+struct violation violation_from_illegal_state(const struct trace_event *event);
 
 enum { VIOLATION_TEXT = 1024 };
 struct violation_text {

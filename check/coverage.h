@@ -53,4 +53,10 @@ struct json_t;
 void coverage_to_json(struct coverage coverage, struct json_t *object);
 struct coverage coverage_from_json(const struct json_t *object);
 
+/* Return true if users' nodes have declared that half of an even cluster suffices to commit. */
+static inline bool coverage_has_half_commits(struct coverage coverage)
+{
+    return coverage.has_nodes && (coverage.reported & STATE_BIT(HALF_COMMITS)) != 0;
+}
+
 #endif

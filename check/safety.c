@@ -292,6 +292,7 @@ bool safety_check_event(struct safety *safety, const struct trace_event *origina
         check_restored_state,
         check_promise,
         check_commit_quorum,
+        check_half_commit,
         check_leader_completeness,
         check_counted_peers,
         check_log_matching,

@@ -87,5 +87,7 @@ void safety_events_missed(struct safety *safety, uint32_t self);
 /* If the peers use leases and a clock could explain `violation`, say whether a clock has left the
  * bound at any time. */
 void safety_blame_clock(const struct safety *safety, struct violation *violation);
+/* Return true if a user's node has started with the declaration `half_commits`. */
+bool safety_has_half_commits(const struct safety *safety);
 
 #endif

@@ -67,8 +67,8 @@ struct counted_commits {
 struct observed_quorum {
     bool is_known; /* false if `latest` is empty or may be outdated */
     struct trace_event latest;
-    peer_set previous_voters;
-    struct configuration next; /* from CONFIGURING; it has no voters if none is announced */
+    struct configuration previous; /* it has no voters if it is unknown */
+    struct configuration next;     /* from CONFIGURING; it has no voters if none is announced */
     struct configuration before_restart;
     struct trace_event
         deletion; /* the event that has deleted `latest`; its `self` is 0 if none has */
@@ -79,7 +79,7 @@ struct observed_quorum {
 
 struct safety {
     struct safety_rules rules;
-    bool has_nodes;
+    bool has_nodes, has_half_commits;
     struct clock_finding clock; /* the latest clock that has left the bound of leases */
     struct observed_quorum quorums[PEER_MAX + 1];
     struct vote *votes;
@@ -124,6 +124,7 @@ bool is_configuration_outdated(const struct safety *safety, uint32_t id);
 bool check_is_quorum(struct safety *safety, const struct trace_event *first,
                      enum violation_reason reason, peer_set set, uint64_t voters);
 bool check_election(struct safety *safety, const struct trace_event *event);
+bool check_half_commit(struct safety *safety, const struct trace_event *event);
 bool check_candidacy(struct safety *safety, const struct trace_event *event);
 bool check_change(struct safety *safety, const struct trace_event *event);
 bool check_change_outcome(struct safety *safety, const struct trace_event *event);
@@ -133,6 +134,8 @@ void remember_quorum(struct safety *safety, const struct trace_event *event);
 
 /* Turn on the optional rules that a user's node declares. */
 void adopt_declared_rules(struct safety *safety, const struct trace_event *event);
+/* Return the nodes that may have voted for the winner of a BECAME_LEADER event (Y6). */
+peer_set infer_votes(const struct safety *safety, const struct trace_event *event);
 /* Fill in details missing from the event of a user's node, using other nodes' reports (Y6). Defined
  * in safety_node.c. */
 void complete_event(struct safety *safety, struct trace_event *event);
@@ -142,8 +145,7 @@ bool check_node_keeps_commits(struct safety *safety, const struct trace_event *e
 /* Check commit-quorum and state-machine-safety for the commit index of a node that is not the
  * leader. */
 bool check_learned_commit(struct safety *safety, const struct trace_event *event);
-/* Check consistent-reports: report a contradiction that the bridge (node/external/bridge.h) found
- * in a node's reports. */
+/* Report a violation that node/external/reporter.h has found in one node's reports. */
 bool check_node_report(struct safety *safety, const struct trace_event *event);
 
 /* Each of these functions checks one rule, and remembers the events that it needs later. They are

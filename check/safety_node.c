@@ -3,9 +3,7 @@
 #include "check/safety_internal.h"
 
 #include "check/coverage.h"
-#include "trace/node_problem.h"
 #include "trace/state_member.h"
-#include "trace/trace_text.h"
 
 void adopt_declared_rules(struct safety *safety, const struct trace_event *event)
 {
@@ -14,8 +12,14 @@ void adopt_declared_rules(struct safety *safety, const struct trace_event *event
 
     struct coverage coverage = { .has_nodes = true, .reported = ~event->unreported };
     safety->has_nodes = true;
+    safety->has_half_commits |= coverage_has_half_commits(coverage);
     safety->rules.has_thesis_membership |= coverage_has(coverage, COVERAGE_CONFIGURATION);
     safety->rules.features.pre_vote |= coverage_has(coverage, COVERAGE_PRE_VOTE);
+}
+
+bool safety_has_half_commits(const struct safety *safety)
+{
+    return safety->has_half_commits;
 }
 
 static const struct vote *find_vote(const struct safety *safety, uint32_t id, uint64_t term)
@@ -56,7 +60,7 @@ static peer_set voters_of(const struct safety *safety, uint32_t id, uint64_t cou
     return configuration_voters(&configuration) | configuration_voters(&safety->quorums[id].next);
 }
 
-static void complete_election(struct safety *safety, struct trace_event *event)
+peer_set infer_votes(const struct safety *safety, const struct trace_event *event)
 {
     peer_set voters = voters_of(safety, event->self, event->voters), votes = 0;
     for (uint32_t id = 1; id <= PEER_MAX; id++)
@@ -65,10 +69,7 @@ static void complete_election(struct safety *safety, struct trace_event *event)
 
     /* if a node does not even report its own vote, assume that nodes report no votes at all */
     if (find_vote(safety, event->self, event->term) == NULL) votes = voters;
-
-    safety->quorums[event->self].votes = votes;
-    event->votes =
-        is_configuration_outdated(safety, event->self) ? event->voters : peer_count(votes);
+    return is_configuration_outdated(safety, event->self) ? peers_up_to(PEER_MAX) : votes;
 }
 
 static void complete_commit(const struct safety *safety, struct trace_event *event)
@@ -84,7 +85,6 @@ static void complete_commit(const struct safety *safety, struct trace_event *eve
 
 void complete_event(struct safety *safety, struct trace_event *event)
 {
-    if (event->kind == TRACE_BECAME_LEADER && event->votes == 0) complete_election(safety, event);
     if (event->kind == TRACE_COMMITTED && event->holders == 0) complete_commit(safety, event);
 }
 
@@ -148,19 +148,21 @@ bool check_learned_commit(struct safety *safety, const struct trace_event *event
     /* the leader's configuration has decided, and this node may not have it yet */
     uint32_t leader = find_or_add_leadership(safety, event->term)->leader.self;
     struct configuration leaders = configuration_of(safety, leader, event->peers);
-    if (is_configuration_outdated(safety, leader) || quorum_is_met(&leaders, holders)) return false;
+    if (is_configuration_outdated(safety, leader)) return false;
+    if (quorum_can_commit(&leaders, holders, safety->has_half_commits)) return false;
 
     /* the node may have died between saving a commit and reporting it */
-    if (quorum_is_met(&safety->quorums[event->self].before_restart, holders)) return false;
+    if (quorum_can_commit(&safety->quorums[event->self].before_restart, holders,
+                          safety->has_half_commits))
+        return false;
 
     return check_is_quorum(safety, event, VIOLATION_TOO_FEW_HOLDERS, holders, event->peers);
 }
 
 bool check_node_report(struct safety *safety, const struct trace_event *event)
 {
-    char text[128];
-    if (event->kind != TRACE_NODE_PROBLEM || event->extra != PROBLEM_FALSE_REPORT) return false;
-    trace_event_text(event, text, sizeof(text));
-    return report_violation(
-        safety, event, violation_set_detail(&VIOLATION(FALSE_REPORT, .peer = event->self), text));
+    if (event->kind != TRACE_ILLEGAL_STATE) return false;
+
+    struct violation violation = violation_from_illegal_state(event);
+    return violation.reason != VIOLATION_NONE && report_violation(safety, event, &violation);
 }

@@ -30,13 +30,39 @@ bool check_is_quorum(struct safety *safety, const struct trace_event *first,
         configuration = (struct configuration){ .voters = first_peers(voters) };
         set = first_peers(peer_count(set));
     }
-    if (quorum_is_met(&configuration, set)) return false;
-    if (quorum_is_met(&safety->quorums[event->self].next, set)) return false;
+
+    bool is_commit = trace_topic(event->kind) == TOPIC_COMMIT;
+    bool half_suffices = is_commit && safety->has_half_commits;
+    if (quorum_can_commit(&configuration, set, half_suffices)) return false;
+    if (quorum_can_commit(&safety->quorums[event->self].next, set, half_suffices)) return false;
 
     struct violation violation = { .reason = reason, .peer = event->self };
-    if (trace_topic(event->kind) == TOPIC_COMMIT) violation.index = event->index;
+    if (is_commit) violation.index = event->index;
     else violation.term = event->term;
-    return report_violation(safety, first, quorum_explain(&violation, &configuration, set));
+    bool is_inferred = safety->has_nodes && reason != VIOLATION_TOO_FEW_PRE_VOTES; /* (Y6) */
+    if (is_inferred) violation_set_detail(&violation, "an upper bound from the nodes' reports");
+    return report_violation(safety, first,
+                            quorum_explain_commit(&violation, &configuration, set, half_suffices));
+}
+
+/* Check commit-quorum: until a configuration is committed, the previous one can elect a leader.
+ * After a change of one voter, its majorities intersect all new majorities [T §4.1], but not all
+ * halves. */
+bool check_half_commit(struct safety *safety, const struct trace_event *event)
+{
+    const struct observed_quorum *quorum = &safety->quorums[event->self];
+    if (event->kind != TRACE_COMMITTED || !safety->has_half_commits || !quorum->is_known)
+        return false;
+
+    struct configuration latest = trace_configuration(&quorum->latest);
+    bool is_settled = latest.index <= safety->highest_commit;
+    if (is_settled || quorum_is_met(&latest, event->holders)) return false;
+    if (!quorum_is_met(&quorum->previous, ~event->holders)) return false;
+
+    return REPORT(safety, &quorum->latest, QUORUMS_DISJOINT, .peer = event->self,
+                  .index = event->index,
+                  .peers = configuration_voters(&quorum->previous) & ~event->holders,
+                  .configuration = latest, .other_configuration = quorum->previous);
 }
 
 /* Return the commit index of a peer, or less if its events were missed. */
@@ -61,6 +87,7 @@ bool check_election(struct safety *safety, const struct trace_event *event)
 
     const struct observed_quorum *quorum = &safety->quorums[event->self];
     peer_set votes = quorum->is_known ? quorum->votes : first_peers(event->votes);
+    if (event->votes == 0) votes = infer_votes(safety, event);
     return check_is_quorum(safety, event, VIOLATION_TOO_FEW_VOTES, votes, event->voters);
 }
 
@@ -74,7 +101,7 @@ static bool may_be_candidate(const struct safety *safety, uint32_t id)
 
     /* a user's node reports only the latest configuration in its log */
     bool knows_previous = safety->peers[id].has_all_events && !safety->has_nodes;
-    bool was_voter = peer_in(quorum->previous_voters, id) || !knows_previous;
+    bool was_voter = peer_in(configuration_voters(&quorum->previous), id) || !knows_previous;
     return was_voter && latest.index > commit_index_of(safety, id);
 }
 
@@ -181,8 +208,8 @@ bool check_configuration_in_log(struct safety *safety, const struct trace_event 
 
 static void remember_configuration(struct observed_quorum *quorum, const struct trace_event *event)
 {
-    struct configuration previous = trace_configuration(&quorum->latest);
-    quorum->previous_voters = quorum->is_known ? configuration_voters(&previous) : 0;
+    quorum->previous =
+        quorum->is_known ? trace_configuration(&quorum->latest) : (struct configuration){ 0 };
 
     quorum->is_known = true;
     quorum->latest = *event;

@@ -305,8 +305,8 @@ static void add_node_problems(void *state, struct out *out)
     const struct live_backend *live = state;
     for (unsigned problem = 0; problem < PROBLEM_COUNT; problem++) {
         const struct trace_event *event = &live->problems[problem];
-        bool has_own_message = problem == PROBLEM_FALSE_REPORT || problem == PROBLEM_BAD_REPORT;
-        if (event->self == 0 || has_own_message) continue;
+        if (event->self == 0 || problem == PROBLEM_BAD_REPORT)
+            continue; /* it has its own message */
 
         char text[128];
         trace_event_text(event, text, sizeof(text));

@@ -2,6 +2,8 @@
  * detects lost messages. */
 #include "cluster/live_client.h"
 
+#include "trace/state_member.h"
+
 #include <stdlib.h>
 #include <time.h>
 
@@ -76,7 +78,7 @@ static void check_declarations(struct live_client *live)
     for (uint32_t peer = 1; peer <= live->peers && region_has_user_nodes(live->region); peer++) {
         bool is_read =
             latch_read(region_status_page(live->region, peer), &page, STATUS_PAGE_WORDS, NULL);
-        if (is_read && page.node_can_repeat) client_allow_repeats(live->client);
+        if (is_read && (page.node_members & STATE_BIT(RETRIES))) client_allow_repeats(live->client);
         if (is_read) client_allow_election_time(live->client, page.node_election_ms);
     }
 }

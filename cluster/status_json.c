@@ -366,8 +366,10 @@ static void print_settings(json_t *settings, FILE *file)
 }
 
 /* Print the reasons why peers are not working, such as crashes and disk errors. */
-static void print_problems(json_t *peers, const struct configuration *configuration, FILE *file)
+static void print_problems(const json_t *status, const struct configuration *configuration,
+                           FILE *file)
 {
+    json_t *peers = json_object_get(status, "peers");
     peer_set working = 0, voters = configuration_voters(configuration);
     size_t index;
     json_t *peer;
@@ -388,7 +390,9 @@ static void print_problems(json_t *peers, const struct configuration *configurat
                     strerror((int)integer(peer, "snapshot_errno")));
         if (alive && disk_errno == 0) working |= peer_bit((uint32_t)index + 1);
     }
-    if (!configuration_has_quorum(configuration, working))
+
+    bool half_commits = coverage_has_half_commits(coverage_from_json(status));
+    if (!configuration_can_commit(configuration, working, half_commits))
         fprintf(file, "nothing can be committed: %u of %u peers are dead or cannot write\n",
                 peer_count(voters & ~working), peer_count(voters));
 }
@@ -450,7 +454,7 @@ void status_print(json_t *status, FILE *file)
 
     print_configurations(json_object_get(status, "peers"), &configuration, file);
     print_settings(json_object_get(status, "settings"), file);
-    print_problems(json_object_get(status, "peers"), &configuration, file);
+    print_problems(status, &configuration, file);
     if (coverage.has_nodes)
         fprintf(file, "unchecked: %s\n", coverage_describe(coverage, unchecked));
 }

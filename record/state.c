@@ -126,7 +126,9 @@ enum standing state_standing(const struct cluster_state *state, uint32_t id)
 bool state_has_quorum(const struct cluster_state *state, uint32_t id, peer_set set)
 {
     struct configuration configuration = state_configuration(state, id);
-    return configuration_has_quorum(&configuration, set);
+    bool is_leader = id <= state->slots && state->peer[id].page.role == LEADER;
+    return configuration_can_commit(&configuration, set,
+                                    is_leader && coverage_has_half_commits(state_coverage(state)));
 }
 
 uint32_t state_shortfall(const struct cluster_state *state, uint32_t id, peer_set set)

@@ -55,7 +55,6 @@ struct status_page {
     /* number of problems caused by a user's node (trace/node_problem.h) */
     uint64_t node_problems;
     uint32_t node_election_ms;                /* the election timeout that it has declared, or 0 */
-    uint32_t node_can_repeat;                 /* 1 if the user's node deduplicates commands */
     uint64_t term_run_count;                  /* number of runs in term_runs */
     struct term_run term_runs[TERM_RUNS_MAX]; /* the log's newest runs, oldest first */
     /* the state of each follower, by peer ID; only leaders set this */

@@ -150,9 +150,11 @@ void machine_kill(struct machine *machine)
 void machine_publish_event(struct machine *machine, struct trace_event event)
 {
     struct world *world = machine->world;
+    event.time_ns = world->now_ns;
+    if (event.kind == TRACE_STARTED) event.incarnation = (uint32_t)machine->starts;
     oracle_check_event(&world->oracle, &event);
     leader_checks_event(machine, &event);
-    if (event.kind == TRACE_STARTED) event.incarnation = (uint32_t)machine->starts;
+
     if (event.kind == TRACE_LEASE && event.deadline_ns != 0)
         event.deadline_ns = world_time_ns(machine, event.deadline_ns);
     if (event.kind == TRACE_TIMER_RESET) {

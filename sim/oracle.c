@@ -464,6 +464,12 @@ void oracle_check_configuration(struct oracle *oracle, const struct peer_status 
     oracle_report(oracle, &violation);
 }
 
+static bool can_commit(const struct oracle *oracle, const struct configuration *configuration,
+                       peer_set set)
+{
+    return quorum_can_commit(configuration, set, safety_has_half_commits(oracle->safety));
+}
+
 /* Return true if `set` is a quorum in another configuration that may have committed `index`. The
  * oracle learns of a commit only after the turn; check/safety.h knows the exact moment. */
 static bool is_other_quorum(const struct oracle *oracle, const struct peer_status *peer,
@@ -471,13 +477,14 @@ static bool is_other_quorum(const struct oracle *oracle, const struct peer_statu
 {
     /* a node may report a commit together with the configuration that results from it */
     if (oracle->has_user_nodes)
-        return quorum_is_met(&oracle->in_use[peer->self], set) ||
-               quorum_is_met(&oracle->in_use[peer->leader], set);
+        return can_commit(oracle, &oracle->in_use[peer->self], set) ||
+               can_commit(oracle, &oracle->in_use[peer->leader], set);
 
     /* a configuration also decides about the uncommitted entries before it [T §4.1] */
-    if (peer->configuration.index > index && quorum_is_met(&peer->configuration, set)) return true;
+    if (peer->configuration.index > index && can_commit(oracle, &peer->configuration, set))
+        return true;
     for (uint64_t i = oracle->proposal_count; i-- > 0;)
-        if (oracle->proposals[i].index > index && quorum_is_met(&oracle->proposals[i], set))
+        if (oracle->proposals[i].index > index && can_commit(oracle, &oracle->proposals[i], set))
             return true;
     return false;
 }
@@ -525,11 +532,12 @@ static void commit_entry(struct oracle *oracle, const struct peer_status *peer, 
     if (stored_on != 0 && !oracle->has_user_nodes)
         configuration = configuration_at(oracle, &oracle->disks[holder], index);
     bool needs_quorum = stored_on == 0 || !is_bootstrapping(oracle);
-    if (needs_quorum && !quorum_is_met(&configuration, stored_on) &&
+    if (needs_quorum && !can_commit(oracle, &configuration, stored_on) &&
         !is_other_quorum(oracle, peer, index, stored_on)) {
         struct violation violation =
             VIOLATION(TOO_FEW_DISKS, .peer = id, .index = index, .term = term);
-        quorum_explain(&violation, &configuration, stored_on);
+        quorum_explain_commit(&violation, &configuration, stored_on,
+                              safety_has_half_commits(oracle->safety));
         if (stored_on == 0) halt(oracle, &violation); /* the entry is unknown */
         else oracle_report(oracle, &violation);
         if (oracle->violated) return;
@@ -576,8 +584,8 @@ static void commit_snapshot(struct oracle *oracle, const struct peer_status *pee
 {
     struct disk_contents *own = &oracle->disks[peer->self];
     const struct disk_contents *holder = find_holder(oracle, last);
-    if (holder == NULL &&
-        (is_bootstrapping(oracle) || quorum_is_met(&peer->configuration, peer_bit(peer->self)))) {
+    if (holder == NULL && (is_bootstrapping(oracle) ||
+                           can_commit(oracle, &peer->configuration, peer_bit(peer->self)))) {
         const struct entry unknown = { .term = last.term, .kind = ENTRY_TEXT };
         restore_log(oracle, own, oracle->committed.count);
         while (own->count < last.index) disk_contents_append(own, &oracle->entry_pool, &unknown);

@@ -15,7 +15,6 @@
     X(NO_SUCH_DEST, "sends to a node or client that does not exist")                               \
     X(NO_SUCH_REQUEST, "answers a request that does not exist")                                    \
     X(BAD_REPORT, "writes an invalid state report")                                                \
-    X(FALSE_REPORT, "reports a state that is impossible")                                          \
     X(TOO_EARLY, "writes a message before init_ok")                                                \
     X(TOO_FAST, "writes faster than other nodes read")                                             \
     X(SILENT, "does not react to its input")

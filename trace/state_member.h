@@ -45,6 +45,7 @@ enum state_member { STATE_MEMBER_LIST(STATE_MEMBER_ENUM) STATE_MEMBER_COUNT };
 #undef STATE_MEMBER_ENUM
 
 /* A set of members is a uint32_t with these bits. */
+_Static_assert(STATE_MEMBER_COUNT < 32, "the set of unreported members of a node is never empty");
 #define STATE_BIT(name) (1u << STATE_##name)
 /* Either of these members gives the terms of the log. */
 #define STATE_ANY_LOG (STATE_BIT(LOG) | STATE_BIT(ENTRIES))

@@ -6,6 +6,7 @@
 #include "base/message_event.h"
 #include "base/operation_event.h"
 #include "base/text.h"
+#include "base/violation.h"
 #include "trace/message_text.h"
 #include "trace/node_problem.h"
 #include "trace/state_member.h"
@@ -67,6 +68,7 @@ static uint64_t value_of(const struct narration *narration, struct name name)
     if (is(name, "knows_term")) return ~event->unreported & STATE_BIT(TERM);
     if (is(name, "knows_vote")) return ~event->unreported & STATE_BIT(VOTED_FOR);
     if (is(name, "knows_log")) return ~event->unreported & STATE_ANY_LOG;
+    if (is(name, "knows_last_term")) return event->last_term != 0 || event->last_index == 0;
     if (is(name, "old_vote")) return event->vote_term != 0 && event->vote_term != event->term;
     if (is(name, "newer")) /* a peer with a bug can reject a newer log */
         return event->a != event->c ? event->a > event->c : event->b > event->d;
@@ -97,6 +99,14 @@ static void put_message(struct out *out, const struct trace_event *event)
     out_add(out, "%s", text);
 }
 
+static void put_broken_rule(struct out *out, const struct trace_event *event)
+{
+    struct violation violation = violation_from_illegal_state(event);
+    out_add(out, "%s",
+            violation.reason != VIOLATION_NONE ? failure_name(violation_kind(&violation))
+                                               : "a rule");
+}
+
 /* Return false if there is no phrase with this name. */
 static bool put_phrase(struct out *out, const struct narration *narration, struct name name)
 {
@@ -122,6 +132,7 @@ static bool put_phrase(struct out *out, const struct narration *narration, struc
     else if (is(name, "configuration")) configuration_print(out, &configuration);
     else if (is(name, "change"))
         change_print(out, &(struct change_request){ event->change_kind, event->change_peers });
+    else if (is(name, "broken_rule")) put_broken_rule(out, event);
     else if (is(name, "death")) put_death(out, event);
     else if (is(name, "problem")) out_add(out, "%s", node_problem_text(event->extra));
     else if (is(name, "characters")) out_characters(out, words, COUNT(words));

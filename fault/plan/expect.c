@@ -4,10 +4,12 @@
 #include <stdarg.h>
 #include <stdio.h>
 
-/* Return true if `set` is a quorum in the configuration of the live peer `id`. */
+/* Return true if `set` is a quorum in the configuration of the live peer `id`: one with which it
+ * can commit if it leads, or else be elected. */
 static bool is_quorum(const struct expect_view *view, uint32_t id, peer_set set)
 {
-    return configuration_has_quorum(&view->peer[id].configuration, set);
+    bool half_suffices = view->peer[id].role == LEADER && coverage_has_half_commits(view->coverage);
+    return configuration_can_commit(&view->peer[id].configuration, set, half_suffices);
 }
 
 static bool is_leader(const struct expect_view *view, uint32_t id)
@@ -369,6 +371,18 @@ static void describe_cut_followers(const struct expect_view *view, struct out *o
     }
 }
 
+/* Omit what a user's node has not reported. */
+static void describe_log_state(const struct expect_view *view, const struct expect_peer *peer,
+                               struct out *out)
+{
+    bool knows_all = !view->coverage.has_nodes,
+         has_applied = coverage_has(view->coverage, STATE_BIT(APPLIED));
+    if (knows_all || peer->last_term != 0) out_add(out, " term %llu", U(peer->last_term));
+    out_add(out, ", %s %llu", has_applied ? "applied" : "committed", U(peer->last_applied));
+    if (knows_all || peer->state_hash != 0)
+        out_add(out, ", state %04llx", U(peer->state_hash & 0xffff));
+}
+
 /* Describe each different log once, so that the text stays short. */
 static void describe_logs(const struct expect_view *view, char *observed, size_t size)
 {
@@ -391,9 +405,8 @@ static void describe_logs(const struct expect_view *view, char *observed, size_t
         out_add(&out, "%sthe %s ", out.length > 0 ? "; " : "",
                 is_single ? "log of peer" : "logs of peers");
         out_peers(&out, same);
-        out_add(&out, " %s at index %llu term %llu, applied %llu, state %04llx",
-                is_single ? "ends" : "end", U(peer->last_index), U(peer->last_term),
-                U(peer->last_applied), U(peer->state_hash & 0xffff));
+        out_add(&out, " %s at index %llu", is_single ? "ends" : "end", U(peer->last_index));
+        describe_log_state(view, peer, &out);
     }
 
     if (view->starting != 0) out_add(&out, "; %u starting", peer_count(view->starting));
@@ -445,7 +458,8 @@ static bool has_caught_up(const struct expect_view *view, uint64_t index, char *
     peer_set reachable = view->reaches[newest_leader(view, view->live)] & cluster_members(view);
     for (uint32_t id = 1; id <= view->slots; id++) {
         if (!peer_in(reachable, id) || view->peer[id].last_applied >= index) continue;
-        describe(observed, size, "peer %u has applied only %llu of %llu entries", id,
+        describe(observed, size, "peer %u has %s only %llu of %llu entries", id,
+                 coverage_has(view->coverage, STATE_BIT(APPLIED)) ? "applied" : "committed",
                  U(view->peer[id].last_applied), U(index));
         return false;
     }

@@ -275,7 +275,7 @@ static void silence_is_not_reported_after_another_problem(void **state)
  * peers and exits with an error. */
 static void false_report_is_a_violation(void **state)
 {
-    static const char event[] = "2 reports a state that is impossible: commit 9, last 7";
+    static const char event[] = "2 reports a state that breaks commit-quorum";
     UNUSED(state);
     up("tests/nodes/bad.py false_report");
     WAIT_UNTIL(count_events(event) > 0);

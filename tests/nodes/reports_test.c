@@ -62,7 +62,7 @@ static const struct script {
     { SCRIPTED "one-tally-of-copies", RULE("commit-quorum") },
     { SCRIPTED "commits-with-neither", RULE("commit-quorum") },
     { SCRIPTED "commits-with-previous", RULE("commit-quorum") },
-    { SCRIPTED "voting-learner", "a voter is also a learner" },
+    { SCRIPTED "voting-learner", "<<VOTER_IS_LEARNER other=3>>" },
     { SCRIPTED "changes-overlap", NULL },
     { SCRIPTED "changes-overlap thesis_membership", RULE("configuration") },
     { SCRIPTED "changes-in-turn thesis_membership", NULL },
@@ -73,6 +73,27 @@ static const struct script {
     { SCRIPTED "takes-over pre_vote", NULL },
     { SCRIPTED "counts-learner-pre-vote", NULL },
     { SCRIPTED "counts-learner-pre-vote pre_vote", RULE("pre-vote") },
+    { SCRIPTED "keeps-tail",
+      "<<KEEPS_CONFLICTING_TAIL peer=1 index=1 term=2 other_index=2 other_term=1>>" },
+    { SCRIPTED "repeats-tail", "<<KEEPS_CONFLICTING_TAIL>>" },
+    { SCRIPTED "replaces-tail", NULL },
+    { SCRIPTED "restarts-with-tail", "<<ENTRY_TERMS_DECREASE index=2>>" },
+    { SCRIPTED "overwrites-one-entry", "<<ENTRY_TERMS_DECREASE index=2>>" },
+    { SCRIPTED "restarts-with-gap", "<<GAP_AFTER_SNAPSHOT index=1 other_index=3>>" },
+    { SCRIPTED "keeps-durable", "<<DURABLE_PAST_END index=2>>" },
+    { SCRIPTED "keeps-old-term", "<<TERM_BEHIND_LOG term=1 other_term=2>>" },
+    { SCRIPTED "leads-and-follows", "<<LEADER_FOLLOWS other=2>>" },
+    { SCRIPTED "only-learners", "<<VOTERS_UNREPORTED>>" },
+    { SCRIPTED "half-has-entry", "<<TOO_FEW_HOLDERS>>" },
+    { SCRIPTED "half-has-entry half_commits", NULL },
+    { SCRIPTED "third-has-entry half_commits", "<<TOO_FEW_HOLDERS>>" },
+    { SCRIPTED "half-has-entry half_elects", "need not intersect" },
+    { VARIANT "raft half_commits=1", "need not intersect" },
+    { SCRIPTED "both-halves half_commits", NULL },
+    { SCRIPTED "one-half half_commits", "<<TOO_FEW_HOLDERS count=0>>" },
+    { SCRIPTED "counts-learner-vote half_commits", "<<TOO_FEW_VOTES>>" },
+    { SCRIPTED "half-during-change half_commits", "<<QUORUMS_DISJOINT index=2>>" },
+    { SCRIPTED "half-after-change half_commits", NULL },
 };
 
 static void script_gets_its_verdict(void **state)
@@ -90,6 +111,8 @@ static const struct script real_scripts[] = {
     { SCRIPTED "commits-then-switches", NULL },
     { SCRIPTED "counts-learner-copy", "commit-quorum" },
     { SCRIPTED "one-tally-of-copies", "commit-quorum" },
+    { SCRIPTED "half-has-entry half_commits", NULL },
+    { SCRIPTED "keeps-old-term", "<<TERM_BEHIND_LOG>>" },
 };
 
 static void script_gets_its_verdict_in_real_time(void **state)
@@ -101,6 +124,25 @@ static void script_gets_its_verdict_in_real_time(void **state)
                              "get 6 on 1\nget 7 on 3\nwait 200ms\n");
     assert_verdict(RUN("run", "--node", script->node, plan), script->failure);
     if (script->failure != NULL) sandbox_delete_node_logs();
+}
+
+static void leader_of_half_meets_expectations_if_declared(void **state)
+{
+    UNUSED(state);
+    const char *plan = sandbox_file("plan", "cluster 2\nput x 1\nkill follower\nexpect leader "
+                                            "within 10ms\nexpect one leader within 10ms\n");
+    assert_verdict(RUN("sim", "--node", VARIANT "raft half_commits=true", plan), NULL);
+    assert_verdict(RUN("sim", "--node", VARIANT "raft", plan), "1 of 2 peers agree");
+}
+
+static void evidence_has_no_invented_numbers(void **state)
+{
+    UNUSED(state);
+    const char *plan = sandbox_file("plan", "cluster 3\nwait 90ms\nkill 1\nrestart 1\nwait 50ms\n");
+    const char *leaders = SCRIPTED "claims-to-lead", *forgetful = SCRIPTED "loses-synced";
+    assert_verdict(RUN("sim", "--node", leaders, plan), "peer 2 becomes leader of term 1\n");
+    assert_verdict(RUN("sim", "--node", forgetful, plan),
+                   "at 0.090000 peer 1 starts: incarnation 2");
 }
 
 /* ---- optional parts of the protocol ---- */
@@ -237,6 +279,8 @@ int main(void)
     static const struct CMUnitTest fixed[] = {
         IN_SANDBOX(probe_uses_the_smallest_cluster_of_the_node),
         IN_SANDBOX(turn_benchmark_starts_its_node),
+        IN_SANDBOX_FAILED(leader_of_half_meets_expectations_if_declared),
+        IN_SANDBOX_FAILED(evidence_has_no_invented_numbers),
         IN_SANDBOX_FAILED(shrunk_plan_keeps_its_last_write),
         IN_SANDBOX_FAILED(random_plans_respect_the_needs_of_a_node),
         IN_SANDBOX_FAILED(changes_reach_only_nodes_that_declare_them),

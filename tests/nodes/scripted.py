@@ -102,6 +102,27 @@ SCRIPTS |= {
     "takes-over": FRESH + [(2, 1, CAMPAIGN | dict(timeout_now="n2"))],
     "counts-learner-pre-vote": FRESH + [(1, 1, PAIR), (2, 1, CAMPAIGN | dict(pre_votes=["n2"]))],
 }
+
+INSTALL, ONLY_OWN = dict(snapshot=[1, 2], last=2), [(3, 1, log(X)), (4, 1, COMMIT)]
+SCRIPTS |= {
+    "keeps-tail": DIVERGED + [(5, 1, INSTALL)],
+    "repeats-tail": DIVERGED + [(5, 1, INSTALL | log(Y))],
+    "replaces-tail": DIVERGED + [(5, 1, INSTALL | log(W))],
+    "restarts-with-tail": DIVERGED + [(9, 1, FOLLOW | INSTALL | log(Y))],
+    "overwrites-one-entry": DIVERGED + [(5, 1, log(Z, Y))],
+    "restarts-with-gap": COMMITTED + [(9, 1, RESTORED | log(SECOND) | dict(first=3))],
+    "keeps-durable": DIVERGED + [(5, 1, log(Z) | dict(durable=2))],
+    "keeps-old-term": ELECTED + [(3, 2, log(Z))],
+    "leads-and-follows": ELECTED + [(3, 1, dict(leader="n2"))],
+    "only-learners": ELECTED + [(3, 1, dict(learners=["n3"]))],
+    "claims-to-lead": [(0, n, dict(term=1, role="leader")) for n in (1, 2)],
+    "half-has-entry": elected(PAIR) + ONLY_OWN,
+    "third-has-entry": elected(ALL) + ONLY_OWN,
+    "both-halves": elected(JOINT) + ONLY_OWN,
+    "one-half": elected(uses("12", old_voters="23")) + ONLY_OWN,
+    "half-during-change": REMOVING + [(6, 1, BOTH)],
+    "half-after-change": REMOVING + [(6, 2, log(Y)), (7, 1, BOTH), (8, 1, log(SECOND) | dict(commit=3))],
+}
 DECLARED = dict.fromkeys(sys.argv[2:], True)
 
 

@@ -24,7 +24,7 @@ void proof_add_violation(struct out *out, const struct violation *violation)
     simplify_command(&simple.entry);
     simplify_command(&simple.other_entry);
     /* a CHECK that failed as a result is no cause */
-    if (failure_is_rule(kind) && kind != FAILURE_CONSISTENT_REPORTS) simple.detail[0] = '\0';
+    if (failure_is_rule(kind)) simple.detail[0] = '\0';
 
     if (violation->reason == VIOLATION_APPEND_REPEATED) /* the whole value is too long to show */
         out_add(out, "%s", violation->subject);
