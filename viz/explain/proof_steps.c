@@ -315,7 +315,8 @@ static void add_failure(struct story *story)
     else proof_explain_failure(&out, &story->walk, story->violation);
     if (story->cause.rule == NULL)
         proof_add_risk(&out, proof, story->violation); /* else the summary has it */
-    if (story->cause.rule == NULL && kind != FAILURE_UNMET_EXPECTATION)
+    bool names_mistake = story->cause.rule != NULL || violation->second.kind == TRACE_ILLEGAL_STATE;
+    if (!names_mistake && kind != FAILURE_UNMET_EXPECTATION)
         out_add(&out, " The recording does not show which peer made a mistake.");
 }
 
