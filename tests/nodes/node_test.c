@@ -353,17 +353,18 @@ static void missing_init_ok_is_explained(void **state)
 }
 
 static struct bad dying_nodes[] = {
-    { "crashes", "the node exited with code 1: ValueError: this node is broken" },
+    { "crashes", "the node exited with code 1: ValueError: this node is broken (at raise "
+                 "ValueError(\"this node is broken\"))" },
     { "crashes_in_ruby", "the node exited with code 1: raft.rb:7: no such key (KeyError)" },
-    { "crashes_in_go", "the node exited with code 2: panic: index out of range" },
-    { "crashes_in_rust", "the node exited with code 101: no such key" },
-    { "crashes_with_rust_backtrace", "the node exited with code 1: no such key" },
-    { "crashes_in_java",
-      "the node exited with code 1: Exception in thread \"main\" java.lang.Error" },
+    { "crashes_in_go", "the node exited with code 2: panic: index out of range (at main.main)" },
+    { "crashes_in_rust", "the node exited with code 101: no such key (at raft.rs:7:5)" },
+    { "crashes_with_rust_backtrace", "the node exited with code 1: no such key (at raft.rs:7:5)" },
+    { "crashes_in_java", "the node exited with code 1: Exception in thread \"main\" "
+                         "java.lang.Error (at Raft.main(Raft.java:7))" },
     { "crashes_in_c", "the node exited with code 1: raft.c:7: main: Assertion `term > 0' failed." },
-    { "crashes_and_logs", "the node exited with code 1: KeyError: 7" },
+    { "crashes_and_logs", "the node exited with code 1: KeyError: 7 (at File raft.py)" },
     { "crashes_after_recovery", "the node exited with code 1: disk full" },
-    { "crashes_in_javascript", "the node exited with code 1: Error: no such key" },
+    { "crashes_in_javascript", "the node exited with code 1: Error: no such key (at raft.js:7:5)" },
     { "crashes_in_latin_1", "the node exited with code 1: ?[31mcaf? is closed" },
     { "closes_stdout", "the node closed its standard output" },
     { "closes_stdin", "the node closed its standard input" },
