@@ -125,15 +125,16 @@ static bool simulate_seeds(const struct grade_test *test, const struct grade_sub
 void grade_run(const struct grade_test *test, const struct grade_subject *subject,
                struct grade_result *result)
 {
+    /* `reset` makes the seeds fast. The plans catch a node that uses it to keep its state. */
+    bool has_seeds = test->first_seed != 0;
+    struct virtual_program program = { .command = subject->options.node,
+                                       .jail = subject->jail,
+                                       .ignores_reset = !has_seeds };
     struct virtual_nodes *nodes;
-    if (virtual_nodes_open(subject->options.node, &nodes) != ERR_OK) {
+    if (virtual_nodes_open(program, &nodes) != ERR_OK) {
         grade_result_fail(result, err_context());
         return;
     }
-
-    /* `reset` makes the seeds fast. The plans catch a node that uses it to keep its state. */
-    bool has_seeds = test->first_seed != 0;
-    virtual_nodes_confine(nodes, subject->jail, !has_seeds);
 
     bool is_virtual = has_seeds ? simulate_seeds(test, subject, nodes, result)
                                 : simulate(test, subject, &test->plan, nodes, result);

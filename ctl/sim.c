@@ -190,7 +190,8 @@ static int run(struct command_line *line, const uint64_t *seed)
     if ((!line->should_merge && plan_files_load(&line->files, seed) != ERR_OK) ||
         shared_options_build_node(shared) != ERR_OK ||
         event_log_open(shared->log_path, false, &shared->log) != ERR_OK ||
-        (shared->node != NULL && virtual_nodes_open(shared->node, nodes) != ERR_OK))
+        (shared->node != NULL &&
+         virtual_nodes_open((struct virtual_program){ .command = shared->node }, nodes) != ERR_OK))
         subcommand_fail("sim");
     else code = run_all(line);
     if (*nodes != NULL) print_warnings(*nodes);

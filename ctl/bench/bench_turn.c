@@ -93,7 +93,8 @@ err_t bench_turn(const struct bench *bench, struct figures *figures)
 {
     UNUSED(bench);
     struct virtual_nodes *nodes;
-    err_t err = virtual_nodes_open("echo '" INIT_OK "'; " LOOP, &nodes);
+    struct virtual_program program = { .command = "echo '" INIT_OK "'; " LOOP };
+    err_t err = virtual_nodes_open(program, &nodes);
     if (err != ERR_OK) return err;
 
     struct session_peer config = {

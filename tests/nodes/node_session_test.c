@@ -34,6 +34,10 @@ static const struct row {
 } rows[] = {
     { "an invalid report fails the run", BOTH, "bad-report", UNTIL_FAILURE, EXIT_UNSAFE,
       "invalid member 'leader'" },
+    { "an unknown member is named", BOTH, "unknown-member", "put k 2222\n", EXIT_OK,
+      "'commit_index' of `state` is ignored" },
+    { "an unknown declaration is named", BOTH, "defer_writes", "put k 2222\n", EXIT_OK,
+      "'defer_writes' of `init_ok` is ignored" },
     { "a failed assertion is a crash", BOTH, "asserts", UNTIL_FAILURE, EXIT_UNSAFE,
       "not ok 1 - crash" },
     { "a node can report its own failure", BOTH, "own-failure", UNTIL_FAILURE, EXIT_UNSAFE,
