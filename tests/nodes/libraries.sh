@@ -41,6 +41,17 @@ if has_version golang-etcd-server-dev 3.4; then
     passes sim --seeds 1..20 --node "$node"
     passes sim --node "$node" $dir/lease.plan
     finds '<<WRONG_ANSWER>>' "$node -lease" $dir/lease.plan
+
+    # exposes BUG CODE PATTERN: the bug's plan fails only if the adapter does not avoid the bug.
+    exposes() {
+        passes sim --seeds 1..8 --node "$node" "$dir/$1.plan"
+        expect "$2" "$3" sim --seeds 1..100 --no-shrink --node "$node -expose $1" "$dir/$1.plan"
+    }
+    exposes auto-leave 3 "can't leave a non-joint config"
+    exposes joint-snapshot 2 'expect voters 1'
+    exposes unapplied-change 3 leader-completeness
+    exposes repeated-read 3 '<<WRONG_ANSWER>>'
+    exposes pending-snapshot 3 'error getting unapplied entries'
 fi
 
 if has_version python3-pysyncobj 0.3.11; then
