@@ -262,9 +262,8 @@ static void print_unanswered_leader(struct plan_generator *plan)
     emit_wait(plan, 1, 300);
 }
 
-/* Peers must elect a leader although they have not applied several changes. The fewer voters
- * remain, the more likely is a quorum of the old ones that contains none of them. */
-static void print_unapplied_changes(struct plan_generator *plan)
+/* The fewer voters remain, the more likely is a quorum of the old ones that has none of them. */
+static void print_several_changes(struct plan_generator *plan)
 {
     static const struct move changes[] = {
         { 2, SINGLE_CHANGES | REJOINS, .lines = "remove follower nowait" },
@@ -272,17 +271,34 @@ static void print_unapplied_changes(struct plan_generator *plan)
         { 2, JOINT_CHANGES | REJOINS, .lines = "voters leader{, #} nowait" },
         { 2, 0, .print = generator_print_requests },
     };
-    emit(plan, "slow-disk {800..3000}ms for applies on {followers,followers,follower,majority}");
     for (uint32_t count = random_between(plan, 2, 4); count > 0; count--) {
         emit_move(plan, changes, COUNT(changes), ALL_MOVES);
         emit(plan, "await configuration within 200ms");
         emit_wait(plan, 1, 80);
     }
+}
+
+/* Peers must elect a leader although they have not applied several changes. */
+static void print_unapplied_changes(struct plan_generator *plan)
+{
+    emit(plan, "slow-disk {800..3000}ms for applies on {followers,followers,follower,majority}");
+    print_several_changes(plan);
 
     if (has(plan, TRANSFERS) && chance(plan, 40))
         emit(plan, "transfer follower nowait\nawait candidacy within 100ms");
     emit(plan, "partition leader{,, #} | rest");
     emit_wait(plan, 400, 900);
+}
+
+/* Former voters restart and replay their logs slowly, so they pass through old configurations. */
+static void print_slow_replay(struct plan_generator *plan)
+{
+    emit_wait(plan, 300, 800); /* let the logs grow */
+    print_several_changes(plan);
+
+    emit(plan, "slow-disk {40..150}ms for applies\nslow-disk 0 on leader\nisolate leader");
+    emit(plan, "kill all\nrestart all");
+    emit_wait(plan, 600, 1200);
 }
 
 /* The removal of a peer overtakes the message that tells it to take over. */
@@ -320,6 +336,7 @@ static const struct move episodes[] = {
     { 3, THREE_VOTERS | INSTALLS | SLOW_SNAPSHOTS, .print = print_interrupted_install },
     { 2, THREE_VOTERS | CHANGES | SNAPSHOTS | LOGS, .print = print_snapshot_of_change },
     { 5, THREE_VOTERS | CHANGES | SLOW_APPLIES, .print = print_unapplied_changes },
+    { 5, THREE_VOTERS | CHANGES | SLOW_APPLIES | RESTARTS, .print = print_slow_replay },
     { 1, TWO_VOTERS | SINGLE_CHANGES | TRANSFERS | DISORDER, .print = print_overtaken_transfer },
     { 3, THREE_VOTERS | ROLES | SLOW_WRITES, .print = print_overtaken_writes },
 };

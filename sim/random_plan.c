@@ -238,10 +238,24 @@ static void print_depositions(struct plan_generator *plan)
     plan->is_timed = false;
 }
 
+/* Late copies of old messages keep reaching a leader after it has been replaced. They must not
+ * confirm its reads. Many clients are needed, because most of them wait for the old leader. */
+static void print_late_confirmations(struct plan_generator *plan)
+{
+    plan->longest_delay_ms = random_between(plan, 1000, 2500);
+    emit(plan, "await election within 2s\nload put+get 100/s keys 1 clients 48");
+    emit(plan, "delay 0ms..%ums dup {20..60}%% reorder on followers > leader",
+         plan->longest_delay_ms);
+    emit_wait(plan, 400, 1000);
+
+    emit(plan, "isolate leader\nwait %ums\nload off", plan->longest_delay_ms);
+}
+
 static const struct move safety_phases[] = {
-    { 9, 0, .print = print_mixed_moves },
-    { 20, BUILT_IN, .print = print_mixed_moves }, /* its heavier load also exposes stale reads */
-    { 1, THREE_VOTERS | CLIENTS, .print = print_depositions },
+    { 24, 0, .print = print_mixed_moves },
+    { 60, BUILT_IN, .print = print_mixed_moves }, /* its heavier load also exposes stale reads */
+    { 3, THREE_VOTERS | CLIENTS, .print = print_depositions },
+    { 1, THREE_VOTERS | CLIENTS | ROLES | DISORDER, .print = print_late_confirmations },
 };
 
 /* ---- the plan ---- */
