@@ -440,6 +440,7 @@ void machine_start(struct machine *machine)
     config.raft.self = machine->id;
     config.on_damage = (struct damage_handler){ stop_for_damage, machine };
     uint32_t chunks = (uint32_t)rng_range(&world->rng, 1, 20);
+    if (chunks % 4 == 0) chunks = 1; /* a single message can arrive at any later time */
     config.snapshots =
         snapshot_memory_open(machine->snapshots, &world->now_ns, &machine->has_crashed,
                              rng_range(&world->rng, 0, 20 * NS_PER_MS), chunks);

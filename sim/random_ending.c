@@ -190,11 +190,10 @@ static void print_deaf_leader(struct plan_generator *plan)
 /* A peer that hears nothing asks for pre-votes all the time. The others must still time out. */
 static void print_deaf_pre_candidate(struct plan_generator *plan)
 {
-    uint32_t id = generator_choose_peer(plan, plan->voters);
-    emit(plan, "cut all > %u\ndrop 100%% on %u > rest", id, id);
-    expect_leader(plan);
+    emit(plan, "load off");
+    expect_logs(plan, "logs equal");
 
-    emit(plan, "wait 1s\ndrop 0%% on all\nskew +{150..400}%% on %u", id);
+    emit(plan, "cut all > follower\nawait pre-candidacy within 1s\nskew +{150..400}%% on actor");
     replace_leader(plan);
 }
 
@@ -314,7 +313,7 @@ static const struct move endings[] = {
     { 1, FIVE_VOTERS | ROLES, .print = print_deaf_leader },
     { 1, THREE_VOTERS | ROLES | CLIENTS | VIRTUAL_CLOCK | ANY_TIMING,
       .print = print_hasty_candidate },
-    { 1, THREE_VOTERS | ROLES | RESTARTS | PRE_VOTE | VIRTUAL_CLOCK | ANY_TIMING,
+    { 1, THREE_VOTERS | LOGS | RESTARTS | PRE_VOTE | VIRTUAL_CLOCK | ANY_TIMING,
       .print = print_deaf_pre_candidate },
     { 2, THREE_VOTERS | ROLES | CLIENTS, .print = print_diverged_logs },
     { 3, THREE_VOTERS | LOGS | RESTARTS, .print = print_slow_return },

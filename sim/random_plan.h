@@ -25,7 +25,7 @@
 
 /* Return the random plan for a seed. The caller frees it. */
 char *random_plan(uint64_t seed);
-/* Return a plan for users' nodes (`--node`). It takes about five seconds to run, and contains only
+/* Return a plan for users' nodes (`--node`). It takes about eight seconds to run, and contains only
  * faults and operations that these nodes support. */
 char *random_plan_for_user_nodes(uint64_t seed, const struct node_traits *traits);
 

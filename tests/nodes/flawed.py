@@ -27,6 +27,8 @@ class Raft(raft.Raft):
             super().on_request(client, operation, msg_id, **arguments)
 
 
+if "is-slow" in sys.argv:
+    raft.HEARTBEAT_MS, raft.ELECTION_MS = 5000, (15000, 30000)
 if "persists-in-memory" in sys.argv:  # this survives `reset`, but not a new process
     raft.Journal.save = lambda journal, node: setattr(journal, "vote", [node.current_term, node.voted_for])
     raft.Journal = functools.cache(raft.Journal)

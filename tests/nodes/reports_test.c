@@ -245,7 +245,7 @@ static void random_plans_make_only_declared_requests(void **state)
     struct output many = RUN("sim", "--node", able, "--seeds", "1..30", "--show");
     struct output few = RUN("sim", "--node", limited, "--seeds", "1..30", "--show");
 
-    assert_contains(few.out, "remove random");
+    assert_contains(few.out, "remove leader");
     for (size_t i = 0; i < COUNT(unwanted); i++) {
         assert_contains(many.out, unwanted[i]);
         assert_null(strstr(few.out, unwanted[i]));

@@ -111,6 +111,25 @@ static void known_plan_finds_the_bug(void **state)
 
 /* ---- the template ---- */
 
+/* This node needs longer for an election than a client or `wait leader` usually waits. */
+static void deadlines_follow_the_election_timeout(void **state)
+{
+    UNUSED(state);
+    const char *plan =
+        sandbox_file("plan", "cluster 3\nput x 1\nskew -60%\nkill leader\nwait leader\n");
+    const char *declared = "tests/nodes/variant.py flawed is-slow election_timeout_ms=30000";
+    assert_int_equal(RUN("sim", "--node", "tests/nodes/flawed.py is-slow", plan).code, EXIT_UNMET);
+    assert_int_equal(RUN("sim", "--node", declared, plan).code, EXIT_OK);
+
+    struct output output =
+        RUN("sim", "--node", declared, "--seeds", SHORT_OR_LONG("1..2", "1..30"));
+    if (output.code != EXIT_OK) fail_msg("%s", output.out);
+
+    output = RUN("sim", "--node", "tests/nodes/variant.py raft election_timeout_ms=true", plan);
+    assert_int_not_equal(output.code, EXIT_OK);
+    assert_contains(output.code == EXIT_INPUT ? output.err : output.out, "must be 10..30000");
+}
+
 static void example_node_passes(void **state)
 {
     UNUSED(state);
@@ -373,6 +392,7 @@ int main(void)
         IN_SANDBOX_FAILED(course_plans_detect_slow_log_backtracking),
         IN_SANDBOX_FAILED(long_log_is_reported_in_parts),
         IN_SANDBOX_FAILED(nodes_can_use_snapshots),
+        IN_SANDBOX_FAILED(deadlines_follow_the_election_timeout),
         IN_SANDBOX_FAILED(nodes_die_at_kill_points),
         IN_SANDBOX_FAILED(unsupported_command_fails),
         IN_SANDBOX_FAILED(proposed_value_is_written),

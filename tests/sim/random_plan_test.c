@@ -11,7 +11,7 @@
 enum {
     PAPER = STATE_BIT(TERM) | STATE_BIT(ROLE) | STATE_BIT(VOTED_FOR) | STATE_BIT(LEADER) |
             STATE_BIT(COMMIT) | STATE_BIT(APPLIED) | STATE_BIT(LAST) | STATE_BIT(ENTRIES),
-    SINGLE = PAPER | STATE_BIT(VOTERS) | STATE_BIT(SINGLE_CHANGES),
+    SINGLE = PAPER | STATE_BIT(VOTERS) | STATE_BIT(SINGLE_CHANGES) | STATE_BIT(LEARNER_CHANGES),
     THESIS = PAPER | STATE_BEYOND_PAPER | STATE_BIT(SNAPSHOTS),
 };
 
@@ -31,6 +31,7 @@ static struct plan plan_for(uint64_t seed, const struct node_traits *traits)
 static void assert_tolerated(const struct command *command, const struct node_traits *traits)
 {
     struct coverage coverage = { .has_nodes = true, .reported = traits->members };
+    if (traits->can_retry) coverage.reported |= STATE_BIT(RETRIES);
     if (node_restrictions_check(command, coverage, traits->is_virtual) != ERR_OK)
         fail_msg("%s", err_context());
 

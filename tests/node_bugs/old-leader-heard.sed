@@ -1,0 +1,2 @@
+# A request from an older term restarts the election timer.
+s/^        if term < self.current_term: .*/&\n            if self.role != LEADER: self.restart_timer()/
