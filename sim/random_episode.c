@@ -229,17 +229,6 @@ static void print_interrupted_install(struct plan_generator *plan)
     emit_wait(plan, 100, 600);
 }
 
-/* Snapshots arrive after the entries that they contain, some of which still look uncommitted. */
-static void print_late_snapshots(struct plan_generator *plan)
-{
-    emit(plan, "delay {30..150}ms on followers > leader");
-    emit(plan, "dup {0..50}%% reorder delay 0ms..{150..500}ms on leader > {follower,followers}");
-
-    emit(plan, "repeat 1\nevery {20..100}ms snapshot {leader,all}");
-    emit_wait(plan, 600, 1500);
-    emit(plan, "end");
-}
-
 /* A follower learns of a change, which may be incomplete, only from a snapshot. */
 static void print_snapshot_of_change(struct plan_generator *plan)
 {
@@ -342,7 +331,6 @@ static void print_overtaken_writes(struct plan_generator *plan)
 static const struct move episodes[] = {
     { 20, ROLES, .print = print_chain },
     { 2, THREE_VOTERS | ROLES | CLIENTS, .print = print_unanswered_leader },
-    { 3, THREE_VOTERS | INSTALLS | SNAPSHOTS | DISORDER, .print = print_late_snapshots },
     { 2, THREE_VOTERS | CHANGES | INSTALLS, .print = print_replaced_change },
     { 2, THREE_VOTERS | INSTALLS, .print = print_interrupted_install },
     { 3, THREE_VOTERS | INSTALLS | SLOW_SNAPSHOTS, .print = print_interrupted_install },

@@ -251,11 +251,22 @@ static void print_late_confirmations(struct plan_generator *plan)
     emit(plan, "isolate leader\nwait %ums\nload off", plan->longest_delay_ms);
 }
 
+/* Snapshots arrive after the entries that they contain, some of which still look uncommitted. */
+static void print_late_snapshots(struct plan_generator *plan)
+{
+    emit(plan, "await election within 2s\nload put+get 60/s keys 4 clients 16");
+    emit(plan, "delay {30..90}ms on followers > leader");
+    emit(plan, "dup {0..50}%% reorder delay 0ms..{150..300}ms on leader > follower");
+    emit(plan, "repeat 1\nevery {30..80}ms snapshot {leader,all}\nwait {2000..3000}ms\nend");
+    emit(plan, "load off");
+}
+
 static const struct move safety_phases[] = {
     { 24, 0, .print = print_mixed_moves },
     { 60, BUILT_IN, .print = print_mixed_moves }, /* its heavier load also exposes stale reads */
     { 3, THREE_VOTERS | CLIENTS, .print = print_depositions },
     { 1, THREE_VOTERS | CLIENTS | ROLES | DISORDER, .print = print_late_confirmations },
+    { 2, THREE_VOTERS | INSTALLS | SNAPSHOTS | DISORDER, .print = print_late_snapshots },
 };
 
 /* ---- the plan ---- */

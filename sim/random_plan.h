@@ -13,7 +13,7 @@
  * (after Burckhardt et al. 2010). Some votes and acknowledgments arrive several elections later. A
  * plan has two phases. In the safety phase, any fault can occur. In the liveness phase, a majority
  * of the peers are healed, and the remaining peers' faults become permanent. The healed peers must
- * then elect a leader, commit and agree within a time limit. 
+ * then elect a leader, commit and agree within a time limit.
  *
  * All plans come from the same tables (sim/plan_generator.h). Ringside's Raft differs from a user's
  * node only in its traits. */
