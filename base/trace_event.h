@@ -235,7 +235,9 @@ enum trait {
       "is down and loses a message from {other}[more?: {message}]")                                \
     X(NODE_PROBLEM, FAULT, CONTEXT, EQUAL, IS_MAJOR, "{problem}[why?: {characters}]")              \
     X(ILLEGAL_STATE, FAULT, MAIN, EQUAL, IS_MAJOR, "report{s} a state that breaks {broken_rule}")  \
-    X(CONFIGURING, MEMBER, CONTEXT, OWN, IS_HIDDEN, "begins to use {configuration}")
+    X(CONFIGURING, MEMBER, CONTEXT, OWN, IS_HIDDEN, "begins to use {configuration}")               \
+    X(TRAFFIC, RESET, FILLER, OWN, IS_HIDDEN,                                                      \
+      "has [other?sent {a} messages to {other}|received {a} requests]")
 #define TRACE_ENUM(name, ...) TRACE_##name,
 enum trace_kind { TRACE_LIST(TRACE_ENUM) TRACE_KIND_COUNT };
 #undef TRACE_ENUM
@@ -286,6 +288,8 @@ enum read_proof { READ_BY_QUORUM = 0, READ_BY_LEASE = 1, READ_BY_LEADER = 2 }; /
  *                  no longer a voter
  *   CHANGE         extra: enum change_outcome (base/change.h), CHANGE_PENDING if it is accepted
  *   CONFIGURED     follows the event that has changed the log; see trace_configuration()
+ *   TRAFFIC        a user's node has sent `a` messages to `other`, of which `b` differed from its
+ *                  recent ones. If `other` is 0, it has received `a` requests from clients
  *   CONFIGURING    a user's node switches to this configuration at an unknown moment before the
  *                  next CONFIGURED
  *   CONFIGURATION_LOADED  follows LOADED. If the latest configuration is in the log, an event for

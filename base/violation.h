@@ -283,8 +283,10 @@
     X(NODE_PROBLEM, PROTOCOL_ERROR, "node n{peer} {detail}")                                       \
     X(INDEX_TOO_HIGH, PROTOCOL_ERROR,                                                              \
       "node n{peer} reports index {index}; the simulator accepts indexes up to {last_index}")      \
-    X(MESSAGE_STORM, MESSAGE_STORM,                                                                \
-      "peers {peer} and {other} exchanged {count} messages in {total} ms without progress")        \
+    X(BETWEEN_NODES, MESSAGE_STORM,                                                                \
+      "n{peer} and n{other} exchanged {count} messages in {total} ms without progress")            \
+    X(WITHIN_NODE, MESSAGE_STORM,                                                                  \
+      "n{peer} sent itself {count} messages in {total} ms without progress")                       \
     X(RUNS_DIFFER, NOT_DETERMINISTIC, "two runs with the same seed differ: {detail}")              \
     X(CHECK_FAILED, INTERNAL_ERROR, "{detail}")                                                    \
     X(COMPACTED_UNAPPLIED, INTERNAL_ERROR, "the peer deleted an entry that it has not applied")    \

@@ -2,6 +2,7 @@
  * rule about terms, votes, commits and states. */
 #include "check/safety_internal.h"
 
+#include "check/storm.h"
 #include "trace/state_member.h"
 
 #include <stdlib.h>
@@ -35,6 +36,7 @@ void safety_free(struct safety *safety)
         older = leadership->older;
         free(leadership);
     }
+    free(safety->storms);
     free(safety->applied);
     free(safety->stored);
     free(safety);
@@ -254,6 +256,7 @@ void safety_events_missed(struct safety *safety, uint32_t self)
     safety->peers[self].is_commit_known = safety->durable[self].is_commit_known = false;
     safety->disks[self].known = false;
     safety->quorums[self].is_known = false;
+    if (safety->storms != NULL) storms_reset_peer(safety->storms, self);
 }
 
 static void remember_clock(struct safety *safety, const struct trace_event *event)
@@ -307,6 +310,10 @@ bool safety_check_event(struct safety *safety, const struct trace_event *origina
     };
     remember_clock(safety, event);
     if (event->self == 0 || event->self > PEER_MAX) return false;
+
+    if (event->kind == TRACE_TRAFFIC && safety->storms == NULL) safety->storms = storms_new();
+    bool is_storm = safety->storms != NULL && storms_check_event(safety->storms, event, violation);
+    if (event->kind == TRACE_TRAFFIC) return is_storm;
 
     safety->event = event;
     safety->violation = violation;

@@ -27,7 +27,8 @@
  *          if that is safe [T §4]
  *        pre-vote: an election follows a quorum of pre-votes, or TimeoutNow [T §9.6]
  *        consistent-reports: the state reports of a user's node (--node) do not contradict each
- *          other.
+ *          other
+ *        message-storm: see check/storm.h.
  * Leaves reading the events to its callers, and some rules to sim/oracle.h, which sees disks and
  *        messages in their real order: a majority has an entry when it is committed, a match index
  *        was acknowledged, and all entries are equal (log-matching above compares only the ends of

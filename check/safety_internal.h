@@ -99,6 +99,7 @@ struct safety {
     /* for each of a user's nodes, the highest COMMITTED event whose entry it had on disk */
     struct trace_event held[PEER_MAX + 1];
     uint64_t highest_commit;
+    struct storms *storms;           /* NULL until the first TRAFFIC event */
     struct ignore_list *ignored;     /* may be NULL */
     const struct trace_event *event; /* the current event */
     struct violation *violation;     /* the first violation of the current event */

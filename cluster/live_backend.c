@@ -229,6 +229,12 @@ err_t live_backend_history(const struct live_backend *live, struct history *hist
     return err == ERR_OK ? history_file_read_others(&supervisor->history, history) : err;
 }
 
+static uint64_t history_now(void *state)
+{
+    UNUSED(state);
+    return real_now_ns();
+}
+
 static err_t start_check(struct live_backend *live)
 {
     static const struct linearizable_limits limits = { LINEARIZABLE_MEMORY_BYTES,
@@ -409,6 +415,7 @@ void live_backend_open(struct live_backend *live, struct supervisor *supervisor)
                      .find_stall =
                          region_has_user_nodes(supervisor->cluster->region) ? find_stall : NULL,
                      .cluster_now = cluster_now,
+                     .history_now = history_now,
                      .trace_step = trace_step,
                      .record_failure = record_failure },
         .supervisor = supervisor,

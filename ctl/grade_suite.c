@@ -2,7 +2,7 @@
 #include "ctl/grade_suite.h"
 
 #include "base/embed.h"
-#include "fault/node_restrictions.h"
+#include "ctl/plan_files.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -78,15 +78,14 @@ struct grade_suite grade_suite_built_in(char last_part)
 
 err_t grade_suite_load(char **paths, size_t count, char part, struct grade_suite *suite)
 {
+    const struct coverage best = { .has_nodes = true, .reported = STATE_DECLARATIONS };
     err_t err = ERR_OK;
     *suite = (struct grade_suite){ xcalloc(count, sizeof(*suite->tests)), count };
     for (size_t i = 0; i < count && err == ERR_OK; i++) {
         struct parse_error error;
         suite->tests[i] = (struct grade_test){ .name = paths[i], .part = part };
         err = plan_load(paths[i], &suite->tests[i].plan, &error);
-        if (err == ERR_OK &&
-            node_restrictions_check_settings(&suite->tests[i].plan.settings) != ERR_OK)
-            err = err_prefix(ERR_INPUT, "%s", paths[i]);
+        if (err == ERR_OK) err = plan_check_support(paths[i], &suite->tests[i].plan, best, true);
     }
     return err;
 }

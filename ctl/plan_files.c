@@ -7,16 +7,34 @@
 #include <stdlib.h>
 #include <string.h>
 
+err_t plan_check_support(const char *path, const struct plan *plan, struct coverage coverage,
+                         bool is_virtual)
+{
+    if (coverage.has_nodes && node_restrictions_check_settings(&plan->settings) != ERR_OK)
+        return err_prefix(ERR_INPUT, "%s", path);
+
+    coverage.reported |= ~STATE_DECLARATIONS; /* these members can still be reported later */
+    for (size_t i = 0; i < plan->count; i++) {
+        const struct step *step = &plan->steps[i];
+        if (step->command != NULL &&
+            node_restrictions_check(step->command, coverage, is_virtual) != ERR_OK)
+            return err_prefix(ERR_INPUT, "%s:%u: %s", path, step->line,
+                              verb_rows[step->command->verb].word);
+    }
+    return ERR_OK;
+}
+
 err_t plan_files_load(struct plan_files *files, const uint64_t *seed)
 {
+    const struct coverage best = { .has_nodes = files->is_for_nodes,
+                                   .reported = STATE_DECLARATIONS };
     files->plans = xcalloc(files->count + 1, sizeof(*files->plans));
     for (size_t i = 0; i < files->count; i++) {
         struct parse_error error;
         err_t err = plan_load(files->paths[i], &files->plans[i], &error);
+        if (err == ERR_OK)
+            err = plan_check_support(files->paths[i], &files->plans[i], best, files->is_virtual);
         if (err != ERR_OK) return err;
-        if (files->is_for_nodes &&
-            node_restrictions_check_settings(&files->plans[i].settings) != ERR_OK)
-            return err_prefix(ERR_INPUT, "%s", files->paths[i]);
         if (seed != NULL) files->plans[i].seed = *seed;
     }
     return ERR_OK;

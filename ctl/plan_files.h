@@ -10,11 +10,17 @@
 struct plan_files {
     char **paths; /* the paths belong to the caller */
     size_t count;
-    bool is_for_nodes; /* true to refuse settings that a user's nodes would ignore */
+    bool is_for_nodes, is_virtual; /* where the plans will run */
     struct plan *plans;
 };
 
-/* Load all plans. If `seed` is not NULL, it replaces the plans' own seeds. On failure, return
+/* Return ERR_INPUT, and name the line, if the plan has a setting or a verb that cannot work. Of the
+ * members in `coverage`, only the declarations count. */
+err_t plan_check_support(const char *path, const struct plan *plan, struct coverage coverage,
+                         bool is_virtual);
+
+/* Load all plans, and refuse those that cannot work whatever the nodes declare.
+ * If `seed` is not NULL, it replaces the plans' own seeds. On failure, return
  * ERR_INPUT or ERR_SYSTEM, with the complete message in err_context(). */
 err_t plan_files_load(struct plan_files *files, const uint64_t *seed);
 void plan_files_free(struct plan_files *files);

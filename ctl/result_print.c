@@ -57,6 +57,8 @@ static void print_fields(const struct result_report *report, struct tap *tap)
     tap_yaml_text(tap, "safe", safety_verdict(result));
     run_summary_unchecked(result->coverage, tap);
     tap_yaml_text(tap, "linearizable", history_verdict(result));
+    if (result->comeback.lacks_success)
+        tap_yaml_number(tap, "no_success_since_line", result->comeback.line);
     if (tap_is_terminal(tap)) run_summary_main_counts(result->counts, result->coverage, tap);
     else print_measurements(result, tap);
 
@@ -110,6 +112,11 @@ static void print_limits(const struct run_result *result, const struct plan *pla
                     "the machine stalled: ringside did not run for %llu ms, and the peers probably "
                     "did not run either",
                     U(result->longest_stall_ns / NS_PER_MS));
+    if (result->comeback.lacks_success)
+        tap_comment(tap,
+                    "warning: no operation has succeeded since all peers came back in line %u "
+                    "(%llu started)",
+                    result->comeback.line, U(result->comeback.started));
     result_print_ignored(&result->ignored, 1, tap);
 }
 

@@ -3,6 +3,8 @@
 
 #include "cluster/live_backend.h"
 #include "cluster/load_generator.h"
+#include "cluster/status_json.h"
+#include "ctl/plan_files.h"
 #include "ctl/recorder.h"
 #include "ctl/result_print.h"
 #include "ctl/subcommands.h"
@@ -83,6 +85,7 @@ static err_t read_history(const struct run_config *config, struct supervisor *su
         err = history_save(&history, config->shared.history_path);
         if (err != ERR_OK) err_prefix(err, "--history");
     }
+    run_result_check_comeback(result, &history);
     run_result_latency(result, &history);
     if (result->end != PLAN_DONE || single_plan_option(&config->shared) != NULL)
         recorder_add_history(supervisor->recorder.state, &history);
@@ -211,7 +214,9 @@ bool run_plan(const struct run_config *config, const char *title, const struct p
     fflush(NULL);
     err_t err = supervisor_open(&supervisor_config, &supervisor);
     if (err == ERR_OK) {
-        err = recorder_open_live(&recorder, &supervisor, &config->shared.exports, false);
+        err = plan_check_support(title, plan, status_coverage(supervisor.cluster), false);
+        if (err == ERR_OK)
+            err = recorder_open_live(&recorder, &supervisor, &config->shared.exports, false);
         if (err == ERR_OK)
             recorder_add_plan(&recorder, plan, title, rerun_options_text(&config->shared));
         if (err == ERR_OK) err = run_cluster(config, plan, &supervisor, points, &run);

@@ -180,18 +180,43 @@ static void print_warnings(const struct virtual_nodes *nodes)
     if (text[0] != '\0') tap_comment(&(struct tap){ .file = stdout }, "%s", text);
 }
 
+/* Start the nodes for each plan that needs a declaration, and refuse it if they do not make it. */
+static err_t check_declarations(const struct plan_files *files, struct virtual_nodes *nodes)
+{
+    for (size_t i = 0; i < files->count; i++) {
+        const struct plan *plan = &files->plans[i];
+        struct coverage coverage = { .has_nodes = true };
+        if (plan_check_support(files->paths[i], plan, coverage, true) == ERR_OK) continue;
+        if (!runner_probe_start(nodes, plan, &coverage)) continue; /* the run will say why */
+
+        err_t err = plan_check_support(files->paths[i], plan, coverage, true);
+        if (err != ERR_OK) return err;
+    }
+    return ERR_OK;
+}
+
+static err_t open_nodes(struct command_line *line)
+{
+    struct virtual_nodes **nodes = &line->options.range.user_nodes;
+    if (line->options.shared.node == NULL || line->should_merge) return ERR_OK;
+
+    struct virtual_program program = { .command = line->options.shared.node };
+    err_t err = virtual_nodes_open(program, nodes);
+    return err == ERR_OK ? check_declarations(&line->files, *nodes) : err;
+}
+
 static int run(struct command_line *line, const uint64_t *seed)
 {
     int code = EXIT_INPUT;
     struct shared_options *shared = &line->options.shared;
     struct virtual_nodes **nodes = &line->options.range.user_nodes;
     if (check_command_line(line) != ERR_OK) return subcommand_fail("sim");
+    line->files.is_virtual = true;
     line->files.is_for_nodes = shared->node != NULL || shared->course != NULL;
     if ((!line->should_merge && plan_files_load(&line->files, seed) != ERR_OK) ||
         shared_options_build_node(shared) != ERR_OK ||
         event_log_open(shared->log_path, false, &shared->log) != ERR_OK ||
-        (shared->node != NULL &&
-         virtual_nodes_open((struct virtual_program){ .command = shared->node }, nodes) != ERR_OK))
+        open_nodes(line) != ERR_OK)
         subcommand_fail("sim");
     else code = run_all(line);
     if (*nodes != NULL) print_warnings(*nodes);

@@ -33,7 +33,9 @@ struct worker_slot {
     _Atomic uint64_t seed, started_ns;
     _Atomic uint64_t seeds, hash;
     _Atomic uint64_t counts[COUNT_PRINTED];
-    struct ignore_list ignored; /* read only after the worker has ended */
+    /* The parent reads these only after the worker has ended. */
+    struct ignore_list ignored;
+    struct seed_tally unrecovered;
 };
 struct shared {
     _Atomic uint64_t next; /* zero-based index of the next seed in this shard */
@@ -150,6 +152,8 @@ static int run_seeds(void *context)
         atomic_fetch_or(&run->shared->reported, outcome.coverage.reported);
         for (uint32_t i = 0; i < COUNT_PRINTED; i++)
             counter_increase(&slot->counts[i], outcome.counts[i]);
+        seed_tally_add(&slot->unrecovered,
+                       (struct seed_tally){ outcome.comeback.lacks_success, seed });
         ignore_list_merge(&slot->ignored, &outcome.ignored);
         if (outcome.end == PLAN_DONE) continue;
         report_failure(run->pipe[1], seed, &outcome);
@@ -255,6 +259,7 @@ static void add_results(struct range_run *run)
         const struct worker_slot *slot = &run->shared->slots[job];
         result->seeds += atomic_load(&slot->seeds);
         result->hash += atomic_load(&slot->hash);
+        seed_tally_add(&result->unrecovered, slot->unrecovered);
         ignore_list_merge(&result->ignored, &slot->ignored);
         for (uint32_t i = 0; i < COUNT_PRINTED; i++)
             result->counts[i] += atomic_load(&slot->counts[i]);

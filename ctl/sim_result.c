@@ -11,6 +11,14 @@
 #include <stdlib.h>
 #include <string.h>
 
+void seed_tally_add(struct seed_tally *sum, struct seed_tally other)
+{
+    if (other.count == 0) return;
+
+    if (sum->count == 0 || other.first_seed < sum->first_seed) sum->first_seed = other.first_seed;
+    sum->count += other.count;
+}
+
 void sim_result_free(struct sim_result *result)
 {
     failure_list_free(&result->failures);
@@ -84,6 +92,10 @@ err_t sim_result_write(const struct sim_result *result, const char *path)
         result->bug, "plan", result->plan, "seeds", (json_int_t)result->seeds, "hash", hash,
         "seconds", result->seconds, "ignored", pack_ignored(&result->ignored), "counts", counts);
     CHECK_ALLOCATED(object);
+    if (result->unrecovered.count > 0)
+        json_object_set_new(object, "unrecovered",
+                            json_pack("{sI,sI}", "count", (json_int_t)result->unrecovered.count,
+                                      "first_seed", (json_int_t)result->unrecovered.first_seed));
     failure_list_to_json(&result->failures, object);
     coverage_to_json(result->coverage, object);
     char *text = json_dumps(object, JSON_COMPACT), *line;
@@ -114,6 +126,13 @@ static bool unpack_ignored(struct ignore_list *list, const json_t *array)
     return true;
 }
 
+static struct seed_tally unpack_tally(const json_t *object)
+{
+    return (
+        struct seed_tally){ (uint64_t)json_integer_value(json_object_get(object, "count")),
+                            (uint64_t)json_integer_value(json_object_get(object, "first_seed")) };
+}
+
 static bool unpack(struct sim_result *result, json_t *object)
 {
     json_int_t from, to, seeds;
@@ -131,6 +150,7 @@ static bool unpack(struct sim_result *result, json_t *object)
     result->shards = (uint32_t)shards;
     result->seeds = (uint64_t)seeds;
     result->coverage = coverage_from_json(object);
+    result->unrecovered = unpack_tally(json_object_get(object, "unrecovered"));
     result->hash = strtoull(hash, NULL, 16);
     snprintf(result->bug, sizeof(result->bug), "%s", bug);
     snprintf(result->plan, sizeof(result->plan), "%s", plan);
@@ -177,6 +197,7 @@ static err_t add_shard(struct sim_result *sum, const struct sim_result *shard, b
     coverage_merge(&sum->coverage, shard->coverage);
     sum->seconds = MAX_OF(sum->seconds, shard->seconds);
     for (uint32_t i = 0; i < COUNT_PRINTED; i++) sum->counts[i] += shard->counts[i];
+    seed_tally_add(&sum->unrecovered, shard->unrecovered);
     ignore_list_merge(&sum->ignored, &shard->ignored);
     failure_list_merge(&sum->failures, &shard->failures);
     return ERR_OK;
@@ -191,6 +212,12 @@ void sim_result_print(const struct sim_result *result, const char *title, bool i
         snprintf(count, sizeof(count), "%llu of the ", U(result->seeds));
     tap_point(tap, passed, "%s, %sseeds %llu..%llu", title, count, U(result->from), U(result->to));
     print_totals(result, is_brief, tap);
+    if (result->unrecovered.count > 0)
+        tap_comment(tap,
+                    "warning: no operation has succeeded since all peers came back, in %llu of "
+                    "%llu runs (first seed: %llu)",
+                    U(result->unrecovered.count), U(result->seeds),
+                    U(result->unrecovered.first_seed));
     result_print_ignored(&result->ignored, result->seeds, tap);
 }
 

@@ -7,6 +7,9 @@
 #include "ctl/failure_list.h"
 #include "sim/runner.h"
 
+struct seed_tally {
+    uint64_t count, first_seed;
+};
 struct sim_result {
     uint64_t from, to;      /* first and last seed of the whole range */
     uint32_t shard, shards; /* shard number, starting at 1, and total number of shards */
@@ -19,8 +22,10 @@ struct sim_result {
     double seconds;           /* real time */
     struct failure_list failures;
     struct ignore_list ignored;
+    struct seed_tally unrecovered; /* runs whose comeback lacks success */
 };
 
+void seed_tally_add(struct seed_tally *sum, struct seed_tally other);
 void sim_result_free(struct sim_result *result);
 /* Return how many seeds this shard of the range contains. */
 uint64_t sim_result_total(const struct sim_result *result);

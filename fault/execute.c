@@ -319,10 +319,6 @@ err_t execute_command(const struct execute_target *target, const struct command 
     err_t err = ERR_OK;
     bool changed = false;
     *effect = (struct command_effect){ 0 };
-    if ((command->verb == VERB_HOLD || command_targets_message(command)) && driver->hold == NULL)
-        return err_set(ERR_INPUT,
-                       "the simulator cannot hold messages: it derives delivery times from the "
-                       "seed");
     if (verb_rows[command->verb].flags & ON_PEERS) return execute_on_peers(target, command, effect);
     if (verb_is_change(command->verb)) return execute_change(target, command, effect);
     switch (command->verb) {

@@ -4,9 +4,12 @@
 
 #include "base/kill_point.h"
 
+#define FEW_OPERATIONS "nodes support only the operations put, get and cas"
 #define OWN_CLOCK "nodes use the machine's clock, except in `ringside sim`"
 
 static const char *const reasons[VERB_COUNT] = {
+    [VERB_DEL] = FEW_OPERATIONS,
+    [VERB_APPEND] = FEW_OPERATIONS,
     [VERB_TIMEOUT_NOW] = "nodes have their own election timers; `pause leader` causes an election",
     [VERB_HEARTBEAT] = "nodes have their own heartbeat timers",
 };
@@ -79,6 +82,11 @@ err_t node_restrictions_check(const struct command *command, struct coverage cov
         return err_set(
             ERR_INPUT,
             "`for` needs a --node that defers work; Ringside's Raft waits for each write");
+    if (is_virtual && (command->verb == VERB_HOLD || command_targets_message(command)))
+        return err_set(
+            ERR_INPUT,
+            "the simulator cannot hold messages: it derives delivery times from the seed");
+
     if (!coverage.has_nodes) return ERR_OK;
 
     const char *reason = reasons[command->verb];
@@ -86,7 +94,7 @@ err_t node_restrictions_check(const struct command *command, struct coverage cov
     if (command->verb == VERB_KILL) reason = kill_reasons[command->kill_point];
     if (command->verb == VERB_LOAD && command->load.ops != 0 &&
         (command->load.ops & NODE_LOAD_OPS) == 0)
-        reason = "nodes support only the operations put, get and cas";
+        reason = FEW_OPERATIONS;
     if (duplicates_on_clients(command) && !coverage_has(coverage, STATE_BIT(RETRIES)))
         reason = "`dup` on clients needs nodes that declare `retries` in init_ok";
     if (reason == NULL) return check_declarations(command, coverage);

@@ -8,9 +8,8 @@
 
 /* The operations that nodes support. A load omits all others. */
 #define NODE_LOAD_OPS (LOAD_PUT | LOAD_GET | LOAD_CAS)
-/* Return ERR_INPUT if the command does not work with a user's nodes. The context says why, and what
- * to do instead. If `is_virtual` is true, the nodes run in virtual time. If `coverage` is that of
- * Ringside's own Raft, return ERR_OK. */
+/* Return ERR_INPUT if the command does not work with the peers that `coverage` describes, in
+ * virtual or real time. The context says why, and what to do instead. */
 err_t node_restrictions_check(const struct command *command, struct coverage coverage,
                               bool is_virtual);
 /* Return ERR_INPUT for settings that only Ringside's own peers would obey. */

@@ -94,7 +94,10 @@ static void check_report(void *context, const struct mirror *mirror,
 
 static void publish_event(void *context, const struct trace_event *event)
 {
-    machine_publish_event(context, *event);
+    struct machine *machine = context;
+    struct trace_event stamped = *event;
+    stamped.time_ns = machine->world->now_ns;
+    machine_publish_event(machine, stamped);
 }
 
 struct mirror_observer machine_node_observer(struct machine *machine)

@@ -142,6 +142,7 @@ void runner_run(const struct runner_config *config, const struct plan *plan, str
         if (has_ended) {
             const struct history *history = &run.backend.workload.history;
             collect_result(outcome);
+            run_result_check_comeback(outcome, history);
             if (tap != NULL) run_result_latency(outcome, history);
             if (config->each_history != NULL)
                 config->each_history(config->observer.context, history);
@@ -156,6 +157,20 @@ void runner_run(const struct runner_config *config, const struct plan *plan, str
     interpreter_close(run.interpreter);
     sim_backend_close(&run.backend);
     world_close(&run.world);
+}
+
+bool runner_probe_start(struct virtual_nodes *nodes, const struct plan *plan,
+                        struct coverage *coverage)
+{
+    struct step wait = { .kind = STEP_WAIT, .time_ns = NS_PER_MS };
+    struct plan start = *plan;
+    start.steps = &wait;
+    start.count = 1;
+
+    struct run_result result;
+    runner_run(&(struct runner_config){ .user_nodes = nodes }, &start, NULL, &result);
+    *coverage = result.coverage;
+    return result.end != PLAN_UNSAFE;
 }
 
 static struct node_traits probe_cluster(struct virtual_nodes *nodes, uint32_t peers)

@@ -493,6 +493,7 @@ void sim_backend_open(struct sim_backend *backend, struct world *world, uint64_t
                                          .get_violation = get_violation,
                                          .add_node_problems = add_node_problems,
                                          .cluster_now = cluster_now,
+                                         .history_now = cluster_now,
                                          .trace_step = trace,
                                          .record_failure = record_failure };
     if (world->exchanges != NULL) backend->backend.find_stall = find_stall;

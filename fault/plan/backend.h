@@ -84,6 +84,8 @@ struct backend {
     bool (*say)(void *state, const struct step *step);
     /* Return the time on the cluster clock, in ns, as events and recordings show it. */
     uint64_t (*cluster_now)(void *state);
+    /* Return the time on the history's clock. The function pointer is NULL without a history. */
+    uint64_t (*history_now)(void *state);
     /* Set the time of an event for a step of the plan, and add the event to the trace. The function
      * pointer is NULL if the plan is hidden from the user. */
     void (*trace_step)(void *state, struct trace_event *event);

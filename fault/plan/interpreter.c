@@ -69,6 +69,42 @@ uint64_t interpreter_watch_leader(struct interpreter *run)
 
 /* ---- commands ---- */
 
+/* Return true if all members run, and no link between them is cut. */
+static bool is_whole(const struct expect_view *view)
+{
+    struct configuration newest = { 0 };
+    for (uint32_t id = 1; id <= view->slots; id++)
+        if (peer_in(view->live, id))
+            configuration_keep_newer(&newest, &view->peer[id].configuration);
+    if (newest.voters == 0) newest = configuration_initial(view->slots);
+
+    peer_set members = configuration_members(&newest);
+    for (uint32_t id = 1; id <= view->slots; id++)
+        if (peer_in(members & view->live, id) && (view->cut_from[id] & members) != 0) return false;
+    return (members & ~(view->live | view->starting)) == 0;
+}
+
+/* Remember the step if it has brought back the last missing peer. */
+static void note_comeback(struct interpreter *run, const struct step *step,
+                          const struct command_effect *effect)
+{
+    const struct backend *backend = run->backend;
+    enum verb verb = step->command->verb;
+    run->has_cut_links |= effect->cut > 0;
+    bool is_repair =
+        verb == VERB_RESTART || verb == VERB_RESUME || (verb == VERB_HEAL && run->has_cut_links);
+    if (!is_repair || !command_had_effect(step->command, effect) || backend->history_now == NULL)
+        return;
+
+    struct expect_view view;
+    backend->observe(backend->state, &view);
+    if (!is_whole(&view)) return;
+
+    run->has_cut_links &= verb != VERB_HEAL;
+    run->result.comeback =
+        (struct comeback){ .line = step->line, .time_ns = backend->history_now(backend->state) };
+}
+
 /* Execute a command that completes immediately. If TAP output is enabled, describe the effect
  * or the error in `outcome`. */
 static err_t execute(struct interpreter *run, const struct step *step, char outcome[MESSAGE_SIZE])
@@ -77,6 +113,7 @@ static err_t execute(struct interpreter *run, const struct step *step, char outc
     struct command_effect effect;
     if (command->verb == VERB_LOAD && command->load.ops != 0) run->unchecked = true;
     err_t err = run->backend->execute(run->backend->state, command, &effect);
+    if (err == ERR_OK) note_comeback(run, step, &effect);
     if (run->tap == NULL) return err;
     if (err == ERR_OK) command_describe(command, &effect, outcome, MESSAGE_SIZE);
     else snprintf(outcome, MESSAGE_SIZE, "%s", err_context());

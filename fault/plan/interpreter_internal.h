@@ -60,6 +60,7 @@ struct interpreter {
     /* True if the plan has met an expectation that can hold without a leader. A run without an
      * election is then not an error. */
     bool may_lack_election;
+    bool has_cut_links; /* true if links were cut since all peers last came back */
     /* for each step, a summary of its executions; NULL if there is no TAP output */
     struct step_effect *effects;
 };

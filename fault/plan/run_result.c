@@ -28,6 +28,23 @@ void run_result_latency(struct run_result *result, const struct history *history
     free(times_ns);
 }
 
+void run_result_check_comeback(struct run_result *result, const struct history *history)
+{
+    struct comeback *comeback = &result->comeback;
+    bool is_complete =
+        result->end == PLAN_DONE && ignore_list_total(&result->ignored).ended_early == 0;
+    if (!is_complete || comeback->line == 0 || history->count == 0) return;
+
+    comeback->lacks_success = true;
+    for (size_t i = 0; i < history->count; i++) {
+        const struct operation *operation = &history->operations[i];
+        bool is_new = operation->call_ns >= comeback->time_ns;
+        comeback->started += is_new;
+        if (operation->status == HISTORY_OK && (is_new || operation->return_ns > comeback->time_ns))
+            comeback->lacks_success = false;
+    }
+}
+
 void run_result_set_unsafe(struct run_result *result, const struct violation *violation)
 {
     struct failure_id id = failure_id_of(violation);

@@ -17,12 +17,21 @@ static inline int interpreter_exit_code(enum interpreter_end end)
     return end == PLAN_UNSAFE ? EXIT_UNSAFE : end == PLAN_DONE ? EXIT_OK : EXIT_UNMET;
 }
 
+/* The last time that all peers were back after a kill, a pause or a cut. */
+struct comeback {
+    uint32_t line;      /* of the plan, or 0 if this has not happened */
+    uint64_t time_ns;   /* on the history's clock */
+    uint64_t started;   /* number of operations since then */
+    bool lacks_success; /* true if the run has passed, but no operation has succeeded since then */
+};
+
 struct run_result {
     enum interpreter_end end;
     bool checked; /* true if a history was checked; `linearizable` is then valid */
     enum linearizable_verdict linearizable;
     struct coverage coverage;
     struct ignore_list ignored;
+    struct comeback comeback;
 
     /* The first failure of the most serious kind. These members are empty if the run has passed. */
     struct violation violation;
@@ -54,6 +63,8 @@ struct run_result {
 
 /* Compute the latencies from the history. */
 void run_result_latency(struct run_result *result, const struct history *history);
+/* Complete `comeback` from the history of a finished run. */
+void run_result_check_comeback(struct run_result *result, const struct history *history);
 /* End the run at `violation`, which replaces any earlier failure unless it is ignored. */
 void run_result_set_unsafe(struct run_result *result, const struct violation *violation);
 

@@ -356,9 +356,7 @@ static void safety_violation_ends_a_wait(void **state)
     fake.linearizable = LINEARIZABLE_NO;
     play("cluster 1\nput a b\nwait 1h\n");
     assert_int_equal(played.end, PLAN_UNSAFE);
-    assert_string_equal(
-        played.failure,
-        worded("election-safety: invalid leader: <<TWO_LEADERS peer=1 other=2 term=3>>"));
+    assert_string_equal(played.failure, worded("<<TWO_LEADERS peer=1 other=2 term=3>>"));
     assert_int_equal(fake.checked, 0);
 }
 
@@ -370,9 +368,7 @@ static void last_step_can_violate_safety(void **state)
     fake.violated_by = "kill 1";
     play("cluster 1\nkill 1\n");
     assert_int_equal(played.end, PLAN_UNSAFE);
-    assert_string_equal(
-        played.failure,
-        worded("election-safety: invalid leader: <<TWO_LEADERS peer=1 other=2 term=3>>"));
+    assert_string_equal(played.failure, worded("<<TWO_LEADERS peer=1 other=2 term=3>>"));
 }
 
 static void crash_ends_the_plan_with_a_failure(void **state)

@@ -226,7 +226,7 @@ static void changes_reach_only_nodes_that_declare_them(void **state)
         struct output passed = RUN(modes[i], "--node", able, plan);
         assert_verdict(passed, NULL);
         assert_contains(passed.out, "configuration, pre-vote: not declared by the nodes");
-        assert_verdict(RUN(modes[i], "--node", limited, plan), "do not declare `transfers`");
+        assert_contains(RUN(modes[i], "--node", limited, plan).err, "do not declare `transfers`");
 
         struct output refused = RUN(modes[i], "--node", fixed, plan);
         const char *reason = "does not support `voters 2`";

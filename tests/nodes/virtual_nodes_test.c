@@ -213,15 +213,6 @@ static void nodes_die_at_kill_points(void **state)
     assert_contains(output.out, "\n  kills_in_turn: 4\n");
 }
 
-static void unsupported_command_fails(void **state)
-{
-    UNUSED(state);
-    const char *plan = sandbox_file("plan", "cluster 3 seed 5\nwait leader\ntimeout 1\n");
-    struct output output = RUN("sim", "--node", TEMPLATE, plan);
-    assert_int_equal(output.code, EXIT_UNMET);
-    assert_contains(output.out, "does not work with --node: nodes have their own election timers");
-}
-
 /* `propose` writes a value to the `proposed` key. */
 static void proposed_value_is_written(void **state)
 {
@@ -394,7 +385,6 @@ int main(void)
         IN_SANDBOX_FAILED(nodes_can_use_snapshots),
         IN_SANDBOX_FAILED(deadlines_follow_the_election_timeout),
         IN_SANDBOX_FAILED(nodes_die_at_kill_points),
-        IN_SANDBOX_FAILED(unsupported_command_fails),
         IN_SANDBOX_FAILED(proposed_value_is_written),
         IN_SANDBOX_FAILED(example_node_is_deterministic),
         IN_SANDBOX_FAILED(first_difference_is_named),

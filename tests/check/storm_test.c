@@ -1,0 +1,66 @@
+/* tests/check/storm_test.c - floods of messages are storms, but legal bursts are not. */
+#include "check/storm.h"
+#include "tests/harness/group.h"
+
+#include <stdlib.h>
+
+enum { BATCH = 100 };
+
+/* In each round, node 1 and each of the others send each other a batch. */
+static const struct row {
+    const char *name;
+    bool is_storm;
+    uint32_t rounds, round_ms;
+    uint32_t more_nodes, new_messages, requests;
+    uint32_t unanswered; /* batches of heartbeats before the first round */
+    struct trace_event progress;
+} rows[] = {
+    { "ping-pong", true, 70, .round_ms = 10 },
+    { "no time passes", true, 70, .round_ms = 0 },
+    { "messages contain a counter", true, 700, 10, .new_messages = BATCH },
+    { "only the leader makes progress", true, 80, 10, .requests = 2,
+      .progress = { .kind = TRACE_COMMITTED, .self = 1 } },
+    { "a backlog does not end", true, 300, 10, .unanswered = 60 },
+    { "heartbeats every millisecond", false, 5000, .round_ms = 100 },
+    { "a large cluster", false, 500, 100, .more_nodes = PEER_MAX - 2 },
+    { "40,000 steps back or chunks", false, 400, 10, .new_messages = BATCH },
+    { "a round trip for each read", false, 5000, 1, .requests = BATCH },
+    { "the follower catches up", false, 5000, 1,
+      .progress = { .kind = TRACE_APPENDED, .self = 2 } },
+    { "a backlog after a pause", false, 120, 0, .unanswered = 60 },
+};
+
+static struct storms *storms;
+static uint64_t now_ns;
+static struct violation violation;
+
+static void add_traffic(uint8_t from, uint8_t to, uint64_t count, uint64_t new_count)
+{
+    struct trace_event event = { now_ns, TRACE_TRAFFIC, from, to, .a = count, .b = new_count };
+    storms_check_event(storms, &event, &violation);
+}
+
+static void only_storms_are_reported(void **state)
+{
+    const struct row *row = *state;
+    storms = storms_new();
+    violation = VIOLATION(NONE, .peer = 0);
+    for (uint32_t i = 0; i < row->unanswered; i++, now_ns += NS_PER_S) add_traffic(1, 2, BATCH, 0);
+
+    for (uint32_t i = 0; i < row->rounds; i++, now_ns += row->round_ms * NS_PER_MS) {
+        add_traffic(1, PEER_NONE, row->requests, 0);
+        storms_check_event(storms, &row->progress, &violation);
+        for (uint32_t other = 2; other <= 2 + row->more_nodes; other++) {
+            add_traffic(1, (uint8_t)other, BATCH, row->new_messages);
+            add_traffic((uint8_t)other, 1, BATCH, 0);
+        }
+    }
+    free(storms);
+    assert_int_equal(violation.reason, row->is_storm ? VIOLATION_BETWEEN_NODES : VIOLATION_NONE);
+}
+
+int main(void)
+{
+    GROUP_ROWS(rows, name, only_storms_are_reported);
+    return group_run("storm");
+}
