@@ -5,7 +5,7 @@ bool link_rule_is_faultless(const struct link_rule *rule)
 {
     return rule->cut == 0 && rule->loss_ppm == 0 && rule->dup_ppm == 0 && rule->corrupt_ppm == 0 &&
            rule->reorder_ppm == 0 && rule->delay_max_ns == 0 && rule->delay_min_ns == 0 &&
-           rule->unreliable == UNRELIABLE_OFF;
+           rule->bytes_per_s == 0 && rule->unreliable == UNRELIABLE_OFF;
 }
 
 bool link_rule_loses_messages(const struct link_rule *rule)
@@ -48,6 +48,9 @@ uint64_t link_rule_max_delay_ns(const struct link_rule *rule)
 
 /* ---- as a trace event ---- */
 
+/* The positions of fields in the event's `rates`, which begins with reorder_ppm. */
+enum { CORRUPT_SHIFT = 24, CUT_SHIFT = 48, UNRELIABLE_SHIFT = 56, PPM_MASK = (1 << 24) - 1 };
+
 void link_rule_encode(const struct link_rule *rule, uint32_t from, uint32_t to,
                       struct trace_event *event)
 {
@@ -55,14 +58,18 @@ void link_rule_encode(const struct link_rule *rule, uint32_t from, uint32_t to,
     CHECK(to >= 1 && to <= PEER_MAX);
     CHECK(from != to);
     CHECK(link_rule_is_valid(rule));
+
+    uint64_t rates = rule->reorder_ppm | (uint64_t)rule->corrupt_ppm << CORRUPT_SHIFT |
+                     (uint64_t)rule->cut << CUT_SHIFT |
+                     (uint64_t)rule->unreliable << UNRELIABLE_SHIFT;
     *event = (struct trace_event){ .kind = TRACE_RULE,
                                    .other = (uint8_t)from,
-                                   .extra = rule->cut | rule->unreliable << 8,
+                                   .extra = rule->bytes_per_s,
                                    .term = rule->loss_ppm | (uint64_t)rule->dup_ppm << 32,
                                    .to = to,
                                    .delay_min_ns = rule->delay_min_ns,
                                    .delay_max_ns = rule->delay_max_ns,
-                                   .rates = rule->reorder_ppm | (uint64_t)rule->corrupt_ppm << 32 };
+                                   .rates = rates };
 }
 
 bool link_rule_decode(const struct trace_event *event, uint32_t *from, uint32_t *to,
@@ -75,10 +82,11 @@ bool link_rule_decode(const struct trace_event *event, uint32_t *from, uint32_t 
                                  .delay_max_ns = event->delay_max_ns,
                                  .loss_ppm = (uint32_t)event->term,
                                  .dup_ppm = (uint32_t)(event->term >> 32),
-                                 .corrupt_ppm = (uint32_t)(event->rates >> 32),
-                                 .reorder_ppm = (uint32_t)event->rates,
-                                 .cut = event->extra & 0xff,
-                                 .unreliable = event->extra >> 8 };
+                                 .corrupt_ppm = (event->rates >> CORRUPT_SHIFT) & PPM_MASK,
+                                 .reorder_ppm = event->rates & PPM_MASK,
+                                 .bytes_per_s = event->extra,
+                                 .cut = (uint8_t)(event->rates >> CUT_SHIFT),
+                                 .unreliable = (uint8_t)(event->rates >> UNRELIABLE_SHIFT) };
     if (!link_rule_is_valid(&decoded)) return false;
     *from = event->other;
     *to = (uint32_t)event->to;

@@ -20,6 +20,10 @@ enum unreliable_mode { UNRELIABLE_OFF, UNRELIABLE_ON, UNRELIABLE_LONG, UNRELIABL
 #define UNRELIABLE_HOLD_MS 200u
 #define UNRELIABLE_SPREAD_MS 1999u
 
+/* A link with limited bandwidth drops a message that would wait longer than this for its turn. */
+#define LINK_QUEUE_MS 2000u
+#define LINK_BYTES_PER_S_MAX 4000000000u
+
 /* All clients share their rules. Tables of rules use this number for them, next to peer IDs. */
 #define LINK_CLIENTS 0u
 
@@ -29,8 +33,9 @@ struct link_rule {
     uint64_t delay_min_ns, delay_max_ns;
     uint32_t loss_ppm, dup_ppm, corrupt_ppm;
     uint32_t reorder_ppm; /* probability that a message can overtake others and be overtaken */
-    uint32_t cut;         /* 1 if the link drops every message, otherwise 0 */
-    uint32_t unreliable;  /* enum unreliable_mode */
+    uint32_t bytes_per_s; /* the bandwidth, or 0 if it is unlimited */
+    uint16_t cut;         /* 1 if the link drops every message, otherwise 0 */
+    uint16_t unreliable;  /* enum unreliable_mode */
 };
 
 /* The normal latency of a link, which applies if no rule sets a delay. It does not count as a
@@ -49,7 +54,7 @@ bool link_rule_blocks(const struct link_rule *rule);
 /* Return true if all rates are at most PPM, delay_min <= delay_max, cut is 0 or 1, and unreliable
  * is valid. */
 bool link_rule_is_valid(const struct link_rule *rule);
-/* Return the longest possible delay of a message, not counting reordering. */
+/* Return the longest possible delay of a message, not counting reordering and bandwidth. */
 uint64_t link_rule_max_delay_ns(const struct link_rule *rule);
 
 /* Encode a rule as a trace event (TRACE_RULE), for recordings. */

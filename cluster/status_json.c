@@ -177,6 +177,7 @@ static json_t *link_json(const struct cluster *cluster, uint32_t from, uint32_t 
     json_object_set_new(link, "dup", json_real((double)rule->dup_ppm / PPM));
     json_object_set_new(link, "reorder", json_real((double)rule->reorder_ppm / PPM));
     json_object_set_new(link, "corrupt", json_real((double)rule->corrupt_ppm / PPM));
+    json_object_set_new(link, "bandwidth", number(rule->bytes_per_s));
     json_object_set_new(link, "unreliable",
                         json_string(modes[rule->unreliable % UNRELIABLE_COUNT]));
     json_object_set_new(link, "cut", json_boolean(rule->cut != 0));

@@ -32,7 +32,7 @@
  *            word `clients` adds the links of clients, which `all` omits, except in `heal`
  *   PERCENT  0% to 100%, with up to four decimals (skew: with a sign, -99% to +900%)
  *   TIME     300ms, 1.5s, 20us, 2m
- * One line can combine drop, delay, dup, reorder, corrupt and unreliable: "drop 5% delay 1ms..20ms
+ * One line can combine the link faults, from drop to unreliable, such as "drop 5% delay 1ms..20ms
  * on leader > rest". Each of them sets its own field of the rule and leaves the others unchanged. 0
  * (or off) removes the fault. `unreliable` is described by enum unreliable_mode. */
 #define VERB_LIST(X)                                                                               \
@@ -70,6 +70,8 @@
       "let later messages overtake earlier ones (default: 100%)")                                  \
     X(CORRUPT, "corrupt", fault_or_message, FAULT, "PERCENT [on LINKS] | PEER > PEER message N",   \
       'C', "corrupt %h", "flip a bit in some messages, or in one held message")                    \
+    X(BANDWIDTH, "bandwidth", link_faults, FAULT, "RATE|off [on LINKS]", 0, NULL,                  \
+      "limit each link to a RATE such as 500kB/s or 10Mbit/s; messages queue for up to 2s")        \
     X(UNRELIABLE, "unreliable", link_faults, FAULT, "[long|off] [on LINKS]", 0, NULL,              \
       "drop 10% and delay requests by up to 26ms; long: also delay replies by up to 2.2s")         \
     X(SLOW_DISK, "slow-disk", slow_disk, FAULT | ON_PEERS,                                         \
@@ -242,7 +244,7 @@ bool command_had_effect(const struct command *command, const struct command_effe
 /* Return true if the command injects a fault. A command that removes one, such as "fail-disk off",
  * does not count. */
 bool command_is_fault(const struct command *command);
-/* Return true for drop, delay, dup, reorder, corrupt and unreliable. */
+/* Return true for drop, delay, dup, reorder, corrupt, bandwidth and unreliable. */
 bool verb_is_link_fault(enum verb verb);
 /* Return true if the command decides what happens to one held or delayed message. */
 bool command_targets_message(const struct command *command);

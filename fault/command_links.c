@@ -37,6 +37,7 @@ static void set_fields(const struct command *command, struct link_rule *rule)
     if (command->rule_fields & RULE_FIELD(VERB_DUP)) rule->dup_ppm = wanted->dup_ppm;
     if (command->rule_fields & RULE_FIELD(VERB_REORDER)) rule->reorder_ppm = wanted->reorder_ppm;
     if (command->rule_fields & RULE_FIELD(VERB_CORRUPT)) rule->corrupt_ppm = wanted->corrupt_ppm;
+    if (command->rule_fields & RULE_FIELD(VERB_BANDWIDTH)) rule->bytes_per_s = wanted->bytes_per_s;
     if (command->rule_fields & RULE_FIELD(VERB_UNRELIABLE)) rule->unreliable = wanted->unreliable;
     if (command->rule_fields & RULE_FIELD(VERB_DELAY)) {
         rule->delay_min_ns = wanted->delay_min_ns;

@@ -187,7 +187,51 @@ static void parse_delay(struct line_parser *line, struct link_rule *rule)
         range ? line_time(line, "a maximum delay", rule->delay_min_ns) : rule->delay_min_ns;
 }
 
-static uint32_t parse_unreliable(struct line_parser *line)
+/* Return bytes per second, or 0 for no limit. */
+static uint32_t parse_bandwidth(struct line_parser *line)
+{
+    static const struct {
+        const char *name;
+        uint64_t bytes;
+    } units[] = {
+        { "B/s", 1 },           { "kB/s", 1000 },     { "KB/s", 1000 },        { "MB/s", 1000000 },
+        { "GB/s", 1000000000 }, { "KiB/s", 1 << 10 }, { "MiB/s", 1 << 20 },    { "GiB/s", 1 << 30 },
+        { "kbit/s", 125 },      { "Mbit/s", 125000 }, { "Gbit/s", 125000000 },
+    };
+    const uint64_t scale = 1000000000; /* enough decimals for single bytes in the largest unit */
+    if (line_accept(line, "off") || line_accept(line, "0")) return 0;
+
+    for (size_t i = 0; i < COUNT(units) && line->kind == WORD_BARE; i++) {
+        size_t length = strlen(units[i].name), digits = line->length - length;
+        if (line->length <= length || memcmp(line->word + digits, units[i].name, length) != 0)
+            continue;
+
+        uint64_t scaled, max = LINK_BYTES_PER_S_MAX * scale / units[i].bytes;
+        if (!decimal_parse(line->word, digits, scale, max, &scaled)) continue;
+        if (scaled * units[i].bytes < scale) break;
+
+        line_next(line);
+        return (uint32_t)(scaled * units[i].bytes / scale);
+    }
+    line_expected(line, "a rate like 500kB/s, 1MiB/s or 10Mbit/s (1B/s to 4GB/s), or 'off'");
+    return 0;
+}
+
+static void out_bandwidth(struct out *out, uint32_t bytes_per_s)
+{
+    static const char *const units[] = { "B/s", "kB/s", "MB/s", "GB/s" };
+    if (bytes_per_s == 0) {
+        out_add(out, "off");
+        return;
+    }
+
+    uint64_t scale = 1, unit = 0;
+    for (; bytes_per_s / scale >= 1000; scale *= 1000) unit++;
+    out_decimal(out, bytes_per_s, scale);
+    out_add(out, "%s", units[unit]);
+}
+
+static uint16_t parse_unreliable(struct line_parser *line)
 {
     if (line_accept(line, "off")) return UNRELIABLE_OFF;
     return line_accept(line, "long") ? UNRELIABLE_LONG : UNRELIABLE_ON;
@@ -203,6 +247,7 @@ static void parse_link_fault(struct line_parser *line, enum verb verb, struct li
         rule->reorder_ppm = line_at_digit(line) ? parse_probability(line) : PPM;
         break;
     case VERB_CORRUPT: rule->corrupt_ppm = parse_probability(line); break;
+    case VERB_BANDWIDTH: rule->bytes_per_s = parse_bandwidth(line); break;
     default: rule->unreliable = parse_unreliable(line); break;
     }
 }
@@ -243,6 +288,7 @@ void link_faults_print(struct out *out, const struct link_rule *rule, uint32_t f
         if (verb == VERB_DUP) out_percent(out, rule->dup_ppm);
         if (verb == VERB_REORDER) out_percent(out, rule->reorder_ppm);
         if (verb == VERB_CORRUPT) out_percent(out, rule->corrupt_ppm);
+        if (verb == VERB_BANDWIDTH) out_bandwidth(out, rule->bytes_per_s);
         if (verb == VERB_DELAY) out_time(out, rule->delay_min_ns);
         if (verb == VERB_DELAY && rule->delay_max_ns != rule->delay_min_ns) {
             out_add(out, "..");

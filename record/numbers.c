@@ -296,7 +296,7 @@ static void count_message(struct numbers *numbers, const struct message_event *m
 {
     struct number_cell *cell = cell_now(numbers);
     const struct link_rule *rule = &state->link[message->from][message->to].rule;
-    bool is_delayed = link_rule_max_delay_ns(rule) > 0 ||
+    bool is_delayed = link_rule_max_delay_ns(rule) > 0 || rule->bytes_per_s > 0 ||
                       state->peer[message->from].control_page.slow_disk_ns > 0 ||
                       state->peer[message->to].control_page.slow_disk_ns > 0;
     uint64_t latency_ns = message->time_ns - MIN_OF(message->detail, message->time_ns);

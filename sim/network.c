@@ -69,7 +69,7 @@ struct link_outcome network_send(struct network *network, struct encoded_packet 
 
     bool is_request = is_between_peers ? message_is_request(frame->kind, frame->flag)
                                        : is_peer(network, encoded->to);
-    link_decide(&link->state, &rule, is_request, now_ns, &outcome);
+    link_decide(&link->state, &rule, is_request, encoded->length, now_ns, &outcome);
     link->sent_bytes += encoded->length;
     network->counts[COUNT_CUT] += outcome.cause == LINK_CUT;
     network->counts[COUNT_LOST] += outcome.cause == LINK_LOST;

@@ -79,6 +79,7 @@ struct plan_generator {
     bool is_timed;             /* true if lines start with `at` */
     const char *subject;       /* the selector that the current move aims at */
     uint32_t longest_delay_ms; /* of any message */
+    uint32_t longest_queue_ms; /* the additional time on a link with limited bandwidth */
     uint32_t keys_used;
     peer_set failed_disks; /* peers that may need a restart after a disk error */
     peer_set retired;      /* peers that must not be added again */

@@ -2,6 +2,7 @@
 #include "sim/plan_generator.h"
 
 #include "base/features.h"
+#include "base/link_rule.h"
 
 /* ---- the network ---- */
 
@@ -78,6 +79,16 @@ void generator_print_network(struct plan_generator *plan)
 static void print_link_faults(struct plan_generator *plan)
 {
     print_link_rule(plan, choose_link_faults(plan), "{@,#,@ > rest,# > rest,all > @,all > #}");
+}
+
+/* Make heartbeats and votes queue behind entries and snapshots. A link that keeps its order stays
+ * busy with a large message after `heal`, so a low rate could outlast the liveness phase. */
+static void print_bandwidth(struct plan_generator *plan)
+{
+    static const uint32_t rates_kb[] = { 2, 5, 10, 30, 100, 300 };
+    uint32_t rate_kb = has(plan, DISORDER) ? PICK(plan, rates_kb) : 200;
+    emit(plan, "bandwidth %ukB/s on {all,@,#,@ > rest,all > #}", rate_kb);
+    plan->longest_queue_ms = LINK_QUEUE_MS + 500; /* including a request's own transmission */
 }
 
 static void print_client_faults(struct plan_generator *plan)
@@ -206,6 +217,7 @@ static const struct move actions[] = {
     { 5, 0, "isolate {@,#}", .print = stay_stable },
     { 6, 0, .lines = "cut {@ > rest,# > rest,all > @,all > #,@ > #,# > @,# > #}" },
     { 4, 0, .print = print_link_faults },
+    { 2, 0, .print = print_bandwidth },
     { 4, 0, .print = print_late_replies },
     { 2, TIMEOUTS | FIVE_VOTERS, .print = print_late_acknowledgments },
     { 2, CLIENTS, .print = print_client_faults },

@@ -83,14 +83,15 @@ static void print_settling(struct plan_generator *plan, peer_set voters)
     if (!has(plan, BUILT_IN))
         emit(plan, "every 700ms put %u 1\nexpect value %u 1 within 20s", key, key);
     /* an earlier request may still be on its way or in progress */
-    emit(plan, "wait %ums", MAX_OF(plan->longest_delay_ms, has(plan, BUILT_IN) ? 1500u : 1000u));
+    uint32_t travel_ms = plan->longest_delay_ms + plan->longest_queue_ms;
+    emit(plan, "wait %ums", MAX_OF(travel_ms, has(plan, BUILT_IN) ? 1500u : 1000u));
     emit_peers(plan, "expect voters", voters, " within 20s");
 
     if (has(plan, LOGS)) expect_logs(plan, "caught up");
     else emit(plan, "wait 1s");
     emit(plan, "end");
 
-    plan->longest_delay_ms = 0;
+    plan->longest_delay_ms = plan->longest_queue_ms = 0;
     plan->voters = voters;
     generator_count_voters(plan, peer_count(voters));
     print_retirement(plan);

@@ -11,14 +11,20 @@ static void scale(uint64_t *ns, uint32_t from_ms, uint32_t to_ms)
     *ns = (scaled_ns + NS_PER_MS - 1) / NS_PER_MS * NS_PER_MS;
 }
 
+static void scale_rate(uint32_t *per_second, uint32_t max, uint32_t from_ms, uint32_t to_ms)
+{
+    uint64_t scaled = ((uint64_t)*per_second * from_ms + to_ms - 1) / to_ms;
+    *per_second = (uint32_t)MIN_OF(scaled, max);
+}
+
 static void scale_command(struct command *command, uint32_t from_ms, uint32_t to_ms)
 {
     scale(&command->time_ns, from_ms, to_ms);
     scale(&command->rule.delay_min_ns, from_ms, to_ms);
     scale(&command->rule.delay_max_ns, from_ms, to_ms);
 
-    uint64_t per_second = ((uint64_t)command->load.per_second * from_ms + to_ms - 1) / to_ms;
-    command->load.per_second = (uint32_t)MIN_OF(per_second, UINT32_MAX);
+    scale_rate(&command->load.per_second, UINT32_MAX, from_ms, to_ms);
+    scale_rate(&command->rule.bytes_per_s, LINK_BYTES_PER_S_MAX, from_ms, to_ms);
 }
 
 void plan_scale(struct plan *plan, uint32_t from_ms, uint32_t to_ms)

@@ -50,25 +50,44 @@ static uint64_t arrival_time(struct link_state *state, const struct link_rule *r
     return state->last_deliver_ns;
 }
 
+/* Return the time at which the message's last byte is transmitted, or TIME_NEVER if the link's
+ * queue is full (F6). */
+static uint64_t transmit(struct link_state *state, uint32_t bytes_per_s, size_t length_bytes,
+                         uint64_t now_ns)
+{
+    if (bytes_per_s == 0) return now_ns;
+
+    bool is_same_rule = bytes_per_s == state->bytes_per_s; /* (F4) */
+    uint64_t start_ns = is_same_rule ? MAX_OF(now_ns, state->busy_until_ns) : now_ns;
+    if (start_ns - now_ns > LINK_QUEUE_MS * NS_PER_MS) return TIME_NEVER;
+
+    state->bytes_per_s = bytes_per_s;
+    state->busy_until_ns = add_time(start_ns, length_bytes * NS_PER_S / bytes_per_s);
+    return state->busy_until_ns;
+}
+
 void link_decide(struct link_state *state, const struct link_rule *rule, bool is_request,
-                 uint64_t now_ns, struct link_outcome *outcome)
+                 size_t length_bytes, uint64_t now_ns, struct link_outcome *outcome)
 {
     *outcome = (struct link_outcome){ .cause = LINK_DELIVERED };
     if (rule->cut != 0) { /* a cut link drops everything (F5) */
         outcome->cause = LINK_CUT;
         return;
     }
+
     bool lost = rng_chance(&state->rng, rule->loss_ppm);
     if (rule->unreliable != UNRELIABLE_OFF) lost |= rng_chance(&state->rng, UNRELIABLE_LOSS_PPM);
-    if (lost) {
+    uint64_t sent_ns = lost ? TIME_NEVER : transmit(state, rule->bytes_per_s, length_bytes, now_ns);
+    if (sent_ns == TIME_NEVER) {
         outcome->cause = LINK_LOST;
         return;
     }
+
     outcome->corrupt = rng_chance(&state->rng, rule->corrupt_ppm);
     outcome->copies = rng_chance(&state->rng, rule->dup_ppm) ? 2 : 1;
     for (uint32_t i = 0; i < outcome->copies; i++)
         outcome->deliver_at_ns[i] =
-            add_time(arrival_time(state, rule, now_ns), unreliable_delay(state, rule, is_request));
+            add_time(arrival_time(state, rule, sent_ns), unreliable_delay(state, rule, is_request));
     if (outcome->copies == 2 && outcome->deliver_at_ns[1] < outcome->deliver_at_ns[0]) {
         uint64_t earlier = outcome->deliver_at_ns[1];
         outcome->deliver_at_ns[1] = outcome->deliver_at_ns[0];

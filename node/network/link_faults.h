@@ -12,7 +12,9 @@
  *        (F4) no message is delayed longer than its own rule allows (link_rule_max_delay_ns). So
  *             after a heal, new messages do not wait for old ones, and can overtake them.
  *             The exception is a link that `keeps_order`
- *        (F5) a cut link drops everything; otherwise, loss is decided first. */
+ *        (F5) a cut link drops everything; otherwise, loss is decided first
+ *        (F6) a link with limited bandwidth transmits one message at a time, and a message's delay
+ *             begins after that. A message is lost if it would wait for more than LINK_QUEUE_MS. */
 #ifndef NODE_NETWORK_LINK_FAULTS_H
 #define NODE_NETWORK_LINK_FAULTS_H
 
@@ -34,6 +36,8 @@ struct link_outcome {
 struct link_state {
     struct rng rng;
     uint64_t last_deliver_ns; /* used to deliver messages in the order they were sent (F2) */
+    uint64_t busy_until_ns;   /* the end of the last transmission (F6) */
+    uint32_t bytes_per_s;     /* the bandwidth of that transmission */
     bool keeps_order;         /* true if F2 holds even when the rule changes, as in TCP */
 };
 
@@ -45,6 +49,6 @@ void link_state_init(struct link_state *state, uint64_t seed, uint32_t from, uin
  * `is_request` is false for replies (message_is_request). The rule can be invalid, because shared
  * memory can contain any bytes. */
 void link_decide(struct link_state *state, const struct link_rule *rule, bool is_request,
-                 uint64_t now_ns, struct link_outcome *outcome);
+                 size_t length_bytes, uint64_t now_ns, struct link_outcome *outcome);
 
 #endif

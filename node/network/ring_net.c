@@ -194,7 +194,7 @@ static bool apply_rule(struct ring_net *net, uint32_t from, size_t length)
 
     bool is_request =
         is_between_peers ? message_is_request(frame.kind, frame.flag) : is_peer(net, net->self);
-    link_decide(&link->state, &link->rule, is_request, now_ns, &outcome);
+    link_decide(&link->state, &link->rule, is_request, length, now_ns, &outcome);
     if (outcome.copies == 0) {
         traffic_lost(&net->traffic, from, &frame,
                      outcome.cause == LINK_CUT ? TRACE_LOST_CUT : TRACE_LOST_LOSS);

@@ -156,6 +156,27 @@ static const struct good_row {
         .group = { ALL },
         .rule_fields = RULE_FIELD(VERB_DUP),
         .rule.dup_ppm = PPM } },
+    { "bandwidth 10Mbit/s",
+      "bandwidth 1.25MB/s on all",
+      { .verb = VERB_BANDWIDTH,
+        .groups = 1,
+        .group = { ALL },
+        .rule_fields = RULE_FIELD(VERB_BANDWIDTH),
+        .rule.bytes_per_s = 1250000 } },
+    { "bandwidth 1.5KiB/s",
+      "bandwidth 1.536kB/s on all",
+      { .verb = VERB_BANDWIDTH,
+        .groups = 1,
+        .group = { ALL },
+        .rule_fields = RULE_FIELD(VERB_BANDWIDTH),
+        .rule.bytes_per_s = 1536 } },
+    { "bandwidth 0",
+      "bandwidth off on all",
+      { .verb = VERB_BANDWIDTH,
+        .groups = 1,
+        .group = { ALL },
+        .rule_fields = RULE_FIELD(VERB_BANDWIDTH),
+        .rule.bytes_per_s = 0 } },
     { "reorder",
       "reorder 100% on all",
       { .verb = VERB_REORDER,
@@ -396,7 +417,8 @@ static void lines_sent_by_keys_can_be_parsed(void **unused)
 #define ONE_PEER_EXPECTED "expected one peer (1..5, leader, follower, candidate or random)"
 #define VERB_EXPECTED                                                                              \
     "expected a verb (kill, power-cut, restart, pause, resume, timeout, snapshot, cut, isolate, "  \
-    "partition, heal, drop, delay, dup, reorder, corrupt, unreliable, slow-disk, fail-disk, "      \
+    "partition, heal, drop, delay, dup, reorder, corrupt, bandwidth, "                             \
+    "unreliable, slow-disk, fail-disk, "                                                           \
     "corrupt-disk, wipe-disk, "                                                                    \
     "skew, "                                                                                       \
     "rate, step, hold, deliver, keep, heartbeat, add, promote, demote, remove, voters, transfer, " \
@@ -448,6 +470,13 @@ static const struct bad_row {
     { "drop 5% 1", 9,
       "expected 'on' and links, another link fault, or the end of the line, found '1'" },
     { "drop 5% on", 11, PEER_EXPECTED FOUND_END },
+    { "bandwidth 0.5B/s", 11,
+      "expected a rate like 500kB/s, 1MiB/s or 10Mbit/s (1B/s to 4GB/s), or 'off', found "
+      "'0.5B/s'" },
+    { "bandwidth 5GB/s", 11,
+      "expected a rate like 500kB/s, 1MiB/s or 10Mbit/s (1B/s to 4GB/s), or 'off', found '5GB/s'" },
+    { "bandwidth 1Mb/s", 11,
+      "expected a rate like 500kB/s, 1MiB/s or 10Mbit/s (1B/s to 4GB/s), or 'off', found '1Mb/s'" },
     { "drop 5% dup 1% drop 6%", 16, "'drop' is repeated" },
     { "delay 5", 7, "expected a delay with a unit (ns, us, ms, s, m, h), found '5'" },
     { "delay fast", 7, "expected a delay like 300ms, 1.5s or 2m, found 'fast'" },

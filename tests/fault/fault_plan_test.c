@@ -208,7 +208,8 @@ static void each_step_can_be_printed(void **unused)
 
 #define VERB_WORDS                                                                                 \
     "kill, power-cut, restart, pause, resume, timeout, snapshot, cut, isolate, partition, "        \
-    "heal, drop, delay, dup, reorder, corrupt, unreliable, slow-disk, fail-disk, corrupt-disk, "   \
+    "heal, drop, delay, dup, reorder, corrupt, bandwidth, "                                        \
+    "unreliable, slow-disk, fail-disk, corrupt-disk, "                                             \
     "wipe-disk, skew, rate, "                                                                      \
     "step, hold, deliver, keep, heartbeat, add, promote, demote, remove, voters, transfer, "       \
     "propose, put, get, del, append, cas, load"

@@ -81,7 +81,9 @@ static void link_faults(struct rng *rng, uint32_t peers, struct command *command
         if (verb == VERB_DUP) rule->dup_ppm = (uint32_t)number(rng, 0, PPM);
         if (verb == VERB_REORDER) rule->reorder_ppm = (uint32_t)number(rng, 0, PPM);
         if (verb == VERB_CORRUPT) rule->corrupt_ppm = (uint32_t)number(rng, 0, PPM);
-        if (verb == VERB_UNRELIABLE) rule->unreliable = (uint32_t)below(rng, UNRELIABLE_COUNT);
+        if (verb == VERB_BANDWIDTH)
+            rule->bytes_per_s = (uint32_t)number(rng, 0, LINK_BYTES_PER_S_MAX);
+        if (verb == VERB_UNRELIABLE) rule->unreliable = (uint16_t)below(rng, UNRELIABLE_COUNT);
         if (verb != VERB_DELAY) continue;
         rule->delay_min_ns = number(rng, 0, TIME_MAX_NS);
         rule->delay_max_ns = number(rng, rule->delay_min_ns, TIME_MAX_NS);
@@ -124,6 +126,7 @@ static struct command random_command(struct rng *rng, uint32_t peers, char space
         } /* fall through */
     case VERB_DELAY:
     case VERB_REORDER:
+    case VERB_BANDWIDTH:
     case VERB_UNRELIABLE: link_faults(rng, peers, &command); break;
     case VERB_PROPOSE:
         command.value = text(rng, 1, space[1]);

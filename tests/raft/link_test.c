@@ -27,7 +27,7 @@ static struct counters run(const struct link_rule *rule, uint64_t seed)
     link_state_init(&state, seed, 1, 2);
     for (uint32_t i = 1; i <= MESSAGES; i++) {
         struct link_outcome outcome;
-        link_decide(&state, rule, true, i * GAP_NS, &outcome);
+        link_decide(&state, rule, true, 1, i * GAP_NS, &outcome);
         counters.delivered += outcome.cause == LINK_DELIVERED;
         counters.cut += outcome.cause == LINK_CUT;
         counters.lost += outcome.cause == LINK_LOST;
@@ -153,7 +153,7 @@ static void delays_are_uniform(void **unused)
     link_state_init(&state, SEED, 3, 4);
     for (uint32_t i = 0; i < MESSAGES; i++) {
         struct link_outcome outcome;
-        link_decide(&state, &rule, true, 0, &outcome);
+        link_decide(&state, &rule, true, 1, 0, &outcome);
         buckets[(outcome.deliver_at_ns[0] - 1000) / (1000 / BUCKETS)]++;
     }
     for (size_t i = 0; i < BUCKETS; i++) /* five standard deviations = 475 */
@@ -180,12 +180,12 @@ static void heal_takes_effect_immediately(void **unused)
     struct link_state state;
     struct link_outcome outcome;
     link_state_init(&state, SEED, 1, 2);
-    link_decide(&state, &(struct link_rule){ .delay_min_ns = 1000, .delay_max_ns = 1000 }, true, 5,
-                &outcome);
+    link_decide(&state, &(struct link_rule){ .delay_min_ns = 1000, .delay_max_ns = 1000 }, true, 1,
+                5, &outcome);
     assert_int_equal(outcome.deliver_at_ns[0], 1005);
-    link_decide(&state, &(struct link_rule){ .delay_max_ns = 10 }, true, 6, &outcome);
+    link_decide(&state, &(struct link_rule){ .delay_max_ns = 10 }, true, 1, 6, &outcome);
     assert_in_range(outcome.deliver_at_ns[0], 6, 16);
-    link_decide(&state, &(struct link_rule){ 0 }, true, 7, &outcome);
+    link_decide(&state, &(struct link_rule){ 0 }, true, 1, 7, &outcome);
     assert_int_equal(outcome.deliver_at_ns[0], 7);
     UNUSED(unused);
 }
@@ -195,9 +195,48 @@ static void ordered_link_keeps_its_order_after_a_heal(void **unused)
     UNUSED(unused);
     struct link_state state = { .keeps_order = true };
     struct link_outcome outcome;
-    link_decide(&state, &(struct link_rule){ .delay_min_ns = 1000 }, true, 5, &outcome);
-    link_decide(&state, &(struct link_rule){ 0 }, true, 7, &outcome);
+    link_decide(&state, &(struct link_rule){ .delay_min_ns = 1000 }, true, 1, 5, &outcome);
+    link_decide(&state, &(struct link_rule){ 0 }, true, 1, 7, &outcome);
     assert_int_equal(outcome.deliver_at_ns[0], 1005);
+}
+
+/* Send a message with a delay of 7 ms. Return its arrival time, or 0 if it is lost. */
+static uint64_t arrival_ms(struct link_state *state, uint32_t bytes_per_s, size_t bytes,
+                           uint64_t now_ms)
+{
+    struct link_rule rule = { 7 * NS_PER_MS, 7 * NS_PER_MS, .bytes_per_s = bytes_per_s };
+    struct link_outcome outcome;
+    link_decide(state, &rule, true, bytes, now_ms * NS_PER_MS, &outcome);
+    return outcome.copies == 0 ? 0 : outcome.deliver_at_ns[0] / NS_PER_MS;
+}
+
+static void messages_queue_for_limited_bandwidth(void **unused)
+{
+    UNUSED(unused);
+    struct link_state state = { 0 };
+    assert_int_equal(arrival_ms(&state, 1000, 500, 0), 507);
+    assert_int_equal(arrival_ms(&state, 1000, 10, 100), 517);
+
+    /* idle time is not saved up, and a lost message takes no time */
+    assert_int_equal(arrival_ms(&state, 1000, 5000, 1000), 6007);
+    assert_int_equal(arrival_ms(&state, 1000, 10, 3999), 0);
+    assert_int_equal(arrival_ms(&state, 1000, 10, 4000), 6017);
+
+    assert_int_equal(arrival_ms(&state, 0, 10, 4000), 4007);
+    assert_int_equal(arrival_ms(&state, 2000, 10, 4000), 4012);
+}
+
+static void recorded_rule_keeps_every_field(void **unused)
+{
+    UNUSED(unused);
+    struct link_rule rule = { 1, 2, 3, 4, PPM, PPM - 1, LINK_BYTES_PER_S_MAX, 1, UNRELIABLE_LONG };
+    struct trace_event event;
+    link_rule_encode(&rule, 1, 2, &event);
+
+    struct link_rule decoded;
+    uint32_t from, to;
+    assert_true(link_rule_decode(&event, &from, &to, &decoded));
+    assert_memory_equal(&decoded, &rule, sizeof(rule));
 }
 
 /* What happened to MESSAGES messages of one kind on the lab's unreliable network. */
@@ -220,7 +259,7 @@ static struct delays measure_delays(enum unreliable_mode network, bool is_reques
     link_state_init(&state, SEED, 1, 2);
     for (uint64_t now_ns = 1; now_ns <= MESSAGES * 3ull * NS_PER_S; now_ns += 3 * NS_PER_S) {
         struct link_outcome outcome;
-        link_decide(&state, &rule, is_request, now_ns, &outcome);
+        link_decide(&state, &rule, is_request, 1, now_ns, &outcome);
         delays.lost += outcome.cause == LINK_LOST;
         if (outcome.copies == 0) continue;
         uint64_t late_ns = outcome.deliver_at_ns[0] - now_ns, late_ms = late_ns / NS_PER_MS;
@@ -313,10 +352,10 @@ static void invalid_rules_cause_no_crash(void **unused)
                                   .reorder_ppm = (uint32_t)rng_next(&rng) % PPM };
         struct link_outcome outcome;
         uint64_t now_ns = rng_next(&rng);
-        rule.unreliable = (uint32_t)rng_next(&rng);
+        rule.unreliable = (uint16_t)rng_next(&rng);
         if (i % 2) rule.loss_ppm = 0;
         if (i % 3 == 0) rule.delay_min_ns = rule.delay_max_ns = UINT64_MAX;
-        link_decide(&state, &rule, rng_next(&rng) % 2 == 0, now_ns, &outcome);
+        link_decide(&state, &rule, rng_next(&rng) % 2 == 0, 1, now_ns, &outcome);
         for (uint32_t copy = 0; copy < outcome.copies; copy++)
             assert_true(outcome.deliver_at_ns[copy] >= now_ns);
     }
@@ -354,6 +393,8 @@ int main(void)
         cmocka_unit_test(cut_link_delivers_nothing),
         cmocka_unit_test(heal_takes_effect_immediately),
         cmocka_unit_test(ordered_link_keeps_its_order_after_a_heal),
+        cmocka_unit_test(messages_queue_for_limited_bandwidth),
+        cmocka_unit_test(recorded_rule_keeps_every_field),
         cmocka_unit_test(lab_network_matches_the_labs_fault_rates),
         cmocka_unit_test(invalid_rules_cause_no_crash),
         cmocka_unit_test(invalid_rules_are_detected),

@@ -84,6 +84,7 @@ static void describe_link(struct out *out, const struct lag *lag, uint32_t from,
     const struct link_rule *rule = &lag->now->link[from][to].rule;
     const char *what = from == lag->leader ? "entries" : "replies";
     if (link_rule_loses_messages(rule)) out_add(out, "Link %u > %u loses %s. ", from, to, what);
+    else if (rule->bytes_per_s > 0) out_add(out, "Link %u > %u has limited bandwidth. ", from, to);
     else if (rule->delay_max_ns > 0)
         out_add(out, "Link %u > %u delays %s by up to %g ms. ", from, to, what,
                 (double)rule->delay_max_ns / NS_PER_MS);

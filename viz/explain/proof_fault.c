@@ -43,10 +43,10 @@ static uint64_t strength(const struct link_rule *rule, enum effect effect,
 {
     /* a short delay does not explain a message that has waited for a paused peer */
     if (effect == DELAYED && message->detail + 2 * rule->delay_max_ns < message->time_ns)
-        return rule->unreliable;
+        return rule->unreliable + rule->bytes_per_s;
     if (effect == DUPLICATED) return rule->dup_ppm;
     if (effect == OVERTAKEN && rule->reorder_ppm != 0) return rule->reorder_ppm;
-    return rule->delay_max_ns + rule->unreliable;
+    return rule->delay_max_ns + rule->unreliable + rule->bytes_per_s;
 }
 
 /* Return the position of the command that gave the message's link the effect, or 0. The changed

@@ -170,7 +170,8 @@ static json_t *peer_json(const struct model *model, const struct view *view, uin
 
     for (uint32_t to = 1; to <= cluster->slots; to++) {
         struct link_rule rule = cluster->link[id][to].rule;
-        rule.delay_min_ns = rule.delay_max_ns = 0; /* a slow link is drawn like any other */
+        /* a slow link is drawn like any other */
+        rule.delay_min_ns = rule.delay_max_ns = rule.bytes_per_s = 0;
         if (to != id && !link_rule_is_faultless(&rule))
             json_array_append_new(link_rule_blocks(&rule) ? cut : faulty, json_integer(to));
     }

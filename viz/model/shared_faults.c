@@ -9,6 +9,7 @@ static void keep_equal_faults(struct link_rule *shared, const struct link_rule *
     if (shared->dup_ppm != rule->dup_ppm) shared->dup_ppm = 0;
     if (shared->corrupt_ppm != rule->corrupt_ppm) shared->corrupt_ppm = 0;
     if (shared->reorder_ppm != rule->reorder_ppm) shared->reorder_ppm = 0;
+    if (shared->bytes_per_s != rule->bytes_per_s) shared->bytes_per_s = 0;
     if (shared->unreliable != rule->unreliable) shared->unreliable = UNRELIABLE_OFF;
 }
 
@@ -31,6 +32,7 @@ struct link_rule shared_faults_remove(struct link_rule rule, const struct link_r
     if (shared->dup_ppm > 0) rule.dup_ppm = 0;
     if (shared->corrupt_ppm > 0) rule.corrupt_ppm = 0;
     if (shared->reorder_ppm > 0) rule.reorder_ppm = 0;
+    if (shared->bytes_per_s > 0) rule.bytes_per_s = 0;
     if (shared->unreliable != UNRELIABLE_OFF) rule.unreliable = UNRELIABLE_OFF;
     return rule;
 }

@@ -300,7 +300,7 @@ static bool name_rate(struct out *out, const struct link_rule *rule)
     for (size_t i = 0; i < COUNT(ppm); i++) {
         if (sum == 0 || ppm[i] != sum || rule->unreliable != 0) continue;
         out_add(out, "%g%% %s", 100.0 * sum / PPM, names[i]);
-        if (rule->delay_max_ns != 0) out_add(out, " and delays");
+        if (rule->delay_max_ns != 0 || rule->bytes_per_s != 0) out_add(out, " and delays");
         return true;
     }
     return false;
@@ -332,7 +332,7 @@ static void describe_faulty_links(struct summary *summary, const struct cluster_
             if (faulty++ > 0)
                 are_equal &= memcmp(rule, &state->link[sender][receiver].rule, sizeof(*rule)) == 0;
             struct link_rule undelayed = *rule;
-            undelayed.delay_min_ns = undelayed.delay_max_ns = 0;
+            undelayed.delay_min_ns = undelayed.delay_max_ns = undelayed.bytes_per_s = 0;
             if (!link_rule_is_faultless(&undelayed)) word = "faulty";
             common &= peer_bit(from) | peer_bit(to);
             sender = from;

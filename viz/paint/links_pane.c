@@ -47,6 +47,7 @@ static void fit_faults(const struct link_rule *rule, int width, char *text, size
     if (rule->dup_ppm > 0) out_add(spans_next_form(&words), "dup");
     if (rule->reorder_ppm > 0) out_add(spans_next_form(&words), "reorder");
     if (rule->corrupt_ppm > 0) out_add(spans_next_form(&words), "corrupt");
+    if (rule->bytes_per_s > 0) out_add(spans_next_form(&words), "slow");
     out_add(spans_next_form(&words), "unreliable");
     out_add(spans_next_form(&words), "lossy");
 

@@ -293,6 +293,7 @@ void spans_add_rule(struct spans *spans, const struct link_rule *rule)
         [VERB_DUP] = rule->dup_ppm > 0,
         [VERB_REORDER] = rule->reorder_ppm > 0,
         [VERB_CORRUPT] = rule->corrupt_ppm > 0,
+        [VERB_BANDWIDTH] = rule->bytes_per_s > 0,
         [VERB_UNRELIABLE] = rule->unreliable != UNRELIABLE_OFF,
     };
     detail_set earlier = rule->cut ? SPAN_DETAIL(0) : 0;
