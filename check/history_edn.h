@@ -1,4 +1,4 @@
-/* check/history_edn.h - reads the history.edn of Jepsen and Maelstrom.
+/* check/history_edn.h - reads the history.edn of Jepsen, Maelstrom and Porcupine.
  * Owns   the conversion of events to operations, for one register or for one register per key.
  * Leaves the syntax to check/edn.h.
  * Always (HE1) the order of the events decides which operations overlap, as it does in Jepsen.

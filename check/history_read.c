@@ -1,4 +1,5 @@
 /* check/history_read.c - detects the format of a history, and reads JSON lines. */
+#include "check/gunzip.h"
 #include "check/history.h"
 #include "check/history_edn.h"
 #include "check/history_line.h"
@@ -26,11 +27,43 @@ static err_t report_wrong_field(const struct fields *line, enum field_name name,
                    field_describe(line, name, text), expected);
 }
 
-/* Read a required string. */
-static err_t read_text(const struct fields *line, enum field_name name, const char **text)
+/* Lets whole numbers stand for strings. A file must not write numbers both as 1 and as "1", because
+ * it does not say whether these are equal. */
+struct numerals {
+    enum field_kind key_kind, value_kind; /* of the numbers so far, or FIELD_MISSING */
+    char text[FIELD_COUNT][24];           /* for the current line */
+};
+
+/* Read a required string or whole number. */
+static err_t read_text(const struct fields *line, enum field_name name, struct numerals *numerals,
+                       const char **text)
 {
-    *text = line->field[name].text;
-    return *text == NULL ? report_wrong_field(line, name, "a string") : ERR_OK;
+    const struct field *field = &line->field[name];
+    *text = field->text;
+    if (field->kind == FIELD_INTEGER) {
+        snprintf(numerals->text[name], sizeof(numerals->text[name]), "%lld",
+                 (long long)field->integer);
+        *text = numerals->text[name];
+    }
+    if (*text == NULL) return report_wrong_field(line, name, "a string or a whole number");
+
+    size_t digits = strspn(*text, "-0123456789");
+    if (digits == 0 || (*text)[digits] != '\0') return ERR_OK;
+
+    enum field_kind *kind = name == FIELD_KEY ? &numerals->key_kind : &numerals->value_kind;
+    if (*kind == FIELD_MISSING) *kind = field->kind;
+    if (*kind == field->kind) return ERR_OK;
+    return report_wrong_field(line, name, "numbers either always or never in quotes");
+}
+
+/* Read the value of a key, or null if the key is absent. */
+static err_t read_text_or_null(const struct fields *line, enum field_name name,
+                               struct numerals *numerals, const char **text)
+{
+    enum field_kind kind = line->field[name].kind;
+    if (kind == FIELD_NULL) return ERR_OK;
+    if (kind == FIELD_STRING || kind == FIELD_INTEGER) return read_text(line, name, numerals, text);
+    return report_wrong_field(line, name, "a string, a whole number, or null for an absent key");
 }
 
 /* Read true or false, which can also be strings. Return false if the field is neither. */
@@ -67,19 +100,15 @@ static err_t read_times(const struct fields *line, struct operation *operation)
     return ERR_OK;
 }
 
-static err_t read_output(const struct fields *line, struct operation *operation)
+static err_t read_output(const struct fields *line, struct numerals *numerals,
+                         struct operation *operation)
 {
     const struct field *output = &line->field[FIELD_OUTPUT];
     if (operation->status != HISTORY_OK) return ERR_OK; /* the client did not receive an answer */
     switch (operation->op) {
     case OPERATION_PUT:
     case OPERATION_APPEND: break;
-    case OPERATION_GET:
-        operation->output = output->text;
-        if (operation->output == NULL && output->kind != FIELD_NULL)
-            return report_wrong_field(line, FIELD_OUTPUT,
-                                      "the string that the get saw, or null for an absent key");
-        break;
+    case OPERATION_GET: return read_text_or_null(line, FIELD_OUTPUT, numerals, &operation->output);
     case OPERATION_CAS:
         if (!read_boolean(output, &operation->done))
             return report_wrong_field(line, FIELD_OUTPUT,
@@ -95,8 +124,9 @@ static err_t read_output(const struct fields *line, struct operation *operation)
     return ERR_OK;
 }
 
-/* Convert the fields of a line to an operation. Its strings still belong to `line`. */
-static err_t read_operation(const struct fields *line, struct operation *operation)
+/* Convert the fields of a line to an operation. Its strings belong to `line` or `numerals`. */
+static err_t read_operation(const struct fields *line, struct numerals *numerals,
+                            struct operation *operation)
 {
     err_t err;
     const struct field *client = &line->field[FIELD_CLIENT];
@@ -114,17 +144,17 @@ static err_t read_operation(const struct fields *line, struct operation *operati
         return report_wrong_field(line, FIELD_STATUS, "\"ok\", \"fail\" or \"unknown\"");
     operation->status = (enum history_status)status;
 
-    if ((err = read_text(line, FIELD_KEY, &operation->key)) != ERR_OK) return err;
-    if (operation->op != OPERATION_GET && operation->op != OPERATION_DEL)
-        if ((err = read_text(line, FIELD_VALUE, &operation->value)) != ERR_OK) return err;
-    if (operation->op == OPERATION_CAS) {
-        const struct field *expect = &line->field[FIELD_EXPECT];
-        operation->expect = expect->text;
-        if (operation->expect == NULL && expect->kind != FIELD_NULL)
-            return report_wrong_field(line, FIELD_EXPECT, "a string, or null for an absent key");
-    }
+    err = read_text(line, FIELD_KEY, numerals, &operation->key);
+    if (err == ERR_OK && op == OPERATION_APPEND && line->field[FIELD_VALUE].kind != FIELD_STRING)
+        err = report_wrong_field(line, FIELD_VALUE, "a string");
+    if (err == ERR_OK && op != OPERATION_GET && op != OPERATION_DEL)
+        err = read_text(line, FIELD_VALUE, numerals, &operation->value);
+    if (err == ERR_OK && op == OPERATION_CAS)
+        err = read_text_or_null(line, FIELD_EXPECT, numerals, &operation->expect);
+    if (err != ERR_OK) return err;
+
     if ((err = read_times(line, operation)) != ERR_OK) return err;
-    return read_output(line, operation);
+    return read_output(line, numerals, operation);
 }
 
 /* Reads a file line by line. Lines can be up to LINE_BYTES_MAX bytes long. */
@@ -178,20 +208,22 @@ static bool is_blank(const char *line, size_t length)
     return true;
 }
 
-static err_t load_line(struct history *history, char *line, size_t length, uint32_t number)
+static err_t load_line(struct history *history, struct numerals *numerals, char *line,
+                       size_t length, uint32_t number)
 {
     struct operation operation = { .line = number };
     struct fields fields;
     if (is_blank(line, length)) return ERR_OK;
     if (fields_parse_plain(line, length, &fields)) {
-        if (read_operation(&fields, &operation) == ERR_OK) return history_add(history, &operation);
+        if (read_operation(&fields, numerals, &operation) == ERR_OK)
+            return history_add(history, &operation);
         /* parse the line again as JSON, because the error message needs the invalid value */
         fields_restore_line(&fields);
         operation = (struct operation){ .line = number };
     }
     err_t err = fields_parse_json(line, length, &fields);
     if (err != ERR_OK) return err;
-    err = read_operation(&fields, &operation);
+    err = read_operation(&fields, numerals, &operation);
     if (err == ERR_OK) err = history_add(history, &operation);
     fields_free(&fields);
     return err;
@@ -207,8 +239,9 @@ static err_t load_lines(struct history *history, struct line_reader *reader, uin
     struct edn_input input = { reader->buffer, reader->end, reader->file };
     if (err != ERR_SYSTEM && history_is_edn(input)) return history_read_edn(history, input, number);
 
+    struct numerals numerals = { 0 };
     while (err == ERR_OK) {
-        if ((err = load_line(history, line, length, *number)) != ERR_OK) return err;
+        if ((err = load_line(history, &numerals, line, length, *number)) != ERR_OK) return err;
         ++*number;
         err = read_line(reader, &line, &length);
     }
@@ -218,10 +251,17 @@ static err_t load_lines(struct history *history, struct line_reader *reader, uin
 err_t history_read(struct history *history, FILE *file, const char *name)
 {
     size_t before = history->count;
-    struct line_reader reader = { .file = file };
+    bool is_compressed = gunzip_is_needed(file);
+    struct line_reader reader = { .file = is_compressed ? gunzip_open(file) : file };
     uint32_t number = 1;
     err_t err = load_lines(history, &reader, &number);
     free(reader.buffer);
+
+    if (is_compressed) {
+        if (ferror(reader.file) && !ferror(file))
+            err = err_set(ERR_INPUT, "the gzip data is damaged or incomplete");
+        fclose(reader.file);
+    }
     if (err == ERR_OK) return ERR_OK;
 
     history->count = before;

@@ -99,12 +99,14 @@ static struct reason explain_unwritten(const struct operation *const *operations
                                        const struct operation *subject, const char *value)
 {
     struct reason reason = { .kind = REASON_NEVER_WRITTEN, .subject = subject };
-    for (size_t i = 0; i < count && reason.kind != REASON_WRITTEN_LATER; i++) {
+    for (size_t i = 0; i < count && reason.kind != REASON_WRITE_FAILED; i++) {
         const struct operation *write = operations[i];
         if (write == subject || write->op == OPERATION_GET || !can_produce(write, value)) continue;
         if (!operation_may_write(write) && write->status != HISTORY_FAIL) continue;
-        reason.kind = operation_may_write(write) ? REASON_WRITTEN_LATER : REASON_WRITE_FAILED;
-        reason.other = write;
+
+        bool is_later = write->call_ns > subject->return_ns;
+        reason.kind = is_later ? REASON_WRITTEN_LATER : REASON_WRITE_FAILED;
+        reason.other = is_later ? NULL : write;
     }
     return reason;
 }
@@ -194,6 +196,7 @@ static struct reason explain_repetition(const struct operation *const *operation
     for (size_t i = 0; i < count && repeated == NULL; i++) {
         const struct operation *append = operations[i];
         if (append->op != OPERATION_APPEND || append->value[0] == '\0') continue;
+        if (append->call_ns > subject->return_ns) continue;
         const char *first = operation_may_write(append) ? strstr(value, append->value) : NULL;
         if (first != NULL && strstr(first + strlen(append->value), append->value) != NULL)
             repeated = append;

@@ -12,8 +12,8 @@
 enum reason_kind {
     REASON_NONE,
     REASON_NEVER_WRITTEN, /* `subject` saw a value that no operation had written */
-    REASON_WRITE_FAILED,  /* only `other`, which failed, tried to write what `subject` saw */
-    REASON_WRITTEN_LATER, /* `subject` saw a value that `other` had not written yet */
+    REASON_WRITE_FAILED,  /* `subject` saw a value whose writes so far failed, like `other` */
+    REASON_WRITTEN_LATER, /* `subject` saw a value whose writes all began later */
     REASON_OVERWRITTEN,   /* `subject` saw a stale value that `other` had already overwritten */
     /* `subject` missed the value that `other` wrote, although nothing had overwritten it */
     REASON_STILL_THERE,

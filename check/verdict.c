@@ -182,14 +182,11 @@ static void write_reason(const struct report *report, const struct reason *reaso
     case REASON_NONE: break;
     case REASON_NEVER_WRITTEN: fprintf(file, " no operation writes that value"); break;
     case REASON_WRITE_FAILED:
-        fprintf(file, " no write of that value succeeded:");
+        fprintf(file, " no write of that value had succeeded:");
         write_number(report, other);
         fprintf(file, " failed");
         break;
-    case REASON_WRITTEN_LATER:
-        fprintf(file, " that value was first written later, by");
-        write_number(report, other);
-        break;
+    case REASON_WRITTEN_LATER: fprintf(file, " no write of that value had begun"); break;
     case REASON_OVERWRITTEN:
     case REASON_APPEND_LOST:
         write_change(report, other, was_absent);
@@ -224,6 +221,22 @@ static void write_summary(const struct report *report, const struct linearizable
                 result->counterexample_count);
 }
 
+/* Return true if an initial value of the key could explain an answer in a file. */
+static bool may_be_initial_value(const struct history *history, const struct reason *reason)
+{
+    const struct operation *subject = reason->subject;
+    bool is_unwritten =
+        reason->kind == REASON_NEVER_WRITTEN || reason->kind == REASON_WRITTEN_LATER;
+    if (!is_unwritten || subject->line == 0) return false;
+
+    for (size_t i = 0; i < history->count; i++) {
+        const struct operation *other = &history->operations[i];
+        bool is_earlier = other->status == HISTORY_OK && other->return_ns < subject->call_ns;
+        if (other->key == subject->key && is_earlier) return false;
+    }
+    return true;
+}
+
 static void write_contradiction(FILE *file, const struct history *history,
                                 const struct linearizable_result *result)
 {
@@ -237,6 +250,10 @@ static void write_contradiction(FILE *file, const struct history *history,
         fprintf(file, "  %zu earlier operations\n", omitted_count(result));
     for (size_t i = omitted_count(result); i < result->counterexample_count; i++)
         write_operation(&report, &history->operations[result->counterexample[i]]);
+
+    if (may_be_initial_value(history, &result->reason))
+        fprintf(file, "keys start without a value (nil); if this one has an initial value, add a "
+                      "write before all other operations\n");
 }
 
 static void write_undecided(FILE *file, const struct linearizable_result *result)

@@ -14,9 +14,10 @@ static const char description[] =
     "cas also has \"expect\": a string, or null if the key must not exist. \"output\" is the "
     "result of a successful operation: a string or null for get, true or false for cas and del "
     "(optional for del). \"status\" is ok, fail (had no effect) or unknown (may take effect at any "
-    "later time, or never; \"return\" is null or missing). \"client\", a number, is optional.\n\n"
+    "later time, or never; \"return\" is null or missing). \"client\", a number, is optional. Keys "
+    "and values are strings or whole numbers.\n\n"
     "The file can also be a history.edn from Jepsen or Maelstrom, for a register or lin-kv "
-    "workload.\n\n"
+    "workload, or one of Porcupine's key-value histories. Any file can be compressed with gzip.\n\n"
     "If the history is not linearizable, the contradicting operations are printed with their line "
     "numbers. Times are relative to the first call.\n\nExit codes: 0 linearizable, 1 bad input, 2 "
     "undecided (a limit was reached, or no operation has status ok), 3 not linearizable.";

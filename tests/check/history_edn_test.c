@@ -4,6 +4,7 @@
 
 #include <stdlib.h>
 #include <string.h>
+#include <zlib.h>
 
 #define EVENT(process, type, f, value)                                                             \
     "{:process " #process ", :type :" #type ", :f :" #f ", :value " value "}\n"
@@ -12,6 +13,7 @@
 #define READ(value) EVENT(1, invoke, read, "nil") EVENT(1, ok, read, value)
 #define READ_KEY(key, value)                                                                       \
     EVENT(1, invoke, read, "[" key " nil]") EVENT(1, ok, read, "[" key " " value "]")
+#define KV(f, key, value) CALL(ok, f, #value " :key " #key)
 #define NEMESIS                                                                                    \
     "#jepsen.history.Op{:process :nemesis, :type :info, :f :start, #_ :gone ; a comment }\n"       \
     " :value [:cut {\"n1\" #{\"n2\"}, [1] (\\] ##Inf -1.5e3)} \"a \\\" ;\n}\" #inst \"2020\"]}\n"
@@ -48,6 +50,18 @@ static const struct verdict_row {
     { "equal times do not overlap", WRITE("1 :time 0") READ("nil :time 0"), false },
     { "the nemesis is ignored", NEMESIS WRITE("1") NEMESIS, true },
     { "a vector after a comment", "; comment\n[" WRITE("1") "]", true },
+    { ":key separates registers", KV(write, "a", 1) KV(read, "b", nil), true },
+    { "a value of another :key", KV(write, "a", 1) KV(read, "b", 1), false },
+    { "cas with :key", KV(put, 7, 1) KV(cas, 7, [1 2]) KV(get, 7, 2), true },
+    { "a tuple as a record", WRITE("#Tuple{:key 7 :value 1}") READ_KEY("7", "1"), true },
+    { "strings start empty", KV(get, 1, "") KV(append, 1, "") KV(get, 1, ""), true },
+    { "appends", KV(put, 1, "a\t") KV(append, 1, "b") KV(get, 1, "a\tb"), true },
+    { "a lost append", KV(append, 1, "a") KV(get, 1, ""), false },
+    { "a put of the empty string", KV(put, 1, "a") KV(put, 1, "") KV(get, 1, ""), true },
+    { "numbers in JSON",
+      "{\"op\":\"put\",\"key\":1,\"value\":5,\"call\":1,\"return\":2,\"status\":\"ok\"}\n"
+      "{\"op\":\"get\",\"key\":2,\"output\":5,\"call\":3,\"return\":4,\"status\":\"ok\"}",
+      false },
     { "a list", "(" WRITE("1") READ("2") ")\n", false },
 };
 
@@ -78,16 +92,20 @@ static const struct error_row {
     { ":a", "h:1: not a map (expected {:type ...})" },
     { "{:type :ok}", "h:1: invalid :process (expected a whole number or :nemesis)" },
     { "{:process 1}", "h:1: invalid :type (expected :invoke, :ok, :fail or :info)" },
-    { CALL(ok, txn, "1"), "h:1: invalid :f (expected :read, :write or :cas)" },
+    { CALL(ok, txn, "1"), "h:1: invalid :f (expected :read, :write, :cas, :get, :put or :append)" },
+    { KV(append, 1, 2), "h:1: with :append or a read of \"\", all values must be strings" },
+    { WRITE("1 :k 2"),
+      "h:1: unknown member :k (rename it to :key if it is the key, or else remove it)" },
+    { "{:process 1 :type :invoke :f :put :key 1 :val 2}", "h:1: :value is missing" },
     { CALL(ok, cas, "1"), "h:1: invalid :value (expected [OLD NEW] or [KEY [OLD NEW]])" },
     { READ("#{1 2}"), "h:2: invalid :value (expected a scalar or [KEY SCALAR])" },
     { WRITE("[nil 1]"), "h:1: invalid key (expected a scalar)" },
-    { WRITE("[7 1]") READ("1"), "h:3: :value has no key, unlike the first operation" },
+    { WRITE("[7 1]") READ("1"), "h:3: the event has no key, unlike the first operation" },
     { EVENT(0, ok, read, "1"), "h:1: process 0 has not invoked an operation" },
     { EVENT(0, invoke, read, "1") WRITE("1"),
       "h:2: process 0 has not completed its previous operation" },
     { EVENT(0, invoke, write, "1") EVENT(0, ok, write, "2"),
-      "h:2: :f or :value does not match the invocation in line 1" },
+      "h:2: :f, :key or :value does not match the invocation in line 1" },
 };
 
 static void assert_rejected(const char *text, size_t length, const char *error)
@@ -110,6 +128,29 @@ static void truncated_history_is_rejected(void **state)
     (void)state;
     static const char text[] = "[" NEMESIS WRITE("[7 1]") "]";
     for (size_t length = 1; length < strlen(text); length++) assert_rejected(text, length, NULL);
+}
+
+static void gzip_is_read_only_if_it_is_complete(void **state)
+{
+    (void)state;
+    char text[] = WRITE("1"), packed[512];
+    z_stream stream = { .next_in = (Bytef *)text,
+                        .avail_in = sizeof(text) - 1,
+                        .next_out = (Bytef *)packed,
+                        .avail_out = sizeof(packed) / 2 };
+    assert_int_equal(deflateInit2(&stream, 1, Z_DEFLATED, 16 + MAX_WBITS, 8, 0), Z_OK);
+    assert_int_equal(deflate(&stream, Z_FINISH), Z_STREAM_END);
+    size_t part = stream.total_out;
+    deflateEnd(&stream);
+    memcpy(packed + part, packed, part);
+
+    struct history history;
+    assert_int_equal(load(&history, packed, 2 * part), ERR_OK);
+    assert_int_equal(history.count, 2);
+    history_free(&history);
+
+    for (size_t length = 1; length < 2 * part; length++)
+        if (length != part) assert_rejected(packed, length, NULL);
 }
 
 static void depth_and_size_are_limited(void **state)
@@ -136,6 +177,7 @@ int main(void)
 {
     const struct CMUnitTest fixed[] = {
         cmocka_unit_test(truncated_history_is_rejected),
+        cmocka_unit_test(gzip_is_read_only_if_it_is_complete),
         cmocka_unit_test(depth_and_size_are_limited),
     };
     GROUP_TESTS(fixed);

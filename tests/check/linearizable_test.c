@@ -243,13 +243,13 @@ static const struct report_row {
     { "report: a cas that replaces a value that was never written", "put 1 @1-2; cas 7 8 yes @3-4",
       "not linearizable: key k: operation 2 replaced 7, but no operation writes that value\n" },
     { "report: the only write failed", "put 1 @1-2; put 2 @3-4!; get 2 @5-6",
-      "not linearizable: key k: operation 3 read 2, but no write of that value succeeded: "
+      "not linearizable: key k: operation 3 read 2, but no write of that value had succeeded: "
       "operation 2 failed\n" },
     { "report: a value that was written later", "get 1 @1-2; put 1 @3-?",
-      "not linearizable: key k: operation 1 read 1, but that value was first written later, by "
-      "operation 2\n"
-      "  operation 1  client 1        0ns ..      1ns  get k: 1\n"
-      "  operation 2  client 2        2ns ..        ?  put k 1: unknown\n" },
+      "not linearizable: key k: operation 1 read 1, but no write of that value had begun\n"
+      "  operation 1  client 1        0ns ..      1ns  get k: 1\n" },
+    { "report: a later write that failed", "get 1 @1-2; put 1 @3-4!",
+      "not linearizable: key k: operation 1 read 1, but no write of that value had begun\n" },
     { "report: stale read", "put 1 @1-2; put 2 @3-4; put 1 @1-4!; get 1 @5-6",
       "not linearizable: key k: operation 4 read 1, but operation 2 had already replaced it with "
       "2\n" },
