@@ -81,6 +81,13 @@ static err_t damage_disk(void *state, enum disk_damage damage, uint32_t peer)
     return damage == DAMAGE_LOG ? damage_log(store) : damage_snapshots(store);
 }
 
+static void advance_peer_clock(struct control_page *page, uint64_t cluster_ns)
+{
+    struct clock_state clock = control_page_clock(page);
+    page->skew_base_ns = clock_time_at(&clock, cluster_ns);
+    page->skew_since_ns = cluster_ns;
+}
+
 static bool set_fault(void *state, enum peer_fault fault, uint32_t peer, uint64_t value)
 {
     struct cluster *cluster = ((struct supervisor *)state)->cluster;
@@ -95,6 +102,7 @@ static bool set_fault(void *state, enum peer_fault fault, uint32_t peer, uint64_
     case FAULT_SLOW_WORK: return false; /* it is always WORK_ANY in real time */
     case FAULT_FAIL_DISK: member = &page->fail_disk; break;
     case FAULT_CLOCK_RATE:
+        advance_peer_clock(page, cluster_now_ns(cluster));
         member = &page->skew_ppm;
         no_fault = PPM;
         break;

@@ -30,6 +30,8 @@ struct main_loop {
     bool has_run_commands;
     struct clock_view clock; /* converts real time to cluster time */
     struct clock_state skew; /* converts cluster time to the peer's own time */
+    uint64_t peer_ns;        /* the latest reading of the peer's own time */
+    uint64_t lead_ns;        /* how far `skew` is ahead of the control page's clock */
     uint64_t published_ns;
     uint64_t turn_ns;          /* cluster time at which the current turn began */
     uint32_t events_published; /* number of events published in the current turn */
@@ -43,9 +45,22 @@ struct main_loop {
 
 /* ---- time ---- */
 
-static uint64_t peer_time(const struct main_loop *loop, uint64_t cluster_ns)
+static uint64_t peer_time(struct main_loop *loop, uint64_t cluster_ns)
 {
-    return clock_time_at(&loop->skew, cluster_ns);
+    loop->peer_ns = clock_time_at(&loop->skew, cluster_ns);
+    return loop->peer_ns;
+}
+
+/* The peer may have read its clock at the old rate after the change. Its time must not go back. */
+static void set_skew(struct main_loop *loop, struct clock_state skew, uint64_t cluster_ns)
+{
+    if (skew.rate_ppm > CLOCK_RATE_MAX) return;
+
+    uint64_t page_ns = clock_time_at(&skew, cluster_ns);
+    if (page_ns + loop->lead_ns < loop->peer_ns) loop->lead_ns = loop->peer_ns - page_ns;
+
+    loop->skew = skew;
+    loop->skew.base_ns += loop->lead_ns;
 }
 
 static uint64_t read_clock(void *context)
@@ -68,9 +83,8 @@ static bool read_control_page(struct main_loop *loop, uint64_t cluster_ns)
     struct control_page control_page;
     if (!latch_read(latch, &control_page, CONTROL_PAGE_WORDS, &loop->control_page_version))
         return false;
-    uint64_t rate = control_page.skew_ppm == 0 ? PPM : control_page.skew_ppm;
-    if (rate != loop->skew.rate_ppm && rate <= CLOCK_RATE_MAX)
-        loop->skew = (struct clock_state){ peer_time(loop, cluster_ns), cluster_ns, rate, 0 };
+
+    set_skew(loop, control_page_clock(&control_page), cluster_ns);
     loop->control_page = control_page;
     loop->disk_errno = (int)control_page.fail_disk;
     return true;

@@ -5,6 +5,7 @@
 
 #include "base/base.h"
 #include "base/kill_point.h"
+#include "shm/clock.h"
 
 /* The actions that a user can apply to a held message. */
 enum manual_action {
@@ -25,6 +26,8 @@ struct control_page {
     uint64_t slow_disk_ns; /* delay added to each disk write, in real time */
     uint64_t fail_disk;    /* errno to inject into every disk write, or 0 for none */
     uint64_t skew_ppm;     /* rate of the peer's clock relative to the cluster clock */
+    /* the cluster time at which that rate was set, and the time on the peer's clock then */
+    uint64_t skew_since_ns, skew_base_ns;
     /* the point at which the peer kills itself with SIGKILL (enum kill_point) */
     uint64_t kill_point;
     uint64_t hold; /* 1 if messages wait for a manual command, otherwise 0 */
@@ -33,5 +36,14 @@ struct control_page {
     struct manual_command manual[MANUAL_COMMANDS];
 };
 #define CONTROL_PAGE_WORDS (sizeof(struct control_page) / sizeof(uint64_t))
+
+/* Return the clock that converts cluster time to the peer's own time. The supervisor keeps it,
+ * because a paused or blocked peer does not see when the rate changes. */
+static inline struct clock_state control_page_clock(const struct control_page *page)
+{
+    return (struct clock_state){ .base_ns = page->skew_base_ns,
+                                 .real_ns = page->skew_since_ns,
+                                 .rate_ppm = page->skew_ppm == 0 ? PPM : page->skew_ppm };
+}
 
 #endif
