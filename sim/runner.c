@@ -141,6 +141,7 @@ void runner_run(const struct runner_config *config, const struct plan *plan, str
         check_set_handler(NULL);
         if (has_ended) {
             const struct history *history = &run.backend.workload.history;
+            workload_end(&run.backend.workload);
             collect_result(outcome);
             run_result_check_comeback(outcome, history);
             if (tap != NULL) run_result_latency(outcome, history);

@@ -291,14 +291,6 @@ static bool get_answer(void *state, const struct pending_operation *pending, str
 
 /* ---- verdicts ---- */
 
-static void add_pending(struct history *history, const struct sim_client *client)
-{
-    struct operation operation = client->operation;
-    if (!client->is_pending || client->is_change) return;
-    operation.status = HISTORY_UNKNOWN;
-    CHECK(history_add(history, &operation) == ERR_OK);
-}
-
 /* Check the history. Pending operations are checked as operations with an unknown outcome. */
 static void check_operations(struct sim_backend *backend, struct verdict *verdict)
 {
@@ -307,10 +299,8 @@ static void check_operations(struct sim_backend *backend, struct verdict *verdic
     struct workload *workload = &backend->workload;
     struct history *history = &workload->history;
     size_t completed = history->count, bytes;
-    for (size_t i = 0; i < workload->submitted_count; i++)
-        add_pending(history, workload->submitted[i]);
-    for (uint32_t i = 0; i < workload->client_count; i++)
-        add_pending(history, &workload->clients[i]);
+    workload_add_pending(workload);
+
     FILE *file = open_memstream(&verdict->report, &bytes);
     CHECK_ALLOCATED(file);
     verdict->linearizable = verdict_write(file, history, &limits, &verdict->violation);

@@ -204,14 +204,45 @@ static void schedule_next_operation(struct workload *workload, struct sim_client
     if (workload->is_stopping && client->reads_left == 0) client->due_ns = TIME_NEVER;
 }
 
+static void count_operation(struct world *world, const struct operation *operation)
+{
+    world->counts[COUNT_OPERATIONS_OK + operation->status]++;
+    world->counts[count_of_operation(operation->op, operation->status)]++;
+}
+
+static void add_pending(struct history *history, const struct sim_client *client)
+{
+    if (!client->is_pending || client->is_change) return;
+
+    struct operation operation = client->operation;
+    operation.status = HISTORY_UNKNOWN;
+    operation.return_ns = TIME_NEVER;
+    CHECK(history_add(history, &operation) == ERR_OK);
+}
+
+void workload_add_pending(struct workload *workload)
+{
+    for (size_t i = 0; i < workload->submitted_count; i++)
+        add_pending(&workload->history, workload->submitted[i]);
+    for (uint32_t i = 0; i < workload->client_count; i++)
+        add_pending(&workload->history, &workload->clients[i]);
+}
+
+void workload_end(struct workload *workload)
+{
+    size_t completed = workload->history.count;
+    workload_add_pending(workload);
+    for (size_t i = completed; i < workload->history.count; i++)
+        count_operation(workload->world, &workload->history.operations[i]);
+}
+
 static void end_operation(struct workload *workload, struct sim_client *client,
                           enum history_status status)
 {
     struct operation *operation = &client->operation;
     operation->status = status;
     operation->return_ns = status == HISTORY_UNKNOWN ? TIME_NEVER : workload->world->now_ns;
-    workload->world->counts[COUNT_OPERATIONS_OK + status]++;
-    workload->world->counts[count_of_operation(operation->op, status)]++;
+    count_operation(workload->world, operation);
     CHECK(history_add(&workload->history, operation) == ERR_OK);
     client->is_pending = false;
     free(client->value);

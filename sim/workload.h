@@ -101,5 +101,9 @@ err_t workload_submit(struct workload *workload, const struct command *command, 
 err_t workload_submit_change(struct workload *workload, uint32_t peer,
                              const struct change_request *request,
                              const struct sim_client **submitted);
+/* Add the pending operations to the history with an unknown outcome. They stay pending. */
+void workload_add_pending(struct workload *workload);
+/* Do the same at the end of a run, and count these operations. */
+void workload_end(struct workload *workload);
 
 #endif
