@@ -131,7 +131,9 @@ void cluster_set_clock_rate(struct cluster *cluster, uint64_t rate_ppm)
 void cluster_get_view(const struct cluster *cluster, struct cluster_view *view)
 {
     uint64_t term = 0;
-    *view = (struct cluster_view){ .slots = cluster->peers, .actor = cluster->watch.actor };
+    *view = (struct cluster_view){ .slots = cluster->peers,
+                                   .actor = cluster->watch.actor,
+                                   .has_user_nodes = cluster->config.node_command != NULL };
     for (uint32_t id = 1; id <= cluster->peers; id++) {
         struct status_page page;
         if (!cluster_peer_is_alive(cluster, id)) continue;

@@ -294,7 +294,10 @@ err_t execute_prepare_change(const struct execute_target *target, const struct c
     if (err != ERR_OK) return err;
 
     target->driver->view(target->state, &view);
-    return change_order_prepare(command, &view, target->links, target->rng, order);
+    err = change_order_prepare(command, &view, target->links, target->rng, order);
+    /* a user's node does not report when it accepts a request */
+    if (err == ERR_OK && view.has_user_nodes) trace_injected(target, command);
+    return err;
 }
 
 /* Send a change without waiting. If there is no peer to ask, the command has no effect. */

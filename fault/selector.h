@@ -55,6 +55,7 @@ struct cluster_view {
     struct configuration configuration;
     uint32_t leader; /* the live leader with the highest term, or 0 if there is none */
     uint32_t actor;  /* see struct event_watch */
+    bool has_user_nodes;
     peer_set candidates, alive;
     peer_set leaders; /* live peers that think they are the leader */
     peer_set paused;

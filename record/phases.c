@@ -1,6 +1,7 @@
 /* record/phases.c - begins a phase at each command, and adds measurements to the phases. */
 #include "record/phases.h"
 
+#include "base/change.h"
 #include "fault/command_event.h"
 #include "record/timeline.h"
 #include "trace/trace_text.h"
@@ -32,6 +33,9 @@ static struct command_event command_of(const struct trace_event *event)
         out_add(&out, "%s ", verb_rows[command.verb].word);
         out_time(&out, event->a);
         out_add(&out, " on");
+    } else if (event->kind == TRACE_CHANGE) {
+        change_print(&out, &(struct change_request){ .kind = event->change_kind,
+                                                     .peers = event->change_peers });
     } else if (command.text[0] == '\0') {
         out_add(&out, "%s", timeline_fault_of(event).label);
     } else {
@@ -40,7 +44,6 @@ static struct command_event command_of(const struct trace_event *event)
     return command;
 }
 
-/* Return true if `later` only sets another value of the same fault or load, as a slider does. */
 static bool links_include(const struct link_set *links, const struct link_set *part)
 {
     for (uint32_t from = 0; from <= PEER_MAX; from++)
@@ -90,7 +93,9 @@ bool phases_add_event(struct phases *phases, const struct trace_event *event)
     if (event->kind == TRACE_BECAME_LEADER && phases->is_measuring) phase->new_leaders++;
     if (event->kind == TRACE_RULE && event->other <= PEER_MAX && event->to <= PEER_MAX)
         phases->changing.receivers[event->other] |= peer_bit((uint32_t)event->to);
-    if (event->self != 0 && event->kind != TRACE_TIMEOUT_FORCED) return false;
+
+    bool is_accepted = event->kind == TRACE_CHANGE && event->extra == CHANGE_PENDING;
+    if (event->self != 0 && event->kind != TRACE_TIMEOUT_FORCED && !is_accepted) return false;
 
     bool covers_links = false;
     if (event->kind == TRACE_LINKS_CHANGED) {

@@ -1,5 +1,5 @@
 /* record/phases.h - divides a run into phases, and measures the commits of each. A phase begins
- * with a fault, a repair or a change of the load, and lasts until the next one.
+ * with a fault, a repair, a transfer, or a change of the members or the load.
  * Owns   the newest PHASES_MAX phases, their names and their statistics.
  * Leaves finding commits and their latencies to record/numbers.h, and the table to
  *        viz/paint/phase_table.h.
@@ -53,7 +53,7 @@ struct phases {
 
 /* Extend the current phase to `time_ns`. The other functions add to the phase at this time. */
 void phases_advance(struct phases *phases, uint64_t time_ns);
-/* Add any event. Return true if it is a fault, a repair or a change of the load. */
+/* Add any event. Return true if it is of a kind that begins a phase. */
 bool phases_add_event(struct phases *phases, const struct trace_event *event);
 /* Like phases_advance, for a time in which no client waited. It does not count as a gap. */
 void phases_advance_idle(struct phases *phases, uint64_t time_ns);

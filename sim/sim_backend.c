@@ -78,7 +78,8 @@ static void view(void *state, struct cluster_view *view)
     const struct world *world = ((const struct sim_backend *)state)->world;
     *view = (struct cluster_view){ .slots = world->slots - world->spares,
                                    .leader = world_leader(world),
-                                   .actor = world->watch.actor };
+                                   .actor = world->watch.actor,
+                                   .has_user_nodes = world->user_nodes != NULL };
     for (uint32_t id = 1; id <= world->slots; id++) {
         if (!world->machines[id].up) continue;
 
