@@ -5,9 +5,24 @@
 static const enum trace_kind kinds[AWAITED_COUNT] = { AWAITED_LIST(AWAITED_KIND) };
 const char *const awaited_words[AWAITED_COUNT] = { AWAITED_LIST(ROW_VALUE) };
 
+static void add_sighting(struct sightings *seen, const struct trace_event *event)
+{
+    peer_set self = peer_bit(event->self);
+    switch (event->kind) {
+    case TRACE_BECAME_PRE_CANDIDATE:
+    case TRACE_BECAME_CANDIDATE: seen->candidates |= self; break;
+    case TRACE_BECAME_LEADER: seen->leaders |= self; break;
+    case TRACE_COMMITTED: seen->followed |= seen->leaders & self; break;
+    default: break;
+    }
+}
+
 void event_watch_see(struct event_watch *watch, const struct trace_event *event)
 {
-    if (!watch->is_waiting || watch->actor != PEER_NONE || event->self > PEER_MAX) return;
+    if (event->self > PEER_MAX) return;
+
+    add_sighting(&watch->seen, event);
+    if (!watch->is_waiting || watch->actor != PEER_NONE) return;
 
     bool is_by_leader =
         event->extra == CONFIGURATION_PROPOSED || event->extra == CONFIGURATION_ADOPTED;

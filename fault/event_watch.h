@@ -23,10 +23,22 @@ enum awaited { AWAITED_LIST(AWAITED_ENUM) AWAITED_COUNT };
 #undef AWAITED_ENUM
 extern const char *const awaited_words[AWAITED_COUNT];
 
+/* The roles that peers have taken since the start of a step. */
+struct sightings {
+    peer_set candidates, leaders;
+    peer_set followed; /* the leaders that have also committed, so a quorum has followed them */
+};
+
 struct event_watch {
     bool is_waiting; /* true until the plan continues */
     enum awaited awaited;
     uint32_t actor; /* the peer of the first matching event, or 0 if there has been none */
+
+    /* Expectations use the rest to notice states that begin and end between two polls. The
+     * simulator calls `after_turn`, unless it is NULL. Real processes leave only their events. */
+    void (*after_turn)(void *context);
+    void *context;
+    struct sightings seen;
 };
 
 /* Call this for each event of the cluster. */

@@ -54,6 +54,10 @@ void world_run(struct world *world, uint64_t until_ns)
         if (arrives) deliver(world);
         else if (turn != NULL) machine_run(turn);
         else world->clients.wake(world->clients.state);
+
+        bool was_turn = !arrives && turn != NULL && !world_is_halted(world);
+        if (was_turn && world->watch.after_turn != NULL)
+            world->watch.after_turn(world->watch.context);
     }
     if (!world_is_halted(world)) world->now_ns = MAX_OF(world->now_ns, until_ns);
 }

@@ -447,15 +447,64 @@ static bool is_met(struct interpreter *run, const struct step *step, bool last)
     return met;
 }
 
-/* Check an expectation with `for`: it must be met at every poll until the time has elapsed. */
+/* Check the current expectation between two polls. The plan goes on at the next poll. */
+static void check_after_turn(void *context)
+{
+    struct interpreter *run = context;
+    const struct step *step = interpreter_current_step(run);
+    if (run->is_decided || run->phase != PHASE_STEPS) return;
+
+    bool must_last = step->for_ns > 0;
+    run->is_decided = is_met(run, step, must_last) != must_last;
+}
+
+/* Poll again soon, and watch for states that do not last until then. */
+static void keep_watching(struct interpreter *run)
+{
+    struct event_watch *watch = run->backend->watch;
+    if (watch->after_turn == NULL) watch->seen = (struct sightings){ 0 };
+    watch->after_turn = check_after_turn;
+    watch->context = run;
+    poll_again_soon(run);
+}
+
+/* Return true if the expectation has held at some time since the previous poll. */
+static bool has_held(const struct interpreter *run, const struct step *step)
+{
+    const struct event_watch *watch = run->backend->watch;
+    if (watch->after_turn == NULL) return false;
+    if (run->is_decided) return true;
+
+    if (step->expect == EXPECT_CANDIDATE) return watch->seen.candidates != 0;
+    if (step->expect != EXPECT_LEADER && step->expect != EXPECT_ONE_LEADER) return false;
+
+    peer_set wanted = step->number == 0 ? ~(peer_set)0 : peer_bit((uint32_t)step->number);
+    if (step->on == 0) return (watch->seen.followed & wanted) != 0;
+    return peer_count(step->on) == 1 && (watch->seen.leaders & wanted & step->on) != 0;
+}
+
+/* Return true if events show that the expectation has failed between polls, and set run->observed. */
+static bool has_lapsed(struct interpreter *run, const struct step *step)
+{
+    const struct event_watch *watch = run->backend->watch;
+    if (watch->after_turn == NULL) return false;
+
+    peer_set leaders = step->on == 0 ? watch->seen.followed : watch->seen.leaders & step->on;
+    if (step->expect != EXPECT_NO_LEADER || leaders == 0) return false;
+
+    snprintf(run->observed, sizeof(run->observed), "peer %d led briefly", __builtin_ctzll(leaders));
+    return true;
+}
+
+/* Check an expectation with `for`: it must be met until the time has elapsed. */
 static bool run_expect_for(struct interpreter *run, const struct step *step)
 {
-    if (!is_met(run, step, true)) {
+    if (run->is_decided || !is_met(run, step, true) || has_lapsed(run, step)) {
         interpreter_fail_step(run, step, run->observed);
         return true;
     }
     if (!has_reached(run, run->step_start_ns + step->for_ns)) {
-        poll_again_soon(run);
+        keep_watching(run);
         return false;
     }
     interpreter_pass_step(run, step);
@@ -471,7 +520,7 @@ static bool run_expect(struct interpreter *run, const struct step *step)
     uint64_t within_ns =
         step->within_ns == WITHIN_DEFAULT ? patience_ns(run, WAIT_WITHIN_NS) : step->within_ns;
     uint64_t until_ns = run->step_start_ns + within_ns;
-    if (is_met(run, step, run->now_ns >= until_ns)) {
+    if (is_met(run, step, run->now_ns >= until_ns) || has_held(run, step)) {
         interpreter_pass_step(run, step);
         return true;
     }
@@ -480,7 +529,7 @@ static bool run_expect(struct interpreter *run, const struct step *step)
         step->expect == EXPECT_VALUE && step->within_ns == 0 && run->observed[0] == '\0';
     if (run->now_ns < until_ns || has_no_answer) {
         if (!has_no_answer) wake_at(run, until_ns);
-        if (step->expect != EXPECT_VALUE) poll_again_soon(run);
+        if (step->expect != EXPECT_VALUE) keep_watching(run);
         return false;
     }
     interpreter_fail_step(
@@ -580,7 +629,9 @@ static bool run_step(struct interpreter *run, const struct step *step)
     case STEP_END: next = run_end(run, step); break;
     }
     if (!is_done) return false;
-    run->has_step_begun = false;
+
+    run->backend->watch->after_turn = NULL;
+    run->has_step_begun = run->is_decided = false;
     run->pc = next;
     return true;
 }

@@ -48,11 +48,14 @@ struct interpreter {
     struct expect_counts step_start_counts; /* totals at the start of `for` or `caught up` */
     struct expect_counts latest_counts; /* totals at the last fault, or when the last expectation
                                           * was met */
+    /* true if, since the last poll, the expectation has held, or with `for` has failed */
+    bool is_decided;
     bool restarting;
     struct pending_operation *pending;
     uint64_t next_get_ns;
     char observed[MESSAGE_SIZE];
     uint64_t next_watch_ns; /* time on the plan's clock at which to look for a leader again */
+    bool watches_leader;
     struct leader_gaps leader_gaps;
     /* true while the history is being checked */
     bool checking;

@@ -152,6 +152,7 @@ static uint64_t fake_record_failure(void *state, const struct violation *violati
 }
 
 static const struct backend fake_backend = {
+    .watch = &(struct event_watch){ 0 },
     .now = fake_now,
     .execute = fake_execute,
     .submit = fake_submit,
