@@ -118,6 +118,7 @@ static void print_run(const struct run_config *config, const char *title, const 
 static void run_steps(struct live_backend *live, struct interpreter *interpreter)
 {
     struct supervisor *supervisor = live->supervisor;
+    interpreter_watch_leader(interpreter); /* before the first step changes the cluster */
     while (!supervisor->stop && interpreter_poll(interpreter) == PLAN_RUNNING) {
         uint64_t wake_ns =
             MIN_OF(interpreter_wake_ns(interpreter), interpreter_watch_leader(interpreter));

@@ -36,6 +36,7 @@ struct worker_slot {
     /* The parent reads these only after the worker has ended. */
     struct ignore_list ignored;
     struct seed_tally unrecovered;
+    struct run_times times;
 };
 struct shared {
     _Atomic uint64_t next; /* zero-based index of the next seed in this shard */
@@ -69,9 +70,10 @@ struct runner_config sim_range_config(const struct sim_range *range)
 }
 
 static void simulate(const struct sim_range *range, const struct plan *plan,
-                     struct run_result *outcome)
+                     struct run_times *times, struct run_result *outcome)
 {
     struct runner_config config = sim_range_config(range);
+    config.times = times;
     if (range->runs_twice) sim_twice(&config, plan, outcome);
     else runner_run(&config, plan, NULL, outcome);
 }
@@ -90,19 +92,20 @@ char *sim_range_plan(const struct sim_range *range, uint64_t seed)
                                      : random_plan(seed);
 }
 
-static void run_seed(const struct sim_range *range, uint64_t seed, struct run_result *outcome)
+static void run_seed(const struct sim_range *range, uint64_t seed, struct run_times *times,
+                     struct run_result *outcome)
 {
     struct parse_error error;
     struct plan plan;
     if (range->plan != NULL) {
         plan = *range->plan;
         plan.seed = seed;
-        simulate(range, &plan, outcome);
+        simulate(range, &plan, times, outcome);
         return;
     }
     char *text = sim_range_plan(range, seed);
     CHECK(plan_parse(text, strlen(text), &plan, &error) == ERR_OK);
-    simulate(range, &plan, outcome);
+    simulate(range, &plan, NULL, outcome); /* the times of different plans are not comparable */
     plan_free(&plan);
     free(text);
 }
@@ -145,7 +148,7 @@ static int run_seeds(void *context)
         uint64_t seed = range->from + range->shard - 1 + number * range->shards;
         atomic_store(&slot->seed, seed);
         atomic_store(&slot->started_ns, worker_time_ns(range, getpid()));
-        run_seed(range, seed, &outcome);
+        run_seed(range, seed, &slot->times, &outcome);
         atomic_store(&slot->started_ns, 0);
         counter_increase(&slot->seeds, 1);
         counter_increase(&slot->hash, outcome.hash);
@@ -261,6 +264,7 @@ static void add_results(struct range_run *run)
         result->hash += atomic_load(&slot->hash);
         seed_tally_add(&result->unrecovered, slot->unrecovered);
         ignore_list_merge(&result->ignored, &slot->ignored);
+        sim_times_merge(&result->times, &slot->times);
         for (uint32_t i = 0; i < COUNT_PRINTED; i++)
             result->counts[i] += atomic_load(&slot->counts[i]);
     }

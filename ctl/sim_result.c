@@ -53,6 +53,7 @@ static void print_totals(const struct sim_result *result, bool is_brief, struct 
     snprintf(text, sizeof(text), "%.1f s, %.*f seeds/s, %.0f times real time", result->seconds,
              per_s < 10, per_s, virtual_s / result->seconds);
     if (result->seconds > 0) tap_yaml_text(tap, "speed", text);
+    sim_times_print(&result->times, tap);
     if (is_terminal && result->failures.seed_count == 0)
         run_summary_main_counts(result->counts, result->coverage, tap);
     else if (!is_terminal) {
@@ -97,6 +98,7 @@ err_t sim_result_write(const struct sim_result *result, const char *path)
                             json_pack("{sI,sI}", "count", (json_int_t)result->unrecovered.count,
                                       "first_seed", (json_int_t)result->unrecovered.first_seed));
     failure_list_to_json(&result->failures, object);
+    sim_times_to_json(&result->times, object);
     coverage_to_json(result->coverage, object);
     char *text = json_dumps(object, JSON_COMPACT), *line;
     CHECK(asprintf(&line, "%s\n", text) >= 0);
@@ -157,6 +159,7 @@ static bool unpack(struct sim_result *result, json_t *object)
     for (uint32_t i = 0; i < COUNT_PRINTED; i++)
         result->counts[i] = (uint64_t)json_integer_value(json_object_get(counts, count_label(i)));
     return unpack_ignored(&result->ignored, json_object_get(object, "ignored")) &&
+           sim_times_from_json(&result->times, object) &&
            failure_list_from_json(&result->failures, object);
 }
 
@@ -199,6 +202,7 @@ static err_t add_shard(struct sim_result *sum, const struct sim_result *shard, b
     for (uint32_t i = 0; i < COUNT_PRINTED; i++) sum->counts[i] += shard->counts[i];
     seed_tally_add(&sum->unrecovered, shard->unrecovered);
     ignore_list_merge(&sum->ignored, &shard->ignored);
+    sim_times_merge(&sum->times, &shard->times);
     failure_list_merge(&sum->failures, &shard->failures);
     return ERR_OK;
 }

@@ -5,7 +5,7 @@
 #define CTL_SIM_RESULT_H
 
 #include "ctl/failure_list.h"
-#include "sim/runner.h"
+#include "ctl/sim_times.h"
 
 struct seed_tally {
     uint64_t count, first_seed;
@@ -23,6 +23,7 @@ struct sim_result {
     struct failure_list failures;
     struct ignore_list ignored;
     struct seed_tally unrecovered; /* runs whose comeback lacks success */
+    struct run_times times;        /* empty for random plans */
 };
 
 void seed_tally_add(struct seed_tally *sum, struct seed_tally other);

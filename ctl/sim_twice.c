@@ -49,9 +49,12 @@ static void describe_difference(const char *first_log, const char *second_log, c
 void sim_twice(const struct runner_config *config, const struct plan *plan,
                struct run_result *outcome)
 {
+    struct runner_config unmeasured = *config;
+    unmeasured.times = NULL;
+
     struct run_result first;
     char difference[sizeof(outcome->failure) - 64] = "";
-    char *first_log = run_logged(config, plan, &first),
+    char *first_log = run_logged(&unmeasured, plan, &first),
          *second_log = run_logged(config, plan, outcome);
     if (first.hash != outcome->hash)
         snprintf(difference, sizeof(difference), "their hashes are %016llx and %016llx",

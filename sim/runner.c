@@ -19,6 +19,7 @@ static struct { /* static, because longjmp() makes local variables undefined */
     struct sim_backend backend;
     struct interpreter *interpreter;
     struct ignore_list ignored;
+    bool is_measured;
     jmp_buf check_jump;
     struct violation failed_check;
 } run;
@@ -71,6 +72,21 @@ static void collect_result(struct run_result *result)
     result->counts[COUNT_COMMITS] = commits;
 }
 
+static void add_times(struct run_times *times, const struct run_result *result,
+                      const struct history *history)
+{
+    if (coverage_has(result->coverage, STATE_BIT(ROLE)))
+        histogram_add(&times->of[RUN_LEADERLESS_MS], result->leaderless_ns / NS_PER_MS, 1);
+
+    for (size_t i = 0; i < history->count; i++) {
+        const struct operation *operation = &history->operations[i];
+        if (operation->status != HISTORY_OK) continue;
+
+        uint64_t latency_ns = operation->return_ns - operation->call_ns;
+        histogram_add(&times->of[RUN_LATENCY_US], latency_ns / NS_PER_US, 1);
+    }
+}
+
 static void open_run(const struct runner_config *config, const struct plan *plan, struct tap *tap)
 {
     const struct settings *settings = &plan->settings;
@@ -106,11 +122,12 @@ static void open_run(const struct runner_config *config, const struct plan *plan
     sim_backend_open(&run.backend, &run.world, plan->seed);
     run.backend.workload.whole_values = config->whole_values;
     run.interpreter = interpreter_open(&run.backend.backend, plan, tap);
+    run.is_measured = tap != NULL || config->times != NULL;
 }
 
 static void run_until(uint64_t plan_ns)
 {
-    uint64_t watch_ns = interpreter_watch_leader(run.interpreter);
+    uint64_t watch_ns = run.is_measured ? interpreter_watch_leader(run.interpreter) : TIME_NEVER;
     while (watch_ns < plan_ns && !world_is_halted(&run.world)) {
         sim_backend_run(&run.backend, watch_ns);
         watch_ns = interpreter_watch_leader(run.interpreter);
@@ -145,6 +162,7 @@ void runner_run(const struct runner_config *config, const struct plan *plan, str
             collect_result(outcome);
             run_result_check_comeback(outcome, history);
             if (tap != NULL) run_result_latency(outcome, history);
+            if (config->times != NULL) add_times(config->times, outcome, history);
             if (config->each_history != NULL)
                 config->each_history(config->observer.context, history);
         }

@@ -8,11 +8,18 @@
 #ifndef SIM_RUNNER_H
 #define SIM_RUNNER_H
 
+#include "base/histogram.h"
 #include "base/preset.h"
 #include "bugs/bug.h"
 #include "fault/plan/interpreter.h"
 #include "fault/plan/plan.h"
 #include "sim/world.h"
+
+/* The times of many runs: one sample for each run, and one for each operation that succeeded. */
+enum run_time { RUN_LEADERLESS_MS, RUN_LATENCY_US, RUN_TIME_COUNT };
+struct run_times {
+    struct histogram of[RUN_TIME_COUNT];
+};
 
 struct runner_config {
     const struct bug *bug;             /* NULL if Raft runs without a bug */
@@ -27,7 +34,8 @@ struct runner_config {
     /* Called at the end of the run with observer.context and the complete history, which is valid
      * only during the call. May be NULL. */
     void (*each_history)(void *context, const struct history *history);
-    bool whole_values; /* keep the padding of values in the history */
+    bool whole_values;       /* keep the padding of values in the history */
+    struct run_times *times; /* the run adds its samples; may be NULL */
 };
 
 /* Run a plan. Write test points and comments to `tap`, unless it is NULL. */

@@ -61,7 +61,7 @@ static void measure_leaderless_time(struct interpreter *run)
 uint64_t interpreter_watch_leader(struct interpreter *run)
 {
     uint64_t now_ns = run->backend->now(run->backend->state);
-    if (run->tap == NULL) return TIME_NEVER;
+    run->watches_leader = true;
     if (now_ns < run->next_watch_ns) return run->next_watch_ns;
     measure_leaderless_time(run);
     return run->next_watch_ns = now_ns + OBSERVE_INTERVAL_NS;
@@ -648,7 +648,7 @@ struct interpreter *interpreter_open(const struct backend *backend, const struct
     if (tap != NULL) run->effects = calloc(plan->count + 1, sizeof(*run->effects));
     run->now_ns = run->wake_ns = run->next_watch_ns = backend->now(backend->state);
     run->cluster_start_ns = backend->cluster_now(backend->state);
-    if (tap != NULL) leader_gaps_begin(&run->leader_gaps, run->cluster_start_ns);
+    leader_gaps_begin(&run->leader_gaps, run->cluster_start_ns);
     begin_round(run, 1);
     return run;
 }
@@ -749,7 +749,7 @@ enum interpreter_end interpreter_poll(struct interpreter *run)
     run->wake_ns = TIME_NEVER;
     run->may_finish_early = false;
     /* Look for a leader before the next step can change the cluster. */
-    if (run->tap != NULL) measure_leaderless_time(run);
+    if (run->watches_leader) measure_leaderless_time(run);
     if (violation != NULL) end_unsafe(run, violation);
     else if (crash != NULL) end_crashed(run, crash);
     if (run->phase == PHASE_LAST_EVENTS) run->phase = PHASE_END;

@@ -37,8 +37,7 @@ enum interpreter_end interpreter_poll(struct interpreter *run);
 /* Return the time on the plan's clock at which interpreter_poll next has work to do. */
 uint64_t interpreter_wake_ns(const struct interpreter *run);
 /* Measure how long the cluster has no leader, with a precision of 10 ms. The summary contains the
- * result. Call this between polls. Return when to call it next, on the plan's clock, or
- * TIME_NEVER if there is no summary. */
+ * result. Call this between polls. Return when to call it next, on the plan's clock. */
 uint64_t interpreter_watch_leader(struct interpreter *run);
 /* Return the current step, or NULL after the last one. */
 const struct step *interpreter_current_step(const struct interpreter *run);
