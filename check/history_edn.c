@@ -240,7 +240,7 @@ static err_t convert_event(void *context, const json_t *event, uint32_t line)
     return err_set(ERR_INPUT, "invalid :type (expected :invoke, :ok, :fail or :info)");
 }
 
-/* ---- Porcupine's store of strings ---- */
+/* ---- strings ---- */
 
 static bool is_string_or_nil(const char *text)
 {
@@ -303,13 +303,25 @@ static err_t convert_string_store(struct history *history, size_t first, uint32_
     return ERR_OK;
 }
 
+/* Make reports easier to read. If all keys are plain strings, they differ without their quotes. */
+static void unquote_keys(struct history *history, size_t first)
+{
+    for (size_t i = first; i < history->count; i++) {
+        const char *key = history->operations[i].key;
+        if (key[0] != '"' || key[1] == '"' || strchr(key, '\\') != NULL) return;
+    }
+
+    for (size_t i = first; i < history->count; i++) unquote(history, &history->operations[i].key);
+}
+
 err_t history_read_edn(struct history *history, struct edn_input input, uint32_t *line)
 {
     struct converter converter = { .history = history, .open = json_object() };
     size_t first = history->count;
     err_t err = edn_read(input, convert_event, &converter, line);
     json_decref(converter.open);
+    if (err != ERR_OK) return err;
 
-    if (err != ERR_OK || !converter.is_string_store) return err;
-    return convert_string_store(history, first, line);
+    unquote_keys(history, first);
+    return converter.is_string_store ? convert_string_store(history, first, line) : ERR_OK;
 }

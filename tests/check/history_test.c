@@ -107,9 +107,9 @@ static const struct error_row {
       "'return' is '9' (expected a whole number of nanoseconds, or null if it never returned)" },
     { "an ok get without an output", "{'op':'get','status':'ok','key':'k','call':1,'return':2}", 1,
       "'output' is missing (expected a string, a whole number, or null for an absent key)" },
-    { "a get with a numeric output",
-      "{'op':'get','status':'ok','key':'k','call':1,'return':2,'output':3}", 1,
-      "'output' is 3 (expected a string, a whole number, or null for an absent key)" },
+    { "a get with a fraction as output",
+      "{'op':'get','status':'ok','key':'k','call':1,'return':2,'output':3.5}", 1,
+      "'output' is 3.5 (expected a string, a whole number, or null for an absent key)" },
     { "an ok cas without an output",
       "{'op':'cas','status':'ok','key':'k','value':'v','expect':null,'call':1,"
       "'return':2}",

@@ -132,7 +132,7 @@ static const struct verdict_row {
       "put 1 @1-?; put 1 @2-?; put 2 @3-4; get 1 @5-6; put 2 @7-8; "
       "get 1 @9-10",
       LINEARIZABLE_YES, NULL },
-    { "a write has no effect before its call", "get 1 @1-2; put 1 @3-?", LINEARIZABLE_NO, NULL },
+    { "a write has no effect before its call", "get 1 @1-2; put 1 @3-?", LINEARIZABLE_NO, "1" },
     { "a read with unknown outcome is ignored", "put 1 @1-2; get 7 @3-?; get 1 @5-6",
       LINEARIZABLE_YES, NULL },
     { "a failed write had no effect", "put 1 @1-2; put 2 @3-4!; get 1 @5-6", LINEARIZABLE_YES,
@@ -197,7 +197,7 @@ static const struct verdict_row {
       "put 0 @1-2; cas 2 3 yes @3-9; cas 1 2 yes @3-9; cas 0 1 yes @3-9; get 3 @10-11",
       LINEARIZABLE_YES, NULL },
     { "a chain of cas operations, one of which comes too late",
-      "put 0 @1-2; cas 1 2 yes @3-5; cas 0 1 yes @6-9", LINEARIZABLE_NO, "2 3" },
+      "put 0 @1-2; cas 1 2 yes @3-5; cas 0 1 yes @6-9", LINEARIZABLE_NO, "2" },
     { "keys are independent", "a/ put 1 @1-2; b/ get - @3-4; a/ get 1 @5-6", LINEARIZABLE_YES,
       NULL },
     { "a read returns the value of a different key",
