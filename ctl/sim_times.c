@@ -1,4 +1,4 @@
-/* ctl/sim_times.c - prints percentiles, and saves whole histograms so that shards merge (HG1). */
+/* ctl/sim_times.c - prints percentiles, and saves whole histograms so that shards merge (HI1). */
 #include "ctl/sim_times.h"
 
 static const char *const names[RUN_TIME_COUNT] = {

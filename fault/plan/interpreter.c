@@ -483,7 +483,7 @@ static bool has_held(const struct interpreter *run, const struct step *step)
     return peer_count(step->on) == 1 && (watch->seen.leaders & wanted & step->on) != 0;
 }
 
-/* Return true if events show that the expectation has failed between polls, and set run->observed. */
+/* Return true if events show that the expectation has failed, and set run->observed. */
 static bool has_lapsed(struct interpreter *run, const struct step *step)
 {
     const struct event_watch *watch = run->backend->watch;

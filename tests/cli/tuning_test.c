@@ -10,8 +10,8 @@
 #define LED_BY_1 " election 20s..30s\ntimeout 1\nwait leader 1\n"
 /* Peer 1 is elected again, commits its own removal, and steps down at once. */
 #define BRIEF_LEADER                                                                               \
-    "cluster 2" LED_BY_1 "put a 1\ncut 1 > 2\nremove 1 nowait\nwait voters 2 on 1\nwait "          \
-                         "200ms\nkill 1\nrestart 1\nheal\ndelay 1ms\ntimeout 1\n"
+    "cluster 2 election 500ms..700ms\ntimeout 1\nwait leader 1\nput a 1\ncut 1 > 2\n"              \
+    "remove 1 nowait\nwait voters 2 on 1\nwait 200ms\nkill 1\nrestart 1\nheal\n"
 
 static const struct row {
     const char *name, *plan;
@@ -26,13 +26,14 @@ static const struct row {
       "on 2\nwait 1.2s\nskew -98% on 2\nresume 2\nexpect term 1 on 2 for 100ms\n",
       EXIT_OK, "" },
     { "within sees a brief leader", BRIEF_LEADER "expect leader 1 within 10s\n", EXIT_OK, "" },
-    { "within rejects another leader", BRIEF_LEADER "expect leader 2 within 100ms\n", EXIT_UNMET,
+    { "within rejects another leader",
+      "cluster 3" LED_BY_1 "transfer 3 nowait\nexpect leader 2 within 100ms\n", EXIT_UNMET,
       "expect leader 2" },
-    { "for sees a brief leader", BRIEF_LEADER "expect no leader for 10s\n", EXIT_UNMET,
+    { "for sees a brief leader", BRIEF_LEADER "expect no leader on 1 for 10s\n", EXIT_UNMET,
       "expect no leader" },
     { "bandwidth delays a write",
       "cluster 2" LED_BY_1 "bandwidth 1MB/s\nput a 1\nbandwidth 10B/s\nput a 2 expect no answer "
-                           "for 200ms\nbandwidth off\nexpect value a 2 within 20s\n",
+      "for 200ms\nbandwidth off\nexpect value a 2 within 20s\n",
       EXIT_OK, "" },
 };
 
@@ -54,7 +55,7 @@ static void accepted_changes_begin_phases(void **state)
     UNUSED(state);
     const char *plan = sandbox_file(
         "plan", "cluster 3" LED_BY_1 "load put 50/s\nwait 1s\ntransfer 3\nwait 1s\nadd 4\nwait "
-                                     "1s\nadd 1 expect refusal is-member\nremove 2\nwait 1s\n");
+                "1s\nadd 1 expect refusal is-member\nremove 2\nwait 1s\n");
     struct output output = RUN("sim", plan, "--phases", "-");
 
     const char *table = strstr(output.out, "commits/s");
@@ -88,9 +89,9 @@ static void range_measures_like_a_single_run(void **state)
     long long latency_us = summary_number(single, "latency_max_us");
 
     const char *range = RUN("sim", plan, "--seeds", "1..1", "--twice").out;
-    assert_int_equal(summary_number(range, "median"), leaderless_ms);
-    assert_int_equal(summary_number(range, "samples"), 1);
-    assert_int_equal(summary_number(value_after(range, "latency_us"), "max"), latency_us);
+    assert_int_equal(summary_number(range, "  median"), leaderless_ms);
+    assert_int_equal(summary_number(range, "  samples"), 1);
+    assert_int_equal(summary_number(value_after(range, "latency_us"), "  max"), latency_us);
 }
 
 static void shards_merge_exactly(void **state)
