@@ -119,6 +119,6 @@ func (n *node) takeSnapshot() {
 		}
 		n.disk.save(record{state: n.disk.state(), taken: snapshot}, true)
 		n.endReport()
-		n.report("snapshot", endOf(snapshot).pair())
+		n.reportSnapshot(snapshot)
 	})
 }

@@ -59,10 +59,15 @@ func (n *node) reportView(now view) {
 	}
 }
 
+func (n *node) reportSnapshot(snapshot pb.Snapshot) {
+	n.report("snapshot", endOf(snapshot).pair())
+	n.report("first", number(snapshot.Metadata.Index+1))
+}
+
 // reportLog reports the snapshot and the entries that the node has just saved or loaded.
 func (n *node) reportLog(snapshot pb.Snapshot, entries []pb.Entry) {
 	if !raft.IsEmptySnap(snapshot) {
-		n.report("snapshot", endOf(snapshot).pair())
+		n.reportSnapshot(snapshot)
 	}
 	n.report("last", number(must(n.disk.LastIndex())))
 	n.report("entries", list(mapped(entries, func(e pb.Entry) string {

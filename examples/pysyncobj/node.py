@@ -109,7 +109,8 @@ class Adapter(Transport):
                  "role": ROLES[store._SyncObj__raftState], "leader": leader and name_of(leader.id),
                  "voted_for": name_of(store._SyncObj__votedForNodeId),
                  "commit": store.raftCommitIndex, "applied": store.raftLastApplied,
-                 "snapshot": [base_index, base_term], "last": base_index + len(log)}
+                 "snapshot": [base_index, base_term],
+                 "first": base_index + 1, "last": base_index + len(log)}
 
         is_extended = log[:len(self.reported_log)] == self.reported_log
         new = log[len(self.reported_log):] if is_extended else log

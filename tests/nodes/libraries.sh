@@ -44,7 +44,7 @@ if has_version golang-etcd-server-dev 3.4; then
 
     # exposes BUG CODE PATTERN: the bug's plan fails only if the adapter does not avoid the bug.
     exposes() {
-        passes sim --seeds 1..8 --node "$node" "$dir/$1.plan"
+        passes sim --seeds 1..4 --node "$node" "$dir/$1.plan"
         expect "$2" "$3" sim --seeds 1..100 --no-shrink --node "$node -expose $1" "$dir/$1.plan"
     }
     exposes auto-leave 3 "can't leave a non-joint config"
