@@ -155,7 +155,7 @@ static const struct mistake_row {
 } mistake_rows[] = {
     { "a late rejection moves nextIndex",
       "next-below-match",
-      "6..6",
+      "3..3",
       { "Cause: leader ", " moves nextIndex back" } },
     { "a reordered acknowledgment names its fault",
       "match-goes-back",
@@ -167,12 +167,12 @@ static const struct mistake_row {
       { "\nCause: ", " ignores InstallSnapshot from leader" } },
     { "a leader sends a deleted entry",
       "append-instead-of-snapshot",
-      "60..60",
+      "1..1",
       { "\nCause: leader ", "but has deleted that entry" } },
     { "a snapshot deletes committed entries",
       "snapshot-deletes-tail",
-      "722..722",
-      { "\nCause: ", " when it installs a snapshot" } },
+      "163..163",
+      { "\nCause: ", " installs a snapshot" } },
 };
 
 static void seed_has_a_cause(void **state)

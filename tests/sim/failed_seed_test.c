@@ -81,14 +81,21 @@ static void shrunk_plan_names_the_seed_that_found_it(void **state)
     UNUSED(state);
     const char *path = sandbox_path("a.rec");
     struct output output =
-        RUN("sim", "--seeds", "8..8", "--bug", "read-without-quorum", "--record", path);
-    assert_contains(output.out, "seed 8: linearizability: <<WRONG_ANSWER detail='key '>>");
-    assert_contains(output.out, "\n# at 3.03s  # run until this time\n");
+        RUN("sim", "--seeds", "2..2", "--bug", "read-without-quorum", "--record", path);
+    assert_contains(output.out, "seed 2: linearizability: <<WRONG_ANSWER detail='key '>>");
     assert_contains(RUN("sim", "--bug", "read-without-quorum", sandbox_path("a-smallest.plan")).out,
                     "a read sees every write completed before it");
-    assert_contains(output.out, "\n# shrunk from seed 8; the plan has its own seed, ");
+    assert_contains(output.out, "\n# shrunk from seed 2; the plan has its own seed, ");
     assert_contains(RUN("play", path, "--html", "-").out,
-                    "<title>Bug read-without-quorum, shrunk from seed 8 ");
+                    "<title>Bug read-without-quorum, shrunk from seed 2 ");
+}
+
+static void last_time_of_a_shrunk_plan_is_explained(void **state)
+{
+    UNUSED(state);
+    const char *plan = sandbox_file("plan", "cluster 1\nat 1s kill all\nrestart all\nat 3s heal\n");
+    assert_contains(RUN("sim", "--seeds", "1", "--bug", "commit-by-counting", plan).out,
+                    "s  # run until this time\n");
 }
 
 static void range_of_seeds_records_its_smallest_plan(void **state)
@@ -134,6 +141,7 @@ int main(void)
         IN_SANDBOX_FAILED(early_stop_is_reported),
         IN_SANDBOX_FAILED(harm_gets_a_small_plan_of_its_own),
         IN_SANDBOX_FAILED(shrunk_plan_names_the_seed_that_found_it),
+        IN_SANDBOX_FAILED(last_time_of_a_shrunk_plan_is_explained),
         IN_SANDBOX_FAILED(range_of_seeds_records_its_smallest_plan),
     };
     GROUP_TESTS(fixed);

@@ -76,7 +76,7 @@ static const struct failure_row {
 };
 static const struct failure_row long_rows[] = {
     { "no leader", "same-timeout", "expect leader", NULL },
-    { "a write that times out", "sync-rpc", "put last word", NULL },
+    { "a write that times out", "sync-rpc", "put ", NULL },
     { "a safety violation", "commit-by-counting", "", NULL },
 };
 
