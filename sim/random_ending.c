@@ -142,6 +142,8 @@ static void print_trial(struct plan_generator *plan, const struct configuration 
     uint32_t first = random_between(plan, 1, plan->peers);
     for (uint32_t i = 0; i < plan->peers; i++) {
         uint32_t id = (first + i) % plan->peers + 1;
+        if (peer_in(plan->retired, id)) continue; /* it may be paused already */
+
         bool is_needed = !configuration_has_quorum(spared, healthy & ~peer_bit(id));
         if (is_needed || !chance(plan, peer_in(configuration_voters(spared), id) ? 85 : 25))
             continue;

@@ -155,7 +155,7 @@ static const struct mistake_row {
 } mistake_rows[] = {
     { "a late rejection moves nextIndex",
       "next-below-match",
-      "3..3",
+      "23..23",
       { "Cause: leader ", " moves nextIndex back" } },
     { "a reordered acknowledgment names its fault",
       "match-goes-back",
@@ -167,7 +167,7 @@ static const struct mistake_row {
       { "\nCause: ", " ignores InstallSnapshot from leader" } },
     { "a leader sends a deleted entry",
       "append-instead-of-snapshot",
-      "1..1",
+      "8..8",
       { "\nCause: leader ", "but has deleted that entry" } },
     { "a snapshot deletes committed entries",
       "snapshot-deletes-tail",
