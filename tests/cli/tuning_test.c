@@ -91,7 +91,7 @@ static void range_measures_like_a_single_run(void **state)
     const char *range = RUN("sim", plan, "--seeds", "1..1", "--twice").out;
     assert_int_equal(summary_number(range, "  median"), leaderless_ms);
     assert_int_equal(summary_number(range, "  samples"), 1);
-    assert_int_equal(summary_number(value_after(range, "latency_us"), "  max"), latency_us);
+    assert_int_equal(summary_number(strstr(range, "latency_us"), "  max"), latency_us);
 }
 
 static void shards_merge_exactly(void **state)
