@@ -24,4 +24,5 @@ void change_print(struct out *out, const struct change_request *request)
     out_add(out, "%s ", request->kind < COUNT(words) ? words[request->kind] : "?");
     out_peers(out, request->peers);
     if (request->kind == CHANGE_ADD_LEARNERS) out_add(out, " as learner");
+    if (request->is_forced) out_add(out, " force");
 }

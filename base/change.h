@@ -17,10 +17,11 @@ enum change_kind {
     CHANGE_KIND_COUNT
 };
 
-/* The core validates both members, so a request can come straight from a message. */
+/* The core validates the members, so a request can come straight from a message. */
 struct change_request {
     uint64_t kind; /* enum change_kind */
     peer_set peers;
+    uint64_t is_forced; /* not 0 to make the change even if the new voters have no quorum */
 };
 
 /* OUTCOME(name, word in plans and replies, description)
@@ -30,7 +31,11 @@ struct change_request {
     X(DONE, "done", "done")                                                                        \
     X(LEADERSHIP_LOST, "leadership-lost",                                                          \
       "the leader stepped down; the change may or may not take effect")                            \
-    X(LEARNER_SILENT, "learner-silent", "a learner does not reply; it stays a learner")            \
+    X(TRANSFER_UNKNOWN, "transfer-unknown",                                                        \
+      "the peer was told to take over, but is not known to lead; the transfer may still take "     \
+      "effect")                                                                                    \
+    X(LEARNER_SILENT, "learner-silent",                                                            \
+      "a learner does not reply or cannot store; it stays a learner")                              \
     X(LEARNER_SLOW, "learner-slow", "a learner did not catch up; it stays a learner")              \
     X(TRANSFER_FAILED, "transfer-failed", "the peer did not become leader in time")                \
     X(NOT_LEADER, "not-leader", "the peer is not the leader")                                      \
@@ -42,7 +47,9 @@ struct change_request {
     X(NOT_LEARNER, "not-learner", "only learners can be promoted")                                 \
     X(NOT_VOTER, "not-voter", "only voters can be demoted")                                        \
     X(LAST_VOTER, "last-voter", "at least one voter must remain")                                  \
-    X(BAD_TARGET, "bad-target", "only a voter other than the leader can take over")
+    X(BAD_TARGET, "bad-target", "only a voter other than the leader can take over")                \
+    X(NO_QUORUM, "no-quorum",                                                                      \
+      "the peers that reply are not a majority of the new voters ('force' overrides this)")
 #define CHANGE_OUTCOME_ENUM(name, word, text) CHANGE_##name,
 enum change_outcome { CHANGE_OUTCOME_LIST(CHANGE_OUTCOME_ENUM) CHANGE_OUTCOME_COUNT };
 #undef CHANGE_OUTCOME_ENUM
@@ -51,6 +58,13 @@ extern const char *const change_outcome_words[CHANGE_OUTCOME_COUNT];
 static inline bool change_is_refused(enum change_outcome outcome)
 {
     return outcome >= CHANGE_NOT_LEADER;
+}
+
+/* Return true if the request may or may not take effect. */
+static inline bool change_is_unknown(enum change_outcome outcome)
+{
+    return outcome == CHANGE_PENDING || outcome == CHANGE_LEADERSHIP_LOST ||
+           outcome == CHANGE_TRANSFER_UNKNOWN;
 }
 
 /* Return the description of an outcome, or "?" if there is no such outcome. */

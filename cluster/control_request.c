@@ -173,7 +173,7 @@ static void reply_to_change(struct control_request *request, const struct client
     }
 
     char text[256];
-    bool is_unknown = outcome == CHANGE_PENDING || outcome == CHANGE_LEADERSHIP_LOST;
+    bool is_unknown = change_is_unknown(outcome);
     change_order_describe(&(struct out){ text, sizeof(text), 0 }, outcome);
     reply(request,
           json_pack("{s:b,s:s,s:s,s:s}", "ok", 0, "status", is_unknown ? "unknown" : "fail",

@@ -49,7 +49,8 @@ err_t change_order_prepare(const struct command *command, const struct cluster_v
     if (err != ERR_OK) return err;
 
     order->request = (struct change_request){ kind_of(command),
-                                              selector_resolve(&command->group[0], view, 0, rng) };
+                                              selector_resolve(&command->group[0], view, 0, rng),
+                                              command->is_forced };
     return order->request.peers != 0 ? ERR_OK : err_set(ERR_DOWN, "no peer matches");
 }
 
@@ -67,6 +68,7 @@ void change_order_describe(struct out *out, enum change_outcome outcome)
     else if (outcome == CHANGE_PENDING)
         out_add(out,
                 "the peer died or did not answer in time; the change may or may not take effect");
+    else if (change_is_unknown(outcome)) out_add(out, "unknown: %s", change_outcome_text(outcome));
     else
         out_add(out, "%s: %s", change_is_refused(outcome) ? "refused" : "failed",
                 change_outcome_text(outcome));

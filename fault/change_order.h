@@ -25,7 +25,7 @@ err_t change_order_prepare(const struct command *command, const struct cluster_v
  * prepared and sent again. `may_wait` is false if it has waited long enough for a leader. */
 bool change_order_is_retried(const struct command *command, enum change_outcome outcome,
                              bool may_wait);
-/* Append "done", "refused: REASON" or "failed: REASON". CHANGE_PENDING stands for no answer. */
+/* Append "done", or "refused", "failed" or "unknown" with a reason. CHANGE_PENDING is no answer. */
 void change_order_describe(struct out *out, enum change_outcome outcome);
 
 #endif

@@ -103,11 +103,11 @@
       "add peers as learners, and promote them unless they are to stay learners")                  \
     X(PROMOTE, "promote", change, 0, "PEERS [on PEER] [nowait]", 0, NULL,                          \
       "turn learners into voters when they have caught up")                                        \
-    X(DEMOTE, "demote", change, 0, "PEERS [on PEER] [nowait]", 0, NULL,                            \
+    X(DEMOTE, "demote", change, 0, "PEERS [force] [on PEER] [nowait]", 0, NULL,                    \
       "turn voters into learners")                                                                 \
-    X(REMOVE, "remove", change, 0, "PEERS [on PEER] [nowait]", 'E', "remove %p",                   \
+    X(REMOVE, "remove", change, 0, "PEERS [force] [on PEER] [nowait]", 'E', "remove %p",           \
       "remove peers from the configuration; they keep running")                                    \
-    X(VOTERS, "voters", change, 0, "PEERS [on PEER] [nowait]", 0, NULL,                            \
+    X(VOTERS, "voters", change, 0, "PEERS [force] [on PEER] [nowait]", 0, NULL,                    \
       "replace the voters with PEERS, through joint consensus")                                    \
     X(TRANSFER, "transfer", change, ONE_PEER, "PEER [on PEER] [nowait]", 'G', "transfer %u",       \
       "hand the leadership to another voter")                                                      \
@@ -191,6 +191,7 @@ struct command {
     bool is_on;          /* for hold: true for `hold on`, false for `hold off` */
     bool only_cuts;      /* for heal: true to remove only cuts and keep other link faults */
     bool as_learner;     /* for add: true if the peers are not promoted */
+    bool is_forced;      /* for changes: true to skip the check that the new voters reply */
     bool is_nowait;      /* for changes: true to send the request once and ignore its outcome */
     struct {
         uint32_t ops; /* bit mask of enum load_op, or 0 to turn the load off */

@@ -111,7 +111,8 @@ static void describe_change(struct out *out, const struct command *command,
 
     struct command request = { .verb = command->verb,
                                .groups = 1,
-                               .as_learner = command->as_learner };
+                               .as_learner = command->as_learner,
+                               .is_forced = command->is_forced };
     describe_command_on(out, &request, effect->peers);
     out_add(out, ": sent to peer %u", effect->to);
 }

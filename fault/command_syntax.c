@@ -462,9 +462,15 @@ static void print_propose(struct out *out, const struct command *command)
     print_on_peers(out, command);
 }
 
+static void accept_force(struct line_parser *line, struct command *command)
+{
+    if (command->verb != VERB_TRANSFER && !command->is_forced)
+        command->is_forced = line_accept(line, "force");
+}
+
 static void parse_change(struct line_parser *line, uint32_t peers, struct command *command)
 {
-    static const char *const after[] = { "on", "nowait", "expect", "as" };
+    static const char *const after[] = { "on", "nowait", "force", "expect", "as" };
     bool is_add = command->verb == VERB_ADD;
     uint32_t highest = is_add || command->verb == VERB_VOTERS ? PEER_MAX : peers;
     struct selector *group = &command->group[command->groups++];
@@ -474,9 +480,13 @@ static void parse_change(struct line_parser *line, uint32_t peers, struct comman
 
     command->as_learner = is_add && line_accept(line, "as");
     if (command->as_learner && !line_accept(line, "learner")) line_expected(line, "'learner'");
+
+    accept_force(line, command);
     if (line_accept(line, "on"))
         selector_parse_one(line, peers, &command->group[command->groups++]);
+    accept_force(line, command);
     command->is_nowait = line_accept(line, "nowait");
+    accept_force(line, command);
 }
 
 static void print_change(struct out *out, const struct command *command)
@@ -484,6 +494,7 @@ static void print_change(struct out *out, const struct command *command)
     out_add(out, " ");
     selector_print(out, &command->group[0]);
     if (command->as_learner) out_add(out, " as learner");
+    if (command->is_forced) out_add(out, " force");
 
     if (command->groups > 1) {
         out_add(out, " on ");

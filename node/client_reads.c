@@ -74,15 +74,14 @@ void client_reads_free(struct pending_reads *reads)
 
 /* ---- the turn ---- */
 
-/* If the leader is gone, this peer may be cut off for a long time. Send the clients elsewhere. */
-static void redirect_if_leader_changed(struct peer *peer)
+/* If the leader is gone, this peer may be cut off for a long time. Send the clients elsewhere. If
+ * there is a new leader, the reads stay: any round or request that begins later confirms them. */
+static void redirect_without_leader(struct peer *peer)
 {
     struct pending_reads *reads = &peer->pending_reads;
-    if (reads->term == peer->raft.current_term && reads->leader == peer->raft.leader) return;
+    if (peer->raft.leader != PEER_NONE) return;
 
     while (reads->first != NULL) finish_read(peer, dequeue(reads), REPLY_NOT_LEADER);
-    reads->term = peer->raft.current_term;
-    reads->leader = peer->raft.leader;
 }
 
 bool client_reads_receive(struct peer *peer, const struct packet *packet, const struct input *input)
@@ -96,7 +95,6 @@ bool client_reads_receive(struct peer *peer, const struct packet *packet, const 
     bool can_confirm = raft->leader != PEER_NONE && is_member;
     if (raft->config.features.reads == READS_LOG || !can_confirm) return false;
 
-    redirect_if_leader_changed(peer);
     struct pending_read *read = copy_read(packet);
     if (peer->pending_reads.bytes > PENDING_BYTES_MAX) {
         finish_read(peer, read, REPLY_BUSY);
@@ -128,6 +126,6 @@ void client_reads_answer(struct peer *peer)
         if (count % REPLIES_PER_WAKE_UP == 0) peer->net.flush(peer->net.state);
     }
 
-    redirect_if_leader_changed(peer);
+    redirect_without_leader(peer);
     peer->net.flush(peer->net.state);
 }

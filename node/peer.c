@@ -85,7 +85,6 @@ static void process_packet(struct peer *peer, const struct packet *packet, struc
     }
 
     if (!is_peer) return; /* only peers can send Raft messages */
-    peer->heard_ns[from] = input->now_ns;
     struct message message;
     message_from_packet(packet, &message);
     input->kind = INPUT_MESSAGE;
@@ -96,8 +95,7 @@ static void process_packet(struct peer *peer, const struct packet *packet, struc
     /* the core may have deleted entries of an old term */
     if (peer->log_cache.last_index > peer->raft.log.last_index)
         log_cache_truncate(&peer->log_cache, peer->raft.log.last_index + 1);
-    if (kind == MESSAGE_SNAPSHOT_REQUEST && peer->update.store_chunk)
-        peer_snapshots_receive(peer, packet);
+    if (kind == MESSAGE_SNAPSHOT_REQUEST) peer_snapshots_receive(peer, packet);
     if (kind == MESSAGE_APPEND_REQUEST) cache_received_entries(peer, packet);
     /* the peer may have become leader, so add its no-op before any client entries */
     else cache_own_entries(peer);
@@ -247,7 +245,8 @@ static void send_messages(struct peer *peer, struct message *messages, uint32_t 
         CHECK(messages[i].from == peer->config.raft.self);
         packet_from_message(&messages[i], &packet);
         if (messages[i].kind == MESSAGE_SNAPSHOT_REQUEST) peer_transfers_send(peer, &messages[i]);
-        else if (packet.frame.count > 0) send_entries(peer, &messages[i]);
+        else if (messages[i].kind == MESSAGE_APPEND_REQUEST && packet.frame.count > 0)
+            send_entries(peer, &messages[i]);
         else peer->net.send(peer->net.state, &packet);
     }
     *count = 0;
@@ -640,6 +639,7 @@ void peer_close(struct peer *peer)
     if (peer->config.snapshots.state != NULL)
         peer->config.snapshots.close(peer->config.snapshots.state);
     kv_free(peer->kv);
+    peer_snapshots_drop_chunks(peer);
     client_reads_free(&peer->pending_reads);
     free(peer->pending_replies.slots);
     free(peer->entry_data);

@@ -45,12 +45,18 @@ struct pending_read;
 struct pending_reads { /* reads that bypass the log, oldest first (node/client_reads.c) */
     struct pending_read *first, *last, *unconfirmed;
     uint64_t bytes;
-    uint64_t term; /* the term and the leader under which they all arrived */
-    uint32_t leader;
 };
 
 struct log_mark { /* an index, and log_sum.bytes of the entries up to it */
     uint64_t index, bytes;
+};
+enum { CHUNKS_IN_FLIGHT = 16 }; /* they fill a quarter of a ring */
+struct early_chunk;             /* a chunk that has arrived before the previous one was stored */
+struct chunk_window {           /* the chunks that are on their way to a follower */
+    uint64_t start;             /* the offset at which sending began, or resumed after a loss */
+    uint64_t stored, sent;      /* the bytes between these offsets are in flight */
+    uint64_t sent_ns;           /* when the latest chunk was sent */
+    bool has_sent_last;
 };
 struct transfer {    /* a follower's way from a snapshot back to the log (node/peer_transfers.c) */
     bool is_sending; /* true until the follower has `snapshot` */
@@ -59,6 +65,7 @@ struct transfer {    /* a follower's way from a snapshot back to the log (node/p
     struct log_mark kept, next_kept; /* `kept` advances when the follower reaches `next_kept` */
     uint64_t offset, match_index;    /* how far the follower has come */
     uint64_t progress_ns;            /* when it last advanced */
+    struct chunk_window window;
 };
 
 struct peer;
@@ -142,7 +149,7 @@ struct peer {
     uint64_t compact_to; /* the log is compacted up to this index, as far as transfers allow */
     int snapshot_errno;  /* errno value of the last write to a snapshot, or 0 if it succeeded */
     struct transfer transfers[PEER_MAX + 1];
-    uint64_t heard_ns[PEER_MAX + 1]; /* when each peer's last message arrived */
+    struct early_chunk *early_chunks[CHUNKS_IN_FLIGHT]; /* in any order; free slots are NULL */
     /* progress of the incoming snapshot at the last trace event, in tenths */
     uint64_t received_tenths;
     bool snapshot_wanted;    /* true if a user has requested an immediate snapshot */

@@ -20,8 +20,9 @@ uint32_t peer_read_entries(struct peer *peer, uint64_t first, uint64_t last,
 /* ---- defined in node/peer_snapshots.c ---- */
 /* Process the results of finished snapshot jobs. */
 void peer_snapshots_poll(struct peer *peer, const struct input *input);
-/* Store the chunk that the core has accepted. */
+/* Store the chunk of a request if the core has accepted it, or keep it if it is early. */
 void peer_snapshots_receive(struct peer *peer, const struct packet *packet);
+void peer_snapshots_drop_chunks(struct peer *peer);
 /* Return the least amount of applied entries, in bytes, that causes a snapshot. */
 uint64_t peer_log_limit(const struct peer *peer);
 /* Take a snapshot if the log has grown enough. */
@@ -30,7 +31,7 @@ void peer_snapshots_take(struct peer *peer);
 void peer_snapshots_request(struct peer *peer, const struct packet *packet);
 
 /* ---- defined in node/peer_transfers.c ---- */
-/* Send the chunk or the heartbeat requested by the core. */
+/* Send the chunks or the heartbeat requested by the core. */
 void peer_transfers_send(struct peer *peer, const struct message *message);
 /* End the transfers that are over. Return how far the others allow the log to be compacted. */
 struct log_mark peer_transfers_update(struct peer *peer);

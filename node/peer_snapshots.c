@@ -4,6 +4,9 @@
 #include "node/core/rules.h"
 #include "node/peer_internal.h"
 
+#include <stdlib.h>
+#include <string.h>
+
 /* By default, a snapshot is due after SNAPSHOT_THRESHOLD_BYTES of new entries. Each snapshot copies
  * the whole state, so the new entries must also amount to 1 / STATE_TO_LOG_RATIO of the last
  * snapshot's size. */
@@ -214,7 +217,12 @@ void peer_snapshots_request(struct peer *peer, const struct packet *packet)
 
 /* ---- receive ---- */
 
-void peer_snapshots_receive(struct peer *peer, const struct packet *packet)
+struct early_chunk {
+    struct packet packet;
+    uint8_t bytes[];
+};
+
+static void store_chunk(struct peer *peer, const struct packet *packet)
 {
     const struct snapshots *snapshots = &peer->config.snapshots;
     const struct frame *frame = &packet->frame;
@@ -230,6 +238,82 @@ void peer_snapshots_receive(struct peer *peer, const struct packet *packet)
     struct trace_event *event = peer_trace(peer, TRACE_SNAPSHOT_RECEIVED);
     event->other = frame->from;
     event->percent = tenths * 10;
+}
+
+/* Return true if the incoming snapshot still lacks the chunk in this request. */
+static bool is_chunk_needed(const struct peer *peer, const struct packet *packet)
+{
+    const struct incoming_snapshot *incoming = &peer->raft.incoming_snapshot;
+    struct message request;
+    message_from_packet(packet, &request);
+
+    bool is_ahead = request.offset > incoming->offset ||
+                    (request.offset == incoming->offset && !incoming->storing);
+    return request.has_chunk && is_ahead && raft_is_receiving(&peer->raft, &request);
+}
+
+static void drop_needless_chunks(struct peer *peer)
+{
+    for (size_t i = 0; i < COUNT(peer->early_chunks); i++) {
+        struct early_chunk *chunk = peer->early_chunks[i];
+        if (chunk == NULL || is_chunk_needed(peer, &chunk->packet)) continue;
+
+        free(chunk);
+        peer->early_chunks[i] = NULL;
+    }
+}
+
+static const struct packet *find_early_chunk(const struct peer *peer, uint64_t offset)
+{
+    for (size_t i = 0; i < COUNT(peer->early_chunks); i++) {
+        const struct early_chunk *chunk = peer->early_chunks[i];
+        if (chunk != NULL && chunk->packet.frame.snapshot.offset == offset) return &chunk->packet;
+    }
+    return NULL;
+}
+
+/* If there is no room, the chunk is lost, and the leader sends it again. */
+static void keep_early_chunk(struct peer *peer, const struct packet *packet)
+{
+    size_t slot = 0;
+    while (slot < COUNT(peer->early_chunks) && peer->early_chunks[slot] != NULL) slot++;
+    bool is_duplicate = find_early_chunk(peer, packet->frame.snapshot.offset) != NULL;
+    if (is_duplicate || slot == COUNT(peer->early_chunks)) return;
+
+    struct early_chunk *chunk = xmalloc(sizeof(*chunk) + packet->frame.body_bytes);
+    chunk->packet = (struct packet){ .frame = packet->frame, .body = chunk->bytes };
+    memcpy(chunk->bytes, packet->body, packet->frame.body_bytes);
+    peer->early_chunks[slot] = chunk;
+}
+
+/* Store the next chunk if it has already arrived, and the core accepts it. */
+static void offer_early_chunk(struct peer *peer)
+{
+    const struct packet *packet = find_early_chunk(peer, peer->raft.incoming_snapshot.offset);
+    if (packet == NULL) return;
+
+    struct message request;
+    message_from_packet(packet, &request);
+    struct input input = { .kind = INPUT_EARLY_CHUNK,
+                           .now_ns = peer->raft.now_ns,
+                           .message = &request };
+    raft_step(&peer->raft, &input, &peer->update);
+    if (peer->update.store_chunk) store_chunk(peer, packet);
+}
+
+void peer_snapshots_receive(struct peer *peer, const struct packet *packet)
+{
+    drop_needless_chunks(peer);
+    if (peer->update.store_chunk) store_chunk(peer, packet);
+    else if (is_chunk_needed(peer, packet)) keep_early_chunk(peer, packet);
+}
+
+void peer_snapshots_drop_chunks(struct peer *peer)
+{
+    for (size_t i = 0; i < COUNT(peer->early_chunks); i++) {
+        free(peer->early_chunks[i]);
+        peer->early_chunks[i] = NULL;
+    }
 }
 
 /* Cancel the retry of a failed snapshot if the newly installed snapshot supersedes it. */
@@ -293,6 +377,10 @@ static void on_chunk_stored(struct peer *peer, uint64_t next_offset, const struc
     chunk.kind = INPUT_CHUNK_STORED;
     chunk.index = next_offset;
     raft_step(&peer->raft, &chunk, &peer->update);
+
+    if (next_offset == 0) peer_snapshots_drop_chunks(peer); /* make room for the first chunks */
+    offer_early_chunk(peer);
+    drop_needless_chunks(peer);
 }
 
 /* Stop if the result is damage. Report other errors once, until a whole snapshot is written. */

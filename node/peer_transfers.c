@@ -3,10 +3,13 @@
  * A transfer keeps sending the snapshot with which it began, even if the leader takes newer ones.
  * The follower then needs all later entries, so the transfer keeps them in the log until the
  * follower has caught up. Both take disk space. So a transfer ends if its follower is silent or
- * stuck, and it keeps only a limited amount of entries. */
+ * stuck, and it keeps only a limited amount of entries.
+ *
+ * Several chunks are in flight. As in TCP's slow start (RFC 5681), the window begins with one
+ * chunk, grows by what the follower has stored, and begins again after a loss. */
 #include "node/peer_internal.h"
 
-/* how many election timeouts a follower may go without a message, and without progress */
+/* how many election timeouts a follower may go without a reply, and without progress */
 enum { SILENT_TIMEOUTS = 4, STUCK_TIMEOUTS = 50 };
 /* The entries that a transfer keeps are limited to the largest of these three amounts. */
 enum { KEPT_BYTES = 64 << 20, KEPT_LOG_LIMITS = 16, KEPT_SNAPSHOT_SIZES = 4 };
@@ -32,57 +35,116 @@ static bool can_begin_transfer(const struct peer *peer)
     return count < SNAPSHOTS_SENT_MAX;
 }
 
-/* Read the chunk that a follower has requested. Return false if it cannot be sent now. */
-static bool read_chunk(struct peer *peer, const struct message *message,
-                       struct snapshot_chunk *chunk)
+static void stop_sending(struct peer *peer, uint32_t id)
 {
-    const struct snapshots *snapshots = &peer->config.snapshots;
-    struct transfer *transfer = &peer->transfers[message->to];
+    peer->config.snapshots.end_sending(peer->config.snapshots.state, id);
+    peer->transfers[id].is_sending = false;
+}
+
+/* Commits may be waiting for a voter, but never for a learner [T §4.2.1]. So learners give up their
+ * older snapshots for a voter, and start again. */
+static void make_room(struct peer *peer, uint32_t follower)
+{
+    peer_set voters = configuration_voters(&peer->raft.configuration);
+    if (!peer_in(voters, follower)) return;
+
+    for (uint32_t id = 1; id <= peer->config.raft.slots && !can_begin_transfer(peer); id++)
+        if (!peer_in(voters, id)) stop_sending(peer, id);
+}
+
+/* Move the window to the offset that a follower has requested. Return false if no chunk is due. */
+static bool move_window(struct peer *peer, uint32_t id, uint64_t offset)
+{
+    struct transfer *transfer = &peer->transfers[id];
+    struct chunk_window *window = &transfer->window;
+    const struct chunk_window restarted = { .start = offset, .stored = offset, .sent = offset };
     if (!transfer->is_sending) {
+        make_room(peer, id);
         if (!can_begin_transfer(peer)) return false;
         *transfer = (struct transfer){ .is_sending = true,
                                        .keeps_entries = true,
                                        .snapshot = peer->snapshot,
                                        .kept = snapshot_mark(peer),
                                        .next_kept = snapshot_mark(peer),
-                                       .progress_ns = peer->raft.now_ns };
+                                       .progress_ns = peer->raft.now_ns,
+                                       .window = restarted };
+        return true;
     }
 
-    err_t err = snapshots->read_chunk(snapshots->state, message->to, message->offset, chunk);
-    if (err == ERR_EMPTY) /* the request was about a different snapshot */
-        err = snapshots->read_chunk(snapshots->state, message->to, 0, chunk);
+    if (offset > window->stored) {
+        window->stored = offset;
+        window->sent = MAX_OF(window->sent, offset);
+        return !window->has_sent_last;
+    }
+
+    /* until a later request has arrived, the chunks may still be on their way */
+    bool is_lost = peer->raft.followers[id].echoed.sent_ns > window->sent_ns;
+    if (is_lost) *window = restarted;
+    return is_lost;
+}
+
+static bool has_room(const struct chunk_window *window)
+{
+    uint64_t in_flight = window->sent - window->stored;
+    return !window->has_sent_last && in_flight <= window->stored - window->start &&
+           in_flight / SNAPSHOT_CHUNK_BYTES < CHUNKS_IN_FLIGHT;
+}
+
+/* Read a follower's next chunk, and count it as sent. Return false if there is none to send. */
+static bool take_chunk(struct peer *peer, uint32_t id, struct snapshot_chunk *chunk)
+{
+    const struct snapshots *snapshots = &peer->config.snapshots;
+    struct chunk_window *window = &peer->transfers[id].window;
+    if (!has_room(window)) return false;
+
+    err_t err = snapshots->read_chunk(snapshots->state, id, window->sent, chunk);
+    if (err == ERR_EMPTY) { /* the request was about a different snapshot */
+        *window = (struct chunk_window){ 0 };
+        err = snapshots->read_chunk(snapshots->state, id, 0, chunk);
+    }
     if (err == ERR_STORAGE) peer_stop(peer);
-    return err == ERR_OK;
+    if (err != ERR_OK) return false;
+
+    window->sent += chunk->length;
+    window->sent_ns = peer->raft.now_ns;
+    window->has_sent_last = chunk->is_last;
+    return true;
+}
+
+/* A chunk whose `bytes` are NULL makes the request a heartbeat. */
+static void send_request(struct peer *peer, const struct message *message,
+                         const struct snapshot_chunk *chunk)
+{
+    struct packet packet;
+    packet_from_message(message, &packet);
+    packet.frame.count = chunk->bytes != NULL;
+    packet.frame.snapshot.last = chunk->id.last;
+    packet.frame.snapshot.hash = chunk->id.hash;
+    packet.frame.snapshot.offset = chunk->offset;
+    packet.frame.snapshot.total_bytes = chunk->total;
+    packet.frame.flag = chunk->is_last;
+    packet.frame.body_bytes = chunk->length;
+    packet.body = chunk->bytes;
+    peer->net.send(peer->net.state, &packet);
 }
 
 void peer_transfers_send(struct peer *peer, const struct message *message)
 {
-    struct snapshot_chunk chunk = { .id = peer->config.turn_rules->heartbeat_snapshot(
-                                        peer, message->to) };
-    bool has_chunk = message->has_chunk && read_chunk(peer, message, &chunk);
+    uint32_t id = message->to;
+    struct snapshot_chunk chunk = { .id = peer->config.turn_rules->heartbeat_snapshot(peer, id) };
+    bool is_chunk_due = message->has_chunk && move_window(peer, id, message->offset);
+    if (!is_chunk_due || !take_chunk(peer, id, &chunk)) {
+        send_request(peer, message, &chunk);
+        return;
+    }
 
-    struct packet packet;
-    packet_from_message(message, &packet);
-    packet.frame.count = has_chunk;
-    packet.frame.snapshot.last = chunk.id.last;
-    packet.frame.snapshot.hash = chunk.id.hash;
-    packet.frame.snapshot.offset = chunk.offset;
-    packet.frame.snapshot.total_bytes = chunk.total;
-    packet.frame.flag = chunk.is_last;
-    packet.frame.body_bytes = chunk.length;
-    packet.body = chunk.bytes;
-    peer->net.send(peer->net.state, &packet);
-
-    if (has_chunk) peer_reach_kill_point(peer, KILL_DURING_TRANSFER);
+    do {
+        send_request(peer, message, &chunk);
+        peer_reach_kill_point(peer, KILL_DURING_TRANSFER);
+    } while (take_chunk(peer, id, &chunk));
 }
 
 /* ---- progress ---- */
-
-static void stop_sending(struct peer *peer, uint32_t id)
-{
-    peer->config.snapshots.end_sending(peer->config.snapshots.state, id);
-    peer->transfers[id].is_sending = false;
-}
 
 static void note_progress(struct peer *peer, uint32_t id)
 {
@@ -102,11 +164,11 @@ static bool is_over(const struct peer *peer, uint32_t id)
 {
     const struct raft *raft = &peer->raft;
     const struct transfer *transfer = &peer->transfers[id];
-    uint64_t timeout_ns = raft->config.election_max_ns;
+    uint64_t timeout_ns = raft_patience_ns(raft);
 
     bool has_caught_up = transfer->match_index >= peer->snapshot.last.index;
     bool takes_space = transfer->kept.index < peer->snapshot.last.index;
-    bool is_silent = raft->now_ns - peer->heard_ns[id] > SILENT_TIMEOUTS * timeout_ns;
+    bool is_silent = raft->now_ns - raft->followers[id].replied_ns > SILENT_TIMEOUTS * timeout_ns;
     bool is_stuck = raft->now_ns - transfer->progress_ns > STUCK_TIMEOUTS * timeout_ns;
     bool is_recipient = raft->role == LEADER && peer_in(raft->recipients, id);
     return !is_recipient || has_caught_up || (takes_space && (is_silent || is_stuck));

@@ -107,8 +107,6 @@ static void print_partial_cuts(struct plan_generator *plan, uint32_t id)
     }
 }
 
-/* Partial cuts and failed disks exclude each other. A follower that cannot store a snapshot still
- * replies, so check-quorum would keep a partly connected leader that cannot commit without it. */
 static void print_lasting_fault(struct plan_generator *plan, uint32_t id, bool may_cut_partly)
 {
     /* with both features, a fully connected quorum makes progress whatever the other links do */
@@ -118,7 +116,7 @@ static void print_lasting_fault(struct plan_generator *plan, uint32_t id, bool m
             emit(plan, "skew +{50..400}%% on %u", id);
     } else if (may_cut_partly && chance(plan, 70)) {
         print_partial_cuts(plan, id);
-    } else if (!may_cut_partly && has(plan, RESTARTS) && chance(plan, 20)) {
+    } else if (has(plan, RESTARTS) && chance(plan, may_cut_partly ? 50 : 20)) {
         emit(plan, "fail-disk eio on %u", id);
         plan->failed_disks |= peer_bit(id);
     } else if (chance(plan, 20)) {
@@ -272,9 +270,9 @@ static void print_interrupted_change(struct plan_generator *plan)
     peer_set target = plan->voters ^ peer_bit(id);
     if (target == 0 || !has(plan, ALL_CHANGES) || chance(plan, 50)) {
         target = generator_choose_peers(plan, 70);
-        emit_peers(plan, "voters", target, " nowait");
+        emit_peers(plan, "voters", target, "{, force} nowait");
     } else if (peer_in(plan->voters, id)) {
-        emit(plan, "{remove,demote} %u nowait", id);
+        emit(plan, "{remove,demote} %u{, force} nowait", id);
     } else {
         emit(plan, "add %u nowait\npromote %u nowait", id, id);
     }

@@ -31,30 +31,30 @@ static void print_add_learners(struct plan_generator *plan)
 
 static void print_role_change(struct plan_generator *plan)
 {
-    emit_peers(plan, "{promote,demote}", choose_changed(plan), " on @ nowait");
+    emit_peers(plan, "{promote,demote}", choose_changed(plan), "{, force} on @ nowait");
 }
 
 static void print_remove(struct plan_generator *plan)
 {
     peer_set peers = choose_changed(plan) & plan->removable;
-    emit_peers(plan, "remove", peers, " on @ nowait");
+    emit_peers(plan, "remove", peers, "{, force} on @ nowait");
     note_removal(plan, peers);
 }
 
 static void print_voters(struct plan_generator *plan)
 {
     peer_set removed = (plan->removable & ~generator_choose_peers(plan, 70)) | plan->retired;
-    emit_peers(plan, "voters", peers_up_to(plan->peers) & ~removed, " on @ nowait");
+    emit_peers(plan, "voters", peers_up_to(plan->peers) & ~removed, "{, force} on @ nowait");
     note_removal(plan, removed);
 }
 
 static const struct move requests[] = {
     { 20, SINGLE_CHANGES, .print = print_add },
     { 10, SINGLE_CHANGES, .print = print_remove },
-    { 6, SINGLE_CHANGES | REJOINS, .lines = "remove @ on @ nowait" },
+    { 6, SINGLE_CHANGES | REJOINS, .lines = "remove @{, force} on @ nowait" },
     { 8, LEARNER_CHANGES, .print = print_add_learners },
     { 20, LEARNER_CHANGES, .print = print_role_change },
-    { 6, LEARNER_CHANGES, .lines = "demote @ on @ nowait" },
+    { 6, LEARNER_CHANGES, .lines = "demote @{, force} on @ nowait" },
     { 30, JOINT_CHANGES, .print = print_voters },
     { 25, TRANSFERS, .lines = "transfer follower on @ nowait" },
 };
@@ -266,9 +266,9 @@ static void print_unanswered_leader(struct plan_generator *plan)
 static void print_several_changes(struct plan_generator *plan)
 {
     static const struct move changes[] = {
-        { 2, SINGLE_CHANGES | REJOINS, .lines = "remove follower nowait" },
-        { 1, LEARNER_CHANGES, .lines = "demote follower nowait" },
-        { 2, JOINT_CHANGES | REJOINS, .lines = "voters leader{, #} nowait" },
+        { 2, SINGLE_CHANGES | REJOINS, .lines = "remove follower{, force} nowait" },
+        { 1, LEARNER_CHANGES, .lines = "demote follower{, force} nowait" },
+        { 2, JOINT_CHANGES | REJOINS, .lines = "voters leader{, #}{, force} nowait" },
         { 2, 0, .print = generator_print_requests },
     };
     for (uint32_t count = random_between(plan, 2, 4); count > 0; count--) {
@@ -310,7 +310,7 @@ static void print_overtaken_transfer(struct plan_generator *plan)
     emit(plan, "delay 0ms on all > %u", id);
     emit_wait(plan, 1, 400);
 
-    emit(plan, "remove %u nowait", id);
+    emit(plan, "remove %u{, force} nowait", id);
     note_removal(plan, peer_bit(id));
     emit_wait(plan, 300, 600);
 }

@@ -81,7 +81,6 @@ static void choose_features(struct plan_generator *plan, uint64_t seed, struct o
     bool check_quorum = has_both || reads == READS_LEASE || chance(plan, 30);
     set_traits(plan, PRE_VOTE, pre_vote);
     set_traits(plan, CHECK_QUORUM, check_quorum);
-    set_traits(plan, IGNORES_REMOVED, pre_vote || check_quorum);
     set_traits(plan, ANY_TIMING, reads != READS_LEASE);
     out_add(settings, " pre-vote %s check-quorum %s reads %s", pre_vote ? "on" : "off",
             check_quorum ? "on" : "off", read_mode_names[reads]);

@@ -131,7 +131,8 @@ static bool put_phrase(struct out *out, const struct narration *narration, struc
     else if (is(name, "operation")) operation_event_describe(out, event);
     else if (is(name, "configuration")) configuration_print(out, &configuration);
     else if (is(name, "change"))
-        change_print(out, &(struct change_request){ event->change_kind, event->change_peers });
+        change_print(out, &(struct change_request){ .kind = event->change_kind,
+                                                    .peers = event->change_peers });
     else if (is(name, "broken_rule")) put_broken_rule(out, event);
     else if (is(name, "death")) put_death(out, event);
     else if (is(name, "problem")) out_add(out, "%s", node_problem_text(event->extra));

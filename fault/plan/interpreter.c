@@ -218,12 +218,12 @@ static void check_outcome(struct interpreter *run, const struct step *step,
     change_order_describe(&(struct out){ text, sizeof(text), 0 }, outcome);
 
     /* as for a write, a deposed leader's reply does not say whether the command takes effect */
-    uint32_t expected =
-        step->no_answer ? 1u << CHANGE_PENDING | 1u << CHANGE_LEADERSHIP_LOST : step->outcomes;
-    if (expected == 0 && outcome == CHANGE_DONE) {
+    bool is_expected =
+        step->no_answer ? change_is_unknown(outcome) : (step->outcomes >> outcome) & 1;
+    if (!step->no_answer && step->outcomes == 0 && outcome == CHANGE_DONE) {
         interpreter_trace_step(run, step, text);
         interpreter_comment_step(run, step, text);
-    } else if ((expected >> outcome) & 1) {
+    } else if (is_expected) {
         interpreter_pass_step(run, step);
     } else {
         interpreter_fail_step(run, step, text);

@@ -1,11 +1,41 @@
-/* node/core/catch_up.c - decides when learners can become voters [T §4.2.1]. A voter that is far
- * behind could delay commits. So the leader first replicates in rounds. Each round sends what the
- * leader had when the round began, so the rounds get shorter if the learners are fast enough. */
+/* node/core/catch_up.c - decides when the future voters are ready. Enough of those that stay must
+ * reply (I8), and learners must catch up [T §4.2.1], because a voter that is far behind could delay
+ * commits. So the leader first replicates in rounds. Each round sends what the leader had when the
+ * round began, so the rounds get shorter if the learners are fast enough. */
 #include "node/core/internal.h"
 
 enum { ROUNDS_MAX = 10 };
 /* how many election timeouts a learner may go without a reply, and without progress */
 enum { SILENT_TIMEOUTS = 4, STUCK_TIMEOUTS = 50 };
+
+/* ---- voters that stay ---- */
+
+/* A reply that was already on its way may be from a peer that has died. So start a new round of
+ * heartbeats, as for a read [T §6.4]. */
+static void begin_poll(struct raft *raft)
+{
+    raft->change.poll_round = ++raft->reads.started;
+    raft->change.deadline_ns = raft->now_ns + raft_patience_ns(raft);
+    raft->change.catch_up.replied = 0;
+    schedule_heartbeats(raft, raft->recipients);
+}
+
+enum change_outcome poll_voters(struct raft *raft)
+{
+    const struct membership_change *change = &raft->change;
+    if (change->poll_round == 0) begin_poll(raft);
+
+    /* the peers that do not vote yet will have to reply when they catch up */
+    peer_set ready = peer_bit(raft->config.self) | ~raft->configuration.voters;
+    for (uint32_t id = 1; id <= raft->config.slots; id++)
+        if (raft->followers[id].echoed.number >= change->poll_round)
+            ready |= peer_bit(id) & change->catch_up.replied;
+
+    if (configuration_has_quorum(&change->target, ready)) return CHANGE_DONE;
+    return raft->now_ns < change->deadline_ns ? CHANGE_PENDING : CHANGE_NO_QUORUM;
+}
+
+/* ---- learners ---- */
 
 static void begin_round(struct raft *raft, peer_set learners)
 {
@@ -23,7 +53,7 @@ static void begin_round(struct raft *raft, peer_set learners)
 static enum change_outcome check_round(struct raft *raft, peer_set learners)
 {
     struct catch_up *round = &raft->change.catch_up;
-    uint64_t timeout_ns = raft->config.election_max_ns, progress = 0;
+    uint64_t timeout_ns = raft_patience_ns(raft), progress = 0;
     bool is_complete = (learners & ~round->replied) == 0;
 
     for (uint32_t id = 1; id <= raft->config.slots; id++) {

@@ -35,7 +35,7 @@ bool is_disruptive(const struct raft *raft, const struct message *message)
 
 /* ---- leader ---- */
 
-/* [T §6.2] Every reply counts, including rejections, but only voters can form a quorum. */
+/* [T §6.2] Rejections also count as replies, but see (I9). Only voters can form a quorum. */
 uint64_t quorum_contact(const struct raft *raft)
 {
     uint64_t replied_ns[PEER_MAX + 1];

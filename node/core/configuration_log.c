@@ -14,6 +14,11 @@ bool is_voter(const struct raft *raft, uint32_t id)
     return peer_in(configuration_voters(&raft->configuration), id);
 }
 
+bool is_member(const struct raft *raft, uint32_t id)
+{
+    return peer_in(configuration_members(&raft->configuration), id);
+}
+
 bool is_configuration_committed(const struct raft *raft)
 {
     return raft->configuration.index <= raft->commit_index;

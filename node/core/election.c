@@ -57,6 +57,10 @@ void on_vote_request(struct raft *raft, const struct message *request, struct up
     struct message *reply = send_after_write(raft, update, MESSAGE_VOTE_REPLY, request->from);
     reply->granted = decision == VOTE_GRANT;
 
+    /* the candidate may have missed or forgotten its removal, so the next leader tells it (I10) */
+    if (request->term == raft->current_term && !is_member(raft, request->from))
+        raft->disruptors |= peer_bit(request->from);
+
     if (raft->role != LEADER &&
         raft->config.rules->resets_election_timer(raft, request, reply->granted))
         reset_election_timer(raft);

@@ -54,6 +54,8 @@ void on_append_reply(struct raft *raft, const struct message *reply, struct upda
 void add_recipients(struct raft *raft, peer_set peers);
 /* Send a request to each of these recipients in this turn's flush. */
 void schedule_heartbeats(struct raft *raft, peer_set peers);
+/* Send the next heartbeats soon, even if they are rare, because something waits for a reply. */
+void hasten_heartbeats(struct raft *raft);
 /* Record a reply to an append or snapshot request. Return its sender, or NULL if the reply must be
  * ignored. */
 struct follower *accept_reply(struct raft *raft, const struct message *reply);
@@ -73,6 +75,7 @@ bool needs_snapshot(const struct raft *raft, uint32_t id);
 void send_snapshot(struct raft *raft, uint32_t id, struct update *update);
 void on_snapshot_request(struct raft *raft, const struct message *request, struct update *update);
 void on_snapshot_reply(struct raft *raft, const struct message *reply, struct update *update);
+void on_early_chunk(struct raft *raft, const struct message *request, struct update *update);
 void on_chunk_stored(struct raft *raft, uint64_t next_offset, struct update *update);
 void on_installed(struct raft *raft, const struct configuration *configuration,
                   struct update *update);
@@ -93,6 +96,7 @@ void check_quorum(struct raft *raft, struct update *update);
 /* ---- defined in configuration_log.c ---- */
 struct configuration initial_configuration(const struct raft *raft);
 bool is_voter(const struct raft *raft, uint32_t id);
+bool is_member(const struct raft *raft, uint32_t id);
 bool is_configuration_committed(const struct raft *raft);
 bool may_campaign(const struct raft *raft);
 /* Keep raft->configuration in step with each kind of change to the log. */
@@ -111,13 +115,16 @@ bool is_membership_settled(const struct raft *raft);
 void advance_membership(struct raft *raft, struct update *update);
 /* End the change if its last entry is committed. */
 void finish_change(struct raft *raft, struct update *update);
-/* End the change that is in progress, if there is one. */
-void end_change(struct raft *raft, enum change_outcome outcome, struct update *update);
+/* End the change because the leader of `led_term` steps down. */
+void abandon_change(struct raft *raft, uint64_t led_term, struct update *update);
 /* Tell the host how an accepted change or transfer has ended. */
 void report_outcome(struct raft *raft, const struct change_request *request,
                     enum change_outcome outcome, struct update *update);
 
 /* ---- defined in catch_up.c ---- */
+/* Return CHANGE_DONE if enough of the target's voters reply (I8), CHANGE_PENDING if they need more
+ * time, and otherwise CHANGE_NO_QUORUM. */
+enum change_outcome poll_voters(struct raft *raft);
 /* Return CHANGE_DONE if `learners` can be promoted, CHANGE_PENDING if they need more time, and
  * otherwise the reason to give up. */
 enum change_outcome catch_up(struct raft *raft, peer_set learners);
@@ -126,6 +133,8 @@ enum change_outcome catch_up(struct raft *raft, peer_set learners);
 /* Return CHANGE_PENDING, or the reason for a refusal. */
 enum change_outcome begin_transfer(struct raft *raft, peer_set target);
 void advance_transfer(struct raft *raft, struct update *update);
+/* Give the election time to finish, after the leader has stepped down during a transfer. */
+void await_successor(struct raft *raft);
 /* End the transfer that is in progress, if there is one. */
 void end_transfer(struct raft *raft, struct update *update);
 /* Step down in favor of the voter with the longest log. */

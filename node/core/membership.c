@@ -1,6 +1,6 @@
 /* node/core/membership.c - how a leader changes the members of the cluster [T §4].
  *
- *   add the new peers as learners -> let the future voters catch up -> append the target
+ *   poll the voters that stay -> add learners -> let them catch up -> append the target
  *
  * If the target differs by one voter, its quorums overlap those of the current configuration, so
  * the leader appends it directly [T §4.1]. Any other change goes through a joint configuration
@@ -45,12 +45,20 @@ void report_outcome(struct raft *raft, const struct change_request *request,
     trace_request(raft, request, outcome, update);
 }
 
-void end_change(struct raft *raft, enum change_outcome outcome, struct update *update)
+static void end_change(struct raft *raft, enum change_outcome outcome, struct update *update)
 {
     if (raft->change.stage == STAGE_IDLE) return;
 
     report_outcome(raft, &raft->change.request, outcome, update);
     raft->change = (struct membership_change){ .deadline_ns = TIME_NEVER };
+}
+
+void abandon_change(struct raft *raft, uint64_t led_term, struct update *update)
+{
+    /* before the end of its poll, a change has appended nothing */
+    enum change_outcome refusal =
+        led_term == raft->current_term ? CHANGE_NO_QUORUM : CHANGE_NOT_LEADER;
+    end_change(raft, raft->change.needs_poll ? refusal : CHANGE_LEADERSHIP_LOST, update);
 }
 
 void finish_change(struct raft *raft, struct update *update)
@@ -77,6 +85,14 @@ static bool is_preparing(const struct raft *raft)
     return raft->change.stage == STAGE_PREPARING || raft->change.stage == STAGE_CATCHING_UP;
 }
 
+/* Return true if a step of the preparation is done. End the change if the step has failed. */
+static bool has_passed(struct raft *raft, enum change_outcome step, struct update *update)
+{
+    if (step == CHANGE_PENDING) hasten_heartbeats(raft);
+    else if (step != CHANGE_DONE) end_change(raft, step, update);
+    return step == CHANGE_DONE;
+}
+
 static void advance_request(struct raft *raft, struct update *update)
 {
     struct membership_change *change = &raft->change;
@@ -86,6 +102,9 @@ static void advance_request(struct raft *raft, struct update *update)
         if (raft->now_ns >= change->deadline_ns) end_change(raft, obstacle, update);
         return;
     }
+
+    if (change->needs_poll && !has_passed(raft, poll_voters(raft), update)) return; /* (I8) */
+    change->needs_poll = false;
     change->deadline_ns = TIME_NEVER;
 
     finish_change(raft, update); /* the request may name the current voters */
@@ -100,8 +119,7 @@ static void advance_request(struct raft *raft, struct update *update)
     }
 
     enum change_outcome outcome = catch_up(raft, change->target.voters & ~next.voters);
-    if (outcome == CHANGE_DONE) append_target(raft, update);
-    else if (outcome != CHANGE_PENDING) end_change(raft, outcome, update);
+    if (has_passed(raft, outcome, update)) append_target(raft, update);
 }
 
 static peer_set leaving_peers(const struct raft *raft)
@@ -110,17 +128,15 @@ static peer_set leaving_peers(const struct raft *raft)
 }
 
 /* A removed peer starts elections until it knows that its removal is committed [T §4.2.3]. So the
- * leader keeps sending to it until it has been told, unless it does not reply. */
-static void release_leaving_peers(struct raft *raft)
+ * leader keeps sending to it until it confirms that, unless it does not reply (I10). */
+static void release_silent_peers(struct raft *raft)
 {
-    uint64_t index = raft->configuration.index;
     for (uint32_t id = 1; id <= raft->config.slots; id++) {
         const struct follower *follower = &raft->followers[id];
         if (!peer_in(leaving_peers(raft), id)) continue;
 
-        bool was_told = follower->match_index >= index && follower->sent_commit_index >= index;
         bool is_silent = raft->now_ns - follower->replied_ns >= raft->config.election_max_ns;
-        if (was_told || is_silent) raft->recipients &= ~peer_bit(id);
+        if (is_silent) raft->recipients &= ~peer_bit(id);
     }
 }
 
@@ -137,7 +153,7 @@ bool is_membership_settled(const struct raft *raft)
 /* A new leader also finishes what its predecessor has left in the log, without any request. */
 void advance_membership(struct raft *raft, struct update *update)
 {
-    release_leaving_peers(raft);
+    release_silent_peers(raft);
     if (!is_configuration_committed(raft)) ensure_own_entry(raft, update);
 
     if (configuration_is_joint(&raft->configuration)) {
@@ -200,10 +216,12 @@ static enum change_outcome begin_change(struct raft *raft, const struct change_r
     if (refusal != CHANGE_PENDING) return refusal;
     if (target.voters == 0) return CHANGE_LAST_VOTER;
 
+    bool takes_votes = (raft->configuration.voters & ~target.voters) != 0;
     uint64_t wait_ns = MIN_OF(raft->config.election_min_ns, OWN_COMMIT_WAIT_NS);
     raft->change = (struct membership_change){ .stage = STAGE_PREPARING,
                                                .request = *request,
                                                .target = target,
+                                               .needs_poll = takes_votes && !request->is_forced,
                                                .deadline_ns = raft->now_ns + wait_ns };
     return CHANGE_PENDING;
 }

@@ -9,7 +9,7 @@
 #include "node/core/log.h"
 
 /* A leader's requests carry this, and the replies echo it. An echo proves that the follower still
- * accepted the leader after the round began [T §6.4]. It is 0 if reads go through the log. */
+ * accepted the leader after the round began [T §6.4]. */
 struct round {
     uint64_t number;
     uint64_t sent_ns; /* when the request was sent, on the leader's clock */
@@ -28,6 +28,7 @@ struct message {
         uint32_t count; /* append request: entries prev.index + 1 .. prev.index + count */
         /* snapshot request: 1 if it contains a chunk, 0 if it is a heartbeat */
         uint32_t has_chunk;
+        uint32_t cannot_store; /* snapshot reply: 1 if the follower fails to store the snapshot */
     };
     uint64_t term; /* current term of the sender, unless message_has_proposed_term() */
     union {
@@ -38,7 +39,9 @@ struct message {
          * the snapshot includes */
         struct entry_id last;
     };
-    uint64_t commit_index; /* append request: leaderCommit; ReadIndex reply: the read index */
+    /* append request: leaderCommit; ReadIndex reply: the read index; successful append reply: the
+     * index of a committed configuration that excludes the follower, or 0 */
+    uint64_t commit_index;
     /* successful append or snapshot reply: the logs match up to this index */
     uint64_t match_index;
     uint64_t offset; /* snapshot request: offset of the chunk; reply: offset of the next one */

@@ -92,7 +92,8 @@ static void stop_leading(struct raft *raft, struct update *update, uint64_t led_
     raft->leader = PEER_NONE;
     raft->heartbeat_deadline_ns = raft->notify_deadline_ns = TIME_NEVER;
     reset_election_timer(raft);
-    end_change(raft, CHANGE_LEADERSHIP_LOST, update);
+    abandon_change(raft, led_term, update);
+    await_successor(raft);
 
     uint64_t kept = raft->config.rules->last_kept_index(raft);
     if (kept < raft->log.last_index) truncate_log(raft, update, kept + 1, raft->config.self);
@@ -126,6 +127,7 @@ void follow_leader(struct raft *raft, struct update *update, const struct messag
     if (raft->leader == request->from) return;
 
     raft->leader = request->from;
+    raft->disruptors = 0;
     raft->reads.asked_ns = TIME_NEVER; /* the previous leader will not answer */
     raft_trace(raft, update, TRACE_LEADER_KNOWN, raft->leader);
     end_transfer(raft, update);
@@ -194,7 +196,8 @@ void become_leader(struct raft *raft, struct update *update)
 
     /* forget the followers of earlier terms, including those that are no longer members */
     add_recipients(raft, peers_up_to(raft->config.slots));
-    raft->recipients &= configuration_members(&raft->configuration);
+    raft->recipients &= configuration_members(&raft->configuration) | raft->disruptors; /* (I10) */
+    raft->disruptors = 0;
 
     /* a no-op entry lets the new leader commit entries from earlier terms [R §8] */
     if (raft->config.noop_on_election) append_entry(raft, update, raft->current_term);
@@ -334,6 +337,7 @@ void raft_step(struct raft *raft, const struct input *input, struct update *upda
     case INPUT_APPLIED: on_applied(raft, input->index); break;
     case INPUT_COMPACT: on_compact(raft, input->index, update); break;
     case INPUT_CHUNK_STORED: on_chunk_stored(raft, input->index, update); break;
+    case INPUT_EARLY_CHUNK: on_early_chunk(raft, input->message, update); break;
     case INPUT_INSTALLED: on_installed(raft, input->configuration, update); break;
     }
 
@@ -386,6 +390,13 @@ uint64_t raft_deadline(const struct raft *raft)
     uint64_t due_ns = MIN_OF(raft->heartbeat_deadline_ns, raft->notify_deadline_ns);
     if (raft->config.features.check_quorum) due_ns = MIN_OF(due_ns, raft->quorum_check_ns);
     return MIN_OF(due_ns, request_ns);
+}
+
+/* With timeouts of ten minutes or more, the user starts the elections. Requests must still end. */
+uint64_t raft_patience_ns(const struct raft *raft)
+{
+    bool are_timers_off = raft->config.election_max_ns >= 600 * NS_PER_S;
+    return are_timers_off ? 2 * NS_PER_S : raft->config.election_max_ns;
 }
 
 bool update_has_room(const struct update *update)

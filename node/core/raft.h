@@ -11,6 +11,17 @@
  *        (I5) a leader has match_index < next_index <= log.last_index + 1 for every follower
  *        (I6) a leader considers itself the leader; a (pre-)candidate knows no leader
  *        (I7) current_term and commit_index never decrease, and a vote changes only with the term.
+ * To stay available:
+ *        (I8) unless it is forced, a change takes a vote away only after a quorum of the new voters
+ *             has answered requests that were sent after it began. The new voters decide as soon as
+ *             the entry is appended [T §4.1], so without them, nothing could undo it
+ *        (I9) a follower that cannot store counts as silent, because it cannot help to commit
+ *             [T §6.2]
+ *        (I10) a leader sends to a removed peer until that peer confirms its removal or is silent
+ *             [T §4.2.3].
+ * For snapshots:
+ *        (I11) the stored chunks are consecutive, and come from one snapshot of one leader. Two
+ *             peers' snapshots of the same entries need not have the same bytes [T §5.1].
  * Source: Ongaro and Ousterhout, In Search of an Understandable Consensus Algorithm [R]; Ongaro's
  * thesis [T].
  *
@@ -56,9 +67,9 @@ struct follower {                     /* the leader's view of a follower */
     bool probing;
     bool waiting; /* true if a probe was sent and its reply has not arrived */
     bool heartbeat_due;
-    uint64_t chunk_offset; /* offset of the chunk to send next, if the follower needs a snapshot */
+    uint64_t chunk_offset; /* how much of a snapshot the follower has stored */
     bool has_sent_chunk;   /* true if a chunk was sent since the last heartbeat */
-    uint64_t replied_ns;   /* time of its last reply, or when the leader began to send to it */
+    uint64_t replied_ns;   /* time of its last reply (I9), or when the leader began to send to it */
     struct round echoed;   /* the latest round that it has echoed in this term */
     /* its ReadIndex request and the round that will confirm it; the round is 0 if there is none */
     uint64_t read_id, read_round;
@@ -90,7 +101,9 @@ struct membership_change { /* a request that the leader is executing (node/core/
     enum change_stage stage;
     struct change_request request;
     struct configuration target;
-    uint64_t deadline_ns; /* end of the wait for the leader's first commit, or TIME_NEVER */
+    uint64_t deadline_ns; /* end of the wait for a first commit or a poll, or TIME_NEVER */
+    bool needs_poll;      /* true until enough of the new voters have replied (I8) */
+    uint64_t poll_round;  /* the round that they must echo, or 0 if it has not begun */
     struct catch_up catch_up;
 };
 
@@ -105,6 +118,7 @@ struct incoming_snapshot { /* a snapshot being received from a leader */
     struct entry_id last; /* the last entry that the snapshot includes */
     uint64_t offset;      /* offset of the next chunk to receive */
     bool storing; /* true while the host is storing a chunk; other chunks are ignored meanwhile */
+    uint64_t failed_until; /* after an error, the peer cannot store until it reaches this offset */
 };
 
 /* Hosts can read this struct, but only node/core changes it. */
@@ -126,6 +140,7 @@ struct raft {
     peer_set votes; /* the votes received in current_term, or a pre-candidate's pre-votes */
     /* the peers to which a leader sends entries: the other members, and those that are leaving */
     peer_set recipients;
+    peer_set disruptors; /* the non-members that have asked for a vote since the last leader */
     struct follower followers[PEER_MAX + 1];
     /* the time and the random bits of the latest input */
     uint64_t now_ns, random;
@@ -164,7 +179,8 @@ enum input_kind {
     /* The host has stored a chunk of a snapshot; `index` is the offset of the next one, or 0 to
      * start again. */
     INPUT_CHUNK_STORED,
-    INPUT_INSTALLED /* the host has stored the last chunk and switched to the new snapshot */
+    INPUT_EARLY_CHUNK, /* the host offers `message` again, whose chunk had arrived too early */
+    INPUT_INSTALLED    /* the host has stored the last chunk and switched to the new snapshot */
 };
 struct input {
     enum input_kind kind;
@@ -229,6 +245,10 @@ void raft_load_configuration(struct raft *raft, const struct configuration *conf
 void raft_step(struct raft *raft, const struct input *input, struct update *update);
 /* Return the time at which the next INPUT_TICK is due, or TIME_NEVER. */
 uint64_t raft_deadline(const struct raft *raft);
+/* Return how long a leader waits for a peer: an election timeout, unless the timers are off. */
+uint64_t raft_patience_ns(const struct raft *raft);
+/* Return true if a snapshot request belongs to the snapshot that this peer is receiving (I11). */
+bool raft_is_receiving(const struct raft *raft, const struct message *request);
 /* Return true if INPUT_PROPOSE would append an entry: this peer leads, and is not about to hand
  * over to another. */
 bool raft_accepts_proposals(const struct raft *raft);

@@ -27,7 +27,6 @@ static void confirm_reads(struct raft *raft, uint64_t number, uint64_t index, en
 
 struct round current_round(const struct raft *raft)
 {
-    if (raft->config.features.reads == READS_LOG) return (struct round){ 0 };
     return (struct round){ raft->reads.started, raft->now_ns };
 }
 

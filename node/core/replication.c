@@ -6,6 +6,8 @@
  * the leader starts to probe again. */
 #include "node/core/internal.h"
 
+static const uint64_t HASTENED_HEARTBEAT_NS = 300 * NS_PER_MS;
+
 /* ---- follower ---- */
 
 /* [R §5.3] Reject an append request. Tell the leader the term of the conflicting entry and the
@@ -96,6 +98,9 @@ void on_append_request(struct raft *raft, const struct message *append, struct u
     advance_follower_commit(raft, append, update); /* step 5: advance the commit index */
     reply->success = true;
     reply->match_index = rules->acknowledged_index(raft, append);
+
+    if (!is_member(raft, raft->config.self) && is_configuration_committed(raft))
+        reply->commit_index = raft->configuration.index; /* (I10) */
 }
 
 /* ---- leader ---- */
@@ -122,15 +127,23 @@ void schedule_heartbeats(struct raft *raft, peer_set peers)
         if (peer_in(peers, id)) raft->followers[id].heartbeat_due = true;
 }
 
+void hasten_heartbeats(struct raft *raft)
+{
+    raft->heartbeat_deadline_ns =
+        MIN_OF(raft->heartbeat_deadline_ns, raft->now_ns + HASTENED_HEARTBEAT_NS);
+}
+
 struct follower *accept_reply(struct raft *raft, const struct message *reply)
 {
     bool is_current = raft->role == LEADER && reply->term == raft->current_term;
     if (!is_current || !peer_in(raft->recipients, reply->from)) return NULL;
 
     struct follower *follower = &raft->followers[reply->from];
-    follower->replied_ns = raft->now_ns;
     follower->echoed.number = MAX_OF(follower->echoed.number, reply->round.number);
     follower->echoed.sent_ns = MAX_OF(follower->echoed.sent_ns, reply->round.sent_ns);
+    if (reply->cannot_store) return follower; /* (I9) */
+
+    follower->replied_ns = raft->now_ns;
     raft->change.catch_up.replied |= peer_bit(reply->from);
     return follower;
 }
@@ -177,6 +190,11 @@ void on_append_reply(struct raft *raft, const struct message *reply, struct upda
     else follower->next_index = MAX_OF(follower->next_index, match + 1);
     if (!needs_snapshot(raft, reply->from)) follower->probing = follower->waiting = false;
     if (moved) advance_leader_commit(raft, update);
+
+    bool confirms_removal =
+        reply->commit_index != 0 && reply->commit_index == raft->configuration.index;
+    if (confirms_removal && !is_member(raft, reply->from))
+        raft->recipients &= ~peer_bit(reply->from); /* (I10) */
 }
 
 /* Send an append request with `count` entries, starting at next_index. The host may send it before

@@ -16,6 +16,7 @@ void raft_restore(struct raft *raft, const struct raft_image *image)
     raft->votes = image->votes;
     raft->incoming_snapshot = (struct incoming_snapshot){ 0 };
     raft->proposed_from = 0;
+    raft->disruptors = 0;
     raft->recipients = configuration_members(&raft->configuration) & ~peer_bit(image->self);
     raft->change.deadline_ns = raft->transfer.deadline_ns = TIME_NEVER;
 

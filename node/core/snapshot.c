@@ -1,12 +1,10 @@
 /* node/core/snapshot.c - sends a snapshot to each follower that needs entries the leader has
  * already discarded [R §7, Fig.13 InstallSnapshot RPC]. The snapshot is sent in chunks. The
- * follower requests them one at a time: each reply contains the offset of the next chunk. Requests
- * without a chunk are heartbeats. If a message is lost, the reply to the next heartbeat resumes the
- * transfer, so the leader never sends more than one chunk to a follower that is down. */
+ * follower stores them one at a time: each reply contains the offset of the next chunk. The hosts
+ * may send later chunks ahead (node/peer_transfers.c). Requests without a chunk are heartbeats. If
+ * a message is lost, the reply to the next heartbeat resumes the transfer, so the leader does not
+ * keep sending chunks to a follower that is down. */
 #include "node/core/internal.h"
-
-/* a stalled transfer continues after this time, even if heartbeats are rarer */
-static const uint64_t RETRY_MAX_NS = 300 * NS_PER_MS;
 
 /* ---- leader ---- */
 
@@ -50,9 +48,7 @@ void on_snapshot_reply(struct raft *raft, const struct message *reply, struct up
          * fails would cause a busy loop, and each duplicate would cause another one. */
         bool has_advanced = reply->offset > follower->chunk_offset;
         if (has_advanced || !follower->has_sent_chunk) follower->waiting = false;
-        else
-            raft->heartbeat_deadline_ns =
-                MIN_OF(raft->heartbeat_deadline_ns, raft->now_ns + RETRY_MAX_NS);
+        else hasten_heartbeats(raft);
         follower->chunk_offset = reply->offset;
         return;
     }
@@ -106,6 +102,32 @@ static struct message *reply_to_snapshot(struct raft *raft, struct entry_id last
     return reply;
 }
 
+static void ask_for_chunk(struct raft *raft, struct update *update)
+{
+    const struct incoming_snapshot *incoming = &raft->incoming_snapshot;
+    struct message *reply = reply_to_snapshot(raft, incoming->last, update);
+    reply->offset = incoming->offset;
+    reply->cannot_store = incoming->offset < incoming->failed_until; /* (I9) */
+}
+
+bool raft_is_receiving(const struct raft *raft, const struct message *request)
+{
+    const struct incoming_snapshot *incoming = &raft->incoming_snapshot;
+    return incoming->term == request->term && incoming->last.index == request->last.index &&
+           incoming->last.term == request->last.term;
+}
+
+/* Make the host store the request's chunk if it is the next one (I11). */
+static bool accept_chunk(struct raft *raft, const struct message *request, struct update *update)
+{
+    struct incoming_snapshot *incoming = &raft->incoming_snapshot;
+    bool is_next = raft_is_receiving(raft, request) && request->offset == incoming->offset;
+    if (!request->has_chunk || !is_next || incoming->storing) return false;
+
+    incoming->storing = update->store_chunk = true;
+    return true;
+}
+
 /* Handle a snapshot request [R Fig.13 InstallSnapshot RPC, receiver]. */
 void on_snapshot_request(struct raft *raft, const struct message *request, struct update *update)
 {
@@ -126,24 +148,24 @@ void on_snapshot_request(struct raft *raft, const struct message *request, struc
         return;
     }
 
-    bool is_same_snapshot = incoming->term == request->term &&
-                            incoming->last.index == request->last.index &&
-                            incoming->last.term == request->last.term;
+    bool is_same_snapshot = raft_is_receiving(raft, request);
     if (incoming->storing) { /* this can take long, so show the leader that this peer is alive */
-        if (is_same_snapshot && !request->has_chunk)
-            reply_to_snapshot(raft, request->last, update)->offset = incoming->offset;
+        if (is_same_snapshot && !request->has_chunk) ask_for_chunk(raft, update);
         return;
     }
 
     if (!is_same_snapshot)
         *incoming = (struct incoming_snapshot){ .term = request->term, .last = request->last };
-    if (!request->has_chunk || request->offset != incoming->offset) {
-        reply_to_snapshot(raft, request->last, update)->offset = incoming->offset;
-        return;
-    }
+    if (!accept_chunk(raft, request, update)) ask_for_chunk(raft, update);
+}
 
-    incoming->storing = true;
-    update->store_chunk = true;
+/* The request was handled when it arrived. It is no new sign of life from the leader. */
+void on_early_chunk(struct raft *raft, const struct message *request, struct update *update)
+{
+    update->store_chunk = false;
+    if (follows_leader_of(raft, request->term) &&
+        raft->config.rules->is_newer_snapshot(raft, request->last))
+        accept_chunk(raft, request, update);
 }
 
 void on_chunk_stored(struct raft *raft, uint64_t next_offset, struct update *update)
@@ -151,6 +173,9 @@ void on_chunk_stored(struct raft *raft, uint64_t next_offset, struct update *upd
     struct incoming_snapshot *incoming = &raft->incoming_snapshot;
     CHECK(incoming->storing);
     incoming->storing = false;
+    /* a full disk accepts the first chunks again, so only a further one proves that it works */
+    if (next_offset == 0)
+        incoming->failed_until = MAX_OF(incoming->failed_until, incoming->offset + 1);
     incoming->offset = next_offset;
 
     if (!follows_leader_of(raft, incoming->term)) {
@@ -158,7 +183,7 @@ void on_chunk_stored(struct raft *raft, uint64_t next_offset, struct update *upd
         *incoming = (struct incoming_snapshot){ 0 };
         return;
     }
-    reply_to_snapshot(raft, incoming->last, update)->offset = next_offset;
+    ask_for_chunk(raft, update);
 }
 
 /* [R Fig.13 InstallSnapshot 6-8] The snapshot contains only committed entries, so it stays valid

@@ -16,7 +16,7 @@ enum change_outcome begin_transfer(struct raft *raft, peer_set target)
 
     raft->transfer = (struct leadership_transfer){
         .target = (uint32_t)__builtin_ctzll(target),
-        .deadline_ns = raft->now_ns + raft->config.election_max_ns,
+        .deadline_ns = raft->now_ns + raft_patience_ns(raft),
     };
     return CHANGE_PENDING;
 }
@@ -40,14 +40,31 @@ void advance_transfer(struct raft *raft, struct update *update)
     transfer->has_told_target = true;
 }
 
+/* The old leader blocks no more writes, so it can wait for the votes and the first heartbeat. */
+void await_successor(struct raft *raft)
+{
+    if (raft->transfer.has_told_target)
+        raft->transfer.deadline_ns = raft->now_ns + 2 * raft_patience_ns(raft);
+}
+
+/* TimeoutNow can take effect until a later term has a leader. */
+static enum change_outcome transfer_outcome(const struct raft *raft)
+{
+    const struct leadership_transfer *transfer = &raft->transfer;
+    if (raft->leader == transfer->target) return CHANGE_DONE;
+
+    bool has_timed_out = raft->now_ns >= transfer->deadline_ns;
+    return transfer->has_told_target && has_timed_out ? CHANGE_TRANSFER_UNKNOWN
+                                                      : CHANGE_TRANSFER_FAILED;
+}
+
 void end_transfer(struct raft *raft, struct update *update)
 {
     uint32_t target = raft->transfer.target;
     if (target == PEER_NONE) return;
 
-    struct change_request request = { CHANGE_TRANSFER, peer_bit(target) };
-    report_outcome(raft, &request, raft->leader == target ? CHANGE_DONE : CHANGE_TRANSFER_FAILED,
-                   update);
+    struct change_request request = { .kind = CHANGE_TRANSFER, .peers = peer_bit(target) };
+    report_outcome(raft, &request, transfer_outcome(raft), update);
     raft->transfer = (struct leadership_transfer){ .deadline_ns = TIME_NEVER };
 }
 

@@ -27,6 +27,11 @@ static bool has_entries(uint32_t kind)
     return kind == MESSAGE_APPEND_REQUEST || kind == MESSAGE_APPLIED_REPLY;
 }
 
+static bool is_snapshot(uint32_t kind)
+{
+    return kind == MESSAGE_SNAPSHOT_REQUEST || kind == MESSAGE_SNAPSHOT_REPLY;
+}
+
 size_t wire_bytes(struct packet *packet)
 {
     if (has_entries(packet->frame.kind)) {
@@ -134,12 +139,7 @@ err_t wire_decode(const uint8_t *bytes, size_t length, uint32_t from, uint32_t t
     }
     if (has_entries(frame->kind))
         return decode_entries(packet->body, frame->body_bytes, scratch, packet);
-    return frame->count <= (frame->kind == MESSAGE_SNAPSHOT_REQUEST) ? ERR_OK : ERR_CORRUPT;
-}
-
-static bool is_snapshot(uint32_t kind)
-{
-    return kind == MESSAGE_SNAPSHOT_REQUEST || kind == MESSAGE_SNAPSHOT_REPLY;
+    return frame->count <= is_snapshot(frame->kind) ? ERR_OK : ERR_CORRUPT;
 }
 
 void message_from_packet(const struct packet *packet, struct message *message)

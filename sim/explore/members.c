@@ -42,7 +42,7 @@ void members_load(const struct state *state, uint32_t id, struct raft *raft)
         .configuration = members_in_use(state, id),
         .previous = decode_sets(FIELD_GET(word, PREVIOUS), FIELD_GET(word, PREVIOUS_INDEX)),
         .change = { .stage = (enum change_stage)FIELD_GET(word, STAGE),
-                    .request = { FIELD_GET(word, REQUEST), subject },
+                    .request = { .kind = FIELD_GET(word, REQUEST), .peers = subject },
                     .target = decode_sets(FIELD_GET(word, TARGET), 0),
                     .deadline_ns = TIME_NEVER,
                     .catch_up = { .index = FIELD_GET(word, ROUND_INDEX),

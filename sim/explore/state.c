@@ -139,9 +139,10 @@ uint64_t message_encode(const struct message *message, uint64_t log)
         word |= FIELD_PUT(ENTRIES, message->has_chunk ? SNAPSHOT_DATA : SNAPSHOT_HEARTBEAT) |
                 (log & log_word_mask(message->last.index)) << SENT_LOG_AT;
     } else if (message->kind != MESSAGE_VOTE_REQUEST) {
+        /* a success has no conflict, so its commit index uses that field */
+        uint64_t index = message->success ? message->commit_index : message->conflict.index;
         word |= FIELD_PUT(GRANTED, message->granted) | FIELD_PUT(ACKED, message->match_index) |
-                FIELD_PUT(CONFLICT_TERM, message->conflict.term) |
-                FIELD_PUT(CONFLICT_INDEX, message->conflict.index);
+                FIELD_PUT(CONFLICT_TERM, message->conflict.term) | FIELD_PUT(CONFLICT_INDEX, index);
     }
     return word;
 }
@@ -166,7 +167,8 @@ void message_decode(uint64_t word, struct message *message, uint64_t *terms)
         message->granted = FIELD_GET(word, GRANTED);
         message->match_index = FIELD_GET(word, ACKED);
         message->conflict.term = FIELD_GET(word, CONFLICT_TERM);
-        message->conflict.index = FIELD_GET(word, CONFLICT_INDEX);
+        if (message->success) message->commit_index = FIELD_GET(word, CONFLICT_INDEX);
+        else message->conflict.index = FIELD_GET(word, CONFLICT_INDEX);
     }
 }
 

@@ -77,7 +77,11 @@ struct change_request action_request(struct action action)
         [ACTION_PROMOTE] = CHANGE_PROMOTE,
         [ACTION_REMOVE] = CHANGE_REMOVE,
     };
-    return (struct change_request){ kinds[action.kind], peer_bit(action.other) };
+    enum change_kind kind = kinds[action.kind];
+
+    /* a poll can only delay or refuse a change, so forced changes reach all the logs that it can */
+    bool is_forced = kind == CHANGE_REMOVE || kind == CHANGE_DEMOTE;
+    return (struct change_request){ kind, peer_bit(action.other), is_forced };
 }
 
 static void add_request(struct action *actions, uint32_t *n, enum action_kind kind, uint32_t leader,

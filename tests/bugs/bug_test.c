@@ -459,7 +459,8 @@ static uint64_t obstacle_during_a_change(const struct rules *rules, struct args 
     log_append(&args->raft.log, 5);
     args->raft.commit_index = 5;
     args->raft.configuration.index = 6;
-    return rules->change_obstacle(&args->raft, &(struct change_request){ kind, peer_bit(1) });
+    return rules->change_obstacle(&args->raft,
+                                  &(struct change_request){ .kind = kind, .peers = peer_bit(1) });
 }
 
 static uint64_t removal_during_a_change(const struct rules *rules, struct args *args)
@@ -474,8 +475,8 @@ static uint64_t demotion_during_a_change(const struct rules *rules, struct args 
 
 static uint64_t removal_by_a_new_leader(const struct rules *rules, struct args *args)
 {
-    return rules->change_obstacle(&args->raft,
-                                  &(struct change_request){ CHANGE_REMOVE, peer_bit(1) });
+    return rules->change_obstacle(
+        &args->raft, &(struct change_request){ .kind = CHANGE_REMOVE, .peers = peer_bit(1) });
 }
 
 static uint64_t deleted_configuration_is_undone(const struct rules *rules, struct args *args)

@@ -95,6 +95,7 @@ static void change(struct rng *rng, uint32_t peers, struct command *command)
     command->groups = (uint32_t)rng_range(rng, 1, 2);
     for (uint32_t i = command->verb == VERB_TRANSFER ? 0 : 1; i < command->groups; i++)
         command->group[i] = (struct selector){ .peers = peer_bit((uint32_t)number(rng, 1, peers)) };
+    command->is_forced = command->verb != VERB_TRANSFER && below(rng, 2);
     command->as_learner = command->verb == VERB_ADD && below(rng, 2);
     command->is_nowait = below(rng, 2);
 }

@@ -46,7 +46,7 @@ static const struct plan_row {
     { "the leader dies during a change", LED_BY_1 "kill 1 after-write\nremove 3\n", EXIT_UNMET,
       "at: 0." },
     { "a change gets no answer",
-      LED_BY_1 "isolate 1\nremove 3 on 1 expect no answer for 100ms\nexpect voters 1 2\n",
+      LED_BY_1 "isolate 1\nremove 3 force on 1 expect no answer for 100ms\nexpect voters 1 2\n",
       EXIT_UNMET, "voters 1 2 (not committed)" },
     { "nowait ignores the outcome",
       "cluster 3\nremove 1 nowait\nwait leader\npromote 1 nowait\nremove 3 nowait\nwait voters 1 "

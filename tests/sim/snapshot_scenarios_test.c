@@ -272,6 +272,42 @@ static bool has_several_chunks(uint32_t id)
     return peer(id)->raft.incoming_snapshot.offset >= 1000;
 }
 
+static bool has_stored_a_chunk(uint32_t id)
+{
+    return peer(id)->raft.incoming_snapshot.offset > 0;
+}
+
+static bool stores_for_leader_2(uint32_t id)
+{
+    return is_storing(id) && peer(id)->raft.leader == 2;
+}
+
+static bool waits_for_a_chunk(uint32_t id)
+{
+    return !is_storing(id);
+}
+
+/* Both snapshots end at the same entry, but real files need not have the same bytes (I11). */
+static void chunks_of_two_leaders_are_not_mixed(void **state)
+{
+    UNUSED(state);
+    begin_transfer(10);
+    set_snapshots(2, NS_PER_MS, 10);
+    set_snapshots(3, 20 * NS_PER_MS, 1);
+    assert_int_equal(peer(1)->snapshot.last.index, peer(2)->snapshot.last.index);
+    AWAIT(has_stored_a_chunk, 3);
+    isolate(1);
+    AWAIT(waits_for_a_chunk, 3);
+    assert_true(has_stored_a_chunk(3));
+
+    world_timeout(&world, 2);
+    AWAIT(stores_for_leader_2, 3);
+    assert_int_equal(peer(3)->raft.incoming_snapshot.offset, 0);
+    assert_int_equal(peer(3)->raft.incoming_snapshot.term, peer(2)->raft.current_term);
+    heal_links(&world);
+    all_agree();
+}
+
 /* If messages to and from peer 3 are lost for a few milliseconds, the snapshot transfer resumes
  * afterwards. */
 static void transfer_resumes_after_message_loss(void **state)
@@ -373,6 +409,7 @@ int main(void)
         SCENARIO(new_term_begins_during_an_installation),
         SCENARIO(failed_snapshot_is_not_written_over_a_newer_one),
         SCENARIO(new_term_begins_during_a_transfer),
+        SCENARIO(chunks_of_two_leaders_are_not_mixed),
         SCENARIO(transfer_resumes_after_message_loss),
         SCENARIO(repeated_snapshot_messages_change_nothing),
         SCENARIO(writing_a_snapshot_blocks_nothing),
