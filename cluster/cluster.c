@@ -5,6 +5,7 @@
 #include "base/exit_code.h"
 #include "bugs/bug.h"
 #include "cluster/exit_reason.h"
+#include "cluster/forced_cluster.h"
 #include "cluster/spawn.h"
 #include "cluster/temporary_files.h"
 
@@ -255,41 +256,59 @@ static err_t wait_for_start(struct cluster *cluster)
     return has_started_any ? ERR_OK : start_error(cluster, 1, &info);
 }
 
-/* Return the configuration in the most up-to-date log, if a quorum of its voters runs with it and
- * so needs no other peer. Otherwise, return one with index 0. */
-static struct configuration settled_configuration(const struct cluster *cluster)
+static bool read_started_peer(const struct cluster *cluster, uint32_t id, struct status_page *page)
+{
+    return cluster_peer_has_started(cluster, id) && cluster_read_status(cluster, id, page);
+}
+
+/* Return the configuration in the most up-to-date log. */
+static struct configuration best_configuration(const struct cluster *cluster)
 {
     struct status_page best = { 0 }, page;
     for (uint32_t id = 1; id <= cluster->peers; id++) {
-        if (!cluster_peer_has_started(cluster, id) || !cluster_read_status(cluster, id, &page))
-            continue;
+        if (!read_started_peer(cluster, id, &page)) continue;
+
         bool is_longer = page.last_term == best.last_term && page.last_index > best.last_index;
         if (page.last_term > best.last_term || is_longer) best = page;
     }
+    return best.configuration;
+}
 
-    peer_set users = 0;
-    for (uint32_t id = 1; id <= cluster->peers; id++)
-        if (cluster_peer_has_started(cluster, id) && cluster_read_status(cluster, id, &page) &&
-            memcmp(&page.configuration, &best.configuration, sizeof(best.configuration)) == 0)
-            users |= peer_bit(id);
-    return configuration_has_quorum(&best.configuration, users) ? best.configuration
-                                                                : (struct configuration){ 0 };
+/* Return the running peers that do not count `id` as a member. */
+static peer_set peers_without(const struct cluster *cluster, uint32_t id)
+{
+    peer_set peers = 0;
+    struct status_page page;
+    for (uint32_t other = 1; other <= cluster->peers; other++)
+        if (read_started_peer(cluster, other, &page) &&
+            !peer_in(configuration_members(&page.configuration), id))
+            peers |= peer_bit(other);
+    return peers;
 }
 
 /* Stop the peers that an earlier run has removed. They do not know that their removal is committed,
- * so they would start elections forever [T §4.2.3]. */
+ * so they would start elections [T §4.2.3]. A peer may be needed until a quorum has its removal
+ * [T §4.2.2]. */
 static void stop_removed_peers(struct cluster *cluster)
 {
-    struct configuration settled = settled_configuration(cluster);
-    for (uint32_t id = 1; id <= cluster->peers && settled.index != 0; id++) {
+    struct configuration best = best_configuration(cluster);
+    peer_set needless = 0, unstarted = 0;
+    for (uint32_t id = 1; id <= cluster->peers && best.index != 0; id++) {
         struct status_page page;
-        if (!cluster_peer_has_started(cluster, id) || !cluster_read_status(cluster, id, &page))
+        if (peer_in(configuration_members(&best), id)) continue;
+        if (!read_started_peer(cluster, id, &page)) {
+            unstarted |= peer_bit(id);
             continue;
+        }
 
         bool was_member = id <= cluster->config.settings.voters || page.last_index > 0;
-        if (was_member && !peer_in(configuration_members(&settled), id))
-            cluster_kill_peer(cluster, id, false);
+        if (was_member && configuration_has_quorum(&best, peers_without(cluster, id)))
+            needless |= peer_bit(id);
     }
+
+    if (unstarted != 0) cluster_reap_unstarted(cluster, unstarted);
+    for (uint32_t id = 1; id <= cluster->peers; id++)
+        if (peer_in(needless, id)) cluster_kill_peer(cluster, id, false);
 }
 
 /* Open the peers' files. An existing data directory determines the size of the cluster. */
@@ -312,6 +331,13 @@ err_t cluster_start(const struct cluster_config *config, struct cluster **starte
 {
     if (config->node_command != NULL && config->bug != NULL)
         return err_set(ERR_INPUT, "--bug changes Ringside's own Raft; it does not affect --node");
+    if (config->survivor != PEER_NONE) {
+        if (config->data_dir == NULL || config->node_command != NULL)
+            return err_set(ERR_INPUT,
+                           "--force-new-cluster needs --data DIR, and does not work with --node");
+        if (forced_cluster_check(config->data_dir, config->survivor) != ERR_OK) return ERR_INPUT;
+    }
+
     struct cluster *cluster = calloc(1, sizeof(*cluster));
     if (cluster == NULL) return err_set(ERR_SYSTEM, "out of memory");
     cluster->config = *config;
@@ -323,6 +349,8 @@ err_t cluster_start(const struct cluster_config *config, struct cluster **starte
     cluster->stderr_fd = unnamed_file_open(NULL, O_APPEND);
     err_t err = open_data(cluster);
     if (err == ERR_OK) err = create_region(cluster);
+    if (err == ERR_OK && config->survivor != PEER_NONE)
+        err = forced_cluster_create(&cluster->stores, config->survivor);
     for (uint32_t id = 1; err == ERR_OK && id <= cluster->peers; id++)
         err = cluster_fork_peer(cluster, id);
     if (err == ERR_OK) err = wait_for_start(cluster);
@@ -376,7 +404,9 @@ err_t cluster_add_peers(struct cluster *cluster, uint32_t count)
 {
     uint32_t slots = region_config(cluster->region)->slots;
     if (cluster->peers + count > slots)
-        return err_set(ERR_INPUT, "there is no slot for peer %u in this run (expected at most %u)",
+        return err_set(ERR_INPUT,
+                       "there is no slot for peer %u in this run (expected at most %u); with "
+                       "--data, stop the cluster and start it again to get more slots",
                        slots + 1, slots);
 
     err_t err = ERR_OK;

@@ -6,6 +6,8 @@
 #include "cluster/cluster.h"
 
 err_t cluster_fork_peer(struct cluster *cluster, uint32_t peer);
+/* Reap the peers that could not start with their data. For `removed` peers, that is no error. */
+void cluster_reap_unstarted(struct cluster *cluster, peer_set removed);
 /* Kill all processes and wait up to two seconds for them to exit. */
 void cluster_kill_all(struct cluster *cluster);
 /* Copy the peers' new stderr output to this process's stderr. */

@@ -8,6 +8,8 @@
 #include "node/storage/data_file.h"
 
 #define DATA_MARKS_FILE_NAME "cluster"
+/* No log reaches this mark, so older versions also refuse to start such a peer. */
+#define DATA_MARK_BANNED ((UINT64_C(1) << 48) - 1)
 
 struct data_marks {
     uint64_t cluster; /* see struct store_config */

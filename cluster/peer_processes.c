@@ -101,6 +101,11 @@ static int run_peer(struct cluster *cluster, uint32_t peer)
     snprintf(prefix, sizeof(prefix), "peer %u: ", peer);
     check_set_context(prefix, config->bug != NULL ? config->bug->name : NULL);
     if (config->node_command != NULL) return run_user_node(cluster, peer);
+    if (peer_stores_check_ban(&cluster->stores, peer) != ERR_OK) {
+        fprintf(stderr, "ringside: peer %u: %s\n", peer, err_context());
+        return PEER_EXIT_DAMAGED;
+    }
+
     struct rng rng;
     rng_seed(&rng, config->seed, peer, cluster->children[peer].incarnation);
     struct main_loop_config live = {
@@ -219,6 +224,27 @@ void cluster_reap(struct cluster *cluster)
             continue;
         handle_client_exit(client, &info);
     }
+}
+
+void cluster_reap_unstarted(struct cluster *cluster, peer_set removed)
+{
+    /* the peers share one file, so skip all their reasons, and repeat those that matter */
+    cluster->stderr_copied = lseek(cluster->stderr_fd, 0, SEEK_END);
+    cluster_reap(cluster);
+
+    for (uint32_t id = 1; id <= cluster->peers; id++) {
+        struct child *child = &cluster->children[id];
+        if (!child->is_damaged) continue;
+        if (!peer_in(removed, id)) {
+            dprintf(cluster->stderr_fd, "ringside: peer %u: %s\n", id, child->death_reason);
+            continue;
+        }
+
+        child->is_damaged = false;
+        child->death_reason[0] = '\0';
+        publish_process_page(cluster, id);
+    }
+    if (!cluster->config.defers_stderr) cluster_copy_stderr(cluster);
 }
 
 /* ---- kill, pause, resume, restart ---- */

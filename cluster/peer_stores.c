@@ -67,9 +67,13 @@ static void take_inventory(const struct peer_stores *stores, struct inventory *f
         const struct store_config *store = &stores->peer[id];
         if (access(store->directory, F_OK) != 0) continue;
 
+        bool has_header = journal_identify(store, &found->identity[id]) == ERR_OK;
+        /* a crash in peer_stores_add leaves the directory of a peer that has never run (PS1) */
+        bool is_unmarked = found->marks.peers != 0 && id > found->marks.peers;
+        if (is_unmarked && !found->identity[id].is_used) continue;
+
         found->peers = MAX_OF(found->peers, id);
-        if (journal_identify(store, &found->identity[id]) == ERR_OK)
-            found->identified |= peer_bit(id);
+        if (has_header) found->identified |= peer_bit(id);
         found->has_data |= found->identity[id].is_used;
         found->has_data |= found->has_marks;
     }
@@ -169,6 +173,20 @@ void peer_stores_mark(struct peer_stores *stores)
 {
     if (write_marks(stores, stores->peers) != ERR_OK)
         fprintf(stderr, "ringside: %s\n", err_context());
+}
+
+err_t peer_stores_ban_others(struct peer_stores *stores, uint32_t survivor)
+{
+    for (uint32_t id = 1; id <= stores->peers; id++)
+        if (id != survivor) stores->live_marks[id] = DATA_MARK_BANNED;
+    return write_marks(stores, stores->peers);
+}
+
+err_t peer_stores_check_ban(const struct peer_stores *stores, uint32_t id)
+{
+    if (stores->live_marks == NULL || stores->live_marks[id] != DATA_MARK_BANNED) return ERR_OK;
+    return err_set(ERR_STORAGE,
+                   "its data is from before --force-new-cluster; add a new peer instead");
 }
 
 /* Open unnamed files for a peer's data, unless it has a directory. */

@@ -39,6 +39,10 @@ err_t peer_stores_add(struct peer_stores *stores, bool is_new);
 /* Save the marks, so that later starts refuse older copies of the peers' directories. Print a
  * warning if that fails. */
 void peer_stores_mark(struct peer_stores *stores);
+/* Durably keep all existing peers except `survivor` from ever starting again. */
+err_t peer_stores_ban_others(struct peer_stores *stores, uint32_t survivor);
+/* Return ERR_STORAGE if this peer is banned. */
+err_t peer_stores_check_ban(const struct peer_stores *stores, uint32_t id);
 /* Free everything. Call this even if peer_stores_open() failed. */
 void peer_stores_close(struct peer_stores *stores);
 

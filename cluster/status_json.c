@@ -87,6 +87,17 @@ static json_t *configuration_json(const struct configuration *configuration)
                      peer_set_json(configuration->learners), "index", number(configuration->index));
 }
 
+/* The data of a removed peer is no longer needed, so its loss is not an error. */
+static bool has_died_of_error(const struct cluster *cluster, uint32_t id)
+{
+    const struct child *child = &cluster->children[id];
+    if (!child->is_damaged) return child->death_reason[0] != '\0';
+
+    struct cluster_view view;
+    cluster_get_view(cluster, &view);
+    return view.configuration.index == 0 || peer_in(configuration_members(&view.configuration), id);
+}
+
 static json_t *peer_json(const struct cluster *cluster, uint32_t id, uint64_t now_ns)
 {
     struct status_page page = { 0 };
@@ -127,7 +138,7 @@ static json_t *peer_json(const struct cluster *cluster, uint32_t id, uint64_t no
     json_object_set_new(peer, "disk_errno", number(page.disk_errno));
     json_object_set_new(peer, "snapshot_errno", number(page.snapshot_errno));
     json_object_set_new(peer, "died_of",
-                        child->death_reason[0] != '\0' ? json_string(child->death_reason)
+                        has_died_of_error(cluster, id) ? json_string(child->death_reason)
                                                        : json_null());
     json_object_set_new(peer, "held", number(page.held));
 

@@ -474,6 +474,16 @@ static void parse_change(struct line_parser *line, uint32_t peers, struct comman
     bool is_add = command->verb == VERB_ADD;
     uint32_t highest = is_add || command->verb == VERB_VOTERS ? PEER_MAX : peers;
     struct selector *group = &command->group[command->groups++];
+    uint64_t id;
+    bool is_above_limit = highest == PEER_MAX && line_at_digit(line) &&
+                          decimal_parse(line->word, line->length, 1, UINT32_MAX, &id) &&
+                          id > PEER_MAX;
+    if (is_above_limit)
+        line_error(line,
+                   "the highest ID is %u; add a removed peer that still has its data, or move the "
+                   "keys to a new cluster",
+                   PEER_MAX);
+
     if (command->verb == VERB_TRANSFER) selector_parse_one(line, peers, group);
     else
         selector_parse(line, highest, true, after, is_add ? COUNT(after) : COUNT(after) - 1, group);

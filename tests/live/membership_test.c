@@ -125,6 +125,104 @@ static void removed_peer_stays_stopped_until_it_is_restarted(void **state)
                     "initial number of voters was 3");
 }
 
+static void removed_peer_stays_stopped_during_a_later_change(void **state)
+{
+    UNUSED(state);
+    start(1);
+    control_do(&cluster.control, "kill 3");
+    control_do(&cluster.control, "remove 3");
+    control_do(&cluster.control, "kill 2");
+    control_do(&cluster.control, "add 4 nowait");
+    await_status("learners 4");
+    stop();
+
+    start(1);
+    assert_false(ringside_peer_flag(&cluster, 3, "alive"));
+    stop();
+}
+
+#define RUN_BRIEFLY(...) RUN("up", "--headless", "--for", "1ms", "--data", __VA_ARGS__)
+
+static void only_members_are_missed(void **state)
+{
+    UNUSED(state);
+    start(1);
+    control_do(&cluster.control, "wipe-disk 2");
+    control_do(&cluster.control, "restart 2");
+    await_status("peer 2 died");
+    control_do(&cluster.control, "remove 2");
+    WAIT_UNTIL(strstr(RUN("status", cluster.name).out, "died") == NULL);
+    stop();
+    assert_string_equal(RUN_BRIEFLY(sandbox_path("d")).err, "");
+
+    shell("rm -r $D/peer-2 $D/peer-3");
+    struct output output = RUN_BRIEFLY(sandbox_path("d"));
+    assert_contains(output.err, "peer-3/log");
+    assert_null(strstr(output.err, "peer-2"));
+}
+
+static void crash_during_add_does_not_use_up_the_id(void **state)
+{
+    UNUSED(state);
+    start(1);
+    stop();
+    shell("mkdir $D/peer-4 $D/peer-5 && touch $D/peer-5/log");
+
+    start(1);
+    control_do(&cluster.control, "add 4 5");
+    assert_contains(run_verb("add 64").err, "the highest ID is 63; add a removed peer");
+    stop();
+}
+
+static struct output force_new_cluster(const char *survivor)
+{
+    return RUN_BRIEFLY(sandbox_path("d"), "--force-new-cluster", survivor);
+}
+
+static void forced_cluster_keeps_its_data_and_bans_old_members(void **state)
+{
+    UNUSED(state);
+    start(1);
+    append("1");
+    control_do(&cluster.control, "snapshot 1");
+    append("2");
+    stop();
+    shell("mkdir $D.old && mv $D/peer-2 $D.old && cp -a $D/peer-3 $D.old");
+    assert_contains(force_new_cluster("1").err, "writes may be lost");
+    shell("cp -a $D.old/peer-2 $D");
+
+    start(1);
+    append("3");
+    control_do(&cluster.control, "restart 2 3");
+    WAIT_UNTIL(!ringside_peer_flag(&cluster, 2, "alive") &&
+               !ringside_peer_flag(&cluster, 3, "alive"));
+    control_do(&cluster.control, "add 4 5");
+    assert_string_equal(run_verb("get a on 4").out, "123\n");
+    stop();
+
+    assert_contains(force_new_cluster("2").err, "from before --force-new-cluster");
+    shell("diff -r $D/peer-2 $D.old/peer-2 && diff -r $D/peer-3 $D.old/peer-3");
+}
+
+static void unusable_survivor_changes_nothing(void **state)
+{
+    UNUSED(state);
+    assert_contains(RUN("up", "--headless", "--force-new-cluster", "1").err, "needs --data");
+    assert_contains(force_new_cluster("1").err, "needs a peer with data");
+    shell("test ! -e $D");
+
+    start(1);
+    append("1");
+    assert_contains(force_new_cluster("1").err, "in use");
+    control_do(&cluster.control, "kill 1");
+    control_do(&cluster.control, "corrupt-disk 1");
+    stop();
+
+    shell("cp -a $D $D.old");
+    assert_contains(force_new_cluster("1").err, "peer 1 cannot start a new cluster");
+    shell("diff -r $D $D.old");
+}
+
 static void change_is_answered_when_it_has_ended(void **state)
 {
     UNUSED(state);
@@ -169,6 +267,11 @@ int main(void)
     const struct CMUnitTest tests[] = {
         IN_SANDBOX(id_of_a_lost_peer_is_not_used_again),
         IN_SANDBOX(removed_peer_stays_stopped_until_it_is_restarted),
+        IN_SANDBOX(removed_peer_stays_stopped_during_a_later_change),
+        IN_SANDBOX(only_members_are_missed),
+        IN_SANDBOX(crash_during_add_does_not_use_up_the_id),
+        IN_SANDBOX(forced_cluster_keeps_its_data_and_bans_old_members),
+        IN_SANDBOX(unusable_survivor_changes_nothing),
         IN_SANDBOX(change_is_answered_when_it_has_ended),
         IN_SANDBOX(bad_settings_are_refused),
     };
