@@ -45,9 +45,13 @@ struct message {
     /* successful append or snapshot reply: the logs match up to this index */
     uint64_t match_index;
     uint64_t offset; /* snapshot request: offset of the chunk; reply: offset of the next one */
-    /* in a rejected append reply, the follower's term at prev.index and the first index of that
-     * term. If its log is too short, the term is 0 and the index is its last index + 1 [R §5.3] */
-    struct entry_id conflict;
+    union {
+        /* in a rejected append reply, the follower's term at prev.index and the first index of that
+         * term. If its log is too short, term 0 and its last index + 1 [R §5.3] */
+        struct entry_id conflict;
+        /* successful append reply: the non-members that have asked the follower for a vote */
+        peer_set disruptors;
+    };
     /* received append request: the terms of its `count` entries. NULL in outgoing requests, because
      * the host knows the terms */
     const uint64_t *terms;

@@ -127,7 +127,6 @@ void follow_leader(struct raft *raft, struct update *update, const struct messag
     if (raft->leader == request->from) return;
 
     raft->leader = request->from;
-    raft->disruptors = 0;
     raft->reads.asked_ns = TIME_NEVER; /* the previous leader will not answer */
     raft_trace(raft, update, TRACE_LEADER_KNOWN, raft->leader);
     end_transfer(raft, update);

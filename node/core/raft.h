@@ -140,7 +140,7 @@ struct raft {
     peer_set votes; /* the votes received in current_term, or a pre-candidate's pre-votes */
     /* the peers to which a leader sends entries: the other members, and those that are leaving */
     peer_set recipients;
-    peer_set disruptors; /* the non-members that have asked for a vote since the last leader */
+    peer_set disruptors; /* non-members that have asked for a vote, until a leader is told */
     struct follower followers[PEER_MAX + 1];
     /* the time and the random bits of the latest input */
     uint64_t now_ns, random;

@@ -101,6 +101,9 @@ void on_append_request(struct raft *raft, const struct message *append, struct u
 
     if (!is_member(raft, raft->config.self) && is_configuration_committed(raft))
         reply->commit_index = raft->configuration.index; /* (I10) */
+    /* a removed peer asks only the voters that it knows, and the leader may not be one of them */
+    reply->disruptors = raft->disruptors;
+    raft->disruptors = 0;
 }
 
 /* ---- leader ---- */
@@ -166,6 +169,17 @@ static void on_rejected_append(struct raft *raft, struct follower *follower,
     follower->chunk_offset = 0;
 }
 
+/* Start or stop sending to removed peers, as a successful reply requires (I10). */
+static void update_leaving_peers(struct raft *raft, const struct message *reply)
+{
+    if (reply->disruptors != 0) add_recipients(raft, reply->disruptors & ~raft->recipients);
+
+    bool confirms_removal =
+        reply->commit_index != 0 && reply->commit_index == raft->configuration.index;
+    if (confirms_removal && !is_member(raft, reply->from))
+        raft->recipients &= ~peer_bit(reply->from);
+}
+
 void on_append_reply(struct raft *raft, const struct message *reply, struct update *update)
 {
     struct follower *follower = accept_reply(raft, reply);
@@ -190,11 +204,7 @@ void on_append_reply(struct raft *raft, const struct message *reply, struct upda
     else follower->next_index = MAX_OF(follower->next_index, match + 1);
     if (!needs_snapshot(raft, reply->from)) follower->probing = follower->waiting = false;
     if (moved) advance_leader_commit(raft, update);
-
-    bool confirms_removal =
-        reply->commit_index != 0 && reply->commit_index == raft->configuration.index;
-    if (confirms_removal && !is_member(raft, reply->from))
-        raft->recipients &= ~peer_bit(reply->from); /* (I10) */
+    update_leaving_peers(raft, reply);
 }
 
 /* Send an append request with `count` entries, starting at next_index. The host may send it before

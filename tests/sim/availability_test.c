@@ -31,6 +31,8 @@ static const struct scenario {
       "remove 5\nwait 1s\nkill all\nrestart all\nwait 5s\nexpect elections < 1 for 10s\n" },
     { "a peer that has missed its removal is told later", "3",
       "isolate 3\nremove 3\nwait 3s\nheal\nwait 5s\nexpect elections < 1 for 10s\n" },
+    { "a removed peer that knows no voter is told", "4 voters 3",
+      "isolate 3\nvoters 1 4\ndemote 1\nwait 3s\nheal\nwait 5s\nexpect elections < 1 for 10s\n" },
     { "broken learners do not block a voter", "5 preset production voters 3 log-limit 2000",
       "add 4 5 as learner\nload put 100/s\nisolate 3 4 5\nwait 2s\nfail-disk eio on 4 5\n"
       "heal 1 > 4\nheal 4 > 1\nwait 1s\nheal 1 > 5\nheal 5 > 1\nwait 1s\nheal\nkill 2\n"
