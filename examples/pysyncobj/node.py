@@ -71,7 +71,7 @@ class Adapter(Transport):
         super().__init__(None, node_of(self.name), others)
         self.store = Store(node_of(self.name), others, transport=self, conf=SyncObjConf(
             autoTick=False, useFork=False,
-            logCompactionMinEntries=random.choice((5, 20, 50, 5000)),
+            logCompactionMinEntries=random.choice((10, 20, 50, 5000)),
             appendEntriesBatchSizeBytes=random.choice((200, 1 << 16)),
             journalFile=ringside["dir"] + "/journal", fullDumpFile=ringside["dir"] + "/snapshot"))
         for node in others:
