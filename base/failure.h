@@ -44,7 +44,7 @@
       "a peer uses the latest configuration in its log, and leaders change it in safe steps")      \
     X(PRE_VOTE, "pre-vote", "The pre-vote rule", "pre-vote bypassed",                              \
       "an election needs a majority of pre-votes, and a pre-vote changes no term or vote")         \
-    X(READ_FRESHNESS, "read-freshness", "Read freshness", "stale read",                            \
+    X(READ_FRESHNESS, "read-freshness", "Read freshness", "unsafe read",                           \
       "a read sees every entry that was committed before it began")                                \
     X(LEASE_SAFETY, "lease-safety", "Lease safety", "lease broken",                                \
       "no leader is elected while an earlier leader has a lease")                                  \

@@ -202,6 +202,8 @@ static void add_clock(struct out *out, const struct clock_finding *clock)
     else if (clock->state == CLOCK_SKEWED)
         out_add(out, "; the clock of peer %u was off by %+g%%, but leases allow only %u%%",
                 clock->peer, ((double)clock->rate_ppm - PPM) * 100 / PPM, LEASE_DRIFT_PERCENT);
+    else if (clock->state == CLOCK_BYPASSED)
+        out_add(out, "; peer %u kept its lease after it began a transfer", clock->peer);
     else if (clock->state == CLOCK_JUMPED)
         out_add(out, "; `timeout` made the clock of peer %u jump, which leases do not allow",
                 clock->peer);

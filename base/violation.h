@@ -316,7 +316,13 @@ struct named_entry {
 };
 
 /* What is known about the clocks, on which leases depend. */
-enum clock_verdict { CLOCKS_IRRELEVANT, CLOCKS_WITHIN_BOUND, CLOCK_SKEWED, CLOCK_JUMPED };
+enum clock_verdict {
+    CLOCKS_IRRELEVANT,
+    CLOCKS_WITHIN_BOUND,
+    CLOCK_SKEWED,
+    CLOCK_JUMPED,
+    CLOCK_BYPASSED /* the leader has told a peer to start an election without waiting */
+};
 struct clock_finding {
     uint16_t state; /* enum clock_verdict */
     uint16_t peer;

@@ -262,6 +262,8 @@ void safety_events_missed(struct safety *safety, uint32_t self)
 static void remember_clock(struct safety *safety, const struct trace_event *event)
 {
     const uint64_t bound_ppm = LEASE_DRIFT_PERCENT * (PPM / 100);
+    if (event->kind == TRACE_TIMEOUT_NOW_SENT) safety->transfer_term = event->term;
+
     /* a peer in term 0 has no promise that a jump could end */
     bool is_jump = event->kind == TRACE_TIMEOUT_FORCED && event->term > 0;
     if (is_jump && safety->clock.state != CLOCK_SKEWED)
@@ -279,6 +281,12 @@ void safety_blame_clock(const struct safety *safety, struct violation *violation
 
     violation->clock = safety->clock;
     if (violation->clock.peer == PEER_NONE) violation->clock.state = CLOCKS_WITHIN_BOUND;
+
+    bool has_handed_over =
+        violation->reason == VIOLATION_LEASES_OVERLAP && violation->term == safety->transfer_term;
+    if (has_handed_over)
+        violation->clock =
+            (struct clock_finding){ CLOCK_BYPASSED, .peer = (uint16_t)violation->peer };
 }
 
 bool safety_check_event(struct safety *safety, const struct trace_event *original,

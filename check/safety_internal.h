@@ -81,6 +81,7 @@ struct safety {
     struct safety_rules rules;
     bool has_nodes, has_half_commits;
     struct clock_finding clock; /* the latest clock that has left the bound of leases */
+    uint64_t transfer_term;     /* the last term whose leader has sent TimeoutNow */
     struct observed_quorum quorums[PEER_MAX + 1];
     struct vote *votes;
     /* all leaderships: a hash table by term, and the newest one */

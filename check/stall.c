@@ -57,7 +57,9 @@ static void extend_streak(struct streak *streak, const struct message_event *mes
 static void extend_round(struct sender *sender, const struct message_event *request)
 {
     struct round *round = &sender->round;
-    if (request->term < round->first.term) return;
+    bool is_of_follower =
+        request->kind == MESSAGE_PRE_VOTE_REQUEST || request->kind == MESSAGE_READ_INDEX_REQUEST;
+    if (is_of_follower || request->term < round->first.term) return;
 
     bool has_won =
         request->kind == MESSAGE_APPEND_REQUEST && round->first.kind == MESSAGE_VOTE_REQUEST;
@@ -84,6 +86,11 @@ void exchanges_add(struct exchanges *exchanges, const struct message_event *mess
 
     sender->sent_ns = message->time_ns;
     exchanges->has_rpcs |= message->kind != MESSAGE_NODE;
+}
+
+uint64_t exchanges_last_request_ns(const struct exchanges *exchanges, uint32_t from, uint32_t to)
+{
+    return exchanges->sent[link_of(exchanges, from, to)].requests.last.time_ns;
 }
 
 /* ---- patterns ---- */
@@ -135,12 +142,15 @@ static struct stall check_link(const struct exchanges *exchanges, uint32_t from,
     }
 
     bool is_rejected = reply->kind == MESSAGE_APPEND_REPLY && !reply->granted;
-    bool is_heartbeat = request->kind == MESSAGE_APPEND_REQUEST && request->count == 0;
+    /* heartbeats, pre-votes, reads and the chunks of a snapshot normally look alike */
+    bool should_differ = request->kind == MESSAGE_APPEND_REQUEST
+                             ? request->count > 0
+                             : request->kind == MESSAGE_SNAPSHOT_REQUEST && request->is_from_node;
     if (is_rejected && both >= APPENDS_MIN)
         return (struct stall){ STALL_SAME_REJECTION, to, from, 0, both, *request };
     if (is_rejected && replies->count >= APPENDS_MIN)
         return (struct stall){ STALL_SLOW_BACKUP, to, from, 0, replies->count, *request };
-    if (!is_heartbeat && both >= APPENDS_MIN)
+    if (should_differ && both >= APPENDS_MIN)
         return (struct stall){ STALL_IGNORED_REPLY, from, to, 0, both, *request };
     return no_stall;
 }

@@ -1,6 +1,6 @@
-/* check/stall.h - explains why a cluster of users' nodes makes no progress.
+/* check/stall.h - finds exchanges of RPCs that lead nowhere.
  * Owns   a summary of the RPCs on each link, and the patterns that it is searched for.
- * Leaves the verdict to the plan. A stall only explains an expectation that has already failed. */
+ * Leaves choosing the links that should work to check/diagnosis.h. */
 #ifndef CHECK_STALL_H
 #define CHECK_STALL_H
 
@@ -32,6 +32,8 @@ struct exchanges;
 struct exchanges *exchanges_new(uint32_t slots);
 /* Add an event. Only TRACE_SENT counts. Each sender's events must be in order. */
 void exchanges_add(struct exchanges *exchanges, const struct message_event *message);
+/* Return when `from` last sent a request to `to`, or 0. */
+uint64_t exchanges_last_request_ns(const struct exchanges *exchanges, uint32_t from, uint32_t to);
 
 /* `reaches[id]` contains the running peers that `id` can talk to, including itself if it runs.
  * `now_ns` is cluster time. */

@@ -7,7 +7,6 @@
 #include "cluster/live_execute.h"
 #include "cluster/status_json.h"
 #include "fault/change_order.h"
-#include "fault/plan/expect.h"
 
 #include <stdarg.h>
 #include <stdio.h>
@@ -59,44 +58,28 @@ static void reply_unexpected_text(struct control_request *request, const char *r
     reply_error(request, NULL, "expected the end of the line, found '%.64s'", rest);
 }
 
-/* Append a list of the running peers that cannot reply, grouped by reason, to an error message. */
-static void add_unresponsive_peers(const struct cluster *cluster, struct out *error)
+/* Append why a command has stalled to its error message. */
+static void add_diagnosis(struct out *error, const struct supervisor *supervisor,
+                          const struct control_request *request, bool has_timed_out)
 {
-    enum { PAUSED, HANGING, FAILING, CUT_OFF, REASONS };
-    static const char *const reasons[REASONS] = { "paused peers",
-                                                  "peers that are waiting for their disks",
-                                                  "peers that cannot write to their disks",
-                                                  "peers that cannot reach a majority" };
-    struct cluster_view view;
-    cluster_get_view(cluster, &view);
-    struct expect_view links = { .slots = view.slots, .live = view.alive & ~view.paused };
-    expect_view_connect(&links, &cluster->links);
-    peer_set unresponsive[REASONS] = { [PAUSED] = view.paused };
-    for (uint32_t id = 1; id <= view.slots; id++) {
-        struct status_page page;
-        if (!peer_in(links.live, id)) continue;
-        if (cluster_peer_is_blocked_on_disk(cluster, id)) unresponsive[HANGING] |= peer_bit(id);
-        else if (cluster_read_status(cluster, id, &page) && page.disk_errno != 0)
-            unresponsive[FAILING] |= peer_bit(id);
-        else if (!configuration_has_quorum(&view.configuration, links.reaches[id]))
-            unresponsive[CUT_OFF] |= peer_bit(id);
-    }
-    for (size_t i = 0; i < REASONS; i++) {
-        if (unresponsive[i] == 0) continue;
-        out_add(error, "; %s: ", reasons[i]);
-        out_peers(error, unresponsive[i]);
-    }
+    struct diagnosis diagnosis;
+    uint64_t waited_ns = has_timed_out ? real_now_ns() - request->first_try_ns : 0;
+    live_diagnose(supervisor, command_question(&request->command, waited_ns), &diagnosis);
+    diagnosis_describe(error, &diagnosis, NULL);
 }
 
-/* Reply to an operation that did not succeed. If it timed out, name the peers that cannot reply. */
+/* Reply to an operation that did not succeed. */
 static void reply_to_failure(struct control_request *request, const struct client_result *result)
 {
     const struct supervisor *supervisor = request->peer_request.context;
-    char text[512];
+    char text[VIOLATION_TEXT];
     struct out error = { text, sizeof(text), 0 };
     out_add(&error, "%s", client_result_reason(result));
-    if (result->unanswered && result->packet == NULL)
-        add_unresponsive_peers(supervisor->cluster, &error);
+
+    bool has_timed_out = result->packet == NULL && !result->is_clock_stopped;
+    bool is_node_error = result->reply == REPLY_REFUSED || result->reply == REPLY_OUTCOME_UNKNOWN;
+    if (result->packet == NULL || is_node_error)
+        add_diagnosis(&error, supervisor, request, has_timed_out);
 
     bool is_not_leader =
         result->status == RESULT_FAIL && result->unanswered && result->packet != NULL;
@@ -172,9 +155,13 @@ static void reply_to_change(struct control_request *request, const struct client
         return;
     }
 
-    char text[256];
+    char text[VIOLATION_TEXT];
+    struct out error = { text, sizeof(text), 0 };
     bool is_unknown = change_is_unknown(outcome);
-    change_order_describe(&(struct out){ text, sizeof(text), 0 }, outcome);
+    change_order_describe(&error, outcome);
+    if (change_order_has_stalled(outcome))
+        add_diagnosis(&error, request->peer_request.context, request, outcome == CHANGE_PENDING);
+
     reply(request,
           json_pack("{s:b,s:s,s:s,s:s}", "ok", 0, "status", is_unknown ? "unknown" : "fail",
                     "outcome", change_outcome_words[outcome], "error", text));
@@ -258,6 +245,7 @@ static void on_result(struct peer_request *peer_request, const struct client_res
 
 static void send_operation(struct supervisor *supervisor, struct control_request *request)
 {
+    if (request->first_try_ns == 0) request->first_try_ns = real_now_ns();
     err_t err = live_submit_operation(supervisor, &request->command, &request->peer_request,
                                       &request->history_number);
     request->sent = err == ERR_OK;
@@ -273,7 +261,12 @@ static void send_change(struct supervisor *supervisor, struct control_request *r
 
     bool may_wait = may_wait_for_leader(supervisor, request);
     if (err == ERR_OK || (err == ERR_FULL && may_wait)) return;
-    reply_error(request, err == ERR_INPUT ? NULL : "fail", "%s", err_context());
+
+    char text[VIOLATION_TEXT];
+    struct out error = { text, sizeof(text), 0 };
+    out_add(&error, "%s", err_context());
+    if (err == ERR_FULL) add_diagnosis(&error, supervisor, request, true);
+    reply_error(request, err == ERR_INPUT ? NULL : "fail", "%s", text);
 }
 
 /* Send a request to one peer. If the peer is still starting, wait, because it would lose the

@@ -38,7 +38,7 @@ struct control_request {
     uint64_t index;
     uint64_t incarnation;  /* the peer's incarnation when the request was sent */
     uint64_t created_ns;   /* real time */
-    uint64_t first_try_ns; /* real time at which a change began to look for the leader, or 0 */
+    uint64_t first_try_ns; /* real time at which it began to look for the leader, or 0 */
     bool wants_history;
     /* minimum history version that the file must contain; see history_file_get */
     uint64_t history_version;

@@ -286,24 +286,10 @@ static const char *get_crash(void *state)
     return live->crash[0] != '\0' ? live->crash : NULL;
 }
 
-static struct stall find_stall(void *state, const peer_set *reaches)
+static void diagnose_cluster(void *state, struct question question, struct diagnosis *diagnosis)
 {
     const struct live_backend *live = state;
-    struct cluster *cluster = live->supervisor->cluster;
-    struct exchanges *exchanges = exchanges_new(cluster->config.slots);
-    for (uint32_t id = 1; id <= cluster->config.slots; id++) {
-        struct trace_reader reader;
-        struct trace_event event;
-        struct message_event message;
-        trace_reader_open(&reader, region_message_trace(cluster->region, id), true);
-        for (uint64_t left = trace_available(&reader); left > 0 && trace_read(&reader, &event);
-             left--)
-            if (message_event_decode(&event, &message)) exchanges_add(exchanges, &message);
-    }
-
-    struct stall stall = stall_find(exchanges, reaches, cluster_now_ns(cluster));
-    free(exchanges);
-    return stall;
+    live_diagnose(live->supervisor, question, diagnosis);
 }
 
 static void add_node_problems(void *state, struct out *out)
@@ -412,8 +398,7 @@ void live_backend_open(struct live_backend *live, struct supervisor *supervisor)
                      .get_violation = get_violation,
                      .get_crash = get_crash,
                      .add_node_problems = add_node_problems,
-                     .find_stall =
-                         region_has_user_nodes(supervisor->cluster->region) ? find_stall : NULL,
+                     .diagnose = diagnose_cluster,
                      .cluster_now = cluster_now,
                      .history_now = history_now,
                      .trace_step = trace_step,

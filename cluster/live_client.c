@@ -220,3 +220,8 @@ uint32_t live_client_outstanding(const struct live_client *live)
 {
     return client_outstanding(live->client);
 }
+
+struct peer_error live_client_last_error(struct live_client *live)
+{
+    return client_last_error(live->client, client_now(live, real_now_ns()));
+}

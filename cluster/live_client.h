@@ -46,5 +46,7 @@ uint64_t live_client_deadline(const struct live_client *live);
  * live_client_poll has returned false. The supervisor must not call it, because it also waits for
  * other events. */
 void live_client_sleep(struct live_client *live, uint64_t until_ns);
+/* See client_last_error(). */
+struct peer_error live_client_last_error(struct live_client *live);
 
 #endif

@@ -1,7 +1,6 @@
 /* cluster/status_json.c - the state of a cluster as one JSON object. */
 #include "cluster/status_json.h"
 
-#include "base/time_scale.h"
 #include "bugs/bug.h"
 
 #include <string.h>
@@ -35,21 +34,6 @@ static json_t *followers_json(const struct cluster *cluster, const struct status
                             number(next ? follower->next_index : follower->match_index));
     }
     return object;
-}
-
-struct coverage status_coverage(const struct cluster *cluster)
-{
-    struct coverage coverage = { .has_nodes = cluster->config.node_command != NULL,
-                                 .problems = (uint32_t)cluster->page.node_problems };
-    struct status_page page;
-    for (uint32_t id = 1; id <= cluster->peers && coverage.has_nodes; id++) {
-        if (!cluster_read_status(cluster, id, &page)) continue;
-
-        coverage.reported |= (uint32_t)page.node_members;
-        if (page.node_election_ms <= ELECTION_MS_MAX)
-            coverage.election_ms = MAX_OF(coverage.election_ms, page.node_election_ms);
-    }
-    return coverage;
 }
 
 /* Replace the values that a user's node has not reported with null. */
@@ -263,6 +247,45 @@ static json_t *cluster_configuration_json(const struct cluster *cluster)
     return configuration_json(&view.configuration);
 }
 
+static json_t *finding_json(const struct finding *finding)
+{
+    json_t *object = json_pack("{s:s,s:o}", "kind", finding_name(finding->kind), "peers",
+                               peer_set_json(finding->peers));
+    if (finding->other != PEER_NONE) json_object_set_new(object, "other", number(finding->other));
+    if (finding->count != 0) json_object_set_new(object, "count", number(finding->count));
+    if (finding->duration_ns != 0)
+        json_object_set_new(object, "duration_ms", json_real((double)finding->duration_ns / 1e6));
+    if (finding->limit.ns != 0)
+        json_object_set_new(object, "limit_ms", json_real((double)finding->limit.ns / 1e6));
+    if (finding->kind != FINDING_NO_QUORUM) return object;
+
+    json_object_set_new(object, "configuration", configuration_json(&finding->configuration));
+    json_object_set_new(object, "counted", peer_set_json(finding->counted));
+    return object;
+}
+
+/* Return null if nothing is known to be in the way. */
+static json_t *diagnosis_json(const struct supervisor *supervisor)
+{
+    struct diagnosis diagnosis;
+    live_diagnose(supervisor, (struct question){ .needs_all = true }, &diagnosis);
+    bool knows_roles = coverage_has(diagnosis.facts.coverage, STATE_BIT(ROLE));
+    bool is_blocked = knows_roles ? !diagnosis.can_commit : diagnosis.electable == 0;
+    if (!is_blocked && !diagnosis.has_cause) return json_null();
+
+    json_t *findings = json_array();
+    if (diagnosis.stall.kind != STALL_NONE)
+        json_array_append_new(findings, json_pack("{s:s,s:[i]}", "kind", "stuck", "peers",
+                                                  (int)diagnosis.stall.peer));
+    for (uint32_t i = 0; i < diagnosis.count; i++)
+        json_array_append_new(findings, finding_json(&diagnosis.findings[i]));
+
+    char text[VIOLATION_TEXT];
+    diagnosis_describe(&(struct out){ text, sizeof(text), 0 }, &diagnosis,
+                       diagnosis.has_cause ? NULL : "no leader");
+    return json_pack("{s:b,s:o,s:s}", "blocked", is_blocked, "findings", findings, "text", text);
+}
+
 json_t *status_json(const struct supervisor *supervisor)
 {
     char region[64];
@@ -302,6 +325,7 @@ json_t *status_json(const struct supervisor *supervisor)
 
     json_object_set_new(status, "safe", json_boolean(!supervisor->violated));
     json_object_set_new(status, "violation", violation_json(supervisor));
+    json_object_set_new(status, "diagnosis", diagnosis_json(supervisor));
     coverage_to_json(status_coverage(cluster), status);
     if (supervisor->lesson_reader != NULL)
         json_object_set_new(status, "lesson", lesson_json(supervisor));
@@ -378,11 +402,8 @@ static void print_settings(json_t *settings, FILE *file)
 }
 
 /* Print the reasons why peers are not working, such as crashes and disk errors. */
-static void print_problems(const json_t *status, const struct configuration *configuration,
-                           FILE *file)
+static void print_problems(json_t *peers, FILE *file)
 {
-    json_t *peers = json_object_get(status, "peers");
-    peer_set working = 0, voters = configuration_voters(configuration);
     size_t index;
     json_t *peer;
     json_array_foreach (peers, index, peer) {
@@ -400,13 +421,15 @@ static void print_problems(const json_t *status, const struct configuration *con
         if (alive && integer(peer, "snapshot_errno") != 0)
             fprintf(file, "peer %lld cannot write a snapshot: %s\n", integer(peer, "id"),
                     strerror((int)integer(peer, "snapshot_errno")));
-        if (alive && disk_errno == 0) working |= peer_bit((uint32_t)index + 1);
     }
+}
 
-    bool half_commits = coverage_has_half_commits(coverage_from_json(status));
-    if (!configuration_can_commit(configuration, working, half_commits))
-        fprintf(file, "nothing can be committed: %u of %u peers are dead or cannot write\n",
-                peer_count(voters & ~working), peer_count(voters));
+static void print_diagnosis(json_t *diagnosis, FILE *file)
+{
+    int is_blocked;
+    const char *text;
+    if (json_unpack(diagnosis, "{s:b,s:s}", "blocked", &is_blocked, "text", &text) == 0)
+        fprintf(file, "%s: %s\n", is_blocked ? "nothing can be committed" : "warning", text);
 }
 
 /* Print the numbers in a peer's row, or "?" if they are unknown. */
@@ -466,7 +489,8 @@ void status_print(json_t *status, FILE *file)
 
     print_configurations(json_object_get(status, "peers"), &configuration, file);
     print_settings(json_object_get(status, "settings"), file);
-    print_problems(status, &configuration, file);
+    print_problems(json_object_get(status, "peers"), file);
+    print_diagnosis(json_object_get(status, "diagnosis"), file);
     if (coverage.has_nodes)
         fprintf(file, "unchecked: %s\n", coverage_describe(coverage, unchecked));
 }

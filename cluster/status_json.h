@@ -3,6 +3,7 @@
 #define CLUSTER_STATUS_JSON_H
 
 #include "check/coverage.h"
+#include "cluster/live_facts.h"
 #include "cluster/supervisor_state.h"
 #include <jansson.h>
 #include <stdio.h>
@@ -11,8 +12,6 @@
 json_t *status_json(const struct supervisor *supervisor);
 /* Print the reply to `status` as a table with one line for each peer. */
 void status_print(json_t *status, FILE *file);
-/* Return what a user's nodes have reported since their last start. */
-struct coverage status_coverage(const struct cluster *cluster);
 /* Return a new array with the IDs of the peers. */
 json_t *peer_set_json(peer_set set);
 

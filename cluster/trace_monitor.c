@@ -21,6 +21,8 @@ struct trace_monitor {
     struct trace_columns columns;
     uint64_t counts[TRACE_KIND_COUNT];
     bool logs_messages;
+    struct evidence *evidence;
+    struct trace_reader messages[PEER_MAX + 1]; /* for the evidence */
 };
 
 struct trace_monitor *trace_monitor_open(struct cluster *cluster,
@@ -37,6 +39,10 @@ struct trace_monitor *trace_monitor_open(struct cluster *cluster,
         safety_set_rules(monitor->safety, (struct safety_rules){ cluster->config.settings.features,
                                                                  .has_thesis_membership = true });
 
+    monitor->evidence = evidence_new(cluster->config.slots);
+    for (uint32_t id = 1; id <= cluster->config.slots; id++)
+        trace_reader_open(&monitor->messages[id], region_message_trace(cluster->region, id), true);
+
     monitor->logs_messages = config->log != NULL && (config->topics >> TOPIC_MESSAGE) & 1;
     trace_merge_open(&monitor->traces, cluster->region, monitor->logs_messages);
     return monitor;
@@ -45,6 +51,7 @@ struct trace_monitor *trace_monitor_open(struct cluster *cluster,
 void trace_monitor_close(struct trace_monitor *monitor)
 {
     safety_free(monitor->safety);
+    evidence_free(monitor->evidence);
     free(monitor);
 }
 
@@ -56,6 +63,20 @@ uint64_t trace_monitor_count(const struct trace_monitor *monitor, enum trace_kin
 const struct safety *trace_monitor_safety(const struct trace_monitor *monitor)
 {
     return monitor->safety;
+}
+
+const struct evidence *trace_monitor_evidence(struct trace_monitor *monitor)
+{
+    struct trace_event event;
+    struct message_event message;
+    for (uint32_t id = 1; id <= monitor->cluster->peers; id++) {
+        struct trace_reader *reader = &monitor->messages[id];
+        for (uint64_t left = trace_available(reader); left > 0 && trace_read(reader, &event);
+             left--)
+            if (message_event_decode(&event, &message))
+                exchanges_add(monitor->evidence->exchanges, &message);
+    }
+    return monitor->evidence;
 }
 
 /* Write the event to the log, the trace file, or both. */
@@ -98,6 +119,7 @@ static void handle_event(struct trace_monitor *monitor, const struct trace_event
     monitor->counts[event->kind] += trace_weight(event);
     monitor->cluster->page.checked++;
     monitor->cluster->page.node_problems |= node_problem_bit(event);
+    evidence_add(monitor->evidence, event);
     trace_columns_update(&monitor->columns, event);
     write_event(monitor, event);
     if (monitor->config.on_event != NULL) monitor->config.on_event(monitor->config.context, event);

@@ -7,6 +7,7 @@
 #ifndef CLUSTER_TRACE_MONITOR_H
 #define CLUSTER_TRACE_MONITOR_H
 
+#include "check/evidence.h"
 #include "check/safety.h"
 #include "cluster/cluster.h"
 #include "cluster/event_log.h"
@@ -36,6 +37,9 @@ void trace_monitor_close(struct trace_monitor *monitor);
 uint64_t trace_monitor_count(const struct trace_monitor *monitor, enum trace_kind kind);
 /* Return the checker, which the monitor owns. */
 const struct safety *trace_monitor_safety(const struct trace_monitor *monitor);
+/* Add the newest messages to the evidence, which the monitor owns, and return it. Messages are read
+ * only on request, because there are so many. */
+const struct evidence *trace_monitor_evidence(struct trace_monitor *monitor);
 /* Print a binary trace file as text, one event per line. `peers` is the size of the cluster. */
 void trace_monitor_print(FILE *trace, uint32_t peers, FILE *file);
 

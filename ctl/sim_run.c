@@ -252,7 +252,7 @@ static bool run_bug_plan(const struct bug *bug, struct trial *trial)
 
 static void print_harm(const struct bug *bug, const struct recorded_harm *harm, struct tap *tap)
 {
-    if (harm->state == HARM_NONE) {
+    if (harm->state == HARM_NONE && bug != NULL) {
         struct trial own;
         tap_comment(tap, "harm, if the run continues: none before this plan ends");
         if (run_bug_plan(bug, &own))
@@ -265,7 +265,7 @@ static void print_harm(const struct bug *bug, const struct recorded_harm *harm, 
     bool has_own_plan = harm->plan[0] != '\0';
     result_print_failure(has_own_plan ? "harm, with another plan" : "harm, if the run continues",
                          &harm->result, tap);
-    if (has_own_plan)
+    if (has_own_plan && bug != NULL)
         tap_comment(tap, "smallest plan with harm: ringside sim --bug %s %s", bug->name,
                     harm->plan);
     tap_comment(tap, "recording of the harm: ringside play %s", harm->files.recording);
@@ -275,7 +275,7 @@ static void print_harm(const struct bug *bug, const struct recorded_harm *harm, 
 static void print_failure(const struct bug *bug, const struct run_result *result,
                           const struct recorded_harm *harm, struct tap *tap)
 {
-    if (bug != NULL && !tap_is_terminal(tap)) print_harm(bug, harm, tap);
+    if (!tap_is_terminal(tap)) print_harm(bug, harm, tap);
     if (result->end != PLAN_DONE) result_print_failure("failed", result, tap);
 }
 
@@ -363,7 +363,8 @@ static err_t shrink_and_record(struct sim_options options, const struct trial *f
     options.shrunk_from = &failed->plan;
     if (!sim_shrink_was_interrupted())
         record_harm(&options, &trial->plan, "smallest.plan", &trial->result, &smallest.harm);
-    if (smallest.harm.state == HARM_NONE && options.shared.record_path != NULL)
+    if (smallest.harm.state == HARM_NONE && options.range.bug != NULL &&
+        options.shared.record_path != NULL)
         record_other_harm(options, until_ns, &smallest.harm, tap);
 
     options.harm_path = smallest.harm.files.recording;

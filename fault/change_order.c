@@ -66,10 +66,34 @@ void change_order_describe(struct out *out, enum change_outcome outcome)
 {
     if (outcome == CHANGE_DONE) out_add(out, "done");
     else if (outcome == CHANGE_PENDING)
-        out_add(out,
-                "the peer died or did not answer in time; the change may or may not take effect");
+        out_add(out, "the peer has not reported an outcome; the change may or may not take effect");
     else if (change_is_unknown(outcome)) out_add(out, "unknown: %s", change_outcome_text(outcome));
     else
         out_add(out, "%s: %s", change_is_refused(outcome) ? "refused" : "failed",
                 change_outcome_text(outcome));
+}
+
+bool change_order_has_stalled(enum change_outcome outcome)
+{
+    if (change_is_refused(outcome))
+        return outcome == CHANGE_BUSY || outcome == CHANGE_NO_QUORUM ||
+               outcome == CHANGE_NO_OWN_COMMIT;
+    return outcome != CHANGE_DONE;
+}
+
+struct question command_question(const struct command *command, uint64_t waited_ns)
+{
+    const uint64_t precision_ns = 100 * NS_PER_MS; /* a client notices its timeout a little late */
+    enum verb verb = command->verb;
+    peer_set named = command->groups > 0 ? command->group[0].peers : 0;
+    bool needs_others = verb == VERB_REMOVE || verb == VERB_DEMOTE;
+    bool adds_voters = verb == VERB_ADD && !command->as_learner;
+
+    struct question question = { .peers = needs_others ? ~named : named,
+                                 .promotes =
+                                     adds_voters || verb == VERB_PROMOTE || verb == VERB_VOTERS };
+    question.knows_outcome = verb_is_change(verb);
+    if (waited_ns >= precision_ns)
+        question.wait = (struct time_limit){ LIMIT_CLIENT, waited_ns - waited_ns % precision_ns };
+    return question;
 }

@@ -5,6 +5,7 @@
 #ifndef FAULT_CHANGE_ORDER_H
 #define FAULT_CHANGE_ORDER_H
 
+#include "check/diagnosis.h"
 #include "fault/command.h"
 
 /* How long a change waits for a leader that accepts it, and then for its outcome. */
@@ -27,5 +28,10 @@ bool change_order_is_retried(const struct command *command, enum change_outcome 
                              bool may_wait);
 /* Append "done", or "refused", "failed" or "unknown" with a reason. CHANGE_PENDING is no answer. */
 void change_order_describe(struct out *out, enum change_outcome outcome);
+/* Return true if the state of the cluster, not the request, is the reason for an outcome. */
+bool change_order_has_stalled(enum change_outcome outcome);
+/* Return what to ask about a change or an operation whose client has given up after `waited_ns`.
+ * Pass 0 if the client has received an answer. */
+struct question command_question(const struct command *command, uint64_t waited_ns);
 
 #endif

@@ -277,6 +277,8 @@ struct link_table {
      * peer. */
     peer_set isolated;
 };
+/* Return a rule of a struct link_table, for struct cluster_facts. */
+const struct link_rule *link_table_rule(const void *table, uint32_t from, uint32_t to);
 /* Apply cut, isolate, partition, heal or link faults to `table`. Other verbs change nothing. If
  * groups of a partition overlap, a peer belongs to the first group that names it. Peers in no group
  * keep their links. Return the number of links whose rule changed. */

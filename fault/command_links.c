@@ -105,3 +105,8 @@ void link_table_events(const struct link_table *before, const struct link_table 
             each(context, &event);
         }
 }
+
+const struct link_rule *link_table_rule(const void *table, uint32_t from, uint32_t to)
+{
+    return &((const struct link_table *)table)->rule[from][to];
+}

@@ -193,6 +193,7 @@ static inline struct peer_status peer_status(const struct peer *peer)
                                  .last_applied = raft->last_applied,
                                  .state_hash = peer->applied_sum.hash,
                                  .configuration = raft->configuration,
+                                 .transfer_target = raft->transfer.target,
                                  .followers = raft->followers };
 }
 

@@ -19,6 +19,7 @@ struct peer_status {
     uint64_t durable_index, commit_index, last_applied;
     uint64_t state_hash; /* of all applied entries */
     struct configuration configuration;
+    uint32_t transfer_target;         /* 0 for none, and for a user's node */
     const struct follower *followers; /* a leader's, by peer ID; NULL for a user's node */
 };
 

@@ -59,7 +59,9 @@ void investigate_smallest(const struct runner_config *config, const struct trial
 enum harm investigate_harm(const struct bug *bug, const struct plan *plan,
                            const struct run_result *failed)
 {
-    if (bug == NULL || failed->end != PLAN_UNSAFE) return HARM_UNKNOWN;
+    /* a wrong clock breaks a lease without any bug */
+    bool may_continue = bug != NULL || violation_kind(&failed->violation) == FAILURE_LEASE_SAFETY;
+    if (!may_continue || failed->end != PLAN_UNSAFE) return HARM_UNKNOWN;
 
     struct run_result later;
     runner_run(&(struct runner_config){ .bug = bug, .reports_only_harm = true }, plan, NULL,

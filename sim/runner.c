@@ -105,7 +105,7 @@ static void open_run(const struct runner_config *config, const struct plan *plan
     run.world.user_nodes = config->user_nodes;
     if (config->user_nodes != NULL) virtual_nodes_begin(config->user_nodes, config->is_fresh);
     if (config->user_nodes != NULL) oracle_use_nodes(&run.world.oracle);
-    if (config->user_nodes != NULL) run.world.exchanges = exchanges_new(run.world.slots);
+    run.world.evidence = evidence_new(run.world.slots);
     run.world.lag_ns = LAG_US * NS_PER_US;
     run.world.observer = config->observer;
 
@@ -120,6 +120,7 @@ static void open_run(const struct runner_config *config, const struct plan *plan
 
     world_start(&run.world);
     sim_backend_open(&run.backend, &run.world, plan->seed);
+    run.backend.settings = *settings;
     run.backend.workload.whole_values = config->whole_values;
     run.interpreter = interpreter_open(&run.backend.backend, plan, tap);
     run.is_measured = tap != NULL || config->times != NULL;

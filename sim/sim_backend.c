@@ -397,6 +397,54 @@ static void observe(void *state, struct expect_view *view)
     expect_view_connect(view, &backend->table);
 }
 
+static struct peer_facts machine_facts(const struct machine *machine)
+{
+    if (!machine->up) return (struct peer_facts){ .is_dead = true };
+
+    const struct peer *peer = &machine->peer;
+    struct peer_status status = machine_status(machine);
+    bool is_node = machine->world->user_nodes != NULL;
+    struct slow_disk disk = { machine->write_delay_ns, machine->slow_work };
+    uint64_t write_ns = slow_disk_delay_ns(disk, WORK_WRITE);
+
+    return (struct peer_facts){ .is_paused = world_is_paused(machine->world, machine->id),
+                                .has_failed_disk =
+                                    (is_node ? machine->disk_errno : peer->disk_errno) != 0,
+                                .has_failed_snapshot = peer->snapshot_errno != 0,
+                                .slow_disk_ns = write_ns,
+                                .slow_work_ns = disk.delay_ns - write_ns,
+                                .clock_rate_ppm = machine->rate_ppm,
+                                .role = status.role,
+                                .term = status.term,
+                                .first_index = status.log.first_index,
+                                .last_index = status.log.last_index,
+                                .last_term = log_last(&status.log).term,
+                                .configuration = status.configuration,
+                                .transfer_target = status.transfer_target };
+}
+
+static void diagnose_world(void *state, struct question question, struct diagnosis *diagnosis)
+{
+    const struct sim_backend *backend = state;
+    const struct world *world = backend->world;
+    *diagnosis = (struct diagnosis){
+        .question = question,
+        .facts = { .slots = world->slots - world->spares,
+                   .now_ns = world->now_ns,
+                   .settings = backend->settings,
+                   .coverage = sim_backend_coverage(world),
+                   .rule = link_table_rule,
+                   .links = &backend->table,
+                   .evidence = world->evidence,
+                   .error =
+                       client_last_error(backend->workload.endpoints[0].client, world->now_ns) },
+    };
+
+    for (uint32_t id = 1; id <= diagnosis->facts.slots; id++)
+        diagnosis->facts.peer[id] = machine_facts(&world->machines[id]);
+    diagnose(diagnosis);
+}
+
 /* ---- commands ---- */
 
 static const struct cluster_driver driver = {
@@ -455,12 +503,6 @@ static err_t submit(void *state, const struct command *command, struct pending_o
 
 /* ---- open and close ---- */
 
-static struct stall find_stall(void *state, const peer_set *reaches)
-{
-    const struct sim_backend *backend = state;
-    return stall_find(backend->world->exchanges, reaches, backend->world->now_ns);
-}
-
 static void add_node_problems(void *state, struct out *out)
 {
     const struct sim_backend *backend = state;
@@ -483,11 +525,11 @@ void sim_backend_open(struct sim_backend *backend, struct world *world, uint64_t
                                          .check_history = check_history,
                                          .get_violation = get_violation,
                                          .add_node_problems = add_node_problems,
+                                         .diagnose = diagnose_world,
                                          .cluster_now = cluster_now,
                                          .history_now = cluster_now,
                                          .trace_step = trace,
                                          .record_failure = record_failure };
-    if (world->exchanges != NULL) backend->backend.find_stall = find_stall;
     backend->world = world;
     backend->rate_ppm = PPM;
     world->healthy_since_ns = world->now_ns;

@@ -15,9 +15,10 @@ struct sim_backend {
     struct backend backend;
     struct world *world;
     struct workload workload;
-    struct link_table table; /* rules for the links between peers */
-    struct rng rng;          /* source of random numbers for selectors such as `random` */
-    uint64_t offset_ns;      /* difference between the plan's clock and the world's clock */
+    struct settings settings; /* those of the plan, for a diagnosis */
+    struct link_table table;  /* rules for the links between peers */
+    struct rng rng;           /* source of random numbers for selectors such as `random` */
+    uint64_t offset_ns;       /* difference between the plan's clock and the world's clock */
     /* rate of the cluster clock: 0 stops it; other rates do not change its speed */
     uint64_t rate_ppm;
     uint64_t stopped_since_ns; /* time on the plan's clock at which the cluster clock stopped */

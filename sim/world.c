@@ -217,7 +217,7 @@ void world_close(struct world *world)
         free(world->machines[id].scratch);
     }
     free(world->machines);
-    free(world->exchanges);
+    evidence_free(world->evidence);
     network_close(&world->network);
     oracle_close(&world->oracle);
 }

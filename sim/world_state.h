@@ -5,7 +5,7 @@
 #define SIM_WORLD_STATE_H
 
 #include "bugs/bug.h"
-#include "check/stall.h"
+#include "check/evidence.h"
 #include "fault/event_watch.h"
 #include "node/external/virtual_nodes.h"
 #include "sim/counts.h"
@@ -33,9 +33,9 @@ struct world {
     /* a user's program that runs instead of Ringside's own node (`--node`), or NULL */
     struct virtual_nodes *user_nodes;
     uint32_t slots;
-    struct exchanges *exchanges; /* the RPCs of a user's nodes, or NULL; world_close frees it */
-    uint32_t spares;             /* the last so many peers have never been started */
-    uint32_t running;            /* the peer that is taking a turn, or 0 */
+    struct evidence *evidence; /* for a diagnosis, or NULL; world_close frees it */
+    uint32_t spares;           /* the last so many peers have never been started */
+    uint32_t running;          /* the peer that is taking a turn, or 0 */
     uint64_t now_ns;
     /* maximum time between the arrival of a packet and the turn that receives it */
     uint64_t lag_ns;
@@ -59,6 +59,7 @@ static inline void world_publish_event(struct world *world, struct trace_event *
 {
     event->time_ns = world->now_ns;
     if (world->watch.is_waiting) event_watch_see(&world->watch, event);
+    if (world->evidence != NULL) evidence_add(world->evidence, event);
     count_events(world->counts, event->kind, trace_weight(event));
     if (world->observer.each_event != NULL)
         world->observer.each_event(world->observer.context, event);

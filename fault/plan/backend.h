@@ -11,9 +11,9 @@
 #ifndef FAULT_PLAN_BACKEND_H
 #define FAULT_PLAN_BACKEND_H
 
+#include "check/diagnosis.h"
 #include "check/linearizable.h"
 #include "check/safety.h"
-#include "check/stall.h"
 #include "fault/command.h"
 #include "fault/plan/expect.h"
 #include "fault/plan/plan.h"
@@ -76,9 +76,8 @@ struct backend {
     /* Append the protocol errors and panics of a user's nodes to a failure message. The function
      * pointer may be NULL. */
     void (*add_node_problems)(void *state, struct out *out);
-    /* Explain why a user's nodes make no progress (see stall_find()). The function pointer is NULL
- * for Ringside's own Raft, whose events explain that. */
-    struct stall (*find_stall)(void *state, const peer_set *reaches);
+    /* Explain why the cluster makes no progress. The function pointer may be NULL. */
+    void (*diagnose)(void *state, struct question question, struct diagnosis *diagnosis);
     /* Show a `say` statement to the user. Return false until the user has read it. The
      * function pointer is NULL if there is no user. */
     bool (*say)(void *state, const struct step *step);

@@ -19,17 +19,14 @@ static bool is_leader(const struct expect_view *view, uint32_t id)
 
 void expect_view_connect(struct expect_view *view, const struct link_table *links)
 {
-    view->has_total_loss = false;
     for (uint32_t a = 1; a <= view->slots; a++) {
-        view->reaches[a] = view->cut_from[a] = 0;
+        view->reaches[a] = 0;
         for (uint32_t b = 1; b <= view->slots; b++) {
             if (!peer_in(view->live, a) || !peer_in(view->live, b)) continue;
 
             bool sends = a == b || !link_rule_blocks(&links->rule[a][b]);
             bool receives = a == b || !link_rule_blocks(&links->rule[b][a]);
             if (sends && receives) view->reaches[a] |= peer_bit(b);
-            if (!receives) view->cut_from[a] |= peer_bit(b);
-            if (!receives && !links->rule[b][a].cut) view->has_total_loss = true;
         }
     }
 }
@@ -110,103 +107,11 @@ __attribute__((format(printf, 3, 4))) static void describe(char *observed, size_
     va_end(arguments);
 }
 
-/* Append the subject of a clause, such as "peer 1 is" or "peers 2 3 are". For more than five peers,
- * give only the count: "6 peers are". */
-static void add_subject(struct out *out, peer_set peers, bool is_first)
-{
-    uint32_t count = peer_count(peers);
-    out_add(out, is_first ? " " : ", ");
-    if (count > 5) out_add(out, "%u peers", count);
-    else {
-        out_add(out, count == 1 ? "peer " : "peers ");
-        out_peers(out, peers);
-    }
-    out_add(out, count == 1 ? " is " : " are ");
-}
-
-/* Summarize the peers by role and term: "no leader: peer 1 is a candidate in term 5, peers 2 3 are
- * followers in term 5, peer 4 is dead or paused". */
-static void describe_roles(const struct expect_view *view, const char *headline, char *observed,
-                           size_t size)
-{
-    struct out out = { observed, size, 0 };
-    peer_set described = 0;
-    if (size == 0) return;
-
-    out_add(&out, "%s:", headline);
-    for (uint32_t id = 1; id <= view->slots; id++) {
-        const struct expect_peer *peer = &view->peer[id];
-        peer_set same_state = 0;
-        if (!peer_in(view->live, id) || peer_in(described, id)) continue;
-
-        for (uint32_t other = id; other <= view->slots; other++) {
-            const struct expect_peer *theirs = &view->peer[other];
-            if (!peer_in(view->live, other)) continue;
-            if (theirs->role != peer->role || theirs->term != peer->term) continue;
-            same_state |= peer_bit(other);
-        }
-
-        add_subject(&out, same_state, described == 0);
-        out_add(&out, peer_count(same_state) == 1 ? "a %s in term %llu" : "%ss in term %llu",
-                role_name((uint32_t)peer->role), U(peer->term));
-        described |= same_state;
-    }
-
-    if (view->starting != 0) {
-        add_subject(&out, view->starting, described == 0);
-        out_add(&out, "starting");
-        described |= view->starting;
-    }
-
-    if (described == peers_up_to(view->slots)) return;
-    add_subject(&out, peers_up_to(view->slots) & ~described, described == 0);
-    out_add(&out, "dead or paused");
-}
-
-/* Return the live peers to which the link from `sender` is cut. */
-static peer_set unreached_by(const struct expect_view *view, uint32_t sender)
-{
-    peer_set unreached = 0;
-    for (uint32_t id = 1; id <= view->slots; id++)
-        if (peer_in(view->cut_from[id], sender)) unreached |= peer_bit(id);
-    return unreached;
-}
-
-static const char *blocked_text(const struct expect_view *view)
-{
-    return view->has_total_loss ? "loses every message" : "is cut";
-}
-
-/* Say which cut links separate a leader from the other live peers. */
-static void describe_cuts(const struct expect_view *view, uint32_t leader, struct out *out)
-{
-    peer_set lost = view->live & ~view->reaches[leader];
-    if (unreached_by(view, leader) == 0) {
-        bool is_alone = view->reaches[leader] == peer_bit(leader);
-        out_add(out, "%s leader %u (", is_alone ? "no ack reaches" : "too few acks reach", leader);
-        out_peers(out, lost);
-        out_add(out, " > %u %s)", leader, blocked_text(view));
-        return;
-    }
-    out_add(out, "leader %u cannot reach a majority (", leader);
-    if (view->cut_from[leader] == 0) out_add(out, "%u > ", leader);
-    else out_add(out, "it is cut off from ");
-    out_peers(out, lost);
-    if (view->cut_from[leader] == 0) out_add(out, " %s", blocked_text(view));
-    out_add(out, ")");
-}
-
 void expect_add_uncommitted(const struct expect_view *view, struct out *out)
 {
     uint32_t id = newest_leader(view, view->live), copies = 0;
     peer_set voters = id != PEER_NONE ? configuration_voters(&view->peer[id].configuration) : 0;
     const struct expect_peer *leader = &view->peer[id];
-    if (view->failed_disks != 0) {
-        out_add(out, "disk writes fail on %s ",
-                peer_count(view->failed_disks) == 1 ? "peer" : "peers");
-        out_peers(out, view->failed_disks);
-        out_add(out, "; ");
-    }
     if (!coverage_has(view->coverage, STATE_BIT(COMMIT))) return;
     if (id == 0 || leader->last_index <= leader->commit_index) return;
 
@@ -222,41 +127,20 @@ void expect_add_uncommitted(const struct expect_view *view, struct out *out)
 static bool has_followed_leader(const struct expect_view *view, uint32_t wanted, char *observed,
                                 size_t size)
 {
-    char headline[256];
-    struct out out = { headline, sizeof(headline), 0 };
-
     uint32_t leader = newest_leader(view, view->live);
     if (leader == 0) {
-        struct configuration configuration = cluster_configuration(view);
-        peer_set voters = configuration_voters(&configuration),
-                 running = view->live | view->starting;
-        uint32_t missing = peer_count(voters & ~running), dead = peer_count(voters & view->dead);
-        if (configuration_has_quorum(&configuration, running))
-            describe_roles(view, "no leader", observed, size);
-        else
-            describe(observed, size, "no majority: %u of %u peers are %s", missing,
-                     peer_count(voters),
-                     dead == missing ? "dead"
-                     : dead == 0     ? "paused"
-                                     : "dead or paused");
+        describe(observed, size, "no leader");
         return false;
     }
 
-    peer_set followers = followers_of(view, leader);
+    peer_set followers = followers_of(view, leader) & view->reaches[leader];
     peer_set voters = configuration_voters(&view->peer[leader].configuration);
-    bool is_followed = is_quorum(view, leader, followers & view->reaches[leader]);
+    bool is_followed = is_quorum(view, leader, followers);
     if (is_followed && (wanted == 0 || wanted == leader)) return true;
 
-    bool is_cut_off =
-        !is_followed && is_quorum(view, leader, view->live) &&
-        (is_quorum(view, leader, followers) || !is_quorum(view, leader, view->reaches[leader]));
-    if (is_cut_off) describe_cuts(view, leader, &out);
-    else
-        out_add(&out, "peer %u leads term %llu, and %u of %u peers agree", leader,
-                U(view->peer[leader].term), peer_count(followers & voters), peer_count(voters));
-
-    if (is_cut_off && followers == view->live) describe(observed, size, "%s", headline);
-    else describe_roles(view, headline, observed, size);
+    describe(observed, size, "peer %u claims term %llu, and %u of %u voters follow and reach it",
+             leader, U(view->peer[leader].term), peer_count(followers & voters),
+             peer_count(voters));
     return false;
 }
 
@@ -271,7 +155,6 @@ static peer_set connected_peers(const struct expect_view *view)
 
 static bool has_one_leader(const struct expect_view *view, char *observed, size_t size)
 {
-    char headline[96];
     uint64_t highest = 0;
     peer_set among = connected_peers(view), members = cluster_members(view);
     uint32_t leader = newest_leader(view, among);
@@ -290,8 +173,8 @@ static bool has_one_leader(const struct expect_view *view, char *observed, size_
     }
 
     if (leader != 0 && view->peer[leader].term == highest) return true;
-    snprintf(headline, sizeof(headline), "no connected peer leads term %llu", U(highest));
-    describe_roles(view, among == 0 ? "no peer can reach a majority" : headline, observed, size);
+    if (among == 0) describe(observed, size, "no peer can reach a majority");
+    else describe(observed, size, "no connected peer leads term %llu", U(highest));
     return false;
 }
 
@@ -308,7 +191,7 @@ static bool has_candidate(const struct expect_view *view, char *observed, size_t
 {
     for (uint32_t id = 1; id <= view->slots; id++)
         if (peer_in(view->live, id) && role_is_campaigning(view->peer[id].role)) return true;
-    describe_roles(view, "no candidate", observed, size);
+    describe(observed, size, "no candidate");
     return false;
 }
 
@@ -336,7 +219,7 @@ static bool is_committed(const struct expect_view *view, const struct configurat
 static bool has_voters(const struct expect_view *view, peer_set voters, char *observed, size_t size)
 {
     if (view->live == 0) {
-        describe_roles(view, "no peer is live", observed, size);
+        describe(observed, size, "no peer is live");
         return false;
     }
 
@@ -352,23 +235,6 @@ static bool has_same_log(const struct expect_peer *a, const struct expect_peer *
 {
     return a->last_index == b->last_index && a->last_term == b->last_term &&
            a->last_applied == b->last_applied && a->state_hash == b->state_hash;
-}
-
-/* Say which cut links keep the leader from updating a log. */
-static void describe_cut_followers(const struct expect_view *view, struct out *out)
-{
-    uint32_t leader = newest_leader(view, view->live);
-    peer_set unreached = unreached_by(view, leader);
-    if (leader == 0) return;
-    if (unreached != 0) {
-        out_add(out, "leader %u cannot reach every peer (%u > ", leader, leader);
-        out_peers(out, unreached);
-        out_add(out, " %s)", blocked_text(view));
-    } else if (view->cut_from[leader] != 0) {
-        out_add(out, "not every ack reaches leader %u (", leader);
-        out_peers(out, view->cut_from[leader]);
-        out_add(out, " > %u %s)", leader, blocked_text(view));
-    }
 }
 
 /* Omit what a user's node has not reported. */
@@ -390,7 +256,6 @@ static void describe_logs(const struct expect_view *view, char *observed, size_t
     peer_set left = view->live & cluster_members(view);
     if (size == 0) return;
 
-    describe_cut_followers(view, &out);
     for (uint32_t id = 1; id <= view->slots; id++) {
         const struct expect_peer *peer = &view->peer[id];
         peer_set same = 0;
@@ -451,7 +316,7 @@ static bool has_caught_up(const struct expect_view *view, uint64_t index, char *
 {
     if (!has_followed_leader(view, 0, observed, size)) return false;
     if (view->starting != 0) {
-        describe_roles(view, "not all peers have started", observed, size);
+        describe(observed, size, "not all peers have started");
         return false;
     }
 
@@ -496,7 +361,7 @@ static bool has_short_logs(const struct expect_view *view, uint64_t limit, char 
             longest = id;
         }
     }
-    if (longest == 0) describe_roles(view, "no peer is live", observed, size);
+    if (longest == 0) describe(observed, size, "no peer is live");
     else describe(observed, size, "the log of peer %u has %llu entries", longest, U(max_entries));
     return longest != 0 && max_entries < limit;
 }
@@ -568,6 +433,18 @@ bool expects_absence(const struct step *step)
     }
 }
 
+bool expects_progress(const struct step *step)
+{
+    switch (step->expect) {
+    case EXPECT_NO_LEADER:
+    case EXPECT_DEAD:
+    case EXPECT_COMMITS:
+    case EXPECT_LOG:
+    case EXPECT_RPCS: return false;
+    default: return true;
+    }
+}
+
 /* Return the members of a state report that an expectation reads. */
 static uint32_t needed_members(const struct expect_view *view, const struct step *step)
 {
@@ -609,7 +486,7 @@ bool expect_holds(const struct expect_view *view, const struct step *step,
     uint64_t number = step->number;
     /* even a negative expectation needs a live peer (EX3) */
     if (expects_absence(step) && (view->live | view->starting) == 0) {
-        describe_roles(view, "no peer is running, so there is nothing to check", observed, size);
+        describe(observed, size, "no peer is running, so there is nothing to check");
         return false;
     }
     uint32_t missing = expect_unreported(view, step);

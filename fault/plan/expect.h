@@ -48,15 +48,12 @@ struct expect_view {
     /* For each peer, the live peers that it can reach, including itself. Two peers cannot reach
      * each other if their link blocks all messages in either direction. */
     peer_set reaches[PEER_MAX + 1];
-    /* For each peer, the other live peers whose links to it block all messages. */
-    peer_set cut_from[PEER_MAX + 1];
-    bool has_total_loss; /* true if one of these links is not cut, but drops or corrupts 100% */
     /* the state of each peer, which is valid only for live peers */
     struct expect_peer peer[PEER_MAX + 1];
     struct expect_counts counts;
 };
 
-/* Fill view->reaches and view->cut_from from view->live and the link rules. */
+/* Fill view->reaches from view->live and the link rules. */
 void expect_view_connect(struct expect_view *view, const struct link_table *links);
 /* Fill in members that a user's nodes do not report. Without `leader`, a follower follows the
  * leader of its term. Without `applied`, a peer has applied what it has committed. */
@@ -66,12 +63,13 @@ void expect_view_infer(struct expect_view *view);
  * unless `size` is 0. Handles all of EXPECT_LIST except value and linearizable. */
 bool expect_holds(const struct expect_view *view, const struct step *step,
                   const struct expect_counts *since, char *observed, size_t size);
-/* Append which peers cannot write to their disks. If the newest leader has not committed its last
- * entry, also append how many live peers have stored that entry. */
+/* If the newest leader has not committed its last entry, append how many peers have stored it. */
 void expect_add_uncommitted(const struct expect_view *view, struct out *out);
 /* Return true if the step expects something not to happen. A plan with such a step can pass even if
  * no election takes place. */
 bool expects_absence(const struct step *step);
+/* Return true if a stalled or unstable cluster can be the reason why an expectation fails. */
+bool expects_progress(const struct step *step);
 /* Return the members that expect_holds() needs for the step, but no node has reported. */
 uint32_t expect_unreported(const struct expect_view *view, const struct step *step);
 /* Append that the nodes do not report the `missing` members. */

@@ -80,7 +80,8 @@ static bool is_whole(const struct expect_view *view)
 
     peer_set members = configuration_members(&newest);
     for (uint32_t id = 1; id <= view->slots; id++)
-        if (peer_in(members & view->live, id) && (view->cut_from[id] & members) != 0) return false;
+        if (peer_in(members & view->live, id) && (members & view->live & ~view->reaches[id]) != 0)
+            return false;
     return (members & ~(view->live | view->starting)) == 0;
 }
 
@@ -151,6 +152,31 @@ static void check_no_answer(struct interpreter *run, const struct step *step,
     else interpreter_fail_step(run, step, text);
 }
 
+static void fail_command(struct interpreter *run, const struct step *step, bool has_timed_out,
+                         const char *symptom)
+{
+    uint64_t waited_ns = has_timed_out ? run->now_ns - run->step_start_ns : 0;
+    interpreter_fail_stalled(run, step, command_question(step->command, waited_ns), symptom);
+}
+
+static void fail_operation(struct interpreter *run, const struct step *step,
+                           const struct answer *answer)
+{
+    char text[MESSAGE_SIZE];
+    struct out out = { text, sizeof(text), 0 };
+    interpreter_answer_text(step->command, answer, text, sizeof(text));
+
+    if (answer->status == HISTORY_FAIL && answer->unanswered && step->command->groups > 0) {
+        interpreter_add_leader(run, text, sizeof(text));
+    } else if (answer->unanswered) {
+        struct expect_view view;
+        run->backend->observe(run->backend->state, &view);
+        expect_add_uncommitted(&view, &out);
+        out_add(&out, "%s", answer->reason);
+    }
+    fail_command(run, step, answer->unanswered, text);
+}
+
 /* Run a put, get, del, append or cas. Return true when the step is done, whether it passed or
  * failed. */
 static bool run_operation(struct interpreter *run, const struct step *step)
@@ -167,7 +193,9 @@ static bool run_operation(struct interpreter *run, const struct step *step)
     }
     if (!get_answer(run, &answer)) {
         if (step->for_ns == 0 || !has_reached(run, run->step_start_ns + step->for_ns)) return false;
-        answer = (struct answer){ .status = HISTORY_UNKNOWN, .unanswered = true, .reason = "" };
+        answer = (struct answer){ .status = HISTORY_UNKNOWN,
+                                  .unanswered = true,
+                                  .reason = "no answer in time" };
     }
     if (step->no_answer) {
         check_no_answer(run, step, &answer);
@@ -175,11 +203,7 @@ static bool run_operation(struct interpreter *run, const struct step *step)
     }
     interpreter_answer_text(step->command, &answer, text, sizeof(text));
     if (answer.status != HISTORY_OK) {
-        if (answer.status == HISTORY_FAIL && answer.unanswered && step->command->groups > 0)
-            interpreter_add_leader(run, text, sizeof(text));
-        else if (answer.unanswered)
-            interpreter_explain_timeout(run, answer.reason, text, sizeof(text));
-        interpreter_fail_step(run, step, text);
+        fail_operation(run, step, &answer);
         return true;
     }
     interpreter_trace_step(run, step, text);
@@ -203,10 +227,10 @@ static bool submit_change(struct interpreter *run, const struct step *step)
     }
 
     char text[MESSAGE_SIZE];
-    if (err == ERR_FULL) interpreter_explain_timeout(run, err_context(), text, sizeof(text));
-    else snprintf(text, sizeof(text), "%s", err_context());
+    snprintf(text, sizeof(text), "%s", err_context());
 
     if (step->no_answer && (err == ERR_FULL || err == ERR_DOWN)) interpreter_pass_step(run, step);
+    else if (err == ERR_FULL) fail_command(run, step, true, text);
     else interpreter_fail_step(run, step, text);
     return true;
 }
@@ -225,6 +249,8 @@ static void check_outcome(struct interpreter *run, const struct step *step,
         interpreter_comment_step(run, step, text);
     } else if (is_expected) {
         interpreter_pass_step(run, step);
+    } else if (change_order_has_stalled(outcome)) {
+        fail_command(run, step, outcome == CHANGE_PENDING, text);
     } else {
         interpreter_fail_step(run, step, text);
     }
@@ -424,6 +450,7 @@ static bool is_value_met(struct interpreter *run, const struct step *step)
     run->pending = NULL;
     run->next_get_ns = run->now_ns + patience_ns(run, GET_INTERVAL_NS);
     wake_at(run, run->next_get_ns);
+    run->has_read_value = answer.status == HISTORY_OK;
     if (answer.status != HISTORY_OK) {
         interpreter_answer_text(&get, &answer, run->observed, sizeof(run->observed));
         return false;
@@ -445,6 +472,24 @@ static bool is_met(struct interpreter *run, const struct step *step, bool last)
     if (met) run->latest_counts = view.counts;
     else if (last) run->result.unreported = expect_unreported(&view, step);
     return met;
+}
+
+static void fail_expectation(struct interpreter *run, const struct step *step, uint64_t within_ns)
+{
+    const char *seen = run->observed[0] != '\0' ? run->observed : "no peer has answered the get";
+    if (!expects_progress(step) || run->has_read_value || run->result.unreported != 0) {
+        interpreter_fail_step(run, step, seen);
+        return;
+    }
+
+    enum limit_kind limit = step->expect == EXPECT_VALUE ? LIMIT_CLIENT : LIMIT_PLAN;
+    struct question question = {
+        .peers = step->on | (step->expect == EXPECT_VOTERS ? step->peers : 0),
+        .needs_all = step->expect == EXPECT_LOGS_EQUAL || step->expect == EXPECT_CAUGHT_UP,
+        .promotes = step->expect == EXPECT_VOTERS,
+        .wait = { limit, within_ns },
+    };
+    interpreter_fail_stalled(run, step, question, seen);
 }
 
 /* Check the current expectation between two polls. The plan goes on at the next poll. */
@@ -500,7 +545,7 @@ static bool has_lapsed(struct interpreter *run, const struct step *step)
 static bool run_expect_for(struct interpreter *run, const struct step *step)
 {
     if (run->is_decided || !is_met(run, step, true) || has_lapsed(run, step)) {
-        interpreter_fail_step(run, step, run->observed);
+        fail_expectation(run, step, 0);
         return true;
     }
     if (!has_reached(run, run->step_start_ns + step->for_ns)) {
@@ -532,8 +577,7 @@ static bool run_expect(struct interpreter *run, const struct step *step)
         if (step->expect != EXPECT_VALUE) keep_watching(run);
         return false;
     }
-    interpreter_fail_step(
-        run, step, run->observed[0] != '\0' ? run->observed : "no peer has answered the get");
+    fail_expectation(run, step, within_ns);
     return true;
 }
 
@@ -606,6 +650,7 @@ static bool run_step(struct interpreter *run, const struct step *step)
         run->step_start_ns = run->now_ns;
         run->pending = NULL;
         run->next_get_ns = 0;
+        run->has_read_value = false;
         run->observed[0] = '\0';
         if (step->for_ns > 0 || step->expect == EXPECT_CAUGHT_UP)
             run->step_start_counts = counts_now(run);

@@ -53,6 +53,7 @@ struct interpreter {
     bool restarting;
     struct pending_operation *pending;
     uint64_t next_get_ns;
+    bool has_read_value; /* true if the last get of `expect value` has succeeded */
     char observed[MESSAGE_SIZE];
     uint64_t next_watch_ns; /* time on the plan's clock at which to look for a leader again */
     bool watches_leader;
@@ -77,6 +78,9 @@ void interpreter_fail(struct interpreter *run, const char *name, const char *rea
 void interpreter_fail_unsafe(struct interpreter *run, const char *name,
                              const struct violation *violation);
 void interpreter_fail_step(struct interpreter *run, const struct step *step, const char *reason);
+/* Fail a step that has waited for progress, with a diagnosis. */
+void interpreter_fail_stalled(struct interpreter *run, const struct step *step,
+                              struct question question, const char *symptom);
 /* Add an event for a step to the trace, such as "line 4: put x 1: ok". `result` may be NULL. */
 void interpreter_trace_step(const struct interpreter *run, const struct step *step,
                             const char *result);
@@ -97,8 +101,5 @@ void interpreter_answer_text(const struct command *command, const struct answer 
 /* Extend the message in `text`, which says that a peer is not the leader: name the actual leader,
  * or explain how to wait for one. */
 void interpreter_add_leader(struct interpreter *run, char *text, size_t size);
-/* Write why an operation got no answer: the cause in the cluster, then the client's reason. */
-void interpreter_explain_timeout(struct interpreter *run, const char *reason, char *text,
-                                 size_t size);
 
 #endif

@@ -126,17 +126,6 @@ void interpreter_fail_unsafe(struct interpreter *run, const char *name,
                    failure_id_of(violation));
 }
 
-static struct stall find_stall(const struct interpreter *run, const struct step *step)
-{
-    const struct backend *backend = run->backend;
-    if (backend->find_stall == NULL || expects_absence(step))
-        return (struct stall){ .kind = STALL_NONE };
-
-    struct expect_view view;
-    backend->observe(backend->state, &view);
-    return backend->find_stall(backend->state, view.reaches);
-}
-
 void interpreter_fail_step(struct interpreter *run, const struct step *step, const char *reason)
 {
     char name[640];
@@ -145,12 +134,22 @@ void interpreter_fail_step(struct interpreter *run, const struct step *step, con
     struct violation violation = VIOLATION(STEP_FAILED, .line = step->line);
     add_statement(&(struct out){ violation.subject, sizeof(violation.subject), 0 }, run, step);
 
-    char explained[sizeof(run->result.failure)];
-    struct out out = { explained, sizeof(explained), 0 };
-    struct stall stall = find_stall(run, step);
-    stall_describe(&stall, &out);
-    out_add(&out, "%s%s", stall.kind != STALL_NONE ? "; " : "", reason);
-    report_failure(run, name, explained, &violation, failure_id_of_step(step));
+    report_failure(run, name, reason, &violation, failure_id_of_step(step));
+}
+
+void interpreter_fail_stalled(struct interpreter *run, const struct step *step,
+                              struct question question, const char *symptom)
+{
+    if (run->backend->diagnose == NULL) {
+        interpreter_fail_step(run, step, symptom);
+        return;
+    }
+
+    char text[MESSAGE_SIZE];
+    struct diagnosis diagnosis;
+    run->backend->diagnose(run->backend->state, question, &diagnosis);
+    diagnosis_describe(&(struct out){ text, sizeof(text), 0 }, &diagnosis, symptom);
+    interpreter_fail_step(run, step, text);
 }
 
 /* Return true if the cluster has had enough time to elect its first leader. */
@@ -263,20 +262,4 @@ void interpreter_add_leader(struct interpreter *run, char *text, size_t size)
         step.number++;
     if (step.number <= view.slots) out_add(&out, "; the leader is peer %llu", U(step.number));
     else out_add(&out, "; no leader has a majority yet (add `wait leader` before this line)");
-}
-
-void interpreter_explain_timeout(struct interpreter *run, const char *reason, char *text,
-                                 size_t size)
-{
-    struct step step = { .kind = STEP_WAIT, .expect = EXPECT_LEADER };
-    struct out out = { text, size, 0 };
-    struct expect_view view;
-    char seen[256];
-    run->backend->observe(run->backend->state, &view);
-    bool has_roles = coverage_has(view.coverage, STATE_BIT(ROLE));
-    /* the cause comes first, because small screens show only the first phrase */
-    if (has_roles && !expect_holds(&view, &step, &view.counts, seen, sizeof(seen)))
-        out_add(&out, "%s; ", seen);
-    expect_add_uncommitted(&view, &out);
-    out_add(&out, "%s", reason[0] != '\0' ? reason : "no answer in time");
 }

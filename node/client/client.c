@@ -4,6 +4,7 @@
 
 #include "base/time_scale.h"
 
+#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -14,6 +15,8 @@ static const uint64_t CHECK_INTERVAL_NS = 5 * NS_PER_MS;
 static const uint64_t REJECTED_DELAY_NS = 10 * NS_PER_MS;
 /* how long an operation waits on a stopped cluster clock */
 static const uint64_t STOPPED_CLOCK_NS = NS_PER_S;
+/* how long an error may explain a stall */
+static const uint64_t ERROR_MEMORY_NS = COMMAND_GIVE_UP_NS + 2 * NS_PER_S;
 
 struct slot {
     bool is_used, is_command;
@@ -54,6 +57,10 @@ struct client {
     uint32_t next_to_check; /* next slot in the deadline scan */
     bool is_checking;       /* true while a deadline scan is in progress */
     struct packet packet;
+
+    struct peer_error error;
+    uint64_t error_ns;
+    bool is_error_routine; /* it only says that a peer is not the leader */
 };
 
 /* ---- setup and teardown ---- */
@@ -464,6 +471,70 @@ static void finish_operation(struct client *client, struct slot *slot, struct cl
     free_slot(client, slot);
 }
 
+struct peer_error client_last_error(const struct client *client, uint64_t now_ns)
+{
+    bool is_old = client->error_ns + client_patience_ns(client, ERROR_MEMORY_NS) < now_ns;
+    return is_old ? (struct peer_error){ 0 } : client->error;
+}
+
+static struct peer_error decode_error(const struct client *client, const struct slot *slot)
+{
+    const struct frame *frame = &client->packet.frame;
+    struct peer_error error = { .count = 1, .peers = peer_bit(frame->from) };
+
+    if (frame->kind == MESSAGE_CHANGE_REPLY) {
+        error.outcome = client_change_outcome(&(struct client_result){ .packet = &client->packet });
+        /* a free slot keeps its request until it is reused */
+        if (slot->generation == frame->client.request >> 32 && slot->length == sizeof(error.change))
+            memcpy(&error.change, slot->bytes, sizeof(error.change));
+    } else if (client->config.has_user_nodes && frame->flag != 0) {
+        error.has_code = true;
+        error.code = (int64_t)frame->client.index;
+    } else {
+        snprintf(error.text, sizeof(error.text), "%s", reply_text(frame->client.status));
+    }
+
+    if (client->config.has_user_nodes && frame->body_bytes > 0)
+        memcpy(error.text, client->packet.body, MIN_OF(frame->body_bytes, sizeof(error.text)));
+    text_sanitize(error.text, sizeof(error.text));
+    return error;
+}
+
+static bool is_same_error(const struct peer_error *a, const struct peer_error *b)
+{
+    return a->outcome == b->outcome && a->change.kind == b->change.kind &&
+           a->change.peers == b->change.peers && a->code == b->code &&
+           strcmp(a->text, b->text) == 0;
+}
+
+/* Update the last error from a reply, even if no operation waits for it. */
+static void track_errors(struct client *client, const struct slot *slot, uint64_t now_ns)
+{
+    const struct frame *frame = &client->packet.frame;
+    bool is_change = frame->kind == MESSAGE_CHANGE_REPLY;
+    if (!is_change && frame->kind != MESSAGE_CLIENT_REPLY) return;
+
+    if (is_change ? frame->client.index == CHANGE_DONE : frame->client.status == REPLY_OK) {
+        if (is_change == (client->error.outcome != CHANGE_PENDING)) client->error.count = 0;
+        return;
+    }
+
+    /* the followers' rejections must not hide what the leader says */
+    struct peer_error last = client_last_error(client, now_ns);
+    bool is_routine =
+        frame->client.status == REPLY_NOT_LEADER && frame->client.leader != frame->from;
+    bool knows_more = last.count > 0 && !client->is_error_routine;
+    if (is_routine && (knows_more || !client->config.has_user_nodes)) return;
+
+    client->error = decode_error(client, slot);
+    client->error_ns = now_ns;
+    client->is_error_routine = is_routine;
+    if (last.count == 0 || !is_same_error(&last, &client->error)) return;
+
+    client->error.count += last.count;
+    client->error.peers |= last.peers;
+}
+
 static bool poll_replies(struct client *client, uint64_t now_ns, struct client_result *result)
 {
     const struct net *net = &client->config.net;
@@ -472,6 +543,8 @@ static bool poll_replies(struct client *client, uint64_t now_ns, struct client_r
         uint32_t index = (uint32_t)frame->client.request;
         if (message_is_raft(frame->kind) || index >= client->slot_count) continue;
         struct slot *slot = &client->slots[index];
+        track_errors(client, slot, now_ns);
+
         /* ignore replies to operations that have already completed */
         if (!slot->is_used || slot->generation != frame->client.request >> 32) continue;
         if (is_retried(client, slot, frame, now_ns)) {
@@ -590,7 +663,9 @@ const char *client_result_reason(const struct client_result *result)
                    : "the peer is not the leader; the command had no effect";
     if (result->reply == REPLY_STALE)
         return "the session expired during a retry; the command may or may not have taken effect";
+    if (result->reply == REPLY_OUTCOME_UNKNOWN)
+        return "the node answered with an error; the command may or may not take effect";
     if (is_unknown) return "no answer in time; the command may or may not take effect";
-    return result->unanswered ? "no leader was found in time; the command had no effect"
+    return result->unanswered ? "no leader accepted the command in time; it had no effect"
                               : reply_text(result->reply);
 }

@@ -27,7 +27,7 @@
 #ifndef NODE_CLIENT_CLIENT_H
 #define NODE_CLIENT_CLIENT_H
 
-#include "base/change.h"
+#include "base/peer_error.h"
 #include "base/settings.h"
 #include "node/kv.h"
 #include "node/network/net.h"
@@ -142,5 +142,7 @@ uint64_t client_deadline(const struct client *client);
 uint32_t client_outstanding(const struct client *client);
 /* Return a description of why a result is not OK. */
 const char *client_result_reason(const struct client_result *result);
+/* Return the last error, unless it is old or a request of its kind has succeeded since. */
+struct peer_error client_last_error(const struct client *client, uint64_t now_ns);
 
 #endif

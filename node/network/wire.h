@@ -69,7 +69,8 @@ struct frame {
             uint64_t request; /* request number, echoed in the reply */
             /* reply to `start`: index of the new entry; reply to `applied`: index of the first
              * entry; reply to a read that is not in the log: the last applied index; reply to a
-             * change, whose body is a struct change_request: enum change_outcome */
+             * change, whose body is a struct change_request: enum change_outcome; a node's error,
+             * which has `flag` set and its text as the body: the code */
             uint64_t index;
             uint32_t status; /* enum reply_status */
             uint32_t leader; /* ID of the current leader, or 0 if it is unknown */

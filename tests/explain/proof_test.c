@@ -214,11 +214,11 @@ static const struct cause_row {
     const char *name, *fault, *cause;
 } cause_rows[] = {
     { "a failed write names the links that lose the acks", "cut rest > leader",
-      "put x 2: no ack reaches leader 5 (1 2 3 4 > 5 is cut); entry 3 is on 5 of 5 peers, but " },
+      "and has 1; peers 1 2 3 4 cannot reply to peer 5; " },
     { "a failed write says how far its entry got", "drop 100% on followers > leader",
-      "> 5 loses every message); entry 3 is on 5 of 5 peers, but leader 5 has not committed it" },
+      "entry 3 is on 5 of 5 peers, but leader 5 has not committed it" },
     { "a copy in memory does not count as stored", "fail-disk enospc on 1 2 3",
-      "put x 2: disk writes fail on peers 1 2 3; entry 3 is on 2 of 5 peers" },
+      "peers 1 2 3 cannot write to their disks; entry 3 is on 2 of 5 peers" },
     { "a copy that is being written does not count as stored", "slow-disk 10s on 1 2 3",
       "entry 3 is on 2 of 5 peers" },
 };
@@ -274,7 +274,7 @@ static void small_screen_explains_logs_that_differ(void **state)
     const char *frame = RUN("play", path, "--dump", "--size", "80x24").out;
     assert_contains(frame, "plan <<PLAN_STEP line=3 command='partition 1 2 | rest'>>");
     assert_contains(frame, "\n PLAN FAILED at line 6: expect logs equal within 2s\n");
-    assert_contains(frame, "the logs of peers 1 2 end at index ");
+    assert_contains(frame, "peers 1 2 are cut off from peer 5; the logs of");
 }
 
 static void unequal_logs_name_the_cut_links(void **state)
@@ -283,10 +283,10 @@ static void unequal_logs_name_the_cut_links(void **state)
     const char *plan = sandbox_file("a.plan", "cluster 5 seed 3\nwait leader\nput x 1\n"
                                               "cut leader > rest\nwait 1s\nput x 2\n"
                                               "expect logs equal within 2s\n");
-    assert_contains(RUN("sim", plan).out, "within 2s: not every ack reaches leader ");
+    assert_contains(RUN("sim", plan).out, " cannot reply to peer ");
     plan = sandbox_file("a.plan", "cluster 3 seed 1\nat 0s timeout 1\nwait leader\ncut 1 > 3\n"
                                   "put x 1\nexpect logs equal within 10ms\n");
-    assert_contains(RUN("sim", plan).out, "leader 1 cannot reach every peer (1 > 3 is cut); the ");
+    assert_contains(RUN("sim", plan).out, "peer 3 is cut off from peer 1; the ");
 }
 
 static void steps_explain_a_violation_and_its_harm(void **state)
@@ -548,7 +548,8 @@ static void steps_explain_a_failed_plan_or_check(void **state)
     RUN("sim", "--record", path, plan);
     assert_steps(path, (const char *[]){
                            "Fault: kill 1.", "Peers 1 and 2 are now stopped",
-                           "The plan fails at \"expect leader within 1s\": peer 3 leads", NULL });
+                           "The plan fails at \"expect leader within 1s\": peer 3 has no majority",
+                           NULL });
     RUN("sim", "--bug", "apply-all", "--record", path, plan);
     assert_steps(path, (const char *[]){ "<<BECAME_CANDIDATE>>", "to RequestVote from", "\nCause: ",
                                          " has applied an entry beyond its commit index", NULL });

@@ -262,9 +262,7 @@ static void unmet_expectation_fails_at_its_time_limit(void **state)
     play("cluster 1\nexpect leader within 333ms\nkill 1\n");
     assert_int_equal(played.end, PLAN_UNMET);
     assert_int_equal(fake.now_ns, 333 * NS_PER_MS);
-    assert_string_equal(
-        played.failure,
-        "line 2: expect leader within 333ms: no leader: peer 1 is a follower in term 0");
+    assert_string_equal(played.failure, "line 2: expect leader within 333ms: no leader");
     assert_string_equal(fake.calls, "");
 }
 

@@ -113,6 +113,12 @@ bool live_client_send_query(struct live_client *client, const struct client_quer
     return peer_request->give_up_ns == 0 || ask(peer_request->tag, peer_request->kind);
 }
 
+struct peer_error live_client_last_error(struct live_client *client)
+{
+    UNUSED(client);
+    return (struct peer_error){ 0 };
+}
+
 uint32_t live_client_outstanding(const struct live_client *client)
 {
     UNUSED(client);

@@ -228,10 +228,13 @@ static void operation_without_an_answer_names_the_peers_that_cannot_reply(void *
     control_do(control, "pause 1 3");
     control_do(control, "rate 0");
     assert_true(control_send(control, "put x 1 on 3\n", 13));
-    assert_next_error(
-        "unknown",
-        "the cluster clock is stopped; the command may take effect later; paused peers: 1 3; "
-        "peers that cannot reach a majority: 2");
+
+    json_t *answer = control_receive(control);
+    assert_string_equal(json_text(answer, "status"), "unknown");
+    assert_contains(json_text(answer, "error"), "the cluster clock is stopped; ");
+    assert_contains(json_text(answer, "error"), "voters 1 2 3 and has 1; peers 1 3 are paused");
+    json_decref(answer);
+
     control_do(control, "rate 1");
     control_do(control, "resume all");
     ringside_check_and_stop(&cluster);

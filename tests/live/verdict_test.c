@@ -96,7 +96,7 @@ static const struct failure_row {
       "sim",
       NULL,
       "cluster 3 seed 1\nwait leader\nkill 1 2\nput a b\n",
-      "peers 1 2 are dead or paused; ",
+      "peers 1 2 are dead; ",
       { "plan <<PLAN_STEP line=3 command='kill 1 2'>>" } },
     { "sim: a recording opens at a failed check",
       "sim",
@@ -535,27 +535,6 @@ static void a_failed_check_is_explained(void **state)
                     "\nringside: this is caused by the bug apply-all, which is switched on\n");
 }
 
-/* Two out of four peers is not a majority. A peer that cannot write counts as unavailable, like a
- * dead peer. */
-static void missing_majority_is_reported(void **state)
-{
-    UNUSED(state);
-    char *text;
-    size_t length;
-    FILE *file = open_memstream(&text, &length);
-    assert_non_null(file);
-    json_t *status =
-        json_pack("{s:s, s:[{s:b}, {s:b, s:i}, {s:b}, {s:b}]}", "name", "main", "peers", "alive", 0,
-                  "alive", 1, "disk_errno", ENOSPC, "alive", 1, "alive", 1);
-    assert_non_null(status);
-    json_object_set_new(status, "configuration", json_pack("{s:[iiii]}", "voters", 1, 2, 3, 4));
-    status_print(status, file);
-    fclose(file);
-    assert_contains(text, "nothing can be committed: 2 of 4 peers are dead or cannot write\n");
-    json_decref(status);
-    free(text);
-}
-
 static void full_disks_are_reported(void **state)
 {
     UNUSED(state);
@@ -568,7 +547,11 @@ static void full_disks_are_reported(void **state)
         WAIT_UNTIL(ringside_peer_number(&ringside, id, "disk_errno") == ENOSPC);
     assert_int_equal(run((const char *const[]){ "status", "--name", ringside.name, NULL }), 0);
     assert_contains(out, "peer 2 cannot write to its disk: No space left on device\n");
-    assert_contains(out, "nothing can be committed: 3 of 3 peers are dead or cannot write\n");
+    assert_contains(out, "nothing can be committed: ");
+    assert_contains(out,
+                    "2 of the voters 1 2 3 and has 0; peers 1 2 3 cannot write to their disks");
+    assert_int_equal(run((const char *const[]){ "status", "--json", ringside.name, NULL }), 0);
+    assert_contains(out, "\"kind\": \"failed-disk\"");
     assert_int_equal(ringside_down(&ringside), 0);
     char *errors = program_output(ringside.program.err);
     assert_contains(errors,
@@ -603,7 +586,6 @@ int main(void)
         IN_SANDBOX_FAILED(last_line_names_the_recording_of_the_shrunk_plan),
         IN_SANDBOX_FAILED(long_shrunk_plan_is_saved_but_not_printed),
         IN_SANDBOX_FAILED(a_failed_check_is_explained),
-        IN_SANDBOX_FAILED(missing_majority_is_reported),
         IN_SANDBOX_FAILED(full_disks_are_reported),
     };
     GROUP_TESTS(fixed);

@@ -179,7 +179,7 @@ static const struct verdict_row {
       "cluster 3 preset hand\nexpect elections < 1\n", PLAN_UNMET, "nothing was tested" },
     { "`expect no leader` fails if all peers are dead",
       "cluster 3\nwait leader\nkill all\nwait 1s\nexpect no leader\n", PLAN_UNMET,
-      "no peer is running, so there is nothing to check: peers 1 2 3 are dead or paused" },
+      "no peer is running, so there is nothing to check" },
     { "`expect elections` fails if all peers are paused",
       "cluster 3\nwait leader\npause all\nexpect elections < 9 for 1s\n", PLAN_UNMET,
       "no peer is running" },

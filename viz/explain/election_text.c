@@ -34,56 +34,40 @@ bool election_has_random_timers(const struct cluster_state *state)
 
 /* ---- faults ---- */
 
-enum obstacle {
-    OBSTACLE_FAILED_DISK,
-    OBSTACLE_SLOW_DISK,
-    OBSTACLE_PAUSED,
-    OBSTACLE_DEAD,
-    OBSTACLE_NONE
-};
-static const char *const obstacle_texts[OBSTACLE_NONE][2] = {
-    /* for one peer, and for several */
-    [OBSTACLE_FAILED_DISK] = { "cannot write to its disk.", "cannot write to their disks." },
-    [OBSTACLE_SLOW_DISK] = { "is waiting for its slow disk.", "are waiting for their slow disks." },
-    [OBSTACLE_PAUSED] = { "is paused.", "are paused." },
-    [OBSTACLE_DEAD] = { "is dead.", "are dead." },
-};
-
-static enum obstacle obstacle_of(const struct model_peer *peer)
+static peer_set peers_with(const struct cluster_state *state, enum finding_kind fault)
 {
-    if (!peer->process.alive) return peer->process.starts > 0 ? OBSTACLE_DEAD : OBSTACLE_NONE;
-    if (peer->page.disk_errno != 0) return OBSTACLE_FAILED_DISK;
-    if (peer->process.paused) return OBSTACLE_PAUSED;
-    return state_is_vote_stalled(peer) ? OBSTACLE_SLOW_DISK : OBSTACLE_NONE;
-}
-
-static peer_set peers_with(const struct cluster_state *state, enum obstacle obstacle)
-{
+    struct cluster_facts facts = state_facts(state);
     peer_set peers = 0;
-    for (uint32_t id = 1; id <= state->slots; id++)
-        if (obstacle_of(&state->peer[id]) == obstacle) peers |= peer_bit(id);
+    for (uint32_t id = 1; id <= state->slots; id++) {
+        const struct model_peer *peer = &state->peer[id];
+        enum finding_kind kind = facts_fault(&facts, id, id).kind;
+        if (!finding_blocks(kind) && state_is_vote_stalled(peer)) kind = FINDING_HANGING_DISK;
+        if (kind == fault && (peer->process.alive || peer->process.starts > 0))
+            peers |= peer_bit(id);
+    }
     return peers;
 }
 
 peer_set election_stopped_peers(const struct cluster_state *state)
 {
-    return peers_with(state, OBSTACLE_DEAD) | peers_with(state, OBSTACLE_PAUSED) |
-           peers_with(state, OBSTACLE_FAILED_DISK);
+    return peers_with(state, FINDING_DEAD) | peers_with(state, FINDING_PAUSED) |
+           peers_with(state, FINDING_FAILED_DISK);
 }
 
 static peer_set stalled_peers(const struct cluster_state *state)
 {
-    return peers_with(state, OBSTACLE_FAILED_DISK) | peers_with(state, OBSTACLE_SLOW_DISK);
+    return peers_with(state, FINDING_FAILED_DISK) | peers_with(state, FINDING_HANGING_DISK);
 }
 
 /* Write a sentence such as " Peer 3 is paused." for each obstacle that some of `peers` have. */
 static void put_obstacles(struct out *out, const struct cluster_state *state, peer_set peers)
 {
-    for (enum obstacle obstacle = 0; obstacle < OBSTACLE_NONE; obstacle++) {
-        peer_set subject = peers & peers_with(state, obstacle);
-        if (subject == 0) continue;
+    for (enum finding_kind kind = 0; kind <= FINDING_HANGING_DISK; kind++) {
+        struct finding finding = { kind, .peers = peers & peers_with(state, kind) };
+        if (finding.peers == 0) continue;
+
         out_add(out, " ");
-        put_subject(out, subject, obstacle_texts[obstacle][0], obstacle_texts[obstacle][1]);
+        summary_add_finding(out, &finding, false);
     }
 }
 

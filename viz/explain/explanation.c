@@ -167,3 +167,13 @@ peer_set explanation_peer(uint32_t id)
 {
     return id >= 1 && id <= PEER_MAX ? peer_bit(id) : 0;
 }
+
+void explanation_shorten(struct out *out)
+{
+    enum { LENGTH_MAX = 300 };
+    const char *end = out->length > LENGTH_MAX ? memrchr(out->text, ';', LENGTH_MAX) : NULL;
+    if (end == NULL) return;
+
+    out->length = (size_t)(end - out->text);
+    out->text[out->length] = '\0';
+}

@@ -77,5 +77,7 @@ void explanation_value(struct out *out, const struct recording *recording, uint3
                        uint64_t index, uint64_t term);
 /* Return the set that contains peer `id`, or the empty set if an untrusted ID is invalid. */
 peer_set explanation_peer(uint32_t id);
+/* Drop the last clauses of a step that would leave no room for the cluster on a small screen. */
+void explanation_shorten(struct out *out);
 
 #endif

@@ -5,6 +5,7 @@
 
 #include "viz/explain/stuck_entry.h"
 #include "viz/model/replay.h"
+#include "viz/model/summary.h"
 
 #include <stdio.h>
 
@@ -57,49 +58,22 @@ static bool find_lag(const struct recording *recording, const struct cluster_sta
 
 /* ---- causes ---- */
 
-/* Describe a fault that stops replication completely. Return false if there is none. */
-static bool describe_blockage(struct out *out, const struct lag *lag)
+static void describe_cause(struct out *out, const struct lag *lag)
 {
-    const struct model_peer *peer = &lag->now->peer[lag->peer];
-    if (!peer->process.alive)
-        out_add(out, "Peer %u is dead, so it receives no entries.", lag->peer);
-    else if (peer->process.paused)
-        out_add(out, "Peer %u is paused, so it does not read its messages.", lag->peer);
-    else if (peer->page.disk_errno != 0)
-        out_add(out, "Peer %u cannot write to its disk, so it accepts no entries.", lag->peer);
-    else if (lag->now->link[lag->leader][lag->peer].rule.cut)
-        out_add(out, "Link %u > %u is cut, so the leader's entries do not arrive.", lag->leader,
-                lag->peer);
-    else if (lag->now->link[lag->peer][lag->leader].rule.cut)
-        out_add(out,
-                "Link %u > %u is cut. Heartbeats still arrive, but the replies are lost, so the "
-                "leader cannot learn which entries to send.",
-                lag->peer, lag->leader);
-    else return false;
-    return true;
-}
+    struct diagnosis diagnosis = { state_facts(lag->now), .question.peers = peer_bit(lag->peer) };
+    diagnose(&diagnosis);
 
-static void describe_link(struct out *out, const struct lag *lag, uint32_t from, uint32_t to)
-{
-    const struct link_rule *rule = &lag->now->link[from][to].rule;
-    const char *what = from == lag->leader ? "entries" : "replies";
-    if (link_rule_loses_messages(rule)) out_add(out, "Link %u > %u loses %s. ", from, to, what);
-    else if (rule->bytes_per_s > 0) out_add(out, "Link %u > %u has limited bandwidth. ", from, to);
-    else if (rule->delay_max_ns > 0)
-        out_add(out, "Link %u > %u delays %s by up to %g ms. ", from, to, what,
-                (double)rule->delay_max_ns / NS_PER_MS);
-    else if (rule->reorder_ppm > 0) out_add(out, "Link %u > %u reorders %s. ", from, to, what);
-}
+    for (uint32_t i = 0; i < diagnosis.count; i++) {
+        const struct finding *finding = &diagnosis.findings[i];
+        if (!peer_in(finding->peers, lag->peer)) continue;
 
-/* List the faults that slow replication down. The recording does not show which matters most. */
-static void describe_slowdown(struct out *out, const struct lag *lag)
-{
-    describe_link(out, lag, lag->leader, lag->peer);
-    describe_link(out, lag, lag->peer, lag->leader);
-    uint64_t added_ns = lag->now->peer[lag->peer].control_page.slow_disk_ns;
-    if (added_ns > 0)
-        out_add(out, "Peer %u has a slow disk, which adds %g ms to each write. ", lag->peer,
-                (double)added_ns / NS_PER_MS);
+        summary_add_finding(out, finding, true);
+        out_add(out, " ");
+        if (finding->kind == FINDING_UNHEARD)
+            out_add(out,
+                    "Heartbeats still arrive, but the leader cannot learn which entries to send. ");
+    }
+
     if (out->length == 0) out_add(out, "No fault holds peer %u back now. ", lag->peer);
     out_add(out, "A log cannot have gaps, so all later entries wait for entry %llu.",
             U(lag->index));
@@ -150,7 +124,7 @@ static void add_steps(struct explanation *steps, const struct recording *recordi
     step = (struct explanation_step){ .position = recording_end(recording) - 1,
                                       .peers = peer_bit(lag->leader) | peer_bit(lag->peer) };
     out = explanation_add_step(steps, recording, step);
-    if (!describe_blockage(&out, lag)) describe_slowdown(&out, lag);
+    describe_cause(&out, lag);
     out = explanation_add_step(steps, recording, step);
     describe_outlook(&out, lag);
 }

@@ -230,8 +230,10 @@ static bool has_lease(const struct suspect *now, uint32_t id)
     struct trace_event lease;
     if (peer->page.role != LEADER || !peer->process.alive) return false;
 
+    /* a clock that slows down stretches a lease beyond the end that was reported */
+    bool is_stretched = has_bad_clock(now) && state_skew_ppm(peer) < 0;
     return suspect_find_last(now, TRACE_LEASE, id, 0, &lease) != 0 && lease.deadline_ns != 0 &&
-           lease.deadline_ns + unreported_ns > now->event->time_ns;
+           (is_stretched || lease.deadline_ns + unreported_ns > now->event->time_ns);
 }
 
 /* Check a vote or pre-vote of a peer that may have renewed a lease before it restarted. */
@@ -276,8 +278,10 @@ static const struct raft_rule *check_lease(const struct suspect *now, uint32_t l
         return &raft_rules[MUST_GIVE_UP_LEASE];
     }
     if (has_bad_clock(now)) {
-        out_add(now->out, "because peer %u's clock is wrong",
-                recording_violation(now->recording)->clock.peer);
+        struct clock_finding clock = recording_violation(now->recording)->clock;
+        const char *skew = clock.rate_ppm < PPM ? "is too slow" : "is too fast";
+        out_add(now->out, "because peer %u's clock %s", clock.peer,
+                clock.state == CLOCK_JUMPED ? "has jumped" : skew);
         return &raft_rules[MUST_BOUND_DRIFT];
     }
 

@@ -74,6 +74,7 @@ void proof_explain_failure(struct out *out, const struct proof_walk *walk,
     if (kind == FAILURE_UNMET_EXPECTATION) {
         add_failed_command(out, violation);
         out_add(out, ": %s", violation->detail);
+        explanation_shorten(out);
     } else if (!add_stale_answer(out, walk->proof, violation)) proof_add_violation(out, violation);
     out_add(out, ".");
     out->text[0] = (char)toupper((unsigned char)out->text[0]);
@@ -120,7 +121,8 @@ void proof_add_harm(struct out *out, const struct proof_walk *walk,
     if (violation->reason == VIOLATION_TWO_LEADERS) proof_add_violation(out, violation);
     else if (kind == FAILURE_STATE_MACHINE_SAFETY && proof->index != 0)
         out_add(out, "the peers disagree about committed entry %llu", U(proof->index));
-    else if (kind == FAILURE_READ_FRESHNESS) out_add(out, "a client reads an old state");
+    else if (violation->reason == VIOLATION_STALE_READ) out_add(out, "a client reads an old state");
+    else if (kind == FAILURE_READ_FRESHNESS) out_add(out, "a client could read an old state");
     else if (kind == FAILURE_LINEARIZABILITY) out_add(out, "a client gets a wrong answer");
     else if (kind == FAILURE_UNMET_EXPECTATION) add_failed_command(out, violation);
     else if (kind == FAILURE_DEFINITE_FAILURE) out_add(out, "the client cannot trust an error");

@@ -6,62 +6,25 @@
 #include "viz/model/replay.h"
 #include "viz/model/summary.h"
 
+#include <ctype.h>
 #include <stdio.h>
-
-/* What keeps a peer from confirming an entry. The causes before LOSSY stop it completely. */
-enum cause { DEAD, PAUSED, FAILED_DISK, CUT_OFF, UNHEARD, LOSSY, DELAYED, SLOW_DISK, CAUSES };
-static const struct {
-    const char *one, *several;
-    bool names_leader; /* the leader's name follows the text */
-} cause_texts[CAUSES] = {
-    [DEAD] = { "is dead", "are dead", false },
-    [PAUSED] = { "is paused", "are paused", false },
-    [FAILED_DISK] = { "cannot write to its disk", "cannot write to their disks", false },
-    [CUT_OFF] = { "is cut off from", "are cut off from", true },
-    [UNHEARD] = { "cannot reply to", "cannot reply to", true },
-    [LOSSY] = { "has a lossy link to", "have lossy links to", true },
-    [DELAYED] = { "has a slow link to", "have slow links to", true },
-    [SLOW_DISK] = { "has a slow disk", "have slow disks", false },
-};
 
 struct stuck_entry {
     const struct cluster_state *now; /* the cluster at the end of the recording */
     uint32_t leader;
     uint64_t index, term;
-    uint64_t appended_at;      /* the position of the event that appended the entry */
-    bool is_only_slow;         /* a majority will confirm the entry, but faults delay it */
-    peer_set copies;           /* the peers that have the entry on disk */
-    peer_set hindered[CAUSES]; /* the peers that have not confirmed it, by cause */
+    uint64_t appended_at;            /* the position of the event that appended the entry */
+    bool is_only_slow;               /* a majority will confirm the entry, but faults delay it */
+    peer_set copies;                 /* the peers that have the entry on disk */
+    peer_set hindered[FINDING_NONE]; /* the peers that have not confirmed it, by cause */
 };
-
-static uint64_t round_trip_ns(const struct cluster_state *now, uint32_t a, uint32_t b)
-{
-    return link_rule_max_delay_ns(&now->link[a][b].rule) +
-           link_rule_max_delay_ns(&now->link[b][a].rule);
-}
-
-/* Return the most severe fault between `leader` and peer `id`, or CAUSES if there is none. */
-static enum cause find_cause(const struct cluster_state *now, uint32_t leader, uint32_t id)
-{
-    const struct model_peer *peer = &now->peer[id];
-    const struct link_rule *out = &now->link[leader][id].rule, *back = &now->link[id][leader].rule;
-    if (!peer->process.alive) return DEAD;
-    if (peer->process.paused) return PAUSED;
-    if (peer->page.disk_errno != 0) return FAILED_DISK;
-    if (link_rule_blocks(out)) return CUT_OFF;
-    if (link_rule_blocks(back)) return UNHEARD;
-    if (link_rule_loses_messages(out) || link_rule_loses_messages(back)) return LOSSY;
-    /* of a delay and a slow disk, name the one that takes longer */
-    uint64_t delay_ns = round_trip_ns(now, leader, id);
-    if (peer->control_page.slow_disk_ns > delay_ns) return SLOW_DISK;
-    return delay_ns > 0 ? DELAYED : CAUSES;
-}
 
 /* Fill `copies` and `hindered`. Return the voters that can still confirm the entry. */
 static peer_set sort_peers(struct stuck_entry *entry)
 {
     const struct cluster_state *now = entry->now;
     const struct status_page *leader = &now->peer[entry->leader].page;
+    struct cluster_facts facts = state_facts(now);
     peer_set able = state_voters(now, entry->leader);
     for (uint32_t id = 1; id <= now->slots; id++) {
         if (!peer_in(able, id)) continue;
@@ -71,9 +34,9 @@ static peer_set sort_peers(struct stuck_entry *entry)
         if (has_copy) entry->copies |= peer_bit(id);
         if (id == entry->leader ? has_copy : leader->followers[id].match_index >= entry->index)
             continue;
-        enum cause cause = find_cause(now, entry->leader, id);
-        if (cause != CAUSES) entry->hindered[cause] |= peer_bit(id);
-        if (cause < LOSSY) able &= ~peer_bit(id);
+        enum finding_kind cause = facts_fault(&facts, entry->leader, id).kind;
+        if (cause != FINDING_NONE) entry->hindered[cause] |= peer_bit(id);
+        if (finding_blocks(cause)) able &= ~peer_bit(id);
     }
     return able;
 }
@@ -86,13 +49,13 @@ static bool has_slow_disk(const struct cluster_state *now, uint32_t id)
 bool stuck_entry_has_fast_majority(const struct cluster_state *now, uint32_t leader)
 {
     enum { SHORT_DELAYS_PER_TIMEOUT = 20 };
+    struct cluster_facts facts = state_facts(now);
     peer_set fast = peer_bit(leader);
     for (uint32_t id = 1; id <= now->slots; id++) {
-        if (id == leader) continue;
-        enum cause cause = find_cause(now, leader, id);
-        bool is_near =
-            round_trip_ns(now, leader, id) <= now->election_min_ns / SHORT_DELAYS_PER_TIMEOUT;
-        if (cause == CAUSES || (cause == DELAYED && is_near)) fast |= peer_bit(id);
+        struct finding fault = facts_fault(&facts, leader, id);
+        bool is_near = fault.duration_ns <= now->election_min_ns / SHORT_DELAYS_PER_TIMEOUT;
+        if (fault.kind == FINDING_NONE || (fault.kind == FINDING_DELAYED && is_near))
+            fast |= peer_bit(id);
     }
     return !has_slow_disk(now, leader) && state_has_quorum(now, leader, fast);
 }
@@ -134,7 +97,7 @@ static bool find_entry(const struct recording *recording, const struct cluster_s
     /* under load, some entry is always waiting, so old faults must not hide a later election */
     entry->is_only_slow =
         !stuck_entry_has_fast_majority(now, leader) && has_new_fault(recording, after);
-    if (has_slow_disk(now, leader)) entry->hindered[SLOW_DISK] |= peer_bit(leader);
+    if (has_slow_disk(now, leader)) entry->hindered[FINDING_SLOW_DISK] |= peer_bit(leader);
     return entry->is_only_slow;
 }
 
@@ -159,15 +122,12 @@ static void describe_causes(struct out *out, const struct stuck_entry *entry)
             quorum_share(entry->now, entry->leader, entry->copies).text,
             has_quorum ? ", but the leader is still waiting" : "");
 
-    for (enum cause cause = 0; cause < CAUSES; cause++) {
+    for (enum finding_kind cause = 0; cause < FINDING_NONE; cause++) {
         if (entry->hindered[cause] == 0) continue;
         hindered |= entry->hindered[cause];
         out_add(out, " ");
-        summary_name_peers(out, entry->hindered[cause]);
-        bool is_single = peer_count(entry->hindered[cause]) == 1;
-        out_add(out, " %s", is_single ? cause_texts[cause].one : cause_texts[cause].several);
-        if (cause_texts[cause].names_leader) out_add(out, " peer %u", entry->leader);
-        out_add(out, ".");
+        summary_add_finding(
+            out, &(struct finding){ cause, entry->hindered[cause], .other = entry->leader }, false);
     }
     if (hindered == 0) out_add(out, " No fault holds it back now.");
 }
@@ -230,6 +190,25 @@ static void add_steps(struct explanation *steps, const struct recording *recordi
     explanation_define_terms(steps);
 }
 
+/* If there is no leader and no peer can become one, add a last step that says why. */
+static bool add_deadlock(struct explanation *steps, const struct recording *recording,
+                         const struct cluster_state *now)
+{
+    struct diagnosis diagnosis = { .facts = state_facts(now) };
+    diagnose(&diagnosis);
+    if (diagnosis.leader != PEER_NONE || diagnosis.electable != 0 || now->term == 0) return false;
+
+    struct explanation_step step = { .position = recording_end(recording) - 1 };
+    steps->count = MIN_OF(steps->count, EXPLANATION_STEPS - 1U);
+    if (steps->count == 0) snprintf(steps->title, sizeof(steps->title), "Why there is no leader");
+    struct out out = explanation_add_step(steps, recording, step);
+    diagnosis_describe(&out, &diagnosis, NULL);
+    explanation_shorten(&out);
+    out_add(&out, ".");
+    out.text[0] = (char)toupper((unsigned char)out.text[0]);
+    return true;
+}
+
 bool stuck_entry_explain(const struct recording *recording, struct explanation *steps)
 {
     if (recording_end(recording) == recording_first(recording)) return false;
@@ -243,6 +222,8 @@ bool stuck_entry_explain(const struct recording *recording, struct explanation *
             find_entry(recording, &model->cluster, id, MAX_OF(after, chosen.appended_at), &entry))
             chosen = entry;
     if (chosen.leader != 0) add_steps(steps, recording, &chosen);
+
+    bool is_stuck = chosen.leader != 0 || add_deadlock(steps, recording, &model->cluster);
     model_free(model);
-    return chosen.leader != 0;
+    return is_stuck;
 }

@@ -46,7 +46,8 @@ struct film {
 static enum film_mark mark_of(const struct trace_event *event)
 {
     if (event->kind == TRACE_UNSAFE || event->kind == TRACE_PLAN_FAILED) return FILM_FAILURE;
-    if (recording_stop_matches(STOP_ELECTION, event)) return FILM_ELECTION;
+    bool resigns = event->kind == TRACE_STEPPED_DOWN && event->term == event->old_term;
+    if (resigns || recording_stop_matches(STOP_ELECTION, event)) return FILM_ELECTION;
     return recording_stop_matches(STOP_FAULT, event) ? FILM_FAULT : FILM_NO_MARK;
 }
 
@@ -156,6 +157,7 @@ static void mark_write(struct film *film, struct trace_event event)
 
     if (!is_short) mark_call(frame, &event);
     if (!is_deletion && (event.kind != TRACE_PROPOSED || !is_short)) return;
+    if (!is_deletion && event.extra == PROPOSAL_CONFIGURATION) return;
 
     if (is_deletion) {
         event.term = event.entry_term;

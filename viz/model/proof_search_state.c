@@ -128,10 +128,11 @@ static bool explains_plan(struct later_events *later, const struct trace_event *
                !peer_in(later->kind[TRACE_SNAPSHOT_INSTALLED], event->other);
     case TRACE_VOTE_REJECTED_VOTED: /* if votes are late, an undivided vote would also fail */
         return is_first_of_peer && later->elections == 0 && !later->are_votes_late;
+    case TRACE_PRE_VOTE_REJECTED: /* the leader may be gone; the diagnosis knows if it matters */
+        return is_first_of_peer && later->elections == 0 && event->extra != PRE_VOTE_LIVE_LEADER;
     case TRACE_BECAME_CANDIDATE:
     case TRACE_BECAME_PRE_CANDIDATE:
     case TRACE_PRE_VOTE_GRANTED:
-    case TRACE_PRE_VOTE_REJECTED:
     case TRACE_VOTE_REJECTED_LOG: return is_first_of_peer && later->elections == 0;
     case TRACE_APPEND_REJECTED_SHORT:
         return is_first_of_peer && is_stuck(later, peer) &&

@@ -192,26 +192,34 @@ static void describe(struct summary *summary, peer_set peers, const char *one, c
     out_add(&out, " %s.", peer_count(peers) == 1 ? one : several);
 }
 
-/* Return true if a majority of the peers is working, but cut links prevent any election from
- * succeeding. */
-static bool is_split(const struct cluster_state *state, peer_set working)
+void summary_add_finding(struct out *out, const struct finding *finding, bool has_details)
 {
-    for (uint32_t id = 1; id <= state->slots; id++) {
-        if (!peer_in(working & state_voters(state, PEER_NONE), id)) continue;
-        if (state_has_quorum(state, id, working & connected_peers(state, id))) return false;
-    }
-    return state_has_quorum(state, PEER_NONE, working);
+    summary_name_peers(out, finding->peers);
+    out_add(out, " ");
+    finding_add_predicate(out, finding, has_details);
+    out_add(out, ".");
 }
 
-/* Describe the leader, or explain why there is none. `working` peers can take part in elections,
- * and `waiting` is the number of peers that have not started yet. */
-static void describe_leader(struct summary *summary, const struct cluster_state *state,
-                            peer_set working, uint32_t waiting)
+/* Return the first obstacle that the cards and links do not show, or NULL. */
+static const struct finding *find_hidden_cause(const struct diagnosis *diagnosis)
 {
+    for (uint32_t i = 0; i < diagnosis->count; i++) {
+        const struct finding *finding = &diagnosis->findings[i];
+        if (finding->kind >= FINDING_LATE_DISK && finding_blocks(finding->kind)) return finding;
+    }
+    return NULL;
+}
+
+/* Describe the leader, or explain why there is none. `waiting` peers have not started yet. */
+static void describe_leader(struct summary *summary, const struct cluster_state *state,
+                            const struct diagnosis *diagnosis, uint32_t waiting)
+{
+    peer_set working = diagnosis->working;
     const struct model_peer *leader = &state->peer[state->leader];
     bool has_majority = state_has_quorum(state, state->leader, working);
     bool has_other_voters = state_voters(state, state->leader) != peer_bit(state->leader);
-    bool split = is_split(state, working);
+    const struct finding *cause = find_hidden_cause(diagnosis);
+    bool split = has_majority && diagnosis->connected == 0;
     struct out out = begin_sentence(summary);
     char cut[32];
 
@@ -235,7 +243,10 @@ static void describe_leader(struct summary *summary, const struct cluster_state 
         out_add(&out, "No leader: only %s %s are working.",
                 quorum_share(state, PEER_NONE, working).text, quorum_noun(state, PEER_NONE));
     else if (split) out_add(&out, "No leader: no majority can communicate.");
-    else if (summary_leaders(state) != 0)
+    else if (cause != NULL) {
+        out_add(&out, "No leader. ");
+        summary_add_finding(&out, cause, false);
+    } else if (summary_leaders(state) != 0)
         out_add(&out, "Term %" PRIu64 " has no leader.", state->term);
     else if (state->term == 0) out_add(&out, "There is no leader yet.");
     else if (state->leaderless_ns < NS_PER_S / 20) out_add(&out, "There is no leader.");
@@ -419,8 +430,9 @@ static void put_votes(struct out *out, const struct cluster_state *state, peer_s
 
 /* Describe the leader and the candidates. A split vote comes first, so that it always fits. */
 static void describe_election(struct summary *summary, const struct cluster_state *state,
-                              peer_set working, uint32_t waiting)
+                              const struct diagnosis *diagnosis, uint32_t waiting)
 {
+    peer_set working = diagnosis->working;
     uint64_t term;
     peer_set candidates = find_candidates(state, &term);
     char one[48], several[48];
@@ -430,11 +442,11 @@ static void describe_election(struct summary *summary, const struct cluster_stat
         put_votes(&out, state, candidates, term);
         out_add(&out, ".");
         if (state->leader != 0 || !state_has_quorum(state, PEER_NONE, working))
-            describe_leader(summary, state, working, waiting);
+            describe_leader(summary, state, diagnosis, waiting);
         return;
     }
 
-    describe_leader(summary, state, working, waiting);
+    describe_leader(summary, state, diagnosis, waiting);
     snprintf(one, sizeof(one), "asks for votes in term %llu", U(term));
     snprintf(several, sizeof(several), "ask for votes in term %llu", U(term));
     for (uint32_t id = 1; id <= state->slots; id++)
@@ -481,8 +493,11 @@ static peer_set find_stuck(const struct cluster_state *state)
 
 void summary_write(const struct cluster_state *state, struct summary *summary)
 {
+    struct diagnosis diagnosis = { .facts = state_facts(state) };
+    diagnose(&diagnosis);
+
     peer_set dead = 0, paused = 0, failing = 0, cut = 0, stale = 0;
-    peer_set working = 0, slow = 0, skewed = 0;
+    peer_set working = diagnosis.working, slow = 0, skewed = 0;
     uint32_t waiting = 0;
     char still_leads[48];
 
@@ -491,7 +506,6 @@ void summary_write(const struct cluster_state *state, struct summary *summary)
         bool alive = peer->process.alive, stopped = alive && peer->process.paused;
         bool fails = alive && peer->published && peer->page.disk_errno != 0;
 
-        if (alive && !stopped && !fails) working |= peer_bit(id);
         waiting += !alive && peer->process.starts == 0;
         if (!alive && peer->process.starts > 0) dead |= peer_bit(id);
         if (stopped && id != state->leader) paused |= peer_bit(id);
@@ -505,7 +519,13 @@ void summary_write(const struct cluster_state *state, struct summary *summary)
     }
 
     summary->count = 0;
-    describe_election(summary, state, working, waiting);
+    describe_election(summary, state, &diagnosis, waiting);
+    const struct finding *cause = find_hidden_cause(&diagnosis);
+    if (cause != NULL && state->leader != 0) {
+        struct out out = begin_sentence(summary);
+        summary_add_finding(&out, cause, false);
+        slow &= ~cause->peers;
+    }
     describe_change(summary, state);
 
     /* the card of an active peer shows its role instead of its standing */

@@ -6,9 +6,9 @@
 #define VIZ_MODEL_SUMMARY_H
 
 #include "base/text.h"
-#include "record/state.h"
+#include "record/state_facts.h"
 
-enum { SUMMARY_SENTENCES = 16, SUMMARY_BYTES = 80 };
+enum { SUMMARY_SENTENCES = 18, SUMMARY_BYTES = 80 };
 struct summary {
     uint32_t count; /* at least 1 */
     char sentence[SUMMARY_SENTENCES][SUMMARY_BYTES];
@@ -16,6 +16,8 @@ struct summary {
 void summary_write(const struct cluster_state *state, struct summary *summary);
 /* Write the subject of a sentence: "Peer 2", "Peers 2, 3 and 5" or "Seven peers". */
 void summary_name_peers(struct out *out, peer_set peers);
+/* Write a finding as a sentence: "Peers 2 and 3 are dead." */
+void summary_add_finding(struct out *out, const struct finding *finding, bool has_details);
 
 /* Return a peer's current state: its role, or a more important state such as "dead", "disk error",
  * "leader (cut)" or "stale leader". A follower that is not an ordinary voter is named after its

@@ -1,0 +1,14 @@
+/* cluster/live_facts.h - collects the facts for a diagnosis from a cluster of real processes. */
+#ifndef CLUSTER_LIVE_FACTS_H
+#define CLUSTER_LIVE_FACTS_H
+
+#include "check/diagnosis.h"
+#include "cluster/supervisor_state.h"
+
+/* Return what a user's nodes have reported since they last started. */
+struct coverage status_coverage(const struct cluster *cluster);
+/* Answer a question about the cluster as it is now. */
+void live_diagnose(const struct supervisor *supervisor, struct question question,
+                   struct diagnosis *diagnosis);
+
+#endif

@@ -1,0 +1,183 @@
+/* tests/check/diagnosis_test.c - stalled clusters name their cause, and blame no other peer. */
+#include "base/exit_code.h"
+#include "tests/harness/control.h"
+#include "tests/harness/group.h"
+#include "tests/harness/run_text.h"
+
+#include <string.h>
+
+#define LED_BY_1(settings)                                                                         \
+    "cluster " settings " seed 1\ntimeout 1\nwait leader 1\nput a 1\nwait logs equal\n"
+#define BEHIND_A_SNAPSHOT                                                                          \
+    LED_BY_1("3 preset production")                                                                \
+    "kill 3\nload put 100/s keys 30 bytes 64000\nwait 1s\nload off\nsnapshot 1 2\nwait 1s\n"
+
+/* ---- faults ---- */
+
+static const struct fault_row {
+    const char *name, *plan, *said, *unsaid;
+} fault_rows[] = {
+    { "two of four voters are no majority", LED_BY_1("4") "kill 3\nfail-disk eio on 4\nput a 2\n",
+      "3 of the voters 1 2 3 4 and has 2; peer 3 is dead; peer 4 cannot write", "peer 2" },
+    { "a removal loses the majority", LED_BY_1("3 preset production") "kill 3\nremove 2 force\n",
+      "it needs 2 of the voters 1 3 and has 1; peer 3 is dead", "stuck" },
+    { "a refused removal names the missing peer", LED_BY_1("3") "kill 3\nwait 1s\nremove 2\n",
+      "peer 3 is dead; refused", "stuck" },
+    { "each side counts its own voters",
+      LED_BY_1("5 preset production") "partition 1 2 3 | 4 5\nremove 1 force nowait\nwait "
+                                      "2s\nexpect leader within 5s\n",
+      "3 of the voters 2 3 4 5 and has 2; peers 4 5 are cut off from peer 1; peer 4 has no "
+      "majority: it needs 3 of the voters 1 2 3 4 5 and has 2",
+      "refuse" },
+    { "a learner does not count", LED_BY_1("3 voters 2") "add 3 as learner\npause 2\nput a 2\n",
+      "peer 2 is paused; peer 3 is a learner", "stuck" },
+    { "a learner with the newest log blocks the election",
+      LED_BY_1("4 preset production voters 3") "add 4 as learner\nwait logs equal\npartition 1 | 2 "
+                                               "3\npromote 4 on 1 nowait\nawait configuration "
+                                               "within 100ms\nisolate 1\ntimeout 3\ntimeout "
+                                               "2\nawait election within 2s\ncut actor > 2 3\nwait "
+                                               "50ms\nkill actor\nheal\nexpect leader within 5s\n",
+      "peer 4 has a newer log than peer 1", "could win" },
+    { "disks are slower than the election timeout",
+      LED_BY_1("3 preset production election 1s..2s") "slow-disk 7s on 2 3\nput a 2\n",
+      "peers 2 3 wait 7s for their disks, longer than the election timeout of at most 2s",
+      "alive" },
+    { "disks are slower than the client", LED_BY_1("3") "slow-disk 9s on 2 3\nput a 2\n",
+      "wait 9s for their disks, longer than the client's timeout of 8s", "stuck" },
+    { "votes arrive too late", "cluster 3\ndelay 200ms\nexpect leader within 5s\n",
+      "peers 2 3 need 400ms to answer peer 1, longer than the election timeout", "refused" },
+    { "a learner is too far away",
+      LED_BY_1("3 voters 2 preset production") "delay 100ms on 3\nload put 50/s\nadd 3\n",
+      "peer 3 needs 200ms for each round of catching up", "majority" },
+    { "a transfer holds up writes",
+      LED_BY_1("3 election 20s..30s") "kill 2\ntransfer 2 nowait\nwait 10ms\nput a 2\n",
+      "peer 1 is handing over to peer 2, and accepts no writes; peer 2 is dead", "majority" },
+    { "a removed peer starts elections",
+      LED_BY_1("5") "cut all > 5\nremove 5 nowait\nwait 3s\nexpect elections < 3 for 10s\n",
+      "peer 5 was removed, but starts elections", "stuck" },
+    { "a snapshot is on its way",
+      BEHIND_A_SNAPSHOT "bandwidth 1MB/s on 3\nrestart 3\nexpect caught up within 1s\n",
+      "% so far); peer 3 has a narrow link to peer 1", "stuck" },
+    { "a snapshot cannot be stored",
+      BEHIND_A_SNAPSHOT "fail-disk eio on 3\nrestart 3\nexpect caught up within 2s\n",
+      "peer 3 cannot store the snapshot", "stuck" },
+    { "a follower cannot reach the leader",
+      LED_BY_1("5 preset production") "kill 5\nisolate 3\nput a 2\nexpect logs equal within 5s\n",
+      "peer 3 is cut off from peer 1", "dead" },
+    { "clients cannot reach the leader", LED_BY_1("3") "drop 100% on clients\nput a 2\n",
+      "peer 1 is cut off from the clients", "majority" },
+    { "a cluster without timers elects no leader", "cluster 3 preset hand\nwait leader\n",
+      "no timers run", "stuck" },
+    { "a healthy cluster is only described", LED_BY_1("3") "kill 3\nexpect commit 9 within 9s\n",
+      "9s: the highest commit index is 2; peer 1: leader, term 1, last entry 2 of term 1, voters 1 "
+      "2 3; peer 2: follower",
+      "stuck" },
+    { "a wrong value is no stall", LED_BY_1("3") "expect value a 2\n", "a is 1", "peer" },
+};
+
+static void fault_is_named(void **state)
+{
+    const struct fault_row *row = *state;
+    struct run_result result;
+    simulate_plan(&(struct runner_config){ 0 }, row->plan, NULL, &result);
+
+    assert_contains(result.failure, row->said);
+    if (strstr(result.failure, row->unsaid) != NULL) fail_msg("%s", result.failure);
+}
+
+/* ---- the museum ---- */
+
+static const struct {
+    const char *bug, *said;
+} symptoms[] = {
+    { "both-must-be-newer", "although that log is up to date" },
+    { "stop-at-first-failure", "sequential" },
+    { "sync-rpc", "sequential" },
+    { "same-timeout", "had already voted in each term" },
+    { "old-leader-heard", "peers 3 4 5 could win an election, but start none while peer 1" },
+    { "asked-is-contact", "peer 2 could win an election, but starts none while peer 3" },
+    { "heartbeats-without-disk", "could win an election, but start none while peer" },
+    { "term-from-snapshot", "peer 3 still needs a snapshot" },
+    { "append-instead-of-snapshot", "has rejected the same append" },
+    { "transfer-restarts", "the transfer has started over" },
+    { "pre-vote-term-ignored", "1's term is too low" },
+    { "pre-vote-is-contact", "peers 3 4 5 could win an election, but start none while peer 2" },
+    { "learner-never-votes", "peer 3 is stuck: it does not answer peer 2" },
+};
+
+static void liveness_bug_is_diagnosed(void **state)
+{
+    const struct bug *bug = *state;
+    size_t row = 0;
+    while (row < COUNT(symptoms) && strcmp(symptoms[row].bug, bug->name) != 0) row++;
+    assert_true(row < COUNT(symptoms));
+
+    char path[256];
+    snprintf(path, sizeof(path), "plans/bugs/%s", bug->plan);
+    struct output output = RUN("sim", "--bug", bug->name, "--ignore", "leader-stability", path);
+    assert_contains(output.out, symptoms[row].said);
+}
+
+/* ---- users' nodes ---- */
+
+#define NODE "python3 -S tests/nodes/stalled.py"
+
+static const struct node_row {
+    const char *name, *command, *node, *plan, *said;
+} node_rows[] = {
+    { "refused changes are counted", "sim", NODE " leads",
+      "cluster 3\nwait leader\nevery 100ms remove 3\nexpect voters 1 2 within 950ms\n",
+      "peer 1 refused `remove 3` with `busy` (10 times)" },
+    { "a leader sends nothing", "sim", NODE " leads", "cluster 3\nexpect commit 1 within 5s\n",
+      "peers 2 3 get nothing from leader 1" },
+    { "nodes without a leader are described", "sim", NODE, "cluster 3\nexpect leader within 5s\n",
+      "peers 1 2 3: follower, term 1, last entry 0, voters 1 2 3" },
+    { "sim quotes an error", "sim", NODE, "cluster 1\nexpect value a 1 within 1s\n",
+      "peer 1 answered error 13: the table?is gone (" },
+    { "run quotes an error", "run", NODE, "cluster 1\nput a 1\n",
+      "peer 1 answered error 13: the table?is gone" },
+};
+
+static void node_is_diagnosed(void **state)
+{
+    const struct node_row *row = *state;
+    struct output output =
+        RUN(row->command, "--node", row->node, sandbox_file("a.plan", row->plan));
+    assert_contains(output.out, row->said);
+    assert_int_equal(output.code, EXIT_UNMET);
+    sandbox_delete_node_logs();
+}
+
+/* ---- leases ---- */
+
+static void broken_lease_names_the_clock_or_the_transfer(void **state)
+{
+    UNUSED(state);
+    const char *plan = sandbox_file(
+        "a.plan",
+        LED_BY_1("3 preset production reads lease") "isolate 1\nskew -99% on 1\nwait 1s\nput a 2 "
+                                                    "on leader\nget a on 1\n");
+    char recording[256];
+    snprintf(recording, sizeof(recording), "%s.rec", plan);
+
+    assert_contains(RUN("sim", "--record", recording, plan).out, "harm, if the run continues: ");
+    assert_contains(RUN("play", recording, "--dump", "--size", "200x30", "--keys", "v").out,
+                    "clock is too slow");
+    assert_contains(
+        RUN("sim", "--bug", "lease-during-transfer", "plans/bugs/lease-during-transfer.plan").out,
+        "kept its lease after it began a transfer");
+}
+
+int main(void)
+{
+    GROUP_ROWS(fault_rows, name, fault_is_named);
+    for (const struct bug *bug = bugs; bug < bugs + bug_count; bug++)
+        if (bug->breaks[0] == FAILURE_UNMET_EXPECTATION)
+            group_add_test(&(struct CMUnitTest){ bug->name, liveness_bug_is_diagnosed,
+                                                 sandbox_setup, sandbox_teardown_failed,
+                                                 (void *)(uintptr_t)bug });
+    GROUP_ROWS_WITH(node_rows, name, node_is_diagnosed, sandbox_setup, sandbox_teardown_failed);
+    group_add_test(&(struct CMUnitTest)cmocka_unit_test_setup_teardown(
+        broken_lease_names_the_clock_or_the_transfer, sandbox_setup, sandbox_teardown_failed));
+    return group_run("diagnosis");
+}
