@@ -407,11 +407,17 @@ static bool handle_rejection(struct client *client, struct slot *slot, const str
 {
     uint32_t leader = leader_hint(client, frame);
     bool was_tried = peer_in(slot->tried | slot->awaited | client->retired, leader);
+    bool may_be_second = client->config.can_repeat && !peer_in(slot->awaited, frame->from);
     slot->last_reply = frame->client.status;
     slot->awaited &= ~peer_bit(frame->from);
     /* a rejected command had no effect, unless the leader was deposed */
-    if (frame->client.status != REPLY_LEADERSHIP_LOST && slot->uncertain_sends > 0)
+    if (frame->client.status != REPLY_LEADERSHIP_LOST && !may_be_second &&
+        slot->uncertain_sends > 0)
         slot->uncertain_sends--;
+
+    /* a node may reply twice, and its second rejection must not refuse the next attempt (CL6) */
+    if (slot->send_once && slot->uncertain_sends == 0) slot->generation++;
+
     slot->retry_at_ns = now_ns + client_patience_ns(client, REJECTED_DELAY_NS);
     if (slot->only_peer != 0) return frame->client.status == REPLY_NOT_LEADER && leader != 0;
     if (leader == 0 || was_tried || (slot->send_once && slot->uncertain_sends > 0)) return false;

@@ -48,6 +48,14 @@ static void shrunk_plan_keeps_the_fault(void **state)
     assert_null(strstr(shrunk, "1 > clients"));
 }
 
+static void second_rejection_refuses_no_other_copy(void **state)
+{
+    UNUSED(state);
+    const char *plan =
+        sandbox_file("plan", "cluster 1 seed 1\nput x 1 expect no answer\nexpect value x 1\n");
+    assert_int_equal(RUN("sim", "--node", "tests/nodes/copies.py stutters", plan).code, EXIT_OK);
+}
+
 static void plan_gets_its_verdict(void **state)
 {
     static const char *const modes[] = { "sim", "run" };
@@ -70,7 +78,10 @@ static void plan_gets_its_verdict(void **state)
 
 int main(void)
 {
-    static const struct CMUnitTest fixed[] = { IN_SANDBOX_FAILED(shrunk_plan_keeps_the_fault) };
+    static const struct CMUnitTest fixed[] = {
+        IN_SANDBOX_FAILED(shrunk_plan_keeps_the_fault),
+        IN_SANDBOX(second_rejection_refuses_no_other_copy),
+    };
     GROUP_TESTS(fixed);
     GROUP_ROWS_WITH(rows, name, plan_gets_its_verdict, sandbox_setup, sandbox_teardown_failed);
     return group_run("client_links");

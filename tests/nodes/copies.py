@@ -1,6 +1,7 @@
 #!/usr/bin/python3
 """A single node that declares `retries`: copies.py MODE. With `refuses`, it is correct: it refuses the first copy of a
-write, and executes the second. With `repeats`, it executes every copy."""
+write, and executes the second. With `repeats`, it executes every copy. With `stutters`, it is correct: it executes
+the first copy silently, and rejects each other copy twice."""
 import collections
 import json
 import sys
@@ -16,6 +17,11 @@ for line in sys.stdin:
     copies[request] += 1
     if body["type"] == "init":
         send(client, "n1", type="init_ok", in_reply_to=body["msg_id"], ringside=dict(clock="virtual", retries=True))
+    elif sys.argv[1] == "stutters" and body["type"] == "write":
+        if copies[request] == 1:
+            execute(body)
+        for _ in range(2 if copies[request] > 1 else 0):
+            send(client, "n1", type="error", in_reply_to=body["msg_id"], code=11)
     elif sys.argv[1] == "repeats" or body["type"] == "read" or copies[request] == 2:
         send(client, "n1", **execute(body))
     elif copies[request] == 1:
