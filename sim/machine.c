@@ -426,6 +426,10 @@ static err_t start_node(struct machine *machine, uint64_t local_ns, uint64_t ran
                                    .context = machine };
     err_t err = virtual_nodes_start(world->user_nodes, &config, local_ns, random);
 
+    /* the node may be killed before it has another turn */
+    const struct violation *problem = virtual_nodes_problem(world->user_nodes);
+    if (problem != NULL) oracle_report(&world->oracle, problem);
+
     for (uint32_t to = 1; to <= world->slots; to++)
         network_link(&world->network, machine->id, to)->state.keeps_order =
             virtual_nodes_traits(world->user_nodes)->needs_order;

@@ -88,6 +88,24 @@ static void crashes_differ_by_their_words_only(void **state)
     assert_int_equal(RUN("sim", "--node", node, "--ignore", id, rare).code, EXIT_UNSAFE);
 }
 
+static void assert_same_failure(const char *node, const char *plan, const char *other_plan)
+{
+    char id[64];
+    struct output output = RUN("sim", "--node", node, sandbox_file("plan", plan));
+    assert_int_equal(sscanf(value_after(output.out, "failure_id: \""), "%63[^\"]", id), 1);
+
+    output = RUN("sim", "--node", node, "--ignore", id, sandbox_file("plan", other_plan));
+    assert_contains(output.out, "in 1 of 1 run");
+}
+
+static void unrelated_lines_do_not_change_a_crash(void **state)
+{
+    UNUSED(state);
+    assert_same_failure(NODE "dies", "cluster 1\nput a this\n", "cluster 1\nput a that\n");
+    assert_same_failure(NODE "exits", "cluster 1\nput a this\nkill 1\nrestart 1\nput a quietly\n",
+                        "cluster 1\nkill 1\nrestart 1\nput a quietly\n");
+}
+
 /* ---- ranges ---- */
 
 /* The seed decides which peer dies, and so which of the expectations fails. */
@@ -175,6 +193,7 @@ int main(void)
 {
     const struct CMUnitTest tests[] = {
         IN_SANDBOX_FAILED(crashes_differ_by_their_words_only),
+        IN_SANDBOX_FAILED(unrelated_lines_do_not_change_a_crash),
         IN_SANDBOX_FAILED(each_failure_is_listed_and_shrunk_once),
         IN_SANDBOX_FAILED(merged_shards_equal_the_whole_range),
         IN_SANDBOX_FAILED(ignored_rule_does_not_hide_its_harm),

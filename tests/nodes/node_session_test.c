@@ -40,12 +40,18 @@ static const struct row {
       "'defer_writes' of `init_ok` is ignored" },
     { "a failed assertion is a crash", BOTH, "asserts", UNTIL_FAILURE, EXIT_UNSAFE,
       "not ok 1 - crash" },
+    { "a slow exit keeps its reason", SIM, "exits-slowly", UNTIL_FAILURE, EXIT_UNSAFE,
+      "ValueError: the bug" },
+    { "a kill does not hide a failed start", SIM, "cannot-restart",
+      "put k 2222\n" RESTART "kill 1\n", EXIT_UNSAFE, "AssertionError: the bug" },
     { "a node can report its own failure", BOTH, "own-failure", UNTIL_FAILURE, EXIT_UNSAFE,
       "node n1 has failed: the bug" },
     { "a reply to the wrong client ends a simulation", SIM, "wrong-client", "put k 2222\n",
       EXIT_UNSAFE, "does not exist (c0 has not sent this msg_id)" },
-    { "a reply to the wrong client is named", REAL, "wrong-client", "put k 2222\n", EXIT_OK,
-      "does not exist: c0 has not sent this msg_id" },
+    { "a reply to the wrong client is named, even after many warnings", REAL, "warns wrong-client",
+      "put k 2222\n", EXIT_OK, "does not exist: c0 has not sent this msg_id" },
+    { "a second rejection does not refuse the next attempt", SIM, "rejects-twice",
+      "get k\nput k 2222 expect no answer for 5s\n", EXIT_OK, "" },
     { "a dropped line limits the verdict, also after a restart", REAL, "debug-line",
       "put k 2222\n" RESTART "expect value k 2222 within 60s\n", EXIT_OK,
       "dropped lines: a node writes a line that is not JSON" },
@@ -76,6 +82,8 @@ static const struct row {
       "slow-disk 1h for applies\nput k 2222\n", EXIT_OK, "" },
     { "work finishes at once on a normal disk", BOTH, "defers_writes always-begins", "put k 2222\n",
       EXIT_OK, "" },
+    { "endless work is a storm", SIM, "defers_writes always-begins never-done", UNTIL_FAILURE,
+      EXIT_UNSAFE, "message-storm" },
     { "deferred work must be declared", SIM, "always-begins", "put k 2222\n", EXIT_UNSAFE,
       "init_ok lacks 'defers_writes'" },
 
@@ -91,6 +99,8 @@ static const struct row {
     { "a node must not serve damaged data", BOTH, "trusts-files",
       "put k 2222\ncorrupt-disk 1\n" RESTART "expect value k 2223 within 60s\n", EXIT_UNSAFE,
       "has started although its files were damaged" },
+    { "a huge sparse file can be damaged", SIM, "sparse", "put k 2222\ncorrupt-disk 1\n", EXIT_OK,
+      "in the middle of DIR/log" },
     { "a missing snapshot cannot be damaged", BOTH, "", "corrupt-disk 1 snapshot\n", EXIT_UNMET,
       "has no file that looks like a snapshot" },
 };
@@ -154,6 +164,10 @@ static void pause_stops_a_daemon(void **state)
 #define GO(message, function)                                                                      \
     "panic: " message "\n\ngoroutine 1 [running]:\nlog.(*Logger).Panicf(0xc0)\n\t/log.go:2 "       \
     "+0x1\nexample.org/raft." function "(0xc1)\n\t/raft.go:7\nmain.main()\n"
+#define CPP_THROW(text) "terminate called after throwing an instance of 'E'\n  what():  " text "\n"
+#define CPP_ASSERT(condition)                                                                      \
+    "node: raft.cc:7: std::shared_ptr<raft::resp_msg> raft::raft_server::handle_append_entries("   \
+    "const raft::req_msg&): Assertion `" condition "' failed.\n"
 
 static const struct crash_row {
     const char *name, *first, *second;
@@ -166,6 +180,11 @@ static const struct crash_row {
       GO("n2: 12 > [] at 0xc", "f"), true },
     { "Go's functions differ", GO("index out of range", "f"), GO("index out of range", "g"),
       false },
+    { "exceptions of C++ differ", CPP_THROW("no entry"), CPP_THROW("bad term"), false },
+    { "assertions after a long name differ", CPP_ASSERT("a"), CPP_ASSERT("b"), false },
+    { "messages in JSON differ", "{\"msg\":\"no entry\"}\n", "{\"msg\":\"bad term\"}\n", false },
+    { "colored messages differ", "\033[1;31mgap\033[0m\n", "\033[1;31mloop\033[0m\n", false },
+    { "words after a range differ", "[3, 5) is compacted\n", "[3, 5) is missing\n", false },
     { "Rust's files differ", "thread 'main' panicked at a.rs:1:2:\nNone\n",
       "thread 'main' panicked at b.rs:1:2:\nNone\n", false },
 };

@@ -3,6 +3,7 @@
 import json
 import os
 import sys
+import time
 
 MODES = set(sys.argv[1:])
 
@@ -39,6 +40,7 @@ def start(request):
         if options.get("restarted") and "trusts-files" not in MODES:
             return reply(request, type="error", code=13, text="my files are gone")
         save("log", 1000)
+    assert not (options.get("restarted") and "cannot-restart" in MODES), "the bug"
     for name in os.listdir():
         load(name)
     declarations = {mode: True for mode in MODES if "_" in mode}
@@ -54,6 +56,17 @@ def write(request):
         send("ringside", type="state", commit_index=1)
     if "debug-line" in MODES:
         print("debug", flush=True)
+    if "warns" in MODES:
+        for number in range(40):
+            send("ringside", type="warning", text=f"number {number}")
+    if "exits-slowly" in MODES:
+        os.close(1)
+        while time.process_time() < 0.4:
+            pass
+        raise ValueError("the bug")
+    if "sparse" in MODES:
+        os.truncate("log", 1 << 40)
+        return reply(request)
     if "wrong-client" in MODES:
         reply(request, dest="c0")
     if "own-failure" in MODES:
@@ -71,6 +84,7 @@ for line in sys.stdin:
     kind = message["body"]["type"]
     if kind == "init":
         unfinished, slow = {}, ["write"] if "always-begins" in MODES else []
+        attempts = []
         start(message)
     elif kind == "slow":
         slow = message["body"]["work"]
@@ -78,8 +92,14 @@ for line in sys.stdin:
         save("snapshot", load("log"))
     elif kind == "read":
         reply(message, value=load("log"))
+    elif kind == "finish" and "never-done" in MODES:
+        send("ringside", type="begin", work="write")
     elif kind == "finish":
         write(unfinished.pop(message["body"]["id"]))
+    elif "rejects-twice" in MODES:
+        attempts.append(message)
+        assert len(attempts) <= 2, "a write was sent again, although it may still be executed"
+        reply(attempts[0], type="error", code=11)
     elif "write" in slow:
         unfinished[message["body"]["msg_id"]] = message
         send("ringside", type="begin", work="write", id=message["body"]["msg_id"])

@@ -1,6 +1,8 @@
 #!/usr/bin/env python3
 """A scripted node for known_failures_test.c. n1 leads, and the argument selects what goes wrong."""
 import json
+import os
+import signal
 import sys
 
 mode = sys.argv[1]
@@ -18,7 +20,7 @@ for line in sys.stdin:
     body, sender = message["body"], message["src"]
     if body["type"] == "init":
         me, setup = body["node_id"], body["ringside"]
-        send(sender, type="init_ok", in_reply_to=body["msg_id"], ringside={"clock": "virtual"})
+        send(sender, type="init_ok", in_reply_to=body["msg_id"], ringside={"clock": "virtual", "reset": mode == "exits"})
         send("ringside", type="state", term=1, role="leader" if me == "n1" else "follower")
     elif body["type"] == "again":
         if mode == "chunks" and body["offset"] < 13000:
@@ -29,6 +31,12 @@ for line in sys.stdin:
         if mode == "asserts":
             assert body["value"] != "rare", "the rare bug"
             assert False, f"the common bug at index {setup['seed']}"
+        if mode in ("dies", "exits") and body["value"] != "quietly":
+            print(f"writing {body['value']}", file=sys.stderr, flush=True)
+        if mode == "dies":
+            os.kill(os.getpid(), signal.SIGALRM)
+        if mode == "exits" and setup.get("restarted"):
+            sys.exit(1)
         if mode == "forgets-term":
             send("ringside", type="state", term=0, role="follower")
         if mode in ("storm", "multiplies", "chunks", "loop"):
