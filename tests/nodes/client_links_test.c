@@ -72,8 +72,8 @@ static void plan_gets_its_verdict(void **state)
 
         for (size_t j = 0; j < COUNT(row->counts) && row->counts[j] != NULL; j++)
             assert_true(summary_number(output.out, row->counts[j]) > 0);
+        if (strcmp(modes[i], "run") == 0 && output.code >= EXIT_UNMET) sandbox_delete_node_logs();
     }
-    if (row->failure != NULL) sandbox_delete_node_logs();
 }
 
 int main(void)

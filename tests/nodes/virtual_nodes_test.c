@@ -78,7 +78,9 @@ static void seeds_find_the_bug(void **state)
     else assert_shows_violation(frame.out, recording);
 
     assert_cause(*state, recording);
-    assert_int_equal(sscanf(value_after(found.out, "raft.py "), "%511[^`]", smallest), 1);
+    const char *shrunk = strstr(found.out, "# the smallest plan");
+    assert_non_null(shrunk);
+    assert_int_equal(sscanf(value_after(shrunk, "raft.py "), "%511[^`]", smallest), 1);
     struct output repeated = RUN("sim", "--node", node, smallest);
     snprintf(again, sizeof(again), "\n  invariant: \"%s\"", invariant);
     assert_contains(repeated.out, again);
@@ -243,7 +245,7 @@ static struct mistake {
       "'s/^        now = ringside.get(.*, \\(time.*\\))$/        now = 100000 + \\1/'", NULL,
       "in virtual time, now_ms is the only clock" },
     { "a node never stops writing",
-      "'s/in node.messages:$/in iter(lambda: (\"n2\", {\"type\": \"x\"}), None):/'", NULL,
+      "'s/in node.messages:$/in iter(lambda: (\"ringside\", {\"type\": \"state\"}), None):/'", NULL,
       "keeps writing instead of sending `idle`" },
     { "a node writes idle twice", "'s/^        if is_virtual: .*/        for _ in range(2):/'",
       NULL, "more than one `idle`" },
