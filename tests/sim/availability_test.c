@@ -38,10 +38,12 @@ static const struct scenario {
       "heal 1 > 4\nheal 4 > 1\nwait 1s\nheal 1 > 5\nheal 5 > 1\nwait 1s\nheal\nkill 2\n"
       "put x 3\n" },
     { "slow learners give way to a voter", "5 preset production voters 3 election 10s..20s",
-      "add 4 5 as learner\nisolate 3 4\nput x 2\nsnapshot 1\nwait 500ms\ndelay 1s on 4 > 1\n"
-      "heal cuts\nisolate 3\nwait 500ms\ncut 1 > 4 5\nwait 1s\nput x 3\nsnapshot 1\n"
-      "wait 500ms\ndelay 1s on 5 > 1\nheal 1 > 5\nwait 500ms\ncut 1 > 5\nwait 1s\nput x 4\n"
-      "snapshot 1\nwait 500ms\nheal 1 > 3\nheal 3 > 1\nkill 2\nput x 5\n" },
+      "add 4 5 as learner\nisolate 3 4 5\nput x 2\nsnapshot 1\nwait 500ms\n"
+      "heal 1 > 4\nheal 4 > 1\ndelay 1s on 4 > 1\nwait 500ms\ncut 1 > 4\nwait 1s\n"
+      "put x 3\nsnapshot 1\nwait 500ms\n"
+      "heal 1 > 5\nheal 5 > 1\ndelay 1s on 5 > 1\nwait 500ms\ncut 1 > 5\nwait 1s\n"
+      "put x 4\nsnapshot 1\nwait 500ms\n"
+      "heal 1 > 3\nheal 3 > 1\nkill 2\nput x 5\n" },
     { "a follower that cannot store does not keep the leader", "5 preset production",
       "isolate 2\nput x 2\nsnapshot 1\nwait snapshots 1\nfail-disk eio on 2\nheal\n"
       "partition 1 | 4 5\nwait 3s\nput x 3\n" },
