@@ -11,7 +11,7 @@
 /* Peer 1 is elected again, commits its own removal, and steps down at once. */
 #define BRIEF_LEADER                                                                               \
     "cluster 2 election 500ms..700ms\ntimeout 1\nwait leader 1\nput a 1\ncut 1 > 2\n"              \
-    "remove 1 nowait\nwait voters 2 on 1\nwait 200ms\nkill 1\nrestart 1\nheal\n"
+    "remove 1 force nowait\nwait voters 2 on 1\nwait 200ms\nkill 1\nrestart 1\nheal\n"
 
 static const struct row {
     const char *name, *plan;

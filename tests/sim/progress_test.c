@@ -38,7 +38,7 @@ static const struct row {
       COUNT_RPCS, 1, 6000 },
     { "a transfer keeps a limited amount of entries",
       LEADER_1("3 log-limit 8000000") "kill 3\nload put 40/s keys 16 bytes 500000\nwait 2s\ndelay "
-                                      "60ms on 3\nrestart 3\nexpect log < 320 for 9s\n",
+                                      "1s on 3 > 1\nrestart 3\nexpect log < 320 for 9s\n",
       COUNT_SNAPSHOTS_INSTALLED, 0, 0 },
     { "a client opens a new session, and its command is applied once",
       LEADER_1("1") "put a 1\nrepeat 2200\nload put 4000/s clients 16\nwait 5ms\nend\nload "
