@@ -30,6 +30,8 @@ struct slot {
     uint32_t next_free;
     /* number of sends that may have added the command to a leader's log (CL2) */
     uint32_t uncertain_sends;
+    bool is_write;
+    uint32_t sends;
     uint64_t duplicates_before; /* the result of count_duplicates before the first send */
     peer_set awaited;    /* peers to which the command was sent, and which may still answer (CL3) */
     peer_set tried;      /* peers to which the command was sent in this round (CL4) */
@@ -158,6 +160,11 @@ static bool may_take_effect(const struct client *client, const struct slot *slot
 {
     const struct client_config *config = &client->config;
     if (!slot->is_command) return false;
+
+    /* retries have the same ID, and a node may reject one of them twice */
+    bool is_retried_write = slot->is_write && !slot->send_once && slot->sends > 1;
+    if (config->has_user_nodes && is_retried_write) return true;
+
     return slot->uncertain_sends > refused ||
            config->count_duplicates(config->net.state) != slot->duplicates_before;
 }
@@ -205,6 +212,7 @@ static void send_command(struct client *client, struct slot *slot, uint32_t peer
     slot->tried |= peer_bit(peer);
     slot->awaited |= peer_bit(peer);
     slot->uncertain_sends++;
+    slot->sends++;
     slot->retry_at_ns = now_ns + client_patience_ns(client, wait_ns);
     send_to(client, slot, peer, MESSAGE_CLIENT_REQUEST, 0);
 }
@@ -296,8 +304,8 @@ bool client_submit(struct client *client, const struct client_request *request, 
     struct slot *slot = allocate_slot(client, (uint32_t)kv_encoded_bytes(&numbered));
     kv_encode(&numbered, slot->bytes, slot->capacity);
     slot->is_command = true;
-    slot->send_once =
-        client->config.has_user_nodes && !client->config.can_repeat && numbered.op != OPERATION_GET;
+    slot->is_write = numbered.op != OPERATION_GET;
+    slot->send_once = client->config.has_user_nodes && !client->config.can_repeat && slot->is_write;
     slot->only_peer = request->peer;
     slot->session = numbered.client;
     slot->sequence = numbered.sequence;
@@ -407,12 +415,10 @@ static bool handle_rejection(struct client *client, struct slot *slot, const str
 {
     uint32_t leader = leader_hint(client, frame);
     bool was_tried = peer_in(slot->tried | slot->awaited | client->retired, leader);
-    bool may_be_second = client->config.can_repeat && !peer_in(slot->awaited, frame->from);
     slot->last_reply = frame->client.status;
     slot->awaited &= ~peer_bit(frame->from);
     /* a rejected command had no effect, unless the leader was deposed */
-    if (frame->client.status != REPLY_LEADERSHIP_LOST && !may_be_second &&
-        slot->uncertain_sends > 0)
+    if (frame->client.status != REPLY_LEADERSHIP_LOST && slot->uncertain_sends > 0)
         slot->uncertain_sends--;
 
     /* a node may reply twice, and its second rejection must not refuse the next attempt (CL6) */

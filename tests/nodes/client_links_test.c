@@ -54,6 +54,7 @@ static void second_rejection_refuses_no_other_copy(void **state)
     const char *plan =
         sandbox_file("plan", "cluster 1 seed 1\nput x 1 expect no answer\nexpect value x 1\n");
     assert_int_equal(RUN("sim", "--node", "tests/nodes/copies.py stutters", plan).code, EXIT_OK);
+    assert_int_equal(RUN("sim", "--node", "tests/nodes/copies.py echoes", plan).code, EXIT_OK);
 }
 
 static void plan_gets_its_verdict(void **state)
