@@ -187,7 +187,7 @@ static void json_contains_every_bug(void **state)
 }
 
 #define NONE "unknown bug 'nope' (`ringside bugs` lists all bugs)\n"
-static struct refusal {
+static struct refusal_row {
     const char *words[5], *err;
 } refusals[] = {
     { { "bugs", "nope" }, "ringside bugs: " NONE },
