@@ -39,8 +39,9 @@ struct trace_monitor *trace_monitor_open(struct cluster *cluster,
         safety_set_rules(monitor->safety, (struct safety_rules){ cluster->config.settings.features,
                                                                  .has_thesis_membership = true });
 
-    monitor->evidence = evidence_new(cluster->config.slots);
-    for (uint32_t id = 1; id <= cluster->config.slots; id++)
+    uint32_t slots = region_config(cluster->region)->slots; /* includes peers that come later */
+    monitor->evidence = evidence_new(slots);
+    for (uint32_t id = 1; id <= slots; id++)
         trace_reader_open(&monitor->messages[id], region_message_trace(cluster->region, id), true);
 
     monitor->logs_messages = config->log != NULL && (config->topics >> TOPIC_MESSAGE) & 1;
