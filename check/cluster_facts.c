@@ -41,27 +41,48 @@ static struct finding own_fault(const struct peer_facts *peer, uint32_t id)
     return peer->has_hanging_disk ? FINDING(HANGING_DISK, id) : FINDING(NONE, id);
 }
 
-struct finding facts_fault(const struct cluster_facts *facts, uint32_t asker, uint32_t id)
+/* Return the lower limit of the two directions, or 0 if neither has one. */
+static uint32_t bandwidth_of(const struct link_rule *out, const struct link_rule *back)
+{
+    uint32_t lower = MIN_OF(out->bytes_per_s, back->bytes_per_s);
+    return lower != 0 ? lower : MAX_OF(out->bytes_per_s, back->bytes_per_s);
+}
+
+static struct faults only(struct finding fault)
+{
+    return (struct faults){ 1, { fault } };
+}
+
+struct faults facts_faults(const struct cluster_facts *facts, uint32_t asker, uint32_t id)
 {
     struct finding own = own_fault(&facts->peer[id], id);
-    if (finding_blocks(own.kind) || id == asker) return own;
+    if (finding_blocks(own.kind) || id == asker) return only(own);
 
     const struct link_rule *out = facts->rule(facts->links, asker, id);
     const struct link_rule *back = facts->rule(facts->links, id, asker);
-    if (link_rule_blocks(out)) return FINDING(CUT_OFF, id, .other = asker);
-    if (link_rule_blocks(back)) return FINDING(UNHEARD, id, .other = asker);
-    if (link_rule_loses_messages(out) || link_rule_loses_messages(back))
-        return FINDING(LOSSY, id, .other = asker);
+    if (link_rule_blocks(out)) return only(FINDING(CUT_OFF, id, .other = asker));
+    if (link_rule_blocks(back)) return only(FINDING(UNHEARD, id, .other = asker));
 
-    uint32_t bytes_per_s = out->bytes_per_s != 0 ? out->bytes_per_s : back->bytes_per_s;
-    if (bytes_per_s != 0) return FINDING(NARROW, id, .other = asker, .count = bytes_per_s);
+    struct faults faults = { 0 };
+    uint32_t bytes_per_s = bandwidth_of(out, back);
+    if (link_rule_loses_messages(out) || link_rule_loses_messages(back))
+        faults.fault[faults.count++] = FINDING(LOSSY, id, .other = asker);
+    if (bytes_per_s != 0)
+        faults.fault[faults.count++] = FINDING(NARROW, id, .other = asker, .count = bytes_per_s);
 
     /* of a delay and a slow disk, name the one that takes longer */
     uint64_t delay_ns = link_rule_max_delay_ns(out) + link_rule_max_delay_ns(back);
     bool is_prompt = delay_ns == 0 && own.kind == FINDING_NONE;
-    if (is_prompt && out->reorder_ppm != 0) return FINDING(REORDERED, id, .other = asker);
-    if (delay_ns == 0 || own.duration_ns > delay_ns) return own;
-    return FINDING(DELAYED, id, .other = asker, .duration_ns = delay_ns);
+    struct finding *wait = &faults.fault[faults.count++];
+    if (is_prompt && out->reorder_ppm != 0) *wait = FINDING(REORDERED, id, .other = asker);
+    else if (delay_ns == 0 || own.duration_ns > delay_ns) *wait = own;
+    else *wait = FINDING(DELAYED, id, .other = asker, .duration_ns = delay_ns);
+    return faults;
+}
+
+struct finding facts_fault(const struct cluster_facts *facts, uint32_t asker, uint32_t id)
+{
+    return facts_faults(facts, asker, id).fault[0];
 }
 
 struct finding facts_fault_within(const struct cluster_facts *facts, uint32_t asker, uint32_t id,

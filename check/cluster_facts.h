@@ -37,6 +37,11 @@ struct cluster_facts {
     struct peer_error error;
 };
 
+struct faults { /* the last one can be FINDING_NONE */
+    uint32_t count;
+    struct finding fault[3];
+};
+
 /* Return the longest election timeout, or 0 if it is unknown. */
 uint64_t facts_election_ns(const struct cluster_facts *facts);
 /* Return true if the log of `id` is known to be more up to date than `other`'s [R §5.4.1]. */
@@ -46,6 +51,8 @@ uint64_t facts_reply_ns(const struct cluster_facts *facts, uint32_t asker, uint3
 /* Return the most severe fault that keeps peer `id` from answering `asker`, or FINDING_NONE. If
  * both are the same peer, only its own faults count. */
 struct finding facts_fault(const struct cluster_facts *facts, uint32_t asker, uint32_t id);
+/* Like facts_fault, but if no fault blocks the peer, return all that slow it down. */
+struct faults facts_faults(const struct cluster_facts *facts, uint32_t asker, uint32_t id);
 /* Like facts_fault, but a peer that needs longer than `limit` is late instead of slow. */
 struct finding facts_fault_within(const struct cluster_facts *facts, uint32_t asker, uint32_t id,
                                   struct time_limit limit);

@@ -42,6 +42,12 @@ static void add_obstacles(struct diagnosis *diagnosis, obstacle_finder *find, ui
         if (peer_in(peers, id)) add(diagnosis, find(diagnosis, asker, id));
 }
 
+static void add_faults(struct diagnosis *diagnosis, uint32_t asker, uint32_t id)
+{
+    struct faults faults = facts_faults(&diagnosis->facts, asker, id);
+    for (uint32_t i = 0; i < faults.count; i++) add(diagnosis, faults.fault[i]);
+}
+
 /* ---- obstacles ---- */
 
 static struct time_limit election_limit(const struct cluster_facts *facts)
@@ -65,10 +71,17 @@ static struct finding timing_obstacle(const struct diagnosis *diagnosis, uint32_
 static struct finding vote_obstacle(const struct diagnosis *diagnosis, uint32_t candidate,
                                     uint32_t id)
 {
+    const struct cluster_facts *facts = &diagnosis->facts;
     struct finding fault = timing_obstacle(diagnosis, candidate, id);
-    if (finding_blocks(fault.kind) || !facts_has_newer_log(&diagnosis->facts, id, candidate))
-        return fault;
-    return FINDING(NEWER_LOG, id, .other = candidate);
+    if (finding_blocks(fault.kind) || id == candidate) return fault;
+    if (facts_has_newer_log(facts, id, candidate))
+        return FINDING(NEWER_LOG, id, .other = candidate);
+
+    /* Ringside's candidates store their own vote before they ask, while their timer runs */
+    struct time_limit limit = election_limit(facts);
+    uint64_t vote_ns = facts->peer[candidate].slow_disk_ns + facts_reply_ns(facts, candidate, id);
+    if (facts->coverage.has_nodes || limit.ns == 0 || vote_ns <= limit.ns) return fault;
+    return FINDING(LATE_VOTE, id, .other = candidate, .duration_ns = vote_ns, .limit = limit);
 }
 
 static struct finding snapshot_obstacle(const struct cluster_facts *facts, uint32_t leader,
@@ -213,42 +226,32 @@ static peer_set needed_peers(const struct diagnosis *diagnosis)
     return needed & configuration_members(&diagnosis->configuration);
 }
 
-static void check_clients(struct diagnosis *diagnosis)
-{
-    uint32_t leader = diagnosis->leader;
-    struct time_limit wait = diagnosis->question.wait;
-    struct finding fault = facts_fault(&diagnosis->facts, LINK_CLIENTS, leader);
-
-    if (fault.kind == FINDING_CUT_OFF || fault.kind == FINDING_UNHEARD)
-        add(diagnosis, FINDING(CLIENTS_CUT_OFF, leader));
-    else if (fault.kind == FINDING_LOSSY) add(diagnosis, FINDING(CLIENTS_LOSSY, leader));
-    else if (fault.kind == FINDING_NARROW)
-        add(diagnosis, FINDING(CLIENTS_NARROW, leader, .count = fault.count));
-    else if (fault.kind == FINDING_DELAYED && wait.ns != 0 && fault.duration_ns > wait.ns)
-        add(diagnosis,
-            FINDING(CLIENTS_LATE, leader, .duration_ns = fault.duration_ns, .limit = wait));
-}
-
 /* A learner is promoted after a round that is shorter than an election timeout [T §4.2.1]. */
 static void check_needed_peer(struct diagnosis *diagnosis, uint32_t id)
 {
     const struct cluster_facts *facts = &diagnosis->facts;
     struct finding obstacle = append_obstacle(diagnosis, diagnosis->leader, id);
-    struct finding fault = facts_fault(facts, diagnosis->leader, id);
+
+    /* Ringside's leader waits an election timeout for a poll or a transfer */
+    const struct question *question = &diagnosis->question;
+    bool is_timed = question->knows_outcome && !question->promotes && !facts->coverage.has_nodes;
+    if (is_timed && !finding_blocks(obstacle.kind))
+        obstacle = timing_obstacle(diagnosis, diagnosis->leader, id);
+
     if (finding_blocks(obstacle.kind)) {
         bool is_in_transit = obstacle.kind >= FINDING_NO_SNAPSHOT;
         add(diagnosis, obstacle);
-        if (is_in_transit) add(diagnosis, fault);
+        if (is_in_transit) add_faults(diagnosis, diagnosis->leader, id);
         return;
     }
 
     struct time_limit limit = { LIMIT_ELECTION_MIN, facts->settings.election_min_ns };
     uint64_t round_ns = facts_reply_ns(facts, diagnosis->leader, id);
-    bool catches_up = diagnosis->question.promotes && !facts->coverage.has_nodes &&
+    bool catches_up = question->promotes && !facts->coverage.has_nodes &&
                       peer_in(diagnosis->configuration.learners, id);
     if (catches_up && round_ns >= limit.ns)
         add(diagnosis, FINDING(SLOW_ROUNDS, id, .duration_ns = round_ns, .limit = limit));
-    else add(diagnosis, fault);
+    else add_faults(diagnosis, diagnosis->leader, id);
 }
 
 static void check_leader(struct diagnosis *diagnosis)
@@ -266,7 +269,45 @@ static void check_leader(struct diagnosis *diagnosis)
 
     for (uint32_t id = 1; id <= facts->slots; id++)
         if (peer_in(needed, id)) check_needed_peer(diagnosis, id); /* (DG1) */
-    if (diagnosis->question.wait.kind == LIMIT_CLIENT) check_clients(diagnosis);
+}
+
+/* ---- clients ---- */
+
+static struct finding client_obstacle(struct finding fault, uint32_t id, struct time_limit wait)
+{
+    switch (fault.kind) {
+    case FINDING_CUT_OFF:
+    case FINDING_UNHEARD: return FINDING(CLIENTS_CUT_OFF, id);
+    case FINDING_LOSSY: return FINDING(CLIENTS_LOSSY, id);
+    case FINDING_NARROW: return FINDING(CLIENTS_NARROW, id, .count = fault.count);
+    case FINDING_DELAYED:
+        if (wait.ns != 0 && fault.duration_ns > wait.ns)
+            return FINDING(CLIENTS_LATE, id, .duration_ns = fault.duration_ns, .limit = wait);
+        return FINDING(CLIENTS_DELAYED, id, .duration_ns = fault.duration_ns);
+    default: return FINDING(NONE, id);
+    }
+}
+
+/* Return the peers that a client's operation must reach. Changes do not use the clients' links. */
+static peer_set asked_peers(const struct diagnosis *diagnosis)
+{
+    const struct question *question = &diagnosis->question;
+    if (question->wait.kind != LIMIT_CLIENT || question->knows_outcome) return 0;
+    if (question->peers != 0) return question->peers;
+    if (diagnosis->leader != PEER_NONE) return peer_bit(diagnosis->leader);
+
+    return coverage_has(diagnosis->facts.coverage, STATE_BIT(ROLE)) ? 0 : diagnosis->electable;
+}
+
+static void check_clients(struct diagnosis *diagnosis)
+{
+    for (uint32_t id = 1; id <= diagnosis->facts.slots; id++) {
+        if (!peer_in(asked_peers(diagnosis), id)) continue;
+
+        struct faults faults = facts_faults(&diagnosis->facts, LINK_CLIENTS, id);
+        for (uint32_t i = 0; i < faults.count; i++)
+            add(diagnosis, client_obstacle(faults.fault[i], id, diagnosis->question.wait));
+    }
 }
 
 /* ---- elections that no peer can win ---- */
@@ -484,8 +525,9 @@ static void check_slowdowns(struct diagnosis *diagnosis)
         if (facts_fault(facts, asker, id).kind == FINDING_NONE) faultless |= peer_bit(id);
     if (!is_enough(diagnosis, asker, faultless)) needed |= voters_of(diagnosis, asker);
 
-    add_obstacles(diagnosis, link_obstacle, asker,
-                  needed & supporters(diagnosis, link_obstacle, asker));
+    needed &= supporters(diagnosis, link_obstacle, asker);
+    for (uint32_t id = 1; id <= facts->slots; id++)
+        if (peer_in(needed, id)) add_faults(diagnosis, asker, id);
 }
 
 void diagnose(struct diagnosis *diagnosis)
@@ -495,6 +537,7 @@ void diagnose(struct diagnosis *diagnosis)
 
     if (diagnosis->leader != PEER_NONE) check_leader(diagnosis);
     else if (diagnosis->electable == 0) check_candidates(diagnosis);
+    check_clients(diagnosis);
 
     diagnosis->has_obstacle = diagnosis->has_cause;
     if (diagnosis->facts.evidence != NULL) check_behavior(diagnosis);

@@ -22,6 +22,8 @@
       ", longer than {limit}")                                                                     \
     X(LATE_REPLY, "late-reply", "[needs|need] {duration} to answer peer {other}",                  \
       ", longer than {limit}")                                                                     \
+    X(LATE_VOTE, "late-vote", "[needs|need] {duration} to vote for peer {other}",                  \
+      " (including the candidate's own slow write), longer than {limit}")                          \
     X(NEWER_LOG, "newer-log", "[has a newer log|have newer logs] than peer {other}",               \
       ", and must refuse to vote for it")                                                          \
     X(FAILED_SNAPSHOT, "failed-snapshot", "cannot store the snapshot that [it needs|they need]",   \
@@ -37,6 +39,11 @@
     X(DELAYED, "slow-link", "[has a slow link|have slow links] to peer {other}",                   \
       " (up to {duration} per round trip)")                                                        \
     X(REORDERED, "reordering-link", "[gets|get] reordered messages from peer {other}", "")         \
+    X(CLIENTS_LOSSY, "clients-lossy", "[has a lossy link|have lossy links] to the clients", "")    \
+    X(CLIENTS_NARROW, "clients-narrow", "[has a narrow link|have narrow links] to the clients",    \
+      " ({count} bytes per second)")                                                               \
+    X(CLIENTS_DELAYED, "clients-slow", "[has a slow link|have slow links] to the clients",         \
+      " (up to {duration} per round trip)")                                                        \
     X(SLOW_WORK, "slow-work", "[is|are] slow to apply entries or to store snapshots",              \
       " ({duration} each)")                                                                        \
     X(SLOW_DISK, "slow-disk", "[has a slow disk|have slow disks]", " ({duration} per write)")      \
@@ -49,11 +56,8 @@
     X(TRANSFER, "transfer", "is handing over to peer {other}", ", and accepts no writes")          \
     X(SILENT_LEADER, "silent-leader", "[gets|get] nothing from leader {other}",                    \
       ", which has sent [it|them] no request for over {duration}")                                 \
-    X(CLIENTS_CUT_OFF, "clients-cut-off", "is cut off from the clients", "")                       \
-    X(CLIENTS_LOSSY, "clients-lossy", "has a lossy link to the clients", "")                       \
-    X(CLIENTS_NARROW, "clients-narrow", "has a narrow link to the clients",                        \
-      " ({count} bytes per second)")                                                               \
-    X(CLIENTS_LATE, "clients-late", "needs up to {duration} to answer a client",                   \
+    X(CLIENTS_CUT_OFF, "clients-cut-off", "[is|are] cut off from the clients", "")                 \
+    X(CLIENTS_LATE, "clients-late", "[needs|need] up to {duration} to answer a client",            \
       ", longer than {limit}")                                                                     \
     X(DISRUPTS, "disrupts", "[has|have each] timed out and deposed {count} running leaders", "")   \
     X(REMOVED_DISRUPTS, "removed-disrupts", "[was|were] removed, but [starts|start] elections",    \
