@@ -88,13 +88,15 @@ static struct finding snapshot_obstacle(const struct cluster_facts *facts, uint3
                                         uint32_t id)
 {
     if (facts->peer[id].has_failed_snapshot) return FINDING(FAILED_SNAPSHOT, id);
+    if (facts->evidence == NULL) return FINDING(NO_SNAPSHOT, id, .other = leader);
 
-    const struct peer_evidence *past = facts->evidence != NULL ? &facts->evidence->peer[id] : NULL;
-    if (past == NULL || past->snapshot_percent == 0)
-        return FINDING(NO_SNAPSHOT, id, .other = leader);
-    if (past->snapshot_restarts >= REPETITIONS_MIN)
-        return FINDING(SNAPSHOT_RESTARTS, id, .other = leader, .count = past->snapshot_restarts);
-    return FINDING(SNAPSHOT, id, .other = leader, .count = past->snapshot_percent);
+    uint32_t attempts = facts->evidence->peer[id].snapshots.count;
+    if (attempts > REPETITIONS_MIN)
+        return FINDING(SNAPSHOT_RESTARTS, id, .other = leader, .count = attempts - 1);
+
+    uint32_t percent = facts->evidence->peer[id].snapshot_percent;
+    if (percent == 0) return FINDING(NO_SNAPSHOT, id, .other = leader);
+    return FINDING(SNAPSHOT, id, .other = leader, .count = percent);
 }
 
 static struct finding append_obstacle(const struct diagnosis *diagnosis, uint32_t leader,
@@ -436,6 +438,12 @@ static void check_refusals(struct diagnosis *diagnosis, uint32_t candidate)
         struct refusal refusal = evidence_refusal(facts->evidence, id, candidate);
         bool goes_on = peer_in(diagnosis->working, id) && is_recent(facts, refusal.times.last_ns);
         if (!goes_on || refusal.times.count < REPETITIONS_MIN) continue;
+
+        /* requests that are lost or wait in a queue lose the race for a term (DG2) */
+        enum finding_kind fault = facts_fault(facts, candidate, id).kind;
+        bool is_race =
+            refusal.reason == FINDING_REFUSES_TERM || refusal.reason == FINDING_REFUSES_VOTED;
+        if (is_race && fault != FINDING_NONE && fault != FINDING_DELAYED) continue;
 
         if (refusal.reason == FINDING_REFUSES_LOG && !facts_has_newer_log(facts, id, candidate))
             refusal.reason = FINDING_REFUSES_GOOD_LOG;

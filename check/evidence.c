@@ -1,4 +1,4 @@
-/* check/evidence.c - counts refused votes, deposed leaders and attempts to send a snapshot. */
+/* check/evidence.c - counts refused votes and deposed leaders. */
 #include "check/evidence.h"
 
 #include <stdlib.h>
@@ -58,6 +58,13 @@ static void add_candidacy(struct evidence *evidence, const struct trace_event *e
     peer->is_prompted = false;
 }
 
+/* Count only what has happened under the current faults. */
+static void repeat(const struct evidence *evidence, struct repetition *times, uint64_t now_ns)
+{
+    times->count = times->last_ns < evidence->fault_ns ? 1 : times->count + 1;
+    times->last_ns = now_ns;
+}
+
 static void add_step_down(struct evidence *evidence, const struct trace_event *event)
 {
     evidence->leadership_ns = event->time_ns;
@@ -65,9 +72,7 @@ static void add_step_down(struct evidence *evidence, const struct trace_event *e
         struct repetition *depositions = &evidence->peer[id].depositions;
         if (id == event->self || evidence->peer[id].candidate_term != event->term) continue;
 
-        if (depositions->last_ns < evidence->fault_ns) depositions->count = 0;
-        depositions->count++;
-        depositions->last_ns = event->time_ns;
+        repeat(evidence, depositions, event->time_ns);
     }
 }
 
@@ -102,11 +107,11 @@ void evidence_add(struct evidence *evidence, const struct trace_event *event)
     case TRACE_VOTE_REJECTED_LEADER: add_vote(evidence, event, FINDING_REFUSES_LEADER); break;
     case TRACE_PRE_VOTE_REJECTED: add_vote(evidence, event, pre_vote_reason(event->extra)); break;
 
-    case TRACE_SNAPSHOT_INSTALLED: peer->snapshot_percent = peer->snapshot_restarts = 0; break;
-    case TRACE_SNAPSHOT_RECEIVED:
-        peer->snapshot_restarts += event->percent <= peer->snapshot_percent;
-        peer->snapshot_percent = (uint32_t)event->percent;
+    case TRACE_SNAPSHOT_SENDING:
+        repeat(evidence, &evidence->peer[event->other].snapshots, event->time_ns);
         break;
+    case TRACE_SNAPSHOT_INSTALLED: peer->snapshot_percent = peer->snapshots.count = 0; break;
+    case TRACE_SNAPSHOT_RECEIVED: peer->snapshot_percent = (uint32_t)event->percent; break;
 
     case TRACE_CONFIGURED: {
         struct configuration configuration = trace_configuration(event);

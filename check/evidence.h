@@ -20,7 +20,8 @@ struct peer_evidence {
     uint64_t candidate_term;       /* the last term that it began because its own timer expired */
     bool is_prompted;              /* a command or a leader has told it to start an election */
     struct repetition depositions; /* leaders that stepped down because of such a term */
-    uint32_t snapshot_percent, snapshot_restarts; /* of the snapshot that it is receiving */
+    struct repetition snapshots;   /* transfers to it that have begun since the last one ended */
+    uint32_t snapshot_percent;     /* of the snapshot that it is receiving */
 };
 struct evidence {
     uint32_t slots;

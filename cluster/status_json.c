@@ -270,7 +270,9 @@ static json_t *diagnosis_json(const struct supervisor *supervisor)
     struct diagnosis diagnosis;
     live_diagnose(supervisor, (struct question){ .needs_all = true }, &diagnosis);
     bool knows_roles = coverage_has(diagnosis.facts.coverage, STATE_BIT(ROLE));
-    bool is_blocked = knows_roles ? !diagnosis.can_commit : diagnosis.electable == 0;
+    /* a leader with late followers may still commit now and then */
+    bool is_blocked =
+        knows_roles ? !peer_in(diagnosis.connected, diagnosis.leader) : diagnosis.electable == 0;
     if (!is_blocked && !diagnosis.has_cause) return json_null();
 
     json_t *findings = json_array();

@@ -276,7 +276,7 @@ static bool get_answer(void *state, const struct pending_operation *pending, str
             return false;
         *answer = (struct answer){ .status = HISTORY_UNKNOWN,
                                    .unanswered = true,
-                                   .reason = "no answer in time" };
+                                   .reason = "the cluster clock is stopped; no answer in time" };
         return true;
     }
     const struct operation *operation = &client->operation;

@@ -49,6 +49,8 @@ static const struct fault_row {
     { "an election needs two writes in a row",
       "cluster 3\nslow-disk 200ms\nexpect leader within 5s\n",
       "peers 2 3 need 400ms to vote for peer 1", "refused" },
+    { "narrow links explain lost elections", LED_BY_1("3") "bandwidth 100B/s\nput a 2\n",
+      "have narrow links to peer 1 (100 bytes per second)", "refused" },
     { "a learner is too far away",
       LED_BY_1("3 voters 2 preset production") "delay 100ms on 3\nload put 50/s\nadd 3\n",
       "peer 3 needs 200ms for each round of catching up", "majority" },
@@ -165,7 +167,7 @@ static void node_is_diagnosed(void **state)
         RUN(row->command, "--node", row->node, sandbox_file("a.plan", row->plan));
     assert_contains(output.out, row->said);
     assert_int_equal(output.code, EXIT_UNMET);
-    sandbox_delete_node_logs();
+    if (strcmp(row->command, "run") == 0) sandbox_delete_node_logs();
 }
 
 /* ---- leases ---- */

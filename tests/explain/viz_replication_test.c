@@ -66,7 +66,7 @@ static const struct row {
     { "a lossy link",
       "at 1s drop 100% on 3\n" WRITE WRITE,
       "v",
-      { "Peer 3 is cut off from peer 1", "3 > 1 loses replies", "wait for entry 2." } },
+      { "Peer 3 is cut off from peer 1", "wait for entry 2." } },
     { "a slow link", "at 1s delay 2s on 3\n" WRITE WRITE, "v", { "up to 4s per round trip" } },
     { "a fault that has just ended",
       "at 1s isolate 3\n" WRITE WRITE "heal\n",

@@ -55,7 +55,7 @@ static const struct plan_row {
     { "an election that must not happen",
       "cluster 3\nwait leader\nkill leader\nexpect elections < 1 for 20s\n",
       2,
-      { "seen: \"1 leader was elected\"" } },
+      { "seen: \"1 leader was elected; " } },
     { "a term that must not change",
       "cluster 3\nwait leader\nkill leader\nwait leader\nexpect term 1\n",
       2,

@@ -90,7 +90,7 @@ static void first_timeout_is_not_blamed_for_a_lease(void **state)
     UNUSED(state);
     struct runner_config config = { .bug = bug_find("lease-during-transfer") };
     struct run_result outcome = simulate("plans/thesis/34-lease-and-transfer.plan", 1, config);
-    assert_int_equal(outcome.violation.clock.state, CLOCKS_WITHIN_BOUND);
+    assert_int_equal(outcome.violation.clock.state, CLOCK_BYPASSED);
 }
 
 /* Peer 1 leads term 1, peer 2 follows it, peer 3 has heard nothing, and peer 4 is dead. */
@@ -116,6 +116,7 @@ static void expectation_on_peers_can_fail(void **state)
              row->expectation);
 
     simulate_plan(&(struct runner_config){ 0 }, plan, NULL, &outcome);
+    outcome.violation.detail[strcspn(outcome.violation.detail, ";")] = '\0'; /* the diagnosis */
     assert_string_equal(outcome.violation.detail, row->observed);
 }
 

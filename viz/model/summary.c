@@ -218,7 +218,6 @@ static void describe_leader(struct summary *summary, const struct cluster_state 
     const struct model_peer *leader = &state->peer[state->leader];
     bool has_majority = state_has_quorum(state, state->leader, working);
     bool has_other_voters = state_voters(state, state->leader) != peer_bit(state->leader);
-    const struct finding *cause = find_hidden_cause(diagnosis);
     bool split = has_majority && diagnosis->connected == 0;
     struct out out = begin_sentence(summary);
     char cut[32];
@@ -243,10 +242,8 @@ static void describe_leader(struct summary *summary, const struct cluster_state 
         out_add(&out, "No leader: only %s %s are working.",
                 quorum_share(state, PEER_NONE, working).text, quorum_noun(state, PEER_NONE));
     else if (split) out_add(&out, "No leader: no majority can communicate.");
-    else if (cause != NULL) {
-        out_add(&out, "No leader. ");
-        summary_add_finding(&out, cause, false);
-    } else if (summary_leaders(state) != 0)
+    else if (diagnosis->has_obstacle) out_add(&out, "No leader.");
+    else if (summary_leaders(state) != 0)
         out_add(&out, "Term %" PRIu64 " has no leader.", state->term);
     else if (state->term == 0) out_add(&out, "There is no leader yet.");
     else if (state->leaderless_ns < NS_PER_S / 20) out_add(&out, "There is no leader.");
@@ -521,7 +518,7 @@ void summary_write(const struct cluster_state *state, struct summary *summary)
     summary->count = 0;
     describe_election(summary, state, &diagnosis, waiting);
     const struct finding *cause = find_hidden_cause(&diagnosis);
-    if (cause != NULL && state->leader != 0) {
+    if (cause != NULL) {
         struct out out = begin_sentence(summary);
         summary_add_finding(&out, cause, false);
         slow &= ~cause->peers;
