@@ -166,11 +166,17 @@ static void fail_operation(struct interpreter *run, const struct step *step,
     struct out out = { text, sizeof(text), 0 };
     interpreter_answer_text(step->command, answer, text, sizeof(text));
 
+    /* a refusal by Ringside's Raft explains itself */
+    struct expect_view view;
+    run->backend->observe(run->backend->state, &view);
+    if (!answer->unanswered && !view.coverage.has_nodes) {
+        interpreter_fail_step(run, step, text);
+        return;
+    }
+
     if (answer->status == HISTORY_FAIL && answer->unanswered && step->command->groups > 0) {
         interpreter_add_leader(run, text, sizeof(text));
     } else if (answer->unanswered) {
-        struct expect_view view;
-        run->backend->observe(run->backend->state, &view);
         expect_add_uncommitted(&view, &out);
         out_add(&out, "%s", answer->reason);
     }

@@ -134,7 +134,7 @@ static void plans_show_the_harm_of_their_bugs(void **state)
         { "term-not-stored", "store-first", "<<TWO_LEADERS peer=1 other=2 term=2>>" },
         { "vote-forgotten", "one-vote", "<<TWO_LEADERS peer=1 other=2 term=2>>" },
         { "commit-by-counting", "commit-quorum", "<<COMMITS_SECOND_ENTRY term=3 index=1>>" },
-        { "sync-rpc", "leader-stability", "no leader: " },
+        { "sync-rpc", "leader-stability", "sequential vote requests" },
     };
     for (size_t i = 0; i < COUNT(rows); i++) {
         const char *plan = sandbox_file("a.plan", RUN("bugs", rows[i][0], "--plan").out);

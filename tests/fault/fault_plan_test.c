@@ -54,7 +54,10 @@ static const struct good_row {
     { "wait statements",
       "wait 500ms\nwait leader\nwait no leader within 1m\nwait value k \"\" within 1s",
       HEADER "wait 500ms\nwait leader\nwait no leader within 1m\nwait value k \"\" within 1s\n" },
-    { "the default timeout is not printed", "wait leader within 30s", HEADER "wait leader\n" },
+    { "the default timeout is not printed", "wait leader", HEADER "wait leader\n" },
+    /* only the default grows with a node's election timeout */
+    { "an explicit timeout is printed", "wait leader within 30s",
+      HEADER "wait leader within 30s\n" },
     { "expect statements",
       "expect leader\nexpect one leader\nexpect no leader within 0\nexpect value k v\n"
       "expect commit 7 within 1s\nexpect rpcs < 30\nexpect rpcs<0\nexpect linearizable\n"

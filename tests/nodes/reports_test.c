@@ -132,7 +132,7 @@ static void leader_of_half_meets_expectations_if_declared(void **state)
     const char *plan = sandbox_file("plan", "cluster 2\nput x 1\nkill follower\nexpect leader "
                                             "within 10ms\nexpect one leader within 10ms\n");
     assert_verdict(RUN("sim", "--node", VARIANT "raft half_commits=true", plan), NULL);
-    assert_verdict(RUN("sim", "--node", VARIANT "raft", plan), "1 of 2 peers agree");
+    assert_verdict(RUN("sim", "--node", VARIANT "raft", plan), "1 of 2 voters follow and reach it");
 }
 
 static void evidence_has_no_invented_numbers(void **state)
@@ -233,7 +233,6 @@ static void changes_reach_only_nodes_that_declare_them(void **state)
         assert_int_not_equal(refused.code, EXIT_OK);
         if (strstr(refused.err, reason) == NULL) assert_contains(refused.out, reason);
     }
-    sandbox_delete_node_logs();
 }
 
 static void random_plans_make_only_declared_requests(void **state)
