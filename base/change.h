@@ -32,8 +32,7 @@ struct change_request {
     X(LEADERSHIP_LOST, "leadership-lost",                                                          \
       "the leader stepped down; the change may or may not take effect")                            \
     X(TRANSFER_UNKNOWN, "transfer-unknown",                                                        \
-      "the peer was told to take over, but is not known to lead; the transfer may still take "     \
-      "effect")                                                                                    \
+      "the peer was told to take over, but is not known to lead; it may still take over")          \
     X(LEARNER_SILENT, "learner-silent",                                                            \
       "a learner does not reply or cannot store; it stays a learner")                              \
     X(LEARNER_SLOW, "learner-slow", "a learner did not catch up; it stays a learner")              \
