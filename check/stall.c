@@ -22,7 +22,7 @@ struct round { /* a peer's first requests as a candidate or leader of a term */
     uint32_t last_receiver;
 };
 struct sender {
-    struct round round, previous;
+    struct round rounds[3]; /* the newest comes first */
     uint64_t sent_ns;
 };
 struct exchanges {
@@ -56,7 +56,7 @@ static void extend_streak(struct streak *streak, const struct message_event *mes
 
 static void extend_round(struct sender *sender, const struct message_event *request)
 {
-    struct round *round = &sender->round;
+    struct round *round = &sender->rounds[0];
     bool is_of_follower =
         request->kind == MESSAGE_PRE_VOTE_REQUEST || request->kind == MESSAGE_READ_INDEX_REQUEST;
     if (is_of_follower || request->term < round->first.term) return;
@@ -64,7 +64,8 @@ static void extend_round(struct sender *sender, const struct message_event *requ
     bool has_won =
         request->kind == MESSAGE_APPEND_REQUEST && round->first.kind == MESSAGE_VOTE_REQUEST;
     if (request->term > round->first.term || has_won) {
-        sender->previous = *round;
+        sender->rounds[2] = sender->rounds[1];
+        sender->rounds[1] = *round;
         *round = (struct round){ .first = *request };
     }
     if (request->time_ns > round->first.time_ns + PARALLEL_NS) return;
@@ -97,13 +98,9 @@ uint64_t exchanges_last_request_ns(const struct exchanges *exchanges, uint32_t f
 
 static const struct stall no_stall = { .kind = STALL_NONE };
 
-static struct stall check_sender(const struct sender *sender, uint32_t id, peer_set others,
-                                 uint64_t now_ns)
+static struct stall check_round(const struct round *round, uint32_t id, peer_set others,
+                                uint64_t now_ns)
 {
-    if (sender->sent_ns + RECENT_NS < now_ns) return (struct stall){ STALL_SILENCE, .peer = id };
-
-    bool is_complete = sender->round.first.time_ns + PARALLEL_NS < now_ns;
-    const struct round *round = is_complete ? &sender->round : &sender->previous;
     bool is_recent = round->receivers != 0 && round->first.time_ns + RECENT_NS >= now_ns;
     peer_set skipped = others & ~round->receivers;
     bool waits = skipped != 0 && !peer_in(others, round->last_receiver);
@@ -116,6 +113,18 @@ static struct stall check_sender(const struct sender *sender, uint32_t id, peer_
                            round->last_receiver,
                            1,
                            round->first };
+}
+
+static struct stall check_sender(const struct sender *sender, uint32_t id, peer_set others,
+                                 uint64_t now_ns)
+{
+    if (sender->sent_ns + RECENT_NS < now_ns) return (struct stall){ STALL_SILENCE, .peer = id };
+
+    /* a leader that keeps being deposed alternates between rounds of votes and of appends */
+    bool is_complete = sender->rounds[0].first.time_ns + PARALLEL_NS < now_ns;
+    const struct round *complete = &sender->rounds[is_complete ? 0 : 1];
+    struct stall stall = check_round(&complete[0], id, others, now_ns);
+    return stall.kind != STALL_NONE ? stall : check_round(&complete[1], id, others, now_ns);
 }
 
 static struct stall check_link(const struct exchanges *exchanges, uint32_t from, uint32_t to,
