@@ -2,6 +2,8 @@
  * the few operations that prove a contradiction. */
 #include "check/linearizable.h"
 
+#include "check/search/unique_writes.h"
+
 #include <stdlib.h>
 #include <string.h>
 
@@ -245,8 +247,8 @@ static bool find_impossible(const struct key_group *group, uint64_t deadline_ns,
 }
 
 /* Check the operations on one key. Start with a short search for an order, which is enough for most
- * keys. If it is inconclusive, look for a simple reason why an answer is impossible, and only then
- * run the full search. */
+ * keys. If it is inconclusive, try the shortcuts for both verdicts, and only then run the full
+ * search. */
 static enum linearizable_verdict check_group(const struct key_group *group, uint64_t memory_bytes,
                                              uint64_t deadline_ns, size_t *failed)
 {
@@ -255,6 +257,7 @@ static enum linearizable_verdict check_group(const struct key_group *group, uint
     enum linearizable_verdict verdict =
         find_order(group->operations, group->count, NULL, memory_bytes, quick_deadline_ns, failed);
     if (verdict != LINEARIZABLE_UNDECIDED) return verdict;
+    if (unique_writes_have_order(group->operations, group->count)) return LINEARIZABLE_YES;
     if (find_impossible(group, deadline_ns, failed)) return LINEARIZABLE_NO;
     return find_order(group->operations, group->count, NULL, memory_bytes, deadline_ns, failed);
 }
