@@ -414,10 +414,14 @@ static void check_transfer_outcome(struct oracle *oracle, const struct trace_eve
 
 void oracle_check_event(struct oracle *oracle, const struct trace_event *event)
 {
-    check_leader_completeness(oracle, event);
-
     struct violation violation;
     bool is_violated = safety_check_event(oracle->safety, event, &violation);
+
+    /* a missing quorum explains why a leader lacks entries */
+    bool lacks_votes = is_violated && violation.reason == VIOLATION_TOO_FEW_VOTES;
+    if (lacks_votes && !oracle->reports_only_harm) oracle_report(oracle, &violation);
+
+    check_leader_completeness(oracle, event);
     if (oracle->reports_only_harm) return;
 
     if (is_violated) oracle_report(oracle, &violation);
