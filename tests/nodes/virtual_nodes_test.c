@@ -17,7 +17,7 @@
 #include <sys/stat.h>
 
 #define TEMPLATE "examples/raft.py"
-enum { SMALLEST_LINES = 6 }; /* of a shrunk plan, without the expectation that fails */
+enum { SMALLEST_LINES = 7 }; /* of a shrunk plan, without the expectation that fails */
 
 /* ---- changed templates ---- */
 
