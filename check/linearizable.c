@@ -257,7 +257,10 @@ static enum linearizable_verdict check_group(const struct key_group *group, uint
     enum linearizable_verdict verdict =
         find_order(group->operations, group->count, NULL, memory_bytes, quick_deadline_ns, failed);
     if (verdict != LINEARIZABLE_UNDECIDED) return verdict;
-    if (unique_writes_have_order(group->operations, group->count)) return LINEARIZABLE_YES;
+
+    bool has_time = cpu_now_ns() < deadline_ns;
+    if (has_time && unique_writes_have_order(group->operations, group->count, memory_bytes))
+        return LINEARIZABLE_YES;
     if (find_impossible(group, deadline_ns, failed)) return LINEARIZABLE_NO;
     return find_order(group->operations, group->count, NULL, memory_bytes, deadline_ns, failed);
 }

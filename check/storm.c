@@ -93,6 +93,7 @@ bool storms_check_event(struct storms *storms, const struct trace_event *event,
 {
     switch (event->kind) {
     case TRACE_TRAFFIC:
+        if (event->other > PEER_MAX) break; /* events are untrusted */
         if (event->other != PEER_NONE) return add_messages(storms, event, violation);
         storms->requests += event->a;
         break;

@@ -85,8 +85,11 @@ static bool order_blocks(struct block *blocks, size_t count)
     return true;
 }
 
-bool unique_writes_have_order(const struct operation *const *operations, size_t count)
+bool unique_writes_have_order(const struct operation *const *operations, size_t count,
+                              uint64_t memory_bytes)
 {
+    if (count > memory_bytes / sizeof(struct block)) return false;
+
     struct block *blocks = calloc(count, sizeof(*blocks));
     bool has_order = blocks != NULL && make_blocks(operations, blocks, &count) &&
                      merge_blocks(blocks, &count) && order_blocks(blocks, count);

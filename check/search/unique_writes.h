@@ -9,7 +9,8 @@
 #include "check/history.h"
 
 /* `operations` are on one key. Return false if there is no order, if they are not of this form, or
- * if memory runs out. This takes O(count log count) time. */
-bool unique_writes_have_order(const struct operation *const *operations, size_t count);
+ * if it needs more than `memory_bytes`. This takes O(count log count) time. */
+bool unique_writes_have_order(const struct operation *const *operations, size_t count,
+                              uint64_t memory_bytes);
 
 #endif

@@ -171,6 +171,9 @@ static void checker_respects_its_limits(void **state)
     struct history history;
     struct linearizable_result result;
     history_generate(&hard, &history);
+    /* with a del, the key needs a search */
+    history_add(&history, &(struct operation){ .op = OPERATION_DEL, .key = "key1" });
+
     struct operation wrong = { .op = OPERATION_GET, .key = "short", .output = "air" };
     if (row->contradiction) history_add(&history, &wrong);
     linearizable_check(&history, &row->limits, &result);

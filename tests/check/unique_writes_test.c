@@ -45,7 +45,7 @@ static void shortcut_agrees_with_the_search(void **state)
         bool may_repeat = round % 4 == 0;
         draw_history(&rng, may_repeat, operations);
 
-        bool is_found = unique_writes_have_order(sorted, OPERATIONS);
+        bool is_found = unique_writes_have_order(sorted, OPERATIONS, 1 << 30);
         bool exists =
             find_order(sorted, OPERATIONS, NULL, 1 << 30, TIME_NEVER, &failed) == LINEARIZABLE_YES;
         if (is_found || !may_repeat) assert_int_equal(is_found, exists);
