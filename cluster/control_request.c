@@ -78,7 +78,8 @@ static void reply_to_failure(struct control_request *request, const struct clien
 
     bool has_timed_out = result->packet == NULL && !result->is_clock_stopped;
     bool is_node_error = result->reply == REPLY_REFUSED || result->reply == REPLY_OUTCOME_UNKNOWN;
-    if (has_timed_out || is_node_error) add_diagnosis(&error, supervisor, request, has_timed_out);
+    if (result->packet == NULL || is_node_error)
+        add_diagnosis(&error, supervisor, request, has_timed_out);
 
     bool is_not_leader =
         result->status == RESULT_FAIL && result->unanswered && result->packet != NULL;

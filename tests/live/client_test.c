@@ -115,7 +115,7 @@ static void each_write_adds_one_entry(void **state)
         if (!json_flag(answer, "ok")) fail_msg("the write failed: %s", json_text(answer, "error"));
     } else {
         assert_string_equal(json_text(answer, "status"), "unknown");
-        assert_string_equal(json_text(answer, "error"), row->error);
+        assert_string_equal(json_text(answer, "reason"), row->error);
     }
     json_decref(answer);
     undo_faults();
