@@ -100,7 +100,9 @@ struct finding {
     struct configuration configuration;
     peer_set counted;
 };
-#define FINDING(name, id, ...)                                                                     \
+/* Examples: FINDING(DEAD, 2) and FINDING(LOSSY, 2, .other = 1). */
+#define FINDING(...) FINDING_WITH_MEMBERS(__VA_ARGS__, )
+#define FINDING_WITH_MEMBERS(name, id, ...)                                                        \
     ((struct finding){ .kind = FINDING_##name, .peers = peer_bit(id), __VA_ARGS__ })
 
 /* Return true if a peer with this finding cannot be part of a quorum. */
