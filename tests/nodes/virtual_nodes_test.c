@@ -17,7 +17,7 @@
 #include <sys/stat.h>
 
 #define TEMPLATE "examples/raft.py"
-enum { SMALLEST_LINES = 7 }; /* of a shrunk plan, without the expectation that fails */
+enum { SMALLEST_LINES = 6 }; /* of a shrunk plan, without the expectation that fails */
 
 /* ---- changed templates ---- */
 
@@ -91,7 +91,8 @@ static void seeds_find_the_bug(void **state)
     int lines = 0;
     for (const char *at = plan; *at != '\0'; at = strchr(at, '\n') + 1) lines += *at != '#';
     bool has_expectation = found.code == EXIT_UNMET;
-    if (lines > SMALLEST_LINES + has_expectation) fail_msg("%s", plan);
+    bool needs_more = has_remark(*state, "# Needs one more line");
+    if (lines > SMALLEST_LINES + has_expectation + needs_more) fail_msg("%s", plan);
     free(plan);
 }
 
