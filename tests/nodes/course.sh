@@ -166,6 +166,12 @@ saves() {
     says 'acknowledged entry 1 in AppendEntries without a call of Save'
     says 'caused this at raft.go:295, in AppendEntries'
     never_says 'part B\|needs a preemption'
+
+    # A field that looks like a saved index hides the reply's mistake, but not the commit that depends on it.
+    variant -e '/args.Entries\[i:\]/ { n; s/rf.persist()// }' -e 's/Term, Index int/&; OldLast int/' \
+        -e 's/^\tif args.PrevLogIndex > rf.last() {/reply.OldLast = rf.last(); &/'
+    fails sim --no-blame "$root/examples/2-replication.plan"
+    says 'invariant: "commit-quorum"'
 }
 
 late_saves() {
@@ -174,6 +180,12 @@ late_saves() {
     printf 'kill all\nheal\nrestart all\nput 0 0\n' >>plan
     passes sim --seeds 1..6 plan
     is_fully_checked
+
+    # The saved index can have any name, and can be the next index.
+    variant -f "$root/tests/course/styles/late-follower.sed" -e 's/MatchIndex/Wanted/g' \
+        -e 's/^\treply.Wanted, reply.Success =/defer func() { reply.Wanted++ }(); &/' \
+        -e 's/^\tif reply.Wanted > rf.matchIndex/reply.Wanted--; &/'
+    passes sim --seeds 1..2 plan
 
     variant -f "$root/tests/course/styles/late-term.sed"
     printf 'cluster 3\nput 0 0\nisolate follower\nwait 1s\nheal\nwait 110ms\nload put 200/s\nwait 30ms\n' >plan

@@ -75,6 +75,7 @@ func (list *readers[T]) keep(r raft, fits func(T) bool) {
 type guesses struct {
 	term, vote, commit readers[int]
 	log                readers[raftLog]
+	replyIndexes       indexFields
 
 	onlyLeadersAppend bool // in some solutions, a reply is an RPC with a similar name
 	showsCommands     bool // the persisted state contains the text of each command
@@ -187,7 +188,7 @@ func fieldsOf(outer reflect.Value, isWanted func(reflect.Kind) bool) (found []fi
 func allGuesses(r raft) guesses {
 	sample := reflect.ValueOf(r)
 	g := guesses{term: guessNumber(sample, "term"), vote: guessNumber(sample, "vote"), commit: guessNumber(sample, "commit"),
-		log: guessLog(sample)}
+		log: guessLog(sample), replyIndexes: indexFields{}}
 	if _, isDescribed := r.(describer); isDescribed {
 		g.vote = readers[int]{func(r raft) int { vote, _, _ := describe(r); return vote }}
 		g.commit = readers[int]{func(r raft) int { _, commit, _ := describe(r); return commit }}

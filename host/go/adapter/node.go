@@ -163,7 +163,7 @@ func (n *node) deliver(message ringside.Message) {
 func (n *node) serve(request ringside.Message) {
 	reply := n.peer.handle(peerNumber(request.Src), request.Type, request.Data)
 	if reply.kind == appendRPC && reply.isGranted() && n.peer.part.persists() {
-		n.acks = append(n.acks, ack{request.Type, request.Data, reply.lastPromised()})
+		n.acks = append(n.acks, ack{request.Type, request.Data, reply.lastPromised(n.peer.guesses.replyIndexes)})
 	}
 	n.send(request.Src, reply.replyBody(request.ID, request.Term))
 }

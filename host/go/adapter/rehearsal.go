@@ -90,11 +90,14 @@ func (r *rehearsal) start(me int, state, snapshot []byte) {
 		}
 
 		receiver.Go(func() {
-			data := receiver.handle(me, request.method, request.data).data
+			result := receiver.handle(me, request.method, request.data)
+			if result.kind == appendRPC && result.isGranted() {
+				r.guesses.replyIndexes.learn(request, result)
+			}
 			r.isActive = true
 			sched.Sleep(time.Millisecond)
 			r.isActive = true
-			sched.Offer(reply, data)
+			sched.Offer(reply, result.data)
 		})
 		return <-sched.Receive(reply)
 	})

@@ -96,8 +96,40 @@ func (r rpc) flag(pattern namePattern) bool {
 
 func (r rpc) isGranted() bool { return r.flag(grantedNames) }
 
+// entries returns the slice of entries in an append request, or the zero Value.
+func (r rpc) entries() reflect.Value {
+	if entries := r.field(entriesNames, isSlice); entries.IsValid() {
+		return entries
+	}
+	return rpc{fields: r.field(entriesNames, isStruct)}.field(anyName, isSlice)
+}
+
+// indexFields has the fields of a successful append reply that follow the log, by name. The number is 0 for a last
+// index, and 1 for a next index.
+type indexFields map[string]int
+
+func (known indexFields) learn(request, reply rpc) {
+	last := request.number(prevIndexNames) + length(request.entries())
+	if last <= snapshotInterval { // a term or a peer's number could be equal by chance
+		return
+	}
+	for _, f := range fieldsOf(reply.fields, isInteger) {
+		if offset := integer(f.sample, 0) - last; offset == 0 || offset == 1 {
+			known[f.name] = larger(known[f.name], offset)
+		}
+	}
+}
+
 // lastPromised limits what a successful append acknowledges. A follower may reply before it saves, if it says so.
-func (r rpc) lastPromised() int { return integer(r.field(matchNames, isInteger), math.MaxInt) }
+func (r rpc) lastPromised(known indexFields) int {
+	last := integer(r.field(matchNames, isInteger), math.MaxInt)
+	for _, f := range fieldsOf(r.fields, isInteger) {
+		if offset, isIndex := known[f.name]; isIndex {
+			last = smaller(last, integer(f.sample, 0)-offset)
+		}
+	}
+	return last
+}
 
 func describeRPC(method string, value any) rpc {
 	r, name := rpc{method: method, fields: indirect(reflect.ValueOf(value))}, plainName(method)
@@ -137,11 +169,7 @@ func (r rpc) requestBody(id int64) body {
 	case appendRPC:
 		b["prevLogIndex"], b["prevLogTerm"] = r.number(prevIndexNames), r.number(prevTermNames)
 		b["leaderCommit"], b["entries"] = r.number(commitNames), nil
-		entries := r.field(entriesNames, isSlice)
-		if !entries.IsValid() {
-			entries = rpc{fields: r.field(entriesNames, isStruct)}.field(anyName, isSlice)
-		}
-		if entries.IsValid() {
+		if entries := r.entries(); entries.IsValid() {
 			b["entries"] = make([]int, entries.Len())
 		}
 	}
