@@ -22,7 +22,7 @@ struct dashboard_options {
     /* cluster time at which `replay` opens, or 0 to open just after event `start_position` */
     uint64_t start_ns;
     /* see struct viz_options */
-    bool ends_cluster, explains;
+    bool ends_cluster;
     bool *big_type;
     struct recording *previous_part;
     struct what_if *what_if;

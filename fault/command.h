@@ -235,8 +235,6 @@ struct command_effect {
 void command_describe(const struct command *command, const struct command_effect *effect,
                       char *text, size_t size);
 
-/* Return the name of an enum kill_point, such as "after-write", or NULL for KILL_NOWHERE. */
-const char *kill_point_name(uint32_t point);
 /* Return true if the command kills peers when they reach a kill point, not immediately. */
 bool command_kills_later(const struct command *command);
 /* Return false if nothing changed, for example because no peer matched. */

@@ -13,7 +13,8 @@ static const char *const kill_points[] = {
 #undef KILL_POINT_WORD
 };
 
-const char *kill_point_name(uint32_t point)
+/* Return the name of an enum kill_point, such as "after-write", or NULL for KILL_NOWHERE. */
+static const char *kill_point_name(uint32_t point)
 {
     return point - 1 < COUNT(kill_points) ? kill_points[point - 1] : NULL;
 }
