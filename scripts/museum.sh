@@ -17,8 +17,6 @@ verdict=0
 
 # A bug was found if an expectation was not met or safety was violated. Exit code 1 means that the run itself failed.
 found() { [ "$1" -eq 2 ] || [ "$1" -eq 3 ]; }
-now() { date +%s.%N; }
-since() { echo "$1 $(now)" | awk '{ printf "%.1f", $2 - $1 }'; }
 # Print the violated invariant from the TAP output of `ringside run`.
 invariant() {
     sed -n 's/^  failure: ".*\(CHECK\|died: \).*/internal-error/p; s/^  invariant: "\(.*\)"/\1/p' | head -n 1
@@ -37,19 +35,17 @@ explore() { # exploration runs only the core, so it cannot find bugs in the even
         bounds="--changes 2 --timeouts 2 --noop --snapshots 1 --proposals 0 --duplicates 0 --crashes 0 --messages 1" ;;
     *) bounds="--depth 14" ;;
     esac
-    begun=$(now)
     out=$(timeout "$EXPLORE_S" "$ringside" explore --bug "$1" --drops 0 $bounds 2>/dev/null)
     code=$?
     violation=$(printf '%s\n' "$out" | sed -n 's/^Shortest violation of \([a-z-]*\) (\([0-9]* events\)).*/\1, \2/p')
-    if [ $code -eq 3 ]; then echo "$violation, $(since "$begun") s"; else echo "-"; fi
+    if [ $code -eq 3 ]; then echo "$violation"; else echo "-"; fi
 }
 plan_of() { "$ringside" bugs --json | grep "^{\"name\":\"$1\"" | sed -n 's/.*"plan":"\([^"]*\)".*/\1/p'; }
 
 seeds() {
-    begun=$(now)
     out=$("$ringside" sim --seeds "1..$SEEDS" --no-shrink --bug "$1" 2>/dev/null)
     found $? || { echo "-"; return; }
-    echo "$(printf '%s\n' "$out" | seeds_needed), $(since "$begun") s"
+    printf '%s\n' "$out" | seeds_needed
 }
 
 # Arguments: sim or run, the plan, the bug. The simulator tries several seeds, because a plan may depend on
@@ -65,7 +61,7 @@ plan() {
     echo "${what:-exit $code}"
 }
 
-printf '%-26s %-39s %-40s %-30s %-20s %s\n' bug explore 'random seeds' 'plan, simulated' 'plan, real' 'without the bug'
+printf '%-26s %-32s %-32s %-30s %-20s %s\n' bug explore 'random seeds' 'plan, simulated' 'plan, real' 'without the bug'
 for name in $names; do
     plan=$(plan_of "$name")
     in_core=$(explore "$name")
@@ -78,6 +74,6 @@ for name in $names; do
     [ "$simulated" != - ] || [ "$real" != - ] || verdict=1
     [ "$without" = passes ] || verdict=1
     [ "$random" != - ] || verdict=1
-    printf '%-26s %-39s %-40s %-30s %-20s %s\n' "$name" "$in_core" "$random" "$simulated" "$real" "$without"
+    printf '%-26s %-32s %-32s %-30s %-20s %s\n' "$name" "$in_core" "$random" "$simulated" "$real" "$without"
 done
 exit $verdict
