@@ -161,7 +161,9 @@ saves() {
     fails sim --no-blame plan
     says 'has failed: .*gap between its snapshot and its log'
 
-    variant '/args.Entries\[i:\]/ { n; s/rf.persist()// }'
+    # A commit index in the reply does not limit what it acknowledges.
+    variant -e '/args.Entries\[i:\]/ { n; s/rf.persist()// }' -e 's/Term, Index int/&; Commit int/' \
+        -e 's/^\treply.Index, reply.Success = args.Prev/reply.Commit = rf.commitIndex; &/'
     fails sim "$root/examples/2-replication.plan"
     says 'acknowledged entry 1 in AppendEntries without a call of Save'
     says 'caused this at raft.go:295, in AppendEntries'

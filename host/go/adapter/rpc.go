@@ -114,7 +114,8 @@ func (known indexFields) learn(request, reply rpc) {
 		return
 	}
 	for _, f := range fieldsOf(reply.fields, isInteger) {
-		if offset := integer(f.sample, 0) - last; offset == 0 || offset == 1 {
+		offset := integer(f.sample, 0) - last
+		if (offset == 0 || offset == 1) && !commitNames.MatchString(f.name) {
 			known[f.name] = larger(known[f.name], offset)
 		}
 	}
