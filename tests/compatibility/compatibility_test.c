@@ -1,6 +1,8 @@
 /* tests/compatibility/compatibility_test.c - files of version 1.0 still work
  * (docs/compatibility.md). If a test fails, fix the program; never change a sample. */
 #include "base/failure.h"
+#include "ctl/control_client.h"
+#include "tests/harness/files.h"
 #include "tests/harness/group.h"
 #include "tests/harness/sandbox.h"
 
@@ -63,28 +65,74 @@ static void assert_extends(const char *name, json_t *old, json_t *now)
         assert_extends(name, json_array_get(old, 0), json_array_get(now, 0));
 }
 
-/* Compare the first JSON object of the output with the first one of the sample. */
-static void assert_extends_sample(const char *path, struct output output)
+/* Compare each JSON object in the sample with the one at the same position in `text`. */
+static void assert_extends_sample(const char *path, char *text)
 {
-    assert_contains(output.out, "{");
-    json_t *old = json_load_file(path, JSON_DISABLE_EOF_CHECK, NULL);
-    json_t *now = json_loads(strchr(output.out, '{'), JSON_DISABLE_EOF_CHECK, NULL);
-    assert_non_null(old);
-    assert_extends(path, old, now);
-    json_decref(old);
-    json_decref(now);
+    assert_contains(text, "{");
+    text = strchr(text, '{');
+    FILE *sample = fopen(path, "r"), *output = fmemopen(text, strlen(text), "r");
+    assert_non_null(sample);
+
+    size_t count = 0;
+    for (json_t *old; (old = json_loadf(sample, JSON_DISABLE_EOF_CHECK, NULL)) != NULL; count++) {
+        json_t *now = json_loadf(output, JSON_DISABLE_EOF_CHECK, NULL);
+        assert_extends(path, old, now);
+        json_decref(old);
+        json_decref(now);
+    }
+    assert_true(count > 0 && feof(sample));
+
+    fclose(sample);
+    fclose(output);
 }
 
 static void results_keep_their_members(void **state)
 {
     UNUSED(state);
-    assert_extends_sample(SAMPLES "shard-1.json", RUN("sim", SAMPLES "unmet.plan", "--seeds",
-                                                      "1..2", "--no-shrink", "--json", "-"));
+    assert_extends_sample(
+        SAMPLES "shard-1.json",
+        RUN("sim", SAMPLES "unmet.plan", "--seeds", "1..2", "--no-shrink", "--json", "-").out);
     assert_extends_sample(SAMPLES "grade.json", RUN("grade", "--json", "--no-sandbox", "--node",
-                                                    SAMPLES "node.py", SAMPLES "node.plan"));
+                                                    SAMPLES "node.py", SAMPLES "node.plan")
+                                                    .out);
 }
 
-static void data_directory_keeps_its_values_and_status_its_members(void **state)
+static void nodes_replicate_and_histories_keep_their_members(void **state)
+{
+    UNUSED(state);
+    struct output output = RUN("sim", "--node", SAMPLES "raft.py", SAMPLES "raft.plan", "--history",
+                               sandbox_path("history"));
+    assert_int_equal(output.code, 0);
+
+    char *history = file_read_text(sandbox_path("history"));
+    assert_extends_sample(SAMPLES "history.jsonl", history);
+    free(history);
+}
+
+/* control.jsonl has one reply for each line of control.txt. */
+static void assert_replies_keep_their_members(void)
+{
+    char *commands = file_read_text(SAMPLES "control.txt"), *replies;
+    size_t size;
+    FILE *file = open_memstream(&replies, &size);
+    struct control_client client;
+    assert_int_equal(control_client_open(&client, "main"), ERR_OK);
+
+    for (char *line = strtok(commands, "\n"); line != NULL; line = strtok(NULL, "\n")) {
+        json_t *reply;
+        assert_int_equal(control_client_request(&client, line, &reply), ERR_OK);
+        json_dumpf(reply, file, 0);
+        json_decref(reply);
+    }
+    control_client_close(&client);
+    fclose(file);
+
+    assert_extends_sample(SAMPLES "control.jsonl", replies);
+    free(replies);
+    free(commands);
+}
+
+static void data_directory_keeps_its_values_and_replies_their_members(void **state)
 {
     UNUSED(state);
     struct program cluster;
@@ -96,7 +144,8 @@ static void data_directory_keeps_its_values_and_status_its_members(void **state)
 
     assert_string_equal(RUN("get", "old").out, "1\n"); /* from a snapshot */
     assert_string_equal(RUN("get", "new").out, "2\n"); /* from a log */
-    assert_extends_sample(SAMPLES "status.json", RUN("status", "--json"));
+    assert_extends_sample(SAMPLES "status.json", RUN("status", "--json").out);
+    assert_replies_keep_their_members();
 
     assert_int_equal(RUN("down").code, 0);
     assert_int_equal(program_finish(&cluster).code, 0);
@@ -117,7 +166,8 @@ int main(void)
 {
     const struct CMUnitTest tests[] = {
         IN_SANDBOX_FAILED(results_keep_their_members),
-        IN_SANDBOX(data_directory_keeps_its_values_and_status_its_members),
+        IN_SANDBOX(nodes_replicate_and_histories_keep_their_members),
+        IN_SANDBOX(data_directory_keeps_its_values_and_replies_their_members),
         IN_SANDBOX(recording_shows_the_same_failure),
     };
     GROUP_ROWS_WITH(rows, name, command_has_the_same_result, sandbox_setup,
