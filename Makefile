@@ -225,12 +225,12 @@ format:
 	@gofmt -w host examples tests
 
 install: all
-	install -D -m 755 $(PROGRAM) $(DESTDIR)$(PREFIX)/bin/ringside
-	install -D -m 644 docs/ringside.1 $(DESTDIR)$(PREFIX)/share/man/man1/ringside.1
-	install -D -m 644 ctl/completion/ringside.bash $(DESTDIR)$(PREFIX)/share/bash-completion/completions/ringside
-	install -D -m 644 ctl/completion/ringside.zsh $(DESTDIR)$(PREFIX)/share/zsh/site-functions/_ringside
-	install -D -m 644 ctl/completion/ringside.fish $(DESTDIR)$(PREFIX)/share/fish/vendor_completions.d/ringside.fish
-	find *.md LICENSE docs examples plans -type f ! -name '*.pyc' | while read -r file; do \
+	install -D -m 755 $(PROGRAM) "$(DESTDIR)$(PREFIX)/bin/ringside"
+	install -D -m 644 docs/ringside.1 "$(DESTDIR)$(PREFIX)/share/man/man1/ringside.1"
+	install -D -m 644 ctl/completion/ringside.bash "$(DESTDIR)$(PREFIX)/share/bash-completion/completions/ringside"
+	install -D -m 644 ctl/completion/ringside.zsh "$(DESTDIR)$(PREFIX)/share/zsh/site-functions/_ringside"
+	install -D -m 644 ctl/completion/ringside.fish "$(DESTDIR)$(PREFIX)/share/fish/vendor_completions.d/ringside.fish"
+	find *.md LICENSE docs examples host/go plans -type f ! -name '*.pyc' | while read -r file; do \
 	    mode=644; [ ! -x "$$file" ] || mode=755; \
 	    install -D -m $$mode "$$file" "$(DESTDIR)$(PREFIX)/share/ringside/$$file" || exit 1; done
 

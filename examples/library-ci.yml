@@ -10,6 +10,7 @@ jobs:
       - uses: actions/checkout@v4
         with: { repository: "${{ vars.RINGSIDE }}", path: ringside }
       - run: sudo apt-get update && sudo apt-get build-dep -y ./ringside && sudo make -C ringside install
+      # Build your adapter here (docs/testing-a-library.md).
       - run: ringside sim --node ./adapter --seeds 1..1000 --for 600s
       - if: failure()
         uses: actions/upload-artifact@v4

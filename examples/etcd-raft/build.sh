@@ -3,7 +3,8 @@
 #     ringside sim --node "$(examples/etcd-raft/build.sh)" --seeds 1..100
 set -eu
 cd "$(dirname "$0")"
-program=$(cd ../.. && pwd)/build/etcd-raft
+# An installed example is read-only, so each copy of it gets a program in the cache.
+program=${XDG_CACHE_HOME:-$HOME/.cache}/ringside/etcd-raft-$(pwd | cksum | cut -d ' ' -f 1)
 # -w omits debug information, which the linker cannot write for the go:linkname in main.go.
 GO111MODULE=off GOPATH=/usr/share/gocode CGO_ENABLED=0 go build -ldflags=-w -o "$program" .
 echo "$program"

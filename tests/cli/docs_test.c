@@ -173,16 +173,17 @@ static void documents_list_every_invariant_and_failure(void **state)
     free(verdicts);
 }
 
-/* Every link between documents points to an existing file. */
+/* Every link between documents points to an existing file that `make install` copies. */
 static void links_between_documents_work(void **state)
 {
     UNUSED(state);
-    assert_int_equal(
-        system("cd docs && for file in ../*.md *.md; do"
-               " for link in $(grep -o '](\\([^)#:]*\\)[#)]' $file | tr -d '](#)'); do"
-               "  (cd $(dirname $file) && test -e $link) || { echo $file: $link; exit 1; };"
-               " done || exit 1; done"),
-        0);
+    assert_int_equal(system("cd docs && for file in ../*.md *.md; do"
+                            " for link in $(grep -o '](\\([^)#:]*\\)[#)]' $file | tr -d '](#)'); do"
+                            "  realpath -e --relative-to=.. $(dirname $file)/$link |"
+                            "  grep -Eq '^([^/]*[.]md|LICENSE|docs|examples|host/go|plans)(/|$)' ||"
+                            "  { echo $file: $link; exit 1; };"
+                            " done || exit 1; done"),
+                     0);
 }
 
 /* The Debian package and the container image are built with the packages in the Makefile. */
