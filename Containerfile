@@ -2,6 +2,8 @@
 FROM docker.io/library/debian:13-slim AS build
 WORKDIR /source
 COPY . .
+# Files from Windows are all executable, and debhelper would run this one.
+RUN chmod -x debian/links
 RUN apt-get update && apt-get build-dep -y --no-install-recommends ./ && make deb
 
 FROM docker.io/library/debian:13-slim
