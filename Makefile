@@ -2,6 +2,7 @@
 #   make run   installs missing packages, builds Ringside and opens the dashboard with five peers
 #   make test  installs missing packages, builds Ringside and runs the tests
 #   make test-long  runs the searches and long runs that `make test` leaves out
+#   make bench  builds and runs ringside-bench; ARGS="--json commit-1" are its arguments
 #   make fuzz  runs libFuzzer for FUZZ_TIME seconds on each fuzz target; needs clang
 #   make install, make deb  install Ringside under PREFIX, or build a Debian package
 # CC, CFLAGS, CPPFLAGS, LDFLAGS, LDLIBS, AR and PKG_CONFIG have their usual meanings (docs/install.md).
@@ -42,14 +43,13 @@ LINK    = $(CC) $(FLAGS.$(VARIANT)) $(CFLAGS) $(LDFLAGS)
 LIBS    = $(shell $(PKG_CONFIG) --libs $(LIBRARIES)) -lm $(LDLIBS)
 TEST_LIBS = $(shell $(PKG_CONFIG) --libs cmocka) $(LIBS)
 
-LAYERS  := base trace shm node/core node/storage node/network node node/client host/node host/server host \
-           check/search check fault fault/plan bugs sim/explore sim cluster record \
-           viz/model viz/explain viz/view viz/paint viz/input viz/export viz ctl/bench ctl
-SOURCES := $(filter-out ctl/main.c,$(wildcard $(addsuffix /*.c,$(LAYERS))))
+FOLDERS := base shm node host check fault cluster viz ctl
+SOURCES := $(filter-out ctl/main.c,$(sort $(shell find $(FOLDERS) -name '*.c')))
 OBJECTS := $(SOURCES:%.c=$(OUT)/%.o)
 ENVIRONMENT := $(OUT)/tests/harness/environment.o
-HARNESS := $(filter-out $(ENVIRONMENT),$(patsubst %.c,$(OUT)/%.o,$(wildcard tests/harness/*.c)))
+HARNESS := $(filter-out $(ENVIRONMENT),$(patsubst %.c,$(OUT)/%.o,$(wildcard tests/harness/*.c tests/harness/*/*.c)))
 PROGRAM := $(OUT)/ringside
+BENCH   := $(OUT)/ringside-bench
 
 # The fuzz targets (tests/fuzz/fuzz.h). FUZZ can be a subset of this list. tests/fuzz/fuzz_test.c runs a short version.
 FUZZ      ?= plan history control wire ring trace reports region
@@ -60,8 +60,8 @@ FUZZ_FLAGS  = $(LANGUAGE_FLAGS) $(WARNINGS) -O1 -g -fno-omit-frame-pointer \
               -fsanitize=fuzzer-no-link,address,undefined -fno-sanitize-recover=all
 FUZZ_TARGETS := $(filter-out tests/fuzz/libfuzzer.c %_test.c,$(wildcard tests/fuzz/*.c))
 
-.PHONY: all run test test-long test-threads test-arm64 test-slurm museum campaign kills rewrite pictures benchmarks \
-        fuzz fuzz-cc packages deps tidy lint format install deb clean
+.PHONY: all run test test-long test-threads test-arm64 test-slurm museum campaign kills rewrite pictures \
+        bench benchmarks fuzz fuzz-cc packages deps tidy lint format install deb clean
 all: deps $(PROGRAM)
 
 # If Ringside is killed, the shell can take over the terminal before the dashboard has restored it. A shell repairs the
@@ -69,30 +69,34 @@ all: deps $(PROGRAM)
 run: all
 	@settings=$$(stty -g 2>/dev/null); $(PROGRAM) up; code=$$?; [ -z "$$settings" ] || stty "$$settings"; exit $$code
 
-# Run the tests of VARIANT, JOBS programs at a time. TESTS="kv storage/" runs only kv_test.c and the folder
-# tests/storage, and SKIP leaves programs or folders out. UPTIME=SECONDS runs them as if the machine had booted SECONDS
+# Run the tests of VARIANT, JOBS programs at a time. TESTS="kv check/" runs only kv_test.c and the folder
+# tests/check, and SKIP leaves programs or folders out. UPTIME=SECONDS runs them as if the machine had booted SECONDS
 # ago, and SLOW=SECONDS lists the tests that take so long. Many programs sleep most of the time, so several run on each
 # CPU, and the longest start first. They use the system's Python, because wrappers such as pyenv start slowly.
 JOBS    ?= $(shell expr 3 '*' $$(nproc))
-TESTS   ?= */
+TESTS   ?= /
 LONGEST := virtual_nodes web_slides lab2c lab2d node plans web_page fault_live bug_run web_picture learn lab_sim lab2b
+TEST_SOURCES := $(sort $(shell find tests -name '*_test.c'))
+TEST_SCRIPTS := $(wildcard tests/host/*.sh)
+# The files of $(2) that are in the folders named in $(1). The folder / is all of tests/.
+in_folders = $(filter $(subst //,/,$(patsubst %,tests/%%,$(filter %/,$(1)))),$(2))
 names_of = $(patsubst %_test.c,%,$(notdir $(1)))
-expand   = $(filter-out %/,$(1)) $(call names_of,$(wildcard $(patsubst %/,tests/%/*_test.c,$(filter %/,$(1)))))
+expand   = $(filter-out %/,$(1)) $(call names_of,$(call in_folders,$(1),$(TEST_SOURCES)))
 programs = $(patsubst %,$(OUT)/tests/%_test,$(filter $(1),$(LONGEST)) $(filter-out $(LONGEST),$(1)))
 CHOSEN  := $(filter-out $(call expand,$(SKIP)),$(call expand,$(TESTS)))
-HAVE_LONG_RUNS := $(call names_of,$(shell grep -l tests/harness/long.h tests/*/*_test.c))
+HAVE_LONG_RUNS := $(call names_of,$(shell grep -l tests/harness/long.h $(TEST_SOURCES)))
 RUN_TESTS := PATH="/usr/bin:$$PATH" scripts/run_tests.py --jobs $(JOBS) $(UPTIME:%=--uptime %) $(SLOW:%=--slow %)
 
 test: $(call programs,$(CHOSEN)) | all
 	@$(if $(filter %san,$(VARIANT)),PATIENCE=400 $(RUN_TESTS) --timeout 600,$(RUN_TESTS)) $^
 
 # The shell scripts test the course, libraries and servers. Each can also be run directly.
-scripts_in = $(wildcard $(patsubst %,tests/nodes/%.sh,$(if $(filter nodes/ */,$(1)),*,$(1))))
+scripts_in = $(call in_folders,$(1),$(TEST_SCRIPTS)) $(filter $(1:%=tests/host/%.sh),$(TEST_SCRIPTS))
 test-long: $(filter-out $(call scripts_in,$(SKIP)),$(call scripts_in,$(TESTS))) \
            $(call programs,$(filter $(HAVE_LONG_RUNS),$(CHOSEN))) | all
 	@LONG=1 PATIENCE=600 $(RUN_TESTS) --timeout 900 $^
 
-test-threads: $(call programs,$(call names_of,$(shell grep -l pthread_create tests/*/*_test.c)))
+test-threads: $(call programs,$(call names_of,$(shell grep -l pthread_create $(TEST_SOURCES))))
 	@PATIENCE=400 $(RUN_TESTS) --timeout 600 $^
 
 test-arm64 test-slurm: test-%: all
@@ -121,9 +125,12 @@ rewrite: pictures $(REWRITES:%=$(OUT)/tests/%_test)
 pictures: all
 	@scripts/pictures.sh $(PROGRAM) docs/pictures
 
+bench: $(BENCH)
+	@$(BENCH) $(ARGS)
+
 # Run all benchmarks and update the table in docs/benchmarks.md. Use an idle machine.
-benchmarks: all
-	@scripts/benchmarks.sh $(PROGRAM) docs/benchmarks.md
+benchmarks: $(BENCH)
+	@scripts/benchmarks.sh $(BENCH) docs/benchmarks.md
 
 fuzz: $(FUZZ_OUT)/ringside-fuzz
 	@scripts/fuzz.sh $(FUZZ_OUT) $(JOBS) $(FUZZ_TIME) $(FUZZ)
@@ -143,6 +150,12 @@ endif
 $(PROGRAM): $(OUT)/ctl/main.o $(OUT)/ringside.a
 	@$(LINK) $^ -o $@ $(LIBS)
 
+# The benchmarks of `ringside check` run the program next to ringside-bench.
+$(BENCH): $(patsubst %.c,$(OUT)/%.o,$(filter-out %_test.c,$(wildcard tests/bench/*.c))) \
+          $(OUT)/tests/harness/history_gen.o $(OUT)/ringside.a | $(PROGRAM)
+	@$(LINK) $^ -o $@ $(LIBS)
+$(OUT)/tests/bench_test: | $(BENCH)
+
 # The linker takes only the objects that a test uses from these libraries.
 $(OUT)/ringside.a: $(OBJECTS)
 $(OUT)/harness.a: $(HARNESS)
@@ -154,17 +167,17 @@ $(OUT): | deps
 	@mkdir -p $@
 
 $(OUT)/%.o: %.c Makefile | deps $(OUT)
-	@mkdir -p $(dir $(@D)) && if mkdir $(@D) 2>/dev/null; then echo "  $(<D)"; fi
+	@[ -d $(@D) ] || { mkdir -p $(@D) && echo "  $(<D)"; }
 	@$(COMPILE) -I$(OUT) -MMD -MP -c $< -o $@
 
 # The contents of these files are embedded in the program.
-$(OUT)/ctl/lessons.o: $(wildcard plans/lessons/*.plan)
-$(OUT)/viz/export/web_page.o: $(wildcard viz/export/web_page.*) viz/export/web_picture.js
+$(OUT)/ctl/learn/lessons.o: $(wildcard plans/lessons/*.plan)
+$(OUT)/viz/export/web/web_page.o: $(wildcard viz/export/web/web_page.*) viz/export/web/web_picture.js
 $(OUT)/host/go_build.o $(FUZZ_OUT)/host/go_build.o: $(OUT)/go_sources.bin
 $(OUT)/host/server/server.o: host/server/ringside.py
-$(OUT)/ctl/grade_suite.o: $(wildcard plans/course/*.plan)
+$(OUT)/ctl/grade/grade_suite.o: $(wildcard plans/course/*.plan)
 $(OUT)/ctl/completion.o: $(wildcard ctl/completion/*)
-$(OUT)/bugs/bug_story.o: bugs/stories.txt $(wildcard node/core/*.c bugs/wrong_*.c) \
+$(OUT)/node/bugs/bug_story.o: node/bugs/stories.txt $(wildcard node/core/*.c node/bugs/wrong_*.c) \
                         node/turn_rules.c node/peer.c node/storage/journal.c $(OUT)/bug_plans.txt
 GO_SOURCES := host/go/go.mod $(sort $(shell find host/go -name '*.go' ! -name '*_test.go'))
 $(OUT)/go_sources.bin: $(GO_SOURCES) $(dir $(GO_SOURCES)) | $(OUT)
@@ -174,11 +187,12 @@ $(OUT)/bug_plans.txt: $(sort $(wildcard plans/bugs/*.plan)) | $(OUT)
 
 # The test programs of all folders are linked into one. They are not optimized, so that they compile quickly. In a
 # release build, they have no debug information, which would take most of the space.
-$(OUT)/tests/%.o: COMPILE += -O0 $(shell $(PKG_CONFIG) --cflags cmocka)
+$(HARNESS) $(ENVIRONMENT) $(FUZZ_TARGETS:%.c=$(OUT)/%.o) $(TEST_SOURCES:%.c=$(OUT)/%.o): \
+    COMPILE += -O0 $(shell $(PKG_CONFIG) --cflags cmocka)
 TEST_LDFLAGS := $(if $(filter release,$(VARIANT)),-s)
+object_of = $(patsubst %.c,$(OUT)/%.o,$(filter %/$(1)_test.c,$(TEST_SOURCES)))
 .SECONDEXPANSION:
-$(OUT)/tests/%_test: $(OUT)/$$(basename $$(wildcard tests/*/$$*_test.c)).o $(ENVIRONMENT) $(OUT)/harness.a \
-                     $(OUT)/ringside.a
+$(OUT)/tests/%_test: $$(call object_of,$$*) $(ENVIRONMENT) $(OUT)/harness.a $(OUT)/ringside.a
 	@$(LINK) $(TEST_LDFLAGS) $^ -o $@ $(TEST_LIBS)
 
 # tests/fuzz/fake_cluster.c is linked before the library, because it replaces some of the library's functions.
@@ -197,7 +211,7 @@ fuzz-cc:
 $(FUZZ_OUT)/%.o: %.c Makefile | deps fuzz-cc
 	@mkdir -p $(@D)
 	@$(FUZZ_CC) $(FUZZ_FLAGS) -I$(OUT) -MMD -MP -c $< -o $@
-$(FUZZ_OUT)/bugs/bug_story.o: $(OUT)/bug_plans.txt
+$(FUZZ_OUT)/node/bugs/bug_story.o: $(OUT)/bug_plans.txt
 $(FUZZ_OUT)/ringside.a: $(SOURCES:%.c=$(FUZZ_OUT)/%.o)
 $(FUZZ_OUT)/ringside-fuzz: $(FUZZ_OUT)/tests/fuzz/libfuzzer.o $(FUZZ_TARGETS:%.c=$(FUZZ_OUT)/%.o) \
                            $(FUZZ_OUT)/ringside.a
@@ -210,18 +224,18 @@ tidy:
 # The static analyzer follows LINT_STEPS steps from each function. `make campaign` uses its default, which is slow.
 LINT_STEPS ?= 20000
 LINT_FLAGS  = $(LANGUAGE_FLAGS) -Xclang -analyzer-config -Xclang max-nodes=$(LINT_STEPS)
-CODE := $(foreach f,$(LAYERS) tests/*,$(wildcard $(f)/*.[ch]))
+CODE = $(sort $(shell find $(FOLDERS) tests -name '*.[ch]'))
 # Each file gets its own clang-tidy. With several, version 14 can report a leaked va_list in a file that has none.
 lint: tidy
 	@clang-tidy --version >/dev/null
-	@clang-format --dry-run -Werror $(CODE) viz/export/*.js
+	@clang-format --dry-run -Werror $(CODE) viz/export/web/*.js
 	@unformatted=$$(gofmt -l host examples tests) && [ -z "$$unformatted" ] || { echo "gofmt: $$unformatted"; exit 1; }
-	@printf '%s\n' $(filter-out tests/%,$(filter %.c,$(CODE))) | xargs -P $$(nproc) -n 1 \
+	@printf '%s\n' $(SOURCES) ctl/main.c $(filter-out %_test.c,$(wildcard tests/bench/*.c)) | xargs -P $$(nproc) -n 1 \
 	    sh -c 'clang-tidy --quiet "$$@" -- $(LINT_FLAGS) 2>&1' clang-tidy | \
 	    { ! grep -E 'warning:|error:'; }
 
 format:
-	@clang-format -i $(CODE) viz/export/*.js
+	@clang-format -i $(CODE) viz/export/web/*.js
 	@gofmt -w host examples tests
 
 install: all

@@ -1,6 +1,6 @@
 /* base/base.h - CHECK, allocation, units of time, and sets of peers. Every module uses these.
  * Owns   the handling of bugs in Ringside (CHECK), and the maximum number of peers.
- * Leaves all other errors to base/err.h, and Raft's types to base/raft_types.h. */
+ * Leaves all other errors to base/err.h, and Raft's types to base/raft/raft_types.h. */
 #ifndef BASE_BASE_H
 #define BASE_BASE_H
 
@@ -29,7 +29,7 @@ struct failed_check {
     const char *file;
     int line;
     const char *condition;
-    uint32_t reason;       /* of a CHECK_RAFT (base/violation.h), or 0 */
+    uint32_t reason;       /* of a CHECK_RAFT (base/events/violation.h), or 0 */
     bool is_out_of_memory; /* this is not a bug in Ringside */
 };
 /* Call the handler, print a message and abort. */

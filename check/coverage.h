@@ -1,15 +1,15 @@
 /* check/coverage.h - what Ringside can know and check, given what a user's nodes report.
  * Owns   the members of a state report that each safety rule needs, and the list of unchecked
  *        rules that accompanies a verdict.
- * Leaves checking the rules to check/safety.h and sim/oracle.h. */
+ * Leaves checking the rules to check/safety/safety.h and cluster/sim/checks/oracle.h. */
 #ifndef CHECK_COVERAGE_H
 #define CHECK_COVERAGE_H
 
-#include "base/failure.h"
+#include "base/events/disk_gap.h"
+#include "base/events/failure.h"
+#include "base/events/node_problem.h"
+#include "base/events/state_member.h"
 #include "base/text.h"
-#include "trace/disk_gap.h"
-#include "trace/node_problem.h"
-#include "trace/state_member.h"
 
 /* A zeroed struct stands for Ringside's own Raft, whose whole state is known. */
 struct coverage {

@@ -1,8 +1,8 @@
 /* ctl/bugs.c - `ringside bugs`: list published bugs, or explain one. */
-#include "bugs/bug_story.h"
-#include "ctl/dashboard.h"
-#include "ctl/sim_run.h"
+#include "ctl/client/dashboard.h"
+#include "ctl/runner/sim_run.h"
 #include "ctl/subcommands.h"
+#include "node/bugs/bug_story.h"
 
 #include <ctype.h>
 #include <jansson.h>

@@ -1,6 +1,6 @@
 /* ctl/check.c - `ringside check`: check whether a recorded history is linearizable. */
-#include "check/verdict.h"
-#include "ctl/options.h"
+#include "check/history/verdict.h"
+#include "ctl/options/options.h"
 #include "ctl/subcommands.h"
 
 static const char description[] =

@@ -1,15 +1,15 @@
 /* ctl/cluster_commands.c - the subcommands that send commands to a running cluster: status, down,
  * history, do, put, get, del, append and cas. */
-#include "ctl/control_client.h"
+#include "ctl/client/control_client.h"
 
 #include "base/base.h"
 #include "base/text.h"
-#include "cluster/control_json.h"
-#include "cluster/status_json.h"
+#include "cluster/live/control/control_json.h"
+#include "cluster/live/control/status_json.h"
 #include "cluster/temporary_files.h"
+#include "ctl/client/printable.h"
 #include "ctl/help.h"
-#include "ctl/printable.h"
-#include "ctl/shared_options.h"
+#include "ctl/options/shared_options.h"
 #include "ctl/subcommands.h"
 
 #include <errno.h>

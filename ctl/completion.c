@@ -4,13 +4,12 @@
 #include "ctl/subcommands.h"
 
 #include "base/embed.h"
-#include "base/preset.h"
-#include "bugs/bug.h"
-#include "cluster/control_request.h"
-#include "cluster/control_socket.h"
-#include "ctl/bench/bench.h"
-#include "ctl/lessons.h"
-#include "ctl/options.h"
+#include "base/raft/preset.h"
+#include "cluster/live/control/control_request.h"
+#include "cluster/live/control/control_socket.h"
+#include "ctl/learn/lessons.h"
+#include "ctl/options/options.h"
+#include "node/bugs/bug.h"
 #include "viz/export/chart.h"
 #include "viz/viz.h"
 
@@ -95,7 +94,6 @@ static void offer_values(const struct prefix *prefix, const char *word, const ch
         OFFER_ROWS(subcommands, subcommand_count, help);
     } else if (is_one_of(word, " --bug bugs ")) OFFER_ROWS(bugs, bug_count, title);
     else if (is_one_of(word, " --preset ")) OFFER_ROWS(presets, PRESET_COUNT, help);
-    else if (is_one_of(word, " bench ")) OFFER_ROWS(benches, bench_count, help);
     else if (is_one_of(word, " learn ")) offer_lessons(prefix);
     else if (is_one_of(word, " completion --pre-vote --check-quorum --reads "))
         offer_literals(prefix, arguments);

@@ -1,10 +1,10 @@
 /* ctl/explore.c - `ringside explore`: try every order of events in a small cluster. */
 #include "base/text.h"
-#include "bugs/bug.h"
-#include "ctl/options.h"
+#include "cluster/explore/explore_describe.h"
+#include "cluster/explore/explore_plan.h"
+#include "ctl/options/options.h"
 #include "ctl/subcommands.h"
-#include "sim/explore/explore_describe.h"
-#include "sim/explore/explore_plan.h"
+#include "node/bugs/bug.h"
 
 #include <errno.h>
 #include <math.h>

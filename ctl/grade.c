@@ -1,9 +1,9 @@
 /* ctl/grade.c - `ringside grade`: parse the command line, and run each test in its own process. */
 #include "base/spawn.h"
-#include "ctl/grade_report.h"
-#include "ctl/shared_options.h"
+#include "ctl/grade/grade_report.h"
+#include "ctl/options/shared_options.h"
 #include "ctl/subcommands.h"
-#include "host/node/child.h"
+#include "host/process/child.h"
 
 #include <errno.h>
 #include <fcntl.h>

@@ -1,7 +1,7 @@
 /* ctl/help.c - `ringside help`: print the tables of commands, verbs and plan statements. */
 #include "ctl/help.h"
 
-#include "ctl/options.h"
+#include "ctl/options/options.h"
 #include "ctl/subcommands.h"
 #include "fault/plan/plan.h"
 

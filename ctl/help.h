@@ -1,5 +1,5 @@
 /* ctl/help.h - generates help from the tables of commands, verbs and plan statements. The documents
- * contain the same descriptions; tests/cli/docs_test.c compares them. */
+ * contain the same descriptions; tests/ctl/docs_test.c compares them. */
 #ifndef CTL_HELP_H
 #define CTL_HELP_H
 

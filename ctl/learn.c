@@ -1,7 +1,7 @@
 /* ctl/learn.c - `ringside learn`: guided lessons in the dashboard, or as tests without it. */
-#include "cluster/control_socket.h"
-#include "ctl/lesson_run.h"
-#include "ctl/run_plan.h"
+#include "cluster/live/control/control_socket.h"
+#include "ctl/learn/lesson_run.h"
+#include "ctl/runner/run_plan.h"
 #include "ctl/subcommands.h"
 
 #include <stdio.h>

@@ -4,7 +4,7 @@
 #include "base/base.h"
 #include "base/control_character.h"
 #include "ctl/help.h"
-#include "ctl/options.h"
+#include "ctl/options/options.h"
 
 #include <fcntl.h>
 #include <locale.h>

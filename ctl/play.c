@@ -1,7 +1,7 @@
 /* ctl/play.c - `ringside play`: open a recording in the dashboard. */
-#include "ctl/dashboard.h"
-#include "ctl/recorder.h"
-#include "ctl/shared_options.h"
+#include "ctl/client/dashboard.h"
+#include "ctl/options/shared_options.h"
+#include "ctl/runner/recorder.h"
 #include "ctl/subcommands.h"
 #include "viz/view/past.h"
 

@@ -1,8 +1,8 @@
 /* ctl/run.c - `ringside run`: parse the command line, load all plans, and run them in order. */
-#include "ctl/plan_files.h"
-#include "ctl/range_options.h"
-#include "ctl/run_plan.h"
-#include "ctl/run_seeds.h"
+#include "ctl/options/range_options.h"
+#include "ctl/runner/plan_files.h"
+#include "ctl/runner/run_plan.h"
+#include "ctl/runner/run_seeds.h"
 #include "ctl/subcommands.h"
 
 #include <limits.h>

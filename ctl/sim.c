@@ -1,10 +1,10 @@
 /* ctl/sim.c - `ringside sim`: parse the command line, then run plans or seeds, or merge results. */
-#include "ctl/course_tests.h"
-#include "ctl/plan_files.h"
-#include "ctl/range_options.h"
-#include "ctl/sim_shrink.h"
+#include "ctl/options/range_options.h"
+#include "ctl/runner/course_tests.h"
+#include "ctl/runner/failure_search.h"
+#include "ctl/runner/plan_files.h"
 #include "ctl/subcommands.h"
-#include "sim/random_plan.h"
+#include "fault/random/random_plan.h"
 
 #include <limits.h>
 #include <stdlib.h>

@@ -4,6 +4,7 @@
 #include "base/base.h"
 #include "base/err.h"
 
+#include <errno.h>
 #include <stdio.h>
 
 const struct subcommand subcommands[] = {
@@ -33,17 +34,24 @@ const struct subcommand subcommands[] = {
     { "explore", "[OPTIONS]", "try every order of events in a small cluster", explore_main, NULL },
     { "check", "HISTORY.jsonl", "check whether a history is linearizable", check_main, NULL },
 
-    { "bench", "[NAME...] [--json]", "measure performance against lower bounds", bench_main,
-      "Other commands" },
     { "completion", "bash|zsh|fish", "print a completion script for a shell", completion_main,
-      NULL },
+      "Other commands" },
     { "help", "[verbs|plans|NAME]", "describe a command, the verbs or plans", help_main, NULL },
 };
 const size_t subcommand_count = COUNT(subcommands);
 
+const char *subcommand_title(const char *name)
+{
+    static char title[64];
+    if (name == NULL) return program_invocation_short_name;
+
+    snprintf(title, sizeof(title), "ringside %s", name);
+    return title;
+}
+
 int subcommand_fail(const char *name)
 {
-    fprintf(stderr, "ringside %s: %s\n", name, err_context());
+    fprintf(stderr, "%s: %s\n", subcommand_title(name), err_context());
     return EXIT_INPUT;
 }
 

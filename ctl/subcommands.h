@@ -21,6 +21,9 @@ struct subcommand {
 };
 extern const struct subcommand subcommands[];
 extern const size_t subcommand_count;
+/* Return "ringside NAME", until the next call. A program without subcommands passes NULL for
+ * `name`, here and below, and gets its own name. */
+const char *subcommand_title(const char *name);
 /* Print err_context() to stderr, prefixed with the subcommand's name. Return EXIT_INPUT. */
 int subcommand_fail(const char *name);
 /* Print a TAP "Bail out!" line with err_context(), then call subcommand_fail(). `worst` is the
@@ -41,7 +44,6 @@ int grade_main(int argc, char **argv);      /* ctl/grade.c */
 int sim_main(int argc, char **argv);        /* ctl/sim.c */
 int check_main(int argc, char **argv);      /* ctl/check.c */
 int bugs_main(int argc, char **argv);       /* ctl/bugs.c */
-int bench_main(int argc, char **argv);      /* ctl/bench/bench.c */
 int explore_main(int argc, char **argv);    /* ctl/explore.c */
 int completion_main(int argc, char **argv); /* ctl/completion.c */
 int help_main(int argc, char **argv);       /* ctl/help.c */

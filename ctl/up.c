@@ -1,8 +1,8 @@
 /* ctl/up.c - `ringside up`: start a cluster, supervise it in this process, and open a dashboard in
  * another. The cluster stops when this process exits. */
-#include "cluster/supervisor.h"
-#include "ctl/dashboard.h"
-#include "ctl/shared_options.h"
+#include "cluster/live/supervisor.h"
+#include "ctl/client/dashboard.h"
+#include "ctl/options/shared_options.h"
 #include "ctl/subcommands.h"
 #include "fault/node_restrictions.h"
 #include "fault/settings_syntax.h"

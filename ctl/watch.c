@@ -1,7 +1,7 @@
 /* ctl/watch.c - `ringside watch`: open the dashboard on a running cluster. */
-#include "ctl/control_client.h"
-#include "ctl/dashboard.h"
-#include "ctl/shared_options.h"
+#include "ctl/client/control_client.h"
+#include "ctl/client/dashboard.h"
+#include "ctl/options/shared_options.h"
 #include "ctl/subcommands.h"
 
 static err_t check_cluster(const char *name)

@@ -5,7 +5,7 @@
 #ifndef FAULT_CHANGE_ORDER_H
 #define FAULT_CHANGE_ORDER_H
 
-#include "check/diagnosis.h"
+#include "check/stall/diagnosis.h"
 #include "fault/command.h"
 
 /* How long a change waits for a leader that accepts it, and then for its outcome. */

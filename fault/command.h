@@ -10,13 +10,13 @@
 #ifndef FAULT_COMMAND_H
 #define FAULT_COMMAND_H
 
-#include "base/change.h"
-#include "base/disk_work.h"
 #include "base/err.h"
-#include "base/kill_point.h"
-#include "base/link_rule.h"
-#include "base/operation.h"
-#include "base/trace_event.h"
+#include "base/events/link_rule.h"
+#include "base/events/trace_event.h"
+#include "base/raft/change.h"
+#include "base/raft/disk_work.h"
+#include "base/raft/kill_point.h"
+#include "base/raft/operation.h"
 #include "fault/selector.h"
 
 /* VERB(name, word, syntax in fault/command_syntax.c, enum verb_flag, arguments for the help,

@@ -1,11 +1,11 @@
 /* fault/command_event.h - commands as trace events, and the command that an event stands for.
  * Owns   `extra` of PLAN_STEP, LINKS_CHANGED and INJECTED events. Their text is only for people.
- * Leaves the rules of the links that a command has changed to base/link_rule.h. */
+ * Leaves the rules of the links that a command has changed to base/events/link_rule.h. */
 #ifndef FAULT_COMMAND_EVENT_H
 #define FAULT_COMMAND_EVENT_H
 
+#include "base/events/trace_text.h"
 #include "fault/command.h"
-#include "trace/trace_text.h"
 
 struct command_event {
     enum verb verb; /* VERB_COUNT if the event stands for no command */

@@ -4,7 +4,7 @@
 #ifndef FAULT_EVENT_WATCH_H
 #define FAULT_EVENT_WATCH_H
 
-#include "base/trace_event.h"
+#include "base/events/trace_event.h"
 
 /* X(kind of trace event, word) */
 #define AWAITED_LIST(X)                                                                            \

@@ -1,10 +1,10 @@
 /* fault/execute.c - finds the peers and links that a command affects, and calls the cluster's
- * driver for each of them. For `pause`, this is change_process() in cluster/live_execute.c or
- * sim/sim_backend.c. */
+ * driver for each of them. For `pause`, this is change_process() in cluster/live/live_execute.c or
+ * cluster/sim/sim_backend.c. */
 #include "fault/execute.h"
 
+#include "base/events/trace_text.h"
 #include "fault/command_event.h"
-#include "trace/trace_text.h"
 
 #include <stdio.h>
 

@@ -2,7 +2,8 @@
  * simulator.
  * Owns   the choice of the next operation and its key, unique values to write, and the value that a
  *        cas expects.
- * Leaves scheduling and recording operations to cluster/load_process.h and sim/workload.h.
+ * Leaves scheduling and recording operations to cluster/live/load/load_process.h and
+ *        cluster/sim/workload.h.
  * Always (LI1) every kind of operation in the load can be chosen. A cas needs a value to expect. If
  *              no value of the key is known, a put replaces the cas. */
 #ifndef FAULT_LOAD_MIX_H

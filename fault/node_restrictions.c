@@ -2,7 +2,7 @@
  * docs/node-protocol.md has the same list. */
 #include "fault/node_restrictions.h"
 
-#include "base/kill_point.h"
+#include "base/raft/kill_point.h"
 
 #define FEW_OPERATIONS "nodes support only the operations put, get and cas"
 #define OWN_CLOCK "nodes use the machine's clock, except in `ringside sim`"

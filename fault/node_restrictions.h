@@ -2,7 +2,7 @@
 #ifndef FAULT_NODE_RESTRICTIONS_H
 #define FAULT_NODE_RESTRICTIONS_H
 
-#include "base/preset.h"
+#include "base/raft/preset.h"
 #include "check/coverage.h"
 #include "fault/command.h"
 

@@ -4,8 +4,8 @@
 #ifndef FAULT_SELECTOR_H
 #define FAULT_SELECTOR_H
 
-#include "base/configuration.h"
-#include "base/raft_types.h"
+#include "base/raft/configuration.h"
+#include "base/raft/raft_types.h"
 #include "base/rng.h"
 #include "fault/line_parser.h"
 

@@ -1,10 +1,10 @@
 /* fault/settings_syntax.h - the words with which plans and options override a preset.
  * Owns   the table of settings, and parsing and printing their values.
- * Leaves checking their combination to base/settings.h. */
+ * Leaves checking their combination to base/raft/settings.h. */
 #ifndef FAULT_SETTINGS_SYNTAX_H
 #define FAULT_SETTINGS_SYNTAX_H
 
-#include "base/preset.h"
+#include "base/raft/preset.h"
 #include "fault/line_parser.h"
 
 /* SETTING(name, word, value, help) */

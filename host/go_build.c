@@ -3,9 +3,9 @@
 
 #include "base/embed.h"
 #include "base/text.h"
-#include "host/node/jail.h"
 #include "host/node/node_files.h"
-#include "host/node/reaper.h"
+#include "host/process/jail.h"
+#include "host/process/reaper.h"
 
 #include <fcntl.h>
 #include <signal.h>

@@ -9,8 +9,8 @@
 #ifndef NODE_ENTRY_TEXT_H
 #define NODE_ENTRY_TEXT_H
 
-#include "base/raft_types.h"
-#include "base/violation.h"
+#include "base/events/violation.h"
+#include "base/raft/raft_types.h"
 #include "node/kv.h"
 
 /* entry_text() and kv_item_text() write at most `size` bytes (at least 1) including a null byte,

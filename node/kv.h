@@ -25,9 +25,9 @@
 #define NODE_KV_H
 
 #include "base/base.h"
-#include "base/configuration.h"
 #include "base/err.h"
-#include "base/operation.h"
+#include "base/raft/configuration.h"
+#include "base/raft/operation.h"
 #include "node/storage/snapshots.h"
 
 /* maximum size of a value; ENTRY_BYTES_MAX limits the whole command */

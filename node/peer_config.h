@@ -2,7 +2,7 @@
 #ifndef NODE_PEER_CONFIG_H
 #define NODE_PEER_CONFIG_H
 
-#include "base/preset.h"
+#include "base/raft/preset.h"
 #include "node/peer.h"
 
 /* Fill `config` for a cluster of `peers` peers. The caller sets raft.self. */

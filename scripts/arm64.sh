@@ -8,7 +8,7 @@ for tool in $target-gcc $target-pkg-config qemu-aarch64; do
     command -v $tool >/dev/null || { echo "arm64.sh: $tool is missing (see docs/install.md)" >&2; exit 1; }
 done
 
-tests=$(for source in tests/raft/*_test.c; do echo "$out/tests/$(basename "$source" .c)"; done)
+tests=$(for source in tests/node/*_test.c tests/node/core/*_test.c tests/node/network/*_test.c; do echo "$out/tests/$(basename "$source" .c)"; done)
 make -s BUILD=build/arm64 VARIANT=release CC=$target-gcc AR=$target-ar PKG_CONFIG=$target-pkg-config all $tests
 scripts/run_tests.py --jobs "$(nproc)" --emulator qemu-aarch64 $tests
 

@@ -4,7 +4,7 @@
 set -e
 work=$(mktemp -d)
 trap 'rm -rf "$work"' EXIT
-"$1" bench >"$work/results"
+"$1" >"$work/results"
 awk '
 function cell(from, to) { text = substr($0, from, to - from + 1); gsub(/^ +| +$/, "", text); return text }
 function short(number) { return sprintf(number >= 100 ? "%.0f" : "%.3g", number) }

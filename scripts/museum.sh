@@ -28,7 +28,7 @@ seeds_needed() {
 }
 
 explore() { # exploration runs only the core, so it cannot find bugs in the event loop
-    "$ringside" bugs "$1" --code | grep -q '^wrong (bugs/wrong_.*rules.c' || { echo "not in the core"; return; }
+    "$ringside" bugs "$1" --code | grep -q '^wrong (node/bugs/wrong_.*rules.c' || { echo "not in the core"; return; }
     case $("$ringside" bugs --json | grep "^{\"name\":\"$1\"") in
     *'"group":"pre-vote"'*) bounds="--pre-vote --depth 14" ;;
     *'"group":"membership changes"'*)

@@ -53,7 +53,7 @@ def main():
     texts = []
     for path in subprocess.check_output(["git", "ls-files", "--"] + sys.argv[3:], text=True).splitlines():
         kind = KINDS.get("." + path.rsplit(".", 1)[-1])
-        if kind is None or re.match(r"tests/(core|screens|seeds|fuzz/corpus)/", path):
+        if kind is None or re.match(r"tests/(node/core/transcripts|viz/screens|seeds|fuzz/corpus)/", path):
             continue
         with open(path, encoding="utf-8", errors="replace") as file:
             found = (re.sub(r"\s+", " ", text).strip() for text in kind(file.read()))

@@ -5,7 +5,8 @@ cd "$(dirname "$0")/.." || exit 1
 export LC_ALL=C.UTF-8
 found=$(mktemp) || exit 1
 trap 'rm -f "$found"' EXIT
-files=$(find base trace shm node host check fault bugs sim record viz cluster ctl tests -name '*.[ch]') || exit 1
+product='base shm node host check fault cluster viz ctl'
+files=$(find $product tests -name '*.[ch]') || exit 1
 
 # Lines have at most 100 characters, and functions at most 70 lines of code. A function is the text between a `{` and
 # a `}` in the first column. Blank lines and comments do not count.
@@ -17,40 +18,29 @@ awk '/^{$/ { start = FNR; code = 0; next }
      NF && !in_comment { code++ }
      /\*\// { in_comment = 0 }' $files >>"$found"
 
-# Each folder may include only its own files and those of certain other folders.
-may_include() { # arguments: a folder (without its subfolders), and a regular expression for the allowed prefixes
-    ls "$1"/*.c >/dev/null 2>&1 || echo "$1: there is no such folder" >>"$found"
-    grep -nE '^#include "' "$1"/*.[ch] /dev/null | grep -vE "#include \"($2)" |
+# Each folder of the product includes only its own files and those of the folders before it.
+may_include() { # arguments: files or folders, and a regular expression for the allowed prefixes
+    grep -rnHE --include='*.[ch]' '^#include "' $1 2>>"$found" | grep -vE "#include \"($2)" |
         sed "s,^,only $2 may be included here: ," >>"$found"
 }
-may_include base 'base/'
-may_include trace 'base/|trace/'
-may_include shm 'base/|shm/'
-may_include node/core 'base/|node/core/'
-may_include node/storage 'base/|node/core/log\.h|node/storage/'
-may_include node/network 'base/|shm/|node/core/message\.h|node/network/'
-may_include node 'base/|shm/|node/(core|storage|network)/|node/[a-z_]+\.h'
-may_include node/client 'base/|node/(kv|network/[a-z_]+)\.h|node/client/'
-may_include host/node 'base/|trace/|shm/|node/|host/node/'
-may_include host/server 'base/|shm/|node/network/|host/node/|host/server/'
-may_include host 'base/|host/'
-may_include check/search 'base/|check/history\.h|check/search/'
-may_include check 'base/|trace/|check/'
-may_include fault 'base/|trace/|check/|fault/[a-z_]+\.h'
-may_include fault/plan 'base/|trace/|check/|fault/'
-may_include sim/explore 'base/|trace/|node/core/|check/quorum\.h|sim/explore/'
-may_include bugs 'base/|node/|bugs/'
-may_include sim 'base/|trace/|node/|host/node/|check/|fault/|bugs/|sim/'
-may_include record 'base/|check/diagnosis\.h|trace/|fault/command(_event)?\.h|shm/|check/coverage\.h|fault/plan/(expect|leader_gaps)\.h|record/'
-may_include viz/model 'base/|trace/|fault/command(_event)?\.h|record/|shm/|check/coverage\.h|fault/plan/(expect|leader_gaps)\.h|viz/model/'
-may_include viz/explain 'base/|trace/|fault/command(_event)?\.h|record/|shm/|check/coverage\.h|fault/plan/(expect|leader_gaps)\.h|viz/(model|explain)/'
-may_include viz/view 'base/|trace/|record/|fault/(command|plan/pane)\.h|viz/(model|explain|view)/|viz/viz\.h'
-may_include viz/paint 'base/|trace/|record/|fault/command(_event)?\.h|viz/(model|explain|view|paint)/'
-may_include viz/input 'base/|trace/|record/|fault/command(_event)?\.h|viz/(model|explain|view|input)/|viz/(paint/paint|paint/panes|viz)\.h'
-may_include viz/export 'base/|trace/|fault/command(_event)?\.h|record/|viz/(model|explain|view|paint|export)/'
-may_include viz 'base/|trace/|record/|shm/region\.h|viz/'
-may_include cluster 'base/|trace/|shm/|node/|host/|check/|fault/|bugs/|cluster/'
-may_include ctl/bench 'base/|trace/|record/|shm/|node/|host/|check/|viz/|cluster/|ctl/bench/|ctl/(subcommands|options|sim_range)\.h'
+before=
+for folder in $product; do
+    before="${before:+$before|}$folder/"
+    may_include $folder "$before"
+done
+# The finer rules. The checkers share no code with the peers, and the dashboard only reads a cluster.
+may_include 'base/*.[ch]'   'base/[a-z_]+\.h'
+may_include node/core       'base/|node/core/'
+may_include node/storage    'base/|node/core/log\.h|node/storage/'
+may_include check           'base/|check/'
+may_include fault           'base/|check/|fault/'
+may_include cluster/explore 'base/|node/core/|check/safety/quorum\.h|cluster/explore/'
+may_include cluster/sim     'base/|node/|host/|check/|fault/|cluster/sim/'
+may_include viz             'base/|shm/|check/|fault/|viz/'
+may_include viz/record      'base/|shm/|check/|fault/|viz/record/'
+may_include viz/model       'base/|shm/|check/|fault/|viz/(record|model)/'
+may_include viz/paint       'base/|fault/|viz/(record|model|explain|view|paint)/'
+grep -rnE '^#include "node/bugs/' node host | grep -v '^node/bugs/' | sed 's|^|a peer knows no bugs: |' >>"$found"
 # Modules must not include each other in a cycle. A header named *_internal.h belongs to its module. tests/
 # and the files of node/core, which call each other, are not checked.
 grep -E '^#include "' $(echo "$files" | grep -vE '^(tests|node/core)/') |
@@ -75,32 +65,33 @@ awk 'FNR == 1 { in_head = defines }
 # The core does not read clocks, allocate memory, draw random numbers or print.
 grep -nE '\b(x?(malloc|calloc|realloc|reallocarray|strn?dup)|array_reserve|free|printf|fprintf|clock_gettime|real_now_ns|rand|getrandom|time)\(' node/core/*.c |
     sed 's|^|the core is pure: |' >>"$found"
-# Majorities come from base/configuration.h. The checkers have their own definition, and the museum has wrong ones.
+# Majorities come from base/raft/configuration.h. The checkers have their own definition, and the museum has wrong ones.
 # Mark other arithmetic of the same shape with the comment "not a quorum".
 size='(slots|peers|voters|peers\.length)\b'
 grep -nE "$size\)? / 2 \+ 1|[<>]=? \(?[a-z_>.-]*$size( - 1\))? / 2|(\b2 \* [a-z_>.()-]+|\* 2) [<>]=? [a-z_>.(-]*$size" \
-    $(echo "$files" | grep -E '^(record|viz|cluster|fault|check)/|^sim/[^/]*$') viz/export/*.js | grep -v 'not a quorum' |
-    sed 's|^|use base/configuration.h for majorities: |' >>"$found"
+    $(echo "$files" | grep -E '^(viz|cluster|fault|check)/' | grep -vE '^(cluster/explore|check/history/search|check/safety/quorum)') \
+    viz/export/web/*.js | grep -v 'not a quorum' |
+    sed 's|^|use base/raft/configuration.h for majorities: |' >>"$found"
 # Only the core assigns to the members of struct raft.
 grep -nE '(\braft->|(peer|exec)->raft\.|machine->peer\.raft\.)[][a-z_.]+ ?([-+|&]?= |\+\+|--)' \
     $(echo "$files" | grep -vE '^(tests|node/core)/') | sed 's|^|only node/core changes struct raft: |' >>"$found"
-grep -nE 'peer(\.|->)raft\b|struct raft\b' $(echo "$files" | grep -E '^(check/|sim/[^/]+$|sim/explore/.*invariants)') |
+grep -nE 'peer(\.|->)raft\b|struct raft\b' $(echo "$files" | grep -E '^(check/|cluster/sim/|cluster/explore/.*invariants)') |
     sed 's|^|read peer_status instead of struct raft: |' >>"$found"
 # Values inside, text at the edge: only the files that read the user's input, and the line breaker, look for words or
 # numbers in a text. Not even they look into a reply or a message.
 search='\b(str(case)?str|wcsstr|memmem|sw?scanf|(str|wcs)n(case)?cmp|(str|wcs)to[a-z_]+|ato[il]|regexec|text_begins_with_word)\('
 readers='^viz/(input/|terminal_input|view/(filter|prompt|past|log_selection)\.c|paint/wrap\.c)'
-screens=$(echo "$files" | grep -E '^(viz/|record/|fault/command_event|base/(preview_entry|[a-z]+_event)\.)')
+screens=$(echo "$files" | grep -E '^(viz/|fault/command_event|base/(raft/preview_entry|events/[a-z]+_event)\.)')
 { grep -nE "$search" $(echo "$screens" | grep -vE "$readers"); grep -nE "${search}[^,]*(reply|message|err)" $screens; } |
     sed 's|^|use a typed value instead of searching text: |' >>"$found"
 grep -nE '\b(str(case)?str|wcsstr|memmem)\(' $(echo "$screens" | grep -E "$readers" | grep -v viz/view/filter.c) |
     sed 's|^|only the filter searches for a phrase: |' >>"$found"
 # The name of a bug is only shown, in the header and in the titles of exports.
-{ grep -nE '[>.]bug\b' $(echo "$screens" | grep -vE '^(record/recording|viz/export/|viz/paint/header\.c)') | grep -vE 'cpy\(|printf\(|sanitize\('
+{ grep -nE '[>.]bug\b' $(echo "$screens" | grep -vE '^(viz/record/recording|viz/export/|viz/paint/header\.c)') | grep -vE 'cpy\(|printf\(|sanitize\('
   grep -nE 'cmp\(.*[>.]bug\b' $screens; } | sed 's|^|explain what has happened, not which bug is on: |' >>"$found"
 # Only one file uses futexes, and only one writes to the terminal.
-grep -ln 'SYS_futex' $files | grep -vE '^(shm/doorbell.c|ctl/bench/bench_lower_bounds.c|tests/)' | sed 's|$|: futexes belong to shm/doorbell.c|' >>"$found"
-grep -n 'doupdate()' viz/*.c viz/*/*.c | grep -v '\* ' | sed -n '2,$p' | sed 's|$|: a second doupdate|' >>"$found"
+grep -ln 'SYS_futex' $files | grep -vE '^(shm/doorbell.c|tests/)' | sed 's|$|: futexes belong to shm/doorbell.c|' >>"$found"
+grep -rn --include='*.c' 'doupdate()' viz | grep -v '\* ' | sed -n '2,$p' | sed 's|$|: a second doupdate|' >>"$found"
 
 cat "$found"
 [ ! -s "$found" ]

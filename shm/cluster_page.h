@@ -3,7 +3,7 @@
 #ifndef SHM_CLUSTER_PAGE_H
 #define SHM_CLUSTER_PAGE_H
 
-#include "base/violation.h"
+#include "base/events/violation.h"
 
 enum { LOAD_SAMPLES = 128 };
 /* What the clients of all loads have measured, in cluster time. */

@@ -4,7 +4,7 @@
 #define SHM_CONTROL_PAGE_H
 
 #include "base/base.h"
-#include "base/kill_point.h"
+#include "base/raft/kill_point.h"
 #include "shm/clock.h"
 
 /* The actions that a user can apply to a held message. */

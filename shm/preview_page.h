@@ -4,7 +4,7 @@
 #ifndef SHM_PREVIEW_PAGE_H
 #define SHM_PREVIEW_PAGE_H
 
-#include "base/preview_entry.h"
+#include "base/raft/preview_entry.h"
 
 #define PREVIEW_ENTRIES 32u
 #define PREVIEW_ITEMS 32u

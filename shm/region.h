@@ -2,7 +2,7 @@
  * dashboard reads it.
  * Owns   the layout, and creating, attaching, sealing and protecting the region.
  * Leaves the parts to their own modules (rings, doorbells, latches, pages, traces and the clock),
- *        and the meaning of link rules to base/link_rule.h.
+ *        and the meaning of link rules to base/events/link_rule.h.
  * Always (G1) each endpoint writes only to its own area. Doorbells are the exception: every process
  *             can ring them, so they are on separate pages. For servers, one process writes the
  *             peers' links to each other (host/server/packet_switch.h)
@@ -14,7 +14,7 @@
 #define SHM_REGION_H
 
 #include "base/err.h"
-#include "base/settings.h"
+#include "base/raft/settings.h"
 #include "shm/clock.h"
 #include "shm/cluster_page.h"
 #include "shm/control_page.h"
@@ -31,7 +31,7 @@
 #define ENDPOINT_MAX (1 + PEER_MAX + CLIENT_MAX)
 #define SUPERVISOR 0
 #define RING_BYTES (4u << 20) /* size of a ring, which has room for two messages of 1 MiB */
-#define LINK_RULE_WORDS 5     /* size of struct link_rule in words (base/link_rule.h) */
+#define LINK_RULE_WORDS 5     /* size of struct link_rule in words (base/events/link_rule.h) */
 
 struct region_config {
     uint32_t slots;      /* number of peers, including those that are not members: 1 .. PEER_MAX */
@@ -79,7 +79,7 @@ struct doorbell *region_doorbell(const struct region *region, uint32_t endpoint)
 /* Return an endpoint's trace. Only the supervisor and the peers have one. */
 struct trace *region_trace(const struct region *region, uint32_t endpoint);
 /* Return the trace of all messages that a peer sends, holds, receives or loses
- * (base/message_event.h). */
+ * (base/events/message_event.h). */
 struct trace *region_message_trace(const struct region *region, uint32_t peer);
 struct latch *region_status_page(const struct region *region, uint32_t peer);
 struct latch *region_preview_page(const struct region *region, uint32_t peer);

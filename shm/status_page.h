@@ -7,9 +7,9 @@
 #ifndef SHM_STATUS_PAGE_H
 #define SHM_STATUS_PAGE_H
 
-#include "base/configuration.h"
-#include "base/node_traits.h"
-#include "base/raft_types.h"
+#include "base/raft/configuration.h"
+#include "base/raft/node_traits.h"
+#include "base/raft/raft_types.h"
 
 /* maximum number of term runs on a status page */
 #define TERM_RUNS_MAX 48
@@ -52,8 +52,8 @@ struct status_page {
     uint64_t proposals, answers;
     uint64_t held;         /* number of held messages (shm/held_message.h) */
     uint64_t manual_done;  /* number of executed manual commands (shm/control_page.h) */
-    uint64_t node_members; /* what a user's node has reported (trace/state_member.h) */
-    /* number of problems caused by a user's node (trace/node_problem.h) */
+    uint64_t node_members; /* what a user's node has reported (base/events/state_member.h) */
+    /* number of problems caused by a user's node (base/events/node_problem.h) */
     uint64_t node_problems;
     struct node_traits node_traits;           /* what it has declared */
     uint64_t term_run_count;                  /* number of runs in term_runs */

@@ -1,14 +1,14 @@
 /* shm/trace.h - a stream of events from one process. Any other process can read it.
  * Owns   a ring buffer of events. The writer never waits: it overwrites the oldest event. A slow
  *        reader learns how many events it has missed.
- * Leaves the meaning of the events to base/trace_event.h.
+ * Leaves the meaning of the events to base/events/trace_event.h.
  * Always (T1) each trace has one writer
  *        (T2) an event is complete or missing, even if the writer is killed
  *        (T3) events are numbered from 1, and the numbering continues across restarts. */
 #ifndef SHM_TRACE_H
 #define SHM_TRACE_H
 
-#include "base/trace_event.h"
+#include "base/events/trace_event.h"
 #include <stdatomic.h>
 
 /* number of events, a power of two; the memory (2 MiB) is allocated on first use */

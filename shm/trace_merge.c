@@ -2,7 +2,7 @@
  * There are few traces, so a linear scan is fast enough. */
 #include "shm/trace_merge.h"
 
-#include "base/message_event.h"
+#include "base/events/message_event.h"
 
 void trace_merge_open(struct trace_merge *trace_merge, const struct region *region,
                       bool with_messages)

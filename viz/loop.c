@@ -1,6 +1,6 @@
 /* viz/loop.c - the dashboard's main loop: terminal, frames, keys and signals. It draws a frame at
  * regular intervals and after each key, and sleeps in poll in between. */
-#include "viz/explain/proof_search.h"
+#include "viz/explain/proof/proof_search.h"
 #include "viz/input/commands.h"
 #include "viz/input/keys.h"
 #include "viz/input/mouse.h"

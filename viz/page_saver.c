@@ -1,7 +1,7 @@
 /* viz/page_saver.c - writes a web page in a child process, which reports its result in a pipe. */
 #include "viz/page_saver.h"
 
-#include "viz/export/web_page.h"
+#include "viz/export/web/web_page.h"
 
 #include <errno.h>
 #include <fcntl.h>

@@ -1,6 +1,6 @@
 /* viz/page_saver.h - executes `save FILE.html`. Painting a web page takes seconds, so a child
  * process does it while the dashboard keeps running.
- * Leaves the page to viz/export/web_page.h. */
+ * Leaves the page to viz/export/web/web_page.h. */
 #ifndef VIZ_PAGE_SAVER_H
 #define VIZ_PAGE_SAVER_H
 

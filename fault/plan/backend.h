@@ -1,9 +1,9 @@
 /* fault/plan/backend.h - the interface between a plan and the cluster that it runs on.
  * Owns   the table of functions that every backend provides, and the types that these functions
  *        use.
- * Leaves the implementations to cluster/live_backend.c (real processes) and sim/sim_backend.c
- *        (simulated peers), the steps of the plan to fault/plan/interpreter.h, and expectations to
- *        fault/plan/expect.h.
+ * Leaves the implementations to cluster/live/live_backend.c (real processes) and
+ *        cluster/sim/sim_backend.c (simulated peers), the steps of the plan to
+ *        fault/plan/interpreter.h, and expectations to fault/plan/expect.h.
  * Always (BA1) no function blocks; if an action takes time, the function only starts it, and the
  *              caller polls until it is done
  *        (BA2) when safety is violated, all peers stop immediately
@@ -11,9 +11,9 @@
 #ifndef FAULT_PLAN_BACKEND_H
 #define FAULT_PLAN_BACKEND_H
 
-#include "check/diagnosis.h"
-#include "check/linearizable.h"
-#include "check/safety.h"
+#include "check/history/linearizable.h"
+#include "check/safety/safety.h"
+#include "check/stall/diagnosis.h"
 #include "fault/command.h"
 #include "fault/plan/expect.h"
 #include "fault/plan/plan.h"

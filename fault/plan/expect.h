@@ -13,7 +13,7 @@
 #ifndef FAULT_PLAN_EXPECT_H
 #define FAULT_PLAN_EXPECT_H
 
-#include "base/raft_types.h"
+#include "base/raft/raft_types.h"
 #include "base/text.h"
 #include "check/coverage.h"
 #include "fault/plan/plan.h"

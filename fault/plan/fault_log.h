@@ -1,11 +1,12 @@
 /* fault/plan/fault_log.h - the faults that a plan has injected, and the writes that they have cost.
  * Owns   the difference between a lost write and a stale read (docs/verdicts.md). It changes only
  *        the name of a failure: neither history is linearizable.
- * Leaves finding the write to check/missing_write.h. All times are on the history's clock. */
+ * Leaves finding the write to check/history/missing_write.h. All times are on the history's
+ *        clock. */
 #ifndef FAULT_PLAN_FAULT_LOG_H
 #define FAULT_PLAN_FAULT_LOG_H
 
-#include "base/violation.h"
+#include "base/events/violation.h"
 #include "fault/plan/plan.h"
 
 struct logged_fault {

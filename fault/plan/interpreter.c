@@ -1,8 +1,8 @@
 /* fault/plan/interpreter.c - runs the steps of a plan, its repeats and its background commands. */
-#include "base/time_scale.h"
+#include "base/events/trace_text.h"
+#include "base/raft/time_scale.h"
 #include "fault/change_order.h"
 #include "fault/plan/interpreter_internal.h"
-#include "trace/trace_text.h"
 
 #include <stdlib.h>
 #include <string.h>

@@ -19,7 +19,7 @@
 #ifndef FAULT_PLAN_INTERPRETER_H
 #define FAULT_PLAN_INTERPRETER_H
 
-#include "check/tap_output.h"
+#include "base/tap_output.h"
 #include "fault/plan/backend.h"
 #include "fault/plan/plan.h"
 #include "fault/plan/run_result.h"

@@ -2,8 +2,8 @@
  * decides which failure is the result of the run. */
 #include "fault/plan/interpreter_internal.h"
 
+#include "base/events/trace_text.h"
 #include "fault/command_event.h"
-#include "trace/trace_text.h"
 
 #include <string.h>
 

@@ -25,8 +25,8 @@
 #ifndef FAULT_PLAN_PLAN_H
 #define FAULT_PLAN_PLAN_H
 
-#include "base/raft_types.h"
-#include "base/settings.h"
+#include "base/raft/raft_types.h"
+#include "base/raft/settings.h"
 #include "fault/command.h"
 #include "fault/event_watch.h"
 #include "fault/plan/pane.h"

@@ -1,5 +1,5 @@
 /* fault/plan/plan_scale.c - adapts the times of a plan to another election timeout. */
-#include "base/time_scale.h"
+#include "base/raft/time_scale.h"
 #include "fault/plan/plan.h"
 
 /* Round up to milliseconds, so that the plan stays readable and no time becomes 0. */

@@ -1,13 +1,13 @@
 /* fault/plan/run_result.h - the result of one run of a plan, on real processes or in virtual time.
  * Owns   the type, the latencies, and the IDs of failed steps.
- * Leaves the verdict to fault/plan/interpreter.h, the other members to sim/runner.h and
- *        ctl/run_plan.h, and printing to ctl/result_print.h. */
+ * Leaves the verdict to fault/plan/interpreter.h, the other members to cluster/sim/runner.h and
+ *        ctl/runner/run_plan.h, and printing to ctl/runner/result_print.h. */
 #ifndef FAULT_PLAN_RUN_RESULT_H
 #define FAULT_PLAN_RUN_RESULT_H
 
 #include "base/exit_code.h"
+#include "check/history/linearizable.h"
 #include "check/ignore_list.h"
-#include "check/linearizable.h"
 #include "fault/plan/run_summary.h"
 
 enum interpreter_end { PLAN_RUNNING, PLAN_DONE, PLAN_UNMET, PLAN_UNSAFE };

@@ -1,13 +1,13 @@
 /* fault/plan/run_summary.h - the counters and the coverage in the summary of one run or of many.
  * Owns   their names and their order.
- * Leaves the other fields to ctl/result_print.h and ctl/sim_result.h. */
+ * Leaves the other fields to ctl/runner/result_print.h and ctl/runner/range_result.h. */
 #ifndef FAULT_PLAN_RUN_SUMMARY_H
 #define FAULT_PLAN_RUN_SUMMARY_H
 
-#include "base/trace_event.h"
+#include "base/events/trace_event.h"
+#include "base/tap_output.h"
 #include "check/coverage.h"
-#include "check/history.h"
-#include "check/tap_output.h"
+#include "check/history/history.h"
 #include "fault/plan/plan.h"
 
 /* one counter for each enum history_status */

@@ -3,15 +3,15 @@
 #include "host/node/bridge.h"
 
 #include "base/control_character.h"
+#include "base/events/node_problem.h"
+#include "base/events/trace_text.h"
 #include "base/exit_code.h"
-#include "host/node/file_calls.h"
+#include "host/disk/file_calls.h"
 #include "host/node/node_warnings.h"
-#include "host/node/reaper.h"
 #include "host/node/session.h"
+#include "host/process/reaper.h"
 #include "node/network/ring_net.h"
 #include "node/preview.h"
-#include "trace/node_problem.h"
-#include "trace/trace_text.h"
 
 #include <fcntl.h>
 #include <signal.h>

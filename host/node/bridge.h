@@ -1,7 +1,7 @@
 /* host/node/bridge.h - runs a peer whose Raft implementation is a user's program (`--node`).
  * Owns   waiting for the program in real time, and the status page and trace of this peer.
  * Leaves the protocol to host/node/session.h, link faults and manual delivery to
- *        node/network/ring_net.h, and signals to cluster/peer_processes.c.
+ *        node/network/ring_net.h, and signals to cluster/live/peer_processes.c.
  * Always (BR1) packets stay in the rings until the program has read the previous line. If it is too
  *              slow, its rings fill up, like those of any slow peer
  *        (BR2) no invalid line stops the bridge. Each kind of problem causes one event and one
@@ -10,8 +10,8 @@
 #ifndef HOST_NODE_BRIDGE_H
 #define HOST_NODE_BRIDGE_H
 
-#include "host/node/jail.h"
 #include "host/node/node_files.h"
+#include "host/process/jail.h"
 #include "shm/region.h"
 
 /* The time in which a server must answer `init`, once it has read the message. */

@@ -1,7 +1,7 @@
 /* host/node/deferred_work.c - keeps a queue for each kind of work (DW1, DW2). */
 #include "host/node/deferred_work.h"
 
-#include "trace/state_member.h"
+#include "base/events/state_member.h"
 
 #include <stdlib.h>
 #include <utlist.h>

@@ -5,7 +5,7 @@
 #ifndef HOST_NODE_DEFERRED_WORK_H
 #define HOST_NODE_DEFERRED_WORK_H
 
-#include "base/disk_work.h"
+#include "base/raft/disk_work.h"
 
 struct node_work {
     enum disk_work kind; /* not WORK_ANY */

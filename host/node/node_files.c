@@ -3,8 +3,8 @@
 #include "host/node/node_files.h"
 
 #include "base/base.h"
-#include "host/node/log_hashes.h"
 #include "host/node/request_set.h"
+#include "host/report/log_hashes.h"
 
 #include <dirent.h>
 #include <errno.h>

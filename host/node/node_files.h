@@ -1,14 +1,14 @@
 /* host/node/node_files.h - the files and processes of nodes.
  * Owns   their directories and logs, and a janitor: a small process that deletes temporary files.
- * Leaves logging to host/node/child.h, and killing processes to host/node/reaper.h.
+ * Leaves logging to host/process/child.h, and killing processes to host/process/reaper.h.
  * Always (NF1) the janitor deletes files after the supervisor and all node processes have
  *              exited, even if the supervisor was killed. */
 #ifndef HOST_NODE_NODE_FILES_H
 #define HOST_NODE_NODE_FILES_H
 
 #include "base/err.h"
+#include "base/events/violation.h"
 #include "base/janitor.h"
-#include "base/violation.h"
 #include <limits.h>
 #include <stdbool.h>
 #include <stdint.h>
@@ -22,7 +22,7 @@ struct node_files {
     /* true if the directory is deleted at the end, unless node_files_keep() was called */
     bool is_temporary;
     struct janitor janitor;       /* every reaper keeps its pipe open (NF1) */
-    struct log_hashes *hashes;    /* host/node/log_hashes.h */
+    struct log_hashes *hashes;    /* host/report/log_hashes.h */
     struct request_set *requests; /* host/node/request_set.h */
 };
 struct node_paths {

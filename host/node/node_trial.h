@@ -1,7 +1,7 @@
 /* host/node/node_trial.h - one repetition of a failed run, in which the nodes name lines of
  * their source, and may be denied preemptions (docs/node-protocol.md).
  * Owns   the nodes' notes, and each node's share of the preemptions.
- * Leaves the choice of trials, and conclusions, to sim/blame.h. */
+ * Leaves the choice of trials, and conclusions, to cluster/sim/investigate/blame.h. */
 #ifndef HOST_NODE_NODE_TRIAL_H
 #define HOST_NODE_NODE_TRIAL_H
 

@@ -3,9 +3,9 @@
 
 #include "base/base.h"
 #include "base/control_character.h"
-#include "base/peer_error.h"
+#include "base/raft/peer_error.h"
+#include "base/raft/time_scale.h"
 #include "base/text.h"
-#include "base/time_scale.h"
 #include "host/node/idle_line.h"
 #include "host/node/rpc_fields.h"
 

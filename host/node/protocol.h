@@ -1,7 +1,7 @@
 /* host/node/protocol.h - the JSON lines between Ringside and a node, which is a user's program
  * (docs/node-protocol.md).
  * Owns   the encoding of what a node reads, and the validation of what it writes.
- * Leaves processes and pipes to host/node/child.h, and the transport between nodes to the
+ * Leaves processes and pipes to host/process/child.h, and the transport between nodes to the
  *        callers.
  * Always (RO1) functions are pure: no I/O, no clock, no state
  *        (RO2) a node can write any bytes. protocol_decode accepts only completely valid lines, and
@@ -11,15 +11,15 @@
 #ifndef HOST_NODE_PROTOCOL_H
 #define HOST_NODE_PROTOCOL_H
 
-#include "base/change.h"
-#include "base/node_traits.h"
-#include "base/raft_types.h"
+#include "base/events/node_problem.h"
+#include "base/raft/change.h"
+#include "base/raft/node_traits.h"
+#include "base/raft/raft_types.h"
 #include "host/node/deferred_work.h"
 #include "host/node/node_trial.h"
-#include "host/node/state_report.h"
+#include "host/report/state_report.h"
 #include "node/kv.h"
 #include "node/network/wire.h"
-#include "trace/node_problem.h"
 
 #define PROTOCOL_LINE_MAX (1u << 20)  /* maximum length of a line, without its newline */
 #define PROTOCOL_REAL_TIME UINT64_MAX /* value of now_ms for a node that uses its own clock */

@@ -9,19 +9,19 @@
 #ifndef HOST_NODE_SESSION_H
 #define HOST_NODE_SESSION_H
 
-#include "base/kill_point.h"
-#include "base/node_traits.h"
-#include "base/violation.h"
-#include "host/node/child.h"
+#include "base/events/node_problem.h"
+#include "base/events/violation.h"
+#include "base/raft/kill_point.h"
+#include "base/raft/node_traits.h"
+#include "host/disk/node_disk.h"
 #include "host/node/deferred_work.h"
 #include "host/node/loopback.h"
-#include "host/node/mirror.h"
-#include "host/node/node_disk.h"
 #include "host/node/node_files.h"
 #include "host/node/node_trial.h"
 #include "host/node/traffic_meter.h"
+#include "host/process/child.h"
+#include "host/report/mirror.h"
 #include "node/network/net.h"
-#include "trace/node_problem.h"
 
 struct session_problem {
     enum node_problem kind;

@@ -1,11 +1,11 @@
 /* host/node/traffic_meter.h - sums up a node's messages in TRAFFIC events.
  * Owns   the counts, and the hashes of recent messages. Messages that differ only in `msg_id` and
  *        `in_reply_to` count as equal.
- * Leaves the verdict to check/storm.h. */
+ * Leaves the verdict to check/safety/storm.h. */
 #ifndef HOST_NODE_TRAFFIC_METER_H
 #define HOST_NODE_TRAFFIC_METER_H
 
-#include "host/node/reporter.h"
+#include "host/report/reporter.h"
 
 struct traffic_meter { /* starts zeroed */
     struct traffic_batch {

@@ -3,9 +3,9 @@
 #include "host/node/virtual_nodes.h"
 
 #include "base/bounded_log.h"
-#include "host/node/cpu_pin.h"
 #include "host/node/protocol.h"
 #include "host/node/request_set.h"
+#include "host/process/cpu_pin.h"
 
 #include <signal.h>
 #include <stdarg.h>

@@ -2,7 +2,7 @@
  * (docs/node-protocol.md, level 3). Each node is a process that waits for its next message.
  * Owns   the processes, which are reused for many runs if the program supports `reset`, the nodes'
  *        directories, and the rules of a turn: one message in, any number out, then `idle`.
- * Leaves time and transport to the caller (sim/machine.h), and the protocol to
+ * Leaves time and transport to the caller (cluster/sim/machine.h), and the protocol to
  *        host/node/session.h.
  * Always (VN1) a node's only inputs are its messages, the time and a seed, so a program that uses
  *              no other clock and no other source of random numbers behaves the same in every run

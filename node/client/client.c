@@ -2,7 +2,7 @@
  * operation has a slot. The request number in a reply identifies the slot. */
 #include "node/client/client.h"
 
-#include "base/time_scale.h"
+#include "base/raft/time_scale.h"
 
 #include <stdio.h>
 #include <stdlib.h>

@@ -2,8 +2,8 @@
  * and simulated clients use the same code.
  * Owns   one session (client ID and sequence numbers), the outstanding operations, and when and
  *        where each one is retried.
- * Leaves transport to struct net, the clock to its caller (cluster/live_client.h, sim/workload.h),
- *        and the meaning of commands to node/kv.h.
+ * Leaves transport to struct net, the clock to its caller (cluster/live/live_client.h,
+ *        cluster/sim/workload.h), and the meaning of commands to node/kv.h.
  * Always (CL1) a command always has the same sequence number, so it is applied at most once [R §8]
  *        (CL2) an operation has the result FAIL only if it had no effect. If it times out and a
  *              peer may have received the command, the result is UNKNOWN. So it is after a
@@ -27,8 +27,8 @@
 #ifndef NODE_CLIENT_CLIENT_H
 #define NODE_CLIENT_CLIENT_H
 
-#include "base/peer_error.h"
-#include "base/settings.h"
+#include "base/raft/peer_error.h"
+#include "base/raft/settings.h"
 #include "node/kv.h"
 #include "node/network/net.h"
 
@@ -125,7 +125,8 @@ void client_messages_lost(struct client *client, uint32_t peer);
 /* Allow the client to resend writes. Call this once the user's nodes have reported that they
  * deduplicate commands. */
 void client_allow_repeats(struct client *client);
-/* Retry more slowly if a user's node has declared a long election timeout (base/time_scale.h). */
+/* Retry more slowly if a user's node has declared a long election timeout
+ * (base/raft/time_scale.h). */
 void client_allow_election_time(struct client *client, uint32_t election_ms);
 /* Return how long to wait for these peers, if `usual_ns` suits the usual election timeout. */
 uint64_t client_patience_ns(const struct client *client, uint64_t usual_ns);

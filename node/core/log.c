@@ -2,7 +2,7 @@
  * run first, because most queries concern the end of the log. */
 #include "node/core/log.h"
 
-#include "base/violation.h"
+#include "base/events/violation.h"
 
 #include <string.h>
 

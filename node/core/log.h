@@ -10,7 +10,7 @@
 #ifndef NODE_CORE_LOG_H
 #define NODE_CORE_LOG_H
 
-#include "base/raft_types.h"
+#include "base/raft/raft_types.h"
 
 /* An entry's term and index identify it: if two logs contain an entry with the same term and index,
  * the logs are equal up to that entry [R §5.3]. */

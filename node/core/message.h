@@ -5,7 +5,7 @@
 #ifndef NODE_CORE_MESSAGE_H
 #define NODE_CORE_MESSAGE_H
 
-#include "base/raft_types.h"
+#include "base/raft/raft_types.h"
 #include "node/core/log.h"
 
 /* A leader's requests carry this, and the replies echo it. An echo proves that the follower still

@@ -2,7 +2,7 @@
  * I1..I6 before and after each step, and become_follower checks the term (I7). */
 #include "node/core/internal.h"
 
-#include "base/violation.h"
+#include "base/events/violation.h"
 
 #include <string.h>
 

@@ -31,10 +31,10 @@
 #ifndef NODE_CORE_RAFT_H
 #define NODE_CORE_RAFT_H
 
-#include "base/change.h"
-#include "base/configuration.h"
-#include "base/features.h"
-#include "base/trace_event.h"
+#include "base/events/trace_event.h"
+#include "base/raft/change.h"
+#include "base/raft/configuration.h"
+#include "base/raft/features.h"
 #include "node/core/message.h"
 
 struct rules;

@@ -1,6 +1,6 @@
 /* node/core/rules.h - a table of Raft's decisions: which candidate gets a vote, which entries are
  * committed, and other decisions that some implementations got wrong.
- * Owns   struct rules, and rules_raft, which follows the paper. Each bug in the bug museum (bugs/)
+ * Owns   struct rules, and rules_raft, which follows the paper. Each bug in the museum (node/bugs/)
  *        replaces one function with a faulty one.
  * Leaves calling the rules to the other files of node/core.
  * Always (RU1) the result of a rule depends only on its arguments. */

@@ -1,7 +1,7 @@
 /* node/network/link_faults.c - decides what happens to each message, and when it is delivered. */
 #include "node/network/link_faults.h"
 
-#include "base/raft_types.h"
+#include "base/raft/raft_types.h"
 
 /* Add two times, saturating at TIME_NEVER. */
 static uint64_t add_time(uint64_t now_ns, uint64_t delay_ns)

@@ -2,8 +2,8 @@
  * or corrupted.
  * Owns   this decision, for one message on one directed link. It depends only on the rule, the
  *        random numbers and the time. Live receivers and the simulator both use it.
- * Leaves the faults that a rule can set to base/link_rule.h, storing rules to the region, and
- *        holding messages to node/network/held_messages.h.
+ * Leaves the faults that a rule can set to base/events/link_rule.h, storing rules to the region,
+ *        and holding messages to node/network/held_messages.h.
  * Always (F1) a rule without faults delivers a message exactly once, immediately and unchanged, and
  *             uses no random numbers
  *        (F2) while a link's rule does not change, and neither `reorder` nor `unreliable` is set,
@@ -18,7 +18,7 @@
 #ifndef NODE_NETWORK_LINK_FAULTS_H
 #define NODE_NETWORK_LINK_FAULTS_H
 
-#include "base/link_rule.h"
+#include "base/events/link_rule.h"
 #include "base/rng.h"
 
 /* Messages can overtake each other only if their delays differ. If the rule has a fixed delay, a

@@ -1,6 +1,6 @@
 /* node/network/traffic.h - publishes what happens to an endpoint's messages.
- * Owns   the trace events about messages (base/message_event.h) and the receiver's counters for
- *        each link (struct link_counts).
+ * Owns   the trace events about messages (base/events/message_event.h) and the receiver's counters
+ *        for each link (struct link_counts).
  * Leaves deciding what happens to a message to node/network/ring_net.c and
  *        node/network/held_messages.c.
  * Always (TF1) only messages between peers have events. The links of clients only count faults. */

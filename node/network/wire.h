@@ -10,7 +10,7 @@
 #define NODE_NETWORK_WIRE_H
 
 #include "base/err.h"
-#include "base/message_event.h"
+#include "base/events/message_event.h"
 #include "node/core/message.h"
 
 #define WIRE_ENTRIES_MAX 4096u       /* maximum number of entries in one frame */

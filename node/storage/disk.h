@@ -9,7 +9,7 @@
 #define NODE_STORAGE_DISK_H
 
 #include "base/err.h"
-#include "base/raft_types.h"
+#include "base/raft/raft_types.h"
 #include "node/storage/snapshots.h"
 
 struct disk_save {

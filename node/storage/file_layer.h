@@ -1,6 +1,7 @@
 /* node/storage/file_layer.h - the system calls with which the storage code changes and syncs files.
  * Owns   the table of these calls, and its implementation for the kernel. Crash tests and the
- *        simulator replace the table (sim/volatile_files.h), as SQLite's tests replace its VFS.
+ *        simulator replace the table (cluster/sim/volatile_files.h), as SQLite's tests replace its
+ *        VFS.
  * Leaves names and locks to node/storage/data_file.h.
  * Always (FY1) data is durable only after a call of this layer has synced it. LMDB and mapped pages
  *              change files directly, but never sync them. */

@@ -142,7 +142,7 @@ static void liveness_bug_is_diagnosed(void **state)
 
 /* ---- users' nodes ---- */
 
-#define NODE "python3 -S tests/nodes/stalled.py"
+#define NODE "python3 -S tests/host/programs/stalled.py"
 
 static const struct node_row {
     const char *name, *command, *node, *plan, *said;

@@ -1,5 +1,5 @@
 /* tests/check/history_edn_test.c - the verdicts on Jepsen's histories, and errors in them. */
-#include "check/linearizable.h"
+#include "check/history/linearizable.h"
 #include "tests/harness/group.h"
 
 #include <stdlib.h>

@@ -1,7 +1,7 @@
 /* tests/check/history_tail_test.c - a history without its beginning keeps its verdict. */
-#include "check/history_gen.h"
-#include "check/history_tail.h"
+#include "check/history/history_tail.h"
 #include "tests/harness/group.h"
+#include "tests/harness/history_gen.h"
 
 #include <stdlib.h>
 

@@ -1,8 +1,8 @@
 /* tests/check/linearizable_large_test.c - checks large histories with and without an error: the
  * verdict, the reported operations, and limits. The time is printed, but not checked. */
 #include "base/rng.h"
-#include "check/history_gen.h"
 #include "tests/harness/group.h"
+#include "tests/harness/history_gen.h"
 #include "tests/harness/long.h"
 
 #include <stdlib.h>

@@ -3,7 +3,7 @@
  * tests/check/linearizable_large_test.c. */
 #include "base/rng.h"
 #include "base/text.h"
-#include "check/verdict.h"
+#include "check/history/verdict.h"
 #include "tests/harness/group.h"
 
 #include <inttypes.h>

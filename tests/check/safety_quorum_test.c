@@ -1,7 +1,7 @@
 /* tests/check/safety_quorum_test.c - tests the rules about configurations and pre-votes with the
  * events of peer 1 in term 2. Sets of peers are written as digits: 124 means peers 1, 2 and 4. */
-#include "base/change.h"
-#include "check/safety.h"
+#include "base/raft/change.h"
+#include "check/safety/safety.h"
 #include "tests/harness/group.h"
 
 #define DIGIT(digits, place) (1u << (digits) / (place) % 10)

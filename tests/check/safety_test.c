@@ -1,11 +1,11 @@
 /* tests/check/safety_test.c - tests each invariant with sequences of trace events that satisfy or
  * violate it. */
+#include "base/events/state_member.h"
 #include "base/rng.h"
 #include "base/text.h"
-#include "check/safety.h"
-#include "tests/harness/frames.h"
+#include "check/safety/safety.h"
 #include "tests/harness/group.h"
-#include "trace/state_member.h"
+#include "tests/harness/viz/frames.h"
 
 #include <string.h>
 

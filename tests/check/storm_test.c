@@ -1,5 +1,5 @@
 /* tests/check/storm_test.c - floods of messages are storms, but legal bursts are not. */
-#include "check/storm.h"
+#include "check/safety/storm.h"
 #include "tests/harness/group.h"
 
 #include <stdlib.h>

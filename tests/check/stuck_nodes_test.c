@@ -1,5 +1,5 @@
 /* tests/check/stuck_nodes_test.c - peer 1 repeats an exchange with peer 3, while peer 2 is dead. */
-#include "check/stall.h"
+#include "check/stall/stall.h"
 
 #include <setjmp.h>
 #include <stdarg.h>

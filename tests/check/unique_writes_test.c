@@ -1,7 +1,7 @@
 /* tests/check/unique_writes_test.c - the shortcut for unique writes agrees with the search. */
 #include "base/rng.h"
-#include "check/search/order_search.h"
-#include "check/search/unique_writes.h"
+#include "check/history/search/order_search.h"
+#include "check/history/search/unique_writes.h"
 #include "tests/harness/group.h"
 #include "tests/harness/sandbox.h"
 

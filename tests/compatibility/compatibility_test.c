@@ -1,7 +1,7 @@
 /* tests/compatibility/compatibility_test.c - files of version 1.0 still work
  * (docs/compatibility.md). If a test fails, fix the program; never change a sample. */
-#include "base/failure.h"
-#include "ctl/control_client.h"
+#include "base/events/failure.h"
+#include "ctl/client/control_client.h"
 #include "tests/harness/files.h"
 #include "tests/harness/group.h"
 #include "tests/harness/sandbox.h"

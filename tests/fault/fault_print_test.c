@@ -5,7 +5,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "base/preset.h"
+#include "base/raft/preset.h"
 #include "fault/plan/plan.h"
 #include "shm/control_page.h"
 #include "tests/fault/fault_equal.h"

@@ -1,7 +1,7 @@
 /* tests/fault/run_summary_test.c - latency and the longest time without a leader in a run's
  * summary. */
-#include "ctl/result_print.h"
-#include "sim/random_plan.h"
+#include "ctl/runner/result_print.h"
+#include "fault/random/random_plan.h"
 #include "tests/harness/cmocka.h"
 #include "tests/harness/run_text.h"
 

@@ -1,10 +1,10 @@
 /* tests/fuzz/control.c - sends random bytes in random chunks over a control connection. Each line
- * gets one reply, a JSON object with "ok", in order (CS1 of cluster/control_server.h). Nothing else
- * arrives unless the client has subscribed. In the first byte, bits 0-2 set how many requests the
- * peers answer after each chunk. The other bits are flags. NEVER_READS: the client closes the
- * connection without reading. CLOSES_FIRST: the supervisor closes the socket while requests are
- * open. */
-#include "cluster/control_server.h"
+ * gets one reply, a JSON object with "ok", in order (CS1 of cluster/live/control/control_server.h).
+ * Nothing else arrives unless the client has subscribed. In the first byte, bits 0-2 set how many
+ * requests the peers answer after each chunk. The other bits are flags. NEVER_READS: the client
+ * closes the connection without reading. CLOSES_FIRST: the supervisor closes the socket while
+ * requests are open. */
+#include "cluster/live/control/control_server.h"
 #include "tests/fuzz/fake_cluster.h"
 #include "tests/fuzz/fuzz.h"
 

@@ -1,8 +1,8 @@
 /* tests/fuzz/fake_cluster.c - replacements for functions that would fork, wait or write files. */
 #include "tests/fuzz/fake_cluster.h"
 
-#include "cluster/control_socket.h"
-#include "cluster/load_generator.h"
+#include "cluster/live/control/control_socket.h"
+#include "cluster/live/load/load_generator.h"
 #include "node/storage/damage.h"
 #include "tests/fuzz/fuzz.h"
 
@@ -75,7 +75,7 @@ void fake_cluster_poke(void *part, size_t bytes, size_t offset, const void *from
     if (length > 0) memcpy((uint8_t *)part + offset, from, MIN_OF(length, bytes - offset));
 }
 
-/* ---- cluster/live_client.h ---- */
+/* ---- cluster/live/live_client.h ---- */
 
 static bool ask(struct peer_request *peer_request, enum message_kind kind)
 {
@@ -154,7 +154,7 @@ void fake_cluster_reply(uint8_t how)
     peer_request->done(peer_request, &result);
 }
 
-/* ---- cluster/cluster.h ---- */
+/* ---- cluster/live/cluster.h ---- */
 
 bool cluster_peer_is_alive(const struct cluster *c, uint32_t peer)
 {
@@ -297,7 +297,7 @@ err_t damage_wipe(const struct store_config *config)
     return ERR_OK;
 }
 
-/* ---- cluster/load_generator.h ---- */
+/* ---- cluster/live/load/load_generator.h ---- */
 
 err_t load_start(struct cluster *c, const struct command *command, struct load **load)
 {
@@ -312,7 +312,7 @@ void load_finish(struct load *load)
     UNUSED(load);
 }
 
-/* ---- cluster/history_file.h ---- */
+/* ---- cluster/live/load/history_file.h ---- */
 
 uint64_t history_file_version(const struct history_file *file, const struct load *load)
 {
@@ -344,7 +344,7 @@ void history_file_add_return(struct history_file *file, size_t number,
     CHECK(number == 1);
 }
 
-/* ---- cluster/control_socket.h: a socket without a name in the file system ---- */
+/* ---- cluster/live/control/control_socket.h: a socket without a name in the file system ---- */
 
 err_t control_socket_listen(const char *name, struct control_socket *control)
 {

@@ -1,14 +1,15 @@
 /* tests/fuzz/fake_cluster.h - a cluster without processes: the shared memory is real, but no
  * peer runs.
- * Owns   one cluster of three peers, and replacements for cluster/cluster.h, cluster/live_client.h,
- *        cluster/load_generator.h and cluster/control_socket.h. Linked with tests/fuzz, they
- *        replace the real functions, which would fork, wait and write files.
+ * Owns   one cluster of three peers, and replacements for cluster/live/cluster.h,
+ *        cluster/live/live_client.h, cluster/live/load/load_generator.h and
+ *        cluster/live/control/control_socket.h. Linked with tests/fuzz, they replace the real
+ *        functions, which would fork, wait and write files.
  * Leaves all code that reads untrusted bytes to the real modules.
  * Always (FC1) fake_cluster_open restores the initial state. */
 #ifndef TESTS_FUZZ_FAKE_CLUSTER_H
 #define TESTS_FUZZ_FAKE_CLUSTER_H
 
-#include "cluster/supervisor.h"
+#include "cluster/live/supervisor.h"
 
 enum { FAKE_PEERS = 3, FAKE_CLIENTS = 1 };
 

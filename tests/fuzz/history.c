@@ -1,7 +1,7 @@
 /* tests/fuzz/history.c - reads random bytes as a history. A valid history can be written out and
  * read back with the same verdict. For an invalid one, the error names the line. */
-#include "check/history_line.h"
-#include "check/verdict.h"
+#include "check/history/history_line.h"
+#include "check/history/verdict.h"
 #include "tests/fuzz/fuzz.h"
 
 #include <stdlib.h>
@@ -62,7 +62,8 @@ static void check_same(const struct field *scanned, const struct field *parsed)
 }
 
 /* Compare the two parsers for history lines. The fast parser must return the same fields as the
- * JSON parser, or reject the line without changing it (HL1 and HL2 of check/history_line.h). */
+ * JSON parser, or reject the line without changing it (HL1 and HL2 of
+ * check/history/history_line.h). */
 static void try_both_readers(const uint8_t *bytes, size_t length)
 {
     struct fields scanned, parsed;

@@ -1,6 +1,6 @@
 /* tests/fuzz/region.c - fills the pages of a region with random values. The dashboard must still
  * draw a frame of any size, and the status request must get a reply. */
-#include "cluster/status_json.h"
+#include "cluster/live/control/status_json.h"
 #include "tests/fuzz/fake_cluster.h"
 #include "tests/fuzz/fuzz.h"
 #include "viz/input/keys.h"

@@ -2,9 +2,9 @@
  * checkers. Any verdict is fine. The numbers are small, so that the reports affect each other. */
 #include "tests/fuzz/fuzz.h"
 
+#include "cluster/sim/machine_internal.h"
+#include "cluster/sim/world.h"
 #include "node/peer_config.h"
-#include "sim/machine_internal.h"
-#include "sim/world.h"
 
 #include <stdlib.h>
 

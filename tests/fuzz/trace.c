@@ -1,9 +1,9 @@
 /* tests/fuzz/trace.c - peers write random values to their traces. The monitor and the safety
  * checker read them: reading always terminates, and accepted events are in range. */
-#include "cluster/trace_monitor.h"
+#include "base/events/trace_text.h"
+#include "cluster/live/trace_monitor.h"
 #include "tests/fuzz/fake_cluster.h"
 #include "tests/fuzz/fuzz.h"
-#include "trace/trace_text.h"
 
 static void on_event(void *context, const struct trace_event *event)
 {

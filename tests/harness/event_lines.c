@@ -1,7 +1,7 @@
 /* tests/harness/event_lines.c - parses a line, and encodes it as the cluster would. */
 #include "tests/harness/event_lines.h"
 
-#include "check/history_event.h"
+#include "check/history/history_event.h"
 #include "fault/command_event.h"
 #include "node/entry_text.h"
 #include <string.h>

@@ -1,7 +1,7 @@
 /* tests/harness/group.c - the list of tests in this program. */
 #include "tests/harness/group.h"
 #include "tests/harness/cmocka.h"
-#include "tests/harness/test_store.h"
+#include "tests/harness/storage/test_store.h"
 
 #include <stdio.h>
 

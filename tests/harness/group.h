@@ -19,7 +19,7 @@ void group_add_test(const struct CMUnitTest *test);
     for (size_t row = 0; row < COUNT(tests); row++) group_add_test(&(tests)[row])
 /* Add a test that receives `state`. `name` and `state` must stay valid until group_run returns. */
 void group_add(const char *name, void (*test)(void **), void *state);
-/* Add the test once for each mode in test_store_modes (tests/harness/test_store.h). */
+/* Add the test once for each mode in test_store_modes (tests/harness/storage/test_store.h). */
 void group_add_in_modes(const char *name, void (*test)(void **));
 /* Run all tests that were added. Return the exit code for main. */
 int group_run(const char *title);

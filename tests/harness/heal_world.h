@@ -3,7 +3,7 @@
 #ifndef TESTS_HARNESS_HEAL_WORLD_H
 #define TESTS_HARNESS_HEAL_WORLD_H
 
-#include "sim/world.h"
+#include "cluster/sim/world.h"
 
 /* Remove all faults from links and disks, and resume or restart all peers. Clock rates do not
  * change. */

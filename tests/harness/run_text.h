@@ -3,8 +3,8 @@
 #ifndef TESTS_HARNESS_RUN_TEXT_H
 #define TESTS_HARNESS_RUN_TEXT_H
 
-#include "cluster/supervisor.h"
-#include "sim/runner.h"
+#include "cluster/live/supervisor.h"
+#include "cluster/sim/runner.h"
 
 /* Run a plan in virtual time (see runner_run). */
 void simulate_plan(const struct runner_config *config, const char *text, struct tap *tap,

@@ -2,7 +2,7 @@
 #ifndef TESTS_HARNESS_SECCOMP_H
 #define TESTS_HARNESS_SECCOMP_H
 
-#include "host/node/child.h"
+#include "host/process/child.h"
 #include "tests/harness/skip.h"
 
 static inline void skip_without_seccomp(void)

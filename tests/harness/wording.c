@@ -1,8 +1,8 @@
 /* tests/harness/wording.c - turns the rows in a pattern into text, or into a regular expression. */
 #include "tests/harness/wording.h"
 
+#include "base/events/violation.h"
 #include "base/text.h"
-#include "base/violation.h"
 
 #include <ctype.h>
 #include <regex.h>

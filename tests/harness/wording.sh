@@ -1,5 +1,5 @@
 # tests/harness/wording.sh - lets scripts name a violation instead of quoting it. Source it in the top folder.
-violations=$(printf '#include "base/violation.h"\n#define ROW(name, kind, text) @name text\nVIOLATION_LIST(ROW)\n' |
+violations=$(printf '#include "base/events/violation.h"\n#define ROW(name, kind, text) @name text\nVIOLATION_LIST(ROW)\n' |
     gcc -E -P -I. - | tr @ '\n')
 
 # worded PATTERN: print PATTERN for grep. <<NAME>> alone stands for the rows of VIOLATION_LIST that begin with NAME.

@@ -1,7 +1,7 @@
 /* tests/tools/tap_test.c - the harness's TAP parser detects malformed output. */
 #include "base/base.h"
 #include "base/err.h"
-#include "check/tap_output.h"
+#include "base/tap_output.h"
 #include "tests/harness/group.h"
 #include "tests/harness/tap.h"
 

@@ -2,13 +2,13 @@
 #include <stdio.h>
 #include <stdlib.h>
 
-#include "base/operation_event.h"
-#include "record/entry_texts.h"
-#include "record/recording.h"
+#include "base/events/operation_event.h"
 #include "tests/harness/event_lines.h"
 #include "tests/harness/group.h"
-#include "tests/harness/stories.h"
+#include "tests/harness/viz/stories.h"
 #include "viz/model/model.h"
+#include "viz/record/entry_texts.h"
+#include "viz/record/recording.h"
 
 /* A trace event. For example, EVENT(2, VOTE_GRANTED, 1, 3, 4) means that after 2 ns, peer 1 votes
  * for peer 3 in term 4. Further arguments set other members. */

@@ -2,13 +2,13 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "base/events/trace_text.h"
 #include "tests/harness/event_lines.h"
-#include "tests/harness/frames.h"
 #include "tests/harness/group.h"
 #include "tests/harness/sandbox.h"
-#include "tests/harness/stories.h"
+#include "tests/harness/viz/frames.h"
+#include "tests/harness/viz/stories.h"
 #include "tests/harness/wording.h"
-#include "trace/trace_text.h"
 #include "viz/view/past.h"
 #include "viz/view/playback.h"
 

@@ -3,13 +3,13 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "tests/harness/frames.h"
 #include "tests/harness/group.h"
-#include "tests/harness/sample_recording.h"
-#include "tests/harness/scenes.h"
+#include "tests/harness/viz/frames.h"
+#include "tests/harness/viz/sample_recording.h"
+#include "tests/harness/viz/scenes.h"
 
+#include "base/events/trace_text.h"
 #include "tests/harness/wording.h"
-#include "trace/trace_text.h"
 #include "viz/input/commands.h"
 #include "viz/input/keys.h"
 #include "viz/paint/sentence.h"

@@ -1,8 +1,8 @@
 /* tests/viz/viz_quorum_test.c - the dashboard counts voters, not slots. */
 #include "tests/harness/cmocka.h"
 
-#include "viz/model/quorum_text.h"
-#include "viz/model/summary.h"
+#include "viz/model/summary/quorum_text.h"
+#include "viz/model/summary/summary.h"
 #include "viz/model/tie.h"
 
 static struct cluster_state cluster;

@@ -10,8 +10,8 @@
 #include <unistd.h>
 #include <utmp.h>
 
-#include "tests/harness/frames.h"
 #include "tests/harness/group.h"
+#include "tests/harness/viz/frames.h"
 #include "viz/model/reply.h"
 #include "viz/terminal_input.h"
 #include "viz/terminal_restore.h"

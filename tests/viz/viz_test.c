@@ -1,15 +1,16 @@
-/* tests/viz/viz_test.c - compares screens and single panes of sample clusters with tests/screens,
- * and checks other sizes by their properties. REWRITE=1 updates the files; review the diff. */
+/* tests/viz/viz_test.c - compares screens and single panes of sample clusters with
+ * tests/viz/screens, and checks other sizes by their properties. REWRITE=1 updates the files;
+ * review the diff. */
 #include <stdlib.h>
 #include <string.h>
 
-#include "record/recording.h"
 #include "tests/harness/cmocka.h"
-#include "tests/harness/frames.h"
 #include "tests/harness/group.h"
-#include "tests/harness/scenes.h"
+#include "tests/harness/viz/frames.h"
+#include "tests/harness/viz/scenes.h"
 #include "tests/harness/wording.h"
 #include "viz/paint/panes.h"
+#include "viz/record/recording.h"
 
 /* ---- screens ---- */
 

@@ -5,9 +5,9 @@
 #include <string.h>
 
 #include "tests/harness/event_lines.h"
-#include "tests/harness/frames.h"
 #include "tests/harness/group.h"
-#include "tests/harness/scenes.h"
+#include "tests/harness/viz/frames.h"
+#include "tests/harness/viz/scenes.h"
 #include "viz/model/entries.h"
 #include "viz/model/writes.h"
 

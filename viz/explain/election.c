@@ -2,11 +2,11 @@
  * [R §5.2]. */
 #include "viz/explain/election.h"
 
+#include "base/events/trace_text.h"
 #include "fault/command_event.h"
-#include "trace/trace_text.h"
 #include "viz/explain/election_internal.h"
 #include "viz/model/replay.h"
-#include "viz/model/summary.h"
+#include "viz/model/summary/summary.h"
 
 #include <stdlib.h>
 #include <string.h>

@@ -2,10 +2,10 @@
  * [T §9.6], a leader's lost quorum [T §6.2] and a transfer [T §3.10]. */
 #include "viz/explain/election_internal.h"
 
-#include "trace/trace_text.h"
-#include "viz/model/quorum_text.h"
+#include "base/events/trace_text.h"
 #include "viz/model/replay.h"
-#include "viz/model/summary.h"
+#include "viz/model/summary/quorum_text.h"
+#include "viz/model/summary/summary.h"
 
 #include <stdio.h>
 

@@ -1,10 +1,10 @@
 /* viz/explain/election_text.c - the sentences that explain an election [R §5.2]. */
 #include "viz/explain/election_internal.h"
 
-#include "viz/model/quorum_text.h"
-#include "viz/model/summary.h"
+#include "viz/model/summary/quorum_text.h"
+#include "viz/model/summary/summary.h"
 
-#include "trace/trace_text.h"
+#include "base/events/trace_text.h"
 #include <ctype.h>
 
 /* Write "Peer 2 " and `one`, or "Peers 1, 2 and 4 " and `several`. */

@@ -1,7 +1,7 @@
 /* viz/explain/election_timer.c - explains why the first timer of an election runs out [R §5.2]. */
 #include "viz/explain/election_internal.h"
 
-#include "viz/model/summary.h"
+#include "viz/model/summary/summary.h"
 
 /* What has happened between the last reset of a peer's timer and its candidacy. */
 struct silence {

@@ -5,7 +5,7 @@
 #ifndef VIZ_EXPLAIN_EPISODE_H
 #define VIZ_EXPLAIN_EPISODE_H
 
-#include "record/recording.h"
+#include "viz/record/recording.h"
 
 /* Return the position after the episode that contains the event at `position`. The episode of an
  * election ends with the win. The episode of a fault includes the election that follows it. Any

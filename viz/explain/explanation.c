@@ -3,8 +3,8 @@
 
 #include "viz/model/entries.h"
 
-#include "trace/trace_text.h"
-#include "viz/model/summary.h"
+#include "base/events/trace_text.h"
+#include "viz/model/summary/summary.h"
 #include <stdio.h>
 #include <string.h>
 

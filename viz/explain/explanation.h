@@ -1,8 +1,8 @@
 /* viz/explain/explanation.h - builds a story: a few moments of a recording, each with a text.
  * Owns   the order of the steps, which of them a long story loses, and where terms are defined.
- * Leaves the wording of events to trace/trace_text.h, and playing the steps to viz/view/playback.h.
- *        The explainers choose the moments and attach reasons: election.h, lost_entry.h,
- *        stuck_entry.h, lag.h and proof_steps.h. */
+ * Leaves the wording of events to base/events/trace_text.h, and playing the steps to
+ *        viz/view/playback.h. The explainers choose the moments and attach reasons: election.h,
+ *        lost_entry.h, stuck_entry.h, lag.h and proof_steps.h. */
 #ifndef VIZ_EXPLAIN_EXPLANATION_H
 #define VIZ_EXPLAIN_EXPLANATION_H
 

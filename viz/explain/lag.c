@@ -5,7 +5,7 @@
 
 #include "viz/explain/stuck_entry.h"
 #include "viz/model/replay.h"
-#include "viz/model/summary.h"
+#include "viz/model/summary/summary.h"
 
 #include <stdio.h>
 

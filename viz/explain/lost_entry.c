@@ -4,11 +4,11 @@
 
 #include "base/text.h"
 #include "viz/model/entries.h"
-#include "viz/model/quorum_text.h"
 #include "viz/model/replay.h"
-#include "viz/model/summary.h"
+#include "viz/model/summary/quorum_text.h"
+#include "viz/model/summary/summary.h"
 
-#include "trace/trace_text.h"
+#include "base/events/trace_text.h"
 #include <string.h>
 
 enum { NAMED_MAX = 3 }; /* a longer series of entries is written as a range */

@@ -2,9 +2,9 @@
  * have not confirmed it by their faults. */
 #include "viz/explain/stuck_entry.h"
 
-#include "viz/model/quorum_text.h"
 #include "viz/model/replay.h"
-#include "viz/model/summary.h"
+#include "viz/model/summary/quorum_text.h"
+#include "viz/model/summary/summary.h"
 
 #include <ctype.h>
 #include <stdio.h>

@@ -4,8 +4,8 @@
 #include "viz/export/export_file.h"
 
 #include "base/control_character.h"
-#include "record/apply_event.h"
-#include "viz/explain/proof_search.h"
+#include "viz/explain/proof/proof_search.h"
+#include "viz/record/apply_event.h"
 
 #include <errno.h>
 #include <limits.h>

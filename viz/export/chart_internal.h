@@ -4,7 +4,7 @@
 
 #include "base/hash_table.h"
 #include "viz/export/chart.h"
-#include "viz/paint/space_time_cells.h"
+#include "viz/paint/panes/space_time_cells.h"
 
 enum { CHART_SENT_MAX = 16384 }; /* maximum number of messages in flight */
 

@@ -3,7 +3,7 @@
 
 #include "viz/export/cast.h"
 #include "viz/export/phase_report.h"
-#include "viz/export/web_page.h"
+#include "viz/export/web/web_page.h"
 
 #include <stdio.h>
 

@@ -2,7 +2,8 @@
  * terminal player.
  * Owns   the choice of moments, and how long each frame is shown. The duration varies, because
  *        elections are seconds apart, but the messages of an election take milliseconds.
- * Leaves painting to viz/paint/paint.h, and files to viz/export/web_page.h and viz/export/cast.h.
+ * Leaves painting to viz/paint/paint.h, and files to viz/export/web/web_page.h and
+ *        viz/export/cast.h.
  * Always (FL1) the frame at an event is the frame that `ringside play --at` shows, but the list of
  *              events can reach further back
  *        (FL2) the number of frames is bounded. Where possible, every election and fault gets a

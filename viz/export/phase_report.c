@@ -4,7 +4,7 @@
 #include "viz/export/cells.h"
 #include "viz/export/export_file.h"
 #include "viz/model/replay.h"
-#include "viz/paint/phase_table.h"
+#include "viz/paint/panes/phase_table.h"
 
 #include <string.h>
 

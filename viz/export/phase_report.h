@@ -1,5 +1,5 @@
 /* viz/export/phase_report.h - writes what each fault of a recording has cost, as text or HTML.
- * Leaves the contents of the table to viz/paint/phase_table.h. */
+ * Leaves the contents of the table to viz/paint/panes/phase_table.h. */
 #ifndef VIZ_EXPORT_PHASE_REPORT_H
 #define VIZ_EXPORT_PHASE_REPORT_H
 

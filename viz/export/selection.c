@@ -1,11 +1,11 @@
 /* viz/export/selection.c - ranks events by importance. */
 #include "viz/export/selection.h"
 
-#include "base/operation_event.h"
+#include "base/events/operation_event.h"
+#include "base/events/trace_text.h"
 #include "base/text.h"
-#include "record/entry_texts.h"
-#include "trace/trace_text.h"
 #include "viz/model/feed.h"
+#include "viz/record/entry_texts.h"
 
 bool selection_is_users_write(const struct trace_event *event)
 {

@@ -3,7 +3,7 @@
 
 #include "base/text.h"
 #include "viz/input/split_vote.h"
-#include "viz/model/summary.h"
+#include "viz/model/summary/summary.h"
 #include "viz/view/log_selection.h"
 #include "viz/view/past.h"
 #include "viz/view/sides.h"

@@ -1,10 +1,10 @@
 /* viz/model/counted_vote.h - finds the reply to RequestVote that a candidate has counted.
  * Owns   the choice between replies that arrive together.
- * Leaves judging the vote to viz/explain/proof_cause.h. */
+ * Leaves judging the vote to viz/explain/proof/proof_cause.h. */
 #ifndef VIZ_MODEL_COUNTED_VOTE_H
 #define VIZ_MODEL_COUNTED_VOTE_H
 
-#include "record/recording.h"
+#include "viz/record/recording.h"
 
 /* Get the reply for the TRACE_VOTE_COUNTED event at `position`. Return the position at which the
  * reply arrived, or 0 if the recording does not contain it. */

@@ -1,11 +1,11 @@
 /* viz/model/entries.h - which peers have stored, committed and applied an entry.
- * Leaves its command to record/entry_texts.h, the choice of an entry to
- *        viz/view/log_selection.h, and drawing to viz/paint/entry_list.c. */
+ * Leaves its command to viz/record/entry_texts.h, the choice of an entry to
+ *        viz/view/log_selection.h, and drawing to viz/paint/logs/entry_list.c. */
 #ifndef VIZ_MODEL_ENTRIES_H
 #define VIZ_MODEL_ENTRIES_H
 
-#include "record/entry_texts.h"
 #include "viz/model/model.h"
+#include "viz/record/entry_texts.h"
 
 /* Copy the known items of a peer's state machine, sorted by key. Return their number. */
 uint32_t entries_sorted_items(const struct entry_texts *texts, uint32_t id,

@@ -1,9 +1,9 @@
 /* viz/model/feed.c - merges each new event into an existing line, or adds a line for it. */
 #include "viz/model/feed.h"
 
+#include "base/events/trace_text.h"
 #include "fault/command_event.h"
-#include "record/entry_texts.h"
-#include "trace/trace_text.h"
+#include "viz/record/entry_texts.h"
 
 #include <stdio.h>
 #include <string.h>

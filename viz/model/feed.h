@@ -1,7 +1,7 @@
 /* viz/model/feed.h - the newest events, with repeated ones combined into one line.
  * Owns   the lines in time order, and the rules for combining events.
- * Leaves reading traces to record/reader.h, and the full description of an event to
- *        trace/trace_text.h.
+ * Leaves reading traces to viz/record/reader.h, and the full description of an event to
+ *        base/events/trace_text.h.
  * Always (FD1) lines are sorted by the cluster time of their newest event. If another peer reports
  *              the same event, the line keeps its time. A report or write that comes much later
  *              gets a new line
@@ -15,8 +15,8 @@
 #ifndef VIZ_MODEL_FEED_H
 #define VIZ_MODEL_FEED_H
 
+#include "base/events/trace_event.h"
 #include "base/text.h"
-#include "base/trace_event.h"
 
 #define FEED_LINES 512
 

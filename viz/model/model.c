@@ -1,7 +1,7 @@
 /* viz/model/model.c - functions for live and recorded models. */
 #include "viz/model/model.h"
 
-#include "viz/model/summary.h"
+#include "viz/model/summary/summary.h"
 
 #include <stdlib.h>
 

@@ -6,15 +6,15 @@
 #ifndef VIZ_MODEL_MODEL_H
 #define VIZ_MODEL_MODEL_H
 
-#include "record/numbers.h"
-#include "record/recording.h"
-#include "record/state.h"
-#include "record/timeline.h"
 #include "shm/lesson_page.h"
 #include "viz/model/feed.h"
 #include "viz/model/node_output.h"
 #include "viz/model/proof.h"
 #include "viz/model/space_time.h"
+#include "viz/record/numbers.h"
+#include "viz/record/recording.h"
+#include "viz/record/state.h"
+#include "viz/record/timeline.h"
 
 enum { HELD_MAX = 256 };
 
@@ -33,7 +33,7 @@ struct model {
     double commits_per_s;
     uint64_t skipped; /* events that were not read or not shown because there were too many */
 
-    /* These members describe the current moment in a recording (record/recording.h). */
+    /* These members describe the current moment in a recording (viz/record/recording.h). */
     bool past;            /* the model shows a recording, not a live cluster */
     uint64_t position;    /* number of the first event not yet applied to the model */
     uint64_t position_ns; /* cluster time of the last event applied to the model */

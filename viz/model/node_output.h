@@ -1,5 +1,5 @@
 /* viz/model/node_output.h - the last lines that users' nodes have written to stderr.
- * Owns   reading their logs, which host/node/child.h writes. Recordings do not contain them. */
+ * Owns   reading their logs, which host/process/child.h writes. Recordings do not contain them. */
 #ifndef VIZ_MODEL_NODE_OUTPUT_H
 #define VIZ_MODEL_NODE_OUTPUT_H
 

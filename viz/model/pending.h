@@ -1,6 +1,7 @@
 /* viz/model/pending.h - lists what can happen next: deliveries of held messages, and timeouts.
  * Owns   the order of the list.
- * Leaves the selection to viz/view/pending_selection.h, and drawing to viz/paint/pending_pane.c. */
+ * Leaves the selection to viz/view/pending_selection.h, and drawing to
+ *        viz/paint/panes/pending_pane.c. */
 #ifndef VIZ_MODEL_PENDING_H
 #define VIZ_MODEL_PENDING_H
 

@@ -2,12 +2,12 @@
  * two leaders, the history of a lost entry, the operations that contradict each other, or the
  * faults and rejections before an expectation failed.
  * Owns   struct proof.
- * Leaves filling it to viz/explain/proof_search.h, and drawing to viz/paint/lanes_pane.c,
- *        viz/paint/events_pane.c and viz/export/chart.h. */
+ * Leaves filling it to viz/explain/proof/proof_search.h, and drawing to
+ *        viz/paint/panes/lanes_pane.c, viz/paint/panes/events_pane.c and viz/export/chart.h. */
 #ifndef VIZ_MODEL_PROOF_H
 #define VIZ_MODEL_PROOF_H
 
-#include "base/violation.h"
+#include "base/events/violation.h"
 #include "viz/model/space_time.h"
 
 enum { PROOF_MAX = 32 };

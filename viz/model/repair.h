@@ -1,10 +1,10 @@
 /* viz/model/repair.h - the messages that check and repair a follower's log [R §5.3].
  * Owns   the wording of the newest append request to a follower, and of the newest reply.
- * Leaves drawing to viz/paint/log_figure.c and viz/export/web_picture.js. */
+ * Leaves drawing to viz/paint/logs/log_figure.c and viz/export/web/web_picture.js. */
 #ifndef VIZ_MODEL_REPAIR_H
 #define VIZ_MODEL_REPAIR_H
 
-#include "record/state.h"
+#include "viz/record/state.h"
 
 struct repair_line {
     uint32_t from, to;

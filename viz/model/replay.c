@@ -1,8 +1,8 @@
 /* viz/model/replay.c - restores a keyframe, and applies the events after it to a model. */
 #include "viz/model/replay.h"
 
-#include "record/apply_event.h"
-#include "record/entry_texts.h"
+#include "viz/record/apply_event.h"
+#include "viz/record/entry_texts.h"
 
 #include <string.h>
 

@@ -1,5 +1,5 @@
 /* viz/model/replay.h - makes a model show any moment of a recording.
- * Leaves storing events to record/recording.h, and navigation to viz/view/past.h. */
+ * Leaves storing events to viz/record/recording.h, and navigation to viz/view/past.h. */
 #ifndef VIZ_MODEL_REPLAY_H
 #define VIZ_MODEL_REPLAY_H
 

@@ -1,5 +1,5 @@
 /* viz/model/reply.h - the supervisor's reply to a command from the dashboard.
- * Leaves reading it from the control socket to ctl/dashboard.c. */
+ * Leaves reading it from the control socket to ctl/client/dashboard.c. */
 #ifndef VIZ_MODEL_REPLY_H
 #define VIZ_MODEL_REPLY_H
 

@@ -1,15 +1,15 @@
 /* viz/model/space_time.c - combines events into rows and describes them. */
 #include "viz/model/space_time.h"
 
-#include "base/operation_event.h"
+#include "base/events/operation_event.h"
+#include "base/events/trace_text.h"
 #include "base/text.h"
-#include "record/entry_texts.h"
-#include "trace/trace_text.h"
 #include "viz/model/feed.h"
-#include "viz/model/summary.h"
+#include "viz/model/summary/summary.h"
+#include "viz/record/entry_texts.h"
 
-#include "trace/message_text.h"
-#include "trace/message_words.h"
+#include "base/events/message_text.h"
+#include "base/events/message_words.h"
 #include <stdio.h>
 #include <string.h>
 

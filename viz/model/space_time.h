@@ -2,14 +2,14 @@
  * event, time running downwards. A message has a row where it is sent and one where it arrives or
  * is lost.
  * Owns   the newest rows, and which events share a row.
- * Leaves drawing to viz/paint/space_time_cells.h and viz/export/chart.h. */
+ * Leaves drawing to viz/paint/panes/space_time_cells.h and viz/export/chart.h. */
 #ifndef VIZ_MODEL_SPACE_TIME_H
 #define VIZ_MODEL_SPACE_TIME_H
 
-#include "base/message_event.h"
+#include "base/events/message_event.h"
 #include "base/spans.h"
 #include "base/text.h"
-#include "record/state.h"
+#include "viz/record/state.h"
 
 enum { SPACE_TIME_ROWS = 256, SPACE_TIME_KEPT = 512 };
 

@@ -1,13 +1,13 @@
 /* viz/model/writes.c - finds an operation's log entry by comparing commands. */
 #include "viz/model/writes.h"
 
-#include "base/operation_event.h"
+#include "base/events/operation_event.h"
+#include "base/events/trace_text.h"
 #include "base/text.h"
-#include "record/recording.h"
-#include "trace/trace_text.h"
 #include "viz/model/entries.h"
-#include "viz/model/quorum_text.h"
-#include "viz/model/summary.h"
+#include "viz/model/summary/quorum_text.h"
+#include "viz/model/summary/summary.h"
+#include "viz/record/recording.h"
 
 #include <stdio.h>
 #include <string.h>

@@ -2,7 +2,7 @@
  * modes of the view become an arrangement of parts, and options for the painters. */
 #include "viz/paint/panes.h"
 
-#include "viz/paint/placement.h"
+#include "viz/paint/diagram/placement.h"
 #include "viz/paint/split.h"
 #include "viz/view/lesson_strip.h"
 

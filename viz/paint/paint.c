@@ -2,9 +2,9 @@
  * text. */
 #include "viz/paint/paint.h"
 
+#include "base/events/trace_text.h"
 #include "base/text.h"
 #include "fault/command.h"
-#include "trace/trace_text.h"
 
 #include <ctype.h>
 #include <inttypes.h>

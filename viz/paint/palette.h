@@ -9,7 +9,7 @@
 #ifndef VIZ_PAINT_PALETTE_H
 #define VIZ_PAINT_PALETTE_H
 
-#include "base/message_event.h"
+#include "base/events/message_event.h"
 #include "viz/view/view.h"
 #include <curses.h>
 

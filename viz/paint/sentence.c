@@ -1,11 +1,11 @@
 /* viz/paint/sentence.c - attaches what the model knows to an event, then fits and draws it. */
 #include "viz/paint/sentence.h"
 
+#include "base/events/trace_text.h"
 #include "fault/command_event.h"
-#include "record/entry_texts.h"
-#include "trace/trace_text.h"
 #include "viz/model/entries.h"
-#include "viz/model/quorum_text.h"
+#include "viz/model/summary/quorum_text.h"
+#include "viz/record/entry_texts.h"
 
 #include <signal.h>
 #include <string.h>

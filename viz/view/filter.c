@@ -1,7 +1,7 @@
 /* viz/view/filter.c - parses a filter and compares it with a row. */
 #include "viz/view/filter.h"
 
-#include "base/trace_event.h"
+#include "base/events/trace_event.h"
 
 #include <stdio.h>
 #include <stdlib.h>

@@ -4,7 +4,7 @@
 #ifndef VIZ_VIEW_FILTER_H
 #define VIZ_VIEW_FILTER_H
 
-#include "base/raft_types.h"
+#include "base/raft/raft_types.h"
 #include <wchar.h>
 
 /* A row of the events pane or of the lanes pane. */

@@ -1,6 +1,6 @@
 /* viz/view/pending_selection.h - the selected message or timer in the pending pane.
  * Owns   view->pending_row, and the command that delivers the selected message.
- * Leaves the list to viz/model/pending.h, drawing to viz/paint/pending_pane.c, other message
+ * Leaves the list to viz/model/pending.h, drawing to viz/paint/panes/pending_pane.c, other message
  *        commands to fault/command.h, and execution to the supervisor. */
 #ifndef VIZ_VIEW_PENDING_SELECTION_H
 #define VIZ_VIEW_PENDING_SELECTION_H

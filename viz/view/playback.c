@@ -5,7 +5,7 @@
 #include "viz/explain/episode.h"
 #include "viz/explain/lag.h"
 #include "viz/explain/lost_entry.h"
-#include "viz/explain/proof_steps.h"
+#include "viz/explain/proof/proof_steps.h"
 #include "viz/explain/stuck_entry.h"
 #include "viz/model/replay.h"
 #include "viz/view/past.h"

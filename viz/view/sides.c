@@ -1,7 +1,7 @@
 /* viz/view/sides.c - chooses and describes the sides of a partition. */
 #include "viz/view/sides.h"
 
-#include "viz/model/summary.h"
+#include "viz/model/summary/summary.h"
 
 #include <string.h>
 

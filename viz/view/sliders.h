@@ -1,8 +1,8 @@
 /* viz/view/sliders.h - sliders that increase or decrease a fault on the selected peers or links.
  * Owns   the sliders, their values, the current value for a selection, and the command that sets a
  *        value.
- * Leaves drawing to viz/paint/faults_pane.c, and the selection to viz/view/view.h. A slider for
- *        links acts on the selected link. If there is none, it acts on all links of the marked
+ * Leaves drawing to viz/paint/panes/faults_pane.c, and the selection to viz/view/view.h. A slider
+ *        for links acts on the selected link. If there is none, it acts on all links of the marked
  *        peers or, if none are marked, on all links. A slider for peers acts on the marked peers
  *        or, if none are marked, on the selected one. */
 #ifndef VIZ_VIEW_SLIDERS_H

@@ -15,7 +15,7 @@ import (
 const labSource = `package main
 
 import (
-	"ringside/adapter"
+	"ringside/course"
 	"ringside/sched"
 	raft %q
 	persister %q
@@ -23,8 +23,8 @@ import (
 
 func main() {
 	sched.DrainsTimers = %v
-	adapter.HasStrictTester = %v
-	adapter.Main(adapter.NewLab(%s, persister.MakePersister), %#v)
+	course.HasStrictTester = %v
+	course.Main(course.NewLab(%s, persister.MakePersister), %#v)
 }
 `
 
@@ -34,7 +34,7 @@ func labMain(p *program) string {
 		persister = tester
 	}
 	if function, found := p.checked[raft].Scope().Lookup("Make").(*types.Func); found && function.Type().(*types.Signature).Variadic() {
-		makeRaft = "adapter.WithoutOptions(raft.Make)"
+		makeRaft = "course.WithoutOptions(raft.Make)"
 	}
 	return fmt.Sprintf(labSource, raft, persister, p.top().Version >= 23, p.HasStrictTester, makeRaft, p.warnings)
 }

@@ -1,0 +1,28 @@
+/* base/events/disk_gap.h - the reasons why a disk fault cannot be injected into a user's node. */
+#ifndef BASE_EVENTS_DISK_GAP_H
+#define BASE_EVENTS_DISK_GAP_H
+
+/* X(name, name in files and JSON, what is not checked), starting with the widest gap */
+#define DISK_GAP_LIST(X)                                                                           \
+    X(FORBIDDEN, "forbidden",                                                                      \
+      "disk faults, because seccomp user notification is unavailable or turned off")               \
+    X(UNKNOWN_CALL, "unknown-call",                                                                \
+      "loss of unsynced data and some other disk faults, because the node uses file "              \
+      "operations that Ringside cannot follow, such as io_uring or AIO")                           \
+    X(UNDECLARED, "undeclared",                                                                    \
+      "loss of unsynced data, because init_ok lacks \"ringside\": {\"syncs\": true}")              \
+    X(NO_BACKUP, "no-backup",                                                                      \
+      "loss of unsynced data, because Ringside could not copy the node's files")                   \
+    X(UNSEEN, "unseen", "disk faults, because Ringside did not see the node write its files")      \
+    X(NO_SYNC, "no-sync",                                                                          \
+      "slow disks in at least one run, in which no node synced a file while its disk was slow")
+#define DISK_GAP_ENUM(name, key, text) GAP_##name,
+enum disk_gap { DISK_GAP_LIST(DISK_GAP_ENUM) GAP_NONE };
+#undef DISK_GAP_ENUM
+
+struct disk_gap_row {
+    const char *key, *text;
+};
+extern const struct disk_gap_row disk_gap_rows[GAP_NONE];
+
+#endif

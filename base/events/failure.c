@@ -1,0 +1,63 @@
+/* base/events/failure.c - looks up the rows of base/events/failure.h. */
+#include "base/events/failure.h"
+
+#include <string.h>
+
+#define RULE_ROW(kind, name, subject, title, text) { name, subject, title, text, true },
+#define FAILURE_ROW(kind, name, title, text) { name, "A safety rule", title, text, false },
+static const struct row {
+    const char *name, *subject, *title, *text;
+    bool is_rule;
+} rows[] = { FAILURE_ROW(NONE, "?", "rule broken", "unknown") FAILURE_LIST(FAILURE_ROW)
+                 SAFETY_RULE_LIST(RULE_ROW) };
+
+static const struct row *row_of(enum failure_kind kind)
+{
+    return &rows[kind < FAILURE_KIND_COUNT ? kind : FAILURE_NONE];
+}
+
+const char *failure_name(enum failure_kind kind)
+{
+    return row_of(kind)->name;
+}
+
+const char *failure_rule_name(enum failure_kind kind)
+{
+    return row_of(kind)->subject;
+}
+
+const char *failure_title(enum failure_kind kind)
+{
+    return row_of(kind)->title;
+}
+
+const char *failure_text(enum failure_kind kind)
+{
+    return row_of(kind)->text;
+}
+
+bool failure_is_rule(enum failure_kind kind)
+{
+    return row_of(kind)->is_rule;
+}
+
+bool failure_is_found_by_plan(enum failure_kind kind)
+{
+    return kind == FAILURE_UNMET_EXPECTATION || kind == FAILURE_LINEARIZABILITY;
+}
+
+enum failure_kind failure_find(const char *name)
+{
+    for (enum failure_kind kind = 0; kind < FAILURE_KIND_COUNT; kind++)
+        if (strcmp(name, rows[kind].name) == 0) return kind;
+    return FAILURE_NONE;
+}
+
+void failure_add_label(struct out *out, enum failure_kind kind, bool has_name)
+{
+    bool is_in_name = has_name && !failure_is_rule(kind);
+    bool is_in_text = failure_is_found_by_plan(kind) || kind == FAILURE_INTERNAL_ERROR;
+
+    if (has_name) out_add(out, "%s: ", failure_name(kind));
+    if (!is_in_name && !is_in_text) out_add(out, "%s: ", failure_title(kind));
+}

@@ -1,0 +1,95 @@
+/* base/events/link_rule.c - checks link rules, and converts them to and from trace events. */
+#include "base/events/link_rule.h"
+
+bool link_rule_is_faultless(const struct link_rule *rule)
+{
+    return rule->cut == 0 && rule->loss_ppm == 0 && rule->dup_ppm == 0 && rule->corrupt_ppm == 0 &&
+           rule->reorder_ppm == 0 && rule->delay_max_ns == 0 && rule->delay_min_ns == 0 &&
+           rule->bytes_per_s == 0 && rule->unreliable == UNRELIABLE_OFF;
+}
+
+bool link_rule_loses_messages(const struct link_rule *rule)
+{
+    return rule->loss_ppm > 0 || rule->corrupt_ppm > 0 || rule->unreliable != UNRELIABLE_OFF;
+}
+
+bool link_rule_blocks(const struct link_rule *rule)
+{
+    return rule->cut || rule->loss_ppm == PPM || rule->corrupt_ppm == PPM;
+}
+
+bool link_rule_is_valid(const struct link_rule *rule)
+{
+    return rule->cut <= 1 && rule->loss_ppm <= PPM && rule->dup_ppm <= PPM &&
+           rule->corrupt_ppm <= PPM && rule->reorder_ppm <= PPM &&
+           rule->delay_min_ns <= rule->delay_max_ns && rule->unreliable < UNRELIABLE_COUNT;
+}
+
+struct link_rule link_rule_with_latency(const struct link_rule *rule,
+                                        const struct link_latency *latency)
+{
+    struct link_rule result = *rule;
+    if (rule->delay_max_ns > 0) return result;
+    result.delay_min_ns = latency->min_ns;
+    result.delay_max_ns = latency->max_ns;
+    return result;
+}
+
+uint64_t link_rule_max_delay_ns(const struct link_rule *rule)
+{
+    static const uint32_t longest_ms[UNRELIABLE_COUNT] = {
+        0, UNRELIABLE_REQUEST_MS, UNRELIABLE_HOLD_MS + UNRELIABLE_SPREAD_MS
+    };
+    uint64_t extra_ns =
+        rule->unreliable < UNRELIABLE_COUNT ? longest_ms[rule->unreliable] * NS_PER_MS : 0;
+    uint64_t delay_ns = MAX_OF(rule->delay_max_ns, rule->delay_min_ns);
+    return delay_ns < TIME_NEVER - extra_ns ? delay_ns + extra_ns : TIME_NEVER;
+}
+
+/* ---- as a trace event ---- */
+
+/* The positions of fields in the event's `rates`, which begins with reorder_ppm. */
+enum { CORRUPT_SHIFT = 24, CUT_SHIFT = 48, UNRELIABLE_SHIFT = 56, PPM_MASK = (1 << 24) - 1 };
+
+void link_rule_encode(const struct link_rule *rule, uint32_t from, uint32_t to,
+                      struct trace_event *event)
+{
+    CHECK(from >= 1 && from <= PEER_MAX); /* link_rule_decode() rejects IDs outside this range */
+    CHECK(to >= 1 && to <= PEER_MAX);
+    CHECK(from != to);
+    CHECK(link_rule_is_valid(rule));
+
+    uint64_t rates = rule->reorder_ppm | (uint64_t)rule->corrupt_ppm << CORRUPT_SHIFT |
+                     (uint64_t)rule->cut << CUT_SHIFT |
+                     (uint64_t)rule->unreliable << UNRELIABLE_SHIFT;
+    *event = (struct trace_event){ .kind = TRACE_RULE,
+                                   .other = (uint8_t)from,
+                                   .extra = rule->bytes_per_s,
+                                   .term = rule->loss_ppm | (uint64_t)rule->dup_ppm << 32,
+                                   .to = to,
+                                   .delay_min_ns = rule->delay_min_ns,
+                                   .delay_max_ns = rule->delay_max_ns,
+                                   .rates = rates };
+}
+
+bool link_rule_decode(const struct trace_event *event, uint32_t *from, uint32_t *to,
+                      struct link_rule *rule)
+{
+    if (event->kind != TRACE_RULE || event->other < 1 || event->other > PEER_MAX || event->to < 1 ||
+        event->to > PEER_MAX || event->to == event->other)
+        return false;
+    struct link_rule decoded = { .delay_min_ns = event->delay_min_ns,
+                                 .delay_max_ns = event->delay_max_ns,
+                                 .loss_ppm = (uint32_t)event->term,
+                                 .dup_ppm = (uint32_t)(event->term >> 32),
+                                 .corrupt_ppm = (event->rates >> CORRUPT_SHIFT) & PPM_MASK,
+                                 .reorder_ppm = event->rates & PPM_MASK,
+                                 .bytes_per_s = event->extra,
+                                 .cut = (uint8_t)(event->rates >> CUT_SHIFT),
+                                 .unreliable = (uint8_t)(event->rates >> UNRELIABLE_SHIFT) };
+    if (!link_rule_is_valid(&decoded)) return false;
+    *from = event->other;
+    *to = (uint32_t)event->to;
+    *rule = decoded;
+    return true;
+}

@@ -1,0 +1,87 @@
+/* base/events/message_event.c - stores messages in trace events. */
+#include "base/events/message_event.h"
+
+#include <string.h>
+
+/* layout of the bits in trace_event.extra */
+enum { KIND_BITS = 8, GRANTED_BIT = 8, COPY_BIT = 9, NODE_BIT = 10, COUNT_SHIFT = 16 };
+
+bool trace_is_message(uint32_t trace_kind)
+{
+    return trace_kind >= TRACE_SENT && trace_kind <= TRACE_LOST_DEAD;
+}
+
+bool message_is_request(uint32_t message_kind, bool granted)
+{
+    return message_kind == MESSAGE_VOTE_REQUEST || message_kind == MESSAGE_APPEND_REQUEST ||
+           message_kind == MESSAGE_SNAPSHOT_REQUEST || message_kind == MESSAGE_PRE_VOTE_REQUEST ||
+           message_kind == MESSAGE_READ_INDEX_REQUEST || (message_kind == MESSAGE_NODE && !granted);
+}
+
+/* Return true if this kind of event is written by the sender. The receiver writes all events except
+ * SENT and LOST_FULL. */
+static bool sender_writes(uint32_t event_kind)
+{
+    return event_kind == TRACE_SENT || event_kind == TRACE_LOST_FULL;
+}
+
+void message_event_encode(const struct message_event *message_event, struct trace_event *event)
+{
+    CHECK(trace_is_message(message_event->event));
+    bool is_sender = sender_writes(message_event->event);
+    *event = (struct trace_event){
+        .time_ns = message_event->time_ns,
+        .kind = (uint16_t)message_event->event,
+        .self = is_sender ? message_event->from : message_event->to,
+        .other = is_sender ? message_event->to : message_event->from,
+        .extra = message_event->kind | (uint32_t)message_event->granted << GRANTED_BIT |
+                 (uint32_t)message_event->is_copy << COPY_BIT |
+                 (uint32_t)message_event->is_from_node << NODE_BIT |
+                 (uint32_t)message_event->count << COUNT_SHIFT,
+        .term = message_event->term,
+        .a = message_event->sequence,
+        .b = message_event->prev_index,
+        .c = message_event->prev_term,
+        .d = message_event->detail,
+    };
+}
+
+bool message_event_decode(const struct trace_event *event, struct message_event *message_event)
+{
+    uint32_t kind = event->extra & ((1u << KIND_BITS) - 1);
+    /* the event can contain any bytes, so validate it (ME2) */
+    if (!trace_is_message(event->kind) || kind > MESSAGE_NODE) return false;
+    if (event->self < 1 || event->self > PEER_MAX || event->other < 1 || event->other > PEER_MAX)
+        return false;
+
+    bool is_sender = sender_writes(event->kind);
+    *message_event = (struct message_event){
+        .time_ns = event->time_ns,
+        .event = event->kind,
+        .from = is_sender ? event->self : event->other,
+        .to = is_sender ? event->other : event->self,
+        .kind = (uint8_t)kind,
+        .granted = (event->extra >> GRANTED_BIT) & 1,
+        .is_copy = (event->extra >> COPY_BIT) & 1,
+        .is_from_node = (event->extra >> NODE_BIT) & 1,
+        .count = (uint16_t)(event->extra >> COUNT_SHIFT),
+        .sequence = event->a,
+        .term = event->term,
+        .prev_index = event->b,
+        .prev_term = event->c,
+        .detail = event->d,
+    };
+    return true;
+}
+
+void message_type_pack(const char *type, uint64_t words[2])
+{
+    char bytes[2 * sizeof(uint64_t)] = { 0 };
+    memcpy(bytes, type, strnlen(type, sizeof(bytes)));
+    memcpy(words, bytes, sizeof(bytes));
+}
+
+uint64_t message_event_last_index(const struct message_event *append)
+{
+    return append->prev_index + append->count;
+}

@@ -1,0 +1,61 @@
+/* base/events/message_event.h - an event in the life of an RPC message: it is sent, held, received
+ * or lost.
+ * Owns   the encoding of a message with all its fields as a struct trace_event. Messages can
+ *        therefore be merged and recorded like all other trace events.
+ * Leaves the location of these events to shm/region.h (region_message_trace), and writing them to
+ *        node/network/traffic.h and cluster/sim/machine.h.
+ * Always (ME1) message_event_decode returns what message_event_encode was given
+ *        (ME2) message_event_decode accepts any bytes, and returns false if they are invalid. */
+#ifndef BASE_EVENTS_MESSAGE_EVENT_H
+#define BASE_EVENTS_MESSAGE_EVENT_H
+
+#include "base/events/trace_event.h"
+#include "base/raft/raft_types.h"
+
+/* The prev_term of an append reply that rejects the request's term, without comparing the logs. */
+#define PREV_TERM_UNCHECKED UINT64_MAX
+
+struct message_event {
+    uint64_t time_ns; /* cluster time */
+    uint32_t event;   /* one of TRACE_SENT .. TRACE_LOST_DEAD */
+    uint8_t from, to; /* IDs of the sender and the receiver */
+    uint8_t kind;     /* one of MESSAGE_VOTE_REQUEST .. MESSAGE_NODE */
+    /* replies: true if the vote was granted or the request succeeded; MESSAGE_NODE: true for
+     * replies */
+    bool granted;
+    bool is_copy; /* true for the copy of a duplicated message */
+    /* A user's node has sent the message. Its append replies have no indexes. */
+    bool is_from_node;
+    /* number of entries after prev_index that the request carries or the reply acknowledges */
+    uint16_t count;
+    /* sequence number of the message on its link; the numbering continues after a restart */
+    uint64_t sequence;
+    uint64_t term;
+    /* For a vote request, these identify the candidate's last entry. For an append request, they
+     * are prevLogIndex and prevLogTerm. For an append reply, they are the request's prevLogIndex
+     * and, if the request was rejected, the conflicting term. For MESSAGE_NODE,
+     * they hold its type (see message_type_pack()). */
+    uint64_t prev_index, prev_term;
+    /* The meaning depends on the event. In a SENT event, this is the leaderCommit of an append
+     * request, or the first index of the conflicting term in a rejection. In a HELD event, it is
+     * the cluster time of the delivery (TIME_NEVER for manual delivery). Once the message has
+     * arrived, it is the cluster time at which it was sent. */
+    uint64_t detail;
+};
+
+void message_event_encode(const struct message_event *message_event, struct trace_event *event);
+/* Decode a trace event. Return false if it is not a message event, or if its kind or peers are
+ * invalid. */
+bool message_event_decode(const struct trace_event *event, struct message_event *message_event);
+/* Return the last index carried by an append request, or acknowledged by its reply. */
+uint64_t message_event_last_index(const struct message_event *append);
+/* Store the type of a message between nodes, such as "append_entries", in two 64-bit words. Only
+ * the first 16 bytes are kept. */
+void message_type_pack(const char *type, uint64_t words[2]);
+/* Return true if the message is an RPC request. For messages between a user's nodes, `granted`
+ * marks replies. */
+bool message_is_request(uint32_t message_kind, bool granted);
+/* Return true if the event is about a message (TRACE_SENT .. TRACE_LOST_DEAD). */
+bool trace_is_message(uint32_t trace_kind);
+
+#endif

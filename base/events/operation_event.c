@@ -1,0 +1,69 @@
+/* base/events/operation_event.c - stores operations in events, and describes them. */
+#include "base/events/operation_event.h"
+
+#include <string.h>
+
+enum { PAYLOAD_AT = offsetof(struct trace_event, term) };
+_Static_assert(PAYLOAD_AT + sizeof(struct operation_event) == sizeof(struct trace_event),
+               "an operation fills the rest of an event");
+
+void operation_event_encode(struct trace_event *event, const struct operation_event *operation)
+{
+    memcpy((char *)event + PAYLOAD_AT, operation, sizeof(*operation));
+}
+
+struct operation_event operation_event_decode(const struct trace_event *event)
+{
+    struct operation_event operation;
+    memcpy(&operation, (const char *)event + PAYLOAD_AT, sizeof(operation));
+
+    bool is_read = operation.op == OPERATION_GET;
+    if (operation.answer > (is_read ? ANSWER_VALUE : ANSWER_FALSE)) operation.answer = ANSWER_NONE;
+    text_sanitize(operation.key, sizeof(operation.key));
+    if (is_read) {
+        text_sanitize(operation.output, sizeof(operation.output));
+    } else {
+        text_sanitize(operation.value, sizeof(operation.value));
+        text_sanitize(operation.expected, sizeof(operation.expected));
+    }
+    return operation;
+}
+
+bool operation_event_is_users_write(const struct trace_event *event)
+{
+    if (!trace_is_operation(event->kind)) return false;
+
+    struct operation_event operation = operation_event_decode(event);
+    return operation.op != OPERATION_GET && !operation.is_load;
+}
+
+/* Append a value, in quotes if it would look like a part of the sentence. */
+static void add_value(struct out *out, const char *value)
+{
+    const char *quote = value[0] == '\0' || strpbrk(value, " ;,:") != NULL ? "\"" : "";
+    out_add(out, " %s%s%s", quote, value, quote);
+}
+
+void operation_event_describe(struct out *out, const struct trace_event *event)
+{
+    operation_event_print(out, event, "with");
+}
+
+void operation_event_print(struct out *out, const struct trace_event *event, const char *link)
+{
+    static const char *const answers[] = {
+
+        [ANSWER_OK] = " ok",       [ANSWER_ERROR] = " an error",  [ANSWER_TRUE] = " true",
+        [ANSWER_FALSE] = " false", [ANSWER_ABSENT] = " no value", [ANSWER_VALUE] = "",
+    };
+    struct operation_event operation = operation_event_decode(event);
+
+    out_add(out, "%s", operation_name(operation.op));
+    add_value(out, operation.key);
+    if (operation.op == OPERATION_CAS) add_value(out, operation.expected);
+    if (operation.op != OPERATION_GET && operation.op != OPERATION_DEL)
+        add_value(out, operation.value);
+
+    if (operation.answer != ANSWER_NONE) out_add(out, " %s%s", link, answers[operation.answer]);
+    if (operation.answer == ANSWER_VALUE) add_value(out, operation.output);
+}

@@ -1,0 +1,53 @@
+/* base/events/trace_text.h - the narrator, which describes an event: "votes for 2 in term 5".
+ * Owns   the notation of the texts in TRACE_LIST (base/events/trace_event.h):
+ *          {a} {a.ms}    a value, with an optional unit: a field of the event, or a phrase such as
+ *                        {entries}. {s} and {is} agree with the number of peers in the subject
+ *          [a?yes|no]    a choice that depends on whether a value is not 0. "|no" is optional
+ *          [a=2?yes|no]  a choice that depends on whether a value is this digit
+ *          [why?text]    a detail that needs room: `why`, `long` or `more` (base/spans.h).
+ *                        [long?text|short text] has a short form
+ *          *words*       the key words, which may get a color. The default is the first word
+ *        In trace_text.c, value_of, put_phrase and put_number list the names.
+ * Leaves the subject, and reasons that the event does not contain, to the caller. */
+#ifndef BASE_EVENTS_TRACE_TEXT_H
+#define BASE_EVENTS_TRACE_TEXT_H
+
+#include "base/events/failure.h"
+#include "base/events/trace_event.h"
+#include "base/raft/raft_types.h"
+#include "base/spans.h"
+
+enum voice {
+    VOICE_SCREEN, /* for panes and pictures; commands appear as a user would type them */
+    VOICE_TRACE,  /* for traces, with the fields that matter only for debugging */
+    VOICE_STORY   /* for the sentences of an explanation */
+};
+enum { STYLE_KEY_WORD = 1 }; /* the style of a span with key words */
+
+/* An event, or several merged ones. All members except `event` are optional. */
+struct narration {
+    const struct trace_event *event;
+    enum voice voice;
+    bool is_bare;           /* omit the reason and the remarks, because the caller has its own */
+    peer_set peers, others; /* the peers that report the events, and the peers that they mention */
+    uint64_t count;         /* the number of events */
+    uint64_t first_index, range_ns; /* if `range_ns` is not 0, a range and its duration */
+    const char *commands;           /* those of the entries that are proposed or deleted */
+};
+/* Add a description without a subject. The event may contain any bytes. */
+void narrate(struct spans *spans, const struct narration *narration);
+/* Do the same, with all details. */
+void narrate_in_full(struct out *out, const struct narration *narration);
+
+/* Describe the event without its time and peer. The result is null-terminated and truncated to
+ * `size` bytes. Return its length. */
+size_t trace_event_text(const struct trace_event *event, char *text, size_t size);
+
+/* Return the event that marks where the simulator continued although `rule` was broken. */
+struct trace_event ignored_rule_event(enum failure_kind rule, uint64_t time_ns);
+/* If `event` is from ignored_rule_event, return its rule. Otherwise, return FAILURE_NONE. */
+enum failure_kind trace_ignored_rule(const struct trace_event *event);
+/* Return the name of an errno value, such as "EIO", or "an error" if it has none. */
+const char *errno_name(uint64_t error);
+
+#endif

@@ -1,0 +1,235 @@
+/* base/events/violation.c - fills in the texts of VIOLATION_LIST. */
+#include "base/events/violation.h"
+
+#include "base/control_character.h"
+#include "base/events/trace_event.h"
+
+#include "base/raft/features.h"
+#include <stdio.h>
+#include <string.h>
+#include <xxhash.h>
+
+#define REASON_ROW(reason, kind, text) { FAILURE_##kind, text },
+static const struct {
+    enum failure_kind kind;
+    const char *text;
+} reasons[] = { { FAILURE_NONE, "" }, VIOLATION_LIST(REASON_ROW) };
+
+/* ---- making violations ---- */
+
+_Noreturn void violation_abort(const char *file, int line, const char *condition,
+                               enum violation_reason reason)
+{
+    char text[256];
+    snprintf(text, sizeof(text), "%s (%s)", reasons[reason].text, condition);
+    check_abort(&(struct failed_check){ file, line, text, .reason = reason });
+}
+
+struct violation violation_from_check(const struct failed_check *check, uint32_t peer)
+{
+    struct violation violation = VIOLATION(CHECK_FAILED, .peer = peer);
+    if (check->reason != VIOLATION_NONE) violation.reason = check->reason;
+    violation.signature = XXH3_64bits(check->condition, strlen(check->condition));
+    check_format(check, violation.detail, sizeof(violation.detail));
+    return violation;
+}
+
+struct violation *violation_set_detail(struct violation *violation, const char *text)
+{
+    snprintf(violation->detail, sizeof(violation->detail), "%s", text);
+    return violation;
+}
+
+static void sanitize(char *text, size_t size)
+{
+    text[size - 1] = '\0';
+    text_replace_controls(text);
+}
+
+void violation_sanitize(struct violation *violation)
+{
+    if (violation->reason >= VIOLATION_REASON_COUNT) violation->reason = VIOLATION_NONE;
+    if (violation->peer > PEER_MAX) violation->peer = PEER_NONE;
+    if (violation->other > PEER_MAX) violation->other = PEER_NONE;
+
+    preview_sanitize(&violation->entry.command);
+    preview_sanitize(&violation->other_entry.command);
+    sanitize(violation->subject, sizeof(violation->subject));
+    sanitize(violation->detail, sizeof(violation->detail));
+}
+
+/* ---- facts ---- */
+
+enum failure_kind violation_kind(const struct violation *violation)
+{
+    return reasons[violation->reason].kind;
+}
+
+uint64_t violation_index(const struct violation *violation)
+{
+    return violation->index != 0 ? violation->index : violation->entry.index;
+}
+
+bool violation_names_operation(const struct violation *violation, uint32_t number)
+{
+    for (size_t i = 0; i < COUNT(violation->operations); i++)
+        if (number != 0 && violation->operations[i] == number) return true;
+    return false;
+}
+
+struct trace_event violation_event(const struct violation *violation)
+{
+    enum failure_kind kind = violation_kind(violation);
+    if (kind == FAILURE_UNMET_EXPECTATION) {
+        struct trace_event event = { .kind = TRACE_PLAN_FAILED, .extra = violation->line };
+        trace_event_set_command(&event, violation->detail);
+        return event;
+    }
+
+    uint32_t peer = kind == FAILURE_INTERNAL_ERROR ? violation->peer : violation->second.self;
+    return (struct trace_event){ .kind = TRACE_UNSAFE, .other = (uint8_t)peer, .failure = kind };
+}
+
+struct trace_event violation_to_illegal_state(const struct violation *violation)
+{
+    return (struct trace_event){ .kind = TRACE_ILLEGAL_STATE,
+                                 .self = (uint8_t)violation->peer,
+                                 .other = (uint8_t)MAX_OF(violation->other, violation->vote),
+                                 .extra = violation->reason,
+                                 .a = violation->index,
+                                 .b = violation->other_index,
+                                 .c = violation->term,
+                                 .d = violation->other_term };
+}
+
+struct violation violation_from_illegal_state(const struct trace_event *event)
+{
+    struct violation violation = { .reason = event->extra,
+                                   .peer = event->self,
+                                   .other = event->other,
+                                   .vote = event->other,
+                                   .index = event->a,
+                                   .other_index = event->b,
+                                   .term = event->c,
+                                   .other_term = event->d };
+    violation_sanitize(&violation);
+    return violation;
+}
+
+/* ---- text ---- */
+
+static void add_entry(struct out *out, const struct named_entry *entry, const char *format)
+{
+    if (entry->is_absent) {
+        out_add(out, "no index %llu", U(entry->index));
+        return;
+    }
+
+    if (strcmp(format, "term") != 0) out_add(out, "index %llu ", U(entry->index));
+    if (entry->term == 0 && entry->index != 0) out_add(out, "term unknown");
+    else out_add(out, "term %llu", U(entry->term));
+    if (entry->command.text[0] != '\0') out_add(out, " (%s)", entry->command.text);
+}
+
+static void add_number(struct out *out, uint64_t value, const char *format)
+{
+    if (strcmp(format, "hex") == 0) out_add(out, "%08llx", U(value & UINT32_MAX));
+    else if (strcmp(format, "votes") == 0)
+        out_add(out, "%llu vote%s", U(value), value == 1 ? "" : "s");
+    else if (strcmp(format, "vote") == 0)
+        out_add(out, value != PEER_NONE ? "a vote for %llu" : "no vote", U(value));
+    else if (strcmp(format, "set") != 0) out_add(out, "%llu", U(value));
+    else if (value != 0) out_peers(out, value);
+    else out_add(out, "none");
+}
+
+static uint64_t find_number(const struct violation *violation, const char *name)
+{
+#define MEMBER(member)                                                                             \
+    {                                                                                              \
+#member, violation->member                                                                 \
+    }
+    const struct {
+        const char *name;
+        uint64_t value;
+    } members[] = {
+        MEMBER(line),   MEMBER(peer),       MEMBER(other), MEMBER(vote),        MEMBER(other_vote),
+        MEMBER(term),   MEMBER(other_term), MEMBER(index), MEMBER(other_index), MEMBER(last_index),
+        MEMBER(count),  MEMBER(needed),     MEMBER(total), MEMBER(hash),        MEMBER(other_hash),
+        MEMBER(client), MEMBER(command),    MEMBER(peers),
+    };
+#undef MEMBER
+
+    for (size_t i = 0; i < COUNT(members); i++)
+        if (strcmp(name, members[i].name) == 0) return members[i].value;
+    check_failed(__FILE__, __LINE__, "each placeholder names a member");
+}
+
+/* The optional members that a text has a place for. */
+struct placed {
+    bool configuration, detail;
+};
+
+static struct placed expand(struct out *out, const struct violation *violation, const char *text)
+{
+    struct placed placed = { 0 };
+    for (const char *open; (open = strchr(text, '{')) != NULL; text = strchr(open, '}') + 1) {
+        char name[24] = "", format[8] = "";
+        sscanf(open, "{%23[a-z_].%7[a-z]", name, format);
+        out_add(out, "%.*s", (int)(open - text), text);
+        placed.configuration |= strcmp(name, "configuration") == 0;
+        placed.detail |= strcmp(name, "detail") == 0;
+
+        if (strcmp(name, "subject") == 0) out_add(out, "%s", violation->subject);
+        else if (strcmp(name, "detail") == 0) out_add(out, "%s", violation->detail);
+        else if (strcmp(name, "entry") == 0) add_entry(out, &violation->entry, format);
+        else if (strcmp(name, "other_entry") == 0) add_entry(out, &violation->other_entry, format);
+        else if (strcmp(name, "configuration") == 0)
+            configuration_print(out, &violation->configuration);
+        else if (strcmp(name, "other_configuration") == 0)
+            configuration_print(out, &violation->other_configuration);
+        else add_number(out, find_number(violation, name), format);
+    }
+
+    out_add(out, "%s", text);
+    return placed;
+}
+
+static void add_clock(struct out *out, const struct clock_finding *clock)
+{
+    if (clock->state == CLOCKS_WITHIN_BOUND)
+        out_add(out, "; all clocks were within the %u%% that leases allow", LEASE_DRIFT_PERCENT);
+    else if (clock->state == CLOCK_SKEWED)
+        out_add(out, "; the clock of peer %u was off by %+g%%, but leases allow only %u%%",
+                clock->peer, ((double)clock->rate_ppm - PPM) * 100 / PPM, LEASE_DRIFT_PERCENT);
+    else if (clock->state == CLOCK_BYPASSED)
+        out_add(out, "; peer %u kept its lease after it began a transfer", clock->peer);
+    else if (clock->state == CLOCK_JUMPED)
+        out_add(out, "; `timeout` made the clock of peer %u jump, which leases do not allow",
+                clock->peer);
+}
+
+struct violation_text violation_describe(const struct violation *violation)
+{
+    struct violation_text result;
+    struct out out = { result.text, sizeof(result.text), 0 };
+    const char *text = reasons[violation->reason].text;
+    if (violation_kind(violation) == FAILURE_INTERNAL_ERROR) /* the detail includes the text */
+        text = violation->peer != PEER_NONE ? "peer {peer} stopped: {detail}" : "{detail}";
+    struct placed placed = expand(&out, violation, text);
+
+    if (violation->entry.holder != PEER_NONE) {
+        out_add(&out, "; peer %u has ", violation->entry.holder);
+        add_entry(&out, &violation->entry, "");
+        out_add(&out, ", peer %u has ", violation->other_entry.holder);
+        add_entry(&out, &violation->other_entry, "");
+    }
+
+    if (violation->configuration.index != 0 && !placed.configuration)
+        expand(&out, violation, " ({configuration})");
+    add_clock(&out, &violation->clock);
+
+    bool has_remark = violation->detail[0] != '\0' && !placed.detail;
+    if (has_remark) out_add(&out, " (%s)", violation->detail);
+    return result;
+}

@@ -1,0 +1,35 @@
+/* base/raft/disk_work.h - the kinds of work for which a peer needs its disk. */
+#ifndef BASE_RAFT_DISK_WORK_H
+#define BASE_RAFT_DISK_WORK_H
+
+#include "base/base.h"
+
+/* X(name, word in `slow-disk ... for`, word in the node protocol)
+ *   WRITE     saving the term, the vote or entries
+ *   APPLY     applying committed entries to the state machine
+ *   SNAPSHOT  storing a snapshot, which the peer has taken or received */
+#define DISK_WORK_LIST(X)                                                                          \
+    X(WRITE, "writes", "write")                                                                    \
+    X(APPLY, "applies", "apply")                                                                   \
+    X(SNAPSHOT, "snapshots", "snapshot")
+#define DISK_WORK_ENUM(name, plural, word) WORK_##name,
+enum disk_work { WORK_ANY, DISK_WORK_LIST(DISK_WORK_ENUM) WORK_COUNT };
+#undef DISK_WORK_ENUM
+
+/* The effect of `slow-disk` on one peer. A zeroed struct delays nothing. */
+struct slow_disk {
+    uint64_t delay_ns;
+    enum disk_work work;
+};
+
+static inline uint64_t slow_disk_delay_ns(struct slow_disk disk, enum disk_work work)
+{
+    return disk.work == WORK_ANY || disk.work == work ? disk.delay_ns : 0;
+}
+
+/* Return the word in `slow-disk ... for`, or "" if `work` is not a row of the list. */
+const char *disk_work_plural(unsigned work);
+/* Return the word in the node protocol, or "". */
+const char *disk_work_word(unsigned work);
+
+#endif

@@ -1,0 +1,23 @@
+/* base/raft/node_traits.h - what a node's program offers and needs (docs/node-protocol.md). */
+#ifndef BASE_RAFT_NODE_TRAITS_H
+#define BASE_RAFT_NODE_TRAITS_H
+
+#include "base/base.h"
+
+struct node_traits {
+    bool is_virtual;       /* it supports virtual time */
+    bool can_reset;        /* it accepts another `init` instead of a restart */
+    bool can_retry;        /* it executes a repeated request only once */
+    bool needs_order;      /* its links must neither duplicate nor reorder messages */
+    bool is_volatile;      /* it persists nothing, so it must not be restarted */
+    bool only_elects;      /* it elects leaders, but does not serve clients */
+    bool removes_for_good; /* a removed ID must never be added again */
+    bool has_trials;       /* it follows `trial` in `init` */
+    bool is_graded;        /* it needs only the course's odd cluster sizes and speed */
+    bool is_server;        /* it is an unmodified server, whose state is only polled */
+    uint32_t peers_min;    /* its smallest cluster: 1..PEER_MAX, or 0 if any size will do */
+    uint32_t election_ms;  /* its longest election timeout, or 0 if it has not declared one */
+    uint32_t members;      /* the STATE_BIT of each member that it has reported or declared */
+};
+
+#endif

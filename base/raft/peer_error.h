@@ -1,0 +1,20 @@
+/* base/raft/peer_error.h - the last error or refusal that a client has received from the peers. */
+#ifndef BASE_RAFT_PEER_ERROR_H
+#define BASE_RAFT_PEER_ERROR_H
+
+#include "base/raft/change.h"
+
+enum { PEER_ERROR_TEXT = 120 };
+
+struct peer_error {
+    uint32_t count; /* how often it was received in a row, or 0 if there is no error */
+    peer_set peers; /* the peers that have sent it */
+
+    enum change_outcome outcome;  /* CHANGE_PENDING unless it answers a change */
+    struct change_request change; /* has no peers if the client has forgotten the request */
+    bool has_code;                /* true if a user's node has answered an operation */
+    int64_t code;
+    char text[PEER_ERROR_TEXT]; /* printable ASCII; can be empty */
+};
+
+#endif

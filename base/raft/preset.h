@@ -1,0 +1,19 @@
+/* base/raft/preset.h - named settings for a cluster. */
+#ifndef BASE_RAFT_PRESET_H
+#define BASE_RAFT_PRESET_H
+
+#include "base/raft/settings.h"
+
+struct preset {
+    const char *name, *help;
+    struct settings settings; /* without the name; see preset_settings */
+};
+#define PRESET_COUNT 5
+extern const struct preset presets[PRESET_COUNT];
+
+/* Look up a preset by name. Return NULL if there is none; err_context() then lists all presets. */
+const struct preset *preset_find(const char *name);
+/* Return the settings of a preset, which must exist. */
+struct settings preset_settings(const char *name);
+
+#endif

@@ -1,0 +1,38 @@
+/* base/raft/preview_entry.h - a log entry in brief: its text, and what kind of command it has.
+ * Owns   these facts, which violations, shared memory and recordings carry.
+ * Leaves finding them to node/entry_text.h. */
+#ifndef BASE_RAFT_PREVIEW_ENTRY_H
+#define BASE_RAFT_PREVIEW_ENTRY_H
+
+#include "base/raft/operation.h"
+
+enum preview_kind {
+    PREVIEW_OTHER,
+    PREVIEW_NOOP,
+    PREVIEW_OPERATION,
+    PREVIEW_QUOTED, /* bytes from a test program, in double quotes */
+    PREVIEW_CONFIGURATION
+};
+struct preview_entry {
+    uint64_t index, term; /* the index is 0 if there is no entry */
+    char text[48];        /* printable ASCII, such as "put color red" */
+    uint8_t kind;         /* enum preview_kind */
+    /* for PREVIEW_OPERATION */
+    uint8_t op;
+    uint8_t is_load : 1;
+    uint8_t has_separator : 1; /* `text` ends with the semicolon after a value of the load */
+    uint8_t reserved : 6;
+    uint8_t key_at, value_at; /* offsets in `text`; `value_at` is 0 if the text has no value */
+    /* For PREVIEW_CONFIGURATION. Bit 0 is peer 1. The sets are empty if a member does not fit. */
+    uint8_t voters, old_voters, learners;
+};
+
+/* Make an untrusted entry safe to use. */
+void preview_sanitize(struct preview_entry *entry);
+/* These return false for NULL. */
+bool preview_is_noop(const struct preview_entry *entry);
+bool preview_is(const struct preview_entry *entry, enum operation_kind op);
+/* Return the length of the text without the separator. */
+int preview_length(const struct preview_entry *entry);
+
+#endif

@@ -1,0 +1,91 @@
+/* base/raft/raft_types.h - roles, message kinds and entry kinds.
+ * Owns   their names and descriptions. The core, the log, the dashboard and the checkers all use
+ *        them.
+ * Leaves the Raft algorithm to node/core. */
+#ifndef BASE_RAFT_RAFT_TYPES_H
+#define BASE_RAFT_RAFT_TYPES_H
+
+#include "base/base.h"
+
+#define ROLE_LIST(X)                                                                               \
+    X(FOLLOWER, "follower")                                                                        \
+    X(CANDIDATE, "candidate") X(LEADER, "leader") X(PRE_CANDIDATE, "pre-candidate")
+#define ROLE_ENUM(name, text) name,
+enum role { ROLE_LIST(ROLE_ENUM) ROLE_COUNT };
+#undef ROLE_ENUM
+const char *role_name(uint32_t role);
+static inline bool role_is_campaigning(uint64_t role)
+{
+    return role == CANDIDATE || role == PRE_CANDIDATE;
+}
+
+/* The first six kinds are the requests and replies of the paper's RPCs [R Fig.2, 13], and the next
+ * five are from the thesis. NODE is a message between two of the user's nodes
+ * (host/node/bridge.h). Clients and the supervisor use the kinds after NODE. */
+#define MESSAGE_LIST(X)                                                                            \
+    X(VOTE_REQUEST, "vote?")                                                                       \
+    X(VOTE_REPLY, "vote")                                                                          \
+    X(APPEND_REQUEST, "append")                                                                    \
+    X(APPEND_REPLY, "ack")                                                                         \
+    X(SNAPSHOT_REQUEST, "snapshot")                                                                \
+    X(SNAPSHOT_REPLY, "snapshot-ack")                                                              \
+    X(TIMEOUT_NOW, "timeout-now")                                                                  \
+    X(PRE_VOTE_REQUEST, "pre-vote?")                                                               \
+    X(PRE_VOTE_REPLY, "pre-vote")                                                                  \
+    X(READ_INDEX_REQUEST, "read-index?")                                                           \
+    X(READ_INDEX_REPLY, "read-index")                                                              \
+    X(NODE, "message")                                                                             \
+    X(CLIENT_REQUEST, "request")                                                                   \
+    X(CLIENT_REPLY, "reply")                                                                       \
+    X(START_REQUEST, "start")                                                                      \
+    X(START_REPLY, "started")                                                                      \
+    X(APPLIED_QUERY, "applied?")                                                                   \
+    X(APPLIED_REPLY, "applied")                                                                    \
+    X(TAKE_SNAPSHOT_REQUEST, "take-snapshot")                                                      \
+    X(TAKE_SNAPSHOT_REPLY, "snapshot-taken")                                                       \
+    X(CHANGE_REQUEST, "change")                                                                    \
+    X(CHANGE_REPLY, "changed")                                                                     \
+    X(HEARTBEAT_NOW, "heartbeat-now")
+#define MESSAGE_ENUM(name, text) MESSAGE_##name,
+enum message_kind { MESSAGE_LIST(MESSAGE_ENUM) MESSAGE_KIND_COUNT };
+#undef MESSAGE_ENUM
+const char *message_kind_name(uint32_t kind);
+/* Return true for messages between the Raft cores of two peers (node/core/message.h). */
+static inline bool message_is_raft(uint32_t kind)
+{
+    return kind < MESSAGE_NODE;
+}
+/* Return true if a message carries a term that a pre-candidate proposes, instead of the sender's
+ * current term [T §9.6]. */
+static inline bool message_has_proposed_term(uint32_t kind, bool granted)
+{
+    return kind == MESSAGE_PRE_VOTE_REQUEST || (kind == MESSAGE_PRE_VOTE_REPLY && granted);
+}
+
+/* The contents of an entry: nothing (a new leader's no-op), a key-value command, a configuration,
+ * or bytes from a test program. SNAPSHOT is never in a log: it represents all entries that a
+ * snapshot has replaced, and contains the data that a test program has stored with it. */
+#define ENTRY_LIST(X)                                                                              \
+    X(NOOP, "noop")                                                                                \
+    X(COMMAND, "command")                                                                          \
+    X(OPAQUE, "start")                                                                             \
+    X(TEXT, "text")                                                                                \
+    X(SNAPSHOT, "snapshot")                                                                        \
+    X(CONFIGURATION, "configuration")
+#define ENTRY_ENUM(name, text) ENTRY_##name,
+enum entry_kind { ENTRY_LIST(ENTRY_ENUM) ENTRY_KIND_COUNT };
+#undef ENTRY_ENUM
+const char *entry_kind_name(uint32_t kind);
+/* maximum size of an entry's data: room for a value of 1 MiB, its key and a header */
+#define ENTRY_BYTES_MAX ((1u << 20) + 4096u)
+struct entry { /* a log entry, which does not own its payload */
+    uint64_t term;
+    uint32_t kind; /* enum entry_kind */
+    uint32_t bytes;
+    const uint8_t *data;
+};
+struct term_run { /* consecutive log entries with the same term */
+    uint64_t first_index, term;
+};
+
+#endif

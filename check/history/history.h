@@ -1,0 +1,97 @@
+/* check/history/history.h - histories: client operations and their results, in memory and as JSON
+ * lines.
+ * Owns   the file format, with one operation per line, and histories in memory.
+ * Leaves the verdict to check/history/linearizable.h, and Jepsen's format to
+ *        check/history/history_edn.h.
+ * Always (H1) an `unknown` operation can take effect at any later time or never; a `fail` operation
+ *             had no effect
+ *        (H2) equal strings in one history have the same address, so they can be compared as
+ *             pointers
+ *        (H3) memory use is proportional to the size of the file; error messages contain the line
+ *             number.
+ *
+ *   {"client":1,"op":"put","key":"k","value":"v","call":100,"return":250,"status":"ok"}
+ *
+ *   client  a whole number; default: 0
+ *   op      put, get, del, append or cas
+ *   key     a string
+ *   value   put, append, cas: a string
+ *   expect  cas: a string, or null for an absent key
+ *   output  successful get: a string, or null for an absent key. Successful cas: true if it
+ *           replaced the value, otherwise false. Successful del: true if the key existed, false if
+ *           not; can be missing. The strings "true" and "false" are also accepted.
+ *   call    nanoseconds on a clock that all clients share
+ *   return  time on the same clock, not before call; can be missing or null unless the operation
+ *           succeeded
+ *   status  ok, fail or unknown
+ *
+ * Unknown fields and fields that the operation does not need are ignored. */
+#ifndef CHECK_HISTORY_HISTORY_H
+#define CHECK_HISTORY_HISTORY_H
+
+#include "base/base.h"
+#include "base/err.h"
+#include "base/raft/operation.h"
+
+#include <stdio.h>
+
+#define HISTORY_STATUS_ENUM(name, text) HISTORY_##name,
+enum history_status { OUTCOME_LIST(HISTORY_STATUS_ENUM) HISTORY_STATUS_COUNT };
+#undef HISTORY_STATUS_ENUM
+struct operation {
+    uint64_t client;
+    uint64_t call_ns, return_ns; /* return_ns is TIME_NEVER if it is unknown */
+    enum operation_kind op;
+    enum history_status status;
+    const char *key, *value, *expect; /* each of these is NULL if the operation does not use it */
+    /* the value that a get returned, or NULL if the key was absent */
+    const char *output;
+    /* true if a cas replaced the value, or if a del found the key (see done_known) */
+    bool done;
+    bool done_known; /* true if the history says whether a del found the key */
+    uint8_t peer;    /* the peer that answered, or 0 if unknown. Not saved in files */
+    bool is_load;    /* true if the load has sent it. Not saved in files */
+    uint32_t line;   /* line number in the file; 0 if the operation was recorded in memory */
+};
+struct history {
+    struct operation *operations;
+    size_t count, capacity;
+    void *texts;        /* hash table of the interned strings, owned by the history */
+    uint64_t bytes;     /* approximate memory use */
+    uint64_t bytes_max; /* maximum value of `bytes`, or 0 for no limit */
+    /* Shortens each value before it is stored. Equal values must stay equal, and different values
+     * must stay different. If it is NULL, values are stored whole. */
+    void (*shorten)(char *value);
+    /* Reports show times relative to origin_ns, the start of the cluster's clock. If it is not
+     * known, times are relative to the first call. */
+    bool has_origin;
+    uint64_t origin_ns;
+};
+
+/* Return true if the operation changed its key, or may have done so. */
+bool operation_may_write(const struct operation *operation);
+
+void history_init(struct history *history);
+void history_free(struct history *history);
+/* Return the history's own copy of a string (H2), or NULL if `string` is NULL. Aborts if out of
+ * memory. */
+const char *history_intern(struct history *history, const char *string);
+/* Add a copy of an operation. Return ERR_SYSTEM if out of memory, and ERR_TOO_LARGE if the history
+ * would need more than bytes_max. */
+err_t history_add(struct history *history, const struct operation *operation);
+/* Add the operations from a file, or from standard input if `path` is -. Return ERR_INPUT if a
+ * line is invalid, ERR_SYSTEM if the file cannot be read or there is not enough memory, and
+ * ERR_TOO_LARGE if the history would need more than bytes_max. After an error, the history is
+ * unchanged. */
+err_t history_load(struct history *history, const char *path);
+/* Like history_load(), but read from an open file, and leave it open. `name` identifies the file in
+ * error messages. */
+err_t history_read(struct history *history, FILE *file, const char *name);
+/* Write one operation as a line. Return ERR_INPUT if a string is not UTF-8, and ERR_SYSTEM if the
+ * file cannot be written. */
+err_t history_write(FILE *file, const struct operation *operation);
+/* Write all operations to a file. Return the errors of history_write(), or ERR_INPUT if the file
+ * cannot be opened. */
+err_t history_save(const struct history *history, const char *path);
+
+#endif

@@ -1,0 +1,23 @@
+/* check/history/history_edn.h - reads the history.edn of Jepsen, Maelstrom and Porcupine.
+ * Owns   the conversion of events to operations, for one register or for one register per key.
+ * Leaves the syntax to check/history/edn.h.
+ * Always (HE1) the order of the events decides which operations overlap, as it does in Jepsen.
+ *              :time is optional, and only affects the times in reports.
+ *
+ *   {:process 0, :type :invoke, :f :cas, :value [7 [1 2]], :time 100}
+ *   {:process 0, :type :ok,     :f :cas, :value [7 [1 2]], :time 250}
+ *
+ * docs/verdicts.md describes the members. */
+#ifndef CHECK_HISTORY_HISTORY_EDN_H
+#define CHECK_HISTORY_HISTORY_EDN_H
+
+#include "check/history/edn.h"
+#include "check/history/history.h"
+
+/* Return true if the input starts like a history in EDN. JSON never does. */
+bool history_is_edn(struct edn_input input);
+/* Add the input's operations. Return the errors of history_load(). After an error, *line says where
+ * it is, and the history contains the earlier operations. */
+err_t history_read_edn(struct history *history, struct edn_input input, uint32_t *line);
+
+#endif

@@ -1,0 +1,45 @@
+/* check/history/history_event.c - shortens an operation of a history so that it fits in an
+ * event. */
+#include "check/history/history_event.h"
+
+#include "base/events/operation_event.h"
+
+#include <string.h>
+
+/* If the value is too long, keep its end, which shows the most recent appends. */
+static void copy_end(char *to, size_t size, const char *value)
+{
+    if (value == NULL) return;
+
+    size_t bytes = strlen(value), skipped = bytes < size ? 0 : bytes - size + sizeof("...");
+    out_add(&(struct out){ to, size, 0 }, "%s%s", skipped > 0 ? "..." : "", value + skipped);
+}
+
+static enum answer_kind answer_of(const struct operation *operation)
+{
+    if (operation->status == HISTORY_FAIL) return ANSWER_ERROR;
+    if (operation->op == OPERATION_GET)
+        return operation->output != NULL ? ANSWER_VALUE : ANSWER_ABSENT;
+    if (operation->op == OPERATION_CAS || operation->done_known)
+        return operation->done ? ANSWER_TRUE : ANSWER_FALSE;
+    return ANSWER_OK;
+}
+
+struct trace_event history_event(const struct operation *operation, enum trace_kind kind,
+                                 uint32_t number)
+{
+    struct operation_event brief = { .op = (uint8_t)operation->op,
+                                     .is_load = operation->is_load,
+                                     .value = "" };
+    if (kind == TRACE_ANSWERED) brief.answer = (uint8_t)answer_of(operation);
+
+    copy_end(brief.key, sizeof(brief.key), operation->key);
+    copy_end(brief.value, sizeof(brief.value), operation->value);
+    copy_end(brief.expected, sizeof(brief.expected), operation->expect);
+    if (brief.answer == ANSWER_VALUE)
+        copy_end(brief.output, sizeof(brief.output), operation->output);
+
+    struct trace_event event = { .kind = (uint16_t)kind, .extra = number };
+    operation_event_encode(&event, &brief);
+    return event;
+}

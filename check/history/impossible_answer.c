@@ -1,0 +1,228 @@
+/* check/history/impossible_answer.c - finds simple reasons why an answer is impossible. It looks
+ * for the write of each value that an operation saw. The value of an absent key is NULL. */
+#include "check/history/impossible_answer.h"
+
+#include <string.h>
+
+static bool ends_with(const char *value, const char *suffix)
+{
+    size_t bytes = strlen(value), suffix_bytes = strlen(suffix);
+    return bytes >= suffix_bytes && memcmp(value + bytes - suffix_bytes, suffix, suffix_bytes) == 0;
+}
+
+/* Return true if the key could hold this value immediately after the write. Equal strings have the
+ * same address (history.h H2). */
+static bool can_produce(const struct operation *write, const char *value)
+{
+    if (write->op == OPERATION_APPEND) return value != NULL && ends_with(value, write->value);
+    return (write->op == OPERATION_DEL ? NULL : write->value) == value;
+}
+
+bool read_answer(const struct operation *subject, const char **value, bool *is_equal)
+{
+    *value = NULL;
+    *is_equal = true;
+    if (subject->status != HISTORY_OK) return false;
+    switch (subject->op) {
+    case OPERATION_GET: *value = subject->output; return true;
+    case OPERATION_CAS:
+        *value = subject->expect;
+        *is_equal = subject->done;
+        return true;
+    case OPERATION_DEL: *is_equal = !subject->done; return subject->done_known;
+    case OPERATION_PUT:
+    case OPERATION_APPEND: break;
+    }
+    return false;
+}
+
+/* Among the writes that returned before `subject` was called, return the one that was called last.
+ * If `produces` is true, consider only writes known to leave the key at `value`; otherwise, only
+ * writes known to leave it at a different value. */
+static const struct operation *last_write(const struct operation *const *operations, size_t count,
+                                          const struct operation *subject, const char *value,
+                                          bool produces)
+{
+    const struct operation *last = NULL;
+    for (size_t i = 0; i < count; i++) {
+        const struct operation *write = operations[i];
+        if (write->status != HISTORY_OK || !operation_may_write(write)) continue;
+        if (write->return_ns >= subject->call_ns || can_produce(write, value) != produces) continue;
+        /* the result of an append depends on the previous value */
+        if (produces && write->op == OPERATION_APPEND) continue;
+        if (last == NULL || write->call_ns > last->call_ns) last = write;
+    }
+    return last;
+}
+
+/* Among the gets that returned something other than `value` before `subject` was called, return the
+ * one that was called last. */
+static const struct operation *last_other_read(const struct operation *const *operations,
+                                               size_t count, const struct operation *subject,
+                                               const char *value)
+{
+    const struct operation *last = NULL;
+    for (size_t i = 0; i < count; i++) {
+        const struct operation *read = operations[i];
+        if (read->op != OPERATION_GET || read->status != HISTORY_OK) continue;
+        if (read->return_ns >= subject->call_ns || read->output == value) continue;
+        if (last == NULL || read->call_ns > last->call_ns) last = read;
+    }
+    return last;
+}
+
+/* Return true if `writer` returned before `change` was called. `writer` is the last write after
+ * which the key may have had the expected value, or NULL if the key was absent from the start. */
+static bool is_before(const struct operation *writer, const struct operation *change)
+{
+    return change != NULL && (writer == NULL || writer->return_ns < change->call_ns);
+}
+
+/* Among the writes that may have stored the `value` that `reader` saw, return the one that returned
+ * last. */
+static const struct operation *last_writer(const struct operation *const *operations, size_t count,
+                                           const struct operation *reader, const char *value)
+{
+    const struct operation *last = NULL;
+    for (size_t i = 0; i < count; i++) {
+        const struct operation *write = operations[i];
+        if (write == reader || !operation_may_write(write) || !can_produce(write, value)) continue;
+        if (write->call_ns > reader->return_ns) continue;
+        if (last == NULL || write->return_ns > last->return_ns) last = write;
+    }
+    return last;
+}
+
+/* Explain a read of a value that no operation had written yet: it was written later, its write
+ * failed, or it was never written. */
+static struct reason explain_unwritten(const struct operation *const *operations, size_t count,
+                                       const struct operation *subject, const char *value)
+{
+    struct reason reason = { .kind = REASON_NEVER_WRITTEN, .subject = subject };
+    for (size_t i = 0; i < count && reason.kind != REASON_WRITE_FAILED; i++) {
+        const struct operation *write = operations[i];
+        if (write == subject || write->op == OPERATION_GET || !can_produce(write, value)) continue;
+        if (!operation_may_write(write) && write->status != HISTORY_FAIL) continue;
+
+        bool is_later = write->call_ns > subject->return_ns;
+        reason.kind = is_later ? REASON_WRITTEN_LATER : REASON_WRITE_FAILED;
+        reason.other = is_later ? NULL : write;
+    }
+    return reason;
+}
+
+/* Find out why `subject` cannot have seen `value`. */
+static struct reason explain_equal(const struct operation *const *operations, size_t count,
+                                   const struct operation *subject, const char *value)
+{
+    struct reason reason = { .subject = subject };
+    const struct operation *writer = last_writer(operations, count, subject, value);
+    if (writer == NULL && value != NULL)
+        return explain_unwritten(operations, count, subject, value);
+    const struct operation *change = last_write(operations, count, subject, value, false);
+    if (!is_before(writer, change)) {
+        change = last_other_read(operations, count, subject, value);
+        if (!is_before(writer, change)) return reason;
+        reason.source = last_writer(operations, count, change, change->output);
+    }
+    reason.kind = REASON_OVERWRITTEN;
+    reason.other = change;
+    reason.before = writer;
+    return reason;
+}
+
+/* `subject` reported that it did not see `value`. Look for proof that it must have seen that
+ * value. */
+static struct reason explain_different(const struct operation *const *operations, size_t count,
+                                       const struct operation *subject, const char *value)
+{
+    struct reason reason = { .subject = subject };
+    const struct operation *last = last_write(operations, count, subject, value, true);
+    if (last == NULL && value != NULL) return reason;
+    for (size_t i = 0; i < count; i++) {
+        const struct operation *write = operations[i];
+        if (write == subject || !operation_may_write(write) || write->call_ns > subject->return_ns)
+            continue;
+        if (write->op != OPERATION_APPEND && can_produce(write, value)) continue;
+        if (last == NULL || write->return_ns >= last->call_ns) return reason;
+    }
+    reason.kind = REASON_STILL_THERE;
+    reason.other = last;
+    return reason;
+}
+
+/* Find an append that is missing from the `value` that `subject` saw. */
+static struct reason explain_append(const struct operation *const *operations, size_t count,
+                                    const struct operation *subject, const char *value)
+{
+    struct reason reason = { .subject = subject };
+    const struct operation *lost = NULL;
+    for (size_t i = 0; i < count; i++) {
+        const struct operation *append = operations[i];
+        if (append->op != OPERATION_APPEND || append->status != HISTORY_OK) continue;
+        if (append->return_ns >= subject->call_ns || strstr(value, append->value) != NULL) continue;
+        if (lost == NULL || append->call_ns > lost->call_ns) lost = append;
+    }
+    if (lost == NULL) return reason;
+    for (size_t i = 0; i < count; i++) {
+        const struct operation *write = operations[i];
+        if (write == subject || write->op == OPERATION_APPEND || !operation_may_write(write))
+            continue;
+        if (write->call_ns <= subject->return_ns && write->return_ns >= lost->call_ns)
+            return reason;
+    }
+    reason.kind = REASON_APPEND_LOST;
+    reason.other = lost;
+    return reason;
+}
+
+/* Return true if an occurrence of `part` can start inside `value`, possibly running on into text
+ * that is appended later. */
+static bool can_begin_in(const char *part, const char *value)
+{
+    size_t part_bytes = strlen(part);
+    for (size_t left = strlen(value); left > 0; left--, value++)
+        if (memcmp(value, part, MIN_OF(left, part_bytes)) == 0) return true;
+    return false;
+}
+
+/* Find an append that occurs twice in the `value` that `subject` saw, although no other write could
+ * have produced the second copy. */
+static struct reason explain_repetition(const struct operation *const *operations, size_t count,
+                                        const struct operation *subject, const char *value)
+{
+    struct reason reason = { .subject = subject };
+    const struct operation *repeated = NULL;
+    for (size_t i = 0; i < count && repeated == NULL; i++) {
+        const struct operation *append = operations[i];
+        if (append->op != OPERATION_APPEND || append->value[0] == '\0') continue;
+        if (append->call_ns > subject->return_ns) continue;
+        const char *first = operation_may_write(append) ? strstr(value, append->value) : NULL;
+        if (first != NULL && strstr(first + strlen(append->value), append->value) != NULL)
+            repeated = append;
+    }
+    if (repeated == NULL) return reason;
+    for (size_t i = 0; i < count; i++) {
+        const struct operation *write = operations[i];
+        if (write == repeated || write->op == OPERATION_DEL || !operation_may_write(write))
+            continue;
+        if (can_begin_in(repeated->value, write->value)) return reason;
+    }
+    reason.kind = REASON_APPEND_REPEATED;
+    reason.other = repeated;
+    return reason;
+}
+
+struct reason reason_find(const struct operation *const *operations, size_t count,
+                          const struct operation *subject)
+{
+    const char *value;
+    bool is_equal;
+    if (!read_answer(subject, &value, &is_equal)) return (struct reason){ 0 };
+    if (!is_equal) return explain_different(operations, count, subject, value);
+    if (value == NULL) return explain_equal(operations, count, subject, value);
+    /* try this first, because a value with a repeated append can also look like a stale value */
+    struct reason reason = explain_repetition(operations, count, subject, value);
+    if (reason.kind == REASON_NONE) reason = explain_equal(operations, count, subject, value);
+    return reason.kind != REASON_NONE ? reason : explain_append(operations, count, subject, value);
+}

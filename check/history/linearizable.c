@@ -1,0 +1,349 @@
+/* check/history/linearizable.c - checks whether a history is linearizable. It checks each key, and
+ * finds the few operations that prove a contradiction. */
+#include "check/history/linearizable.h"
+
+#include "check/history/search/unique_writes.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+/* Base CPU time limits for shortening a counterexample: overall and per step. Both are
+ * extended in proportion to the time that the search took. */
+#define SHRINK_NS NS_PER_MS
+#define SHRINK_STEP_NS NS_PER_MS
+#define SEEN_COMPARISONS_MAX 10000000u
+/* how long to search for an order before looking for simple reasons */
+#define QUICK_NS (20 * NS_PER_MS)
+#define REASON_NS 3 /* approximate time reason_find() takes per pair of operations */
+
+/* The operations on one key: a slice of the list sorted by key. */
+struct key_group {
+    const struct operation **operations;
+    size_t count;
+};
+
+static int by_call(const void *a, const void *b)
+{
+    const struct operation *left = *(const struct operation *const *)a;
+    const struct operation *right = *(const struct operation *const *)b;
+    if (left == NULL || right == NULL) return (left != NULL) - (right != NULL);
+    if (left->call_ns != right->call_ns) return left->call_ns < right->call_ns ? -1 : 1;
+    return left < right ? -1 : left > right;
+}
+
+/* Sort by key, then by call time, then by position in the history. */
+static int by_key(const void *a, const void *b)
+{
+    const struct operation *left = *(const struct operation *const *)a;
+    const struct operation *right = *(const struct operation *const *)b;
+    if (left->key != right->key) return left->key < right->key ? -1 : 1;
+    return by_call(a, b);
+}
+
+/* Sort by number of operations. Groups of equal size keep the order of the history, so that each
+ * run gives the same result. */
+static int by_size(const void *a, const void *b)
+{
+    const struct key_group *left = a, *right = b;
+    if (left->count != right->count) return left->count < right->count ? -1 : 1;
+    return left->operations[0] < right->operations[0] ? -1 : 1;
+}
+
+/* Fill `operations` and `groups`, which both have room for history->count elements. Return the
+ * number of groups. */
+static size_t group_by_key(const struct history *history, const struct operation **operations,
+                           struct key_group *groups)
+{
+    size_t count = 0;
+    for (size_t i = 0; i < history->count; i++) operations[i] = &history->operations[i];
+    qsort(operations, history->count, sizeof(struct operation *), by_key);
+    for (size_t i = 0; i < history->count; i++) {
+        if (i == 0 || operations[i]->key != operations[i - 1]->key)
+            groups[count++] = (struct key_group){ .operations = operations + i };
+        groups[count - 1].count++;
+    }
+    qsort(groups, count, sizeof(*groups), by_size);
+    return count;
+}
+
+/* ---- the counterexample ---- */
+
+struct minimizer {
+    const struct operation **operations;
+    size_t count; /* number of operations in the prefix */
+    bool *optional;
+    size_t *required; /* indexes of the operations that may still become optional */
+    size_t required_count;
+    uint64_t memory_bytes, step_ns, deadline_ns;
+    bool has_appends;
+};
+
+/* Shorten the prefix, given that no order explains the operations up to the return of `failed`.
+ * Drop operations called after that return, and mark any that returned after it as optional. */
+static void remove_later(struct minimizer *minimizer, size_t failed)
+{
+    uint64_t end_ns = minimizer->operations[failed]->return_ns;
+    size_t i = 0;
+    for (; i < minimizer->count && minimizer->operations[i]->call_ns <= end_ns; i++)
+        if (minimizer->operations[i]->return_ns > end_ns) minimizer->optional[i] = true;
+    minimizer->count = i;
+}
+
+/* Return true if the operation changed nothing. The search ignores it if it is optional. */
+static bool is_without_effect(const struct operation *operation)
+{
+    return !operation_may_write(operation);
+}
+
+/* Return true if the answer only rules out a single state of the key (order_search.h Q7). */
+static bool is_negative(const struct operation *operation)
+{
+    return (operation->op == OPERATION_CAS && !operation->done) ||
+           (operation->op == OPERATION_DEL && operation->done_known && operation->done);
+}
+
+static bool is_any_operation(const struct operation *operation)
+{
+    UNUSED(operation);
+    return true;
+}
+
+static void collect_required(struct minimizer *minimizer, bool (*selects)(const struct operation *))
+{
+    minimizer->required_count = 0;
+    for (size_t i = 0; i < minimizer->count; i++)
+        if (!minimizer->optional[i] && minimizer->operations[i]->status == HISTORY_OK &&
+            selects(minimizer->operations[i]))
+            minimizer->required[minimizer->required_count++] = i;
+}
+
+/* Make the given operations optional if the rest of the counterexample is still contradictory.
+ * Return true on success. */
+static bool make_optional(struct minimizer *minimizer, const size_t *indexes, size_t count)
+{
+    size_t failed = 0;
+    /* remove_later() may already have removed some of these operations or made them optional */
+    for (size_t i = 0; i < count; i++)
+        if (minimizer->optional[indexes[i]] || indexes[i] >= minimizer->count) return false;
+    for (size_t i = 0; i < count; i++) minimizer->optional[indexes[i]] = true;
+    uint64_t deadline_ns = MIN_OF(minimizer->deadline_ns, cpu_now_ns() + minimizer->step_ns);
+    if (find_order(minimizer->operations, minimizer->count, minimizer->optional,
+                   minimizer->memory_bytes, deadline_ns, &failed) == LINEARIZABLE_NO) {
+        remove_later(minimizer, failed);
+        return true;
+    }
+    for (size_t i = 0; i < count; i++) minimizer->optional[indexes[i]] = false;
+    return false;
+}
+
+/* Make as many of the operations selected by `selects` optional as possible. Try all of them at
+ * once, then groups of half that size, and so on. Finally, try single operations until no more can
+ * be made optional. */
+static void make_all_optional(struct minimizer *minimizer,
+                              bool (*selects)(const struct operation *))
+{
+    collect_required(minimizer, selects);
+    for (size_t size = minimizer->required_count; size > 0;) {
+        bool more = size > 1;
+        for (size_t from = 0; from < minimizer->required_count; from += size) {
+            if (cpu_now_ns() > minimizer->deadline_ns) return;
+            /* NOLINTNEXTLINE(clang-analyzer-unix.Malloc): find_counterexample frees `required` */
+            more |= make_optional(minimizer, minimizer->required + from,
+                                  MIN_OF(size, minimizer->required_count - from));
+        }
+        if (!more) return;
+        collect_required(minimizer, selects);
+        size = MAX_OF(size / 2, 1u);
+    }
+}
+
+/* Return true if `reader` saw a value that `writer` wrote or may have written. Equal strings have
+ * the same address (history.h H2). */
+static bool has_seen(const struct operation *reader, const struct operation *writer, bool appends)
+{
+    const char *seen;
+    bool is_equal;
+    if (!read_answer(reader, &seen, &is_equal)) return false;
+    /* a del that found the key may have seen any value */
+    if (!is_equal) return reader->op == OPERATION_DEL && writer->op != OPERATION_DEL;
+    if (writer->op == OPERATION_DEL || seen == NULL)
+        return writer->op == OPERATION_DEL && seen == NULL;
+    return appends ? strstr(seen, writer->value) != NULL : seen == writer->value;
+}
+
+static bool is_seen(const struct minimizer *minimizer, size_t at)
+{
+    const struct operation *writer = minimizer->operations[at];
+    if (!operation_may_write(writer)) return false;
+    for (size_t i = 0; i < minimizer->required_count; i++)
+        if (has_seen(minimizer->operations[minimizer->required[i]], writer, minimizer->has_appends))
+            return true;
+    return false;
+}
+
+static void write_counterexample(const struct minimizer *minimizer, const struct history *history,
+                                 struct linearizable_result *result)
+{
+    size_t next = 0;
+    bool check_seen = minimizer->required_count * minimizer->count < SEEN_COMPARISONS_MAX;
+    for (size_t i = 0; i < minimizer->count; i++) {
+        bool kept = next < minimizer->required_count && minimizer->required[next] == i;
+        next += kept;
+        /* comparing long values can be slow */
+        check_seen = check_seen && cpu_now_ns() < minimizer->deadline_ns + SHRINK_NS;
+        if (kept || (check_seen && is_seen(minimizer, i)))
+            result->counterexample[result->counterexample_count++] =
+                (size_t)(minimizer->operations[i] - history->operations);
+    }
+}
+
+/* Find the counterexample. Return false if out of memory. */
+static bool find_counterexample(const struct history *history, const struct key_group *group,
+                                size_t failed, uint64_t memory_bytes, uint64_t search_ns,
+                                uint64_t deadline_ns, struct linearizable_result *result)
+{
+    struct minimizer minimizer = {
+        .operations = group->operations,
+        .count = group->count,
+        .memory_bytes = memory_bytes,
+        .step_ns = SHRINK_STEP_NS + 4 * search_ns,
+        .deadline_ns = MIN_OF(deadline_ns, cpu_now_ns() + SHRINK_NS + 2 * search_ns),
+        .optional = calloc(group->count, sizeof(bool)),
+        .required = calloc(group->count, sizeof(size_t)),
+    };
+    result->counterexample = calloc(group->count, sizeof(*result->counterexample));
+    bool is_allocated =
+        minimizer.optional != NULL && minimizer.required != NULL && result->counterexample != NULL;
+    if (is_allocated) {
+        remove_later(&minimizer, failed);
+        for (size_t i = 0; i < minimizer.count; i++)
+            minimizer.has_appends |= minimizer.operations[i]->op == OPERATION_APPEND;
+        /* start with the operations that slow down the search the most */
+        make_all_optional(&minimizer, is_negative);
+        make_all_optional(&minimizer, is_without_effect);
+        make_all_optional(&minimizer, is_any_operation);
+        collect_required(&minimizer, is_any_operation);
+        write_counterexample(&minimizer, history, result);
+    }
+    free(minimizer.optional);
+    free(minimizer.required);
+    return is_allocated;
+}
+
+/* ---- the verdict ---- */
+
+static bool is_impossible(const struct key_group *group, size_t at)
+{
+    return reason_find(group->operations, group->count, group->operations[at]).kind != REASON_NONE;
+}
+
+/* Find an operation whose answer is impossible for a simple reason. */
+static bool find_impossible(const struct key_group *group, uint64_t deadline_ns, size_t *failed)
+{
+    if (is_impossible(group, *failed)) return true; /* the search stopped at this operation */
+    for (*failed = 0; *failed < group->count && cpu_now_ns() < deadline_ns; ++*failed)
+        if (is_impossible(group, *failed)) return true;
+    return false;
+}
+
+/* Check the operations on one key. Start with a short search for an order, which is enough for most
+ * keys. If it is inconclusive, try the shortcuts for both verdicts, and only then run the full
+ * search. */
+static enum linearizable_verdict check_group(const struct key_group *group, uint64_t memory_bytes,
+                                             uint64_t deadline_ns, size_t *failed)
+{
+    uint64_t scan_ns = REASON_NS * (uint64_t)group->count * group->count;
+    uint64_t quick_deadline_ns = MIN_OF(deadline_ns, cpu_now_ns() + MAX_OF(scan_ns, QUICK_NS));
+    enum linearizable_verdict verdict =
+        find_order(group->operations, group->count, NULL, memory_bytes, quick_deadline_ns, failed);
+    if (verdict != LINEARIZABLE_UNDECIDED) return verdict;
+
+    bool has_time = cpu_now_ns() < deadline_ns;
+    if (has_time && unique_writes_have_order(group->operations, group->count, memory_bytes))
+        return LINEARIZABLE_YES;
+    if (find_impossible(group, deadline_ns, failed)) return LINEARIZABLE_NO;
+    return find_order(group->operations, group->count, NULL, memory_bytes, deadline_ns, failed);
+}
+
+/* Fill the counterexample with the operations that prove the reason, sorted by call time. */
+static bool write_reason(const struct history *history, struct linearizable_result *result)
+{
+    const struct reason *reason = &result->reason;
+    const struct operation *shown[] = { reason->before, reason->source, reason->other,
+                                        reason->subject };
+    result->counterexample = calloc(COUNT(shown), sizeof(*result->counterexample));
+    if (result->counterexample == NULL) return false;
+    qsort(shown, COUNT(shown), sizeof(struct operation *), by_call);
+    for (size_t i = 0; i < COUNT(shown); i++)
+        if (shown[i] != NULL && (i == 0 || shown[i] != shown[i - 1]))
+            result->counterexample[result->counterexample_count++] =
+                (size_t)(shown[i] - history->operations);
+    return true;
+}
+
+static void check_groups(const struct history *history, const struct key_group *groups,
+                         size_t count, const struct linearizable_limits *limits,
+                         struct linearizable_result *result)
+{
+    uint64_t begin_ns = cpu_now_ns();
+    uint64_t deadline_ns =
+        limits->timeout_ns > TIME_NEVER - begin_ns ? TIME_NEVER : begin_ns + limits->timeout_ns;
+    for (size_t i = 0; i < count; i++) {
+        const struct key_group *group = &groups[i];
+        size_t failed = 0;
+        uint64_t from_ns = cpu_now_ns();
+        enum linearizable_verdict verdict =
+            check_group(group, limits->memory_bytes, deadline_ns, &failed);
+        if (verdict == LINEARIZABLE_YES) continue;
+        /* report the first undecided key */
+        if (result->verdict == LINEARIZABLE_YES) result->key = group->operations[0]->key;
+        result->verdict = verdict;
+        /* another key may still yield a definite NO */
+        if (verdict == LINEARIZABLE_UNDECIDED) continue;
+        result->key = group->operations[0]->key;
+        result->reason = reason_find(group->operations, group->count, group->operations[failed]);
+        bool shown = result->reason.kind != REASON_NONE
+                         ? write_reason(history, result)
+                         : find_counterexample(history, group, failed, limits->memory_bytes,
+                                               cpu_now_ns() - from_ns, deadline_ns, result);
+        if (!shown) result->verdict = LINEARIZABLE_UNDECIDED;
+        return;
+    }
+}
+
+static bool has_answer(const struct history *history)
+{
+    for (size_t i = 0; i < history->count; i++)
+        if (history->operations[i].status == HISTORY_OK) return true;
+    return false;
+}
+
+const char *linearizable_verdict_name(enum linearizable_verdict verdict)
+{
+    static const char *const names[] = { [LINEARIZABLE_YES] = "yes",
+                                         [LINEARIZABLE_NO] = "no",
+                                         [LINEARIZABLE_EMPTY] = "nothing to check",
+                                         [LINEARIZABLE_UNDECIDED] = "undecided" };
+    return names[verdict];
+}
+
+void linearizable_check(const struct history *history, const struct linearizable_limits *limits,
+                        struct linearizable_result *result)
+{
+    *result =
+        (struct linearizable_result){ .verdict = LINEARIZABLE_YES, .operations = history->count };
+    if (!has_answer(history)) {
+        result->verdict = LINEARIZABLE_EMPTY;
+        return;
+    }
+    const struct operation **operations = calloc(history->count, sizeof(struct operation *));
+    struct key_group *groups = calloc(history->count, sizeof(*groups));
+    if (operations == NULL || groups == NULL) {
+        result->verdict = LINEARIZABLE_UNDECIDED;
+    } else {
+        result->keys = group_by_key(history, operations, groups);
+        check_groups(history, groups, result->keys, limits, result);
+    }
+    free(groups);
+    free(operations);
+}

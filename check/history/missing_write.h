@@ -1,0 +1,16 @@
+/* check/history/missing_write.h - finds an acknowledged write that has disappeared from a history.
+ * Owns   what the answers show: one of them ignores the write, and no later one sees it again.
+ * Leaves to fault/plan/fault_log.h whether the write was lost or the answers were only stale. */
+#ifndef CHECK_HISTORY_MISSING_WRITE_H
+#define CHECK_HISTORY_MISSING_WRITE_H
+
+#include "base/events/violation.h"
+#include "check/history/linearizable.h"
+
+/* Search at the contradiction in a history that is not linearizable. Return the write and fill
+ * `missing`, or return NULL. */
+const struct operation *missing_write_find(const struct history *history,
+                                           const struct linearizable_result *result,
+                                           struct missing_write *missing);
+
+#endif

@@ -1,0 +1,357 @@
+/* check/history/verdict.c - explains the verdict on a history. It lists the contradicting
+ * operations, with times starting from 0. */
+#include "check/history/verdict.h"
+
+#include "base/raft/raft_types.h"
+#include "base/text.h"
+#include "check/history/missing_write.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+enum { SHOWN_MAX = 40, VALUE_SHOWN = 32 };
+
+/* The output file, and the format of times. */
+struct report {
+    FILE *file;
+    const struct history *history;
+    uint64_t origin_ns;
+    int decimals; /* number of decimal places for seconds, or 0 to show nanoseconds */
+};
+
+/* Write a value as a single word. Long values are shortened. Unprintable characters are escaped,
+ * because the output may go to a terminal. Values such as "c3-1;" are quoted, because their
+ * punctuation would look like part of the sentence. */
+static void write_text(FILE *file, const char *text)
+{
+    char begin[VALUE_SHOWN + 1], word[4 * VALUE_SHOWN + 3];
+    size_t length = strlen(text);
+    bool fits = length <= VALUE_SHOWN;
+    snprintf(begin, sizeof(begin), "%.*s", fits ? VALUE_SHOWN : VALUE_SHOWN - 16, text);
+    word_print(begin, word, sizeof(word));
+    if (fits && word[0] != '"' && strpbrk(word, ";,.:") != NULL) fprintf(file, " \"%s\"", word);
+    else if (fits) fprintf(file, " %s", word);
+    else fprintf(file, " %s...(%zu bytes)", word, length);
+}
+
+/* Write " line 3", or " operation 3" if the history does not come from a file. */
+static void write_number(const struct report *report, const struct operation *operation)
+{
+    if (operation->line > 0) fprintf(report->file, " line %u", operation->line);
+    else
+        fprintf(report->file, " operation %zu",
+                (size_t)(operation - report->history->operations) + 1);
+}
+
+static void write_time(const struct report *report, uint64_t time_ns)
+{
+    uint64_t since_ns = time_ns - report->origin_ns;
+    if (time_ns == TIME_NEVER) fprintf(report->file, " %*s", MAX_OF(report->decimals, 3) + 5, "?");
+    else if (report->decimals == 0) fprintf(report->file, " %6lluns", U(since_ns));
+    else
+        fprintf(report->file, " %*.*fs", report->decimals + 4, report->decimals,
+                (double)since_ns / 1e9);
+}
+
+static void write_request(FILE *file, const struct operation *operation)
+{
+    fprintf(file, "%s", operation_name(operation->op));
+    write_text(file, operation->key);
+    if (operation->expect != NULL) write_text(file, operation->expect);
+    if (operation->value != NULL) write_text(file, operation->value);
+}
+
+/* Write when the operation returned, if the user can find this time in the recording. */
+static void write_return(FILE *file, const struct history *history,
+                         const struct operation *operation)
+{
+    uint64_t time_ms = (operation->return_ns - history->origin_ns) / NS_PER_MS;
+    if (history->has_origin) fprintf(file, " at %.3fs", (double)time_ms / 1e3);
+}
+
+/* Write a line such as "  line 7  client 3    1.2040s ..   1.2100s  cas k1 c3-1 c3-7: false". */
+static void write_operation(const struct report *report, const struct operation *operation)
+{
+    FILE *file = report->file;
+    fprintf(file, " ");
+    write_number(report, operation);
+    fprintf(file, "  client %-3llu", U(operation->client));
+    write_time(report, operation->call_ns);
+    fprintf(file, " ..");
+    write_time(report, operation->return_ns);
+    fprintf(file, "  ");
+    write_request(file, operation);
+    if (operation->status != HISTORY_OK) {
+        fprintf(file, ": %s\n", outcome_names[operation->status]);
+        return;
+    }
+    if (operation->op == OPERATION_GET) {
+        fprintf(file, ":");
+        write_text(file, operation->output != NULL ? operation->output : "(absent)");
+    }
+    if (operation->op == OPERATION_CAS || (operation->op == OPERATION_DEL && operation->done_known))
+        fprintf(file, ": %s", operation->done ? "true" : "false");
+    fprintf(file, "\n");
+}
+
+static uint64_t origin_of(const struct history *history)
+{
+    uint64_t first_ns = TIME_NEVER;
+    if (history->has_origin) return history->origin_ns;
+    for (size_t i = 0; i < history->count; i++)
+        first_ns = MIN_OF(first_ns, history->operations[i].call_ns);
+    return first_ns;
+}
+
+/* Return how many operations to omit from the start of the counterexample. The end is always shown,
+ * because the contradiction depends on the operation that returned last. */
+static size_t omitted_count(const struct linearizable_result *result)
+{
+    return result->counterexample_count > SHOWN_MAX ? result->counterexample_count - SHOWN_MAX : 0;
+}
+
+static int by_time(const void *a, const void *b)
+{
+    uint64_t left = *(const uint64_t *)a, right = *(const uint64_t *)b;
+    return left < right ? -1 : left > right;
+}
+
+/* Return the number of decimal places that are needed to distinguish all times, or 0 to show
+ * nanoseconds. */
+static int decimals_of(const struct report *report, const struct linearizable_result *result)
+{
+    uint64_t times[2 * SHOWN_MAX], step_ns = 100 * NS_PER_US;
+    size_t count = 0;
+    int decimals = 4;
+    for (size_t i = omitted_count(result); i < result->counterexample_count; i++) {
+        const struct operation *operation = &report->history->operations[result->counterexample[i]];
+        times[count++] = operation->call_ns;
+        if (operation->return_ns != TIME_NEVER) times[count++] = operation->return_ns;
+    }
+    qsort(times, count, sizeof(times[0]), by_time);
+    if (times[count - 1] - report->origin_ns < NS_PER_MS) return 0;
+    for (size_t i = 1; i < count; i++)
+        for (; times[i] != times[i - 1] && times[i] - times[i - 1] < step_ns; step_ns /= 10)
+            decimals++;
+    return decimals;
+}
+
+/* ---- the simple reason ---- */
+
+static void write_peer(const struct report *report, const struct operation *operation)
+{
+    if (operation->peer != 0) fprintf(report->file, " on peer %u", operation->peer);
+}
+
+/* Write what the operation saw, for example " line 3 read a". */
+static void write_claim(const struct report *report, const struct operation *subject)
+{
+    const char *observed = subject->op == OPERATION_GET ? subject->output : subject->expect;
+    bool found =
+        subject->op == OPERATION_GET ? observed != NULL : subject->done == (observed != NULL);
+    write_number(report, subject);
+    if (subject->op == OPERATION_DEL) found = subject->done;
+    if (observed == NULL) {
+        fprintf(report->file, found ? " found a value" : " found no value");
+        return;
+    }
+    fprintf(report->file, subject->op == OPERATION_GET ? " read"
+                          : found                      ? " replaced"
+                                                       : " did not find");
+    write_text(report->file, observed);
+}
+
+/* Write what had changed, for example " line 2 had already replaced it with b". If only a get shows
+ * that something had changed, write " line 2 had already read b". */
+static void write_change(const struct report *report, const struct operation *change,
+                         bool was_absent)
+{
+    write_number(report, change);
+    if (change->op == OPERATION_GET) {
+        fprintf(report->file, " had already %s",
+                change->output != NULL ? "read" : "found no value");
+        if (change->output != NULL) write_text(report->file, change->output);
+        return;
+    }
+    fprintf(report->file, " had already %s",
+            change->op == OPERATION_DEL      ? "deleted it"
+            : change->op == OPERATION_APPEND ? "appended"
+            : was_absent                     ? "written"
+                                             : "replaced it with");
+    if (change->op != OPERATION_DEL) write_text(report->file, change->value);
+}
+
+static void write_reason(const struct report *report, const struct reason *reason)
+{
+    FILE *file = report->file;
+    const struct operation *subject = reason->subject, *other = reason->other;
+    bool was_absent = (subject->op == OPERATION_GET ? subject->output : subject->expect) == NULL;
+    write_claim(report, subject);
+    write_peer(report, subject);
+    write_return(file, report->history, subject);
+    fprintf(file, ", but");
+    switch (reason->kind) {
+    case REASON_NONE: break;
+    case REASON_NEVER_WRITTEN: fprintf(file, " no operation writes that value"); break;
+    case REASON_WRITE_FAILED:
+        fprintf(file, " no write of that value had succeeded:");
+        write_number(report, other);
+        fprintf(file, " failed");
+        break;
+    case REASON_WRITTEN_LATER: fprintf(file, " no write of that value had begun"); break;
+    case REASON_OVERWRITTEN:
+    case REASON_APPEND_LOST:
+        write_change(report, other, was_absent);
+        write_peer(report, other);
+        break;
+    case REASON_APPEND_REPEATED:
+        write_number(report, other);
+        fprintf(file, " appended");
+        write_text(file, other->value);
+        fprintf(file, " only once, and the value contains it twice");
+        break;
+    case REASON_STILL_THERE:
+        if (was_absent)
+            fprintf(file, other != NULL ? " the key had been absent since" : " the key was absent");
+        if (other != NULL) write_number(report, other);
+        if (other != NULL && !was_absent)
+            fprintf(file, " had written it, and nothing had changed it");
+        break;
+    }
+}
+
+/* ---- the verdict ---- */
+
+static void write_summary(const struct report *report, const struct linearizable_result *result)
+{
+    fprintf(report->file, "key");
+    write_text(report->file, result->key);
+    fprintf(report->file, ":");
+    if (result->reason.kind != REASON_NONE) write_reason(report, &result->reason);
+    else
+        fprintf(report->file, " no order explains these %zu operations",
+                result->counterexample_count);
+}
+
+/* Return true if an initial value of the key could explain an answer in a file. */
+static bool may_be_initial_value(const struct history *history, const struct reason *reason)
+{
+    const struct operation *subject = reason->subject;
+    bool is_unwritten =
+        reason->kind == REASON_NEVER_WRITTEN || reason->kind == REASON_WRITTEN_LATER;
+    if (!is_unwritten || subject->line == 0) return false;
+
+    for (size_t i = 0; i < history->count; i++) {
+        const struct operation *other = &history->operations[i];
+        bool is_earlier = other->status == HISTORY_OK && other->return_ns < subject->call_ns;
+        if (other->key == subject->key && is_earlier) return false;
+    }
+    return true;
+}
+
+static void write_contradiction(FILE *file, const struct history *history,
+                                const struct linearizable_result *result)
+{
+    struct report report = { file, history, origin_of(history), 0 };
+    report.decimals = decimals_of(&report, result);
+    fprintf(file, "not linearizable: ");
+    write_summary(&report, result);
+    fprintf(file, "\n");
+
+    if (omitted_count(result) > 0)
+        fprintf(file, "  %zu earlier operations\n", omitted_count(result));
+    for (size_t i = omitted_count(result); i < result->counterexample_count; i++)
+        write_operation(&report, &history->operations[result->counterexample[i]]);
+
+    if (may_be_initial_value(history, &result->reason))
+        fprintf(file, "keys start without a value (nil); if this one has an initial value, add a "
+                      "write before all other operations\n");
+}
+
+static void write_undecided(FILE *file, const struct linearizable_result *result)
+{
+    fprintf(file, "undecided: not enough time or memory to check key");
+    write_text(file, result->key != NULL ? result->key : "?");
+    fprintf(file, "\n");
+}
+
+/* Write why there is nothing to check: "0 of 5 operations succeeded (3 unknown, 2 failed)". */
+static void write_empty(FILE *file, const struct history *history)
+{
+    size_t failed = 0;
+    for (size_t i = 0; i < history->count; i++)
+        failed += history->operations[i].status == HISTORY_FAIL;
+    fprintf(file, "nothing to check: ");
+    if (history->count == 0) fprintf(file, "the history contains no operations\n");
+    else
+        fprintf(file, "0 of %zu operations succeeded (%zu unknown, %zu failed)\n", history->count,
+                history->count - failed, failed);
+}
+
+static void add_missing_write(const struct history *history,
+                              const struct linearizable_result *result, struct violation *violation)
+{
+    const struct operation *write = missing_write_find(history, result, &violation->missing);
+    if (write == NULL) return;
+
+    FILE *subject = fmemopen(violation->subject, sizeof(violation->subject) - 1, "w");
+    CHECK_ALLOCATED(subject);
+    write_request(subject, write);
+    write_return(subject, history, write);
+    fclose(subject);
+}
+
+/* Return the violation in a history that is not linearizable. If there is no simple reason, blame
+ * the last answer in the counterexample. */
+static struct violation violation_of(const struct history *history,
+                                     const struct linearizable_result *result)
+{
+    const struct reason *reason = &result->reason;
+    struct violation violation = { .reason = VIOLATION_WRONG_ANSWER };
+    FILE *detail = fmemopen(violation.detail, sizeof(violation.detail) - 1, "w");
+    CHECK_ALLOCATED(detail);
+    write_summary(&(struct report){ detail, history, origin_of(history), 0 }, result);
+    fclose(detail);
+    add_missing_write(history, result, &violation);
+
+    if (reason->kind == REASON_OVERWRITTEN || reason->kind == REASON_APPEND_LOST)
+        violation.missed_operation = (uint64_t)(reason->other - history->operations) + 1;
+    if (reason->kind == REASON_APPEND_REPEATED) {
+        violation.reason = VIOLATION_APPEND_REPEATED;
+        snprintf(violation.subject, sizeof(violation.subject),
+                 "a client appended \"%.*s\" once, but a read returns it twice", VALUE_SHOWN,
+                 reason->other->value);
+        text_make_printable(violation.subject);
+    }
+    if (!history->has_origin) return violation;
+
+    uint64_t last_ns = history->origin_ns;
+    for (size_t i = 0; i < result->counterexample_count; i++) {
+        const struct operation *operation = &history->operations[result->counterexample[i]];
+        if (operation->status == HISTORY_OK) last_ns = MAX_OF(last_ns, operation->return_ns);
+        violation.operations[i % COUNT(violation.operations)] =
+            (uint32_t)(result->counterexample[i] + 1);
+    }
+    if (reason->kind != REASON_NONE) last_ns = reason->subject->return_ns;
+    violation.answer_ns = last_ns - history->origin_ns;
+    return violation;
+}
+
+enum linearizable_verdict verdict_write(FILE *file, const struct history *history,
+                                        const struct linearizable_limits *limits,
+                                        struct violation *violation)
+{
+    struct linearizable_result result;
+    linearizable_check(history, limits, &result);
+    if (result.verdict == LINEARIZABLE_YES)
+        fprintf(file, "%zu operation%s on %zu key%s %s linearizable\n", result.operations,
+                result.operations == 1 ? "" : "s", result.keys, result.keys == 1 ? "" : "s",
+                result.operations == 1 ? "is" : "are");
+    if (result.verdict == LINEARIZABLE_EMPTY) write_empty(file, history);
+    if (result.verdict == LINEARIZABLE_UNDECIDED) write_undecided(file, &result);
+    if (result.verdict == LINEARIZABLE_NO) write_contradiction(file, history, &result);
+    if (violation != NULL && result.verdict == LINEARIZABLE_NO)
+        *violation = violation_of(history, &result);
+    free(result.counterexample);
+    return result.verdict;
+}

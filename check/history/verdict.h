@@ -1,0 +1,17 @@
+/* check/history/verdict.h - describes the verdict on a history in plain text.
+ * Owns   the sentences, and the format in which contradicting operations are shown.
+ * Leaves the verdict itself to check/history/linearizable.h. */
+#ifndef CHECK_HISTORY_VERDICT_H
+#define CHECK_HISTORY_VERDICT_H
+
+#include "base/events/violation.h"
+#include "check/history/linearizable.h"
+
+/* Check the history and write the verdict, for example "120 operations on 4 keys are linearizable".
+ * Return the verdict. Unless `violation` is NULL, fill it with the
+ * wrong answer, if there is one. */
+enum linearizable_verdict verdict_write(FILE *file, const struct history *history,
+                                        const struct linearizable_limits *limits,
+                                        struct violation *violation);
+
+#endif

@@ -1,0 +1,98 @@
+/* check/safety/safety.h - checks Raft's safety rules against the trace events of all peers,
+ * beginning when the cluster starts.
+ * Owns   election-safety: each term has at most one leader, elected by a majority of votes [R §5.2]
+ *        one-vote: a peer votes at most once per term, including for itself and after restarts
+ *          [R §5.2]
+ *        monotonic-term: a peer's term never decreases, not even after a restart [R Fig.2]
+ *        leader-append-only: a leader does not delete entries from its own log [R §5.3]
+ *        commit-durability: a peer's commit index never decreases while it runs, and entries that
+ *          it knew to be committed stay on its disk, even after restarts [R §5.4]
+ *        state-machine-safety: peers that applied the same index have the same state [R §5.4.3];
+ *          while it runs, a peer applies each index once, in order, and only if it knows that the
+ *          entry is committed
+ *        log-matching: logs that end with the same index and term are equal [R §5.3]; logs are
+ *          compared after each write and after each restart
+ *        snapshot-matching: a snapshot is equal to other snapshots and logs that end with the same
+ *          index and term
+ *        leader-completeness: a new leader's log can contain everything that was committed in
+ *          earlier terms [R §5.4.1]
+ *        commit-quorum: a leader commits only entries of its own term that a majority has, and
+ *          counts itself only for entries that it has stored [R §5.4.2]; all these peers keep the
+ *          entry in later terms
+ *        match-index: within a term, a leader never lowers its match index for a follower [R Fig.2]
+ *        store-first: everything that a peer promises (a vote, its candidacy, an acknowledgment, a
+ *          term) is on its disk before the message is sent, and still there after a restart
+ *          [R §5.1, Fig.2]
+ *        configuration: a peer does not use a deleted configuration, and a leader appends one only
+ *          if that is safe [T §4]
+ *        pre-vote: an election follows a quorum of pre-votes, or TimeoutNow [T §9.6]
+ *        consistent-reports: the state reports of a user's node (--node) do not contradict each
+ *          other
+ *        message-storm: see check/safety/storm.h.
+ * Leaves reading the events to its callers, and some rules to cluster/sim/checks/oracle.h, which
+ *        sees disks and messages in their real order: a majority has an entry when it is committed,
+ *        a match index was acknowledged, and all entries are equal (log-matching above compares
+ *        only the ends of logs). Those rules cannot be checked here, because events from different
+ *        peers are not ordered. It also does not require that a term lasts while its leader reaches
+ *        a majority (leader-stability), because Raft without pre-vote does not promise it.
+ * Always (Y1) the cost per event does not grow with the log. Elections are kept forever, but only
+ *             the newest applied indexes and log ends are kept (SAFETY_APPLIED_MAX, and two for
+ *             each index modulo 16384)
+ *        (Y2) a violation names both contradicting events and is reported once; later events are
+ *             compared with the newer one
+ *        (Y3) the events of one peer are in order; those of different peers can be in any order
+ *        (Y4) the state in the events between WRITING and the next STORED is not durable yet
+ *             (node/peer.h, U4). If the peer restarts before STORED, the checker forgets these
+ *             events. All other state, and everything that was promised, must survive a restart
+ *        (Y5) if events of a peer were missed, the checker draws no conclusions from their absence,
+ *             and treats nothing as durable until the next STORED. Events of the last turn before a
+ *             crash may be missing even if safety_events_missed was not called
+ *        (Y6) a user's node does not say who voted for it (BECAME_LEADER with 0 votes), or which
+ *             peers have an entry that it commits (COMMITTED with 0 holders). The checker infers
+ *             this from the other nodes' events, which must come first
+ *        (Y7) each majority is a quorum of the peer's latest CONFIGURED or CONFIGURATION_LOADED
+ *             event. If there is none, or one may have been missed, only counts are compared.
+ *             After CONFIGURING, a quorum of that configuration also suffices. */
+#ifndef CHECK_SAFETY_SAFETY_H
+#define CHECK_SAFETY_SAFETY_H
+
+#include "base/events/violation.h"
+#include "base/raft/features.h"
+#include "check/ignore_list.h"
+
+#define SAFETY_APPLIED_MAX 65536u
+
+struct safety;
+
+/* The rules that not every correct Raft follows. A new checker has none of them. The events
+ * of a user's nodes turn on those that the nodes declare. */
+struct safety_rules {
+    struct features features;
+    /* Peers use a configuration as soon as it is in their log, and change it as in [T §4]. */
+    bool has_thesis_membership;
+};
+
+/* Return a new checker, or NULL if out of memory. */
+struct safety *safety_new(void);
+void safety_free(struct safety *safety);
+void safety_set_rules(struct safety *safety, struct safety_rules rules);
+/* Count violations in `ignored` instead of reporting them, if a run can continue past them. */
+void safety_ignore(struct safety *safety, struct ignore_list *ignored);
+/* Return a bit for each enum node_problem in the events so far. */
+uint32_t safety_node_problems(const struct safety *safety);
+/* Return true if the violation may rest on a log that a node has withdrawn. */
+bool safety_excuses(const struct safety *safety, const struct violation *violation);
+/* Check one event. Return true and fill `violation` if it contradicts an earlier one. Events from
+ * the supervisor (self 0) never do. */
+bool safety_check_event(struct safety *safety, const struct trace_event *event,
+                        struct violation *violation);
+/* Report that events of this peer were lost between its last event and its next one (Y5). */
+void safety_events_missed(struct safety *safety, uint32_t self);
+
+/* If the peers use leases and a clock could explain `violation`, say whether a clock has left the
+ * bound at any time. */
+void safety_blame_clock(const struct safety *safety, struct violation *violation);
+/* Return true if a user's node has started with the declaration `half_commits`. */
+bool safety_has_half_commits(const struct safety *safety);
+
+#endif

@@ -1,0 +1,181 @@
+/* check/safety/safety_node.c - fills in details missing from the events of a user's node, using
+ * other nodes' reports (Y6). */
+#include "check/safety/safety_internal.h"
+
+#include "base/events/state_member.h"
+#include "check/coverage.h"
+
+void adopt_declared_rules(struct safety *safety, const struct trace_event *event)
+{
+    safety->node_problems |= node_problem_bit(event);
+
+    bool lists_members = event->kind == TRACE_STARTED || event->kind == TRACE_REPORTS_MORE;
+    if (!lists_members || event->unreported == 0) return;
+
+    struct coverage coverage = { .has_nodes = true, .reported = ~event->unreported };
+    safety->has_nodes = true;
+    safety->has_half_commits |= coverage_has_half_commits(coverage);
+    safety->rules.has_thesis_membership |= coverage_has(coverage, COVERAGE_CONFIGURATION);
+    safety->rules.features.pre_vote |= coverage_has(coverage, COVERAGE_PRE_VOTE);
+}
+
+uint32_t safety_node_problems(const struct safety *safety)
+{
+    return safety->node_problems;
+}
+
+bool safety_excuses(const struct safety *safety, const struct violation *violation)
+{
+    return coverage_excuses((struct coverage){ .problems = safety->node_problems },
+                            violation_kind(violation));
+}
+
+bool safety_has_half_commits(const struct safety *safety)
+{
+    return safety->has_half_commits;
+}
+
+static const struct vote *find_vote(const struct safety *safety, uint32_t id, uint64_t term)
+{
+    struct vote *vote = NULL;
+    struct vote_key key = { term, id };
+    HASH_FIND(hh, safety->votes, &key, sizeof(key), vote);
+    return vote;
+}
+
+/* Return true if peer `id` has voted for `candidate`, or may have done so in a missed event. A node
+ * that handles messages in batches need not report a vote whose term ends in the same batch. */
+static bool has_voted_for(const struct safety *safety, uint32_t id, uint64_t term,
+                          uint32_t candidate)
+{
+    const struct vote *vote = find_vote(safety, id, term);
+    const struct observed_peer *peer = &safety->peers[id];
+    if (vote == NULL)
+        return peer->is_term_known && (!peer->has_all_events || peer->term.term > term);
+    return vote->event.kind == TRACE_BECAME_CANDIDATE ? id == candidate
+                                                      : vote->event.other == candidate;
+}
+
+/* Return true if the log of peer `id` can contain an entry with this index and term. */
+static bool may_have_entry(const struct safety *safety, uint32_t id, uint64_t index, uint64_t term)
+{
+    const struct observed_disk *disk = &safety->disks[id];
+    /* some events of this peer were missed */
+    if (!disk->known) return safety->peers[id].is_term_known;
+    return disk->event.last_index >= index &&
+           (disk->event.last_term >= term || disk->event.last_term == 0);
+}
+
+/* Return the voters of a node, which has `count` of them unless it reports configurations. */
+static peer_set voters_of(const struct safety *safety, uint32_t id, uint64_t count)
+{
+    struct configuration configuration = configuration_of(safety, id, count);
+    return configuration_voters(&configuration) | configuration_voters(&safety->quorums[id].next);
+}
+
+peer_set infer_votes(const struct safety *safety, const struct trace_event *event)
+{
+    peer_set voters = voters_of(safety, event->self, event->voters), votes = 0;
+    for (uint32_t id = 1; id <= PEER_MAX; id++)
+        if (peer_in(voters, id) && has_voted_for(safety, id, event->term, event->self))
+            votes |= peer_bit(id);
+
+    /* if a node does not even report its own vote, assume that nodes report no votes at all */
+    if (find_vote(safety, event->self, event->term) == NULL) votes = voters;
+    return is_configuration_outdated(safety, event->self) ? peers_up_to(PEER_MAX) : votes;
+}
+
+static void complete_commit(const struct safety *safety, struct trace_event *event)
+{
+    event->extra |= COMMIT_HOLDERS_GUESSED;
+    for (uint32_t id = 1; id <= PEER_MAX; id++)
+        if (may_have_entry(safety, id, event->index, event->index_term))
+            event->holders |= peer_bit(id);
+
+    /* any of these peers may be the only voter by now */
+    if (is_configuration_outdated(safety, event->self)) event->peers = 1;
+}
+
+void complete_event(struct safety *safety, struct trace_event *event)
+{
+    if (event->kind == TRACE_COMMITTED && event->holders == 0) complete_commit(safety, event);
+}
+
+/* Remember which nodes certainly have the entry that a leader has just committed. */
+static void remember_holders(struct safety *safety, const struct trace_event *commit)
+{
+    for (uint32_t id = 1; id <= PEER_MAX; id++) {
+        const struct observed_disk *disk = &safety->disks[id];
+        if (peer_in(commit->holders, id) && disk->known && disk->event.last_term == commit->term &&
+            commit->index > safety->held[id].index)
+            safety->held[id] = *commit;
+    }
+}
+
+bool check_node_keeps_commits(struct safety *safety, const struct trace_event *event)
+{
+    if (event->kind == TRACE_COMMITTED && (event->extra & COMMIT_HOLDERS_GUESSED))
+        remember_holders(safety, event);
+    if (event->kind != TRACE_TRUNCATED && event->kind != TRACE_STARTED) return false;
+
+    struct trace_event commit = safety->held[event->self];
+    bool has_restarted = event->kind == TRACE_STARTED;
+    if (commit.index <= (has_restarted ? event->last_index : event->first_index - 1)) return false;
+
+    safety->held[event->self].index = 0; /* report this violation only once (Y2) */
+    struct violation violation = VIOLATION(DELETES_HELD_ENTRY, .peer = event->self,
+                                           .index = commit.index, .term = commit.term);
+    if (has_restarted) violation.reason = VIOLATION_FORGETS_HELD_ENTRY;
+    return report_violation(safety, &commit, &violation);
+}
+
+/* Return true if a leader of a later term has committed an own entry at or before this index. */
+static bool is_superseded(const struct leadership *later, const struct trace_event *commit)
+{
+    return later != NULL && later->leader.self != 0 && later->commit.index_term == later->term &&
+           commit->index_term != 0 && commit->index_term < later->term &&
+           commit->index > later->leader.leader_last_index;
+}
+
+bool check_learned_commit(struct safety *safety, const struct trace_event *event)
+{
+    if (event->kind != TRACE_COMMITTED && event->kind != TRACE_COMMIT_LEARNED) return false;
+
+    bool is_new = event->index > safety->highest_commit;
+    if (is_new) safety->highest_commit = event->index;
+    /* only nodes set `peers`, and their bootstrap entries need no quorum */
+    if (event->kind == TRACE_COMMITTED || event->peers == 0 || safety->newest == NULL) return false;
+
+    if (is_superseded(safety->committing, event))
+        return REPORT(safety, &safety->committing->commit, COMMITS_SUPERSEDED, .peer = event->self,
+                      .index = event->index, .term = event->index_term,
+                      .other_term = safety->committing->term);
+
+    if (!is_new) return false;
+
+    peer_set holders = 0;
+    for (uint32_t id = 1; id <= PEER_MAX; id++)
+        if (!safety->disks[id].known || may_have_entry(safety, id, event->index, event->index_term))
+            holders |= peer_bit(id);
+
+    /* the leader's configuration has decided, and this node may not have it yet */
+    uint32_t leader = find_or_add_leadership(safety, event->term)->leader.self;
+    struct configuration leaders = configuration_of(safety, leader, event->peers);
+    if (is_configuration_outdated(safety, leader)) return false;
+    if (quorum_can_commit(&leaders, holders, safety->has_half_commits)) return false;
+
+    /* the node may have died between saving a commit and reporting it */
+    if (quorum_can_commit(&safety->quorums[event->self].before_restart, holders,
+                          safety->has_half_commits))
+        return false;
+
+    return check_is_quorum(safety, event, VIOLATION_TOO_FEW_HOLDERS, holders, event->peers);
+}
+
+bool check_node_report(struct safety *safety, const struct trace_event *event)
+{
+    if (event->kind != TRACE_ILLEGAL_STATE) return false;
+
+    struct violation violation = violation_from_illegal_state(event);
+    return violation.reason != VIOLATION_NONE && report_violation(safety, event, &violation);
+}

@@ -1,0 +1,99 @@
+/* check/stall/cluster_facts.c - ranks the faults between two peers, and compares them with
+ * timeouts. */
+#include "check/stall/cluster_facts.h"
+
+uint64_t facts_election_ns(const struct cluster_facts *facts)
+{
+    if (facts->coverage.has_nodes) return facts->coverage.election_ms * NS_PER_MS;
+    return facts->settings.election_max_ns;
+}
+
+bool facts_has_newer_log(const struct cluster_facts *facts, uint32_t id, uint32_t other)
+{
+    const struct peer_facts *own = &facts->peer[id], *theirs = &facts->peer[other];
+    bool is_known = own->last_term != 0 && (theirs->last_term != 0 || theirs->last_index == 0);
+    if (!is_known) return false;
+
+    if (own->last_term != theirs->last_term) return own->last_term > theirs->last_term;
+    return own->last_index > theirs->last_index;
+}
+
+static uint64_t average_delay_ns(const struct cluster_facts *facts, uint32_t from, uint32_t to)
+{
+    struct link_latency usual = { facts->settings.latency_min_ns, facts->settings.latency_max_ns };
+    struct link_rule rule = link_rule_with_latency(facts->rule(facts->links, from, to), &usual);
+    return from != to ? (rule.delay_min_ns + rule.delay_max_ns) / 2 : 0;
+}
+
+uint64_t facts_reply_ns(const struct cluster_facts *facts, uint32_t asker, uint32_t id)
+{
+    return average_delay_ns(facts, asker, id) + facts->peer[id].slow_disk_ns +
+           average_delay_ns(facts, id, asker);
+}
+
+static struct finding own_fault(const struct peer_facts *peer, uint32_t id)
+{
+    if (peer->is_dead) return FINDING(DEAD, id);
+    if (peer->is_paused) return FINDING(PAUSED, id);
+    if (peer->is_starting) return FINDING(STARTING, id);
+    if (peer->has_failed_disk) return FINDING(FAILED_DISK, id);
+    if (peer->slow_disk_ns > 0) return FINDING(SLOW_DISK, id, .duration_ns = peer->slow_disk_ns);
+    if (peer->slow_work_ns > 0) return FINDING(SLOW_WORK, id, .duration_ns = peer->slow_work_ns);
+    return peer->has_hanging_disk ? FINDING(HANGING_DISK, id) : FINDING(NONE, id);
+}
+
+/* Return the lower limit of the two directions, or 0 if neither has one. */
+static uint32_t bandwidth_of(const struct link_rule *out, const struct link_rule *back)
+{
+    uint32_t lower = MIN_OF(out->bytes_per_s, back->bytes_per_s);
+    return lower != 0 ? lower : MAX_OF(out->bytes_per_s, back->bytes_per_s);
+}
+
+static struct faults only(struct finding fault)
+{
+    return (struct faults){ 1, { fault } };
+}
+
+struct faults facts_faults(const struct cluster_facts *facts, uint32_t asker, uint32_t id)
+{
+    struct finding own = own_fault(&facts->peer[id], id);
+    if (finding_blocks(own.kind) || id == asker) return only(own);
+
+    const struct link_rule *out = facts->rule(facts->links, asker, id);
+    const struct link_rule *back = facts->rule(facts->links, id, asker);
+    if (link_rule_blocks(out)) return only(FINDING(CUT_OFF, id, .other = asker));
+    if (link_rule_blocks(back)) return only(FINDING(UNHEARD, id, .other = asker));
+
+    struct faults faults = { 0 };
+    uint32_t bytes_per_s = bandwidth_of(out, back);
+    if (link_rule_loses_messages(out) || link_rule_loses_messages(back))
+        faults.fault[faults.count++] = FINDING(LOSSY, id, .other = asker);
+    if (bytes_per_s != 0)
+        faults.fault[faults.count++] = FINDING(NARROW, id, .other = asker, .count = bytes_per_s);
+
+    /* of a delay and a slow disk, name the one that takes longer */
+    uint64_t delay_ns = link_rule_max_delay_ns(out) + link_rule_max_delay_ns(back);
+    bool is_prompt = delay_ns == 0 && own.kind == FINDING_NONE;
+    struct finding *wait = &faults.fault[faults.count++];
+    if (is_prompt && out->reorder_ppm != 0) *wait = FINDING(REORDERED, id, .other = asker);
+    else if (delay_ns == 0 || own.duration_ns > delay_ns) *wait = own;
+    else *wait = FINDING(DELAYED, id, .other = asker, .duration_ns = delay_ns);
+    return faults;
+}
+
+struct finding facts_fault(const struct cluster_facts *facts, uint32_t asker, uint32_t id)
+{
+    return facts_faults(facts, asker, id).fault[0];
+}
+
+struct finding facts_fault_within(const struct cluster_facts *facts, uint32_t asker, uint32_t id,
+                                  struct time_limit limit)
+{
+    struct finding fault = facts_fault(facts, asker, id);
+    if (finding_blocks(fault.kind) || limit.ns == 0) return fault;
+
+    uint64_t disk_ns = facts->peer[id].slow_disk_ns, reply_ns = facts_reply_ns(facts, asker, id);
+    if (disk_ns > limit.ns) return FINDING(LATE_DISK, id, .duration_ns = disk_ns, .limit = limit);
+    if (reply_ns <= limit.ns) return fault;
+    return FINDING(LATE_REPLY, id, .other = asker, .duration_ns = reply_ns, .limit = limit);
+}

@@ -1,0 +1,60 @@
+/* check/stall/cluster_facts.h - the state and the faults of a cluster, as the input of a diagnosis.
+ * Owns   what stands between two peers.
+ * Leaves filling in the facts to the simulator, the supervisor and viz/record/state.h. */
+#ifndef CHECK_STALL_CLUSTER_FACTS_H
+#define CHECK_STALL_CLUSTER_FACTS_H
+
+#include "base/events/link_rule.h"
+#include "base/raft/peer_error.h"
+#include "base/raft/settings.h"
+#include "check/coverage.h"
+#include "check/stall/evidence.h"
+
+struct peer_facts {
+    bool is_dead, is_paused, is_starting;
+    bool has_failed_disk, has_hanging_disk, has_failed_snapshot;
+    uint64_t slow_disk_ns, slow_work_ns; /* added to writes, and only to a node's other work */
+    uint64_t clock_rate_ppm;             /* 0 stands for the normal rate */
+
+    /* Raft's state, which may be empty if the peer is dead or starting */
+    enum role role;
+    uint64_t term, first_index, last_index, last_term;
+    struct configuration configuration;
+    uint64_t transfer_target;
+};
+struct cluster_facts {
+    uint32_t slots;
+    uint64_t now_ns;
+    struct settings settings; /* for users' nodes, only `voters` and the latency are valid */
+    struct coverage coverage;
+    struct peer_facts peer[PEER_MAX + 1];
+
+    /* Return the rule of a link. One side can be LINK_CLIENTS. */
+    const struct link_rule *(*rule)(const void *links, uint32_t from, uint32_t to);
+    const void *links;
+
+    const struct evidence *evidence; /* NULL if the past is unknown */
+    struct peer_error error;
+};
+
+struct faults { /* the last one can be FINDING_NONE */
+    uint32_t count;
+    struct finding fault[3];
+};
+
+/* Return the longest election timeout, or 0 if it is unknown. */
+uint64_t facts_election_ns(const struct cluster_facts *facts);
+/* Return true if the log of `id` is known to be more up to date than `other`'s [R §5.4.1]. */
+bool facts_has_newer_log(const struct cluster_facts *facts, uint32_t id, uint32_t other);
+/* Return the average time until `asker` has a reply for which peer `id` must write to disk. */
+uint64_t facts_reply_ns(const struct cluster_facts *facts, uint32_t asker, uint32_t id);
+/* Return the most severe fault that keeps peer `id` from answering `asker`, or FINDING_NONE. If
+ * both are the same peer, only its own faults count. */
+struct finding facts_fault(const struct cluster_facts *facts, uint32_t asker, uint32_t id);
+/* Like facts_fault, but if no fault blocks the peer, return all that slow it down. */
+struct faults facts_faults(const struct cluster_facts *facts, uint32_t asker, uint32_t id);
+/* Like facts_fault, but a peer that needs longer than `limit` is late instead of slow. */
+struct finding facts_fault_within(const struct cluster_facts *facts, uint32_t asker, uint32_t id,
+                                  struct time_limit limit);
+
+#endif

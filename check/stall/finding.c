@@ -1,0 +1,90 @@
+/* check/stall/finding.c - fills in the texts of FINDING_LIST. */
+#include "check/stall/finding.h"
+
+#include <string.h>
+
+#define FINDING_ROW(kind, name, predicate, details) { name, predicate, details },
+static const struct {
+    const char *name, *predicate, *details;
+} rows[] = { FINDING_LIST(FINDING_ROW) };
+
+static const char *const limit_texts[] = {
+    [LIMIT_ELECTION_MAX] = "the election timeout of at most",
+    [LIMIT_ELECTION_MIN] = "the shortest election timeout of",
+    [LIMIT_CLIENT] = "the client's timeout of",
+    [LIMIT_PLAN] = "the plan's limit of",
+};
+
+const char *finding_name(enum finding_kind kind)
+{
+    return rows[kind].name;
+}
+
+void finding_add_subject(struct out *out, peer_set peers)
+{
+    out_add(out, peers == 0 ? "the cluster" : peer_count(peers) == 1 ? "peer " : "peers ");
+    out_peers(out, peers);
+}
+
+static void add_majority(struct out *out, const char *noun, peer_set voters, peer_set counted)
+{
+    out_add(out, "it needs %u of the %s ", configuration_majority(voters), noun);
+    out_peers(out, voters);
+    out_add(out, " and has %u", peer_count(voters & counted));
+}
+
+static void add_quorum(struct out *out, const struct finding *finding)
+{
+    const struct configuration *configuration = &finding->configuration;
+    add_majority(out, "voters", configuration->voters, finding->counted);
+    if (!configuration_is_joint(configuration)) return;
+
+    out_add(out, ", and ");
+    add_majority(out, "old voters", configuration->old_voters, finding->counted);
+}
+
+static bool begins_with(const char *text, const char *prefix)
+{
+    return strncmp(text, prefix, strlen(prefix)) == 0;
+}
+
+static void add_member(struct out *out, const struct finding *finding, const char *text)
+{
+    if (begins_with(text, "{other}")) out_add(out, "%u", finding->other);
+    else if (begins_with(text, "{count}")) out_add(out, "%llu", U(finding->count));
+    else if (begins_with(text, "{duration}")) out_time(out, finding->duration_ns);
+    else if (begins_with(text, "{quorum}")) add_quorum(out, finding);
+    else {
+        CHECK(begins_with(text, "{limit}"));
+        out_add(out, "%s ", limit_texts[finding->limit.kind]);
+        out_time(out, finding->limit.ns);
+    }
+}
+
+static void expand(struct out *out, const struct finding *finding, const char *text)
+{
+    for (const char *open; (open = strpbrk(text, "[{")) != NULL; text = strpbrk(open, "]}") + 1) {
+        out_add(out, "%.*s", (int)(open - text), text);
+        if (*open == '{') {
+            add_member(out, finding, open);
+            continue;
+        }
+
+        const char *choice = (peer_count(finding->peers) > 1 ? strchr(open, '|') : open) + 1;
+        out_add(out, "%.*s", (int)strcspn(choice, "|]"), choice);
+    }
+    out_add(out, "%s", text);
+}
+
+void finding_add_predicate(struct out *out, const struct finding *finding, bool has_details)
+{
+    expand(out, finding, rows[finding->kind].predicate);
+    if (has_details) expand(out, finding, rows[finding->kind].details);
+}
+
+void finding_describe(struct out *out, const struct finding *finding)
+{
+    finding_add_subject(out, finding->peers);
+    out_add(out, " ");
+    finding_add_predicate(out, finding, true);
+}

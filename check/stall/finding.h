@@ -1,0 +1,122 @@
+/* check/stall/finding.h - one thing that keeps a cluster from making progress.
+ * Owns   the kinds of findings, and their wording.
+ * Leaves finding them to check/stall/diagnosis.h. */
+#ifndef CHECK_STALL_FINDING_H
+#define CHECK_STALL_FINDING_H
+
+#include "base/raft/configuration.h"
+
+/* X(KIND, name, predicate, details): the texts follow a subject such as "peers 2 3". [a|b] is for
+ * one peer and for several, and {name} stands for a member of struct finding. The kinds before
+ * LOSSY keep a peer from counting, and those up to SLOW_DISK only slow it down. */
+#define FINDING_LIST(X)                                                                            \
+    X(DEAD, "dead", "[is|are] dead", "")                                                           \
+    X(PAUSED, "paused", "[is|are] paused", "")                                                     \
+    X(STARTING, "starting", "[is|are] starting", "")                                               \
+    X(FAILED_DISK, "failed-disk", "cannot write to [its disk|their disks]", "")                    \
+    X(HANGING_DISK, "hanging-disk",                                                                \
+      "[is waiting for its slow disk|are waiting for their slow disks]", "")                       \
+    X(CUT_OFF, "cut-off", "[is|are] cut off from peer {other}", "")                                \
+    X(UNHEARD, "unheard", "cannot reply to peer {other}", "")                                      \
+    X(LATE_DISK, "late-disk", "[waits|wait] {duration} for [its disk|their disks]",                \
+      ", longer than {limit}")                                                                     \
+    X(LATE_REPLY, "late-reply", "[needs|need] {duration} to answer peer {other}",                  \
+      ", longer than {limit}")                                                                     \
+    X(LATE_VOTE, "late-vote", "[needs|need] {duration} to vote for peer {other}",                  \
+      " (including the candidate's own slow write), longer than {limit}")                          \
+    X(NEWER_LOG, "newer-log", "[has a newer log|have newer logs] than peer {other}",               \
+      ", and must refuse to vote for it")                                                          \
+    X(FAILED_SNAPSHOT, "failed-snapshot", "cannot store the snapshot that [it needs|they need]",   \
+      "")                                                                                          \
+    X(NO_SNAPSHOT, "no-snapshot", "still [needs|need] a snapshot from peer {other}", "")           \
+    X(SNAPSHOT, "snapshot", "[is|are] still receiving a snapshot from peer {other}",               \
+      " ({count}% so far)")                                                                        \
+    X(SNAPSHOT_RESTARTS, "snapshot-restarts", "still [needs|need] a snapshot from peer {other}",   \
+      ", and the transfer has started over {count} times")                                         \
+    X(LOSSY, "lossy-link", "[has a lossy link|have lossy links] to peer {other}", "")              \
+    X(NARROW, "narrow-link", "[has a narrow link|have narrow links] to peer {other}",              \
+      " ({count} bytes per second)")                                                               \
+    X(DELAYED, "slow-link", "[has a slow link|have slow links] to peer {other}",                   \
+      " (up to {duration} per round trip)")                                                        \
+    X(REORDERED, "reordering-link", "[gets|get] reordered messages from peer {other}", "")         \
+    X(CLIENTS_LOSSY, "clients-lossy", "[has a lossy link|have lossy links] to the clients", "")    \
+    X(CLIENTS_NARROW, "clients-narrow", "[has a narrow link|have narrow links] to the clients",    \
+      " ({count} bytes per second)")                                                               \
+    X(CLIENTS_DELAYED, "clients-slow", "[has a slow link|have slow links] to the clients",         \
+      " (up to {duration} per round trip)")                                                        \
+    X(SLOW_WORK, "slow-work", "[is|are] slow to apply entries or to store snapshots",              \
+      " ({duration} each)")                                                                        \
+    X(SLOW_DISK, "slow-disk", "[has a slow disk|have slow disks]", " ({duration} per write)")      \
+    X(NO_QUORUM, "no-quorum", "[has|have] no majority", ": {quorum}")                              \
+    X(LEARNER, "learner", "[is a learner|are learners]", ", and cannot lead or fill a majority")   \
+    X(STALE_LEARNER, "stale-learner", "[does|do] not know that [it is a voter|they are voters]",   \
+      ", and cannot start an election")                                                            \
+    X(SLOW_ROUNDS, "slow-rounds", "[needs|need] {duration} for each round of catching up",         \
+      ", but a round must take less than {limit}")                                                 \
+    X(TRANSFER, "transfer", "is handing over to peer {other}", ", and accepts no writes")          \
+    X(SILENT_LEADER, "silent-leader", "[gets|get] nothing from leader {other}",                    \
+      ", which has sent [it|them] no request for over {duration}")                                 \
+    X(CLIENTS_CUT_OFF, "clients-cut-off", "[is|are] cut off from the clients", "")                 \
+    X(CLIENTS_LATE, "clients-late", "[needs|need] up to {duration} to answer a client",            \
+      ", longer than {limit}")                                                                     \
+    X(DISRUPTS, "disrupts", "[has|have each] timed out and deposed {count} running leaders", "")   \
+    X(REMOVED_DISRUPTS, "removed-disrupts", "[was|were] removed, but [starts|start] elections",    \
+      " that have deposed {count} leaders (kill [it|them], or turn on check-quorum)")              \
+    X(NO_TIMERS, "no-timers", "could win an election, but no timers run", " (use `timeout`)")      \
+    X(NO_CANDIDATE, "no-candidate", "could win an election, but [starts|start] none",              \
+      " for over {duration}")                                                                      \
+    X(HELD_BACK, "held-back", "could win an election, but [starts|start] none",                    \
+      " while peer {other} keeps sending [it|them] requests")                                      \
+    X(SLOW_CLOCK, "slow-clock", "[has a slow clock|have slow clocks]",                             \
+      ", so an election timeout takes up to {duration}")                                           \
+    X(REFUSES_LOG, "refuses-log", TEXT_REFUSES, " {count} times: {other}'s log is behind")         \
+    X(REFUSES_GOOD_LOG, "refuses-good-log", TEXT_REFUSES,                                          \
+      " {count} times because of {other}'s log, although that log is up to date")                  \
+    X(REFUSES_TERM, "refuses-term", TEXT_REFUSES, " {count} times: {other}'s term is too low")     \
+    X(REFUSES_VOTED, "refuses-voted", TEXT_REFUSES,                                                \
+      " {count} times: [it|they] had already voted in each term")                                  \
+    X(REFUSES_LEADER, "refuses-leader", TEXT_REFUSES,                                              \
+      " {count} times: [it believes|they believe] that a leader is alive")
+#define TEXT_REFUSES "[has|have] refused to vote for peer {other}"
+#define FINDING_ENUM(kind, ...) FINDING_##kind,
+enum finding_kind { FINDING_LIST(FINDING_ENUM) FINDING_NONE };
+#undef FINDING_ENUM
+
+enum limit_kind { LIMIT_ELECTION_MAX, LIMIT_ELECTION_MIN, LIMIT_CLIENT, LIMIT_PLAN };
+struct time_limit {
+    enum limit_kind kind;
+    uint64_t ns; /* 0 if there is no limit, or if it is unknown */
+};
+
+/* Members that the texts of the kind do not name are 0. */
+struct finding {
+    enum finding_kind kind;
+    peer_set peers; /* empty if the finding is about the whole cluster */
+    uint32_t other;
+    uint64_t count, duration_ns;
+    struct time_limit limit;
+
+    /* for {quorum} */
+    struct configuration configuration;
+    peer_set counted;
+};
+/* Examples: FINDING(DEAD, 2) and FINDING(LOSSY, 2, .other = 1). */
+#define FINDING(...) FINDING_WITH_MEMBERS(__VA_ARGS__, )
+#define FINDING_WITH_MEMBERS(name, id, ...)                                                        \
+    ((struct finding){ .kind = FINDING_##name, .peers = peer_bit(id), __VA_ARGS__ })
+
+/* Return true if a peer with this finding cannot be part of a quorum. */
+static inline bool finding_blocks(enum finding_kind kind)
+{
+    return kind < FINDING_LOSSY;
+}
+
+/* Append "peer 1" or "peers 2 3". */
+void finding_add_subject(struct out *out, peer_set peers);
+/* Append "wait 7s for their disks", for example. */
+void finding_add_predicate(struct out *out, const struct finding *finding, bool has_details);
+/* Append the subject, the predicate and the details. */
+void finding_describe(struct out *out, const struct finding *finding);
+const char *finding_name(enum finding_kind kind);
+
+#endif

@@ -1,0 +1,433 @@
+/* cluster/live/live_backend.c - implements the functions that fault/plan/backend.h requires for
+ * real processes. */
+#include "cluster/live/live_backend.h"
+
+#include "base/events/trace_text.h"
+#include "base/exit_code.h"
+#include "cluster/live/control/status_json.h"
+#include "cluster/live/live_execute.h"
+#include "cluster/live/load/load_generator.h"
+#include "fault/load_mix.h"
+
+#include <signal.h>
+#include <stdlib.h>
+#include <string.h>
+#include <unistd.h>
+
+/* Real time after which a plan stops waiting for a peer that does not run. */
+static const uint64_t CATCH_UP_NS = 5 * NS_PER_S;
+
+/* ---- the plan's clock ---- */
+
+/* Return the time on the plan's clock (LB1). */
+static uint64_t now(void *state)
+{
+    struct live_backend *live = state;
+    uint64_t real_ns = real_now_ns(), cluster_ns = cluster_now_ns(live->supervisor->cluster);
+    uint64_t elapsed_ns = cluster_ns - live->cluster_ns;
+    if (cluster_clock_rate(live->supervisor->cluster) == 0)
+        elapsed_ns = MAX_OF(elapsed_ns, real_ns - live->real_ns);
+    live->plan_ns += elapsed_ns;
+    live->cluster_ns = cluster_ns;
+    live->real_ns = real_ns;
+    return live->plan_ns;
+}
+
+uint64_t live_backend_real_ns(const struct live_backend *live, uint64_t plan_ns)
+{
+    uint64_t rate_ppm = cluster_clock_rate(live->supervisor->cluster);
+    uint64_t left_ns = plan_ns > live->plan_ns ? plan_ns - live->plan_ns : 0;
+    double rate = rate_ppm == 0 ? 1.0 : (double)rate_ppm / PPM;
+    double real_ns = MIN_OF((double)left_ns / rate, (double)NS_PER_S);
+    return live->real_ns + (uint64_t)real_ns;
+}
+
+/* ---- commands ---- */
+
+/* Peers with a slow disk do not count, because their turn may wait for the cluster clock. */
+static bool peers_have_published(const struct cluster *cluster, uint64_t since_ns)
+{
+    struct status_page page;
+    for (uint32_t id = 1; id <= cluster->peers; id++)
+        if (cluster_peer_has_started(cluster, id) && !cluster->children[id].paused &&
+            cluster->control_page[id].slow_disk_ns == 0 &&
+            cluster_read_status(cluster, id, &page) && page.published_ns < since_ns)
+            return false;
+    return true;
+}
+
+/* This takes two turns, because the first one may have begun earlier. */
+void live_backend_await_peers(struct live_backend *live)
+{
+    struct cluster *cluster = live->supervisor->cluster;
+    uint64_t end_ns = real_now_ns() + CATCH_UP_NS;
+    for (int turn = 0; turn < 2; turn++) {
+        uint64_t since_ns = real_now_ns();
+        cluster_wake_all(cluster);
+        while (!peers_have_published(cluster, since_ns) && real_now_ns() < end_ns) {
+            usleep(500);
+            cluster_reap(cluster);
+        }
+    }
+}
+
+static err_t execute(void *state, const struct command *command, struct command_effect *effect)
+{
+    struct live_backend *live = state;
+    if (command->verb == VERB_STEP) live_backend_await_peers(live);
+    err_t err = live_execute(live->supervisor, command, effect);
+
+    /* a peer can still reach its kill point in the current turn, and `restart` would miss it */
+    bool cancels_kill = command->verb == VERB_KILL && command->kill_point == KILL_OFF;
+    if (err == ERR_OK && cancels_kill && command_had_effect(command, effect))
+        live_backend_await_peers(live);
+    return err;
+}
+
+/* ---- the plan's own operations ---- */
+
+struct pending_operation {
+    struct peer_request peer_request;
+    struct command command;
+    struct supervisor *supervisor;
+    size_t history_number; /* the operation's number in supervisor->history */
+    bool has_result, unanswered;
+    uint64_t index; /* index of the log entry if the operation succeeded, or 0 if it has none */
+    const char *failure_reason; /* why the operation did not succeed */
+    enum change_outcome outcome;
+    struct pending_operation *next;
+};
+
+static void on_result(struct peer_request *peer_request, const struct client_result *result)
+{
+    struct pending_operation *pending = peer_request->context;
+    live_record_result(pending->supervisor, &pending->command, peer_request,
+                       pending->history_number, result);
+    pending->has_result = true;
+    pending->unanswered = result->unanswered;
+    pending->failure_reason = client_result_reason(result);
+    if (verb_is_change(pending->command.verb)) pending->outcome = client_change_outcome(result);
+    else if (result->status == RESULT_OK) pending->index = result->packet->frame.client.index;
+}
+
+static err_t submit(void *state, const struct command *command, struct pending_operation **started)
+{
+    struct live_backend *live = state;
+    struct pending_operation *pending = xcalloc(1, sizeof(*pending));
+    pending->peer_request = (struct peer_request){ .done = on_result, .context = pending };
+    pending->command = *command;
+    pending->supervisor = live->supervisor;
+    err_t err = verb_is_change(command->verb)
+                    ? live_submit_change(live->supervisor, command, &pending->peer_request)
+                    : live_submit_operation(live->supervisor, &pending->command,
+                                            &pending->peer_request, &pending->history_number);
+    if (err != ERR_OK) {
+        free(pending);
+        return err;
+    }
+    pending->next = live->operations;
+    live->operations = pending;
+    *started = pending;
+    return ERR_OK;
+}
+
+static bool get_answer(void *state, const struct pending_operation *pending, struct answer *answer)
+{
+    struct live_backend *live = state;
+    if (!pending->has_result) return false;
+    if (verb_is_change(pending->command.verb)) {
+        live_backend_await_peers(live); /* a peer replies before it publishes its state */
+        *answer = (struct answer){ .outcome = pending->outcome };
+        return true;
+    }
+
+    CHECK(pending->history_number > 0);
+    const struct operation *operation =
+        &live->supervisor->history.others.operations[pending->history_number - 1];
+    *answer = (struct answer){ .status = operation->status,
+                               .found = operation->done,
+                               .unanswered = pending->unanswered,
+                               .output = operation->output,
+                               .reason = pending->failure_reason };
+    /* the leader replies just before it publishes its new commit index, so count the commit here */
+    live->counts.commits = MAX_OF(live->counts.commits, pending->index);
+    return true;
+}
+
+/* ---- the state that expectations see ---- */
+
+struct coverage live_backend_coverage(struct live_backend *live)
+{
+    coverage_merge(&live->coverage, status_coverage(live->supervisor->cluster));
+    return live->coverage;
+}
+
+static void observe_peer(const struct cluster *cluster, uint32_t id, struct expect_view *view)
+{
+    struct status_page page;
+    if (!cluster_peer_is_alive(cluster, id)) {
+        view->dead |= peer_bit(id);
+        return;
+    }
+    uint64_t point = cluster->control_page[id].kill_point;
+    if (point != KILL_NOWHERE && point != KILL_OFF) view->kill_pending |= peer_bit(id);
+    if (cluster->children[id].paused) return;
+    bool published = cluster_read_status(cluster, id, &page);
+    published = published && page.published_ns >= cluster->children[id].started_ns;
+    if (!published) {
+        view->starting |= peer_bit(id);
+        return;
+    }
+    view->live |= peer_bit(id);
+    if (page.disk_errno != 0) view->failed_disks |= peer_bit(id);
+    view->peer[id] = (struct expect_peer){ .role = (enum role)page.role,
+                                           .leader = (uint32_t)page.leader,
+                                           .term = page.term,
+                                           .first_index = page.first_index,
+                                           .last_index = page.last_index,
+                                           .last_term = page.last_term,
+                                           .durable_index = page.durable_index,
+                                           .commit_index = page.commit_index,
+                                           .last_applied = page.last_applied,
+                                           .state_hash = page.state_hash,
+                                           .configuration = page.configuration };
+}
+
+static void observe(void *state, struct expect_view *view)
+{
+    struct live_backend *live = state;
+    const struct cluster *cluster = live->supervisor->cluster;
+    memset(view, 0, sizeof(*view));
+    /* Count events before reading the peers' status pages, so that the counts include all events
+     * that the status pages reflect. */
+    trace_monitor_poll(live->supervisor->monitor);
+    view->slots = cluster->peers;
+    view->coverage = live_backend_coverage(live);
+    for (uint32_t id = 1; id <= view->slots; id++) {
+        const struct expect_peer *peer = &view->peer[id];
+        /* observe_peer leaves these fields at 0 if the peer is not running */
+        observe_peer(cluster, id, view);
+        if (peer->role == LEADER) live->counts.term = MAX_OF(live->counts.term, peer->term);
+        live->counts.commits = MAX_OF(live->counts.commits, peer->commit_index);
+    }
+    const struct trace_monitor *monitor = live->supervisor->monitor;
+    live->counts.elections = trace_monitor_count(monitor, TRACE_BECAME_LEADER);
+    live->counts.snapshots = trace_monitor_count(monitor, TRACE_SNAPSHOT_TAKEN) +
+                             trace_monitor_count(monitor, TRACE_SNAPSHOT_INSTALLED);
+    live->counts.missed = cluster->page.missed;
+    view->counts = live->counts;
+    for (uint32_t a = 1; a <= view->slots; a++)
+        for (uint32_t b = 1; b <= view->slots; b++)
+            if (a != b)
+                view->counts.rpcs +=
+                    counter_read(&region_link_counts(cluster->region, a, b)->requests);
+    expect_view_infer(view);
+    expect_view_connect(view, &cluster->links);
+}
+
+/* ---- the history ---- */
+
+err_t live_backend_history(const struct live_backend *live, struct history *history)
+{
+    const struct supervisor *supervisor = live->supervisor;
+    /* operations are recorded in real time, so reports can show cluster time only if the clock rate
+     * never changed */
+    history->has_origin = trace_monitor_count(supervisor->monitor, TRACE_CLOCK_RATE) == 0;
+    history->origin_ns = supervisor->cluster->clock_started_ns;
+    err_t err = supervisor->load != NULL ? load_read_history(supervisor->load, history) : ERR_OK;
+    return err == ERR_OK ? history_file_read_others(&supervisor->history, history) : err;
+}
+
+static uint64_t history_now(void *state)
+{
+    UNUSED(state);
+    return real_now_ns();
+}
+
+static err_t start_check(struct live_backend *live)
+{
+    static const struct linearizable_limits limits = { LINEARIZABLE_MEMORY_BYTES,
+                                                       LINEARIZABLE_TIMEOUT_NS };
+    struct history history;
+    history_init(&history);
+    history.shorten = load_mix_shorten;
+    err_t err = live_backend_history(live, &history);
+    if (err == ERR_OK) err = checker_process_start(&live->checker, &history, &limits);
+    history_free(&history);
+    return err;
+}
+
+static bool check_history(void *state, struct verdict *verdict)
+{
+    struct live_backend *live = state;
+    struct load *load = live->supervisor->load;
+    *verdict = (struct verdict){ .err = ERR_OK };
+    if (live->check_state == CHECK_IDLE) {
+        if (load != NULL) load_finish(load);
+        live->check_state = CHECK_DRAINING;
+    }
+    if (live->check_state == CHECK_DRAINING) {
+        if (load != NULL && load_is_running(load)) return false;
+        verdict->err = start_check(live);
+        live->check_state = verdict->err == ERR_OK ? CHECK_WORKING : CHECK_IDLE;
+        return verdict->err != ERR_OK;
+    }
+    verdict->err = checker_process_poll(&live->checker, &verdict->linearizable, &verdict->report);
+    if (verdict->err == ERR_EMPTY) return false;
+    verdict->violation = live->checker.violation;
+    safety_blame_clock(trace_monitor_safety(live->supervisor->monitor), &verdict->violation);
+    live->check_state = CHECK_IDLE;
+    return true;
+}
+
+/* ---- violations and crashes ---- */
+
+static const struct violation *get_violation(void *state)
+{
+    const struct live_backend *live = state;
+    if (live->node_failure.reason != VIOLATION_NONE) return &live->node_failure;
+    return live->supervisor->violated ? &live->supervisor->violation : NULL;
+}
+
+static const char *get_crash(void *state)
+{
+    const struct live_backend *live = state;
+    return live->crash[0] != '\0' ? live->crash : NULL;
+}
+
+static void diagnose_cluster(void *state, struct question question, struct diagnosis *diagnosis)
+{
+    const struct live_backend *live = state;
+    live_diagnose(live->supervisor, question, diagnosis);
+}
+
+static void add_node_problems(void *state, struct out *out)
+{
+    const struct live_backend *live = state;
+    for (unsigned problem = 0; problem < PROBLEM_COUNT; problem++) {
+        const struct trace_event *event = &live->problems[problem];
+        if (event->self == 0 || problem == PROBLEM_BAD_REPORT)
+            continue; /* it has its own message */
+
+        char text[128];
+        trace_event_text(event, text, sizeof(text));
+        out_add(out, "; node n%u %s", event->self, text);
+    }
+
+    const struct cluster *cluster = live->supervisor->cluster;
+    for (uint32_t id = 1; id <= cluster->config.slots; id++) {
+        char panic[256];
+        if (!cluster_peer_is_alive(cluster, id)) continue;
+        if (!node_files_read_panic(&cluster->node_files, id, panic, sizeof(panic))) continue;
+
+        out_add(out, NODE_PANIC_FORMAT, id, panic);
+        return;
+    }
+}
+
+static uint64_t cluster_now(void *state)
+{
+    const struct live_backend *live = state;
+    return cluster_now_ns(live->supervisor->cluster);
+}
+
+static void trace_step(void *state, struct trace_event *event)
+{
+    const struct live_backend *live = state;
+    struct cluster *cluster = live->supervisor->cluster;
+    event->time_ns = cluster_now_ns(cluster);
+    trace_write(region_trace(cluster->region, SUPERVISOR), event);
+}
+
+static uint64_t record_failure(void *state, const struct violation *violation)
+{
+    const struct live_backend *live = state;
+    struct cluster *cluster = live->supervisor->cluster;
+    /* the trace already contains an event for the violation */
+    if (live->supervisor->violated) return live->supervisor->violated_ns;
+
+    struct trace_event event = violation_event(violation);
+    cluster->page.violations += event.kind == TRACE_UNSAFE;
+    cluster->page.first_violation = *violation;
+    cluster_publish_page(cluster);
+    trace_step(state, &event);
+    return event.time_ns;
+}
+
+/* After an invalid report, the checker would judge the node by an outdated state. */
+static void note_problem(struct live_backend *live, const struct trace_event *event)
+{
+    if (live->problems[event->extra].self == 0) live->problems[event->extra] = *event;
+    if (event->extra != PROBLEM_BAD_REPORT || get_violation(live) != NULL) return;
+    if (live->supervisor->cluster->config.has_servers) return; /* their status is not judged */
+
+    live->node_failure = VIOLATION(NODE_PROBLEM, .peer = event->self, .signature = event->extra);
+    trace_event_text(event, live->node_failure.detail, sizeof(live->node_failure.detail));
+}
+
+static void on_trace_event(void *context, const struct trace_event *event)
+{
+    struct live_backend *live = context;
+    event_watch_see(&live->supervisor->cluster->watch, event);
+    if (event->kind == TRACE_BECAME_LEADER)
+        live->counts.term = MAX_OF(live->counts.term, event->term);
+    if (event->kind == TRACE_COMMITTED)
+        live->counts.commits = MAX_OF(live->counts.commits, event->index);
+    if (node_problem_bit(event) != 0) note_problem(live, event);
+    if (event->kind != TRACE_DIED) return;
+    if (event->signal_number == SIGKILL) {
+        live->kills++;
+        return;
+    }
+    if (live->crash[0] != '\0' || get_violation(live) != NULL) return;
+    const struct cluster *cluster = live->supervisor->cluster;
+    const struct child *child = &cluster->children[event->other];
+    bool is_damaged = event->signal_number == 0 && event->b == PEER_EXIT_DAMAGED;
+    if (is_damaged && peer_in(cluster->damaged_on_purpose, event->other)) return;
+
+    bool has_node_ended = event->signal_number == 0 && event->b == BRIDGE_EXIT;
+    if (has_node_ended &&
+        node_files_read_failure(&cluster->node_files, event->other, &live->node_failure))
+        return;
+    snprintf(live->crash, sizeof(live->crash), "peer %u died: %s", event->other,
+             child->death_reason);
+}
+
+void live_backend_open(struct live_backend *live, struct supervisor *supervisor)
+{
+    *live = (struct live_backend){
+        .backend = { .state = live,
+                     .watch = &supervisor->cluster->watch,
+                     .ignored = supervisor->config.ignored,
+                     .now = now,
+                     .execute = execute,
+                     .submit = submit,
+                     .get_answer = get_answer,
+                     .observe = observe,
+                     .check_history = check_history,
+                     .get_violation = get_violation,
+                     .get_crash = get_crash,
+                     .add_node_problems = add_node_problems,
+                     .diagnose = diagnose_cluster,
+                     .cluster_now = cluster_now,
+                     .history_now = history_now,
+                     .trace_step = trace_step,
+                     .record_failure = record_failure },
+        .supervisor = supervisor,
+        .cluster_ns = cluster_now_ns(supervisor->cluster),
+        .real_ns = real_now_ns(),
+    };
+    supervisor->history.records_all_keys = true;
+    supervisor->each_event = on_trace_event;
+    supervisor->context = live;
+}
+
+void live_backend_close(struct live_backend *live)
+{
+    checker_process_stop(&live->checker);
+    for (struct pending_operation *pending = live->operations, *next; pending != NULL;
+         pending = next) {
+        next = pending->next;
+        free(pending);
+    }
+}

@@ -1,0 +1,51 @@
+/* cluster/live/live_backend.h - runs a plan on real processes (fault/plan/backend.h).
+ * Owns   the plan's clock, the plan's own operations, the check of the history, and the detection
+ *        of crashes.
+ * Leaves verbs to cluster/live/live_execute.h, the linearizability check to
+ *        cluster/live/load/checker_process.h, and the event loop to cluster/live/supervisor.h. Poll
+ *        the backend after each supervisor_poll.
+ * Always (LB1) the plan uses the cluster's clock, so `rate 0.1` also slows down the plan. While the
+ *              clock is stopped (rate 0), the plan uses real time. */
+#ifndef CLUSTER_LIVE_LIVE_BACKEND_H
+#define CLUSTER_LIVE_LIVE_BACKEND_H
+
+#include "base/events/node_problem.h"
+#include "cluster/live/load/checker_process.h"
+#include "cluster/live/supervisor_state.h"
+#include "fault/plan/backend.h"
+
+struct live_backend {
+    struct backend backend;
+    struct supervisor *supervisor;
+    /* the most recent readings of the plan's clock, the cluster clock and the system clock */
+    uint64_t plan_ns, cluster_ns, real_ns;
+    struct pending_operation *operations; /* all operations of the plan */
+    enum { CHECK_IDLE, CHECK_DRAINING, CHECK_WORKING } check_state;
+    struct checker_process checker;
+    /* trace event counts, plus the RPC count from the link counters */
+    struct expect_counts counts;
+    struct coverage coverage;      /* kept here because a restart clears a status page */
+    uint64_t kills;                /* number of peers killed with SIGKILL */
+    char crash[320];               /* why a peer died without being killed, or "" */
+    struct violation node_failure; /* how a user's node has ended the run, if it has */
+    struct trace_event problems[PROBLEM_COUNT]; /* the first protocol error of each kind */
+};
+
+/* Initialize `live` and set supervisor->each_event. `live` must not move until
+ * live_backend_close. */
+void live_backend_open(struct live_backend *live, struct supervisor *supervisor);
+/* Free everything. Call this after supervisor_close, because the supervisor's client stores results
+ * in the operations. */
+void live_backend_close(struct live_backend *live);
+/* Return what a user's nodes have reported in this run. */
+struct coverage live_backend_coverage(struct live_backend *live);
+/* Block until all running peers have handled everything that is due, for at most five seconds. */
+void live_backend_await_peers(struct live_backend *live);
+/* Return the real time at which the plan's clock will reach `plan_ns` at the current rate, but at
+ * most one second from now. */
+uint64_t live_backend_real_ns(const struct live_backend *live, uint64_t plan_ns);
+/* Add all operations to `history`: those from loads, from the plan itself and from control socket
+ * clients. The load must have stopped. */
+err_t live_backend_history(const struct live_backend *live, struct history *history);
+
+#endif

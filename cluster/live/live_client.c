@@ -1,0 +1,227 @@
+/* cluster/live/live_client.c - connects a client (node/client/client.h) to its rings and a clock,
+ * and detects lost messages. */
+#include "cluster/live/live_client.h"
+
+#include "base/events/state_member.h"
+
+#include <stdlib.h>
+#include <time.h>
+
+/* How often to check the clock and look for lost messages while operations are pending. */
+static const uint64_t CHECK_INTERVAL_NS = 5 * NS_PER_MS;
+
+struct live_client {
+    struct region *region;
+    struct ring_net *net;
+    struct client *client;
+    uint32_t self, peers;
+    struct client_timeouts timeouts;
+    struct clock_view clock;
+    uint64_t clock_moved_ns;            /* real time at which the cluster's clock last advanced */
+    uint64_t next_check_ns;             /* real time of the next check for lost messages */
+    uint64_t loss_counts[PEER_MAX + 1]; /* each peer's loss count at the last check */
+};
+
+/* ---- losses ---- */
+
+static uint64_t count_dropped(const struct region *region, uint32_t from, uint32_t to)
+{
+    const struct link_counts *counts = region_link_counts(region, from, to);
+    return counter_read(&region_ring(region, from, to).producer->refused) +
+           counter_read(&counts->lost) + counter_read(&counts->cut) +
+           counter_read(&counts->corrupted);
+}
+
+/* Count the events that may have caused messages to or from a peer to be lost: drops, deaths
+ * and starts. Each start counts twice, once when the process begins and once when it publishes its
+ * first status, because the peer loses all messages that arrive in between. */
+static uint64_t count_losses(const struct live_client *live, uint32_t peer,
+                             const struct status_page *page, const struct process_page *process)
+{
+    uint64_t dropped = count_dropped(live->region, live->self, peer) +
+                       count_dropped(live->region, peer, live->self);
+    uint64_t deaths = process->starts - process->alive;
+    return dropped + deaths + process->starts + page->incarnation;
+}
+
+/* Tell the client about lost messages, and about the peers that it need not ask. */
+static void report_peers(struct live_client *live)
+{
+    struct configuration newest = { 0 };
+    uint32_t used = region_used_slots(live->region);
+    peer_set stopped = 0, spares = peers_up_to(live->peers) & ~peers_up_to(used);
+    for (uint32_t peer = 1; peer <= used; peer++) {
+        struct status_page page;
+        struct process_page process;
+        if (!latch_read(region_status_page(live->region, peer), &page, STATUS_PAGE_WORDS, NULL) ||
+            !latch_read(region_process_page(live->region, peer), &process, PROCESS_PAGE_WORDS,
+                        NULL))
+            continue;
+
+        if (!process.alive || process.paused) stopped |= peer_bit(peer);
+        else configuration_keep_newer(&newest, &page.configuration);
+
+        uint64_t losses = count_losses(live, peer, &page, &process);
+        if (losses <= live->loss_counts[peer]) continue;
+        live->loss_counts[peer] = losses;
+        client_messages_lost(live->client, peer);
+    }
+
+    peer_set outsiders = newest.voters != 0 ? ~configuration_members(&newest) : 0;
+    client_set_retired(live->client, spares | (stopped & outsiders));
+}
+
+/* Follow what the nodes have declared at startup. */
+static void check_declarations(struct live_client *live)
+{
+    struct status_page page;
+    for (uint32_t peer = 1; peer <= live->peers && region_has_user_nodes(live->region); peer++) {
+        bool is_read =
+            latch_read(region_status_page(live->region, peer), &page, STATUS_PAGE_WORDS, NULL);
+        if (is_read && (page.node_members & STATE_BIT(RETRIES))) client_allow_repeats(live->client);
+        if (is_read) client_allow_election_time(live->client, page.node_traits.election_ms);
+    }
+}
+
+/* ---- the client ---- */
+
+uint64_t live_client_new_session(void)
+{
+    static uint64_t last;
+    struct timespec now; /* use the wall clock, because the monotonic clock restarts at each boot */
+    clock_gettime(CLOCK_REALTIME, &now);
+    last = MAX_OF(last + 1, (uint64_t)now.tv_sec * NS_PER_S + (uint64_t)now.tv_nsec);
+    return last;
+}
+
+static uint64_t new_session(void *net_state)
+{
+    UNUSED(net_state);
+    return live_client_new_session();
+}
+
+static uint64_t count_duplicates(void *net_state)
+{
+    return ring_net_count_duplicates(net_state);
+}
+
+struct live_client *live_client_open(struct region *region, uint32_t self, uint64_t session,
+                                     const struct client_timeouts *timeouts)
+{
+    struct live_client *live = xcalloc(1, sizeof(*live));
+    live->region = region;
+    live->self = self;
+    live->peers = region_config(region)->slots;
+    live->timeouts = *timeouts;
+    live->clock.latch = region_clock(region);
+    live->net = ring_net_open(region, self, -1);
+    struct client_config config = { .net = ring_net_interface(live->net),
+                                    .self = self,
+                                    .peers = live->peers,
+                                    .session = session,
+                                    .new_session = new_session,
+                                    .count_duplicates = count_duplicates,
+                                    .features = region_config(region)->settings.features,
+                                    .retry_ns = timeouts->retry_ns,
+                                    .has_user_nodes = region_has_user_nodes(region) };
+    live->client = client_open(&config);
+    return live;
+}
+
+void live_client_close(struct live_client *live)
+{
+    client_close(live->client);
+    ring_net_close(live->net);
+    free(live);
+}
+
+/* ---- time ---- */
+
+/* Return the time on the client's clock. */
+static uint64_t client_now(struct live_client *live, uint64_t real_ns)
+{
+    uint64_t before_ns = live->clock.now_ns, cluster_ns = clock_now(&live->clock, real_ns);
+    if (cluster_ns != before_ns) live->clock_moved_ns = real_ns;
+    if (!live->timeouts.is_interactive) return cluster_ns;
+    client_clock_moved(live->client, live->clock_moved_ns);
+    return real_ns;
+}
+
+uint64_t live_client_deadline(const struct live_client *live)
+{
+    if (client_outstanding(live->client) == 0) return TIME_NEVER;
+    return MIN_OF(live->next_check_ns,
+                  clock_when(&live->clock.state, ring_net_deadline(live->net)));
+}
+
+void live_client_sleep(struct live_client *live, uint64_t until_ns)
+{
+    struct net net = ring_net_interface(live->net);
+    net.flush(net.state);
+    ring_net_sleep(live->net, MIN_OF(until_ns, live_client_deadline(live)));
+}
+
+/* ---- operations ---- */
+
+/* Prepare to send a request, and return the time on the client's clock. Losses are polled only
+ * while requests are pending, so an idle client catches up here. Otherwise, earlier losses would be
+ * attributed to the new request. */
+static uint64_t prepare_request(struct live_client *live)
+{
+    uint64_t real_ns = real_now_ns();
+    if (client_outstanding(live->client) == 0) {
+        report_peers(live);
+        check_declarations(live);
+        live->next_check_ns = real_ns + CHECK_INTERVAL_NS;
+    }
+    return client_now(live, real_ns);
+}
+
+bool live_client_submit(struct live_client *live, const struct kv_command *command, uint32_t peer,
+                        void *tag)
+{
+    uint64_t now_ns = prepare_request(live);
+    struct client_request request = {
+        .command = command,
+        .peer = peer,
+        .give_up_ns = now_ns + client_patience_ns(live->client, live->timeouts.give_up_ns),
+        .tag = tag
+    };
+    return client_submit(live->client, &request, now_ns);
+}
+
+void live_client_set_leader(struct live_client *live, uint32_t leader)
+{
+    client_set_leader(live->client, leader);
+}
+
+bool live_client_send_query(struct live_client *live, const struct client_query *query)
+{
+    uint64_t now_ns = prepare_request(live);
+    struct client_query timed = *query;
+    if (timed.give_up_ns > 0)
+        timed.give_up_ns = now_ns + client_patience_ns(live->client, timed.give_up_ns);
+    return client_send_query(live->client, &timed);
+}
+
+bool live_client_poll(struct live_client *live, struct client_result *result)
+{
+    ring_net_listen(live->net);
+    uint64_t real_ns = real_now_ns(), now_ns = client_now(live, real_ns);
+    ring_net_begin_turn(live->net, live->clock.now_ns);
+    if (real_ns >= live->next_check_ns) {
+        if (client_outstanding(live->client) > 0) report_peers(live);
+        live->next_check_ns = real_ns + CHECK_INTERVAL_NS;
+    }
+    return client_poll(live->client, now_ns, result);
+}
+
+uint32_t live_client_outstanding(const struct live_client *live)
+{
+    return client_outstanding(live->client);
+}
+
+struct peer_error live_client_last_error(struct live_client *live)
+{
+    return client_last_error(live->client, client_now(live, real_now_ns()));
+}

@@ -1,0 +1,394 @@
+/* cluster/live/live_execute.c - implements the cluster driver for real processes. It calls
+ * cluster/live/peer_processes.c to kill, pause, resume or restart a peer. */
+#include "cluster/live/live_execute.h"
+
+#include "base/events/trace_text.h"
+#include "check/history/history_event.h"
+#include "cluster/live/control/status_json.h"
+#include "cluster/live/load/load_generator.h"
+#include "fault/command_event.h"
+#include "fault/execute.h"
+#include "fault/node_restrictions.h"
+#include "host/disk/node_disk.h"
+#include "node/storage/damage.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+static void view(void *state, struct cluster_view *view)
+{
+    struct supervisor *supervisor = state;
+    cluster_get_view(supervisor->cluster, view);
+}
+
+static void trace(void *state, struct trace_event *event)
+{
+    struct supervisor *supervisor = state;
+    event->time_ns = cluster_now_ns(supervisor->cluster);
+    trace_write(region_trace(supervisor->cluster->region, SUPERVISOR), event);
+}
+
+/* ---- peers ---- */
+
+/* For Ringside's own peers, a power cut is only a kill, because the kernel keeps their writes. */
+static err_t cut_power(struct cluster *cluster, uint32_t peer)
+{
+    cluster->control_page[peer].unpowered_incarnation = cluster->children[peer].incarnation;
+    cluster_publish_control_page(cluster, peer);
+
+    if (cluster->config.node_command != NULL)
+        node_disk_cut_power((struct node_disk_id){ cluster->node_files.root, 0, peer });
+    if (!cluster_peer_is_alive(cluster, peer)) return ERR_OK;
+
+    return cluster_kill_peer(cluster, peer, true);
+}
+
+static err_t change_process(void *state, enum process_change change, uint32_t peer)
+{
+    struct cluster *cluster = ((struct supervisor *)state)->cluster;
+    switch (change) {
+    case PROCESS_RESTART: return cluster_restart_peer(cluster, peer);
+    case PROCESS_PAUSE: return cluster_pause_peer(cluster, peer);
+    case PROCESS_RESUME: return cluster_resume_peer(cluster, peer);
+    case PROCESS_POWER_CUT: return cut_power(cluster, peer);
+    case PROCESS_KILL: break;
+    }
+    return cluster_kill_peer(cluster, peer, false);
+}
+
+static err_t add_peers(void *state, uint32_t count)
+{
+    return cluster_add_peers(((struct supervisor *)state)->cluster, count);
+}
+
+static err_t damage_node_disk(const struct node_files *files, enum disk_damage damage,
+                              uint32_t peer)
+{
+    struct node_disk_id id = { files->root, 0, peer };
+    struct node_paths paths;
+    node_files_paths(files, peer, &paths);
+
+    if (damage == DAMAGE_WIPE) return node_disk_wipe(id, paths.files);
+    return node_disk_corrupt(id, paths.files, damage == DAMAGE_SNAPSHOT);
+}
+
+static err_t damage_disk(void *state, enum disk_damage damage, uint32_t peer)
+{
+    struct cluster *cluster = ((struct supervisor *)state)->cluster;
+    const struct store_config *store = &cluster->stores.peer[peer];
+    cluster->damaged_on_purpose |= peer_bit(peer);
+    if (cluster->config.node_command != NULL)
+        return damage_node_disk(&cluster->node_files, damage, peer);
+
+    if (damage == DAMAGE_WIPE) return damage_wipe(store);
+    return damage == DAMAGE_LOG ? damage_log(store) : damage_snapshots(store);
+}
+
+static void advance_peer_clock(struct control_page *page, uint64_t cluster_ns)
+{
+    struct clock_state clock = control_page_clock(page);
+    page->skew_base_ns = clock_time_at(&clock, cluster_ns);
+    page->skew_since_ns = cluster_ns;
+}
+
+static bool set_fault(void *state, enum peer_fault fault, uint32_t peer, uint64_t value)
+{
+    struct cluster *cluster = ((struct supervisor *)state)->cluster;
+    struct control_page *page = &cluster->control_page[peer];
+    uint64_t *member = NULL, no_fault = 0; /* as in the control page, 0 means "no fault" */
+    switch (fault) {
+    case FAULT_KILL_POINT:
+        member = &page->kill_point;
+        no_fault = KILL_OFF;
+        break;
+    case FAULT_SLOW_DISK: member = &page->slow_disk_ns; break;
+    case FAULT_SLOW_WORK: return false; /* it is always WORK_ANY in real time */
+    case FAULT_FAIL_DISK: member = &page->fail_disk; break;
+    case FAULT_CLOCK_RATE:
+        advance_peer_clock(page, cluster_now_ns(cluster));
+        member = &page->skew_ppm;
+        no_fault = PPM;
+        break;
+    }
+    uint64_t before = *member != 0 ? *member : no_fault;
+    *member = value;
+    cluster_publish_control_page(cluster, peer);
+    return value != before;
+}
+
+static err_t send_request(void *state, enum message_kind kind, uint32_t peer, const char *value)
+{
+    struct supervisor *supervisor = state;
+    bool sent;
+    if (supervisor->cluster->config.node_command != NULL && kind == MESSAGE_START_REQUEST) {
+        /* users' nodes don't support start requests: send a write, and ignore the reply */
+        struct kv_command write = kv_command_of(OPERATION_PUT, "proposed", value, NULL);
+        sent = live_client_submit(supervisor->client, &write, peer, NULL);
+    } else if (!cluster_peer_has_started(supervisor->cluster,
+                                         peer)) { /* a starting peer would lose the message */
+        return err_set(ERR_FULL, "peer %u is still starting", peer);
+    } else {
+        sent = live_client_send_query(supervisor->client,
+                                      &(struct client_query){ .peer = peer,
+                                                              .kind = kind,
+                                                              .body = (const uint8_t *)value,
+                                                              .bytes = (uint32_t)strlen(value) });
+    }
+    return sent ? ERR_OK : err_set(ERR_FULL, "too many requests are pending");
+}
+
+static err_t send_query(struct supervisor *supervisor, struct client_query query)
+{
+    if (live_client_send_query(supervisor->client, &query)) return ERR_OK;
+    return err_set(ERR_FULL, "too many requests are pending");
+}
+
+static err_t send_change(void *state, uint32_t peer, const struct change_request *request)
+{
+    return send_query(state, client_change_query(peer, request, 0, NULL));
+}
+
+/* ---- clock, links and load ---- */
+
+static void publish_links(void *state)
+{
+    struct supervisor *supervisor = state;
+    cluster_publish_links(supervisor->cluster);
+}
+
+static bool set_rate(void *state, uint64_t rate_ppm)
+{
+    struct cluster *cluster = ((struct supervisor *)state)->cluster;
+    uint64_t before_ppm = cluster_clock_rate(cluster);
+    cluster_set_clock_rate(cluster, rate_ppm);
+    return before_ppm != rate_ppm;
+}
+
+/* Return the cluster time of the next timeout, heartbeat or delivery. */
+static uint64_t next_deadline(const struct cluster *cluster)
+{
+    uint64_t next = TIME_NEVER;
+    for (uint32_t id = 1; id <= cluster->peers; id++) {
+        struct status_page page;
+        /* until a restarted peer publishes its status, shared memory still describes its previous
+         * incarnation */
+        if (!cluster_peer_has_started(cluster, id) || cluster->children[id].paused) continue;
+        if (cluster_read_status(cluster, id, &page))
+            next = MIN_OF(next, MIN_OF(page.timer_deadline_ns, page.heartbeat_deadline_ns));
+        for (uint32_t slot = 0; slot < HELD_SLOTS; slot++) {
+            struct held_message held;
+            if (!latch_read(region_held_message(cluster->region, id, slot), &held,
+                            HELD_MESSAGE_WORDS, NULL))
+                continue;
+            if (held.deliver_at_ns != 0) next = MIN_OF(next, held.deliver_at_ns);
+        }
+    }
+    return next;
+}
+
+static bool step(void *state, uint64_t time_ns, uint64_t *moved_ns)
+{
+    struct cluster *cluster = ((struct supervisor *)state)->cluster;
+    uint64_t now_ns = cluster_now_ns(cluster);
+    uint64_t to_ns = time_ns != 0 ? now_ns + time_ns : next_deadline(cluster);
+    if (to_ns == TIME_NEVER) return false;
+    clock_step_to(region_clock(cluster->region), real_now_ns(), to_ns);
+    cluster_wake_all(cluster);
+    *moved_ns = to_ns > now_ns ? to_ns - now_ns : 0;
+    return true;
+}
+
+static err_t load(void *state, const struct command *command, bool *changed)
+{
+    struct supervisor *supervisor = state;
+    *changed = command->load.ops != 0 || supervisor->cluster->page.load_on != 0;
+    supervisor->cluster->page.load_per_s = command->load.per_second;
+    cluster_publish_page(supervisor->cluster);
+    /* trace first, because the clients start to call before load_start returns */
+    struct trace_event event = command_event_encode(TRACE_INJECTED, command, "");
+    if (*changed) trace(supervisor, &event);
+    if (command->load.ops == 0) {
+        if (supervisor->load != NULL) load_finish(supervisor->load);
+        return ERR_OK;
+    }
+    err_t err = load_start(supervisor->cluster, command, &supervisor->load);
+    event = command_event_encode(TRACE_INJECTED, &(struct command){ .verb = VERB_LOAD }, "");
+    if (err != ERR_OK) trace(supervisor, &event);
+    return err;
+}
+
+/* ---- held messages ---- */
+
+static bool hold(void *state, bool on)
+{
+    struct cluster *cluster = ((struct supervisor *)state)->cluster;
+    bool changed = cluster->page.holding != on;
+    cluster->page.holding = on;
+    cluster_publish_page(cluster);
+    for (uint32_t id = 1; id <= cluster->peers; id++) {
+        cluster->control_page[id].hold = on;
+        cluster_publish_control_page(cluster, id);
+    }
+    return changed;
+}
+
+/* Return ERR_INPUT if this message is not held at `to`. Until a restarted peer has published its
+ * status, the region shows the messages of its previous process. */
+static err_t find_held(const struct cluster *cluster, uint32_t from, uint32_t to, uint64_t sequence)
+{
+    struct status_page page;
+    for (uint32_t slot = 0; slot < HELD_SLOTS && cluster_peer_has_started(cluster, to); slot++) {
+        struct held_message held;
+        if (latch_read(region_held_message(cluster->region, to, slot), &held, HELD_MESSAGE_WORDS,
+                       NULL) &&
+            held.deliver_at_ns != 0 && held.from == from && held.sequence == sequence)
+            return ERR_OK;
+    }
+    if (cluster_read_status(cluster, to, &page) && page.held > HELD_SLOTS) return ERR_OK;
+    return err_set(ERR_INPUT, "no message %llu from peer %u is held at peer %u", U(sequence), from,
+                   to);
+}
+
+/* The effect of each verb on a held message. */
+static const enum manual_action manual_actions[VERB_COUNT] = { [VERB_DELIVER] = MANUAL_DELIVER,
+                                                               [VERB_DROP] = MANUAL_DROP,
+                                                               [VERB_DUP] = MANUAL_DUP,
+                                                               [VERB_CORRUPT] = MANUAL_CORRUPT,
+                                                               [VERB_KEEP] = MANUAL_HOLD };
+
+static err_t decide_message(void *state, const struct command *command, uint32_t from, uint32_t to)
+{
+    struct cluster *cluster = ((struct supervisor *)state)->cluster;
+    if (!cluster_peer_is_alive(cluster, to))
+        return err_set(ERR_DOWN, "peer %u is dead, and the messages that it held are lost", to);
+    err_t err = find_held(cluster, from, to, command->sequence);
+    if (err != ERR_OK) return err;
+    struct control_page *control_page = &cluster->control_page[to];
+    struct status_page page;
+    if (cluster_read_status(cluster, to, &page) &&
+        control_page->manual_count >= page.manual_done + MANUAL_COMMANDS)
+        return err_set(ERR_FULL, "peer %u has not executed the last %u commands yet", to,
+                       MANUAL_COMMANDS);
+    control_page->manual[control_page->manual_count++ % MANUAL_COMMANDS] = (struct manual_command){
+        .action = manual_actions[command->verb], .from = from, .sequence = command->sequence
+    };
+    cluster_publish_control_page(cluster, to);
+    return ERR_OK;
+}
+
+/* ---- commands ---- */
+
+static const struct cluster_driver driver = {
+    .view = view,
+    .trace = trace,
+    .change_process = change_process,
+    .add_peers = add_peers,
+    .set_fault = set_fault,
+    .damage_disk = damage_disk,
+    .send = send_request,
+    .send_change = send_change,
+    .publish_links = publish_links,
+    .set_rate = set_rate,
+    .step = step,
+    .load = load,
+    .hold = hold,
+    .decide_message = decide_message,
+};
+
+err_t live_execute(struct supervisor *supervisor, const struct command *command,
+                   struct command_effect *effect)
+{
+    struct cluster *cluster = supervisor->cluster;
+    struct cluster_driver live = driver;
+    live.loses_writes = cluster->config.node_command != NULL;
+    struct execute_target target = { &live, supervisor, &cluster->links, &cluster->rng };
+    err_t err = node_restrictions_check(command, status_coverage(cluster), false);
+    if (err == ERR_OK) err = execute_command(&target, command, effect);
+    effect->holding = cluster->page.holding != 0;
+    return err;
+}
+
+err_t live_submit_change(struct supervisor *supervisor, const struct command *command,
+                         struct peer_request *peer_request)
+{
+    struct cluster *cluster = supervisor->cluster;
+    struct execute_target target = { &driver, supervisor, &cluster->links, &cluster->rng };
+    struct change_order order;
+    err_t err = node_restrictions_check(command, status_coverage(cluster), false);
+    if (err == ERR_OK) err = execute_prepare_change(&target, command, &order);
+    if (err != ERR_OK) return err;
+    if (!cluster_peer_has_started(cluster, order.peer))
+        return err_set(ERR_FULL, "peer %u is still starting", order.peer);
+
+    peer_request->change = order.request;
+    return send_query(supervisor, client_change_query(order.peer, &order.request,
+                                                      CHANGE_OUTCOME_WAIT_NS, peer_request));
+}
+
+/* Write an operation's call or answer to the supervisor's trace, for the space-time diagram. */
+static void trace_operation(struct supervisor *supervisor, const struct operation *operation,
+                            enum trace_kind kind, const struct peer_request *peer_request)
+{
+    struct trace_event event = history_event(operation, kind, peer_request->operation_number);
+    event.time_ns = cluster_now_ns(supervisor->cluster);
+    event.other = operation->peer;
+    trace_write(region_trace(supervisor->cluster->region, SUPERVISOR), &event);
+}
+
+err_t live_submit_operation(struct supervisor *supervisor, const struct command *command,
+                            struct peer_request *peer_request, size_t *number)
+{
+    struct operation operation = { .call_ns = real_now_ns(),
+                                   .return_ns = TIME_NEVER,
+                                   .op = verb_operation(command->verb),
+                                   .status = HISTORY_UNKNOWN,
+                                   .key = command->key,
+                                   .value = command->value,
+                                   .expect = command->expected };
+    struct kv_command kv = kv_command_of(verb_operation(command->verb), command->key,
+                                         command->value, command->expected);
+    if (kv_encoded_bytes(&kv) > ENTRY_BYTES_MAX)
+        return err_set(ERR_TOO_LARGE, "the entry has %zu bytes; 1 MiB is the limit",
+                       kv_encoded_bytes(&kv));
+    struct cluster_view view;
+    uint32_t peer;
+    cluster_get_view(supervisor->cluster, &view);
+    err_t err = command_target_peer(command, &view, &supervisor->cluster->rng, &peer);
+    if (err != ERR_OK) return err;
+    if (view.leader != 0) live_client_set_leader(supervisor->client, view.leader);
+    if (!live_client_submit(supervisor->client, &kv, peer, peer_request))
+        return err_set(ERR_FULL, "too many operations are outstanding; wait for some replies");
+    peer_request->operation_number = ++supervisor->operation_count;
+    *number = history_file_add_call(&supervisor->history, &operation);
+    operation.peer = (uint8_t)(peer != 0 ? peer : view.leader); /* the client tries it first */
+    trace_operation(supervisor, &operation, TRACE_CALLED, peer_request);
+    return ERR_OK;
+}
+
+void live_record_result(struct supervisor *supervisor, const struct command *command,
+                        const struct peer_request *peer_request, size_t number,
+                        const struct client_result *result)
+{
+    if (peer_request->operation_number == 0) return; /* a request to a single peer */
+    bool ok = result->status == RESULT_OK;
+    struct operation operation = {
+        .op = verb_operation(command->verb),
+        .key = command->key,
+        .value = command->value,
+        .expect = command->expected,
+        .return_ns = result->status == RESULT_UNKNOWN ? TIME_NEVER : real_now_ns(),
+        .status = (enum history_status)result->status,
+        .peer = ok ? result->packet->frame.from : 0,
+        .done = ok && result->packet->frame.flag != 0,
+        .done_known = ok && command->verb == VERB_DEL,
+    };
+    char *output = NULL;
+    if (command->verb == VERB_GET && operation.done) {
+        output = xstrndup((const char *)result->packet->body, result->packet->frame.body_bytes);
+    }
+    operation.output = output;
+    if (result->status != RESULT_UNKNOWN)
+        trace_operation(supervisor, &operation, TRACE_ANSWERED, peer_request);
+    if (number != 0) history_file_add_return(&supervisor->history, number, &operation);
+    free(output);
+}

@@ -1,0 +1,25 @@
+/* cluster/live/live_execute.h - executes commands on a running cluster of real processes.
+ * Owns   the operations that fault/execute.h calls: signals, control pages, clock, links, load.
+ * Leaves the meaning of each verb to fault/execute.h. */
+#ifndef CLUSTER_LIVE_LIVE_EXECUTE_H
+#define CLUSTER_LIVE_LIVE_EXECUTE_H
+
+#include "cluster/live/supervisor_state.h"
+
+/* Execute any command except put, get, del, append and cas (see execute_command). */
+err_t live_execute(struct supervisor *supervisor, const struct command *command,
+                   struct command_effect *effect);
+/* Submit put, get, del, append or cas, and record the call. Set *number to the operation's number
+ * in the history, or to 0 if it was not recorded. peer_request->done is called with the result. */
+err_t live_submit_operation(struct supervisor *supervisor, const struct command *command,
+                            struct peer_request *peer_request, size_t *number);
+/* Record the result of an operation that was submitted. */
+void live_record_result(struct supervisor *supervisor, const struct command *command,
+                        const struct peer_request *peer_request, size_t number,
+                        const struct client_result *result);
+/* Ask the leader, or the peer after `on`, for a change. `peer_request->done` is called when the
+ * change has ended. The errors are those of execute_prepare_change. */
+err_t live_submit_change(struct supervisor *supervisor, const struct command *command,
+                         struct peer_request *peer_request);
+
+#endif

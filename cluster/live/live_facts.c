@@ -1,0 +1,82 @@
+/* cluster/live/live_facts.c - reads the facts from the peers' pages and the supervisor's tables. */
+#include "cluster/live/live_facts.h"
+
+#include "base/raft/time_scale.h"
+
+struct coverage status_coverage(const struct cluster *cluster)
+{
+    struct coverage coverage = { .has_nodes = cluster->config.node_command != NULL,
+                                 .has_servers = cluster->config.has_servers,
+                                 .problems = (uint32_t)cluster->page.node_problems };
+    struct status_page page;
+    for (uint32_t id = 1; id <= cluster->peers && coverage.has_nodes; id++) {
+        if (!cluster_read_status(cluster, id, &page)) continue;
+
+        coverage.reported |= (uint32_t)page.node_members;
+        if (page.node_traits.election_ms <= ELECTION_MS_MAX)
+            coverage.election_ms = MAX_OF(coverage.election_ms, page.node_traits.election_ms);
+    }
+    return coverage;
+}
+
+struct node_traits status_traits(const struct cluster *cluster, struct coverage coverage)
+{
+    struct status_page page;
+    struct node_traits traits = { 0 };
+    if (cluster_read_status(cluster, 1, &page)) traits = page.node_traits;
+
+    traits.peers_min = MIN_OF(traits.peers_min, (uint32_t)PEER_MAX);
+    traits.election_ms = coverage.election_ms;
+    traits.members = coverage.reported;
+    traits.is_server = coverage.has_servers;
+    return traits;
+}
+
+static struct peer_facts read_peer(const struct cluster *cluster, uint32_t id)
+{
+    const struct child *child = &cluster->children[id];
+    const struct control_page *faults = &cluster->control_page[id];
+    struct status_page page = { 0 };
+    bool is_current =
+        cluster_read_status(cluster, id, &page) && page.published_ns >= child->started_ns;
+    bool is_failing_node = cluster->config.node_command != NULL && faults->fail_disk != 0;
+
+    return (struct peer_facts){ .is_dead = !cluster_peer_is_alive(cluster, id),
+                                .is_paused = child->paused,
+                                .is_starting = !is_current,
+                                .has_failed_disk = page.disk_errno != 0 || is_failing_node,
+                                .has_hanging_disk = cluster_peer_is_blocked_on_disk(cluster, id),
+                                .has_failed_snapshot = page.snapshot_errno != 0,
+                                .slow_disk_ns = faults->slow_disk_ns,
+                                .clock_rate_ppm = faults->skew_ppm,
+                                .role = (enum role)page.role,
+                                .term = page.term,
+                                .first_index = page.first_index,
+                                .last_index = page.last_index,
+                                .last_term = page.last_term,
+                                .configuration = page.configuration,
+                                .transfer_target = page.transfer_target };
+}
+
+void live_diagnose(const struct supervisor *supervisor, struct question question,
+                   struct diagnosis *diagnosis)
+{
+    const struct cluster *cluster = supervisor->cluster;
+    *diagnosis = (struct diagnosis){
+        .question = question,
+        .facts = { .slots = cluster->peers,
+                   .now_ns = cluster_now_ns(cluster),
+                   .settings = cluster->config.settings,
+                   .coverage = status_coverage(cluster),
+                   .rule = link_table_rule,
+                   .links = &cluster->links,
+                   .evidence = supervisor->monitor != NULL
+                                   ? trace_monitor_evidence(supervisor->monitor)
+                                   : NULL,
+                   .error = live_client_last_error(supervisor->client) },
+    };
+
+    for (uint32_t id = 1; id <= cluster->peers; id++)
+        diagnosis->facts.peer[id] = read_peer(cluster, id);
+    diagnose(diagnosis);
+}

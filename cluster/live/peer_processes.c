@@ -1,0 +1,417 @@
+/* cluster/live/peer_processes.c - starts and restarts the processes of a cluster (fork), kills them
+ * (SIGKILL), pauses them (SIGSTOP) and resumes them (SIGCONT). See CU1..CU3 in
+ * cluster/live/cluster.h. */
+#include "cluster/live/cluster_internal.h"
+
+#include "base/exit_code.h"
+#include "base/spawn.h"
+#include "cluster/live/exit_reason.h"
+#include "cluster/temporary_files.h"
+#include "host/process/reaper.h"
+#include "host/server/packet_switch.h"
+#include "host/server/server.h"
+#include "node/bugs/bug.h"
+#include "node/main_loop.h"
+#include "node/peer_config.h"
+
+#include <errno.h>
+#include <signal.h>
+#include <stdio.h>
+#include <string.h>
+#include <sys/prctl.h>
+#include <sys/socket.h>
+#include <sys/wait.h>
+#include <time.h>
+#include <unistd.h>
+
+/* A signal takes effect within milliseconds, unless the process is waiting for a slow disk. */
+static const uint64_t SIGNAL_TIMEOUT_NS = 2 * NS_PER_S;
+static const uint64_t SIGNAL_POLL_NS = 100 * NS_PER_US;
+
+static void publish_process_page(struct cluster *cluster, uint32_t peer)
+{
+    const struct child *child = &cluster->children[peer];
+    struct process_page page = { .pid = (uint64_t)child->pid,
+                                 .alive = child->pid != 0,
+                                 .paused = child->paused,
+                                 .is_damaged = child->is_damaged,
+                                 .starts = child->incarnation };
+    memcpy(page.death_reason, child->death_reason, sizeof(page.death_reason));
+    latch_write(region_process_page(cluster->region, peer), &page, PROCESS_PAGE_WORDS);
+}
+
+/* Wait for a child to exit. Return false if it is still running at `until_ns`. `options` are passed
+ * to waitid(): WSTOPPED also waits for the child to stop, and WNOWAIT leaves the event for the next
+ * call. */
+static bool wait_for_child(struct cluster *cluster, pid_t pid, int options, uint64_t until_ns,
+                           siginfo_t *info)
+{
+    static const struct timespec pause = { .tv_nsec = (long)SIGNAL_POLL_NS };
+    uint64_t started_ns = real_now_ns(), now_ns = started_ns;
+    bool has_changed;
+    for (;; now_ns = real_now_ns()) {
+        *info = (siginfo_t){ 0 };
+        has_changed =
+            waitid(P_PID, (id_t)pid, info, options | WEXITED | WNOHANG) == 0 && info->si_pid != 0;
+        if (has_changed || now_ns >= until_ns) break;
+        nanosleep(&pause, NULL);
+    }
+    cluster->waited_ns += now_ns - started_ns;
+    return has_changed;
+}
+
+/* ---- starting a peer ---- */
+
+/* Inject a bug into the peer. The hooks are never freed, because they are needed until the process
+ * exits. */
+static void inject_bug(const void *bug, const struct peer *peer, struct disk *disk, struct net *net,
+                       struct peer_config *config)
+{
+    bug_install(bug, peer, disk, net, config);
+}
+
+static int run_user_node(const struct cluster *cluster, uint32_t peer)
+{
+    struct bridge_config bridge = {
+        .region = cluster->region,
+        .self = peer,
+        .incarnation = cluster->children[peer].incarnation,
+        .supervisor_eventfd = cluster->eventfd,
+        .command = cluster->config.node_command,
+        .jail = cluster->config.jail,
+        .files = &cluster->node_files,
+        .seed = cluster->config.seed,
+        .is_server = cluster->config.has_servers,
+    };
+    node_files_paths(&cluster->node_files, peer, &bridge.paths);
+    return bridge.is_server ? server_run(&bridge, cluster->switch_socket) : bridge_run(&bridge);
+}
+
+static int run_peer(struct cluster *cluster, uint32_t peer)
+{
+    const struct cluster_config *config = &cluster->config;
+    static char prefix[24];
+    dup2(cluster->stderr_fd, STDERR_FILENO);
+    const struct store_config *store = &cluster->stores.peer[peer];
+    int janitor_fd = cluster->node_files.janitor.fd;
+    int keep[4 + SNAPSHOT_FILES] = { cluster->eventfd, janitor_fd, cluster->switch_socket,
+                                     store->file_fd };
+    memcpy(keep + 4, store->snapshot_fds, sizeof(store->snapshot_fds));
+    process_close_other_fds(keep, COUNT(keep));
+    char title[16];
+    snprintf(title, sizeof(title), "ringside-p%u", peer);
+    prctl(PR_SET_NAME, title);
+    snprintf(prefix, sizeof(prefix), "peer %u: ", peer);
+    check_set_context(prefix, config->bug != NULL ? config->bug->name : NULL);
+    if (config->node_command != NULL) return run_user_node(cluster, peer);
+    if (peer_stores_check_ban(&cluster->stores, peer) != ERR_OK) {
+        fprintf(stderr, "ringside: peer %u: %s\n", peer, err_context());
+        return PEER_EXIT_DAMAGED;
+    }
+
+    struct rng rng;
+    rng_seed(&rng, config->seed, peer, cluster->children[peer].incarnation);
+    struct main_loop_config live = {
+        .region = cluster->region,
+        .self = peer,
+        .incarnation = cluster->children[peer].incarnation,
+        .supervisor_eventfd = cluster->eventfd,
+        .wrap = inject_bug,
+        .wrap_context = config->bug,
+        .random = rng_next(&rng),
+        .store = *store,
+    };
+    peer_config_from_settings(&config->settings, region_config(cluster->region)->slots, &live.peer);
+    peer_config_set_log_limit(&live.peer, config->log_limit);
+    live.peer.raft.self = peer;
+    return main_loop_run(&live);
+}
+
+err_t cluster_fork_peer(struct cluster *cluster, uint32_t peer)
+{
+    struct child *child = &cluster->children[peer];
+    CHECK(child->pid == 0); /* the previous process has been reaped (CU3) */
+    child->incarnation++;
+    child->started_ns = real_now_ns();
+    child->stderr_offset = lseek(cluster->stderr_fd, 0, SEEK_END);
+    child->death_reason[0] = '\0';
+    child->is_damaged = false;
+    pid_t pid = process_fork();
+    if (pid < 0) return err_set(ERR_SYSTEM, "cannot start peer %u: %s", peer, strerror(errno));
+    if (pid == 0) _exit(run_peer(cluster, peer));
+    child->pid = pid;
+    child->paused = child->killed = false;
+    child->pidfd = process_open(pid);
+    if (child->pidfd < 0) { /* without a pidfd, the supervisor would not notice the peer's death */
+        siginfo_t info;
+        err_t err = err_set(ERR_SYSTEM, "cannot watch peer %u: %s", peer, strerror(errno));
+        kill(pid, SIGKILL);
+        child->killed = !wait_for_child(cluster, pid, 0, real_now_ns() + SIGNAL_TIMEOUT_NS, &info);
+        if (!child->killed) child->pid = 0;
+        return err;
+    }
+    publish_process_page(cluster, peer);
+    return ERR_OK;
+}
+
+err_t cluster_prepare_servers(struct cluster *cluster)
+{
+    int ends[2];
+    if (socketpair(AF_UNIX, SOCK_DGRAM | SOCK_CLOEXEC, 0, ends) != 0)
+        return err_set(ERR_SYSTEM, "socketpair: %s", strerror(errno));
+
+    pid_t pid = process_fork();
+    if (pid == 0) {
+        prctl(PR_SET_NAME, "ringside-switch");
+        process_close_other_fds(&ends[0], 1);
+        packet_switch_run(cluster->region, ends[0]);
+    }
+    close(ends[0]);
+    cluster->switch_socket = ends[1];
+    if (pid < 0) return err_set(ERR_SYSTEM, "cannot start a process: %s", strerror(errno));
+
+    cluster->packet_switch.pid = pid;
+    return server_create_files(&cluster->node_files, cluster->peers);
+}
+
+/* ---- processes that have stopped or exited ---- */
+
+void cluster_copy_stderr(struct cluster *cluster)
+{
+    cluster->stderr_copied = file_copy(cluster->stderr_fd, cluster->stderr_copied, stderr);
+}
+
+static void handle_exit(struct cluster *cluster, uint32_t peer, const siginfo_t *info)
+{
+    struct child *child = &cluster->children[peer];
+    bool by_signal = info->si_code == CLD_KILLED || info->si_code == CLD_DUMPED;
+    bool by_command = child->killed;
+    if (child->pidfd >= 0) close(child->pidfd);
+    child->pidfd = -1;
+    child->pid = 0;
+    child->paused = child->killed = false;
+    child->is_damaged = !by_signal && info->si_status == PEER_EXIT_DAMAGED;
+    /* clear the kill point, so that it does not apply to the peer's next incarnation */
+    if (cluster->control_page[peer].kill_point != KILL_NOWHERE) {
+        cluster->control_page[peer].kill_point = KILL_NOWHERE;
+        cluster_publish_control_page(cluster, peer);
+    }
+    if (!by_signal || info->si_status != SIGKILL)
+        exit_reason_describe(cluster->stderr_fd, child->stderr_offset, peer, info,
+                             child->death_reason, sizeof(child->death_reason));
+    cluster_add_event(cluster, TRACE_DIED, peer, by_signal ? (uint64_t)info->si_status : 0,
+                      by_signal ? by_command : (uint64_t)info->si_status);
+    publish_process_page(cluster, peer);
+    cluster_wake_all(cluster);
+    if (!cluster->config.defers_stderr) cluster_copy_stderr(cluster);
+}
+
+static void set_paused(struct cluster *cluster, uint32_t peer, bool is_paused)
+{
+    struct child *child = &cluster->children[peer];
+    if (child->paused == is_paused) return;
+    child->paused = is_paused;
+    if (cluster->config.node_command != NULL) reaper_pause_programs(child->pid, is_paused);
+    publish_process_page(cluster, peer);
+    cluster_add_event(cluster, is_paused ? TRACE_PAUSED : TRACE_RESUMED, peer, 0, 0);
+}
+
+/* Record why a client exited, unless it succeeded or was told to stop. */
+static void handle_client_exit(struct child *client, const siginfo_t *info)
+{
+    bool stopped =
+        info->si_code != CLD_EXITED && (info->si_status == SIGKILL || info->si_status == SIGTERM);
+    bool succeeded = info->si_code == CLD_EXITED && info->si_status == 0;
+    client->pid = 0;
+    if (!stopped && !succeeded)
+        exit_status_describe(info, client->death_reason, sizeof(client->death_reason));
+}
+
+static void reap_packet_switch(struct child *child)
+{
+    siginfo_t info = { 0 };
+    if (child->pid != 0) waitid(P_PID, (id_t)child->pid, &info, WEXITED | WNOHANG);
+    if (info.si_pid == 0) return;
+
+    child->pid = 0;
+    exit_status_describe(&info, child->death_reason, sizeof(child->death_reason));
+    fprintf(stderr, "ringside: the servers' network has ended with %s\n", child->death_reason);
+    raise(SIGTERM); /* stop the cluster, because a verdict would blame the servers */
+}
+
+void cluster_reap(struct cluster *cluster)
+{
+    reap_packet_switch(&cluster->packet_switch);
+
+    static const int options = WEXITED | WSTOPPED | WCONTINUED | WNOHANG;
+    for (uint32_t id = 1; id <= cluster->peers; id++) {
+        siginfo_t info = { 0 };
+        id_t pid = (id_t)cluster->children[id].pid;
+        if (pid == 0 || waitid(P_PID, pid, &info, options) != 0 || info.si_pid == 0) continue;
+        /* kill -STOP and kill -CONT in a shell have the same effect as pause and resume */
+        if (info.si_code == CLD_STOPPED || info.si_code == CLD_CONTINUED)
+            set_paused(cluster, id, info.si_code == CLD_STOPPED);
+        else handle_exit(cluster, id, &info);
+    }
+    for (uint32_t i = 0; i < cluster->config.clients; i++) {
+        siginfo_t info = { 0 };
+        struct child *client = &cluster->clients[i];
+        if (client->pid == 0) continue;
+        if (waitid(P_PID, (id_t)client->pid, &info, WEXITED | WNOHANG) != 0 || info.si_pid == 0)
+            continue;
+        handle_client_exit(client, &info);
+    }
+}
+
+void cluster_reap_unstarted(struct cluster *cluster, peer_set removed)
+{
+    /* the peers share one file, so skip all their reasons, and repeat those that matter */
+    cluster->stderr_copied = lseek(cluster->stderr_fd, 0, SEEK_END);
+    cluster_reap(cluster);
+
+    for (uint32_t id = 1; id <= cluster->peers; id++) {
+        struct child *child = &cluster->children[id];
+        if (!child->is_damaged) continue;
+        if (!peer_in(removed, id)) {
+            dprintf(cluster->stderr_fd, "ringside: peer %u: %s\n", id, child->death_reason);
+            continue;
+        }
+
+        child->is_damaged = false;
+        child->death_reason[0] = '\0';
+        publish_process_page(cluster, id);
+    }
+    if (!cluster->config.defers_stderr) cluster_copy_stderr(cluster);
+}
+
+/* ---- kill, pause, resume, restart ---- */
+
+/* Send a signal to a peer and, if it is a user's node, to the processes that have stayed in its
+ * process group. host/process/reaper.h reaches the others. */
+static void signal_peer(const struct child *child, int signal_number)
+{
+    kill(-child->pid, signal_number);
+}
+
+static err_t still_exiting_error(uint32_t peer)
+{
+    return err_set(ERR_DOWN, "peer %u was killed, but is still waiting for its disk", peer);
+}
+
+err_t cluster_kill_peer(struct cluster *cluster, uint32_t peer, bool is_power_cut)
+{
+    struct child *child = &cluster->children[peer];
+    siginfo_t info;
+    if (!cluster_peer_is_alive(cluster, peer))
+        return err_set(ERR_DOWN, "peer %u is already dead", peer);
+    if (child->killed) return still_exiting_error(peer);
+    signal_peer(child, SIGKILL);
+    cluster_add_event(cluster, TRACE_KILLED, peer, is_power_cut, 0);
+    child->killed = true;
+    if (!wait_for_child(cluster, child->pid, 0, real_now_ns() + SIGNAL_TIMEOUT_NS, &info))
+        return still_exiting_error(peer);
+    handle_exit(cluster, peer, &info);
+    return ERR_OK;
+}
+
+err_t cluster_pause_peer(struct cluster *cluster, uint32_t peer)
+{
+    struct child *child = &cluster->children[peer];
+    if (!cluster_peer_is_alive(cluster, peer))
+        return err_set(ERR_DOWN, "peer %u is dead and cannot be paused", peer);
+    if (child->killed) return still_exiting_error(peer);
+    if (child->paused) return err_set(ERR_DOWN, "peer %u is already paused", peer);
+    siginfo_t info; /* SIGSTOP may take a while: wait until the process has stopped or died */
+    signal_peer(child, SIGSTOP);
+    if (!wait_for_child(cluster, child->pid, WSTOPPED | WNOWAIT, real_now_ns() + SIGNAL_TIMEOUT_NS,
+                        &info)) {
+        signal_peer(child, SIGCONT);
+        return err_set(ERR_DOWN, "peer %u cannot be paused: it is waiting for its disk", peer);
+    }
+    if (info.si_code != CLD_STOPPED) {
+        const struct control_page *faults = &cluster->control_page[peer];
+        bool was_doomed = faults->kill_point != KILL_NOWHERE || faults->fail_disk != 0;
+        cluster_reap(cluster);
+        if (was_doomed) return ERR_OK; /* a plan cannot avoid this race */
+        return err_set(ERR_DOWN, "peer %u died before it could be paused", peer);
+    }
+    waitid(P_PID, (id_t)child->pid, &info, WSTOPPED | WNOHANG);
+    set_paused(cluster, peer, true);
+    return ERR_OK;
+}
+
+err_t cluster_resume_peer(struct cluster *cluster, uint32_t peer)
+{
+    struct child *child = &cluster->children[peer];
+    if (!cluster_peer_is_alive(cluster, peer))
+        return err_set(ERR_DOWN, "peer %u is dead and cannot be resumed", peer);
+    if (!child->paused) return err_set(ERR_DOWN, "peer %u is not paused", peer);
+    set_paused(cluster, peer, false);
+    signal_peer(child, SIGCONT);
+    return ERR_OK;
+}
+
+err_t cluster_restart_peer(struct cluster *cluster, uint32_t peer)
+{
+    if (cluster->children[peer].killed) return still_exiting_error(peer);
+    if (cluster_peer_is_alive(cluster, peer))
+        return err_set(ERR_DOWN, "peer %u is running; kill it first", peer);
+    err_t err = cluster_fork_peer(cluster, peer);
+    if (err == ERR_OK)
+        cluster_add_event(cluster, TRACE_RESTARTED, peer, (uint64_t)cluster->children[peer].pid, 0);
+    return err;
+}
+
+/* ---- clients ---- */
+
+err_t cluster_fork_client(struct cluster *cluster, uint32_t client, int (*run)(void *),
+                          void *context, const int *keep, size_t keep_count)
+{
+    CHECK(client < cluster->config.clients);
+    if (cluster->clients[client].pid != 0)
+        return err_set(ERR_DOWN,
+                       "the previous client was killed, but is still waiting for its disk");
+    pid_t pid = process_fork();
+    if (pid < 0) return err_set(ERR_SYSTEM, "cannot start a client: %s", strerror(errno));
+    if (pid == 0) {
+        prctl(PR_SET_NAME, "ringside-load");
+        process_close_other_fds(keep, keep_count);
+        if (region_protect(cluster->region, cluster_client_endpoint(cluster, client)) != ERR_OK)
+            _exit(1);
+        _exit(run(context));
+    }
+    cluster->clients[client].pid = pid;
+    return ERR_OK;
+}
+
+void cluster_kill_client(struct cluster *cluster, uint32_t client)
+{
+    struct child *child = &cluster->clients[client];
+    if (child->pid == 0) return;
+    siginfo_t info;
+    kill(child->pid, SIGKILL);
+    if (wait_for_child(cluster, child->pid, 0, real_now_ns() + SIGNAL_TIMEOUT_NS, &info))
+        handle_client_exit(child, &info);
+}
+
+/* ---- shutdown ---- */
+
+void cluster_kill_all(struct cluster *cluster)
+{
+    for (uint32_t i = 0; i < cluster->config.clients; i++) cluster_kill_client(cluster, i);
+    /* kill all peers before waiting for any, so that they exit at the same time */
+    for (uint32_t id = 1; id <= cluster->peers; id++) {
+        struct child *child = &cluster->children[id];
+        if (child->pid != 0) signal_peer(child, SIGKILL);
+    }
+    uint64_t until_ns = real_now_ns() + SIGNAL_TIMEOUT_NS;
+    for (uint32_t id = 1; id <= cluster->peers; id++) {
+        struct child *child = &cluster->children[id];
+        siginfo_t info;
+        if (child->pid != 0 && !wait_for_child(cluster, child->pid, 0, until_ns, &info))
+            fprintf(stderr, "ringside: peer %u (pid %d) will exit when its disk responds\n", id,
+                    (int)child->pid);
+        if (child->pidfd >= 0) close(child->pidfd);
+    }
+    process_kill(&cluster->packet_switch.pid);
+}

@@ -1,0 +1,205 @@
+/* cluster/live/supervisor.c - the event loop of a running cluster. A single poll() waits for
+ * signals, pidfds, sockets and the eventfd of the peers' doorbells. */
+#include "cluster/live/supervisor.h"
+
+#include "cluster/live/control/control_server.h"
+#include "cluster/live/load/load_generator.h"
+#include "cluster/live/log_conflict.h"
+
+#include <errno.h>
+#include <poll.h>
+#include <string.h>
+#include <sys/signalfd.h>
+#include <unistd.h>
+
+enum { OWN_FDS = 3, FDS_MAX = OWN_FDS + PEER_MAX + 1 + CONTROL_CONNECTIONS_MAX };
+static const uint64_t TRACE_INTERVAL_NS = 10 * NS_PER_MS; /* how often traces are read */
+static const struct client_timeouts timeouts = { .retry_ns = COMMAND_RETRY_NS,
+                                                 .give_up_ns = COMMAND_GIVE_UP_NS,
+                                                 .is_interactive = true };
+
+/* This descriptor receives the signals that stop a cluster. All clusters in this process share
+ * it. */
+static int signal_fd = -1;
+
+static void publish_violation(struct supervisor *supervisor)
+{
+    supervisor->cluster->page.first_violation = supervisor->violation;
+    cluster_publish_page(supervisor->cluster);
+}
+
+static void on_violation(void *context, const struct violation *violation)
+{
+    struct supervisor *supervisor = context;
+    if (supervisor->violated) return;
+    supervisor->violated = true;
+    supervisor->violation = *violation;
+    publish_violation(supervisor);
+    supervisor->violated_ns = cluster_add_event(
+        supervisor->cluster, TRACE_UNSAFE, violation->second.self, violation_kind(violation), 0);
+}
+
+static void on_trace_event(void *context, const struct trace_event *event)
+{
+    struct supervisor *supervisor = context;
+    if (supervisor->control != NULL) control_server_send_event(supervisor->control, event);
+    if (supervisor->each_event != NULL) supervisor->each_event(supervisor->context, event);
+}
+
+/* Open a signalfd for the signals that stop the cluster. Signals that were ignored when the program
+ * started, as with nohup or a script's background job, stay ignored. They must not be blocked, or
+ * the signalfd would receive them anyway. */
+static err_t open_signal_fd(void)
+{
+    static const int stop_signals[] = { SIGINT, SIGTERM, SIGHUP };
+    sigset_t set;
+    sigemptyset(&set);
+    for (size_t i = 0; i < COUNT(stop_signals); i++) {
+        struct sigaction action;
+        if (sigaction(stop_signals[i], NULL, &action) == 0 && action.sa_handler != SIG_IGN)
+            sigaddset(&set, stop_signals[i]);
+    }
+    signal(SIGPIPE, SIG_IGN);
+    if (signal_fd < 0) signal_fd = signalfd(-1, &set, SFD_CLOEXEC | SFD_NONBLOCK);
+    if (signal_fd < 0) return err_set(ERR_SYSTEM, "signalfd: %s", strerror(errno));
+    sigprocmask(SIG_BLOCK, &set, NULL);
+    return ERR_OK;
+}
+
+err_t supervisor_open(const struct supervisor_config *config, struct supervisor *supervisor)
+{
+    memset(supervisor, 0, sizeof(*supervisor));
+    supervisor->config = *config;
+    supervisor->history.has_numeric_keys = config->cluster.node_command != NULL;
+    err_t err = open_signal_fd();
+    if (err == ERR_OK && config->listen)
+        err = control_server_open(supervisor, config->cluster.name, &supervisor->control);
+    if (err == ERR_OK) err = cluster_start(&config->cluster, &supervisor->cluster);
+    if (err != ERR_OK) {
+        if (supervisor->control != NULL) control_server_close(supervisor->control);
+        return err;
+    }
+    struct trace_monitor_config monitor = { .log = config->log,
+                                            .trace = config->trace,
+                                            .topics = config->topics,
+                                            .ignored = config->ignored,
+                                            .on_event = on_trace_event,
+                                            .on_violation = on_violation,
+                                            .context = supervisor };
+    supervisor->monitor = trace_monitor_open(supervisor->cluster, &monitor);
+    supervisor->client = live_client_open(supervisor->cluster->region, SUPERVISOR,
+                                          live_client_new_session(), &timeouts);
+    return ERR_OK;
+}
+
+static void deliver_results(struct supervisor *supervisor)
+{
+    struct client_result result;
+    while (live_client_poll(supervisor->client, &result)) {
+        struct peer_request *peer_request = result.tag;
+        if (peer_request != NULL) peer_request->done(peer_request, &result);
+    }
+}
+
+static void read_signals(struct supervisor *supervisor)
+{
+    struct signalfd_siginfo info;
+    while (read(signal_fd, &info, sizeof(info)) == sizeof(info)) {
+        supervisor->stop = true;
+        supervisor->stop_signal = (int)info.ssi_signo;
+    }
+}
+
+static nfds_t fill_poll_fds(struct supervisor *supervisor, struct pollfd *fds)
+{
+    /* control_server_poll expects the control socket's descriptors to come first */
+    nfds_t count = 0;
+    if (supervisor->control != NULL)
+        count = (nfds_t)control_server_fds(supervisor->control, fds, FDS_MAX - PEER_MAX - OWN_FDS);
+    fds[count++] = (struct pollfd){ .fd = signal_fd, .events = POLLIN };
+    fds[count++] = (struct pollfd){ .fd = supervisor->cluster->eventfd, .events = POLLIN };
+    fds[count++] = (struct pollfd){ .fd = event_log_fd(supervisor->config.log), .events = POLLOUT };
+    for (uint32_t id = 1; id <= supervisor->cluster->peers; id++) {
+        int pidfd = supervisor->cluster->children[id].pidfd;
+        if (pidfd >= 0) fds[count++] = (struct pollfd){ .fd = pidfd, .events = POLLIN };
+    }
+    return count;
+}
+
+/* Pause all peers after a safety violation (SU2). */
+static void pause_all_peers(struct supervisor *supervisor)
+{
+    supervisor->peers_paused = true;
+    /* cluster_pause_peer fails for peers that are already dead or paused. */
+    for (uint32_t id = 1; id <= supervisor->cluster->peers; id++)
+        (void)cluster_pause_peer(supervisor->cluster, id);
+    log_conflict_describe(supervisor->cluster, &supervisor->violation);
+    publish_violation(supervisor);
+    trace_monitor_poll(supervisor->monitor);
+}
+
+/* Measure how long this process was runnable but starved of CPU since the last wake-up. `sleep_ns`
+ * is how long it intended to sleep. Time spent waiting for signals to take effect (SU1) does not
+ * count. */
+static void measure_stall(struct supervisor *supervisor, uint64_t sleep_ns)
+{
+    uint64_t real_ns = real_now_ns(), cpu_ns = cpu_now_ns();
+    uint64_t elapsed_ns = real_ns - supervisor->awake_real_ns;
+    uint64_t waited_ns = supervisor->cluster->waited_ns;
+    uint64_t expected_ns =
+        sleep_ns + cpu_ns - supervisor->awake_cpu_ns + waited_ns - supervisor->awake_waited_ns;
+    if (supervisor->awake_real_ns != 0 && elapsed_ns > expected_ns)
+        supervisor->longest_stall_ns =
+            MAX_OF(supervisor->longest_stall_ns, elapsed_ns - expected_ns);
+    supervisor->awake_real_ns = real_ns;
+    supervisor->awake_cpu_ns = cpu_ns;
+    supervisor->awake_waited_ns = waited_ns;
+}
+
+void supervisor_poll(struct supervisor *supervisor, uint64_t until_ns)
+{
+    struct pollfd fds[FDS_MAX];
+    struct doorbell *doorbell = region_doorbell(supervisor->cluster->region, SUPERVISOR);
+    nfds_t count = fill_poll_fds(supervisor, fds);
+    uint64_t now_ns = real_now_ns();
+    until_ns = MIN_OF(until_ns, now_ns + TRACE_INTERVAL_NS);
+    until_ns = MIN_OF(until_ns, live_client_deadline(supervisor->client));
+    bool can_sleep = doorbell_begin_sleep(doorbell, DOORBELL_POLLING);
+    if (supervisor->control != NULL && control_server_is_busy(supervisor->control))
+        can_sleep = false;
+    uint64_t wait_ns = can_sleep && until_ns > now_ns ? until_ns - now_ns : 0;
+    struct timespec timeout = { (time_t)(wait_ns / NS_PER_S), (long)(wait_ns % NS_PER_S) };
+    int ready = ppoll(fds, count, &timeout, NULL);
+    measure_stall(supervisor, wait_ns);
+    doorbell_end_sleep(doorbell);
+    if (ready > 0) {
+        uint64_t wakeups;
+        ssize_t bytes = read(supervisor->cluster->eventfd, &wakeups, sizeof(wakeups));
+        UNUSED(bytes); /* the read fails harmlessly if another descriptor woke us */
+    }
+    /* handle signals even after a failed poll, because they must always stop the cluster */
+    read_signals(supervisor);
+    cluster_reap(supervisor->cluster);
+    if (supervisor->load != NULL) {
+        load_poll(supervisor->load);
+        history_file_trim(&supervisor->history, supervisor->load);
+    }
+    deliver_results(supervisor);
+    trace_monitor_poll(supervisor->monitor);
+    if (supervisor->recorder.poll != NULL)
+        supervisor->recorder.poll(supervisor->recorder.state, real_now_ns());
+    if (supervisor->violated && !supervisor->peers_paused && !supervisor->config.runs_if_unsafe)
+        pause_all_peers(supervisor);
+    if (supervisor->control != NULL) control_server_poll(supervisor->control, fds, count);
+}
+
+void supervisor_close(struct supervisor *supervisor)
+{
+    if (supervisor->recorder.end != NULL) supervisor->recorder.end(supervisor->recorder.state);
+    history_file_close(&supervisor->history);
+    if (supervisor->load != NULL) load_close(supervisor->load);
+    live_client_close(supervisor->client);
+    trace_monitor_close(supervisor->monitor);
+    cluster_stop(supervisor->cluster);
+    if (supervisor->control != NULL) control_server_close(supervisor->control);
+}

@@ -1,0 +1,78 @@
+/* cluster/live/supervisor_state.h - the state of a running cluster that commands read and change.
+ * Owns   struct supervisor, and the format of requests to peers.
+ * Leaves the event loop to cluster/live/supervisor.h. */
+#ifndef CLUSTER_LIVE_SUPERVISOR_STATE_H
+#define CLUSTER_LIVE_SUPERVISOR_STATE_H
+
+#include "cluster/live/cluster.h"
+#include "cluster/live/live_client.h"
+#include "cluster/live/load/history_file.h"
+#include "cluster/live/trace_monitor.h"
+#include <signal.h>
+
+struct control_server;
+struct load;
+
+/* The requests that the user of a lesson has made with `next`, `lesson`, `page` and verbs. */
+struct lesson_reader {
+    uint64_t continued;       /* number of times that the reader has continued (`next`) */
+    bool wants_previous_part; /* true after `next back` */
+    bool has_changed_cluster; /* true after any verb except `rate` */
+    uint32_t lesson_count;    /* the highest number that `lesson` accepts */
+    uint32_t wanted_lesson;   /* N after `lesson N`, otherwise 0 */
+    uint32_t wanted_page;     /* the page at which that lesson starts, from 1 */
+    uint32_t lesson;          /* the number of the running lesson */
+    uint32_t (*count_pages)(uint32_t lesson);
+};
+
+struct supervisor_config {
+    struct cluster_config cluster;
+    bool listen;           /* open a control socket under cluster.name */
+    bool runs_if_unsafe;   /* do not pause the peers after a violation (SU2) */
+    struct event_log *log; /* log for the selected topics, or NULL */
+    FILE *trace;           /* file for events of all topics, or NULL */
+    uint32_t topics;
+    struct ignore_list *ignored; /* counts the failures of --ignore; may be NULL */
+};
+
+struct supervisor {
+    struct supervisor_config config;
+    struct cluster *cluster;
+    struct trace_monitor *monitor;
+    struct live_client *client;     /* sends requests to peers from the supervisor's endpoint */
+    struct control_server *control; /* the control socket, or NULL */
+    struct load *load; /* the current or last load, or NULL if no load was ever started */
+    struct history_file history;
+    uint32_t operation_count;   /* number of operations that the supervisor has submitted */
+    struct violation violation; /* the first violation */
+    bool violated;
+    uint64_t violated_ns; /* cluster time at which the violation was found */
+    bool peers_paused;    /* all peers were paused because of the violation */
+    bool stop;            /* the cluster must stop */
+    int stop_signal;      /* signal that stopped the cluster, or 0 if a command stopped it */
+    /* Called for each trace event, for example by a plan. May be NULL. */
+    void (*each_event)(void *context, const struct trace_event *event);
+    void *context;
+    struct lesson_reader *lesson_reader; /* the running lesson, or NULL; not owned */
+    /* Real time, CPU time and cluster->waited_ns when supervisor_poll last woke up, or 0 before the
+     * first wake-up. */
+    uint64_t awake_real_ns, awake_cpu_ns, awake_waited_ns;
+    uint64_t longest_stall_ns; /* longest time that the supervisor had to wait for a CPU */
+    /* This process's recorder, if any (ctl/runner/recorder.h). The supervisor polls it, and
+     * stops it before the region is unmapped. Both functions may be NULL. */
+    struct {
+        void *state;
+        void (*poll)(void *state, uint64_t now_ns);
+        void (*end)(void *state);
+    } recorder;
+};
+
+/* A pending request to a peer. `done` is called once, during a later supervisor_poll. */
+struct peer_request {
+    void (*done)(struct peer_request *peer_request, const struct client_result *result);
+    void *context;
+    uint32_t operation_number;    /* counts key-value operations from 1; 0 for other requests */
+    struct change_request change; /* what live_submit_change has asked for */
+};
+
+#endif

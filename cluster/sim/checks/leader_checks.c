@@ -1,0 +1,284 @@
+/* cluster/sim/checks/leader_checks.c - compares a peer's decisions with the messages that it has
+ * received. */
+#include "cluster/sim/checks/leader_checks.h"
+
+#include "check/safety/quorum.h"
+
+enum { HEALTHY_TIMEOUTS = 5 };
+
+static uint64_t local_now_ns(const struct machine *machine)
+{
+    return machine_local_ns(machine, machine->world->now_ns);
+}
+
+static const struct raft_config *config_of(const struct machine *machine)
+{
+    return &machine->world->config.raft;
+}
+
+/* ---- messages ---- */
+
+/* Only leases need a promise that survives a restart. Without a stored term, no reply was sent. */
+void leader_checks_start(struct machine *machine)
+{
+    struct contacts *contacts = &machine->contacts;
+    bool keeps_promise = config_of(machine)->features.reads == READS_LEASE &&
+                         machine->world->oracle.disks[machine->id].term > 0;
+
+    *contacts = (struct contacts){ .leader = keeps_promise ? contacts->leader : PEER_NONE,
+                                   .heard_ns = contacts->heard_ns };
+}
+
+void leader_checks_receive(struct machine *machine, const struct frame *frame)
+{
+    struct contacts *contacts = &machine->contacts;
+    const struct peer_status status = peer_status(&machine->peer);
+
+    switch (frame->kind) {
+    case MESSAGE_APPEND_REQUEST:
+    case MESSAGE_SNAPSHOT_REQUEST:
+        if (frame->term < status.term) break;
+        contacts->leader = frame->from;
+        contacts->heard_ns = local_now_ns(machine);
+        machine->followed_ns = machine->world->now_ns;
+        break;
+    case MESSAGE_APPEND_REPLY:
+    case MESSAGE_SNAPSHOT_REPLY:
+        if (frame->term != contacts->led_term) break;
+        if (frame->count != 0) break; /* the follower cannot store its snapshot */
+        contacts->replied |= peer_bit(frame->from);
+        contacts->replied_ns[frame->from] = local_now_ns(machine);
+        break;
+    case MESSAGE_TIMEOUT_NOW: /* the verb `timeout` acts like a jump of the clock */
+        if (frame->from == PEER_NONE) contacts->leader = PEER_NONE;
+        break;
+    case MESSAGE_VOTE_REQUEST:
+    case MESSAGE_PRE_VOTE_REQUEST:
+        contacts->has_request = true;
+        contacts->request = *frame;
+        contacts->was_leader = status.role == LEADER;
+        contacts->term = status.term;
+        contacts->voted_for = status.voted_for;
+        contacts->reply_count = machine->peer.update.after_write_count;
+        break;
+    default: break;
+    }
+}
+
+/* The peer has helped the sender of the request. Check that it knew of no working leader. */
+static void check_support(struct machine *machine)
+{
+    const struct contacts *contacts = &machine->contacts;
+    uint64_t silent_ns = local_now_ns(machine) - contacts->heard_ns;
+    bool has_promised =
+        contacts->leader != PEER_NONE && silent_ns < config_of(machine)->election_min_ns;
+    if (!has_promised && !contacts->was_leader) return;
+
+    struct violation violation = VIOLATION(
+        SUPPORTS_RIVAL, .peer = machine->id, .vote = contacts->request.from,
+        .term = contacts->request.term, .other = contacts->leader, .count = silent_ns / NS_PER_MS);
+    if (contacts->was_leader) violation.reason = VIOLATION_LEADER_YIELDS;
+    else if (config_of(machine)->features.reads == READS_LEASE)
+        violation.reason = VIOLATION_BREAKS_LEASE;
+    oracle_report(&machine->world->oracle, &violation);
+}
+
+void leader_checks_handled(struct machine *machine)
+{
+    struct contacts *before = &machine->contacts;
+    if (!before->has_request) return;
+    before->has_request = false;
+
+    const struct peer_status status = peer_status(&machine->peer);
+    bool has_changed = status.term != before->term || status.voted_for != before->voted_for;
+    if (before->request.kind == MESSAGE_VOTE_REQUEST) {
+        bool is_transfer = before->request.flag;
+        if (has_changed && !is_transfer && config_of(machine)->features.check_quorum)
+            check_support(machine);
+        return;
+    }
+
+    const struct update *update = &machine->peer.update;
+    bool has_replied = update->after_write_count > before->reply_count;
+    if (has_changed)
+        ORACLE_REPORT(&machine->world->oracle, PRE_VOTE_CHANGES_STATE, .peer = machine->id,
+                      .other = before->request.from, .term = status.term, .vote = status.voted_for,
+                      .other_term = before->term, .other_vote = before->voted_for);
+    else if (has_replied && update->after_write[before->reply_count].granted)
+        check_support(machine);
+}
+
+/* ---- check-quorum ---- */
+
+/* Return a leader and the peers that have replied to it within the maximum election timeout. */
+static peer_set recent_contacts(const struct machine *machine, uint64_t now_ns)
+{
+    const struct contacts *contacts = &machine->contacts;
+    peer_set recent = 0;
+    for (uint32_t id = 1; id <= machine->world->slots; id++)
+        if (now_ns - contacts->replied_ns[id] < config_of(machine)->election_max_ns)
+            recent |= peer_bit(id);
+
+    return (recent & contacts->replied) | peer_bit(machine->id);
+}
+
+static void check_step_down(struct machine *machine)
+{
+    const struct peer_status status = peer_status(&machine->peer);
+    peer_set recent = recent_contacts(machine, local_now_ns(machine));
+    bool is_removed = !peer_in(configuration_voters(&status.configuration), machine->id);
+
+    if (!is_removed && quorum_is_met(&status.configuration, recent))
+        ORACLE_REPORT(&machine->world->oracle, NEEDLESS_STEP_DOWN, .peer = machine->id,
+                      .term = status.term, .peers = recent);
+}
+
+/* A new leader, and a leader with new members, have one election timeout to get replies. */
+static void check_staying(struct machine *machine)
+{
+    struct contacts *contacts = &machine->contacts;
+    const struct peer_status status = peer_status(&machine->peer);
+    uint64_t now_ns = local_now_ns(machine);
+
+    bool is_new = contacts->led_term != status.term;
+    if (is_new) contacts->replied = 0;
+    if (is_new || contacts->led_configuration != status.configuration.index)
+        contacts->led_since_ns = now_ns;
+    contacts->led_term = status.term;
+    contacts->led_configuration = status.configuration.index;
+    if (now_ns - contacts->led_since_ns <= config_of(machine)->election_max_ns) return;
+
+    peer_set recent = recent_contacts(machine, now_ns);
+    if (quorum_is_met(&status.configuration, recent)) return;
+
+    struct violation violation =
+        VIOLATION(LEADS_WITHOUT_QUORUM, .peer = machine->id, .term = status.term);
+    oracle_report(&machine->world->oracle,
+                  quorum_explain(&violation, &status.configuration, recent));
+}
+
+void leader_checks_turn(struct machine *machine)
+{
+    struct contacts *contacts = &machine->contacts;
+    const struct peer_status status = peer_status(&machine->peer);
+    contacts->has_request = false; /* in a full turn, the last request is followed by other steps */
+    if (!config_of(machine)->features.check_quorum) return;
+
+    if (status.role == LEADER) {
+        check_staying(machine);
+    } else if (contacts->led_term != 0) {
+        if (contacts->led_term == status.term) check_step_down(machine);
+        contacts->led_term = 0;
+    }
+}
+
+/* ---- reads ---- */
+
+/* TimeoutNow can arrive at any time, so it ends the leases of its term [T §6.4.1]. */
+static bool may_use_lease(const struct world *world)
+{
+    if (world->config.raft.features.reads != READS_LEASE) return false;
+
+    for (uint32_t id = 1; id <= world->slots; id++)
+        if (world->oracle.votes[id].take_over_term == world->oracle.newest_term) return false;
+    return true;
+}
+
+struct read_start leader_checks_begin_read(const struct world *world)
+{
+    const struct oracle *oracle = &world->oracle;
+    return (struct read_start){ world->now_ns, oracle->newest_term, oracle->committed.count,
+                                oracle->proposal_count, may_use_lease(world) };
+}
+
+/* An unconfirmed read is hardly ever stale, so also check that a confirmation was possible. */
+void leader_checks_end_read(struct world *world, const struct read_start *start,
+                            const struct frame *reply)
+{
+    struct oracle *oracle = &world->oracle;
+    oracle_check_read(oracle, reply->from, reply->client.index, start->commits);
+
+    uint32_t leader = reply->client.leader;
+    bool is_quorum_known = leader != PEER_NONE && reply->term == start->newest_term &&
+                           oracle->proposal_count == start->proposal_count;
+    if (start->may_use_lease || !is_quorum_known) return;
+
+    peer_set followers = peer_bit(leader);
+    for (uint32_t id = 1; id <= world->slots; id++)
+        if (world->machines[id].followed_ns >= start->time_ns) followers |= peer_bit(id);
+    if (quorum_is_met(&oracle->in_use[leader], followers)) return;
+
+    struct violation violation =
+        VIOLATION(READ_NOT_CONFIRMED, .peer = reply->from, .other = leader, .term = reply->term);
+    oracle_report(oracle, quorum_explain(&violation, &oracle->in_use[leader], followers));
+}
+
+/* ---- events ---- */
+
+/* A paused leader also counts, because it could resume at any moment. */
+static void check_leases(struct world *world, const struct trace_event *election)
+{
+    for (uint32_t id = 1; id <= world->slots; id++) {
+        const struct machine *other = &world->machines[id];
+        const struct peer_status status = peer_status(&other->peer);
+        if (other->up && status.term < election->term &&
+            local_now_ns(other) < peer_lease_end(&other->peer))
+            ORACLE_REPORT(&world->oracle, LEASES_OVERLAP, .peer = id, .term = status.term,
+                          .other = election->self, .other_term = election->term);
+    }
+}
+
+static peer_set running_peers(const struct world *world)
+{
+    peer_set running = 0;
+    for (uint32_t id = 1; id <= world->slots; id++)
+        if (world->machines[id].up && world->machines[id].paused_ns <= world->now_ns)
+            running |= peer_bit(id);
+    return running;
+}
+
+/* Return true if the last winner should be sending heartbeats that peer `id` accepts in `term`. */
+static bool has_working_leader(const struct world *world, uint32_t id, uint64_t term)
+{
+    peer_set running = running_peers(world);
+    if (!peer_in(running, world->elected_peer) || world->elected_peer == id) return false;
+
+    struct peer_status leader = machine_status(&world->machines[world->elected_peer]);
+    bool is_member = peer_in(configuration_members(&leader.configuration), id);
+    bool may_be_disrupted =
+        leader.configuration.index != 0 && term > leader.term; /* by a removed peer */
+    return leader.role == LEADER && !may_be_disrupted && is_member &&
+           quorum_is_met(&leader.configuration, running);
+}
+
+static void check_timeout(struct world *world, const struct trace_event *event)
+{
+    const struct raft_config *config = &world->config.raft;
+    bool has_time_to_spare = config->heartbeat_ns + world->network.latency.max_ns + world->lag_ns <=
+                             config->election_min_ns / 2;
+    if (event->waited_ns == 0 || world->healthy_since_ns == TIME_NEVER || !has_time_to_spare)
+        return;
+
+    uint64_t healthy_ns = world->now_ns - MAX_OF(world->healthy_since_ns, world->settled_at_ns);
+    uint64_t old_term = event->term - (event->kind == TRACE_BECAME_CANDIDATE);
+    if (healthy_ns >= HEALTHY_TIMEOUTS * config->election_max_ns &&
+        has_working_leader(world, event->self, old_term))
+        ORACLE_REPORT(&world->oracle, NEEDLESS_TIMEOUT, .peer = event->self, .term = event->term,
+                      .count = healthy_ns / NS_PER_MS, .other = world->elected_peer);
+}
+
+void leader_checks_event(struct machine *machine, const struct trace_event *event)
+{
+    struct world *world = machine->world;
+    switch (event->kind) {
+    case TRACE_BECAME_LEADER:
+        world->settled_at_ns = world->now_ns;
+        world->elected_peer = machine->id;
+        if (world->user_nodes == NULL) check_leases(world, event);
+        break;
+    case TRACE_CONFIGURED: world->settled_at_ns = world->now_ns; break;
+    case TRACE_BECAME_PRE_CANDIDATE:
+    case TRACE_BECAME_CANDIDATE: check_timeout(world, event); break;
+    default: break;
+    }
+}

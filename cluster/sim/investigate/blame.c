@@ -1,0 +1,194 @@
+/* cluster/sim/investigate/blame.c - selects notes of a trial, and bisects its preemptions. */
+#include "cluster/sim/investigate/blame.h"
+
+enum { OTHER_ORDERS = 10, COMPARED_ENTRIES_MAX = 100 };
+
+/* ---- changes ---- */
+
+static const struct suspect {
+    enum failure_kind kind;
+    enum note_subject subject;
+    bool includes_other; /* true if either of two peers may be at fault */
+} suspects[] = {
+    { FAILURE_ELECTION_SAFETY, NOTE_ROLE, true },
+    { FAILURE_ONE_VOTE, NOTE_VOTE, false },
+    { FAILURE_MONOTONIC_TERM, NOTE_TERM, false },
+    { FAILURE_LEADER_APPEND_ONLY, NOTE_DELETION, false },
+    { FAILURE_LOG_MATCHING, NOTE_ENTRY, true },
+    { FAILURE_LEADER_COMPLETENESS, NOTE_ROLE, false },
+    { FAILURE_STATE_MACHINE_SAFETY, NOTE_ENTRY, false },
+    { FAILURE_STATE_MACHINE_SAFETY, NOTE_COMMIT, false },
+    { FAILURE_SNAPSHOT_MATCHING, NOTE_COMMIT, false },
+    { FAILURE_COMMIT_DURABILITY, NOTE_DELETION, false },
+    { FAILURE_COMMIT_QUORUM, NOTE_COMMIT, false },
+    { FAILURE_STORE_FIRST, NOTE_ENTRY, false },
+    { FAILURE_NODE_FAILED, NOTE_FAILURE, false },
+};
+
+static bool has_index(enum note_subject subject)
+{
+    return subject == NOTE_ENTRY || subject == NOTE_DELETION;
+}
+
+static void add_note(struct blame *blame, const struct node_note *note)
+{
+    CHECK(blame->count < BLAME_NOTES_MAX);
+    if (note != NULL) blame->notes[blame->count++] = *note;
+}
+
+static const struct node_note *find_latest(const struct node_trial *trial,
+                                           enum note_subject subject, uint32_t peer, uint64_t index)
+{
+    for (size_t i = trial->count; i-- > 0;) {
+        const struct node_note *note = &trial->notes[i];
+        bool is_at_index = !has_index(subject) || note->index == index;
+        if (note->subject == subject && note->peer == peer && is_at_index) return note;
+    }
+    return NULL;
+}
+
+/* Return the index at which two logs with different hashes differ, or 0 if it is unknown. */
+static uint64_t find_difference(const struct node_trial *trial, const struct violation *violation)
+{
+    for (uint64_t back = 0; back < MIN_OF(violation->index, (uint64_t)COMPARED_ENTRIES_MAX);
+         back++) {
+        uint64_t index = violation->index - back;
+        const struct node_note *first = find_latest(trial, NOTE_ENTRY, violation->peer, index);
+        const struct node_note *second = find_latest(trial, NOTE_ENTRY, violation->other, index);
+        if (first != NULL && second != NULL && first->hash != second->hash) return index;
+    }
+    return 0;
+}
+
+static void add_changes(struct blame *blame, const struct node_trial *trial,
+                        const struct violation *violation)
+{
+    uint64_t index = violation_index(violation);
+    if (violation->reason == VIOLATION_LOG_HASHES_DIFFER) index = find_difference(trial, violation);
+
+    for (const struct suspect *row = suspects; row < suspects + COUNT(suspects); row++) {
+        if (row->kind != violation_kind(violation)) continue;
+
+        add_note(blame, find_latest(trial, row->subject, violation->peer, index));
+        if (row->includes_other && violation->other != violation->peer)
+            add_note(blame, find_latest(trial, row->subject, violation->other, index));
+    }
+}
+
+/* ---- preemptions ---- */
+
+static bool is_stopped(const struct failed_run *run)
+{
+    return run->stopped != NULL && run->stopped();
+}
+
+static bool fails_without(const struct failed_run *run, const struct node_trial *original,
+                          size_t denied, uint32_t order)
+{
+    struct node_trial trial = { original, &original->notes[denied], .order = order };
+    bool fails = !is_stopped(run) && run->fails(run->context, &trial);
+    node_trial_free(&trial);
+    return fails;
+}
+
+static void keep_only_preemptions(struct node_trial *trial)
+{
+    size_t kept = 0;
+    for (size_t i = 0; i < trial->count; i++)
+        if (trial->notes[i].subject == NOTE_PREEMPTION) trial->notes[kept++] = trial->notes[i];
+    trial->count = kept;
+}
+
+/* Return the preemption that the failure needs (BL1), or NULL. */
+static const struct node_note *find_preemption(const struct failed_run *run,
+                                               const struct node_trial *original)
+{
+    if (original->count == 0 || fails_without(run, original, 0, 0)) return NULL;
+
+    size_t too_few = 0, enough = original->count;
+    while (too_few + 1 < enough) {
+        size_t middle = too_few + (enough - too_few) / 2;
+        if (fails_without(run, original, middle, 0)) enough = middle;
+        else too_few = middle;
+    }
+
+    for (uint32_t order = 1; order <= OTHER_ORDERS; order++)
+        if (fails_without(run, original, too_few, order)) return NULL;
+    return is_stopped(run) ? NULL : &original->notes[too_few];
+}
+
+struct blame blame_find(const struct failed_run *run)
+{
+    struct blame blame = { 0 };
+    struct node_trial original = { 0 };
+    if (!is_stopped(run) && run->fails(run->context, &original) && !original.is_incomplete) {
+        add_changes(&blame, &original, run->violation);
+        keep_only_preemptions(&original);
+        if (!run->skips_preemptions) add_note(&blame, find_preemption(run, &original));
+    }
+
+    blame.is_stopped = is_stopped(run);
+    node_trial_free(&original);
+    return blame;
+}
+
+/* ---- plans ---- */
+
+struct failed_plan {
+    struct runner_config config;
+    const struct plan *plan;
+    const struct run_result *result;
+};
+
+static bool plan_fails(void *context, struct node_trial *trial)
+{
+    const struct failed_plan *failed = context;
+    struct run_result result;
+    virtual_nodes_set_trial(failed->config.user_nodes, trial);
+    runner_run(&failed->config, failed->plan, NULL, &result);
+    virtual_nodes_set_trial(failed->config.user_nodes, NULL);
+    return failure_id_equals(result.id, failed->result->id.text);
+}
+
+struct blame blame_plan(const struct runner_config *config, const struct plan *plan,
+                        const struct run_result *failed, bool skips_preemptions)
+{
+    struct virtual_nodes *nodes = config->user_nodes;
+    /* a node that hangs would make each trial slow */
+    bool is_broken = violation_kind(&failed->violation) == FAILURE_PROTOCOL_ERROR;
+    if (is_broken || !virtual_nodes_traits(nodes)->has_trials) return (struct blame){ 0 };
+
+    struct failed_plan context = {
+        { .user_nodes = nodes, .ignored = config->ignored, .stopped = config->stopped },
+        plan,
+        failed
+    };
+    return blame_find(&(struct failed_run){ &failed->violation, plan_fails, &context,
+                                            skips_preemptions, config->stopped });
+}
+
+/* ---- text ---- */
+
+void blame_describe(const struct node_note *note, struct out *out)
+{
+#define NOTE_ACTION(subject, word, action) action,
+    static const char *const actions[] = { NOTE_LIST(NOTE_ACTION) };
+#undef NOTE_ACTION
+
+    if (note->subject == NOTE_PREEMPTION) out_add(out, "this run needs a preemption to fail: ");
+    if (note->peer != PEER_NONE) out_add(out, "peer %u ", note->peer);
+    else out_add(out, "a goroutine ");
+
+    out_add(out, "%s", actions[note->subject]);
+    if (has_index(note->subject)) out_add(out, " %llu", U(note->index));
+    out_add(out, " at %s", note->place);
+}
+
+void blame_print(const struct blame *blame, struct tap *tap)
+{
+    for (size_t i = 0; i < blame->count; i++) {
+        char text[VIOLATION_TEXT];
+        blame_describe(&blame->notes[i], &(struct out){ text, sizeof(text), 0 });
+        tap_comment(tap, "%s", text);
+    }
+}

@@ -1,0 +1,93 @@
+/* cluster/sim/investigate/investigate.c - reruns and shrinks failed plans. */
+#include "cluster/sim/investigate/investigate.h"
+
+#include "cluster/sim/investigate/shrink.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+enum { RUNS_MAX = 10000 };
+
+void trial_parse(char *text, struct trial *trial)
+{
+    struct parse_error error;
+    CHECK_ALLOCATED(text);
+    *trial = (struct trial){ .text = text };
+    CHECK(plan_parse(text, strlen(text), &trial->plan, &error) == ERR_OK);
+}
+
+void trial_run(const struct runner_config *config, char *text, struct trial *trial)
+{
+    trial_parse(text, trial);
+    runner_run(config, &trial->plan, NULL, &trial->result);
+}
+
+void trial_free(struct trial *trial)
+{
+    plan_free(&trial->plan);
+    free(trial->text);
+}
+
+/* A last line such as "at 3s" looks cut off, so add a comment to it. Takes ownership of `plan`. */
+static char *explain_last_line(char *plan)
+{
+    int length = (int)strlen(plan) - 1; /* without the last newline */
+    const char *last = length > 0 ? memrchr(plan, '\n', (size_t)length) : NULL;
+    if (last == NULL || !text_begins_with_word(last + 1, "at") ||
+        strchr(last + strlen("\nat "), ' ') != NULL)
+        return plan;
+    char *explained;
+    CHECK(asprintf(&explained, "%.*s  # run until this time\n", length, plan) >= 0);
+    free(plan);
+    return explained;
+}
+
+void investigate_smallest(const struct runner_config *config, const struct trial *failed,
+                          struct trial *smallest)
+{
+    const struct runner_config correct = { .stopped = config->stopped };
+    bool is_own_bug = config->bug == NULL && config->user_nodes == NULL;
+    char *text =
+        shrink_plan(config, is_own_bug ? NULL : &correct, failed->text, &failed->result, RUNS_MAX);
+
+    struct runner_config ordinary = *config;
+    ordinary.stopped = NULL;
+    ordinary.reports_only_harm = false;
+    trial_run(&ordinary, explain_last_line(text), smallest);
+}
+
+enum harm investigate_harm(const struct bug *bug, const struct plan *plan,
+                           const struct run_result *failed)
+{
+    /* a wrong clock breaks a lease without any bug */
+    bool may_continue = bug != NULL || violation_kind(&failed->violation) == FAILURE_LEASE_SAFETY;
+    if (!may_continue || failed->end != PLAN_UNSAFE) return HARM_UNKNOWN;
+
+    struct run_result later;
+    runner_run(&(struct runner_config){ .bug = bug, .reports_only_harm = true }, plan, NULL,
+               &later);
+    if (later.end == PLAN_DONE) return HARM_NONE;
+
+    bool is_same =
+        later.violation.reason == failed->violation.reason && later.end_ns == failed->end_ns;
+    bool has_stopped = violation_kind(&later.violation) == FAILURE_INTERNAL_ERROR;
+    return is_same || has_stopped ? HARM_UNKNOWN : HARM_FOUND;
+}
+
+bool investigate_smallest_harm(const struct runner_config *config, char *text,
+                               struct trial *smallest)
+{
+    const struct runner_config past_rules = { .bug = config->bug,
+                                              .reports_only_harm = true,
+                                              .stopped = config->stopped };
+    struct trial whole;
+    trial_run(&past_rules, text, &whole);
+
+    /* a run also stops at a broken rule or check if it cannot continue */
+    enum failure_kind kind = violation_kind(&whole.result.violation);
+    bool has_harm = whole.result.end == PLAN_UNSAFE && kind != FAILURE_INTERNAL_ERROR &&
+                    kind != FAILURE_COMMIT_QUORUM;
+    if (has_harm) investigate_smallest(&past_rules, &whole, smallest);
+    trial_free(&whole);
+    return has_harm;
+}

@@ -1,0 +1,42 @@
+/* cluster/sim/investigate/investigate.h - examines a failed run: finds its smallest plan, and the
+ * harm that follows if the run continues past the broken rule. Nothing here prints, writes files or
+ * changes a verdict.
+ * Owns   the choice of the runs to compare, and what counts as harm.
+ * Leaves the search for a smaller plan to cluster/sim/investigate/shrink.h. */
+#ifndef CLUSTER_SIM_INVESTIGATE_INVESTIGATE_H
+#define CLUSTER_SIM_INVESTIGATE_INVESTIGATE_H
+
+#include "cluster/sim/runner.h"
+
+/* A plan, and the result of running it. */
+struct trial {
+    char *text;
+    struct plan plan;
+    struct run_result result;
+};
+
+/* Parse `text`, which must be a valid plan. The trial owns it until trial_free. */
+void trial_parse(char *text, struct trial *trial);
+/* Parse `text`, and run it. */
+void trial_run(const struct runner_config *config, char *text, struct trial *trial);
+void trial_free(struct trial *trial);
+
+/* Find and run the smallest plan that fails like `failed` did under `config`. config->stopped ends
+ * only the search, so there is always a result. */
+void investigate_smallest(const struct runner_config *config, const struct trial *failed,
+                          struct trial *smallest);
+
+enum harm {
+    HARM_UNKNOWN, /* there is no museum bug or no broken rule, or the run cannot continue */
+    HARM_NONE,    /* the rest of the plan passes */
+    HARM_FOUND
+};
+/* Run a failed plan again, and continue past its violation. `bug` may be NULL. */
+enum harm investigate_harm(const struct bug *bug, const struct plan *plan,
+                           const struct run_result *failed);
+/* If the plan `text` does harm, fill `smallest` with the smallest plan that does the same harm and
+ * with the first rule that it breaks, and return true. Takes ownership of `text`. */
+bool investigate_smallest_harm(const struct runner_config *config, char *text,
+                               struct trial *smallest);
+
+#endif

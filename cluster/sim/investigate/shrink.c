@@ -1,0 +1,654 @@
+/* cluster/sim/investigate/shrink.c - shrinks a failing plan. It removes lines by delta debugging
+ * (Zeller and Hildebrandt 2002), and then tries small changes one by one. */
+#include "cluster/sim/investigate/shrink.h"
+
+#include "base/raft/preset.h"
+#include "base/raft/time_scale.h"
+
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+/* If at most PAIR_LINES lines remain, also try removing pairs of lines. */
+enum { FEW_LINES = 10, PAIR_LINES = 16 };
+/* How many seeds to try. A user's nodes are slow, so a plan that already has FEW_LINES lines gets
+ * only FEW_SEEDS with them. */
+enum { SEEDS_TRIED = 20, FEW_SEEDS = 3 };
+/* After so many turns of a user's nodes, try neither other seeds nor pairs of lines. */
+enum { THOROUGH_TURNS = 150000 };
+
+struct shrink {
+    struct runner_config config;
+    /* the configuration for correct Raft; NULL if the bug is in Ringside itself, or if the original
+     * plan also fails on correct Raft */
+    const struct runner_config *correct;
+    const struct run_result *failed;
+    struct plan original;
+    /* the step of `original` that failed, or NULL if there is none */
+    const struct step *failed_step;
+    /* the steps before the failed one that are not faults, as text */
+    char *non_faults;
+    uint32_t runs_left;
+    uint64_t node_turns; /* of a user's nodes, in all runs so far */
+    /* number of seeds to try for each candidate plan, beginning with the plan's own seed */
+    uint32_t seeds;
+    bool is_thorough; /* true while other seeds or pairs of lines are tried */
+    char *text;       /* the smallest plan so far */
+    uint64_t hash;    /* hash of the run that `text` produces */
+};
+
+static bool parse_plan(const char *text, struct plan *plan)
+{
+    struct parse_error error;
+    return plan_parse(text, strlen(text), plan, &error) == ERR_OK;
+}
+
+static char *print_plan(const struct plan *plan)
+{
+    char *text = plan_print(plan);
+    CHECK_ALLOCATED(text);
+    return text;
+}
+
+static bool same_failure(const struct run_result *a, const struct run_result *b)
+{
+    bool has_same_step = a->end != PLAN_UNMET || strcmp(a->subject, b->subject) == 0;
+    return failure_id_equals(a->id, b->id.text) && has_same_step;
+}
+
+/* ---- does the code have a bug, or is the plan too strict? ---- */
+
+/* Casting away const is safe, because the plan owns its commands. */
+static struct command *command_of(struct step *step)
+{
+    return (struct command *)(uintptr_t)step->command;
+}
+
+/* Change a plan for a user's nodes, so that it demands the same of Ringside's Raft. */
+static void adapt_plan(struct plan *plan, const struct node_traits *traits)
+{
+    if (traits->election_ms != 0) plan_scale(plan, traits->election_ms, USUAL_ELECTION_MS);
+    plan->settings.features.pre_vote = (traits->members & STATE_BIT(PRE_VOTE)) != 0;
+
+    for (size_t i = 0; i < plan->count; i++)
+        if (plan->steps[i].command != NULL) command_of(&plan->steps[i])->work = WORK_ANY;
+}
+
+/* Return true if correct Raft passes the plan with each of so many seeds. */
+static bool correct_raft_passes(const struct shrink *shrink, const struct plan *plan, int seeds)
+{
+    struct plan copy;
+    char *text = print_plan(plan);
+    bool is_valid = parse_plan(text, &copy);
+    free(text);
+    if (!is_valid) return false;
+
+    const struct virtual_nodes *nodes = shrink->config.user_nodes;
+    if (nodes != NULL) adapt_plan(&copy, virtual_nodes_traits(nodes));
+
+    struct run_result outcome = { .end = PLAN_DONE };
+    for (int i = 0; i < seeds && outcome.end == PLAN_DONE; i++, copy.seed++)
+        runner_run(shrink->correct, &copy, NULL, &outcome);
+    plan_free(&copy);
+    return outcome.end == PLAN_DONE;
+}
+
+/* Return all steps before line `end` that are not faults, as text. The caller frees it. */
+static char *print_non_faults(const struct plan *plan, uint32_t end)
+{
+    char line[512], *text = NULL;
+    size_t bytes;
+    FILE *file = open_memstream(&text, &bytes);
+    CHECK_ALLOCATED(file);
+    for (size_t i = 0; i < plan->count && plan->steps[i].line < end; i++) {
+        const struct step *step = &plan->steps[i];
+        if (step->kind == STEP_COMMAND && command_is_fault(step->command)) continue;
+        step_print(step, line, sizeof(line));
+        fprintf(file, "%s\n", line);
+    }
+    CHECK(fclose(file) == 0);
+    return text;
+}
+
+/* Return true if `step` waits for a leader, a commit or an answer. Removing faults can only make
+ * such a step easier to pass. `step` is NULL if no leader was ever elected. */
+static bool needs_progress(const struct step *step)
+{
+    if (step == NULL) return true;
+    if (step->no_answer || step->for_ns > 0) return false;
+    if (step->kind == STEP_COMMAND) return verb_is_operation(step->command->verb);
+    return step->expect == EXPECT_ONE_LEADER || step->expect == EXPECT_COMMIT ||
+           step->expect == EXPECT_VALUE || step->expect == EXPECT_SNAPSHOTS ||
+           step->expect == EXPECT_VOTERS || step->expect == EXPECT_LOGS_EQUAL ||
+           step->expect == EXPECT_CAUGHT_UP || (step->expect == EXPECT_LEADER && step->number == 0);
+}
+
+static bool waits_for_leader(const struct plan *plan)
+{
+    for (size_t i = 0; i < plan->count; i++) {
+        const struct step *step = &plan->steps[i];
+        bool waits = step->kind == STEP_EXPECT || (step->kind == STEP_WAIT && step->time_ns == 0);
+        if (waits && step->expect == EXPECT_LEADER) return true;
+    }
+    return false;
+}
+
+/* Return true if a command with this verb follows step `index`, before line `end`. */
+static bool is_followed_by(const struct plan *plan, size_t index, uint32_t end, enum verb verb)
+{
+    for (size_t i = index + 1; i < plan->count && plan->steps[i].line < end; i++) {
+        const struct command *command = plan->steps[i].command;
+        if (command == NULL || command->verb != verb) continue;
+        if (!command_is_fault(command) || verb == VERB_POWER_CUT) return true;
+    }
+    return false;
+}
+
+static bool is_repaired(const struct plan *plan, size_t index, uint32_t end)
+{
+    const struct command *fault = plan->steps[index].command;
+    bool loses_power = is_followed_by(plan, index, end, VERB_POWER_CUT);
+    bool restarts = is_followed_by(plan, index, end, VERB_RESTART);
+    bool turns_off = is_followed_by(plan, index, end, fault->verb);
+    switch (fault->verb) {
+    case VERB_KILL:
+        return restarts && (fault->kill_point == KILL_NOWHERE || turns_off || loses_power);
+    case VERB_POWER_CUT: return restarts;
+    case VERB_FAIL_DISK: return turns_off && loses_power; /* a node may refuse to go on */
+    case VERB_SLOW_DISK:
+    case VERB_SKEW: return turns_off;
+    case VERB_PAUSE: return is_followed_by(plan, index, end, VERB_RESUME);
+    default: return is_followed_by(plan, index, end, VERB_HEAL);
+    }
+}
+
+/* Count the faults with this verb that last until line `end`. */
+static uint32_t count_lasting_faults(const struct plan *plan, uint32_t end, enum verb verb)
+{
+    uint32_t count = 0;
+    for (size_t i = 0; i < plan->count && plan->steps[i].line < end; i++) {
+        const struct command *command = plan->steps[i].command;
+        count += command != NULL && command->verb == verb && command_is_fault(command) &&
+                 !is_repaired(plan, i, end);
+    }
+    return count;
+}
+
+/* Return the number of steps before line `end` that let a cluster settle, plus the time that they
+ * wait. Without them, a correct Raft may leave its last entries uncommitted [R §5.4.2]. */
+static uint64_t measure_settling(const struct plan *plan, uint32_t end)
+{
+    uint64_t sum = 0;
+    for (size_t i = 0; i < plan->count && plan->steps[i].line < end; i++) {
+        const struct step *step = &plan->steps[i];
+        const struct command *command = step->command;
+        if (command != NULL)
+            sum += verb_is_operation(command->verb) ||
+                   (command->verb == VERB_LOAD && command->load.ops == 0);
+        else if (step->kind != STEP_AT) sum += 1 + step->time_ns;
+    }
+    return sum;
+}
+
+/* Return true if any correct Raft should make progress in `plan`, which has failed in line `end`.
+ * One run of Ringside's own Raft does not show that, because a user's node elects other leaders
+ * and has other timeouts. */
+static bool allows_progress(const struct shrink *shrink, const struct plan *plan, uint32_t end)
+{
+    enum { CORRECT_RUNS = 20 };
+    const struct step *failed = shrink->failed_step;
+    bool needs_commit =
+        failed != NULL && (failed->command != NULL || failed->expect != EXPECT_LEADER);
+    if (needs_commit &&
+        measure_settling(plan, end) < measure_settling(&shrink->original, failed->line))
+        return false;
+
+    for (enum verb verb = 0; verb < VERB_COUNT; verb++)
+        if (count_lasting_faults(plan, end, verb) >
+            count_lasting_faults(&shrink->original, shrink->failed->line, verb))
+            return false;
+
+    return correct_raft_passes(shrink, plan, CORRECT_RUNS);
+}
+
+/* Return true if both plans have the settings that decide which faults Raft can tolerate. */
+static bool has_same_tolerance(const struct settings *a, const struct settings *b)
+{
+    return a->features.pre_vote == b->features.pre_vote &&
+           a->features.check_quorum == b->features.check_quorum;
+}
+
+/* Return true if a correct Raft implementation would pass `plan`, which has failed in the same way
+ * as the original (SH2). */
+static bool is_real_failure(struct shrink *shrink, const struct plan *plan,
+                            const struct run_result *outcome)
+{
+    /* with other settings, correct Raft could pass by mere luck */
+    if (outcome->end == PLAN_UNMET &&
+        !has_same_tolerance(&plan->settings, &shrink->original.settings))
+        return false;
+
+    if (shrink->correct != NULL) {
+        shrink->runs_left -= shrink->runs_left > 0;
+        if (shrink->config.user_nodes != NULL &&
+            violation_kind(&outcome->violation) == FAILURE_UNMET_EXPECTATION)
+            return allows_progress(shrink, plan, outcome->line);
+
+        return correct_raft_passes(shrink, plan, 1);
+    }
+    /* the run is unchanged, so the removed lines had no effect */
+    if (outcome->hash == shrink->hash) return true;
+    /* Correct Raft never violates safety, but it can still fail a plan that never elects a leader.
+     * So if the original plan waits for a leader, the candidate plan must either elect one or wait
+     * for one too. */
+    if (outcome->end == PLAN_UNSAFE)
+        return outcome->counts[COUNT_ELECTIONS] > 0 || waits_for_leader(plan) ||
+               !waits_for_leader(&shrink->original);
+    /* removing faults never makes correct Raft fail a step that waits for progress, so only the
+     * other steps matter */
+    if (!needs_progress(shrink->failed_step)) return false;
+    if (plan->settings.voters != shrink->original.settings.voters) return false;
+
+    char *non_faults = print_non_faults(plan, outcome->line);
+    bool same = strcmp(non_faults, shrink->non_faults) == 0;
+    free(non_faults);
+    return same;
+}
+
+/* ---- candidates ---- */
+
+static bool fails_like_original(struct shrink *shrink, const struct plan *plan, uint64_t *hash)
+{
+    struct run_result outcome;
+    if (plan_is_empty(plan)) return false; /* `ringside sim` rejects an empty plan */
+    shrink->runs_left--;
+    runner_run(&shrink->config, plan, NULL, &outcome);
+    if (shrink->config.user_nodes != NULL) shrink->node_turns += outcome.counts[COUNT_TURNS];
+    *hash = outcome.hash;
+    return same_failure(&outcome, shrink->failed) && is_real_failure(shrink, plan, &outcome);
+}
+
+static bool has_reached_limit(const struct shrink *shrink)
+{
+    if (shrink->is_thorough && shrink->node_turns > THOROUGH_TURNS) return true;
+    return shrink->runs_left == 0 || (shrink->config.stopped != NULL && shrink->config.stopped());
+}
+
+/* Run the plan `text`, and keep it if it fails like the original. Takes ownership of `text`.
+ * Removing a line changes all later random choices, so the failure may reappear with another seed
+ * even if the plan's own seed passes. */
+static bool try_plan(struct shrink *shrink, char *text)
+{
+    struct plan plan;
+    uint64_t hash = 0;
+    bool same = false;
+    if (strcmp(text, shrink->text) != 0 && parse_plan(text, &plan)) {
+        uint64_t seed = plan.seed;
+        for (uint32_t i = 0; !same && i < shrink->seeds && !has_reached_limit(shrink); i++) {
+            plan.seed = seed + i;
+            same = fails_like_original(shrink, &plan, &hash);
+        }
+        if (same && plan.seed != seed) {
+            free(text);
+            text = print_plan(&plan);
+        }
+        plan_free(&plan);
+    }
+    free(same ? shrink->text : text);
+    if (!same) return false;
+    shrink->text = text;
+    shrink->hash = hash;
+    return true;
+}
+
+/* ---- lines ---- */
+
+static size_t count_lines(const char *text)
+{
+    size_t lines = 0;
+    for (; *text != '\0'; text++) lines += *text == '\n';
+    return lines;
+}
+
+/* Return `text` with `count` lines removed, starting at line `from`. Lines are numbered from 0. */
+static char *text_without(const char *text, size_t from, size_t count)
+{
+    char *rest = xmalloc(strlen(text) + 1), *to = rest;
+    for (size_t line = 0; *text != '\0'; line++) {
+        size_t length = strcspn(text, "\n");
+        length += text[length] == '\n';
+        if (line < from || line >= from + count) to = mempcpy(to, text, length);
+        text += length;
+    }
+    *to = '\0';
+    return rest;
+}
+
+static bool try_without_both(struct shrink *shrink, size_t first, size_t second)
+{
+    char *one = text_without(shrink->text, second, 1), *both = text_without(one, first, 1);
+    free(one);
+    return try_plan(shrink, both);
+}
+
+/* Try to remove `chunk` lines at a time. Start at the end, because all lines after the failure can
+ * be removed at once. The first line is always kept. */
+static bool remove_chunks(struct shrink *shrink, size_t chunk)
+{
+    bool removed = false;
+    size_t lines = count_lines(shrink->text);
+    for (size_t from = lines; from > 1 && !has_reached_limit(shrink);) {
+        size_t count = MIN_OF(chunk, from - 1);
+        from -= count;
+        removed |= try_plan(shrink, text_without(shrink->text, from, count));
+    }
+    return removed;
+}
+
+/* Try to remove pairs of lines, because a fault and the command that ends it often have to be
+ * removed together. */
+static bool remove_pairs(struct shrink *shrink)
+{
+    bool removed = false;
+    if (count_lines(shrink->text) > PAIR_LINES) return false;
+    for (size_t second = count_lines(shrink->text); second-- > 2;)
+        for (size_t first = second; first-- > 1 && !has_reached_limit(shrink);) {
+            if (!try_without_both(shrink, first, second)) continue;
+            removed = true;
+            second--;
+            break;
+        }
+    return removed;
+}
+
+static void remove_lines(struct shrink *shrink)
+{
+    for (size_t chunk = count_lines(shrink->text) / 2; chunk > 1; chunk /= 2)
+        remove_chunks(shrink, chunk);
+    while (remove_chunks(shrink, 1)) continue;
+}
+
+/* Replace "at 2s heal" with "at 2s" if only the time matters. */
+static void remove_commands(struct shrink *shrink)
+{
+    size_t lines = count_lines(shrink->text);
+    for (size_t number = 1; number < lines && !has_reached_limit(shrink); number++) {
+        char *text = xstrdup(shrink->text), *line = text;
+        for (size_t i = 0; i < number; i++) line = strchr(line, '\n') + 1;
+        line += strspn(line, " ");
+        size_t length = strcspn(line, "\n");
+        char *command = strncmp(line, "at ", 3) == 0 ? memchr(line + 3, ' ', length - 3) : NULL;
+        if (command != NULL) memmove(command, line + length, strlen(line + length) + 1);
+        try_plan(shrink, text);
+    }
+}
+
+/* ---- changes within a line ---- */
+
+/* Make one small change to a command. Return false if the change number is out of range. */
+static bool weaken_command(struct command *command, uint32_t change)
+{
+    uint32_t bit = 1u << change;
+    if (verb_is_link_fault(command->verb)) {
+        uint32_t fields = command->rule_fields;
+        for (uint32_t verb = VERB_DROP; verb <= VERB_UNRELIABLE; verb++) {
+            if ((fields & RULE_FIELD(verb)) == 0 || change-- > 0) continue;
+            command->rule_fields &= ~RULE_FIELD(verb);
+            return command->rule_fields != 0;
+        }
+        return false;
+    }
+    if (command->verb != VERB_LOAD || command->load.ops == 0) return false;
+    if (bit <= LOAD_CAS) {
+        command->load.ops &= ~bit;
+        if (command->load.ops == 0) command->load.ops = LOAD_PUT;
+        return true;
+    }
+    switch (change) {
+    case 5: command->load.clients = 1; return true;
+    case 6: command->load.keys = 1; return true;
+    case 7: command->load.bytes = LOAD_BYTES; return true;
+    case 8: command->load.per_second = MAX_OF(command->load.per_second / 4, 1); return true;
+    default: return false;
+    }
+}
+
+/* Halve the gap before step `index`, so that this step and all later ones run earlier. */
+static bool move_earlier(struct plan *plan, size_t index)
+{
+    uint64_t before_ns = 0;
+    if (plan->steps[index].kind != STEP_AT) return false;
+    for (size_t i = 0; i < index; i++)
+        if (plan->steps[i].kind == STEP_AT) before_ns = plan->steps[i].time_ns;
+    uint64_t gap_ms =
+        (plan->steps[index].time_ns - MIN_OF(before_ns, plan->steps[index].time_ns)) / NS_PER_MS;
+    if (gap_ms < 2) return false;
+    for (size_t i = index; i < plan->count; i++)
+        if (plan->steps[i].kind == STEP_AT) plan->steps[i].time_ns -= gap_ms / 2 * NS_PER_MS;
+    return true;
+}
+
+static bool weaken_step(struct plan *plan, size_t index, uint32_t change)
+{
+    struct step *step = &plan->steps[index];
+    if (step->command != NULL) return weaken_command(command_of(step), change);
+    if (change > 0) return false;
+    if (step->kind == STEP_AT) return move_earlier(plan, index);
+    if (step->kind == STEP_WAIT && step->time_ns >= 2 * NS_PER_MS) {
+        step->time_ns = step->time_ns / NS_PER_MS / 2 * NS_PER_MS;
+        return true;
+    }
+    if (step->kind != STEP_REPEAT || step->number == 1) return false;
+    step->number /= 2;
+    return true;
+}
+
+/* Try to weaken step `index`; `change` selects how. Set *improved if the plan still fails. Return
+ * false if there is no such change. */
+static bool weaken(struct shrink *shrink, size_t index, uint32_t change, bool *improved)
+{
+    struct plan plan;
+    *improved = false;
+    if (!parse_plan(shrink->text, &plan)) return false;
+    bool changed = index < plan.count && weaken_step(&plan, index, change);
+    if (changed) *improved = try_plan(shrink, print_plan(&plan));
+    plan_free(&plan);
+    return changed;
+}
+
+static void weaken_lines(struct shrink *shrink, bool only_link_faults)
+{
+    struct plan plan;
+    if (!parse_plan(shrink->text, &plan)) return;
+    for (size_t index = 0; index < plan.count && !has_reached_limit(shrink); index++) {
+        const struct command *command = plan.steps[index].command;
+        bool improved;
+        if (only_link_faults && (command == NULL || !verb_is_link_fault(command->verb))) continue;
+        for (uint32_t change = 0;
+             !has_reached_limit(shrink) && weaken(shrink, index, change, &improved);)
+            /* after a successful change, the same number selects the next candidate, so don't
+             * advance */
+            change += !improved;
+    }
+    plan_free(&plan);
+}
+
+static peer_set set_without(peer_set set, uint32_t first, uint32_t count)
+{
+    return (set & peers_up_to(first - 1)) | ((set & ~peers_up_to(first + count - 1)) >> count);
+}
+
+/* Remove `count` peers, starting at peer `first`, and renumber the peers after them. */
+static void remove_peers(struct plan *plan, uint32_t first, uint32_t count)
+{
+    plan->peers -= count;
+    plan->settings.voters =
+        peer_count(set_without(peers_up_to(plan->settings.voters), first, count));
+
+    for (size_t i = 0; i < plan->count; i++) {
+        struct command *command = command_of(&plan->steps[i]);
+        plan->steps[i].peers = set_without(plan->steps[i].peers, first, count);
+        plan->steps[i].on = set_without(plan->steps[i].on, first, count);
+        for (uint32_t group = 0; command != NULL && group < command->groups; group++)
+            command->group[group].peers = set_without(command->group[group].peers, first, count);
+    }
+}
+
+static uint32_t fewest_peers(const struct shrink *shrink)
+{
+    const struct virtual_nodes *nodes = shrink->config.user_nodes;
+    return nodes != NULL ? MAX_OF(virtual_nodes_traits(nodes)->peers_min, 1) : 1;
+}
+
+/* Return true if the plan still fails after `count` adjacent peers were removed. */
+static bool try_fewer_peers(struct shrink *shrink, uint32_t count)
+{
+    struct plan plan;
+    bool improved = false, has_more = true;
+    char *last = xstrdup(""); /* removing different peers often gives the same plan */
+    for (uint32_t after = 0; has_more && !improved && parse_plan(shrink->text, &plan); after++) {
+        has_more = plan.peers >= count + fewest_peers(shrink) && plan.peers >= count + after;
+        if (has_more) {
+            remove_peers(&plan, plan.peers - count - after + 1, count);
+            char *text = print_plan(&plan);
+            improved = strcmp(text, last) != 0 && try_plan(shrink, xstrdup(text));
+            free(last);
+            last = text;
+        }
+        plan_free(&plan);
+    }
+    free(last);
+    return improved;
+}
+
+/* Give one setting its default. Return false if the number is out of range. */
+static bool reset_setting(struct plan *plan, uint32_t number)
+{
+    struct settings *settings = &plan->settings, preset = preset_settings(settings->preset);
+    switch (number) {
+    case 0: plan->log_limit = 0; return true;
+    case 1: settings->features.reads = preset.features.reads; return true;
+    case 2: settings->features.pre_vote = preset.features.pre_vote; return true;
+    case 3: settings->features.check_quorum = preset.features.check_quorum; return true;
+    case 4: settings->voters = 0; return true;
+    case 5:
+        settings->election_min_ns = preset.election_min_ns;
+        settings->election_max_ns = preset.election_max_ns;
+        settings->heartbeat_ns = preset.heartbeat_ns;
+        return true;
+    default: return false;
+    }
+}
+
+/* Try fewer peers and default settings. */
+static void simplify_cluster(struct shrink *shrink)
+{
+    /* some bugs need an odd or an even number of peers, so also remove two at once */
+    while (try_fewer_peers(shrink, 2) || try_fewer_peers(shrink, 1)) continue;
+
+    struct plan plan;
+    bool has_more = true;
+    for (uint32_t number = 0; has_more && parse_plan(shrink->text, &plan); number++) {
+        has_more = reset_setting(&plan, number);
+        if (has_more) try_plan(shrink, print_plan(&plan));
+        plan_free(&plan);
+    }
+}
+
+/* ---- the end of the plan ---- */
+
+/* Replace the last line with `line`. Return true if the plan still fails. */
+static bool try_last_line(struct shrink *shrink, const char *line)
+{
+    char *start = text_without(shrink->text, count_lines(shrink->text) - 1, 1), *text;
+    CHECK(asprintf(&text, "%s%s\n", start, line) >= 0);
+    free(start);
+    struct plan plan;
+    bool is_valid = parse_plan(text, &plan);
+    free(text);
+    if (!is_valid) return false;
+    text = print_plan(&plan); /* write the time like those in the other lines */
+    plan_free(&plan);
+    return try_plan(shrink, text);
+}
+
+/* Make the plan end at its failure. A last line such as "at 5s heal" may only be there because it
+ * keeps the run going, or because a plan must not be empty. */
+static void trim_end(struct shrink *shrink)
+{
+    struct plan plan;
+    char line[32];
+    if (!parse_plan(shrink->text, &plan)) return;
+    const struct step *last = plan.count > 0 ? &plan.steps[plan.count - 1] : NULL;
+    bool only_waits = last != NULL && last->kind == STEP_AT && last->command == NULL;
+    uint64_t ms = only_waits ? last->time_ns / NS_PER_MS : 0;
+    plan_free(&plan);
+    if (shrink->failed->end == PLAN_UNSAFE && count_lines(shrink->text) == 2)
+        try_last_line(shrink, "wait leader");
+    for (uint64_t less = ms / 2; less > 0 && !has_reached_limit(shrink);) {
+        snprintf(line, sizeof(line), "at %llums", U(ms - less));
+        if (less < ms && try_last_line(shrink, line)) ms -= less;
+        else less /= 2;
+    }
+}
+
+/* A peer or a fault often remains only because the seed's schedule depends on it. */
+static void shrink_with_other_seeds(struct shrink *shrink)
+{
+    bool is_short = count_lines(shrink->text) <= FEW_LINES;
+    shrink->seeds = is_short && shrink->config.user_nodes != NULL ? FEW_SEEDS : SEEDS_TRIED;
+    remove_lines(shrink);
+    simplify_cluster(shrink);
+    remove_chunks(shrink, 1);
+    weaken_lines(shrink, true);
+    shrink->seeds = 1;
+}
+
+static void shrink_all(struct shrink *shrink)
+{
+    /* first remove the faults but keep their delays, because correct Raft may need that time to
+     * make progress */
+    if (shrink->correct == NULL) remove_commands(shrink);
+    remove_lines(shrink);
+    simplify_cluster(shrink);
+    weaken_lines(shrink, false);
+    remove_lines(shrink);
+
+    shrink->is_thorough = true;
+    shrink_with_other_seeds(shrink);
+    while (remove_pairs(shrink)) remove_lines(shrink);
+    shrink->is_thorough = false;
+
+    remove_commands(shrink);
+    simplify_cluster(shrink);
+    remove_lines(shrink); /* with fewer peers, the failure may come earlier */
+    trim_end(shrink);
+}
+
+char *shrink_plan(const struct runner_config *config, const struct runner_config *correct,
+                  const char *text, const struct run_result *failed, uint32_t runs_max)
+{
+    struct shrink shrink = { .config = { .bug = config->bug,
+                                         .user_nodes = config->user_nodes,
+                                         .reports_only_harm = config->reports_only_harm,
+                                         .ignored = config->ignored,
+                                         .stopped = config->stopped },
+                             .correct = correct,
+                             .failed = failed,
+                             .runs_left = runs_max,
+                             .seeds = 1,
+                             .text = strdup(text),
+                             .hash = failed->hash };
+    CHECK_ALLOCATED(shrink.text);
+    if (!parse_plan(text, &shrink.original)) return shrink.text;
+    if (correct != NULL && !correct_raft_passes(&shrink, &shrink.original, 1))
+        shrink.correct = NULL;
+    for (size_t i = 0; i < shrink.original.count; i++)
+        if (shrink.original.steps[i].line == failed->line)
+            shrink.failed_step = &shrink.original.steps[i];
+    shrink.non_faults = print_non_faults(&shrink.original, failed->line);
+    shrink_all(&shrink);
+    free(shrink.non_faults);
+    plan_free(&shrink.original);
+    return shrink.text;
+}

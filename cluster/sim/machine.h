@@ -1,0 +1,39 @@
+/* cluster/sim/machine.h - one simulated machine: a peer, its disk, its network and its turns.
+ * Owns   the disk and the network as the peer sees them, turns that a crash can interrupt anywhere,
+ *        and additional checks after each turn.
+ * Leaves the order of events to cluster/sim/world.h.
+ * Always (MC1) if a disk is slow, the effects of a turn after its write become visible only when
+ *              the write is done. After a crash during the write, the write is either complete or
+ *              lost, and the turn has no other effect. */
+#ifndef CLUSTER_SIM_MACHINE_H
+#define CLUSTER_SIM_MACHINE_H
+
+#include "cluster/sim/machine_state.h"
+
+/* The simulator can also crash a peer between two sends, which enum kill_point does not cover. */
+enum { CRASH_AMONG_SENDS = KILL_OFF + 1, CRASH_POINTS };
+
+/* Start the peer from its disk, if it is down and the disk is readable. */
+void machine_start(struct machine *machine);
+/* Return true if the peer is running and has a kill point set that it has not reached yet. */
+bool machine_has_pending_kill(const struct machine *machine);
+/* Set the rate of the peer's clock. Return false if the clock already had this rate. */
+bool machine_set_clock_rate(struct machine *machine, uint32_t rate_ppm);
+/* Make all disk writes fail with this errno value, including those of snapshots. Pass 0 to let
+ * writes succeed again. */
+void machine_fail_disk(struct machine *machine, int error);
+/* Kill the peer immediately. */
+void machine_kill(struct machine *machine);
+/* Deliver a packet to the machine, which takes ownership of it. */
+void machine_deliver(struct machine *machine, struct encoded_packet *encoded);
+/* Run the next turn at `at_ns`, unless it is due earlier. */
+void machine_schedule_turn(struct machine *machine, uint64_t at_ns);
+/* Return the time of the peer's next action. */
+uint64_t machine_due_ns(const struct machine *machine);
+/* Execute the peer's next action: run a turn, or complete a slow write. */
+void machine_run(struct machine *machine);
+/* Decode a packet into `scratch`. Return false and count the packet if it is corrupt. */
+bool machine_decode(struct world *world, const struct encoded_packet *encoded,
+                    struct wire_scratch *scratch, struct packet *packet);
+
+#endif

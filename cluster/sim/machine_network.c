@@ -1,0 +1,186 @@
+/* cluster/sim/machine_network.c - implements the network of a simulated peer, and reports every
+ * message to the oracle and to observers. */
+#include "cluster/sim/machine_internal.h"
+
+#include "cluster/sim/checks/leader_checks.h"
+#include "cluster/sim/checks/machine_checks.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+enum { INBOX_MAX = 6000 };
+
+/* ---- arrivals ---- */
+
+bool machine_decode(struct world *world, const struct encoded_packet *encoded,
+                    struct wire_scratch *scratch, struct packet *packet)
+{
+    err_t err = wire_decode((const uint8_t *)encoded->bytes, encoded->length, encoded->from,
+                            encoded->to, scratch, packet);
+    if (err == ERR_OK) return true;
+    world->counts[COUNT_CORRUPT]++;
+    network_link(&world->network, encoded->from, encoded->to)->losses++;
+    return false;
+}
+
+/* Report what happened to a message between peers. The caller sets the event, the peers and the
+ * details (base/events/message_event.h). */
+static void trace_message(struct world *world, const struct frame *frame,
+                          struct message_event message)
+{
+    struct trace_event event;
+    bool is_evidence = world->evidence != NULL && message.event == TRACE_SENT;
+    if (world->observer.each_message == NULL && !is_evidence) return;
+    if (message.from < 1 || message.from > world->slots) return;
+    if (message.to < 1 || message.to > world->slots) return;
+    message.time_ns = world->now_ns;
+    message_event_set_frame(&message, frame);
+    if (is_evidence) exchanges_add(world->evidence->exchanges, &message);
+    if (world->observer.each_message == NULL) return;
+
+    message_event_encode(&message, &event);
+    world->observer.each_message(world->observer.context, &event);
+}
+
+static void trace_arrival(struct world *world, const struct encoded_packet *encoded,
+                          enum trace_kind kind)
+{
+    struct frame frame = { 0 };
+    memcpy(&frame, encoded->bytes, MIN_OF(encoded->length, sizeof(frame)));
+    trace_message(world, &frame,
+                  (struct message_event){ .event = kind,
+                                          .from = (uint8_t)encoded->from,
+                                          .to = (uint8_t)encoded->to,
+                                          .detail = frame.sent_ns });
+}
+
+void machine_deliver(struct machine *machine, struct encoded_packet *encoded)
+{
+    struct world *world = machine->world;
+    if (!machine->up || machine->inbox.count == INBOX_MAX) {
+        world->counts[machine->up ? COUNT_FULL : COUNT_DOWN]++;
+        trace_arrival(world, encoded, machine->up ? TRACE_LOST_FULL : TRACE_LOST_DEAD);
+        network_link(&world->network, encoded->from, encoded->to)->losses++;
+        free(encoded);
+        return;
+    }
+    const struct frame *frame = (const struct frame *)(const void *)encoded->bytes;
+    world->counts[COUNT_RPCS] += message_is_request(frame->kind, frame->flag);
+    packet_list_add(&machine->inbox, encoded);
+    if (machine->is_blocked) return;
+    machine_schedule_turn(machine, world->now_ns + rng_range(&world->rng, 0, world->lag_ns));
+}
+
+/* ---- the network as the peer sees it ---- */
+
+static void count_frame(struct machine *machine, struct packet *packet)
+{
+    struct world *world = machine->world;
+    const struct frame *frame = &packet->frame;
+    if (frame->kind != MESSAGE_APPEND_REQUEST || frame->count == 0) return;
+    uint64_t bytes = wire_bytes(packet);
+    machine->bytes_sent[frame->to] += bytes;
+    if (frame->count == WIRE_ENTRIES_MAX) world->counts[COUNT_FRAME_FULL]++;
+    if (bytes > WIRE_BYTES_SOFT + WIRE_BYTES_SOFT / 2) world->counts[COUNT_FRAME_LARGE]++;
+    if (machine->last_sent_index[frame->to] == frame->raft.prev.index)
+        world->counts[COUNT_FRAMES_SPLIT]++;
+    machine->last_sent_index[frame->to] = frame->raft.prev.index + frame->count;
+}
+
+/* Check that an append request agrees with the sender's log, and that it is not too large. */
+static void check_append(struct machine *machine, const struct packet *packet)
+{
+    const struct frame *frame = &packet->frame;
+    uint64_t bytes = 0;
+    if (frame->kind != MESSAGE_APPEND_REQUEST) return;
+
+    const struct log log = peer_status(&machine->peer).log;
+    for (uint32_t i = 0; i <= frame->count; i++) { /* i == 0 checks prevLogIndex and prevLogTerm */
+        uint64_t index = frame->raft.prev.index + i, own = log_term(&log, index);
+        uint64_t sent = i == 0 ? frame->raft.prev.term : packet->entries[i - 1].term;
+        if (i > 0) bytes += packet->entries[i - 1].bytes;
+        if (sent != own)
+            ORACLE_REPORT(&machine->world->oracle, SENDS_WRONG_ENTRY, .peer = machine->id,
+                          .index = index, .term = sent, .other_term = own);
+    }
+    if (frame->count > 1 && bytes > WIRE_BYTES_SOFT)
+        ORACLE_REPORT(&machine->world->oracle, FRAME_TOO_LARGE, .peer = machine->id,
+                      .count = bytes);
+}
+
+void machine_send(struct machine *machine, struct encoded_packet *encoded)
+{
+    struct world *world = machine->world;
+    const struct frame *frame = (const struct frame *)(const void *)encoded->bytes;
+    /* check the commits now, because the peer may still crash during this turn */
+    if (frame->kind == MESSAGE_CLIENT_REPLY && world->user_nodes == NULL)
+        machine_check_commits(machine);
+    oracle_check_sent(&world->oracle, frame);
+    world_hash_event(world, frame->checksum);
+    struct message_event message = { .event = TRACE_SENT,
+                                     .from = (uint8_t)encoded->from,
+                                     .to = (uint8_t)encoded->to };
+    struct frame sent = *frame; /* network_send() can change or free the packet */
+    trace_message(world, &sent, message);
+    struct link_outcome outcome = network_send(&world->network, encoded, world->now_ns);
+    if (outcome.copies == 0) {
+        message.event = outcome.cause == LINK_CUT ? TRACE_LOST_CUT : TRACE_LOST_LOSS;
+        message.detail = world->now_ns;
+        trace_message(world, &sent, message);
+    }
+    for (uint32_t i = 0; i < outcome.copies; i++) {
+        if (outcome.deliver_at_ns[i] <= world->now_ns) continue;
+        message.event = TRACE_HELD;
+        message.detail = outcome.deliver_at_ns[i];
+        message.is_copy = i > 0;
+        trace_message(world, &sent, message);
+    }
+}
+
+static void net_send(void *state, struct packet *packet)
+{
+    struct machine *machine = state;
+    if (!machine->has_crashed && machine->crash_at == CRASH_AMONG_SENDS &&
+        machine->crash_sends-- == 0) {
+        machine->world->counts[COUNT_KILLED_AMONG_SENDS]++;
+        machine_crash_in_turn(machine);
+    }
+    if (machine->has_crashed) return;
+    count_frame(machine, packet);
+    check_append(machine, packet);
+    struct encoded_packet *encoded =
+        encode_packet(&machine->world->network, packet, machine->world->now_ns);
+    if (machine->pending_save == NULL) machine_send(machine, encoded);
+    else packet_list_add(&machine->outbox, encoded); /* wait for the write (MC1) */
+}
+
+static bool net_receive(void *state, struct packet *packet)
+{
+    struct machine *machine = state;
+    leader_checks_handled(machine);
+
+    while (machine->inbox.count > 0) {
+        free(machine->last_received);
+        machine->last_received = packet_list_take(&machine->inbox);
+        machine->has_received = true;
+        bool valid =
+            machine_decode(machine->world, machine->last_received, machine->scratch, packet);
+        trace_arrival(machine->world, machine->last_received,
+                      valid ? TRACE_RECEIVED : TRACE_LOST_CORRUPT);
+        if (!valid) continue;
+
+        leader_checks_receive(machine, &packet->frame);
+        return true;
+    }
+    return false;
+}
+
+static void net_flush(void *state)
+{
+    UNUSED(state);
+}
+
+struct net machine_net(struct machine *machine)
+{
+    return (struct net){ machine, net_send, net_receive, net_flush };
+}

@@ -1,0 +1,106 @@
+/* cluster/sim/machine_node.c - turns the state reports of a user's node into writes to the oracle's
+ * copy of its disk. Reports are input: they may be incomplete, or contradict each other. */
+#include "cluster/sim/machine_internal.h"
+
+#include "base/text.h"
+
+#include <stdlib.h>
+
+enum { INDEX_MAX = 1 << 20 }; /* the oracle keeps every entry in memory */
+
+/* Return the first index at which a starting node's log differs from the copy. A node that was
+ * killed between a write and its report has stored more than the oracle knows. */
+static uint64_t find_unreported_write(struct oracle *oracle, uint32_t id,
+                                      const struct node_log *log)
+{
+    struct disk_contents *disk = &oracle->disks[id];
+    disk->count = MIN_OF(disk->count, MAX_OF(disk->unsynced_from - 1, log->base));
+
+    uint64_t from = log->base + 1, shared = MIN_OF(log->last, disk->count);
+    while (from <= shared && stored_term(disk, from) == node_log_term(log, from)) from++;
+
+    /* the node may have died after deleting conflicting entries, but before replacing them */
+    bool must_keep = from <= oracle->committed.count && oracle->commits[from].term <= disk->term;
+    if (!must_keep) disk->count = MIN_OF(disk->count, from - 1);
+    return from;
+}
+
+/* Write the term, the vote, and the entries from index `from` on. */
+static void write_state(struct machine *machine, const struct mirror *mirror, uint64_t from)
+{
+    struct oracle *oracle = &machine->world->oracle;
+    struct disk_contents *disk = &oracle->disks[machine->id];
+    const struct node_state *now = &mirror->reporter.now;
+    uint32_t count = (uint32_t)(now->end.index + 1 - from);
+    struct entry *entries = xcalloc(count + 1, sizeof(*entries));
+    for (uint32_t i = 0; i < count; i++) {
+        struct entry_id id = { node_log_term(&mirror->reporter.log, from + i), from + i };
+        entries[i] = reported_texts_get(&mirror->texts, id);
+    }
+
+    struct disk_save save = { .has_term_and_vote = true,
+                              .term = now->term,
+                              .voted_for = now->voted_for,
+                              .truncate_from = from <= disk->count ? from : 0,
+                              .first_index = from,
+                              .entries = entries,
+                              .count = count };
+    machine_publish_entries(machine, &save);
+    oracle_write(oracle, machine->id, &save);
+    free(entries);
+}
+
+/* Return the last index that a restart cannot lose. Call this before the copy is changed. During an
+ * installation, that is where the old log stops agreeing with the snapshot (RT4). */
+static uint64_t find_durable_index(const struct oracle *oracle, uint32_t id,
+                                   const struct node_state *now)
+{
+    if (!now->is_installing) return now->durable;
+
+    const struct disk_contents *disk = &oracle->disks[id];
+    uint64_t index = MIN_OF(now->durable, disk->unsynced_from - 1);
+    while (stored_term(disk, index) != stored_term(&oracle->committed, index)) index--;
+    return index;
+}
+
+static void check_report(void *context, const struct mirror *mirror,
+                         const struct report_effect *effect)
+{
+    struct machine *machine = context;
+    struct oracle *oracle = &machine->world->oracle;
+    const struct node_log *log = &mirror->reporter.log;
+    if (log->last > INDEX_MAX)
+        ORACLE_REPORT(oracle, INDEX_TOO_HIGH, .peer = machine->id, .index = log->last,
+                      .last_index = INDEX_MAX);
+    if (oracle->violated || !reporter_has_log(&mirror->reporter)) return;
+
+    struct peer_status status = mirror_status(mirror);
+    uint64_t durable = find_durable_index(oracle, machine->id, &mirror->reporter.now);
+    bool is_replaced = effect->is_new_log || effect->log.snapshot.index != 0;
+    if (is_replaced && log->base > 0)
+        oracle_write_node_snapshot(oracle, &status,
+                                   (struct entry_id){ node_log_term(log, log->base), log->base });
+    if (oracle->violated) return;
+
+    uint64_t from = effect->log.added_from != 0 ? effect->log.added_from : log->last + 1;
+    if (is_replaced) from = find_unreported_write(oracle, machine->id, log);
+    write_state(machine, mirror, from);
+    if (durable < log->last) oracle->disks[machine->id].unsynced_from = durable + 1;
+
+    oracle_check_commits(oracle, &status, machine->commit_seen);
+    oracle_note_configuration(oracle, machine->id, &status.configuration);
+    machine->commit_seen = status.commit_index;
+}
+
+static void publish_event(void *context, const struct trace_event *event)
+{
+    struct machine *machine = context;
+    struct trace_event stamped = *event;
+    stamped.time_ns = machine->world->now_ns;
+    machine_publish_event(machine, stamped);
+}
+
+struct mirror_observer machine_node_observer(struct machine *machine)
+{
+    return (struct mirror_observer){ publish_event, check_report, machine };
+}

@@ -1,0 +1,116 @@
+/* cluster/sim/network.c - applies the link rules to each packet, and queues the packets in
+ * flight. */
+#include "cluster/sim/network.h"
+
+#include "cluster/sim/counts.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+/* ---- the queue ---- */
+
+struct encoded_packet *network_take(struct network *network)
+{
+    /* `delayed` is the first member of a packet */
+    return (struct encoded_packet *)delay_queue_take(&network->queue);
+}
+
+/* ---- sending ---- */
+
+struct encoded_packet *encode_packet(struct network *network, struct packet *packet,
+                                     uint64_t now_ns)
+{
+    packet->frame.sequence = ++network->order;
+    packet->frame.sent_ns = now_ns;
+    size_t length = wire_bytes(packet);
+    struct encoded_packet *encoded = xmalloc(sizeof(*encoded) + length);
+    *encoded = (struct encoded_packet){ .from = packet->frame.from,
+                                        .to = packet->frame.to,
+                                        .length = length };
+    wire_encode(packet, (uint8_t *)encoded->bytes);
+    return encoded;
+}
+
+static struct encoded_packet *copy_packet(const struct encoded_packet *encoded)
+{
+    struct encoded_packet *copy = xmalloc(sizeof(*copy) + encoded->length);
+    memcpy(copy, encoded, sizeof(*copy) + encoded->length);
+    return copy;
+}
+
+static void put_in_flight(struct network *network, struct encoded_packet *encoded,
+                          uint64_t deliver_at_ns, struct network_link *link)
+{
+    encoded->delayed = (struct delayed){ deliver_at_ns, ++network->order };
+    network->counts[COUNT_OVERTOOK] += deliver_at_ns < link->latest_ns;
+    link->latest_ns = MAX_OF(link->latest_ns, deliver_at_ns);
+    delay_queue_add(&network->queue, &encoded->delayed);
+}
+
+static bool is_peer(const struct network *network, uint32_t endpoint)
+{
+    return endpoint >= 1 && endpoint <= network->slots;
+}
+
+uint32_t network_rule_index(const struct network *network, uint32_t endpoint)
+{
+    return is_peer(network, endpoint) ? endpoint : LINK_CLIENTS;
+}
+
+struct link_outcome network_send(struct network *network, struct encoded_packet *encoded,
+                                 uint64_t now_ns)
+{
+    struct network_link *link = network_link(network, encoded->from, encoded->to);
+    struct link_outcome outcome;
+    struct link_rule rule = link->rule;
+    const struct frame *frame = (const void *)encoded->bytes;
+    bool is_between_peers = is_peer(network, encoded->from) && is_peer(network, encoded->to);
+    if (is_between_peers) rule = link_rule_with_latency(&rule, &network->latency);
+    else if (!link_affects_client_message(frame->kind)) rule = (struct link_rule){ 0 };
+
+    bool is_request = is_between_peers ? message_is_request(frame->kind, frame->flag)
+                                       : is_peer(network, encoded->to);
+    link_decide(&link->state, &rule, is_request, encoded->length, now_ns, &outcome);
+    link->sent_bytes += encoded->length;
+    network->counts[COUNT_CUT] += outcome.cause == LINK_CUT;
+    network->counts[COUNT_LOST] += outcome.cause == LINK_LOST;
+    if (outcome.copies == 0) {
+        link->losses++;
+        free(encoded);
+        return outcome;
+    }
+    network->counts[COUNT_DELAYED] += outcome.deliver_at_ns[0] > now_ns;
+    struct encoded_packet *second = outcome.copies == 2 ? copy_packet(encoded) : NULL;
+    if (outcome.corrupt) {
+        uint64_t bit = rng_range(&network->rng, 0, 8 * encoded->length - 1);
+        ((uint8_t *)encoded->bytes)[bit / 8] ^= (uint8_t)(1u << bit % 8);
+    }
+    put_in_flight(network, encoded, outcome.deliver_at_ns[0], link);
+    if (second == NULL) return outcome;
+    network->counts[COUNT_DUPLICATED]++;
+    link->duplicates++;
+    put_in_flight(network, second, outcome.deliver_at_ns[1], link);
+    return outcome;
+}
+
+/* ---- open and close ---- */
+
+void network_open(struct network *network, uint32_t slots, uint32_t clients, uint64_t seed)
+{
+    uint32_t endpoints = 1 + slots + clients;
+    size_t links = (size_t)endpoints * endpoints;
+    *network = (struct network){ .endpoints = endpoints, .slots = slots };
+    rng_seed(&network->rng, seed, 4, 0);
+    network->links = xcalloc(links, sizeof(*network->links));
+    for (uint32_t from = 0; from < endpoints; from++)
+        for (uint32_t to = 0; to < endpoints; to++)
+            link_state_init(&network_link(network, from, to)->state, seed, from, to);
+}
+
+void network_close(struct network *network)
+{
+    for (size_t i = 0; i < network->queue.count; i++) free(network->queue.heap[i]);
+    free(network->queue.heap);
+    free(network->links);
+    *network = (struct network){ 0 };
+}

@@ -1,0 +1,67 @@
+/* cluster/sim/network.h - the simulated network. It holds the encoded packets in flight, ordered by
+ * arrival time.
+ * Owns   the packets in flight, and the fault settings and state of each link, including client
+ *        links.
+ * Leaves sending and receiving to cluster/sim/world.h, and applying link rules to
+ *        node/network/link_faults.h.
+ * Always (NT1) packets are encoded as in node/network/wire.h and follow the link rules of
+ *              node/network/link_faults.h
+ *        (NT2) if two packets arrive at the same time, the one that was sent first is delivered
+ *              first. */
+#ifndef CLUSTER_SIM_NETWORK_H
+#define CLUSTER_SIM_NETWORK_H
+
+#include "node/network/delay_queue.h"
+#include "node/network/link_faults.h"
+#include "node/network/wire.h"
+
+struct encoded_packet {          /* a packet as bytes */
+    struct delayed delayed;      /* must be the first member, because network_take() relies on it */
+    struct encoded_packet *next; /* the next packet in a struct packet_list */
+    uint32_t from, to;
+    size_t length;
+    uint64_t bytes[];
+};
+
+struct network_link {
+    struct link_rule rule;
+    struct link_state state;
+    uint64_t latest_ns;  /* the latest delivery time so far on this link */
+    uint64_t sent_bytes; /* includes lost messages */
+    uint64_t losses;     /* number of messages lost for any reason */
+    uint64_t duplicates;
+};
+
+struct network {
+    uint32_t endpoints; /* number of endpoints: the supervisor (0), the peers and the clients */
+    uint32_t slots;
+    struct link_latency latency; /* between peers */
+    struct rng rng;              /* chooses which bit of a corrupted packet to flip */
+    struct network_link *links;
+    struct delay_queue queue;
+    uint64_t order;   /* last sequence number assigned to a packet or a delivery */
+    uint64_t *counts; /* the world's counters, indexed by enum run_count */
+};
+
+void network_open(struct network *network, uint32_t slots, uint32_t clients, uint64_t seed);
+void network_close(struct network *network);
+static inline struct network_link *network_link(const struct network *network, uint32_t from,
+                                                uint32_t to)
+{
+    CHECK(from < network->endpoints);
+    CHECK(to < network->endpoints);
+    return &network->links[from * network->endpoints + to];
+}
+/* Return the number that stands for an endpoint in a table of rules. */
+uint32_t network_rule_index(const struct network *network, uint32_t endpoint);
+/* Encode a packet. The caller owns the result. */
+struct encoded_packet *encode_packet(struct network *network, struct packet *packet,
+                                     uint64_t now_ns);
+/* Send a packet, and return whether and when it will be delivered. The network takes ownership of
+ * the packet. */
+struct link_outcome network_send(struct network *network, struct encoded_packet *encoded,
+                                 uint64_t now_ns);
+/* Remove the next packet from the network. The caller frees it. */
+struct encoded_packet *network_take(struct network *network);
+
+#endif

@@ -1,0 +1,215 @@
+/* cluster/sim/runner.c - runs a plan and collects the results. A failed CHECK ends the run with
+ * longjmp(). */
+#include "cluster/sim/runner.h"
+
+#include "cluster/sim/checks/machine_checks.h"
+#include "cluster/sim/sim_backend.h"
+#include "node/peer_config.h"
+
+#include <setjmp.h>
+#include <stdio.h>
+#include <string.h>
+
+/* maximum time between the arrival of a packet and the turn that receives it */
+enum { LAG_US = 100 };
+enum { JOURNAL_SEEDS = 8 }; /* seeds that are multiples of this also run the real journal */
+
+static struct { /* static, because longjmp() makes local variables undefined */
+    struct world world;
+    struct sim_backend backend;
+    struct interpreter *interpreter;
+    struct ignore_list ignored;
+    bool is_measured;
+    jmp_buf check_jump;
+    struct violation failed_check;
+} run;
+
+/* ---- failed CHECKs ---- */
+
+static void handle_failed_check(const struct failed_check *check)
+{
+    check_set_handler(NULL); /* if another CHECK fails, the simulator itself has a bug */
+    run.failed_check = violation_from_check(check, run.world.running);
+    longjmp(run.check_jump, 1);
+}
+
+/* A CHECK in the core can fail before the oracle has had a chance to detect a violated invariant.
+ * In that case, return the violation instead of the failed CHECK. */
+static struct violation explain_failed_check(void)
+{
+    for (uint32_t id = 1; id <= run.world.slots; id++) {
+        const struct machine *machine = &run.world.machines[id];
+        if (machine->up) machine_check_commits(machine);
+    }
+    if (!run.world.oracle.violated) return run.failed_check;
+
+    struct violation violation = run.world.oracle.violation;
+    if (violation.detail[0] == '\0') violation_set_detail(&violation, run.failed_check.detail);
+    return violation;
+}
+
+/* ---- running ---- */
+
+static void collect_result(struct run_result *result)
+{
+    const struct world *world = &run.world;
+    *result = *interpreter_result(run.interpreter);
+    result->is_simulated = true;
+    result->hash = world->hash;
+    result->end_ns = world->now_ns;
+    result->coverage = sim_backend_coverage(world);
+    result->ignored = run.ignored;
+    if (world->oracle.violated) run_result_set_unsafe(result, &world->oracle.violation);
+
+    memcpy(result->counts, world->counts, sizeof(result->counts));
+    result->counts[COUNT_VIRTUAL_MS] = world->now_ns / NS_PER_MS;
+
+    /* the oracle does not count a commit that breaks a rule */
+    uint64_t commits = world->oracle.committed.count;
+    for (uint32_t id = 1; id <= world->slots; id++)
+        if (world->machines[id].up)
+            commits = MAX_OF(commits, machine_status(&world->machines[id]).commit_index);
+    result->counts[COUNT_COMMITS] = commits;
+}
+
+static void add_times(struct run_times *times, const struct run_result *result,
+                      const struct history *history)
+{
+    if (coverage_has(result->coverage, STATE_BIT(ROLE)))
+        histogram_add(&times->of[RUN_LEADERLESS_MS], result->leaderless_ns / NS_PER_MS, 1);
+
+    for (size_t i = 0; i < history->count; i++) {
+        const struct operation *operation = &history->operations[i];
+        if (operation->status != HISTORY_OK) continue;
+
+        uint64_t latency_ns = operation->return_ns - operation->call_ns;
+        histogram_add(&times->of[RUN_LATENCY_US], latency_ns / NS_PER_US, 1);
+    }
+}
+
+static void open_run(const struct runner_config *config, const struct plan *plan, struct tap *tap)
+{
+    const struct settings *settings = &plan->settings;
+    struct peer_config peers;
+    peer_config_from_settings(settings, plan->peers, &peers);
+    peer_config_set_log_limit(&peers, plan->log_limit);
+    uint32_t spares = config->user_nodes == NULL ? plan->spares : 0;
+    peers.raft.slots += spares;
+
+    world_open(&run.world, &peers, load_processes(plan_clients(plan)), 0, plan->seed);
+    run.world.network.latency =
+        (struct link_latency){ settings->latency_min_ns, settings->latency_max_ns };
+    run.world.spares = spares;
+    run.world.bug = config->bug;
+    run.world.oracle.reports_only_harm = config->reports_only_harm;
+    run.world.user_nodes = config->user_nodes;
+    if (config->user_nodes != NULL) virtual_nodes_begin(config->user_nodes, config->is_fresh);
+    if (config->user_nodes != NULL) oracle_use_nodes(&run.world.oracle);
+    run.world.evidence = evidence_new(run.world.slots);
+    run.world.lag_ns = LAG_US * NS_PER_US;
+    run.world.observer = config->observer;
+
+    run.ignored = config->ignored != NULL ? *config->ignored : (struct ignore_list){ 0 };
+    run.world.oracle.ignored = &run.ignored;
+    safety_ignore(run.world.oracle.safety, &run.ignored);
+
+    bool runs_journal =
+        plan->seed % JOURNAL_SEEDS == 0 && config->bug == NULL && config->user_nodes == NULL;
+    for (uint32_t id = 1; runs_journal && id <= run.world.slots; id++)
+        run.world.machines[id].journal = real_journal_new(&run.world, id, plan->seed);
+
+    world_start(&run.world);
+    sim_backend_open(&run.backend, &run.world, plan->seed);
+    run.backend.settings = *settings;
+    run.backend.workload.whole_values = config->whole_values;
+    run.interpreter = interpreter_open(&run.backend.backend, plan, tap);
+    run.is_measured = tap != NULL || config->times != NULL;
+}
+
+static void run_until(uint64_t plan_ns)
+{
+    uint64_t watch_ns = run.is_measured ? interpreter_watch_leader(run.interpreter) : TIME_NEVER;
+    while (watch_ns < plan_ns && !world_is_halted(&run.world)) {
+        sim_backend_run(&run.backend, watch_ns);
+        watch_ns = interpreter_watch_leader(run.interpreter);
+    }
+    sim_backend_run(&run.backend, plan_ns);
+}
+
+/* Run all steps of the plan. Return false if config->stopped() stopped it. */
+static bool run_all_steps(const struct runner_config *config)
+{
+    while (interpreter_poll(run.interpreter) == PLAN_RUNNING) {
+        if (config->stopped != NULL && config->stopped()) return false;
+        uint64_t slice_ns = run.backend.backend.now(&run.backend) + NS_PER_S;
+        run_until(MIN_OF(interpreter_wake_ns(run.interpreter), slice_ns));
+    }
+    return true;
+}
+
+void runner_run(const struct runner_config *config, const struct plan *plan, struct tap *tap,
+                struct run_result *outcome)
+{
+    memset(outcome, 0, sizeof(*outcome));
+    open_run(config, plan, tap);
+
+    if (setjmp(run.check_jump) == 0) {
+        check_set_handler(handle_failed_check);
+        bool has_ended = run_all_steps(config);
+        check_set_handler(NULL);
+        if (has_ended) {
+            const struct history *history = &run.backend.workload.history;
+            workload_end(&run.backend.workload);
+            collect_result(outcome);
+            run_result_check_comeback(outcome, history);
+            if (tap != NULL) run_result_latency(outcome, history);
+            if (config->times != NULL) add_times(config->times, outcome, history);
+            if (config->each_history != NULL)
+                config->each_history(config->observer.context, history);
+        }
+    } else { /* a CHECK failed, which becomes the run's verdict (RN1) */
+        struct violation violation = explain_failed_check();
+        run.backend.backend.record_failure(&run.backend, &violation);
+        collect_result(outcome);
+        run_result_set_unsafe(outcome, &violation);
+    }
+
+    interpreter_close(run.interpreter);
+    sim_backend_close(&run.backend);
+    world_close(&run.world);
+}
+
+bool runner_probe_start(struct virtual_nodes *nodes, const struct plan *plan,
+                        struct coverage *coverage)
+{
+    struct step wait = { .kind = STEP_WAIT, .time_ns = NS_PER_MS };
+    struct plan start = *plan;
+    start.steps = &wait;
+    start.count = 1;
+
+    struct run_result result;
+    runner_run(&(struct runner_config){ .user_nodes = nodes }, &start, NULL, &result);
+    *coverage = result.coverage;
+    return result.end != PLAN_UNSAFE;
+}
+
+static struct node_traits probe_cluster(struct virtual_nodes *nodes, uint32_t peers)
+{
+    char text[64];
+    struct plan plan;
+    struct parse_error error;
+    struct run_result outcome;
+    snprintf(text, sizeof(text), "cluster %u preset fast\nwait 1s\nput 0 0\n", peers);
+    CHECK(plan_parse(text, strlen(text), &plan, &error) == ERR_OK);
+
+    runner_run(&(struct runner_config){ .user_nodes = nodes }, &plan, NULL, &outcome);
+    plan_free(&plan);
+    return *virtual_nodes_traits(nodes);
+}
+
+struct node_traits runner_probe(struct virtual_nodes *nodes)
+{
+    enum { USUAL_PEERS = 3 };
+    struct node_traits traits = probe_cluster(nodes, USUAL_PEERS);
+    return traits.peers_min > USUAL_PEERS ? probe_cluster(nodes, traits.peers_min) : traits;
+}

@@ -1,0 +1,50 @@
+/* cluster/sim/runner.h - runs one plan in virtual time, from its start to its verdict.
+ * Owns   the world, the backend and the interpreter of the run.
+ * Leaves the choice of plans to fault/random/random_plan.h and ctl/sim.c.
+ * Always (RN1) a CHECK that fails during a run becomes the run's verdict, because it reveals a bug
+ *              in the simulated code
+ *        (RN2) the same plan, seed and bug give exactly the same result, and so the same
+ *              outcome.hash. This follows from W3 in cluster/sim/world.h. */
+#ifndef CLUSTER_SIM_RUNNER_H
+#define CLUSTER_SIM_RUNNER_H
+
+#include "base/histogram.h"
+#include "base/raft/preset.h"
+#include "cluster/sim/world.h"
+#include "fault/plan/interpreter.h"
+#include "fault/plan/plan.h"
+#include "node/bugs/bug.h"
+
+/* The times of many runs: one sample for each run, and one for each operation that succeeded. */
+enum run_time { RUN_LEADERLESS_MS, RUN_LATENCY_US, RUN_TIME_COUNT };
+struct run_times {
+    struct histogram of[RUN_TIME_COUNT];
+};
+
+struct runner_config {
+    const struct bug *bug;             /* NULL if Raft runs without a bug */
+    struct virtual_nodes *user_nodes;  /* see struct world */
+    bool is_fresh;                     /* start new processes for the user's nodes */
+    bool reports_only_harm;            /* see struct oracle */
+    const struct ignore_list *ignored; /* may be NULL */
+    struct world_observer observer;
+    /* Polled during the run. If it returns true, the run stops and its outcome remains
+     * PLAN_RUNNING. May be NULL. */
+    bool (*stopped)(void);
+    /* Called at the end of the run with observer.context and the complete history, which is valid
+     * only during the call. May be NULL. */
+    void (*each_history)(void *context, const struct history *history);
+    bool whole_values;       /* keep the padding of values in the history */
+    struct run_times *times; /* the run adds its samples; may be NULL */
+};
+
+/* Run a plan. Write test points and comments to `tap`, unless it is NULL. */
+void runner_run(const struct runner_config *config, const struct plan *plan, struct tap *tap,
+                struct run_result *outcome);
+/* Only start the plan's cluster, to learn what the nodes declare. Return false if they fail. */
+bool runner_probe_start(struct virtual_nodes *nodes, const struct plan *plan,
+                        struct coverage *coverage);
+/* Run a user's nodes briefly to learn their traits. If they fail, the first real run says so. */
+struct node_traits runner_probe(struct virtual_nodes *nodes);
+
+#endif

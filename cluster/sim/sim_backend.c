@@ -1,0 +1,546 @@
+/* cluster/sim/sim_backend.c - implements the plan backend and the cluster driver for simulated
+ * peers. */
+#include "cluster/sim/sim_backend.h"
+
+#include "base/events/trace_text.h"
+#include "check/history/verdict.h"
+#include "fault/execute.h"
+#include "fault/node_restrictions.h"
+#include "host/node/virtual_nodes.h"
+
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+/* how long clients wait for an answer if the clock stops */
+static const uint64_t STOPPED_CLOCK_TIMEOUT_NS = 8 * NS_PER_S;
+
+static void trace(void *state, struct trace_event *event)
+{
+    const struct sim_backend *backend = state;
+    oracle_check_event(&backend->world->oracle, event);
+    world_publish_event(backend->world, event);
+}
+
+static void trace_kind(struct sim_backend *backend, enum trace_kind kind, uint32_t other,
+                       uint64_t a)
+{
+    trace(backend,
+          &(struct trace_event){ .kind = (uint16_t)kind, .other = (uint8_t)other, .a = a });
+}
+
+/* ---- time ---- */
+
+static uint64_t now(void *state)
+{
+    const struct sim_backend *backend = state;
+    return backend->world->now_ns + backend->offset_ns;
+}
+
+static uint64_t cluster_now(void *state)
+{
+    const struct sim_backend *backend = state;
+    return backend->world->now_ns;
+}
+
+void sim_backend_run(struct sim_backend *backend, uint64_t plan_ns)
+{
+    /* step() may already have advanced the clock past this time */
+    if (plan_ns < now(backend)) return;
+    if (backend->rate_ppm == 0) backend->offset_ns = plan_ns - backend->world->now_ns;
+    else world_run(backend->world, MAX_OF(plan_ns, backend->offset_ns) - backend->offset_ns);
+}
+
+static bool set_rate(void *state, uint64_t rate_ppm)
+{
+    struct sim_backend *backend = state;
+    bool changed = rate_ppm != backend->rate_ppm;
+    if (backend->rate_ppm != 0) backend->stopped_since_ns = now(backend);
+    backend->rate_ppm = rate_ppm;
+    return changed;
+}
+
+static bool step(void *state, uint64_t time_ns, uint64_t *moved_ns)
+{
+    struct world *world = ((struct sim_backend *)state)->world;
+    uint64_t from_ns = world->now_ns;
+    uint64_t to_ns = time_ns != 0 ? from_ns + time_ns : world_next_ns(world);
+    if (to_ns == TIME_NEVER) return false;
+    world_run(world, to_ns);
+    *moved_ns = world->now_ns - from_ns;
+    return true;
+}
+
+/* ---- peers ---- */
+
+static void view(void *state, struct cluster_view *view)
+{
+    const struct world *world = ((const struct sim_backend *)state)->world;
+    *view = (struct cluster_view){ .slots = world->slots - world->spares,
+                                   .leader = world_leader(world),
+                                   .actor = world->watch.actor,
+                                   .has_user_nodes = world->user_nodes != NULL };
+    for (uint32_t id = 1; id <= world->slots; id++) {
+        if (!world->machines[id].up) continue;
+
+        struct peer_status status = machine_status(&world->machines[id]);
+        view->alive |= peer_bit(id);
+        if (view->leader == PEER_NONE || view->leader == id)
+            configuration_keep_newer(&view->configuration, &status.configuration);
+        if (role_is_campaigning(status.role)) view->candidates |= peer_bit(id);
+        if (status.role == LEADER) view->leaders |= peer_bit(id);
+        if (world_is_paused(world, id)) view->paused |= peer_bit(id);
+    }
+}
+
+static err_t change_process(void *state, enum process_change change, uint32_t id)
+{
+    struct sim_backend *backend = state;
+    struct world *world = backend->world;
+    switch (change) {
+    case PROCESS_RESTART:
+        if (world_peer(world, id) != NULL)
+            return err_set(ERR_DOWN, "peer %u is running; kill it first", id);
+        trace_kind(backend, TRACE_RESTARTED, id, 0);
+        machine_start(&world->machines[id]);
+        break;
+    case PROCESS_PAUSE:
+        if (world_is_paused(world, id)) return err_set(ERR_DOWN, "peer %u is already paused", id);
+        world_pause(world, id, TIME_NEVER);
+        trace_kind(backend, TRACE_PAUSED, id, 0);
+        break;
+    case PROCESS_RESUME:
+        if (!world_is_paused(world, id)) return err_set(ERR_DOWN, "peer %u is not paused", id);
+        world_pause(world, id, 0);
+        trace_kind(backend, TRACE_RESUMED, id, 0);
+        break;
+    case PROCESS_KILL:
+        trace_kind(backend, TRACE_KILLED, id, 0);
+        world_kill(world, id);
+        break;
+    case PROCESS_POWER_CUT:
+        trace_kind(backend, TRACE_KILLED, id, true);
+        world_power_cut(world, id);
+        break;
+    }
+    return ERR_OK;
+}
+
+static err_t add_peers(void *state, uint32_t count)
+{
+    struct world *world = ((struct sim_backend *)state)->world;
+    if (count > world->spares) return err_set(ERR_INPUT, "there is no slot for a new peer");
+
+    for (; count > 0; count--) {
+        world->spares--;
+        machine_start(&world->machines[world->slots - world->spares]);
+    }
+    return ERR_OK;
+}
+
+static bool set_fault(void *state, enum peer_fault fault, uint32_t id, uint64_t value)
+{
+    struct machine *machine = &((struct sim_backend *)state)->world->machines[id];
+    uint64_t before = 0;
+    switch (fault) {
+    case FAULT_KILL_POINT:
+        before = machine->crash_at == KILL_NOWHERE ? (uint32_t)KILL_OFF : machine->crash_at;
+        machine->crash_at = machine->up ? (uint32_t)value : (uint32_t)KILL_NOWHERE;
+        break;
+    case FAULT_SLOW_DISK:
+        before = machine->write_delay_ns;
+        machine->write_delay_ns = value;
+        /* a node's unfinished work may be due now */
+        if (machine->world->user_nodes != NULL)
+            machine_schedule_turn(machine, machine->world->now_ns);
+        break;
+    case FAULT_SLOW_WORK:
+        before = machine->slow_work;
+        machine->slow_work = (enum disk_work)value;
+        break;
+    case FAULT_FAIL_DISK:
+        before = (uint64_t)machine->disk_errno;
+        machine_fail_disk(machine, (int)value);
+        break;
+    case FAULT_CLOCK_RATE: return machine_set_clock_rate(machine, (uint32_t)value);
+    }
+    return value != before;
+}
+
+static err_t damage_disk(void *state, enum disk_damage damage, uint32_t id)
+{
+    struct world *world = ((struct sim_backend *)state)->world;
+    struct machine *machine = &world->machines[id];
+    if (world->user_nodes != NULL && damage == DAMAGE_WIPE)
+        return virtual_nodes_wipe(world->user_nodes, id);
+    if (world->user_nodes != NULL)
+        return virtual_nodes_corrupt(world->user_nodes, id, damage == DAMAGE_SNAPSHOT);
+
+    if (damage == DAMAGE_SNAPSHOT)
+        return snapshot_memory_damage(machine->snapshots) ? ERR_OK : ERR_EMPTY;
+
+    machine->is_log_damaged = true;
+    machine->damaged_index = world->oracle.disks[id].count;
+    if (damage == DAMAGE_WIPE) {
+        snapshot_memory_free(machine->snapshots);
+        machine->snapshots = snapshot_memory_new();
+    }
+    return ERR_OK;
+}
+
+static err_t send_request(void *state, enum message_kind kind, uint32_t id, const char *value)
+{
+    struct sim_backend *backend = state;
+    struct packet packet = {
+        .frame = { .kind = (uint8_t)kind,
+                   .to = (uint8_t)id,
+                   .body_bytes = (uint32_t)strlen(value) },
+        .body = (const uint8_t *)value,
+    };
+    if (backend->world->user_nodes != NULL && kind == MESSAGE_START_REQUEST) {
+        /* a user's node does not support this request: send a write, and ignore the reply */
+        const struct command put = { .verb = VERB_PUT, .key = "proposed", .value = value };
+        const struct sim_client *ignored;
+        return workload_submit(&backend->workload, &put, id, &ignored);
+    }
+    if (kind == MESSAGE_TIMEOUT_NOW) world_timeout(backend->world, id);
+    else world_send(backend->world, &packet);
+    return ERR_OK;
+}
+
+static err_t send_change(void *state, uint32_t id, const struct change_request *request)
+{
+    struct sim_backend *backend = state;
+    return workload_submit_change(&backend->workload, id, request, NULL);
+}
+
+/* ---- links ---- */
+
+static void publish_links(void *state)
+{
+    struct sim_backend *backend = state;
+    const struct network *network = &backend->world->network;
+    for (uint32_t from = 0; from < network->endpoints; from++) {
+        const struct link_rule *rules = backend->table.rule[network_rule_index(network, from)];
+        for (uint32_t to = 0; to < network->endpoints; to++)
+            network_link(network, from, to)->rule = rules[network_rule_index(network, to)];
+    }
+}
+
+/* ---- clients ---- */
+
+static err_t load(void *state, const struct command *command, bool *changed)
+{
+    struct sim_backend *backend = state;
+    bool is_running = backend->workload.client_count > 0 && !backend->workload.is_stopping;
+    *changed = command->load.ops != 0 || is_running;
+    if (command->load.ops == 0) {
+        workload_stop(&backend->workload);
+        return ERR_OK;
+    }
+    struct load_shape shape = { .clients = command->load.clients,
+                                .sessions = load_processes(command->load.clients),
+                                .keys = command->load.keys,
+                                .bytes = command->load.bytes,
+                                .ops = command->load.ops,
+                                .think_ns = NS_PER_MS,
+                                .retry_ns = LOAD_RETRY_NS,
+                                .give_up_ns = LOAD_GIVE_UP_NS };
+    if (backend->world->user_nodes != NULL) shape.ops &= NODE_LOAD_OPS;
+    if (command->load.per_second > 0)
+        shape.period_ns = NS_PER_S * shape.clients / command->load.per_second;
+    workload_start(&backend->workload, &shape);
+    return ERR_OK;
+}
+
+static err_t submit_operation(struct sim_backend *backend, const struct command *command,
+                              const struct sim_client **client)
+{
+    struct cluster_view cluster;
+    uint32_t peer;
+    view(backend, &cluster);
+    err_t err = command_target_peer(command, &cluster, &backend->rng, &peer);
+    if (backend->world->user_nodes != NULL &&
+        cluster.leader != 0) /* a write may get only one try */
+        client_set_leader(backend->workload.endpoints[0].client, cluster.leader);
+    return err == ERR_OK ? workload_submit(&backend->workload, command, peer, client) : err;
+}
+
+static bool get_answer(void *state, const struct pending_operation *pending, struct answer *answer)
+{
+    struct sim_backend *backend = state;
+    const struct sim_client *client = (const struct sim_client *)(const void *)pending;
+    if (client->is_pending) {
+        if (backend->rate_ppm != 0 ||
+            now(backend) - backend->stopped_since_ns < STOPPED_CLOCK_TIMEOUT_NS)
+            return false;
+        *answer = (struct answer){ .status = HISTORY_UNKNOWN,
+                                   .unanswered = true,
+                                   .reason = "the cluster clock is stopped; no answer in time" };
+        return true;
+    }
+    const struct operation *operation = &client->operation;
+    bool get = operation->op == OPERATION_GET;
+    *answer = (struct answer){ .status = operation->status,
+                               .unanswered = client->unanswered,
+                               .found = operation->done,
+                               .output = get && operation->done ? operation->output : NULL,
+                               .reason = client->failure_reason,
+                               .outcome = client->outcome };
+    return true;
+}
+
+/* ---- verdicts ---- */
+
+/* Check the history. Pending operations are checked as operations with an unknown outcome. */
+static void check_operations(struct sim_backend *backend, struct verdict *verdict)
+{
+    static const struct linearizable_limits limits = { LINEARIZABLE_MEMORY_BYTES,
+                                                       LINEARIZABLE_TIMEOUT_NS };
+    struct workload *workload = &backend->workload;
+    struct history *history = &workload->history;
+    size_t completed = history->count, bytes;
+    workload_add_pending(workload);
+
+    FILE *file = open_memstream(&verdict->report, &bytes);
+    CHECK_ALLOCATED(file);
+    verdict->linearizable = verdict_write(file, history, &limits, &verdict->violation);
+    CHECK(fclose(file) == 0);
+    safety_blame_clock(backend->world->oracle.safety, &verdict->violation);
+    history->count = completed;
+}
+
+static bool check_history(void *state, struct verdict *verdict)
+{
+    struct sim_backend *backend = state;
+    *verdict = (struct verdict){ .err = ERR_OK };
+    if (!backend->workload.is_stopping) workload_stop(&backend->workload);
+    if (!workload_is_done(&backend->workload) && backend->rate_ppm != 0) return false;
+    check_operations(backend, verdict);
+    return true;
+}
+
+static const struct violation *get_violation(void *state)
+{
+    struct sim_backend *backend = state;
+    const struct oracle *oracle = &backend->world->oracle;
+    return oracle->violated ? &oracle->violation : NULL;
+}
+
+static uint64_t record_failure(void *state, const struct violation *violation)
+{
+    struct sim_backend *backend = state;
+    struct trace_event event = violation_event(violation);
+    trace(backend, &event);
+    return backend->world->now_ns;
+}
+
+/* ---- observation ---- */
+
+struct coverage sim_backend_coverage(const struct world *world)
+{
+    if (world->user_nodes == NULL) return (struct coverage){ 0 };
+    return (struct coverage){ .has_nodes = true,
+                              .problems = safety_node_problems(world->oracle.safety),
+                              .election_ms = virtual_nodes_traits(world->user_nodes)->election_ms,
+                              .reported = virtual_nodes_traits(world->user_nodes)->members };
+}
+
+/* A simulated peer runs its whole turn when a slow write starts. Hide the progress that a real peer
+ * would make only after the write. */
+static void hide_pending_write(const struct machine *machine, struct expect_peer *peer)
+{
+    const struct disk_save *save = machine->pending_save;
+    if (save == NULL) return;
+
+    if (save->count > 0) peer->durable_index = save->first_index - 1;
+    peer->commit_index = MIN_OF(peer->commit_index, machine->commit_seen);
+    peer->last_applied = MIN_OF(peer->last_applied, machine->commit_seen);
+}
+
+static void observe(void *state, struct expect_view *view)
+{
+    struct sim_backend *backend = state;
+    const struct world *world = backend->world;
+    view->slots = world->slots - world->spares;
+    view->dead = view->live = view->starting = view->kill_pending = view->failed_disks = 0;
+    view->coverage = sim_backend_coverage(world);
+    view->counts = (struct expect_counts){ .rpcs = world->counts[COUNT_RPCS],
+                                           .elections = world->counts[COUNT_ELECTIONS],
+                                           .term = world->oracle.newest_term,
+                                           .commits = world->oracle.committed.count,
+                                           .snapshots = world->counts[COUNT_SNAPSHOTS_TAKEN] +
+                                                        world->counts[COUNT_SNAPSHOTS_INSTALLED] };
+    for (uint32_t id = 1; id <= view->slots; id++) {
+        const struct peer *peer = world_peer(world, id);
+        if (machine_has_pending_kill(&world->machines[id])) view->kill_pending |= peer_bit(id);
+        if (peer == NULL) view->dead |= peer_bit(id);
+        if (peer == NULL || world_is_paused(world, id)) continue;
+
+        struct peer_status status = machine_status(&world->machines[id]);
+        struct entry_id last = log_last(&status.log);
+        view->live |= peer_bit(id);
+        if (peer->disk_errno != 0) view->failed_disks |= peer_bit(id);
+        view->peer[id] = (struct expect_peer){ .role = status.role,
+                                               .leader = status.leader,
+                                               .term = status.term,
+                                               .first_index = status.log.first_index,
+                                               .last_index = last.index,
+                                               .last_term = last.term,
+                                               .durable_index = status.durable_index,
+                                               .commit_index = status.commit_index,
+                                               .last_applied = status.last_applied,
+                                               .state_hash = status.state_hash,
+                                               .configuration = status.configuration };
+        hide_pending_write(&world->machines[id], &view->peer[id]);
+    }
+    expect_view_infer(view);
+    expect_view_connect(view, &backend->table);
+}
+
+static struct peer_facts machine_facts(const struct machine *machine)
+{
+    if (!machine->up) return (struct peer_facts){ .is_dead = true };
+
+    const struct peer *peer = &machine->peer;
+    struct peer_status status = machine_status(machine);
+    bool is_node = machine->world->user_nodes != NULL;
+    struct slow_disk disk = { machine->write_delay_ns, machine->slow_work };
+    uint64_t write_ns = slow_disk_delay_ns(disk, WORK_WRITE);
+
+    return (struct peer_facts){ .is_paused = world_is_paused(machine->world, machine->id),
+                                .has_failed_disk =
+                                    (is_node ? machine->disk_errno : peer->disk_errno) != 0,
+                                .has_failed_snapshot = peer->snapshot_errno != 0,
+                                .slow_disk_ns = write_ns,
+                                .slow_work_ns = disk.delay_ns - write_ns,
+                                .clock_rate_ppm = machine->rate_ppm,
+                                .role = status.role,
+                                .term = status.term,
+                                .first_index = status.log.first_index,
+                                .last_index = status.log.last_index,
+                                .last_term = log_last(&status.log).term,
+                                .configuration = status.configuration,
+                                .transfer_target = status.transfer_target };
+}
+
+static void diagnose_world(void *state, struct question question, struct diagnosis *diagnosis)
+{
+    const struct sim_backend *backend = state;
+    const struct world *world = backend->world;
+    *diagnosis = (struct diagnosis){
+        .question = question,
+        .facts = { .slots = world->slots - world->spares,
+                   .now_ns = world->now_ns,
+                   .settings = backend->settings,
+                   .coverage = sim_backend_coverage(world),
+                   .rule = link_table_rule,
+                   .links = &backend->table,
+                   .evidence = world->evidence,
+                   .error =
+                       client_last_error(backend->workload.endpoints[0].client, world->now_ns) },
+    };
+
+    for (uint32_t id = 1; id <= diagnosis->facts.slots; id++)
+        diagnosis->facts.peer[id] = machine_facts(&world->machines[id]);
+    diagnose(diagnosis);
+}
+
+/* ---- commands ---- */
+
+static const struct cluster_driver driver = {
+    .view = view,
+    .trace = trace,
+    .change_process = change_process,
+    .add_peers = add_peers,
+    .loses_writes = true,
+    .set_fault = set_fault,
+    .damage_disk = damage_disk,
+    .send = send_request,
+    .send_change = send_change,
+    .publish_links = publish_links,
+    .set_rate = set_rate,
+    .step = step,
+    .load = load,
+};
+
+/* Execute a command, and record whether the cluster is healthy afterwards. Stability
+ * (leader-stability in cluster/sim/checks/leader_checks.h) is checked only while there are no
+ * faults. */
+static err_t execute(void *state, const struct command *command, struct command_effect *effect)
+{
+    struct sim_backend *backend = state;
+    struct world *world = backend->world;
+    struct execute_target target = { &driver, backend, &backend->table, &backend->rng };
+    err_t err = node_restrictions_check(command, sim_backend_coverage(world), true);
+    if (err == ERR_OK) err = execute_command(&target, command, effect);
+    if (command->verb == VERB_LOAD) return err;
+    world->healthy_since_ns = world_is_healthy(world) ? world->now_ns : TIME_NEVER;
+    return err;
+}
+
+static err_t submit_change(struct sim_backend *backend, const struct command *command,
+                           const struct sim_client **client)
+{
+    struct world *world = backend->world;
+    struct execute_target target = { &driver, backend, &backend->table, &backend->rng };
+    struct change_order order;
+    err_t err = node_restrictions_check(command, sim_backend_coverage(world), true);
+    if (err == ERR_OK) err = execute_prepare_change(&target, command, &order);
+    if (err != ERR_OK) return err;
+
+    world->healthy_since_ns = world_is_healthy(world) ? world->now_ns : TIME_NEVER;
+    return workload_submit_change(&backend->workload, order.peer, &order.request, client);
+}
+
+static err_t submit(void *state, const struct command *command, struct pending_operation **pending)
+{
+    const struct sim_client *client = NULL;
+    err_t err = verb_is_change(command->verb) ? submit_change(state, command, &client)
+                                              : submit_operation(state, command, &client);
+    if (err == ERR_OK) /* the interpreter passes this pointer only to get_answer() */
+        *pending = (struct pending_operation *)(uintptr_t)client;
+    return err;
+}
+
+/* ---- open and close ---- */
+
+static void add_node_problems(void *state, struct out *out)
+{
+    const struct sim_backend *backend = state;
+    struct virtual_nodes *nodes = backend->world->user_nodes;
+    if (nodes != NULL && virtual_nodes_problem(nodes) == NULL) virtual_nodes_add_panic(nodes, out);
+}
+
+void sim_backend_open(struct sim_backend *backend, struct world *world, uint64_t seed)
+{
+    memset(backend, 0, sizeof(*backend));
+    /* get_crash is not needed, because a failed CHECK ends the whole run */
+    backend->backend = (struct backend){ .state = backend,
+                                         .watch = &world->watch,
+                                         .ignored = world->oracle.ignored,
+                                         .now = now,
+                                         .execute = execute,
+                                         .submit = submit,
+                                         .get_answer = get_answer,
+                                         .observe = observe,
+                                         .check_history = check_history,
+                                         .get_violation = get_violation,
+                                         .add_node_problems = add_node_problems,
+                                         .diagnose = diagnose_world,
+                                         .cluster_now = cluster_now,
+                                         .history_now = cluster_now,
+                                         .trace_step = trace,
+                                         .record_failure = record_failure };
+    backend->world = world;
+    backend->rate_ppm = PPM;
+    world->healthy_since_ns = world->now_ns;
+    rng_seed(&backend->rng, seed, 5, 0);
+    workload_open(&backend->workload, world, seed);
+    backend->workload.history.has_origin = true; /* simulated time starts at 0 */
+}
+
+void sim_backend_close(struct sim_backend *backend)
+{
+    workload_close(&backend->workload);
+}

@@ -1,0 +1,259 @@
+/* ctl/grade/grade_report.c - the rows and the totals of `ringside grade`. */
+#include "ctl/grade/grade_report.h"
+
+#include "base/control_character.h"
+#include "base/exit_code.h"
+
+#include <jansson.h>
+#include <stdlib.h>
+#include <string.h>
+
+static const char *const verdict_names[] = {
+    [GRADE_PASSED] = "passed", [GRADE_NOT_CHECKED] = "not checked", [GRADE_FAILED] = "failed"
+};
+
+/* Print and free the object. */
+static void print_json(json_t *object)
+{
+    json_dumpf(object, stdout, JSON_COMPACT | JSON_ENSURE_ASCII | JSON_REAL_PRECISION(6));
+    printf("\n");
+    json_decref(object);
+}
+
+/* Also shorten runs of spaces, which could push text to the start of a wrapped line (GP1). */
+static void clean_text(char *text)
+{
+    char *to = text;
+    text_replace_controls(text);
+    text_make_printable(text);
+    for (const char *from = text; *from != '\0'; from++)
+        if (from[0] != ' ' || from[1] != ' ') *to++ = *from;
+    *to = '\0';
+}
+
+/* Students may have chosen the names of their folders (GP1). */
+static void print_path(const char *before, const char *path)
+{
+    char text[PATH_MAX];
+    snprintf(text, sizeof(text), "%s", path);
+    clean_text(text);
+    printf("%s%s", before, text);
+}
+
+static void print_folder(const char *before, const struct grade_submission *submission)
+{
+    bool is_resolved =
+        submission->folder[0] != '\0' && strcmp(submission->folder, submission->name) != 0;
+    print_path(before, submission->name);
+    if (is_resolved) print_path(" -> ", submission->folder);
+    printf("\n");
+}
+
+void grade_report_select(struct grade_report *report, const char *name)
+{
+    struct grade_submission *submission = &report->submission;
+    *submission = (struct grade_submission){ .name = name };
+    if (realpath(name, submission->folder) == NULL) submission->folder[0] = '\0';
+}
+
+void grade_report_begin(const struct grade_report *report)
+{
+    if (report->is_json || report->is_summary) return;
+    if (report->submission.name != NULL) print_folder("folder: ", &report->submission);
+    if (report->jail == NULL) return;
+
+    printf("sandbox: nodes can read the system");
+    for (size_t i = 0; i < report->jail->readable_count; i++)
+        print_path(", ", report->jail->readable[i]);
+    printf(" (--allow adds more)\n\n");
+}
+
+/* ---- rows ---- */
+
+static void print_row(const struct grade_test *test, const struct grade_result *result)
+{
+    const struct artifacts *files = &result->artifacts;
+    printf("%-11s %6.1f s  %s\n", verdict_names[result->verdict], result->seconds, test->name);
+    if (result->reason[0] != '\0') printf("    %s\n", result->reason);
+    if (result->warnings[0] != '\0') printf("    %s\n", result->warnings);
+    if (files->recording[0] != '\0') printf("    ringside play %s\n", files->recording);
+    if (files->logs[0] != '\0') printf("    stderr of the nodes: %s\n", files->logs);
+}
+
+static void set_text(json_t *object, const char *key, const char *text)
+{
+    if (text[0] == '\0' || json_object_set_new(object, key, json_string(text)) == 0) return;
+
+    char *printable = xstrdup(text); /* a path need not be UTF-8 */
+    text_make_printable(printable);
+    json_object_set_new(object, key, json_string(printable));
+    free(printable);
+}
+
+static json_t *row_json(const struct grade_test *test, const struct grade_result *result)
+{
+    json_t *row = json_object();
+    set_text(row, "plan", test->name);
+    set_text(row, "part", (char[]){ test->part, '\0' });
+    set_text(row, "verdict", verdict_names[result->verdict]);
+    json_object_set_new(row, "passed", json_boolean(result->verdict == GRADE_PASSED));
+    json_object_set_new(row, "seconds", json_real(result->seconds));
+
+    set_text(row, result->verdict == GRADE_FAILED ? "failure" : "reason", result->reason);
+    set_text(row, "warnings", result->warnings);
+    set_text(row, "recording", result->artifacts.recording);
+    set_text(row, "stderr", result->artifacts.logs);
+    coverage_to_json(result->coverage, row);
+    return row;
+}
+
+static void keep_row(struct grade_report *report, const struct grade_test *test,
+                     const struct grade_result *result)
+{
+    struct grade_submission *submission = &report->submission;
+    if (report->is_json) {
+        if (submission->rows == NULL) submission->rows = json_array();
+        json_array_append_new(submission->rows, row_json(test, result));
+    } else if (result->verdict > submission->worst) {
+        submission->worst = result->verdict;
+        snprintf(submission->reason, sizeof(submission->reason), "%s: %s", test->name,
+                 result->reason);
+    }
+}
+
+void grade_report_add(struct grade_report *report, const struct grade_test *test,
+                      const struct grade_result *result)
+{
+    struct grade_submission *submission = &report->submission;
+    submission->counts[test->part - 'A'][result->verdict]++;
+    coverage_merge(&submission->coverage, result->coverage);
+    report->code = MAX_OF(report->code, result->code);
+
+    struct grade_result shown = *result;
+    clean_text(shown.reason);
+    clean_text(shown.warnings);
+    bool is_repeated = !report->is_json && strcmp(shown.warnings, submission->warnings) == 0;
+    if (is_repeated) shown.warnings[0] = '\0';
+    else if (shown.warnings[0] != '\0')
+        memcpy(submission->warnings, shown.warnings, sizeof(shown.warnings));
+
+    if (report->is_summary) keep_row(report, test, &shown);
+    else if (report->is_json) print_json(row_json(test, &shown));
+    else print_row(test, &shown);
+    fflush(stdout);
+}
+
+/* ---- totals ---- */
+
+/* Return the name of the worst verdict that occurs, or NULL if there are no tests. */
+static const char *worst_verdict(const int *counts)
+{
+    for (int verdict = GRADE_FAILED; verdict >= GRADE_PASSED; verdict--)
+        if (counts[verdict] > 0) return verdict_names[verdict];
+    return NULL;
+}
+
+static void print_counts(const char *label, const int *counts)
+{
+    if (worst_verdict(counts) == NULL) return;
+    printf("%-5s %7d %7d %12d  %s\n", label, counts[GRADE_PASSED], counts[GRADE_FAILED],
+           counts[GRADE_NOT_CHECKED], worst_verdict(counts));
+}
+
+static void print_totals(const struct grade_report *report, const int *total)
+{
+    char text[COVERAGE_TEXT];
+    if (report->submission.coverage.has_nodes)
+        printf("\nunchecked: %s\n", coverage_describe(report->submission.coverage, text));
+    for (unsigned gap = 0; gap < GAP_NONE; gap++)
+        if (report->submission.coverage.disk_gaps >> gap & 1)
+            printf("unchecked: %s\n", disk_gap_rows[gap].text);
+
+    printf("\npart   passed  failed  not checked  verdict\n");
+    for (int part = 0; part < GRADE_PARTS; part++)
+        print_counts((char[]){ (char)('A' + part), '\0' }, report->submission.counts[part]);
+    print_counts("total", total);
+}
+
+static const char *overall_verdict(const struct grade_submission *submission, const int *total)
+{
+    return submission->is_unbuilt ? "not built" : worst_verdict(total);
+}
+
+static void print_share(const char *label, const int *counts)
+{
+    int all = counts[GRADE_PASSED] + counts[GRADE_NOT_CHECKED] + counts[GRADE_FAILED];
+    if (all > 0) printf("  %s %*d/%d", label, all < 10 ? 1 : 2, counts[GRADE_PASSED], all);
+}
+
+static void print_summary(const struct grade_submission *submission, const int *total)
+{
+    printf("%-11s", overall_verdict(submission, total));
+    for (int part = 0; part < GRADE_PARTS; part++)
+        print_share((char[]){ (char)('A' + part), '\0' }, submission->counts[part]);
+    print_share("total", total);
+    print_folder("  ", submission);
+
+    if (submission->reason[0] != '\0') printf("    %s\n", submission->reason);
+}
+
+static json_t *counts_json(const int *counts)
+{
+    return json_pack("{s:s, s:i, s:i, s:i}", "verdict", worst_verdict(counts), "passed",
+                     counts[GRADE_PASSED], "failed", counts[GRADE_FAILED], "not_checked",
+                     counts[GRADE_NOT_CHECKED]);
+}
+
+static json_t *totals_json(const struct grade_report *report, const int *total)
+{
+    const struct grade_submission *submission = &report->submission;
+    json_t *parts = json_object();
+    for (int part = 0; part < GRADE_PARTS; part++) {
+        const int *counts = submission->counts[part];
+        char name[] = { (char)('A' + part), '\0' };
+        if (worst_verdict(counts) != NULL) json_object_set_new(parts, name, counts_json(counts));
+    }
+
+    json_t *totals = json_object();
+    if (submission->name != NULL) set_text(totals, "submission", submission->name);
+    set_text(totals, "folder", submission->folder);
+    set_text(totals, "verdict", overall_verdict(submission, total));
+    if (submission->is_unbuilt) set_text(totals, "failure", submission->reason);
+
+    json_object_set_new(totals, "parts", parts);
+    json_object_set_new(totals, "total", counts_json(total));
+    json_object_set_new(totals, "sandbox", json_boolean(report->has_sandbox));
+    if (submission->rows != NULL) json_object_set(totals, "tests", submission->rows);
+    return totals;
+}
+
+void grade_report_end(struct grade_report *report)
+{
+    struct grade_submission *submission = &report->submission;
+    int total[GRADE_VERDICT_COUNT] = { 0 };
+    for (int part = 0; part < GRADE_PARTS; part++)
+        for (int verdict = 0; verdict < GRADE_VERDICT_COUNT; verdict++)
+            total[verdict] += submission->counts[part][verdict];
+
+    if (report->is_json) print_json(totals_json(report, total));
+    else if (report->is_summary || submission->is_unbuilt) print_summary(submission, total);
+    else print_totals(report, total);
+    fflush(stdout);
+
+    json_decref(submission->rows);
+    submission->rows = NULL;
+}
+
+void grade_report_not_built(struct grade_report *report, const struct grade_suite *suite,
+                            const char *reason)
+{
+    struct grade_submission *submission = &report->submission;
+    submission->is_unbuilt = true;
+    snprintf(submission->reason, sizeof(submission->reason), "%s", reason);
+    clean_text(submission->reason);
+
+    for (size_t i = 0; i < suite->count; i++)
+        submission->counts[suite->tests[i].part - 'A'][GRADE_FAILED]++;
+    report->code = MAX_OF(report->code, EXIT_UNMET);
+    grade_report_end(report);
+}

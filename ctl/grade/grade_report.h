@@ -1,0 +1,45 @@
+/* ctl/grade/grade_report.h - prints the results of `ringside grade`, as a table or as JSON lines.
+ * Always (GP1) text from a submission is printed only as printable ASCII, in an indented line
+ *              or in a JSON string, so it cannot forge a row. */
+#ifndef CTL_GRADE_GRADE_REPORT_H
+#define CTL_GRADE_GRADE_REPORT_H
+
+#include "ctl/grade/grade_run.h"
+
+enum { GRADE_PARTS = 4 };
+
+/* The results of one submission so far. */
+struct grade_submission {
+    const char *name;      /* the folder as it was given, or NULL for --node */
+    char folder[PATH_MAX]; /* its real path, or "" if it does not exist */
+    bool is_unbuilt;
+    int counts[GRADE_PARTS][GRADE_VERDICT_COUNT];
+    struct coverage coverage;
+    char warnings[NODE_WARNINGS_TEXT]; /* the last ones that the table has shown */
+    enum grade_verdict worst;
+    char reason[2048];   /* for the first test with the worst verdict */
+    struct json_t *rows; /* for a summary in JSON; NULL before the first test */
+};
+struct grade_report {
+    bool is_json;
+    bool is_summary; /* each submission has one row, instead of one for each test */
+    bool has_sandbox;
+    const struct jail *jail; /* that of the running tests, or NULL */
+    struct grade_submission submission;
+    int code; /* the worst exit code so far */
+};
+
+/* Go on to the submission in the folder `name`, which must outlive the report. */
+void grade_report_select(struct grade_report *report, const char *name);
+/* Print the whole result of a submission that does not build. All its tests count as failed. */
+void grade_report_not_built(struct grade_report *report, const struct grade_suite *suite,
+                            const char *reason);
+
+void grade_report_begin(const struct grade_report *report);
+/* Count a result and print its row. */
+void grade_report_add(struct grade_report *report, const struct grade_test *test,
+                      const struct grade_result *result);
+/* Print what was not checked, and the totals of each part. */
+void grade_report_end(struct grade_report *report);
+
+#endif

@@ -1,0 +1,124 @@
+/* ctl/grade/grade_suite.c - the table of built-in tests. */
+#include "ctl/grade/grade_suite.h"
+
+#include "base/embed.h"
+#include "ctl/runner/plan_files.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+EMBED(plan_a1, "plans/course/a1-first-election.plan")
+EMBED(plan_a2, "plans/course/a2-new-election.plan")
+EMBED(plan_a3, "plans/course/a3-many-elections.plan")
+EMBED(plan_b1, "plans/course/b1-agreement.plan")
+EMBED(plan_b2, "plans/course/b2-follower-fails.plan")
+EMBED(plan_b3, "plans/course/b3-no-majority.plan")
+EMBED(plan_b4, "plans/course/b4-concurrent-commands.plan")
+EMBED(plan_b5, "plans/course/b5-rejoin.plan")
+EMBED(plan_b6, "plans/course/b6-backup.plan")
+EMBED(plan_b7, "plans/course/b7-few-messages.plan")
+EMBED(plan_b8, "plans/course/b8-stale-reads.plan")
+EMBED(plan_c1, "plans/course/c1-restart.plan")
+EMBED(plan_c2, "plans/course/c2-rolling-restart.plan")
+EMBED(plan_c3, "plans/course/c3-figure-8.plan")
+EMBED(plan_c4, "plans/course/c4-unreliable.plan")
+EMBED(plan_c5, "plans/course/c5-churn.plan")
+EMBED(plan_d1, "plans/course/d1-catch-up.plan")
+EMBED(plan_d2, "plans/course/d2-catch-up-after-restart.plan")
+EMBED(plan_d3, "plans/course/d3-all-restart.plan")
+EMBED(plan_d4, "plans/course/d4-short-logs.plan")
+
+static const struct test_row {
+    const char *name;
+    char part;
+    const char *text; /* the plan, or NULL for seeds */
+    uint64_t first_seed, last_seed;
+    uint64_t file_bytes_max;
+} rows[] = {
+    { "a1-first-election", 'A', .text = embedded_plan_a1 },
+    { "a2-new-election", 'A', .text = embedded_plan_a2 },
+    { "a3-many-elections", 'A', .text = embedded_plan_a3 },
+    { "a-seeds-1..10", 'A', .first_seed = 1, .last_seed = 10 },
+    { "b1-agreement", 'B', .text = embedded_plan_b1 },
+    { "b2-follower-fails", 'B', .text = embedded_plan_b2 },
+    { "b3-no-majority", 'B', .text = embedded_plan_b3 },
+    { "b4-concurrent-commands", 'B', .text = embedded_plan_b4 },
+    { "b5-rejoin", 'B', .text = embedded_plan_b5 },
+    { "b6-backup", 'B', .text = embedded_plan_b6 },
+    { "b7-few-messages", 'B', .text = embedded_plan_b7 },
+    { "b8-stale-reads", 'B', .text = embedded_plan_b8 },
+    { "b-seeds-11..25", 'B', .first_seed = 11, .last_seed = 25 },
+    { "c1-restart", 'C', .text = embedded_plan_c1 },
+    { "c2-rolling-restart", 'C', .text = embedded_plan_c2 },
+    { "c3-figure-8", 'C', .text = embedded_plan_c3 },
+    { "c4-unreliable", 'C', .text = embedded_plan_c4 },
+    { "c5-churn", 'C', .text = embedded_plan_c5 },
+    { "c-seeds-26..50", 'C', .first_seed = 26, .last_seed = 50 },
+    { "d1-catch-up", 'D', .text = embedded_plan_d1 },
+    { "d2-catch-up-after-restart", 'D', .text = embedded_plan_d2 },
+    { "d3-all-restart", 'D', .text = embedded_plan_d3 },
+    /* more than fileBytesMax in host/go/course/disk.go, but less than the plan's commands need */
+    { "d4-short-logs", 'D', .text = embedded_plan_d4, .file_bytes_max = 12 << 10 },
+    { "d-seeds-51..60", 'D', .first_seed = 51, .last_seed = 60 },
+};
+
+struct grade_suite grade_suite_built_in(char last_part)
+{
+    struct grade_suite suite = { .tests = xcalloc(COUNT(rows), sizeof(*suite.tests)) };
+    for (const struct test_row *row = rows; row < rows + COUNT(rows); row++) {
+        if (row->part > last_part) break;
+
+        struct parse_error error;
+        struct plan plan = { 0 };
+        if (row->text != NULL)
+            CHECK(plan_parse(row->text, strlen(row->text), &plan, &error) == ERR_OK);
+        suite.tests[suite.count++] =
+            (struct grade_test){ row->name,      row->part, row->first_seed,
+                                 row->last_seed, plan,      row->file_bytes_max };
+    }
+    return suite;
+}
+
+/* A copy of a built-in plan has the same limit. Other plans may need larger snapshots. */
+static uint64_t file_limit(const struct plan *plan)
+{
+    struct grade_suite built_in = grade_suite_built_in('D');
+    char *text = plan_print(plan);
+    CHECK_ALLOCATED(text);
+
+    uint64_t bytes_max = 0;
+    for (const struct grade_test *test = built_in.tests; test < built_in.tests + built_in.count;
+         test++) {
+        if (test->file_bytes_max == 0) continue;
+
+        char *other = plan_print(&test->plan);
+        CHECK_ALLOCATED(other);
+        if (strcmp(text, other) == 0) bytes_max = test->file_bytes_max;
+        free(other);
+    }
+
+    free(text);
+    grade_suite_free(&built_in);
+    return bytes_max;
+}
+
+err_t grade_suite_load(const char **paths, size_t count, char part, struct grade_suite *suite)
+{
+    const struct coverage best = { .has_nodes = true, .reported = STATE_DECLARATIONS };
+    err_t err = ERR_OK;
+    *suite = (struct grade_suite){ xcalloc(count, sizeof(*suite->tests)), count };
+    for (size_t i = 0; i < count && err == ERR_OK; i++) {
+        struct parse_error error;
+        suite->tests[i] = (struct grade_test){ .name = paths[i], .part = part };
+        err = plan_load(paths[i], &suite->tests[i].plan, &error);
+        if (err == ERR_OK) err = plan_check_support(paths[i], &suite->tests[i].plan, best, true);
+        if (err == ERR_OK) suite->tests[i].file_bytes_max = file_limit(&suite->tests[i].plan);
+    }
+    return err;
+}
+
+void grade_suite_free(struct grade_suite *suite)
+{
+    for (size_t i = 0; i < suite->count; i++) plan_free(&suite->tests[i].plan);
+    free(suite->tests);
+}

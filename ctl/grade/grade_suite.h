@@ -1,0 +1,26 @@
+/* ctl/grade/grade_suite.h - the tests of `ringside grade`: plans/course, and fixed seeds. */
+#ifndef CTL_GRADE_GRADE_SUITE_H
+#define CTL_GRADE_GRADE_SUITE_H
+
+#include "fault/plan/plan.h"
+
+struct grade_test {
+    const char *name;
+    char part;                      /* 'A' to 'D' */
+    uint64_t first_seed, last_seed; /* seeds of random plans, or 0 to run `plan` */
+    struct plan plan;
+    uint64_t file_bytes_max; /* for each peer of a student's lab at the end, or 0 for no limit */
+};
+struct grade_suite {
+    struct grade_test *tests; /* sorted by part */
+    size_t count;
+};
+
+/* Return the built-in tests from part A up to `last_part`. */
+struct grade_suite grade_suite_built_in(char last_part);
+/* Make a test of `part` from each plan file. `paths` must outlive the suite. Return the errors of
+ * plan_load(). Call grade_suite_free() in either case. */
+err_t grade_suite_load(const char **paths, size_t count, char part, struct grade_suite *suite);
+void grade_suite_free(struct grade_suite *suite);
+
+#endif

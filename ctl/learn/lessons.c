@@ -1,0 +1,186 @@
+/* ctl/learn/lessons.c - the table of lessons. */
+#include "ctl/learn/lessons.h"
+
+#include "base/embed.h"
+#include "ctl/subcommands.h"
+
+#include "base/text.h"
+#include <stdio.h>
+#include <string.h>
+
+EMBED(lesson_election, "plans/lessons/01-election.plan")
+EMBED(lesson_split_vote, "plans/lessons/02-split-vote.plan")
+EMBED(lesson_same_timeout, "plans/lessons/02-same-timeout.plan")
+EMBED(lesson_sync_rpc, "plans/lessons/03-sync-rpc.plan")
+EMBED(lesson_no_trap, "plans/lessons/03-no-trap.plan")
+EMBED(lesson_replication, "plans/lessons/04-replication.plan")
+EMBED(lesson_leader_dies, "plans/lessons/05-leader-dies.plan")
+EMBED(lesson_old_leader, "plans/lessons/06-old-leader.plan")
+EMBED(lesson_log_repair, "plans/lessons/07-log-repair.plan")
+EMBED(lesson_counting, "plans/lessons/08-counting.plan")
+EMBED(lesson_own_term, "plans/lessons/08-own-term.plan")
+EMBED(lesson_safe_commit, "plans/lessons/08-safe-commit.plan")
+EMBED(lesson_one_way, "plans/lessons/09-one-way.plan")
+EMBED(lesson_paused_leader, "plans/lessons/10-paused-leader.plan")
+EMBED(lesson_snapshot, "plans/lessons/11-snapshot.plan")
+EMBED(lesson_partial_partition, "plans/lessons/12-partial-partition.plan")
+EMBED(lesson_pre_vote, "plans/lessons/12-pre-vote.plan")
+EMBED(lesson_spare_peer, "plans/lessons/13-spare-peer.plan")
+EMBED(lesson_replace_peer, "plans/lessons/13-replace-peer.plan")
+EMBED(lesson_stale_read, "plans/lessons/14-stale-read.plan")
+EMBED(lesson_read_index, "plans/lessons/14-read-index.plan")
+
+/* Each row has a title and a summary, and for each part its file, text, bug and exit code. */
+const struct lesson lessons[] = {
+    { "an election",
+      "timers, votes, heartbeats",
+      { { "01-election.plan", embedded_lesson_election, NULL, EXIT_OK } } },
+    { "a split vote",
+      "why election timeouts are random",
+      { { "02-split-vote.plan", embedded_lesson_split_vote, NULL, EXIT_OK },
+        { "02-same-timeout.plan", embedded_lesson_same_timeout, "same-timeout", EXIT_UNMET } } },
+    { "the synchronous RPC trap",
+      "one paused peer prevents an election",
+      { { "03-sync-rpc.plan", embedded_lesson_sync_rpc, "sync-rpc", EXIT_UNMET },
+        { "03-no-trap.plan", embedded_lesson_no_trap, NULL, EXIT_OK } } },
+    { "replication and commit",
+      "the path of one command",
+      { { "04-replication.plan", embedded_lesson_replication, NULL, EXIT_OK } } },
+    { "a leader dies",
+      "how the other peers notice a dead leader",
+      { { "05-leader-dies.plan", embedded_lesson_leader_dies, NULL, EXIT_OK } } },
+    { "an old leader returns",
+      "two leaders, one majority",
+      { { "06-old-leader.plan", embedded_lesson_old_leader, NULL, EXIT_OK } } },
+    { "log repair",
+      "Figure 7 from the paper, entry by entry",
+      { { "07-log-repair.plan", embedded_lesson_log_repair, NULL, EXIT_OK } } },
+    { "a majority is not enough",
+      "Figure 8, with the rule switched off, then on",
+      { { "08-counting.plan", embedded_lesson_counting, "commit-by-counting", EXIT_UNSAFE },
+        { "08-own-term.plan", embedded_lesson_own_term, NULL, EXIT_OK },
+        { "08-safe-commit.plan", embedded_lesson_safe_commit, NULL, EXIT_OK } } },
+    { "a one-way cut",
+      "why terms keep rising",
+      { { "09-one-way.plan", embedded_lesson_one_way, NULL, EXIT_OK } } },
+    { "a paused leader wakes up",
+      "how an old leader learns about the new one",
+      { { "10-paused-leader.plan", embedded_lesson_paused_leader, NULL, EXIT_OK } } },
+    { "a snapshot",
+      "what a follower gets if old entries are gone",
+      { { "11-snapshot.plan", embedded_lesson_snapshot, NULL, EXIT_OK } } },
+    { "a partial partition",
+      "endless elections, and how pre-vote ends them",
+      { { "12-partial-partition.plan", embedded_lesson_partial_partition, NULL, EXIT_OK },
+        { "12-pre-vote.plan", embedded_lesson_pre_vote, NULL, EXIT_OK } } },
+    { "replacing a peer",
+      "learners and joint consensus",
+      { { "13-spare-peer.plan", embedded_lesson_spare_peer, NULL, EXIT_OK },
+        { "13-replace-peer.plan", embedded_lesson_replace_peer, NULL, EXIT_OK } } },
+    { "a stale read",
+      "why reads need a majority: ReadIndex",
+      { { "14-stale-read.plan", embedded_lesson_stale_read, "read-without-quorum", EXIT_UNSAFE },
+        { "14-read-index.plan", embedded_lesson_read_index, NULL, EXIT_OK } } },
+};
+const uint32_t lesson_count = COUNT(lessons);
+
+uint32_t lesson_pages_before(uint32_t number, uint32_t parts)
+{
+    uint32_t pages = 0;
+    for (uint32_t i = 0; i < parts; i++) {
+        const struct lesson_part *part = &lessons[number - 1].parts[i];
+        struct plan plan;
+        if (part->plan == NULL || lesson_parse(part, &plan) != ERR_OK) continue;
+
+        for (size_t k = 0; k < plan.count; k++) pages += plan.steps[k].kind == STEP_SAY;
+        plan_free(&plan);
+    }
+    return pages;
+}
+
+uint32_t lesson_count_pages(uint32_t number)
+{
+    return lesson_pages_before(number, LESSON_PARTS);
+}
+
+err_t lesson_parse(const struct lesson_part *part, struct plan *plan)
+{
+    struct parse_error error;
+    err_t err = plan_parse(part->plan, strlen(part->plan), plan, &error);
+    if (err == ERR_OK) return ERR_OK;
+    return err_set(err, "%s:%u:%u: %s", part->file, error.line, error.column, error.text);
+}
+
+#define SET_TEXT(field, text) snprintf(field, sizeof(field), "%s", text)
+
+void lesson_set_text(struct lesson_page *page, const char *text)
+{
+    SET_TEXT(page->text, text);
+
+    memset(page->choices, 0, sizeof(page->choices));
+    page->right_choice = page->question_at = page->selected_peer = page->headline_asks = 0;
+    page->headline[0] = page->solution[0] = '\0';
+    page->web_text[0] = page->web_question[0] = page->web_answer[0] = '\0';
+}
+
+static void add_question(struct lesson_page *page, const char *question)
+{
+    struct out out = { page->text, sizeof(page->text), strlen(page->text) };
+    out_add(&out, " ");
+    page->question_at = strlen(page->text);
+    out_add(&out, "%s", question);
+}
+
+void lesson_apply_directions(struct lesson_page *page, const struct plan *plan,
+                             const struct step *first)
+{
+    const struct step *end = plan->steps + plan->count;
+    uint32_t choices = 0;
+
+    for (const struct step *step = first; step < end && step->kind != STEP_SAY; step++) {
+        if (step->kind != STEP_WITH) continue;
+
+        switch (step->direction) {
+        case WITH_CHOICE:
+        case WITH_RIGHT_CHOICE:
+            CHECK(choices < LESSON_CHOICES);
+            SET_TEXT(page->choices[choices], step->value);
+            choices++;
+            if (step->direction == WITH_RIGHT_CHOICE) page->right_choice = choices;
+            break;
+        case WITH_QUESTION: add_question(page, step->value); break;
+        case WITH_HEADLINE:
+        case WITH_QUESTION_HEADLINE:
+            SET_TEXT(page->headline, step->value);
+            page->headline_asks = step->direction == WITH_QUESTION_HEADLINE;
+            break;
+        case WITH_ANSWER: SET_TEXT(page->solution, step->value); break;
+        case WITH_WEB_TEXT: SET_TEXT(page->web_text, step->value); break;
+        case WITH_WEB_QUESTION: SET_TEXT(page->web_question, step->value); break;
+        case WITH_WEB_ANSWER: SET_TEXT(page->web_answer, step->value); break;
+        case WITH_LETTERS: SET_TEXT(page->peer_letters, step->value); break;
+        case WITH_LABEL: SET_TEXT(page->label, step->value); break;
+        case WITH_SELECTED_PEER: page->selected_peer = step->number; break;
+        case WITH_WATCHED_PEER: page->watched_peer = step->number; break;
+        case WITH_HIDDEN_LOGS: page->hides_logs = true; break;
+        case WITH_COMMIT_INDEXES: page->shows_commit = true; break;
+        case DIRECTION_COUNT: break;
+        }
+    }
+}
+
+void lesson_set_page(struct lesson_page *page, const struct plan *plan, const struct step *say)
+{
+    page->pane = say->pane;
+    lesson_set_text(page, say->value);
+    lesson_apply_directions(page, plan, say + 1);
+}
+
+const struct step *lesson_closing_step(const struct plan *plan)
+{
+    const struct step *step = &plan->steps[plan->count - 1];
+    while (step > plan->steps && step->kind == STEP_WITH) step--;
+
+    CHECK(step->kind == STEP_SAY);
+    return step;
+}

@@ -1,0 +1,241 @@
+/* ctl/options/options.c - parses a subcommand's options. It converts the table of options to argp's
+ * format, and reports each error in one line. */
+#include "ctl/options/options.h"
+
+#include "base/base.h"
+#include "ctl/subcommands.h"
+#include "fault/command.h"
+
+#include <ctype.h>
+#include <errno.h>
+#include <fcntl.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/stat.h>
+#include <unistd.h>
+
+enum { OPTIONS_MAX = 40, KEY_FIRST = 1000 };
+
+/* The options of the current subcommand, both as table rows and in argp's format. An option with no
+ * short form has the key KEY_FIRST plus its index. */
+static const struct option_row *options[OPTIONS_MAX];
+static struct argp_option argp_options[OPTIONS_MAX + 1];
+static size_t option_count;
+/* if true, options_parse fills these tables and returns without parsing */
+static bool is_listing_only;
+
+static void list_options(const struct option_row *row)
+{
+    for (; row != NULL && (row->name != NULL || row->table != NULL); row++) {
+        if (row->table != NULL) {
+            list_options(row->table);
+            continue;
+        }
+        CHECK(option_count < OPTIONS_MAX);
+        int key = row->letter != 0 ? row->letter : KEY_FIRST + (int)option_count;
+        int flags = row->is_value_optional ? OPTION_ARG_OPTIONAL : 0;
+        options[option_count] = row;
+        argp_options[option_count++] =
+            (struct argp_option){ row->name, key, row->value, flags, row->help, 0 };
+    }
+    argp_options[option_count] = (struct argp_option){ 0 };
+}
+
+const struct argp_option *options_list(int (*run)(int argc, char **argv), const char *name)
+{
+    char copy[32], *argv[] = { copy, NULL };
+    snprintf(copy, sizeof(copy), "%s", name);
+    is_listing_only = true;
+    run(1, argv);
+    is_listing_only = false;
+    return argp_options;
+}
+
+/* ---- values that look like options: "skew -5%", "put balance -5" ---- */
+
+/* replaces a value's leading minus sign, so that argp does not take it for an option */
+enum { MASK = '\001' };
+/* The arguments whose minus sign was replaced with MASK. They are tracked here because an argument
+ * may already contain MASK. */
+static char **masked;
+static int masked_count;
+
+static void mask(char *argument)
+{
+    if (argument[0] != '-' || !isdigit((unsigned char)argument[1])) return;
+    argument[0] = MASK;
+    masked[masked_count++] = argument;
+}
+
+static void unmask(char *argument)
+{
+    for (int i = 0; i < masked_count; i++)
+        if (masked[i] == argument) argument[0] = '-';
+}
+
+/* ---- values ---- */
+
+/* Check that a file can be written, without changing it. A mistyped path is then reported before
+ * the run, not after it. */
+static err_t check_output(const char *name, const char *path)
+{
+    struct stat status;
+    int error = 0;
+    if (strcmp(path, "-") == 0) return ERR_OK;
+    if (stat(path, &status) == 0) {
+        if (S_ISDIR(status.st_mode)) error = EISDIR;
+        else if (access(path, W_OK) != 0) error = errno;
+    } else {
+        int fd = open(path, O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, 0600);
+        /* EEXIST means that `path` is a symbolic link to a file that does not exist yet */
+        if (fd < 0 && errno != EEXIST) error = errno;
+        if (fd >= 0) close(fd);
+        if (fd >= 0) unlink(path);
+    }
+    return error == 0 ? ERR_OK : err_set(ERR_INPUT, "%s %.512s: %s", name, path, strerror(error));
+}
+
+int output_finish(int code)
+{
+    errno = 0; /* if only an earlier write failed, errno stays 0 and the reason is unknown */
+    if (fflush(stdout) == 0 && !ferror(stdout)) return code;
+    fprintf(stderr, "ringside: cannot write to standard output: %s\n",
+            errno != 0 ? strerror(errno) : "some of the output is missing");
+    return code == EXIT_OK ? EXIT_INPUT : code;
+}
+
+err_t output_write(const char *option, const char *path, const char *text)
+{
+    bool is_stdout = strcmp(path, "-") == 0;
+    FILE *file = is_stdout ? stdout : fopen(path, "we");
+    bool ok = file != NULL && fputs(text, file) != EOF;
+    if (file != NULL && (is_stdout ? fflush(file) : fclose(file)) != 0) ok = false;
+    return ok ? ERR_OK : err_set(ERR_SYSTEM, "%s %s: %s", option, path, strerror(errno));
+}
+
+static err_t set_option(const struct option_row *row, const char *value)
+{
+    char name[32];
+    uint64_t number = 0;
+    err_t err = ERR_OK;
+    snprintf(name, sizeof(name), "--%s", row->name);
+    if (row->flag != NULL) *row->flag = true;
+    if (value == NULL) return row->parse != NULL ? row->parse(NULL, row->context) : ERR_OK;
+    if (row->text != NULL) *row->text = value;
+    if (row->output != NULL) {
+        *row->output = value;
+        err = check_output(name, value);
+    }
+    if (row->number != NULL || row->number32 != NULL)
+        err = number_parse(name, value, row->low, row->high, &number);
+    if (row->number != NULL) *row->number = number;
+    if (row->number32 != NULL) *row->number32 = (uint32_t)number;
+    if (row->bytes != NULL && (err = size_parse(value, row->bytes)) != ERR_OK)
+        err_prefix(err, "%s", name);
+    if (row->time_ns != NULL && time_parse(value, row->time_ns) != ERR_OK)
+        err = err_set(ERR_INPUT, "invalid %s '%.64s' (expected a time such as 300ms, 1.5s or 2m)",
+                      name, value);
+    return err == ERR_OK && row->parse != NULL ? row->parse(value, row->context) : err;
+}
+
+/* ---- parsing ---- */
+
+static error_t parse(int key, char *argument, struct argp_state *state)
+{
+    int *first = state->input;
+    if (key == ARGP_KEY_INIT) state->err_stream = NULL; /* suppress argp's second error line */
+    if (argument != NULL) unmask(argument);
+    for (size_t i = 0; i < option_count; i++)
+        if (argp_options[i].key == key)
+            return set_option(options[i], argument) == ERR_OK ? 0 : EINVAL;
+    if (key != ARGP_KEY_ARGS) return ARGP_ERR_UNKNOWN;
+    *first = state->next;
+    for (int i = state->next; i < state->argc; i++) unmask(state->argv[i]);
+    return 0;
+}
+
+static bool check_count(const struct syntax *syntax, const char *name, int count, char **arguments)
+{
+    const char *expected = syntax->arguments != NULL ? syntax->arguments : "[OPTION...]";
+    if (count > syntax->max_arguments)
+        err_set(ERR_INPUT, "unexpected argument '%.64s' (usage: %s %s)",
+                arguments[syntax->max_arguments], subcommand_title(name), expected);
+    else if (count < syntax->min_arguments)
+        err_set(ERR_INPUT, "usage: %s %s", subcommand_title(name), expected);
+    else return true;
+    return false;
+}
+
+int options_parse(const struct syntax *syntax, const struct option_row *rows, int argc, char **argv)
+{
+    const struct argp argp = { argp_options, parse, syntax->arguments, syntax->description, NULL,
+                               NULL,         NULL };
+    option_count = 0;
+    list_options(rows);
+    if (is_listing_only) return -1;
+    /* omit argp's note about the arguments of short options */
+    setenv("ARGP_HELP_FMT", "no-dup-args-note", 0);
+    err_set(ERR_OK, "%s", "");
+    char *name = argv[0], full[64];
+    int first = argc;
+    snprintf(full, sizeof(full), "%s", subcommand_title(name));
+    masked = xcalloc((size_t)argc, sizeof(*masked));
+    masked_count = 0;
+    for (int i = 1; i < argc && strcmp(argv[i], "--") != 0; i++) {
+        if (strcmp(argv[i], "--help") == 0 || strcmp(argv[i], "-?") == 0) {
+            argp_help(&argp, stdout, ARGP_HELP_STD_HELP & ~(unsigned)ARGP_HELP_EXIT_OK, full);
+            exit(output_finish(EXIT_OK));
+        }
+        if (strcmp(argv[i], "--version") == 0) {
+            printf("ringside " RINGSIDE_VERSION "\n");
+            exit(output_finish(EXIT_OK));
+        }
+        mask(argv[i]);
+    }
+    argv[0] = full;
+    error_t error = argp_parse(&argp, argc, argv, ARGP_NO_EXIT | ARGP_NO_HELP, NULL, &first);
+    argv[0] = name;
+    free(masked);
+    if (error == 0 && check_count(syntax, name, argc - first, argv + first)) return first;
+    if (err_context()[0] != '\0') subcommand_fail(name); /* getopt itself reports unknown options */
+    return -1;
+}
+
+/* ---- numbers ---- */
+
+err_t number_parse(const char *name, const char *text, uint64_t low, uint64_t high,
+                   uint64_t *number)
+{
+    char *end;
+    errno = 0;
+    *number = strtoull(text, &end, 10);
+    if (isdigit((unsigned char)text[0]) && *end == '\0' && errno == 0 && *number >= low &&
+        *number <= high)
+        return ERR_OK;
+    return err_set(ERR_INPUT, "invalid %s '%.64s' (expected a whole number from %llu to %llu)",
+                   name, text, U(low), U(high));
+}
+
+err_t size_parse(const char *text, uint64_t *bytes)
+{
+    static const char units[] = "KMGT";
+    char *end;
+    errno = 0;
+    unsigned long long number = strtoull(text, &end, 10);
+    uint32_t shift = 0;
+    const char *unit = *end == '\0' ? NULL : strchr(units, toupper((unsigned char)*end));
+    if (unit != NULL) {
+        shift = 10 * (uint32_t)(unit - units + 1);
+        end++;
+        if (*end == 'i') end++;
+    }
+    if (*end == 'B') end++;
+    if (isdigit((unsigned char)text[0]) && *end == '\0' && errno == 0 && number > 0 &&
+        number <= UINT64_MAX >> shift) {
+        *bytes = number << shift;
+        return ERR_OK;
+    }
+    return err_set(ERR_INPUT,
+                   "invalid size '%.64s' (expected a size such as 512M, 4GiB or 1000000)", text);
+}

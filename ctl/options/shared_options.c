@@ -1,0 +1,286 @@
+/* ctl/options/shared_options.c - tables of shared options. */
+#include "ctl/options/shared_options.h"
+
+#include "base/base.h"
+
+#include "base/text.h"
+#include "fault/plan/run_result.h"
+#include <ctype.h>
+#include <stdlib.h>
+#include <string.h>
+
+static err_t parse_topics(const char *text, void *topics)
+{
+    return topics_parse(text, topics);
+}
+
+static err_t parse_bug(const char *name, void *context)
+{
+    const struct bug **bug = context;
+    *bug = bug_find(name);
+    return *bug != NULL ? ERR_OK : ERR_INPUT;
+}
+
+static err_t parse_node(const char *command, void *context)
+{
+    const char **node = context;
+    *node = command;
+    if (command[strspn(command, " \t")] != '\0') return ERR_OK;
+    return err_set(ERR_INPUT, "invalid --node '' (expected a command such as ./my-raft.py)");
+}
+
+static err_t parse_server(const char *command, void *context)
+{
+    if (parse_node(command, context) == ERR_OK) return ERR_OK;
+    return err_set(ERR_INPUT, "invalid --server '' (expected a command such as ./server.py)");
+}
+
+static err_t parse_part(const char *text, void *context)
+{
+    char *part = context;
+    *part = (char)toupper((unsigned char)text[0]);
+    if (*part >= 'A' && *part <= 'D' && text[1] == '\0') return ERR_OK;
+    return err_set(ERR_INPUT, "invalid --part '%.64s' (expected A, B, C or D)", text);
+}
+
+static err_t parse_name(const char *text, void *context)
+{
+    const char **name = context;
+    *name = text;
+    return cluster_name_check(text);
+}
+
+static struct option_row node_option_row(const char **node)
+{
+    return (struct option_row){
+        "node",
+        0,
+        "COMMAND",
+        "run COMMAND as each peer: your own Raft, in any language (docs/node-protocol.md)",
+        .parse = parse_node,
+        .context = node
+    };
+}
+
+struct option_row server_option_row(struct shared_options *options)
+{
+    return (struct option_row){
+        "server",
+        0,
+        "COMMAND",
+        "run COMMAND in each peer's own network, to test an unmodified server (docs/servers.md)",
+        .parse = parse_server,
+        .context = &options->server
+    };
+}
+
+struct option_rows node_option_rows(struct shared_options *options)
+{
+    return (struct option_rows){ {
+        node_option_row(&options->node),
+        { "course", 0, "DIR",
+          "build the raft.go of MIT's Raft lab in DIR, and run it as each peer (docs/course.md)",
+          .text = &options->course },
+        { "part", 0, "PART",
+          "test the lab up to PART: A (elections), B (log), C (persistence) or D (snapshots, the "
+          "default)",
+          .parse = parse_part, .context = &options->part },
+        { "go", 0, "DIR",
+          "build the adapter for a Go library in DIR, and run it as each peer "
+          "(docs/testing-a-library.md)",
+          .text = &options->adapter },
+        { "go-args", 0, "WORDS", "pass WORDS to the adapter as its arguments",
+          .text = &options->adapter_arguments },
+    } };
+}
+
+bool shared_options_has_node(const struct shared_options *options)
+{
+    return options->node != NULL || options->course != NULL || options->adapter != NULL ||
+           options->server != NULL;
+}
+
+err_t shared_options_check_node(const struct shared_options *options)
+{
+    bool has_other_raft = options->node != NULL || options->bug != NULL;
+    if (options->course != NULL && has_other_raft)
+        return err_set(ERR_INPUT, "--course cannot be combined with --node or --bug");
+    if (options->adapter != NULL && (has_other_raft || options->course != NULL))
+        return err_set(ERR_INPUT, "--go cannot be combined with --course, --node or --bug");
+    bool is_built = options->course != NULL || options->adapter != NULL;
+    if (options->server != NULL && (has_other_raft || is_built))
+        return err_set(ERR_INPUT,
+                       "--server cannot be combined with --node, --course, --go or --bug");
+    if (options->adapter_arguments != NULL && options->adapter == NULL)
+        return err_set(ERR_INPUT, "--go-args requires --go");
+    return ERR_OK;
+}
+
+struct go_source shared_options_go_source(const struct shared_options *options)
+{
+    if (options->course != NULL)
+        return (struct go_source){ "course", .directory = options->course };
+    return (struct go_source){ "adapter", .directory = options->adapter };
+}
+
+char *shared_options_go_command(const struct shared_options *options, const char *program)
+{
+    char command[8 * PATH_MAX];
+    struct out out = { command, sizeof(command), 0 };
+    out_shell_word(&out, program);
+
+    if (options->course != NULL) out_add(&out, " %c", options->part != 0 ? options->part : 'D');
+    if (options->adapter_arguments != NULL) out_add(&out, " %s", options->adapter_arguments);
+    return xstrdup(command);
+}
+
+err_t shared_options_build_node(struct shared_options *options)
+{
+    static char *command;
+    if (options->part != 0 && options->course == NULL)
+        return err_set(ERR_INPUT, "--part requires --course");
+    const struct go_source source = shared_options_go_source(options);
+    err_t err = shared_options_check_node(options);
+    if (options->server != NULL) options->node = options->server;
+    if (err != ERR_OK || source.directory == NULL) return err;
+
+    char program[PATH_MAX];
+    err = go_build(&source, program);
+    if (err != ERR_OK)
+        return err_prefix(err, "--%s %s", options->course != NULL ? "course" : "go",
+                          source.directory);
+
+    free(command);
+    options->node = command = shared_options_go_command(options, program);
+    return ERR_OK;
+}
+
+static void add_option(struct out *out, const char *name, const char *value)
+{
+    if (value == NULL) return;
+    out_add(out, " --%s ", name);
+    out_shell_word(out, value);
+}
+
+const char *rerun_options_text(const struct shared_options *options)
+{
+    static char text[3 * PATH_MAX];
+    struct out out = { text, sizeof(text), 0 };
+    text[0] = '\0';
+
+    if (options->bug != NULL) out_add(&out, " --bug %s", options->bug->name);
+    if (shared_options_go_source(options).directory == NULL)
+        add_option(&out, options->server != NULL ? "server" : "node", options->node);
+    add_option(&out, "go", options->adapter);
+    add_option(&out, "go-args", options->adapter_arguments);
+    add_option(&out, "course", options->course);
+    if (options->course != NULL && options->part != 0) out_add(&out, " --part %c", options->part);
+
+    for (size_t i = 0; i < options->ignored.count; i++)
+        out_add(&out, " --ignore %s", options->ignored.items[i].name.text);
+    return text;
+}
+
+static err_t parse_ignore(const char *name, void *ignored)
+{
+    if (failure_id_check(name) != ERR_OK) return err_prefix(ERR_INPUT, "--ignore");
+    if (ignore_list_add(ignored, name) != NULL) return ERR_OK;
+    return err_set(ERR_INPUT, "--ignore accepts at most %d names", IGNORED_MAX);
+}
+
+struct option_row ignore_option_row(struct ignore_list *ignored)
+{
+    return (struct option_row){
+        "ignore",
+        0,
+        "NAME",
+        "count a rule or a known failure's ID instead of failing; can be repeated",
+        .parse = parse_ignore,
+        .context = ignored
+    };
+}
+
+struct option_rows shared_option_rows(struct shared_options *options)
+{
+    const struct option_rows node = node_option_rows(options);
+    return (struct option_rows){ {
+        { "log", 0, "FILE", "write a line for each event to FILE; - is standard output",
+          .text = &options->log_path },
+        { "topics", 0, "LIST", TOPICS_HELP, .parse = parse_topics, .context = &options->topics },
+        { "record", 0, "FILE", "save a recording to FILE at the end, for ringside play",
+          .output = &options->record_path },
+        { "bug", 0, "NAME", "run all peers with a published bug; for a list: ringside bugs",
+          .parse = parse_bug, .context = &options->bug },
+        node.row[0],
+        node.row[1],
+        node.row[2],
+        node.row[3],
+        node.row[4],
+    } };
+}
+
+const char *single_plan_option(const struct shared_options *options)
+{
+    if (options->history_path != NULL) return "--history";
+    return options->record_path != NULL ? "--record" : export_option_name(&options->exports);
+}
+
+struct option_row html_option_row(struct export_options *exports)
+{
+    return (struct option_row){ "html", 0, "FILE",
+                                "write a web page to FILE that plays the run in any browser",
+                                .output = &exports->html };
+}
+
+struct option_row cast_option_row(struct export_options *exports)
+{
+    return (struct option_row){ "cast", 0, "FILE", "write an asciicast to FILE, for asciinema play",
+                                .output = &exports->cast };
+}
+
+struct option_row from_option_row(struct export_options *exports)
+{
+    return (struct option_row){ "from", 0, "TIME", "start the exported files at TIME",
+                                .time_ns = &exports->from_ns };
+}
+
+struct option_row to_option_row(struct export_options *exports)
+{
+    return (struct option_row){ "to", 0, "TIME", "end the exported files at TIME",
+                                .time_ns = &exports->to_ns };
+}
+
+struct option_rows export_option_rows(struct export_options *exports)
+{
+    return (struct option_rows){ {
+        html_option_row(exports),
+        cast_option_row(exports),
+        { "lanes", 0, "FILE",
+          "write a space-time diagram of all messages to FILE; - is standard output",
+          .output = &exports->lanes },
+        { "format", 0, "NAME",
+          "format of --lanes: " CHART_FORMATS
+          " (default: depends on FILE's suffix: .svg, .shiviz or .json; otherwise text)",
+          .text = &exports->format },
+        { "phases", 0, "FILE",
+          "write the commit rate and latency after each fault to FILE; - is standard output",
+          .output = &exports->phases },
+        from_option_row(exports),
+        to_option_row(exports),
+    } };
+}
+
+err_t export_options_check(const struct export_options *exports)
+{
+    if (export_option_name(exports) == NULL && (exports->from_ns != 0 || exports->to_ns != 0))
+        return err_set(ERR_INPUT, "--from and --to require --lanes, --html, --cast or --phases");
+    if (exports->to_ns != 0 && exports->from_ns >= exports->to_ns)
+        return err_set(ERR_INPUT, "--to must be later than --from");
+    if (exports->lanes != NULL) return chart_check(exports->lanes, exports->format);
+    return exports->format == NULL ? ERR_OK : err_set(ERR_INPUT, "--format requires --lanes");
+}
+
+struct option_row name_option_row(const char *help, const char **name)
+{
+    return (struct option_row){ "name", 'N', "NAME", help, .parse = parse_name, .context = name };
+}

@@ -1,0 +1,68 @@
+/* ctl/options/shared_options.h - the options that several subcommands share. */
+#ifndef CTL_OPTIONS_SHARED_OPTIONS_H
+#define CTL_OPTIONS_SHARED_OPTIONS_H
+
+#include "base/events/trace_line.h"
+#include "check/ignore_list.h"
+#include "cluster/event_log.h"
+#include "cluster/live/control/control_socket.h"
+#include "ctl/options/options.h"
+#include "ctl/runner/recorder.h"
+#include "host/go_build.h"
+#include "node/bugs/bug.h"
+
+/* Options of `up`, `run` and `sim`: the output files, and the Raft implementation that the peers
+ * run. */
+struct shared_options {
+    const char *log_path;
+    struct event_log *log; /* the open log; NULL until event_log_open is called */
+    uint32_t topics;
+    const char *history_path; /* file for the clients' operations, or NULL; only for run and sim */
+    const char *record_path;  /* file for a recording, or NULL */
+    struct export_options exports;
+    const struct bug *bug; /* NULL for correct Raft */
+    const char *node;      /* command that runs a user's node instead of Ringside's own, or NULL */
+    const char *server;    /* command that starts a server, or NULL; only for up and run */
+    const char *course;    /* the folder of a student's lab, or NULL */
+    const char *adapter;   /* the folder of an adapter for a Go library (--go), or NULL */
+    const char *adapter_arguments; /* words for the shell, or NULL */
+    char part; /* the last part of the lab to test, 'A' to 'D'; 0 if --part was not given */
+    struct ignore_list ignored; /* only for run and sim */
+};
+struct option_rows shared_option_rows(struct shared_options *options);
+struct option_row server_option_row(struct shared_options *options);
+struct option_row ignore_option_row(struct ignore_list *ignored);
+/* If an option that requires a single plan was given, return its name. Otherwise, return NULL. */
+const char *single_plan_option(const struct shared_options *options);
+
+/* Return the options that select a user's node. Call shared_options_build_node after parsing. */
+struct option_rows node_option_rows(struct shared_options *options);
+/* Return true if one of those options selects a node, even if it is not built yet. */
+bool shared_options_has_node(const struct shared_options *options);
+/* Return ERR_INPUT if several options select a node, or if --go-args lacks --go. */
+err_t shared_options_check_node(const struct shared_options *options);
+/* Return the code that --course or --go names. Without them, its directory is NULL. */
+struct go_source shared_options_go_source(const struct shared_options *options);
+/* Return the shell command that runs the program from that code. The caller frees it. */
+char *shared_options_go_command(const struct shared_options *options, const char *program);
+/* With --course or --go, build the code and set `node`, which is valid until the next call. Return
+ * ERR_INPUT if the options cannot be combined, or an error of go_build(). */
+err_t shared_options_build_node(struct shared_options *options);
+/* Return the options that select the same Raft and ignore the same failures again, each after a
+ * space. The next call overwrites the text. */
+const char *rerun_options_text(const struct shared_options *options);
+
+struct option_row html_option_row(struct export_options *exports);
+struct option_row cast_option_row(struct export_options *exports);
+struct option_row from_option_row(struct export_options *exports);
+struct option_row to_option_row(struct export_options *exports);
+/* Return the options that export a run to files for other programs. Call export_options_check after
+ * parsing. */
+struct option_rows export_option_rows(struct export_options *exports);
+/* Return ERR_INPUT if the options cannot be combined. */
+err_t export_options_check(const struct export_options *exports);
+
+#define NAME_HELP "name of the cluster (default: " NAME_DEFAULT ")"
+struct option_row name_option_row(const char *help, const char **name);
+
+#endif

@@ -1,0 +1,194 @@
+/* ctl/runner/failure_list.c - groups failed seeds, and converts them to YAML and JSON. */
+#include "ctl/runner/failure_list.h"
+
+#include "base/control_character.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+struct failed_seed failed_seed_of(uint64_t seed, const struct run_result *result)
+{
+    struct failed_seed failed = { .seed = seed,
+                                  .end = result->end,
+                                  .kind = violation_kind(&result->violation),
+                                  .id = result->id };
+    snprintf(failed.failure, sizeof(failed.failure), "%s",
+             violation_describe(&result->violation).text);
+    return failed;
+}
+
+char *failed_seed_command(const struct failed_seed *failed, const char *command)
+{
+    char test[5 * TEST_NAME_MAX] = "", *whole;
+    if (failed->test[0] != '\0') {
+        struct out out = { test, sizeof(test), 0 };
+        out_add(&out, " --tests ");
+        out_shell_word(&out, failed->test);
+    }
+
+    CHECK(asprintf(&whole, "%s%s --seeds %llu", command, test, U(failed->seed)) >= 0);
+    return whole;
+}
+
+static int compare_runs(const struct failed_seed *a, const struct failed_seed *b)
+{
+    if (a->seed == b->seed) return strcmp(a->test, b->test);
+    return a->seed < b->seed ? -1 : 1;
+}
+
+static int compare_first_seeds(const void *left, const void *right)
+{
+    const struct distinct_failure *a = left, *b = right;
+    return compare_runs(&a->first, &b->first);
+}
+
+static struct distinct_failure *find_or_add(struct failure_list *list,
+                                            const struct failed_seed *failed)
+{
+    for (size_t i = 0; i < list->distinct_count; i++)
+        if (failure_id_equals(list->distinct[i].first.id, failed->id.text))
+            return &list->distinct[i];
+
+    list->distinct =
+        xreallocarray(list->distinct, list->distinct_count + 1, sizeof(*list->distinct));
+    list->distinct[list->distinct_count] = (struct distinct_failure){ .first = *failed };
+    return &list->distinct[list->distinct_count++];
+}
+
+void failure_list_add(struct failure_list *list, const struct failed_seed *failed)
+{
+    size_t at = list->seed_count++;
+    list->seeds = xreallocarray(list->seeds, list->seed_count, sizeof(*list->seeds));
+    for (; at > 0 && compare_runs(&list->seeds[at - 1], failed) > 0; at--)
+        list->seeds[at] = list->seeds[at - 1];
+    list->seeds[at] = *failed;
+
+    struct distinct_failure *distinct = find_or_add(list, failed);
+    distinct->count++;
+    if (compare_runs(failed, &distinct->first) < 0) distinct->first = *failed; /* (DF1) */
+    qsort(list->distinct, list->distinct_count, sizeof(*list->distinct), compare_first_seeds);
+}
+
+void failure_list_merge(struct failure_list *sum, const struct failure_list *other)
+{
+    if (sum->command == NULL && other->command != NULL) sum->command = xstrdup(other->command);
+    for (size_t i = 0; i < other->seed_count; i++) failure_list_add(sum, &other->seeds[i]);
+}
+
+void failure_list_free(struct failure_list *list)
+{
+    free(list->seeds);
+    free(list->distinct);
+    free(list->command);
+    *list = (struct failure_list){ 0 };
+}
+
+int failure_list_exit_code(const struct failure_list *list)
+{
+    int code = EXIT_OK;
+    for (size_t i = 0; i < list->seed_count; i++)
+        code = MAX_OF(code, interpreter_exit_code(list->seeds[i].end));
+    return code;
+}
+
+/* ---- YAML ---- */
+
+void failure_list_print(const struct failure_list *list, struct tap *tap)
+{
+    if (list->seed_count == 0) return;
+
+    char text[2 * VIOLATION_TEXT];
+    struct out out = { text, sizeof(text), 0 };
+    out_add(&out, "seed %llu: ", U(list->seeds[0].seed));
+    failure_add_label(&out, list->seeds[0].kind, true);
+    out_add(&out, "%s", list->seeds[0].failure);
+    if (!tap_is_terminal(tap)) tap_yaml_text(tap, "failure", text);
+
+    struct tap all = tap_yaml_nest(tap, "distinct_failures");
+    for (size_t i = 0; i < list->distinct_count; i++) {
+        const struct failed_seed *first = &list->distinct[i].first;
+        char *command = failed_seed_command(first, list->command);
+
+        struct tap one = tap_yaml_nest(&all, first->id.text);
+        tap_yaml_number(&one, "count", list->distinct[i].count);
+        tap_yaml_number(&one, "first_seed", first->seed);
+        tap_yaml_text(&one, "text", first->failure);
+        tap_yaml_text(&one, "command", command);
+        tap_yaml_optional(&one, "files", first->files);
+        free(command);
+    }
+}
+
+/* ---- JSON ---- */
+
+/* JSON needs UTF-8, but nodes and file names can contain any bytes. */
+static json_t *pack_text(const char *text)
+{
+    json_t *string = json_string(text);
+    if (string != NULL) return string;
+
+    char *printable = xstrdup(text);
+    text_make_printable(printable);
+    string = json_string(printable);
+    free(printable);
+    return string;
+}
+
+void failure_list_to_json(const struct failure_list *list, json_t *object)
+{
+    json_t *seeds = json_array(), *distinct = json_array();
+    for (size_t i = 0; i < list->seed_count; i++) {
+        const struct failed_seed *failed = &list->seeds[i];
+        json_t *files = failed->files[0] != '\0' ? pack_text(failed->files) : NULL;
+        json_t *test = failed->test[0] != '\0' ? pack_text(failed->test) : NULL;
+        json_array_append_new(
+            seeds, json_pack("{sI,sb,ss,ss,so,so*,so*}", "seed", (json_int_t)failed->seed, "safety",
+                             failed->end == PLAN_UNSAFE, "invariant", failure_name(failed->kind),
+                             "id", failed->id.text, "failure", pack_text(failed->failure), "files",
+                             files, "test", test));
+    }
+
+    for (size_t i = 0; i < list->distinct_count; i++) {
+        const struct failed_seed *first = &list->distinct[i].first;
+        char *command = failed_seed_command(first, list->command);
+        json_array_append_new(distinct,
+                              json_pack("{ss,sI,sI,so,so}", "id", first->id.text, "count",
+                                        (json_int_t)list->distinct[i].count, "first_seed",
+                                        (json_int_t)first->seed, "text", pack_text(first->failure),
+                                        "command", pack_text(command)));
+        free(command);
+    }
+
+    if (list->command != NULL) json_object_set_new(object, "command", pack_text(list->command));
+    json_object_set_new(object, "distinct_failures", distinct);
+    json_object_set_new(object, "failures", seeds);
+}
+
+bool failure_list_from_json(struct failure_list *list, const json_t *object)
+{
+    const char *command = json_string_value(json_object_get(object, "command"));
+    if (command != NULL) list->command = xstrdup(command);
+
+    size_t i;
+    json_t *array = json_object_get(object, "failures"), *item;
+    json_array_foreach (array, i, item) {
+        json_int_t seed;
+        int safety;
+        const char *invariant, *id, *text, *files = "", *test = "";
+        if (command == NULL || json_unpack(item, "{sI,sb,ss,ss,ss,s?s,s?s}", "seed", &seed,
+                                           "safety", &safety, "invariant", &invariant, "id", &id,
+                                           "failure", &text, "files", &files, "test", &test) != 0)
+            return false;
+
+        struct failed_seed failed = { .seed = (uint64_t)seed,
+                                      .end = safety ? PLAN_UNSAFE : PLAN_UNMET,
+                                      .kind = failure_find(invariant) };
+        snprintf(failed.id.text, sizeof(failed.id.text), "%s", id);
+        text_make_printable(failed.id.text);
+        snprintf(failed.failure, sizeof(failed.failure), "%s", text);
+        snprintf(failed.files, sizeof(failed.files), "%s", files);
+        snprintf(failed.test, sizeof(failed.test), "%s", test);
+        failure_list_add(list, &failed);
+    }
+    return json_is_array(array);
+}

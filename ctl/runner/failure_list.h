@@ -1,0 +1,54 @@
+/* ctl/runner/failure_list.h - the failed runs of a range of seeds, grouped by the IDs of their
+ * failures.
+ * Owns   the groups, the commands that reproduce them, and their YAML and JSON formats.
+ * Leaves running the seeds, in virtual or real time, to the caller.
+ * Always (DF1) the list does not depend on the order in which runs are added. */
+#ifndef CTL_RUNNER_FAILURE_LIST_H
+#define CTL_RUNNER_FAILURE_LIST_H
+
+#include "fault/plan/run_result.h"
+
+#include <jansson.h>
+
+enum { SEED_FILES_MAX = 512, TEST_NAME_MAX = 512 };
+
+struct failed_seed {
+    uint64_t seed;
+    enum interpreter_end end;
+    enum failure_kind kind;
+    struct failure_id id;
+    char failure[VIOLATION_TEXT];
+    char files[SEED_FILES_MAX]; /* the folder that a run in real time has kept, or "" */
+    char test[TEST_NAME_MAX];   /* the value of --tests that selects only this run, or "" */
+};
+struct distinct_failure {
+    struct failed_seed first; /* the one with the lowest seed */
+    uint64_t count;
+};
+/* A zeroed struct is an empty list. Both arrays are sorted by seed. */
+struct failure_list {
+    struct failed_seed *seeds;
+    size_t seed_count;
+    struct distinct_failure *distinct;
+    size_t distinct_count;
+    char *
+        command; /* runs a seed if --seeds is appended; set it before printing. The list frees it */
+};
+
+struct failed_seed failed_seed_of(uint64_t seed, const struct run_result *result);
+/* Return `command` with the options that select this run. The caller frees it. */
+char *failed_seed_command(const struct failed_seed *failed, const char *command);
+void failure_list_add(struct failure_list *list, const struct failed_seed *failed);
+void failure_list_merge(struct failure_list *sum, const struct failure_list *other);
+void failure_list_free(struct failure_list *list);
+/* Return the exit code of the worst failure. */
+int failure_list_exit_code(const struct failure_list *list);
+
+/* Write `failure` and `distinct_failures` into an open YAML block, unless the list is empty. */
+void failure_list_print(const struct failure_list *list, struct tap *tap);
+/* Add `command`, `failures` and `distinct_failures` to a JSON object. */
+void failure_list_to_json(const struct failure_list *list, json_t *object);
+/* Fill an empty list from such an object. Return false if the object is invalid. */
+bool failure_list_from_json(struct failure_list *list, const json_t *object);
+
+#endif

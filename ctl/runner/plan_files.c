@@ -1,0 +1,107 @@
+/* ctl/runner/plan_files.c - loads all plans before the first one runs. */
+#include "ctl/runner/plan_files.h"
+
+#include "fault/node_restrictions.h"
+#include "node/bugs/bug.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+/* A plan may wait for the polled status of servers, but not judge it. */
+static bool suits_servers(const struct step *step)
+{
+    if (step->kind != STEP_EXPECT) return true;
+    return step->expect == EXPECT_VALUE || step->expect == EXPECT_LINEARIZABLE ||
+           step->expect == EXPECT_DEAD;
+}
+
+err_t plan_check_support(const char *path, const struct plan *plan, struct coverage coverage,
+                         bool is_virtual)
+{
+    if (coverage.has_nodes && node_restrictions_check_settings(&plan->settings) != ERR_OK)
+        return err_prefix(ERR_INPUT, "%s", path);
+
+    coverage.reported |= ~STATE_DECLARATIONS; /* these members can still be reported later */
+    for (size_t i = 0; i < plan->count; i++) {
+        const struct step *step = &plan->steps[i];
+        if (coverage.has_servers && !suits_servers(step))
+            return err_set(
+                ERR_INPUT,
+                "%s:%u: with --server, `expect` accepts only value, linearizable and dead, "
+                "because the status is polled; `wait leader` works",
+                path, step->line);
+        if (step->command != NULL &&
+            node_restrictions_check(step->command, coverage, is_virtual) != ERR_OK)
+            return err_prefix(ERR_INPUT, "%s:%u: %s", path, step->line,
+                              verb_rows[step->command->verb].word);
+    }
+    return ERR_OK;
+}
+
+err_t plan_files_load(struct plan_files *files, const uint64_t *seed)
+{
+    const struct coverage best = { .has_nodes = files->is_for_nodes,
+                                   .reported = STATE_DECLARATIONS };
+    files->plans = xcalloc(files->count + 1, sizeof(*files->plans));
+    for (size_t i = 0; i < files->count; i++) {
+        struct parse_error error;
+        err_t err = plan_load(files->paths[i], &files->plans[i], &error);
+        if (err == ERR_OK)
+            err = plan_check_support(files->paths[i], &files->plans[i], best, files->is_virtual);
+        if (err != ERR_OK) return err;
+        if (seed != NULL) files->plans[i].seed = *seed;
+    }
+    return ERR_OK;
+}
+
+void plan_files_free(struct plan_files *files)
+{
+    for (size_t i = 0; files->plans != NULL && i < files->count; i++) plan_free(&files->plans[i]);
+    free(files->plans);
+    files->plans = NULL;
+}
+
+static bool changes_members(const struct plan *plan)
+{
+    for (size_t i = 0; i < plan->count; i++) {
+        const struct command *command = plan->steps[i].command;
+        if (command != NULL && verb_is_change(command->verb) && command->verb != VERB_TRANSFER)
+            return true;
+    }
+    return false;
+}
+
+static void explain_harmless_bug(const char *path, const struct plan *plan, const struct bug *bug,
+                                 bool is_real, struct tap *tap)
+{
+    const char *setting = bug_missing_setting(bug, &plan->settings.features);
+    if (setting != NULL) {
+        tap_comment(tap, "the bug %s cannot act without the setting `%s`", bug->name, setting);
+        return;
+    }
+    if (bug->group == BUG_MEMBERSHIP && !changes_members(plan)) {
+        tap_comment(tap, "the bug %s cannot act without a membership change", bug->name);
+        return;
+    }
+
+    tap_comment(tap, "the bug %s was on, but broke no rule in this run", bug->name);
+    if (is_real)
+        tap_comment(tap, "%s: ringside sim --bug %s %s",
+                    bug->is_sim_only ? "only sim can show this bug"
+                                     : "real runs vary; sim is deterministic",
+                    bug->name, path);
+}
+
+void plan_files_explain_pass(const char *path, const struct plan *plan,
+                             const struct shared_options *options, bool is_real, struct tap *tap)
+{
+    if (options->ignored.count > 0) return; /* the run may have broken a rule */
+
+    if (options->bug != NULL) explain_harmless_bug(path, plan, options->bug, is_real, tap);
+    if (options->bug != NULL || options->node != NULL) return;
+
+    for (size_t i = 0; i < bug_count; i++)
+        if (strcmp(bugs[i].plan, basename(path)) == 0)
+            tap_comment(tap, "no bug is turned on; to see this plan fail, add --bug %s",
+                        bugs[i].name);
+}

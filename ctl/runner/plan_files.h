@@ -1,0 +1,32 @@
+/* ctl/runner/plan_files.h - the plans named on the command line.
+ * Owns   the plans until plan_files_free. */
+#ifndef CTL_RUNNER_PLAN_FILES_H
+#define CTL_RUNNER_PLAN_FILES_H
+
+#include "base/tap_output.h"
+#include "ctl/options/shared_options.h"
+#include "fault/plan/plan.h"
+
+struct plan_files {
+    char **paths; /* the paths belong to the caller */
+    size_t count;
+    bool is_for_nodes, is_virtual; /* where the plans will run */
+    struct plan *plans;
+};
+
+/* Return ERR_INPUT, and name the line, if the plan has a setting or a verb that cannot work. Of the
+ * members in `coverage`, only the declarations count. */
+err_t plan_check_support(const char *path, const struct plan *plan, struct coverage coverage,
+                         bool is_virtual);
+
+/* Load all plans, and refuse those that cannot work whatever the nodes declare.
+ * If `seed` is not NULL, it replaces the plans' own seeds. On failure, return
+ * ERR_INPUT or ERR_SYSTEM, with the complete message in err_context(). */
+err_t plan_files_load(struct plan_files *files, const uint64_t *seed);
+void plan_files_free(struct plan_files *files);
+/* After a plan has passed, say that its bug is off, or that the bug was on and broke no rule.
+ * `is_real` is true for a run on real processes. */
+void plan_files_explain_pass(const char *path, const struct plan *plan,
+                             const struct shared_options *options, bool is_real, struct tap *tap);
+
+#endif

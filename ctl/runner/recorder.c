@@ -1,0 +1,272 @@
+/* ctl/runner/recorder.c - puts events in causal order and adds them to a recording and a diagram.
+ */
+#include "ctl/runner/recorder.h"
+
+#include "check/history/history_event.h"
+#include "node/entry_text.h"
+#include "viz/record/entry_texts.h"
+
+#include <ctype.h>
+#include <stdlib.h>
+#include <string.h>
+
+#define POLL_NS (20 * NS_PER_MS)
+
+static err_t open_recorder(struct recorder *recorder, const struct recording_header *header,
+                           const struct export_options *exports, bool is_streamed)
+{
+    *recorder = (struct recorder){ .exports = exports, .is_streamed = is_streamed };
+    err_t err = exports != NULL ? export_open_chart(exports, header, &recorder->chart) : ERR_OK;
+    if (err != ERR_OK) return err;
+    /* a diagram that is drawn at the end needs all events */
+    bool keeps_all = recorder->chart != NULL && !is_streamed;
+    recorder->recording = recording_new(header, keeps_all ? 0 : (uint64_t)RECORDING_MIB << 20, 0);
+    return ERR_OK;
+}
+
+/* ---- simulated clusters ---- */
+
+err_t recorder_open(struct recorder *recorder, const struct recording_header *header,
+                    const struct export_options *exports)
+{
+    return open_recorder(recorder, header, exports, false);
+}
+
+static void flush_batch(struct recorder *recorder)
+{
+    for (size_t i = 0; i < recorder->count; i++)
+        recording_add(recorder->recording, &recorder->batch[i], recorder->batch[i].time_ns);
+    recorder->count = 0;
+}
+
+void recorder_add_entry(struct recorder *recorder, uint32_t peer, uint64_t index,
+                        const struct entry *entry)
+{
+    struct preview_entry preview = entry_preview(index, entry);
+    entries_add(recording_texts(recorder->recording), peer, &preview);
+}
+
+void recorder_add_event(struct recorder *recorder, const struct trace_event *event)
+{
+    if (recorder->count > 0 && recorder->batch[0].time_ns != event->time_ns) flush_batch(recorder);
+    if (recorder->count == recorder->capacity) {
+        recorder->capacity = recorder->capacity == 0 ? 64 : 2 * recorder->capacity;
+        recorder->batch = xrealloc(recorder->batch, recorder->capacity * sizeof(*event));
+    }
+    size_t at = recorder->count++;
+    for (; at > 0 && trace_event_before(event, &recorder->batch[at - 1]); at--)
+        recorder->batch[at] = recorder->batch[at - 1];
+    recorder->batch[at] = *event;
+}
+
+/* ---- live clusters ---- */
+
+void recorder_read(struct recorder *recorder, uint64_t now_ns)
+{
+    struct trace_event event;
+    reader_record(recorder->reader, recorder->recording, now_ns);
+    recorder->polled_ns = now_ns;
+    if (recorder->chart == NULL || !recorder->is_streamed) return;
+    for (; recorder->chart_position < recording_end(recorder->recording);
+         recorder->chart_position++)
+        if (recording_event(recorder->recording, recorder->chart_position, &event))
+            chart_event(recorder->chart, &event);
+}
+
+static void poll_live(void *state, uint64_t now_ns)
+{
+    struct recorder *recorder = state;
+    if (now_ns - recorder->polled_ns >= POLL_NS) recorder_read(recorder, now_ns);
+}
+
+static void end_live(void *state)
+{
+    recorder_end(state, NULL);
+}
+
+err_t recorder_open_live(struct recorder *recorder, struct supervisor *supervisor,
+                         const struct export_options *exports, bool is_streamed)
+{
+    const struct region *region = supervisor->cluster->region;
+    struct recording_header header = recording_header_of(region);
+    err_t err = open_recorder(recorder, &header, exports, is_streamed);
+    if (err != ERR_OK) return err;
+
+    recorder->state = xcalloc(1, sizeof(*recorder->state));
+    recorder->reader = xmalloc(sizeof(*recorder->reader));
+    recording_header_init_state(&header, recorder->state);
+    reader_open(recorder->reader, region, recorder->state);
+
+    supervisor->recorder.state = recorder;
+    supervisor->recorder.poll = poll_live;
+    supervisor->recorder.end = end_live;
+    return ERR_OK;
+}
+
+/* ---- the reproducer ---- */
+
+/* Return a file name that needs no quotes. Omit the directory, which other machines do not have.
+ * The caller frees the name. */
+static char *plan_name(const char *path)
+{
+    const char *base = path != NULL ? basename(path) : "";
+    char *name = xstrdup(isalnum((unsigned char)base[0]) ? base : "run.plan");
+    for (char *at = name; *at != '\0'; at++)
+        if (!isalnum((unsigned char)*at) && *at != '.' && *at != '-') *at = '_';
+    return name;
+}
+
+void recorder_add_plan(struct recorder *recorder, const struct plan *plan, const char *path,
+                       const char *options)
+{
+    enum { REPRODUCER_BYTES_MAX = 64 << 10 };
+    char *command = NULL, *name = plan_name(path), *lines = plan_print_same_lines(plan);
+    size_t length;
+    FILE *file = open_memstream(&command, &length);
+    CHECK_ALLOCATED(file);
+    CHECK_ALLOCATED(lines);
+
+    fprintf(file, "ringside %s --seed %llu", recorder->reader != NULL ? "run" : "sim",
+            U(plan->seed));
+    fprintf(file, "%s %s", options, name);
+    fclose(file);
+
+    if (length + strlen(lines) <= REPRODUCER_BYTES_MAX) {
+        recording_set_reproducer(recorder->recording, REPRODUCER_COMMAND, command, length);
+        recording_set_reproducer(recorder->recording, REPRODUCER_FILE_NAME, name, strlen(name));
+        recording_set_reproducer(recorder->recording, REPRODUCER_PLAN, lines, strlen(lines));
+    }
+    free(command);
+    free(name);
+    free(lines);
+}
+
+/* ---- client operations ---- */
+
+static void add_operation(struct recorder *recorder, const struct history *history, size_t index)
+{
+    const struct operation *operation = &history->operations[index];
+    struct trace_event event = history_event(operation, TRACE_CALLED, (uint32_t)index + 1);
+    event.time_ns = operation->call_ns - history->origin_ns;
+    recorder->operations[recorder->operation_count++] = event;
+    if (operation->status == HISTORY_UNKNOWN) return;
+    event = history_event(operation, TRACE_ANSWERED, (uint32_t)index + 1);
+    event.time_ns = operation->return_ns - history->origin_ns;
+    event.self = operation->peer;
+    recorder->operations[recorder->operation_count++] = event;
+}
+
+void recorder_add_history(struct recorder *recorder, const struct history *history)
+{
+    struct trace_event first = { 0 };
+    if (!history->has_origin) return;
+    recording_event(recorder->recording, recording_first(recorder->recording), &first);
+    recorder->operations = xcalloc(2 * history->count + 1, sizeof(first));
+    for (size_t i = 0; i < history->count; i++)
+        if (history->operations[i].call_ns >= history->origin_ns + first.time_ns)
+            add_operation(recorder, history, i);
+}
+
+/* Order events by time. If the times are equal, answers come first, then the violation, then
+ * calls. */
+static int compare_by_time(const void *left, const void *right)
+{
+    const struct trace_event *a = left, *b = right;
+    int a_rank = a->kind == TRACE_CALLED ? 2 : a->kind == TRACE_UNSAFE;
+    int b_rank = b->kind == TRACE_CALLED ? 2 : b->kind == TRACE_UNSAFE;
+    if (a->time_ns != b->time_ns) return a->time_ns < b->time_ns ? -1 : 1;
+    return a_rank != b_rank ? a_rank - b_rank : (a->extra > b->extra) - (a->extra < b->extra);
+}
+
+/* Insert the client operations into the recording. A linearizability violation is detected long
+ * after the answer that caused it, so backdate the violation to that answer if the recording still
+ * covers it. */
+static void insert_operations(struct recorder *recorder)
+{
+    struct recording *recording = recorder->recording;
+    struct trace_event *events = recorder->operations, first = { 0 }, unsafe = { 0 };
+    const struct violation *violation = recording_violation(recording);
+    size_t count = recorder->operation_count;
+    if (events == NULL) events = recorder->operations = xcalloc(1, sizeof(*events));
+    uint64_t at = recording_find(recording, recording_first(recording), false, STOP_UNSAFE);
+    recording_event(recording, recording_first(recording), &first);
+    recording_event(recording, at, &unsafe);
+    for (size_t i = 0; i < count; i++) {
+        bool is_in_violation = violation_names_operation(violation, events[i].extra);
+        if (is_in_violation && events[i].kind == TRACE_ANSWERED) events[i].kind = TRACE_CONFLICTING;
+    }
+    unsafe.time_ns = violation->answer_ns;
+    if (unsafe.time_ns > first.time_ns) events[count++] = unsafe;
+    else at = recording_end(recording);
+    qsort(events, count, sizeof(*events), compare_by_time);
+    recording_insert(recording, events, count, at);
+}
+
+/* ---- finishing and saving ---- */
+
+void recorder_end(struct recorder *recorder, const struct violation *violation)
+{
+    flush_batch(recorder);
+    if (recorder->reader != NULL) {
+        recorder_read(recorder, real_now_ns());
+        violation = &recorder->state->page.first_violation;
+    }
+    if (violation != NULL) recording_set_violation(recorder->recording, violation);
+    insert_operations(recorder);
+}
+
+void recorder_save(const struct recorder *recorder, const char *chosen,
+                   char path[ARTIFACT_PATH_MAX])
+{
+    if (chosen != NULL) {
+        snprintf(path, ARTIFACT_PATH_MAX, "%s", chosen);
+        return;
+    }
+    FILE *file = artifact_open("recording", ".rec", path);
+    if (file == NULL) return;
+    recording_write(recorder->recording, file);
+    artifact_close(file, path);
+}
+
+uint64_t recorder_missed(const struct recorder *recorder)
+{
+    return recorder->reader != NULL ? trace_merge_missed(&recorder->reader->trace_merge) : 0;
+}
+
+struct recording *recorder_take_recording(struct recorder *recorder)
+{
+    struct recording *recording = recorder->recording;
+    free(recorder->reader);
+    free(recorder->state);
+    free(recorder->batch);
+    free(recorder->operations);
+    *recorder = (struct recorder){ 0 };
+    return recording;
+}
+
+void recorder_warn_if_incomplete(const struct recording *recording)
+{
+    uint64_t missing_ms = recording_missing_ns(recording) / NS_PER_MS;
+    if (missing_ms == 0) return;
+    fprintf(stderr,
+            "ringside: the recording has lost its beginning: the first %.3f s are missing\n",
+            (double)missing_ms / 1000);
+}
+
+err_t recorder_close(struct recorder *recorder, const char *path)
+{
+    if (recorder->recording == NULL) return ERR_OK;
+    err_t err = path != NULL ? recording_save(recorder->recording, path) : ERR_OK;
+    if (recorder->chart != NULL && !recorder->is_streamed)
+        chart_recording(recorder->chart, recorder->recording);
+    err_t chart_err = recorder->chart != NULL ? chart_close(recorder->chart) : ERR_OK;
+    if (err == ERR_OK) err = chart_err;
+    if (err == ERR_OK && recorder->exports != NULL)
+        err = export_write(recorder->exports, &recorder->recording, 1);
+    const struct export_options *exports = recorder->exports;
+    bool is_saved =
+        path != NULL || (exports != NULL && (exports->html != NULL || exports->cast != NULL));
+    if (err == ERR_OK && is_saved) recorder_warn_if_incomplete(recorder->recording);
+    recording_free(recorder_take_recording(recorder));
+    return err;
+}

@@ -1,0 +1,75 @@
+/* ctl/runner/recorder.h - records a run without a dashboard, and exports it to files.
+ * Owns   the recording and the diagram. Both get events in causal order (shm/trace_merge.h).
+ * Leaves the file formats to viz/record/recording.h and viz/export/export.h. */
+#ifndef CTL_RUNNER_RECORDER_H
+#define CTL_RUNNER_RECORDER_H
+
+#include "check/history/history.h"
+#include "cluster/live/supervisor_state.h"
+#include "cluster/temporary_files.h"
+#include "fault/plan/plan.h"
+#include "viz/export/export.h"
+#include "viz/record/reader.h"
+
+struct recorder {
+    struct recording *recording;
+    const struct export_options *exports; /* the files to write at the end, or NULL; not owned */
+    /* the space-time diagram, or NULL if there is none or its format is SVG */
+    struct chart *chart;
+    /* write the diagram while the cluster runs; such a diagram omits client operations */
+    bool is_streamed;
+    struct trace_event *operations; /* calls and answers, inserted by recorder_end */
+    size_t operation_count;
+    /* used only for simulated clusters: the events that share the latest timestamp, in causal
+     * order */
+    struct trace_event *batch;
+    size_t count, capacity;
+    /* used only for live clusters */
+    struct reader *reader;
+    struct cluster_state *state;
+    uint64_t chart_position, polled_ns;
+};
+
+/* Open a recorder for a simulated cluster. `exports` may be NULL. Return ERR_INPUT if a file cannot
+ * be written. */
+err_t recorder_open(struct recorder *recorder, const struct recording_header *header,
+                    const struct export_options *exports);
+/* Open a recorder for a live cluster. The supervisor polls it from now on. */
+err_t recorder_open_live(struct recorder *recorder, struct supervisor *supervisor,
+                         const struct export_options *exports, bool is_streamed);
+/* Store the plan and the command that repeats the run. `path` is the plan's file, or NULL if it has
+ * none. `options` is from rerun_options_text(). Very long plans are not stored. */
+void recorder_add_plan(struct recorder *recorder, const struct plan *plan, const char *path,
+                       const char *options);
+/* Record the new events of a live cluster without waiting for the next poll. `now_ns` is the real
+ * time. */
+void recorder_read(struct recorder *recorder, uint64_t now_ns);
+/* Add an event or a message of a simulated cluster. Events with the same time may be added in any
+ * order. */
+void recorder_add_event(struct recorder *recorder, const struct trace_event *event);
+/* Add a log entry that a simulated peer has stored. */
+void recorder_add_entry(struct recorder *recorder, uint32_t peer, uint64_t index,
+                        const struct entry *entry);
+/* Add the calls and answers of all client operations, if their cluster times are known. Call this
+ * at most once, before recorder_end. */
+void recorder_add_history(struct recorder *recorder, const struct history *history);
+/* Finish the recording. For a live cluster, supervisor_close does this. `violation`
+ * says why a simulated run failed. Pass NULL if the cluster is live, since it publishes its own
+ * violation. */
+void recorder_end(struct recorder *recorder, const struct violation *violation);
+/* Save the recording of a failed run to a new file, and store the file's name in `path`. If the
+ * user has chosen a file, just copy `chosen` to `path`; recorder_close saves the recording there
+ * later. Call recorder_end first. */
+void recorder_save(const struct recorder *recorder, const char *chosen,
+                   char path[ARTIFACT_PATH_MAX]);
+/* Return the recording and free everything else. */
+struct recording *recorder_take_recording(struct recorder *recorder);
+/* Return how many events of a live cluster were overwritten before they were read. */
+uint64_t recorder_missed(const struct recorder *recorder);
+/* Save the recording to `path` unless it is NULL, write the exports, and free everything. Return
+ * the first error. Do nothing if the recorder was never opened. */
+err_t recorder_close(struct recorder *recorder, const char *path);
+/* Print a line on stderr if the recording lacks the beginning of its run. */
+void recorder_warn_if_incomplete(const struct recording *recording);
+
+#endif

@@ -1,0 +1,180 @@
+/* ctl/runner/result_print.c - prints the result of one run as TAP. */
+#include "ctl/runner/result_print.h"
+
+#include <string.h>
+#include <unistd.h>
+
+/* ---- fields ---- */
+
+static const char *safety_verdict(const struct run_result *result)
+{
+    if (result->end == PLAN_UNSAFE) return "no";
+    if (ignore_list_total(&result->ignored).runs > 0)
+        return "unknown, because a failure was ignored";
+    if (result->events_missed > 0) return "no violation found, but some events were missed";
+    return run_summary_safe(result->coverage);
+}
+
+static const char *history_verdict(const struct run_result *result)
+{
+    if (result->checked) return linearizable_verdict_name(result->linearizable);
+    return result->counts[COUNT_OPERATIONS_OK] > 0 ? "not checked" : "no operations";
+}
+
+static void print_number(const char *key, bool is_known, uint64_t value, struct tap *tap)
+{
+    if (is_known) tap_yaml_number(tap, key, value);
+    else tap_yaml_null(tap, key);
+}
+
+static void print_measurements(const struct run_result *result, struct tap *tap)
+{
+    bool has_latency = result->answered > 0;
+    bool has_roles = coverage_has(result->coverage, STATE_BIT(ROLE));
+
+    run_summary_counts(result->counts, result->coverage, tap);
+    print_number("latency_p50_us", has_latency, result->p50_ns / NS_PER_US, tap);
+    print_number("latency_p99_us", has_latency, result->p99_ns / NS_PER_US, tap);
+    print_number("latency_max_us", has_latency, result->max_ns / NS_PER_US, tap);
+    print_number("longest_leaderless_ms", has_roles, result->leaderless_ns / NS_PER_MS, tap);
+    tap_yaml_lines(tap, "lines_without_effect", result->no_effect);
+}
+
+static void print_fields(const struct result_report *report, struct tap *tap)
+{
+    const struct run_result *result = report->result;
+    tap_yaml_begin(tap);
+    tap_yaml_optional(tap, report->is_ok ? "expected_failure" : "failure", result->failure);
+    tap_yaml_optional(tap, "trace", report->artifacts->trace);
+    tap_yaml_optional(tap, "recording", report->artifacts->recording);
+
+    if (report->bug != NULL) tap_yaml_text(tap, "bug", report->bug->name);
+    tap_yaml_number(tap, "seed", report->plan->seed);
+    tap_yaml_text(tap, "preset", report->plan->settings.preset);
+    tap_yaml_number(tap, "peers", report->plan->peers);
+    tap_yaml_number(tap, "duration_ms", result->end_ns / NS_PER_MS);
+
+    tap_yaml_text(tap, "safe", safety_verdict(result));
+    run_summary_unchecked(result->coverage, tap);
+    tap_yaml_text(tap, "linearizable", history_verdict(result));
+    if (result->comeback.lacks_success)
+        tap_yaml_number(tap, "no_success_since_line", result->comeback.line);
+    if (tap_is_terminal(tap)) run_summary_main_counts(result->counts, result->coverage, tap);
+    else print_measurements(result, tap);
+
+    if (result->end != PLAN_DONE) {
+        tap_yaml_text(tap, "invariant", failure_name(violation_kind(&result->violation)));
+        tap_yaml_text(tap, "invariant_text", failure_text(violation_kind(&result->violation)));
+        tap_yaml_text(tap, "failure_id", result->id.text);
+    }
+
+    if (result->is_simulated) {
+        char hash[24];
+        snprintf(hash, sizeof(hash), "%016llx", U(result->hash));
+        tap_yaml_text(tap, "hash", hash);
+        if (!tap_is_terminal(tap)) run_summary_sim_counts(result->counts, tap);
+    } else {
+        tap_yaml_number(tap, "events_missed", result->events_missed);
+        tap_yaml_number(tap, "longest_stall_ms", result->longest_stall_ns / NS_PER_MS);
+    }
+    tap_yaml_end(tap);
+}
+
+/* ---- comments ---- */
+
+void result_print_ignored(const struct ignore_list *ignored, uint64_t runs, struct tap *tap)
+{
+    for (size_t i = 0; i < ignored->count; i++) {
+        const struct ignored *item = &ignored->items[i];
+        char early[80] = "";
+        if (item->ended_early > 0)
+            snprintf(early, sizeof(early), "; %llu ended early, which can hide other failures",
+                     U(item->ended_early));
+        tap_comment(tap, "ignored: %s, in %llu of %llu run%s%s", item->name.text, U(item->runs),
+                    U(runs), runs == 1 ? "" : "s", early);
+    }
+}
+
+static void print_limits(const struct run_result *result, const struct plan *plan, struct tap *tap)
+{
+    const char *line = result->no_effect;
+    for (size_t length; *line != '\0'; line += length + (line[length] != '\0')) {
+        length = strcspn(line, "\n");
+        tap_comment(tap, "no effect: %.*s", (int)length, line);
+    }
+
+    run_summary_comment_gaps(result->coverage.disk_gaps, tap);
+    if (result->events_missed > 0)
+        tap_comment(tap, "the safety checker missed %llu events; the verdict does not cover them",
+                    U(result->events_missed));
+    if (result->longest_stall_ns >= plan->settings.election_min_ns)
+        tap_comment(tap,
+                    "the machine stalled: ringside did not run for %llu ms, and the peers probably "
+                    "did not run either",
+                    U(result->longest_stall_ns / NS_PER_MS));
+    if (result->comeback.lacks_success)
+        tap_comment(tap,
+                    "warning: no operation has succeeded since all peers came back in line %u "
+                    "(%llu started)",
+                    result->comeback.line, U(result->comeback.started));
+    result_print_ignored(&result->ignored, 1, tap);
+}
+
+void result_print(const struct result_report *report, struct tap *tap)
+{
+    const struct run_result *result = report->result;
+    tap_point(tap, report->is_ok, "%s", report->title);
+
+    /* only a simulation can be repeated in a pipe to get the fields */
+    bool is_brief = result->is_simulated && !report->is_ok && tap_is_terminal(tap);
+    if (is_brief) run_summary_comment_unchecked(result->coverage, tap);
+    else print_fields(report, tap);
+
+    print_limits(result, report->plan, tap);
+    result_print_logs(report->artifacts, tap);
+}
+
+void result_add_failure(struct out *out, const struct run_result *result, bool has_name)
+{
+    enum failure_kind kind = violation_kind(&result->violation);
+    if (!failure_is_found_by_plan(kind)) failure_add_label(out, kind, has_name);
+    out_add(out, "%s", result->failure);
+}
+
+void result_print_failure(const char *label, const struct run_result *result, struct tap *tap)
+{
+    const char *passed = result->ignored.first_passed.text;
+    if (passed[0] != '\0')
+        tap_comment(tap,
+                    "this failure may be a consequence of an ignored one; to end runs at that one, "
+                    "add --ignore %s",
+                    passed);
+
+    enum failure_kind kind = violation_kind(&result->violation);
+    bool is_piped = !tap_is_terminal(tap);
+    if (is_piped && failure_is_rule(kind))
+        tap_comment(tap, "%s requires that %s", failure_name(kind), failure_text(kind));
+
+    char text[2 * VIOLATION_TEXT];
+    result_add_failure(&(struct out){ text, sizeof(text), 0 }, result, is_piped);
+    tap_comment(tap, "%s: %s", label, text);
+}
+
+/* ---- files ---- */
+
+void result_print_logs(const struct artifacts *artifacts, struct tap *tap)
+{
+    bool recording_suffices = tap_is_terminal(tap) && artifacts->recording[0] != '\0';
+    if (artifacts->trace[0] != '\0' && !recording_suffices)
+        tap_comment(tap, "trace: %s", artifacts->trace);
+    if (artifacts->logs[0] != '\0') tap_comment(tap, "stderr of the nodes: %s", artifacts->logs);
+}
+
+void result_print_recording(const struct artifacts *artifacts, struct tap *tap)
+{
+    const char *path = artifacts->recording;
+    if (access(path, R_OK) == 0)
+        tap_comment(tap, "%s: ringside play %s", tap_is_terminal(tap) ? "to see why" : "recording",
+                    path);
+    else if (path[0] != '\0') tap_comment(tap, "recording: %s", path);
+}

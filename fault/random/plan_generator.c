@@ -1,0 +1,128 @@
+/* fault/random/plan_generator.c - draws moves from their tables, and prints their lines. */
+#include "fault/random/plan_generator.h"
+
+#include <stdarg.h>
+#include <stdlib.h>
+#include <string.h>
+
+/* ---- lines ---- */
+
+static void print_text(struct plan_generator *plan, const char *text)
+{
+    for (; *text != '\0'; text++) {
+        if (*text == '@') fputs(plan->subject, plan->file);
+        else if (*text == '#') fprintf(plan->file, "%u", random_between(plan, 1, plan->peers));
+        else fputc(*text, plan->file);
+    }
+}
+
+/* `choices` is the text between two braces. */
+static void print_choice(struct plan_generator *plan, char *choices)
+{
+    char *end;
+    uint32_t low = (uint32_t)strtoul(choices, &end, 10);
+    if (strncmp(end, "..", 2) == 0) {
+        uint32_t high = (uint32_t)strtoul(end + 2, NULL, 10);
+        fprintf(plan->file, "%u", random_between(plan, low, high));
+        return;
+    }
+
+    const char *chosen = strsep(&choices, ",");
+    for (uint32_t seen = 2; choices != NULL; seen++) {
+        const char *next = strsep(&choices, ",");
+        if (random_between(plan, 1, seen) == 1) chosen = next;
+    }
+    print_text(plan, chosen);
+}
+
+static void print_line(struct plan_generator *plan, char *line)
+{
+    if (plan->is_timed) fprintf(plan->file, "at %ums ", plan->at_ms);
+
+    while (line != NULL) {
+        print_text(plan, strsep(&line, "{"));
+        if (line != NULL) print_choice(plan, strsep(&line, "}"));
+    }
+    fputc('\n', plan->file);
+}
+
+void emit(struct plan_generator *plan, const char *format, ...)
+{
+    char text[512];
+    va_list arguments;
+    va_start(arguments, format);
+    int length = vsnprintf(text, sizeof(text), format, arguments);
+    va_end(arguments);
+    CHECK((size_t)length < sizeof(text));
+
+    for (char *rest = text; rest != NULL;) print_line(plan, strsep(&rest, "\n"));
+}
+
+void emit_peers(struct plan_generator *plan, const char *before, peer_set peers, const char *after)
+{
+    char text[3 * PEER_MAX];
+    if (peers == 0) return;
+
+    out_peers(&(struct out){ text, sizeof(text), 0 }, peers);
+    emit(plan, "%s %s%s", before, text, after);
+}
+
+void emit_wait(struct plan_generator *plan, uint32_t low_ms, uint32_t high_ms)
+{
+    uint32_t ms = random_between(plan, low_ms, high_ms);
+    plan->at_ms += ms;
+    if (!plan->is_timed && ms > 0) emit(plan, "wait %ums", ms);
+}
+
+/* ---- moves ---- */
+
+static uint32_t weigh(const struct plan_generator *plan, const struct move *move, uint64_t bits)
+{
+    static const uint32_t factors[] = { 0, 0, 1, 3 };
+    uint32_t factor = factors[bits % COUNT(factors)];
+    if (factor == 0 && move->is_in_every_swarm) factor = 2;
+
+    return has(plan, move->needs) ? move->weight * factor : 0;
+}
+
+void emit_move(struct plan_generator *plan, const struct move *moves, size_t count, uint64_t swarm)
+{
+    const struct move *chosen = NULL;
+    uint32_t sum = 0;
+    CHECK(2 * count <= 64);
+    for (size_t i = 0; i < count; i++) {
+        uint32_t weight = weigh(plan, &moves[i], swarm >> (2 * i));
+        sum += weight;
+        if (weight > 0 && random_between(plan, 1, sum) <= weight) chosen = &moves[i];
+    }
+    if (chosen == NULL) return;
+
+    if (chosen->lines != NULL) emit(plan, "%s", chosen->lines);
+    if (chosen->print != NULL) chosen->print(plan);
+}
+
+/* ---- peers ---- */
+
+uint32_t generator_choose_peer(struct plan_generator *plan, peer_set among)
+{
+    CHECK(among != 0);
+    for (uint32_t skip = random_between(plan, 0, peer_count(among) - 1); skip > 0; skip--)
+        among &= among - 1;
+    return (uint32_t)__builtin_ctzll(among);
+}
+
+peer_set generator_choose_peers(struct plan_generator *plan, uint32_t percent)
+{
+    peer_set peers = 0;
+    for (uint32_t id = 1; id <= plan->peers; id++)
+        if (chance(plan, percent)) peers |= peer_bit(id);
+
+    return peers != 0 ? peers : peer_bit(random_between(plan, 1, plan->peers));
+}
+
+void generator_count_voters(struct plan_generator *plan, uint32_t voters)
+{
+    set_traits(plan, TWO_VOTERS, voters >= 2);
+    set_traits(plan, THREE_VOTERS, voters >= 3);
+    set_traits(plan, FIVE_VOTERS, voters >= 5);
+}

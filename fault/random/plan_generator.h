@@ -1,0 +1,170 @@
+/* fault/random/plan_generator.h - private declarations of the generator behind
+ * fault/random/random_plan.h. A plan consists of moves: actions, requests, episodes and endings.
+ * Each move is a row with a weight and the traits that it needs. All times suit election timeouts
+ * of 150 to 300 ms. */
+#ifndef FAULT_RANDOM_PLAN_GENERATOR_H
+#define FAULT_RANDOM_PLAN_GENERATOR_H
+
+#include "base/raft/configuration.h"
+#include "base/rng.h"
+
+#include <stdio.h>
+
+enum plan_trait {
+    /* what the peers tolerate */
+    VIRTUAL_CLOCK = 1 << 0,
+    RESTARTS = 1 << 1,
+    DISORDER = 1 << 2, /* duplicated and reordered messages */
+    CLIENTS = 1 << 3,
+    RETRIES = 1 << 4,
+    REJOINS = 1 << 5,     /* a removed peer may be added again */
+    DISK_ERRORS = 1 << 6, /* a peer recovers from them without a restart */
+    ANY_TIMING = 1 << 7,  /* the plan has not switched on leases */
+
+    /* what they report */
+    ROLES = 1 << 8,
+    VOTES = 1 << 9,
+    LOGS = 1 << 10, /* including the commit index */
+    INSTALLS = 1 << 11,
+
+    /* the commands that they accept */
+    SNAPSHOTS = 1 << 12,
+    SINGLE_CHANGES = 1 << 13,
+    LEARNER_CHANGES = 1 << 14,
+    JOINT_CHANGES = 1 << 15,
+    CHANGES = 1 << 16, /* at least one of the three kinds */
+    TRANSFERS = 1 << 17,
+    SLOW_WRITES = 1 << 18,
+    SLOW_APPLIES = 1 << 19,
+    SLOW_SNAPSHOTS = 1 << 20,
+
+    /* how they work */
+    PRE_VOTE = 1 << 21,
+    CHECK_QUORUM = 1 << 22,
+    THESIS_MEMBERSHIP = 1 << 23,
+    BUILT_IN = 1 << 24, /* they obey settings and `timeout`, and their turns are cheap */
+
+    /* the cluster in this plan; until the voters are settled, all peers count */
+    TWO_VOTERS = 1 << 25,
+    THREE_VOTERS = 1 << 26,
+    FIVE_VOTERS = 1 << 27,
+    IGNORES_REMOVED = 1 << 28, /* a removed peer cannot depose every leader [T §4.2.3] */
+    REAL_TIME = 1 << 29,       /* it runs on real processes, where any step can be late */
+
+    /* Ringside sees each turn of the peers. Without this trait, roles only help to aim faults. */
+    TURNS = 1 << 30,
+
+    TIMEOUTS = BUILT_IN | ANY_TIMING,
+    ALL_CHANGES = SINGLE_CHANGES | LEARNER_CHANGES | JOINT_CHANGES | CHANGES,
+};
+
+struct link_faults {
+    uint32_t loss, dup, reorder, corrupt; /* percent */
+    uint32_t delay_ms;
+};
+
+struct plan_generator {
+    struct rng rng;
+    bool is_graded; /* see struct node_traits */
+    FILE *file;
+
+    /* drawn once */
+    uint32_t traits; /* of enum plan_trait; a plan drops those that it does not use */
+    uint32_t peers;
+    uint32_t log_limit; /* in bytes, or 0 for the default */
+    uint32_t load_rate; /* operations per second */
+    uint32_t load_keys; /* the load uses at most this many keys */
+    uint32_t end_ms;    /* of the safety phase */
+    uint32_t stable_ms; /* how long a partition may last without further faults */
+    uint64_t action_swarm, strike_swarm;
+    struct link_faults network, client_network; /* an action can override them on some links */
+    bool uses_ranks;
+    peer_set removable;
+
+    /* the state after the lines so far */
+    uint32_t at_ms;            /* after an `await`, this is an estimate */
+    bool is_timed;             /* true if lines start with `at` */
+    const char *subject;       /* the selector that the current move aims at */
+    uint32_t longest_delay_ms; /* of any message */
+    uint32_t longest_queue_ms; /* the additional time on a link with limited bandwidth */
+    uint32_t keys_used;
+    peer_set failed_disks; /* peers that may need a restart after a disk error */
+    peer_set retired;      /* peers that must not be added again */
+    peer_set voters;       /* 0 until they are known */
+};
+
+struct move {
+    uint32_t weight;
+    uint32_t needs; /* traits */
+    /* A move prints its `lines` like emit(), and then calls `print`. Either may be NULL. */
+    const char *lines;
+    void (*print)(struct plan_generator *plan);
+    bool is_in_every_swarm;
+};
+
+static inline bool has(const struct plan_generator *plan, uint32_t traits)
+{
+    return (plan->traits & traits) == traits;
+}
+
+static inline void set_traits(struct plan_generator *plan, uint32_t traits, bool is_set)
+{
+    plan->traits = is_set ? plan->traits | traits : plan->traits & ~traits;
+}
+
+static inline uint32_t random_between(struct plan_generator *plan, uint32_t low, uint32_t high)
+{
+    return (uint32_t)rng_range(&plan->rng, low, high);
+}
+
+/* Return a random element of an array. Make at most one random choice per argument list: the order
+ * of evaluation depends on the compiler, which would break (RP1). */
+#define PICK(plan, array) ((array)[random_between(plan, 0, COUNT(array) - 1)])
+
+static inline bool chance(struct plan_generator *plan, uint32_t percent)
+{
+    return random_between(plan, 1, 100) <= percent;
+}
+
+/* ---- fault/random/plan_generator.c ---- */
+
+/* Print one or more lines like printf, and replace these patterns:
+ *   {1..9}  a random number in this range     @  the subject
+ *   {a,b}   one of these texts                #  the number of a random peer */
+__attribute__((format(printf, 2, 3))) void emit(struct plan_generator *plan, const char *format,
+                                                ...);
+/* Print a line that consists of `before`, the peers' numbers and `after`, unless `peers` is 0. */
+void emit_peers(struct plan_generator *plan, const char *before, peer_set peers, const char *after);
+/* Let a random time pass before the next line. */
+void emit_wait(struct plan_generator *plan, uint32_t low_ms, uint32_t high_ms);
+
+/* Print a random one of the moves whose needs are met, if there is any. Two bits of `swarm` for
+ * each move make it absent, ordinary or frequent. */
+void emit_move(struct plan_generator *plan, const struct move *moves, size_t count, uint64_t swarm);
+#define ALL_MOVES UINT64_MAX
+
+/* Return one of these peers. There must be one. */
+uint32_t generator_choose_peer(struct plan_generator *plan, peer_set among);
+/* Return at least one peer. Each one is included with about this chance. */
+peer_set generator_choose_peers(struct plan_generator *plan, uint32_t percent);
+void generator_count_voters(struct plan_generator *plan, uint32_t voters);
+
+/* ---- fault/random/random_action.c: faults at random times ---- */
+void generator_choose_network(struct plan_generator *plan);
+void generator_print_network(struct plan_generator *plan);
+void generator_print_action(struct plan_generator *plan);
+void generator_print_skew(struct plan_generator *plan);
+/* Remove all faults except for skew. */
+void generator_print_repair(struct plan_generator *plan);
+
+/* ---- fault/random/random_episode.c: faults right after events ---- */
+/* Ask the subject for changes or transfers, which it may refuse. */
+void generator_print_requests(struct plan_generator *plan);
+void generator_print_episode(struct plan_generator *plan);
+
+/* ---- fault/random/random_ending.c: situations in which Raft must make progress ---- */
+/* Require a leader, and a write that succeeds. */
+void generator_expect_progress(struct plan_generator *plan);
+void generator_print_liveness_phase(struct plan_generator *plan);
+
+#endif

@@ -1,0 +1,390 @@
+/* fault/random/random_ending.c - generates the liveness phase. If the members have changed, it
+ * first asks for certain voters. Then it draws endings: lasting faults despite which every correct
+ * Raft with the needed traits makes progress (RP2). At last, all peers must agree. */
+#include "fault/random/plan_generator.h"
+
+enum { FIRST_KEY = 100 };
+
+/* ---- expectations ---- */
+
+/* Return a key that neither the load nor an earlier line uses. Some nodes accept only numbers. */
+static uint32_t new_key(struct plan_generator *plan)
+{
+    return FIRST_KEY + plan->keys_used++;
+}
+
+static void expect_leader(struct plan_generator *plan)
+{
+    if (has(plan, ROLES | TURNS)) emit(plan, "expect leader within 15s");
+}
+
+/* A write that is sent only once can be lost when the leader changes, and a failed disk or a busy
+ * machine can make it fail. In these cases, keep writing until a read shows the value. */
+void generator_expect_progress(struct plan_generator *plan)
+{
+    expect_leader(plan);
+    if (!has(plan, CLIENTS)) return;
+
+    uint32_t key = new_key(plan);
+    bool may_fail = !has(plan, RETRIES) || (plan->failed_disks != 0 && !has(plan, DISK_ERRORS));
+    /* a client gives up sooner than the course's tester */
+    if (plan->is_graded || has(plan, REAL_TIME) || may_fail)
+        emit(plan, "repeat 1\nevery 700ms put %u 1\nexpect value %u 1 within 20s\nend", key, key);
+    else emit(plan, "put %u 1\nexpect value %u 1 within 10s", key, key);
+}
+
+/* Keep writing. After another election, only a new entry commits the old ones [R §5.4.2]. */
+static void expect_logs(struct plan_generator *plan, const char *expectation)
+{
+    if (!has(plan, LOGS)) return;
+    emit(plan, "repeat 1\nevery 3s put %u 1\nexpect %s within 20s\nend", new_key(plan),
+         expectation);
+}
+
+/* ---- known voters ---- */
+
+/* Stop the peers that have left for good if they would disturb the others, as an operator would. */
+static void print_retirement(struct plan_generator *plan)
+{
+    if (plan->voters != 0 && !has(plan, IGNORES_REMOVED))
+        emit_peers(plan, "pause", plan->retired, "");
+}
+
+static void print_repair(struct plan_generator *plan)
+{
+    generator_print_repair(plan);
+    print_retirement(plan);
+}
+
+/* Each request has its own pace, so that none always finds the leader busy with another. */
+static void request_single_changes(struct plan_generator *plan, peer_set voters)
+{
+    for (uint32_t id = 1; id <= plan->peers; id++) {
+        uint32_t period_ms = 400 + 20 * id;
+        if (!peer_in(voters, id)) {
+            emit(plan, "every %ums remove %u", period_ms, id);
+            continue;
+        }
+
+        emit(plan, "every %ums add %u%s", period_ms, id,
+             has(plan, SINGLE_CHANGES) ? "" : " as learner");
+        if (has(plan, LEARNER_CHANGES)) emit(plan, "every %ums promote %u", period_ms + 10, id);
+    }
+}
+
+/* Repair everything, and require that all members learn of these voters. A leader may refuse the
+ * request until it has committed an entry, or has left a joint configuration. */
+static void print_settling(struct plan_generator *plan, peer_set voters)
+{
+    uint32_t key = new_key(plan);
+    print_repair(plan);
+    emit(plan, "repeat 1");
+    if (has(plan, JOINT_CHANGES)) emit_peers(plan, "every 300ms voters", voters, "");
+    else request_single_changes(plan, voters);
+
+    /* Writes can hide a stalled leader, but only some leaders commit an entry on their own. */
+    if (!has(plan, BUILT_IN))
+        emit(plan, "every 700ms put %u 1\nexpect value %u 1 within 20s", key, key);
+    /* an earlier request may still be on its way or in progress */
+    uint32_t travel_ms = plan->longest_delay_ms + plan->longest_queue_ms;
+    emit(plan, "wait %ums", MAX_OF(travel_ms, has(plan, BUILT_IN) ? 1500u : 1000u));
+    emit_peers(plan, "expect voters", voters, " within 20s");
+
+    if (has(plan, LOGS)) expect_logs(plan, "caught up");
+    else emit(plan, "wait 1s");
+    emit(plan, "end");
+
+    plan->longest_delay_ms = plan->longest_queue_ms = 0;
+    plan->voters = voters;
+    generator_count_voters(plan, peer_count(voters));
+    print_retirement(plan);
+}
+
+/* ---- trials ---- */
+
+static void print_partial_cuts(struct plan_generator *plan, uint32_t id)
+{
+    for (uint32_t other = 1; other <= plan->peers; other++) {
+        if (other != id && chance(plan, 50)) emit(plan, "cut %u > %u", id, other);
+        if (other != id && chance(plan, 50)) emit(plan, "cut %u > %u", other, id);
+    }
+}
+
+static void print_lasting_fault(struct plan_generator *plan, uint32_t id, bool may_cut_partly)
+{
+    /* with both features, a fully connected quorum makes progress whatever the other links do */
+    if (has(plan, PRE_VOTE | CHECK_QUORUM) && chance(plan, 35)) {
+        emit(plan, "cut all > %u", id);
+        if (has(plan, VIRTUAL_CLOCK | ANY_TIMING) && chance(plan, 60))
+            emit(plan, "skew +{50..400}%% on %u", id);
+    } else if (may_cut_partly && chance(plan, 70)) {
+        print_partial_cuts(plan, id);
+    } else if (has(plan, RESTARTS) && chance(plan, may_cut_partly ? 50 : 20)) {
+        emit(plan, "fail-disk eio on %u", id);
+        plan->failed_disks |= peer_bit(id);
+    } else if (chance(plan, 20)) {
+        emit(plan, "cut %u > rest", id);
+    } else {
+        emit(plan, "{pause,isolate%s} %u", has(plan, RESTARTS) ? ",kill" : "", id);
+    }
+}
+
+/* Replace all faults with lasting ones that spare a quorum, and require progress. The peers have no
+ * time to catch up in between. */
+static void print_trial(struct plan_generator *plan, const struct configuration *spared)
+{
+    bool may_cut_partly =
+        has(plan, PRE_VOTE | CHECK_QUORUM) && !configuration_is_joint(spared) && chance(plan, 70);
+    print_repair(plan);
+    /* a constant delay of up to an eighth of an election timeout is not a fault */
+    if (chance(plan, 40)) emit(plan, "delay {1..18}ms on all");
+
+    peer_set healthy = peers_up_to(plan->peers);
+    uint32_t first = random_between(plan, 1, plan->peers);
+    for (uint32_t i = 0; i < plan->peers; i++) {
+        uint32_t id = (first + i) % plan->peers + 1;
+        if (peer_in(plan->retired, id)) continue; /* it may be paused already */
+
+        bool is_needed = !configuration_has_quorum(spared, healthy & ~peer_bit(id));
+        if (is_needed || !chance(plan, peer_in(configuration_voters(spared), id) ? 85 : 25))
+            continue;
+
+        healthy &= ~peer_bit(id);
+        print_lasting_fault(plan, id, may_cut_partly);
+    }
+    generator_expect_progress(plan);
+}
+
+static void print_bare_quorum(struct plan_generator *plan)
+{
+    print_trial(plan, &(struct configuration){ .voters = plan->voters });
+}
+
+/* ---- endings; each starts with known voters, a leader and no faults ---- */
+
+static void print_episode_and_trial(struct plan_generator *plan)
+{
+    uint32_t traits = plan->traits;
+    set_traits(plan, ALL_CHANGES, false);
+    generator_print_episode(plan);
+    plan->traits = traits;
+
+    print_bare_quorum(plan);
+}
+
+/* Require another election, although one voter is already of no help. */
+static void replace_leader(struct plan_generator *plan)
+{
+    emit(plan, has(plan, FIVE_VOTERS) ? "pause leader" : "kill leader\nrestart all");
+    expect_leader(plan);
+}
+
+/* A deposed leader hears nothing and keeps sending, while the others must replace its successor. It
+ * is silent until they all know the new term, because they may be loyal to a leader that they hear.
+ * If it steps down, it may disturb every later leader, so no write has to succeed. */
+static void print_deaf_leader(struct plan_generator *plan)
+{
+    emit(plan, "cut all > leader\ndrop 100%% on leader > rest");
+    expect_leader(plan);
+
+    emit(plan, "wait 1s\ndrop 0%% on all");
+    replace_leader(plan);
+}
+
+/* A peer that hears nothing asks for pre-votes all the time. The others must still time out. */
+static void print_deaf_pre_candidate(struct plan_generator *plan)
+{
+    emit(plan, "load off");
+    expect_logs(plan, "logs equal");
+
+    emit(plan, "cut all > follower\nawait pre-candidacy within 1s\nskew +{150..400}%% on actor");
+    replace_leader(plan);
+}
+
+/* The peer that always times out first cannot win. It must not keep the others from trying. */
+static void print_hasty_candidate(struct plan_generator *plan)
+{
+    uint32_t id = generator_choose_peer(plan, plan->voters);
+    emit(plan, "isolate %u", id);
+    generator_expect_progress(plan);
+
+    emit(plan, "skew -40%%\nskew +40%% on %u\npause leader\nheal", id);
+    expect_leader(plan);
+}
+
+/* One of the remaining peers has the longest log, and another has the latest term [R §5.4.1]. */
+static void print_diverged_logs(struct plan_generator *plan)
+{
+    emit(plan, "load off\nisolate leader");
+    emit(plan, "repeat 1\nevery 10ms put %u 1 on leader\nwait {20..60}ms\nend", new_key(plan));
+
+    if (has(plan, VOTES) && chance(plan, 40)) {
+        emit(plan, "await vote within 1s\npause candidate\nheal");
+    } else {
+        generator_expect_progress(plan);
+        emit(plan, "pause leader\nheal");
+    }
+    generator_expect_progress(plan);
+}
+
+/* A peer falls behind and returns over slow links. It must catch up, and no log may keep growing. A
+ * log holds at most the limit, the cache, and what arrives while a snapshot is being written. */
+static void print_slow_return(struct plan_generator *plan)
+{
+    enum { ENTRY_BYTES_MIN = 50, PENDING_MAX = 50 };
+    uint32_t id = generator_choose_peer(plan, plan->voters);
+    emit(plan, "kill %u\nwait {500..1500}ms\ndelay {20..60}ms on %u\nrestart %u", id, id, id);
+
+    bool has_newer_snapshots = has(plan, SNAPSHOTS) && chance(plan, 50);
+    if (has_newer_snapshots) emit(plan, "repeat 1\nevery {40..200}ms snapshot leader");
+    expect_logs(plan, "caught up");
+    if (has_newer_snapshots) emit(plan, "end");
+
+    uint32_t entries = 2 * plan->log_limit / ENTRY_BYTES_MIN + plan->load_rate + PENDING_MAX;
+    if (plan->log_limit != 0 && !has(plan, CHANGES))
+        emit(plan, "expect log < %u within 20s", entries);
+}
+
+/* Without load, a follower misses only the last one or two entries of a snapshot. */
+static void print_narrow_miss(struct plan_generator *plan)
+{
+    emit(plan, "load off");
+    expect_logs(plan, "logs equal");
+
+    emit(plan, "kill follower");
+    emit(plan, "repeat {1,2}\nevery 1s put %u 1\nwait 100ms\nend", new_key(plan));
+    emit(plan, "snapshot all\nwait 300ms\nrestart all");
+    expect_logs(plan, "caught up");
+}
+
+static void print_transfer(struct plan_generator *plan)
+{
+    uint32_t id = generator_choose_peer(plan, plan->voters);
+    generator_expect_progress(plan);
+    emit(plan, "repeat 1\nevery 500ms transfer %u\nexpect leader %u within 15s\nend", id, id);
+}
+
+/* Begin a change, and make some peers miss one of its entries. No other leader gets a turn before
+ * the trial: if that one reached only a learner, the learner could block all candidates, and Raft
+ * would not guarantee progress. */
+static void print_interrupted_change(struct plan_generator *plan)
+{
+    uint32_t id = random_between(plan, 1, plan->peers);
+    peer_set target = plan->voters ^ peer_bit(id);
+    if (target == 0 || !has(plan, ALL_CHANGES) || chance(plan, 50)) {
+        target = generator_choose_peers(plan, 70);
+        emit_peers(plan, "voters", target, "{, force} nowait");
+    } else if (peer_in(plan->voters, id)) {
+        emit(plan, "{remove,demote} %u{, force} nowait", id);
+    } else {
+        emit(plan, "add %u nowait\npromote %u nowait", id, id);
+    }
+
+    for (uint32_t entries = random_between(plan, 1, 3); entries > 0; entries--)
+        emit(plan, "await configuration within 200ms");
+    emit_peers(plan, "power-cut", generator_choose_peers(plan, 40), "\nwait 1ms");
+
+    print_trial(plan, &(struct configuration){ .voters = target, .old_voters = plan->voters });
+    print_settling(plan, target);
+}
+
+/* A joint phase can end only with the help of an outgoing voter, which needs a snapshot from inside
+ * that phase. All incoming voters stay healthy. */
+static void print_joint_snapshot(struct plan_generator *plan)
+{
+    peer_set healthy = plan->voters;
+    while (peer_count(healthy) > configuration_majority(plan->voters))
+        healthy &= ~peer_bit(generator_choose_peer(plan, healthy));
+    uint32_t outgoing = generator_choose_peer(plan, healthy);
+    peer_set target = healthy & ~peer_bit(outgoing);
+
+    emit(plan, "isolate %u", outgoing);
+    generator_expect_progress(plan);
+    emit_peers(plan, "voters", target, " nowait\nawait configuration within 500ms");
+    if (has(plan, THESIS_MEMBERSHIP)) emit(plan, "await commit within 200ms");
+
+    emit_peers(plan, "pause", plan->voters & ~healthy, "\nsnapshot all\nwait 50ms\nheal");
+    generator_expect_progress(plan);
+    print_settling(plan, target);
+}
+
+enum { FREE_CHANGES = JOINT_CHANGES | REJOINS | IGNORES_REMOVED };
+
+static const struct move endings[] = {
+    { 3, TWO_VOTERS, .print = print_bare_quorum },
+    { 6, ROLES, .print = print_episode_and_trial },
+    { 2, THREE_VOTERS | ROLES | TURNS | RESTARTS, .print = print_deaf_leader },
+    { 1, FIVE_VOTERS | ROLES | TURNS, .print = print_deaf_leader },
+    { 1, THREE_VOTERS | ROLES | CLIENTS | VIRTUAL_CLOCK | ANY_TIMING,
+      .print = print_hasty_candidate },
+    { 1, THREE_VOTERS | LOGS | RESTARTS | PRE_VOTE | VIRTUAL_CLOCK | ANY_TIMING,
+      .print = print_deaf_pre_candidate },
+    { 2, THREE_VOTERS | ROLES | CLIENTS, .print = print_diverged_logs },
+    { 3, THREE_VOTERS | LOGS | RESTARTS, .print = print_slow_return },
+    { 2, THREE_VOTERS | LOGS | RESTARTS | SNAPSHOTS, .print = print_narrow_miss },
+    { 3, TWO_VOTERS | TRANSFERS, .print = print_transfer },
+    { 14, FREE_CHANGES | THESIS_MEMBERSHIP | RESTARTS, .print = print_interrupted_change },
+    { 4, FREE_CHANGES | THREE_VOTERS | SNAPSHOTS | LOGS, .print = print_joint_snapshot },
+};
+
+/* ---- the phase ---- */
+
+static void print_true_clocks(struct plan_generator *plan)
+{
+    if (has(plan, VIRTUAL_CLOCK)) emit(plan, "skew +0%%");
+}
+
+/* Unlike `get`, `wait value` tries again after an error. */
+static void print_final_reads(struct plan_generator *plan)
+{
+    for (uint32_t key = 1; key <= plan->load_keys; key++)
+        emit(plan, "wait value %s%u", has(plan, BUILT_IN) ? "k" : "", key);
+    for (uint32_t i = 0; i < plan->keys_used; i++) emit(plan, "wait value %u", FIRST_KEY + i);
+}
+
+static void print_agreement(struct plan_generator *plan)
+{
+    if (!has(plan, CLIENTS)) {
+        expect_leader(plan);
+        return;
+    }
+
+    /* With known timeouts, the returning peers have deposed the leader after two seconds, if they
+     * ever do. The logs must then converge without further writes. */
+    emit(plan, has(plan, BUILT_IN) ? "load off\nwait 2s" : "load off");
+    generator_expect_progress(plan);
+    if (has(plan, BUILT_IN)) emit(plan, "expect logs equal within 20s");
+    else expect_logs(plan, "logs equal");
+
+    if (has(plan, REAL_TIME)) print_final_reads(plan);
+    emit(plan, "expect linearizable");
+}
+
+void generator_print_liveness_phase(struct plan_generator *plan)
+{
+    print_true_clocks(plan);
+    /* writes can hide a stalled leader, and the course asks for no throughput */
+    uint32_t idle_percent = has(plan, CHANGES) ? 70 : 40;
+    if (has(plan, CLIENTS) && chance(plan, plan->is_graded ? 100 : idle_percent))
+        emit(plan, "load off");
+
+    if (has(plan, FREE_CHANGES)) {
+        print_settling(plan, generator_choose_peers(plan, 75));
+    } else if (has(plan, CHANGES)) {
+        print_settling(plan, peers_up_to(plan->peers) & ~plan->retired);
+    } else {
+        plan->voters = peers_up_to(plan->peers);
+        print_bare_quorum(plan);
+        print_true_clocks(plan);
+        print_repair(plan);
+    }
+
+    for (uint32_t count = has(plan, BUILT_IN) ? 2 : 1; count > 0; count--) {
+        if (has(plan, TURNS)) expect_leader(plan);
+        else generator_expect_progress(plan);
+        emit_move(plan, endings, COUNT(endings), ALL_MOVES);
+        print_true_clocks(plan);
+        print_repair(plan);
+    }
+    print_agreement(plan);
+}

@@ -1,0 +1,362 @@
+/* fault/random/random_plan.c - chooses a plan's traits and settings, and generates its safety
+ * phase. */
+#include "fault/random/random_plan.h"
+
+#include "base/raft/settings.h"
+#include "base/raft/time_scale.h"
+#include "check/coverage.h"
+#include "fault/plan/plan.h"
+#include "fault/random/plan_generator.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+/* ---- traits ---- */
+
+/* Ringside's Raft has every trait, except that its disk has one speed for all work. */
+static const uint32_t BUILT_IN_TRAITS =
+    ~(uint32_t)(SLOW_WRITES | SLOW_APPLIES | SLOW_SNAPSHOTS | REAL_TIME);
+
+static uint32_t traits_of_node(const struct node_traits *node)
+{
+    enum {
+        ROLE = STATE_BIT(TERM) | STATE_BIT(ROLE),
+        LOG = ROLE | STATE_BIT(COMMIT) | STATE_BIT(LOG),
+        OUTCOME = ROLE | STATE_BIT(COMMIT) | STATE_BIT(VOTERS), /* shows how a change has ended */
+    };
+    static const struct {
+        uint32_t members, traits;
+    } rows[] = {
+        { ROLE, ROLES },
+        { ROLE | STATE_BIT(VOTED_FOR), VOTES },
+        { LOG, LOGS },
+        { LOG | STATE_BIT(SNAPSHOT), INSTALLS },
+        { LOG | STATE_BIT(SNAPSHOTS), INSTALLS },
+        { STATE_BIT(SNAPSHOTS), SNAPSHOTS },
+        { OUTCOME | STATE_BIT(SINGLE_CHANGES), CHANGES | SINGLE_CHANGES },
+        { OUTCOME | STATE_BIT(LEARNER_CHANGES), CHANGES | LEARNER_CHANGES },
+        { OUTCOME | STATE_BIT(JOINT_CHANGES), CHANGES | JOINT_CHANGES },
+        { ROLE | STATE_BIT(TRANSFERS), TRANSFERS },
+        { STATE_BIT(DEFERS_WRITES), SLOW_WRITES },
+        { STATE_BIT(DEFERS_APPLIES), SLOW_APPLIES },
+        { STATE_BIT(DEFERS_SNAPSHOTS), SLOW_SNAPSHOTS },
+        { STATE_BIT(PRE_VOTE), PRE_VOTE | IGNORES_REMOVED },
+        { STATE_BIT(THESIS_MEMBERSHIP), THESIS_MEMBERSHIP },
+    };
+    struct coverage coverage = { .has_nodes = true, .reported = node->members };
+
+    uint32_t traits =
+        VIRTUAL_CLOCK | RESTARTS | DISORDER | CLIENTS | RETRIES | REJOINS | ANY_TIMING | TURNS;
+    for (size_t i = 0; i < COUNT(rows); i++)
+        if (coverage_has(coverage, rows[i].members)) traits |= rows[i].traits;
+
+    uint32_t lacks = 0;
+    if (!node->is_virtual) lacks |= VIRTUAL_CLOCK | SLOW_WRITES | SLOW_APPLIES | SLOW_SNAPSHOTS;
+    if (node->is_server) lacks |= TURNS | VOTES | LOGS | INSTALLS | ALL_CHANGES | TRANSFERS;
+    if (!node->can_retry) lacks |= RETRIES;
+    if (node->is_volatile) lacks |= RESTARTS;
+    if (node->needs_order) lacks |= DISORDER;
+    if (node->removes_for_good) lacks |= REJOINS;
+    if (node->only_elects) lacks |= CLIENTS | LOGS | INSTALLS | SNAPSHOTS | ALL_CHANGES;
+    if (node->peers_min > 1) lacks |= ALL_CHANGES; /* they can leave any number of voters */
+    return traits & ~lacks;
+}
+
+/* ---- settings ---- */
+
+static uint32_t choose_size(struct plan_generator *plan, uint64_t seed)
+{
+    static const uint32_t usual[] = { 3, 3, 3, 3, 3, 4, 5, 5, 5 }, large[] = { 4, 5, 6, 7, 8, 9 };
+    if (seed % 13 == 12) return random_between(plan, 1, 2); /* (RP3) */
+
+    return has(plan, BUILT_IN) && chance(plan, 40) ? PICK(plan, large) : PICK(plan, usual);
+}
+
+/* Choose how Ringside's Raft works. Alternate between the paper and the thesis every ten seeds. */
+static void choose_features(struct plan_generator *plan, uint64_t seed, struct out *settings)
+{
+    if (chance(plan, 60)) plan->log_limit = random_between(plan, 100, 7000);
+    if (plan->log_limit != 0) out_add(settings, " log-limit %u", plan->log_limit);
+    if (seed / 10 % 2 == 0) {
+        set_traits(plan, ALL_CHANGES | TRANSFERS | PRE_VOTE | CHECK_QUORUM, false);
+        return;
+    }
+
+    uint32_t reads = random_between(plan, 0, READ_MODE_COUNT - 1);
+    bool has_both = chance(plan, 40), pre_vote = has_both || chance(plan, 50);
+    bool check_quorum = has_both || reads == READS_LEASE || chance(plan, 30);
+    set_traits(plan, PRE_VOTE, pre_vote);
+    set_traits(plan, CHECK_QUORUM, check_quorum);
+    set_traits(plan, ANY_TIMING, reads != READS_LEASE);
+    out_add(settings, " pre-vote %s check-quorum %s reads %s", pre_vote ? "on" : "off",
+            check_quorum ? "on" : "off", read_mode_names[reads]);
+
+    uint32_t min_ms = random_between(plan, 150, 300);
+    if (chance(plan, 20))
+        out_add(settings, " election %ums..{%u..%u}ms heartbeat {%u..%u}ms", min_ms, min_ms + 100,
+                min_ms + 300, min_ms / 6, min_ms / 3);
+}
+
+static void print_cluster(struct plan_generator *plan, uint64_t seed)
+{
+    char text[256];
+    struct out settings = { text, sizeof(text), 0 };
+    out_add(&settings, "preset %s", has(plan, BUILT_IN) && chance(plan, 30) ? "lab" : "fast");
+    if (has(plan, BUILT_IN)) choose_features(plan, seed, &settings);
+
+    if (chance(plan, 30)) set_traits(plan, ALL_CHANGES, false);
+    if (has(plan, CHANGES | TWO_VOTERS) && chance(plan, 30))
+        out_add(&settings, " voters {1..%u}", plan->peers - 1);
+    emit(plan, "cluster %u seed %llu %s", plan->peers, U(seed), text);
+}
+
+/* If removed peers cannot return, keep some peers for the liveness phase. */
+static peer_set choose_removable(struct plan_generator *plan)
+{
+    peer_set all = peers_up_to(plan->peers);
+    if (has(plan, REJOINS)) return all;
+
+    peer_set removable = generator_choose_peers(plan, 50);
+    return removable != all ? removable : all & ~peer_bit(generator_choose_peer(plan, all));
+}
+
+static void print_load(struct plan_generator *plan)
+{
+    static const uint32_t rates[] = { 10, 30, 80, 200 };
+    if (!has(plan, BUILT_IN)) {
+        /* without retries, a lost request blocks its client for a long time */
+        emit(plan, "load put+get+cas {10..40}/s keys {1..3} clients %u",
+             has(plan, RETRIES) ? 4u : 12u);
+    } else if (chance(plan, 3)) { /* these entries span several frames */
+        plan->load_rate = 20;
+        emit(plan, "load put+get %u/s keys 2 clients 8 bytes {60000..150000}", plan->load_rate);
+    } else {
+        plan->load_rate = PICK(plan, rates);
+        emit(plan,
+             "load {put+get,put+get+append,get+append,put+get+del+append+cas,put+get+cas} %u/s "
+             "keys {1..4} clients {4,8}",
+             plan->load_rate);
+    }
+}
+
+/* ---- the safety phase ---- */
+
+/* Choose the times of the phase, and return the average time between two moves. */
+static uint32_t choose_pace(struct plan_generator *plan)
+{
+    static const uint32_t gaps_ms[] = { 20, 60, 150, 400, 1200 };
+    static const uint32_t stable_times_ms[] = { 0, 300, 1000, 4000 };
+    if (!has(plan, BUILT_IN)) {
+        if (chance(plan, 75)) plan->at_ms = 600; /* leave time for the first election */
+        plan->end_ms = random_between(plan, 3000, 5000);
+        plan->stable_ms = random_between(plan, 0, 500);
+        return gaps_ms[random_between(plan, 1, 2)];
+    }
+
+    bool is_dense = has(plan, TRANSFERS); /* plans for the thesis have more kinds of moves */
+    if (chance(plan, 25)) plan->at_ms = is_dense ? 500 : random_between(plan, 1000, 5000);
+    plan->end_ms = plan->at_ms + random_between(plan, 3000, is_dense ? 11000 : 20000);
+    plan->stable_ms = stable_times_ms[random_between(plan, 0, is_dense ? 2 : 3)];
+    return gaps_ms[random_between(plan, 0, is_dense ? 3 : 4)];
+}
+
+/* Requested snapshots keep no entries. If a follower's delay also keeps changing, they race with
+ * the append requests that are still in flight. */
+static void print_snapshot_races(struct plan_generator *plan)
+{
+    uint32_t id = random_between(plan, 1, plan->peers);
+    emit(plan, "every {20..200}ms until %ums snapshot leader", plan->end_ms);
+    emit(plan, "every {200..600}ms until %ums delay {100..400}ms on all > %u", plan->end_ms, id);
+    emit(plan, "every {200..600}ms until %ums delay 0ms on all > %u", plan->end_ms, id);
+}
+
+static void end_timed_lines(struct plan_generator *plan)
+{
+    plan->is_timed = false;
+    emit(plan, "at %ums", plan->at_ms);
+}
+
+/* Most events need a cluster that works. */
+static void print_recovery(struct plan_generator *plan)
+{
+    generator_print_repair(plan);
+    generator_print_network(plan);
+    emit(plan, has(plan, LOGS) ? "await commit within 1s" : "wait 300ms");
+    plan->at_ms += 200;
+
+    if (!has(plan, ANY_TIMING) && chance(plan, 50)) /* the worst clocks that leases allow */
+        emit(plan, "skew +%u%%\nskew -%u%% on leader", LEASE_DRIFT_PERCENT, LEASE_DRIFT_PERCENT);
+}
+
+static void print_mixed_moves(struct plan_generator *plan)
+{
+    static const uint32_t shares[] = { 0, 15, 40, 80 };
+    bool has_requests = has(plan, CHANGES) || has(plan, TRANSFERS);
+    bool has_episodes = has(plan, ROLES) && (has_requests || chance(plan, 60));
+    uint32_t episodes = has_episodes ? PICK(plan, shares) : 0;
+    uint32_t requests = has_requests ? random_between(plan, 0, 60) : 0;
+    uint32_t gap_ms = choose_pace(plan);
+
+    if (has(plan, CLIENTS)) print_load(plan);
+    if (has(plan, SNAPSHOTS | ROLES) && chance(plan, 20)) print_snapshot_races(plan);
+    plan->is_timed = true;
+    generator_print_network(plan);
+
+    while ((plan->at_ms += random_between(plan, 1, 2 * gap_ms)) < plan->end_ms) {
+        plan->is_timed = true;
+        plan->subject = "leader";
+        if (chance(plan, episodes)) {
+            end_timed_lines(plan);
+            if (chance(plan, 60)) print_recovery(plan);
+            generator_print_episode(plan);
+        } else if (chance(plan, requests)) {
+            generator_print_requests(plan);
+        } else {
+            generator_print_action(plan);
+        }
+    }
+
+    end_timed_lines(plan);
+    if (has(plan, RESTARTS) && chance(plan, 15)) emit(plan, "{kill,power-cut} all");
+}
+
+/* Replace the leader a few times while many clients use one key. This exposes stale reads. */
+static void print_depositions(struct plan_generator *plan)
+{
+    bool has_network_faults = chance(plan, 40);
+    plan->subject = has(plan, ROLES) ? "leader" : "random";
+    emit(plan, "load put+get 100/s keys 1 clients 24");
+
+    plan->is_timed = true;
+    plan->at_ms = 400;
+    if (has(plan, VIRTUAL_CLOCK) && chance(plan, 50)) generator_print_skew(plan);
+    for (int round = 0; round < 3; round++) {
+        if (has_network_faults) generator_print_network(plan);
+        emit_wait(plan, 300, 600);
+        emit(plan, "{isolate,isolate,isolate,pause} @");
+        emit_wait(plan, 500, 1200);
+        emit(plan, "resume all\nheal");
+    }
+
+    emit_wait(plan, 1, 100);
+    emit(plan, "load off");
+    plan->is_timed = false;
+}
+
+/* Late copies of old messages keep reaching a leader after it has been replaced. They must not
+ * confirm its reads. Many clients are needed, because most of them wait for the old leader. */
+static void print_late_confirmations(struct plan_generator *plan)
+{
+    plan->longest_delay_ms = random_between(plan, 1000, 2500);
+    emit(plan, "await election within 2s\nload put+get 100/s keys 1 clients 48");
+    emit(plan, "delay 0ms..%ums dup {20..60}%% reorder on followers > leader",
+         plan->longest_delay_ms);
+    emit_wait(plan, 400, 1000);
+
+    emit(plan, "isolate leader\nwait %ums\nload off", plan->longest_delay_ms);
+}
+
+/* Snapshots arrive after the entries that they contain, some of which still look uncommitted. */
+static void print_late_snapshots(struct plan_generator *plan)
+{
+    emit(plan, "await election within 2s\nload put+get 60/s keys 4 clients 16");
+    emit(plan, "delay {30..90}ms on followers > leader");
+    emit(plan, "dup {0..50}%% reorder delay 0ms..{150..300}ms on leader > follower");
+    emit(plan, "repeat 1\nevery {30..80}ms snapshot {leader,all}\nwait {2000..3000}ms\nend");
+    emit(plan, "load off");
+}
+
+/* Crash most peers at once. With so many keys, few lost writes are hidden by later ones. This
+ * matters in real time, where few plans can run and the answers are often the only evidence. */
+static void print_outages(struct plan_generator *plan)
+{
+    plan->load_keys = 40;
+    emit(plan, "load put+get 60/s keys %u clients 12", plan->load_keys);
+
+    for (uint32_t rounds = random_between(plan, 1, 3); rounds > 0; rounds--) {
+        generator_expect_progress(plan);
+        if (chance(plan, 50)) emit(plan, "slow-disk {5..60}ms on {all,all,majority}");
+        if (chance(plan, 30)) emit(plan, "isolate minority");
+        emit_wait(plan, 300, 1000);
+
+        emit(plan, "{power-cut,power-cut,kill} {all,all,majority}");
+        generator_print_repair(plan);
+    }
+    emit(plan, "load off");
+}
+
+static const struct move safety_phases[] = {
+    { 24, 0, .print = print_mixed_moves },
+    { 60, BUILT_IN, .print = print_mixed_moves }, /* its heavier load also exposes stale reads */
+    { 3, THREE_VOTERS | CLIENTS, .print = print_depositions },
+    { 1, THREE_VOTERS | CLIENTS | ROLES | DISORDER, .print = print_late_confirmations },
+    { 2, THREE_VOTERS | INSTALLS | SNAPSHOTS | DISORDER, .print = print_late_snapshots },
+    { 8, REAL_TIME | CLIENTS | RESTARTS, .print = print_outages },
+    { 4, REAL_TIME | CLIENTS | THREE_VOTERS, .print = print_depositions },
+};
+
+/* ---- the plan ---- */
+
+static char *generate(uint64_t seed, uint32_t traits, const struct node_traits *node)
+{
+    char *text = NULL;
+    size_t bytes;
+    struct plan_generator plan = { .traits = traits, .file = open_memstream(&text, &bytes) };
+    CHECK_ALLOCATED(plan.file);
+    rng_seed(&plan.rng, seed, 7, 0);
+
+    plan.load_keys = 4;
+    plan.peers = choose_size(&plan, seed);
+    plan.peers = MAX_OF(plan.peers, node->peers_min);
+    plan.is_graded = node->is_graded;
+    if (plan.is_graded && plan.peers % 2 == 0 && plan.peers < PEER_MAX) plan.peers++;
+    generator_count_voters(&plan, plan.peers);
+    plan.removable = choose_removable(&plan);
+    plan.action_swarm = rng_next(&plan.rng);
+    plan.strike_swarm = rng_next(&plan.rng);
+    generator_choose_network(&plan);
+
+    print_cluster(&plan, seed);
+    emit_move(&plan, safety_phases, COUNT(safety_phases), ALL_MOVES);
+    generator_print_liveness_phase(&plan);
+
+    CHECK(fclose(plan.file) == 0);
+    return text;
+}
+
+static char *generate_for_nodes(uint64_t seed, const struct node_traits *traits, uint32_t extra)
+{
+    char *text = generate(seed, traits_of_node(traits) | extra, traits);
+    if (traits->election_ms == 0) return text;
+
+    struct plan plan;
+    struct parse_error error;
+    CHECK(plan_parse(text, strlen(text), &plan, &error) == ERR_OK);
+    free(text);
+
+    plan_scale(&plan, USUAL_ELECTION_MS, traits->election_ms);
+    text = plan_print(&plan);
+    CHECK_ALLOCATED(text);
+    plan_free(&plan);
+    return text;
+}
+
+char *random_plan(uint64_t seed)
+{
+    return generate(seed, BUILT_IN_TRAITS, &(struct node_traits){ 0 });
+}
+
+char *random_plan_for_user_nodes(uint64_t seed, const struct node_traits *traits)
+{
+    return generate_for_nodes(seed, traits, 0);
+}
+
+char *random_plan_in_real_time(uint64_t seed, const struct node_traits *traits)
+{
+    if (traits == NULL)
+        return generate(seed, BUILT_IN_TRAITS | REAL_TIME, &(struct node_traits){ 0 });
+
+    struct node_traits real = *traits;
+    real.is_virtual = false;
+    return generate_for_nodes(seed, &real, REAL_TIME);
+}

@@ -1,0 +1,35 @@
+/* fault/random/random_plan.h - generates a random plan from a seed.
+ * Owns   the size of the cluster, the load, the network, the kinds of faults and how often they
+ *        occur, and the end of the plan.
+ * Leaves running the plan to cluster/sim/runner.h. The plan is text, so it can be printed, shrunk,
+ *        and run on real processes.
+ * Always (RP1) the same seed gives the same plan
+ *        (RP2) correct Raft passes every plan
+ *        (RP3) less than a tenth of the seeds have only one or two peers.
+ *
+ * Each kind of fault is either absent or frequent in a plan (swarm testing: Groce et al. 2012),
+ * because some bugs appear only without a certain fault, and others only with it. Delays are either
+ * the same on all links, or depend on a random ranking of the peers that changes from time to time
+ * (after Burckhardt et al. 2010). Some votes and acknowledgments arrive several elections later. A
+ * plan has two phases. In the safety phase, any fault can occur. In the liveness phase, a majority
+ * of the peers are healed, and the remaining peers' faults become permanent. The healed peers must
+ * then elect a leader, commit and agree within a time limit.
+ *
+ * All plans come from the same tables (fault/random/plan_generator.h). Ringside's Raft differs from
+ * a user's node only in its traits. */
+#ifndef FAULT_RANDOM_RANDOM_PLAN_H
+#define FAULT_RANDOM_RANDOM_PLAN_H
+
+#include "base/base.h"
+#include "base/raft/node_traits.h"
+
+/* Return the random plan for a seed. The caller frees it. */
+char *random_plan(uint64_t seed);
+/* Return a plan for users' nodes (`--node`). It takes about eight seconds to run, and contains only
+ * faults and operations that these nodes support. */
+char *random_plan_for_user_nodes(uint64_t seed, const struct node_traits *traits);
+/* Return a plan for real processes, which ends by reading all keys. `traits` is NULL for Ringside's
+ * Raft. */
+char *random_plan_in_real_time(uint64_t seed, const struct node_traits *traits);
+
+#endif

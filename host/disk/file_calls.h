@@ -1,0 +1,54 @@
+/* host/disk/file_calls.h - stops a program before each system call that changes or syncs a
+ * file, with seccomp_unotify(2). This needs no privileges, and covers all threads and children.
+ * Owns   the table of these calls, the filter, and finding the file that a call refers to.
+ * Leaves the answer to each call to host/disk/node_disk.h.
+ * Always (FO1) a call has no effect until it is answered
+ *        (FO2) writes to descriptors 0 to 2 are not stopped, so messages cost nothing extra.
+ * This is not a sandbox: a hostile program can evade it. */
+#ifndef HOST_DISK_FILE_CALLS_H
+#define HOST_DISK_FILE_CALLS_H
+
+#include "base/base.h"
+
+#include <limits.h>
+
+enum file_call_kind {
+    FILE_CALL_UNRELATED,    /* does not change the directory or its files */
+    FILE_CALL_OUTSIDE_SYNC, /* syncs something outside the directory */
+    FILE_CALL_UNKNOWN,      /* has effects that cannot be followed, such as io_uring */
+    FILE_CALL_MAP,          /* lets the program change a file without further calls */
+    FILE_CALL_CREATE,
+    FILE_CALL_APPEND,
+    FILE_CALL_WRITE,
+    FILE_CALL_SYNC_WRITE, /* a write with O_SYNC, O_DSYNC, RWF_SYNC or RWF_DSYNC */
+    FILE_CALL_TRUNCATE,
+    FILE_CALL_RENAME, /* renames or removes */
+    FILE_CALL_SYNC,
+    FILE_CALL_SYNC_ALL
+};
+struct file_call {
+    uint64_t id;
+    enum file_call_kind kind;
+    const char *name;    /* the system call */
+    char path[PATH_MAX]; /* the absolute path of the file */
+};
+
+/* Filter the calls of this process, and send the listener through a Unix socket. Call this between
+ * fork and exec. Does nothing if the system forbids it, or RINGSIDE_DISK_FAULTS is "off". */
+void file_calls_install(int socket);
+/* Wait for the listener at the other end of the socket. Return -1 if the socket is closed first.
+ * The listener is readable while a call is waiting. */
+int file_calls_accept(int socket);
+/* Start a thread that sends SIGIO to this process for each call, until the process exits. */
+void file_calls_enable_sigio(int listener);
+
+/* Return true if a call is waiting. Does not block. */
+bool file_calls_is_waiting(int listener);
+/* Take the waiting call. Return false if a signal has canceled it. `directory` is a real path. */
+bool file_calls_receive(int listener, const char *directory, struct file_call *call);
+/* Let the kernel execute the call. */
+void file_calls_execute(int listener, const struct file_call *call);
+/* Make the call return without effect: with an errno value, or successfully if `error` is 0. */
+void file_calls_skip(int listener, const struct file_call *call, int error);
+
+#endif

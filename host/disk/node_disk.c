@@ -1,0 +1,427 @@
+/* host/disk/node_disk.c - decides what happens to each file operation of a node (ND1..ND4).
+ * Facts that must outlive this process are stored as marks, which are empty files. */
+#include "host/disk/node_disk.h"
+
+#include "base/events/disk_gap.h"
+#include "base/rng.h"
+#include "base/text.h"
+#include "host/disk/file_calls.h"
+#include "host/disk/file_damage.h"
+#include "host/disk/synced_files.h"
+#include "host/node/node_files.h"
+#include "host/node/node_warnings.h"
+
+#include <dirent.h>
+#include <fcntl.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/stat.h>
+#include <unistd.h>
+#include <utlist.h>
+
+/* A pending kill takes effect before each operation with this probability. */
+static const uint32_t KILL_PPM = PPM / 3;
+
+#define MARK_POWER_CUT "power-cut"
+#define MARK_DAMAGED "damaged"
+#define MARK_WIPE "wipe"       /* the next start must find an empty directory */
+#define MARK_DELAYED "delayed" /* in NODE_DISK_FOLDER; cancels GAP_NO_SYNC */
+#define MARK_SEEN "seen"       /* an operation in the node's directory has been intercepted */
+
+/* A gap's mark is in a disk's backup if the reason applies, and in NODE_DISK_FOLDER if it has
+ * affected a fault. */
+
+struct slow_sync {
+    struct file_call call;
+    int listener;
+    uint64_t begun_ns;
+    struct slow_sync *next;
+};
+struct node_disk {
+    struct node_disk_config config;
+    char directory[PATH_MAX];
+    int backup; /* descriptor of the directory with the marks and the synced data */
+    struct synced_files *synced;
+    struct node_disk_faults faults;
+    struct rng rng;
+    uint64_t failures;
+    int error; /* the injected errno value, until an operation succeeds without the fault */
+    bool is_error_traced;
+    uint64_t now_ns, failed_ns;
+    struct slow_sync *slow_syncs; /* the oldest comes first */
+    enum disk_gap gap, reported_gap;
+    bool has_begun, has_seen_call, has_synced, was_slow, has_delayed, has_outside_data;
+};
+
+/* ---- marks and gaps ---- */
+
+static void set_mark(int directory, const char *name)
+{
+    int fd = openat(directory, name, O_WRONLY | O_CREAT | O_CLOEXEC, 0600);
+    if (fd >= 0) close(fd);
+}
+
+static bool has_mark(int directory, const char *name)
+{
+    return faccessat(directory, name, F_OK, 0) == 0;
+}
+
+static void set_shared_mark(const struct node_disk *disk, const char *name)
+{
+    char path[64];
+    snprintf(path, sizeof(path), "../../%s", name);
+    set_mark(disk->backup, path);
+}
+
+static bool has_shared_mark(const char *root, const char *name)
+{
+    char path[PATH_MAX];
+    snprintf(path, sizeof(path), "%s/" NODE_DISK_FOLDER "/%s", root, name);
+    return has_mark(AT_FDCWD, path);
+}
+
+static void add_gap(struct node_disk *disk, enum disk_gap gap)
+{
+    if (gap >= disk->gap) return;
+    disk->gap = gap;
+    set_mark(disk->backup, disk_gap_rows[gap].key);
+}
+
+static void report_gap(struct node_disk *disk)
+{
+    char text[256];
+    if (disk->gap == disk->reported_gap || disk->gap >= GAP_NONE) return;
+    disk->reported_gap = disk->gap;
+
+    set_shared_mark(disk, disk_gap_rows[disk->gap].key);
+    snprintf(text, sizeof(text), "is not tested for %s", disk_gap_rows[disk->gap].text);
+    disk->config.log(disk->config.context, text);
+}
+
+uint8_t node_disk_gaps(const char *root)
+{
+    uint8_t gaps = 0;
+    for (unsigned gap = 0; root != NULL && gap < GAP_NONE; gap++) {
+        if (gap == GAP_NO_SYNC && has_shared_mark(root, MARK_DELAYED)) continue;
+        if (has_shared_mark(root, disk_gap_rows[gap].key)) gaps |= (uint8_t)(1u << gap);
+    }
+    return gaps;
+}
+
+void node_disk_note_delay(struct node_disk *disk)
+{
+    if (!disk->has_delayed) set_shared_mark(disk, MARK_DELAYED);
+    disk->has_delayed = true;
+}
+
+/* ---- starts, power cuts and damage ---- */
+
+/* Open the backup directory, and create it if necessary. Return -1 after an error. */
+static int open_backup(struct node_disk_id id)
+{
+    char path[PATH_MAX];
+    struct out out = { path, sizeof(path), 0 };
+    out_add(&out, "%s/" NODE_DISK_FOLDER, id.root);
+    mkdir(path, 0700);
+    out_add(&out, "/%u", id.cluster);
+    mkdir(path, 0700);
+    out_add(&out, "/%u", id.peer);
+    mkdir(path, 0700);
+    return open(path, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
+}
+
+void node_disk_forget(const char *root, uint32_t cluster)
+{
+    char path[PATH_MAX];
+    snprintf(path, sizeof(path), "%s/" NODE_DISK_FOLDER "/%u", root, cluster);
+    node_files_delete(path);
+}
+
+void node_disk_cut_power(struct node_disk_id id)
+{
+    int backup = open_backup(id);
+    if (backup < 0) return;
+    set_mark(backup, MARK_POWER_CUT);
+    close(backup);
+}
+
+err_t node_disk_corrupt(struct node_disk_id id, const char *directory, bool in_snapshot)
+{
+    struct file_damage damage;
+    if (!file_damage_choose(directory, in_snapshot, &damage))
+        return err_set(ERR_DOWN, "node n%u has no file that looks like a %s (docs/node-disks.md)",
+                       id.peer, in_snapshot ? "snapshot" : "log");
+
+    int backup = open_backup(id);
+    if (backup < 0) return err_set(ERR_STORAGE, "%s: %s", id.root, strerror(errno));
+    set_mark(backup, MARK_DAMAGED);
+    /* otherwise, a power cut would repair the file */
+    file_damage_apply(synced_files_open_copy(backup, damage.path), damage.offset);
+    close(backup);
+
+    if (!file_damage_apply(open(damage.path, O_RDWR | O_NOFOLLOW | O_CLOEXEC), damage.offset))
+        return err_set(ERR_STORAGE, "cannot change a file of node n%u: %s", id.peer,
+                       strerror(errno));
+    node_warnings_add(id.root, "corrupt-disk has changed a byte in the middle of DIR%s",
+                      damage.path + strlen(directory));
+    return ERR_OK;
+}
+
+err_t node_disk_wipe(struct node_disk_id id, const char *directory)
+{
+    int backup = open_backup(id);
+    if (backup < 0) return err_set(ERR_STORAGE, "%s: %s", id.root, strerror(errno));
+
+    set_mark(backup, MARK_DAMAGED);
+    set_mark(backup, MARK_WIPE);
+    close(backup);
+    node_files_clear(directory);
+    return ERR_OK;
+}
+
+bool node_disk_is_damaged(const struct node_disk *disk)
+{
+    return has_mark(disk->backup, MARK_DAMAGED);
+}
+
+/* Erase what the node wrote while it was dying, and keep a power cut from restoring its files. */
+static void finish_wipe(struct node_disk *disk)
+{
+    node_files_clear(disk->directory);
+    unlinkat(disk->backup, MARK_SEEN, 0);
+    unlinkat(disk->backup, MARK_WIPE, 0);
+}
+
+static bool is_empty(const char *directory)
+{
+    struct dirent **entries;
+    int count = scandir(directory, &entries, NULL, NULL);
+    for (int i = 0; i < count; i++) free(entries[i]);
+    if (count >= 0) free(entries);
+    return count <= 2; /* "." and ".." */
+}
+
+/* Discard what was not synced, if (ND1) allows it. Return false after an I/O error. */
+static bool lose_unsynced_data(struct node_disk *disk)
+{
+    /* for example, a container daemon runs the node outside the filter */
+    if (!disk->has_seen_call && !is_empty(disk->directory)) add_gap(disk, GAP_UNSEEN);
+    report_gap(disk);
+
+    bool can_lose = disk->gap == GAP_NONE && disk->has_seen_call;
+    if (can_lose && !synced_files_restore(disk->synced)) return false;
+    return unlinkat(disk->backup, MARK_POWER_CUT, 0) == 0;
+}
+
+err_t node_disk_open(const struct node_disk_config *config, struct node_disk **result)
+{
+    int backup = open_backup(config->id);
+    if (backup < 0) return err_set(ERR_STORAGE, "%s: %s", config->id.root, strerror(errno));
+
+    struct node_disk *disk = xmalloc(sizeof(*disk));
+    *disk = (struct node_disk){ .config = *config, .backup = backup, .reported_gap = GAP_NONE };
+    if (realpath(config->directory, disk->directory) == NULL)
+        snprintf(disk->directory, sizeof(disk->directory), "%s", config->directory);
+    disk->synced = synced_files_open(disk->directory, backup);
+    if (has_mark(backup, MARK_WIPE)) finish_wipe(disk);
+    disk->has_seen_call = has_mark(backup, MARK_SEEN);
+    while (disk->gap < GAP_NONE && !has_mark(backup, disk_gap_rows[disk->gap].key)) disk->gap++;
+    rng_seed(&disk->rng, config->seed, config->id.peer, 0);
+
+    if (has_mark(backup, MARK_POWER_CUT) && !lose_unsynced_data(disk)) {
+        err_set(ERR_STORAGE, "%s: cannot simulate a power cut: %s", disk->directory,
+                strerror(errno));
+        node_disk_close(disk);
+        return ERR_STORAGE;
+    }
+    *result = disk;
+    return ERR_OK;
+}
+
+static void drop_oldest_sync(struct node_disk *disk)
+{
+    struct slow_sync *oldest = disk->slow_syncs;
+    disk->slow_syncs = oldest->next;
+    free(oldest);
+}
+
+void node_disk_close(struct node_disk *disk)
+{
+    if (disk == NULL) return;
+
+    while (disk->slow_syncs != NULL) drop_oldest_sync(disk);
+    synced_files_close(disk->synced);
+    close(disk->backup);
+    free(disk);
+}
+
+void node_disk_begin(struct node_disk *disk, int listener, bool declares_sync)
+{
+    disk->has_begun = true;
+    if (listener < 0) add_gap(disk, GAP_FORBIDDEN);
+    if (!declares_sync) add_gap(disk, GAP_UNDECLARED);
+}
+
+/* ---- operations ---- */
+
+bool node_disk_has_synced(const struct node_disk *disk)
+{
+    return disk->has_synced;
+}
+
+uint64_t node_disk_failures(const struct node_disk *disk)
+{
+    return disk->failures;
+}
+
+void node_disk_trace(struct node_disk *disk, const struct reporter *reporter)
+{
+    bool is_failing = disk->error != 0;
+    if (is_failing == disk->is_error_traced) return;
+    disk->is_error_traced = is_failing;
+
+    struct trace_event event = { .kind = is_failing ? TRACE_DISK_FAILED : TRACE_DISK_RESUMED,
+                                 .self = (uint8_t)disk->config.id.peer,
+                                 .term = reporter->now.term };
+    if (is_failing) {
+        event.error = (uint64_t)disk->error;
+        disk->failed_ns = disk->now_ns;
+    } else {
+        event.duration_ns = disk->now_ns - disk->failed_ns;
+    }
+    reporter->config.emit(reporter->config.context, &event);
+}
+
+static void log_fault(const struct node_disk *disk, const char *fault, const struct file_call *call)
+{
+    char text[256];
+    snprintf(text, sizeof(text), "%s %s of DIR%.160s", fault, call->name,
+             call->path + strlen(disk->directory));
+    text_make_printable(text);
+    disk->config.log(disk->config.context, text);
+}
+
+/* Update the backup for a call that is about to succeed. Return false after an I/O error. */
+static bool update_backup(struct node_disk *disk, const struct file_call *call)
+{
+    if (!disk->has_seen_call) { /* files from an earlier cluster count as synced */
+        if (!synced_files_sync_all(disk->synced)) return false;
+        set_mark(disk->backup, MARK_SEEN);
+        disk->has_seen_call = true;
+    }
+
+    switch (call->kind) {
+    case FILE_CALL_SYNC: return synced_files_sync(disk->synced, call->path);
+    case FILE_CALL_SYNC_ALL: return synced_files_sync_all(disk->synced);
+    /* the kernel does not report the end of a call, so there is no moment to copy the file */
+    case FILE_CALL_SYNC_WRITE: return synced_files_sync_always(disk->synced, call->path);
+    case FILE_CALL_MAP:
+    case FILE_CALL_WRITE:
+    case FILE_CALL_TRUNCATE: synced_files_will_overwrite(disk->synced, call->path); return true;
+    default: return true;
+    }
+}
+
+static bool should_kill(struct node_disk *disk)
+{
+    return disk->faults.is_killed ||
+           (disk->faults.is_kill_pending && rng_chance(&disk->rng, KILL_PPM));
+}
+
+static bool should_fail(const struct node_disk *disk, enum file_call_kind kind)
+{
+    if (kind == FILE_CALL_SYNC_ALL) return false; /* sync() cannot report an error */
+    bool needs_space = kind != FILE_CALL_RENAME && kind != FILE_CALL_TRUNCATE;
+    return disk->faults.error == ENOSPC ? needs_space : disk->faults.error != 0;
+}
+
+static void complete_call(struct node_disk *disk, int listener, const struct file_call *call)
+{
+    if (disk->gap == GAP_NONE && !update_backup(disk, call)) add_gap(disk, GAP_NO_BACKUP);
+
+    bool only_syncs = call->kind == FILE_CALL_SYNC || call->kind == FILE_CALL_SYNC_ALL;
+    if (only_syncs && disk->config.is_temporary) file_calls_skip(listener, call, 0);
+    else file_calls_execute(listener, call);
+}
+
+/* Leave the call unanswered for now (ND4). */
+static void delay_sync(struct node_disk *disk, int listener, const struct file_call *call)
+{
+    struct slow_sync *sync = xmalloc(sizeof(*sync));
+    *sync = (struct slow_sync){ .call = *call, .listener = listener, .begun_ns = disk->now_ns };
+    LL_APPEND(disk->slow_syncs, sync);
+    node_disk_note_delay(disk);
+}
+
+uint64_t node_disk_due_ns(const struct node_disk *disk)
+{
+    if (disk->slow_syncs == NULL) return TIME_NEVER;
+    return disk->slow_syncs->begun_ns + disk->faults.sync_delay_ns;
+}
+
+void node_disk_set_faults(struct node_disk *disk, struct node_disk_faults faults, uint64_t now_ns)
+{
+    disk->faults = faults;
+    disk->now_ns = now_ns;
+
+    bool is_slow = faults.sync_delay_ns > 0;
+    bool has_fault = faults.error != 0 || faults.is_kill_pending || is_slow;
+    bool misses_calls = disk->gap == GAP_FORBIDDEN || disk->gap == GAP_UNKNOWN_CALL;
+    if (has_fault && misses_calls) report_gap(disk);
+    if (is_slow && !disk->was_slow) set_shared_mark(disk, disk_gap_rows[GAP_NO_SYNC].key);
+    disk->was_slow |= is_slow;
+
+    while (disk->slow_syncs != NULL && node_disk_due_ns(disk) <= now_ns) {
+        complete_call(disk, disk->slow_syncs->listener, &disk->slow_syncs->call);
+        drop_oldest_sync(disk);
+    }
+}
+
+static void warn_about_outside_data(struct node_disk *disk, char *path)
+{
+    struct stat status;
+    if (!disk->has_begun || disk->has_outside_data) return;
+    if (stat(path, &status) != 0 || !S_ISREG(status.st_mode)) return;
+
+    disk->has_outside_data = true;
+    text_make_printable(path);
+    node_warnings_add(
+        disk->config.id.root,
+        "disk faults do not reach a file that a node syncs outside its directory: %.160s", path);
+}
+
+bool node_disk_serve(struct node_disk *disk, int listener)
+{
+    struct file_call call;
+    if (!file_calls_receive(listener, disk->directory, &call)) return true;
+    if (call.kind == FILE_CALL_UNKNOWN) add_gap(disk, GAP_UNKNOWN_CALL);
+    if (call.kind == FILE_CALL_OUTSIDE_SYNC) warn_about_outside_data(disk, call.path);
+
+    bool is_outside = call.kind == FILE_CALL_UNRELATED || call.kind == FILE_CALL_OUTSIDE_SYNC;
+    if (call.kind == FILE_CALL_UNKNOWN || is_outside) {
+        file_calls_execute(listener, &call);
+        return true;
+    }
+
+    bool can_inject = disk->has_begun && call.kind != FILE_CALL_MAP;
+    if (can_inject && should_kill(disk)) {
+        log_fault(disk, "is killed before", &call);
+        return false;
+    }
+    if (can_inject && should_fail(disk, call.kind)) {
+        log_fault(disk, "gets an error from", &call);
+        disk->failures++;
+        disk->error = disk->faults.error;
+        file_calls_skip(listener, &call, disk->faults.error);
+        return true;
+    }
+
+    if (disk->faults.error == 0) disk->error = 0;
+    bool syncs = call.kind == FILE_CALL_SYNC || call.kind == FILE_CALL_SYNC_ALL ||
+                 call.kind == FILE_CALL_SYNC_WRITE;
+    disk->has_synced |= syncs && disk->has_begun;
+    if (syncs && disk->faults.sync_delay_ns > 0) delay_sync(disk, listener, &call);
+    else complete_call(disk, listener, &call);
+    return true;
+}

@@ -1,0 +1,77 @@
+/* host/disk/node_disk.h - injects disk faults into a user's node, in real and in virtual time.
+ * Owns   the answer to each file operation, whether a power cut loses data, and the record of
+ *        faults that could not be injected.
+ * Leaves system calls to host/disk/file_calls.h, the synced data to
+ *        host/disk/synced_files.h, and killing the node to the caller.
+ * Always (ND1) a power cut loses data only if the node has declared that it syncs, and all its file
+ *              operations were understood
+ *        (ND2) faults depend only on the seed and on the order of the node's file operations
+ *        (ND3) node_disk_gaps() names each kind of fault that was requested in vain
+ *        (ND4) a slow sync blocks only its own thread, and saves nothing until it ends. */
+#ifndef HOST_DISK_NODE_DISK_H
+#define HOST_DISK_NODE_DISK_H
+
+#include "base/base.h"
+#include "base/err.h"
+#include "host/report/reporter.h"
+
+/* Identifies a disk across processes. `root` is node_files.root. `cluster` distinguishes
+ * simulations that share a root, and is 0 in real time. */
+struct node_disk_id {
+    const char *root;
+    uint32_t cluster, peer;
+};
+struct node_disk_config {
+    struct node_disk_id id;
+    const char *directory; /* the node's files */
+    uint64_t seed;
+    bool is_temporary; /* true if syncs need not reach the machine's disk */
+    /* Receives a description of each fault, such as "is killed before fsync of journal". */
+    void (*log)(void *context, const char *text);
+    void *context;
+};
+struct node_disk_faults {
+    int error;              /* errno value with which operations fail, or 0 */
+    bool is_kill_pending;   /* kill the node before one of its next operations */
+    bool is_killed;         /* allow no further operation */
+    uint64_t sync_delay_ns; /* how long a sync takes, also if it has begun already */
+};
+struct node_disk;
+
+/* Open the disk for one incarnation of a node, before the node starts. After a power cut, this
+ * discards what was not synced. Return ERR_STORAGE if that fails. */
+err_t node_disk_open(const struct node_disk_config *config, struct node_disk **disk);
+void node_disk_close(struct node_disk *disk); /* accepts NULL */
+/* Call this after init_ok. No faults are injected before. `listener` is child_listener(). */
+void node_disk_begin(struct node_disk *disk, int listener, bool declares_sync);
+/* Set the faults and the time, and finish the syncs that are due. */
+void node_disk_set_faults(struct node_disk *disk, struct node_disk_faults faults, uint64_t now_ns);
+/* Return when the next slow sync ends, or TIME_NEVER. */
+uint64_t node_disk_due_ns(const struct node_disk *disk);
+/* Return true if this incarnation has called for a sync since init_ok. */
+bool node_disk_has_synced(const struct node_disk *disk);
+/* Record that a slow disk has had an effect (ND3). */
+void node_disk_note_delay(struct node_disk *disk);
+/* Answer the call that is waiting at `listener`. Return false if the caller must kill the node. */
+bool node_disk_serve(struct node_disk *disk, int listener);
+/* Emit an event if the node's operations have begun or ceased to fail since the last call. */
+void node_disk_trace(struct node_disk *disk, const struct reporter *reporter);
+/* Return the number of injected errors. A node may exit after such an error. */
+uint64_t node_disk_failures(const struct node_disk *disk);
+/* Return true if the node's files have ever been corrupted or wiped. */
+bool node_disk_is_damaged(const struct node_disk *disk);
+
+/* Change a byte of the log or the snapshot in `directory`. Return ERR_DOWN if there is no such
+ * file, or ERR_STORAGE. Any process may call this. */
+err_t node_disk_corrupt(struct node_disk_id id, const char *directory, bool in_snapshot);
+/* Erase the files of a node that was killed. Any process may call this. */
+err_t node_disk_wipe(struct node_disk_id id, const char *directory);
+/* Record a power cut for the next node_disk_open(). Any process may call this. */
+void node_disk_cut_power(struct node_disk_id id);
+/* Forget all disks of a cluster. */
+void node_disk_forget(const char *root, uint32_t cluster);
+/* Return a bit for each enum disk_gap that has prevented a fault in any process (ND3). `root` may
+ * be NULL. */
+uint8_t node_disk_gaps(const char *root);
+
+#endif

@@ -1,0 +1,302 @@
+package course
+
+// This file lists the ways in which the Raft struct could store its state. The rehearsal rules them out.
+
+import (
+	"bytes"
+	"reflect"
+	"regexp"
+	"strings"
+)
+
+// A student can define this method if no guess fits (docs/course.md).
+type describer interface {
+	RingsideState() (votedFor, commitIndex, firstIndex int, terms []int, commands []any)
+}
+
+type entry struct {
+	term    int
+	command command
+}
+
+type raftLog struct {
+	first   int // the index of entries[0]
+	entries []entry
+
+	isUnreadable bool // the way to the field is gone
+}
+
+func (log raftLog) last() int { return log.first + len(log.entries) - 1 }
+
+func (log raftLog) has(index int) bool { return index >= log.first && index <= log.last() }
+
+func (log raftLog) at(index int) entry {
+	if !log.has(index) {
+		return entry{}
+	}
+	return log.entries[index-log.first]
+}
+
+// after removes the entries that a snapshot covers, and the placeholder that many logs start with.
+func (log raftLog) after(base int) raftLog {
+	isPlaceholder := log.first > base+1 && log.has(log.first) && log.entries[0].command == ""
+	if isPlaceholder { // of a snapshot that is not persisted
+		base = log.first
+	}
+
+	if base >= log.last() {
+		return raftLog{first: base + 1, isUnreadable: log.isUnreadable}
+	} else if base >= log.first {
+		return raftLog{first: base + 1, entries: log.entries[base+1-log.first:]}
+	}
+	return log
+}
+
+// readers contains the remaining guesses for one value, the most plausible first.
+type readers[T any] []func(raft) T
+
+func (list readers[T]) read(r raft) (value T, isKnown bool) {
+	if len(list) == 0 || r == nil {
+		return value, false
+	}
+	return list[0](r), true
+}
+
+func (list *readers[T]) keep(r raft, fits func(T) bool) {
+	var kept readers[T] // other incarnations share the old list
+	for _, read := range *list {
+		if fits(read(r)) {
+			kept = append(kept, read)
+		}
+	}
+	*list = kept
+}
+
+type guesses struct {
+	term, vote, commit readers[int]
+	log                readers[raftLog]
+	replyIndexes       indexFields
+
+	onlyLeadersAppend bool // in some solutions, a reply is an RPC with a similar name
+	showsCommands     bool // the persisted state contains the text of each command
+}
+
+// snapshotIndex returns the last index that the persisted snapshot covers, or 0.
+func (p *peer) snapshotIndex() int {
+	if snapshot := p.persister.ReadSnapshot(); !bytes.Equal(snapshot, p.parsed) {
+		p.parsed = snapshot
+		if last, _ := parseSnapshot(snapshot); last.index > p.base.index {
+			p.base = last
+		}
+	}
+	return p.base.index
+}
+
+func (p *peer) readLog() (raftLog, bool) {
+	log, isKnown := p.guesses.log.read(p.raft)
+	return log.after(p.snapshotIndex()), isKnown
+}
+
+// ---- Fields ----
+
+// A field is a path through nested structs, pointers and interfaces.
+type field struct {
+	name   string
+	steps  []step
+	sample reflect.Value // its value when it was found
+}
+
+type step struct {
+	owner reflect.Type
+	index int
+}
+
+func indirect(value reflect.Value) reflect.Value {
+	for value.Kind() == reflect.Pointer || value.Kind() == reflect.Interface {
+		value = value.Elem()
+	}
+	return value
+}
+
+// in returns the zero Value if there is a nil pointer on the way, or if an interface now holds another type.
+func (f field) in(value reflect.Value) reflect.Value {
+	for _, step := range f.steps {
+		if value = indirect(value); !value.IsValid() || value.Type() != step.owner {
+			return reflect.Value{}
+		}
+		value = value.Field(step.index)
+	}
+	return indirect(value)
+}
+
+// element returns a sample of a slice's elements.
+func (f field) element() reflect.Value {
+	if f.sample.Len() > 0 {
+		return f.sample.Index(0)
+	}
+	return reflect.Zero(f.sample.Type().Elem())
+}
+
+// pointee follows a pointer. For nil, it makes up a value.
+func pointee(value reflect.Value) reflect.Value {
+	if value.Kind() == reflect.Pointer && value.IsNil() {
+		return reflect.Zero(value.Type().Elem())
+	}
+	return reflect.Indirect(value)
+}
+
+func (f field) of(r raft) reflect.Value { return f.in(reflect.ValueOf(r)) }
+
+func integer(value reflect.Value, otherwise int) int {
+	if value.CanInt() {
+		return int(value.Int())
+	} else if value.CanUint() {
+		return int(value.Uint())
+	}
+	return otherwise
+}
+
+// fieldsOf lists the fields of the wanted kinds, the outermost first.
+func fieldsOf(outer reflect.Value, isWanted func(reflect.Kind) bool) (found []field) {
+	const depthMax = 4
+	for queue := []field{{sample: outer}}; len(queue) > 0; queue = queue[1:] {
+		f := queue[0]
+		if f.sample = pointee(f.sample); isWanted(f.sample.Kind()) {
+			found = append(found, f)
+		}
+		if f.sample.Kind() == reflect.Interface && !f.sample.IsNil() {
+			queue = append(queue, field{f.name, f.steps, f.sample.Elem()})
+		}
+
+		kind := f.sample.Type()
+		owner := kind.PkgPath()
+		isOpen := owner == "" || owner == "sync/atomic" || strings.HasPrefix(owner, "ringside/lab/")
+		leadsBack := len(f.steps) > 0 && kind == f.steps[0].owner
+		if kind.Kind() != reflect.Struct || !isOpen || leadsBack || len(f.steps) == depthMax {
+			continue
+		}
+		for i := 0; i < kind.NumField(); i++ {
+			steps := append(append([]step{}, f.steps...), step{kind, i})
+			queue = append(queue, field{f.name + "." + plainName(kind.Field(i).Name), steps, f.sample.Field(i)})
+		}
+	}
+	return found
+}
+
+// ---- Guesses ----
+
+func allGuesses(r raft) guesses {
+	sample := reflect.ValueOf(r)
+	g := guesses{term: guessNumber(sample, "term"), vote: guessNumber(sample, "vote"), commit: guessNumber(sample, "commit"),
+		log: guessLog(sample), replyIndexes: indexFields{}}
+	if _, isDescribed := r.(describer); isDescribed {
+		g.vote = readers[int]{func(r raft) int { vote, _, _ := describe(r); return vote }}
+		g.commit = readers[int]{func(r raft) int { _, commit, _ := describe(r); return commit }}
+		g.log = readers[raftLog]{func(r raft) raftLog { _, _, log := describe(r); return log }}
+	}
+	return g
+}
+
+func describe(r raft) (vote, commit int, log raftLog) {
+	vote, commit, first, terms, commands := r.(describer).RingsideState()
+	return vote, commit, raftLog{first: first, entries: readEntries(reflect.ValueOf(terms), field{}, reflect.ValueOf(commands), field{})}
+}
+
+var foreignNames = regexp.MustCompile(`leader|snapshot|args?\.`) // copies of another peer's values
+
+func guessNumber(sample reflect.Value, word string) (list readers[int]) {
+	for _, f := range fieldsOf(sample, isInteger) {
+		if f := f; strings.Contains(f.name, word) && !foreignNames.MatchString(f.name) {
+			list = append(list, func(r raft) int { return integer(f.of(r), -1) })
+		}
+	}
+	return list
+}
+
+// A column is a field of each element of a slice, or the element itself.
+type column struct{ slice, member field }
+
+func columnsOf(sample reflect.Value, isWanted func(reflect.Kind) bool) (columns []column) {
+	for _, slice := range fieldsOf(sample, isSlice) {
+		for _, member := range fieldsOf(slice.element(), isWanted) {
+			columns = append(columns, column{slice, member})
+		}
+	}
+	return columns
+}
+
+func length(slice reflect.Value) int {
+	if !isSlice(slice.Kind()) {
+		return 0
+	}
+	return slice.Len()
+}
+
+func readEntries(terms reflect.Value, term field, commands reflect.Value, text field) []entry {
+	entries := make([]entry, smaller(length(terms), length(commands)))
+	for i := range entries {
+		entries[i].term = integer(term.in(terms.Index(i)), 0)
+		if value := text.in(commands.Index(i)); value.Kind() == reflect.String {
+			entries[i].command = asCommand(value.String())
+		}
+	}
+	return entries
+}
+
+func guessLog(sample reflect.Value) (list readers[raftLog]) {
+	for _, commands := range columnsOf(sample, func(k reflect.Kind) bool { return k == reflect.Interface }) {
+		for _, terms := range columnsOf(sample, isInteger) {
+			areParallel := commands.member.name == "" && strings.Contains(terms.slice.name, "term")
+			if terms.slice.name != commands.slice.name && !areParallel {
+				continue
+			}
+			for _, first := range guessFirstIndex(sample, commands.slice) {
+				first, terms, commands := first, terms, commands
+				list = append(list, func(r raft) raftLog {
+					slice := commands.slice.of(r)
+					return raftLog{first(r), readEntries(terms.slice.of(r), terms.member, slice, commands.member), !slice.IsValid()}
+				})
+			}
+		}
+	}
+	return list
+}
+
+// guessFirstIndex lists the ways to find the index of a slice's first element.
+func guessFirstIndex(sample reflect.Value, slice field) (list readers[int]) {
+	origins := readers[int]{func(raft) int { return 0 }}
+	for _, f := range fieldsOf(slice.element(), isInteger) {
+		f := f
+		origins = append(origins, func(r raft) int {
+			if length(slice.of(r)) == 0 {
+				return 0
+			}
+			return integer(f.in(slice.of(r).Index(0)), 0)
+		})
+	}
+	for _, f := range fieldsOf(sample, isInteger) {
+		f := f
+		origins = append(origins, func(r raft) int { return integer(f.of(r), 0) })
+	}
+
+	for _, origin := range origins {
+		origin := origin
+		list = append(list, origin,
+			func(r raft) int { return origin(r) - 1 },
+			func(r raft) int { return origin(r) + 1 },
+			func(r raft) int { return origin(r) + 2 },                     // the snapshot's index, counted from 0
+			func(r raft) int { return origin(r) + smaller(origin(r), 1) }) // the first snapshot drops the placeholder
+	}
+	return list
+}
+
+// Go has min and max only since 1.21.
+
+func smaller(a, b int) int { return -larger(-a, -b) }
+
+func larger(a, b int) int {
+	if a > b {
+		return a
+	}
+	return b
+}

@@ -1,0 +1,266 @@
+// Package course runs the course's Raft as a node for Ringside (docs/node-protocol.md, docs/course.md).
+//
+// After each message or timer, the student's goroutines run until all are blocked. Then the node saves the
+// Persister, reports the state, and sends the messages, in this order.
+package course
+
+import (
+	"io"
+	"log"
+	"os"
+	"sort"
+	"strconv"
+	"time"
+
+	"ringside"
+	"ringside/sched"
+)
+
+const quietTime = 50 * time.Millisecond // between two looks at a peer whose timers have no visible effect
+
+type body = ringside.Body
+
+// A program contains what outlasts a restart in virtual time.
+type program struct {
+	lab     Lab
+	guesses guesses
+}
+
+// Main runs the node. The program's argument is the part of the lab.
+func Main(lab Lab, warnings []string) {
+	ringside.Warnings = warnings
+	lab.part = part(os.Args[1])
+
+	os.Stdout = nil // the rehearsal's debug output would confuse the student
+	logOutput := log.Writer()
+	log.SetOutput(io.Discard)
+	p := program{lab, rehearse(lab)}
+	log.SetOutput(logOutput)
+	os.Stdout = os.Stderr
+
+	if advice := p.guesses.advice(lab.part); advice != "" && sched.Failure == nil {
+		ringside.Warnings = append(ringside.Warnings, advice)
+	}
+	ringside.Drive(p.start)
+}
+
+// ---- One incarnation ----
+
+type node struct {
+	*ringside.Conn
+	peer     *peer
+	disk     *disk
+	reporter reporter
+	nextLook time.Duration
+	outbox   []output
+	saves    []record            // since the outbox was last sent
+	acks     []ack               // in the outbox
+	waiting  map[command]attempt // commands whose clients wait for this node's reply
+
+	savedTerm  int  // at the last call of Save, or 0 if it is unknown
+	isWriting  bool // the disk is between two calls of Save, so reports and messages wait
+	writeTimer *sched.Timer
+
+	links    []link
+	calls    map[int64]call
+	lastCall int64
+}
+
+func nodeName(peer int) string {
+	if peer == nobody {
+		return ""
+	}
+	return "n" + strconv.Itoa(peer+1)
+}
+
+func peerNumber(name string) int {
+	number, _ := strconv.Atoi(name[1:])
+	return number - 1
+}
+
+func (p program) start(conn *ringside.Conn) ringside.Driver {
+	n := &node{Conn: conn, disk: openDisk(conn.Dir), waiting: map[command]attempt{},
+		links: make([]link, len(conn.Nodes)), calls: map[int64]call{},
+		lastCall: sched.Rand.Int63n(1 << 40)} // a restarted node must not get replies to old calls
+	n.Accept(body{"reset": true, "retries": true, "syncs": true, "min_nodes": 3,
+		"elections_only": !p.lab.part.hasLog(), "volatile": !p.lab.part.persists()})
+
+	saved := n.disk.last
+	n.peer = p.lab.start(peerNumber(n.Name), len(n.links), saved.state, saved.snapshot, n.call)
+	n.peer.guesses, n.peer.onApply, n.peer.vote = p.guesses, n.answer, saved.vote
+	n.peer.witness, n.peer.campaign = witness{Conn: conn, peer: n.peer}, saved.vote.Term
+	n.peer.checksOrder = p.lab.part.hasSnapshots()
+	n.recallWithdrawal()
+	sched.Run()
+
+	sched.Watch.Save, sched.StallsSender = n.onSave, n.peer.stallBeforeApply
+	if n.IsTrial() && n.peer.raft != nil {
+		n.peer.witness.watch()
+	}
+
+	n.checkGap()
+
+	isForgotten := saved.isVoteInField && n.peer.raft != nil && !n.isVoteInField()
+	if isForgotten && n.peer.vote == saved.vote {
+		n.peer.vote = fact{}
+	}
+	n.settle()
+	return n
+}
+
+func (n *node) Stop() {
+	if n.isWriting {
+		n.writeTimer.Stop()
+	}
+	n.peer.Kill()
+	n.disk.file.Close()
+}
+
+func (n *node) isVoteInField() bool {
+	vote, isKnown := n.peer.guesses.vote.read(n.peer.raft)
+	return isKnown && vote == n.peer.vote.Peer
+}
+
+type output struct {
+	dest string
+	body body
+}
+
+func (n *node) send(dest string, b body) { n.outbox = append(n.outbox, output{dest, b}) }
+
+func (n *node) Advance(now time.Duration) {
+	for sched.Advance(now) {
+		sched.Run()
+		if len(n.outbox)+len(n.saves) > 0 || n.hasProgress() || now >= n.nextLook {
+			n.settle()
+			n.nextLook = now + quietTime
+		}
+	}
+	sched.CheckDeadlock()
+}
+
+func (n *node) Receive(messages ...ringside.Message) {
+	for _, message := range messages {
+		n.deliver(message)
+	}
+	n.settle()
+}
+
+func (n *node) deliver(message ringside.Message) {
+	b := &message.Members
+	switch {
+	case b.InReplyTo != 0:
+		n.finishCall(b.InReplyTo, b.Data)
+	case n.peer.raft == nil:
+		return
+	case b.Data != nil:
+		n.peer.Go(func() { n.serve(message) })
+	default:
+		n.peer.Go(func() { n.propose(message.Command()) })
+	}
+}
+
+func (n *node) serve(request ringside.Message) {
+	reply := n.peer.handle(peerNumber(request.Src), request.Type, request.Data)
+	if reply.kind == appendRPC && reply.isGranted() && n.peer.part.persists() {
+		n.acks = append(n.acks, ack{request.Type, request.Data, reply.lastPromised(n.peer.guesses.replyIndexes)})
+	}
+	n.send(request.Src, reply.replyBody(request.ID, request.Term))
+}
+
+// An attempt is a call of Start.
+type attempt struct {
+	term int
+	time time.Time
+}
+
+// propose repeats a command only as often as the course's tester does, however often the client retries.
+func (n *node) propose(c command) {
+	const retryTime = 2 * time.Second
+	last, isRetry := n.waiting[c]
+	if isRetry && last.term == n.reporter.term && sched.Since(last.time) < retryTime {
+		return
+	}
+
+	isLeader := false
+	n.waiting[c] = attempt{n.reporter.term, sched.Now()}
+	if n.peer.part.hasLog() {
+		_, isLeader = n.peer.propose(c)
+	}
+	if !isLeader {
+		n.answer(c, body{"type": "error", "code": ringside.NotLeader})
+	}
+}
+
+func (n *node) answer(c command, reply body) {
+	if _, isWaiting := n.waiting[c]; isWaiting && reply != nil {
+		request := c.Request()
+		reply["in_reply_to"] = request.ID
+		n.send(request.Src, reply)
+	}
+	delete(n.waiting, c)
+}
+
+func (n *node) hasProgress() bool {
+	next := n.reporter.status
+	next.readProgress(n.peer)
+	return next != n.reporter.status
+}
+
+// mayForgetStepDown returns true if a leader has done nothing in its new term, and has not saved it.
+func (n *node) mayForgetStepDown() bool {
+	old := n.reporter.status
+	if old.role != "leader" || !n.peer.part.persists() || n.savedTerm != old.term || n.sendsTermAbove(old.term) {
+		return false
+	}
+	log, _ := n.peer.readLog()
+	return log.at(log.last()).term == old.term
+}
+
+// sendsTermAbove looks at the RPCs in the outbox. An unknown term counts. Replies to clients have none.
+func (n *node) sendsTermAbove(old int) bool {
+	for _, message := range n.outbox {
+		if term, isRPC := message.body["term"].(int); isRPC && (term > old || term == 0) {
+			return true
+		}
+	}
+	return false
+}
+
+// settle runs the student's goroutines, and publishes their effects.
+func (n *node) settle() {
+	p, last := n.peer, n.reporter.status
+	sched.Run()
+	next := last
+	isKnown := next.readRole(p)
+	if sched.Failure != nil {
+		return
+	}
+
+	if !n.writeSaves() {
+		return
+	}
+	if next.term > last.term && n.mayForgetStepDown() {
+		next = last
+	}
+	hasEffect := n.reporter.hasNewSave || n.sendsTermAbove(-1) || last.role == ""
+	mayForgetTerm := next.term != last.term && p.part.persists() // no RPC depends on it yet
+	hasNews := next != last || len(n.outbox) > 0 || n.hasProgress()
+	if isKnown && (hasEffect || hasNews && !mayForgetTerm) {
+		n.checkGuesses()
+		n.reporter.report(n.Conn, p, next)
+	}
+	for _, a := range n.acks {
+		n.checkAck(a)
+	}
+	if sched.Failure != nil {
+		return
+	}
+
+	// the order of goroutines should not change the fate of messages, or any failure would seem to depend on it
+	sort.SliceStable(n.outbox, func(i, j int) bool { return n.outbox[i].dest < n.outbox[j].dest })
+	for _, message := range n.outbox {
+		n.Write(message.dest, message.body)
+	}
+	n.outbox, n.saves, n.acks = n.outbox[:0], nil, nil
+}

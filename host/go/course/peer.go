@@ -1,0 +1,200 @@
+package course
+
+// This file starts the student's Raft and calls its methods, in the forms that they had since 2020.
+
+import (
+	"reflect"
+	"strings"
+
+	"ringside/labrpc"
+	"ringside/sched"
+)
+
+type raft interface {
+	GetState() (term int, isLeader bool)
+}
+
+type snapshotter interface {
+	Snapshot(index int, snapshot []byte)
+}
+
+type persister interface {
+	ReadRaftState() []byte
+	ReadSnapshot() []byte
+}
+
+// A Lab hides the types that the student's packages define.
+type Lab struct {
+	part          part
+	makePersister func() persister
+	makeRaft      func(p *peer, ends []*labrpc.ClientEnd) raft
+}
+
+// A part of the lab: "A" is elections, "B" the log, "C" persistence and "D" snapshots.
+type part string
+
+func (p part) hasLog() bool       { return p >= "B" }
+func (p part) persists() bool     { return p >= "C" }
+func (p part) hasSnapshots() bool { return p >= "D" }
+
+// NewLab takes the functions Make and MakePersister.
+func NewLab[R raft, P persister, M any](makeRaft func([]*labrpc.ClientEnd, int, P, chan M) R, makePersister func() P) Lab {
+	return Lab{
+		makePersister: func() persister { return makePersister() },
+		makeRaft: func(p *peer, ends []*labrpc.ClientEnd) raft {
+			applied := make(chan M)
+			p.isApplyMsg = func(value any) bool { _, is := value.(M); return is }
+			p.Go(func() {
+				for message, isOpen := <-sched.Receive(applied); isOpen; message, isOpen = <-sched.Receive(applied) {
+					p.appliesSnapshots = indirect(reflect.ValueOf(message)).FieldByName("SnapshotValid").IsValid()
+					p.apply(convertApplyMsg(message))
+				}
+			})
+			return makeRaft(ends, p.me, p.persister.(P), applied)
+		},
+	}
+}
+
+// WithoutOptions takes a Make that has optional arguments, which the course's tester never passes.
+func WithoutOptions[E, P, C, O, R any](makeRaft func(E, int, P, C, ...O) R) func(E, int, P, C) R {
+	return func(ends E, me int, persister P, applied C) R { return makeRaft(ends, me, persister, applied) }
+}
+
+// A peer is one incarnation of the student's Raft, with the service on top of it.
+type peer struct {
+	sched.Group
+	service
+	me        int
+	part      part
+	raft      raft // nil until Make has returned
+	persister persister
+	guesses   guesses
+	witness   witness
+
+	isApplyMsg func(value any) bool
+
+	// What the peer's RPCs have shown. Each is the latest of its kind.
+	vote, leader fact
+	campaign     int  // the latest term in which it may have asked for votes
+	hasUsurped   bool // it has sent an append in a later term
+	isQuerying   bool // GetState has not returned yet
+}
+
+// A fact names a peer's vote or leader in one term.
+type fact struct{ Term, Peer int }
+
+// A transport delivers an RPC. It returns the encoded reply, or nil.
+type transport func(to int, request rpc) []byte
+
+// start creates the peer. Make is called during the next sched.Run.
+func (lab Lab) start(me, peers int, state, snapshot []byte, send transport) *peer {
+	p := &peer{me: me, part: lab.part, persister: lab.makePersister(), service: newService()}
+	switch persister := p.persister.(type) {
+	case interface{ Save(state, snapshot []byte) }:
+		persister.Save(state, snapshot)
+	case interface{ SaveStateAndSnapshot(state, snapshot []byte) }: // before 2023
+		persister.SaveStateAndSnapshot(state, snapshot)
+	case interface{ SaveRaftState(state []byte) }: // before 2018
+		persister.SaveRaftState(state)
+	}
+	if len(snapshot) > 0 {
+		p.restore(snapshot)
+	}
+
+	ends := make([]*labrpc.ClientEnd, peers)
+	for i := range ends {
+		to := i
+		ends[to] = labrpc.NewEnd(func(method string, args, reply any) bool {
+			sched.Preempt()
+			request := newRPC(method[strings.LastIndex(method, ".")+1:], args)
+			p.checkSender(request)
+			p.learnFrom(me, request)
+			data := send(to, request)
+			if data != nil {
+				decode(data, reply)
+			}
+			return data != nil
+		})
+	}
+	p.Go(func() { p.raft = lab.makeRaft(p, ends) })
+	return p
+}
+
+// propose calls Start, whose parameter may have a named type. It must run in one of the peer's goroutines.
+func (p *peer) propose(c command) (at position, isLeader bool) {
+	results := reflect.ValueOf(p.raft).MethodByName("Start").Call([]reflect.Value{reflect.ValueOf(string(c))})
+	return position{integer(results[0], 0), integer(results[1], 0)}, results[2].Bool()
+}
+
+// handle calls an RPC handler. It must run in one of the peer's goroutines.
+func (p *peer) handle(from int, name string, data []byte) rpc {
+	method := reflect.ValueOf(p.raft).MethodByName(name)
+	if !method.IsValid() || method.Type().NumIn() != 2 {
+		sched.Fatalf("the RPC Raft.%s has no exported handler", name)
+	}
+	args, reply := reflect.New(method.Type().In(0)), reflect.New(method.Type().In(1).Elem())
+	decode(data, args.Interface())
+	request := describeRPC(name, args.Elem().Interface())
+
+	method.Call([]reflect.Value{args.Elem(), reply})
+	result := newRPC(name, reply.Interface())
+	if result.kind = request.kind; request.kind != voteRPC || result.isGranted() {
+		p.learnFrom(from, request)
+	}
+	return result
+}
+
+// checkSender fails if the peer acts as the leader of a term that it cannot have won.
+func (p *peer) checkSender(request rpc) {
+	term := request.number(termNames)
+	if request.kind == voteRPC {
+		p.campaign = larger(p.campaign, term)
+	}
+	if request.kind != appendRPC || term <= p.campaign {
+		return
+	}
+
+	if p.hasUsurped = true; p.guesses.onlyLeadersAppend {
+		sched.Fail("Raft sends %s for term %d, in which it was never a candidate; check the role and read the term "+
+			"without unlocking in between", request.method, term)
+		if p.witness.IsTrial() {
+			p.witness.blame(sched.Place())
+		}
+	}
+}
+
+// learnFrom takes a request that the peer has sent, or has received and, if it asks for a vote, granted.
+func (p *peer) learnFrom(sender int, request rpc) {
+	news := fact{request.number(termNames), sender}
+	switch {
+	case request.kind == appendRPC && news.Term >= p.leader.Term:
+		p.leader = news
+	case request.kind == voteRPC && sender != p.me && news.Term >= p.vote.Term:
+		p.vote = news
+	case request.kind == voteRPC && news.Term > p.vote.Term:
+		// a goroutine from an old election may send the current term
+		if vote, isKnown := p.guesses.vote.read(p.raft); !isKnown || vote == p.me {
+			p.vote = news
+		}
+	}
+}
+
+// getState calls GetState. If a blocked goroutine holds the lock, it returns what the RPCs have shown.
+func (p *peer) getState() (term int, isLeader, isKnown bool) {
+	if p.raft != nil && !p.isQuerying {
+		p.isQuerying = true
+		p.Go(func() {
+			sched.Atomically(func() { term, isLeader = p.raft.GetState() })
+			p.isQuerying = false
+		})
+		sched.Run()
+	}
+	if p.isQuerying { // the stalled goroutine may be an event loop that owns the state
+		sched.EndSenderStall()
+		sched.Run()
+	}
+	if p.raft == nil || p.isQuerying {
+		return p.leader.Term, p.leader.Term > 0 && p.leader.Peer == p.me, false
+	}
+	return term, isLeader, true
+}

@@ -1,0 +1,292 @@
+package course
+
+// A node cannot take back a state report. So before it reports anything, it runs a private cluster through
+// elections, snapshots, a conflict and restarts. It keeps only the guesses that always agree with GetState,
+// Start, ApplyMsg and the RPCs. The seed is fixed, so all nodes reach the same result.
+
+import (
+	"bytes"
+	"encoding/json"
+	"strings"
+	"time"
+
+	"ringside"
+	"ringside/sched"
+)
+
+const nobody = -1
+
+type rehearsal struct {
+	lab     Lab
+	peers   [3]*peer
+	guesses guesses
+	now     time.Duration
+
+	isolated int
+	leader   int                  // nobody, or a connected peer
+	started  map[command]position // the results of Start
+	votes    map[fact]int         // by term and voter
+	isActive bool                 // something has happened since the last check
+}
+
+func rehearse(lab Lab) guesses {
+	r := &rehearsal{lab: lab, isolated: nobody, leader: nobody, started: map[command]position{}, votes: map[fact]int{}}
+	sched.Reset(0, 1)
+	sched.KeepOrder() // so that a concurrency bug does not end the rehearsal
+	for i := range r.peers {
+		r.start(i, nil, nil)
+	}
+	if r.runUntil(func() bool { return r.peers[0].raft != nil }) {
+		r.guesses = allGuesses(r.peers[0].raft)
+		r.guesses.onlyLeadersAppend = true
+		r.play()
+	}
+
+	for _, p := range r.peers {
+		p.Kill()
+	}
+	return r.guesses
+}
+
+// play may end early, because Raft may have bugs. Guesses that it could not test at all are dropped.
+func (r *rehearsal) play() {
+	if !r.runUntil(r.hasLeader) {
+		r.guesses = guesses{}
+		return
+	}
+	if !r.lab.part.hasLog() || !r.agree(1) || !r.agree(snapshotInterval+1) {
+		r.guesses.log, r.guesses.commit, r.guesses.onlyLeadersAppend = nil, nil, false
+		return
+	}
+
+	r.isolated = r.leader
+	r.propose(6) // fewer entries will replace these
+	r.leader = nobody
+	if !r.agree(2) || !r.reconnect() {
+		return
+	}
+
+	r.isolated = (r.leader + 1) % len(r.peers) // it will need a snapshot
+	if !r.agree(2*snapshotInterval) || !r.reconnect() || !r.lab.part.persists() {
+		return
+	}
+
+	for i, p := range r.peers {
+		p.Kill()
+		r.start(i, p.persister.ReadRaftState(), p.persister.ReadSnapshot())
+	}
+	r.leader = nobody
+	r.agree(1)
+}
+
+func (r *rehearsal) start(me int, state, snapshot []byte) {
+	r.peers[me] = r.lab.start(me, len(r.peers), state, snapshot, func(to int, request rpc) []byte {
+		r.isActive = true
+		sched.Sleep(time.Millisecond)
+		receiver, reply := r.peers[to], make(chan []byte, 1)
+		if me == r.isolated || to == r.isolated || receiver.raft == nil {
+			sched.Sleep(lossTimeout)
+			return nil
+		}
+
+		receiver.Go(func() {
+			result := receiver.handle(me, request.method, request.data)
+			if result.kind == appendRPC && result.isGranted() {
+				r.guesses.replyIndexes.learn(request, result)
+			}
+			r.isActive = true
+			sched.Sleep(time.Millisecond)
+			r.isActive = true
+			sched.Offer(reply, result.data)
+		})
+		return <-sched.Receive(reply)
+	})
+	r.isActive = true
+}
+
+func (r *rehearsal) runUntil(isDone func() bool) bool {
+	for end := r.now + 5*time.Second; r.now < end; sched.Advance(r.now) {
+		if sched.Run(); sched.Failure != nil {
+			break
+		}
+		if r.isActive {
+			r.isActive = false
+			r.check()
+		}
+		if isDone() {
+			return true
+		}
+		r.now = sched.NextTimer(end)
+	}
+	return false
+}
+
+func (r *rehearsal) hasLeader() bool { return r.leader != nobody }
+
+// propose gives commands to the leader, and returns the last one.
+func (r *rehearsal) propose(count int) (last command) {
+	leader := r.peers[r.leader]
+	for ; count > 0; count-- {
+		c := ringside.NewCommand("c0", int64(len(r.started)), "read", json.RawMessage("0"))
+		r.started[c], last = position{}, c
+		leader.Go(func() {
+			if at, isLeader := leader.propose(c); isLeader {
+				r.started[c], r.isActive = at, true
+			}
+		})
+	}
+	return last
+}
+
+// agree returns true if all connected peers apply new commands, and there is still a leader.
+func (r *rehearsal) agree(count int) bool {
+	for attempt := 0; attempt < 3 && r.runUntil(r.hasLeader); attempt++ {
+		leader, last := r.leader, r.propose(count)
+		isApplied := func() bool {
+			for _, p := range r.peers {
+				if index := r.started[last].index; p.me != r.isolated && (index == 0 || p.applied < index) {
+					return false
+				}
+			}
+			return true
+		}
+
+		if r.runUntil(func() bool { return r.leader != leader || isApplied() }) && r.leader == leader {
+			r.check()
+			return r.hasLeader()
+		}
+	}
+	return false
+}
+
+func (r *rehearsal) reconnect() bool {
+	r.isolated = nobody
+	return r.agree(1)
+}
+
+// ---- Checks ----
+
+func (r *rehearsal) check() {
+	leader := fact{Peer: nobody}
+	for _, p := range r.peers {
+		term, isLeader, isKnown := p.getState()
+		if isKnown {
+			r.guesses.term.keep(p.raft, func(guess int) bool { return guess == term })
+		}
+		if isLeader && p.me != r.isolated && term > leader.Term {
+			leader = fact{term, p.me}
+		}
+		if p.hasUsurped {
+			r.guesses.onlyLeadersAppend = false
+		}
+		if p.raft != nil {
+			r.checkVote(p)
+			r.checkLog(p)
+			r.guesses.showsCommands = r.guesses.showsCommands || r.showsCommands(p.persister.ReadRaftState())
+		}
+	}
+
+	if r.leader = leader.Peer; r.hasLeader() {
+		votes := 0
+		for voter := range r.peers {
+			if vote, found := r.votes[fact{leader.Term, voter}]; found && vote == leader.Peer {
+				votes++
+			}
+		}
+		if votes <= len(r.peers)/2 { // the RPCs do not show each vote
+			r.guesses.vote = nil
+		}
+	}
+}
+
+// showsCommands recognizes plain gob. Other formats may escape some commands, and compression spares the first.
+func (r *rehearsal) showsCommands(state []byte) bool {
+	const gobString, enough = "\x06string", 4
+	count := 0
+	for c := range r.started {
+		if bytes.Contains(state, []byte(c)) {
+			count++
+		}
+	}
+	return count >= enough && bytes.Count(state, []byte(gobString)) >= enough
+}
+
+// checkVote looks at each vote once, because some solutions overwrite it when they hear from the leader.
+func (r *rehearsal) checkVote(p *peer) {
+	voter := fact{p.vote.Term, p.me}
+	if _, isChecked := r.votes[voter]; isChecked || p.vote.Term == 0 {
+		return
+	}
+	r.votes[voter] = p.vote.Peer
+	r.guesses.vote.keep(p.raft, func(guess int) bool { return guess == p.vote.Peer })
+
+	if term, _, isKnown := p.getState(); isKnown && term < p.vote.Term { // a pre-vote that looks like a vote
+		r.guesses.vote = nil
+	}
+}
+
+func (r *rehearsal) checkLog(p *peer) {
+	base := p.snapshotIndex()
+	r.guesses.log.keep(p.raft, func(guess raftLog) bool { return r.fits(guess.after(base), p) })
+
+	if len(r.guesses.log) == 0 { // Raft may count its entries differently
+		r.guesses.commit = nil
+	}
+
+	// the isolated leader's entries show whether the field counts entries that are not committed
+	committed := 0
+	for _, other := range r.peers {
+		if log, _ := r.guesses.log.read(other.raft); other != p {
+			committed = larger(committed, larger(log.last(), other.snapshotIndex()))
+		}
+	}
+	r.guesses.commit.keep(p.raft, func(guess int) bool {
+		return (guess >= p.applied || p.applied <= base) && guess <= committed
+	})
+}
+
+func (r *rehearsal) fits(log raftLog, p *peer) bool {
+	if log.first > larger(p.base.index, p.applied)+1 || log.last() < p.applied {
+		return false
+	}
+	for i, e := range log.entries {
+		index := log.first + i
+		if started := r.started[e.command]; started.index != 0 && started != (position{index, e.term}) {
+			return false
+		}
+		if applied, isApplied := p.commands[index]; isApplied && applied != e.command {
+			return false
+		}
+	}
+	return log.disorder() == 0
+}
+
+// disorder returns the first index whose term is impossible, or 0.
+func (log raftLog) disorder() int {
+	for index := log.first; index <= log.last(); index++ {
+		if log.at(index).term < larger(1, log.at(index-1).term) {
+			return index
+		}
+	}
+	return 0
+}
+
+// advice says what is unknown, or returns "".
+func (g guesses) advice(p part) string {
+	var unknown []string
+	if len(g.vote) == 0 {
+		unknown = append(unknown, "vote")
+	}
+	if len(g.commit) == 0 && p.hasLog() {
+		unknown = append(unknown, "commit index")
+	}
+	if len(g.log) == 0 && p.hasLog() {
+		unknown = append(unknown, "log")
+	}
+	if unknown == nil {
+		return ""
+	}
+	return "a trial run could not confirm where Raft keeps its " + strings.Join(unknown, ", ") +
+		". If Raft works, add this method (docs/course.md): " +
+		"RingsideState() (votedFor, commitIndex, firstIndex int, terms []int, commands []interface{})"
+}

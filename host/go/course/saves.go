@@ -1,0 +1,117 @@
+package course
+
+// This file follows the calls of Save, and finds out which entries they contain.
+
+import (
+	"bytes"
+	"time"
+
+	"ringside/sched"
+)
+
+const partAdvice = "Raft has never persisted anything; if part C is not written yet, use --part B"
+
+// An ack is a successful reply that has not been sent yet.
+type ack struct {
+	method  string
+	request []byte
+	last    int // the reply promises no later entry
+}
+
+func (n *node) currentRecord() record {
+	p := n.peer
+	return record{p.persister.ReadRaftState(), p.persister.ReadSnapshot(), p.vote, n.isVoteInField()}
+}
+
+func (n *node) onSave() {
+	n.savedTerm, _ = n.peer.guesses.term.read(n.peer.raft)
+	if r, count := n.currentRecord(), len(n.saves); count == 0 || !r.hasDataOf(n.saves[count-1]) {
+		n.saves = append(n.saves, r)
+	}
+}
+
+// writeSaves writes each Save separately, so that a kill can strike after any of them. It returns false if it
+// needs more time.
+func (n *node) writeSaves() bool {
+	// Few kills would hit the moment between a shorter log and its snapshot, so that moment lasts a while.
+	const exposure = 30 * time.Millisecond
+
+	for ; len(n.saves) > 1 && !n.isWriting; n.saves = n.saves[1:] {
+		before, r, next := n.disk.last, n.saves[0], n.saves[1]
+		isTrimmed := len(r.state) < len(before.state) && (len(r.snapshot) == 0 || bytes.Equal(r.snapshot, before.snapshot))
+		awaitsSnapshot := isTrimmed && !bytes.Equal(r.snapshot, next.snapshot)
+		n.write(r)
+
+		// `kill after-write` takes its first chance, so leave some for the later writes
+		if awaitsSnapshot || r.header().Checksum%2 == 0 {
+			n.Write("ringside", body{"type": "wrote"})
+		}
+		if awaitsSnapshot && n.writeTimer == nil { // only once, or the outbox might never be sent
+			n.isWriting = true
+			n.writeTimer = sched.Schedule(exposure, func() { n.isWriting = false })
+		}
+	}
+
+	if !n.isWriting {
+		n.write(n.currentRecord())
+		n.writeTimer = nil
+	}
+	n.disk.sync()
+	return !n.isWriting
+}
+
+func (n *node) write(r record) {
+	n.reporter.hasNewSave = n.reporter.hasNewSave || !r.hasDataOf(n.disk.last)
+	n.disk.write(r)
+}
+
+// checkGap fails at once, because a snapshot from the leader often hides the loss.
+func (n *node) checkGap() {
+	if log, isKnown := n.peer.readLog(); isKnown && log.first > larger(n.peer.base.index, n.peer.applied)+1 {
+		sched.Fail("Raft has restarted with a gap between its snapshot and its log; each call of Save must contain both")
+	}
+}
+
+// savedUpTo returns the last index that a new persisted state contains. It is known to contain `known`.
+// Unless the commands are visible in it, the whole log counts.
+func (p *peer) savedUpTo(log raftLog, known int) int {
+	state, last := p.persister.ReadRaftState(), log.last()
+	for p.guesses.showsCommands && last > known && !p.isSaved(state, log, last) {
+		last--
+	}
+	return last
+}
+
+// isSaved counts the copies of a command, because a retry has the same text.
+func (p *peer) isSaved(state []byte, log raftLog, index int) bool {
+	c, copies := log.at(index).command, 0
+	for ; index >= log.first && index > p.base.index; index-- {
+		if log.at(index).command == c {
+			copies++
+		}
+	}
+	return c == "" || bytes.Count(state, []byte(c)) >= copies
+}
+
+func (e entry) isIn(data []byte) bool { return bytes.Contains(data, []byte(e.command)) }
+
+// checkAck fails if a reply promises an entry that a restart would lose.
+func (n *node) checkAck(a ack) {
+	state, log := n.disk.last.state, n.reporter.log
+	how := "without a call of Save"
+	if len(n.saves) > 0 {
+		how = "although its last call of Save lacks this entry"
+	}
+	if len(state) == 0 {
+		sched.Warn(partAdvice)
+		how += ". " + partAdvice
+	}
+
+	for index := n.reporter.durable + 1; index <= smaller(a.last, log.last()); index++ {
+		if e := log.at(index); e.isIn(a.request) && !e.isIn(state) {
+			sched.Fail("peer %d acknowledged entry %d in %s %s", n.peer.me+1, index, a.method, how)
+			n.peer.witness.blame(n.peer.witness.origin(log, index))
+			return
+		}
+	}
+}

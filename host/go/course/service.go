@@ -1,0 +1,213 @@
+package course
+
+// This file takes what Raft applies, and checks it no more strictly than the course's tester does.
+
+import (
+	"bytes"
+	"reflect"
+	"time"
+
+	"ringside"
+	"ringside/sched"
+)
+
+const (
+	snapshotInterval = 10 // entries, as in the course's tester
+
+	// After so many entries and so much time, Snapshot must have discarded an entry.
+	discardEntries = 5 * snapshotInterval
+	discardTime    = 2 * time.Second
+)
+
+// HasStrictTester is true if the student's folder contains the tester of 2022 or later.
+var HasStrictTester bool
+
+type service struct {
+	store    ringside.Store
+	applied  int
+	commands map[int]command // those applied since the start
+	onApply  func(c command, reply body)
+	base     position // of the newest snapshot that Raft has persisted
+	parsed   []byte   // the persisted snapshot, when base was last updated
+
+	appliesSnapshots bool // in the course's way; until 2020, each student invented one
+
+	checksOrder bool // in part D, but not in the rehearsal
+	latest      int  // the index of the last ApplyMsg. Unlike applied, it goes back with an old snapshot
+
+	watched      int // the index of an entry that Snapshot should discard, or 0
+	watchedSince time.Time
+}
+
+func newService() service {
+	return service{commands: map[int]command{},
+		onApply: func(command, body) {}}
+}
+
+type applyMsg struct {
+	CommandValid, SnapshotValid               bool
+	CommandIndex, SnapshotIndex, SnapshotTerm int
+	Command                                   any
+	Snapshot                                  []byte
+
+	// The names until 2017, which other courses still use.
+	Index       int
+	UseSnapshot bool
+}
+
+// convertApplyMsg copies the fields that the student's ApplyMsg has.
+func convertApplyMsg(message any) (result applyMsg) {
+	from, to := indirect(reflect.ValueOf(message)), reflect.ValueOf(&result).Elem()
+	for i := 0; i < to.NumField(); i++ {
+		wanted := to.Type().Field(i)
+		if field := from.FieldByName(wanted.Name); field.IsValid() && field.CanConvert(wanted.Type) {
+			to.Field(i).Set(field.Convert(wanted.Type))
+		}
+	}
+
+	has := func(name string) bool { return from.FieldByName(name).IsValid() }
+	if !has("CommandValid") {
+		result.CommandValid = !result.UseSnapshot && !result.SnapshotValid
+	}
+	if !has("CommandIndex") {
+		result.CommandIndex = result.Index
+	}
+	if !has("Command") || !has("CommandIndex") && !has("Index") {
+		sched.Fail("this ApplyMsg is not supported (expected the fields Command, and CommandIndex or Index)")
+	}
+	return result
+}
+
+func (p *peer) apply(message applyMsg) {
+	switch {
+	case message.SnapshotValid && len(message.Snapshot) == 0 && message.SnapshotIndex <= 0:
+		sched.Warn("Raft applies an empty snapshot")
+	case message.SnapshotValid && p.isWanted(message):
+		p.restore(message.Snapshot)
+	case message.CommandValid:
+		text, _ := message.Command.(string)
+		p.applyCommand(message.CommandIndex, asCommand(text))
+	}
+
+	if sched.Failure != nil {
+		p.witness.blame(p.witness.sent[message.CommandIndex])
+	}
+}
+
+// stallBeforeApply gives another goroutine the time to overtake one that is about to apply something.
+func (p *peer) stallBeforeApply(value any) time.Duration {
+	switch {
+	case !p.isApplyMsg(value):
+		return 0
+	case convertApplyMsg(value).SnapshotValid:
+		return sched.Stall(sched.AtSnapshot, 2, 50*time.Millisecond)
+	}
+	return sched.Stall(sched.AtCommand, 16, 10*time.Millisecond)
+}
+
+// An installer decides whether to install a snapshot, as the course asked in 2021 and 2022.
+type installer interface {
+	CondInstallSnapshot(term, index int, snapshot []byte) bool
+}
+
+func (p *peer) isWanted(message applyMsg) bool {
+	raft, decides := p.raft.(installer)
+	return !decides || raft.CondInstallSnapshot(message.SnapshotTerm, message.SnapshotIndex, message.Snapshot)
+}
+
+func (p *peer) restore(snapshot []byte) {
+	var restored ringside.Store
+	last, contents := parseSnapshot(snapshot)
+	p.latest = last.index
+
+	switch {
+	case last.index == 0 || contents.Decode(&restored) != nil:
+		sched.Fail("Raft returns a snapshot of %d bytes that it never got from Snapshot", len(snapshot))
+	case last.index < p.applied:
+		sched.Warn("Raft applies a snapshot that is older than a command that it has applied")
+	default:
+		p.store, p.applied = restored, last.index
+	}
+}
+
+// needsExactOrder returns true if the course's snapshot tests accept only the next index. Those of 2021 ignored
+// old commands, and there were none before.
+func (p *peer) needsExactOrder() bool {
+	_, takesSnapshots := p.raft.(snapshotter)
+	_, mayBeFrom2021 := p.raft.(installer)
+	return p.checksOrder && takesSnapshots && p.appliesSnapshots && (HasStrictTester || !mayBeFrom2021)
+}
+
+func (p *peer) applyCommand(index int, c command) {
+	earlier, isRepeated := p.commands[index]
+	next := p.latest + 1
+	p.latest = index
+
+	switch {
+	case index != next && index <= p.applied+1 && p.needsExactOrder():
+		sched.Fail("Raft applies index %d, but the next index is %d; the course's tests of part D stop with "+
+			`"apply out of order"`, index, next)
+	case index == 0 && c == "":
+		sched.Warn("Raft applies a placeholder at index 0")
+	case index <= 0 || index > p.applied+1:
+		sched.Fail("Raft applies index %d, but the next index is %d", index, p.applied+1)
+	case isRepeated && c != earlier && c != "":
+		sched.Fail("Raft applies two commands at index %d: first %v, then %v", index, earlier, c)
+	case isRepeated:
+		sched.Warn("Raft applies a command twice")
+	case index <= p.applied:
+		sched.Warn("Raft applies an old command after a snapshot that contains it")
+	default:
+		p.applied, p.commands[index] = index, c
+		if c != "" {
+			p.onApply(c, p.store.Execute(c))
+		}
+		if p.part.hasSnapshots() && p.raft != nil && (index+1)%snapshotInterval == 0 {
+			p.takeSnapshot()
+		}
+	}
+}
+
+func (p *peer) takeSnapshot() {
+	raft, found := p.raft.(snapshotter)
+	if !found {
+		sched.Warn("snapshots are not tested, because Raft has no method Snapshot(index int, snapshot []byte)")
+		return
+	}
+	if !p.appliesSnapshots {
+		sched.Warn("snapshots are not tested, because ApplyMsg has no field SnapshotValid")
+		return
+	}
+
+	log, _ := p.readLog()
+	raft.Snapshot(p.applied, newSnapshot(&p.store, position{p.applied, log.at(p.applied).term}))
+	p.checkDiscarded()
+}
+
+// checkDiscarded looks for old commands in the persisted state, so it works even if the log is unknown.
+// It wants to see many of them, because the retry of a command has the same text.
+func (p *peer) checkDiscarded() {
+	if p.watched != 0 && (p.applied < p.watched+discardEntries || sched.Since(p.watchedSince) < discardTime) {
+		return
+	}
+
+	state, isKept := p.persister.ReadRaftState(), p.watched != 0
+	for index := p.watched; isKept && index < p.watched+discardEntries; index++ {
+		c, isKnown := p.commands[index]
+		isKept = isKnown && bytes.Count(state, []byte(c)) >= p.countSince(p.watched, c)
+	}
+	if isKept {
+		sched.Fail("Snapshot does not discard the log: entry %d is still persisted after Snapshot(%d); "+
+			"if part D is not written yet, use --part C", p.watched, p.applied)
+	}
+	p.watched, p.watchedSince = p.applied, sched.Now()
+}
+
+func (p *peer) countSince(first int, c command) (count int) {
+	for index := first; index <= p.applied; index++ {
+		if p.commands[index] == c {
+			count++
+		}
+	}
+	return count
+}

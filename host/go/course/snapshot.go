@@ -1,0 +1,38 @@
+package course
+
+// This file recognizes the commands and the snapshots that Raft returns.
+
+import (
+	"bytes"
+	"encoding/json"
+	"fmt"
+	"strings"
+
+	"ringside"
+)
+
+type command = ringside.Command
+
+// asCommand returns "" if Raft has made up the text, for example for a new leader's empty entry.
+func asCommand(text string) command {
+	if !strings.HasSuffix(text, "\t") {
+		return ""
+	}
+	return command(text)
+}
+
+// A position is the index and the term of an entry. The term is 0 if it is unknown.
+type position struct{ index, term int }
+
+const snapshotHeader = "snapshot %d %d\n"
+
+func newSnapshot(store *ringside.Store, last position) []byte {
+	return append([]byte(fmt.Sprintf(snapshotHeader, last.index, last.term)), store.Snapshot()...)
+}
+
+// parseSnapshot returns index 0 if there is no snapshot. Some solutions wrap it in their own format.
+func parseSnapshot(snapshot []byte) (last position, contents *json.Decoder) {
+	reader := bytes.NewReader(snapshot[larger(0, bytes.Index(snapshot, []byte("snapshot "))):])
+	fmt.Fscanf(reader, snapshotHeader, &last.index, &last.term)
+	return last, json.NewDecoder(reader)
+}

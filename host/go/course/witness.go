@@ -1,0 +1,132 @@
+package course
+
+// When Ringside repeats a failed run, this file tells it which lines change Raft's state.
+
+import (
+	"fmt"
+	"hash/crc32"
+	"reflect"
+	"regexp"
+
+	"ringside"
+	"ringside/sched"
+)
+
+// A witness looks at the state after each assignment. The indexes of a log may be wrong at such a moment,
+// so it follows the entries by their contents.
+type witness struct {
+	*ringside.Conn
+	peer       *peer
+	roleFields []field
+
+	values         map[string]any
+	entries        map[instance]bool
+	added, deleted map[instance]string // the places
+	sent           map[int]string      // the place of each ApplyMsg, by its CommandIndex
+}
+
+// An instance tells equal entries apart, which the retries of a client cause.
+type instance struct {
+	entry
+	number int
+}
+
+func instances(list []entry) (result []instance) {
+	counts := map[entry]int{}
+	for _, e := range list {
+		counts[e]++
+		result = append(result, instance{e, counts[e]})
+	}
+	return result
+}
+
+var roleNames = regexp.MustCompile(`(state|role|status|identity|isleader)(\.v)?$`)
+
+func (w *witness) watch() {
+	w.values, w.sent = map[string]any{}, map[int]string{}
+	w.added, w.deleted = map[instance]string{}, map[instance]string{}
+
+	isScalar := func(kind reflect.Kind) bool { return isInteger(kind) || isBool(kind) || kind == reflect.String }
+	for _, f := range fieldsOf(reflect.ValueOf(w.peer.raft), isScalar) {
+		if roleNames.MatchString(f.name) {
+			w.roleFields = append(w.roleFields, f)
+		}
+	}
+
+	w.look()
+	sched.Watch.Write = w.look
+	sched.Watch.Send = func(value any) {
+		if w.peer.isApplyMsg(value) {
+			w.sent[convertApplyMsg(value).CommandIndex] = sched.Place()
+		}
+	}
+}
+
+func (w *witness) look() {
+	defer func() { recover() }() // RingsideState need not work in the middle of a change
+
+	g, r := w.peer.guesses, w.peer.raft
+	term, _ := g.term.read(r)
+	vote, _ := g.vote.read(r)
+	commit, _ := g.commit.read(r)
+	role := ""
+	for _, f := range w.roleFields {
+		role += fmt.Sprintf("%#v ", f.of(r))
+	}
+
+	w.compare("term", term)
+	w.compare("vote", vote)
+	w.compare("commit", commit)
+	w.compare("role", role)
+	log, _ := g.log.read(r)
+	w.compareEntries(log.entries)
+}
+
+func (w *witness) compare(subject string, value any) {
+	if w.values[subject] != value {
+		w.values[subject] = value
+		w.Note(subject, sched.Place(), nil)
+	}
+}
+
+func (w *witness) compareEntries(list []entry) {
+	entries := make(map[instance]bool, len(list))
+	for _, e := range instances(list) {
+		if _, isKnown := w.added[e]; !isKnown {
+			w.added[e] = sched.Place()
+		}
+		entries[e] = true
+	}
+
+	for e := range w.entries {
+		if !entries[e] {
+			w.deleted[e] = sched.Place()
+		}
+	}
+	w.entries = entries
+}
+
+// noteLog names the places that have turned one reported log into the next.
+func (w *witness) noteLog(before, after raftLog, changed int) {
+	for index := changed; w.IsTrial() && index <= larger(before.last(), after.last()); index++ {
+		hash := crc32.ChecksumIEEE([]byte(fmt.Sprint(after.at(index))))
+		w.Note("deletion", w.deleted[before.instanceAt(index)], body{"index": index})
+		w.Note("entry", w.origin(after, index), body{"index": index, "hash": hash})
+	}
+}
+
+func (log raftLog) instanceAt(index int) instance {
+	result := instance{entry: log.at(index)}
+	for ; log.has(index); index-- {
+		if log.at(index) == result.entry {
+			result.number++
+		}
+	}
+	return result
+}
+
+// origin returns the place that has added an entry, or "".
+func (w *witness) origin(log raftLog, index int) string { return w.added[log.instanceAt(index)] }
+
+// blame names the place that has caused sched.Failure.
+func (w *witness) blame(place string) { w.Note("failure", place, nil) }

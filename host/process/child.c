@@ -1,0 +1,492 @@
+/* host/process/child.c - runs a user's program as a child process, connected by three pipes, and
+ * limits the size of its log file (CH1..CH4). */
+#include "host/process/child.h"
+
+#include "base/process_stat.h"
+#include "host/disk/file_calls.h"
+#include "host/node/protocol.h"
+#include "host/process/reaper.h"
+
+#include <errno.h>
+#include <fcntl.h>
+#include <limits.h>
+#include <poll.h>
+#include <signal.h>
+#include <stdarg.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/ioctl.h>
+#include <sys/socket.h>
+#include <sys/stat.h>
+#include <sys/wait.h>
+#include <time.h>
+#include <unistd.h>
+
+/* A one-page pipe counts as full until the program has read everything in it, so poll() reports
+ * when the program is ready for the next line (CH4). */
+enum { PIPE_BYTES = 4096, REASON_SIZE = 400 };
+/* How long to wait for a program to exit after it has closed a pipe. It usually exits
+ * immediately. The wait is repeated while the program uses a CPU or waits for one. */
+enum { EXIT_TIMEOUT_MS = 200, EXIT_WAITS_MAX = 25 };
+
+struct node_child {
+    pid_t reaper;
+    bool has_ended;
+    int signal_number; /* the signal that has killed the program, or 0 */
+    bool has_closed_stderr;
+    bool has_closed_stdin; /* true if the program has closed its stdin */
+    /* true if SIGIO is enabled for the program's stdin (see child_notify_when_ready()) */
+    bool is_sigio_enabled;
+    void (*on_stderr)(void *context, const char *text, size_t length);
+    void *context;
+    int stdin_fd, stdout_fd, stderr_fd, log_fd, listener;
+    char *log_path;
+    off_t log_bytes;
+    /* the part of the current line that has not been written to stdin yet */
+    char *pending;
+    size_t pending_at, pending_length;
+    /* output from stdout; the bytes buffer[consumed .. filled - 1] have not been processed yet */
+    char *buffer;
+    size_t consumed, filled;
+    bool is_skipping; /* true while skipping the rest of an overlong line */
+    struct panic_scanner scanner;
+    char exit_reason[REASON_SIZE];
+};
+
+/* ---- start ---- */
+
+err_t child_check_path(const char *command)
+{
+    char path[PATH_MAX];
+    size_t length = strcspn(command, " ");
+    snprintf(path, sizeof(path), "%.*s", (int)MIN_OF(length, sizeof(path)), command);
+    if (strchr(path, '/') == NULL || strpbrk(path, "'\"\\$=~*?[;&|(){}`<>\n") != NULL)
+        return ERR_OK;
+    if (access(path, X_OK) == 0) return ERR_OK;
+    return err_set(ERR_INPUT, "cannot run %s: %s", path, strerror(errno));
+}
+
+/* Run the command in a shell. If it is a single command, the program replaces the shell, which
+ * would otherwise keep the pipes open and receive signals that are meant for the program. `env`
+ * accepts assignments such as DEBUG=1 before the program's name. */
+static void run_shell(const struct child_config *config)
+{
+    const char *command = config->command;
+    char *script;
+    bool is_single = strpbrk(command, ";&|(){}`\n") == NULL;
+    int length = asprintf(&script, "%s%s", is_single ? "exec env " : "", command);
+    if (length > 0 && config->jail != NULL) jail_exec(config->jail, config->directory, script);
+    if (length > 0) execl("/bin/sh", "sh", "-c", script, (char *)NULL);
+}
+
+/* Run the program in the forked child, with `ends` as its stdin, stdout and stderr. All other
+ * descriptors are closed. Before exec, send the process ID to child_start() through the stdout
+ * pipe, and the listener through `socket`, unless that is -1. */
+_Noreturn static void exec_program(const struct child_config *config, const int ends[3], int socket)
+{
+    pid_t self = getpid();
+    if (write(ends[1], &self, sizeof(self)) != sizeof(self)) _exit(0);
+    if (socket >= 0) file_calls_install(socket);
+    /* duplicate the descriptor first, because dup2(0, 0) would keep O_CLOEXEC */
+    for (int i = 0; i < 3; i++) {
+        int fd = fcntl(ends[i], F_DUPFD, 10 + i);
+        dup2(fd, i);
+    }
+    close_range(3, ~0u, 0);
+    for (int number = 1; number < NSIG; number++)
+        if (number != SIGKILL && number != SIGSTOP) signal(number, SIG_DFL);
+    sigset_t none;
+    sigemptyset(&none);
+    sigprocmask(SIG_SETMASK, &none, NULL);
+    run_shell(config);
+    fprintf(stderr, "/bin/sh: %s\n", strerror(errno));
+    _exit(127);
+}
+
+static void open_log(struct node_child *child)
+{
+    struct stat status;
+    child->log_fd = open(child->log_path, O_WRONLY | O_CREAT | O_APPEND | O_CLOEXEC, 0600);
+    child->log_bytes = fstat(child->log_fd, &status) == 0 ? status.st_size : 0;
+}
+
+static void set_nonblocking(int fd)
+{
+    fcntl(fd, F_SETFL, O_NONBLOCK);
+}
+
+/* Close both sockets. Return the listener that the program has sent, or -1. */
+static int take_listener(const int sockets[2])
+{
+    if (sockets[0] < 0) return -1;
+
+    close(sockets[1]);
+    int listener = file_calls_accept(sockets[0]);
+    close(sockets[0]);
+    return listener;
+}
+
+err_t child_start(const struct child_config *config, struct node_child **result)
+{
+    int pipes[3][2] = { { -1, -1 }, { -1, -1 }, { -1, -1 } };
+    for (int i = 0; i < 3; i++)
+        if (pipe2(pipes[i], O_CLOEXEC) != 0) {
+            err_t err = err_set(ERR_SYSTEM, "pipe: %s", strerror(errno));
+            for (int j = 0; j < i; j++) close(pipes[j][0]), close(pipes[j][1]);
+            return err;
+        }
+    int ends[3] = { pipes[0][0], pipes[1][1], pipes[2][1] };
+    int sockets[2] = { -1, -1 };
+    if (config->stops_file_calls) socketpair(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0, sockets);
+    fflush(NULL);
+    pid_t program, reaper = reaper_fork(config->joins_group, config->keep);
+    if (reaper == 0) exec_program(config, ends, sockets[1]);
+    int error = reaper < 0 ? errno : EAGAIN;
+    for (int i = 0; i < 3; i++) close(ends[i]);
+    int listener = take_listener(sockets);
+    if (reaper < 0 || read(pipes[1][0], &program, sizeof(program)) != sizeof(program)) {
+        close(pipes[0][1]), close(pipes[1][0]), close(pipes[2][0]);
+        if (reaper > 0) waitpid(reaper, NULL, 0);
+        return err_set(ERR_SYSTEM, "fork: %s", strerror(error));
+    }
+    struct node_child *child = xcalloc(1, sizeof(*child));
+    *child = (struct node_child){ .reaper = reaper,
+                                  .on_stderr = config->on_stderr,
+                                  .context = config->context,
+                                  .stdin_fd = pipes[0][1],
+                                  .stdout_fd = pipes[1][0],
+                                  .stderr_fd = pipes[2][0],
+                                  .log_fd = -1,
+                                  .listener = listener };
+    child->buffer = xmalloc(PROTOCOL_LINE_MAX + 1);
+    fcntl(child->stdin_fd, F_SETPIPE_SZ, PIPE_BYTES);
+    set_nonblocking(child->stdin_fd);
+    set_nonblocking(child->stdout_fd);
+    set_nonblocking(child->stderr_fd);
+    if (config->log != NULL) {
+        child->log_path = xstrdup(config->log);
+        open_log(child);
+    }
+    *result = child;
+    return ERR_OK;
+}
+
+err_t child_check_jail(const struct jail *jail)
+{
+    struct node_child *child = NULL;
+    err_t err = child_start(&(struct child_config){ .command = "echo", .jail = jail }, &child);
+    if (child == NULL) return err;
+
+    const char *line;
+    size_t length;
+    enum child_event event;
+    while ((event = child_read(child, &line, &length)) == CHILD_NOTHING)
+        child_wait(child, TIME_NEVER);
+
+    if (event != CHILD_LINE) err = err_set(ERR_SYSTEM, "%s", child->scanner.reason);
+    child_stop(child);
+    return err;
+}
+
+/* ---- stderr ---- */
+
+static void write_log(struct node_child *child, const char *text, size_t length)
+{
+    if (child->log_fd < 0) return;
+    ssize_t written = write(child->log_fd, text, length);
+    child->log_bytes += MAX_OF(written, 0); /* the output is lost if the disk is full */
+    if (child->log_bytes < CHILD_LOG_BYTES) return;
+    char *old;
+    int size = asprintf(&old, "%s.old", child->log_path);
+    CHECK(size > 0);
+    rename(child->log_path, old);
+    free(old);
+    close(child->log_fd);
+    open_log(child);
+}
+
+void child_log(struct node_child *child, const char *format, ...)
+{
+    char text[512];
+    va_list arguments;
+    va_start(arguments, format);
+    int length = vsnprintf(text, sizeof(text) - 1, format, arguments);
+    va_end(arguments);
+    size_t used = MIN_OF((size_t)MAX_OF(length, 0), sizeof(text) - 2);
+    text[used] = '\n';
+    write_log(child, text, used + 1);
+}
+
+void child_read_stderr(struct node_child *child)
+{
+    char text[4096];
+    ssize_t length;
+    /* read at most 16 pages, so that a flood of output does not delay messages */
+    for (int i = 0; i < 16; i++) {
+        length = read(child->stderr_fd, text, sizeof(text));
+        if (length == 0) child->has_closed_stderr = true;
+        if (length <= 0) return;
+        panic_scanner_add(&child->scanner, text, (size_t)length);
+        write_log(child, text, (size_t)length);
+        if (child->on_stderr != NULL) child->on_stderr(child->context, text, (size_t)length);
+    }
+}
+
+/* ---- stdin ---- */
+
+static void continue_write(struct node_child *child)
+{
+    while (child->pending_at < child->pending_length) {
+        ssize_t written = write(child->stdin_fd, child->pending + child->pending_at,
+                                child->pending_length - child->pending_at);
+        if (written < 0 && errno == EINTR) continue;
+        if (written < 0 && errno == EAGAIN) return;
+        if (written < 0) {
+            child->has_closed_stdin = true;
+            break;
+        }
+        child->pending_at += (size_t)written;
+    }
+    free(child->pending);
+    child->pending = NULL;
+    child->pending_at = child->pending_length = 0;
+}
+
+size_t child_unread_bytes(struct node_child *child)
+{
+    int unread = 0;
+    if (child->pending != NULL) continue_write(child);
+    ioctl(child->stdin_fd, FIONREAD, &unread);
+    return (size_t)unread + child->pending_length - child->pending_at;
+}
+
+bool child_is_ready(struct node_child *child)
+{
+    return child_unread_bytes(child) == 0;
+}
+
+void child_write(struct node_child *child, const char *line, size_t length)
+{
+    CHECK(child->pending == NULL);
+    child->pending = xmalloc(length + 1);
+    memcpy(child->pending, line, length);
+    child->pending[length] = '\n';
+    child->pending_length = length + 1;
+    continue_write(child);
+}
+
+/* ---- stdout ---- */
+
+/* Find out whether the program has exited, and why. */
+static void check_exit(struct node_child *child)
+{
+    siginfo_t info = { 0 };
+    /* WNOWAIT leaves a zombie, so that the process ID is not reused before child_stop() */
+    int options = WEXITED | WNOHANG | WNOWAIT;
+    if (waitid(P_PID, (id_t)child->reaper, &info, options) != 0 || info.si_pid == 0) return;
+    child->has_ended = true;
+    if (info.si_code != CLD_EXITED) child->signal_number = info.si_status;
+    child_read_stderr(child);
+    panic_scanner_add(&child->scanner, "\n", 1);
+    int length =
+        info.si_code == CLD_EXITED
+            ? snprintf(child->exit_reason, REASON_SIZE, "exited with code %d", info.si_status)
+            : snprintf(child->exit_reason, REASON_SIZE, "was killed by signal %d (%s)",
+                       info.si_status, strsignal(info.si_status));
+    if (child->scanner.reason[0] != '\0')
+        snprintf(child->exit_reason + length, REASON_SIZE - (size_t)length, ": %s",
+                 child->scanner.reason);
+}
+
+/* Handle a closed pipe. The program has probably exited. Return CHILD_ENDED. */
+static enum child_event wait_for_exit(struct node_child *child, const char *reason)
+{
+    for (int ms = 1; !child->has_ended && ms < EXIT_WAITS_MAX * EXIT_TIMEOUT_MS; ms++) {
+        uint64_t cpu_ns;
+        bool is_asleep = ms % EXIT_TIMEOUT_MS == 0 && !child_is_running(child, &cpu_ns);
+        check_exit(child);
+        if (child->has_ended || is_asleep) break;
+
+        child_read_stderr(child);
+        poll(NULL, 0, 1);
+    }
+    if (!child->has_ended) snprintf(child->exit_reason, REASON_SIZE, "%s", reason);
+    return CHILD_ENDED;
+}
+
+/* Take the next complete line from the buffer, if there is one. */
+static enum child_event next_line(struct node_child *child, const char **line, size_t *length)
+{
+    char *start = child->buffer + child->consumed;
+    size_t bytes = child->filled - child->consumed;
+    char *newline = memchr(start, '\n', bytes);
+    if (newline != NULL) {
+        bool was_skipping = child->is_skipping;
+        *line = start;
+        *length = (size_t)(newline - start);
+        child->consumed += *length + 1;
+        child->is_skipping = false;
+        return was_skipping ? CHILD_SKIPPED : CHILD_LINE;
+    }
+    if (bytes <= (child->is_skipping ? 0 : PROTOCOL_LINE_MAX)) return CHILD_NOTHING;
+    bool is_first = !child->is_skipping;
+    *line = start;
+    *length = bytes;
+    child->consumed = child->filled;
+    child->is_skipping = true;
+    return is_first ? CHILD_TOO_LONG : CHILD_SKIPPED;
+}
+
+/* Read more output. Return false if none is available. */
+static bool fill_buffer(struct node_child *child, bool *is_closed)
+{
+    memmove(child->buffer, child->buffer + child->consumed, child->filled - child->consumed);
+    child->filled -= child->consumed;
+    child->consumed = 0;
+    ssize_t received = read(child->stdout_fd, child->buffer + child->filled,
+                            PROTOCOL_LINE_MAX + 1 - child->filled);
+    *is_closed = received == 0;
+    if (received <= 0) return false;
+    child->filled += (size_t)received;
+    return true;
+}
+
+size_t child_unfinished_line(const struct node_child *child, const char **line)
+{
+    *line = child->buffer + child->consumed;
+    return child->filled - child->consumed;
+}
+
+enum child_event child_read(struct node_child *child, const char **line, size_t *length)
+{
+    bool is_closed = false;
+    if (child->pending != NULL) continue_write(child);
+    for (;;) {
+        enum child_event event = next_line(child, line, length);
+        if (event != CHILD_NOTHING) return event;
+        if (!fill_buffer(child, &is_closed)) break;
+    }
+    child_read_stderr(child);
+    struct pollfd input = { child->stdin_fd, 0, 0 };
+    if (poll(&input, 1, 0) > 0) child->has_closed_stdin = true; /* the pipe has no reader */
+    if (is_closed) return wait_for_exit(child, "closed its standard output");
+    if (child->has_closed_stdin) return wait_for_exit(child, "closed its standard input");
+    if (child->has_ended) return CHILD_ENDED;
+    check_exit(child);
+    /* the program may have written more before it exited */
+    return child->has_ended ? child_read(child, line, length) : CHILD_NOTHING;
+}
+
+/* ---- waiting ---- */
+
+bool child_wait(struct node_child *child, uint64_t until_ns)
+{
+    struct pollfd fds[] = { { child->listener, POLLIN, 0 },
+                            { child->stdout_fd, POLLIN, 0 },
+                            { child->has_closed_stderr ? -1 : child->stderr_fd, POLLIN, 0 },
+                            { child->pending != NULL ? child->stdin_fd : -1, POLLOUT, 0 } };
+    uint64_t now_ns = real_now_ns();
+    if (until_ns <= now_ns) return false;
+    uint64_t wait_ns = MIN_OF(until_ns - now_ns, NS_PER_S);
+    struct timespec wait = { (time_t)(wait_ns / NS_PER_S), (long)(wait_ns % NS_PER_S) };
+    ppoll(fds, COUNT(fds), &wait, NULL);
+    return (fds[0].revents & POLLIN) != 0;
+}
+
+void child_notify_when_ready(struct node_child *child, bool is_wanted)
+{
+    /* keep the signal enabled while part of a line is still unwritten */
+    is_wanted = is_wanted || child->pending != NULL;
+    if (child->is_sigio_enabled == is_wanted) return;
+    child->is_sigio_enabled = is_wanted;
+    fcntl(child->stdin_fd, F_SETFL, O_NONBLOCK | (is_wanted ? O_ASYNC : 0));
+}
+
+void child_enable_sigio(struct node_child *child)
+{
+    if (child->listener >= 0) file_calls_enable_sigio(child->listener);
+    fcntl(child->stdin_fd, F_SETOWN, getpid());
+    int fds[] = { child->stdout_fd, child->stderr_fd };
+    for (size_t i = 0; i < COUNT(fds); i++) {
+        fcntl(fds[i], F_SETOWN, getpid());
+        fcntl(fds[i], F_SETFL, O_NONBLOCK | O_ASYNC);
+    }
+}
+
+struct activity {
+    uint64_t cpu_ns;
+    bool is_running;
+};
+
+static void add_thread(void *context, const struct process_stat *stat)
+{
+    struct activity *activity = context;
+    if (stat->state == 'R' || stat->state == 'D') activity->is_running = true;
+}
+
+static void add_process(void *context, const struct process_stat *stat)
+{
+    struct activity *activity = context;
+    char threads[32];
+    activity->cpu_ns += stat->cpu_ns;
+    snprintf(threads, sizeof(threads), "/proc/%d/task", (int)stat->pid);
+    process_stat_each(threads, add_thread, activity);
+}
+
+bool child_is_running(const struct node_child *child, uint64_t *cpu_ns)
+{
+    struct activity activity = { 0 };
+    add_process(&activity, &(struct process_stat){ .pid = child->reaper });
+    process_stat_each_descendant(child->reaper, add_process, &activity);
+    *cpu_ns = activity.cpu_ns;
+    return activity.is_running;
+}
+
+/* ---- shutdown ---- */
+
+const char *child_exit_reason(const struct node_child *child)
+{
+    return child->exit_reason;
+}
+
+const char *child_exit_cause(const struct node_child *child)
+{
+    /* before a segmentation fault, for example, the last line can be about anything */
+    bool is_sudden = child->signal_number != 0 && child->signal_number != SIGABRT;
+    if (is_sudden && !child->scanner.is_reason_fatal) return strsignal(child->signal_number);
+
+    bool is_explained = child->has_ended && child->scanner.reason[0] != '\0';
+    return is_explained ? child->scanner.reason : child->exit_reason;
+}
+
+void child_forget_stderr(struct node_child *child)
+{
+    child_read_stderr(child);
+    child->scanner = (struct panic_scanner){ 0 };
+}
+
+const struct panic_scanner *child_stderr(const struct node_child *child)
+{
+    return &child->scanner;
+}
+
+int child_listener(const struct node_child *child)
+{
+    return child->listener;
+}
+
+void child_stop(struct node_child *child)
+{
+    kill(child->reaper, SIGTERM);
+    while (waitpid(child->reaper, NULL, 0) < 0 && errno == EINTR) continue;
+    close(child->stdin_fd);
+    close(child->stdout_fd);
+    close(child->stderr_fd);
+    if (child->log_fd >= 0) close(child->log_fd);
+    if (child->listener >= 0) close(child->listener);
+    free(child->log_path);
+    free(child->pending);
+    free(child->buffer);
+    free(child);
+}

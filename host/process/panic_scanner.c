@@ -1,0 +1,192 @@
+/* host/process/panic_scanner.c - classifies each line of stderr. */
+#include "host/process/panic_scanner.h"
+
+#include "base/text.h"
+#include "host/node/protocol.h"
+
+#include <ctype.h>
+#include <stdio.h>
+#include <string.h>
+#include <xxhash.h>
+
+/* A program that writes more lines than this after a panic message has probably recovered. */
+enum { TRAILER_LINES = 8, USAGE_LINES = 100 };
+
+#define RUST_MARK " panicked at "
+#define ASSERT_MARK ": Assertion "
+#define CPP_MARK "what():  "
+
+/* ---- kinds of lines ---- */
+
+static bool starts_with(const char *line, const char *prefix)
+{
+    return strncmp(line, prefix, strlen(prefix)) == 0;
+}
+
+static bool ends_with(const char *line, char last)
+{
+    return line[0] != '\0' && line[strlen(line) - 1] == last;
+}
+
+static bool is_go_panic(const char *line)
+{
+    return starts_with(line, "panic: ") || starts_with(line, "fatal error: ");
+}
+
+/* Python and Rust print the message after such a line. */
+static bool is_python_heading(const char *line)
+{
+    return starts_with(line, "Traceback (most recent call last)");
+}
+
+static bool is_rust_heading(const char *line)
+{
+    return strstr(line, RUST_MARK) != NULL && ends_with(line, ':');
+}
+
+static bool is_panic(const char *line)
+{
+    static const char *const marks[] = { RUST_MARK, ASSERT_MARK, "Exception in thread ",
+                                         "Caused by: ", "Sanitizer: " };
+    for (size_t i = 0; i < COUNT(marks); i++)
+        if (strstr(line, marks[i]) != NULL) return true;
+    return is_go_panic(line) || is_python_heading(line) || starts_with(line, CPP_MARK);
+}
+
+/* ---- backtraces ---- */
+
+static void set_origin(struct panic_scanner *scanner, const char *text, size_t length)
+{
+    snprintf(scanner->origin, sizeof(scanner->origin), "%.*s", (int)length, text);
+    text_make_printable(scanner->origin);
+}
+
+/* Keep the innermost function that does not merely raise the panic. */
+static void scan_go_frame(struct panic_scanner *scanner, const char *line)
+{
+    const char *arguments = strrchr(line, '(');
+    bool is_call = arguments != NULL && ends_with(line, ')') && !isspace((unsigned char)line[0]);
+    bool is_helper = strcasestr(line, "panic") != NULL || starts_with(line, "runtime.");
+    if (is_call && !is_helper && scanner->origin[0] == '\0')
+        set_origin(scanner, line, (size_t)(arguments - line));
+}
+
+/* Python prints the innermost frame last, and Java and JavaScript print it first. */
+static void scan_indented_frame(struct panic_scanner *scanner, const char *line)
+{
+    const char *text = line + strspn(line, " \t");
+    bool is_underline = text[strspn(text, "^~ ")] == '\0';
+
+    if (is_python_heading(scanner->reason) && !is_underline)
+        set_origin(scanner, text, strlen(text));
+    else if (starts_with(text, "at ") && scanner->origin[0] == '\0')
+        set_origin(scanner, text + strlen("at "), strlen(text));
+}
+
+/* ---- messages ---- */
+
+/* Keep a recent panic message, or else the last line. */
+static void scan_message(struct panic_scanner *scanner, const char *line)
+{
+    bool is_announced = is_python_heading(scanner->reason) || is_rust_heading(scanner->reason);
+    bool is_fatal = is_announced || is_panic(line);
+    bool is_help_after_error = starts_with(line, "Usage") && scanner->reason[0] != '\0';
+    if (is_help_after_error) scanner->trailer_lines_left = USAGE_LINES;
+    if (!is_fatal && scanner->trailer_lines_left > 0) {
+        scanner->trailer_lines_left--;
+        return;
+    }
+
+    memcpy(scanner->reason, line, strlen(line) + 1);
+    scanner->is_reason_fatal = is_fatal;
+    if (!is_announced) scanner->origin[0] = '\0';
+    if (!is_fatal) return;
+
+    scanner->trailer_lines_left = TRAILER_LINES;
+    if (is_rust_heading(line)) {
+        const char *place = strstr(line, RUST_MARK) + strlen(RUST_MARK);
+        set_origin(scanner, place, strlen(place) - 1);
+    }
+    if (!ends_with(line, ':') && scanner->panic[0] == '\0') {
+        memcpy(scanner->panic, line, strlen(line) + 1);
+        protocol_clean_text(scanner->panic);
+    }
+}
+
+static void scan_line(struct panic_scanner *scanner, const char *line)
+{
+    if (line[0] == '\0' || starts_with(line, "Node.js v")) return;
+
+    if (is_go_panic(scanner->reason)) scan_go_frame(scanner, line);
+    else if (starts_with(line, "  " CPP_MARK)) scan_message(scanner, line + strlen("  "));
+    else if (line[0] == ' ' || line[0] == '\t') scan_indented_frame(scanner, line);
+    else scan_message(scanner, line);
+}
+
+void panic_scanner_add(struct panic_scanner *scanner, const char *text, size_t length)
+{
+    for (size_t i = 0; i < length; i++) {
+        if (text[i] != '\n') {
+            if (scanner->length < PANIC_LINE_SIZE - 1) scanner->line[scanner->length++] = text[i];
+            continue;
+        }
+
+        scanner->line[scanner->length] = '\0';
+        scan_line(scanner, scanner->line);
+        scanner->length = 0;
+    }
+}
+
+/* ---- signatures ---- */
+
+/* Return true if a bracket begins data, which may be cut off, and not a range such as [3, 5). */
+static bool opens_data(const char *text)
+{
+    if (*text != '[') return *text == '{';
+    return text[1 + strspn(text + 1, "0123456789,.- ")] != ')';
+}
+
+/* Return the length of the escape sequence for a color at the start of `text`, or 0. */
+static size_t color_length(const char *text)
+{
+    if (!starts_with(text, "\033[")) return 0;
+
+    size_t length = 2 + strspn(text + 2, "0123456789;");
+    return length + (text[length] == 'm');
+}
+
+/* Hash the first words. Later ones may be cut off at a place that depends on the numbers. */
+static uint64_t hash_words(const char *text, uint64_t hash)
+{
+    enum { WORDS_MAX = 20 };
+    for (int depth = 0, words = 0; *text != '\0' && words < WORDS_MAX;) {
+        /* a path counts as one word, because a temporary one has random parts */
+        size_t length = *text == '/' ? strcspn(text, " ") : 0;
+        while (isalnum((unsigned char)text[length])) length++;
+
+        bool has_digit = strcspn(text, "0123456789") < length;
+        if (length > 0 && depth == 0 && !has_digit) {
+            hash = XXH3_64bits_withSeed(text, length, hash);
+            words++;
+        }
+
+        if (opens_data(text)) depth++;
+        if ((*text == ']' || *text == '}') && depth > 0) depth--;
+        text += MAX_OF(length + color_length(text), 1);
+    }
+    return hash;
+}
+
+uint64_t panic_signature(const char *reason, const char *origin)
+{
+    bool is_json_record = starts_with(reason, "{\"");
+    uint64_t hash = hash_words(is_json_record ? reason + 1 : reason, 0);
+
+    /* in C++, the name of the function can use up all words */
+    const char *assertion = strstr(reason, ASSERT_MARK);
+    if (assertion != NULL) hash = hash_words(assertion, hash);
+
+    /* directories differ between machines, and a module's version would hide the function */
+    const char *slash = strrchr(origin, '/');
+    return hash_words(slash != NULL ? slash + 1 : origin, hash);
+}

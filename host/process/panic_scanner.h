@@ -1,0 +1,31 @@
+/* host/process/panic_scanner.h - finds panics, exceptions and failed assertions in a program's
+ * stderr. It knows the formats of Go, Python, Rust, Java, C++, assert() and the sanitizers. */
+#ifndef HOST_PROCESS_PANIC_SCANNER_H
+#define HOST_PROCESS_PANIC_SCANNER_H
+
+#include "base/base.h"
+
+enum { PANIC_LINE_SIZE = 320, PANIC_ORIGIN_SIZE = 160 };
+
+/* A zeroed scanner has seen nothing. Texts are "" if there is none. */
+struct panic_scanner {
+    char reason[PANIC_LINE_SIZE]; /* the line most likely to explain an exit */
+    bool is_reason_fatal;         /* false if that is merely the last line */
+    /* the function or statement that raised `reason`, according to its backtrace; printable */
+    char origin[PANIC_ORIGIN_SIZE];
+    /* the first panic, as printable text. A program can outlive the thread that wrote it */
+    char panic[PANIC_LINE_SIZE];
+
+    /* private */
+    char line[PANIC_LINE_SIZE];
+    size_t length;
+    unsigned trailer_lines_left; /* number of ordinary lines that cannot replace `reason` */
+};
+
+/* Scan the next bytes, which need not end with a line. */
+void panic_scanner_add(struct panic_scanner *scanner, const char *text, size_t length);
+/* Return a hash that is the same for each occurrence of a crash. It ignores numbers, addresses and
+ * the contents of brackets, so it also survives edits that only move the code. */
+uint64_t panic_signature(const char *reason, const char *origin);
+
+#endif

@@ -1,0 +1,80 @@
+/* host/report/reporter.h - turns a node's state reports into trace events and a status page, like
+ * those that Ringside's own peers write. This lets the dashboard, recordings and the safety checker
+ * treat a user's node like any other peer.
+ * Owns   the last reported state, and finding contradictions between reports.
+ * Leaves decoding to host/report/state_report.h, and checking events to check/safety/safety.h.
+ * Always (RT1) events are emitted in the order a correct peer would write them: term and vote, log,
+ *              what is stored, commit, apply
+ *        (RT2) events contain only what the node has reported. BECAME_LEADER has no votes, and
+ *              COMMITTED names no peers. The safety checker infers both from the other nodes'
+ *              events
+ *        (RT3) a report does not say whether a new configuration came before or after its election
+ *              or commit, so CONFIGURING and CONFIGURED enclose those events
+ *        (RT4) while a snapshot that has replaced the log is being stored, the disk has the old
+ *              log. Neither the snapshot nor the entries after it count as stored. */
+#ifndef HOST_REPORT_REPORTER_H
+#define HOST_REPORT_REPORTER_H
+
+#include "base/events/violation.h"
+#include "host/report/node_log.h"
+#include "shm/preview_page.h"
+#include "shm/status_page.h"
+
+struct node_state { /* a node's state according to its reports */
+    uint32_t role, voted_for, leader;
+    uint64_t term, commit, applied, snapshot;
+    uint64_t written; /* the member `durable`, limited to the log */
+    uint64_t durable; /* the last index of the log that counts as stored */
+    bool is_storing_snapshot;
+    bool is_installing;       /* true while the disk has an old log (RT4) */
+    struct entry_id disk_end; /* the last entry on disk */
+    uint64_t disk_hash;       /* the hash of the log that ends there */
+    struct entry_id end;      /* the last entry of the log */
+    struct configuration configuration;
+    uint64_t configuration_term;
+};
+struct reporter_config {
+    uint32_t self, peers;
+    uint32_t voters; /* nodes 1..voters vote until the node reports otherwise */
+    /* number of times the node has been started, including the current start */
+    uint64_t incarnation;
+    struct log_hashes *hashes; /* shared by the cluster */
+    /* callback that receives each event; the event's time is not set */
+    void (*emit)(void *context, const struct trace_event *event);
+    void *context;
+};
+struct reporter { /* other modules only read the members */
+    struct reporter_config config;
+    bool has_started; /* true if STARTED was emitted, with or without a state */
+    bool has_state;   /* true once the node has reported its term, and all of its log if any */
+    uint32_t members; /* the STATE_BIT of each member that was reported */
+    bool has_emitted[VIOLATION_REASON_COUNT]; /* a wrong state lasts, but has only one event */
+    struct node_state now;
+    struct node_log log;
+    struct preview_page preview; /* the newest entries, for the dashboard */
+};
+struct report_effect {
+    bool is_new_log; /* true if the log was unknown before this report */
+    struct node_log_change log;
+};
+
+void reporter_open(struct reporter *reporter, const struct reporter_config *config);
+void reporter_close(struct reporter *reporter);
+/* Record the declarations of `init_ok`. Return ERR_INPUT if the node would ignore that only some
+ * nodes are initial voters. The context then continues the words "the node". */
+err_t reporter_declare(struct reporter *reporter, uint32_t declarations);
+/* Emit STARTED with what the node has reported so far, unless that was already done. */
+void reporter_start(struct reporter *reporter);
+/* Process a report. `cause` is the sender of the last message the node read, or 0. */
+struct report_effect reporter_process(struct reporter *reporter, const struct state_report *report,
+                                      uint32_t cause);
+/* Tell the checkers that the reported log may be wrong from now on. */
+void reporter_withdraw_log(struct reporter *reporter);
+/* Return the STATE_BIT of each member that is known. Without a term, only declarations are. */
+uint32_t reporter_members(const struct reporter *reporter);
+/* Return true if the terms of the log are known. */
+bool reporter_has_log(const struct reporter *reporter);
+/* Fill in the status page members that come from a node's reports. */
+void reporter_fill_page(const struct reporter *reporter, struct status_page *page);
+
+#endif

@@ -1,0 +1,95 @@
+/* tests/bench/bench.h - the table of benchmarks. Most are compared with a lower bound: the best
+ * that this machine can do.
+ * Owns   the table, the figures and the samples that the benchmarks share. bench.c runs each
+ *        benchmark several times and prints the medians, bench_cluster.c starts clusters, and the
+ *        other files contain the benchmarks themselves. */
+#ifndef TESTS_BENCH_BENCH_H
+#define TESTS_BENCH_BENCH_H
+
+#include "base/base.h"
+#include "base/err.h"
+
+struct figures { /* a figure is 0 if it was not measured */
+    double ops_per_s, p50_us, p99_us;
+    double cpu_s;       /* CPU time of all processes in the cluster */
+    double cpu_percent; /* CPU use of one peer, as a percentage of one CPU */
+    double rss_kib;     /* memory of one peer; for `check`, the peak memory of the process */
+    double ratio;       /* ratio to the lower bound or to the theoretical value */
+    double bytes_per_frame;
+    double disk_writes; /* by all peers while the load was measured */
+};
+struct bench {
+    const char *name, *help;
+    uint32_t peers, bytes, outstanding;
+    /* "process" if data survives a peer's crash, "disk" if it also survives a power failure, or
+     * NULL if no data is stored */
+    const char *durability;
+    const char *lower_bound; /* the benchmark to compare with, usually a lower bound, or NULL */
+    const char *goal;        /* the goal, as shown in the table; it is not checked */
+    err_t (*run)(const struct bench *bench, struct figures *figures);
+};
+/* The node for the `pipe` and `node` benchmarks. It claims to be the leader, and replies to each
+ * write immediately. It requires GNU sed, whose -u option flushes each line of output. */
+#define BENCH_NODE                                                                                 \
+    "LC_ALL=C exec sed -uE "                                                                       \
+    "'s/.*\"init\".*/{\"src\":\"n1\",\"dest\":\"c0\",\"body\":{\"type\":\"init_ok\"}}\\n"          \
+    "{\"src\":\"n1\",\"dest\":\"ringside\",\"body\":{\"type\":\"state\",\"term\":1,"               \
+    "\"role\":\"leader\",\"leader\":\"n1\"}}/;"                                                    \
+    "s/.*\"src\":\"(c[0-9]+)\".*\"msg_id\":([0-9]+).*/"                                            \
+    "{\"src\":\"n1\",\"dest\":\"\\1\",\"body\":{\"type\":\"write_ok\",\"in_reply_to\":\\2}}/'"
+
+extern const struct bench benches[];
+extern const size_t bench_count;
+
+/* bench_lower_bounds.c */
+err_t bench_futex(const struct bench *bench, struct figures *figures);
+err_t bench_ring(const struct bench *bench, struct figures *figures);
+err_t bench_request(const struct bench *bench, struct figures *figures);
+/* Measure requests through a pipe to BENCH_NODE and back. */
+err_t bench_pipe(const struct bench *bench, struct figures *figures);
+/* Measure synchronous writes in `peers` processes at the same time. */
+err_t bench_sync_write(const struct bench *bench, struct figures *figures);
+/* bench_core.c */
+err_t bench_core(const struct bench *bench, struct figures *figures);
+/* bench_commit.c */
+err_t bench_commit(const struct bench *bench, struct figures *figures);
+err_t bench_read_index(const struct bench *bench, struct figures *figures);
+err_t bench_lease(const struct bench *bench, struct figures *figures);
+err_t bench_idle(const struct bench *bench, struct figures *figures);
+err_t bench_failover(const struct bench *bench, struct figures *figures);
+err_t bench_many_peers(const struct bench *bench, struct figures *figures);
+/* Measure the longest gap between commits during each of several changes (bench_change.c). */
+err_t bench_transfer(const struct bench *bench, struct figures *figures);
+err_t bench_replace(const struct bench *bench, struct figures *figures);
+/* Measure `ringside check` (bench_check.c). The benchmark's name selects the history. */
+err_t bench_check(const struct bench *bench, struct figures *figures);
+/* Measure how many one-minute runs the simulator completes per second, and how much faster than
+ * real time that is (bench_sim.c). */
+err_t bench_sim(const struct bench *bench, struct figures *figures);
+/* Measure a turn of a trivial node in virtual time, and the same lines in bare pipes
+ * (bench_turn.c). */
+err_t bench_turn(const struct bench *bench, struct figures *figures);
+err_t bench_bare_turn(const struct bench *bench, struct figures *figures);
+/* Measure TCP round trips between two peers, or on loopback if `peers` is 0 (bench_tcp.c). */
+err_t bench_tcp(const struct bench *bench, struct figures *figures);
+/* bench_dashboard.c */
+err_t bench_dashboard(const struct bench *bench, struct figures *figures);
+
+/* Return zeroed memory that child processes share. Free it with munmap. */
+void *bench_alloc_shared(size_t bytes);
+/* Sort the values and return their median. */
+double bench_median(double *values, size_t count);
+/* Samples from one run, in memory that forked processes share. */
+#define SAMPLES_MAX (1u << 20)
+struct samples {
+    uint64_t count; /* total number of samples, including those that did not fit */
+    uint32_t ns[SAMPLES_MAX];
+};
+struct samples *samples_new(void);
+void samples_free(struct samples *samples);
+void samples_add(struct samples *samples, uint64_t ns);
+/* Sort the samples and return a percentile in microseconds. Pass 50 for the median. */
+double samples_percentile(struct samples *samples, double percent);
+uint64_t process_rss_kib(int pid);
+
+#endif

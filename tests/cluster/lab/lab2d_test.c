@@ -1,0 +1,10 @@
+/* tests/cluster/lab/lab2d_test.c - MIT 6.824 lab 2D, log compaction, on real processes. */
+#include "tests/harness/lab/lab_live.h"
+#include "tests/harness/lab/lab_tests.h"
+#include "tests/harness/long.h"
+
+int main(int argc, char **argv)
+{
+    enum { QUICK_TESTS = 2 };
+    return lab_main("lab 2D", lab_2d, SHORT_OR_LONG(QUICK_TESTS, COUNT(lab_2d)), argc, argv);
+}

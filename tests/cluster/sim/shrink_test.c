@@ -1,0 +1,315 @@
+/* tests/cluster/sim/shrink_test.c - shrunk plans are short, and fail for the original reason. The
+ * failing plans are generated from random seeds and run with one of the museum's bugs. */
+#include "base/err.h"
+#include "base/text.h"
+#include "cluster/sim/investigate/shrink.h"
+#include "ctl/subcommands.h"
+#include "fault/random/random_plan.h"
+#include "tests/harness/group.h"
+#include "tests/harness/long.h"
+#include "tests/harness/sandbox.h"
+
+#include <signal.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+enum { SEEDS_MAX = 1000, LINES_MAX = 30, RUNS_MAX = 300 };
+
+static const struct runner_config correct = { .bug = NULL };
+
+static void run_text(const char *text, const struct bug *bug, struct run_result *outcome)
+{
+    struct parse_error error;
+    struct plan plan;
+    assert_int_equal(plan_parse(text, strlen(text), &plan, &error), ERR_OK);
+    /* the shrunk plan must not be empty, because `ringside sim` rejects empty plans */
+    assert_false(plan_is_empty(&plan));
+    runner_run(&(struct runner_config){ .bug = bug }, &plan, NULL, outcome);
+    plan_free(&plan);
+}
+
+/* Find the next failing seed and return its plan, which consists of `lines`, or of random lines if
+ * that is NULL. The failure's subject must start with `subject`. */
+static char *failing_plan(const struct bug *bug, const char *lines, const char *subject,
+                          uint64_t *seed, struct run_result *outcome)
+{
+    for (uint64_t last = *seed + SEEDS_MAX; *seed <= last; ++*seed) {
+        char *text = NULL;
+        if (lines == NULL) text = random_plan(*seed);
+        else assert_true(asprintf(&text, "cluster 3 seed %llu\n%s", U(*seed), lines) > 0);
+        run_text(text, bug, outcome);
+        if (outcome->end != PLAN_DONE && strncmp(outcome->subject, subject, strlen(subject)) == 0)
+            return text;
+        free(text);
+    }
+    fail_msg("no seed fails with the subject '%s'", subject);
+    return NULL;
+}
+
+static size_t count_lines(const char *text)
+{
+    size_t lines = 0;
+    for (; *text != '\0'; text++) lines += *text == '\n';
+    return lines;
+}
+
+static char *shrink(const struct bug *bug, bool known, const char *text,
+                    const struct run_result *failed)
+{
+    return shrink_plan(&(struct runner_config){ .bug = bug }, known ? &correct : NULL, text, failed,
+                       RUNS_MAX);
+}
+
+/* ---- any failure ---- */
+
+static const struct failure_row {
+    const char *name, *bug, *subject, *lines;
+} failure_rows[] = {
+    { "a value that cannot be read", "heartbeats-without-disk", "expect value last word",
+      "load get 10/s\nwait leader\nput last word\nkill follower\nwait 300ms\n"
+      "restart all\ncut 1 > 2\nheal\nslow-disk 5ms\nslow-disk 0ms\nfail-disk eio on leader\n"
+      "expect value last word within 10s\n" },
+    { "a safety violation in the first election", "vote-forgotten", "",
+      "at 1s heal\nexpect leader within 5s\n" },
+    { "a history that is not linearizable", "followers-do-not-apply", "", NULL },
+};
+static const struct failure_row long_rows[] = {
+    { "no leader", "same-timeout", "expect leader", NULL },
+    { "a write that times out", "sync-rpc", "put ", NULL },
+    { "a safety violation", "commit-by-counting", "", NULL },
+};
+
+static void check_shrunk(const struct bug *bug, const char *text, const struct run_result *failed,
+                         bool is_short)
+{
+    struct run_result wrong, right;
+    run_text(text, bug, &wrong);
+    run_text(text, NULL, &right);
+    assert_int_equal(wrong.end, failed->end);
+    assert_int_equal(violation_kind(&wrong.violation), violation_kind(&failed->violation));
+    assert_string_equal(wrong.subject, failed->subject);
+    if (right.end != PLAN_DONE)
+        fail_msg("the plan also fails without the bug: %s\n%s", right.failure, text);
+    if (is_short && count_lines(text) > LINES_MAX)
+        fail_msg("the shrunk plan still has %zu lines:\n%s", count_lines(text), text);
+}
+
+static void shrunk_plan_fails_for_the_same_reason(void **state)
+{
+    const struct failure_row *row = *state;
+    const struct bug *bug = bug_find(row->bug);
+    struct run_result failed;
+    uint64_t seed = 1;
+    char *text = failing_plan(bug, row->lines, row->subject, &seed, &failed);
+    for (int known = 0; known <= 1; known++) {
+        char *smallest = shrink(bug, known != 0, text, &failed);
+        /* without a correct Raft to compare with, the search can only remove faults, so the plan
+         * may stay long */
+        check_shrunk(bug, smallest, &failed, known != 0 || failed.end == PLAN_UNSAFE);
+        free(smallest);
+    }
+    free(text);
+}
+
+/* ---- lines that are kept or removed ---- */
+
+/* These plans fail even with a correct Raft. The search can therefore only remove faults and lines
+ * that have no effect (S2 of cluster/sim/investigate/shrink.h). */
+static const struct line_row {
+    const char *name, *plan, *stays, *goes;
+} line_rows[] = {
+    { "shrinking keeps the write that produces an expected value",
+      "cluster 3\nwait leader\nput k v\nput k w\nkill follower\nwait 4s\n"
+      "expect value k v within 5s\n",
+      "put k w", "kill" },
+    { "shrinking keeps a fault that the failing line may need",
+      "cluster 3\nheal\nwait leader\nkill follower\nresume all\nslow-disk 0ms\nexpect no leader\n",
+      "kill follower", "resume" },
+    { "shrinking removes a fault that the failing line does not need",
+      "cluster 3\nload put 20/s\nwait leader\nkill follower\nwait 300ms\nrestart all\n"
+      "expect commit 100000 within 1s\n",
+      "load put", "kill" },
+    { "shrinking keeps a wait whose events the failing line counts",
+      "cluster 3\nload put 20/s\nwait 2s\nexpect commits < 5\n", "wait 2s", "\nheal" },
+    { "shrinking removes a log limit that the failing line does not need",
+      "cluster 3 log-limit 1000000\nload put 20/s bytes 99\nexpect commit 100000 within 1s\n",
+      "load put", "log-limit" },
+};
+
+static void line_is_kept_or_removed(void **state)
+{
+    const struct line_row *row = *state;
+    struct run_result failed;
+    run_text(row->plan, NULL, &failed);
+    assert_int_equal(failed.end, PLAN_UNMET);
+    char *smallest = shrink(NULL, false, row->plan, &failed);
+    if (strstr(smallest, row->stays) == NULL || strstr(smallest, row->goes) != NULL)
+        fail_msg("%s", smallest);
+    free(smallest);
+}
+
+/* The first election fails, long before the only command runs. */
+static void line_after_the_failure_is_removed(void **state)
+{
+    UNUSED(state);
+    static const char plan[] = "cluster 3 seed 1 preset fast\nat 5s pause leader\n";
+    const struct bug *bug = bug_find("ack-before-write");
+    struct run_result failed;
+    run_text(plan, bug, &failed);
+    char *smallest = shrink(bug, true, plan, &failed);
+    assert_contains(smallest, "\nwait leader\n");
+    assert_null(strstr(smallest, "pause"));
+    free(smallest);
+}
+
+static void last_wait_ends_at_the_failure(void **state)
+{
+    UNUSED(state);
+    static const char plan[] = "cluster 4 seed 3 preset fast\n"
+                               "at 4.1s delay 899ms..1.627s on all > 1\nat 9s\n";
+    const struct bug *bug = bug_find("stale-vote-reply");
+    struct run_result failed;
+    run_text(plan, bug, &failed);
+    char *smallest = shrink(bug, true, plan, &failed);
+    struct plan parsed;
+    struct parse_error error;
+    assert_int_equal(plan_parse(smallest, strlen(smallest), &parsed, &error), ERR_OK);
+    run_text(smallest, bug, &failed);
+    assert_int_equal(failed.end, PLAN_UNSAFE);
+    assert_true(parsed.steps[parsed.count - 1].time_ns / NS_PER_MS <=
+                failed.counts[COUNT_VIRTUAL_MS] + 1);
+    plan_free(&parsed);
+    free(smallest);
+}
+
+/* The partition names the last peers, so they cannot be removed without renumbering. */
+static void named_peers_are_removed(void **state)
+{
+    UNUSED(state);
+    static const char plan[] = "cluster 9 seed 8\nload get+cas 10/s keys 1 clients 4\n"
+                               "drop 25% delay 0s..1ms dup 6% on all\n"
+                               "at 554ms partition 4 7 8 9 | rest\nat 4s\n";
+    const struct runner_config config = { .bug = bug_find("read-without-quorum") };
+    struct run_result failed;
+    run_text(plan, config.bug, &failed);
+    char *smallest = shrink_plan(&config, &correct, plan, &failed, 10 * RUNS_MAX);
+    check_shrunk(config.bug, smallest, &failed, true);
+    assert_contains(smallest, "cluster 3 ");
+    assert_null(strstr(smallest, "dup"));
+    free(smallest);
+}
+
+/* ---- a limited search ---- */
+
+static uint32_t calls;
+
+static bool has_called_enough(void)
+{
+    return ++calls > 500;
+}
+
+static void stopped_search_returns_the_best_so_far(void **state)
+{
+    UNUSED(state);
+    const struct bug *bug = bug_find("commit-by-counting");
+    struct run_result failed, again;
+    uint64_t seed = 1;
+    char *text = failing_plan(bug, NULL, "", &seed, &failed);
+    calls = 0;
+    const struct runner_config config = { .bug = bug, .stopped = has_called_enough };
+    char *smaller = shrink_plan(&config, &correct, text, &failed, RUNS_MAX);
+    assert_in_range(calls, 500, 700); /* the search stops soon after it has reached the limit */
+    run_text(smaller, bug, &again);
+    assert_int_equal(violation_kind(&again.violation), violation_kind(&failed.violation));
+    free(smaller);
+    free(text);
+}
+
+/* ---- `ringside sim --shrink`, stopped early ---- */
+
+/* Return a plan that takes minutes to shrink, because it fails even with a correct Raft and needs
+ * all its lines. */
+static const char *long_search(void)
+{
+    char text[1024] = "cluster 3\nload put 200/s\n";
+    for (int i = 0; i < 60; i++) strcat(text, "wait 200ms\n");
+    return sandbox_file("long.plan", strcat(text, "expect no leader\n"));
+}
+
+/* Check that `program` exits, and that it has saved a plan that fails for the same reason as the
+ * original. */
+static void check_end(struct program *program, const char *reason)
+{
+    struct output output = program_finish(program);
+    char path[512], name[64];
+    assert_int_equal(output.code, EXIT_UNMET);
+    assert_contains(output.out, reason);
+    assert_int_equal(sscanf(value_after(output.out, "/ringside-smallest-"), "%63[^`]", name), 1);
+    snprintf(path, sizeof(path), "%s/ringside-smallest-%s", getenv("TMPDIR"), name);
+    struct parse_error error;
+    struct run_result outcome;
+    struct plan plan;
+    assert_int_equal(plan_load(path, &plan, &error), ERR_OK);
+    runner_run(&correct, &plan, NULL, &outcome);
+    assert_string_equal(outcome.subject, "expect no leader");
+    plan_free(&plan);
+}
+
+static void shrinking_stops_at_the_time_limit(void **state)
+{
+    struct program program;
+    const char *const words[] = { "sim", "--shrink", "--for", "1us", long_search(), NULL };
+    UNUSED(state);
+    program_start(&program, words);
+    check_end(&program, "stopped at the --for limit");
+}
+
+static void interrupted_search_prints_the_best_plan(void **state)
+{
+    struct program program;
+    const char *path = long_search(), *const words[] = { "sim", "--shrink", path, path, NULL };
+    UNUSED(state);
+    program_start(&program, words);
+    WAIT_UNTIL(program_has_printed(program.out, "# shrinking the plan"));
+    assert_int_equal(kill(program.pid, SIGINT), 0);
+    /* after the interrupt, the second plan is not started */
+    check_end(&program, "Bail out! interrupted");
+}
+
+static void only_needless_settings_are_removed(void **state)
+{
+    const struct bug *bug = bug_find("pre-vote-is-contact");
+    static const char deaf[] =
+        "cluster 4 voters 3 pre-vote on check-quorum on reads index\n"
+        "put a 1\nskew +400% on leader\ncut all > leader\nexpect leader within 3s\n";
+    struct run_result failed;
+    UNUSED(state);
+    run_text(deaf, bug, &failed);
+    assert_int_equal(failed.end, PLAN_UNMET);
+
+    char *smallest = shrink(bug, true, deaf, &failed);
+    check_shrunk(bug, smallest, &failed, true);
+    assert_non_null(strstr(smallest, "cluster 3 "));
+    assert_non_null(strstr(smallest, "pre-vote on check-quorum on"));
+    assert_null(strstr(smallest, "reads"));
+    free(smallest);
+}
+
+int main(void)
+{
+    GROUP_TEST(only_needless_settings_are_removed);
+    GROUP_ROWS(failure_rows, name, shrunk_plan_fails_for_the_same_reason);
+    if (is_long_run()) GROUP_ROWS(long_rows, name, shrunk_plan_fails_for_the_same_reason);
+    GROUP_ROWS(line_rows, name, line_is_kept_or_removed);
+    const struct CMUnitTest ends[] = {
+        cmocka_unit_test(line_after_the_failure_is_removed),
+        cmocka_unit_test(last_wait_ends_at_the_failure),
+        cmocka_unit_test(named_peers_are_removed),
+        cmocka_unit_test(stopped_search_returns_the_best_so_far),
+        IN_SANDBOX_FAILED(shrinking_stops_at_the_time_limit),
+        IN_SANDBOX_FAILED(interrupted_search_prints_the_best_plan),
+    };
+    GROUP_TESTS(ends);
+    return group_run("shrink");
+}

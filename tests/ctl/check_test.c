@@ -1,0 +1,143 @@
+/* tests/ctl/check_test.c - `ringside check`: exit codes and messages, and sizes such as "64k". */
+#include "base/base.h"
+#include "ctl/options/options.h"
+#include "ctl/subcommands.h"
+#include "tests/harness/capture.h"
+#include "tests/harness/files.h"
+#include "tests/harness/group.h"
+
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/mman.h>
+#include <unistd.h>
+
+static const struct size_row {
+    const char *text;
+    uint64_t bytes; /* 0 if the size is invalid */
+} size_rows[] = {
+    { "1", 1 },
+    { "1000000", 1000000 },
+    { "64k", 64 << 10 },
+    { "512M", 512 << 20 },
+    { "4GiB", 4ull << 30 },
+    { "2GB", 2ull << 30 },
+    { "1t", 1ull << 40 },
+    { "16777215T", 16777215ull << 40 },
+    { "16777216T", 0 },
+    { "99999999999999999999", 0 },
+    { "0", 0 },
+    { "", 0 },
+    { "M", 0 },
+    { "-1", 0 },
+    { " 1", 0 },
+    { "5X", 0 },
+    { "5MM", 0 },
+    { "5 M", 0 },
+};
+
+static void size_is_parsed(void **state)
+{
+    const struct size_row *row = *state;
+    uint64_t bytes = 0;
+    assert_int_equal(size_parse(row->text, &bytes), row->bytes != 0 ? ERR_OK : ERR_INPUT);
+    assert_int_equal(bytes, row->bytes);
+}
+
+/* ---- the command ---- */
+
+#define OP(op, more) "{\"key\":\"k\",\"op\":\"" op "\",\"status\":\"ok\"," more "}\n"
+#define UNKNOWN_PUT                                                                                \
+    "{\"key\":\"k\",\"op\":\"put\",\"status\":\"unknown\",\"value\":\"v\",\"call\":1}\n"
+#define FAILED_PUT "{\"key\":\"k\",\"op\":\"put\",\"status\":\"fail\",\"value\":\"v\",\"call\":1}\n"
+#define PUT OP("put", "\"value\":\"v\",\"call\":1,\"return\":2")
+
+#define STALE_READ                                                                                 \
+    "{\"client\":1,\"op\":\"put\",\"key\":\"k\",\"value\":\"a\",\"call\":100,\"return\":250,"      \
+    "\"status\":"                                                                                  \
+    "\"ok\"}\n\n{\"client\":2,\"op\":\"put\",\"key\":\"k\",\"value\":\"b\",\"call\":300,"          \
+    "\"return\":400,"                                                                              \
+    "\"status\":\"ok\"}\n{\"client\":3,\"op\":\"get\",\"key\":\"k\",\"output\":\"a\",\"call\":"    \
+    "500,"                                                                                         \
+    "\"return\":600,\"status\":\"ok\"}\n"
+
+static const struct check_row {
+    const char *name, *history; /* history is NULL if the file does not exist */
+    const char *option;         /* NULL if there is no option */
+    int code;
+    const char *says; /* expected part of stdout or stderr */
+} check_rows[] = {
+    { "linearizable", PUT OP("get", "\"output\":\"v\",\"call\":3,\"return\":4"), NULL, EXIT_OK,
+      "2 operations on 1 key are linearizable" },
+    { "an empty history cannot be checked", "", NULL, EXIT_UNMET,
+      "nothing to check: the history contains no operations" },
+    { "a history of blank lines cannot be checked", "\n \n", NULL, EXIT_UNMET,
+      "contains no operations" },
+    { "a history with no successful operations cannot be checked",
+      UNKNOWN_PUT UNKNOWN_PUT FAILED_PUT, NULL, EXIT_UNMET,
+      "0 of 3 operations succeeded (2 unknown, 1 failed)" },
+    { "a history with one successful operation can be checked", UNKNOWN_PUT PUT, NULL, EXIT_OK,
+      "2 operations on 1 key" },
+    { "not linearizable", PUT OP("get", "\"output\":\"w\",\"call\":3,\"return\":4"), NULL,
+      EXIT_UNSAFE, "not linearizable" },
+    { "the report shows the reason and the input lines", STALE_READ, NULL, EXIT_UNSAFE,
+      "not linearizable: key k: line 4 read a, but line 3 had already replaced it with b\n"
+      "  line 1  client 1        0ns ..    150ns  put k a\n"
+      "  line 3  client 2      200ns ..    300ns  put k b\n"
+      "  line 4  client 3      400ns ..    500ns  get k: a\n" },
+    { "the order of two concurrent writes cannot change after a read",
+      OP("put", "\"value\":\"a\",\"call\":1,\"return\":9")
+          OP("put", "\"value\":\"b\",\"call\":1,\"return\":9")
+              OP("get", "\"output\":\"a\",\"call\":11,\"return\":12")
+                  OP("get", "\"output\":\"b\",\"call\":13,\"return\":14"),
+      NULL, EXIT_UNSAFE, "line 4 read b, but line 3 had already read a\n" },
+    { "a value disappears",
+      UNKNOWN_PUT OP("get", "\"output\":\"v\",\"call\":3,\"return\":4")
+          OP("get", "\"output\":null,\"call\":5,\"return\":6"),
+      NULL, EXIT_UNSAFE, "line 3 found no value, but line 2 had already read v\n" },
+    { "undecided", PUT, "--memory=1", EXIT_UNMET, "undecided" },
+    { "an invalid line", PUT "{}\n", NULL, EXIT_INPUT, ":2: \"op\" is missing" },
+    { "no such file", NULL, NULL, EXIT_INPUT, "/nowhere: No such file or directory" },
+    { "an invalid size", PUT, "--memory=much", EXIT_INPUT, "--memory: invalid size 'much'" },
+    { "an invalid time", PUT, "--timeout=soon", EXIT_INPUT, "invalid --timeout 'soon'" },
+    { "two histories", PUT, "another", EXIT_INPUT, "unexpected argument 'another'" },
+};
+
+static void check_gives_the_expected_result(void **state)
+{
+    const struct check_row *row = *state;
+    char path[64] = "/nowhere", name[] = "check", option[32] = "", output[4096];
+    int fd = -1;
+    if (row->history != NULL) {
+        fd = memfd_create("history", MFD_CLOEXEC);
+        size_t length = strlen(row->history);
+        assert_int_equal(write(fd, row->history, length), length);
+        snprintf(path, sizeof(path), "/proc/self/fd/%d", fd);
+    }
+    if (row->option != NULL) snprintf(option, sizeof(option), "%s", row->option);
+    char *argv[] = { name, path, row->option != NULL ? option : NULL, NULL };
+    assert_int_equal(
+        run_captured(check_main, row->option != NULL ? 3 : 2, argv, output, sizeof(output)),
+        row->code);
+    if (strstr(output, row->says) == NULL) assert_string_equal(output, row->says);
+    if (fd >= 0) close(fd);
+}
+
+static void dash_is_standard_input(void **unused)
+{
+    char name[] = "check", dash[] = "-", *argv[] = { name, dash, NULL }, output[4096];
+    int saved = stdin_replace(PUT "{}\n");
+    assert_int_equal(run_captured(check_main, 2, argv, output, sizeof(output)), EXIT_INPUT);
+    assert_string_equal(output, "ringside check: standard input:2: \"op\" is missing (expected "
+                                "\"put\", \"get\", \"del\", \"append\" or \"cas\")\n");
+    stdin_restore(saved);
+    UNUSED(unused);
+}
+
+int main(void)
+{
+    GROUP_TEST(dash_is_standard_input);
+    GROUP_ROWS(size_rows, text, size_is_parsed);
+    GROUP_ROWS(check_rows, name, check_gives_the_expected_result);
+    return group_run("check");
+}

@@ -1,0 +1,224 @@
+/* tests/ctl/docs_test.c - checks that the documents match the program: verbs, the plan language,
+ * presets, topics and pictures. These tests fail if a table in the code changes and the documents
+ * are not updated. REWRITE=1 regenerates the tables of verbs and plan statements. */
+#include "base/events/failure.h"
+#include "base/events/trace_event.h"
+#include "base/raft/preset.h"
+#include "base/raft/raft_types.h"
+#include "cluster/live/control/control_request.h"
+#include "cluster/live/control/control_server.h"
+#include "ctl/help.h"
+#include "tests/harness/cmocka.h"
+#include "tests/harness/files.h"
+#include "tests/harness/sandbox.h"
+
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <unistd.h>
+
+static char *help_text(void (*help)(FILE *))
+{
+    char *text = NULL;
+    size_t size = 0;
+    FILE *file = open_memstream(&text, &size);
+    help(file);
+    fclose(file);
+    return text;
+}
+
+/* The lines around a generated table. The first one is a comment that names the help topic. */
+struct markup {
+    const char *comment_start, *table_start, *table_end;
+};
+static const struct markup markdown = { "<!-- ", " -->\n```\n", "```\n" };
+static const struct markup man_page = { ".\\\" ", "\n.Bd -literal\n", ".Ed\n" };
+
+/* Check that a document has the current output of `ringside help TOPIC` below its marker. */
+static void assert_generated(const char *path, const struct markup *markup, const char *topic,
+                             const char *table)
+{
+    char marker[128];
+    snprintf(marker, sizeof(marker),
+             "%s`make rewrite` generates this table from `ringside help %s`.%s",
+             markup->comment_start, topic, markup->table_start);
+
+    char *document = file_read_text(path);
+    const char *start = strstr(document, marker);
+    if (start == NULL) fail_msg("%s lacks these lines:\n%s", path, marker);
+    start += strlen(marker);
+    const char *end = strstr(start, markup->table_end);
+    assert_non_null(end);
+
+    char *current;
+    CHECK(asprintf(&current, "%.*s%s%s", (int)(start - document), document, table, end) >= 0);
+    if (getenv("REWRITE") != NULL) file_write_text(path, current);
+    else if (strcmp(current, document) != 0) fail_msg("%s is out of date; run: make rewrite", path);
+
+    free(current);
+    free(document);
+}
+
+static void documents_list_every_verb(void **state)
+{
+    UNUSED(state);
+    char *text = help_text(help_verbs);
+    assert_generated("docs/commands.md", &markdown, "verbs", text);
+    assert_generated("docs/ringside.1", &man_page, "verbs", text);
+    free(text);
+}
+
+static void documents_describe_the_plan_language(void **state)
+{
+    UNUSED(state);
+    char *text = help_text(help_plans);
+    assert_generated("docs/plans.md", &markdown, "plans", text);
+    assert_generated("docs/ringside.1", &man_page, "plans", text);
+    free(text);
+}
+
+/* docs/control-socket.md must contain everything needed to write a client. */
+static void control_socket_is_documented(void **state)
+{
+    UNUSED(state);
+    static const struct {
+        bool true_here; /* true if the documented limit matches the code */
+        const char *row;
+    } limits[] = {
+        { CONTROL_CONNECTIONS_MAX == 512, "| connections to a cluster | 512 |" },
+        { CONTROL_REQUESTS_MAX == 1024, "| unanswered commands per connection | 1,024 |" },
+        { CONTROL_REPLIES_BYTES == 1 << 20, "| unread replies per connection | 1 MiB |" },
+        { CONTROL_EVENTS_BYTES == 64 << 20, "| unread events of all subscribers | 64 MiB |" },
+        { CONTROL_LINE_BYTES == 8 << 20, "| length of a line | 8 MiB |" },
+        { ENTRY_BYTES_MAX == (1 << 20) + 4096, "| length of a value, or of COMMAND | 1 MiB |" },
+        { WIRE_ENTRIES_MAX == 4096, "A batch has at most 4,096 entries and\n256 KiB" },
+        { WIRE_BYTES_SOFT == 256 << 10, "256 KiB of commands" },
+    };
+    char *page = file_read_text("docs/control-socket.md");
+    for (size_t i = 0; i < control_command_count; i++) {
+        const struct control_command *row = &control_commands[i];
+        char text[256];
+        snprintf(text, sizeof(text), "| `%s%s%s` | %s |", row->word,
+                 row->arguments[0] != '\0' ? " " : "", row->arguments, row->help);
+        if (strstr(page, text) == NULL) fail_msg("docs/control-socket.md lacks: %s", text);
+    }
+    for (size_t i = 0; i < COUNT(limits); i++) {
+        if (!limits[i].true_here)
+            fail_msg("the limit has changed; update this row: %s", limits[i].row);
+        if (strstr(page, limits[i].row) == NULL)
+            fail_msg("docs/control-socket.md lacks: %s", limits[i].row);
+    }
+    free(page);
+}
+
+/* docs/control-socket.md has a table row for each member of the reply to `status`. */
+static void members_of_status_are_documented(void **state)
+{
+    UNUSED(state);
+    assert_int_equal(
+        system("for name in $(grep -oE '(status|peer|link), \"[a-z_]+\"' "
+               "cluster/live/control/status_json.c |"
+               " cut -d '\"' -f 2); do grep -q \"^| [^|]*\\`$name\\`[^|]* |\""
+               " docs/control-socket.md || { echo docs/control-socket.md: $name; exit 1; }; done"),
+        0);
+}
+
+/* The pictures match the program's current output. `make pictures` updates them. */
+static void pictures_match_the_program(void **state)
+{
+    UNUSED(state);
+    static const char *const names[] = { "dashboard.svg", "lanes.svg" };
+    char line[1024], path[512];
+    sandbox_open();
+    snprintf(line, sizeof(line), "scripts/pictures.sh '%s' '%s'", program_path(), getenv("TMPDIR"));
+    assert_int_equal(system(line), 0);
+    for (size_t i = 0; i < COUNT(names); i++) {
+        snprintf(path, sizeof(path), "%s/%s", getenv("TMPDIR"), names[i]);
+        char *made = file_read_text(path);
+        unlink(path);
+        snprintf(path, sizeof(path), "docs/pictures/%s", names[i]);
+        char *kept = file_read_text(path);
+        if (strcmp(made, kept) != 0) fail_msg("%s is out of date; run: make pictures", path);
+        assert_non_null(strstr(made, "</svg>"));
+        free(made);
+        free(kept);
+    }
+    assert_int_equal(sandbox_close(), 0);
+}
+
+static void documents_name_every_preset_and_topic(void **state)
+{
+    UNUSED(state);
+    char *man = file_read_text("docs/ringside.1"), *commands = file_read_text("docs/commands.md");
+    for (size_t i = 0; i < PRESET_COUNT; i++) {
+        assert_non_null(strstr(man, presets[i].name));
+        assert_non_null(strstr(commands, presets[i].name));
+    }
+    for (unsigned i = 0; i < TOPIC_COUNT; i++)
+        assert_non_null(strstr(man, topic_name((enum topic)i)));
+    free(man);
+    free(commands);
+}
+
+/* docs/verdicts.md describes each invariant and failure in the same words as the code. */
+static void documents_list_every_invariant_and_failure(void **state)
+{
+    UNUSED(state);
+    char *verdicts = file_read_text("docs/verdicts.md");
+    for (enum failure_kind kind = FAILURE_NONE + 1; kind < FAILURE_KIND_COUNT; kind++) {
+        char row[256];
+        snprintf(row, sizeof(row), "| %s | %s | %s |", failure_name(kind), failure_title(kind),
+                 failure_text(kind));
+        if (strstr(verdicts, row) == NULL) fail_msg("docs/verdicts.md lacks this row: %s", row);
+    }
+    free(verdicts);
+}
+
+/* Every link between documents points to an existing file that `make install` copies. */
+static void links_between_documents_work(void **state)
+{
+    UNUSED(state);
+    assert_int_equal(system("cd docs && for file in ../*.md *.md; do"
+                            " for link in $(grep -o '](\\([^)#:]*\\)[#)]' $file | tr -d '](#)'); do"
+                            "  realpath -e --relative-to=.. $(dirname $file)/$link |"
+                            "  grep -Eq '^([^/]*[.]md|LICENSE|docs|examples|host/go|plans)(/|$)' ||"
+                            "  { echo $file: $link; exit 1; };"
+                            " done || exit 1; done"),
+                     0);
+}
+
+/* The Debian package and the container image are built with the packages in the Makefile. */
+static void debian_package_has_every_library(void **state)
+{
+    UNUSED(state);
+    assert_int_equal(
+        system("names=$(sed -n '/^PACKAGES/,/[a-z]$/p' Makefile | grep -o '[a-z0-9-]*-dev') &&"
+               " for name in $names; do [ $name = libc6-dev ] || grep -q $name debian/control ||"
+               " { echo debian/control: $name; exit 1; }; done"),
+        0);
+}
+
+static void index_lists_every_document(void **state)
+{
+    UNUSED(state);
+    assert_int_equal(system("cd docs && for file in [a-z]*.md; do grep -qF \"($file)\" README.md ||"
+                            " { echo docs/README.md: $file; exit 1; }; done"),
+                     0);
+}
+
+int main(void)
+{
+    const struct CMUnitTest tests[] = {
+        cmocka_unit_test(documents_list_every_verb),
+        cmocka_unit_test(documents_describe_the_plan_language),
+        cmocka_unit_test(documents_name_every_preset_and_topic),
+        cmocka_unit_test(documents_list_every_invariant_and_failure),
+        cmocka_unit_test(links_between_documents_work),
+        cmocka_unit_test(debian_package_has_every_library),
+        cmocka_unit_test(index_lists_every_document),
+        cmocka_unit_test(control_socket_is_documented),
+        cmocka_unit_test(members_of_status_are_documented),
+        cmocka_unit_test(pictures_match_the_program),
+    };
+    return cmocka_run_group_tests(tests, NULL, NULL);
+}

@@ -1,0 +1,99 @@
+/* tests/ctl/grade/grade_test.c - `grade` passes correct nodes, fails flawed ones, and says what it
+ * did not check. tests/host/jail_test.c tests the sandbox. */
+#include "base/exit_code.h"
+#include "tests/harness/bubblewrap.h"
+#include "tests/harness/control.h"
+#include "tests/harness/group.h"
+#include "tests/harness/long.h"
+
+#include <stdio.h>
+#include <string.h>
+#include <unistd.h>
+
+#define FLAWED "tests/host/programs/flawed.py "
+
+static const struct verdict_row {
+    const char *name, *node, *plan, *verdict, *reason;
+} verdicts[] = {
+    { "reads through the log pass", "examples/raft.py", "b8-stale-reads", "passed", NULL },
+    { "reads from memory fail", FLAWED "reads-memory", "b8-stale-reads", "failed",
+      "<<WRONG_ANSWER>>" },
+    { "a deadlock under load fails", FLAWED "deadlocks", "b1-agreement", "failed", "value 99" },
+    { "state in memory fails", FLAWED "persists-in-memory", "c1-restart", "failed", "restart" },
+    { "snapshots pass", "tests/host/programs/snapshots.py", "d4-short-logs", "passed", NULL },
+    { "a log that only grows fails", "examples/raft.py", "d4-short-logs", "failed", "log < 100" },
+    { "hidden roles are not checked", FLAWED "hides-state", "a1-first-election", "not checked",
+      "`role`" },
+    { "hidden votes are not checked", "tests/host/programs/omits.py voted_for", "b1-agreement",
+      "not checked", "`voted_for`" },
+    { "hidden state does not excuse a failure", FLAWED "hides-state deadlocks", "b1-agreement",
+      "failed", "value 99" },
+    { "a false empty log fails", FLAWED "claims-empty-log", "b1-agreement", "failed", "commit 2" },
+};
+
+static void plan_gives_verdict(void **state)
+{
+    const struct verdict_row *row = *state;
+    char plan[64];
+    snprintf(plan, sizeof(plan), "plans/course/%s.plan", row->plan);
+    struct output output = RUN("grade", "--no-sandbox", "--json", "--node", row->node, plan);
+    json_t *result = json_loads(output.out, JSON_DISABLE_EOF_CHECK, NULL);
+
+    bool has_failed = strcmp(row->verdict, "failed") == 0;
+    assert_string_equal(json_text(result, "verdict"), row->verdict);
+    assert_int_equal(output.code == EXIT_OK, row->reason == NULL);
+    if (row->reason != NULL)
+        assert_contains(json_text(result, has_failed ? "failure" : "reason"), row->reason);
+    if (has_failed) {
+        assert_int_equal(unlink(json_text(result, "recording")), 0);
+        assert_int_equal(unlink(json_text(result, "stderr")), 0);
+    }
+    json_decref(result);
+}
+
+static void node_without_virtual_time_runs_in_real_time(void **state)
+{
+    UNUSED(state);
+    const char *blind = sandbox_file("blind", "cluster 1\nput 0 1\nexpect leader\n");
+    const char *wrong = sandbox_file("wrong", "cluster 1\nput 0 1\nexpect value 0 2\n");
+    struct output output = RUN("grade", "--no-sandbox", "--json", "--node",
+                               "tests/host/programs/register.py", blind, wrong);
+
+    assert_contains(
+        output.out,
+        "\"total\":{\"verdict\":\"failed\",\"passed\":0,\"failed\":1,\"not_checked\":1}");
+    assert_int_equal(output.code, EXIT_UNMET);
+    sandbox_delete_node_logs();
+}
+
+static void part_a_needs_only_elections(void **state)
+{
+    UNUSED(state);
+    const char *node = FLAWED "only-elects";
+    struct output output = RUN("grade", "--no-sandbox", "--part", "A", "--node", node);
+    assert_contains(output.out, "\nA           4       0            0  passed\ntotal ");
+    assert_int_equal(output.code, EXIT_OK);
+}
+
+static void correct_node_passes_everything(void **state)
+{
+    UNUSED(state);
+    skip_without_bubblewrap();
+    struct output output =
+        RUN("grade", "--allow", "examples", "--node", "tests/host/programs/snapshots.py");
+    assert_contains(output.out, "\ntotal      24       0            0  passed\n");
+    assert_int_equal(output.code, EXIT_OK);
+}
+
+int main(void)
+{
+    const struct CMUnitTest tests[] = {
+        IN_SANDBOX(part_a_needs_only_elections),
+        IN_SANDBOX_FAILED(node_without_virtual_time_runs_in_real_time),
+    };
+    const struct CMUnitTest long_tests[] = { IN_SANDBOX(correct_node_passes_everything) };
+    GROUP_ROWS_WITH(verdicts, name, plan_gives_verdict, sandbox_setup, sandbox_teardown);
+    GROUP_TESTS(tests);
+    if (is_long_run()) GROUP_TESTS(long_tests);
+    return group_run("grade");
+}

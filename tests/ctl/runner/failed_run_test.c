@@ -1,0 +1,127 @@
+/* tests/ctl/runner/failed_run_test.c - what a person sees first after a simulated plan has
+ * failed. */
+#include <string.h>
+#include <unistd.h>
+
+#include "tests/harness/cmocka.h"
+#include "tests/harness/sandbox.h"
+#include "tests/harness/viz/terminal.h"
+#include "tests/harness/wording.h"
+
+/* The web page of this run also has eight steps. */
+static void summary_is_not_counted_as_a_step(void **state)
+{
+    UNUSED(state);
+    const char *path = sandbox_path("a.rec");
+    RUN("sim", "--bug", "commit-by-counting", "--record", path,
+        "plans/bugs/commit-by-counting.plan");
+    assert_contains(RUN("play", path, "--dump", "--keys", "v").out, " Summary ");
+    assert_contains(RUN("play", path, "--dump", "--keys", "vy").out, " Step 7 of 9 ");
+}
+
+static void steps_have_a_title_and_plain_words(void **state)
+{
+    UNUSED(state);
+    static const char *const sizes[] = { "80x24", "120x40", "160x50" };
+    const char *path = sandbox_path("a.rec");
+    RUN("sim", "--record", path,
+        sandbox_file("a.plan", "cluster 5 seed 3\nat 0s timeout 1\nat 1s isolate 1\nwait 1s\n"
+                               "propose red on 1\nwait 100ms\nheal\nwait 1s\n"));
+    for (size_t i = 0; i < COUNT(sizes); i++) {
+        const char *frame = RUN("play", path, "--dump", "--size", sizes[i], "--keys", "v").out;
+        assert_contains(frame, " Why \"red\" was lost ");
+        assert_contains(frame, " Step 1 of 6 ");
+    }
+    const char *page = RUN("play", path, "--html", "-").out;
+    assert_contains(page, " <<BECAME_LEADER story term=2>>. Peer 1 has not heard");
+    assert_contains(page, "sends entry 2 (a noop) from term 2. Same index, different term: ");
+    assert_contains(page, ". A noop is the empty entry");
+    RUN("sim", "--bug", "commit-by-counting", "--record", path,
+        "plans/bugs/commit-by-counting.plan");
+    page = RUN("play", path, "--html", "-").out;
+    assert_contains(page, "<h2>Why the run failed</h2>");
+    assert_contains(page, ">The links between peer 1 and peer 3 are healed. Leader 2 is cut off");
+    assert_contains(page, ">Peer 3 tells peer 1 that their logs match up to entry 1. The leader "
+                          "must not count this copy, because entry 1 is from an earlier term (2). "
+                          "Even if a majority stores it, a later leader could overwrite it.<");
+}
+
+static void terminal_gets_the_steps_only_if_the_plan_passes(void **state)
+{
+    UNUSED(state);
+    static struct terminal terminal;
+    static const char *const plans[] = { "cluster 3\nwait leader\n",
+                                         "cluster 3\nwait leader\nexpect value a c\n" };
+    for (int fails = 0; fails < 2; fails++) {
+        const char *plan = sandbox_file("a.plan", plans[fails]);
+        terminal_open(&terminal, 80, 24, (const char *const[]){ "sim", plan, NULL });
+        WAIT_UNTIL((terminal_read(&terminal),
+                    strstr(terminal.output, fails ? "ringside play " : "  ...") != NULL));
+        assert_int_equal(terminal_close(&terminal), 2 * fails);
+        assert_int_equal(strstr(terminal.output, "ok 1 - line 2: wait leader") == NULL, fails);
+        assert_int_equal(strstr(terminal.output, "# failed: ") != NULL, fails);
+        assert_contains(RUN("sim", plan).out, "ok 1 - line 2: wait leader");
+    }
+}
+
+/* Press `keys`, and wait until a complete frame contains `text`. */
+static void press_until(struct terminal *terminal, const char *keys, const char *text)
+{
+    terminal->length = 0;
+    terminal->output[0] = '\0';
+    assert_int_equal(write(terminal->master, keys, strlen(keys)), strlen(keys));
+    WAIT_UNTIL((terminal_read(terminal), strstr(terminal->output, text) != NULL));
+}
+
+static void n_opens_the_harm_and_goes_back(void **state)
+{
+    UNUSED(state);
+    static struct terminal terminal;
+    const char *path = sandbox_path("a.rec");
+    const char *const play[] = { "play", path, NULL };
+    RUN("sim", "--bug", "commit-by-counting", "--record", path,
+        "plans/bugs/commit-by-counting.plan");
+    terminal_open(&terminal, 80, 24, play);
+    press_until(&terminal, "", "Summary");
+    press_until(&terminal, "y\f", "Step 7 of 9");
+    press_until(&terminal, "\033[C\f", "press n.");
+    press_until(&terminal, "n\f", "What happens next: the harm");
+    press_until(&terminal, "\f", "Step 1 of 4");
+    press_until(&terminal, "\f", worded("Peer 2 <<BECAME_LEADER story term=5>>."));
+    press_until(&terminal, "y\f", "arrived");
+    press_until(&terminal, "n\f", "Step 8 of 9");
+    press_until(&terminal, "n\033[Hq", "a-harm.rec --at 0");
+    assert_int_equal(terminal_close(&terminal), 0);
+
+    assert_int_equal(unlink(sandbox_path("a-harm.rec")), 0);
+    terminal_open(&terminal, 80, 24, play);
+    press_until(&terminal, "", "Summary");
+    press_until(&terminal, "n\f", "cannot open a-harm.rec: No such file or directory");
+    press_until(&terminal, "q", "");
+    assert_int_equal(terminal_close(&terminal), 0);
+    assert_contains(RUN("play", path, "--html", "-").out, "ringside play a-harm.rec");
+}
+
+static void recording_marks_the_start_and_end_of_the_load(void **state)
+{
+    UNUSED(state);
+    const char *path = sandbox_path("a.rec");
+    RUN("run", "--record", path,
+        sandbox_file("a.plan", "cluster 1 preset fast\nwait leader\nload 50/s\nwait 1s\nload off\n"
+                               "wait 1s\n"));
+    const char *frame = RUN("play", path, "--dump", "cluster", "--size", "120x40").out;
+    assert_contains(frame, "╰ load 50/s");
+    assert_contains(frame, "load off ╯");
+}
+
+int main(void)
+{
+    const struct CMUnitTest tests[] = {
+        IN_SANDBOX_FAILED(summary_is_not_counted_as_a_step),
+        IN_SANDBOX_FAILED(steps_have_a_title_and_plain_words),
+        IN_SANDBOX_FAILED(terminal_gets_the_steps_only_if_the_plan_passes),
+        IN_SANDBOX_FAILED(n_opens_the_harm_and_goes_back),
+        IN_SANDBOX_FAILED(recording_marks_the_start_and_end_of_the_load),
+    };
+    return cmocka_run_group_tests(tests, NULL, NULL);
+}

@@ -1,0 +1,149 @@
+/* tests/ctl/runner/failed_seed_test.c - what `ringside sim` reports and records after a seed has
+ * failed. */
+#include "tests/harness/group.h"
+#include "tests/harness/sandbox.h"
+
+#include <stdio.h>
+#include <string.h>
+#include <unistd.h>
+
+static void failed_seed_reports_its_harm(void **state)
+{
+    UNUSED(state);
+    struct output output = RUN("sim", "--seeds", "1..1", "--bug", "commit-by-counting",
+                               "plans/bugs/commit-by-counting.plan");
+    assert_contains(output.out, "\n# harm, if the run continues: ");
+}
+
+static void pipe_ends_with_the_verdict_and_its_recording(void **state)
+{
+    UNUSED(state);
+    for (int has_seeds = 0; has_seeds < 2; has_seeds++) {
+        const char *out =
+            RUN("sim", "--bug", "commit-by-counting", "plans/bugs/commit-by-counting.plan",
+                has_seeds ? "--seeds" : NULL, "1..1")
+                .out;
+        int length = 0;
+        if (!has_seeds) assert_contains(out, "\n# state-machine-safety requires that ");
+        assert_contains(out, "\n# commit-quorum requires that a leader directly commits ");
+        assert_contains(out, "\n# failed: commit-quorum: ");
+        out = strstr(out, "\n# failed: commit-quorum: ");
+        sscanf(out, "\n%*[^\n]\n# recording: ringside play %*s\n%n", &length);
+        assert_int_equal(length, strlen(out));
+    }
+}
+
+/* The leader's commit is correct here, so the verdict must not blame the commit rule. */
+static void deletion_after_a_commit_is_not_an_early_commit(void **state)
+{
+    UNUSED(state);
+    const char *plan =
+        sandbox_file("a.plan", "cluster 2 seed 9 preset lab\nload put 10/s keys 1 clients 4\n"
+                               "at 0s reorder 47% on all\nat 228ms\n");
+    assert_contains(RUN("sim", "--bug", "truncate-on-overlap", plan).out,
+                    "\n# failed: commit-durability: commit undone: <<DELETES_COMMITTED peer=2 "
+                    "entry='index 3 *'>>");
+}
+
+static void early_stop_is_reported(void **state)
+{
+    UNUSED(state);
+    assert_contains(RUN("sim", "--seeds", "1..9999999", "--for", "1s").out,
+                    " of 9999999 seeds: the --for limit was reached\n");
+    assert_null(strstr(RUN("sim", "--seeds", "1..2").out, "stopped early"));
+}
+
+static void harmless_run_names_one_with_harm(void **state)
+{
+    UNUSED(state);
+    assert_contains(RUN("sim", "--seeds", "3..3", "--bug", "commit-by-counting").out,
+                    "causes harm: ringside bugs commit-by-counting --play\n");
+}
+
+static void harm_gets_a_small_plan_of_its_own(void **state)
+{
+    UNUSED(state);
+    const char *plan = sandbox_path("f-harm.plan"), *harm = sandbox_path("f-harm.rec");
+    const char *out = RUN("sim", "--seeds", "1..1", "--bug", "vote-not-stored", "--record",
+                          sandbox_path("f.rec"), "plans/bugs/vote-not-stored.plan")
+                          .out;
+    assert_contains(out, "\n# harm, with another plan: election-safety: ");
+    assert_string_equal(value_after(out, " with harm: ringside sim --bug vote-not-stored "), plan);
+    assert_string_equal(value_after(out, " of the harm: ringside play "), harm);
+    assert_contains(RUN("play", harm, "--dump").out, "<<TWO_LEADERS>>");
+    assert_contains(RUN("play", sandbox_path("f.rec"), "--html", "-").out, "f-harm.rec");
+    assert_contains(RUN("sim", "--bug", "vote-not-stored", plan).out, "<<TWO_LEADERS>>");
+    assert_int_equal(RUN("sim", plan).code, 0);
+}
+
+static void shrunk_plan_names_the_seed_that_found_it(void **state)
+{
+    UNUSED(state);
+    const char *path = sandbox_path("a.rec");
+    struct output output =
+        RUN("sim", "--seeds", "5..5", "--bug", "read-without-quorum", "--record", path);
+    assert_contains(output.out, "seed 5: linearizability: <<WRONG_ANSWER detail='key '>>");
+    assert_contains(RUN("sim", "--bug", "read-without-quorum", sandbox_path("a-smallest.plan")).out,
+                    "a read sees every write completed before it");
+    assert_contains(output.out, "\n# shrunk from seed 5; the plan has its own seed, ");
+    assert_contains(RUN("play", path, "--html", "-").out,
+                    "<title>Bug read-without-quorum, shrunk from seed 5 ");
+}
+
+static void last_time_of_a_shrunk_plan_is_explained(void **state)
+{
+    UNUSED(state);
+    const char *plan = sandbox_file("plan", "cluster 1\nat 1s kill all\nrestart all\nat 3s heal\n");
+    assert_contains(RUN("sim", "--seeds", "1", "--bug", "commit-by-counting", plan).out,
+                    "s  # run until this time\n");
+}
+
+static void range_of_seeds_records_its_smallest_plan(void **state)
+{
+    UNUSED(state);
+    const char *path = sandbox_path("a.rec"), *page = sandbox_path("a.html");
+    const char *plan = sandbox_file("a.plan", "cluster 3\nat 0s skew +1% on 3\nput a b\n");
+    char last_line[512];
+    struct output output = RUN("sim", "--seeds", "1..1", "--record", path);
+    assert_contains(output.out, "\n# --record: nothing was recorded, because no seed failed\n");
+    assert_null(strstr(output.out, "dropped_full: 0"));
+    assert_int_not_equal(access(path, F_OK), 0);
+    snprintf(last_line, sizeof(last_line), "# recording: ringside play %s\n", path);
+    output =
+        RUN("sim", "--seeds", "1..3", "--bug", "apply-all", "--record", path, "--html", page, plan);
+    assert_string_equal(output.out + strlen(output.out) - strlen(last_line), last_line);
+    assert_int_equal(access(page, F_OK), 0);
+    assert_null(strstr(RUN("play", path, "--lanes", "-").out, "skew"));
+    output =
+        RUN("sim", "--seeds", "1..3", "--bug", "apply-all", "--no-shrink", "--record", path, plan);
+    assert_string_equal(output.out + strlen(output.out) - strlen(last_line), last_line);
+    assert_contains(RUN("play", path, "--lanes", "-").out, "skew");
+}
+
+static void commit_that_breaks_a_rule_is_counted(void **state)
+{
+    UNUSED(state);
+    struct output output = RUN("sim", "--no-shrink", "--bug", "commit-by-counting",
+                               "plans/bugs/commit-by-counting.plan");
+    assert_contains(output.out, "<<COMMITS_OLD_TERM index=1>>");
+    assert_contains(output.out, "\n  commits: 1\n");
+    assert_contains(output.out, " line 7: timeout 1\n"); /* the result would repeat the command */
+}
+
+int main(void)
+{
+    const struct CMUnitTest fixed[] = {
+        IN_SANDBOX_FAILED(failed_seed_reports_its_harm),
+        IN_SANDBOX_FAILED(pipe_ends_with_the_verdict_and_its_recording),
+        IN_SANDBOX_FAILED(harmless_run_names_one_with_harm),
+        IN_SANDBOX_FAILED(commit_that_breaks_a_rule_is_counted),
+        IN_SANDBOX_FAILED(deletion_after_a_commit_is_not_an_early_commit),
+        IN_SANDBOX_FAILED(early_stop_is_reported),
+        IN_SANDBOX_FAILED(harm_gets_a_small_plan_of_its_own),
+        IN_SANDBOX_FAILED(shrunk_plan_names_the_seed_that_found_it),
+        IN_SANDBOX_FAILED(last_time_of_a_shrunk_plan_is_explained),
+        IN_SANDBOX_FAILED(range_of_seeds_records_its_smallest_plan),
+    };
+    GROUP_TESTS(fixed);
+    return group_run("failed_seed");
+}

@@ -1,0 +1,198 @@
+/* tests/ctl/runner/run_plan_test.c - `ringside run` with one small plan per test: exit code and
+ * output. */
+#include "ctl/runner/run_plan.h"
+#include "ctl/subcommands.h"
+#include "tests/harness/group.h"
+#include "tests/harness/sandbox.h"
+#include "tests/harness/tap.h"
+
+#include <stdio.h>
+#include <string.h>
+
+static const struct plan_row {
+    const char *name, *plan;
+    int code;
+    const char *says[4]; /* expected output substrings, in any order */
+} plan_rows[] = {
+    { "a plan that passes",
+      "cluster 3 seed 5\n"
+      "wait leader\n"
+      "load put+get+cas+del+append 200/s keys 4 clients 2\n"
+      "wait 1s\n"
+      "load off\n"
+      "expect logs equal within 10s\n"
+      "expect linearizable\n",
+      0,
+      { "\nok 1 - ", "line 7: expect linearizable: ", "\n  linearizable: \"yes\"\n",
+        "\n  seed: 5\n" } },
+    { "every history is checked, even without an expectation",
+      "cluster 3\nwait leader\nput a b\nexpect value a b within 10s\n",
+      0,
+      { "ok 3 - all operations of the run: " } },
+    { "a cluster can have one peer",
+      "cluster 1\nexpect leader within 10s\nput a b\n",
+      0,
+      { "put a b: ok" } },
+    { "a time limit starts when its line is executed",
+      "cluster 3 preset hand\nrate 0\nstep 10s\nrate 1\ntimeout 1\nexpect leader within 5s\n",
+      0,
+      { "ok 1 - line 6: expect leader within 5s" } },
+    { "each step waits for the effects of the previous one",
+      "cluster 3 seed 1 preset hand\nrate 0\ntimeout 1\n"
+      "step\nstep\nstep\nstep\nstep\nstep\nstep\nstep\nexpect leader 1 within 10s\n",
+      0,
+      { "ok 1 - line 12: expect leader 1" } },
+    { "a plan can state what must not happen",
+      "cluster 3\nwait leader\nwait commit 1\nkill 1 2\nput a 1 expect no answer for 300ms\n"
+      "expect commits < 1 for 200ms\nexpect elections < 9\n",
+      0,
+      { "ok 3 - line 5: put a 1 expect no answer for 300ms\n",
+        "# nothing to check: 0 of 1 operations succeeded", "linearizable: \"nothing to check\"" } },
+    { "an operation that must not succeed",
+      "cluster 3\nwait leader\nput a 1 expect no answer\n",
+      2,
+      { "failure: \"line 3: put a 1 expect no answer: answered: ok\"" } },
+    { "an election that must not happen",
+      "cluster 3\nwait leader\nkill leader\nexpect elections < 1 for 20s\n",
+      2,
+      { "seen: \"1 leader was elected; " } },
+    { "a term that must not change",
+      "cluster 3\nwait leader\nkill leader\nwait leader\nexpect term 1\n",
+      2,
+      { "seen: \"the newest leader was elected in term " } },
+    { "a commit that must not happen",
+      "cluster 3\nwait leader\nput a 1\nexpect commits < 1\n",
+      2,
+      { " entries were committed\"" } },
+    { "a plan can expect that nothing happens",
+      "cluster 3 preset hand\nwait 1s\nexpect elections < 1\nexpect commits < 1\n",
+      0,
+      { "\n  elections: 0\n" } },
+    { "without operations there is nothing to check",
+      "cluster 3\nwait leader\nexpect linearizable\n",
+      2,
+      { "nothing to check: the history contains no operations" } },
+    { "a kill at after-raft-commit does not happen without a majority",
+      "cluster 3 preset hand\ntimeout 1\nwait leader 1\nkill 1 after-raft-commit\nisolate 1\n"
+      "propose x on 1\nwait 300ms\nkill 1 off\nkill 1\n",
+      0,
+      { "\n  kills: 1\n" } },
+    { "a kill can be canceled during a slow write",
+      "cluster 3 preset hand\nslow-disk 3s on 1\nkill 1 after-write\ntimeout 1\nwait candidate\n"
+      "kill 1 off\nwait leader 1\nkill 1\n",
+      0,
+      { "\n  kills: 1\n" } },
+    { "a kill at after-raft-commit happens when the commit index advances",
+      "cluster 3 preset hand\ntimeout 1\nwait leader 1\nkill 1 after-raft-commit\n"
+      "propose x on 1\nwait no leader\nkill 1\n",
+      2,
+      { "line 7: kill 1: peer 1 is already dead" } },
+    { "`expect leader` fails if all peers are dead",
+      "cluster 3\nwait leader\nkill all\nexpect leader within 300ms\n",
+      2,
+      { "    not ok 2 - line 4: expect leader within 300ms\n", "peers 1 2 3 are dead; no leader\"",
+        "\nnot ok 1 - ",
+        "failure: \"line 4: expect leader within 300ms: the cluster has no majority: " } },
+    { "`expect leader` ignores a leader that cannot reach a majority",
+      "cluster 3\nwait leader\ncut leader > rest\nkill follower\nexpect leader within 200ms\n",
+      2,
+      { "not ok 2 - line 5: expect leader within 200ms" } },
+    { "a different value",
+      "cluster 3\nwait leader\nput a b\nexpect value a c\n",
+      2,
+      { "seen: \"a is b\"" } },
+    { "no value",
+      "cluster 3\nwait leader\nexpect value a c within 200ms\n",
+      2,
+      { "seen: \"a is absent\"" } },
+    { "too few commits",
+      "cluster 3\nwait leader\nexpect commit 1000 within 100ms\n",
+      2,
+      { "seen: \"the highest commit index is " } },
+    { "too many RPCs",
+      "cluster 3\nwait leader\nwait 300ms\nexpect rpcs < 1\n",
+      2,
+      { "line 4: expect rpcs < 1" } },
+    { "a dead peer cannot be killed",
+      "cluster 3\nwait leader\nkill 2\nkill 2\nput never done\n",
+      2,
+      { "not ok 2 - line 4: kill 2\n", "peer 2 is already dead" } },
+    { "a command has no effect if its selector matches no peer",
+      "cluster 3\nwait leader\nkill all\nkill leader\nrestart all\nexpect leader within 10s\n",
+      0,
+      { "line 4: kill leader: no peer matches", "\n  kills: 3\n", "\n  restarts: 3\n" } },
+    { "the summary lists lines that had no effect",
+      "cluster 3\nkill leader\nwait leader\nevery 20ms until 1s resume follower\nheal\nkill 1 2\n"
+      "at 1s restart all\n",
+      0,
+      { "\n  lines_without_effect:\n    - \"line 2: kill leader: no peer matches\"\n"
+        "    - \"line 4: every 20ms until 1s resume follower: no peer matches\"\n"
+        "    - \"line 5: heal: no link healed\"\n  events_missed: ",
+        "\n# no effect: line 2: kill leader: no peer matches\n" } },
+    { "the summary lists kill points that no peer has reached",
+      "cluster 3 preset hand\ntimeout 1\nwait leader\nkill 1 2 after-raft-commit\n"
+      "kill 3 after-write\ntimeout 3\nwait leader 3 within 300ms\n",
+      2,
+      { "  lines_without_effect:\n    - \"line 4: kill 1 2 after-raft-commit: no peer has reached "
+        "that point\"\n  invariant: " } },
+    { "`expect commits` counts a commit when the client gets the reply",
+      "cluster 3\nwait leader\nput a 0\nrepeat 20\nput a 1\nexpect commits < 2\n"
+      "expect commits < 1 for 2ms\nend\n",
+      0,
+      { "ok 41 - " } },
+    { "a plan that does nothing",
+      "cluster 3\nwait 1ms\n",
+      2,
+      { "the plan has no commands and no expectations" } },
+    { "an empty plan", "", 2, { "the plan has no commands and no expectations" } },
+    { "a run fails if no leader was ever elected",
+      "cluster 3 preset watch\nkill all\n",
+      2,
+      { "nothing was tested: no leader was ever elected" } },
+    { "text is escaped",
+      "cluster 1\nwait leader\nsay \"one\\ntwo # three\"\nput \"a#b\" \"c\\\\d\"\n"
+      "expect value \"a#b\" x\n",
+      2,
+      { "# say: one\n    # two # three\n", "line 5: expect value a\\#b x" } },
+};
+
+static void plan_gives_the_expected_result(void **state)
+{
+    const struct plan_row *row = *state;
+    sandbox_open();
+    struct output output = RUN("run", sandbox_file("a.plan", row->plan));
+    if (output.code != row->code) fail_msg("exit code %d:\n%s", output.code, output.out);
+    assert_tap(output.out);
+    for (size_t i = 0; i < COUNT(row->says) && row->says[i] != NULL; i++)
+        assert_contains(output.out, row->says[i]);
+    assert_int_equal(sandbox_teardown_failed(state), 0);
+}
+
+/* A lesson that demonstrates a bug is expected to fail, but a failed command is not the expected
+ * failure. */
+static void failed_command_is_not_the_expected_failure(void **state)
+{
+    static const char text[] = "cluster 1\nwait leader\nkill 1\nkill 1\n";
+    const struct run_config config = { .expected_code = EXIT_UNMET };
+    struct parse_error error;
+    struct plan plan;
+    int code;
+    UNUSED(state);
+    struct tap tap = { .file = tmpfile() };
+    assert_non_null(tap.file);
+    assert_int_equal(plan_parse(text, strlen(text), &plan, &error), ERR_OK);
+    assert_true(run_plan(&config, "a plan", &plan, &tap, &code));
+    assert_int_equal(code, EXIT_UNMET);
+    plan_free(&plan);
+    fclose(tap.file);
+}
+
+int main(void)
+{
+    group_add_test(
+        &(struct CMUnitTest)IN_SANDBOX_FAILED(failed_command_is_not_the_expected_failure));
+    for (size_t i = 0; i < COUNT(plan_rows); i++)
+        group_add(plan_rows[i].name, plan_gives_the_expected_result,
+                  (void *)(uintptr_t)&plan_rows[i]);
+    return group_run("run plan");
+}

@@ -1,0 +1,196 @@
+/* tests/ctl/runner/run_seeds_test.c - ranges of seeds in real time, and lost writes. */
+#include "base/exit_code.h"
+#include "host/node/node_files.h"
+#include "tests/harness/files.h"
+#include "tests/harness/group.h"
+#include "tests/harness/long.h"
+#include "tests/harness/sandbox.h"
+
+#include <stdio.h>
+#include <string.h>
+
+#define NODE "tests/host/programs/forgetful.py"
+#define LOST "linearizability/acknowledged-write-lost"
+#define WRONG "linearizability/wrong-answer"
+#define OUTAGE "cluster 1\nslow-disk 1ms\nput a 1\npower-cut all\nrestart all\nwait value a\n"
+
+static int delete_kept_files(void **state)
+{
+    node_files_clear(getenv("TMPDIR"));
+    return sandbox_teardown(state);
+}
+
+/* ---- lost or stale ---- */
+
+static const struct row {
+    const char *name, *plan, *id, *text;
+} rows[] = {
+    { "a crash loses a write", OUTAGE "put a 2\npause 1", LOST,
+      "faults since the write: power-cut 1 (line 4)\n" },
+    { "a cas misses a lost write", "cluster 1\nput a 1\nkill 1\nrestart 1\ncas a 1 2", LOST,
+      "was lost (put a 1 at " },
+    { "a write is missing after the repair",
+      "cluster 3\nput a 1 on 1\nisolate 1\nheal\nwait 1s\nget a on 2", LOST,
+      ": isolate 1 (line 3)\n" },
+    { "a write is lost without faults", "cluster 2\nput a 1 on 1\nwait 2s\nget a on 2", LOST,
+      "since the write: none\n" },
+    { "a cas replaces older data", "cluster 2\nput a 1 on 2\nput a 2 on 1\ncas a 1 3 on 2", LOST,
+      "(put a 2 at " },
+    { "crashes are listed before other faults",
+      "cluster 1\nput a 1\nrepeat 9\npause 1\nresume 1\nend\nkill 1\nrestart 1\nget a", LOST,
+      "kill 1 (line 7) and 4 more\n" },
+    { "an isolated peer may be stale", "cluster 3\nisolate 2\nput a 1 on 1\nwait 2s\nget a on 2",
+      WRONG, "either the answer is stale" },
+    { "a peer may lag briefly", "cluster 2\nput a 1 on 1\nget a on 2", WRONG,
+      "either the answer is stale" },
+    { "a peer may lag just after the repair",
+      "cluster 3\nisolate 2\nput a 1 on 1\nheal\nget a on 2", WRONG, "either the answer is stale" },
+    { "a peer may lag behind a slow link",
+      "cluster 3\nisolate 2\nput a 1 on 1\nheal\nwait 1ms\ndelay 5s on 1 > 2\nwait 2s\nget a on 2",
+      WRONG, "either the answer is stale" },
+    { "an isolated peer knows nothing about a crash",
+      "cluster 3\nisolate 2\nput a 1 on 1\nkill 1 3\nrestart all\nget a on 2", WRONG,
+      "either the answer is stale" },
+    { "a write that returns is not lost",
+      "cluster 3\nput a 1 on 1\nkill 2 3\nrestart all\nget a on 2\nget a on 1", WRONG,
+      "<<WRONG_ANSWER>>" },
+};
+
+static void wrong_answer_is_named(void **state)
+{
+    const struct row *row = *state;
+    struct output output = RUN("sim", "--node", NODE, sandbox_file("plan", row->plan));
+    assert_contains(output.out, row->id);
+    assert_contains(output.out, row->text);
+    assert_int_equal(output.code, EXIT_UNSAFE);
+}
+
+/* ---- ranges ---- */
+
+static const char *kept(struct output output, const char *name)
+{
+    static char path[PATH_MAX];
+    snprintf(path, sizeof(path), "%s/%s", value_after(output.out, "history and logs: "), name);
+    return path;
+}
+
+static void assert_file_contains(const char *path, const char *part)
+{
+    char *text = file_read_text(path);
+    assert_contains(text, part);
+    free(text);
+}
+
+static void failure_keeps_its_evidence(void **state)
+{
+    UNUSED(state);
+    struct output output = RUN("run", "--node", NODE, "--seeds", "7..8", "--all", "--jobs", "2",
+                               sandbox_file("plan", OUTAGE));
+    assert_int_equal(output.code, EXIT_UNSAFE);
+    assert_contains(output.out, LOST ", in 2 seeds, first in seed 7");
+    assert_contains(output.out, "faults since the write: power-cut 1 (line 4)\n");
+    assert_contains(output.out, "not reproducible");
+
+    assert_file_contains(kept(output, "failed.plan"), "seed 7");
+    assert_file_contains(kept(output, "peer-1.log"), "starting n1");
+    assert_file_contains(kept(output, "output.tap"), "not ok");
+    assert_int_equal(RUN("check", kept(output, "history.jsonl")).code, EXIT_UNSAFE);
+    assert_int_equal(RUN("play", kept(output, "failed.rec"), "--lanes", "-").code, EXIT_OK);
+}
+
+static void ignored_failure_keeps_nothing(void **state)
+{
+    UNUSED(state);
+    struct output output =
+        RUN("run", "--node", NODE, "--seeds", "1", "--ignore", LOST, sandbox_file("plan", OUTAGE));
+    assert_int_equal(output.code, EXIT_OK);
+    assert_contains(output.out, "ignored: " LOST ", in 1 of 1 run");
+}
+
+static void run_shard(const char *subcommand, const char *shard, const char *name)
+{
+    const char *plan = sandbox_file("plan", "cluster 1 preset fast\nput a 1");
+    RUN(subcommand, "--seeds", "1..3", "--shard", shard, "--json", sandbox_path(name), plan);
+}
+
+static void shards_merge_only_with_real_ones(void **state)
+{
+    UNUSED(state);
+    run_shard("run", "1/2", "a");
+    run_shard("run", "2/2", "b");
+    struct output output = RUN("sim", "--merge", sandbox_path("a"), sandbox_path("b"));
+    assert_int_equal(summary_number(output.out, "seeds"), 3);
+    assert_contains(output.out, "reproducible: \"no");
+    assert_null(strstr(output.out, "shards differ"));
+    char *json = file_read_text(sandbox_path("a"));
+    assert_contains(json, "\"power_cuts\":null"); /* only the simulator counts them */
+    free(json);
+
+    RUN("run", "--node", NODE, "--seeds", "1..3", "--shard", "2/2", "--json", sandbox_path("b"),
+        sandbox_path("plan"));
+    assert_contains(RUN("sim", "--merge", sandbox_path("a"), sandbox_path("b")).out,
+                    "shards differ");
+
+    run_shard("sim", "2/2", "b");
+    assert_contains(RUN("sim", "--merge", sandbox_path("a"), sandbox_path("b")).err,
+                    "cannot be merged");
+}
+
+static void plans_follow_the_declarations(void **state)
+{
+    UNUSED(state);
+    const char *node = NODE " volatile=true min_nodes=4 election_timeout_ms=600";
+    const char *plans = RUN("run", "--node", node, "--seeds", "1..30", "--show").out;
+    assert_null(strstr(plans, "restart"));
+    assert_null(strstr(plans, "skew"));
+    assert_null(strstr(plans, "cluster 3"));
+    assert_contains(plans, "within 40s");
+    assert_int_equal(count_matches(plans, "wait value 1\n"), 30);
+}
+
+static void node_that_cannot_start_ends_the_range(void **state)
+{
+    UNUSED(state);
+    struct output output =
+        RUN("run", "--node", "false", "--seeds", "1..9", "--all", sandbox_file("plan", OUTAGE));
+    assert_int_equal(output.code, EXIT_INPUT);
+    assert_contains(output.err, "seed 1: ");
+}
+
+static void only_starved_peers_may_miss_a_deadline(void **state)
+{
+    UNUSED(state);
+    const char *plan = sandbox_file("plan", "cluster 1\nexpect value a 1 within 10ms");
+    assert_int_equal(RUN("run", "--node", NODE, "--seeds", "1", plan).code, EXIT_UNMET);
+
+    const char *starved = NODE " starves";
+    struct output output = RUN("run", "--node", starved, "--seeds", "1", plan);
+    assert_int_equal(output.code, EXIT_INPUT);
+    assert_contains(output.err, "too busy");
+}
+
+static void correct_raft_passes_random_plans(void **state)
+{
+    UNUSED(state);
+    assert_contains(RUN("run", "--seeds", "1..4", "--jobs", "4").out, "\nok 1 - random plans");
+}
+
+#define KEEPING_FILES(test) cmocka_unit_test_setup_teardown(test, sandbox_setup, delete_kept_files)
+
+int main(void)
+{
+    const struct CMUnitTest tests[] = {
+        KEEPING_FILES(failure_keeps_its_evidence),
+        IN_SANDBOX(ignored_failure_keeps_nothing),
+        IN_SANDBOX(shards_merge_only_with_real_ones),
+        IN_SANDBOX(plans_follow_the_declarations),
+        IN_SANDBOX(node_that_cannot_start_ends_the_range),
+        KEEPING_FILES(only_starved_peers_may_miss_a_deadline),
+    };
+    const struct CMUnitTest long_tests[] = { KEEPING_FILES(correct_raft_passes_random_plans) };
+
+    GROUP_TESTS(tests);
+    if (is_long_run()) GROUP_TESTS(long_tests);
+    GROUP_ROWS_WITH(rows, name, wrong_answer_is_named, sandbox_setup, sandbox_teardown_failed);
+    return group_run("run_seeds");
+}

@@ -1,0 +1,54 @@
+/* tests/ctl/runner/sim_agreement_test.c - `sim` and `run` give the same verdict and the same
+ * summary. */
+#include "base/exit_code.h"
+#include "tests/harness/control.h"
+#include "tests/harness/group.h"
+#include "tests/harness/sandbox.h"
+
+#include <stdio.h>
+#include <stdlib.h>
+
+static const struct agreement_row {
+    const char *name, *plan;
+    int code;
+    const char *output;
+} agreement_rows[] = {
+    { "a power cut counts as a kill", "cluster 1\nput a 1\npower-cut 1\n", 0, "\n  kills: 1\n" },
+    { "a kill point counts as a kill, and keeps the events of its turn",
+      "cluster 1\nput a 1\nkill 1 after-snapshot\nsnapshot 1\nwait dead 1\nwait snapshots 1\n", 0,
+      "\n  kills: 1\n" },
+    { "a dead peer can lose power", "cluster 1\nput a 1\nkill 1\nwait dead 1\npower-cut 1\n", 0,
+      "\n  kills: 1\n" },
+    { "a slow write delays the commit",
+      "cluster 1\nput a 1\nslow-disk 10s\nwait 200ms\npropose b\nexpect commit 3 within 100ms\n",
+      EXIT_UNMET, "the highest commit index is 2" },
+    { "commits still count after a restart",
+      "cluster 1\nput a 1\nkill 1\nfail-disk eio\nrestart 1\nwait candidate\n", 0,
+      "\n  commits: 2\n" },
+    { "a peer restarts on a failing disk",
+      "cluster 3\nkill 1\nput a 1\nfail-disk enospc on 1\nrestart 1\nexpect logs equal within "
+      "200ms\n",
+      EXIT_UNMET, "\n  restarts: 1\n" },
+    { "a link that drops everything reaches no peer",
+      "cluster 3\nwait leader\ndrop 100%\nexpect no leader\n", 0, "expect no leader" },
+    { "a link that corrupts everything reaches no peer",
+      "cluster 3\nwait leader\ncorrupt 100%\nexpect no leader\n", 0, "expect no leader" },
+};
+
+static void sim_and_run_agree(void **state)
+{
+    static const char *const commands[] = { "sim", "run" };
+    const struct agreement_row *row = *state;
+    for (size_t i = 0; i < COUNT(commands); i++) {
+        struct output output = RUN(commands[i], sandbox_file("a.plan", row->plan));
+        assert_contains(output.out, row->output);
+        assert_int_equal(output.code, row->code);
+    }
+    assert_int_equal(system("rm -f $TMPDIR/ringside-*"), 0);
+}
+
+int main(void)
+{
+    GROUP_ROWS_WITH(agreement_rows, name, sim_and_run_agree, sandbox_setup, sandbox_teardown);
+    return group_run("sim_agreement");
+}

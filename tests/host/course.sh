@@ -1,0 +1,208 @@
+#!/bin/sh
+# tests/host/course.sh - test --course with variants of tests/course, which has the layout of MIT's Raft lab.
+# Needs Go. Run by `make test-long`. With ALL_BUGS=1, every planted bug is also shrunk, and seeds search for all races.
+# Arguments select tests.
+cd "$(dirname "$0")/../.." && . tests/harness/script.sh
+. tests/harness/wording.sh
+export GOCACHE="$(go env GOCACHE)" XDG_CACHE_HOME="$work/the cache"
+cp build/release/ringside "$work" # the program needs no other files
+cd "$work"
+
+run() { command=$1; shift; ./ringside "$command" --course lab "$@" >out 2>&1; }
+passes() { run "$@" || fail "$* fails"; }
+fails() { ! run "$@" || fail "$* passes"; }
+is_fully_checked() { never_says 'must report\|warning\|not checked'; }
+
+# Make a new lab, and change its raft.go with the arguments of sed.
+variant() {
+    rm -rf lab
+    cp -r "$root/tests/course" lab
+    sed -i "$@" lab/raft/raft.go
+}
+
+correct() {
+    variant ''
+    passes sim --seeds 1..4 --twice
+    is_fully_checked
+    passes run --lanes - "$root/examples/2-replication.plan"
+    for message in 'vote? term' ' heartbeat, term' ' ack, term'; do says "$message"; done
+    says '◇' # a peer becomes candidate
+    printf 'cluster 3\nload put 20/s\nrepeat 12\nput 0 0\nkill all before-write\nwait 500ms\nkill all off\n' >plan
+    printf 'restart all\npower-cut all\nrestart all\nend\n' >>plan
+    passes sim plan # the node syncs what it finds after a kill
+    diff -r lab "$root/tests/course"
+
+    variant 's/go rf.watchTimer()/go func() { checkLanguage(); rf.watchTimer() }()/'
+    passes sim --seeds 1
+}
+
+layouts() {
+    # 2020: relative imports, no go.mod, no snapshots
+    variant 's|"6.824/|"../|; s/) Snapshot(/) trim(/; s/SnapshotValid/IsImage/'
+    sed -i 's/Save(/SaveStateAndSnapshot(/' lab/raft/*.go
+    rm lab/go.mod
+    passes sim --seeds 3
+    says 'snapshots are not tested'
+
+    # since 2025: other folders, and the Persister belongs to the tester
+    variant 's|"6.824/labrpc"|&; "6.824/tester1"|; s/\*Persister/*tester.Persister/'
+    mkdir lab/src
+    rm lab/raft/persister.go
+    mv lab/raft/config.go lab/raft/test.go
+    mv lab/raft lab/src/raft1
+    mv lab/labgob lab/go.mod lab/src
+    passes sim --seeds 3
+    is_fully_checked
+}
+
+oddities() {
+    # snapshots in the student's own format, a subpackage with a dot import, and a file that Go ignores
+    variant -e 's/SnapshotValid/IsImage/; s|"6.824/labrpc"|&; "./later"|' \
+        -e 's/go rf.watchTimer()/&; go checkLanguage(); go later.Check(1)/'
+    mkdir lab/raft/later
+    cat >lab/raft/later/later.go <<END
+package later
+import ("time"; . "time")
+func Check[T any](T) { start := time.Now(); Sleep(Millisecond); if time.Since(start) < Millisecond { panic("real sleep") } }
+END
+    printf '//go:build ignore\n\npackage main\nimport "example.org/plot"\n' >lab/raft/plot.go
+    mv lab/raft 'lab/Zoë (late)'
+    ./ringside sim --course 'lab/Zoë (late)' --seeds 3 >out 2>&1 || fail 'unusual code fails'
+    says 'no field SnapshotValid'
+
+    variant 's|"6.824/labrpc"|&; files "os"|; $a var _, _ = files.Create("debug.log")'
+    passes sim --part A --seeds 1
+    [ ! -e debug.log ] || fail 'a log file is in the current directory'
+
+    # a global generator must not give all peers the same timeouts
+    variant 's/rand.Int63n/dice.Int63n/; $a var dice = rand.New(rand.NewSource(time.Now().UnixNano()))'
+    passes sim --part A --seeds 1..3 --twice
+}
+
+parts() {
+    variant 's/^func (rf \*Raft) Start(.*/& panic("part B")/; /rf.persister.Save/d'
+    passes sim --part A --seeds 1..8
+    variant 's/^func (rf \*Raft) Snapshot(.*/& panic("part D")/; /rf.persister.Save/d'
+    passes sim --part B --seeds 3..8
+    is_fully_checked
+    fails sim --part C --seeds 3..8 --no-shrink --no-blame
+    says 'never persisted anything.*use --part B'
+}
+
+habits() {
+    # other names, a vote that is overwritten, a placeholder, and a loop that polls
+    variant -e 's/LeaderCommit/CommitIdx/g; s/PrevLogIndex/PreIdx/g; s/Success/Ok/g; s/\bLog\b/Diary/g' \
+        -e 's/^\tif args.PreIdx > rf.last() {/rf.VotedFor = args.LeaderId; rf.persist(); &/' \
+        -e 's/^func (rf \*Raft) apply(.*/& applyCh <- ApplyMsg{CommandValid: true}; os.Getpid()/; s/^import (/& "os"/' \
+        -e 's/rf.changed.Wait()/rf.mu.Unlock(); rf.mu.Lock()/'
+    passes sim --part C --lanes - "$root/examples/3-restart.plan"
+    for text in 'placeholder at index 0' 'spins at raft.go' 'not be exactly reproducible' ' ack, term'; do says "$text"; done
+    never_says 'must report'
+
+    # the first index is stored in a way that Ringside cannot guess
+    variant 's/rf.First, rf.snapshot = index,/rf.Minus, rf.snapshot = -index,/; s/rf\.First/(-rf.Minus)/g; s/First int/Minus int/'
+    passes sim --seeds 3..4
+    says 'add this method'
+    cat >>lab/raft/raft.go <<END
+func (rf *Raft) RingsideState() (votedFor, commitIndex, firstIndex int, terms []int, commands []interface{}) {
+	for _, entry := range rf.Log {
+		terms, commands = append(terms, entry.Term), append(commands, entry.Command)
+	}
+	return rf.VotedFor, rf.commitIndex, -rf.Minus, terms, commands
+}
+END
+    passes sim --seeds 3..4
+    is_fully_checked
+}
+
+errors() {
+    variant 's/rf.Term++/rf.Trem++/'
+    fails sim --seeds 1
+    says 'compiler error: raft/raft.go:[0-9]*:.*Trem'
+    variant 's/"sort"/&; "C"/'
+    fails sim --seeds 1
+    says 'imports "C"'
+    variant 's|"sort"|&; _ "../other"|'
+    cp -r lab/labgob lab/other
+    ./ringside sim --course lab/raft --seeds 1 >out 2>&1 || true
+    says 'imports "../other"'
+    PATH=/nowhere ./ringside sim --course lab --seeds 1 >out 2>&1 || true
+    says 'Go is not installed'
+    rm -r lab/raft
+    fails sim --seeds 1
+    says 'unknown layout'
+}
+
+bugs() {
+    for bug in "$root"/tests/course/bugs/*.sed; do
+        variant -f "$bug"
+        expected=$(sed -n 's/^# Expect: //p' "$bug")
+        if [ -z "${ALL_BUGS:-}" ] && [ "${bug##*/}" != forget-vote.sed ]; then
+            fails sim --seeds 1..100 --no-shrink --no-blame
+        else
+            fails sim --seeds 1..100 --record found.rec --no-blame
+            says 'ringside sim --course lab found-smallest.plan'
+            fails sim found-smallest.plan
+            [ -n "${ALL_BUGS:-}" ] || says 'last changed its vote at raft.go:'
+        fi
+        says "^  failure: .*$(worded "$expected")"
+    done
+}
+
+styles() {
+    variant -f "$root/tests/course/styles/channels.sed" -f "$root/tests/course/styles/small-steps.sed"
+    passes sim --seeds 5..8
+    is_fully_checked
+}
+
+saves() {
+    variant -f "$root/tests/course/races/two-saves.sed"
+    printf 'cluster 3\nrepeat 25\nput 0 0\nkill follower after-write\nwait 200ms\nkill all off\nrestart all\nend\n' >plan
+    fails sim --no-blame plan
+    says 'has failed: .*gap between its snapshot and its log'
+
+    # A commit index in the reply does not limit what it acknowledges.
+    variant -e '/args.Entries\[i:\]/ { n; s/rf.persist()// }' -e 's/Term, Index int/&; Commit int/' \
+        -e 's/^\treply.Index, reply.Success = args.Prev/reply.Commit = rf.commitIndex; &/'
+    fails sim "$root/examples/2-replication.plan"
+    says 'acknowledged entry 1 in AppendEntries without a call of Save'
+    says 'caused this at raft.go:295, in AppendEntries'
+    never_says 'part B\|needs a preemption'
+
+    # A field that looks like a saved index hides the reply's mistake, but not the commit that depends on it.
+    variant -e '/args.Entries\[i:\]/ { n; s/rf.persist()// }' -e 's/Term, Index int/&; OldLast int/' \
+        -e 's/^\tif args.PrevLogIndex > rf.last() {/reply.OldLast = rf.last(); &/'
+    fails sim --no-blame "$root/examples/2-replication.plan"
+    says 'invariant: "commit-quorum"'
+}
+
+late_saves() {
+    variant -f "$root/tests/course/styles/late-leader.sed" -f "$root/tests/course/styles/late-follower.sed"
+    printf 'cluster 3\nwait leader\ncut rest > leader\nload put 3/s\nwait 300ms\n' >plan
+    printf 'kill all\nheal\nrestart all\nput 0 0\n' >>plan
+    passes sim --seeds 1..6 plan
+    is_fully_checked
+
+    # The saved index can have any name, and can be the next index.
+    variant -f "$root/tests/course/styles/late-follower.sed" -e 's/MatchIndex/Wanted/g' \
+        -e 's/^\treply.Wanted, reply.Success =/defer func() { reply.Wanted++ }(); &/' \
+        -e 's/^\tif reply.Wanted > rf.matchIndex/reply.Wanted--; &/'
+    passes sim --seeds 1..2 plan
+
+    variant -f "$root/tests/course/styles/late-term.sed"
+    printf 'cluster 3\nput 0 0\nisolate follower\nwait 1s\nheal\nwait 110ms\nload put 200/s\nwait 30ms\n' >plan
+    printf 'kill all\nload off\nrestart all\nput 0 0\n' >>plan
+    passes sim --seeds 1..8 plan
+}
+
+races() {
+    for race in "$root"/tests/course/races/*.sed; do
+        [ -n "${ALL_BUGS:-}" ] || [ "${race##*/}" = snapshot-overtaken.sed ] || continue
+        variant -f "$race"
+        fails sim --seeds 1..300 --no-shrink
+        says "$(sed -n 's/^# Expect: //p' "$race")"
+    done
+}
+
+[ $# -gt 0 ] || set -- correct layouts oddities parts habits errors bugs styles saves late_saves races
+run_tests needs_go "$@"

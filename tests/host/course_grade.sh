@@ -1,0 +1,131 @@
+#!/bin/sh
+# tests/host/course_grade.sh - grade tests/course, and incomplete versions of it. Needs Go. Run by `make test-long`.
+# Arguments select tests.
+cd "$(dirname "$0")/../.." && . tests/harness/script.sh
+cd "$work" # the built-in plans must not depend on the source tree
+
+sandbox=
+if ! bwrap --unshare-all --unshare-user --disable-userns --ro-bind / / --proc /proc true; then
+    echo "this system forbids the sandbox; grading without it"
+    sandbox=--no-sandbox
+fi
+
+plans=$root/plans/course
+printf 'cluster 3\nput 0 1\nload put 40/s\nwait 3s\nload off\nkill 1\nrestart 1\nput 0 2\nexpect caught up within 5s\n' >plan
+
+variant() { # arguments: those of sed, for raft.go
+    rm -rf lab
+    cp -r "$root/tests/course" lab
+    sed -i "$@" lab/raft/raft.go
+}
+grade() { "$root/build/release/ringside" grade $sandbox --course lab "$@" >table || true; }
+expect() { grep -Eq "$1" table || { cat table; echo "expected: $1"; exit 1; }; }
+passes() { grade "$@"; expect '^total .* passed$'; }
+
+# The course accepts all of this: a median that is wrong for four peers, slow timers, entries that wait for the next
+# heartbeat, and a log file.
+correct() {
+    variant -e 's|stored\[(len(stored)-1)/2\]|stored[len(stored)/2]|; s/= 400 \*/= 1000 */; s/= 100 \*/= 150 */' \
+        -e '/^func (rf \*Raft) Start/,/^}/{/sendEntries/d}; s/"sort"/&; "os"/' \
+        -e '$a func init() { if _, err := os.Create("debug.log"); err != nil { panic(err) } }'
+    grade
+    expect '^total +24 +0 +0 +passed$'
+
+    # Its backup test also accepts one step back for each heartbeat.
+    variant -e '/^func (rf \*Raft) Start/,/^}/{/sendEntries/d}' \
+        -e 's/rf.nextIndex\[i\] = reply.Index + 1/if reply.Success { & } else { rf.nextIndex[i]-- }/'
+    passes --part B "$plans/b6-backup.plan"
+}
+
+incomplete() {
+    variant -e '/^func (rf \*Raft) Start(/a return -1, -1, true' -e '/^func (rf \*Raft) persist(/a return'
+    grade --part B
+    expect '^A +4 +0 +0 +passed$'
+    expect '^B +0 +9 +0 +failed$'
+}
+
+# This Raft reports a short log, but what it persists grows like the whole log.
+size() {
+    variant 's/rf.persister.Save(/state.Write(make([]byte, 30*rf.First)); &/'
+    grade "$plans/d4-short-logs.plan"
+    expect 'Snapshot does not discard the log: the files of peer'
+}
+
+applies() {
+    variant 's/applyCh <- message/&; &/'
+    passes --part C plan
+    grade plan
+    expect 'applies index 1, but the next index is 2'
+
+    # With this method, the tester in the folder tells 2021 from 2022.
+    echo 'func (rf *Raft) CondInstallSnapshot(int, int, []byte) bool { return true }' >>lab/raft/raft.go
+    passes plan
+    echo 'func ingestSnap() {}' >>lab/raft/config.go
+    grade plan
+    expect 'apply out of order'
+
+    # The tester goes back with an old snapshot, and then expects the commands after it again.
+    variant -e 's/^\t\tmessage := ApplyMsg/if rf.lastApplied%10 == 5 \&\& rf.again < rf.First { rf.again, rf.lastApplied = rf.First, 0 }; &/' \
+        -e 's/commitIndex, lastApplied int/again, &/'
+    passes plan
+    expect 'a snapshot that is older'
+
+    # the ApplyMsg and the Persister of 2017
+    variant 's/CommandValid: true, //; /CommandValid bool/d; s/CommandIndex/Index/; s/SnapshotValid/UseSnapshot/
+s/\.Save(.*/.SaveRaftState(state.Bytes())/'
+    sed -i 's/) Save(/) save(/; $a func (p *Persister) SaveRaftState(state []byte) { p.save(state, nil) }' lab/raft/persister.go
+    passes --part C plan
+}
+
+state() {
+    behind_interface='s/^\tpersistent$/\tstate interface{ get() *persistent }/; s/rf\.persistent/(*rf.state.get())/g
+s/rf\.\(Term\|VotedFor\|First\|Log\)\b/rf.state.get().\1/g; s/me: me}/me: me, state: \&persistent{}}/
+$a func (p *persistent) get() *persistent { return p }'
+    variant "$behind_interface"
+    passes plan
+
+    # After the trial run, the interface gets another type.
+    variant -e "$behind_interface" \
+        -e 's/^func (rf \*Raft) persist.*/& if rf.last() > 70 { rf.state = struct{ *persistent }{rf.state.get()} }/'
+    grade plan
+    expect '^not checked '
+    expect 'stopped fitting'
+
+    # After the trial run, First no longer is the first index.
+    variant 's/rf.First, rf.snapshot = index,/rf.Low, rf.High, rf.snapshot = index%64, index\/64,/
+s/rf\.First/(rf.Low + 64*rf.High)/g; s/First int/Low, High int/'
+    grade plan
+    expect '^not checked '
+    "$root/build/release/ringside" sim --course lab --seeds 1..3 >table
+    expect 'stopped fitting'
+}
+
+submissions() {
+    variant ''
+    ln -s lab link
+    ln -s nowhere dangling
+    forged=$(printf 'broken\npassed')
+    cp -r lab "$forged"
+    echo 'var _ = misspelled' >>"$forged/raft/raft.go"
+
+    grade --part A "$forged" dangling --course link "$plans/a1-first-election.plan"
+    expect "^passed +A 1/1 +total 1/1 +link -> $work/lab$"
+    expect '^not built +A 0/1 .* dangling$'
+    expect '^    compiler error: raft/raft.go.*misspelled'
+    [ "$(grep -c '^passed' table)" = 2 ]
+
+    grade --part A --json "$forged" link "$plans/a1-first-election.plan"
+    expect "\"link\",\"folder\":\"$work/lab\",\"verdict\":\"passed\".*\"tests\":\[{\"plan\""
+    expect '"verdict":"not built","failure":"compiler error'
+    [ "$(wc -l <table)" = 3 ]
+
+    # The assembler would read any file.
+    [ -z "$sandbox" ] || return 0
+    : >secret.h
+    echo "#include \"$work/secret.h\"" >lab/raft/peek.s
+    grade plan
+    expect 'secret.h: no such file'
+}
+
+[ $# -gt 0 ] || set -- correct incomplete size applies state submissions
+run_tests needs_go "$@"

@@ -1,0 +1,110 @@
+#!/bin/sh
+# tests/host/course_tests.sh - test sim --tests with tests/course and the small tester in tests/course_tester.
+# Needs Go. Run by `make test-long`. Arguments select tests.
+cd "$(dirname "$0")/../.." && . tests/harness/script.sh
+export GOCACHE="$(go env GOCACHE)" XDG_CACHE_HOME="$work/cache"
+PATH=$root/build/release:$PATH
+cd "$work"
+
+exits() {
+    expected=$1 code=0
+    shift
+    "$@" >out 2>&1 || code=$?
+    [ $code = "$expected" ] || fail "$* exits with $code"
+}
+tests() { ringside sim --course lab --tests "$@"; }
+refuses() {
+    text=$1
+    shift
+    exits 1 "$@"
+    says "$text"
+    [ "$(wc -l <out)" = 1 ] || fail 'expected one line'
+}
+
+new_lab() {
+    needs_go
+    rm -rf lab
+    cp -r "$root/tests/course" lab
+    cp -r "$root"/tests/course_tester/* lab
+}
+
+correct() {
+    exits 0 tests 'Commit|Good' --seeds 1..3 --twice
+    for text in '^ok 1 - 7 tests, seeds 1..3' 'seeds: 3' 'runs: 21' 'skipped: 3'; do says "$text"; done
+    exits 0 tests raft/ --seeds 1
+    says '- 2 tests'
+    exits 0 tests raft/TestCommit --seeds 1
+    says '- raft/TestCommit,'
+    exits 0 ringside sim --course lab/kvraft --tests 'Commit|Speed' --seeds 1..1000000 --for 1s
+    says '- kvraft/TestGoodSpeed, [0-9]* of the seeds'
+}
+
+failures() {
+    exits 2 tests Bad --seeds 1..3 --all --no-blame
+    says 'failure 6 of 6'
+    says 'Race: test_test.go:46: [0-9]* additions are lost'
+    says 'Lock: the test did not finish.*locked at server.go:26'
+    says 'Fatal: panic at test_test.go:.*gives up'
+    says 'Goroutine: .*from [[:print:]]*afar'
+    says 'Exit: the process ended early: last words'
+    says 'Cleanup: the test failed without a message'
+    exits 2 tests BadRace --seeds 1..3
+    says 'needs a preemption to fail: a goroutine was preempted at server.go:'
+    exits 2 tests BadRace --seeds 1..1000000 --all --for 1s
+    says 'lines that matter stopped at its time limit'
+    exits 3 tests Unrepeatable --seeds 1..3 --twice
+    says not-deterministic
+}
+
+replay() {
+    exits 2 tests 'Commit$|Flaky' --seeds 1..12 --all
+    [ "$(ls picture-* | wc -l)" = 1 ] || fail 'expected the files of one run'
+    grep -q 'a debug line' "$(sed -n 's/^# output: //p' out)" || fail 'the output is lost'
+    mv out whole
+    exits 2 $(sed -n 's/^# to run it again: //p' whole)
+    says "$(grep '^  failure:' whole)"
+
+    for shard in 1 2; do tests 'Commit$|Flaky' --seeds 1..12 --all --shard $shard/2 --json $shard.json >out || true; done
+    exits 2 ringside sim --merge 1.json 2.json
+    for member in hash runs failed command; do says "$(grep " $member:" whole)"; done
+    exits 0 tests Speed --seeds 1..12 --shard 2/2 --json 2.json
+    exits 1 ringside sim --merge 1.json 2.json
+    says 'other tests'
+    exits 0 tests Flaky --seeds 1..12 --ignore "$(grep -m 1 -o 'test-failed/[0-9a-f]*' whole)"
+}
+
+# Since 2025, the tester has its own package, whose Fatalf only prints the message.
+layout() {
+    mkdir lab/tester1
+    mv lab/raft lab/raft1
+    cat >lab/tester1/config.go <<END
+package tester
+import "testing"
+type Config struct{ T *testing.T }
+func (c *Config) Fatalf(text string, values ...any) { c.T.FailNow() }
+END
+    sed -i 's|"6.824/labrpc"|&; "6.824/tester1"|; s/c.t.Fatalf/(\&tester.Config{T: c.t}).Fatalf/' lab/raft1/config.go
+    sed -i '/go rf.apply(/d' lab/raft1/raft.go
+    echo 'an unfinished lab' >>lab/kvraft/server.go
+    exits 2 tests Commit --seeds 1
+    says 'raft1/TestCommit: config.go:58 (from test_test.go:6): command 1 is not applied'
+    refuses 'compiler error: kvraft/server.go' tests Good --seeds 1
+
+    echo 'package tester; import _ "os/exec"' >lab/tester1/daemon.go
+    refuses 'starts real processes' tests Commit --seeds 1
+}
+
+errors() {
+    refuses 'no test matches "9Z" .*raft/TestCommit' tests 9Z --seeds 1
+    refuses 'invalid --tests' tests '(' --seeds 1
+    refuses 'requires --course and --seeds' tests Commit
+    refuses 'requires --course and --seeds' ringside sim --tests Commit --seeds 1
+    for argument in a.plan --show --shrink --part=A --log=- --record=a.rec --html=a.html --node=true; do
+        refuses 'combined' tests Commit --seeds 1 $argument
+    done
+    rm lab/*/*_test.go
+    refuses 'there are no tests' tests . --seeds 1
+}
+
+[ $# -gt 0 ] || set -- correct failures replay layout errors
+run_tests new_lab "$@"

@@ -1,0 +1,172 @@
+/* tests/host/coverage_test.c - verdicts, expectations and the dashboard claim only what the nodes
+ * have reported. */
+#include "base/exit_code.h"
+#include "tests/harness/control.h"
+#include "tests/harness/group.h"
+
+#include <stdio.h>
+#include <string.h>
+
+#define SILENT_NODE "tests/host/programs/register.py"
+
+static struct ringside cluster;
+
+static int open_sandbox(void **state)
+{
+    UNUSED(state);
+    sandbox_open();
+    memset(&cluster, 0, sizeof(cluster));
+    return 0;
+}
+
+static int close_sandbox(void **state)
+{
+    ringside_close(&cluster);
+    return sandbox_teardown_failed(state);
+}
+
+static const struct row {
+    const char *name, *omitted, *expectation;
+    int code;
+    const char *text;
+} rows[] = {
+    { "full reports leave only the impossible rules", "", "leader", EXIT_OK,
+      "safe: \"yes\"\n  unchecked: \"store-first (messages), match-index," },
+    { "followers need not name the leader", "leader", "leader", EXIT_OK, "safe: \"yes\"" },
+    { "commit replaces applied", "applied", "logs equal", EXIT_OK,
+      "unchecked: \"state-machine-safety: the nodes must report `applied`;" },
+    { "votes need voted_for", "voted_for", "leader", EXIT_OK,
+      "unchecked: \"election-safety (votes), one-vote, store-first (restarts): the nodes must "
+      "report `voted_for`;" },
+    { "no leader needs roles", "role leader", "no leader", EXIT_UNMET, "not reported `role` (" },
+    { "unknown logs are not equal", "entries last", "logs equal", EXIT_UNMET,
+      "not reported `last` and `log` (" },
+    { "unknown commits are not 0", "commit applied", "leader", EXIT_OK, "commits: null" },
+};
+
+static void verdict_matches_the_reports(void **state)
+{
+    const struct row *row = *state;
+    char node[128], plan[128];
+    snprintf(node, sizeof(node), "tests/host/programs/omits.py %s", row->omitted);
+    snprintf(plan, sizeof(plan), "cluster 3\nwait 3s\nput a 1\nwait 1s\nexpect %s\n",
+             row->expectation);
+
+    struct output output = RUN("sim", "--node", node, sandbox_file("plan", plan));
+    assert_contains(output.out, row->text);
+    assert_int_equal(output.code, row->code);
+}
+
+static void merged_seeds_keep_what_is_unknown(void **state)
+{
+    UNUSED(state);
+    const char *plan = sandbox_file("plan", "cluster 3\nwait leader\n");
+    const char *json = sandbox_path("seeds.json"),
+               *node = "tests/host/programs/omits.py commit applied";
+    assert_int_equal(RUN("sim", "--node", node, "--seeds", "1..2", "--json", json, plan).code,
+                     EXIT_OK);
+
+    struct output merged = RUN("sim", "--merge", json);
+    assert_contains(merged.out, "\"leader-completeness, state-machine-safety, commit-durability, "
+                                "commit-quorum: the nodes must report `commit` and `applied`;");
+    assert_contains(merged.out, "commits: null");
+}
+
+static void run_without_reports_has_unknown_numbers(void **state)
+{
+    UNUSED(state);
+    const char *plan = sandbox_file("plan", "cluster 1\nput a 1\nwait 10ms\n");
+    const char *recording = sandbox_path("recording");
+    struct output run = RUN("run", "--node", SILENT_NODE, "--record", recording, plan);
+    assert_contains(run.out, "commits: null\n  elections: null\n");
+    assert_contains(run.out, "longest_leaderless_ms: null\n");
+
+    struct output frame = RUN("play", "--dump", "--at", "end", "--size", "120x40", recording);
+    assert_contains(frame.out, "The leader is unknown.");
+    assert_contains(frame.out, "unchecked");
+    assert_contains(frame.out, "term ?");
+}
+
+static struct output replay_restart(const char *node)
+{
+    const char *plan = sandbox_file("plan", "cluster 3\nput a 1\nkill 1\nrestart 1\nwait 100ms\n");
+    const char *recording = sandbox_path("recording");
+    assert_int_equal(RUN("sim", "--node", node, "--record", recording, plan).code, EXIT_OK);
+    return RUN("play", "--dump=events", "--at", "end", "--size", "140x50", recording);
+}
+
+static void recording_knows_which_members_were_reported(void **state)
+{
+    UNUSED(state);
+    struct output partial = replay_restart("tests/host/programs/omits.py voted_for commit applied");
+    assert_contains(partial.out, "partly checked");
+    assert_contains(partial.out, "<<STARTED knows_term term=1>>");
+    assert_null(strstr(partial.out, "no vote"));
+
+    struct output full = replay_restart("tests/host/programs/omits.py");
+    assert_null(strstr(full.out, "partly checked"));
+}
+
+static void member_is_known_from_its_first_report(void **state)
+{
+    UNUSED(state);
+    const char *plan = sandbox_file("plan", "cluster 3\nwait 80ms\n");
+    const char *recording = sandbox_path("recording");
+    RUN("sim", "--node", "tests/host/programs/scripted.py empty-log", "--record", recording, plan);
+
+    assert_contains(RUN("play", "--dump", "--at", "30ms", recording).out, "partly checked");
+    struct output end = RUN("play", "--dump", "--at", "end", recording);
+    assert_contains(end.out, "safe");
+    assert_null(strstr(end.out, "partly checked"));
+}
+
+static void trace_marks_unknown_roles_and_terms(void **state)
+{
+    UNUSED(state);
+    const char *plan = sandbox_file("plan", "cluster 1\nwait 10ms\n");
+    assert_contains(
+        RUN("sim", "--node", "tests/host/programs/omits.py term", "--log", "-", plan).out, ">?? ");
+    assert_contains(
+        RUN("sim", "--node", "tests/host/programs/omits.py role", "--log", "-", plan).out, ">?0 ");
+}
+
+static void reported_snapshot_is_taken_or_installed(void **state)
+{
+    UNUSED(state);
+    const char *plan = sandbox_file("plan", "cluster 3\nwait 90ms\nkill 1\nrestart 1\nwait 50ms\n");
+    struct output own = RUN("sim", "--node", "tests/host/programs/scripted.py empty-log", plan);
+    assert_contains(own.out, "snapshots_taken: 1\n");
+
+    struct output sent =
+        RUN("sim", "--node", "tests/host/programs/scripted.py equal-after-snapshot", plan);
+    assert_contains(sent.out, "snapshots_installed: 1\n");
+    assert_null(strstr(sent.out, "snapshots_taken"));
+}
+
+static void status_without_reports_has_unknown_numbers(void **state)
+{
+    UNUSED(state);
+    ringside_up(&cluster, 1, (const char *[]){ "--node", SILENT_NODE, NULL });
+
+    struct output status = RUN("status", cluster.name);
+    assert_contains(status.out, "running        ?     ?");
+    assert_contains(status.out, "the nodes must report `term`, `role`,");
+    assert_int_equal(ringside_down(&cluster), 0);
+}
+
+#define NODE_TEST(test) cmocka_unit_test_setup_teardown(test, open_sandbox, close_sandbox)
+int main(void)
+{
+    const struct CMUnitTest tests[] = {
+        NODE_TEST(merged_seeds_keep_what_is_unknown),
+        NODE_TEST(run_without_reports_has_unknown_numbers),
+        NODE_TEST(recording_knows_which_members_were_reported),
+        NODE_TEST(member_is_known_from_its_first_report),
+        NODE_TEST(trace_marks_unknown_roles_and_terms),
+        NODE_TEST(reported_snapshot_is_taken_or_installed),
+        NODE_TEST(status_without_reports_has_unknown_numbers),
+    };
+    GROUP_TESTS(tests);
+    GROUP_ROWS_WITH(rows, name, verdict_matches_the_reports, open_sandbox, close_sandbox);
+    return group_run("coverage");
+}

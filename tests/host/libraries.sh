@@ -1,0 +1,95 @@
+#!/bin/sh
+# tests/host/libraries.sh - run the adapters in examples/, and reproduce the findings of docs/testing-a-library.md.
+# Needs Go and the packages that the page lists. Run by `make test-long`.
+cd "$(dirname "$0")/../.." && . tests/harness/script.sh
+. tests/harness/wording.sh
+
+# expect CODE PATTERN ARGUMENT...: Ringside must exit with CODE and print PATTERN.
+expect() {
+    wanted=$1 pattern=$2 code=0
+    shift 2
+    build/release/ringside "$@" >"$work/out" 2>&1 || code=$?
+    [ "$code" = "$wanted" ] || fail "ringside $*: exit code $code (expected $wanted)"
+    says "$(worded "$pattern")"
+}
+passes() { expect 0 '^ok 1' "$@"; }
+
+# finds PATTERN NODE PLAN: any seed may find the failure, and the run ends there.
+finds() { expect 3 "$1" sim --seeds 1..100 --no-shrink --node "$2" "$3"; }
+
+# Other versions have other interfaces and other bugs.
+needs_version() {
+    needs_package "$1"
+    case $(dpkg-query -W -f '${Version}' "$1") in "$2"[.-]*) ;; *) skip_for feature "version $2 of $1" ;; esac
+}
+needs_namespaces() { unshare --map-root-user --net true || skip_for feature 'user namespaces'; }
+
+etcd_raft() {
+    needs_go
+    needs_version golang-etcd-server-dev 3.4
+    dir=examples/etcd-raft
+    node=$($dir/build.sh)
+    passes sim --seeds 1..1 --twice --node "$node" $dir/snapshots.plan
+    passes sim --seeds 1..1 --twice --node "$node" $dir/members.plan
+    passes sim --seeds 1..20 --node "$node"
+    passes sim --node "$node" $dir/lease.plan
+    finds '<<WRONG_ANSWER>>' "$node -lease" $dir/lease.plan
+
+    # exposes BUG CODE PATTERN: the bug's plan fails only if the adapter does not avoid the bug.
+    exposes() {
+        passes sim --seeds 1..4 --node "$node" "$dir/$1.plan"
+        expect "$2" "$3" sim --seeds 1..100 --no-shrink --node "$node -expose $1" "$dir/$1.plan"
+    }
+    exposes auto-leave 3 "can't leave a non-joint config"
+    exposes joint-snapshot 2 'expect voters 1'
+    exposes unapplied-change 3 leader-completeness
+    exposes repeated-read 3 '<<WRONG_ANSWER>>'
+    exposes pending-snapshot 3 'error getting unapplied entries'
+}
+
+hashicorp_raft() {
+    needs_go
+    needs_version golang-github-hashicorp-raft-dev 1.1.2
+    dir=examples/hashicorp-raft
+    passes sim --seeds 1..1 --twice --go $dir $dir/features.plan
+
+    # shows CODE PATTERN PLAN
+    shows() { expect "$1" "$2" sim --seeds 1..100 --no-shrink --go $dir "$dir/$3.plan"; }
+    shows 3 monotonic-term/term-decreased heartbeat
+    shows 3 log-matching/keeps-conflicting-tail stale-suffix
+    shows 2 unmet-expectation/logs-equal compacted-entry
+}
+
+pysyncobj() {
+    needs_version python3-pysyncobj 0.3.11
+    dir=examples/pysyncobj
+    passes sim --seeds 1..1 --twice --node "$dir/node.py" $dir/replication.plan
+    finds '<<TERM_FORGOTTEN>>' $dir/node.py $dir/term.plan
+    finds '<<COMMITS_OLD_TERM>>' $dir/node.py $dir/new-leader.plan
+    finds 'read old' "$dir/node.py --no-reports" $dir/lost-write.plan
+    finds '<<WRONG_ANSWER>>' "$dir/node.py --no-reports" $dir/snapshot.plan
+}
+
+tcp_benchmark() {
+    needs_namespaces
+    expect 0 '^tcp  *[1-9]' bench --runs 1 tcp
+}
+
+etcd_server() {
+    needs_namespaces
+    needs_version etcd-server 3.4
+    dir=examples/etcd-server
+    passes run --server $dir/server.py $dir/isolation.plan $dir/power-cut.plan
+    expect 3 'linearizable: "no"' run --server "$dir/server.py --serializable" $dir/isolation.plan
+    expect 3 'linearizable: "no"' run --server "$dir/server.py --unsafe-no-fsync" $dir/power-cut.plan
+}
+
+nats_server() {
+    needs_namespaces
+    needs_version nats-server 2.9
+    dir=examples/nats-server
+    expect 3 'linearizable: "no"' run --server $dir/server.py $dir/power-cut.plan
+}
+
+[ $# -gt 0 ] || set -- etcd_raft hashicorp_raft pysyncobj etcd_server nats_server tcp_benchmark
+run_tests true "$@"

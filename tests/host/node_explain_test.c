@@ -1,0 +1,75 @@
+/* tests/host/node_explain_test.c - the dashboard shows a user's node like Ringside's own peers. */
+#include <jansson.h>
+#include <string.h>
+
+#include "base/events/message_event.h"
+#include "base/events/message_text.h"
+#include "host/node/rpc_fields.h"
+#include "tests/harness/group.h"
+#include "tests/harness/sandbox.h"
+#include "tests/harness/viz/stories.h"
+
+#define APPEND "'type':'a','prev_log_index':4,'prev_log_term':2,'leader_commit':3"
+
+static const struct rpc_row {
+    const char *name, *members, *text;
+} rpc_rows[] = {
+    { "vote request", "'type':'a','last_log_index':4,'last_log_term':2",
+      "vote? term 7, log ends at 4 term 2" },
+    { "any spelling", "'type':'a','LastLogIndex':4,'last-log-term':2",
+      "vote? term 7, log ends at 4 term 2" },
+    { "vote", "'type':'a','voteGranted':true", "vote, term 7" },
+    { "refused vote", "'type':'a','vote_granted':false,'in_reply_to':1", "no vote, term 7" },
+    { "entries", APPEND ",'entries':[1,2]", "append 5..6, term 7" },
+    { "heartbeat", APPEND ",'entries':[]", "heartbeat, term 7" },
+    { "heartbeat from Go", APPEND ",'entries':null", "heartbeat, term 7" },
+    { "acknowledgment", "'type':'AppendEntriesReply','success':true", "ack, term 7" },
+    { "rejection", "'type':'appended','success':false,'last_log_index':4,'last_log_term':2",
+      "rejected, term 7" },
+    { "encoded entries", APPEND ",'entries':'AAAA'", "a, term 7" },
+    { "entries with another name", APPEND ",'log':[1]", "a, term 7" },
+    { "negative index", "'type':'a','last_log_index':-1,'last_log_term':0", "a, term 7" },
+    { "other success", "'type':'snapshot_ok','success':true", "snapshot_ok, term 7" },
+    { "pre-vote type", "'type':'PreVote','vote_granted':true", "PreVote, term 7" },
+    { "pre-vote flag", "'type':'a','pre_vote':true,'vote_granted':true", "a, term 7" },
+};
+
+static void rpc_is_recognized(void **state)
+{
+    const struct rpc_row *row = *state;
+    char text[256];
+    snprintf(text, sizeof(text), "{'term':7,%s}", row->members);
+    for (char *quote; (quote = strchr(text, '\'')) != NULL;) *quote = '"';
+    json_t *body = json_loads(text, 0, NULL);
+    assert_non_null(body);
+    struct frame frame = { .kind = MESSAGE_NODE, .term = 7, .node = rpc_fields_read(body) };
+    struct message_event message = { .event = TRACE_SENT, .from = 1, .to = 2 };
+    struct trace_event event;
+    json_decref(body);
+    message_event_set_frame(&message, &frame);
+    message_event_encode(&message, &event);
+    assert_true(message_event_decode(&event, &message));
+    message_event_text(&message, text, sizeof(text));
+    assert_string_equal(text, row->text);
+}
+
+static void example_shows_its_rpcs_and_commands(void **state)
+{
+    UNUSED(state);
+    const char *path = sandbox_path("a.rec");
+    const char *plan = sandbox_file("a.plan", "cluster 3 seed 1\nwait leader\nput x 1\nwait 1s\n"
+                                              "kill 1\nrestart 1\nwait 1s\n");
+    assert_phrases(
+        RUN("sim", "--node", "examples/raft.py", "--record", path, "--lanes", "-", plan).out,
+        (const char *[]){ "vote? term 1", " vote, term 1", "append 1", " ack, term 1",
+                          "action: restart 1", "1 <<STARTED>>", NULL });
+    assert_contains(RUN("play", path, "--dump", "cluster", "--size", "120x40").out, " x=1 ");
+}
+
+int main(void)
+{
+    static const struct CMUnitTest tests[] = { IN_SANDBOX(example_shows_its_rpcs_and_commands) };
+    GROUP_TESTS(tests);
+    GROUP_ROWS(rpc_rows, name, rpc_is_recognized);
+    return group_run("node_explain");
+}

@@ -1,0 +1,45 @@
+#!/usr/bin/python3 -B
+"""The template with the flaws that the arguments name."""
+import functools
+import os
+import sys
+import threading
+
+sys.path.insert(0, os.path.join(os.path.dirname(__file__), "../../../examples"))
+import raft
+
+
+class Raft(raft.Raft):
+    def turn(self, now, src, type, **arguments):
+        if "deadlocks" in sys.argv and self.last_applied > 20:
+            self.timeout = now + 1000
+        else:
+            super().turn(now, src, type, **arguments)
+
+    def on_request(self, client, operation, msg_id, **arguments):
+        if "thread-panics" in sys.argv:
+            thread = threading.Thread(target=lambda: 1 / 0)
+            thread.start()
+            thread.join()
+        elif "reads-memory" in sys.argv and operation == "read" and self.role == raft.LEADER:
+            self.send(client, in_reply_to=msg_id, **self.execute(operation, **arguments))
+        elif "only-elects" not in sys.argv:
+            super().on_request(client, operation, msg_id, **arguments)
+
+
+if "is-slow" in sys.argv:
+    raft.HEARTBEAT_MS, raft.ELECTION_MS = 5000, (15000, 30000)
+if "persists-in-memory" in sys.argv:  # this survives `reset`, but not a new process
+    raft.Journal.save = lambda journal, node: setattr(journal, "vote", [node.current_term, node.voted_for])
+    raft.Journal = functools.cache(raft.Journal)
+
+
+def write_message(src, dest, body, write=raft.write_message):
+    if body["type"] == "state" and "claims-empty-log" in sys.argv:
+        body = {**body, "commit": 0, "applied": 0, "last": 0, "entries": []}
+    if body["type"] != "state" or "hides-state" not in sys.argv:
+        write(src, dest, body)
+
+
+raft.Raft, raft.write_message = Raft, write_message
+raft.main()

@@ -1,0 +1,35 @@
+"""A tiny server for tests/host/programs/server.py. It stores each key in a file, and echoes UDP."""
+import os
+import socket
+import sys
+import threading
+
+
+def serve(connection):
+    for line in connection.makefile():
+        key, *value = line.split()
+        if value:
+            with open(("../" if "elsewhere" in sys.argv else "") + key, "w") as file:
+                print(*value, end="", file=file, flush=True)
+                if "no-sync" not in sys.argv:
+                    os.fsync(file)
+        connection.sendall((open(key, "rb").read() if os.path.exists(key) else b"") + b"\n")
+
+
+def echo():
+    while True:
+        udp.sendto(*udp.recvfrom(1 << 16))
+
+
+if "daemon" in sys.argv:
+    if os.fork():
+        sys.exit()
+    os.setsid()
+
+udp = socket.socket(type=socket.SOCK_DGRAM)
+udp.bind(("0.0.0.0", 7000))
+threading.Thread(target=echo).start()
+
+listener = socket.create_server(("0.0.0.0", 7000))
+while True:
+    threading.Thread(target=serve, args=listener.accept()[:1]).start()

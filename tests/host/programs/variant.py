@@ -1,0 +1,37 @@
+#!/usr/bin/python3
+"""Run a node that leaves out or changes parts of the protocol: variant.py PROGRAM CHANGE...
+
+NAME         leaves out this member of init_ok or of all state reports; `state` leaves out the reports
+NAME=JSON    adds a member to init_ok
+"""
+import json
+import os
+import runpy
+import sys
+
+sys.dont_write_bytecode = True
+sys.path.insert(0, os.path.dirname(os.path.abspath(__file__)) + "/../../../examples")
+import raft
+
+program, changes, write = sys.argv[1], sys.argv[2:], raft.write_message
+added = {name: json.loads(value) for name, _, value in (change.partition("=") for change in changes) if value}
+
+
+def remaining(members):
+    return {name: value for name, value in members.items() if name not in changes}
+
+
+def write_message(src, dest, body):
+    if body["type"] == "init_ok":
+        write(src, dest, {**body, "ringside": remaining(body["ringside"]) | added})
+    elif body["type"] != "state":
+        write(src, dest, body)
+    elif "state" not in changes:
+        write(src, dest, remaining(body))
+
+
+raft.write_message = write_message
+if program == "raft":
+    raft.main()
+else:
+    runpy.run_module(program)

@@ -1,0 +1,287 @@
+/* tests/host/reports_test.c - nodes that are unlike examples/raft.py get the right verdict. */
+#include "ctl/subcommands.h"
+#include "tests/harness/group.h"
+#include "tests/harness/long.h"
+#include "tests/harness/sandbox.h"
+
+#include <stdio.h>
+#include <string.h>
+
+#define SCRIPTED "tests/host/programs/scripted.py "
+#define RULE(name) "invariant: \"" name
+#define VARIANT "tests/host/programs/variant.py "
+
+static void assert_verdict(struct output output, const char *failure)
+{
+    if ((output.code == EXIT_OK) != (failure == NULL)) fail_msg("%s%s", output.out, output.err);
+    if (failure != NULL) assert_contains(output.out, failure);
+}
+
+/* ---- unusual reports ---- */
+
+static const struct script {
+    const char *node, *failure;
+} scripts[] = {
+    { SCRIPTED "bootstrap-snapshot", NULL },
+    { SCRIPTED "bootstrap-entries", NULL },
+    { SCRIPTED "commit-and-compact", NULL },
+    { SCRIPTED "empty-log", NULL },
+    { SCRIPTED "pre-candidate", NULL },
+    { SCRIPTED "equal-after-snapshot", NULL },
+    { SCRIPTED "slow-leader-disk", NULL },
+    { SCRIPTED "unnamed-snapshot", NULL },
+    { SCRIPTED "split-restart", NULL },
+    { SCRIPTED "only-last-changes", NULL },
+    { SCRIPTED "batched-votes", NULL },
+    { SCRIPTED "early-snapshot", "commit-quorum" },
+    { SCRIPTED "wrong-snapshot", "snapshot-matching" },
+    { SCRIPTED "differs-after-snapshot", "log-matching" },
+    { SCRIPTED "uncommitted-snapshot", "commit-quorum" },
+    { SCRIPTED "counts-unsynced", "commit-quorum" },
+    { SCRIPTED "loses-synced", "store-first" },
+    { SCRIPTED "loses-unstored-snapshot", NULL },
+    { SCRIPTED "keeps-unreported-snapshot", NULL },
+    { SCRIPTED "loses-own-snapshot", NULL },
+    { SCRIPTED "loses-unwritten-repair", NULL },
+    { SCRIPTED "counts-stored-snapshot", NULL },
+    { SCRIPTED "counts-unstored-snapshot", RULE("commit-quorum") },
+    { SCRIPTED "loses-stored-snapshot", RULE("store-first") },
+    { SCRIPTED "loses-log-with-snapshot", RULE("commit-durability") },
+    { SCRIPTED "huge-index", "<<INDEX_TOO_HIGH>>" },
+    { SCRIPTED "ignores-learners", NULL },
+    { SCRIPTED "joint-quorum", NULL },
+    { SCRIPTED "commits-then-switches", NULL },
+    { SCRIPTED "switches-then-commits", NULL },
+    { SCRIPTED "switches-then-wins", NULL },
+    { SCRIPTED "commits-and-leaves", NULL },
+    { SCRIPTED "restarts-with-older", NULL },
+    { SCRIPTED "joins-without-voters", NULL },
+    { SCRIPTED "counts-learner-vote", RULE("election-safety") },
+    { SCRIPTED "counts-learner-copy", RULE("commit-quorum") },
+    { SCRIPTED "one-tally-of-votes", RULE("election-safety") },
+    { SCRIPTED "one-tally-of-copies", RULE("commit-quorum") },
+    { SCRIPTED "commits-with-neither", RULE("commit-quorum") },
+    { SCRIPTED "commits-with-previous", RULE("commit-quorum") },
+    { SCRIPTED "voting-learner", "<<VOTER_IS_LEARNER other=3>>" },
+    { SCRIPTED "changes-overlap", NULL },
+    { SCRIPTED "changes-overlap thesis_membership", RULE("configuration") },
+    { SCRIPTED "changes-in-turn thesis_membership", NULL },
+    { SCRIPTED "change-undone thesis_membership", NULL },
+    { SCRIPTED "change-replaced thesis_membership", NULL },
+    { SCRIPTED "change-survives thesis_membership", RULE("configuration") },
+    { SCRIPTED "has-pre-votes pre_vote", NULL },
+    { SCRIPTED "takes-over pre_vote", NULL },
+    { SCRIPTED "counts-learner-pre-vote", NULL },
+    { SCRIPTED "counts-learner-pre-vote pre_vote", RULE("pre-vote") },
+    { SCRIPTED "keeps-tail",
+      "<<KEEPS_CONFLICTING_TAIL peer=1 index=1 term=2 other_index=2 other_term=1>>" },
+    { SCRIPTED "repeats-tail", "<<KEEPS_CONFLICTING_TAIL>>" },
+    { SCRIPTED "replaces-tail", NULL },
+    { SCRIPTED "restarts-with-tail", "<<ENTRY_TERMS_DECREASE index=2>>" },
+    { SCRIPTED "overwrites-one-entry", "<<ENTRY_TERMS_DECREASE index=2>>" },
+    { SCRIPTED "restarts-with-gap", "<<GAP_AFTER_SNAPSHOT index=1 other_index=3>>" },
+    { SCRIPTED "keeps-durable", "<<DURABLE_PAST_END index=2>>" },
+    { SCRIPTED "keeps-old-term", "<<TERM_BEHIND_LOG term=1 other_term=2>>" },
+    { SCRIPTED "leads-and-follows", "<<LEADER_FOLLOWS other=2>>" },
+    { SCRIPTED "only-learners", "<<VOTERS_UNREPORTED>>" },
+    { SCRIPTED "half-has-entry", "<<TOO_FEW_HOLDERS>>" },
+    { SCRIPTED "half-has-entry half_commits", NULL },
+    { SCRIPTED "third-has-entry half_commits", "<<TOO_FEW_HOLDERS>>" },
+    { SCRIPTED "half-has-entry half_elects", "need not intersect" },
+    { VARIANT "raft half_commits=1", "need not intersect" },
+    { SCRIPTED "both-halves half_commits", NULL },
+    { SCRIPTED "one-half half_commits", "<<TOO_FEW_HOLDERS count=0>>" },
+    { SCRIPTED "counts-learner-vote half_commits", "<<TOO_FEW_VOTES>>" },
+    { SCRIPTED "half-during-change half_commits", "<<QUORUMS_DISJOINT index=2>>" },
+    { SCRIPTED "half-after-change half_commits", NULL },
+};
+
+static void script_gets_its_verdict(void **state)
+{
+    const struct script *script = *state;
+    const char *plan = sandbox_file("plan", "cluster 3\nwait 90ms\nkill 1\nrestart 1\nwait 50ms\n");
+    assert_verdict(RUN("sim", "--node", script->node, plan), script->failure);
+}
+
+static const struct script real_scripts[] = {
+    { SCRIPTED "equal-after-snapshot", NULL },
+    { SCRIPTED "differs-after-snapshot", "log-matching" },
+    { SCRIPTED "deletes-committed", "commit-durability" },
+    { SCRIPTED "follower-commits", "commit-quorum" },
+    { SCRIPTED "commits-then-switches", NULL },
+    { SCRIPTED "counts-learner-copy", "commit-quorum" },
+    { SCRIPTED "one-tally-of-copies", "commit-quorum" },
+    { SCRIPTED "half-has-entry half_commits", NULL },
+    { SCRIPTED "keeps-old-term", "<<TERM_BEHIND_LOG>>" },
+};
+
+static void script_gets_its_verdict_in_real_time(void **state)
+{
+    const struct script *script = *state;
+    const char *plan =
+        sandbox_file("plan", "cluster 3\nget 1 on 2\nget 1 on 3\nget 2 on 1\nget 3 on 1\n"
+                             "get 3 on 2\nget 4 on 1\nwait 100ms\nget 5 on 2\nget 5 on 3\n"
+                             "get 6 on 1\nget 7 on 3\nwait 200ms\n");
+    assert_verdict(RUN("run", "--node", script->node, plan), script->failure);
+    if (script->failure != NULL) sandbox_delete_node_logs();
+}
+
+static void leader_of_half_meets_expectations_if_declared(void **state)
+{
+    UNUSED(state);
+    const char *plan = sandbox_file("plan", "cluster 2\nput x 1\nkill follower\nexpect leader "
+                                            "within 10ms\nexpect one leader within 10ms\n");
+    assert_verdict(RUN("sim", "--node", VARIANT "raft half_commits=true", plan), NULL);
+    assert_verdict(RUN("sim", "--node", VARIANT "raft", plan), "1 of 2 voters follow and reach it");
+}
+
+static void evidence_has_no_invented_numbers(void **state)
+{
+    UNUSED(state);
+    const char *plan = sandbox_file("plan", "cluster 3\nwait 90ms\nkill 1\nrestart 1\nwait 50ms\n");
+    const char *leaders = SCRIPTED "claims-to-lead", *forgetful = SCRIPTED "loses-synced";
+    assert_verdict(RUN("sim", "--node", leaders, plan), "peer 2 becomes leader of term 1\n");
+    assert_verdict(RUN("sim", "--node", forgetful, plan),
+                   "at 0.090000 peer 1 starts: incarnation 2");
+}
+
+/* ---- optional parts of the protocol ---- */
+
+static const struct variant {
+    const char *node;
+} variants[] = {
+    { VARIANT "raft retries" },       { VARIANT "raft reset syncs" },
+    { VARIANT "raft state retries" }, { VARIANT "raft term" },
+    { VARIANT "raft role" },          { VARIANT "raft voted_for" },
+    { VARIANT "raft leader" },        { VARIANT "raft commit" },
+    { VARIANT "raft applied" },       { VARIANT "raft last" },
+    { VARIANT "raft entries" },       { VARIANT "snapshots first" },
+    { VARIANT "snapshots snapshot" },
+};
+
+static void variant_passes(void **state)
+{
+    const struct variant *variant = *state;
+    assert_verdict(RUN("sim", "--no-shrink", "--node", variant->node, "--seeds",
+                       SHORT_OR_LONG("3..3", "1..6")),
+                   NULL);
+}
+
+static void random_plans_respect_the_needs_of_a_node(void **state)
+{
+    UNUSED(state);
+    static const char *const unwanted[] = { "dup ", "reorder ", "cluster 1 ", "cluster 2 " };
+    const char *node = VARIANT "raft ordered_links=true min_nodes=3";
+    struct output usual = RUN("sim", "--node", "examples/raft.py", "--seeds", "1..100", "--show");
+    struct output limited = RUN("sim", "--node", node, "--seeds", "1..100", "--show");
+
+    assert_contains(limited.out, "cluster 3 ");
+    for (size_t i = 0; i < COUNT(unwanted); i++) {
+        assert_contains(usual.out, unwanted[i]);
+        assert_null(strstr(limited.out, unwanted[i]));
+    }
+}
+
+/* In a cluster without n5, this node reports no state. */
+static void probe_uses_the_smallest_cluster_of_the_node(void **state)
+{
+    UNUSED(state);
+    const char *node = sandbox_file("node.sh", "read -r init\n"
+                                               "case $init in *n5*) ;; *) omitted=state ;; esac\n"
+                                               "(echo \"$init\"; cat) | " VARIANT
+                                               "raft reset min_nodes=5 $omitted\n");
+    char command[300];
+    snprintf(command, sizeof(command), "sh %s", node);
+    assert_contains(RUN("sim", "--node", command, "--seeds", "1", "--show").out, "logs equal");
+}
+
+/* This node never reports its second entry as applied. Without the second write, the plan would
+ * fail on a correct node too, because of the restart. */
+static void shrunk_plan_keeps_its_last_write(void **state)
+{
+    UNUSED(state);
+    const char *node = "examples/raft.py | sed -u 's/\"applied\": 2/\"applied\": 1/'";
+    const char *plan = sandbox_file(
+        "plan", "cluster 1\nput 0 1\nkill 1\nrestart 1\nput 0 2\nexpect logs equal within 200ms\n");
+    struct output found = RUN("sim", "--node", node, "--shrink", plan);
+
+    assert_int_equal(found.code, EXIT_UNMET);
+    assert_contains(found.out, "\n# put 0 1\n# put 0 2\n# expect logs equal");
+}
+
+/* ---- changes ---- */
+
+static void changes_reach_only_nodes_that_declare_them(void **state)
+{
+    UNUSED(state);
+    static const char *const modes[] = { "sim", "run" };
+    const char *plan =
+        sandbox_file("plan", "cluster 3 voters 2\nadd 2 on 1 expect refusal is-member\nadd 3 on 1\n"
+                             "transfer 2 on 1\n");
+    const char *able = SCRIPTED "starts-as-leader single_changes transfers",
+               *limited = SCRIPTED "starts-as-leader single_changes",
+               *fixed = SCRIPTED "starts-as-leader";
+
+    for (size_t i = 0; i < COUNT(modes); i++) {
+        struct output passed = RUN(modes[i], "--node", able, plan);
+        assert_verdict(passed, NULL);
+        assert_contains(passed.out, "configuration, pre-vote: not declared by the nodes");
+        assert_contains(RUN(modes[i], "--node", limited, plan).err, "do not declare `transfers`");
+
+        struct output refused = RUN(modes[i], "--node", fixed, plan);
+        const char *reason = "does not support `voters 2`";
+        assert_int_not_equal(refused.code, EXIT_OK);
+        if (strstr(refused.err, reason) == NULL) assert_contains(refused.out, reason);
+    }
+}
+
+static void random_plans_make_only_declared_requests(void **state)
+{
+    UNUSED(state);
+    static const char *const unwanted[] = { "learner", "promote", "ms voters", "transfer " };
+    const char *able = SCRIPTED "starts-as-leader learner_changes joint_changes transfers",
+               *limited = SCRIPTED "starts-as-leader single_changes";
+    struct output many = RUN("sim", "--node", able, "--seeds", "1..30", "--show");
+    struct output few = RUN("sim", "--node", limited, "--seeds", "1..30", "--show");
+
+    assert_contains(few.out, "remove leader");
+    for (size_t i = 0; i < COUNT(unwanted); i++) {
+        assert_contains(many.out, unwanted[i]);
+        assert_null(strstr(few.out, unwanted[i]));
+    }
+}
+
+/* ---- messages ---- */
+
+static void own_messages_arrive_and_types_matter(void **state)
+{
+    UNUSED(state);
+    static const char *const modes[] = { "sim", "run" };
+    const char *plan = sandbox_file("plan", "cluster 1\nput x 4\nget x\n");
+    for (size_t i = 0; i < COUNT(modes); i++) {
+        assert_verdict(RUN(modes[i], "--node", "tests/host/programs/relay.py", plan), NULL);
+        assert_verdict(RUN(modes[i], "--node", "tests/host/programs/relay.py text", plan),
+                       "<<WRONG_ANSWER>>");
+    }
+    sandbox_delete_node_logs();
+}
+
+int main(void)
+{
+    static const struct CMUnitTest fixed[] = {
+        IN_SANDBOX(probe_uses_the_smallest_cluster_of_the_node),
+        IN_SANDBOX_FAILED(leader_of_half_meets_expectations_if_declared),
+        IN_SANDBOX_FAILED(evidence_has_no_invented_numbers),
+        IN_SANDBOX_FAILED(shrunk_plan_keeps_its_last_write),
+        IN_SANDBOX_FAILED(random_plans_respect_the_needs_of_a_node),
+        IN_SANDBOX_FAILED(changes_reach_only_nodes_that_declare_them),
+        IN_SANDBOX_FAILED(random_plans_make_only_declared_requests),
+        IN_SANDBOX_FAILED(own_messages_arrive_and_types_matter),
+    };
+    GROUP_TESTS(fixed);
+    GROUP_ROWS_WITH(scripts, node, script_gets_its_verdict, sandbox_setup, sandbox_teardown_failed);
+    GROUP_ROWS_WITH(real_scripts, node, script_gets_its_verdict_in_real_time, sandbox_setup,
+                    sandbox_teardown_failed);
+    GROUP_ROWS_WITH(variants, node, variant_passes, sandbox_setup, sandbox_teardown_failed);
+    return group_run("reports");
+}

@@ -1,0 +1,260 @@
+/* tests/host/server_test.c - unmodified servers in their own networks (`--server`). */
+#include "base/exit_code.h"
+#include "tests/harness/control.h"
+#include "tests/harness/group.h"
+#include "tests/harness/long.h"
+#include "tests/harness/seccomp.h"
+
+#include <signal.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+#define SERVER "python3 -S tests/host/programs/server.py"
+#define SLOPPY "python3 -S tests/host/programs/sloppy_server.py"
+
+static struct ringside ringside;
+
+/* This does not ask Ringside, so a bug in it cannot cause a skip. */
+static void skip_without_namespaces(void)
+{
+    if (system("unshare --map-root-user --net --mount --uts true 2>/dev/null") != 0)
+        skip_for_feature("user namespaces");
+}
+
+static struct output run(const char *server, const char *plan, int code)
+{
+    skip_without_namespaces();
+    struct output output = RUN("run", "--server", server, sandbox_file("plan", plan));
+    if (output.code != code) fail_msg("exit code %d: %s%s", output.code, output.out, output.err);
+    return output;
+}
+
+static void up(const char *server)
+{
+    skip_without_namespaces();
+    ringside_up(&ringside, 2, (const char *const[]){ "--server", server, NULL });
+}
+
+static void down(void)
+{
+    assert_int_equal(ringside_down(&ringside), EXIT_OK);
+}
+
+/* Run an experiment of tests/host/programs/server.py on peer 2, or read a key from the store. */
+static bool gives(const char *key, const char *result)
+{
+    json_t *reply = control_ask(&ringside.control, "get %s on 2", key);
+    const char *value = json_string_value(json_object_get(reply, "output"));
+    bool is_equal = value != NULL && strcmp(value, result) == 0;
+    json_decref(reply);
+    return is_equal;
+}
+
+/* ---- the network ---- */
+
+static void servers_reach_each_other_and_nothing_else(void **state)
+{
+    UNUSED(state);
+    up(SERVER);
+    assert_true(gives("setup", "done"));
+    assert_true(gives("udp", "20000"));
+    assert_true(gives("broadcast", "20000"));
+    assert_true(gives("outside", "ENETUNREACH"));
+
+    control_do(&ringside.control, "pause 1");
+    assert_true(gives("connect", "connected"));
+    down();
+}
+
+static void kill_closes_and_refuses_connections(void **state)
+{
+    UNUSED(state);
+    up(SERVER " daemon");
+    assert_true(gives("open", "open"));
+
+    control_do(&ringside.control, "kill 1");
+    WAIT_UNTIL(gives("idle", "closed"));
+    WAIT_UNTIL(gives("connect", "ECONNREFUSED"));
+    down();
+}
+
+static void power_cut_leaves_connections_silent(void **state)
+{
+    UNUSED(state);
+    up(SERVER);
+    assert_true(gives("open", "open"));
+
+    control_do(&ringside.control, "power-cut 1");
+    assert_true(gives("knock", "EAGAIN"));
+
+    control_do(&ringside.control, "restart 1");
+    WAIT_UNTIL(gives("setup", "done"));
+    assert_true(gives("idle", "open"));
+    down();
+}
+
+/* The socket that has knocked is closed, so only Ringside can send its segment again. */
+static void heal_does_not_wait_for_a_retransmission(void **state)
+{
+    UNUSED(state);
+    up(SERVER);
+    WAIT_UNTIL(gives("busy-sockets", "0"));
+    control_do(&ringside.control, "isolate 2");
+    assert_true(gives("knock", "EAGAIN"));
+    WAIT_UNTIL(ringside_link_number(&ringside, 2, 1, "dropped") > 0);
+    long long answers = ringside_link_number(&ringside, 1, 2, "delivered");
+
+    control_do(&ringside.control, "heal");
+    WAIT_UNTIL(ringside_link_number(&ringside, 1, 2, "delivered") > answers);
+    down();
+}
+
+/* ---- verdicts ---- */
+
+/* Both peers claim to lead, and their terms go back and forth. */
+static void status_selects_a_leader_but_is_not_judged(void **state)
+{
+    UNUSED(state);
+    struct output output = run(SERVER,
+                               "cluster 2\nwait leader within 60s\ndup 100%\ndelay 1ms\n"
+                               "put k 1 on 2\nwait 500ms\nkill leader\nexpect linearizable\n",
+                               EXIT_OK);
+    assert_int_equal(summary_number(output.out, "kills"), 1);
+    assert_true(summary_number(output.out, "duplicated") > 0);
+    assert_contains(output.out, "servers are judged only by");
+    assert_null(strstr(output.out, "rpcs"));
+}
+
+#define RESTART_AFTER(fault)                                                                       \
+    "cluster 1\nput k 1\n" fault " 1\nrestart 1\nget k\nexpect linearizable\n"
+
+static void power_cut_loses_only_unsynced_writes(void **state)
+{
+    UNUSED(state);
+    skip_without_seccomp();
+    run(SERVER " daemon", RESTART_AFTER("power-cut"), EXIT_OK);
+    run(SERVER " no-sync", RESTART_AFTER("kill"), EXIT_OK);
+    run(SERVER " no-sync", RESTART_AFTER("power-cut"), EXIT_UNSAFE);
+    sandbox_delete_node_logs();
+}
+
+static void data_outside_the_directory_causes_a_warning(void **state)
+{
+    UNUSED(state);
+    skip_without_seccomp();
+    assert_contains(run(SERVER " elsewhere", "cluster 1\nput k 1\n", EXIT_OK).out,
+                    "disk faults do not reach");
+}
+
+static void wrong_types_cause_warnings(void **state)
+{
+    UNUSED(state);
+    const char *plan = "cluster 1\nevery 100ms put bad 1\nevery 100ms get bad\nwait 500ms\nget k\n";
+    struct output output = run(SLOPPY " types", plan, EXIT_OK);
+    assert_contains(output.out, "read raises TypeError");
+    assert_contains(output.out, "write raises TypeError");
+    assert_contains(output.out, "status raises TypeError");
+}
+
+/* On a busy machine, the script can take longer to load than a node may. */
+static void script_may_restart_slowly(void **state)
+{
+    UNUSED(state);
+    run("mkdir $TMPDIR/started || sleep 22; exec " SERVER,
+        "cluster 1\nput k 1\nkill 1\nrestart 1\nexpect value k 1 within 100s\n", EXIT_OK);
+}
+
+/* ---- errors and ends ---- */
+
+static const struct refusal {
+    const char *message, *server, *plan;
+} refusals[] = {
+    { "peer 2: the node exited with code 7: bad option", SERVER " exits", "cluster 2\nget k\n" },
+    { "cannot run no-such-server", SERVER " missing", "cluster 1\nget k\n" },
+    { "is not ready after 0.3 s", SERVER " deaf", "cluster 1\nget k\n" },
+    { "start must return", SLOPPY " no-command", "cluster 1\nget k\n" },
+    { "absent key gives KeyError", SLOPPY " absent-raises", "cluster 1\nget k\n" },
+    { "absent key gives ''", SLOPPY " absent-is-empty", "cluster 1\nget k\n" },
+    { "the status is polled", SERVER, "cluster 1\nexpect one leader\n" },
+    { "the only kill point", SERVER, "cluster 1\nkill 1 after-send\n" },
+};
+
+static void error_has_one_line(void **state)
+{
+    const struct refusal *row = *state;
+    struct output output = run(row->server, row->plan, EXIT_INPUT);
+    assert_contains(output.err, row->message);
+    assert_int_equal(count_matches(output.err, "\n"), 1);
+    if (strstr(output.err, "stderr of the nodes") != NULL) sandbox_delete_node_logs();
+}
+
+/* A user without a mapped ID cannot create namespaces. */
+static void forbidden_namespaces_are_explained(void **state)
+{
+    UNUSED(state);
+    skip_without_namespaces();
+    char command[1024];
+    snprintf(
+        command, sizeof(command),
+        "unshare --user %s run --server true %s 2>&1 >/dev/null | grep -q 'needs user namespaces'",
+        program_path(), sandbox_file("plan", "cluster 3\nget k\n"));
+    assert_int_equal(system(command), 0);
+}
+
+static void up_fails_if_the_network_ends(void **state)
+{
+    UNUSED(state);
+    skip_without_namespaces();
+    struct program program;
+    program_start(&program,
+                  (const char *const[]){ "up", "-n", "1", "--headless", "--server", SERVER, NULL });
+    WAIT_UNTIL(program_has_printed(program.out, "is running"));
+
+    char command[256];
+    snprintf(command, sizeof(command),
+             "for child in $(cat /proc/%d/task/*/children); do "
+             "grep -q switch /proc/$child/comm && kill -9 $child && exit; done",
+             (int)program.pid);
+    assert_int_equal(system(command), 0);
+    assert_int_equal(program_finish(&program).code, EXIT_INPUT);
+}
+
+static void sigkill_leaves_nothing_behind(void **state)
+{
+    UNUSED(state);
+    skip_without_namespaces();
+    struct program program;
+    const char *server = SERVER " daemon";
+    const char *plan = sandbox_file("plan", "cluster 2\npause 1\nwait 100s\n");
+    program_start(&program, (const char *const[]){ "run", "--server", server, plan, NULL });
+    WAIT_UNTIL(program_has_printed(program.out, "pause 1"));
+
+    kill(program.pid, SIGKILL);
+    assert_int_equal(program_finish(&program).code, -SIGKILL);
+    WAIT_UNTIL(sandbox_children() == 0);
+    assert_true(sandbox_is_empty(getenv("TMPDIR")));
+}
+
+int main(void)
+{
+    const struct CMUnitTest tests[] = {
+        IN_SANDBOX(servers_reach_each_other_and_nothing_else),
+        IN_SANDBOX(kill_closes_and_refuses_connections),
+        IN_SANDBOX(power_cut_leaves_connections_silent),
+        IN_SANDBOX(heal_does_not_wait_for_a_retransmission),
+        IN_SANDBOX(status_selects_a_leader_but_is_not_judged),
+        IN_SANDBOX_FAILED(power_cut_loses_only_unsynced_writes),
+        IN_SANDBOX(data_outside_the_directory_causes_a_warning),
+        IN_SANDBOX(wrong_types_cause_warnings),
+        IN_SANDBOX(up_fails_if_the_network_ends),
+        IN_SANDBOX(forbidden_namespaces_are_explained),
+        IN_SANDBOX(sigkill_leaves_nothing_behind),
+    };
+    const struct CMUnitTest long_tests[] = { IN_SANDBOX(script_may_restart_slowly) };
+
+    GROUP_TESTS(tests);
+    if (is_long_run()) GROUP_TESTS(long_tests);
+    GROUP_ROWS_WITH(refusals, message, error_has_one_line, sandbox_setup, sandbox_teardown);
+    return group_run("server");
+}

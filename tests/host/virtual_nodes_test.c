@@ -1,0 +1,420 @@
+/* tests/host/virtual_nodes_test.c - `ringside sim --node`: examples/raft.py passes many seeds, and
+ * random seeds find classic bugs. Each file in tests/host/bugs/ adds one of these bugs by changing
+ * one line of examples/raft.py. */
+#include "ctl/subcommands.h"
+#include "tests/harness/files.h"
+#include "tests/harness/group.h"
+#include "tests/harness/long.h"
+#include "tests/harness/sandbox.h"
+#include "tests/harness/seccomp.h"
+#include "tests/harness/viz/stories.h"
+#include "viz/explain/proof/proof_steps.h"
+
+#include <glob.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/stat.h>
+
+#define TEMPLATE "examples/raft.py"
+enum { SMALLEST_LINES = 6 }; /* of a shrunk plan, without the expectation that fails */
+
+/* ---- changed templates ---- */
+
+/* Change one line of examples/raft.py with sed. Write the result to a file in the sandbox, and
+ * return its path. */
+static const char *changed_template(const char *sed_arguments)
+{
+    char command[1024];
+    const char *path = sandbox_path("raft.py");
+    snprintf(command, sizeof(command),
+             "sed %s " TEMPLATE " > %s && chmod +x %s && "
+             "[ $(diff " TEMPLATE " %s | grep -c '^>') = 1 ]",
+             sed_arguments, path, path, path);
+    if (system(command) != 0) fail_msg("sed must change exactly one line: %s", sed_arguments);
+    return path;
+}
+
+static bool has_remark(const char *sed_path, const char *remark)
+{
+    char *script = file_read_text(sed_path);
+    bool is_found = strstr(script, remark) != NULL;
+    free(script);
+    return is_found;
+}
+
+/* If the bug's file has a line "# Cause: TEXT", the summary of the failure must contain TEXT. */
+static void assert_cause(const char *sed_path, const char *recording_path)
+{
+    char *script = file_read_text(sed_path), *cause = strstr(script, "# Cause: ");
+    if (cause != NULL) {
+        struct recording *recording = load_recording(recording_path);
+        struct explanation steps = { 0 };
+        cause[strcspn(cause, "\n")] = '\0';
+        assert_true(proof_explain(recording, &steps) && steps.has_summary);
+        assert_contains(steps.step[0].text, cause + strlen("# Cause: "));
+        recording_free(recording);
+    }
+    free(script);
+}
+
+/* Random seeds find the bug. The failing plan is shrunk to a few lines, which fail for the same
+ * reason, and its recording opens at the failure. */
+static void seeds_find_the_bug(void **state)
+{
+    if (has_remark(*state, "# Needs seccomp")) skip_without_seccomp();
+    char sed[256], invariant[32], smallest[512], again[64];
+    snprintf(sed, sizeof(sed), "-f %s", (const char *)*state);
+    const char *node = changed_template(sed);
+    struct output found = RUN("sim", "--node", node, "--seeds", "1..500");
+    assert_int_equal(sscanf(value_after(found.out, "\"seed "), "%*u: %31[a-z-]", invariant), 1);
+    if (strcmp(invariant, "protocol-error") == 0 || strcmp(invariant, "crash") == 0 ||
+        found.code < EXIT_UNMET)
+        fail_msg("%s", found.out);
+    const char *recording = value_after(found.out, "# recording: ringside play ");
+    struct output frame = RUN("play", "--dump", "--size", "120x40", recording);
+    /* look for the event, which says more than the verdict in the header */
+    if (strcmp(invariant, "unmet-expectation") == 0) assert_contains(frame.out, "PLAN FAILED");
+    else assert_shows_violation(frame.out, recording);
+
+    assert_cause(*state, recording);
+    const char *shrunk = strstr(found.out, "# the smallest plan");
+    assert_non_null(shrunk);
+    assert_int_equal(sscanf(value_after(shrunk, "raft.py "), "%511[^`]", smallest), 1);
+    struct output repeated = RUN("sim", "--node", node, smallest);
+    snprintf(again, sizeof(again), "\n  invariant: \"%s\"", invariant);
+    assert_contains(repeated.out, again);
+    if (strcmp(invariant, "unmet-expectation") == 0)
+        assert_int_equal(RUN("sim", "--node", TEMPLATE, "--seeds", "1..5", smallest).code, EXIT_OK);
+
+    char *plan = file_read_text(smallest);
+    int lines = 0;
+    for (const char *at = plan; *at != '\0'; at = strchr(at, '\n') + 1) lines += *at != '#';
+    bool has_expectation = found.code == EXIT_UNMET;
+    bool needs_more = has_remark(*state, "# Needs one more line");
+    if (lines > SMALLEST_LINES + has_expectation + needs_more) fail_msg("%s", plan);
+    free(plan);
+}
+
+/* Next to each bug's file is the shrunk plan that the search has found. */
+static void known_plan_finds_the_bug(void **state)
+{
+    const char *path = *state;
+    if (has_remark(path, "# Needs seccomp")) skip_without_seccomp();
+    char sed[256], plan[256];
+    snprintf(sed, sizeof(sed), "-f %s", path);
+    snprintf(plan, sizeof(plan), "%.*s.plan", (int)(strlen(path) - strlen(".sed")), path);
+
+    struct output found = RUN("sim", "--node", changed_template(sed), plan);
+    assert_in_range(found.code, EXIT_UNMET, EXIT_UNSAFE);
+    assert_string_not_equal(value_after(found.out, "\n  invariant: "), "\"protocol-error\"");
+    assert_string_not_equal(value_after(found.out, "\n  invariant: "), "\"crash\"");
+    assert_cause(path, value_after(found.out, "# recording: ringside play "));
+}
+
+/* ---- the template ---- */
+
+/* This node needs longer for an election than a client or `wait leader` usually waits. */
+static void deadlines_follow_the_election_timeout(void **state)
+{
+    UNUSED(state);
+    const char *plan =
+        sandbox_file("plan", "cluster 3\nput x 1\nskew -60%\nkill leader\nwait leader\n");
+    const char *declared =
+        "tests/host/programs/variant.py flawed is-slow election_timeout_ms=30000";
+    assert_int_equal(RUN("sim", "--node", "tests/host/programs/flawed.py is-slow", plan).code,
+                     EXIT_UNMET);
+    assert_int_equal(RUN("sim", "--node", declared, plan).code, EXIT_OK);
+
+    struct output output =
+        RUN("sim", "--node", declared, "--seeds", SHORT_OR_LONG("1..2", "1..30"));
+    if (output.code != EXIT_OK) fail_msg("%s", output.out);
+
+    output =
+        RUN("sim", "--node", "tests/host/programs/variant.py raft election_timeout_ms=true", plan);
+    assert_int_not_equal(output.code, EXIT_OK);
+    assert_contains(output.code == EXIT_INPUT ? output.err : output.out, "must be 10..30000");
+}
+
+static void example_node_passes(void **state)
+{
+    UNUSED(state);
+    struct output output =
+        RUN("sim", "--node", TEMPLATE, "--seeds", SHORT_OR_LONG("1..5", "1..200"));
+    if (output.code != EXIT_OK) fail_msg("%s", output.out);
+    assert_contains(output.out, SHORT_OR_LONG("\n  seeds: 5\n", "\n  seeds: 200\n"));
+}
+
+/* The plans from docs/your-own-raft.md pass with the examples. */
+static void example_plans_pass(void **state)
+{
+    UNUSED(state);
+    struct output output =
+        RUN("sim", "--node", TEMPLATE, "examples/1-election.plan", "examples/2-replication.plan",
+            "examples/3-restart.plan", "examples/4-load.plan");
+    if (output.code != EXIT_OK) fail_msg("%s", output.out);
+}
+
+/* The course's plans pass with examples/raft.py. This test runs only three of them, because the
+ * others take longer and catch fewer bugs. */
+static void course_plans_pass(void **state)
+{
+    UNUSED(state);
+    struct output output = RUN("sim", "--node", TEMPLATE, "plans/course/b6-backup.plan",
+                               "plans/course/b7-few-messages.plan", "plans/course/c1-restart.plan");
+    if (output.code != EXIT_OK) fail_msg("%s", output.out);
+}
+
+/* The course's plans detect a leader that never moves next_index back far enough. */
+static void course_plans_detect_slow_log_backtracking(void **state)
+{
+    UNUSED(state);
+    const char *node =
+        changed_template("'s/next_index\\[src\\] = index + 1$/next_index[src] -= 1; return/'");
+    struct output output = RUN("sim", "--node", node, "plans/course/b6-backup.plan");
+    assert_int_equal(output.code, EXIT_UNMET);
+}
+
+/* After a restart, the node reports its log in several parts, and each part says where the log
+ * ends. */
+static void long_log_is_reported_in_parts(void **state)
+{
+    UNUSED(state);
+    const char *node = changed_template("'s/^ENTRIES_MAX = 1000/ENTRIES_MAX = 3/'");
+    struct output output = RUN("sim", "--node", node, "examples/4-load.plan");
+    if (output.code != EXIT_OK) fail_msg("%s", output.out);
+}
+
+static void example_node_is_deterministic(void **state)
+{
+    UNUSED(state);
+    struct output output = RUN("sim", "--node", TEMPLATE, "--seeds",
+                               SHORT_OR_LONG("1001..1002", "1001..1020"), "--twice");
+    if (output.code != EXIT_OK) fail_msg("%s", output.out);
+}
+
+static void nodes_can_use_snapshots(void **state)
+{
+    UNUSED(state);
+    struct output output = RUN("sim", "--node", "tests/host/programs/snapshots.py", "--seeds",
+                               SHORT_OR_LONG("1..4", "1..20"));
+    if (output.code != EXIT_OK) fail_msg("%s", output.out);
+    assert_true(summary_number(output.out, "snapshots_installed") > 0);
+}
+
+/* Each node is killed during a turn. Its log must keep everything the node had stored. */
+static void nodes_die_at_kill_points(void **state)
+{
+    UNUSED(state);
+    const char *plan = sandbox_file("plan", "cluster 3 seed 5\n"
+                                            "wait leader\nput k 1\n"
+                                            "kill leader after-write\nput k 2\nrestart all\n"
+                                            "kill leader after-raft-commit\nput k 3\nrestart all\n"
+                                            "kill leader before-send\nput k 4\nrestart all\n"
+                                            "kill leader after-send\nput k 5\nrestart all\n"
+                                            "expect logs equal within 10s\n"
+                                            "expect linearizable\n");
+    struct output output = RUN("sim", "--node", TEMPLATE, plan);
+    if (output.code != EXIT_OK) fail_msg("%s", output.out);
+    assert_contains(output.out, "\n  kills_in_turn: 4\n");
+}
+
+/* `propose` writes a value to the `proposed` key. */
+static void proposed_value_is_written(void **state)
+{
+    UNUSED(state);
+    const char *plan = sandbox_file("plan", "cluster 3 seed 5\nwait leader\npropose 7\nwait 1s\n"
+                                            "expect value proposed 7\n");
+    struct output output = RUN("sim", "--node", TEMPLATE, plan);
+    if (output.code != EXIT_OK) fail_msg("%s", output.out);
+}
+
+/* ---- nodes that are not deterministic, and nodes that fail ---- */
+
+static void first_difference_is_named(void **state)
+{
+    UNUSED(state);
+    const char *node = changed_template("'s/random.Random(seed)$/random.Random()/'");
+    struct output output = RUN("sim", "--node", node, "--seeds", "1..1", "--twice");
+    assert_int_equal(output.code, EXIT_UNSAFE);
+    assert_contains(output.out, "not-deterministic: <<RUNS_DIFFER detail='at 0 ms, n1 writes '>>");
+    assert_contains(output.out, ", but in the second run at 0 ms, n1 writes ");
+}
+
+/* A bug that `sed` injects into examples/raft.py, and the expected error message. */
+static struct mistake {
+    const char *name, *sed, *plan, *message;
+} mistakes[] = {
+    { "a node uses the real clock instead of virtual time",
+      "'s/^        now = ringside.get(.*, \\(time.*\\))$/        now = 100000 + \\1/'", NULL,
+      "in virtual time, now_ms is the only clock" },
+    { "a node never stops writing",
+      "'s/in node.messages:$/in iter(lambda: (\"ringside\", {\"type\": \"state\"}), None):/'", NULL,
+      "keeps writing instead of sending `idle`" },
+    { "a node writes idle twice", "'s/^        if is_virtual: .*/        for _ in range(2):/'",
+      NULL, "more than one `idle`" },
+    { "a node uses the real clock in nanoseconds",
+      "'s/^        now = ringside.get(.*/        now = time.time_ns()/'", NULL,
+      "in virtual time, now_ms is the only clock" },
+    { "a node omits the newline", "'s/\"body\": body}))$/\"body\": body}), end=\"\")/'", NULL,
+      "its last line has no newline: {\"src\": \"n1\", \"dest\": \"c0\"" },
+    { "a node replies to an unknown client",
+      "'s/self.send(client, in_reply_to/self.send(\"c77\", in_reply_to/'",
+      "examples/2-replication.plan",
+      "answers a request that does not exist (c77 has not sent this msg_id)" },
+};
+
+static void mistake_is_explained(void **state)
+{
+    const struct mistake *mistake = *state;
+    const char *node = changed_template(mistake->sed);
+    struct output output = mistake->plan != NULL ? RUN("sim", "--node", node, mistake->plan)
+                                                 : RUN("sim", "--node", node, "--seeds", "1..1");
+    assert_int_equal(output.code, EXIT_UNSAFE);
+    assert_contains(output.out, mistake->message);
+}
+
+/* If a node throws an exception, the error names it, and the message log contains the node's
+ * stderr. */
+static void exception_is_reported(void **state)
+{
+    UNUSED(state);
+    char command[600];
+    const char *node = changed_template("'s/self.votes.add(src)/1 \\/ 0/'");
+    struct output output = RUN("sim", "--node", node, "--seeds", "2..2");
+    assert_int_equal(output.code, EXIT_UNSAFE);
+    assert_contains(
+        output.out,
+        " exited with code 1: ZeroDivisionError: division by zero (at 1 / 0); it had read: ");
+    snprintf(command, sizeof(command), "grep -q 'writes to stderr: ZeroDivisionError' %s",
+             value_after(output.out, "# stderr of the nodes: "));
+    assert_int_equal(system(command), 0);
+}
+
+/* If the node's program does not exist, every plan fails, so the plan is not shrunk. */
+static void missing_program_is_reported(void **state)
+{
+    UNUSED(state);
+    struct output output = RUN("sim", "--node", "missing", "--seeds", "1..1");
+    assert_int_equal(output.code, EXIT_UNSAFE);
+    assert_contains(output.out, "node n1 exited with code 127: env: ");
+    assert_null(strstr(output.out, "?missing"));
+    assert_null(strstr(output.out, "shrinking"));
+}
+
+static void flood_on_stderr_is_truncated(void **state)
+{
+    UNUSED(state);
+    struct stat status;
+    struct output output = RUN("sim", "--node", "yes | head -c 3000000 >&2", "--seeds", "1..1");
+    assert_int_equal(stat(value_after(output.out, "# stderr of the nodes: "), &status), 0);
+    assert_in_range(status.st_size, 1, 8 << 20);
+}
+
+static void bug_option_is_refused(void **state)
+{
+    UNUSED(state);
+    struct output output = RUN("sim", "--node", TEMPLATE, "--bug", "1", "--seeds", "1..1");
+    assert_int_equal(output.code, EXIT_INPUT);
+    assert_contains(output.err, "it does not affect --node");
+}
+
+static void program_must_be_executable(void **state)
+{
+    UNUSED(state);
+    struct output output = RUN("sim", "--node", "./missing 1 2", "--seeds", "1..1");
+    assert_int_equal(output.code, EXIT_INPUT);
+    assert_string_equal(output.err,
+                        "ringside sim: cannot run ./missing: No such file or directory\n");
+}
+
+static void node_without_virtual_time_is_refused(void **state)
+{
+    UNUSED(state);
+    struct output output =
+        RUN("sim", "--node", "tests/host/programs/register.py", "--seeds", "1..1");
+    assert_int_equal(output.code, EXIT_UNSAFE);
+    assert_contains(output.out, "does not support virtual time");
+}
+
+/* A wrong value that node 2 reports, and the expected error. Even an index near 2^61 must not use
+ * much memory or time. */
+static struct false_report {
+    const char *name, *node, *failure;
+} false_reports[] = {
+#define FALSE(member, value, failure)                                                              \
+    {                                                                                              \
+        "false " member " " value, "tests/host/programs/false_report.py " member " '" value "'",   \
+            failure                                                                                \
+    }
+    FALSE("term", "0", "<<TERM_DECREASED term=1 other_term=0>>"),
+    FALSE("role", "\"leader\"", "<<TWO_WINNERS term=1>>"),
+    FALSE("role", "\"candidate\"", "<<CAMPAIGNS_AFTER_VOTE peer=2>>"),
+    FALSE("voted_for", "null", "<<VOTE_ERASED peer=2>>"),
+    FALSE("leader", "\"n2\"", "<<FOLLOWS_ITSELF peer=2>>"),
+    FALSE("commit", "0", "<<COMMIT_DECREASED peer=2>>"),
+    FALSE("commit", "2305843009213693951", "<<COMMITS_PAST_END index=2305843009213693951>>"),
+    FALSE("applied", "0", "<<APPLIES_AGAIN index=0>>"),
+    FALSE("applied", "2305843009213693951", "<<APPLIES_UNCOMMITTED index=2305843009213693951>>"),
+    FALSE("first", "2305843009213693951", "<<COMPACTS_PAST_END index=2305843009213693951>>"),
+    FALSE("last", "3", "<<DELETES_KNOWN_COMMIT index=4>>"),
+    FALSE("last", "2305843009213693951", "<<ENTRIES_UNREPORTED index=2305843009213693951>>"),
+    FALSE("log", "[[1,1],[2305843009213693951,1]]", "<<RUN_PAST_END peer=2>>"),
+    FALSE("entries", "[[1,1,\"x\"]]", "<<DELETES_KNOWN_COMMIT peer=2>>"),
+    FALSE("entries", "[[2305843009213693951,1,\"x\"]]", "<<INDEX_TOO_HIGH>>"),
+    FALSE("snapshot", "[5,9]", "<<KEEPS_CONFLICTING_TAIL index=5 term=9>>"),
+    FALSE("snapshot", "[2305843009213693951,1]", "<<TOO_FEW_HOLDERS index=2305843009213693951>>"),
+#undef FALSE
+};
+
+static void false_report_is_found(void **state)
+{
+    const struct false_report *report = *state;
+    const char *plan = sandbox_file("plan", "cluster 3 seed 3\nwait leader\n"
+                                            "load put+get 20/s keys 3\nwait 3s\n");
+    struct output output = RUN("sim", "--node", report->node, plan);
+    if (output.code != EXIT_UNSAFE) fail_msg("%d:\n%s%s", output.code, output.out, output.err);
+    assert_contains(output.out, report->failure);
+}
+
+static bool should_search(const char *sed_path, size_t position)
+{
+    return is_long_run() ? !has_remark(sed_path, "# The search is slow") : position == 0;
+}
+
+int main(void)
+{
+    static const struct CMUnitTest fixed[] = {
+        IN_SANDBOX_FAILED(example_node_passes),
+        IN_SANDBOX_FAILED(example_plans_pass),
+        IN_SANDBOX_FAILED(course_plans_pass),
+        IN_SANDBOX_FAILED(course_plans_detect_slow_log_backtracking),
+        IN_SANDBOX_FAILED(long_log_is_reported_in_parts),
+        IN_SANDBOX_FAILED(nodes_can_use_snapshots),
+        IN_SANDBOX_FAILED(deadlines_follow_the_election_timeout),
+        IN_SANDBOX_FAILED(nodes_die_at_kill_points),
+        IN_SANDBOX_FAILED(proposed_value_is_written),
+        IN_SANDBOX_FAILED(example_node_is_deterministic),
+        IN_SANDBOX_FAILED(first_difference_is_named),
+        IN_SANDBOX_FAILED(exception_is_reported),
+        IN_SANDBOX_FAILED(missing_program_is_reported),
+        IN_SANDBOX_FAILED(flood_on_stderr_is_truncated),
+        IN_SANDBOX_FAILED(bug_option_is_refused),
+        IN_SANDBOX_FAILED(program_must_be_executable),
+        IN_SANDBOX_FAILED(node_without_virtual_time_is_refused),
+    };
+    glob_t bugs;
+    GROUP_TESTS(fixed);
+    CHECK(glob("tests/host/bugs/*.sed", 0, NULL, &bugs) == 0);
+    for (size_t i = 0; i < bugs.gl_pathc; i++) /* a short run searches only for the first bug */
+        group_add_test(&(struct CMUnitTest){
+            bugs.gl_pathv[i],
+            should_search(bugs.gl_pathv[i], i) ? seeds_find_the_bug : known_plan_finds_the_bug,
+            sandbox_setup, sandbox_teardown_failed, bugs.gl_pathv[i] });
+    GROUP_ROWS_WITH(mistakes, name, mistake_is_explained, sandbox_setup, sandbox_teardown_failed);
+    GROUP_ROWS_WITH(false_reports, name, false_report_is_found, sandbox_setup,
+                    sandbox_teardown_failed);
+    int failed = group_run("virtual_nodes");
+    globfree(&bugs);
+    return failed;
+}

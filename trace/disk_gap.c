@@ -1,5 +1,0 @@
-/* trace/disk_gap.c - the table of reasons why a disk fault cannot be injected. */
-#include "trace/disk_gap.h"
-
-#define DISK_GAP_ROW(name, key, text) { key, text },
-const struct disk_gap_row disk_gap_rows[GAP_NONE] = { DISK_GAP_LIST(DISK_GAP_ROW) };

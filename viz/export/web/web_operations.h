@@ -1,0 +1,13 @@
+/* viz/export/web/web_operations.h - the client operations of a history that is not linearizable.
+ * Owns   the choice of operations: those that conflict, and their neighbors on the same key.
+ * Leaves placing their bars on the time axis to viz/export/web/web_page.js. */
+#ifndef VIZ_EXPORT_WEB_WEB_OPERATIONS_H
+#define VIZ_EXPORT_WEB_WEB_OPERATIONS_H
+
+#include "viz/record/recording.h"
+
+/* Write one HTML list item for each operation, in the order of their calls. Write nothing if no
+ * operations conflict. */
+void web_operations_write(FILE *file, const struct recording *recording);
+
+#endif

@@ -1,0 +1,364 @@
+/* viz/export/web/web_state.c - writes the peers, their logs and their messages as JSON. */
+#include "viz/export/web/web_state.h"
+
+#include "viz/export/cells.h"
+#include "viz/export/film.h"
+#include "viz/model/entries.h"
+#include "viz/model/repair.h"
+#include "viz/model/summary/quorum_text.h"
+#include "viz/model/summary/summary.h"
+#include "viz/paint/diagram/message_position.h"
+#include "viz/paint/paint.h"
+#include "viz/view/lesson_strip.h"
+#include "viz/view/sides.h"
+
+#include "base/events/message_text.h"
+#include "base/events/message_words.h"
+
+enum { ENTRIES_MAX = 12, COMMANDS_MAX = 5, MESSAGES_MAX = 24 };
+enum { TIMER_STEPS = 20 }; /* coarse timers compress well */
+
+/* Return the terms of a peer's entries from index `first`. 0 stands for an entry in a snapshot, and
+ * null for a missing or unknown one. */
+static json_t *log_json(const struct cluster_state *cluster, uint32_t id, uint64_t first)
+{
+    json_t *log = json_array();
+    for (uint64_t index = first, term = 0; index <= cluster->log_end; index++) {
+        enum entry_state found = state_entry(cluster, id, index, &term);
+        json_array_append_new(log, found == ENTRY_PRESENT     ? json_integer((json_int_t)term)
+                                   : found == ENTRY_COMPACTED ? json_integer(0)
+                                                              : json_null());
+    }
+    return log;
+}
+
+/* Return an index relative to `first`, limited to the visible entries and their neighbors. */
+static int column_of(uint64_t index, uint64_t first)
+{
+    return index < first ? -1 : (int)MIN_OF(index - first, ENTRIES_MAX);
+}
+
+/* Return one character for each peer: y if it has voted for the candidate, n if it has rejected the
+ * candidate, ? if it has not answered, and - if its vote does not count. */
+static json_t *votes_json(const struct cluster_state *cluster, uint32_t candidate)
+{
+    const struct model_peer *peer = &cluster->peer[candidate];
+    peer_set voters = state_voters(cluster, candidate);
+    char votes[PEER_MAX];
+
+    for (uint32_t id = 1; id <= cluster->slots; id++)
+        votes[id - 1] = !peer_in(voters, id)                  ? '-'
+                        : peer_in(state_votes(peer), id)      ? 'y'
+                        : peer_in(state_rejections(peer), id) ? 'n'
+                                                              : '?';
+    return json_stringn(votes, cluster->slots);
+}
+
+/* Return the command of an entry in two lengths, or NULL if it is unknown. */
+static json_t *command_json(const struct model *model, uint32_t id, uint64_t index, uint64_t term)
+{
+    const struct preview_entry *entry = entries_find(model->texts, id, index, term);
+    if (entry == NULL) return NULL;
+
+    char text[sizeof(entry->text)], short_text[sizeof(text)];
+    entries_spell(entry, entry->kind != PREVIEW_CONFIGURATION, text, sizeof(text));
+    entries_spell(entry, false, short_text, sizeof(short_text));
+    return json_pack("{s:s,s:s}", "long", text, "short", short_text);
+}
+
+/* Return an entry that a peer no longer has. */
+static json_t *removed_json(const struct model *model, uint32_t id, uint64_t index, uint64_t term)
+{
+    return json_pack("{s:I,s:o?,s:b}", "term", (json_int_t)term, "command",
+                     command_json(model, id, index, term), "wasCommitted",
+                     entries_was_committed(model, index, term));
+}
+
+/* Add the details of a figure about logs: the peer's vote, whether it is cut off, and the entries
+ * that it has overwritten. */
+static void add_details(json_t *json, const struct model *model, uint32_t id, uint64_t first)
+{
+    json_t *was = json_array();
+    for (uint64_t index = first; index <= model->cluster.log_end; index++) {
+        uint64_t term = entries_overwritten_term(model, id, index);
+        json_array_append_new(was, term != 0 ? removed_json(model, id, index, term) : json_null());
+    }
+
+    json_object_update_new(json, json_pack("{s:o,s:I,s:s*}", "was", was, "votedFor",
+                                           (json_int_t)model->cluster.peer[id].page.voted_for,
+                                           "cutOff", summary_cut_off(&model->cluster, id)));
+}
+
+/* Return true if the logs fill the picture. They then show a deleted entry inside the cell that has
+ * replaced it, so an answer about entries that were not replaced keeps the usual picture. */
+static bool shows_only_logs(const struct model *model, const struct view *view)
+{
+    for (uint32_t id = 1; id <= model->cluster.slots && strip_answered(view) != NULL; id++)
+        if (entries_deleted_term(model, id, model->cluster.log_end + 1) != 0) return false;
+    return view->pane == PANE_LOG;
+}
+
+/* Add the entries that a peer has recently deleted. */
+static void add_deleted(json_t *json, const struct model *model, uint32_t id, uint64_t first)
+{
+    struct entry_copies found[ENTRIES_AT_MAX];
+    json_t *deleted = json_array();
+    for (int column = 0; column < ENTRIES_MAX; column++)
+        for (uint32_t i = entries_at(model, first + (uint64_t)column, found); i-- > 0;) {
+            if (!peer_in(found[i].deleted, id)) continue;
+
+            json_t *entry = removed_json(model, id, found[i].index, found[i].term);
+            json_object_set_new(entry, "column", json_integer(column));
+            json_array_append_new(deleted, entry);
+            break;
+        }
+
+    if (json_array_size(deleted) > 0) json_object_set(json, "deleted", deleted);
+    json_decref(deleted);
+}
+
+/* Return the commands of a peer's entries from index `first`. An unknown command is null. */
+static json_t *commands_json(const struct model *model, uint32_t id, uint64_t first)
+{
+    json_t *commands = json_array();
+    for (uint64_t index = first, term = 0; index <= model->cluster.log_end; index++) {
+        bool is_present = state_entry(&model->cluster, id, index, &term) == ENTRY_PRESENT;
+        json_t *text = is_present ? command_json(model, id, index, term) : NULL;
+        json_array_append_new(commands, text != NULL ? text : json_null());
+    }
+    return commands;
+}
+
+/* A lesson shows commands only in short logs, and not if it explains the repair of a log. */
+static bool has_commands(const struct model *model, const struct view *view)
+{
+    if (!strip_is_active(view)) return film_has_few_entries(model->recording);
+    return strip_watched_peer(view) == 0 && model->cluster.log_end <= COMMANDS_MAX;
+}
+
+/* Return "up", or the condition that matters more than a peer's role. The scripts compare these
+ * names, and web_page.css has a class for some. They are never shown. */
+static const char *condition_name(const struct cluster_state *cluster, uint32_t id)
+{
+    const struct model_peer *peer = &cluster->peer[id];
+    if (!peer->process.alive) return peer->process.starts > 0 ? "dead" : "unknown";
+    if (peer->page.disk_errno != 0 || peer->page.snapshot_errno != 0) return "disk";
+    if (peer->process.paused) return "paused";
+    if (!peer->published || !state_peer_knows(peer, STATE_ROLE)) return "unknown";
+    if (peer->page.role == FOLLOWER && state_standing(cluster, id) == STANDING_OUTSIDER)
+        return "outsider";
+    return summary_is_stale_leader(cluster, id) ? "stale" : "up";
+}
+
+/* Return the class of a message in web_page.css. */
+static const char *message_class(const struct message_event *message)
+{
+    const struct message_words *words = message_words_of(message);
+    bool is_rejection = words != message_words(message->kind, true);
+    return is_rejection ? "rejection" : words->is_ballot ? "vote" : "";
+}
+
+static json_t *peer_json(const struct model *model, const struct view *view, uint32_t id,
+                         uint64_t first)
+{
+    const struct cluster_state *cluster = &model->cluster;
+    const struct model_peer *peer = &cluster->peer[id];
+    char label[4];
+    uint32_t left_ppm;
+    json_t *cut = json_array(), *faulty = json_array();
+
+    for (uint32_t to = 1; to <= cluster->slots; to++) {
+        struct link_rule rule = cluster->link[id][to].rule;
+        /* a slow link is drawn like any other */
+        rule.delay_min_ns = rule.delay_max_ns = rule.bytes_per_s = 0;
+        if (to != id && !link_rule_is_faultless(&rule))
+            json_array_append_new(link_rule_blocks(&rule) ? cut : faulty, json_integer(to));
+    }
+
+    json_t *json = json_pack("{s:s,s:s,s:I,s:o,s:i,s:o}", "title", summary_peer(cluster, id),
+                             "label", strip_peer_label(view, id, label), "term",
+                             (json_int_t)peer->page.term, "log", log_json(cluster, id, first),
+                             "commit", column_of(peer->page.commit_index, first), "cut", cut);
+    json_object_set_new(json, "role",
+                        json_string(role_name((uint32_t)MIN_OF(peer->page.role, ROLE_COUNT))));
+    json_object_set_new(json, "condition", json_string(condition_name(cluster, id)));
+    if (!state_peer_knows(peer, STATE_TERM)) json_object_set_new(json, "term", json_string("?"));
+    if (json_array_size(faulty) > 0) json_object_set(json, "faulty", faulty);
+    json_decref(faulty);
+    if (peer->process.alive && state_peer_fault(peer) != NULL)
+        json_object_set_new(json, "fault", json_string(state_peer_fault(peer)));
+    if (state_timer_left_ppm(cluster, id, &left_ppm) && !peer->process.paused)
+        json_object_set_new(json, "timer", json_integer(left_ppm / (PPM / TIMER_STEPS)));
+    if (peer->page.role != FOLLOWER && peer->page.votes != 0 &&
+        !state_has_reconfigured(cluster, id))
+        json_object_set_new(json, "votes", votes_json(cluster, id));
+
+    if (!state_has_quorum(cluster, id, side_of(cluster, id)))
+        json_object_set_new(json, "inMinority", json_true());
+    if (peer->process.alive && state_chosen_candidate(cluster, id) != 0)
+        json_object_set_new(json, "chosen", json_integer(state_chosen_candidate(cluster, id)));
+    if (peer->page.role == LEADER && entries_has_client_entry(model, id))
+        json_object_set_new(json, "hasClientEntry", json_true());
+    /* a card has little room, so it shows the commit index only if the plan asks for it */
+    if (strip_is_active(view) && view->strip.lesson.shows_commit)
+        json_object_set_new(json, "commitIndex", json_integer((json_int_t)peer->page.commit_index));
+
+    peer_set known = strip_is_active(view) ? entries_known_copies(model, id) : 0;
+    if (known > 0)
+        json_object_set_new(
+            json, "ok",
+            peer_count(known) == 1
+                ? json_string("no ok yet")
+                : json_sprintf("%s ok", quorum_short_share(cluster, id, known).text));
+
+    struct quorum_text authority = quorum_authority(cluster, id, false);
+    if (authority.text[0] != '\0')
+        json_object_set_new(json, "authority", json_string(authority.text));
+    if (peer->page.last_index < first && first > 1)
+        json_object_set_new(json, "endsAt", json_integer((json_int_t)peer->page.last_index));
+    if (shows_only_logs(model, view)) add_details(json, model, id, first);
+    else if (strip_answered(view) != NULL) add_deleted(json, model, id, first);
+    if (has_commands(model, view))
+        json_object_set_new(json, "commands", commands_json(model, id, first));
+    return json;
+}
+
+/* Return the leader's match_index and next_index for a follower, and their newest messages. */
+static json_t *repair_json(const struct cluster_state *cluster, uint32_t id, uint64_t first)
+{
+    if (cluster->leader == 0 || cluster->leader == id || !cluster->peer[id].process.alive)
+        return json_pack("{s:i,s:[]}", "peer", (int)id, "lines");
+    const struct follower_progress *marks = &cluster->peer[cluster->leader].page.followers[id];
+    struct repair repair = repair_describe(cluster, id);
+    json_t *lines = json_array();
+    for (const struct repair_line *line = repair.line; line < repair.line + repair.count; line++)
+        json_array_append_new(lines, json_pack("{s:i,s:i,s:s,s:b}", "from", (int)line->from, "to",
+                                               (int)line->to, "text", line->text, "isRejection",
+                                               line->is_rejection));
+    return json_pack("{s:i,s:o,s:i,s:i,s:i}", "peer", (int)id, "lines", lines, "match",
+                     column_of(marks->match_index, first), "next",
+                     column_of(marks->next_index, first), "probed",
+                     column_of(repair.probed_index, first));
+}
+
+/* Return the messages that can still arrive. */
+static json_t *messages_json(const struct model *model)
+{
+    const struct cluster_state *cluster = &model->cluster;
+    json_t *messages = json_array();
+    char label[LABEL_MAX];
+    double progress;
+
+    for (uint32_t i = 0; i < MIN_OF(cluster->in_flight.count, MESSAGES_MAX); i++) {
+        const struct transit *transit = &cluster->in_flight.transit[i];
+        uint32_t from = transit->sent.from, to = transit->sent.to;
+        bool is_link = MIN_OF(from, to) != 0 && MAX_OF(from, to) <= cluster->slots && from != to;
+        bool can_arrive =
+            is_link && !cluster->link[from][to].rule.cut && cluster->peer[to].process.alive;
+        if (!can_arrive || !message_position(model, transit, &progress)) continue;
+        transit_text(transit, false, label);
+        json_array_append_new(messages,
+                              json_pack("{s:i,s:i,s:s,s:s}", "from", (int)from, "to", (int)to,
+                                        "text", label, "kind", message_class(&transit->sent)));
+    }
+    return messages;
+}
+
+/* Return the sides of a partition, each as a list of peers. Without a partition, there are none. */
+static json_t *groups_json(const struct cluster_state *cluster)
+{
+    peer_set groups[PEER_MAX];
+    uint32_t count = summary_partition(cluster, groups);
+    json_t *json = json_array();
+    for (uint32_t i = 0; count > 1 && i < count; i++) {
+        json_t *group = json_array();
+        for (uint32_t id = 1; id <= cluster->slots; id++)
+            if (peer_in(groups[i], id)) json_array_append_new(group, json_integer(id));
+        json_array_append_new(json, group);
+    }
+    return json;
+}
+
+/* Return a string with a digit for each term: the number of its class in web_page.css. */
+static json_t *colors_json(const struct model *model, bool is_figure)
+{
+    const struct cluster_state *cluster = &model->cluster;
+    char digits[LED_TERMS_MAX + TERM_COLORS];
+    uint64_t last = 0;
+    for (uint32_t id = 1; id <= cluster->slots; id++)
+        last = MAX_OF(last, MAX_OF(cluster->peer[id].page.term, cluster->peer[id].page.last_term));
+    last = MIN_OF(last, sizeof(digits) - 1);
+    for (uint64_t term = 0; term <= last; term++) {
+        enum ink ink = is_figure ? ink_of_figure_entry(term) : ink_of_committed(model, term);
+        digits[term] = (char)('0' + ink - INK_COMMITTED_0);
+    }
+    return json_stringn(digits, last + 1);
+}
+
+json_t *web_state_json(const struct model *model, const struct view *view)
+{
+    const struct cluster_state *cluster = &model->cluster;
+    uint64_t first = cluster->log_end > ENTRIES_MAX ? cluster->log_end - ENTRIES_MAX + 1 : 1;
+    json_t *peers = json_array(), *sentences = json_array();
+    struct summary summary;
+    summary_write(cluster, &summary);
+    for (uint32_t i = 0; i < summary.count; i++)
+        json_array_append_new(sentences, json_string(summary.sentence[i]));
+
+    char stall[64];
+    struct out out = { stall, sizeof(stall), 0 };
+    if (!strip_is_active(view) && numbers_describe_stall(&out, &model->numbers, cluster))
+        json_array_insert_new(sentences, 1, json_string(stall));
+    for (uint32_t id = 1; id <= cluster->slots; id++)
+        json_array_append_new(peers, peer_json(model, view, id, first));
+
+    enum failure_kind broken = model_broken_rule(model);
+    bool has_gaps = cluster->page.missed > 0 || coverage_is_partial(state_coverage(cluster));
+    const char *verdict = broken != FAILURE_NONE ? "UNSAFE" : has_gaps ? "unverified" : "safe";
+    json_t *state = json_pack("{s:o,s:s,s:b,s:I,s:o,s:o}", "summary", sentences, "verdict", verdict,
+                              "onlyLogs", shows_only_logs(model, view), "first", (json_int_t)first,
+                              "peers", peers, "messages", messages_json(model));
+
+    json_object_set_new(state, "colors", colors_json(model, strip_watched_peer(view) != 0));
+    json_object_set_new(state, "groups", groups_json(cluster));
+    if (strip_label(view)[0] != '\0')
+        json_object_set_new(state, "label", json_string(strip_label(view)));
+    if (strip_is_active(view) && view->strip.lesson.hides_logs)
+        json_object_set_new(state, "hidesLogs", json_true());
+    if (!strip_is_active(view) && !film_has_few_entries(model->recording))
+        json_object_set_new(state, "commits", json_integer((json_int_t)cluster->commit_index));
+    if (strip_watched_peer(view) != 0)
+        json_object_set_new(state, "repair", repair_json(cluster, strip_watched_peer(view), first));
+    if (cluster->bug[0] != '\0') json_object_set_new(state, "bug", json_string(cluster->bug));
+    if (broken != FAILURE_NONE)
+        json_object_set_new(state, "violation",
+                            json_string(strip_violation_title(view, model, failure_title(broken))));
+    return state;
+}
+
+/* Find the message that a step is about: its own event, or the message from another peer of the
+ * step that led to this event. */
+static bool find_message(const struct recording *recording, const struct explanation_step *step,
+                         struct message_event *message)
+{
+    struct trace_event own, event;
+    if (!recording_event(recording, step->position, &own)) return false;
+    if (message_event_decode(&own, message)) return true;
+    for (uint64_t at = step->position; at > 0 && recording_event(recording, --at, &event);)
+        if (event.kind == TRACE_RECEIVED && message_event_decode(&event, message) &&
+            message->to == own.self)
+            return peer_in(step->peers, message->from) && own.time_ns <= event.time_ns + NS_PER_MS;
+    return false;
+}
+
+void web_state_write_message(FILE *file, const struct recording *recording,
+                             const struct explanation_step *step)
+{
+    struct transit transit = { 0 };
+    char label[LABEL_MAX];
+    if (!find_message(recording, step, &transit.sent)) return;
+    transit_text(&transit, false, label);
+    fprintf(file, " data-from=%u data-to=%u data-text=\"", transit.sent.from, transit.sent.to);
+    put_escaped(file, label);
+    fprintf(file, "\" data-kind=\"%s\"", message_class(&transit.sent));
+}

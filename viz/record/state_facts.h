@@ -1,0 +1,11 @@
+/* viz/record/state_facts.h - takes the facts for a diagnosis from the state of a cluster. */
+#ifndef VIZ_RECORD_STATE_FACTS_H
+#define VIZ_RECORD_STATE_FACTS_H
+
+#include "check/stall/diagnosis.h"
+#include "viz/record/state.h"
+
+/* The facts point into `state`. They have no evidence, because a state has no past. */
+struct cluster_facts state_facts(const struct cluster_state *state);
+
+#endif
