@@ -54,7 +54,7 @@ bool coverage_excuses(struct coverage coverage, enum failure_kind kind)
 
 uint32_t coverage_missing(struct coverage coverage, uint32_t needs)
 {
-    if (!coverage.has_nodes) return 0;
+    if (subject_has(coverage.subject, SHOWS_ALL_STATE)) return 0;
 
     coverage.reported &= ~coverage_withdrawn(coverage);
     uint32_t missing = needs & ~coverage.reported;
@@ -65,7 +65,7 @@ uint32_t coverage_missing(struct coverage coverage, uint32_t needs)
 
 static bool is_impossible(struct coverage coverage, const struct rule *rule)
 {
-    return rule->is_impossible || coverage.has_servers;
+    return rule->is_impossible || !subject_has(coverage.subject, REPORTS_EACH_CHANGE);
 }
 
 static uint32_t missing_for_rule(struct coverage coverage, const struct rule *rule)
@@ -98,14 +98,14 @@ uint32_t coverage_missing_for_all_rules(struct coverage coverage)
 
 bool coverage_is_partial(struct coverage coverage)
 {
-    return coverage.has_servers || coverage_missing_for_all_rules(coverage) != 0 ||
+    return !subject_has(coverage.subject, REPORTS_EACH_CHANGE) ||
+           coverage_missing_for_all_rules(coverage) != 0 ||
            (coverage.problems & PROBLEMS_HIDING_REPORTS) != 0;
 }
 
 void coverage_merge(struct coverage *sum, struct coverage other)
 {
-    sum->has_nodes |= other.has_nodes;
-    sum->has_servers |= other.has_servers;
+    sum->subject = MAX_OF(sum->subject, other.subject); /* the one that shows less */
     sum->reported |= other.reported;
     sum->problems |= other.problems;
     sum->election_ms = MAX_OF(sum->election_ms, other.election_ms);
@@ -141,8 +141,8 @@ const char *coverage_describe(struct coverage coverage, char text[COVERAGE_TEXT]
 {
     struct out out = { text, COVERAGE_TEXT, 0 };
     text[0] = '\0';
-    if (!coverage.has_nodes) return text;
-    if (coverage.has_servers) {
+    if (subject_has(coverage.subject, SHOWS_ALL_STATE)) return text;
+    if (!subject_has(coverage.subject, REPORTS_EACH_CHANGE)) {
         out_add(&out, "Raft's safety rules: servers are judged only by their answers and crashes");
         return text;
     }
@@ -178,7 +178,7 @@ static json_t *members_json(uint32_t members)
 
 void coverage_to_json(struct coverage coverage, json_t *object)
 {
-    if (!coverage.has_nodes) return;
+    if (subject_has(coverage.subject, SHOWS_ALL_STATE)) return;
 
     json_t *unchecked = json_array();
     for (const struct rule *rule = rules; rule < rules + COUNT(rules); rule++) {
@@ -190,7 +190,8 @@ void coverage_to_json(struct coverage coverage, json_t *object)
                               json_pack("{s:s, s:s*, s:o}", "rule", failure_name(rule->kind),
                                         "part", rule->part, "needs", needs));
     }
-    if (coverage.has_servers) json_object_set_new(object, "servers", json_true());
+    if (!subject_has(coverage.subject, REPORTS_EACH_CHANGE))
+        json_object_set_new(object, "servers", json_true());
     json_object_set_new(object, "reported", members_json(coverage.reported));
     json_object_set_new(object, "unchecked", unchecked);
 
@@ -212,8 +213,9 @@ void coverage_to_json(struct coverage coverage, json_t *object)
 struct coverage coverage_from_json(const json_t *object)
 {
     const json_t *names = json_object_get(object, "reported");
-    struct coverage coverage = { .has_nodes = names != NULL,
-                                 .has_servers = json_is_true(json_object_get(object, "servers")) };
+    struct coverage coverage = { .subject = names != NULL ? SUBJECT_NODE : SUBJECT_OWN };
+    if (json_is_true(json_object_get(object, "servers"))) coverage.subject = SUBJECT_SERVER;
+
     for (size_t i = 0; i < json_array_size(names); i++) {
         const char *name = json_string_value(json_array_get(names, i));
         for (uint32_t member = 0; member < STATE_MEMBER_COUNT && name != NULL; member++)

@@ -9,12 +9,12 @@
 #include "base/events/failure.h"
 #include "base/events/node_problem.h"
 #include "base/events/state_member.h"
+#include "base/raft/subject.h"
 #include "base/text.h"
 
 /* A zeroed struct stands for Ringside's own Raft, whose whole state is known. */
 struct coverage {
-    bool has_nodes;
-    bool has_servers;     /* the nodes run servers, whose status is polled and is never judged */
+    enum subject_kind subject;
     uint32_t reported;    /* a STATE_BIT for each member that a node has reported or declared */
     uint32_t problems;    /* a bit for each enum node_problem that did not end the run */
     uint32_t election_ms; /* the longest election timeout that a node has declared, or 0 */
@@ -62,7 +62,8 @@ struct coverage coverage_from_json(const struct json_t *object);
 /* Return true if users' nodes have declared that half of an even cluster suffices to commit. */
 static inline bool coverage_has_half_commits(struct coverage coverage)
 {
-    return coverage.has_nodes && (coverage.reported & STATE_BIT(HALF_COMMITS)) != 0;
+    return !subject_has(coverage.subject, SHOWS_ALL_STATE) &&
+           (coverage.reported & STATE_BIT(HALF_COMMITS)) != 0;
 }
 
 #endif

@@ -50,8 +50,8 @@ static int run_worker(void *context)
     const struct grade *grade = worker->grade;
     bool names_no_files = grade->report.is_summary && !grade->report.is_json;
     struct grade_subject subject = { grade->shared, grade->report.jail, names_no_files };
-    subject.options.part = worker->test->part;
-    subject.options.node = grade->commands[worker->test->part - 'A'];
+    subject.options.subject.part = worker->test->part;
+    subject.options.subject.command = grade->commands[worker->test->part - 'A'];
 
     /* A cluster copies the last words of its nodes to stderr. The row quotes them safely. */
     int nowhere = open("/dev/null", O_WRONLY | O_CLOEXEC);
@@ -148,10 +148,11 @@ static err_t run_commands(struct grade *grade)
 
 static err_t grade_node(struct grade *grade)
 {
-    err_t err = child_check_path(grade->shared.node);
+    err_t err = child_check_path(grade->shared.subject.command);
     if (err != ERR_OK) return err;
 
-    for (int i = 0; i < GRADE_PARTS; i++) grade->commands[i] = xstrdup(grade->shared.node);
+    for (int i = 0; i < GRADE_PARTS; i++)
+        grade->commands[i] = xstrdup(grade->shared.subject.command);
     return run_commands(grade);
 }
 
@@ -172,20 +173,18 @@ static err_t grade_folder(struct grade *grade)
     if (err != ERR_OK) return err;
 
     for (int i = 0; i < GRADE_PARTS; i++) {
-        options.part = (char)('A' + i);
+        options.subject.part = (char)('A' + i);
         grade->commands[i] = shared_options_go_command(&options, program);
     }
     return run_commands(grade);
 }
 
-/* `option` is the member of the shared options that names such a folder. */
-static err_t grade_folders(struct grade *grade, const struct path_list *folders,
-                           const char **option)
+static err_t grade_folders(struct grade *grade, const struct path_list *folders)
 {
     err_t err = ERR_OK;
     grade->report.is_summary = folders->count > 1;
     for (size_t i = 0; i < folders->count && err == ERR_OK; i++) {
-        *option = folders->paths[i];
+        grade->shared.subject.source = folders->paths[i];
         err = grade_folder(grade);
     }
     return err;
@@ -200,9 +199,8 @@ static err_t grade_submissions(struct grade *grade)
         return err_prefix(ERR_SYSTEM,
                           "the sandbox is unavailable (if you trust the node, add --no-sandbox)");
 
-    if (grade->labs.count > 0) return grade_folders(grade, &grade->labs, &grade->shared.course);
-    if (grade->adapters.count > 0)
-        return grade_folders(grade, &grade->adapters, &grade->shared.adapter);
+    if (grade->labs.count > 0) return grade_folders(grade, &grade->labs);
+    if (grade->adapters.count > 0) return grade_folders(grade, &grade->adapters);
     return grade_node(grade);
 }
 
@@ -225,11 +223,12 @@ static struct option_rows submission_option_rows(struct grade *grade)
 {
     struct option_rows rows = node_option_rows(&grade->shared);
     for (struct option_row *row = rows.row; row < rows.row + COUNT(rows.row); row++) {
-        if (row->text != &grade->shared.course && row->text != &grade->shared.adapter) continue;
+        if (row->name == NULL) break;
+        bool is_lab = strcmp(row->name, "course") == 0;
+        if (!is_lab && strcmp(row->name, "go") != 0) continue;
 
-        row->context = row->text == &grade->shared.course ? &grade->labs : &grade->adapters;
+        row->context = is_lab ? &grade->labs : &grade->adapters;
         row->parse = add_path;
-        row->text = NULL;
     }
     return rows;
 }
@@ -244,12 +243,13 @@ static bool is_folder(const char *path)
 static err_t take_arguments(struct grade *grade, char **arguments, size_t count)
 {
     struct shared_options *shared = &grade->shared;
-    shared->course = grade->labs.paths[0];
-    shared->adapter = grade->adapters.paths[0];
-    if (!shared_options_has_node(shared))
+    if (grade->labs.count > 0) shared_options_choose(shared, SUBJECT_COURSE, grade->labs.paths[0]);
+    if (grade->adapters.count > 0)
+        shared_options_choose(shared, SUBJECT_GO, grade->adapters.paths[0]);
+    if (shared->chosen_kinds == 0)
         return err_set(ERR_INPUT, "expected --course DIR, --go DIR or --node COMMAND");
 
-    struct path_list *folders = shared->course != NULL ? &grade->labs : &grade->adapters;
+    struct path_list *folders = grade->labs.count > 0 ? &grade->labs : &grade->adapters;
     for (size_t i = 0; i < count; i++) {
         bool is_submission = folders->count > 0 && is_folder(arguments[i]);
         add_path(arguments[i], is_submission ? folders : &grade->plans);
@@ -260,7 +260,7 @@ static err_t take_arguments(struct grade *grade, char **arguments, size_t count)
 static err_t choose_tests(struct grade *grade)
 {
     const struct path_list *plans = &grade->plans;
-    char part = (char)(grade->shared.part != 0 ? grade->shared.part : 'D');
+    char part = (char)(grade->shared.subject.part != 0 ? grade->shared.subject.part : 'D');
     if (plans->count > 0) return grade_suite_load(plans->paths, plans->count, part, &grade->suite);
 
     grade->suite = grade_suite_built_in(part);

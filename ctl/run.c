@@ -28,10 +28,10 @@ static int run_ranges(struct sim_options *options, const struct plan_files *file
     struct sim_range *range = &options->range;
     range->bug = options->shared.bug;
     range->ignored = &options->shared.ignored;
-    range->has_real_nodes = options->shared.node != NULL;
+    range->subject = options->shared.subject.kind;
 
     bool is_random = files->count == 0;
-    if (is_random && range->has_real_nodes &&
+    if (is_random && subject_has(range->subject, RUNS_PROGRAM) &&
         run_seeds_probe(&options->shared, &range->traits) != ERR_OK)
         return subcommand_fail("run");
     if (options->shows_plans) return range_options_show(range);
@@ -127,7 +127,7 @@ int run_main(int argc, char **argv)
         range_options_check(&options, files.count, has_seed) != ERR_OK)
         return subcommand_fail("run");
 
-    files.is_for_nodes = shared_options_has_node(&options.shared);
+    files.subject = options.shared.subject.kind;
     if (plan_files_load(&files, has_seed ? &seed : NULL) != ERR_OK ||
         shared_options_build_node(&options.shared) != ERR_OK ||
         event_log_open(options.shared.log_path, false, &options.shared.log) != ERR_OK)

@@ -28,7 +28,7 @@ static const char *plan_argument(const struct command_line *line)
     if (line->files.count > 0) return "a plan";
     if (options->shows_plans) return "--show";
     if (options->shrink) return "--shrink";
-    if (options->shared.part != 0) return "--part";
+    if (options->shared.subject.part != 0) return "--part";
     if (options->shared.log_path != NULL) return "--log";
     return single_plan_option(&options->shared);
 }
@@ -37,7 +37,7 @@ static err_t check_tests(const struct command_line *line)
 {
     const char *argument = plan_argument(line);
     if (argument != NULL) return err_set(ERR_INPUT, "--tests cannot be combined with %s", argument);
-    if (line->options.shared.course == NULL || !line->options.has_seeds)
+    if (!subject_has(line->options.shared.subject.kind, HAS_PARTS) || !line->options.has_seeds)
         return err_set(ERR_INPUT, "--tests requires --course and --seeds, for example: ringside "
                                   "sim --course . --tests 3A --seeds 1..100");
     return shared_options_check_node(&line->options.shared);
@@ -61,7 +61,7 @@ static err_t check_command_line(struct command_line *line)
         return err_set(ERR_INPUT,
                        "expected a plan or --seeds, for example: ringside sim --seeds 1..1000");
     if (single != NULL && plans > 1) return err_set(ERR_INPUT, "%s requires a single plan", single);
-    if (shared->node != NULL && shared->bug != NULL)
+    if (shared->subject.command != NULL && shared->bug != NULL)
         return err_set(ERR_INPUT, "--bug changes Ringside's own Raft; it does not affect --node");
     if (options->range.runs_twice && !options->has_seeds)
         return err_set(ERR_INPUT, "--twice requires --seeds, for example --seeds 1..1");
@@ -77,8 +77,8 @@ static int run_all(struct command_line *line)
     const struct sim_options *options = &line->options;
     size_t points = line->should_merge || line->files.count == 0 ? 1 : line->files.count;
     int worst = EXIT_OK;
-    if (options->range.user_nodes != NULL && line->files.count == 0)
-        line->options.range.traits = runner_probe(options->range.user_nodes);
+    if (subject_has(options->range.subject, RUNS_PROGRAM) && line->files.count == 0)
+        line->options.range.traits = runner_probe(options->range.nodes);
     if (options->shows_plans) return range_options_show(&options->range);
     printf("TAP version 14\n1..%zu\n", points);
     for (size_t i = 0; i < points; i++) {
@@ -117,7 +117,7 @@ static err_t check_declarations(const struct plan_files *files, struct virtual_n
 {
     for (size_t i = 0; i < files->count; i++) {
         const struct plan *plan = &files->plans[i];
-        struct coverage coverage = { .has_nodes = true };
+        struct coverage coverage = { .subject = SUBJECT_NODE };
         if (plan_check_support(files->paths[i], plan, coverage, true) == ERR_OK) continue;
         if (!runner_probe_start(nodes, plan, &coverage)) continue; /* the run will say why */
 
@@ -129,10 +129,12 @@ static err_t check_declarations(const struct plan_files *files, struct virtual_n
 
 static err_t open_nodes(struct command_line *line)
 {
-    struct virtual_nodes **nodes = &line->options.range.user_nodes;
-    if (line->options.shared.node == NULL || line->should_merge) return ERR_OK;
+    struct virtual_nodes **nodes = &line->options.range.nodes;
+    const struct subject *subject = &line->options.shared.subject;
+    if (!subject_has(subject->kind, RUNS_PROGRAM) || line->should_merge) return ERR_OK;
 
-    struct virtual_program program = { .command = line->options.shared.node };
+    line->options.range.subject = subject->kind;
+    struct virtual_program program = { .command = subject->command };
     err_t err = virtual_nodes_open(program, nodes);
     return err == ERR_OK ? check_declarations(&line->files, *nodes) : err;
 }
@@ -141,12 +143,12 @@ static int run(struct command_line *line, const uint64_t *seed)
 {
     int code = EXIT_INPUT;
     struct shared_options *shared = &line->options.shared;
-    struct virtual_nodes **nodes = &line->options.range.user_nodes;
+    struct virtual_nodes **nodes = &line->options.range.nodes;
     if (check_command_line(line) != ERR_OK) return subcommand_fail("sim");
     if (line->tests != NULL) return course_tests_run(&line->options, line->tests);
 
     line->files.is_virtual = true;
-    line->files.is_for_nodes = shared_options_has_node(shared);
+    line->files.subject = shared->subject.kind;
     if ((!line->should_merge && plan_files_load(&line->files, seed) != ERR_OK) ||
         shared_options_build_node(shared) != ERR_OK ||
         event_log_open(shared->log_path, false, &shared->log) != ERR_OK ||

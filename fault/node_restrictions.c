@@ -86,7 +86,7 @@ static bool duplicates_on_clients(const struct command *command)
 err_t node_restrictions_check(const struct command *command, struct coverage coverage,
                               bool is_virtual)
 {
-    if (!coverage.has_nodes && command->work != WORK_ANY)
+    if (subject_has(coverage.subject, USES_STORE) && command->work != WORK_ANY)
         return err_set(
             ERR_INPUT,
             "`for` needs a --node that defers work; Ringside's Raft waits for each write");
@@ -95,7 +95,7 @@ err_t node_restrictions_check(const struct command *command, struct coverage cov
             ERR_INPUT,
             "the simulator cannot hold messages: it derives delivery times from the seed");
 
-    if (!coverage.has_nodes) return ERR_OK;
+    if (!subject_has(coverage.subject, RUNS_PROGRAM)) return ERR_OK;
 
     const char *reason = reasons[command->verb];
     if (reason == NULL && !is_virtual) reason = clock_reason(command);
@@ -105,10 +105,11 @@ err_t node_restrictions_check(const struct command *command, struct coverage cov
         reason = FEW_OPERATIONS;
     if (duplicates_on_clients(command) && !coverage_has(coverage, STATE_BIT(RETRIES)))
         reason = "`dup` on clients needs nodes that declare `retries` in init_ok";
-    if (reason == NULL && coverage.has_servers) reason = server_reason(command);
+    if (reason == NULL && subject_has(coverage.subject, SENDS_PACKETS))
+        reason = server_reason(command);
     if (reason == NULL) return check_declarations(command, coverage);
     return err_set(ERR_INPUT, "this command does not work with %s: %s",
-                   coverage.has_servers ? "--server" : "--node", reason);
+                   coverage.subject == SUBJECT_SERVER ? "--server" : "--node", reason);
 }
 
 err_t node_restrictions_check_settings(const struct settings *settings)

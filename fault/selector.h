@@ -6,6 +6,7 @@
 
 #include "base/raft/configuration.h"
 #include "base/raft/raft_types.h"
+#include "base/raft/subject.h"
 #include "base/rng.h"
 #include "fault/line_parser.h"
 
@@ -55,7 +56,7 @@ struct cluster_view {
     struct configuration configuration;
     uint32_t leader; /* the live leader with the highest term, or 0 if there is none */
     uint32_t actor;  /* see struct event_watch */
-    bool has_user_nodes;
+    enum subject_kind subject;
     peer_set candidates, alive;
     peer_set leaders; /* live peers that think they are the leader */
     peer_set paused;

@@ -12,7 +12,7 @@ void adopt_declared_rules(struct safety *safety, const struct trace_event *event
     bool lists_members = event->kind == TRACE_STARTED || event->kind == TRACE_REPORTS_MORE;
     if (!lists_members || event->unreported == 0) return;
 
-    struct coverage coverage = { .has_nodes = true, .reported = ~event->unreported };
+    struct coverage coverage = { .subject = SUBJECT_NODE, .reported = ~event->unreported };
     safety->has_nodes = true;
     safety->has_half_commits |= coverage_has_half_commits(coverage);
     safety->rules.has_thesis_membership |= coverage_has(coverage, COVERAGE_CONFIGURATION);

@@ -4,7 +4,8 @@
 
 uint64_t facts_election_ns(const struct cluster_facts *facts)
 {
-    if (facts->coverage.has_nodes) return facts->coverage.election_ms * NS_PER_MS;
+    if (!subject_has(facts->coverage.subject, OBEYS_SETTINGS))
+        return facts->coverage.election_ms * NS_PER_MS;
     return facts->settings.election_max_ns;
 }
 

@@ -80,7 +80,9 @@ static struct finding vote_obstacle(const struct diagnosis *diagnosis, uint32_t 
     /* Ringside's candidates store their own vote before they ask, while their timer runs */
     struct time_limit limit = election_limit(facts);
     uint64_t vote_ns = facts->peer[candidate].slow_disk_ns + facts_reply_ns(facts, candidate, id);
-    if (facts->coverage.has_nodes || limit.ns == 0 || vote_ns <= limit.ns) return fault;
+    if (!subject_has(facts->coverage.subject, OBEYS_SETTINGS) || limit.ns == 0 ||
+        vote_ns <= limit.ns)
+        return fault;
     return FINDING(LATE_VOTE, id, .other = candidate, .duration_ns = vote_ns, .limit = limit);
 }
 
@@ -109,7 +111,9 @@ static struct finding append_obstacle(const struct diagnosis *diagnosis, uint32_
     /* Ringside's own peers send nothing while they write, which can cost the leader its office */
     struct finding late = timing_obstacle(diagnosis, id, id);
     bool must_be_heard = id == leader || facts->settings.features.check_quorum;
-    if (finding_blocks(late.kind) && must_be_heard && !facts->coverage.has_nodes) return late;
+    if (finding_blocks(late.kind) && must_be_heard &&
+        subject_has(facts->coverage.subject, OBEYS_SETTINGS))
+        return late;
 
     bool needs_snapshot = facts->peer[id].last_index + 1 < facts->peer[leader].first_index;
     return needs_snapshot ? snapshot_obstacle(facts, leader, id) : fault;
@@ -236,7 +240,8 @@ static void check_needed_peer(struct diagnosis *diagnosis, uint32_t id)
 
     /* Ringside's leader waits an election timeout for a poll or a transfer */
     const struct question *question = &diagnosis->question;
-    bool is_timed = question->knows_outcome && !question->promotes && !facts->coverage.has_nodes;
+    bool is_timed = question->knows_outcome && !question->promotes &&
+                    subject_has(facts->coverage.subject, OBEYS_SETTINGS);
     if (is_timed && !finding_blocks(obstacle.kind))
         obstacle = timing_obstacle(diagnosis, diagnosis->leader, id);
 
@@ -249,7 +254,7 @@ static void check_needed_peer(struct diagnosis *diagnosis, uint32_t id)
 
     struct time_limit limit = { LIMIT_ELECTION_MIN, facts->settings.election_min_ns };
     uint64_t round_ns = facts_reply_ns(facts, diagnosis->leader, id);
-    bool catches_up = question->promotes && !facts->coverage.has_nodes &&
+    bool catches_up = question->promotes && subject_has(facts->coverage.subject, OBEYS_SETTINGS) &&
                       peer_in(diagnosis->configuration.learners, id);
     if (catches_up && round_ns >= limit.ns)
         add(diagnosis, FINDING(SLOW_ROUNDS, id, .duration_ns = round_ns, .limit = limit));
@@ -478,7 +483,8 @@ static peer_set partners_of(const struct diagnosis *diagnosis, uint32_t id)
     for (uint32_t other = 1; other <= facts->slots; other++) {
         enum finding_kind fault = facts_fault(facts, id, other).kind;
         /* the labs' unreliable network is the normal one for students' nodes */
-        bool is_usual = facts->coverage.has_nodes && fault == FINDING_LOSSY &&
+        bool is_usual = subject_has(facts->coverage.subject, RUNS_PROGRAM) &&
+                        fault == FINDING_LOSSY &&
                         facts->rule(facts->links, id, other)->unreliable != UNRELIABLE_OFF;
         bool is_brief =
             fault == FINDING_DELAYED && facts_reply_ns(facts, id, other) < BRIEF_DELAY_NS;
@@ -548,7 +554,8 @@ void diagnose(struct diagnosis *diagnosis)
     check_clients(diagnosis);
 
     diagnosis->has_obstacle = diagnosis->has_cause;
-    bool sees_raft = diagnosis->facts.evidence != NULL && !diagnosis->facts.coverage.has_servers;
+    bool sees_raft = diagnosis->facts.evidence != NULL &&
+                     subject_has(diagnosis->facts.coverage.subject, REPORTS_EACH_CHANGE);
     if (sees_raft) check_behavior(diagnosis);
     if (!diagnosis->has_obstacle) check_slowdowns(diagnosis);
 }

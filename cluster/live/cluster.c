@@ -135,7 +135,7 @@ void cluster_get_view(const struct cluster *cluster, struct cluster_view *view)
     uint64_t term = 0;
     *view = (struct cluster_view){ .slots = cluster->peers,
                                    .actor = cluster->watch.actor,
-                                   .has_user_nodes = cluster->config.node_command != NULL };
+                                   .subject = cluster->config.subject.kind };
     for (uint32_t id = 1; id <= cluster->peers; id++) {
         struct status_page page;
         if (!cluster_peer_is_alive(cluster, id)) continue;
@@ -159,7 +159,7 @@ void cluster_get_view(const struct cluster *cluster, struct cluster_view *view)
 
 err_t cluster_open_disk(const struct cluster *cluster, uint32_t peer, struct disk *disk)
 {
-    if (cluster->config.node_command != NULL)
+    if (!subject_has(cluster->config.subject.kind, USES_STORE))
         return err_set(ERR_INPUT, "the logs of users' nodes cannot be read");
     struct store_config config = cluster->stores.peer[peer];
     config.read_only = true;
@@ -171,8 +171,9 @@ err_t cluster_open_disk(const struct cluster *cluster, uint32_t peer, struct dis
 static err_t create_region(struct cluster *cluster)
 {
     const struct cluster_config *config = &cluster->config;
-    uint32_t spares =
-        config->node_command == NULL ? MIN_OF(config->spares, PEER_MAX - cluster->peers) : 0;
+    uint32_t spares = subject_has(config->subject.kind, STARTS_SPARES)
+                          ? MIN_OF(config->spares, PEER_MAX - cluster->peers)
+                          : 0;
     struct region_config region = {
         .slots = cluster->peers + spares,
         .spares = spares,
@@ -180,11 +181,11 @@ static err_t create_region(struct cluster *cluster)
         .ring_bytes = config->ring_bytes != 0 ? config->ring_bytes : RING_BYTES,
         .seed = config->seed,
         .settings = config->settings,
-        .has_servers = config->has_servers,
+        .has_servers = subject_has(config->subject.kind, SENDS_PACKETS),
     };
     snprintf(region.name, sizeof(region.name), "%s", config->name);
     snprintf(region.bug, sizeof(region.bug), "%s", config->bug != NULL ? config->bug->name : "");
-    if (config->node_command != NULL)
+    if (subject_has(config->subject.kind, RUNS_PROGRAM))
         snprintf(region.node_files, sizeof(region.node_files), "%s", cluster->node_files.root);
     err_t err = region_create(&region, &cluster->region);
     if (err != ERR_OK) return err;
@@ -356,7 +357,7 @@ static err_t open_data(struct cluster *cluster)
     struct cluster_config *config = &cluster->config;
     struct cluster_size size = { config->slots, config->settings.voters, config->adopts_size };
     /* users' nodes create their own data files */
-    err_t err = config->node_command == NULL
+    err_t err = subject_has(config->subject.kind, USES_STORE)
                     ? peer_stores_open(&cluster->stores, &size, config->data_dir,
                                        config->scratch_dir, config->durable)
                     : node_files_open(config->data_dir, config->slots, &cluster->node_files);
@@ -368,10 +369,10 @@ static err_t open_data(struct cluster *cluster)
 
 err_t cluster_start(const struct cluster_config *config, struct cluster **started)
 {
-    if (config->node_command != NULL && config->bug != NULL)
+    if (!subject_has(config->subject.kind, OBEYS_SETTINGS) && config->bug != NULL)
         return err_set(ERR_INPUT, "--bug changes Ringside's own Raft; it does not affect --node");
     if (config->survivor != PEER_NONE) {
-        if (config->data_dir == NULL || config->node_command != NULL)
+        if (config->data_dir == NULL || !subject_has(config->subject.kind, USES_STORE))
             return err_set(ERR_INPUT,
                            "--force-new-cluster needs --data DIR, and does not work with --node");
         if (forced_cluster_check(config->data_dir, config->survivor) != ERR_OK) return ERR_INPUT;
@@ -391,24 +392,25 @@ err_t cluster_start(const struct cluster_config *config, struct cluster **starte
     if (err == ERR_OK) err = create_region(cluster);
     if (err == ERR_OK && config->survivor != PEER_NONE)
         err = forced_cluster_create(&cluster->stores, config->survivor);
-    if (err == ERR_OK && config->has_servers) {
+    if (err == ERR_OK && subject_has(config->subject.kind, SENDS_PACKETS)) {
         start_clock(cluster); /* servers need their links in order to start */
         err = cluster_prepare_servers(cluster);
     }
     for (uint32_t id = 1; err == ERR_OK && id <= cluster->peers; id++)
         err = cluster_fork_peer(cluster, id);
     if (err == ERR_OK)
-        err = config->has_servers ? wait_for_servers(cluster) : wait_for_start(cluster);
+        err = subject_has(config->subject.kind, SENDS_PACKETS) ? wait_for_servers(cluster)
+                                                               : wait_for_start(cluster);
     if (err != ERR_OK) {
         cluster_stop(cluster);
         return err;
     }
-    if (config->node_command == NULL) {
+    if (subject_has(config->subject.kind, USES_STORE)) {
         peer_stores_mark(&cluster->stores);
         stop_removed_peers(cluster);
     }
 
-    if (!config->has_servers) start_clock(cluster);
+    if (!subject_has(config->subject.kind, SENDS_PACKETS)) start_clock(cluster);
     *started = cluster;
     return ERR_OK;
 }
@@ -460,7 +462,7 @@ err_t cluster_add_peers(struct cluster *cluster, uint32_t count)
 void cluster_stop(struct cluster *cluster)
 {
     cluster_kill_all(cluster);
-    if (cluster->config.node_command == NULL) {
+    if (subject_has(cluster->config.subject.kind, USES_STORE)) {
         if (cluster->clock_started_ns != 0) peer_stores_mark(&cluster->stores);
         peer_stores_close(&cluster->stores);
     }

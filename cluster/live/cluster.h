@@ -13,6 +13,7 @@
 #define CLUSTER_LIVE_CLUSTER_H
 
 #include "base/raft/preset.h"
+#include "base/raft/subject.h"
 #include "base/rng.h"
 #include "cluster/live/peer_stores.h"
 #include "fault/command.h"
@@ -46,9 +47,7 @@ struct cluster_config {
     /* print the peers' stderr only at the end, because a dashboard is using the terminal */
     bool defers_stderr;
     const struct bug *bug; /* the bug to inject into all peers (node/bugs/bug.h), or NULL */
-    /* command that runs the user's own node, or NULL for Ringside's node */
-    const char *node_command;
-    bool has_servers;        /* true if that command starts a server (host/server/server.h) */
+    struct subject subject;
     const struct jail *jail; /* the sandbox for users' nodes, or NULL */
 };
 
@@ -70,7 +69,7 @@ struct cluster {
     struct cluster_config config;
     uint32_t peers; /* peers 1..peers have been started; the other slots are spares */
     struct region *region;
-    /* files of users' nodes; used only if config.node_command is set */
+    /* files of users' nodes; used only if the subject has RUNS_PROGRAM */
     struct node_files node_files;
     struct child packet_switch; /* only for servers */
     int switch_socket;          /* for packet_switch_join(), or -1 */

@@ -359,7 +359,8 @@ static void note_problem(struct live_backend *live, const struct trace_event *ev
 {
     if (live->problems[event->extra].self == 0) live->problems[event->extra] = *event;
     if (event->extra != PROBLEM_BAD_REPORT || get_violation(live) != NULL) return;
-    if (live->supervisor->cluster->config.has_servers) return; /* their status is not judged */
+    if (!subject_has(live->supervisor->cluster->config.subject.kind, REPORTS_EACH_CHANGE))
+        return; /* their status is not judged */
 
     live->node_failure = VIOLATION(NODE_PROBLEM, .peer = event->self, .signature = event->extra);
     trace_event_text(event, live->node_failure.detail, sizeof(live->node_failure.detail));

@@ -5,11 +5,11 @@
 
 struct coverage status_coverage(const struct cluster *cluster)
 {
-    struct coverage coverage = { .has_nodes = cluster->config.node_command != NULL,
-                                 .has_servers = cluster->config.has_servers,
+    struct coverage coverage = { .subject = cluster->config.subject.kind,
                                  .problems = (uint32_t)cluster->page.node_problems };
     struct status_page page;
-    for (uint32_t id = 1; id <= cluster->peers && coverage.has_nodes; id++) {
+    for (uint32_t id = 1; id <= cluster->peers && !subject_has(coverage.subject, SHOWS_ALL_STATE);
+         id++) {
         if (!cluster_read_status(cluster, id, &page)) continue;
 
         coverage.reported |= (uint32_t)page.node_members;
@@ -28,7 +28,7 @@ struct node_traits status_traits(const struct cluster *cluster, struct coverage 
     traits.peers_min = MIN_OF(traits.peers_min, (uint32_t)PEER_MAX);
     traits.election_ms = coverage.election_ms;
     traits.members = coverage.reported;
-    traits.is_server = coverage.has_servers;
+    traits.is_server = !subject_has(coverage.subject, REPORTS_EACH_CHANGE);
     return traits;
 }
 
@@ -39,7 +39,8 @@ static struct peer_facts read_peer(const struct cluster *cluster, uint32_t id)
     struct status_page page = { 0 };
     bool is_current =
         cluster_read_status(cluster, id, &page) && page.published_ns >= child->started_ns;
-    bool is_failing_node = cluster->config.node_command != NULL && faults->fail_disk != 0;
+    bool is_failing_node =
+        !subject_has(cluster->config.subject.kind, USES_STORE) && faults->fail_disk != 0;
 
     return (struct peer_facts){ .is_dead = !cluster_peer_is_alive(cluster, id),
                                 .is_paused = child->paused,

@@ -35,7 +35,7 @@ struct trace_monitor *trace_monitor_open(struct cluster *cluster,
     monitor->safety = safety_new();
     CHECK_ALLOCATED(monitor->safety);
     safety_ignore(monitor->safety, config->ignored);
-    if (cluster->config.node_command == NULL)
+    if (subject_has(cluster->config.subject.kind, OBEYS_SETTINGS))
         safety_set_rules(monitor->safety, (struct safety_rules){ cluster->config.settings.features,
                                                                  .has_thesis_membership = true });
 
@@ -124,7 +124,8 @@ static void handle_event(struct trace_monitor *monitor, const struct trace_event
     trace_columns_update(&monitor->columns, event);
     write_event(monitor, event);
     if (monitor->config.on_event != NULL) monitor->config.on_event(monitor->config.context, event);
-    if (monitor->cluster->config.has_servers) return; /* a polled status proves nothing */
+    if (!subject_has(monitor->cluster->config.subject.kind, REPORTS_EACH_CHANGE))
+        return; /* a polled status proves nothing */
     if (!safety_check_event(monitor->safety, event, &violation)) return;
     monitor->cluster->page.violations++;
     if (monitor->config.on_violation != NULL)

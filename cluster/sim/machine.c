@@ -48,7 +48,7 @@ static void report_disk(struct machine *machine, bool is_unsynced)
 {
     struct world *world = machine->world;
     const struct disk_contents *disk = &world->oracle.disks[machine->id];
-    if (world->user_nodes != NULL) return;
+    if (world->nodes != NULL) return;
     world_publish_event(world, &(struct trace_event){ .kind = TRACE_ON_DISK,
                                                       .self = (uint8_t)machine->id,
                                                       .other = (uint8_t)disk->voted_for,
@@ -286,7 +286,7 @@ static void publish_turn(struct machine *machine)
 {
     struct world *world = machine->world;
     const struct peer *peer = &machine->peer;
-    if (world->user_nodes != NULL) return; /* each report was checked when it arrived */
+    if (world->nodes != NULL) return; /* each report was checked when it arrived */
 
     publish_events(machine, peer->update.trace_count);
 
@@ -316,16 +316,16 @@ static uint64_t run_node_turn(struct machine *machine, uint64_t local_ns)
     struct session_faults faults = { .disk_error = machine->disk_errno,
                                      .is_kill_pending = machine->crash_at == KILL_BEFORE_WRITE,
                                      .slow_disk = { machine->write_delay_ns, machine->slow_work } };
-    uint64_t due_ns = virtual_nodes_turn(world->user_nodes, machine->id, local_ns, &faults);
+    uint64_t due_ns = virtual_nodes_turn(world->nodes, machine->id, local_ns, &faults);
     machine->depositions += was_leader && machine_status(machine).role != LEADER;
 
-    const struct violation *problem = virtual_nodes_problem(world->user_nodes);
+    const struct violation *problem = virtual_nodes_problem(world->nodes);
     if (problem != NULL) {
         oracle_report(&world->oracle, problem);
         return due_ns;
     }
 
-    const struct session *session = virtual_nodes_session(world->user_nodes, machine->id);
+    const struct session *session = virtual_nodes_session(world->nodes, machine->id);
     machine->is_blocked = session_is_blocked(session);
     world->counts[COUNT_WRITES_SLOWED] += machine->is_blocked;
     if (session->end == SESSION_DAMAGED) stop_for_damage(machine);
@@ -342,7 +342,7 @@ static uint64_t run_turn(struct machine *machine, uint64_t local_ns)
 {
     struct world *world = machine->world;
     uint64_t random = rng_next(&world->rng);
-    if (world->user_nodes == NULL) {
+    if (world->nodes == NULL) {
         world->running = machine->id; /* stays set if a CHECK fails */
         uint64_t next_ns = peer_turn(&machine->peer, local_ns, random);
         world->running = 0;
@@ -374,12 +374,12 @@ static void take_turn(struct machine *machine)
         publish_events(machine, machine->events_before_crash);
         /* Check the newly committed entries even though no other peer knows about them yet, because
          * a snapshot may already contain them. */
-        if (world->user_nodes == NULL) machine_check_commits(machine);
+        if (world->nodes == NULL) machine_check_commits(machine);
         if (!machine->has_found_damage) machine->world->counts[COUNT_KILLS]++;
         machine_kill(machine);
         return;
     }
-    if (world->user_nodes == NULL) machine_check_turn(machine, local_ns, due_ns, failing);
+    if (world->nodes == NULL) machine_check_turn(machine, local_ns, due_ns, failing);
     if (machine->pending_save == NULL) publish_turn(machine);
     machine->wake_ns = world->now_ns + NEXT_TURN_NS;
     /* a peer that cannot write receives nothing, so waiting packets must not wake it */
@@ -424,15 +424,15 @@ static err_t start_node(struct machine *machine, uint64_t local_ns, uint64_t ran
                                    .net = machine_net(machine),
                                    .on_kill_point = reach_kill_point,
                                    .context = machine };
-    err_t err = virtual_nodes_start(world->user_nodes, &config, local_ns, random);
+    err_t err = virtual_nodes_start(world->nodes, &config, local_ns, random);
 
     /* the node may be killed before it has another turn */
-    const struct violation *problem = virtual_nodes_problem(world->user_nodes);
+    const struct violation *problem = virtual_nodes_problem(world->nodes);
     if (problem != NULL) oracle_report(&world->oracle, problem);
 
     for (uint32_t to = 1; to <= world->slots; to++)
         network_link(&world->network, machine->id, to)->state.keeps_order =
-            virtual_nodes_traits(world->user_nodes)->needs_order;
+            virtual_nodes_traits(world->nodes)->needs_order;
     return err;
 }
 
@@ -455,7 +455,7 @@ void machine_start(struct machine *machine)
     uint64_t local_ns = machine_local_ns(machine, world->now_ns), random = rng_next(&world->rng);
     machine->starts++;
     machine->commit_seen = 0;
-    err_t err = world->user_nodes == NULL
+    err_t err = world->nodes == NULL
                     ? peer_open(&machine->peer, &config, &disk, &net, local_ns, random)
                     : start_node(machine, local_ns, random);
     if (err != ERR_OK) {

@@ -91,7 +91,7 @@ static inline uint64_t machine_local_ns(const struct machine *machine, uint64_t 
 /* Return the state of the peer or the user's node on a machine that is up. */
 static inline struct peer_status machine_status(const struct machine *machine)
 {
-    const struct virtual_nodes *nodes = machine->world->user_nodes;
+    const struct virtual_nodes *nodes = machine->world->nodes;
     return nodes != NULL ? virtual_nodes_status(nodes, machine->id) : peer_status(&machine->peer);
 }
 

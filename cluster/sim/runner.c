@@ -93,7 +93,7 @@ static void open_run(const struct runner_config *config, const struct plan *plan
     struct peer_config peers;
     peer_config_from_settings(settings, plan->peers, &peers);
     peer_config_set_log_limit(&peers, plan->log_limit);
-    uint32_t spares = config->user_nodes == NULL ? plan->spares : 0;
+    uint32_t spares = config->nodes == NULL ? plan->spares : 0;
     peers.raft.slots += spares;
 
     world_open(&run.world, &peers, load_processes(plan_clients(plan)), 0, plan->seed);
@@ -102,9 +102,10 @@ static void open_run(const struct runner_config *config, const struct plan *plan
     run.world.spares = spares;
     run.world.bug = config->bug;
     run.world.oracle.reports_only_harm = config->reports_only_harm;
-    run.world.user_nodes = config->user_nodes;
-    if (config->user_nodes != NULL) virtual_nodes_begin(config->user_nodes, config->is_fresh);
-    if (config->user_nodes != NULL) oracle_use_nodes(&run.world.oracle);
+    run.world.subject = runner_subject(config);
+    run.world.nodes = config->nodes;
+    if (config->nodes != NULL) virtual_nodes_begin(config->nodes, config->is_fresh);
+    if (config->nodes != NULL) oracle_use_nodes(&run.world.oracle);
     run.world.evidence = evidence_new(run.world.slots);
     run.world.lag_ns = LAG_US * NS_PER_US;
     run.world.observer = config->observer;
@@ -114,7 +115,7 @@ static void open_run(const struct runner_config *config, const struct plan *plan
     safety_ignore(run.world.oracle.safety, &run.ignored);
 
     bool runs_journal =
-        plan->seed % JOURNAL_SEEDS == 0 && config->bug == NULL && config->user_nodes == NULL;
+        plan->seed % JOURNAL_SEEDS == 0 && config->bug == NULL && config->nodes == NULL;
     for (uint32_t id = 1; runs_journal && id <= run.world.slots; id++)
         run.world.machines[id].journal = real_journal_new(&run.world, id, plan->seed);
 
@@ -188,7 +189,7 @@ bool runner_probe_start(struct virtual_nodes *nodes, const struct plan *plan,
     start.count = 1;
 
     struct run_result result;
-    runner_run(&(struct runner_config){ .user_nodes = nodes }, &start, NULL, &result);
+    runner_run(&(struct runner_config){ .nodes = nodes }, &start, NULL, &result);
     *coverage = result.coverage;
     return result.end != PLAN_UNSAFE;
 }
@@ -202,7 +203,7 @@ static struct node_traits probe_cluster(struct virtual_nodes *nodes, uint32_t pe
     snprintf(text, sizeof(text), "cluster %u preset fast\nwait 1s\nput 0 0\n", peers);
     CHECK(plan_parse(text, strlen(text), &plan, &error) == ERR_OK);
 
-    runner_run(&(struct runner_config){ .user_nodes = nodes }, &plan, NULL, &outcome);
+    runner_run(&(struct runner_config){ .nodes = nodes }, &plan, NULL, &outcome);
     plan_free(&plan);
     return *virtual_nodes_traits(nodes);
 }

@@ -23,7 +23,7 @@ struct run_times {
 
 struct runner_config {
     const struct bug *bug;             /* NULL if Raft runs without a bug */
-    struct virtual_nodes *user_nodes;  /* see struct world */
+    struct virtual_nodes *nodes;       /* see struct world */
     bool is_fresh;                     /* start new processes for the user's nodes */
     bool reports_only_harm;            /* see struct oracle */
     const struct ignore_list *ignored; /* may be NULL */
@@ -37,6 +37,12 @@ struct runner_config {
     bool whole_values;       /* keep the padding of values in the history */
     struct run_times *times; /* the run adds its samples; may be NULL */
 };
+
+/* To the simulator, all programs are nodes, however they were built. */
+static inline enum subject_kind runner_subject(const struct runner_config *config)
+{
+    return config->nodes != NULL ? SUBJECT_NODE : SUBJECT_OWN;
+}
 
 /* Run a plan. Write test points and comments to `tap`, unless it is NULL. */
 void runner_run(const struct runner_config *config, const struct plan *plan, struct tap *tap,

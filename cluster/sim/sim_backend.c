@@ -79,7 +79,7 @@ static void view(void *state, struct cluster_view *view)
     *view = (struct cluster_view){ .slots = world->slots - world->spares,
                                    .leader = world_leader(world),
                                    .actor = world->watch.actor,
-                                   .has_user_nodes = world->user_nodes != NULL };
+                                   .subject = world->subject };
     for (uint32_t id = 1; id <= world->slots; id++) {
         if (!world->machines[id].up) continue;
 
@@ -151,8 +151,7 @@ static bool set_fault(void *state, enum peer_fault fault, uint32_t id, uint64_t 
         before = machine->write_delay_ns;
         machine->write_delay_ns = value;
         /* a node's unfinished work may be due now */
-        if (machine->world->user_nodes != NULL)
-            machine_schedule_turn(machine, machine->world->now_ns);
+        if (machine->world->nodes != NULL) machine_schedule_turn(machine, machine->world->now_ns);
         break;
     case FAULT_SLOW_WORK:
         before = machine->slow_work;
@@ -171,10 +170,9 @@ static err_t damage_disk(void *state, enum disk_damage damage, uint32_t id)
 {
     struct world *world = ((struct sim_backend *)state)->world;
     struct machine *machine = &world->machines[id];
-    if (world->user_nodes != NULL && damage == DAMAGE_WIPE)
-        return virtual_nodes_wipe(world->user_nodes, id);
-    if (world->user_nodes != NULL)
-        return virtual_nodes_corrupt(world->user_nodes, id, damage == DAMAGE_SNAPSHOT);
+    if (world->nodes != NULL && damage == DAMAGE_WIPE) return virtual_nodes_wipe(world->nodes, id);
+    if (world->nodes != NULL)
+        return virtual_nodes_corrupt(world->nodes, id, damage == DAMAGE_SNAPSHOT);
 
     if (damage == DAMAGE_SNAPSHOT)
         return snapshot_memory_damage(machine->snapshots) ? ERR_OK : ERR_EMPTY;
@@ -197,7 +195,7 @@ static err_t send_request(void *state, enum message_kind kind, uint32_t id, cons
                    .body_bytes = (uint32_t)strlen(value) },
         .body = (const uint8_t *)value,
     };
-    if (backend->world->user_nodes != NULL && kind == MESSAGE_START_REQUEST) {
+    if (backend->world->nodes != NULL && kind == MESSAGE_START_REQUEST) {
         /* a user's node does not support this request: send a write, and ignore the reply */
         const struct command put = { .verb = VERB_PUT, .key = "proposed", .value = value };
         const struct sim_client *ignored;
@@ -246,7 +244,7 @@ static err_t load(void *state, const struct command *command, bool *changed)
                                 .think_ns = NS_PER_MS,
                                 .retry_ns = LOAD_RETRY_NS,
                                 .give_up_ns = LOAD_GIVE_UP_NS };
-    if (backend->world->user_nodes != NULL) shape.ops &= NODE_LOAD_OPS;
+    if (backend->world->nodes != NULL) shape.ops &= NODE_LOAD_OPS;
     if (command->load.per_second > 0)
         shape.period_ns = NS_PER_S * shape.clients / command->load.per_second;
     workload_start(&backend->workload, &shape);
@@ -260,8 +258,7 @@ static err_t submit_operation(struct sim_backend *backend, const struct command 
     uint32_t peer;
     view(backend, &cluster);
     err_t err = command_target_peer(command, &cluster, &backend->rng, &peer);
-    if (backend->world->user_nodes != NULL &&
-        cluster.leader != 0) /* a write may get only one try */
+    if (backend->world->nodes != NULL && cluster.leader != 0) /* a write may get only one try */
         client_set_leader(backend->workload.endpoints[0].client, cluster.leader);
     return err == ERR_OK ? workload_submit(&backend->workload, command, peer, client) : err;
 }
@@ -339,11 +336,11 @@ static uint64_t record_failure(void *state, const struct violation *violation)
 
 struct coverage sim_backend_coverage(const struct world *world)
 {
-    if (world->user_nodes == NULL) return (struct coverage){ 0 };
-    return (struct coverage){ .has_nodes = true,
+    if (world->nodes == NULL) return (struct coverage){ 0 };
+    return (struct coverage){ .subject = SUBJECT_NODE,
                               .problems = safety_node_problems(world->oracle.safety),
-                              .election_ms = virtual_nodes_traits(world->user_nodes)->election_ms,
-                              .reported = virtual_nodes_traits(world->user_nodes)->members };
+                              .election_ms = virtual_nodes_traits(world->nodes)->election_ms,
+                              .reported = virtual_nodes_traits(world->nodes)->members };
 }
 
 /* A simulated peer runs its whole turn when a slow write starts. Hide the progress that a real peer
@@ -404,7 +401,7 @@ static struct peer_facts machine_facts(const struct machine *machine)
 
     const struct peer *peer = &machine->peer;
     struct peer_status status = machine_status(machine);
-    bool is_node = machine->world->user_nodes != NULL;
+    bool is_node = machine->world->nodes != NULL;
     struct slow_disk disk = { machine->write_delay_ns, machine->slow_work };
     uint64_t write_ns = slow_disk_delay_ns(disk, WORK_WRITE);
 
@@ -508,7 +505,7 @@ static err_t submit(void *state, const struct command *command, struct pending_o
 static void add_node_problems(void *state, struct out *out)
 {
     const struct sim_backend *backend = state;
-    struct virtual_nodes *nodes = backend->world->user_nodes;
+    struct virtual_nodes *nodes = backend->world->nodes;
     if (nodes != NULL && virtual_nodes_problem(nodes) == NULL) virtual_nodes_add_panic(nodes, out);
 }
 

@@ -51,7 +51,7 @@ static uint64_t count_duplicates(void *state)
 static void open_client(struct workload *workload, uint32_t index, uint64_t retry_ns)
 {
     struct client_endpoint *endpoint = &workload->endpoints[index];
-    const struct virtual_nodes *nodes = workload->world->user_nodes;
+    const struct virtual_nodes *nodes = workload->world->nodes;
     if (endpoint->client != NULL) client_close(endpoint->client);
     endpoint->client = client_open(&(struct client_config){
         .net = { endpoint, net_send, net_receive, net_flush },
@@ -255,7 +255,7 @@ static void check_success(struct world *world, const struct sim_client *client,
                           const struct client_result *result)
 {
     const struct frame *reply = &result->packet->frame;
-    if (world->user_nodes != NULL) return;
+    if (world->nodes != NULL) return;
 
     if (client->operation.op != OPERATION_GET)
         oracle_check_success(&world->oracle, result->session, result->sequence);
@@ -292,7 +292,7 @@ static void end_successful(struct workload *workload, struct sim_client *client,
 static void end_failed(struct workload *workload, struct sim_client *client,
                        const struct client_result *result)
 {
-    if (result->reply != REPLY_TOO_LARGE && workload->world->user_nodes == NULL)
+    if (result->reply != REPLY_TOO_LARGE && workload->world->nodes == NULL)
         oracle_check_failure(&workload->world->oracle, result->session, result->sequence);
     end_operation(workload, client, HISTORY_FAIL);
 }
@@ -393,7 +393,7 @@ void workload_start(struct workload *workload, const struct load_shape *shape)
     workload->client_count = shape->clients;
     load_mix_close(&workload->mix);
     load_mix_open(&workload->mix, shape->ops, shape->keys);
-    workload->mix.has_numbers = world->user_nodes != NULL;
+    workload->mix.has_numbers = world->nodes != NULL;
     workload->clients =
         xreallocarray(workload->clients, workload->client_count, sizeof(*workload->clients));
     for (uint32_t i = 0; i < workload->client_count; i++) {

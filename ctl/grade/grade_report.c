@@ -163,7 +163,7 @@ static void print_counts(const char *label, const int *counts)
 static void print_totals(const struct grade_report *report, const int *total)
 {
     char text[COVERAGE_TEXT];
-    if (report->submission.coverage.has_nodes)
+    if (!subject_has(report->submission.coverage.subject, SHOWS_ALL_STATE))
         printf("\nunchecked: %s\n", coverage_describe(report->submission.coverage, text));
     for (unsigned gap = 0; gap < GAP_NONE; gap++)
         if (report->submission.coverage.disk_gaps >> gap & 1)

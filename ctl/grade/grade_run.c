@@ -84,7 +84,7 @@ static void run_in_real_time(const struct grade_test *test, const struct grade_s
 /* Only the course's adapter has a known format. Other nodes may reserve space in their files. */
 static bool limits_files(const struct grade_test *test, const struct grade_subject *subject)
 {
-    return test->file_bytes_max != 0 && subject->options.course != NULL;
+    return test->file_bytes_max != 0 && subject_has(subject->options.subject.kind, HAS_PARTS);
 }
 
 /* Measure the files from outside, because a node can report a shorter log than it has. */
@@ -106,8 +106,7 @@ static void judge_files(const struct grade_test *test, const struct virtual_node
 static void add_blame(struct virtual_nodes *nodes, const struct plan *plan,
                       const struct run_result *outcome, struct grade_result *result)
 {
-    struct blame blame =
-        blame_plan(&(struct runner_config){ .user_nodes = nodes }, plan, outcome, true);
+    struct blame blame = blame_plan(&(struct runner_config){ .nodes = nodes }, plan, outcome, true);
     struct out out = { result->reason, sizeof(result->reason), strlen(result->reason) };
     for (size_t i = 0; i < blame.count; i++) {
         out_add(&out, "; ");
@@ -120,7 +119,7 @@ static bool simulate(const struct grade_test *test, const struct grade_subject *
                      struct grade_result *result)
 {
     struct run_result outcome;
-    runner_run(&(struct runner_config){ .user_nodes = nodes }, plan, NULL, &outcome);
+    runner_run(&(struct runner_config){ .nodes = nodes }, plan, NULL, &outcome);
     if (outcome.end_ns == 0 && !virtual_nodes_traits(nodes)->is_virtual) return false;
 
     judge(test, plan->seed, &outcome, result);
@@ -149,7 +148,7 @@ static bool simulate_seeds(const struct grade_test *test, const struct grade_sub
 
         struct plan plan;
         struct parse_error error;
-        char *text = random_plan_for_user_nodes(seed, &traits);
+        char *text = random_plan_for_nodes(seed, &traits);
         CHECK(plan_parse(text, strlen(text), &plan, &error) == ERR_OK);
 
         is_virtual = simulate(test, subject, &plan, nodes, result);
@@ -164,7 +163,7 @@ void grade_run(const struct grade_test *test, const struct grade_subject *subjec
 {
     /* `reset` makes the seeds fast. The plans catch a node that uses it to keep its state. */
     bool has_seeds = test->first_seed != 0;
-    struct virtual_program program = { .command = subject->options.node,
+    struct virtual_program program = { .command = subject->options.subject.command,
                                        .jail = subject->jail,
                                        .ignores_reset = !has_seeds };
     struct virtual_nodes *nodes;

@@ -21,18 +21,49 @@ static err_t parse_bug(const char *name, void *context)
     return *bug != NULL ? ERR_OK : ERR_INPUT;
 }
 
-static err_t parse_node(const char *command, void *context)
+void shared_options_choose(struct shared_options *options, enum subject_kind kind,
+                           const char *source)
 {
-    const char **node = context;
-    *node = command;
-    if (command[strspn(command, " \t")] != '\0') return ERR_OK;
+    options->chosen_kinds |= 1u << kind;
+    options->subject.kind = kind;
+    options->subject.source = source;
+    options->subject.command = subject_has(kind, IS_BUILT) ? NULL : source;
+}
+
+static bool is_chosen(const struct shared_options *options, enum subject_kind kind)
+{
+    return options->chosen_kinds >> kind & 1;
+}
+
+static bool is_blank(const char *command)
+{
+    return command[strspn(command, " \t")] == '\0';
+}
+
+static err_t parse_node(const char *command, void *options)
+{
+    shared_options_choose(options, SUBJECT_NODE, command);
+    if (!is_blank(command)) return ERR_OK;
     return err_set(ERR_INPUT, "invalid --node '' (expected a command such as ./my-raft.py)");
 }
 
-static err_t parse_server(const char *command, void *context)
+static err_t parse_server(const char *command, void *options)
 {
-    if (parse_node(command, context) == ERR_OK) return ERR_OK;
+    shared_options_choose(options, SUBJECT_SERVER, command);
+    if (!is_blank(command)) return ERR_OK;
     return err_set(ERR_INPUT, "invalid --server '' (expected a command such as ./server.py)");
+}
+
+static err_t parse_course(const char *folder, void *options)
+{
+    shared_options_choose(options, SUBJECT_COURSE, folder);
+    return ERR_OK;
+}
+
+static err_t parse_go(const char *folder, void *options)
+{
+    shared_options_choose(options, SUBJECT_GO, folder);
+    return ERR_OK;
 }
 
 static err_t parse_part(const char *text, void *context)
@@ -50,7 +81,7 @@ static err_t parse_name(const char *text, void *context)
     return cluster_name_check(text);
 }
 
-static struct option_row node_option_row(const char **node)
+static struct option_row node_option_row(struct shared_options *options)
 {
     return (struct option_row){
         "node",
@@ -58,7 +89,7 @@ static struct option_row node_option_row(const char **node)
         "COMMAND",
         "run COMMAND as each peer: your own Raft, in any language (docs/node-protocol.md)",
         .parse = parse_node,
-        .context = node
+        .context = options
     };
 }
 
@@ -70,57 +101,52 @@ struct option_row server_option_row(struct shared_options *options)
         "COMMAND",
         "run COMMAND in each peer's own network, to test an unmodified server (docs/servers.md)",
         .parse = parse_server,
-        .context = &options->server
+        .context = options
     };
 }
 
 struct option_rows node_option_rows(struct shared_options *options)
 {
     return (struct option_rows){ {
-        node_option_row(&options->node),
+        node_option_row(options),
         { "course", 0, "DIR",
           "build the raft.go of MIT's Raft lab in DIR, and run it as each peer (docs/course.md)",
-          .text = &options->course },
+          .parse = parse_course, .context = options },
         { "part", 0, "PART",
           "test the lab up to PART: A (elections), B (log), C (persistence) or D (snapshots, the "
           "default)",
-          .parse = parse_part, .context = &options->part },
+          .parse = parse_part, .context = &options->subject.part },
         { "go", 0, "DIR",
           "build the adapter for a Go library in DIR, and run it as each peer "
           "(docs/testing-a-library.md)",
-          .text = &options->adapter },
+          .parse = parse_go, .context = options },
         { "go-args", 0, "WORDS", "pass WORDS to the adapter as its arguments",
-          .text = &options->adapter_arguments },
+          .text = &options->subject.arguments },
     } };
-}
-
-bool shared_options_has_node(const struct shared_options *options)
-{
-    return options->node != NULL || options->course != NULL || options->adapter != NULL ||
-           options->server != NULL;
 }
 
 err_t shared_options_check_node(const struct shared_options *options)
 {
-    bool has_other_raft = options->node != NULL || options->bug != NULL;
-    if (options->course != NULL && has_other_raft)
+    bool has_other_raft = is_chosen(options, SUBJECT_NODE) || options->bug != NULL;
+    bool has_course = is_chosen(options, SUBJECT_COURSE), has_go = is_chosen(options, SUBJECT_GO);
+
+    if (has_course && has_other_raft)
         return err_set(ERR_INPUT, "--course cannot be combined with --node or --bug");
-    if (options->adapter != NULL && (has_other_raft || options->course != NULL))
+    if (has_go && (has_other_raft || has_course))
         return err_set(ERR_INPUT, "--go cannot be combined with --course, --node or --bug");
-    bool is_built = options->course != NULL || options->adapter != NULL;
-    if (options->server != NULL && (has_other_raft || is_built))
+    if (is_chosen(options, SUBJECT_SERVER) && (has_other_raft || has_course || has_go))
         return err_set(ERR_INPUT,
                        "--server cannot be combined with --node, --course, --go or --bug");
-    if (options->adapter_arguments != NULL && options->adapter == NULL)
+    if (options->subject.arguments != NULL && !has_go)
         return err_set(ERR_INPUT, "--go-args requires --go");
     return ERR_OK;
 }
 
 struct go_source shared_options_go_source(const struct shared_options *options)
 {
-    if (options->course != NULL)
-        return (struct go_source){ "course", .directory = options->course };
-    return (struct go_source){ "adapter", .directory = options->adapter };
+    const struct subject *subject = &options->subject;
+    if (!subject_has(subject->kind, IS_BUILT)) return (struct go_source){ 0 };
+    return (struct go_source){ subject_rows[subject->kind].go_kind, .directory = subject->source };
 }
 
 char *shared_options_go_command(const struct shared_options *options, const char *program)
@@ -129,29 +155,29 @@ char *shared_options_go_command(const struct shared_options *options, const char
     struct out out = { command, sizeof(command), 0 };
     out_shell_word(&out, program);
 
-    if (options->course != NULL) out_add(&out, " %c", options->part != 0 ? options->part : 'D');
-    if (options->adapter_arguments != NULL) out_add(&out, " %s", options->adapter_arguments);
+    if (subject_has(options->subject.kind, HAS_PARTS))
+        out_add(&out, " %c", options->subject.part != 0 ? options->subject.part : 'D');
+    if (options->subject.arguments != NULL) out_add(&out, " %s", options->subject.arguments);
     return xstrdup(command);
 }
 
 err_t shared_options_build_node(struct shared_options *options)
 {
     static char *command;
-    if (options->part != 0 && options->course == NULL)
+    if (options->subject.part != 0 && !is_chosen(options, SUBJECT_COURSE))
         return err_set(ERR_INPUT, "--part requires --course");
     const struct go_source source = shared_options_go_source(options);
     err_t err = shared_options_check_node(options);
-    if (options->server != NULL) options->node = options->server;
     if (err != ERR_OK || source.directory == NULL) return err;
 
     char program[PATH_MAX];
     err = go_build(&source, program);
     if (err != ERR_OK)
-        return err_prefix(err, "--%s %s", options->course != NULL ? "course" : "go",
+        return err_prefix(err, "--%s %s", subject_rows[options->subject.kind].option,
                           source.directory);
 
     free(command);
-    options->node = command = shared_options_go_command(options, program);
+    options->subject.command = command = shared_options_go_command(options, program);
     return ERR_OK;
 }
 
@@ -165,16 +191,15 @@ static void add_option(struct out *out, const char *name, const char *value)
 const char *rerun_options_text(const struct shared_options *options)
 {
     static char text[3 * PATH_MAX];
+    const struct subject *subject = &options->subject;
     struct out out = { text, sizeof(text), 0 };
     text[0] = '\0';
 
     if (options->bug != NULL) out_add(&out, " --bug %s", options->bug->name);
-    if (shared_options_go_source(options).directory == NULL)
-        add_option(&out, options->server != NULL ? "server" : "node", options->node);
-    add_option(&out, "go", options->adapter);
-    add_option(&out, "go-args", options->adapter_arguments);
-    add_option(&out, "course", options->course);
-    if (options->course != NULL && options->part != 0) out_add(&out, " --part %c", options->part);
+    add_option(&out, subject_rows[subject->kind].option, subject->source);
+    add_option(&out, "go-args", subject->arguments);
+    if (subject_has(subject->kind, HAS_PARTS) && subject->part != 0)
+        out_add(&out, " --part %c", subject->part);
 
     for (size_t i = 0; i < options->ignored.count; i++)
         out_add(&out, " --ignore %s", options->ignored.items[i].name.text);

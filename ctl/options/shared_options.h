@@ -3,6 +3,7 @@
 #define CTL_OPTIONS_SHARED_OPTIONS_H
 
 #include "base/events/trace_line.h"
+#include "base/raft/subject.h"
 #include "check/ignore_list.h"
 #include "cluster/event_log.h"
 #include "cluster/live/control/control_socket.h"
@@ -21,12 +22,8 @@ struct shared_options {
     const char *record_path;  /* file for a recording, or NULL */
     struct export_options exports;
     const struct bug *bug; /* NULL for correct Raft */
-    const char *node;      /* command that runs a user's node instead of Ringside's own, or NULL */
-    const char *server;    /* command that starts a server, or NULL; only for up and run */
-    const char *course;    /* the folder of a student's lab, or NULL */
-    const char *adapter;   /* the folder of an adapter for a Go library (--go), or NULL */
-    const char *adapter_arguments; /* words for the shell, or NULL */
-    char part; /* the last part of the lab to test, 'A' to 'D'; 0 if --part was not given */
+    struct subject subject;
+    unsigned chosen_kinds;      /* a bit for each enum subject_kind that an option has selected */
     struct ignore_list ignored; /* only for run and sim */
 };
 struct option_rows shared_option_rows(struct shared_options *options);
@@ -37,16 +34,17 @@ const char *single_plan_option(const struct shared_options *options);
 
 /* Return the options that select a user's node. Call shared_options_build_node after parsing. */
 struct option_rows node_option_rows(struct shared_options *options);
-/* Return true if one of those options selects a node, even if it is not built yet. */
-bool shared_options_has_node(const struct shared_options *options);
+/* Select the subject, as its option does. `source` must outlive the options. */
+void shared_options_choose(struct shared_options *options, enum subject_kind kind,
+                           const char *source);
 /* Return ERR_INPUT if several options select a node, or if --go-args lacks --go. */
 err_t shared_options_check_node(const struct shared_options *options);
 /* Return the code that --course or --go names. Without them, its directory is NULL. */
 struct go_source shared_options_go_source(const struct shared_options *options);
 /* Return the shell command that runs the program from that code. The caller frees it. */
 char *shared_options_go_command(const struct shared_options *options, const char *program);
-/* With --course or --go, build the code and set `node`, which is valid until the next call. Return
- * ERR_INPUT if the options cannot be combined, or an error of go_build(). */
+/* With --course or --go, build the code and set the subject's command, which is valid until the
+ * next call. Return ERR_INPUT if the options cannot be combined, or an error of go_build(). */
 err_t shared_options_build_node(struct shared_options *options);
 /* Return the options that select the same Raft and ignore the same failures again, each after a
  * space. The next call overwrites the text. */

@@ -329,8 +329,8 @@ static err_t build_suite(struct suite *suite, const char *directory, const char 
 int course_tests_run(const struct sim_options *options, const char *pattern)
 {
     struct suite suite = { 0 };
-    err_t err = build_suite(&suite, options->shared.course, pattern);
-    if (err != ERR_OK) err_prefix(err, "--course %s", options->shared.course);
+    err_t err = build_suite(&suite, options->shared.subject.source, pattern);
+    if (err != ERR_OK) err_prefix(err, "--course %s", options->shared.subject.source);
     int code = err == ERR_OK ? run_suite(*options, &suite) : subcommand_fail("sim");
 
     json_decref(suite.list);

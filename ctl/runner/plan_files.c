@@ -18,13 +18,14 @@ static bool suits_servers(const struct step *step)
 err_t plan_check_support(const char *path, const struct plan *plan, struct coverage coverage,
                          bool is_virtual)
 {
-    if (coverage.has_nodes && node_restrictions_check_settings(&plan->settings) != ERR_OK)
+    if (!subject_has(coverage.subject, OBEYS_SETTINGS) &&
+        node_restrictions_check_settings(&plan->settings) != ERR_OK)
         return err_prefix(ERR_INPUT, "%s", path);
 
     coverage.reported |= ~STATE_DECLARATIONS; /* these members can still be reported later */
     for (size_t i = 0; i < plan->count; i++) {
         const struct step *step = &plan->steps[i];
-        if (coverage.has_servers && !suits_servers(step))
+        if (!subject_has(coverage.subject, REPORTS_EACH_CHANGE) && !suits_servers(step))
             return err_set(
                 ERR_INPUT,
                 "%s:%u: with --server, `expect` accepts only value, linearizable and dead, "
@@ -40,7 +41,8 @@ err_t plan_check_support(const char *path, const struct plan *plan, struct cover
 
 err_t plan_files_load(struct plan_files *files, const uint64_t *seed)
 {
-    const struct coverage best = { .has_nodes = files->is_for_nodes,
+    /* what only a server cannot do is refused when its plan starts */
+    const struct coverage best = { .subject = MIN_OF(files->subject, SUBJECT_NODE),
                                    .reported = STATE_DECLARATIONS };
     files->plans = xcalloc(files->count + 1, sizeof(*files->plans));
     for (size_t i = 0; i < files->count; i++) {
@@ -98,7 +100,7 @@ void plan_files_explain_pass(const char *path, const struct plan *plan,
     if (options->ignored.count > 0) return; /* the run may have broken a rule */
 
     if (options->bug != NULL) explain_harmless_bug(path, plan, options->bug, is_real, tap);
-    if (options->bug != NULL || options->node != NULL) return;
+    if (options->bug != NULL || !subject_has(options->subject.kind, OBEYS_SETTINGS)) return;
 
     for (size_t i = 0; i < bug_count; i++)
         if (strcmp(bugs[i].plan, basename(path)) == 0)

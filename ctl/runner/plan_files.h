@@ -10,7 +10,8 @@
 struct plan_files {
     char **paths; /* the paths belong to the caller */
     size_t count;
-    bool is_for_nodes, is_virtual; /* where the plans will run */
+    enum subject_kind subject; /* what will run the plans */
+    bool is_virtual;
     struct plan *plans;
 };
 

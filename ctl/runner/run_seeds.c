@@ -92,7 +92,7 @@ static err_t run_seed(const struct sim_range *range, uint64_t seed, struct seed_
     err_t err = run_quietly(&config, text);
 
     /* The probe has shown that the nodes can start. One slow start must not end a long search. */
-    bool may_retry = range->plan == NULL && range->has_real_nodes;
+    bool may_retry = range->plan == NULL && subject_has(range->subject, RUNS_PROGRAM);
     for (int i = 0; may_retry && i < START_RETRIES && run.result.end == PLAN_RUNNING; i++) {
         fprintf(stderr, "seed %llu: %s; trying again\n", U(seed), err_context());
         err = run_quietly(&config, text);

@@ -76,7 +76,7 @@ static size_t test_count(const struct sim_range *range)
 struct runner_config sim_range_config(const struct sim_range *range)
 {
     return (struct runner_config){ .bug = range->bug,
-                                   .user_nodes = range->user_nodes,
+                                   .nodes = range->nodes,
                                    .ignored = range->ignored };
 }
 
@@ -99,10 +99,10 @@ char *sim_range_plan(const struct sim_range *range, uint64_t seed)
         return text;
     }
 
-    if (range->is_real_time)
-        return random_plan_in_real_time(seed, range->has_real_nodes ? &range->traits : NULL);
-    return range->user_nodes != NULL ? random_plan_for_user_nodes(seed, &range->traits)
-                                     : random_plan(seed);
+    const struct node_traits *traits =
+        subject_has(range->subject, RUNS_PROGRAM) ? &range->traits : NULL;
+    if (range->is_real_time) return random_plan_in_real_time(seed, traits);
+    return traits != NULL ? random_plan_for_nodes(seed, traits) : random_plan(seed);
 }
 
 static void simulate_seed(const struct sim_range *range, uint64_t seed, struct run_times *times,
@@ -137,7 +137,7 @@ static void report_failure(int fd, const struct worker_slot *slot,
 
 static bool uses_other_processes(const struct sim_range *range)
 {
-    return range->user_nodes != NULL || range->runner != NULL;
+    return subject_has(range->subject, RUNS_PROGRAM) || range->runner != NULL;
 }
 
 /* Read the clock used to detect a hung worker. This is normally the worker's CPU time, because on a
@@ -339,8 +339,8 @@ static void add_results(struct range_run *run)
         for (uint32_t i = 0; i < COUNT_PRINTED; i++)
             result->counts[i] += atomic_load(&slot->counts[i]);
     }
-    if (run->range->user_nodes != NULL)
-        result->coverage.disk_gaps = virtual_nodes_disk_gaps(run->range->user_nodes);
+    if (run->range->nodes != NULL)
+        result->coverage.disk_gaps = virtual_nodes_disk_gaps(run->range->nodes);
     result->seeds = result->runs / run->runs_per_seed;
     result->seconds = (double)(real_now_ns() - run->run_started_ns) / 1e9;
 }
@@ -391,7 +391,7 @@ err_t sim_range_run(const struct sim_range *range, struct sim_result *result)
     if (range->bug != NULL) snprintf(result->bug, sizeof(result->bug), "%s", range->bug->name);
     if (range->plan != NULL) hash_plan(range->plan, result->plan, sizeof(result->plan));
     if (range->ignored != NULL) result->ignored = *range->ignored;
-    result->coverage.has_nodes = range->user_nodes != NULL || range->has_real_nodes;
+    result->coverage.subject = range->subject;
     result->is_real_time = range->is_real_time;
     result->tests = test_count(range);
     if (result->tests > 0) hash_tests(range->runner, result->plan, sizeof(result->plan));

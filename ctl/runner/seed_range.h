@@ -38,8 +38,9 @@ struct seed_runner {
 struct sim_range {
     const struct seed_runner *runner; /* NULL for the simulator */
     const struct bug *bug;
-    struct virtual_nodes *user_nodes;  /* a user's nodes, which replace Ringside's Raft, or NULL */
-    struct node_traits traits;         /* what random plans assume about `user_nodes` */
+    enum subject_kind subject;
+    struct virtual_nodes *nodes;       /* the subject's programs in the simulator, or NULL */
+    struct node_traits traits;         /* what random plans assume about a program */
     const struct ignore_list *ignored; /* may be NULL */
     const struct plan *plan; /* plan to run with each seed, or NULL to generate one from the seed */
     uint64_t from, to;       /* first and last seed */
@@ -50,8 +51,7 @@ struct sim_range {
     bool runs_twice;         /* run each seed twice, and fail if the hashes differ (W3) */
     bool continues_after_failure;
     bool hides_progress;
-    bool is_real_time;   /* the runner uses real processes, so its runs are not reproducible */
-    bool has_real_nodes; /* these processes are a user's nodes with `traits` */
+    bool is_real_time; /* the runner uses real processes, so its runs are not reproducible */
 };
 /* Return the configuration with which each seed runs. */
 struct runner_config sim_range_config(const struct sim_range *range);

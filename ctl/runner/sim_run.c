@@ -101,15 +101,11 @@ static FILE *open_messages(struct virtual_nodes *nodes, const char *record_path,
 static struct sim_options without_files(const struct sim_options *options)
 {
     const struct shared_options *shared = &options->shared;
-    return (struct sim_options){ .range = options->range,
-                                 .no_shrink = options->no_shrink,
-                                 .shared = { .bug = shared->bug,
-                                             .node = shared->node,
-                                             .course = shared->course,
-                                             .adapter = shared->adapter,
-                                             .adapter_arguments = shared->adapter_arguments,
-                                             .part = shared->part,
-                                             .ignored = shared->ignored } };
+    return (struct sim_options){
+        .range = options->range,
+        .no_shrink = options->no_shrink,
+        .shared = { .bug = shared->bug, .subject = shared->subject, .ignored = shared->ignored }
+    };
 }
 
 static void save_harm(const struct recording *recording, const char *record_path,
@@ -153,7 +149,7 @@ static err_t save_artifacts(const struct sim_options *options, const struct plan
     if (broken == NULL)
         output.trace = artifact_open_beside(record_path, "trace", ".log", artifacts->trace);
     struct runner_config config = { .bug = options->range.bug,
-                                    .user_nodes = options->range.user_nodes,
+                                    .nodes = options->range.nodes,
                                     .is_fresh = true,
                                     .reports_only_harm = broken != NULL,
                                     .ignored = broken == NULL ? options->range.ignored : NULL,
@@ -163,11 +159,11 @@ static err_t save_artifacts(const struct sim_options *options, const struct plan
                                     .observer.context = &output,
                                     .each_history = write_operations,
                                     .whole_values = files->history_path != NULL };
-    FILE *messages = open_messages(config.user_nodes, record_path, artifacts);
+    FILE *messages = open_messages(config.nodes, record_path, artifacts);
     runner_run(&config, plan, NULL, outcome);
     if (output.trace != NULL) artifact_close(output.trace, artifacts->trace);
     if (messages != NULL) {
-        virtual_nodes_log(config.user_nodes, NULL, false);
+        virtual_nodes_log(config.nodes, NULL, false);
         artifact_close(messages, artifacts->logs);
     }
     recorder_end(&output.recorder, &outcome->violation);
@@ -181,7 +177,8 @@ static err_t save_artifacts(const struct sim_options *options, const struct plan
  * would fail the same way. */
 static bool failed_at_start(const struct run_result *outcome)
 {
-    bool is_fault_of_node = outcome->coverage.has_nodes && outcome->end == PLAN_UNSAFE;
+    bool is_fault_of_node =
+        subject_has(outcome->coverage.subject, RUNS_PROGRAM) && outcome->end == PLAN_UNSAFE;
     return is_fault_of_node && outcome->counts[COUNT_VIRTUAL_MS] == 0;
 }
 
@@ -285,7 +282,7 @@ static void print_failure(const struct bug *bug, const struct run_result *result
 static void print_blame(const struct sim_options *options, const struct plan *plan,
                         const struct run_result *result, uint64_t until_ns, struct tap *tap)
 {
-    const struct virtual_nodes *nodes = options->range.user_nodes;
+    const struct virtual_nodes *nodes = options->range.nodes;
     bool has_trials = nodes != NULL && virtual_nodes_traits(nodes)->has_trials;
     bool is_wanted = !options->range.skips_blame && !sim_shrink_was_interrupted();
     if (!has_trials || !is_wanted || result->end == PLAN_DONE) return;
@@ -323,7 +320,7 @@ err_t sim_record_bug(const struct bug *bug, char path[ARTIFACT_PATH_MAX])
 void sim_record_nodes(struct virtual_nodes *nodes, const struct shared_options *node,
                       const struct plan *plan, struct artifacts *artifacts)
 {
-    const struct sim_options options = { .range.user_nodes = nodes, .shared = *node };
+    const struct sim_options options = { .range.nodes = nodes, .shared = *node };
     struct run_result outcome;
     save_artifacts(&options, plan, "failed.plan", NULL, artifacts, &outcome);
 }
@@ -440,7 +437,7 @@ bool sim_run_plan(const struct sim_options *options, const char *title, const st
                                              export_option_name(&options->shared.exports) != NULL };
     bool is_observed = options->shared.log != NULL || output.is_recording;
     struct runner_config config = { .bug = options->range.bug,
-                                    .user_nodes = options->range.user_nodes,
+                                    .nodes = options->range.nodes,
                                     .ignored = options->range.ignored,
                                     .observer.each_event = is_observed ? write_event : NULL,
                                     .observer.each_message = is_observed ? write_event : NULL,
@@ -462,7 +459,8 @@ bool sim_run_plan(const struct sim_options *options, const char *title, const st
     if (output.is_recording)
         recorder_add_plan(&output.recorder, plan, title, rerun_options_text(&options->shared));
     /* users' nodes are slow, and the lines of a log can appear between the steps */
-    bool is_streamed = options->shared.node != NULL || options->shared.log != NULL;
+    bool is_streamed =
+        subject_has(options->shared.subject.kind, RUNS_PROGRAM) || options->shared.log != NULL;
     run_subtest(&config, title, plan, is_streamed, &outcome, tap);
 
     struct recorded_harm harm = { 0 };
@@ -525,7 +523,7 @@ static err_t record_seed(const struct sim_options *options, struct trial *trial,
     if (err != ERR_OK) return err;
 
     bool repeats = failure_id_equals(trial->result.id, failure->id.text);
-    if (!repeats && options->range.user_nodes != NULL)
+    if (!repeats && subject_has(options->range.subject, RUNS_PROGRAM))
         tap_comment(tap,
                     "the seed %s with new processes. Either the node keeps state when it "
                     "gets a new init message, or it is not deterministic; to find out more, "

@@ -18,9 +18,9 @@ static char *run_logged(const struct runner_config *config, const struct plan *p
     size_t bytes;
     FILE *log = open_memstream(&text, &bytes);
     CHECK_ALLOCATED(log);
-    if (config->user_nodes != NULL) virtual_nodes_log(config->user_nodes, log, false);
+    if (config->nodes != NULL) virtual_nodes_log(config->nodes, log, false);
     runner_run(config, plan, NULL, outcome);
-    if (config->user_nodes != NULL) virtual_nodes_log(config->user_nodes, NULL, false);
+    if (config->nodes != NULL) virtual_nodes_log(config->nodes, NULL, false);
     CHECK(fclose(log) == 0);
     return text;
 }

@@ -241,7 +241,7 @@ static bool has_same_log(const struct expect_peer *a, const struct expect_peer *
 static void describe_log_state(const struct expect_view *view, const struct expect_peer *peer,
                                struct out *out)
 {
-    bool knows_all = !view->coverage.has_nodes,
+    bool knows_all = subject_has(view->coverage.subject, SHOWS_ALL_STATE),
          has_applied = coverage_has(view->coverage, STATE_BIT(APPLIED));
     if (knows_all || peer->last_term != 0) out_add(out, " term %llu", U(peer->last_term));
     out_add(out, ", %s %llu", has_applied ? "applied" : "committed", U(peer->last_applied));

@@ -172,7 +172,7 @@ static void fail_operation(struct interpreter *run, const struct step *step,
     /* a refusal by Ringside's Raft explains itself */
     struct expect_view view;
     run->backend->observe(run->backend->state, &view);
-    if (!answer->unanswered && !view.coverage.has_nodes) {
+    if (!answer->unanswered && subject_has(view.coverage.subject, SERVES_SESSIONS)) {
         interpreter_fail_step(run, step, text);
         return;
     }
@@ -809,7 +809,8 @@ static void decide_result(struct interpreter *run)
     }
     run->backend->observe(run->backend->state, &view);
     bool has_answers = run->result.checked && run->result.linearizable == LINEARIZABLE_YES;
-    if (view.coverage.has_servers) { /* their polled status proves nothing */
+    if (!subject_has(view.coverage.subject,
+                     REPORTS_EACH_CHANGE)) { /* their polled status proves nothing */
         if (!has_answers && !run->may_lack_election)
             interpreter_fail(run, "nothing was tested", "no operation succeeded; add a `load`");
         return;

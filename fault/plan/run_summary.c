@@ -105,7 +105,8 @@ void run_summary_unchecked(struct coverage coverage, struct tap *tap)
 void run_summary_comment_unchecked(struct coverage coverage, struct tap *tap)
 {
     char text[COVERAGE_TEXT];
-    if (coverage.has_nodes) tap_comment(tap, "unchecked: %s", coverage_describe(coverage, text));
+    if (!subject_has(coverage.subject, SHOWS_ALL_STATE))
+        tap_comment(tap, "unchecked: %s", coverage_describe(coverage, text));
 }
 
 void run_summary_comment_gaps(uint8_t disk_gaps, struct tap *tap)

@@ -43,7 +43,7 @@ static uint32_t traits_of_node(const struct node_traits *node)
         { STATE_BIT(PRE_VOTE), PRE_VOTE | IGNORES_REMOVED },
         { STATE_BIT(THESIS_MEMBERSHIP), THESIS_MEMBERSHIP },
     };
-    struct coverage coverage = { .has_nodes = true, .reported = node->members };
+    struct coverage coverage = { .subject = SUBJECT_NODE, .reported = node->members };
 
     uint32_t traits =
         VIRTUAL_CLOCK | RESTARTS | DISORDER | CLIENTS | RETRIES | REJOINS | ANY_TIMING | TURNS;
@@ -346,7 +346,7 @@ char *random_plan(uint64_t seed)
     return generate(seed, BUILT_IN_TRAITS, &(struct node_traits){ 0 });
 }
 
-char *random_plan_for_user_nodes(uint64_t seed, const struct node_traits *traits)
+char *random_plan_for_nodes(uint64_t seed, const struct node_traits *traits)
 {
     return generate_for_nodes(seed, traits, 0);
 }

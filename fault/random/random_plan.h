@@ -27,7 +27,7 @@
 char *random_plan(uint64_t seed);
 /* Return a plan for users' nodes (`--node`). It takes about eight seconds to run, and contains only
  * faults and operations that these nodes support. */
-char *random_plan_for_user_nodes(uint64_t seed, const struct node_traits *traits);
+char *random_plan_for_nodes(uint64_t seed, const struct node_traits *traits);
 /* Return a plan for real processes, which ends by reading all keys. `traits` is NULL for Ringside's
  * Raft. */
 char *random_plan_in_real_time(uint64_t seed, const struct node_traits *traits);

@@ -20,7 +20,7 @@ static struct plan plan_for(uint64_t seed, const struct node_traits *traits)
 {
     struct plan plan;
     struct parse_error error;
-    char *text = random_plan_for_user_nodes(seed, traits);
+    char *text = random_plan_for_nodes(seed, traits);
     if (plan_parse(text, strlen(text), &plan, &error) != ERR_OK)
         fail_msg("line %u is invalid:\n%s", error.line, text);
     free(text);
@@ -31,7 +31,7 @@ static struct plan plan_for(uint64_t seed, const struct node_traits *traits)
 
 static void assert_tolerated(const struct command *command, const struct node_traits *traits)
 {
-    struct coverage coverage = { .has_nodes = true, .reported = traits->members };
+    struct coverage coverage = { .subject = SUBJECT_NODE, .reported = traits->members };
     if (traits->can_retry) coverage.reported |= STATE_BIT(RETRIES);
     if (node_restrictions_check(command, coverage, traits->is_virtual) != ERR_OK)
         fail_msg("%s", err_context());
@@ -73,8 +73,7 @@ static void real_plans_suit_nodes_and_servers(void **state)
         struct node_traits traits = { .is_virtual = true,
                                       .is_server = seed % 2,
                                       .members = seed % 3 != 0 ? PAPER : 0 };
-        struct coverage coverage = { .has_nodes = true,
-                                     .has_servers = traits.is_server,
+        struct coverage coverage = { .subject = traits.is_server ? SUBJECT_SERVER : SUBJECT_NODE,
                                      .reported = traits.members };
 
         struct plan plan;

@@ -215,12 +215,13 @@ void state_derive(struct cluster_state *state)
 
 static struct coverage peer_coverage(const struct model_peer *peer)
 {
-    return (struct coverage){ .has_nodes = peer->unreported != 0, .reported = ~peer->unreported };
+    return (struct coverage){ .subject = peer->unreported != 0 ? SUBJECT_NODE : SUBJECT_OWN,
+                              .reported = ~peer->unreported };
 }
 
 struct coverage state_coverage(const struct cluster_state *state)
 {
-    struct coverage sum = { .has_servers = state->has_servers,
+    struct coverage sum = { .subject = state->has_servers ? SUBJECT_SERVER : SUBJECT_OWN,
                             .problems = (uint32_t)state->page.node_problems };
     for (uint32_t id = 1; id <= state->slots; id++)
         if (state->peer[id].published) coverage_merge(&sum, peer_coverage(&state->peer[id]));

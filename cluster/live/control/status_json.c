@@ -55,7 +55,8 @@ static void clear_unreported(json_t *peer, const struct status_page *page)
         { "commit_index", STATE_BIT(COMMIT) },
         { "last_applied", STATE_BIT(APPLIED) },
     };
-    struct coverage coverage = { .has_nodes = true, .reported = (uint32_t)page->node_members };
+    struct coverage coverage = { .subject = SUBJECT_NODE,
+                                 .reported = (uint32_t)page->node_members };
 
     for (size_t i = 0; i < COUNT(never_reported); i++)
         json_object_set_new(peer, never_reported[i], json_null());
@@ -126,7 +127,7 @@ static json_t *peer_json(const struct cluster *cluster, uint32_t id, uint64_t no
                                                        : json_null());
     json_object_set_new(peer, "held", number(page.held));
 
-    if (cluster->config.node_command != NULL) {
+    if (subject_has(cluster->config.subject.kind, RUNS_PROGRAM)) {
         struct node_paths paths;
         node_files_paths(&cluster->node_files, id, &paths);
         json_object_set_new(peer, "stderr", json_string(paths.log));
@@ -224,7 +225,7 @@ static json_t *lesson_json(const struct supervisor *supervisor)
 static json_t *settings_json(const struct cluster_config *config)
 {
     const struct settings *settings = &config->settings;
-    if (config->node_command != NULL) return json_null();
+    if (!subject_has(config->subject.kind, OBEYS_SETTINGS)) return json_null();
 
     return json_pack(
         "{s:i,s:b,s:b,s:s,s:[f,f],s:f}", "initial_voters", (int)settings->voters, "pre_vote",
@@ -493,6 +494,6 @@ void status_print(json_t *status, FILE *file)
     print_settings(json_object_get(status, "settings"), file);
     print_problems(json_object_get(status, "peers"), file);
     print_diagnosis(json_object_get(status, "diagnosis"), file);
-    if (coverage.has_nodes)
+    if (!subject_has(coverage.subject, SHOWS_ALL_STATE))
         fprintf(file, "unchecked: %s\n", coverage_describe(coverage, unchecked));
 }

@@ -51,8 +51,8 @@ static err_t start_process(struct load *load, uint32_t index, uint32_t process_c
 {
     uint32_t client_count = (command->load.clients + process_count - 1 - index) / process_count;
     struct load_records *records = &load->records[index];
-    bool has_user_nodes = load->cluster->config.node_command != NULL;
-    err_t err = records->shared == NULL ? load_records_open(records, has_user_nodes) : ERR_OK;
+    bool has_numbers = !subject_has(load->cluster->config.subject.kind, SERVES_SESSIONS);
+    err_t err = records->shared == NULL ? load_records_open(records, has_numbers) : ERR_OK;
     if (err != ERR_OK) return err;
 
     uint32_t first_client = load->client_count + 1;
@@ -68,7 +68,7 @@ static err_t start_process(struct load *load, uint32_t index, uint32_t process_c
         .seed = load->cluster->config.seed,
         .records = records,
         .session = live_client_new_session(),
-        .ops = has_user_nodes ? command->load.ops & NODE_LOAD_OPS : command->load.ops,
+        .ops = has_numbers ? command->load.ops & NODE_LOAD_OPS : command->load.ops,
         .per_second = command->load.per_second,
         .keys = command->load.keys,
         .bytes = command->load.bytes,

@@ -144,24 +144,22 @@ static bool plan_fails(void *context, struct node_trial *trial)
 {
     const struct failed_plan *failed = context;
     struct run_result result;
-    virtual_nodes_set_trial(failed->config.user_nodes, trial);
+    virtual_nodes_set_trial(failed->config.nodes, trial);
     runner_run(&failed->config, failed->plan, NULL, &result);
-    virtual_nodes_set_trial(failed->config.user_nodes, NULL);
+    virtual_nodes_set_trial(failed->config.nodes, NULL);
     return failure_id_equals(result.id, failed->result->id.text);
 }
 
 struct blame blame_plan(const struct runner_config *config, const struct plan *plan,
                         const struct run_result *failed, bool skips_preemptions)
 {
-    struct virtual_nodes *nodes = config->user_nodes;
+    struct virtual_nodes *nodes = config->nodes;
     /* a node that hangs would make each trial slow */
     bool is_broken = violation_kind(&failed->violation) == FAILURE_PROTOCOL_ERROR;
     if (is_broken || !virtual_nodes_traits(nodes)->has_trials) return (struct blame){ 0 };
 
     struct failed_plan context = {
-        { .user_nodes = nodes, .ignored = config->ignored, .stopped = config->stopped },
-        plan,
-        failed
+        { .nodes = nodes, .ignored = config->ignored, .stopped = config->stopped }, plan, failed
     };
     return blame_find(&(struct failed_run){ &failed->violation, plan_fails, &context,
                                             skips_preemptions, config->stopped });

@@ -46,7 +46,7 @@ void investigate_smallest(const struct runner_config *config, const struct trial
                           struct trial *smallest)
 {
     const struct runner_config correct = { .stopped = config->stopped };
-    bool is_own_bug = config->bug == NULL && config->user_nodes == NULL;
+    bool is_own_bug = config->bug == NULL && config->nodes == NULL;
     char *text =
         shrink_plan(config, is_own_bug ? NULL : &correct, failed->text, &failed->result, RUNS_MAX);
 

@@ -83,7 +83,7 @@ static bool correct_raft_passes(const struct shrink *shrink, const struct plan *
     free(text);
     if (!is_valid) return false;
 
-    const struct virtual_nodes *nodes = shrink->config.user_nodes;
+    const struct virtual_nodes *nodes = shrink->config.nodes;
     if (nodes != NULL) adapt_plan(&copy, virtual_nodes_traits(nodes));
 
     struct run_result outcome = { .end = PLAN_DONE };
@@ -230,7 +230,7 @@ static bool is_real_failure(struct shrink *shrink, const struct plan *plan,
 
     if (shrink->correct != NULL) {
         shrink->runs_left -= shrink->runs_left > 0;
-        if (shrink->config.user_nodes != NULL &&
+        if (shrink->config.nodes != NULL &&
             violation_kind(&outcome->violation) == FAILURE_UNMET_EXPECTATION)
             return allows_progress(shrink, plan, outcome->line);
 
@@ -263,7 +263,7 @@ static bool fails_like_original(struct shrink *shrink, const struct plan *plan, 
     if (plan_is_empty(plan)) return false; /* `ringside sim` rejects an empty plan */
     shrink->runs_left--;
     runner_run(&shrink->config, plan, NULL, &outcome);
-    if (shrink->config.user_nodes != NULL) shrink->node_turns += outcome.counts[COUNT_TURNS];
+    if (shrink->config.nodes != NULL) shrink->node_turns += outcome.counts[COUNT_TURNS];
     *hash = outcome.hash;
     return same_failure(&outcome, shrink->failed) && is_real_failure(shrink, plan, &outcome);
 }
@@ -496,7 +496,7 @@ static void remove_peers(struct plan *plan, uint32_t first, uint32_t count)
 
 static uint32_t fewest_peers(const struct shrink *shrink)
 {
-    const struct virtual_nodes *nodes = shrink->config.user_nodes;
+    const struct virtual_nodes *nodes = shrink->config.nodes;
     return nodes != NULL ? MAX_OF(virtual_nodes_traits(nodes)->peers_min, 1) : 1;
 }
 
@@ -596,7 +596,7 @@ static void trim_end(struct shrink *shrink)
 static void shrink_with_other_seeds(struct shrink *shrink)
 {
     bool is_short = count_lines(shrink->text) <= FEW_LINES;
-    shrink->seeds = is_short && shrink->config.user_nodes != NULL ? FEW_SEEDS : SEEDS_TRIED;
+    shrink->seeds = is_short && shrink->config.nodes != NULL ? FEW_SEEDS : SEEDS_TRIED;
     remove_lines(shrink);
     simplify_cluster(shrink);
     remove_chunks(shrink, 1);
@@ -629,7 +629,7 @@ char *shrink_plan(const struct runner_config *config, const struct runner_config
                   const char *text, const struct run_result *failed, uint32_t runs_max)
 {
     struct shrink shrink = { .config = { .bug = config->bug,
-                                         .user_nodes = config->user_nodes,
+                                         .nodes = config->nodes,
                                          .reports_only_harm = config->reports_only_harm,
                                          .ignored = config->ignored,
                                          .stopped = config->stopped },

@@ -122,7 +122,8 @@ static void explain_late_vote(const struct moment *now)
 
         uint64_t took_ns = vote->time_ns - event.time_ns,
                  timeout_ns = recording_get_header(recording)->settings.election_max_ns;
-        if (took_ns > timeout_ns && !state_coverage(now->state).has_nodes) /* they have their own */
+        if (took_ns > timeout_ns && subject_has(state_coverage(now->state).subject,
+                                                OBEYS_SETTINGS)) /* they have their own */
             out_add(now->out,
                     ". The round trip took %llu ms, and the election timeout is at most %llu ms",
                     U(took_ns / NS_PER_MS), U(timeout_ns / NS_PER_MS));

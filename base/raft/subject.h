@@ -1,0 +1,65 @@
+/* base/raft/subject.h - the program under test, and what each kind of program can do.
+ * Owns   the one table of kinds. Other code asks for a capability, and does not compare kinds.
+ * Leaves what a single program declares while it runs to base/raft/node_traits.h. */
+#ifndef BASE_RAFT_SUBJECT_H
+#define BASE_RAFT_SUBJECT_H
+
+#include <stdbool.h>
+
+/* In the order of what Ringside can see: the most comes first. Where only a node's reports or a
+ * file are at hand, SUBJECT_NODE also stands for the two kinds that are built into a node. */
+enum subject_kind {
+    SUBJECT_OWN, /* Ringside's own Raft */
+    SUBJECT_NODE,
+    SUBJECT_COURSE,
+    SUBJECT_GO,
+    SUBJECT_SERVER,
+    SUBJECT_KIND_COUNT
+};
+
+/* A zeroed struct is Ringside's own Raft. The texts belong to whoever filled it. */
+struct subject {
+    enum subject_kind kind;
+    const char *source;    /* the value of its option: a command, or with IS_BUILT a folder */
+    const char *command;   /* with RUNS_PROGRAM, what starts a peer; NULL until it is built */
+    const char *arguments; /* words for the shell that follow a built program, or NULL */
+    char part;             /* with HAS_PARTS, the last one to test, 'A' to 'D'; 0 if not chosen */
+};
+
+enum subject_capability {
+    /* Ringside sees the whole state and every step, and not only what a report contains. */
+    SHOWS_ALL_STATE = 1 << 0,
+    /* The state arrives with each change, so it can be judged. Otherwise, it is polled. */
+    REPORTS_EACH_CHANGE = 1 << 1,
+    /* Ringside sets the timers, the features and the bug, so it knows them. */
+    OBEYS_SETTINGS = 1 << 2,
+    /* The data is in Ringside's store (node/storage/), which Ringside can read and rewrite. */
+    USES_STORE = 1 << 3,
+    /* Clients have sessions, text keys and all operations. Otherwise, they have the requests of
+     * docs/node-protocol.md. */
+    SERVES_SESSIONS = 1 << 4,
+    /* A peer with a new ID can be started while the cluster runs. */
+    STARTS_SPARES = 1 << 5,
+    /* Each peer is a program with its own processes, files and output, and may fail to start. */
+    RUNS_PROGRAM = 1 << 6,
+    /* The peers exchange IP packets, in networks of their own (host/server/server.h). */
+    SENDS_PACKETS = 1 << 7,
+    /* The program must first be built from a folder of Go code (host/go_build.h). */
+    IS_BUILT = 1 << 8,
+    /* It is a lab, with the parts A to D and the course's own tests. */
+    HAS_PARTS = 1 << 9,
+};
+
+struct subject_row {
+    const char *option;    /* the option that selects it, without dashes, or NULL */
+    const char *go_kind;   /* with IS_BUILT, see struct go_source */
+    unsigned capabilities; /* bits of enum subject_capability */
+};
+extern const struct subject_row subject_rows[SUBJECT_KIND_COUNT];
+
+static inline bool subject_has(enum subject_kind kind, enum subject_capability capability)
+{
+    return (subject_rows[kind].capabilities & capability) != 0;
+}
+
+#endif
