@@ -180,7 +180,9 @@ int bugs_main(int argc, char **argv)
         "List published bugs in Raft implementations, or explain one. "
         "To run all peers with a bug, use the "
         "--bug option of up, run, sim or explore.",
-        0, 1
+        0, 1,
+        .examples = { "ringside bugs", "ringside bugs stale-vote-reply --code",
+                      "ringside bugs stale-vote-reply --play" }
     };
     bool is_json = false, prints_plan = false, plays = false, prints_code = false;
     struct dashboard_options dashboard = dashboard_defaults("bugs");
@@ -191,6 +193,7 @@ int bugs_main(int argc, char **argv)
           .flag = &plays },
         { "plan", 0, NULL, "print the plan that reproduces the bug", .flag = &prints_plan },
         { "code", 0, NULL, "print the correct and the wrong code", .flag = &prints_code },
+        { .heading = "Dashboard" },
         { .table = display.row },
         { 0 },
     };

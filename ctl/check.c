@@ -28,7 +28,11 @@ int check_main(int argc, char **argv)
                                  [LINEARIZABLE_NO] = EXIT_UNSAFE,
                                  [LINEARIZABLE_EMPTY] = EXIT_UNMET,
                                  [LINEARIZABLE_UNDECIDED] = EXIT_UNMET };
-    static const struct syntax syntax = { "HISTORY.jsonl", description, 1, 1 };
+    static const struct syntax syntax = {
+        "HISTORY.jsonl", description, 1, 1,
+        .examples = { "ringside check history.jsonl",
+                      "ringside check --timeout 5m --memory 4G history.edn" }
+    };
     struct linearizable_limits limits = { LINEARIZABLE_MEMORY_BYTES, LINEARIZABLE_TIMEOUT_NS };
     const struct option_row rows[] = {
         { "memory", 0, "SIZE",

@@ -51,10 +51,9 @@ static bool parse_options(struct cli *cli, const struct syntax *syntax, int argc
 }
 
 /* Parse the command line of a subcommand whose only argument is the name of a cluster. */
-static bool parse_cluster_name(struct cli *cli, const char *description, int argc, char **argv)
+static bool parse_cluster_name(struct cli *cli, const struct syntax *syntax, int argc, char **argv)
 {
-    const struct syntax syntax = { "[NAME]", description, 0, 1 };
-    if (!parse_options(cli, &syntax, argc, argv)) return false;
+    if (!parse_options(cli, syntax, argc, argv)) return false;
     if (cli->count == 1) cli->name = cli->arguments[0];
     return true;
 }
@@ -80,11 +79,13 @@ static err_t send_command(struct control_client *client, const struct cli *cli, 
 
 int down_main(int argc, char **argv)
 {
+    static const struct syntax syntax = { "[NAME]", "Stop a running cluster.", 0, 1,
+                                          .examples = { "ringside down", "ringside down second" } };
     struct cli cli = { 0 };
     struct control_client client;
     json_t *reply;
     char rest;
-    if (!parse_cluster_name(&cli, "Stop a running cluster.", argc, argv)) return EXIT_INPUT;
+    if (!parse_cluster_name(&cli, &syntax, argc, argv)) return EXIT_INPUT;
     err_t err = send_command(&client, &cli, "down", &reply);
     json_decref(reply);
     /* wait for the supervisor to close the socket, which it does after all processes have exited */
@@ -108,15 +109,17 @@ static err_t print_file(const char *path)
 
 int history_main(int argc, char **argv)
 {
+    static const struct syntax syntax = {
+        "[NAME]",
+        "Print the operations of the load clients as JSON lines, for ringside check. "
+        "Stop the load first: ringside do load off.",
+        0, 1,
+        .examples = { "ringside history >history.jsonl", "ringside history | ringside check -" }
+    };
     struct cli cli = { 0 };
     struct control_client client;
     json_t *reply;
-    if (!parse_cluster_name(
-            &cli,
-            "Print the operations of the load clients as JSON lines, for ringside check. "
-            "Stop the load first: ringside do load off.",
-            argc, argv))
-        return EXIT_INPUT;
+    if (!parse_cluster_name(&cli, &syntax, argc, argv)) return EXIT_INPUT;
     err_t err = send_command(&client, &cli, "history", &reply);
     if (err == ERR_OK) err = print_file(json_string_value(json_object_get(reply, "path")));
 
@@ -253,9 +256,12 @@ static int run_words(const struct cli *cli, const char *verb, int count, char **
 
 int status_main(int argc, char **argv)
 {
+    static const struct syntax syntax = {
+        "[NAME]", "Show each peer's role, term, vote and log.", 0, 1,
+        .examples = { "ringside status", "ringside status second --json" }
+    };
     struct cli cli = { 0 };
-    if (!parse_cluster_name(&cli, "Show each peer's role, term, vote and log.", argc, argv))
-        return EXIT_INPUT;
+    if (!parse_cluster_name(&cli, &syntax, argc, argv)) return EXIT_INPUT;
     return run_command(&cli, "status");
 }
 
@@ -263,10 +269,12 @@ int do_main(int argc, char **argv)
 {
     static const struct syntax syntax = {
         "VERB...",
-        "Execute one verb on a running cluster and print the result, for example: ringside do "
-        "partition leader \\| rest. To list the verbs: ringside do help. The other commands of the "
+        "Execute one verb on a running cluster and print the result. To list the verbs: ringside "
+        "do help. The other commands of the "
         "control socket also work: status, state, start, applied and subscribe.",
-        0, INT_MAX
+        0, INT_MAX,
+        .examples = { "ringside do kill leader", "ringside do partition leader \\| rest",
+                      "ringside do heal" }
     };
     struct cli cli = { 0 };
     if (!parse_options(&cli, &syntax, argc, argv)) return EXIT_INPUT;
@@ -285,6 +293,13 @@ int do_main(int argc, char **argv)
 int key_main(int argc, char **argv)
 {
     static const int argument_counts[OPERATION_COUNT] = { 2, 1, 1, 2, 3 };
+    static const char *const examples[OPERATION_COUNT][2] = {
+        { "ringside put color red", "ringside put color red on 2" },
+        { "ringside get color", "ringside get color on follower" },
+        { "ringside del color", "ringside del color --name second" },
+        { "ringside append list a", "ringside append list b on leader" },
+        { "ringside cas color red blue", "ringside cas lock free mine on leader" },
+    };
     uint32_t operation = 0;
     while (strcmp(operation_names[operation], argv[0]) != 0) operation++;
     int count = argument_counts[operation];
@@ -294,7 +309,7 @@ int key_main(int argc, char **argv)
         "linearizable, even `get`. With `on PEER`, only that peer gets the request. The exit code "
         "is 2 "
         "if no leader replies in time, or if `get` does not find the key.",
-        count, count + 2
+        count, count + 2, .examples = { examples[operation][0], examples[operation][1] }
     };
     struct cli cli = { 0 };
     if (!parse_options(&cli, &syntax, argc, argv)) return EXIT_INPUT;

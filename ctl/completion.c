@@ -5,6 +5,7 @@
 
 #include "base/embed.h"
 #include "base/raft/preset.h"
+#include "base/suggestion.h"
 #include "cluster/live/control/control_request.h"
 #include "cluster/live/control/control_socket.h"
 #include "ctl/learn/lessons.h"
@@ -220,11 +221,10 @@ int completion_main(int argc, char **argv)
         "bash|zsh|fish",
         "Print a script that completes ringside's commands, options and verbs, and the names of "
         "presets, bugs and running clusters.\v"
-        "`make install` installs the scripts. To try one without installing it:\n\n"
-        "  bash: source <(ringside completion bash)\n"
-        "  zsh:  source <(ringside completion zsh)\n"
-        "  fish: ringside completion fish | source",
-        1, 1
+        "`make install` installs the scripts. The examples load one without installing it.",
+        1, 1,
+        .examples = { "source <(ringside completion bash)", "source <(ringside completion zsh)",
+                      "ringside completion fish | source" }
     };
     if (argc > 2 && strcmp(argv[1], "words") == 0) {
         complete(remove_equals(argc - 2, argv + 2), argv + 2);
@@ -232,11 +232,16 @@ int completion_main(int argc, char **argv)
     }
     int first = options_parse(&syntax, NULL, argc, argv);
     if (first < 0) return EXIT_INPUT;
-    for (size_t i = 0; i < COUNT(shells); i++)
-        if (strcmp(shells[i].name, argv[first]) == 0) {
-            fputs(shells[i].script, stdout);
-            return EXIT_OK;
-        }
-    err_set(ERR_INPUT, "unknown shell '%.32s' (expected bash, zsh or fish)", argv[first]);
+
+    struct suggestion suggestion = suggestion_for(argv[first]);
+    for (size_t i = 0; i < COUNT(shells); i++) {
+        suggestion_consider(&suggestion, shells[i].name);
+        if (strcmp(shells[i].name, argv[first]) != 0) continue;
+
+        fputs(shells[i].script, stdout);
+        return EXIT_OK;
+    }
+    err_set(ERR_INPUT, "unknown shell '%.32s' (expected bash, zsh or fish)%s", argv[first],
+            suggestion.text);
     return subcommand_fail("completion");
 }

@@ -197,7 +197,11 @@ static int run(struct command_line *line, bool is_terminal)
 
 int explore_main(int argc, char **argv)
 {
-    static const struct syntax syntax = { NULL, description, 0, 0 };
+    static const struct syntax syntax = {
+        NULL, description, 0, 0,
+        .examples = { "ringside explore --peers 2",
+                      "ringside explore --bug stale-vote-reply --plan found.plan" }
+    };
     bool is_terminal = isatty(STDERR_FILENO);
     struct command_line line = { .options = { .bounds = { .peers = 3,
                                                           .messages = 2,
@@ -217,6 +221,7 @@ int explore_main(int argc, char **argv)
     struct bounds *bounds = &options->bounds;
     bool is_asymmetric = false;
     const struct option_row rows[] = {
+        { .heading = "Bounds" },
         { "peers", 'n', "N", "number of peers, 1 to 5 (default: 3)", .number32 = &bounds->peers,
           .low = 1, .high = STATE_PEERS },
 #define BUDGET_ROW(kind, word, help)                                                               \
@@ -229,20 +234,24 @@ int explore_main(int argc, char **argv)
           .number32 = &options->depth, .low = 1, .high = EXPLORE_DEPTH_MAX },
         { "voters", 0, "N", "only peers 1 to N are members at first (default: all)",
           .number32 = &bounds->voters, .low = 1, .high = STATE_PEERS },
+        { .heading = "Behavior of the peers" },
         { "pre-vote", 0, NULL, "ask for pre-votes before an election [T §9.6]",
           .flag = &bounds->pre_vote },
         { "noop", 0, NULL, "a new leader appends an empty entry [R §8]", .flag = &bounds->noop },
         { "crash-before-save", 0, NULL,
           "also crash peers that have sent messages but have not saved their state yet",
           .flag = &bounds->torn },
+        { .heading = "Search" },
         { "no-symmetry", 0, NULL,
           "count states separately if they differ only in the peers' numbers",
           .flag = &is_asymmetric },
         { "memory", 0, "SIZE",
           "memory limit for the search (default: 4G, but at most half of the machine's memory)",
           .bytes = &options->memory_bytes },
+        { .heading = "Behavior of the peers" },
         { "bug", 0, "NAME", "run all peers with a published bug; for a list: ringside bugs",
           .parse = parse_bug, .context = &line },
+        { .heading = "Output" },
         { "plan", 0, "FILE",
           "write a violation as a plan to FILE, for ringside sim; - is standard output",
           .output = &line.plan },

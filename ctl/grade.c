@@ -282,14 +282,16 @@ int grade_main(int argc, char **argv)
     static const struct syntax syntax = {
         "[DIR...] [PLAN...]",
         "Grade a Raft implementation in a sandbox: elections (part A), the log (B), persistence "
-        "(C) and snapshots (D). PLAN replaces the built-in plans and seeds. For example: ringside "
-        "grade --node ./my-raft\v"
+        "(C) and snapshots (D). PLAN replaces the built-in plans and seeds.\v"
         "With --course or --go, each further DIR is another submission, and each submission gets "
         "one row. "
         "A test is \"not checked\" if the node does not report the state that the test needs. The "
         "exit code is 0 only if all tests pass. If a test fails, a recording and the stderr of all "
         "nodes are kept in $TMPDIR or /tmp." EXIT_CODES_HELP,
-        0, INT_MAX
+        0, INT_MAX,
+        .examples = { "ringside grade --node ./my-raft.py",
+                      "ringside grade --course src/raft --part B",
+                      "ringside grade --json --course submissions/*" }
     };
     long cpus = sysconf(_SC_NPROCESSORS_ONLN);
     struct grade grade = { .jobs = (uint32_t)MAX_OF(cpus, 1), .jail.memory_bytes = MEMORY_BYTES };
@@ -299,10 +301,14 @@ int grade_main(int argc, char **argv)
 
     const struct option_rows node = submission_option_rows(&grade);
     const struct option_row rows[] = {
+        { .heading = "What to test" },
         { .table = node.row },
+        { .heading = "Output" },
         { "json", 'j', NULL, "print one JSON object per line", .flag = &grade.report.is_json },
+        { .heading = "Other options" },
         { "jobs", 0, "N", "number of tests that run at once (default: one for each CPU)",
           .number32 = &grade.jobs, .low = 1, .high = JOBS_MAX },
+        { .heading = "Sandbox" },
         { "allow", 0, "PATH",
           "let nodes read PATH, besides the files that COMMAND names; repeatable",
           .parse = parse_allow, .context = &grade.jail },

@@ -1,6 +1,7 @@
 /* ctl/help.c - `ringside help`: print the tables of commands, verbs and plan statements. */
 #include "ctl/help.h"
 
+#include "base/suggestion.h"
 #include "ctl/options/options.h"
 #include "ctl/subcommands.h"
 #include "fault/plan/plan.h"
@@ -86,12 +87,28 @@ void help_commands(FILE *file)
 
 /* ---- the subcommand ---- */
 
+static int refuse_topic(const char *topic)
+{
+    struct suggestion suggestion = suggestion_for(topic);
+    suggestion_consider(&suggestion, "verbs");
+    suggestion_consider(&suggestion, "plans");
+    for (size_t i = 0; i < subcommand_count; i++)
+        suggestion_consider(&suggestion, subcommands[i].name);
+    for (size_t i = 0; i < VERB_COUNT; i++) suggestion_consider(&suggestion, verb_rows[i].word);
+
+    err_set(ERR_INPUT, "unknown topic '%.64s' (expected verbs, plans, a command or a verb)%s",
+            topic, suggestion.text);
+    return subcommand_fail("help");
+}
+
 int help_main(int argc, char **argv)
 {
-    static const struct syntax syntax = { "[verbs|plans|COMMAND|VERB]",
-                                          "List the commands, the verbs, or the statements and "
-                                          "expectations of plans, or describe a command or a verb.",
-                                          0, 1 };
+    static const struct syntax syntax = {
+        "[verbs|plans|COMMAND|VERB]",
+        "List the commands, the verbs, or the statements and "
+        "expectations of plans, or describe a command or a verb.",
+        0, 1, .examples = { "ringside help verbs", "ringside help partition", "ringside help sim" }
+    };
     static char option[] = "--help";
     int first = options_parse(&syntax, NULL, argc, argv);
     if (first < 0) return EXIT_INPUT;
@@ -108,9 +125,7 @@ int help_main(int argc, char **argv)
             printf("%s %s\n%s\n", topic, verb_rows[i].arguments, verb_rows[i].help);
             return EXIT_OK;
         }
-        err_set(ERR_INPUT, "unknown topic '%.64s' (expected verbs, plans, a command or a verb)",
-                topic);
-        return subcommand_fail("help");
+        return refuse_topic(topic);
     }
     return EXIT_OK;
 }

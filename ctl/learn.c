@@ -271,7 +271,9 @@ int learn_main(int argc, char **argv)
         "page. For a projector, enlarge the terminal's font, because every lesson fits in "
         "80x24. The b key fills the screen with the diagram or the logs, with large roles and "
         "cells.",
-        0, 1
+        0, 1,
+        .examples = { "ringside learn", "ringside learn 3",
+                      "ringside learn 3 --headless --html lesson.html" }
     };
     struct learn learn = { .dashboard = dashboard_defaults("learn") };
     bool list_only = false;
@@ -280,6 +282,7 @@ int learn_main(int argc, char **argv)
     const struct option_rows display = dashboard_option_rows(&learn.dashboard),
                              live = dashboard_live_option_rows(&learn.dashboard);
     const struct option_row rows[] = {
+        { .heading = "Lessons" },
         { "list", 0, NULL, "list the lessons", .flag = &list_only },
         { "headless", 0, NULL,
           "skip the dashboard: record lesson N or all lessons with --html or --cast, or else run "
@@ -287,10 +290,12 @@ int learn_main(int argc, char **argv)
           .flag = &learn.is_headless },
         name_option_row("name of the cluster (default: learn, or learn-N if that is running)",
                         &learn.dashboard.name),
+        { .heading = "Output" },
         html_option_row(&learn.exports),
         cast_option_row(&learn.exports),
         from_option_row(&learn.exports),
         to_option_row(&learn.exports),
+        { .heading = "Dashboard" },
         { .table = display.row },
         { .table = live.row },
         { 0 },

@@ -3,8 +3,10 @@
 
 #include "base/base.h"
 #include "base/control_character.h"
+#include "base/suggestion.h"
 #include "ctl/help.h"
 #include "ctl/options/options.h"
+#include "fault/command.h"
 
 #include <fcntl.h>
 #include <locale.h>
@@ -12,6 +14,22 @@
 #include <stdio.h>
 #include <string.h>
 #include <unistd.h>
+
+static int refuse_command(char *name)
+{
+    text_replace_controls(name);
+    struct suggestion suggestion = suggestion_for(name);
+    fprintf(stderr, "ringside: unknown command '%.64s' (expected one of:", name);
+    for (size_t i = 0; i < subcommand_count; i++) {
+        fprintf(stderr, " %s", subcommands[i].name);
+        suggestion_consider(&suggestion, subcommands[i].name);
+    }
+
+    bool is_verb = verb_of_line(name) != VERB_COUNT;
+    if (is_verb) fprintf(stderr, "); did you mean 'do %.64s'?\n", name);
+    else fprintf(stderr, ")%s\n", suggestion.text);
+    return EXIT_INPUT;
+}
 
 static int run(int argc, char **argv)
 {
@@ -34,11 +52,7 @@ static int run(int argc, char **argv)
     for (size_t i = 0; i < subcommand_count; i++)
         if (strcmp(argv[1], subcommands[i].name) == 0)
             return subcommands[i].run(argc - 1, argv + 1);
-    text_replace_controls(argv[1]);
-    fprintf(stderr, "ringside: unknown command '%.64s' (expected one of:", argv[1]);
-    for (size_t i = 0; i < subcommand_count; i++) fprintf(stderr, " %s", subcommands[i].name);
-    fprintf(stderr, ")\n");
-    return EXIT_INPUT;
+    return refuse_command(argv[1]);
 }
 
 /* Open /dev/null on any of stdin, stdout and stderr that is closed. Otherwise, the next file that

@@ -69,19 +69,25 @@ int play_main(int argc, char **argv)
         "Open a recording in the dashboard. Recordings are saved by R in the dashboard, by the "
         "--record option of up, run and sim, and by plans that fail. Space plays the recording, + "
         "and - change the speed, and ? shows all keys.",
-        1, 2
+        1, 2,
+        .examples = { "ringside play run.rec --at 1.5s", "ringside play run.rec --html run.html",
+                      "ringside play run.rec --dump cluster" }
     };
     struct play play = { .dashboard = dashboard_defaults("play") };
     const struct option_rows display = dashboard_option_rows(&play.dashboard),
                              dump = dashboard_dump_option_rows(&play.dashboard),
                              exports = export_option_rows(&play.exports);
     const struct option_row rows[] = {
+        { .heading = "Position" },
         { "at", 'a', "WHEN",
           "start at an event number, at a time such as 1.5s or 00:01.500, or at `end` (default: at "
           "the failure, or at the end if there was none)",
           .text = &play.at },
+        { .heading = "Output" },
         { .table = exports.row },
+        { .heading = "Dashboard" },
         { .table = display.row },
+        { .heading = "Single frame" },
         { .table = dump.row },
         { 0 },
     };

@@ -84,7 +84,9 @@ int run_main(int argc, char **argv)
         "trace and a recording are kept in $TMPDIR or /tmp, and their names are "
         "printed. With --seeds, each failure keeps a folder there. Runs in real time are not "
         "reproducible, so their plans are not shrunk." EXIT_CODES_HELP,
-        0, INT_MAX
+        0, INT_MAX,
+        .examples = { "ringside run my.plan", "ringside run --node ./my-raft.py my.plan",
+                      "ringside run --server ./server.py --seeds 1..20" }
     };
     struct sim_options options = {
         .range = { .shard = 1,
@@ -101,6 +103,7 @@ int run_main(int argc, char **argv)
                              shared = shared_option_rows(&options.shared),
                              exports = export_option_rows(&options.shared.exports);
     const struct option_row rows[] = {
+        { .heading = "Seeds" },
         { .table = seeds.row },
         { "jobs", 0, "N", "number of seeds that run at the same time (default: 1)",
           .number32 = &options.range.jobs, .low = 1, .high = 1024 },
@@ -110,12 +113,16 @@ int run_main(int argc, char **argv)
           .flag = &options.range.continues_after_failure },
         { "seed", 0, "S", "use seed S instead of the plans' own seeds", .flag = &has_seed,
           .number = &seed, .high = UINT64_MAX },
+        { .heading = "Output" },
         { "history", 0, "FILE", "save the clients' operations to FILE, for ringside check",
           .output = &options.shared.history_path },
+        { .heading = "Cluster" },
         name_option_row("name the cluster, so that other commands can connect to it", &name),
+        { .heading = "Failures" },
         ignore_option_row(&options.shared.ignored),
         { .table = shared.row },
         server_option_row(&options.shared),
+        { .heading = "Output" },
         { .table = exports.row },
         { 0 },
     };

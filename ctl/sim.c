@@ -163,21 +163,24 @@ static int run(struct command_line *line, const uint64_t *seed)
     return event_log_close(shared->log, "sim", code);
 }
 
+static const struct syntax syntax = {
+    "PLAN...\n--seeds A..B [PLAN...]\n--merge FILE...",
+    "Run plans in virtual time and print a verdict for each (TAP 14). The peers run the same "
+    "code as on real processes, but the network and the disks are simulated. That is usually "
+    "hundreds of times faster than real time, and the same seed always gives the same run.\v"
+    "If PLAN is -, the plan is read from standard input. If a plan fails, a trace and a "
+    "recording are kept in "
+    "$TMPDIR or /tmp, or next to the file of --record. With --seeds, the smallest plan that "
+    "fails for the same reason is also "
+    "kept, and --record, --history, --html, --cast and --lanes save the run of that "
+    "plan." EXIT_CODES_HELP,
+    0, INT_MAX,
+    .examples = { "ringside sim my.plan", "ringside sim --seeds 1..1000",
+                  "ringside sim --node ./my-raft.py --seeds 1..100 --all" }
+};
+
 int sim_main(int argc, char **argv)
 {
-    static const struct syntax syntax = {
-        "PLAN...\n--seeds A..B [PLAN...]\n--merge FILE...",
-        "Run plans in virtual time and print a verdict for each (TAP 14). The peers run the same "
-        "code as on real processes, but the network and the disks are simulated. That is usually "
-        "hundreds of times faster than real time, and the same seed always gives the same run.\v"
-        "If PLAN is -, the plan is read from standard input. If a plan fails, a trace and a "
-        "recording are kept in "
-        "$TMPDIR or /tmp, or next to the file of --record. With --seeds, the smallest plan that "
-        "fails for the same reason is also "
-        "kept, and --record, --history, --html, --cast and --lanes save the run of that "
-        "plan." EXIT_CODES_HELP,
-        0, INT_MAX
-    };
     long cpus = sysconf(_SC_NPROCESSORS_ONLN);
     struct command_line line = {
         .options = { .range = { .shard = 1,
@@ -193,6 +196,7 @@ int sim_main(int argc, char **argv)
                              shared = shared_option_rows(&options->shared),
                              exports = export_option_rows(&options->shared.exports);
     const struct option_row rows[] = {
+        { .heading = "Seeds" },
         { .table = seeds.row },
         { "seed", 0, "S", "use seed S instead of the plans' own seeds", .flag = &line.has_seed,
           .number = &seed, .high = UINT64_MAX },
@@ -204,6 +208,7 @@ int sim_main(int argc, char **argv)
           .flag = &range->continues_after_failure },
         { "twice", 0, NULL, "run each seed twice, and fail if the two runs differ",
           .flag = &range->runs_twice },
+        { .heading = "Failures" },
         { "shrink", 0, NULL,
           "if a plan fails, print a smaller plan that fails for the same reason (--seeds always "
           "does)",
@@ -212,16 +217,21 @@ int sim_main(int argc, char **argv)
           .flag = &options->no_shrink },
         { "no-blame", 0, NULL, "do not search Go code for the lines that lead to a failure",
           .flag = &options->range.skips_blame },
+        { .heading = "What to test" },
         { "tests", 0, "PATTERN",
           "with --course and --seeds, run the course's own tests that match PATTERN, such as 3B or "
           "kvraft/",
           .text = &line.tests },
+        { .heading = "Seeds" },
         { "merge", 0, NULL, "combine the JSON results of all shards: ringside sim --merge FILE...",
           .flag = &line.should_merge },
+        { .heading = "Output" },
         { "history", 0, "FILE", "save the clients' operations to FILE, for ringside check",
           .output = &options->shared.history_path },
+        { .heading = "Failures" },
         ignore_option_row(&options->shared.ignored),
         { .table = shared.row },
+        { .heading = "Output" },
         { .table = exports.row },
         { 0 },
     };

@@ -239,10 +239,14 @@ static int run(struct up *up)
 
 int up_main(int argc, char **argv)
 {
-    static const struct syntax syntax = { NULL,
-                                          "Start a Raft cluster and open the dashboard. Each peer "
-                                          "is a process. The cluster stops when this command ends.",
-                                          0, 0 };
+    static const struct syntax syntax = {
+        NULL,
+        "Start a Raft cluster and open the dashboard. Each peer "
+        "is a process. The cluster stops when this command ends.",
+        0, 0,
+        .examples = { "ringside up -n 3", "ringside up --headless --preset fast --data ./data",
+                      "ringside up --node ./my-raft.py" }
+    };
     struct up up = { .config = { .cluster = { .name = NAME_DEFAULT,
                                               .settings = preset_settings("watch"),
                                               .slots = 5,
@@ -261,6 +265,7 @@ int up_main(int argc, char **argv)
                              display = dashboard_option_rows(&up.dashboard),
                              live = dashboard_live_option_rows(&up.dashboard);
     const struct option_row rows[] = {
+        { .heading = "Cluster" },
         { "peers", 'n', "N", "number of peers, 1 to 63 (default: 5, or as many as --data DIR has)",
           .flag = &up.has_size, .number32 = &cluster->slots, .low = 1, .high = PEER_MAX },
         name_option_row(NAME_HELP, &cluster->name),
@@ -272,6 +277,7 @@ int up_main(int argc, char **argv)
           "if a majority in --data DIR is lost for good, make PEER the only voter; writes may be "
           "lost, and the other peers cannot rejoin",
           .number32 = &cluster->survivor, .low = 1, .high = PEER_MAX },
+        { .heading = "Raft settings" },
         { "preset", 0, "NAME", "default settings: watch (default), lab, fast, hand or production",
           .parse = parse_preset, .context = &cluster->settings },
         { .table = settings.row },
@@ -279,6 +285,7 @@ int up_main(int argc, char **argv)
           "take a snapshot after BYTES of log entries, such as 1M (default: 64M, or "
           "half the size of the last snapshot if that is more)",
           .bytes = &cluster->log_limit },
+        { .heading = "Cluster" },
         { "headless", 0, NULL,
           "start without a dashboard; stop the cluster with Ctrl-C or: ringside down",
           .flag = &up.is_headless },
@@ -287,7 +294,9 @@ int up_main(int argc, char **argv)
           .number = &cluster->seed, .high = UINT64_MAX },
         { .table = shared.row },
         server_option_row(&up.shared),
+        { .heading = "Output" },
         { .table = exports.row },
+        { .heading = "Dashboard" },
         { .table = display.row },
         { .table = live.row },
         { 0 },

@@ -14,19 +14,20 @@ static err_t check_cluster(const char *name)
 
 int watch_main(int argc, char **argv)
 {
-    static const struct syntax syntax = { "[NAME]", "Open the dashboard on a running cluster.", 0,
-                                          2 };
+    static const struct syntax syntax = {
+        "[NAME]", "Open the dashboard on a running cluster.", 0, 2,
+        .examples = { "ringside watch", "ringside watch main --dump cluster" }
+    };
     struct dashboard_options options = dashboard_defaults("watch");
     const char *name = NULL;
     const struct option_rows display = dashboard_option_rows(&options),
                              live = dashboard_live_option_rows(&options),
                              dump = dashboard_dump_option_rows(&options);
     const struct option_row rows[] = {
-        name_option_row(NAME_HELP, &name),
-        { .table = display.row },
-        { .table = live.row },
-        { .table = dump.row },
-        { 0 },
+        { .heading = "Cluster" },   name_option_row(NAME_HELP, &name),
+        { .heading = "Dashboard" }, { .table = display.row },
+        { .table = live.row },      { .heading = "Single frame" },
+        { .table = dump.row },      { 0 },
     };
     int first = options_parse(&syntax, rows, argc, argv);
     if (first < 0) return EXIT_INPUT;

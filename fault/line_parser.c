@@ -2,6 +2,8 @@
  * error. */
 #include "fault/line_parser.h"
 
+#include "base/suggestion.h"
+
 #include <stdarg.h>
 #include <stdio.h>
 #include <string.h>
@@ -287,51 +289,6 @@ uint64_t line_time(struct line_parser *line, const char *description, uint64_t l
     return 0;
 }
 
-/* Return the edit distance between two words, or 3 if one of them is too long to be a keyword. */
-static size_t edit_distance(const char *a, size_t a_length, const char *b, size_t b_length)
-{
-    size_t row[24];
-    if (a_length >= COUNT(row) || b_length >= COUNT(row)) return 3;
-    for (size_t j = 0; j <= b_length; j++) row[j] = j;
-    for (size_t i = 1; i <= a_length; i++) {
-        size_t diagonal = row[0];
-        row[0] = i;
-        for (size_t j = 1; j <= b_length; j++) {
-            size_t replaced = diagonal + ((a[i - 1] | 0x20) != b[j - 1]);
-            diagonal = row[j];
-            row[j] = MIN_OF(replaced, MIN_OF(row[j], row[j - 1]) + 1);
-        }
-    }
-    return row[b_length];
-}
-
-/* Return true if the current word is what other tools call `word`. */
-static bool is_synonym(const struct line_parser *line, const char *word)
-{
-    static const char *const synonyms[][2] = {
-        { "crash", "kill" }, { "duplicate", "dup" },   { "latency", "delay" },
-        { "loss", "drop" },  { "split", "partition" },
-    };
-    for (size_t i = 0; i < COUNT(synonyms); i++)
-        if (line_is(line, synonyms[i][0]) && strcmp(word, synonyms[i][1]) == 0) return true;
-    return false;
-}
-
-static const char *nearest_word(const struct line_parser *line, const char *const *words,
-                                size_t count)
-{
-    const char *best = NULL;
-    size_t best_distance = 3;
-    for (size_t i = 0; line->kind == WORD_BARE && i < count; i++) {
-        if (is_synonym(line, words[i])) return words[i];
-        size_t distance = edit_distance(line->word, line->length, words[i], strlen(words[i]));
-        if (distance >= best_distance || distance + 1 >= strlen(words[i])) continue;
-        best_distance = distance;
-        best = words[i];
-    }
-    return best;
-}
-
 size_t line_one_of(struct line_parser *line, const char *description, const char *const *words,
                    size_t count)
 {
@@ -343,9 +300,12 @@ size_t line_one_of(struct line_parser *line, const char *description, const char
     for (size_t i = 0; i < count; i++) out_add(&text, "%s%s", i == 0 ? "" : ", ", words[i]);
     out_add(&text, ")");
     out_found(&text, line);
-    const char *suggestion = nearest_word(line, words, count);
-    if (suggestion != NULL) out_add(&text, "; did you mean '%s'?", suggestion);
-    line->error->suggestion = suggestion;
+
+    struct suggestion suggestion = { .typed = line->word, .length = line->length };
+    for (size_t i = 0; line->kind == WORD_BARE && i < count; i++)
+        suggestion_consider(&suggestion, words[i]);
+    out_add(&text, "%s", suggestion.text);
+    line->error->suggestion = suggestion.word;
     fail(line);
     return count;
 }

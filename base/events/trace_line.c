@@ -4,6 +4,7 @@
 #include "base/events/message_event.h"
 #include "base/events/state_member.h"
 #include "base/events/trace_text.h"
+#include "base/suggestion.h"
 #include "base/text.h"
 
 #include <string.h>
@@ -18,6 +19,22 @@ static uint32_t topic_mask(const char *word)
     return topic != TOPIC_COUNT ? 1u << topic : 0;
 }
 
+static err_t refuse_topic(const char *typed)
+{
+#define TOPIC_WORD(name, word) word,
+    static const char *const words[] = { "all", "default", TOPIC_LIST(TOPIC_WORD) };
+#undef TOPIC_WORD
+    char list[256];
+    struct out out = { list, sizeof(list), 0 };
+    struct suggestion suggestion = suggestion_for(typed);
+    for (size_t i = 0; i < COUNT(words); i++) {
+        out_add(&out, " %s", words[i]);
+        suggestion_consider(&suggestion, words[i]);
+    }
+    return err_set(ERR_INPUT, "unknown topic '%s' (expected one of:%s)%s", typed, list,
+                   suggestion.text);
+}
+
 err_t topics_parse(const char *text, uint32_t *topics)
 {
     char copy[128], *save = NULL;
@@ -26,13 +43,7 @@ err_t topics_parse(const char *text, uint32_t *topics)
     char *word = strtok_r(copy, ",", &save);
     do {
         uint32_t mask = word != NULL ? topic_mask(word) : 0;
-#define TOPIC_WORD(name, word) " " word
-        if (mask == 0)
-            return err_set(
-                ERR_INPUT,
-                "unknown topic '%s' (expected one of: all default" TOPIC_LIST(TOPIC_WORD) ")",
-                word != NULL ? word : text);
-#undef TOPIC_WORD
+        if (mask == 0) return refuse_topic(word != NULL ? word : text);
         *topics |= mask;
     } while ((word = strtok_r(NULL, ",", &save)) != NULL);
     return ERR_OK;

@@ -1,6 +1,8 @@
 /* base/raft/preset.c - the table of presets. */
 #include "base/raft/preset.h"
 
+#include "base/suggestion.h"
+
 #include <stdio.h>
 #include <string.h>
 
@@ -36,8 +38,12 @@ const struct preset *preset_find(const char *name)
 
     char names[128];
     struct out out = { names, sizeof(names), 0 };
-    for (size_t i = 0; i < COUNT(presets); i++) out_add(&out, " %s", presets[i].name);
-    err_set(ERR_INPUT, "unknown preset '%s' (expected one of:%s)", name, names);
+    struct suggestion suggestion = suggestion_for(name);
+    for (size_t i = 0; i < COUNT(presets); i++) {
+        out_add(&out, " %s", presets[i].name);
+        suggestion_consider(&suggestion, presets[i].name);
+    }
+    err_set(ERR_INPUT, "unknown preset '%s' (expected one of:%s)%s", name, names, suggestion.text);
     return NULL;
 }
 

@@ -4,6 +4,7 @@
 #include "ctl/client/dashboard.h"
 
 #include "base/spawn.h"
+#include "base/suggestion.h"
 #include "base/text.h"
 #include "ctl/client/control_client.h"
 #include "ctl/subcommands.h"
@@ -329,13 +330,16 @@ static err_t parse_scheme(const char *text, void *scheme)
         [VIZ_AUTO] = "auto", [VIZ_256] = "256",   [VIZ_8] = "8",
         [VIZ_MONO] = "mono", [VIZ_DARK] = "dark", [VIZ_LIGHT] = "light"
     };
+    struct suggestion suggestion = suggestion_for(text);
     for (size_t i = 0; i < COUNT(names); i++) {
+        suggestion_consider(&suggestion, names[i]);
         if (strcmp(names[i], text) != 0) continue;
         *(enum viz_scheme *)scheme = (enum viz_scheme)i;
         return ERR_OK;
     }
     return err_set(ERR_INPUT,
-                   "invalid --colors '%.32s' (expected auto, dark, light, 256, 8 or mono)", text);
+                   "invalid --colors '%.32s' (expected auto, dark, light, 256, 8 or mono)%s", text,
+                   suggestion.text);
 }
 
 static err_t parse_size(const char *text, void *context)

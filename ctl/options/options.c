@@ -15,31 +15,55 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
-enum { OPTIONS_MAX = 40, KEY_FIRST = 1000 };
+enum { OPTIONS_MAX = 64, HEADINGS_MAX = 12, KEY_FIRST = 1000 };
 
 /* The options of the current subcommand, both as table rows and in argp's format. An option with no
  * short form has the key KEY_FIRST plus its index. */
 static const struct option_row *options[OPTIONS_MAX];
-static struct argp_option argp_options[OPTIONS_MAX + 1];
+static struct argp_option argp_options[OPTIONS_MAX + 2];
 static size_t option_count;
+/* The headings of the help. Group N, starting at 1, has headings[N - 1]. */
+static const char *headings[HEADINGS_MAX];
+static int groups[OPTIONS_MAX]; /* the group of each option */
+static int heading_count, current_group;
+static const struct syntax *current_syntax;
 /* if true, options_parse fills these tables and returns without parsing */
 static bool is_listing_only;
 
+static void start_group(const char *heading)
+{
+    int index = 0;
+    while (index < heading_count && strcmp(headings[index], heading) != 0) index++;
+
+    CHECK(index < HEADINGS_MAX);
+    if (index == heading_count) headings[heading_count++] = heading;
+    current_group = index + 1;
+}
+
+static bool ends_table(const struct option_row *row)
+{
+    return row == NULL || (row->name == NULL && row->table == NULL && row->heading == NULL);
+}
+
 static void list_options(const struct option_row *row)
 {
-    for (; row != NULL && (row->name != NULL || row->table != NULL); row++) {
-        if (row->table != NULL) {
-            list_options(row->table);
-            continue;
-        }
+    for (; !ends_table(row); row++) {
+        if (row->heading != NULL) start_group(row->heading);
+        if (row->table != NULL) list_options(row->table);
+        if (row->name == NULL) continue;
+
+        if (heading_count == 0) start_group("Options");
         CHECK(option_count < OPTIONS_MAX);
         int key = row->letter != 0 ? row->letter : KEY_FIRST + (int)option_count;
         int flags = row->is_value_optional ? OPTION_ARG_OPTIONAL : 0;
         options[option_count] = row;
+        groups[option_count] = current_group;
         argp_options[option_count++] =
             (struct argp_option){ row->name, key, row->value, flags, row->help, 0 };
     }
-    argp_options[option_count] = (struct argp_option){ 0 };
+
+    argp_options[option_count] = (struct argp_option){ .key = 'h' };
+    argp_options[option_count + 1] = (struct argp_option){ 0 };
 }
 
 const struct argp_option *options_list(int (*run)(int argc, char **argv), const char *name)
@@ -139,12 +163,86 @@ static err_t set_option(const struct option_row *row, const char *value)
     return err == ERR_OK && row->parse != NULL ? row->parse(value, row->context) : err;
 }
 
+/* ---- help ---- */
+
+enum { HELP_WIDTH = 79, HELP_COLUMN = 29 };
+
+/* Print `text` up to its end or a \v, and end the line. The cursor is in column `indent`, where
+ * further lines also start. A line that starts with a space is not wrapped. */
+static void print_wrapped(const char *text, int indent)
+{
+    int column = indent;
+    while (*text != '\0' && *text != '\v') {
+        bool is_verbatim = column == indent && *text == ' ';
+        int length = (int)strcspn(text, is_verbatim ? "\n\v" : " \n\v");
+        if (column > indent && column + 1 + length > HELP_WIDTH)
+            column = printf("\n%*s", indent, "") - 1;
+        column += printf("%s%.*s", column > indent ? " " : "", length, text);
+
+        text += length;
+        if (*text == '\n') column = printf("\n%*s", indent, "") - 1;
+        if (*text == '\n' || *text == ' ') text++;
+    }
+    if (column > indent) printf("\n");
+}
+
+static void print_option(const struct option_row *row)
+{
+    int column = row->letter != 0 ? printf("  -%c, ", row->letter) : printf("      ");
+    column += printf("--%s", row->name);
+    if (row->value != NULL) column += printf(row->is_value_optional ? "[=%s]" : "=%s", row->value);
+
+    if (column >= HELP_COLUMN) column = printf("\n") - 1;
+    printf("%*s", HELP_COLUMN - column, "");
+    print_wrapped(row->help, HELP_COLUMN);
+}
+
+static void print_usage(const char *title, const char *arguments)
+{
+    const char *label = "Usage";
+    do {
+        int length = (int)strcspn(arguments, "\n");
+        printf("%s: %s [OPTION...]%s%.*s\n", label, title, length > 0 ? " " : "", length,
+               arguments);
+        arguments += length;
+        label = "   or";
+    } while (*arguments++ != '\0');
+}
+
+static _Noreturn void print_help(const char *title)
+{
+    const struct syntax *syntax = current_syntax;
+    print_usage(title, syntax->arguments != NULL ? syntax->arguments : "");
+    print_wrapped(syntax->description, 0);
+
+    start_group(heading_count <= 1 ? "Options" : "Other options");
+    for (int group = 1; group <= heading_count; group++) {
+        printf("\n%s:\n", headings[group - 1]);
+        for (size_t i = 0; i < option_count; i++)
+            if (groups[i] == group) print_option(options[i]);
+        if (group == current_group)
+            print_option(&(struct option_row){ "help", 'h', .help = "print this help" });
+    }
+
+    const char *details = strchr(syntax->description, '\v');
+    if (details != NULL) {
+        printf("\n");
+        print_wrapped(details + 1, 0);
+    }
+
+    printf("\nExamples:\n");
+    for (size_t i = 0; i < COUNT(syntax->examples) && syntax->examples[i] != NULL; i++)
+        printf("  %s\n", syntax->examples[i]);
+    exit(output_finish(EXIT_OK));
+}
+
 /* ---- parsing ---- */
 
 static error_t parse(int key, char *argument, struct argp_state *state)
 {
     int *first = state->input;
     if (key == ARGP_KEY_INIT) state->err_stream = NULL; /* suppress argp's second error line */
+    if (key == 'h') print_help(state->argv[0]);
     if (argument != NULL) unmask(argument);
     for (size_t i = 0; i < option_count; i++)
         if (argp_options[i].key == key)
@@ -171,11 +269,12 @@ int options_parse(const struct syntax *syntax, const struct option_row *rows, in
 {
     const struct argp argp = { argp_options, parse, syntax->arguments, syntax->description, NULL,
                                NULL,         NULL };
+    current_syntax = syntax;
     option_count = 0;
+    heading_count = 0;
     list_options(rows);
     if (is_listing_only) return -1;
-    /* omit argp's note about the arguments of short options */
-    setenv("ARGP_HELP_FMT", "no-dup-args-note", 0);
+
     err_set(ERR_OK, "%s", "");
     char *name = argv[0], full[64];
     int first = argc;
@@ -183,10 +282,7 @@ int options_parse(const struct syntax *syntax, const struct option_row *rows, in
     masked = xcalloc((size_t)argc, sizeof(*masked));
     masked_count = 0;
     for (int i = 1; i < argc && strcmp(argv[i], "--") != 0; i++) {
-        if (strcmp(argv[i], "--help") == 0 || strcmp(argv[i], "-?") == 0) {
-            argp_help(&argp, stdout, ARGP_HELP_STD_HELP & ~(unsigned)ARGP_HELP_EXIT_OK, full);
-            exit(output_finish(EXIT_OK));
-        }
+        if (strcmp(argv[i], "--help") == 0 || strcmp(argv[i], "-?") == 0) print_help(full);
         if (strcmp(argv[i], "--version") == 0) {
             printf("ringside " RINGSIDE_VERSION "\n");
             exit(output_finish(EXIT_OK));

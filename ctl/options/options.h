@@ -9,7 +9,7 @@
 #include <stdbool.h>
 #include <stdint.h>
 
-/* An option. A row without a name terminates a table of options. */
+/* An option, a heading or a nested table. An empty row terminates a table of options. */
 struct option_row {
     const char *name;  /* the long name, without "--" */
     int letter;        /* the short option letter, or 0 */
@@ -32,6 +32,9 @@ struct option_row {
     bool is_value_optional;
     /* Insert all rows of another table here. The other members of this row must be unset. */
     const struct option_row *table;
+    /* Start a group in the help. It lasts until the next heading, also across nested tables. Groups
+     * with equal headings are merged. The other members of this row must be unset. */
+    const char *heading;
 };
 /* A table of options, wrapped in a struct so that a function can return it. */
 struct option_rows {
@@ -42,12 +45,13 @@ struct syntax {
     const char *arguments;
     const char *description; /* text after \v appears at the end of the help */
     int min_arguments, max_arguments;
+    const char *examples[3]; /* two or three shell commands, for the end of the help */
 };
 
 /* Parse argv[1..]; argv[0] is the subcommand's name. `rows` is NULL if there are no options. Set
  * the options' variables, move the positional arguments to the end, and return the index of the
- * first one. `--help` and `--version` print their text and exit. If the input is bad, print one
- * line to stderr and return -1. */
+ * first one. `-h`, `--help` and `--version` print their text and exit. If the input is bad, print
+ * one line to stderr and return -1. */
 int options_parse(const struct syntax *syntax, const struct option_row *rows, int argc,
                   char **argv);
 /* Return the options of a subcommand, without running it. The next call overwrites them. */

@@ -229,11 +229,13 @@ struct option_rows shared_option_rows(struct shared_options *options)
 {
     const struct option_rows node = node_option_rows(options);
     return (struct option_rows){ {
+        { .heading = "Output" },
         { "log", 0, "FILE", "write a line for each event to FILE; - is standard output",
           .text = &options->log_path },
         { "topics", 0, "LIST", TOPICS_HELP, .parse = parse_topics, .context = &options->topics },
         { "record", 0, "FILE", "save a recording to FILE at the end, for ringside play",
           .output = &options->record_path },
+        { .heading = "What to test" },
         { "bug", 0, "NAME", "run all peers with a published bug; for a list: ringside bugs",
           .parse = parse_bug, .context = &options->bug },
         node.row[0],

@@ -3,6 +3,7 @@
 #include "node/bugs/bug.h"
 
 #include "base/err.h"
+#include "base/suggestion.h"
 #include "node/bugs/wrong_event_loop.h"
 #include "node/bugs/wrong_rules.h"
 
@@ -603,7 +604,11 @@ const struct bug *bug_find(const char *name)
         if (first == NULL && *end == '\0' && bug->number == wanted) first = bug;
     }
     if (first != NULL) return first;
-    err_set(ERR_INPUT, "unknown bug '%.64s' (`ringside bugs` lists all bugs)", name);
+
+    struct suggestion suggestion = suggestion_for(name);
+    for (size_t i = 0; i < bug_count; i++) suggestion_consider(&suggestion, bugs[i].name);
+    err_set(ERR_INPUT, "unknown bug '%.64s' (`ringside bugs` lists all bugs)%s", name,
+            suggestion.text);
     return NULL;
 }
 

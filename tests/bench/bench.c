@@ -250,7 +250,7 @@ static int run_all(int argc, char **argv)
         "[NAME...]",
         "Measure performance, and compare it with lower bounds: the best that this machine can do "
         "without Raft. The lower bounds are measured in the same run.",
-        0, INT_MAX
+        0, INT_MAX, .examples = { "bench", "bench --runs 3 --json" }
     };
     bool is_json = false, wanted[COUNT(benches)] = { 0 };
     uint32_t count = 5;

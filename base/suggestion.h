@@ -1,0 +1,23 @@
+/* base/suggestion.h - finds the word that the user probably meant.
+ * Owns   the rule for which words are similar, and the wording of "did you mean".
+ * Leaves the rest of the error message to the caller. */
+#ifndef BASE_SUGGESTION_H
+#define BASE_SUGGESTION_H
+
+#include <stddef.h>
+
+struct suggestion {
+    const char *typed; /* the unknown word; it need not be null-terminated */
+    size_t length;
+    const char *word; /* the most similar candidate so far, or NULL if none is similar */
+    size_t distance;  /* the number of edits between `typed` and `word` */
+    char text[96];    /* "; did you mean 'WORD'?", or "" if `word` is NULL */
+};
+
+/* Start a search for the null-terminated word `typed`, which must outlive the result. */
+struct suggestion suggestion_for(const char *typed);
+/* Keep `candidate` if it is at most two edits away, and nearer than all earlier candidates. The
+ * case of the typed word is ignored. `candidate` must outlive the suggestion. */
+void suggestion_consider(struct suggestion *suggestion, const char *candidate);
+
+#endif
