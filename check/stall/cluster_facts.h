@@ -10,15 +10,19 @@
 #include "check/coverage.h"
 #include "check/stall/evidence.h"
 
+/* The state of one peer. Expectations (fault/plan/expect.h) read it too. */
 struct peer_facts {
     bool is_dead, is_paused, is_starting;
     bool has_failed_disk, has_hanging_disk, has_failed_snapshot;
+    bool awaits_disk; /* reports that it waits, because it cannot write to its disk */
     uint64_t slow_disk_ns, slow_work_ns; /* added to writes, and only to a node's other work */
     uint64_t clock_rate_ppm;             /* 0 stands for the normal rate */
 
     /* Raft's state, which may be empty if the peer is dead or starting */
     enum role role;
-    uint64_t term, first_index, last_index, last_term;
+    uint32_t leader; /* the leader that the peer follows, which can be itself, or 0 */
+    uint64_t term, first_index, last_index, last_term, durable_index, commit_index, last_applied;
+    uint64_t state_hash; /* 0 if unknown */
     struct configuration configuration;
     uint64_t transfer_target;
 };

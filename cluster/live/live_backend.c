@@ -164,33 +164,12 @@ struct coverage live_backend_coverage(struct live_backend *live)
 
 static void observe_peer(const struct cluster *cluster, uint32_t id, struct expect_view *view)
 {
-    struct status_page page;
-    if (!cluster_peer_is_alive(cluster, id)) {
-        view->dead |= peer_bit(id);
-        return;
-    }
+    struct peer_facts peer = live_peer_facts(cluster, id);
+    expect_view_add(view, id, &peer);
+
     uint64_t point = cluster->control_page[id].kill_point;
-    if (point != KILL_NOWHERE && point != KILL_OFF) view->kill_pending |= peer_bit(id);
-    if (cluster->children[id].paused) return;
-    bool published = cluster_read_status(cluster, id, &page);
-    published = published && page.published_ns >= cluster->children[id].started_ns;
-    if (!published) {
-        view->starting |= peer_bit(id);
-        return;
-    }
-    view->live |= peer_bit(id);
-    if (page.disk_errno != 0) view->failed_disks |= peer_bit(id);
-    view->peer[id] = (struct expect_peer){ .role = (enum role)page.role,
-                                           .leader = (uint32_t)page.leader,
-                                           .term = page.term,
-                                           .first_index = page.first_index,
-                                           .last_index = page.last_index,
-                                           .last_term = page.last_term,
-                                           .durable_index = page.durable_index,
-                                           .commit_index = page.commit_index,
-                                           .last_applied = page.last_applied,
-                                           .state_hash = page.state_hash,
-                                           .configuration = page.configuration };
+    bool has_kill_point = point != KILL_NOWHERE && point != KILL_OFF;
+    if (has_kill_point && !peer.is_dead) view->kill_pending |= peer_bit(id);
 }
 
 static void observe(void *state, struct expect_view *view)
@@ -204,7 +183,7 @@ static void observe(void *state, struct expect_view *view)
     view->slots = cluster->peers;
     view->coverage = live_backend_coverage(live);
     for (uint32_t id = 1; id <= view->slots; id++) {
-        const struct expect_peer *peer = &view->peer[id];
+        const struct peer_facts *peer = &view->peer[id];
         /* observe_peer leaves these fields at 0 if the peer is not running */
         observe_peer(cluster, id, view);
         if (peer->role == LEADER) live->counts.term = MAX_OF(live->counts.term, peer->term);

@@ -32,7 +32,7 @@ struct node_traits status_traits(const struct cluster *cluster, struct coverage 
     return traits;
 }
 
-static struct peer_facts read_peer(const struct cluster *cluster, uint32_t id)
+struct peer_facts live_peer_facts(const struct cluster *cluster, uint32_t id)
 {
     const struct child *child = &cluster->children[id];
     const struct control_page *faults = &cluster->control_page[id];
@@ -46,15 +46,20 @@ static struct peer_facts read_peer(const struct cluster *cluster, uint32_t id)
                                 .is_paused = child->paused,
                                 .is_starting = !is_current,
                                 .has_failed_disk = page.disk_errno != 0 || is_failing_node,
-                                .has_hanging_disk = cluster_peer_is_blocked_on_disk(cluster, id),
                                 .has_failed_snapshot = page.snapshot_errno != 0,
+                                .awaits_disk = page.disk_errno != 0,
                                 .slow_disk_ns = faults->slow_disk_ns,
                                 .clock_rate_ppm = faults->skew_ppm,
                                 .role = (enum role)page.role,
+                                .leader = (uint32_t)page.leader,
                                 .term = page.term,
                                 .first_index = page.first_index,
                                 .last_index = page.last_index,
                                 .last_term = page.last_term,
+                                .durable_index = page.durable_index,
+                                .commit_index = page.commit_index,
+                                .last_applied = page.last_applied,
+                                .state_hash = page.state_hash,
                                 .configuration = page.configuration,
                                 .transfer_target = page.transfer_target };
 }
@@ -77,7 +82,9 @@ void live_diagnose(const struct supervisor *supervisor, struct question question
                    .error = live_client_last_error(supervisor->client) },
     };
 
-    for (uint32_t id = 1; id <= cluster->peers; id++)
-        diagnosis->facts.peer[id] = read_peer(cluster, id);
+    for (uint32_t id = 1; id <= cluster->peers; id++) {
+        diagnosis->facts.peer[id] = live_peer_facts(cluster, id);
+        diagnosis->facts.peer[id].has_hanging_disk = cluster_peer_is_blocked_on_disk(cluster, id);
+    }
     diagnose(diagnosis);
 }

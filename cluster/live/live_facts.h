@@ -10,6 +10,8 @@
 struct coverage status_coverage(const struct cluster *cluster);
 /* Return what the first node has declared, with the members and the timeout of `coverage`. */
 struct node_traits status_traits(const struct cluster *cluster, struct coverage coverage);
+/* Return the state of a peer, without has_hanging_disk, which is too slow to poll. */
+struct peer_facts live_peer_facts(const struct cluster *cluster, uint32_t id);
 /* Answer a question about the cluster as it is now. */
 void live_diagnose(const struct supervisor *supervisor, struct question question,
                    struct diagnosis *diagnosis);

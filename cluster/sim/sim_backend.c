@@ -345,7 +345,7 @@ struct coverage sim_backend_coverage(const struct world *world)
 
 /* A simulated peer runs its whole turn when a slow write starts. Hide the progress that a real peer
  * would make only after the write. */
-static void hide_pending_write(const struct machine *machine, struct expect_peer *peer)
+static void hide_pending_write(const struct machine *machine, struct peer_facts *peer)
 {
     const struct disk_save *save = machine->pending_save;
     if (save == NULL) return;
@@ -353,6 +353,40 @@ static void hide_pending_write(const struct machine *machine, struct expect_peer
     if (save->count > 0) peer->durable_index = save->first_index - 1;
     peer->commit_index = MIN_OF(peer->commit_index, machine->commit_seen);
     peer->last_applied = MIN_OF(peer->last_applied, machine->commit_seen);
+}
+
+static struct peer_facts machine_facts(const struct machine *machine)
+{
+    if (!machine->up) return (struct peer_facts){ .is_dead = true };
+
+    const struct peer *peer = &machine->peer;
+    struct peer_status status = machine_status(machine);
+    bool is_node = machine->world->nodes != NULL;
+    struct slow_disk disk = { machine->write_delay_ns, machine->slow_work };
+    uint64_t write_ns = slow_disk_delay_ns(disk, WORK_WRITE);
+
+    struct peer_facts facts = { .is_paused = world_is_paused(machine->world, machine->id),
+                                .has_failed_disk =
+                                    (is_node ? machine->disk_errno : peer->disk_errno) != 0,
+                                .has_failed_snapshot = peer->snapshot_errno != 0,
+                                .awaits_disk = peer->disk_errno != 0,
+                                .slow_disk_ns = write_ns,
+                                .slow_work_ns = disk.delay_ns - write_ns,
+                                .clock_rate_ppm = machine->rate_ppm,
+                                .role = status.role,
+                                .leader = status.leader,
+                                .term = status.term,
+                                .first_index = status.log.first_index,
+                                .last_index = status.log.last_index,
+                                .last_term = log_last(&status.log).term,
+                                .durable_index = status.durable_index,
+                                .commit_index = status.commit_index,
+                                .last_applied = status.last_applied,
+                                .state_hash = status.state_hash,
+                                .configuration = status.configuration,
+                                .transfer_target = status.transfer_target };
+    hide_pending_write(machine, &facts);
+    return facts;
 }
 
 static void observe(void *state, struct expect_view *view)
@@ -369,56 +403,12 @@ static void observe(void *state, struct expect_view *view)
                                            .snapshots = world->counts[COUNT_SNAPSHOTS_TAKEN] +
                                                         world->counts[COUNT_SNAPSHOTS_INSTALLED] };
     for (uint32_t id = 1; id <= view->slots; id++) {
-        const struct peer *peer = world_peer(world, id);
+        struct peer_facts peer = machine_facts(&world->machines[id]);
+        expect_view_add(view, id, &peer);
         if (machine_has_pending_kill(&world->machines[id])) view->kill_pending |= peer_bit(id);
-        if (peer == NULL) view->dead |= peer_bit(id);
-        if (peer == NULL || world_is_paused(world, id)) continue;
-
-        struct peer_status status = machine_status(&world->machines[id]);
-        struct entry_id last = log_last(&status.log);
-        view->live |= peer_bit(id);
-        if (peer->disk_errno != 0) view->failed_disks |= peer_bit(id);
-        view->peer[id] = (struct expect_peer){ .role = status.role,
-                                               .leader = status.leader,
-                                               .term = status.term,
-                                               .first_index = status.log.first_index,
-                                               .last_index = last.index,
-                                               .last_term = last.term,
-                                               .durable_index = status.durable_index,
-                                               .commit_index = status.commit_index,
-                                               .last_applied = status.last_applied,
-                                               .state_hash = status.state_hash,
-                                               .configuration = status.configuration };
-        hide_pending_write(&world->machines[id], &view->peer[id]);
     }
     expect_view_infer(view);
     expect_view_connect(view, &backend->table);
-}
-
-static struct peer_facts machine_facts(const struct machine *machine)
-{
-    if (!machine->up) return (struct peer_facts){ .is_dead = true };
-
-    const struct peer *peer = &machine->peer;
-    struct peer_status status = machine_status(machine);
-    bool is_node = machine->world->nodes != NULL;
-    struct slow_disk disk = { machine->write_delay_ns, machine->slow_work };
-    uint64_t write_ns = slow_disk_delay_ns(disk, WORK_WRITE);
-
-    return (struct peer_facts){ .is_paused = world_is_paused(machine->world, machine->id),
-                                .has_failed_disk =
-                                    (is_node ? machine->disk_errno : peer->disk_errno) != 0,
-                                .has_failed_snapshot = peer->snapshot_errno != 0,
-                                .slow_disk_ns = write_ns,
-                                .slow_work_ns = disk.delay_ns - write_ns,
-                                .clock_rate_ppm = machine->rate_ppm,
-                                .role = status.role,
-                                .term = status.term,
-                                .first_index = status.log.first_index,
-                                .last_index = status.log.last_index,
-                                .last_term = log_last(&status.log).term,
-                                .configuration = status.configuration,
-                                .transfer_target = status.transfer_target };
 }
 
 static void diagnose_world(void *state, struct question question, struct diagnosis *diagnosis)

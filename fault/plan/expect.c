@@ -17,6 +17,20 @@ static bool is_leader(const struct expect_view *view, uint32_t id)
     return peer_in(view->live, id) && view->peer[id].role == LEADER;
 }
 
+void expect_view_add(struct expect_view *view, uint32_t id, const struct peer_facts *peer)
+{
+    if (peer->is_dead) view->dead |= peer_bit(id);
+    if (peer->is_dead || peer->is_paused) return;
+    if (peer->is_starting) {
+        view->starting |= peer_bit(id);
+        return;
+    }
+
+    view->live |= peer_bit(id);
+    if (peer->awaits_disk) view->failed_disks |= peer_bit(id);
+    view->peer[id] = *peer;
+}
+
 void expect_view_connect(struct expect_view *view, const struct link_table *links)
 {
     for (uint32_t a = 1; a <= view->slots; a++) {
@@ -43,7 +57,7 @@ void expect_view_infer(struct expect_view *view)
     bool has_leader = coverage_has(view->coverage, STATE_BIT(LEADER));
     bool has_applied = coverage_has(view->coverage, STATE_BIT(APPLIED));
     for (uint32_t id = 1; id <= view->slots; id++) {
-        struct expect_peer *peer = &view->peer[id];
+        struct peer_facts *peer = &view->peer[id];
         if (!peer_in(view->live, id)) continue;
 
         if (!has_leader && peer->role == FOLLOWER) peer->leader = leader_of_term(view, peer->term);
@@ -111,7 +125,7 @@ void expect_add_uncommitted(const struct expect_view *view, struct out *out)
 {
     uint32_t id = newest_leader(view, view->live), copies = 0;
     peer_set voters = id != PEER_NONE ? configuration_voters(&view->peer[id].configuration) : 0;
-    const struct expect_peer *leader = &view->peer[id];
+    const struct peer_facts *leader = &view->peer[id];
     if (!coverage_has(view->coverage, STATE_BIT(COMMIT))) return;
     if (id == 0 || leader->last_index <= leader->commit_index) return;
 
@@ -206,7 +220,7 @@ static bool is_dead(const struct expect_view *view, uint32_t id, char *observed,
 static bool is_committed(const struct expect_view *view, const struct configuration *configuration)
 {
     for (uint32_t id = 1; id <= view->slots; id++) {
-        const struct expect_peer *peer = &view->peer[id];
+        const struct peer_facts *peer = &view->peer[id];
         if (!peer_in(view->live, id)) continue;
 
         bool uses_it = peer->configuration.index == configuration->index &&
@@ -231,14 +245,14 @@ static bool has_voters(const struct expect_view *view, peer_set voters, char *ob
     return committed && !configuration_is_joint(&configuration) && configuration.voters == voters;
 }
 
-static bool has_same_log(const struct expect_peer *a, const struct expect_peer *b)
+static bool has_same_log(const struct peer_facts *a, const struct peer_facts *b)
 {
     return a->last_index == b->last_index && a->last_term == b->last_term &&
            a->last_applied == b->last_applied && a->state_hash == b->state_hash;
 }
 
 /* Omit what a user's node has not reported. */
-static void describe_log_state(const struct expect_view *view, const struct expect_peer *peer,
+static void describe_log_state(const struct expect_view *view, const struct peer_facts *peer,
                                struct out *out)
 {
     bool knows_all = subject_has(view->coverage.subject, SHOWS_ALL_STATE),
@@ -257,7 +271,7 @@ static void describe_logs(const struct expect_view *view, char *observed, size_t
     if (size == 0) return;
 
     for (uint32_t id = 1; id <= view->slots; id++) {
-        const struct expect_peer *peer = &view->peer[id];
+        const struct peer_facts *peer = &view->peer[id];
         peer_set same = 0;
         if (!peer_in(left, id)) continue;
 
@@ -291,11 +305,11 @@ static bool has_equal_logs(const struct expect_view *view, char *observed, size_
         return false;
     }
 
-    const struct expect_peer *first = NULL;
+    const struct peer_facts *first = NULL;
     uint64_t hash = 0;
     bool equal = live != 0 && starting == 0;
     for (uint32_t id = 1; id <= view->slots; id++) {
-        const struct expect_peer *peer = &view->peer[id];
+        const struct peer_facts *peer = &view->peer[id];
         if (!peer_in(live, id)) continue;
         if (first == NULL) first = peer;
 
@@ -353,7 +367,7 @@ static bool has_short_logs(const struct expect_view *view, uint64_t limit, char 
     uint64_t max_entries = 0;
     uint32_t longest = 0;
     for (uint32_t id = 1; id <= view->slots; id++) {
-        const struct expect_peer *peer = &view->peer[id];
+        const struct peer_facts *peer = &view->peer[id];
         if (!peer_in(view->live, id)) continue;
         uint64_t entries = peer->last_index + 1 - peer->first_index;
         if (longest == 0 || entries > max_entries) {
@@ -381,7 +395,7 @@ static bool is_below_limit(uint64_t count, uint64_t limit, const char *singular,
 }
 
 /* Check an expectation with `on` against one peer, and append what the peer really does. */
-static bool holds_on_peer(const struct expect_peer *peer, const struct step *step, struct out *out)
+static bool holds_on_peer(const struct peer_facts *peer, const struct step *step, struct out *out)
 {
     if (step->expect == EXPECT_VOTERS) {
         out_add(out, "uses ");

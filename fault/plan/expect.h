@@ -16,16 +16,9 @@
 #include "base/raft/raft_types.h"
 #include "base/text.h"
 #include "check/coverage.h"
+#include "check/stall/cluster_facts.h"
 #include "fault/plan/plan.h"
 
-struct expect_peer {
-    enum role role;
-    /* the leader that the peer follows, which can be itself, or 0 if there is none */
-    uint32_t leader;
-    uint64_t term, first_index, last_index, last_term, durable_index, commit_index, last_applied;
-    uint64_t state_hash; /* 0 if unknown */
-    struct configuration configuration;
-};
 struct expect_counts {  /* totals since the cluster started */
     uint64_t rpcs;      /* number of RPCs that the peers have received */
     uint64_t elections; /* number of elections won; too low if events were missed */
@@ -49,10 +42,12 @@ struct expect_view {
      * each other if their link blocks all messages in either direction. */
     peer_set reaches[PEER_MAX + 1];
     /* the state of each peer, which is valid only for live peers */
-    struct expect_peer peer[PEER_MAX + 1];
+    struct peer_facts peer[PEER_MAX + 1];
     struct expect_counts counts;
 };
 
+/* Add peer `id` to the sets that its facts put it in, and keep its state if it is live. */
+void expect_view_add(struct expect_view *view, uint32_t id, const struct peer_facts *peer);
 /* Fill view->reaches from view->live and the link rules. */
 void expect_view_connect(struct expect_view *view, const struct link_table *links);
 /* Fill in members that a user's nodes do not report. Without `leader`, a follower follows the

@@ -101,7 +101,7 @@ static void fake_observe(void *state, struct expect_view *view)
     view->reaches[1] = peer_bit(1);
     if (fake.now_ns < fake.started_ns) view->starting = peer_bit(1);
     if (fake.now_ns < fake.leader_ns) return;
-    view->peer[1] = (struct expect_peer){ .role = LEADER, .leader = 1, .term = 1 };
+    view->peer[1] = (struct peer_facts){ .role = LEADER, .leader = 1, .term = 1 };
     view->peer[1].configuration = configuration_initial(1);
     view->counts.elections = 1;
 }
@@ -439,9 +439,9 @@ static void wait_distinguishes_leaders_from_candidates(void **unused)
     static const struct expect_counts none;
     struct expect_view view = { .slots = 5, .live = peers_up_to(4), .dead = peer_bit(5) };
     for (uint32_t id = 1; id <= 4; id++) view.reaches[id] = peers_up_to(4);
-    view.peer[1] = (struct expect_peer){ .role = CANDIDATE, .term = 5 };
-    view.peer[2] = (struct expect_peer){ .role = LEADER, .leader = 2, .term = 4 };
-    view.peer[3] = view.peer[4] = (struct expect_peer){ .role = FOLLOWER, .leader = 2, .term = 4 };
+    view.peer[1] = (struct peer_facts){ .role = CANDIDATE, .term = 5 };
+    view.peer[2] = (struct peer_facts){ .role = LEADER, .leader = 2, .term = 4 };
+    view.peer[3] = view.peer[4] = (struct peer_facts){ .role = FOLLOWER, .leader = 2, .term = 4 };
     for (uint32_t id = 1; id <= 4; id++) view.peer[id].configuration = configuration_initial(5);
     for (size_t i = 0; i < COUNT(expected_rows); i++) {
         char line[64], seen[256];

@@ -8,6 +8,7 @@
 #include "fault/plan/expect.h"
 #include "viz/record/entry_texts.h"
 #include "viz/record/state.h"
+#include "viz/record/state_facts.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -111,15 +112,11 @@ static void update_leader(struct numbers *numbers, const struct cluster_state *s
 {
     struct expect_view view = { .slots = state->slots };
     for (uint32_t id = 1; id <= state->slots; id++) {
-        const struct model_peer *peer = &state->peer[id];
-        if (!peer->published || !peer->process.alive || peer->process.paused) continue;
-        view.live |= peer_bit(id);
-        if (peer->page.disk_errno != 0) view.failed_disks |= peer_bit(id);
-        view.peer[id].role = (enum role)peer->page.role;
-        view.peer[id].leader = (uint32_t)peer->page.leader;
-        view.peer[id].term = peer->page.term;
-        view.peer[id].configuration = state_configuration(state, id);
-        if (peer->page.role == LEADER) view.counts.term = MAX_OF(view.counts.term, peer->page.term);
+        if (!state->peer[id].published) continue;
+
+        struct peer_facts peer = state_peer_facts(state, id);
+        expect_view_add(&view, id, &peer);
+        if (view.peer[id].role == LEADER) view.counts.term = MAX_OF(view.counts.term, peer.term);
     }
     for (uint32_t a = 1; a <= state->slots; a++)
         for (uint32_t b = 1; b <= state->slots && view.peer[a].role == LEADER; b++)

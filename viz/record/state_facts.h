@@ -7,5 +7,7 @@
 
 /* The facts point into `state`. They have no evidence, because a state has no past. */
 struct cluster_facts state_facts(const struct cluster_state *state);
+/* Return the facts of one peer, 1 to state->slots. */
+struct peer_facts state_peer_facts(const struct cluster_state *state, uint32_t id);
 
 #endif
