@@ -15,7 +15,7 @@ words() { # arguments: the target's name, then its source files
 }
 words plan fault/command.h fault/plan/plan.h fault/command_syntax.c fault/selector.h base/text.c fault/line_parser.c
 words control fault/command.h cluster/live/control/control_request.c fault/command_syntax.c fault/selector.h base/text.c
-words history check/history*.c
+words history check/history/*.c
 printf '%s\n' "$@" | xargs -P "$jobs" -I{} sh -c '
     work=$folder/corpus/{} log=$folder/{}.log words=$folder/{}.dict
     mkdir -p "$work"

@@ -187,6 +187,22 @@ static void links_between_documents_work(void **state)
                      0);
 }
 
+/* Every word that names a file or a folder of the code exists. The changelog and the files of older
+ * versions are history, and a word with capitals, such as NAME, is a placeholder. */
+static void named_paths_exist(void **state)
+{
+    UNUSED(state);
+    assert_int_equal(
+        system("folders='base shm node host check fault cluster viz ctl tests' &&"
+               " paths=$(grep -rIhoP --exclude=CHANGELOG.md --exclude-dir=compatibility"
+               " --exclude=go_build.sh" /* makes a Go module named node */
+               "  \"(?<![\\w./}-])($(echo $folders | tr ' ' '|'))/[a-z0-9_/*-]*\""
+               "'(/|[.](c|h|js|plan|py|sed|sh|txt))(?![\\w*$%{<-])'"
+               "  $folders docs examples plans scripts .ci Makefile *.md | sort -u) &&"
+               " [ -n \"$paths\" ] && ls -d $paths >/dev/null"),
+        0);
+}
+
 /* The Debian package and the container image are built with the packages in the Makefile. */
 static void debian_package_has_every_library(void **state)
 {
@@ -214,6 +230,7 @@ int main(void)
         cmocka_unit_test(documents_name_every_preset_and_topic),
         cmocka_unit_test(documents_list_every_invariant_and_failure),
         cmocka_unit_test(links_between_documents_work),
+        cmocka_unit_test(named_paths_exist),
         cmocka_unit_test(debian_package_has_every_library),
         cmocka_unit_test(index_lists_every_document),
         cmocka_unit_test(control_socket_is_documented),
