@@ -75,7 +75,7 @@ run: all
 # CPU, and the longest start first. They use the system's Python, because wrappers such as pyenv start slowly.
 JOBS    ?= $(shell expr 3 '*' $$(nproc))
 TESTS   ?= /
-LONGEST := virtual_nodes web_slides lab2c lab2d node plans web_page fault_live bug_run web_picture learn lab_sim lab2b
+LONGEST := lab2c lab2d lab2b node web_page fault_live learn virtual_nodes reports web_slides web_picture plans bug_run
 TEST_SOURCES := $(sort $(shell find tests -name '*_test.c'))
 TEST_SCRIPTS := $(wildcard tests/host/*.sh)
 # The files of $(2) that are in the folders named in $(1). The folder / is all of tests/.
@@ -84,10 +84,12 @@ names_of = $(patsubst %_test.c,%,$(notdir $(1)))
 expand   = $(filter-out %/,$(1)) $(call names_of,$(call in_folders,$(1),$(TEST_SOURCES)))
 programs = $(patsubst %,$(OUT)/tests/%_test,$(filter $(1),$(LONGEST)) $(filter-out $(LONGEST),$(1)))
 CHOSEN  := $(filter-out $(call expand,$(SKIP)),$(call expand,$(TESTS)))
-HAVE_LONG_RUNS := $(call names_of,$(shell grep -l tests/harness/long.h $(TEST_SOURCES)))
+# These spend all their time in Chromium, so `make test` runs them only if TESTS names them.
+ONLY_LONG := web_slides web_picture chrome_trace
+HAVE_LONG_RUNS := $(ONLY_LONG) $(call names_of,$(shell grep -l tests/harness/long.h $(TEST_SOURCES)))
 RUN_TESTS := PATH="/usr/bin:$$PATH" scripts/run_tests.py --jobs $(JOBS) $(UPTIME:%=--uptime %) $(SLOW:%=--slow %)
 
-test: $(call programs,$(CHOSEN)) | all
+test: $(call programs,$(filter-out $(filter-out $(TESTS),$(ONLY_LONG)),$(CHOSEN))) | all
 	@$(if $(filter %san,$(VARIANT)),PATIENCE=400 $(RUN_TESTS) --timeout 600,$(RUN_TESTS)) $^
 
 # The shell scripts test the course, libraries and servers. Each can also be run directly.

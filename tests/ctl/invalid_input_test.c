@@ -4,6 +4,7 @@
 #include "base/rng.h"
 #include "ctl/subcommands.h"
 #include "tests/harness/group.h"
+#include "tests/harness/long.h"
 #include "tests/harness/sandbox.h"
 
 #include <stdio.h>
@@ -198,5 +199,7 @@ static void input_causes_a_result_or_one_error(void **state)
 int main(void)
 {
     GROUP_ROWS(rows, name, input_causes_a_result_or_one_error);
+
+    TESTS_IN(LONG_RUN, "*a million *", "run: an endless pipe");
     return group_run("garbage");
 }

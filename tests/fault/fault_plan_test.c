@@ -9,6 +9,7 @@
 #include "tests/fault/fault_equal.h"
 #include "tests/harness/files.h"
 #include "tests/harness/group.h"
+#include "tests/harness/long.h"
 
 #define PLANS_MIN 12 /* the test must find at least this many plans in plans/ */
 
@@ -481,5 +482,7 @@ int main(void)
     GROUP_TEST(every_plan_in_the_repository_parses);
     GROUP_TEST(load_error_names_the_problem);
     GROUP_TEST(dash_is_standard_input);
+
+    TESTS_IN(LONG_RUN, "plan_with_a_million_lines_*");
     return group_run("fault_plan");
 }

@@ -1,14 +1,21 @@
 /* tests/harness/group.c - the list of tests in this program. */
 #include "tests/harness/group.h"
 #include "tests/harness/cmocka.h"
+#include "tests/harness/long.h"
 #include "tests/harness/storage/test_store.h"
 
+#include <fnmatch.h>
 #include <stdio.h>
 
 static struct CMUnitTest tests[512];
 static size_t test_count;
 static char names[64][100];
 static size_t name_count;
+static struct assignment {
+    const char *pattern;
+    enum test_runs runs;
+} assignments[64];
+static size_t assignment_count;
 
 void group_add_test(const struct CMUnitTest *test)
 {
@@ -31,6 +38,29 @@ void group_add_in_modes(const char *name, void (*test)(void **))
     }
 }
 
+void group_assign(enum test_runs runs, const char *const *patterns)
+{
+    for (; *patterns != NULL; patterns++) {
+        CHECK(assignment_count < COUNT(assignments));
+        assignments[assignment_count++] = (struct assignment){ *patterns, runs };
+    }
+}
+
+bool is_in_this_run(const char *name)
+{
+    for (size_t i = 0; i < assignment_count; i++)
+        if (fnmatch(assignments[i].pattern, name, 0) == 0)
+            return (assignments[i].runs & SHORT_OR_LONG(SHORT_RUN, LONG_RUN)) != 0;
+    return true;
+}
+
+static bool matches_a_test(const char *pattern)
+{
+    for (size_t i = 0; i < test_count; i++)
+        if (fnmatch(pattern, tests[i].name, 0) == 0) return true;
+    return false;
+}
+
 int group_run(const char *title)
 {
     return group_run_with(title, NULL, NULL);
@@ -38,5 +68,14 @@ int group_run(const char *title)
 
 int group_run_with(const char *title, int (*setup)(void **), int (*teardown)(void **))
 {
-    return _cmocka_run_group_tests(title, tests, test_count, setup, teardown);
+    for (size_t i = 0; i < assignment_count; i++) {
+        if (matches_a_test(assignments[i].pattern)) continue;
+        print_error("no test matches the pattern '%s'\n", assignments[i].pattern);
+        return 1;
+    }
+
+    size_t chosen = 0;
+    for (size_t i = 0; i < test_count; i++)
+        if (is_in_this_run(tests[i].name)) tests[chosen++] = tests[i];
+    return _cmocka_run_group_tests(title, tests, chosen, setup, teardown);
 }

@@ -14,4 +14,15 @@ static inline bool is_long_run(void)
 /* Choose the value for `make test` or for `make test-long`, such as a number of seeds. */
 #define SHORT_OR_LONG(short_value, long_value) (is_long_run() ? (long_value) : (short_value))
 
+enum test_runs { SHORT_RUN = 1, LONG_RUN = 2, BOTH_RUNS = SHORT_RUN | LONG_RUN };
+
+/* Say in which runs group_run (tests/harness/group.h) executes the tests whose names match one of
+ * the shell patterns. The first pattern that matches decides, and all other tests are in both runs.
+ * A pattern that matches no test fails the program. A test that uses SHORT_OR_LONG must not be
+ * limited to SHORT_RUN. */
+#define TESTS_IN(runs, ...) group_assign(runs, (const char *const[]){ __VA_ARGS__, NULL })
+void group_assign(enum test_runs runs, const char *const *patterns);
+/* Return true if the test with this name belongs to the current run. */
+bool is_in_this_run(const char *name);
+
 #endif

@@ -1,6 +1,7 @@
 /* tests/host/client_links_test.c - faults between clients and peers, in real and virtual time. */
 #include "ctl/subcommands.h"
 #include "tests/harness/group.h"
+#include "tests/harness/long.h"
 #include "tests/harness/sandbox.h"
 
 #include <string.h>
@@ -88,5 +89,7 @@ int main(void)
     };
     GROUP_TESTS(fixed);
     GROUP_ROWS_WITH(rows, name, plan_gets_its_verdict, sandbox_setup, sandbox_teardown_failed);
+
+    TESTS_IN(LONG_RUN, "shrunk_plan_keeps_the_fault", "a node with retries *", "a lost write *");
     return group_run("client_links");
 }

@@ -1,6 +1,8 @@
 /* tests/host/go_test.c - the unit tests of the Go module, and one run of --course.
  * tests/host/course.sh has the longer tests. */
 #include "ctl/subcommands.h"
+#include "tests/harness/group.h"
+#include "tests/harness/long.h"
 #include "tests/harness/sandbox.h"
 #include "tests/harness/skip.h"
 
@@ -45,5 +47,9 @@ int main(void)
 {
     const struct CMUnitTest tests[] = { IN_SANDBOX(unit_tests_pass),
                                         IN_SANDBOX(course_solution_passes) };
-    return cmocka_run_group_tests(tests, NULL, NULL);
+    GROUP_TESTS(tests);
+
+    TESTS_IN(SHORT_RUN, "course_solution_passes");
+    TESTS_IN(LONG_RUN, "unit_tests_pass");
+    return group_run("go");
 }

@@ -3,6 +3,7 @@
 #include "base/exit_code.h"
 #include "tests/harness/bubblewrap.h"
 #include "tests/harness/group.h"
+#include "tests/harness/long.h"
 #include "tests/harness/sandbox.h"
 #include "tests/harness/seccomp.h"
 
@@ -217,5 +218,7 @@ int main(void)
     GROUP_ROWS_WITH(attacks, name, attack_works_only_without_sandbox, sandbox_setup, teardown);
     GROUP_ROWS_WITH(clocks, name, faults_work, sandbox_setup, sandbox_teardown);
     GROUP_TESTS(tests);
+
+    TESTS_IN(LONG_RUN, "memory_of_all_processes_counts", "faults work in real time");
     return group_run("jail");
 }

@@ -2,6 +2,7 @@
 #include "base/exit_code.h"
 #include "host/node/node_files.h"
 #include "tests/harness/group.h"
+#include "tests/harness/long.h"
 #include "tests/harness/sandbox.h"
 #include "tests/harness/seccomp.h"
 
@@ -104,5 +105,7 @@ int main(void)
     GROUP_ROWS_WITH(rows, way, power_cut_loses_only_unsynced_data, sandbox_setup,
                     sandbox_teardown_failed);
     GROUP_TESTS(tests);
+
+    TESTS_IN(LONG_RUN, "template_recovers_from_disk_faults");
     return group_run("node_disk");
 }

@@ -6,6 +6,7 @@
 #include "host/process/panic_scanner.h"
 #include "tests/harness/control.h"
 #include "tests/harness/group.h"
+#include "tests/harness/long.h"
 #include "tests/harness/seccomp.h"
 
 #include <signal.h>
@@ -230,5 +231,7 @@ int main(void)
     group_add_test(&(struct CMUnitTest)IN_SANDBOX(pause_stops_a_daemon));
     GROUP_ROWS(crash_rows, name, crashes_are_told_apart);
     GROUP_TEST(long_log_keeps_whole_lines_at_both_ends);
+
+    TESTS_IN(LONG_RUN, "a slow exit keeps its reason", "endless work is a storm");
     return group_run("node_session");
 }

@@ -7,6 +7,7 @@
 #include "host/process/child.h"
 #include "tests/harness/control.h"
 #include "tests/harness/group.h"
+#include "tests/harness/long.h"
 #include "tests/harness/wording.h"
 
 #include <signal.h>
@@ -288,7 +289,7 @@ static void false_report_is_a_violation(void **state)
 static void missing_program_is_reported_once(void **state)
 {
     UNUSED(state);
-    for (int i = 0; i < 40; i++) {
+    for (int i = 0; i < SHORT_OR_LONG(3, 40); i++) {
         struct output output = RUN("up", "--headless", "-n", "15", "--node", "./missing -x");
         assert_int_equal(output.code, EXIT_INPUT);
         assert_contains(output.err, "the node exited with code 127");
@@ -459,5 +460,9 @@ int main(void)
     GROUP_ROWS_WITH(bad_nodes, mode, misbehaving_node_is_reported_once, open_sandbox,
                     close_sandbox);
     GROUP_ROWS_WITH(dying_nodes, mode, death_of_a_node_is_explained, open_sandbox, close_sandbox);
+
+    TESTS_IN(LONG_RUN, "missing_init_ok_is_explained", "failure_quotes_the_panic_of_a_thread",
+             "course_plan_*", "silence_is_not_*", "half_line", "deaf*", "flood", "crashes_in_*",
+             "crashes_with_*");
     return group_run("node");
 }

@@ -15,6 +15,7 @@
 #include <stdlib.h>
 #include <string.h>
 #include <sys/stat.h>
+#include <unistd.h>
 
 #define TEMPLATE "examples/raft.py"
 enum { SMALLEST_LINES = 6 }; /* of a shrunk plan, without the expectation that fails */
@@ -377,9 +378,24 @@ static void false_report_is_found(void **state)
     assert_contains(output.out, report->failure);
 }
 
-static bool should_search(const char *sed_path, size_t position)
+/* Replay the plan that is known to show a bug, if there is one. */
+static void add_replay(char *sed_path)
 {
-    return is_long_run() ? !has_remark(sed_path, "# The search is slow") : position == 0;
+    char plan[128];
+    snprintf(plan, sizeof(plan), "%.*s.plan", (int)(strlen(sed_path) - strlen(".sed")), sed_path);
+    if (access(plan, F_OK) != 0) return;
+
+    group_add_test(&(struct CMUnitTest){ sed_path, known_plan_finds_the_bug, sandbox_setup,
+                                         sandbox_teardown_failed, sed_path });
+}
+
+/* Search for a bug with seeds, in a long run. */
+static void add_search(char *sed_path)
+{
+    if (!is_long_run() || has_remark(sed_path, "# The search is slow")) return;
+
+    group_add_test(&(struct CMUnitTest){ sed_path, seeds_find_the_bug, sandbox_setup,
+                                         sandbox_teardown_failed, sed_path });
 }
 
 int main(void)
@@ -406,14 +422,18 @@ int main(void)
     glob_t bugs;
     GROUP_TESTS(fixed);
     CHECK(glob("tests/host/bugs/*.sed", 0, NULL, &bugs) == 0);
-    for (size_t i = 0; i < bugs.gl_pathc; i++) /* a short run searches only for the first bug */
-        group_add_test(&(struct CMUnitTest){
-            bugs.gl_pathv[i],
-            should_search(bugs.gl_pathv[i], i) ? seeds_find_the_bug : known_plan_finds_the_bug,
-            sandbox_setup, sandbox_teardown_failed, bugs.gl_pathv[i] });
+    for (size_t i = 0; i < bugs.gl_pathc; i++) {
+        add_replay(bugs.gl_pathv[i]);
+        add_search(bugs.gl_pathv[i]);
+    }
     GROUP_ROWS_WITH(mistakes, name, mistake_is_explained, sandbox_setup, sandbox_teardown_failed);
     GROUP_ROWS_WITH(false_reports, name, false_report_is_found, sandbox_setup,
                     sandbox_teardown_failed);
+
+    TESTS_IN(BOTH_RUNS, "*/no-sync.sed");
+    TESTS_IN(LONG_RUN, "*.sed", "course_plans_*", "deadlines_follow_the_election_timeout",
+             "example_node_is_deterministic", "example_plans_pass", "nodes_can_use_snapshots",
+             "exception_is_reported", "a node omits the newline", "a node never stops writing");
     int failed = group_run("virtual_nodes");
     globfree(&bugs);
     return failed;

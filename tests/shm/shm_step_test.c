@@ -6,6 +6,7 @@
 #include "shm/ring.h"
 #include "shm/trace.h"
 #include "tests/harness/group.h"
+#include "tests/harness/long.h"
 #include "tests/harness/single_step.h"
 #include "tests/harness/skip.h"
 #include <fcntl.h>
@@ -514,5 +515,9 @@ int main(void)
     latch = (struct latch *)(void *)world->latch;
     CHECK(latch_bytes(WORDS) == sizeof(world->latch));
     GROUP_ROWS(rows, name, kill_is_checked_at_every_instruction);
+
+    TESTS_IN(BOTH_RUNS, "write a record and ring the doorbell", "broken: the tail *",
+             "write a latch", "read");
+    TESTS_IN(LONG_RUN, "*");
     return group_run("shared memory after a kill at each instruction");
 }

@@ -348,5 +348,8 @@ int main(void)
     GROUP_ROWS(right_rows, name, correct_rules_pass);
     if (is_long_run()) GROUP_ROWS(long_rows, name, correct_rules_pass);
     GROUP_ROWS(command_rows, name, command_gives_the_expected_result);
+
+    TESTS_IN(LONG_RUN, "three peers*", "a bug is found with no-op *", "unverified entries *",
+             "commit-goes-back", "snapshot-deletes-tail");
     return group_run("explore");
 }

@@ -4,6 +4,8 @@
 #include "cluster/live/control/control_server.h"
 #include "tests/harness/cmocka.h"
 #include "tests/harness/control.h"
+#include "tests/harness/group.h"
+#include "tests/harness/long.h"
 
 #include <errno.h>
 #include <signal.h>
@@ -381,5 +383,9 @@ int main(int argc, char **argv)
         TEST(failed_accept_causes_no_busy_loop),
     };
     if (argc > 1) cmocka_set_test_filter(argv[1]);
-    return cmocka_run_group_tests_name("control limits", tests, NULL, NULL);
+    GROUP_TESTS(tests);
+
+    TESTS_IN(LONG_RUN, "replies_behind_*", "pending_requests_*", "large_replies_*",
+             "stream_of_requests_*");
+    return group_run("control limits");
 }

@@ -2,6 +2,7 @@
  * survive, commits continue while a majority is running, and all logs are equal at the end. */
 #include "tests/harness/control.h"
 #include "tests/harness/group.h"
+#include "tests/harness/long.h"
 
 #include <stdio.h>
 #include <stdlib.h>
@@ -558,5 +559,9 @@ int main(int argc, char **argv)
 {
     if (argc > 1) cmocka_set_test_filter(argv[1]);
     GROUP_ROWS_WITH(rows, name, cluster_survives_the_fault, scene_open, scene_close);
+
+    TESTS_IN(BOTH_RUNS, "*killed at before-write");
+    TESTS_IN(LONG_RUN, "*killed at *", "kill -9 under load", "the lab's unreliable network",
+             "a leader is paused and *");
     return group_run("fault live");
 }

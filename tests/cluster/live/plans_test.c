@@ -2,6 +2,7 @@
  * plan passes and that its faults really happened. Plans run two at a time, because they spend most
  * of their time waiting. */
 #include "tests/harness/group.h"
+#include "tests/harness/long.h"
 #include "tests/harness/sandbox.h"
 #include "tests/harness/tap.h"
 
@@ -64,7 +65,7 @@ static void start_next_runs(void)
     size_t running = 0;
     for (size_t i = 0; i < run_count; i++) {
         if (runs[i].started && !program_ended(&runs[i].program)) running++;
-        if (runs[i].started || running >= AT_ONCE) continue;
+        if (runs[i].started || running >= AT_ONCE || !is_in_this_run(runs[i].path)) continue;
         const char *words[] = { "run", runs[i].path, NULL };
         program_start(&runs[i].program, words);
         runs[i].started = true;
@@ -128,6 +129,10 @@ int main(void)
         group_add(runs[run_count].path, plan_passes, &runs[run_count]);
     }
     GROUP_TEST(every_documented_behavior_has_a_plan);
+
+    TESTS_IN(SHORT_RUN, "plans/election.plan", "plans/leader-dies.plan", "plans/slow-disk.plan",
+             "plans/tour.plan");
+    TESTS_IN(LONG_RUN, "plans/*");
     int failed = group_run_with("plans", sandbox_setup, sandbox_teardown);
     globfree(&found);
     return failed;

@@ -311,5 +311,7 @@ int main(void)
         IN_SANDBOX_FAILED(interrupted_search_prints_the_best_plan),
     };
     GROUP_TESTS(ends);
+
+    TESTS_IN(LONG_RUN, "a value that cannot be read");
     return group_run("shrink");
 }

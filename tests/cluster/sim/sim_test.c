@@ -551,5 +551,7 @@ int main(void)
         IN_SANDBOX_FAILED(results_are_saved_before_they_are_printed),
     };
     GROUP_TESTS(others);
+
+    TESTS_IN(LONG_RUN, "random_plans_use_every_verb", "gnu_parallel_runs_shards", "votes_arrive_*");
     return group_run("sim");
 }

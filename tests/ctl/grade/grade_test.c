@@ -95,5 +95,9 @@ int main(void)
     GROUP_ROWS_WITH(verdicts, name, plan_gives_verdict, sandbox_setup, sandbox_teardown);
     GROUP_TESTS(tests);
     if (is_long_run()) GROUP_TESTS(long_tests);
+
+    TESTS_IN(SHORT_RUN, "reads through the log pass", "a false empty log fails",
+             "hidden roles are not checked", "node_without_virtual_time_*");
+    TESTS_IN(LONG_RUN, "*");
     return group_run("grade");
 }

@@ -12,6 +12,7 @@
 #include "ctl/learn/lessons.h"
 #include "fault/plan/plan.h"
 #include "tests/harness/group.h"
+#include "tests/harness/long.h"
 #include "tests/harness/tap.h"
 #include "tests/harness/viz/terminal.h"
 #include "tests/harness/wording.h"
@@ -281,6 +282,8 @@ static void advance_all_lessons(void)
 {
     size_t running = 0, walking = 0;
     for (size_t i = 0; i < lesson_count; i++) {
+        if (!is_in_this_run(lessons[i].title)) continue;
+
         struct run *run = &runs[i];
         struct walk *walk = &run->walk;
         snprintf(walk->number, sizeof(walk->number), "%zu", i + 1);
@@ -592,5 +595,8 @@ int main(int argc, char **argv)
     }
     if (argc > 1) cmocka_set_test_filter(argv[1]);
     int failed = cmocka_run_group_tests_name("reader", others, NULL, NULL);
+
+    TESTS_IN(SHORT_RUN, lessons[0].title, lessons[0].summary);
+    TESTS_IN(LONG_RUN, "*");
     return failed + group_run_with("lessons", sandbox_setup, sandbox_teardown);
 }

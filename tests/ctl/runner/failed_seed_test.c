@@ -1,6 +1,7 @@
 /* tests/ctl/runner/failed_seed_test.c - what `ringside sim` reports and records after a seed has
  * failed. */
 #include "tests/harness/group.h"
+#include "tests/harness/long.h"
 #include "tests/harness/sandbox.h"
 
 #include <stdio.h>
@@ -145,5 +146,7 @@ int main(void)
         IN_SANDBOX_FAILED(range_of_seeds_records_its_smallest_plan),
     };
     GROUP_TESTS(fixed);
+
+    TESTS_IN(LONG_RUN, "shrunk_plan_names_the_seed_that_found_it");
     return group_run("failed_seed");
 }

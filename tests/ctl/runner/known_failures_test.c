@@ -2,6 +2,7 @@
  * clusters that stop serving. */
 #include "base/exit_code.h"
 #include "tests/harness/group.h"
+#include "tests/harness/long.h"
 #include "tests/harness/sandbox.h"
 
 #include <jansson.h>
@@ -212,5 +213,8 @@ int main(void)
     };
     GROUP_TESTS(tests);
     GROUP_ROWS_WITH(rows, name, verdict_is_as_expected, sandbox_setup, sandbox_teardown_failed);
+
+    TESTS_IN(LONG_RUN, "ping-pong *", "steady traffic *", "a node can flood itself", "chunks *",
+             "crashes_differ_*", "merged_shards_*");
     return group_run("known_failures");
 }

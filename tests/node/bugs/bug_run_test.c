@@ -3,6 +3,7 @@
 #include "ctl/runner/sim_run.h"
 #include "node/bugs/bug_story.h"
 #include "tests/harness/group.h"
+#include "tests/harness/long.h"
 #include "tests/harness/sandbox.h"
 #include "tests/harness/tap.h"
 
@@ -236,7 +237,7 @@ static void start_some(void)
     for (size_t i = 0; i < run_count; i++) {
         struct run *run = &runs[i];
         if (run->started && !program_ended(&run->program)) running++;
-        if (run->started || running >= AT_ONCE) continue;
+        if (run->started || running >= AT_ONCE || !is_in_this_run(run->title)) continue;
         char path[96];
         snprintf(path, sizeof(path), "plans/bugs/%s.plan", run->name);
         const char *plain[] = { "run", path, NULL };
@@ -318,5 +319,8 @@ int main(void)
                  run->with ? "with bug" : "without bug");
         group_add(run->title, run_ends_as_expected, run);
     }
+
+    TESTS_IN(BOTH_RUNS, "vote-forgotten *");
+    TESTS_IN(LONG_RUN, "* with bug", "* without bug", "printed_plans_reproduce_their_bugs");
     return group_run_with("museum", sandbox_setup, sandbox_teardown_failed);
 }

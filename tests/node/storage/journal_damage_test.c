@@ -252,5 +252,7 @@ int main(void)
         group_add(names[seed - 1], power_cuts_lose_nothing, (void *)seed);
     }
     group_add("damage never changes the log", damage_never_changes_the_log, NULL);
+
+    TESTS_IN(LONG_RUN, "every flipped bit is detected");
     return group_run("journal damage");
 }

@@ -262,5 +262,8 @@ int main(void)
         WITH_STORES(snapshot_of_another_cluster_is_refused),
         WITH_STORES(abandoned_transfer_does_not_block_snapshots),
     };
-    return cmocka_run_group_tests(tests, NULL, NULL);
+    GROUP_TESTS(tests);
+
+    TESTS_IN(LONG_RUN, "damaged_structure_gives_no_wrong_answer");
+    return group_run("snapshot_damage");
 }

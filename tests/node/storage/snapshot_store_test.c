@@ -3,6 +3,7 @@
 #include "base/rng.h"
 #include "node/storage/snapshot_store.h"
 #include "tests/harness/group.h"
+#include "tests/harness/long.h"
 #include "tests/harness/storage/test_store.h"
 
 #include <errno.h>
@@ -442,5 +443,7 @@ int main(void)
     group_add_in_modes("a killed process leaves a complete snapshot behind",
                        killed_process_leaves_a_complete_snapshot);
     group_add("flipped bits are detected", flipped_bits_are_detected, NULL);
+
+    TESTS_IN(LONG_RUN, "*(disk, unnamed file)", "*(process, directory)");
     return group_run("snapshot store");
 }

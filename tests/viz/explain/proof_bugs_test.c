@@ -3,6 +3,7 @@
 #include "node/bugs/bug.h"
 #include "tests/harness/files.h"
 #include "tests/harness/group.h"
+#include "tests/harness/long.h"
 #include "tests/harness/sandbox.h"
 #include "tests/harness/viz/stories.h"
 #include "tests/harness/wording.h"
@@ -229,5 +230,7 @@ int main(void)
     GROUP_ROWS(cause_rows, bug, explanation_blames_the_ignored_rule);
     GROUP_ROWS(story_rows, phrases[0], explanation_names_the_cause);
     GROUP_TESTS(fixed); /* last, because TMPDIR still names the deleted sandbox afterwards */
+
+    TESTS_IN(LONG_RUN, "no_peer_is_blamed_in_a_scenario");
     return group_run("proof_bugs");
 }

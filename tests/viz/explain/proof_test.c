@@ -2,6 +2,7 @@
  * rows. */
 #include "base/text.h"
 #include "tests/harness/group.h"
+#include "tests/harness/long.h"
 #include "tests/harness/sandbox.h"
 #include "tests/harness/viz/stories.h"
 #include "tests/harness/wording.h"
@@ -622,5 +623,8 @@ int main(void)
     GROUP_ROWS_WITH(mistake_rows, name, seed_has_a_cause, sandbox_setup, sandbox_teardown_failed);
     GROUP_ROWS_WITH(cause_rows, name, failed_write_states_its_cause, sandbox_setup,
                     sandbox_teardown_failed);
+
+    TESTS_IN(LONG_RUN, "shrunk_run_starts_*", "steps_say_why_each_event_matters",
+             "a follower ignores a snapshot");
     return group_run("proof");
 }

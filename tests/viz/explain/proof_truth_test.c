@@ -426,5 +426,7 @@ int main(void)
     if (is_long_run())
         group_add_test(
             &(struct CMUnitTest)IN_SANDBOX_FAILED(steps_of_bug_plans_are_true_with_other_seeds));
+
+    TESTS_IN(LONG_RUN, "steps_of_every_bug_plan_are_true");
     return group_run("proof_truth");
 }

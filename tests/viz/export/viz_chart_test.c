@@ -10,6 +10,8 @@
 #include "ctl/runner/recorder.h"
 #include "tests/harness/cmocka.h"
 #include "tests/harness/files.h"
+#include "tests/harness/group.h"
+#include "tests/harness/long.h"
 #include "tests/harness/run_text.h"
 #include "tests/harness/sandbox.h"
 #include "tests/harness/wording.h"
@@ -462,5 +464,8 @@ int main(void)
         cmocka_unit_test(random_events_make_a_valid_chart),
         cmocka_unit_test(invalid_options_cause_one_line_of_error),
     };
-    return cmocka_run_group_tests(tests, simulate, forget);
+    GROUP_TESTS(tests);
+
+    TESTS_IN(LONG_RUN, "random_events_make_a_valid_chart");
+    return group_run_with("viz_chart", simulate, forget);
 }

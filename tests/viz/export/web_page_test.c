@@ -6,6 +6,8 @@
 #include <string.h>
 
 #include "tests/harness/cmocka.h"
+#include "tests/harness/group.h"
+#include "tests/harness/long.h"
 #include "tests/harness/sandbox.h"
 #include "tests/harness/skip.h"
 #include "tests/harness/viz/browser.h"
@@ -640,5 +642,10 @@ int main(void)
         cmocka_unit_test(key_and_button_toggle_full_screen),
         cmocka_unit_test(page_causes_no_errors),
     };
-    return cmocka_run_group_tests(tests, open_page, close_page);
+    GROUP_TESTS(tests);
+
+    TESTS_IN(BOTH_RUNS, "frames_match_the_dashboard", "violation_is_explained_*",
+             "page_causes_no_errors");
+    TESTS_IN(LONG_RUN, "*");
+    return group_run_with("web_page", open_page, close_page);
 }
