@@ -196,7 +196,7 @@ static void publish_startup_progress(void *context, uint64_t bytes)
  * alter its writes. */
 static void report_disk(struct main_loop *loop, uint64_t term, uint32_t vote)
 {
-    loop->page.knows_disk = 1;
+    loop->page.has_disk_state = 1;
     loop->page.disk_term = term;
     loop->page.disk_vote = vote;
     trace_write(region_trace(loop->region, loop->config->self),

@@ -337,9 +337,10 @@ const struct region_config *region_config(const struct region *region)
     return &region->config;
 }
 
-bool region_has_user_nodes(const struct region *region)
+enum subject_kind region_subject(const struct region *region)
 {
-    return region->config.node_files[0] != '\0';
+    if (region->config.sends_packets) return SUBJECT_SERVER;
+    return region->config.node_files[0] != '\0' ? SUBJECT_NODE : SUBJECT_OWN;
 }
 
 uint32_t region_used_slots(const struct region *region)

@@ -15,6 +15,7 @@
 
 #include "base/err.h"
 #include "base/raft/settings.h"
+#include "base/raft/subject.h"
 #include "shm/clock.h"
 #include "shm/cluster_page.h"
 #include "shm/control_page.h"
@@ -45,7 +46,7 @@ struct region_config {
     /* directory for the files of a user's nodes, such as peer-2/log, which contains peer 2's
      * stderr. Empty if the peers are Ringside's own */
     char node_files[256];
-    uint64_t has_servers; /* 1 if these nodes run servers, otherwise 0 */
+    uint64_t sends_packets; /* 1 if the subject has SENDS_PACKETS, otherwise 0 */
 };
 struct region; /* a process's own mapping of the shared memory */
 
@@ -62,8 +63,8 @@ void region_close(struct region *region);
 int region_fd(const struct region *region);
 
 const struct region_config *region_config(const struct region *region);
-/* Return true if the peers run a user's program (`--node`) instead of Ringside's own node. */
-bool region_has_user_nodes(const struct region *region);
+/* Return what the peers run. A lab or an adapter counts as SUBJECT_NODE. */
+enum subject_kind region_subject(const struct region *region);
 /* Return the number of slots, without the spares that are still unused. */
 uint32_t region_used_slots(const struct region *region);
 uint32_t region_endpoint_count(const struct region *region);

@@ -26,8 +26,8 @@ struct status_page {
     uint64_t role;      /* enum role */
     uint64_t term;      /* the peer's current term */
     uint64_t voted_for; /* the candidate that this peer voted for in the current term, or 0 */
-    /* the term and the vote on disk; `knows_disk` is 0 for a user's node */
-    uint64_t knows_disk, disk_term, disk_vote;
+    /* the term and the vote on disk; `has_disk_state` is 0 for a user's node */
+    uint64_t has_disk_state, disk_term, disk_vote;
     uint64_t leader; /* ID of the current leader, or 0 if it is unknown */
     /* the peers whose votes a candidate or leader has received in this term */
     peer_set votes;

@@ -14,7 +14,7 @@ struct node_traits {
     bool removes_for_good; /* a removed ID must never be added again */
     bool has_trials;       /* it follows `trial` in `init` */
     bool is_graded;        /* it needs only the course's odd cluster sizes and speed */
-    bool is_server;        /* it is an unmodified server, whose state is only polled */
+    bool is_polled;        /* its state is only polled, as that of an unmodified server */
     uint32_t peers_min;    /* its smallest cluster: 1..PEER_MAX, or 0 if any size will do */
     uint32_t election_ms;  /* its longest election timeout, or 0 if it has not declared one */
     uint32_t members;      /* the STATE_BIT of each member that it has reported or declared */

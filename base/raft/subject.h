@@ -48,6 +48,8 @@ enum subject_capability {
     IS_BUILT = 1 << 8,
     /* It is a lab, with the parts A to D and the course's own tests. */
     HAS_PARTS = 1 << 9,
+    /* A simulated turn is a function call, so runs can be long, large and many. */
+    HAS_CHEAP_TURNS = 1 << 10,
 };
 
 struct subject_row {

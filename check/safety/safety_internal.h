@@ -7,6 +7,7 @@
 #define CHECK_SAFETY_SAFETY_INTERNAL_H
 
 #include "base/hash_table.h"
+#include "base/raft/subject.h"
 #include "base/text.h"
 #include "check/safety/quorum.h"
 #include "check/safety/safety.h"
@@ -80,7 +81,8 @@ struct observed_quorum {
 
 struct safety {
     struct safety_rules rules;
-    bool has_nodes, has_half_commits;
+    enum subject_kind subject; /* as far as the events show it */
+    bool has_half_commits;
     struct clock_finding clock; /* the latest clock that has left the bound of leases */
     uint64_t transfer_term;     /* the last term whose leader has sent TimeoutNow */
     struct observed_quorum quorums[PEER_MAX + 1];

@@ -13,7 +13,7 @@ void adopt_declared_rules(struct safety *safety, const struct trace_event *event
     if (!lists_members || event->unreported == 0) return;
 
     struct coverage coverage = { .subject = SUBJECT_NODE, .reported = ~event->unreported };
-    safety->has_nodes = true;
+    safety->subject = coverage.subject;
     safety->has_half_commits |= coverage_has_half_commits(coverage);
     safety->rules.has_thesis_membership |= coverage_has(coverage, COVERAGE_CONFIGURATION);
     safety->rules.features.pre_vote |= coverage_has(coverage, COVERAGE_PRE_VOTE);

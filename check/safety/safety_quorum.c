@@ -39,7 +39,8 @@ bool check_is_quorum(struct safety *safety, const struct trace_event *first,
     struct violation violation = { .reason = reason, .peer = event->self };
     if (is_commit) violation.index = event->index;
     else violation.term = event->term;
-    bool is_inferred = safety->has_nodes && reason != VIOLATION_TOO_FEW_PRE_VOTES; /* (Y6) */
+    bool is_inferred = !subject_has(safety->subject, SHOWS_ALL_STATE) &&
+                       reason != VIOLATION_TOO_FEW_PRE_VOTES; /* (Y6) */
     if (is_inferred) violation_set_detail(&violation, "an upper bound from the nodes' reports");
     return report_violation(safety, first,
                             quorum_explain_commit(&violation, &configuration, set, half_suffices));
@@ -100,7 +101,8 @@ static bool may_be_candidate(const struct safety *safety, uint32_t id)
         return true;
 
     /* a user's node reports only the latest configuration in its log */
-    bool knows_previous = safety->peers[id].has_all_events && !safety->has_nodes;
+    bool knows_previous =
+        safety->peers[id].has_all_events && subject_has(safety->subject, SHOWS_ALL_STATE);
     bool was_voter = peer_in(configuration_voters(&quorum->previous), id) || !knows_previous;
     return was_voter && latest.index > commit_index_of(safety, id);
 }

@@ -181,7 +181,7 @@ static err_t create_region(struct cluster *cluster)
         .ring_bytes = config->ring_bytes != 0 ? config->ring_bytes : RING_BYTES,
         .seed = config->seed,
         .settings = config->settings,
-        .has_servers = subject_has(config->subject.kind, SENDS_PACKETS),
+        .sends_packets = subject_has(config->subject.kind, SENDS_PACKETS),
     };
     snprintf(region.name, sizeof(region.name), "%s", config->name);
     snprintf(region.bug, sizeof(region.bug), "%s", config->bug != NULL ? config->bug->name : "");

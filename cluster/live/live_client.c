@@ -75,7 +75,9 @@ static void report_peers(struct live_client *live)
 static void check_declarations(struct live_client *live)
 {
     struct status_page page;
-    for (uint32_t peer = 1; peer <= live->peers && region_has_user_nodes(live->region); peer++) {
+    if (subject_has(region_subject(live->region), SERVES_SESSIONS)) return;
+
+    for (uint32_t peer = 1; peer <= live->peers; peer++) {
         bool is_read =
             latch_read(region_status_page(live->region, peer), &page, STATUS_PAGE_WORDS, NULL);
         if (is_read && (page.node_members & STATE_BIT(RETRIES))) client_allow_repeats(live->client);
@@ -123,7 +125,7 @@ struct live_client *live_client_open(struct region *region, uint32_t self, uint6
                                     .count_duplicates = count_duplicates,
                                     .features = region_config(region)->settings.features,
                                     .retry_ns = timeouts->retry_ns,
-                                    .has_user_nodes = region_has_user_nodes(region) };
+                                    .subject = region_subject(region) };
     live->client = client_open(&config);
     return live;
 }

@@ -28,7 +28,7 @@ struct node_traits status_traits(const struct cluster *cluster, struct coverage 
     traits.peers_min = MIN_OF(traits.peers_min, (uint32_t)PEER_MAX);
     traits.election_ms = coverage.election_ms;
     traits.members = coverage.reported;
-    traits.is_server = !subject_has(coverage.subject, REPORTS_EACH_CHANGE);
+    traits.is_polled = !subject_has(coverage.subject, REPORTS_EACH_CHANGE);
     return traits;
 }
 

@@ -48,7 +48,7 @@ static void report_disk(struct machine *machine, bool is_unsynced)
 {
     struct world *world = machine->world;
     const struct disk_contents *disk = &world->oracle.disks[machine->id];
-    if (world->nodes != NULL) return;
+    if (!subject_has(world->subject, USES_STORE)) return;
     world_publish_event(world, &(struct trace_event){ .kind = TRACE_ON_DISK,
                                                       .self = (uint8_t)machine->id,
                                                       .other = (uint8_t)disk->voted_for,
@@ -286,7 +286,8 @@ static void publish_turn(struct machine *machine)
 {
     struct world *world = machine->world;
     const struct peer *peer = &machine->peer;
-    if (world->nodes != NULL) return; /* each report was checked when it arrived */
+    if (!subject_has(world->subject, SHOWS_ALL_STATE))
+        return; /* each report was checked when it arrived */
 
     publish_events(machine, peer->update.trace_count);
 
@@ -309,8 +310,74 @@ static void finish_write(struct machine *machine)
     while (machine->outbox.count > 0) machine_send(machine, packet_list_take(&machine->outbox));
 }
 
-static uint64_t run_node_turn(struct machine *machine, uint64_t local_ns)
+/* ---- the two ways to run a peer ---- */
+
+/* What Ringside's Raft needs to start. A program brings its own disk and settings. */
+struct boot {
+    struct peer_config config;
+    struct disk disk;
+    struct net net;
+    uint64_t local_ns, random;
+};
+
+static err_t start_peer(struct machine *machine, struct boot *boot)
 {
+    return peer_open(&machine->peer, &boot->config, &boot->disk, &boot->net, boot->local_ns,
+                     boot->random);
+}
+
+static uint64_t run_peer_turn(struct machine *machine, uint64_t local_ns, uint64_t random)
+{
+    struct world *world = machine->world;
+    world->running = machine->id; /* stays set if a CHECK fails */
+    uint64_t next_ns = peer_turn(&machine->peer, local_ns, random);
+    world->running = 0;
+
+    struct configuration configuration = peer_status(&machine->peer).configuration;
+    oracle_note_configuration(&world->oracle, machine->id, &configuration);
+    return next_ns;
+}
+
+static err_t damage_peer(struct machine *machine, enum disk_damage damage)
+{
+    if (damage == DAMAGE_SNAPSHOT)
+        return snapshot_memory_damage(machine->snapshots) ? ERR_OK : ERR_EMPTY;
+
+    machine->is_log_damaged = true;
+    machine->damaged_index = machine->world->oracle.disks[machine->id].count;
+    if (damage == DAMAGE_WIPE) {
+        snapshot_memory_free(machine->snapshots);
+        machine->snapshots = snapshot_memory_new();
+    }
+    return ERR_OK;
+}
+
+static err_t start_node(struct machine *machine, struct boot *boot)
+{
+    struct world *world = machine->world;
+    struct session_peer config = { .mirror = { .self = machine->id,
+                                               .slots = world->slots,
+                                               .voters = peer_count(world->oracle.initial.voters),
+                                               .observer = machine_node_observer(machine) },
+                                   .is_restart = machine->starts > 1,
+                                   .net = machine_net(machine),
+                                   .on_kill_point = reach_kill_point,
+                                   .context = machine };
+    err_t err = virtual_nodes_start(world->nodes, &config, boot->local_ns, boot->random);
+
+    /* the node may be killed before it has another turn */
+    const struct violation *problem = virtual_nodes_problem(world->nodes);
+    if (problem != NULL) oracle_report(&world->oracle, problem);
+
+    for (uint32_t to = 1; to <= world->slots; to++)
+        network_link(&world->network, machine->id, to)->state.keeps_order =
+            virtual_nodes_traits(world->nodes)->needs_order;
+    return err;
+}
+
+static uint64_t run_node_turn(struct machine *machine, uint64_t local_ns, uint64_t random)
+{
+    UNUSED(random); /* a program got its seed when it started */
     struct world *world = machine->world;
     bool was_leader = machine_status(machine).role == LEADER;
     struct session_faults faults = { .disk_error = machine->disk_errno,
@@ -337,22 +404,33 @@ static uint64_t run_node_turn(struct machine *machine, uint64_t local_ns)
     return due_ns;
 }
 
-/* Run a turn. Return the time at which the next turn is due. */
-static uint64_t run_turn(struct machine *machine, uint64_t local_ns)
+static err_t damage_node(struct machine *machine, enum disk_damage damage)
 {
-    struct world *world = machine->world;
-    uint64_t random = rng_next(&world->rng);
-    if (world->nodes == NULL) {
-        world->running = machine->id; /* stays set if a CHECK fails */
-        uint64_t next_ns = peer_turn(&machine->peer, local_ns, random);
-        world->running = 0;
-
-        struct configuration configuration = peer_status(&machine->peer).configuration;
-        oracle_note_configuration(&world->oracle, machine->id, &configuration);
-        return next_ns;
-    }
-    return run_node_turn(machine, local_ns);
+    struct virtual_nodes *nodes = machine->world->nodes;
+    if (damage == DAMAGE_WIPE) return virtual_nodes_wipe(nodes, machine->id);
+    return virtual_nodes_corrupt(nodes, machine->id, damage == DAMAGE_SNAPSHOT);
 }
+
+struct machine_driver {
+    err_t (*start)(struct machine *machine, struct boot *boot);
+    /* Return the time at which the next turn is due. */
+    uint64_t (*run_turn)(struct machine *machine, uint64_t local_ns, uint64_t random);
+    err_t (*damage)(struct machine *machine, enum disk_damage damage);
+};
+
+static const struct machine_driver *driver_of(const struct machine *machine)
+{
+    static const struct machine_driver peer = { start_peer, run_peer_turn, damage_peer },
+                                       node = { start_node, run_node_turn, damage_node };
+    return subject_has(machine->world->subject, RUNS_PROGRAM) ? &node : &peer;
+}
+
+err_t machine_damage_disk(struct machine *machine, enum disk_damage damage)
+{
+    return driver_of(machine)->damage(machine, damage);
+}
+
+/* ---- running ---- */
 
 static void take_turn(struct machine *machine)
 {
@@ -368,18 +446,19 @@ static void take_turn(struct machine *machine)
     memset(machine->last_sent_index, 0xff, per_peer_bytes);
     world->counts[COUNT_TURNS]++;
     world_hash_event(world, world->now_ns ^ machine->id);
-    uint64_t due_ns = run_turn(machine, local_ns);
+    uint64_t due_ns = driver_of(machine)->run_turn(machine, local_ns, rng_next(&world->rng));
     if (machine->has_crashed) {
         if (machine->pending_save != NULL) finish_write(machine);
         publish_events(machine, machine->events_before_crash);
         /* Check the newly committed entries even though no other peer knows about them yet, because
          * a snapshot may already contain them. */
-        if (world->nodes == NULL) machine_check_commits(machine);
+        if (subject_has(world->subject, SHOWS_ALL_STATE)) machine_check_commits(machine);
         if (!machine->has_found_damage) machine->world->counts[COUNT_KILLS]++;
         machine_kill(machine);
         return;
     }
-    if (world->nodes == NULL) machine_check_turn(machine, local_ns, due_ns, failing);
+    if (subject_has(world->subject, SHOWS_ALL_STATE))
+        machine_check_turn(machine, local_ns, due_ns, failing);
     if (machine->pending_save == NULL) publish_turn(machine);
     machine->wake_ns = world->now_ns + NEXT_TURN_NS;
     /* a peer that cannot write receives nothing, so waiting packets must not wake it */
@@ -413,51 +492,28 @@ void machine_run(struct machine *machine)
     publish_turn(machine);
 }
 
-static err_t start_node(struct machine *machine, uint64_t local_ns, uint64_t random)
-{
-    struct world *world = machine->world;
-    struct session_peer config = { .mirror = { .self = machine->id,
-                                               .slots = world->slots,
-                                               .voters = peer_count(world->oracle.initial.voters),
-                                               .observer = machine_node_observer(machine) },
-                                   .is_restart = machine->starts > 1,
-                                   .net = machine_net(machine),
-                                   .on_kill_point = reach_kill_point,
-                                   .context = machine };
-    err_t err = virtual_nodes_start(world->nodes, &config, local_ns, random);
-
-    /* the node may be killed before it has another turn */
-    const struct violation *problem = virtual_nodes_problem(world->nodes);
-    if (problem != NULL) oracle_report(&world->oracle, problem);
-
-    for (uint32_t to = 1; to <= world->slots; to++)
-        network_link(&world->network, machine->id, to)->state.keeps_order =
-            virtual_nodes_traits(world->nodes)->needs_order;
-    return err;
-}
-
 void machine_start(struct machine *machine)
 {
     struct world *world = machine->world;
     if (machine->up) return;
-    struct peer_config config = world->config;
-    config.raft.self = machine->id;
-    config.on_damage = (struct damage_handler){ stop_for_damage, machine };
+    struct boot boot = { .config = world->config };
+    boot.config.raft.self = machine->id;
+    boot.config.on_damage = (struct damage_handler){ stop_for_damage, machine };
     uint32_t chunks = (uint32_t)rng_range(&world->rng, 1, 20);
     if (chunks % 4 == 0) chunks = 1; /* a single message can arrive at any later time */
-    config.snapshots =
+    boot.config.snapshots =
         snapshot_memory_open(machine->snapshots, &world->now_ns, &machine->has_crashed,
                              rng_range(&world->rng, 0, 20 * NS_PER_MS), chunks);
-    struct disk disk = { machine,      disk_load,  disk_write, disk_read,
-                         disk_release, disk_close, machine };
-    struct net net = machine_net(machine);
-    machine->hooks = bug_install(world->bug, &machine->peer, &disk, &net, &config);
-    uint64_t local_ns = machine_local_ns(machine, world->now_ns), random = rng_next(&world->rng);
+    boot.disk = (struct disk){ machine,      disk_load,  disk_write, disk_read,
+                               disk_release, disk_close, machine };
+    boot.net = machine_net(machine);
+    machine->hooks = bug_install(world->bug, &machine->peer, &boot.disk, &boot.net, &boot.config);
+    boot.local_ns = machine_local_ns(machine, world->now_ns);
+    boot.random = rng_next(&world->rng);
+
     machine->starts++;
     machine->commit_seen = 0;
-    err_t err = world->nodes == NULL
-                    ? peer_open(&machine->peer, &config, &disk, &net, local_ns, random)
-                    : start_node(machine, local_ns, random);
+    err_t err = driver_of(machine)->start(machine, &boot);
     if (err != ERR_OK) {
         struct trace_event died = death_by_damage(machine);
         world_publish_event(world, &died);

@@ -9,6 +9,7 @@
 #define CLUSTER_SIM_MACHINE_H
 
 #include "cluster/sim/machine_state.h"
+#include "fault/execute.h"
 
 /* The simulator can also crash a peer between two sends, which enum kill_point does not cover. */
 enum { CRASH_AMONG_SENDS = KILL_OFF + 1, CRASH_POINTS };
@@ -35,5 +36,7 @@ void machine_run(struct machine *machine);
 /* Decode a packet into `scratch`. Return false and count the packet if it is corrupt. */
 bool machine_decode(struct world *world, const struct encoded_packet *encoded,
                     struct wire_scratch *scratch, struct packet *packet);
+/* Return ERR_EMPTY if there is nothing to damage. Only a machine that is down may be wiped. */
+err_t machine_damage_disk(struct machine *machine, enum disk_damage damage);
 
 #endif

@@ -93,7 +93,8 @@ static void open_run(const struct runner_config *config, const struct plan *plan
     struct peer_config peers;
     peer_config_from_settings(settings, plan->peers, &peers);
     peer_config_set_log_limit(&peers, plan->log_limit);
-    uint32_t spares = config->nodes == NULL ? plan->spares : 0;
+    enum subject_kind subject = runner_subject(config);
+    uint32_t spares = subject_has(subject, STARTS_SPARES) ? plan->spares : 0;
     peers.raft.slots += spares;
 
     world_open(&run.world, &peers, load_processes(plan_clients(plan)), 0, plan->seed);
@@ -102,10 +103,10 @@ static void open_run(const struct runner_config *config, const struct plan *plan
     run.world.spares = spares;
     run.world.bug = config->bug;
     run.world.oracle.reports_only_harm = config->reports_only_harm;
-    run.world.subject = runner_subject(config);
+    run.world.subject = subject;
     run.world.nodes = config->nodes;
     if (config->nodes != NULL) virtual_nodes_begin(config->nodes, config->is_fresh);
-    if (config->nodes != NULL) oracle_use_nodes(&run.world.oracle);
+    oracle_set_subject(&run.world.oracle, subject);
     run.world.evidence = evidence_new(run.world.slots);
     run.world.lag_ns = LAG_US * NS_PER_US;
     run.world.observer = config->observer;
@@ -115,7 +116,7 @@ static void open_run(const struct runner_config *config, const struct plan *plan
     safety_ignore(run.world.oracle.safety, &run.ignored);
 
     bool runs_journal =
-        plan->seed % JOURNAL_SEEDS == 0 && config->bug == NULL && config->nodes == NULL;
+        plan->seed % JOURNAL_SEEDS == 0 && config->bug == NULL && subject_has(subject, USES_STORE);
     for (uint32_t id = 1; runs_journal && id <= run.world.slots; id++)
         run.world.machines[id].journal = real_journal_new(&run.world, id, plan->seed);
 

@@ -151,7 +151,8 @@ static bool set_fault(void *state, enum peer_fault fault, uint32_t id, uint64_t 
         before = machine->write_delay_ns;
         machine->write_delay_ns = value;
         /* a node's unfinished work may be due now */
-        if (machine->world->nodes != NULL) machine_schedule_turn(machine, machine->world->now_ns);
+        if (!subject_has(machine->world->subject, USES_STORE))
+            machine_schedule_turn(machine, machine->world->now_ns);
         break;
     case FAULT_SLOW_WORK:
         before = machine->slow_work;
@@ -169,21 +170,7 @@ static bool set_fault(void *state, enum peer_fault fault, uint32_t id, uint64_t 
 static err_t damage_disk(void *state, enum disk_damage damage, uint32_t id)
 {
     struct world *world = ((struct sim_backend *)state)->world;
-    struct machine *machine = &world->machines[id];
-    if (world->nodes != NULL && damage == DAMAGE_WIPE) return virtual_nodes_wipe(world->nodes, id);
-    if (world->nodes != NULL)
-        return virtual_nodes_corrupt(world->nodes, id, damage == DAMAGE_SNAPSHOT);
-
-    if (damage == DAMAGE_SNAPSHOT)
-        return snapshot_memory_damage(machine->snapshots) ? ERR_OK : ERR_EMPTY;
-
-    machine->is_log_damaged = true;
-    machine->damaged_index = world->oracle.disks[id].count;
-    if (damage == DAMAGE_WIPE) {
-        snapshot_memory_free(machine->snapshots);
-        machine->snapshots = snapshot_memory_new();
-    }
-    return ERR_OK;
+    return machine_damage_disk(&world->machines[id], damage);
 }
 
 static err_t send_request(void *state, enum message_kind kind, uint32_t id, const char *value)
@@ -195,7 +182,7 @@ static err_t send_request(void *state, enum message_kind kind, uint32_t id, cons
                    .body_bytes = (uint32_t)strlen(value) },
         .body = (const uint8_t *)value,
     };
-    if (backend->world->nodes != NULL && kind == MESSAGE_START_REQUEST) {
+    if (!subject_has(backend->world->subject, SERVES_SESSIONS) && kind == MESSAGE_START_REQUEST) {
         /* a user's node does not support this request: send a write, and ignore the reply */
         const struct command put = { .verb = VERB_PUT, .key = "proposed", .value = value };
         const struct sim_client *ignored;
@@ -244,7 +231,7 @@ static err_t load(void *state, const struct command *command, bool *changed)
                                 .think_ns = NS_PER_MS,
                                 .retry_ns = LOAD_RETRY_NS,
                                 .give_up_ns = LOAD_GIVE_UP_NS };
-    if (backend->world->nodes != NULL) shape.ops &= NODE_LOAD_OPS;
+    if (!subject_has(backend->world->subject, SERVES_SESSIONS)) shape.ops &= NODE_LOAD_OPS;
     if (command->load.per_second > 0)
         shape.period_ns = NS_PER_S * shape.clients / command->load.per_second;
     workload_start(&backend->workload, &shape);
@@ -258,7 +245,8 @@ static err_t submit_operation(struct sim_backend *backend, const struct command 
     uint32_t peer;
     view(backend, &cluster);
     err_t err = command_target_peer(command, &cluster, &backend->rng, &peer);
-    if (backend->world->nodes != NULL && cluster.leader != 0) /* a write may get only one try */
+    if (!subject_has(backend->world->subject, SERVES_SESSIONS) &&
+        cluster.leader != 0) /* a write may get only one try */
         client_set_leader(backend->workload.endpoints[0].client, cluster.leader);
     return err == ERR_OK ? workload_submit(&backend->workload, command, peer, client) : err;
 }
@@ -336,8 +324,8 @@ static uint64_t record_failure(void *state, const struct violation *violation)
 
 struct coverage sim_backend_coverage(const struct world *world)
 {
-    if (world->nodes == NULL) return (struct coverage){ 0 };
-    return (struct coverage){ .subject = SUBJECT_NODE,
+    if (subject_has(world->subject, SHOWS_ALL_STATE)) return (struct coverage){ 0 };
+    return (struct coverage){ .subject = world->subject,
                               .problems = safety_node_problems(world->oracle.safety),
                               .election_ms = virtual_nodes_traits(world->nodes)->election_ms,
                               .reported = virtual_nodes_traits(world->nodes)->members };
@@ -361,13 +349,13 @@ static struct peer_facts machine_facts(const struct machine *machine)
 
     const struct peer *peer = &machine->peer;
     struct peer_status status = machine_status(machine);
-    bool is_node = machine->world->nodes != NULL;
+    bool uses_store = subject_has(machine->world->subject, USES_STORE);
     struct slow_disk disk = { machine->write_delay_ns, machine->slow_work };
     uint64_t write_ns = slow_disk_delay_ns(disk, WORK_WRITE);
 
     struct peer_facts facts = { .is_paused = world_is_paused(machine->world, machine->id),
                                 .has_failed_disk =
-                                    (is_node ? machine->disk_errno : peer->disk_errno) != 0,
+                                    (uses_store ? peer->disk_errno : machine->disk_errno) != 0,
                                 .has_failed_snapshot = peer->snapshot_errno != 0,
                                 .awaits_disk = peer->disk_errno != 0,
                                 .slow_disk_ns = write_ns,

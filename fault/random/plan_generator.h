@@ -6,6 +6,7 @@
 #define FAULT_RANDOM_PLAN_GENERATOR_H
 
 #include "base/raft/configuration.h"
+#include "base/raft/subject.h"
 #include "base/rng.h"
 
 #include <stdio.h>
@@ -42,7 +43,7 @@ enum plan_trait {
     PRE_VOTE = 1 << 21,
     CHECK_QUORUM = 1 << 22,
     THESIS_MEMBERSHIP = 1 << 23,
-    BUILT_IN = 1 << 24, /* they obey settings and `timeout`, and their turns are cheap */
+    TUNABLE = 1 << 24, /* OBEYS_SETTINGS, for the tables of moves */
 
     /* the cluster in this plan; until the voters are settled, all peers count */
     TWO_VOTERS = 1 << 25,
@@ -54,7 +55,7 @@ enum plan_trait {
     /* Ringside sees each turn of the peers. Without this trait, roles only help to aim faults. */
     TURNS = 1 << 30,
 
-    TIMEOUTS = BUILT_IN | ANY_TIMING,
+    TIMEOUTS = TUNABLE | ANY_TIMING,
     ALL_CHANGES = SINGLE_CHANGES | LEARNER_CHANGES | JOINT_CHANGES | CHANGES,
 };
 
@@ -65,6 +66,7 @@ struct link_faults {
 
 struct plan_generator {
     struct rng rng;
+    enum subject_kind kind;
     bool is_graded; /* see struct node_traits */
     FILE *file;
 

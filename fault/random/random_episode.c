@@ -157,7 +157,9 @@ static void await_snapshot(struct plan_generator *plan)
 /* A node's reports show only the election that TimeoutNow starts. */
 static void await_transfer(struct plan_generator *plan)
 {
-    print_await(plan, has(plan, BUILT_IN) ? AWAITED_TIMEOUT_NOW_SENT : AWAITED_BECAME_CANDIDATE,
+    print_await(plan,
+                subject_has(plan->kind, SHOWS_ALL_STATE) ? AWAITED_TIMEOUT_NOW_SENT
+                                                         : AWAITED_BECAME_CANDIDATE,
                 200);
 }
 

@@ -14,7 +14,7 @@
 /* ---- traits ---- */
 
 /* Ringside's Raft has every trait, except that its disk has one speed for all work. */
-static const uint32_t BUILT_IN_TRAITS =
+static const uint32_t OWN_TRAITS =
     ~(uint32_t)(SLOW_WRITES | SLOW_APPLIES | SLOW_SNAPSHOTS | REAL_TIME);
 
 static uint32_t traits_of_node(const struct node_traits *node)
@@ -52,7 +52,7 @@ static uint32_t traits_of_node(const struct node_traits *node)
 
     uint32_t lacks = 0;
     if (!node->is_virtual) lacks |= VIRTUAL_CLOCK | SLOW_WRITES | SLOW_APPLIES | SLOW_SNAPSHOTS;
-    if (node->is_server) lacks |= TURNS | VOTES | LOGS | INSTALLS | ALL_CHANGES | TRANSFERS;
+    if (node->is_polled) lacks |= TURNS | VOTES | LOGS | INSTALLS | ALL_CHANGES | TRANSFERS;
     if (!node->can_retry) lacks |= RETRIES;
     if (node->is_volatile) lacks |= RESTARTS;
     if (node->needs_order) lacks |= DISORDER;
@@ -69,7 +69,8 @@ static uint32_t choose_size(struct plan_generator *plan, uint64_t seed)
     static const uint32_t usual[] = { 3, 3, 3, 3, 3, 4, 5, 5, 5 }, large[] = { 4, 5, 6, 7, 8, 9 };
     if (seed % 13 == 12) return random_between(plan, 1, 2); /* (RP3) */
 
-    return has(plan, BUILT_IN) && chance(plan, 40) ? PICK(plan, large) : PICK(plan, usual);
+    return subject_has(plan->kind, HAS_CHEAP_TURNS) && chance(plan, 40) ? PICK(plan, large)
+                                                                        : PICK(plan, usual);
 }
 
 /* Choose how Ringside's Raft works. Alternate between the paper and the thesis every ten seeds. */
@@ -101,8 +102,9 @@ static void print_cluster(struct plan_generator *plan, uint64_t seed)
 {
     char text[256];
     struct out settings = { text, sizeof(text), 0 };
-    out_add(&settings, "preset %s", has(plan, BUILT_IN) && chance(plan, 30) ? "lab" : "fast");
-    if (has(plan, BUILT_IN)) choose_features(plan, seed, &settings);
+    out_add(&settings, "preset %s",
+            subject_has(plan->kind, OBEYS_SETTINGS) && chance(plan, 30) ? "lab" : "fast");
+    if (subject_has(plan->kind, OBEYS_SETTINGS)) choose_features(plan, seed, &settings);
 
     if (chance(plan, 30)) set_traits(plan, ALL_CHANGES, false);
     if (has(plan, CHANGES | TWO_VOTERS) && chance(plan, 30))
@@ -123,7 +125,7 @@ static peer_set choose_removable(struct plan_generator *plan)
 static void print_load(struct plan_generator *plan)
 {
     static const uint32_t rates[] = { 10, 30, 80, 200 };
-    if (!has(plan, BUILT_IN)) {
+    if (!subject_has(plan->kind, SERVES_SESSIONS)) {
         /* without retries, a lost request blocks its client for a long time */
         emit(plan, "load put+get+cas {10..40}/s keys {1..3} clients %u",
              has(plan, RETRIES) ? 4u : 12u);
@@ -146,7 +148,7 @@ static uint32_t choose_pace(struct plan_generator *plan)
 {
     static const uint32_t gaps_ms[] = { 20, 60, 150, 400, 1200 };
     static const uint32_t stable_times_ms[] = { 0, 300, 1000, 4000 };
-    if (!has(plan, BUILT_IN)) {
+    if (!subject_has(plan->kind, HAS_CHEAP_TURNS)) {
         if (chance(plan, 75)) plan->at_ms = 600; /* leave time for the first election */
         plan->end_ms = random_between(plan, 3000, 5000);
         plan->stable_ms = random_between(plan, 0, 500);
@@ -287,7 +289,7 @@ static void print_outages(struct plan_generator *plan)
 
 static const struct move safety_phases[] = {
     { 24, 0, .print = print_mixed_moves },
-    { 60, BUILT_IN, .print = print_mixed_moves }, /* its heavier load also exposes stale reads */
+    { 60, TUNABLE, .print = print_mixed_moves }, /* its heavier load also exposes stale reads */
     { 3, THREE_VOTERS | CLIENTS, .print = print_depositions },
     { 1, THREE_VOTERS | CLIENTS | ROLES | DISORDER, .print = print_late_confirmations },
     { 2, THREE_VOTERS | INSTALLS | SNAPSHOTS | DISORDER, .print = print_late_snapshots },
@@ -297,11 +299,14 @@ static const struct move safety_phases[] = {
 
 /* ---- the plan ---- */
 
-static char *generate(uint64_t seed, uint32_t traits, const struct node_traits *node)
+static char *generate(uint64_t seed, enum subject_kind kind, uint32_t traits,
+                      const struct node_traits *node)
 {
     char *text = NULL;
     size_t bytes;
-    struct plan_generator plan = { .traits = traits, .file = open_memstream(&text, &bytes) };
+    struct plan_generator plan = { .kind = kind,
+                                   .traits = traits,
+                                   .file = open_memstream(&text, &bytes) };
     CHECK_ALLOCATED(plan.file);
     rng_seed(&plan.rng, seed, 7, 0);
 
@@ -326,7 +331,7 @@ static char *generate(uint64_t seed, uint32_t traits, const struct node_traits *
 
 static char *generate_for_nodes(uint64_t seed, const struct node_traits *traits, uint32_t extra)
 {
-    char *text = generate(seed, traits_of_node(traits) | extra, traits);
+    char *text = generate(seed, SUBJECT_NODE, traits_of_node(traits) | extra, traits);
     if (traits->election_ms == 0) return text;
 
     struct plan plan;
@@ -343,7 +348,7 @@ static char *generate_for_nodes(uint64_t seed, const struct node_traits *traits,
 
 char *random_plan(uint64_t seed)
 {
-    return generate(seed, BUILT_IN_TRAITS, &(struct node_traits){ 0 });
+    return generate(seed, SUBJECT_OWN, OWN_TRAITS, &(struct node_traits){ 0 });
 }
 
 char *random_plan_for_nodes(uint64_t seed, const struct node_traits *traits)
@@ -354,7 +359,7 @@ char *random_plan_for_nodes(uint64_t seed, const struct node_traits *traits)
 char *random_plan_in_real_time(uint64_t seed, const struct node_traits *traits)
 {
     if (traits == NULL)
-        return generate(seed, BUILT_IN_TRAITS | REAL_TIME, &(struct node_traits){ 0 });
+        return generate(seed, SUBJECT_OWN, OWN_TRAITS | REAL_TIME, &(struct node_traits){ 0 });
 
     struct node_traits real = *traits;
     real.is_virtual = false;

@@ -105,7 +105,7 @@ static uint32_t first_generation(const struct client *client)
     uint32_t hash = (uint32_t)((client->config.session * 0x9e3779b97f4a7c15ull) >> 32);
     /* The generation's low bits appear in the message IDs that a user's node sees. Clear them to
      * keep the IDs small. */
-    return client->config.has_user_nodes ? hash & ~0u << 18 : hash;
+    return !subject_has(client->config.subject, SERVES_SESSIONS) ? hash & ~0u << 18 : hash;
 }
 
 static struct slot *new_slot(struct client *client)
@@ -163,7 +163,7 @@ static bool may_take_effect(const struct client *client, const struct slot *slot
 
     /* retries have the same ID, and a node may reject one of them twice */
     bool is_retried_write = slot->is_write && !slot->send_once && slot->sends > 1;
-    if (config->has_user_nodes && is_retried_write) return true;
+    if (!subject_has(config->subject, SERVES_SESSIONS) && is_retried_write) return true;
 
     return slot->uncertain_sends > refused ||
            config->count_duplicates(config->net.state) != slot->duplicates_before;
@@ -255,7 +255,7 @@ static void send_to_next_peer(struct client *client, struct slot *slot, uint64_t
         slot->tried = 0;
         if (slot->awaited != 0) {
             /* a user's node may never reply (CL6) */
-            bool may_repeat = client->config.has_user_nodes;
+            bool may_repeat = !subject_has(client->config.subject, SERVES_SESSIONS);
             if (may_repeat) slot->awaited = 0;
             uint64_t wait_ns = may_repeat ? NS_PER_S : client->config.retry_ns;
             slot->retry_at_ns = now_ns + client_patience_ns(client, wait_ns);
@@ -272,7 +272,8 @@ static void send_first_time(struct client *client, struct slot *slot,
                             const struct kv_command *command, uint64_t now_ns)
 {
     const struct client_config *config = &client->config;
-    bool may_skip_log = config->has_user_nodes || config->features.reads != READS_LOG;
+    bool may_skip_log =
+        !subject_has(config->subject, OBEYS_SETTINGS) || config->features.reads != READS_LOG;
     bool is_load_read = command->is_load && command->op == OPERATION_GET && slot->only_peer == 0;
     slot->is_spread = may_skip_log && is_load_read && client->reads++ % 2 == 0;
 
@@ -305,7 +306,8 @@ bool client_submit(struct client *client, const struct client_request *request, 
     kv_encode(&numbered, slot->bytes, slot->capacity);
     slot->is_command = true;
     slot->is_write = numbered.op != OPERATION_GET;
-    slot->send_once = client->config.has_user_nodes && !client->config.can_repeat && slot->is_write;
+    slot->send_once = !subject_has(client->config.subject, SERVES_SESSIONS) &&
+                      !client->config.can_repeat && slot->is_write;
     slot->only_peer = request->peer;
     slot->session = numbered.client;
     slot->sequence = numbered.sequence;
@@ -504,14 +506,14 @@ static struct peer_error decode_error(const struct client *client, const struct 
         /* a free slot keeps its request until it is reused */
         if (slot->generation == frame->client.request >> 32 && slot->length == sizeof(error.change))
             memcpy(&error.change, slot->bytes, sizeof(error.change));
-    } else if (client->config.has_user_nodes && frame->flag != 0) {
+    } else if (!subject_has(client->config.subject, SERVES_SESSIONS) && frame->flag != 0) {
         error.has_code = true;
         error.code = (int64_t)frame->client.index;
     } else {
         snprintf(error.text, sizeof(error.text), "%s", reply_text(frame->client.status));
     }
 
-    if (client->config.has_user_nodes && frame->body_bytes > 0)
+    if (!subject_has(client->config.subject, SERVES_SESSIONS) && frame->body_bytes > 0)
         memcpy(error.text, client->packet.body, MIN_OF(frame->body_bytes, sizeof(error.text)));
     text_sanitize(error.text, sizeof(error.text));
     return error;
@@ -541,7 +543,7 @@ static void track_errors(struct client *client, const struct slot *slot, uint64_
     bool is_routine =
         frame->client.status == REPLY_NOT_LEADER && frame->client.leader != frame->from;
     bool knows_more = last.count > 0 && !client->is_error_routine;
-    if (is_routine && (knows_more || !client->config.has_user_nodes)) return;
+    if (is_routine && (knows_more || subject_has(client->config.subject, SERVES_SESSIONS))) return;
 
     client->error = decode_error(client, slot);
     client->error_ns = now_ns;

@@ -29,6 +29,7 @@
 
 #include "base/raft/peer_error.h"
 #include "base/raft/settings.h"
+#include "base/raft/subject.h"
 #include "node/kv.h"
 #include "node/network/net.h"
 
@@ -68,9 +69,9 @@ struct client_config {
     uint64_t (*new_session)(void *net_state); /* return another such ID (CL8) */
     /* return how many of this endpoint's requests and replies the links have duplicated (CL2) */
     uint64_t (*count_duplicates)(void *net_state);
-    uint64_t retry_ns;        /* how long to wait for a reply before trying another peer */
-    bool has_user_nodes;      /* true if each peer runs a user's node (CL6) */
-    struct features features; /* those of Ringside's own Raft (CL9) */
+    uint64_t retry_ns;         /* how long to wait for a reply before trying another peer */
+    enum subject_kind subject; /* what the peers run (CL6) */
+    struct features features;  /* those of Ringside's own Raft (CL9) */
     /* true if the user's nodes deduplicate commands; see client_allow_repeats() */
     bool can_repeat;
     uint32_t election_ms; /* see client_allow_election_time() */

@@ -71,9 +71,9 @@ static void real_plans_suit_nodes_and_servers(void **state)
     UNUSED(state);
     for (uint64_t seed = 1; seed <= 400; seed++) {
         struct node_traits traits = { .is_virtual = true,
-                                      .is_server = seed % 2,
+                                      .is_polled = seed % 2,
                                       .members = seed % 3 != 0 ? PAPER : 0 };
-        struct coverage coverage = { .subject = traits.is_server ? SUBJECT_SERVER : SUBJECT_NODE,
+        struct coverage coverage = { .subject = traits.is_polled ? SUBJECT_SERVER : SUBJECT_NODE,
                                      .reported = traits.members };
 
         struct plan plan;

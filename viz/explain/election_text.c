@@ -391,7 +391,7 @@ static void explain_win(struct out *out, const struct groups *groups, const stru
         out_add(out, " once it has %s votes, a majority",
                 quorum_share(state, win->self, votes).text);
     out_add(out, ".");
-    if (!state->has_servers) put_advantage(out, groups, win, state); /* their votes are unknown */
+    if (!state->sends_packets) put_advantage(out, groups, win, state); /* their votes are unknown */
     out_add(out, " The new leader %ssends heartbeats, which reset the timers.",
             win->extra == 1 ? "appends a noop (an empty entry) and " : "");
 }

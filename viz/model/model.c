@@ -61,9 +61,10 @@ void model_event(struct model *model, const struct trace_event *event,
         timeline_set_split_vote(&model->timeline, true);
 }
 
-bool model_has_user_nodes(const struct model *model)
+enum subject_kind model_live_subject(const struct model *model)
 {
-    return model->output[1].path[0] != '\0'; /* only they have a file for their output */
+    bool has_output = model->output[1].path[0] != '\0';
+    return has_output ? SUBJECT_NODE : SUBJECT_OWN;
 }
 
 enum failure_kind model_broken_rule(const struct model *model)

@@ -124,9 +124,9 @@ static void add_verb(struct key_bar *bar, enum verb verb)
     struct hit hit = { HIT_KEY, (unsigned char)row->key, 0 };
     if (!is_useful(verb, &bar->model->cluster, view_targets(bar->view))) return;
     if (verb == VERB_HEAL && lesson_owns_faults(bar->view)) return;
-    bool has_user_nodes = model_has_user_nodes(bar->model);
     /* Ringside cannot force a timeout on a user's node */
-    if (verb == VERB_TIMEOUT_NOW && has_user_nodes) return;
+    if (verb == VERB_TIMEOUT_NOW && !subject_has(model_live_subject(bar->model), OBEYS_SETTINGS))
+        return;
     bool has_target =
         (verb == VERB_CUT || verb == VERB_PARTITION) &&
         verb_line(bar->view, bar->model, verb, command, sizeof(command)) != LINE_FROM_PROMPT;
@@ -276,7 +276,8 @@ static void paint_selection_keys(struct area edge, int x, const struct model *mo
     add_hint(&bar, digits, "select", key_hit(VIEW_DIGITS));
     add_view_key(&bar, VIEW_LEADER, "leader");
     /* Ringside cannot force a timeout on a user's node */
-    if (view->pane == PANE_CLUSTER && !edge.options.turns_pages && !model_has_user_nodes(model))
+    if (view->pane == PANE_CLUSTER && !edge.options.turns_pages &&
+        subject_has(model_live_subject(model), OBEYS_SETTINGS))
         add_keys(&bar, tie_is_supported(&model->cluster) ? "V" : "AEG");
     paint_row(&bar, x);
 }

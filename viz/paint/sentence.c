@@ -282,7 +282,8 @@ static void add_event(struct spans *spans, const struct feed_line *line, const s
                                    .commands = commands };
     narrate(spans, &narration);
 
-    bool is_verified = model_broken_rule(model) == FAILURE_NONE && !model_has_user_nodes(model);
+    bool is_verified = model_broken_rule(model) == FAILURE_NONE &&
+                       subject_has(model_live_subject(model), SHOWS_ALL_STATE);
     bool is_single_commit = event->kind == TRACE_COMMITTED && narration.range_ns == 0;
     const char *death = death_reason_of(event, model);
     if (form->reason != NULL) spans_add(spans, SPAN_WHY, "%s", form->reason);

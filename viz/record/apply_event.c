@@ -304,7 +304,7 @@ static void apply_peer_event(struct cluster_state *state, const struct trace_eve
         page->disk_ns += event->extra * NS_PER_US;
         break;
     case TRACE_ON_DISK:
-        page->knows_disk = 1;
+        page->has_disk_state = 1;
         page->disk_term = event->term;
         page->disk_vote = event->other;
         break;

@@ -106,7 +106,7 @@ struct recording_header recording_header_of(const struct region *region)
 {
     const struct region_config *config = region_config(region);
     struct recording_header header = { .slots = region_used_slots(region),
-                                       .has_servers = config->has_servers != 0,
+                                       .sends_packets = config->sends_packets != 0,
                                        .seed = config->seed,
                                        .settings = config->settings };
     memcpy(header.name, config->name, sizeof(header.name) - 1);
@@ -120,7 +120,7 @@ void recording_header_init_state(const struct recording_header *header, struct c
     CHECK(header->slots <= PEER_MAX);
     state->slots = header->slots;
     state->is_simulated = header->is_simulated != 0;
-    state->has_servers = header->has_servers != 0;
+    state->sends_packets = header->sends_packets != 0;
     state->initial_voters = MIN_OF(header->settings.voters, header->slots);
     state->features = header->settings.features;
     state->election_min_ns = header->settings.election_min_ns;

@@ -21,7 +21,7 @@
 
 struct recording_header {
     uint32_t slots; /* at the end; earlier states have fewer if peers were added */
-    uint16_t is_simulated, has_servers;
+    uint16_t is_simulated, sends_packets;
     uint64_t seed;
     struct settings settings;
     char name[64], bug[32];            /* all strings are NUL-terminated */

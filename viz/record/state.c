@@ -221,7 +221,7 @@ static struct coverage peer_coverage(const struct model_peer *peer)
 
 struct coverage state_coverage(const struct cluster_state *state)
 {
-    struct coverage sum = { .subject = state->has_servers ? SUBJECT_SERVER : SUBJECT_OWN,
+    struct coverage sum = { .subject = state->sends_packets ? SUBJECT_SERVER : SUBJECT_OWN,
                             .problems = (uint32_t)state->page.node_problems };
     for (uint32_t id = 1; id <= state->slots; id++)
         if (state->peer[id].published) coverage_merge(&sum, peer_coverage(&state->peer[id]));
@@ -282,8 +282,8 @@ bool state_is_entry_stalled(const struct model_peer *peer, uint64_t index)
 bool state_is_vote_stalled(const struct model_peer *peer)
 {
     const struct status_page *page = &peer->page;
-    bool is_unstored =
-        page->knows_disk && (page->disk_term != page->term || page->disk_vote != page->voted_for);
+    bool is_unstored = page->has_disk_state &&
+                       (page->disk_term != page->term || page->disk_vote != page->voted_for);
     return page->disk_errno != 0 || (is_unstored && peer->control_page.slow_disk_ns > 0);
 }
 

@@ -207,7 +207,7 @@ int load_process_run(void *context)
     struct sigaction action = { .sa_handler = on_sigterm };
     sigaction(SIGTERM, &action, NULL);
     load_mix_open(&process.mix, config->ops, config->keys);
-    process.mix.has_numbers = region_has_user_nodes(config->region);
+    process.mix.has_numbers = !subject_has(region_subject(config->region), SERVES_SESSIONS);
     if (config->per_second > 0) {
         process.period_ns = NS_PER_S * config->process_count / config->per_second;
         process.next_ns = clock_now(&process.clock, real_now_ns()) +

@@ -35,10 +35,11 @@ void oracle_open(struct oracle *oracle, const struct raft_config *config)
     oracle->commits = array_reserve(NULL, &oracle->commit_capacity, 0, sizeof(*oracle->commits));
 }
 
-void oracle_use_nodes(struct oracle *oracle)
+void oracle_set_subject(struct oracle *oracle, enum subject_kind subject)
 {
-    oracle->has_user_nodes = true;
-    safety_set_rules(oracle->safety, (struct safety_rules){ 0 });
+    oracle->subject = subject;
+    if (!subject_has(subject, OBEYS_SETTINGS))
+        safety_set_rules(oracle->safety, (struct safety_rules){ 0 });
 }
 
 void oracle_close(struct oracle *oracle)
@@ -322,7 +323,7 @@ static void check_leader_completeness(struct oracle *oracle, const struct trace_
     oracle->newest_term = MAX_OF(oracle->newest_term, event->term);
     /* a node's events precede its write, so rely on check/safety/safety.h if the disk lags
      * behind */
-    if (oracle->has_user_nodes &&
+    if (!subject_has(oracle->subject, SHOWS_ALL_STATE) &&
         stored_term(disk, event->leader_last_index) != event->leader_last_term)
         return;
 
@@ -339,7 +340,9 @@ static void check_leader_completeness(struct oracle *oracle, const struct trace_
 static void check_counted_vote(struct oracle *oracle, const struct trace_event *event)
 {
     bool is_counted = event->kind == TRACE_VOTE_COUNTED || event->kind == TRACE_PRE_VOTE_COUNTED;
-    if (!is_counted || event->other == event->self || oracle->has_user_nodes) return;
+    if (!is_counted || event->other == event->self ||
+        !subject_has(oracle->subject, SHOWS_ALL_STATE))
+        return;
 
     const struct votes *votes = &oracle->votes[event->other];
     uint64_t term = event->vote_term;
@@ -427,7 +430,7 @@ void oracle_check_event(struct oracle *oracle, const struct trace_event *event)
 
     if (is_violated) oracle_report(oracle, &violation);
     check_counted_vote(oracle, event);
-    if (oracle->has_user_nodes) return;
+    if (!subject_has(oracle->subject, SHOWS_ALL_STATE)) return;
 
     check_promotion(oracle, event);
     check_transfer_target(oracle, event);
@@ -481,7 +484,7 @@ static bool is_other_quorum(const struct oracle *oracle, const struct peer_statu
                             uint64_t index, peer_set set)
 {
     /* a node may report a commit together with the configuration that results from it */
-    if (oracle->has_user_nodes)
+    if (!subject_has(oracle->subject, SHOWS_ALL_STATE))
         return can_commit(oracle, &oracle->in_use[peer->self], set) ||
                can_commit(oracle, &oracle->in_use[peer->leader], set);
 
@@ -515,7 +518,8 @@ static void check_newest_leader(struct oracle *oracle, const struct peer_status 
  * that describe the cluster. Only an election ends this phase. */
 static bool is_bootstrapping(const struct oracle *oracle)
 {
-    return oracle->has_user_nodes && (oracle->newest_term == 0 || oracle->known_entries == NULL);
+    return !subject_has(oracle->subject, SHOWS_ALL_STATE) &&
+           (oracle->newest_term == 0 || oracle->known_entries == NULL);
 }
 
 /* Record that `index` is committed; `peer` is the first peer to commit it. Check that a
@@ -534,7 +538,7 @@ static void commit_entry(struct oracle *oracle, const struct peer_status *peer, 
     }
 
     struct configuration configuration = peer->configuration;
-    if (stored_on != 0 && !oracle->has_user_nodes)
+    if (stored_on != 0 && subject_has(oracle->subject, SHOWS_ALL_STATE))
         configuration = configuration_at(oracle, &oracle->disks[holder], index);
     bool needs_quorum = stored_on == 0 || !is_bootstrapping(oracle);
     if (needs_quorum && !can_commit(oracle, &configuration, stored_on) &&
@@ -625,7 +629,7 @@ void oracle_check_commits(struct oracle *oracle, const struct peer_status *peer,
     uint64_t last = log_term(&peer->log, peer->commit_index);
     bool is_first_to_commit = peer->role == LEADER && peer->commit_index > before &&
                               peer->commit_index > oracle->committed.count;
-    if (is_first_to_commit && last != peer->term && !oracle->has_user_nodes)
+    if (is_first_to_commit && last != peer->term && subject_has(oracle->subject, SHOWS_ALL_STATE))
         ORACLE_REPORT(oracle, COMMITS_OLD_TERM, .peer = id, .term = peer->term,
                       .index = peer->commit_index, .other_term = last);
     for (uint64_t i = before + 1; i <= peer->commit_index && !oracle->violated; i++) {

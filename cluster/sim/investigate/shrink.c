@@ -230,7 +230,7 @@ static bool is_real_failure(struct shrink *shrink, const struct plan *plan,
 
     if (shrink->correct != NULL) {
         shrink->runs_left -= shrink->runs_left > 0;
-        if (shrink->config.nodes != NULL &&
+        if (!subject_has(runner_subject(&shrink->config), OBEYS_SETTINGS) &&
             violation_kind(&outcome->violation) == FAILURE_UNMET_EXPECTATION)
             return allows_progress(shrink, plan, outcome->line);
 
@@ -263,7 +263,8 @@ static bool fails_like_original(struct shrink *shrink, const struct plan *plan, 
     if (plan_is_empty(plan)) return false; /* `ringside sim` rejects an empty plan */
     shrink->runs_left--;
     runner_run(&shrink->config, plan, NULL, &outcome);
-    if (shrink->config.nodes != NULL) shrink->node_turns += outcome.counts[COUNT_TURNS];
+    if (!subject_has(runner_subject(&shrink->config), HAS_CHEAP_TURNS))
+        shrink->node_turns += outcome.counts[COUNT_TURNS];
     *hash = outcome.hash;
     return same_failure(&outcome, shrink->failed) && is_real_failure(shrink, plan, &outcome);
 }
@@ -596,7 +597,9 @@ static void trim_end(struct shrink *shrink)
 static void shrink_with_other_seeds(struct shrink *shrink)
 {
     bool is_short = count_lines(shrink->text) <= FEW_LINES;
-    shrink->seeds = is_short && shrink->config.nodes != NULL ? FEW_SEEDS : SEEDS_TRIED;
+    shrink->seeds = is_short && !subject_has(runner_subject(&shrink->config), HAS_CHEAP_TURNS)
+                        ? FEW_SEEDS
+                        : SEEDS_TRIED;
     remove_lines(shrink);
     simplify_cluster(shrink);
     remove_chunks(shrink, 1);

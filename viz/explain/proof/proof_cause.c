@@ -304,7 +304,7 @@ static const struct raft_rule *check_snapshot_ack(const struct suspect *now,
                                                   const struct message_event *ack)
 {
     const struct status_page *page = &now->state->peer[ack->from].page;
-    if (!page->knows_disk) return NULL; /* a user's node may report its snapshot late */
+    if (!page->has_disk_state) return NULL; /* a user's node may report its snapshot late */
     if (!suspect_has_failed(now, FAILURE_MATCH_INDEX) || page->last_index >= ack->prev_index)
         return NULL;
 
@@ -415,7 +415,7 @@ static const struct raft_rule *check_read(const struct suspect *now)
         suspect_find_last(now, TRACE_COMMITTED, now->event->self, 0, &commit) != 0 &&
         commit.term == page->term;
     if (page->term >= now->state->term && !has_committed) {
-        if (!page->knows_disk) return NULL; /* a user's node may report its commits late */
+        if (!page->has_disk_state) return NULL; /* a user's node may report its commits late */
         out_add(now->out,
                 "new leader %u answers a read before it has committed an entry of term %llu",
                 now->event->self, U(page->term));

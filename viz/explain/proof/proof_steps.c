@@ -30,7 +30,7 @@ static bool add_unstored(struct out *out, const struct recording *recording, uin
     struct trace_event event = { 0 };
     while (event.kind != TRACE_PROMISED)
         if (position == 0 || !recording_event(recording, --position, &event)) return false;
-    if (event.self > state->slots || !state->peer[event.self].page.knows_disk) return false;
+    if (event.self > state->slots || !state->peer[event.self].page.has_disk_state) return false;
 
     const struct status_page *page = &state->peer[event.self].page;
     if (page->disk_term < event.term)

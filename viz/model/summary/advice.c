@@ -158,7 +158,7 @@ bool advice_write(const struct numbers *numbers, const struct cluster_state *clu
             add_link(&slowest, delay_of(cluster, from, to), from, to);
             add_link(&lossiest, rule->loss_ppm, from, to);
         }
-    if (numbers->has_user_nodes) {
+    if (!subject_has(numbers->subject, OBEYS_SETTINGS)) {
         describe_needed_timeout(&out, numbers, cluster, &slowest);
         return false;
     }

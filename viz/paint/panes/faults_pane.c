@@ -42,7 +42,7 @@ static void paint_slider(const struct area *area, int y, enum slider slider,
     put_text(area, y, VALUE, ink, "%s", value);
     paint_bar(area, y, slider, at);
     slider_target(slider, view, target, sizeof(target));
-    if (model_has_user_nodes(model) && slider == SLIDER_SKEW)
+    if (!subject_has(model_live_subject(model), OBEYS_SETTINGS) && slider == SLIDER_SKEW)
         put_text(area, y, TARGET, INK_QUIET, "not with --node");
     /* the slider shows only the selected peers */
     else if (slider_describe_others(slider, model, view,

@@ -129,7 +129,8 @@ static void paint_figure_2(struct rows *rows, const struct model_peer *peer)
     else row_add(rows, INK_STRONG, "%" PRIu64 "..%" PRIu64, page->first_index, page->last_index);
     if (is_page(rows) && page->durable_index > 0)
         row_add(rows, INK_QUIET, "  on disk up to %" PRIu64, page->durable_index);
-    if (page->knows_disk && (page->disk_term != page->term || page->disk_vote != page->voted_for)) {
+    if (page->has_disk_state &&
+        (page->disk_term != page->term || page->disk_vote != page->voted_for)) {
         row_begin(rows, "");
         row_add(rows, INK_WARN, "currentTerm %" PRIu64 "  votedFor ", page->disk_term);
         if (page->disk_vote == 0) row_add(rows, INK_WARN, "none");
@@ -215,7 +216,7 @@ static void paint_clients(struct rows *rows, const struct model *model,
     char a[32], b[32];
     row_begin(rows, "clients");
     /* a user's node counts every request; otherwise, only new entries count */
-    bool counts_requests = !model->past && model_has_user_nodes(model);
+    bool counts_requests = !model->past && !subject_has(model_live_subject(model), SERVES_SESSIONS);
     row_add(rows, INK_PLAIN, "%s command%s %s", text_count(page->proposals, a),
             page->proposals == 1 ? "" : "s", counts_requests ? "received" : "appended");
     if (model->past) return; /* recordings do not contain the number of replies */
