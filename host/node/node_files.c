@@ -10,7 +10,7 @@
 #include <errno.h>
 #include <fcntl.h>
 #include <fts.h>
-#include <ftw.h>
+#include <inttypes.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -28,20 +28,77 @@ bool path_is_inside(const char *path, const char *directory)
     return strncmp(path, directory, length) == 0 && (path[length] == '/' || path[length] == '\0');
 }
 
-static int remove_path(const char *path, const struct stat *status, int kind, struct FTW *walk)
+/* Give the owner all permissions for a directory. Deleting its files and moving it need them. */
+static void unlock(int parent, const char *name)
 {
-    if (walk->level == 0) return 0;
+    struct stat status;
+    if (fstatat(parent, name, &status, AT_SYMLINK_NOFOLLOW) != 0) return;
 
-    bool is_locked = kind == FTW_DNR && (status->st_mode & S_IRUSR) == 0;
-    if (is_locked && chmod(path, 0700) == 0) node_files_delete(path);
-
-    remove(path);
-    return 0; /* continue, even if this file could not be removed */
+    bool is_locked = S_ISDIR(status.st_mode) && (status.st_mode & S_IRWXU) != S_IRWXU;
+    if (is_locked) fchmodat(parent, name, status.st_mode | S_IRWXU, AT_SYMLINK_NOFOLLOW);
 }
 
+/* Return NULL if `name` is not a directory, or is a symbolic link. */
+static DIR *open_unlocked(int parent, const char *name)
+{
+    unlock(parent, name);
+    int fd = openat(parent, name, O_RDONLY | O_DIRECTORY | O_NOFOLLOW | O_CLOEXEC);
+    DIR *directory = fd >= 0 ? fdopendir(fd) : NULL;
+    if (fd >= 0 && directory == NULL) close(fd);
+    return directory;
+}
+
+/* Return the next name other than . and .., or NULL at the end. */
+static const char *next_name(DIR *directory)
+{
+    for (const struct dirent *entry; (entry = readdir(directory)) != NULL;)
+        if (strcmp(entry->d_name, ".") != 0 && strcmp(entry->d_name, "..") != 0)
+            return entry->d_name;
+    return NULL;
+}
+
+/* Delete a file or an empty directory. */
+static bool delete_leaf(int parent, const char *name)
+{
+    return unlinkat(parent, name, 0) == 0 || unlinkat(parent, name, AT_REMOVEDIR) == 0;
+}
+
+/* Delete the directory `name` in `root`, after moving its subdirectories up into `root`. They are
+ * named after *moved, which counts them. */
+static void dissolve(int root, const char *name, uint64_t *moved)
+{
+    DIR *directory = open_unlocked(root, name);
+    if (directory == NULL) return;
+
+    for (const char *child; (child = next_name(directory)) != NULL;) {
+        if (delete_leaf(dirfd(directory), child)) continue;
+
+        char number[24];
+        uint64_t unused = *moved;
+        do snprintf(number, sizeof(number), "%" PRIu64, unused++);
+        while (faccessat(root, number, F_OK, AT_SYMLINK_NOFOLLOW) == 0);
+
+        unlock(dirfd(directory), child);
+        if (renameat(dirfd(directory), child, root, number) == 0) *moved = unused;
+    }
+    closedir(directory);
+    delete_leaf(root, name);
+}
+
+/* Flattening the tree needs no long paths, no recursion and only two descriptors at any depth. */
 void node_files_clear(const char *directory)
 {
-    nftw(directory, remove_path, 16, FTW_DEPTH | FTW_PHYS);
+    DIR *root = open_unlocked(AT_FDCWD, directory);
+    if (root == NULL) return;
+
+    uint64_t moved = 0, moved_before;
+    do {
+        moved_before = moved;
+        rewinddir(root);
+        for (const char *name; (name = next_name(root)) != NULL;)
+            if (!delete_leaf(dirfd(root), name)) dissolve(dirfd(root), name, &moved);
+    } while (moved != moved_before);
+    closedir(root);
 }
 
 void node_files_delete(const char *directory)
