@@ -33,6 +33,7 @@ struct film {
     struct model *model;
     struct view *view;
     uint64_t tick_ns;       /* maximum cluster time between frames */
+    uint32_t fillers;       /* number of frames so far that only show time passing */
     uint64_t hold_ms;       /* minimum display time of the current frame */
     struct space_time rows; /* the rows of a space-time diagram with the selected events */
     bool has_new_row;       /* the newest row has not been painted yet */
@@ -255,6 +256,17 @@ static void skip_pages(struct film *film, uint64_t from_ns)
         film->pages++;
 }
 
+/* Show time passing until `end_ns`. The frames are counted, because the times in a recording are
+ * untrusted: they may jump ahead and back. */
+static void paint_fillers(struct film *film, uint64_t position, uint64_t end_ns)
+{
+    for (; film->hold_ms > 0 && film->fillers < 2 * TIME_FRAMES; film->fillers++) {
+        uint64_t next_ns = film->frame.time_ns + film->tick_ns;
+        if (next_ns >= end_ns) return;
+        paint_moment(film, position, next_ns, FILM_NO_MARK);
+    }
+}
+
 static void paint_all(struct film *film, const struct selection *selection)
 {
     struct trace_event event, last = { 0 };
@@ -265,8 +277,7 @@ static void paint_all(struct film *film, const struct selection *selection)
 
         paint_pages(film, position);
         if (film->has_new_row && event.time_ns > last.time_ns) paint_row(film, 0);
-        while (film->hold_ms > 0 && film->frame.time_ns + film->tick_ns < event.time_ns)
-            paint_moment(film, position - 1, film->frame.time_ns + film->tick_ns, FILM_NO_MARK);
+        paint_fillers(film, position - 1, event.time_ns);
         if (selection_shows(selection, &film->model->proof, &event))
             add_event(film, position, &event);
         else if (film->hold_ms == 0 && !film->has_new_row)
