@@ -39,8 +39,28 @@ static const struct unit {
 };
 #define UNIT_S 3
 
+/* Parse a time as the dashboard shows it: 01:02.517. */
+static bool parse_clock_time(const char *text, size_t length, uint64_t *ns)
+{
+    const uint64_t minute_ns = 60 * NS_PER_S;
+    const char *colon = memchr(text, ':', length);
+    if (colon == NULL) return false;
+
+    size_t digits = (size_t)(colon - text);
+    uint64_t minutes, rest_ns;
+    if (!decimal_parse(text, digits, 1, TIME_MAX_NS / minute_ns, &minutes)) return false;
+    if (!decimal_parse(colon + 1, length - digits - 1, NS_PER_S, TIME_MAX_NS - minutes * minute_ns,
+                       &rest_ns))
+        return false;
+
+    *ns = minutes * minute_ns + rest_ns;
+    return true;
+}
+
 const char *time_parse_bytes(const char *text, size_t length, uint64_t *ns)
 {
+    if (parse_clock_time(text, length, ns)) return NULL;
+
     size_t digits = 0;
     while (digits < length && ((text[digits] >= '0' && text[digits] <= '9') || text[digits] == '.'))
         digits++;

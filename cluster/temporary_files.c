@@ -48,15 +48,30 @@ FILE *artifact_open(const char *kind, const char *suffix, char path[ARTIFACT_PAT
     return NULL;
 }
 
+bool artifact_name_beside(const char *recording, const char *kind, const char *suffix,
+                          char path[ARTIFACT_PATH_MAX])
+{
+    const char *dot = recording != NULL ? strrchr(recording, '.') : NULL;
+    if (dot == NULL || strcmp(dot, ".rec") != 0) return false;
+
+    int stem = (int)(dot - recording);
+    return snprintf(path, ARTIFACT_PATH_MAX, "%.*s-%s%s", stem, recording, kind, suffix) <
+           ARTIFACT_PATH_MAX;
+}
+
 FILE *artifact_open_beside(const char *recording, const char *kind, const char *suffix,
                            char path[ARTIFACT_PATH_MAX])
 {
-    const char *dot = recording != NULL ? strrchr(recording, '.') : NULL;
+    const char *mode = strcmp(suffix, ".plan") == 0 ? "wxe" : "we";
+    char ending[32];
+    snprintf(ending, sizeof(ending), "%s", suffix);
+
     FILE *file = NULL;
-    if (dot != NULL && strcmp(dot, ".rec") == 0 &&
-        snprintf(path, ARTIFACT_PATH_MAX, "%.*s-%s%s", (int)(dot - recording), recording, kind,
-                 suffix) < ARTIFACT_PATH_MAX)
-        file = fopen(path, "we");
+    for (uint32_t number = 2; artifact_name_beside(recording, kind, ending, path); number++) {
+        file = fopen(path, mode);
+        if (file != NULL || errno != EEXIST) break;
+        snprintf(ending, sizeof(ending), "-%u%s", number, suffix);
+    }
     return file != NULL ? file : artifact_open(kind, suffix, path);
 }
 

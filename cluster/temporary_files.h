@@ -22,8 +22,12 @@ struct artifacts {
  * and `suffix` is a file extension such as ".log". If that fails, return NULL and write the reason
  * to `path`. */
 FILE *artifact_open(const char *kind, const char *suffix, char path[ARTIFACT_PATH_MAX]);
-/* If `recording` is NAME.rec, create or replace NAME-KIND.SUFFIX. If it is NULL or has another
- * suffix, or if that fails, act like artifact_open. */
+/* If `recording` is NAME.rec, write NAME-KIND.SUFFIX to `path`. Return false if it is NULL, has
+ * another suffix, or is too long. */
+bool artifact_name_beside(const char *recording, const char *kind, const char *suffix,
+                          char path[ARTIFACT_PATH_MAX]);
+/* Create or replace the file that artifact_name_beside names. A plan is never replaced: the new one
+ * is NAME-KIND-2.plan, and so on. Without a name, or on failure, act like artifact_open. */
 FILE *artifact_open_beside(const char *recording, const char *kind, const char *suffix,
                            char path[ARTIFACT_PATH_MAX]);
 /* Create a folder with a unique name for the files of a seed. Return false and set errno if that

@@ -227,6 +227,10 @@ static int run_command(const struct cli *cli, const char *line)
     json_t *reply;
     err_t err = send_command(&client, cli, line, &reply);
     int code = err == ERR_OK ? print_reply(cli, reply) : subcommand_fail(cli->command);
+    bool is_mismatch =
+        verb_of_line(line) == VERB_CAS && json_is_false(json_object_get(reply, "output"));
+    if (is_mismatch) code = EXIT_UNMET;
+
     /* the command was valid, but the operation failed or its outcome is unknown */
     if (err != ERR_OK && json_object_get(reply, "status") != NULL) code = EXIT_UNMET;
     json_decref(reply);
@@ -307,12 +311,25 @@ int key_main(int argc, char **argv)
         verb_rows[VERB_PUT + operation].arguments,
         "Execute one operation on the cluster's key-value store. Every operation is "
         "linearizable, even `get`. With `on PEER`, only that peer gets the request. The exit code "
-        "is 2 "
-        "if no leader replies in time, or if `get` does not find the key.",
-        count, count + 2, .examples = { examples[operation][0], examples[operation][1] }
+        "is 2 if no leader replies in time, if `get` does not find the key, or if `cas` finds "
+        "another value.",
+        count == 2 ? 1 : count, count + 2,
+        .examples = { examples[operation][0], examples[operation][1] }
     };
     struct cli cli = { 0 };
     if (!parse_options(&cli, &syntax, argc, argv)) return EXIT_INPUT;
+
+    bool lacks_value = count == 2 && cli.count % 2 == 1;
+    char *words[4], *equals = lacks_value ? strchr(cli.arguments[0], '=') : NULL;
+    if (equals != NULL) { /* KEY=VALUE */
+        *equals = '\0';
+        words[0] = cli.arguments[0];
+        words[1] = equals + 1;
+        for (int i = 1; i < cli.count; i++) words[i + 1] = cli.arguments[i];
+        cli.arguments = words;
+        cli.count++;
+    }
+
     bool has_peer = cli.count == count + 2 && strcmp(cli.arguments[count], "on") == 0;
     if (cli.count != count && !has_peer) {
         err_set(ERR_INPUT, "usage: ringside %s %s", argv[0], syntax.arguments);

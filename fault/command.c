@@ -1,6 +1,8 @@
 /* fault/command.c - the table of verbs, and properties of commands. */
 #include "fault/command.h"
 
+#include <string.h>
+
 const struct verb_row verb_rows[VERB_COUNT] = {
 #define VERB_ROW(name, word, syntax, flags, arguments, key, line, help)                            \
     { word, arguments, flags, key, line, help },
@@ -49,12 +51,25 @@ err_t command_count_new_peers(const struct command *command, uint32_t peers, uin
                    __builtin_ctzll(~all & ~peer_bit(PEER_NONE)));
 }
 
+static bool is_word(const char *text, size_t length, const char *word)
+{
+    return length == strlen(word) && memcmp(text, word, length) == 0;
+}
+
+enum verb verb_find(const char *word, size_t length)
+{
+    if (is_word(word, length, "write") || is_word(word, length, "set")) return VERB_PUT;
+    if (is_word(word, length, "read")) return VERB_GET;
+
+    enum verb verb = 0;
+    while (verb < VERB_COUNT && !is_word(word, length, verb_rows[verb].word)) verb++;
+    return verb;
+}
+
 enum verb verb_of_line(const char *line)
 {
-    enum verb verb = 0;
-    while (*line == ' ') line++;
-    while (verb < VERB_COUNT && !text_begins_with_word(line, verb_rows[verb].word)) verb++;
-    return verb;
+    line += strspn(line, " ");
+    return verb_find(line, strcspn(line, " "));
 }
 
 enum operation_kind verb_operation(enum verb verb)

@@ -260,6 +260,8 @@ bool command_awaits_change(const struct command *command);
 err_t command_count_new_peers(const struct command *command, uint32_t peers, uint32_t *count);
 /* Return the verb with which a line starts, or VERB_COUNT. */
 enum verb verb_of_line(const char *line);
+/* Return the verb with this name or alias (write, set, read), or VERB_COUNT. */
+enum verb verb_find(const char *word, size_t length);
 /* Return the kind of operation that the verb starts. */
 enum operation_kind verb_operation(enum verb verb);
 /* Find the peer that `on PEER` names. `*peer` is 0 if the command has no `on`. Return ERR_DOWN if

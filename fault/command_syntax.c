@@ -3,6 +3,9 @@
  * each with a leading space, so that parse_NAME accepts them (CO1). */
 #include "fault/command.h"
 
+#include "base/size.h"
+
+#include <ctype.h>
 #include <errno.h>
 #include <string.h>
 
@@ -213,6 +216,16 @@ static uint32_t parse_bandwidth(struct line_parser *line)
 
         line_next(line);
         return (uint32_t)(scaled * units[i].bytes / scale);
+    }
+
+    uint64_t bytes;
+    bool is_size_per_second = line->kind == WORD_BARE && line->length > 2 &&
+                              memcmp(line->word + line->length - 2, "/s", 2) == 0 &&
+                              !isdigit((unsigned char)line->word[line->length - 3]) &&
+                              size_parse_bytes(line->word, line->length - 2, &bytes);
+    if (is_size_per_second && bytes <= LINK_BYTES_PER_S_MAX) {
+        line_next(line);
+        return (uint32_t)bytes;
     }
     line_expected(line, "a rate like 500kB/s, 1MiB/s or 10Mbit/s (1B/s to 4GB/s), or 'off'");
     return 0;
@@ -517,6 +530,9 @@ static void print_change(struct out *out, const struct command *command)
 /* Parse what follows put, get, del, append and cas. */
 static void parse_operation(struct line_parser *line, uint32_t peers, struct command *command)
 {
+    bool may_assign = command->verb == VERB_PUT || command->verb == VERB_APPEND;
+    if (may_assign && line_omits_text(line, 1)) line_split_assignment(line);
+
     command->key = line_text(line, "a key", 1, TEXT_MAX);
     if (command->verb == VERB_CAS)
         command->expected = line_text(line, "the old value", 0, TEXT_MAX);
@@ -558,7 +574,8 @@ static void parse_load_options(struct line_parser *line, struct command *command
             return;
         }
         seen |= 1u << i;
-        *numbers[i] = (uint32_t)line_number(line, "a number", 1, limits[i]);
+        *numbers[i] = (uint32_t)(i == BYTES ? line_size(line, limits[i])
+                                            : line_number(line, "a number", 1, limits[i]));
     }
 }
 
@@ -617,14 +634,13 @@ static const struct {
 bool command_parse(struct line_parser *line, uint32_t peers, struct command *command)
 {
     *command = (struct command){ 0 };
-    for (enum verb verb = 0; verb < VERB_COUNT; verb++) {
-        if (!line_is(line, verb_rows[verb].word)) continue;
-        command->verb = verb;
-        line_next(line);
-        syntaxes[verb].parse(line, peers, command);
-        return true;
-    }
-    return false;
+    enum verb verb = line->kind == WORD_BARE ? verb_find(line->word, line->length) : VERB_COUNT;
+    if (verb == VERB_COUNT) return false;
+
+    command->verb = verb;
+    line_next(line);
+    syntaxes[verb].parse(line, peers, command);
+    return true;
 }
 
 err_t command_parse_line(char *line, uint32_t peers, struct command *command,

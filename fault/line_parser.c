@@ -2,6 +2,7 @@
  * error. */
 #include "fault/line_parser.h"
 
+#include "base/size.h"
 #include "base/suggestion.h"
 
 #include <stdarg.h>
@@ -287,6 +288,62 @@ uint64_t line_time(struct line_parser *line, const char *description, uint64_t l
         return line->failed ? 0 : ns;
     }
     return 0;
+}
+
+uint64_t line_size(struct line_parser *line, uint64_t high)
+{
+    uint64_t bytes = 0;
+    bool is_size = line->kind == WORD_BARE && size_parse_bytes(line->word, line->length, &bytes);
+    if (!is_size || bytes > high) {
+        line_expected(line, "a size like 500 or 64K (1 to %llu bytes)", U(high));
+        return 0;
+    }
+    line_next(line);
+    return bytes;
+}
+
+/* Return the length of the text at `at`, up to the next blank. A comment has the length 0. */
+static size_t text_length(const struct line_parser *line, const char *at)
+{
+    size_t length = 0;
+    while (at + length < line->end && *at != '#' && !is_blank(at[length])) length++;
+    return length;
+}
+
+static const char *skip_text(const struct line_parser *line, const char *at)
+{
+    at += text_length(line, at);
+    while (at < line->end && is_blank(*at)) at++;
+    return at;
+}
+
+static bool is_keyword(const struct line_parser *line, const char *at)
+{
+    static const char *const keywords[] = { "on", "within", "expect" };
+    size_t length = text_length(line, at);
+    for (size_t i = 0; i < COUNT(keywords); i++)
+        if (length == strlen(keywords[i]) && memcmp(at, keywords[i], length) == 0) return true;
+    return false;
+}
+
+bool line_omits_text(const struct line_parser *line, size_t skipped)
+{
+    if (line->kind != WORD_BARE) return line_at_end(line);
+
+    const char *at = line->word;
+    for (size_t i = 0; i < skipped; i++) at = skip_text(line, at);
+    if (text_length(line, at) == 0) return true;
+
+    const char *argument = skip_text(line, at);
+    return is_keyword(line, at) && text_length(line, argument) > 0 && !is_keyword(line, argument);
+}
+
+void line_split_assignment(struct line_parser *line)
+{
+    if (line->kind != WORD_BARE) return;
+
+    char *equals = memchr(line->word, '=', text_length(line, line->word));
+    if (equals != NULL && equals != line->word) *equals = ' ';
 }
 
 size_t line_one_of(struct line_parser *line, const char *description, const char *const *words,

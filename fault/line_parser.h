@@ -4,7 +4,7 @@
  * Leaves the format of numbers and times to base/text.h, and the meaning of words to
  *        fault/command.h and fault/plan/plan.h.
  * Always (N1) the parser reads nothing outside start..end. It writes only to unescape quoted words,
- *             and to end words with a null byte, possibly at *end
+ *             to split KEY=VALUE, and to end words with a null byte, possibly at *end
  *        (N2) only the first error is reported; after it, the parser only sees the end of the line
  *        (N3) error messages contain only printable ASCII characters.
  * Spaces separate words. Unquoted words also end at | > and <. '#' at the start of a word starts a
@@ -59,6 +59,14 @@ const char *line_text(struct line_parser *line, const char *description, size_t 
 uint64_t line_number(struct line_parser *line, const char *description, uint64_t low,
                      uint64_t high);
 uint64_t line_time(struct line_parser *line, const char *description, uint64_t low_ns);
+/* Parse a size (base/size.h) from 1 to `high` bytes. Return 0 after an error. */
+uint64_t line_size(struct line_parser *line, uint64_t high);
+/* Return true if an optional text is omitted after `skipped` words, counted from the current one.
+ * It is omitted if the line ends there, or if a keyword (on, within, expect) and its argument
+ * follow. A keyword that is last, or that comes before another keyword, is the text itself. */
+bool line_omits_text(const struct line_parser *line, size_t skipped);
+/* If the current word is an unquoted KEY=VALUE, turn it into two words. */
+void line_split_assignment(struct line_parser *line);
 /* Parse one of `words` and return its index. If there is no match, report an error that lists all
  * words, and return `count`. */
 size_t line_one_of(struct line_parser *line, const char *description, const char *const *words,

@@ -3,6 +3,8 @@
 #include "ctl/options/options.h"
 
 #include "base/base.h"
+#include "base/size.h"
+#include "ctl/options/output_guard.h"
 #include "ctl/subcommands.h"
 #include "fault/command.h"
 
@@ -27,6 +29,8 @@ static const char *headings[HEADINGS_MAX];
 static int groups[OPTIONS_MAX]; /* the group of each option */
 static int heading_count, current_group;
 static const struct syntax *current_syntax;
+/* the last value of each option, or NULL */
+static const char *values[OPTIONS_MAX];
 /* if true, options_parse fills these tables and returns without parsing */
 static bool is_listing_only;
 
@@ -57,6 +61,7 @@ static void list_options(const struct option_row *row)
         int key = row->letter != 0 ? row->letter : KEY_FIRST + (int)option_count;
         int flags = row->is_value_optional ? OPTION_ARG_OPTIONAL : 0;
         options[option_count] = row;
+        values[option_count] = NULL;
         groups[option_count] = current_group;
         argp_options[option_count++] =
             (struct argp_option){ row->name, key, row->value, flags, row->help, 0 };
@@ -244,9 +249,11 @@ static error_t parse(int key, char *argument, struct argp_state *state)
     if (key == ARGP_KEY_INIT) state->err_stream = NULL; /* suppress argp's second error line */
     if (key == 'h') print_help(state->argv[0]);
     if (argument != NULL) unmask(argument);
-    for (size_t i = 0; i < option_count; i++)
-        if (argp_options[i].key == key)
-            return set_option(options[i], argument) == ERR_OK ? 0 : EINVAL;
+    for (size_t i = 0; i < option_count; i++) {
+        if (argp_options[i].key != key) continue;
+        values[i] = argument;
+        return set_option(options[i], argument) == ERR_OK ? 0 : EINVAL;
+    }
     if (key != ARGP_KEY_ARGS) return ARGP_ERR_UNKNOWN;
     *first = state->next;
     for (int i = state->next; i < state->argc; i++) unmask(state->argv[i]);
@@ -263,6 +270,25 @@ static bool check_count(const struct syntax *syntax, const char *name, int count
         err_set(ERR_INPUT, "usage: %s %s", subcommand_title(name), expected);
     else return true;
     return false;
+}
+
+/* Return true if no output replaces a file that is needed. Any argument may name an input. */
+static bool check_outputs(int count, char **arguments)
+{
+    struct named_file outputs[OPTIONS_MAX];
+    struct named_file *inputs = xcalloc(OPTIONS_MAX + (size_t)count, sizeof(*inputs));
+    size_t output_count = 0, input_count = 0;
+    for (int i = 0; i < count; i++) inputs[input_count++].path = arguments[i];
+
+    for (size_t i = 0; i < option_count; i++) {
+        const struct named_file file = { options[i]->name, values[i] };
+        if (file.path != NULL && options[i]->output != NULL) outputs[output_count++] = file;
+        if (file.path != NULL && options[i]->is_input) inputs[input_count++] = file;
+    }
+
+    err_t err = output_guard_check(outputs, output_count, inputs, input_count);
+    free(inputs);
+    return err == ERR_OK;
 }
 
 int options_parse(const struct syntax *syntax, const struct option_row *rows, int argc, char **argv)
@@ -293,7 +319,10 @@ int options_parse(const struct syntax *syntax, const struct option_row *rows, in
     error_t error = argp_parse(&argp, argc, argv, ARGP_NO_EXIT | ARGP_NO_HELP, NULL, &first);
     argv[0] = name;
     free(masked);
-    if (error == 0 && check_count(syntax, name, argc - first, argv + first)) return first;
+
+    bool is_valid = error == 0 && check_count(syntax, name, argc - first, argv + first) &&
+                    check_outputs(argc - first, argv + first);
+    if (is_valid) return first;
     if (err_context()[0] != '\0') subcommand_fail(name); /* getopt itself reports unknown options */
     return -1;
 }
@@ -315,23 +344,7 @@ err_t number_parse(const char *name, const char *text, uint64_t low, uint64_t hi
 
 err_t size_parse(const char *text, uint64_t *bytes)
 {
-    static const char units[] = "KMGT";
-    char *end;
-    errno = 0;
-    unsigned long long number = strtoull(text, &end, 10);
-    uint32_t shift = 0;
-    const char *unit = *end == '\0' ? NULL : strchr(units, toupper((unsigned char)*end));
-    if (unit != NULL) {
-        shift = 10 * (uint32_t)(unit - units + 1);
-        end++;
-        if (*end == 'i') end++;
-    }
-    if (*end == 'B') end++;
-    if (isdigit((unsigned char)text[0]) && *end == '\0' && errno == 0 && number > 0 &&
-        number <= UINT64_MAX >> shift) {
-        *bytes = number << shift;
-        return ERR_OK;
-    }
+    if (size_parse_bytes(text, strlen(text), bytes)) return ERR_OK;
     return err_set(ERR_INPUT,
                    "invalid size '%.64s' (expected a size such as 512M, 4GiB or 1000000)", text);
 }

@@ -18,7 +18,8 @@ struct option_row {
     /* Pointers to the variables that the option sets, or NULL. */
     bool *flag;        /* set to true if the option is given */
     const char **text; /* set to the option's value */
-    /* set to the value, which must be a writable path, or - for standard output */
+    /* Set to the value, which must be a writable path, or - for standard output. It must not
+     * replace an input or a plan (ctl/options/output_guard.h). */
     const char **output;
     uint64_t *time_ns; /* a time such as 300ms */
     uint64_t *bytes;   /* a size such as 512M */
@@ -30,6 +31,7 @@ struct option_row {
     void *context;
     /* the value is optional; if it is omitted, `parse` gets NULL */
     bool is_value_optional;
+    bool is_input; /* the value is a path or a shell command, whose files no output may replace */
     /* Insert all rows of another table here. The other members of this row must be unset. */
     const struct option_row *table;
     /* Start a group in the help. It lasts until the next heading, also across nested tables. Groups
@@ -67,8 +69,7 @@ int output_finish(int code);
  * contains `name` and the range. */
 err_t number_parse(const char *name, const char *text, uint64_t low, uint64_t high,
                    uint64_t *number);
-/* Parse a size in bytes, such as 512M, 4GiB, 100k or 1000000. Units are powers of 1024. Return
- * ERR_INPUT if `text` is not a size or if the size is 0. */
+/* Parse a size (base/size.h). On failure, return ERR_INPUT with a message. */
 err_t size_parse(const char *text, uint64_t *bytes);
 
 #endif

@@ -88,6 +88,7 @@ static struct option_row node_option_row(struct shared_options *options)
         0,
         "COMMAND",
         "run COMMAND as each peer: your own Raft, in any language (docs/node-protocol.md)",
+        .is_input = true,
         .parse = parse_node,
         .context = options
     };
@@ -100,6 +101,7 @@ struct option_row server_option_row(struct shared_options *options)
         0,
         "COMMAND",
         "run COMMAND in each peer's own network, to test an unmodified server (docs/servers.md)",
+        .is_input = true,
         .parse = parse_server,
         .context = options
     };
@@ -111,7 +113,7 @@ struct option_rows node_option_rows(struct shared_options *options)
         node_option_row(options),
         { "course", 0, "DIR",
           "build the raft.go of MIT's Raft lab in DIR, and run it as each peer (docs/course.md)",
-          .parse = parse_course, .context = options },
+          .is_input = true, .parse = parse_course, .context = options },
         { "part", 0, "PART",
           "test the lab up to PART: A (elections), B (log), C (persistence) or D (snapshots, the "
           "default)",
@@ -119,8 +121,8 @@ struct option_rows node_option_rows(struct shared_options *options)
         { "go", 0, "DIR",
           "build the adapter for a Go library in DIR, and run it as each peer "
           "(docs/testing-a-library.md)",
-          .parse = parse_go, .context = options },
-        { "go-args", 0, "WORDS", "pass WORDS to the adapter as its arguments",
+          .is_input = true, .parse = parse_go, .context = options },
+        { "go-args", 0, "WORDS", "pass WORDS to the adapter as its arguments", .is_input = true,
           .text = &options->subject.arguments },
     } };
 }
@@ -231,7 +233,7 @@ struct option_rows shared_option_rows(struct shared_options *options)
     return (struct option_rows){ {
         { .heading = "Output" },
         { "log", 0, "FILE", "write a line for each event to FILE; - is standard output",
-          .text = &options->log_path },
+          .output = &options->log_path },
         { "topics", 0, "LIST", TOPICS_HELP, .parse = parse_topics, .context = &options->topics },
         { "record", 0, "FILE", "save a recording to FILE at the end, for ringside play",
           .output = &options->record_path },

@@ -136,7 +136,7 @@ static void parse_cluster_options(struct line_parser *line, struct plan *plan)
         if (option == OPTION_SEED) plan->seed = line_number(line, "a seed", 0, UINT64_MAX);
         else if (option == OPTION_PRESET) parse_preset(line, &plan->settings);
         else if (option == OPTION_LOG_LIMIT)
-            plan->log_limit = (uint32_t)line_number(line, "a number of bytes", 1, UINT32_MAX);
+            plan->log_limit = (uint32_t)line_size(line, UINT32_MAX);
         else setting_parse(line, (enum setting)option, &plan->settings);
     }
 
@@ -262,7 +262,7 @@ static void parse_expectation(struct line_parser *line, uint32_t peers, bool wai
         step->number = line_number(line, "a number", i == EXPECT_RPCS ? 0 : 1, INT64_MAX);
     if (i == EXPECT_VALUE) {
         step->key = line_text(line, "a key", 1, TEXT_MAX);
-        bool accepts_any = step->kind == STEP_WAIT && line_at_end(line);
+        bool accepts_any = step->kind == STEP_WAIT && line_omits_text(line, 0);
         if (!accepts_any) step->value = line_text(line, "a value", 0, TEXT_MAX);
     }
     if (expect_on_help[i] != NULL && line_accept(line, "on"))

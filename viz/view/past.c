@@ -136,17 +136,11 @@ void past_replay_timeline(const struct recording *recording, struct timeline *ti
     fill_timeline(recording, NS_PER_MS, is_clock_still(recording), timeline);
 }
 
-/* Parse a time as the dashboard shows it (00:02.517), in seconds (2.517), or with a unit (1.5s). */
+/* Parse a time, which can also be in seconds without a unit (2.517). */
 static err_t parse_time(const char *text, uint64_t *ns)
 {
-    uint64_t minutes = 0;
-    const char *colon = strchr(text, ':'), *seconds = colon == NULL ? text : colon + 1;
-    if (colon != NULL && !decimal_parse(text, (size_t)(colon - text), 1, 60000, &minutes))
-        return ERR_INPUT;
-    if (!decimal_parse(seconds, strlen(seconds), NS_PER_S, TIME_MAX_NS, ns))
-        return time_parse(text, ns);
-    *ns += minutes * 60 * NS_PER_S;
-    return ERR_OK;
+    return decimal_parse(text, strlen(text), NS_PER_S, TIME_MAX_NS, ns) ? ERR_OK
+                                                                        : time_parse(text, ns);
 }
 
 err_t past_parse(const struct recording *recording, const char *text, uint64_t *position,

@@ -1,0 +1,176 @@
+/* ctl/options/output_guard.c - compares each output with the other files of the command line. */
+#include "ctl/options/output_guard.h"
+
+#include "base/base.h"
+#include "cluster/live/data_marks.h"
+#include "cluster/temporary_files.h"
+#include "fault/plan/plan.h"
+#include "host/node/node_files.h"
+
+#include <fnmatch.h>
+#include <libgen.h>
+#include <limits.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/stat.h>
+#include <unistd.h>
+#include <wordexp.h>
+
+struct place {
+    char path[2 * PATH_MAX]; /* without symbolic links */
+    bool exists;
+    struct stat status;
+};
+
+/* Find the file that opening `path` for writing would create or replace. */
+static void locate(const char *path, struct place *place)
+{
+    enum { LINKS_MAX = 40 };
+    place->exists = stat(path, &place->status) == 0;
+    snprintf(place->path, sizeof(place->path), "%s", path);
+
+    for (int links = 0; links < LINKS_MAX; links++) {
+        char name[NAME_MAX + 1], folder[PATH_MAX], target[PATH_MAX] = "";
+        const char *slash = strrchr(place->path, '/');
+        snprintf(name, sizeof(name), "%.*s", NAME_MAX, slash != NULL ? slash + 1 : place->path);
+        bool is_link = readlink(place->path, target, sizeof(target) - 1) > 0;
+        if (realpath(dirname(place->path), folder) == NULL) break;
+
+        if (target[0] == '/') snprintf(place->path, sizeof(place->path), "%s", target);
+        else snprintf(place->path, sizeof(place->path), "%s/%s", folder, is_link ? target : name);
+        if (!is_link) return;
+    }
+    snprintf(place->path, sizeof(place->path), "%s", path);
+}
+
+static bool is_file(const struct place *place, const struct stat *status)
+{
+    return place->exists && place->status.st_dev == status->st_dev &&
+           place->status.st_ino == status->st_ino;
+}
+
+static bool is_at(const struct place *place, const char *path)
+{
+    struct place other;
+    locate(path, &other);
+    return other.exists ? is_file(place, &other.status) : strcmp(place->path, other.path) == 0;
+}
+
+/* Return true if one of the words of a shell command names the file. */
+static bool is_in_command(const struct place *place, const char *command)
+{
+    bool is_named = false;
+    wordexp_t words;
+    if (wordexp(command, &words, WRDE_NOCMD) == 0) {
+        for (size_t i = 0; i < words.we_wordc; i++) is_named |= is_at(place, words.we_wordv[i]);
+        wordfree(&words);
+    }
+
+    /* wordexp refuses operators such as &&, and does not split --config=FILE */
+    static const char separators[] = " \t\n;&|<>()'\"=";
+    char *copy = xstrdup(command), *save = NULL;
+    for (char *word = strtok_r(copy, separators, &save); word != NULL;
+         word = strtok_r(NULL, separators, &save))
+        is_named |= is_at(place, word);
+    free(copy);
+    return is_named;
+}
+
+static bool is_peer_data(const struct place *place, const char *directory)
+{
+    char root[PATH_MAX];
+    if (realpath(directory, root) == NULL || !path_is_inside(place->path, root)) return false;
+
+    const char *rest = place->path + strlen(root);
+    return strcmp(rest, "/" DATA_MARKS_FILE_NAME) == 0 || fnmatch("/peer-[0-9]*/*", rest, 0) == 0;
+}
+
+static bool is_input(const struct place *place, const struct named_file *input)
+{
+    struct stat status;
+    if (strcmp(input->path, "-") == 0)
+        return fstat(STDIN_FILENO, &status) == 0 && is_file(place, &status);
+    if (is_at(place, input->path) || is_peer_data(place, input->path)) return true;
+
+    return place->exists && input->option != NULL && is_in_command(place, input->path);
+}
+
+static bool is_plan(const struct place *place, const char *path)
+{
+    if (fnmatch("*.plan", path, 0) == 0 || fnmatch("*.plan", place->path, 0) == 0) return true;
+
+    struct plan plan;
+    struct parse_error error;
+    if (place->status.st_size > PLAN_BYTES_MAX || plan_load(path, &plan, &error) != ERR_OK)
+        return false;
+    plan_free(&plan);
+    return true;
+}
+
+static bool is_program(const struct place *place)
+{
+    static const char sources[] = "@(*.@(py|go|c|h|cc|cpp|hpp|rs|java|kt|scala|clj|js|ts|rb|sh|ex|"
+                                  "erl|hs|ml|zig|cs|jar)|*/go.@(mod|sum))";
+    if (fnmatch(sources, place->path, FNM_EXTMATCH) == 0) return true;
+
+    char start[4] = "";
+    FILE *file = fopen(place->path, "re");
+    if (file == NULL) return false;
+    bool is_read = fread(start, sizeof(start), 1, file) == 1;
+    fclose(file);
+    return is_read && (memcmp(start, "#!", 2) == 0 || memcmp(start, "\177ELF", 4) == 0);
+}
+
+static err_t refuse(const struct named_file *output, const char *victim, const char *option)
+{
+    return err_set(ERR_INPUT, "--%s would replace %.512s, which is %s%s; choose another name",
+                   output->option, output->path, victim, option);
+}
+
+/* Check `output` against the inputs, and against the outputs of other options. */
+static err_t check_file(const struct named_file *output, const struct named_file *outputs,
+                        size_t output_count, const struct named_file *inputs, size_t input_count)
+{
+    struct place place;
+    locate(output->path, &place);
+    if (strcmp(output->path, "-") == 0 || (place.exists && !S_ISREG(place.status.st_mode)))
+        return ERR_OK;
+
+    for (const struct named_file *input = inputs; input < inputs + input_count; input++) {
+        if (!is_input(&place, input)) continue;
+        return input->option != NULL ? refuse(output, "used by --", input->option)
+                                     : refuse(output, "an input", "");
+    }
+
+    for (const struct named_file *other = outputs; other < outputs + output_count; other++) {
+        bool is_other_file = other->option != output->option && strcmp(other->path, "-") != 0;
+        if (is_other_file && is_at(&place, other->path))
+            return refuse(output, "also the file of --", other->option);
+    }
+
+    if (!place.exists || place.status.st_size == 0) return ERR_OK;
+    if (is_program(&place)) return refuse(output, "a program or its source", "");
+    return is_plan(&place, output->path) ? refuse(output, "a plan", "") : ERR_OK;
+}
+
+err_t output_guard_check(const struct named_file *outputs, size_t output_count,
+                         const struct named_file *inputs, size_t input_count)
+{
+    /* plans are not listed, because artifact_open_beside never replaces one */
+    static const char *const companions[][2] = { { "trace", ".log" },
+                                                 { "messages", ".log" },
+                                                 { "harm", ".rec" } };
+    err_t err = ERR_OK;
+    for (size_t i = 0; err == ERR_OK && i < output_count; i++) {
+        err = check_file(&outputs[i], outputs, output_count, inputs, input_count);
+        if (strcmp(outputs[i].option, "record") != 0) continue;
+
+        char path[ARTIFACT_PATH_MAX];
+        const struct named_file companion = { outputs[i].option, path };
+        for (size_t k = 0; err == ERR_OK && k < COUNT(companions); k++)
+            if (artifact_name_beside(outputs[i].path, companions[k][0], companions[k][1], path))
+                err = check_file(&companion, outputs, output_count, inputs, input_count);
+    }
+    return err;
+}

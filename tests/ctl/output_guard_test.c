@@ -1,0 +1,74 @@
+/* tests/ctl/output_guard_test.c - no option for output replaces an input, a plan or a program. */
+#include "tests/harness/control.h"
+#include "tests/harness/group.h"
+
+#include <limits.h>
+#include <stdio.h>
+#include <stdlib.h>
+
+static const struct row {
+    const char *name, *command;
+    const char *reason; /* NULL if the command is accepted */
+} rows[] = {
+    { "a plan after --json", "$R sim --seeds 1..2 --json my.plan", "a plan" },
+    { "a plan with a mistake", "$R sim --seeds 1..2 --json wrong.plan", "a plan" },
+    { "a plan without the suffix", "$R sim my.plan --history plan.txt", "a plan" },
+    { "a plan after explore --plan", "$R explore --plan my.plan", "a plan" },
+    { "the plan that runs", "$R run plan.txt --log ./plan.txt", "an input" },
+    { "standard input", "$R sim - --lanes notes <notes", "an input" },
+    { "a recording", "$R play notes --html notes", "an input" },
+    { "a symbolic link", "$R play notes --cast soft", "an input" },
+    { "a hard link", "$R play soft --phases hard", "an input" },
+    { "a shard", "$R sim --merge notes --json notes", "an input" },
+    { "a word of a command", "$R sim my.plan --node 'true && x notes' --log hard",
+      "used by --node" },
+    { "a quoted word", "$R run my.plan --server \"x 'a b'\" --log 'a b'", "used by --server" },
+    { "a node's source", "$R sim my.plan --record raft.go", "its source" },
+    { "a script", "$R learn 1 --headless --html script", "a program" },
+    { "a peer's log", "$R up --headless --for 1ms --data d --log d/peer-1/log", "used by --data" },
+    { "two new outputs", "$R sim my.plan --log new --html d/../new", "also the file of" },
+    { "a link to a new output", "$R sim my.plan --log new --html dangling", "also the file of" },
+    { "a file beside a recording", "$R sim my.plan --record a.rec --log a-trace.log",
+      "also the file of" },
+    { "an earlier output",
+      "$R sim my.plan --log ../log --record ../r.rec && $R sim my.plan --log ../log --record "
+      "../r.rec",
+      NULL },
+    { "a device for two outputs", "$R sim my.plan --log /dev/null --history /dev/null", NULL },
+    { "a plan beside a recording",
+      "mkdir ../o; S=\"$R sim --seeds 1..1 --record ../o/r.rec $PWD/fails.plan\"; $S; "
+      "P=$(ls ../o/*.plan | head -1); echo mine >$P; $S; grep -qx mine $P && ls ../o/*-2.plan",
+      NULL },
+};
+
+static void files_are_unchanged(void **state)
+{
+    const struct row *row = *state;
+    char program[PATH_MAX], script[2048];
+    sandbox_open();
+    assert_non_null(realpath(program_path(), program));
+    setenv("R", program, 1);
+    setenv("D", sandbox_path("files"), 1);
+    setenv("REASON", row->reason != NULL ? row->reason : "", 1);
+
+    snprintf(
+        script, sizeof(script),
+        "mkdir -p $D/d/peer-1 && cd $D && export TMPDIR=$D.tmp && mkdir $TMPDIR;"
+        "printf 'cluster 3\\nwait leader\\n' | tee my.plan >plan.txt;"
+        "printf 'cluster 3\\nkill 1\\nexpect dead 2\\n' >fails.plan;"
+        "echo text | tee notes wrong.plan raft.go 'a b' >d/peer-1/log; echo '#!/bin/sh' >script;"
+        "ln -s notes soft; ln notes hard; ln -s new dangling; cp -a . $D.old;"
+        "(%s) >$D.out 2>&1; code=$?; diff -r --no-dereference . $D.old && %s || ! cat $D.out",
+        row->command,
+        row->reason != NULL ? "[ $code = 1 ] && grep -q \"would replace.*$REASON\" $D.out"
+                            : "[ $code = 0 ]");
+    int status = system(script);
+    assert_int_equal(sandbox_close(), 0);
+    assert_int_equal(status, 0);
+}
+
+int main(void)
+{
+    GROUP_ROWS(rows, name, files_are_unchanged);
+    return group_run("output guard");
+}
