@@ -272,11 +272,14 @@ int up_main(int argc, char **argv)
         { "data", 0, "DIR",
           "keep the peers' data in DIR and sync every write to disk; without this option, the "
           "data is lost when the cluster ends",
-          .parse = parse_data, .context = &cluster->data_dir },
+          .is_input = true, .parse = parse_data, .context = &cluster->data_dir },
         { "force-new-cluster", 0, "PEER",
           "if a majority in --data DIR is lost for good, make PEER the only voter; writes may be "
           "lost, and the other peers cannot rejoin",
           .number32 = &cluster->survivor, .low = 1, .high = PEER_MAX },
+        { "accept-data-loss", 0, NULL,
+          "start even if --force-new-cluster drops a better peer, or if DIR/cluster is lost",
+          .flag = &cluster->accepts_data_loss },
         { .heading = "Raft settings" },
         { "preset", 0, "NAME", "default settings: watch (default), lab, fast, hand or production",
           .parse = parse_preset, .context = &cluster->settings },

@@ -355,7 +355,8 @@ static void stop_removed_peers(struct cluster *cluster)
 static err_t open_data(struct cluster *cluster)
 {
     struct cluster_config *config = &cluster->config;
-    struct cluster_size size = { config->slots, config->settings.voters, config->adopts_size };
+    struct cluster_size size = { config->slots, config->settings.voters, config->adopts_size,
+                                 config->accepts_data_loss };
     /* users' nodes create their own data files */
     err_t err = subject_has(config->subject.kind, USES_STORE)
                     ? peer_stores_open(&cluster->stores, &size, config->data_dir,
@@ -391,7 +392,7 @@ err_t cluster_start(const struct cluster_config *config, struct cluster **starte
     err_t err = open_data(cluster);
     if (err == ERR_OK) err = create_region(cluster);
     if (err == ERR_OK && config->survivor != PEER_NONE)
-        err = forced_cluster_create(&cluster->stores, config->survivor);
+        err = forced_cluster_create(&cluster->stores, config->survivor, config->accepts_data_loss);
     if (err == ERR_OK && subject_has(config->subject.kind, SENDS_PACKETS)) {
         start_clock(cluster); /* servers need their links in order to start */
         err = cluster_prepare_servers(cluster);

@@ -36,6 +36,7 @@ struct cluster_config {
     /* directory for the peers' data, or NULL to use unnamed files */
     const char *data_dir;
     uint32_t survivor; /* if not 0, make this peer the only voter (cluster/live/forced_cluster.h) */
+    bool accepts_data_loss; /* use `survivor` despite better peers, and data despite lost marks */
     bool durable; /* sync every write to disk; true if `data_dir` is set, and in some benchmarks */
     const char *scratch_dir; /* directory for unnamed files, or NULL for $TMPDIR or /tmp */
     struct settings settings;

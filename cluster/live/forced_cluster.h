@@ -15,7 +15,9 @@
 /* Return ERR_INPUT if the survivor has no log. Call this before peer_stores_open, which would
  * create a cluster in a mistyped directory. */
 err_t forced_cluster_check(const char *data_dir, uint32_t survivor);
-/* Ban the other peers, change the survivor's log, and print a warning. No peer may be running. */
-err_t forced_cluster_create(struct peer_stores *stores, uint32_t survivor);
+/* Ban the other peers, change the survivor's log, and print a warning. No peer may be running.
+ * Unless `accepts_loss` is true, return ERR_INPUT and change nothing if a quorum is intact, or if
+ * another intact peer has a newer log [R §5.4.1]. */
+err_t forced_cluster_create(struct peer_stores *stores, uint32_t survivor, bool accepts_loss);
 
 #endif

@@ -47,7 +47,7 @@ static err_t create_all(struct peer_stores *stores)
 }
 
 struct inventory { /* what a data directory contains */
-    bool has_marks;
+    bool has_marks, are_marks_damaged;
     struct data_marks marks;
     bool has_data;       /* true if a peer has data, or had it and has lost it */
     uint32_t peers;      /* the highest ID that has or had a directory */
@@ -58,8 +58,7 @@ struct inventory { /* what a data directory contains */
 static void take_inventory(const struct peer_stores *stores, struct inventory *found)
 {
     err_t err = data_marks_read(&stores->marks, &found->marks);
-    if (err == ERR_STORAGE)
-        fprintf(stderr, "ringside: %s; cannot check if a peer's data is outdated\n", err_context());
+    found->are_marks_damaged = err == ERR_STORAGE;
     found->has_marks = err == ERR_OK;
     found->peers = found->marks.peers;
 
@@ -121,6 +120,16 @@ static err_t adopt_size(struct peer_stores *stores, const struct inventory *foun
     return ERR_OK;
 }
 
+/* Without the marks, a banned or outdated peer would start, and could undo a commit. */
+static err_t refuse_lost_marks(const struct peer_stores *stores, const struct inventory *found)
+{
+    return err_set(ERR_STORAGE,
+                   "%s is %s, so banned and outdated peers cannot be recognized. Restore the whole "
+                   "directory from a backup. Or move away each peer that is an older copy or that "
+                   "--force-new-cluster has banned, and add --accept-data-loss",
+                   stores->marks.path, found->are_marks_damaged ? "damaged" : "missing or empty");
+}
+
 /* Create the data of a new cluster (PS1), or tell each peer which data to accept. */
 static err_t create_or_check(struct peer_stores *stores, const char *data_dir,
                              struct cluster_size *size)
@@ -142,11 +151,15 @@ static err_t create_or_check(struct peer_stores *stores, const char *data_dir,
             "%s: all peers of this cluster are missing (a new cluster needs an empty directory)",
             stores->marks.path);
 
+    if (found.has_data && member == 0 && found.identified != 0)
+        return err_set(ERR_STORAGE, "%s: the peers belong to different clusters", data_dir);
+
+    bool are_marks_lost = found.are_marks_damaged || (found.has_data && !found.has_marks);
+    if (are_marks_lost && !size->accepts_lost_marks) return refuse_lost_marks(stores, &found);
+
     const struct journal_identity *identity = &found.identity[member];
     if (member != 0 && adopt_size(stores, &found, member, size) != ERR_OK) return ERR_STORAGE;
     if (!found.has_data) return create_all(stores);
-    if (member == 0 && found.identified != 0)
-        return err_set(ERR_STORAGE, "%s: the peers belong to different clusters", data_dir);
 
     for (uint32_t id = 1; id <= stores->peers; id++) {
         const struct journal_identity *log = &found.identity[id];

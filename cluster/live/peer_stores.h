@@ -15,6 +15,7 @@ struct cluster_size {
     uint32_t peers;  /* the highest ID ever used */
     uint32_t voters; /* the number of initial voters, which never changes; 0 if it is not given */
     bool is_default; /* true if existing data may have any number of peers */
+    bool accepts_lost_marks; /* true to use existing data even if its marks are lost */
 };
 
 struct peer_stores {
@@ -30,7 +31,7 @@ struct peer_stores {
 /* Prepare the data of all peers and create it if the cluster is new. Otherwise, update `size` from
  * the data. If `data_dir` is NULL, use unnamed files in `scratch_dir`. Return ERR_STORAGE if the
  * directory is in use, has a cluster of a different size, has lost all its peers, or mixes clusters
- * so that none is clearly the right one. */
+ * so that none is clearly the right one. Also return it if the marks are damaged or missing. */
 err_t peer_stores_open(struct peer_stores *stores, struct cluster_size *size, const char *data_dir,
                        const char *scratch_dir, bool durable);
 /* Use the next ID. If `is_new` is true, create its empty log. Return ERR_STORAGE or ERR_SYSTEM on

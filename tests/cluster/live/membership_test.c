@@ -19,6 +19,8 @@ static void start(uint32_t first_leader)
     WAIT_UNTIL(ringside_leader(&cluster, 0) == first_leader);
 }
 
+#define RUN_BRIEFLY(...) RUN("up", "--headless", "--for", "1ms", "--data", __VA_ARGS__)
+
 static void stop(void)
 {
     assert_int_equal(ringside_down(&cluster), 0); /* 3 if the cluster was unsafe */
@@ -96,6 +98,7 @@ static void id_of_a_lost_peer_is_not_used_again(void **state)
     assert_false(ringside_peer_flag(&cluster, 4, "alive"));
     stop();
     shell("rm $D/cluster");
+    assert_int_equal(RUN_BRIEFLY(sandbox_path("d"), "--accept-data-loss").code, 0);
 
     start(1);
     assert_contains(run_verb("add 4").err, "refused: only peers outside");
@@ -140,8 +143,6 @@ static void removed_peer_stays_stopped_during_a_later_change(void **state)
     assert_false(ringside_peer_flag(&cluster, 3, "alive"));
     stop();
 }
-
-#define RUN_BRIEFLY(...) RUN("up", "--headless", "--for", "1ms", "--data", __VA_ARGS__)
 
 static void only_members_are_missed(void **state)
 {
@@ -188,7 +189,10 @@ static void forced_cluster_keeps_its_data_and_bans_old_members(void **state)
     append("2");
     stop();
     shell("mkdir $D.old && mv $D/peer-2 $D.old && cp -a $D/peer-3 $D.old");
-    assert_contains(force_new_cluster("1").err, "writes may be lost");
+    assert_contains(force_new_cluster("1").err, "a majority is intact (peers 1 3)");
+    assert_contains(
+        RUN_BRIEFLY(sandbox_path("d"), "--force-new-cluster", "1", "--accept-data-loss").err,
+        "writes may be lost");
     shell("cp -a $D.old/peer-2 $D");
 
     start(1);
@@ -202,6 +206,49 @@ static void forced_cluster_keeps_its_data_and_bans_old_members(void **state)
 
     assert_contains(force_new_cluster("2").err, "from before --force-new-cluster");
     shell("diff -r $D/peer-2 $D.old/peer-2 && diff -r $D/peer-3 $D.old/peer-3");
+}
+
+static void stale_survivor_is_refused(void **state)
+{
+    UNUSED(state);
+    start(1);
+    append("1");
+    control_do(&cluster.control, "add 4 5");
+    control_do(&cluster.control, "snapshot 1"); /* only its snapshot names the five voters */
+    WAIT_UNTIL(ringside_peer_number(&cluster, 3, "last_index") ==
+               ringside_peer_number(&cluster, 1, "last_index"));
+    control_do(&cluster.control, "kill 3");
+    append("2");
+    stop();
+
+    shell("cp -a $D $D.old");
+    assert_contains(force_new_cluster("3").err, "a majority is intact (peers 1 2 3 4 5)");
+    shell("diff -r $D $D.old && rm -r $D/peer-2 $D/peer-4 && echo x >$D/peer-5/log");
+    assert_contains(force_new_cluster("3").err,
+                    "would be lost. Use --force-new-cluster 1, or insist");
+    assert_contains(force_new_cluster("1").err, "peer 1 is now the only voter");
+}
+
+static void lost_marks_stop_the_cluster(void **state)
+{
+    UNUSED(state);
+    static const char *const damages[] = {
+        "printf X | dd of=$D/cluster bs=1 seek=100 conv=notrunc status=none",
+        "truncate -s 100 $D/cluster", ": >$D/cluster", "rm $D/cluster"
+    };
+    start(1);
+    append("1");
+    stop();
+
+    for (size_t i = 0; i < COUNT(damages); i++) {
+        shell(damages[i]);
+        struct output refusal = RUN_BRIEFLY(sandbox_path("d"), "--peers", "3");
+        assert_int_equal(refusal.code, 1);
+        assert_contains(refusal.err, "banned and outdated peers cannot be recognized");
+
+        assert_int_equal(RUN_BRIEFLY(sandbox_path("d"), "--accept-data-loss").code, 0);
+        assert_int_equal(RUN_BRIEFLY(sandbox_path("d"), "--peers", "3").code, 0);
+    }
 }
 
 static void unusable_survivor_changes_nothing(void **state)
@@ -270,6 +317,8 @@ int main(void)
         IN_SANDBOX(removed_peer_stays_stopped_during_a_later_change),
         IN_SANDBOX(only_members_are_missed),
         IN_SANDBOX(crash_during_add_does_not_use_up_the_id),
+        IN_SANDBOX(stale_survivor_is_refused),
+        IN_SANDBOX(lost_marks_stop_the_cluster),
         IN_SANDBOX(forced_cluster_keeps_its_data_and_bans_old_members),
         IN_SANDBOX(unusable_survivor_changes_nothing),
         IN_SANDBOX(change_is_answered_when_it_has_ended),
