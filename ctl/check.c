@@ -16,11 +16,12 @@ static const char description[] =
     "(optional for del). \"status\" is ok, fail (had no effect) or unknown (may take effect at any "
     "later time, or never; \"return\" is null or missing). \"client\", a number, is optional. Keys "
     "and values are strings or whole numbers.\n\n"
-    "The file can also be a history.edn from Jepsen or Maelstrom, for a register or lin-kv "
+    "The file can also be a history.edn or its JSON form from Jepsen or Maelstrom, for a register "
+    "or lin-kv "
     "workload, or one of Porcupine's key-value histories. Any file can be compressed with gzip.\n\n"
     "If the history is not linearizable, the contradicting operations are printed with their line "
     "numbers. Times are relative to the first call.\n\nExit codes: 0 linearizable, 1 bad input, 2 "
-    "undecided (a limit was reached, or no operation has status ok), 3 not linearizable.";
+    "undecided (a limit was reached, or no operation or no read succeeded), 3 not linearizable.";
 
 int check_main(int argc, char **argv)
 {

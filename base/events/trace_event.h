@@ -238,7 +238,9 @@ enum trait {
     X(ILLEGAL_STATE, FAULT, MAIN, EQUAL, IS_MAJOR, "report{s} a state that breaks {broken_rule}")  \
     X(CONFIGURING, MEMBER, CONTEXT, OWN, IS_HIDDEN, "begins to use {configuration}")               \
     X(TRAFFIC, RESET, FILLER, OWN, IS_HIDDEN,                                                      \
-      "has [other?sent {a} messages to {other}|received {a} requests]")
+      "has [other?sent {a} messages to {other}|received {a} requests]")                            \
+    X(STOPPED_WAITING, RESET, FILLER, OWN, IS_HIDDEN,                                              \
+      "client [b?gives up on|stops waiting for] operation {extra} after {a.ms} ms")
 #define TRACE_ENUM(name, ...) TRACE_##name,
 enum trace_kind { TRACE_LIST(TRACE_ENUM) TRACE_KIND_COUNT };
 #undef TRACE_ENUM
@@ -316,6 +318,8 @@ enum read_proof { READ_BY_QUORUM = 0, READ_BY_LEASE = 1, READ_BY_LEADER = 2 }; /
  *                  Recordings have the latter in `self` (viz/record/reader.c). Recordings of
  *                  plans get all operations from the history instead (ctl/runner/recorder.h).
  *                  The peer of an answer is 0 if and only if the answer is an error
+ *   STOPPED_WAITING  a call of the load has no definite answer after `a` ns; b: 1 if the client
+ *                  gave up, 0 if the load or the run ended
  *   CONFLICTING    replaces ANSWERED if the operation proves that the history is not linearizable
  * The hash of a log is the sum of the hashes of its entries, including their indexes and terms. */
 struct trace_event {

@@ -304,7 +304,10 @@
     X(REPLACES_COMPACTED, INTERNAL_ERROR, "the peer replaces an entry that is in its snapshot")    \
     X(COMPACTS_PAST_SNAPSHOT, INTERNAL_ERROR,                                                      \
       "the peer deletes entries that its snapshot does not cover")                                 \
-    X(TEST_FAILED, TEST_FAILED, "{subject}: {detail}")
+    X(TEST_FAILED, TEST_FAILED, "{subject}: {detail}")                                             \
+    X(ACCEPTS_MISMATCH, LOG_MATCHING,                                                              \
+      "peer {peer} accepts an append that follows index {index} term {term}, but its own entry "   \
+      "there has term {other_term}")
 #define VIOLATION_ENUM(reason, kind, text) VIOLATION_##reason,
 enum violation_reason { VIOLATION_NONE, VIOLATION_LIST(VIOLATION_ENUM) VIOLATION_REASON_COUNT };
 #undef VIOLATION_ENUM

@@ -33,6 +33,7 @@ typedef err_t edn_visitor(void *context, const json_t *element, uint32_t line);
 
 /* Call `visit` for each element until it fails. Return its error, ERR_INPUT if the syntax is
  * invalid, or ERR_SYSTEM. After an error, *line is the first line of the element. */
-err_t edn_read(struct edn_input input, edn_visitor *visit, void *context, uint32_t *line);
+typedef err_t edn_reader(struct edn_input input, edn_visitor *visit, void *context, uint32_t *line);
+edn_reader edn_read;
 
 #endif

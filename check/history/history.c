@@ -1,6 +1,8 @@
 /* check/history/history.c - stores operations in memory, and writes them as JSON lines. */
 #include "check/history/history.h"
 
+#include "base/text.h"
+
 #include <errno.h>
 #include <jansson.h>
 #include <stdlib.h>
@@ -25,6 +27,17 @@ bool operation_may_write(const struct operation *operation)
     if (operation->status == HISTORY_UNKNOWN) return true;
     if (operation->op == OPERATION_CAS) return operation->done;
     return operation->op != OPERATION_DEL || !operation->done_known || operation->done;
+}
+
+bool operation_wait(const struct operation *operation, uint64_t *wait_ns)
+{
+    if (operation->status == HISTORY_FAIL && !operation->gave_up) return false;
+
+    bool is_unknown = operation->status == HISTORY_UNKNOWN;
+    if (is_unknown && operation->left_ns <= operation->call_ns) return false;
+
+    *wait_ns = (is_unknown ? operation->left_ns : operation->return_ns) - operation->call_ns;
+    return true;
 }
 
 void history_init(struct history *history)
@@ -114,6 +127,16 @@ err_t history_add(struct history *history, const struct operation *operation)
                        (unsigned long long)history->bytes_max);
     history->operations[history->count++] = copy;
     return ERR_OK;
+}
+
+void history_set_read_error(struct history *history, const char *text)
+{
+    if (text == NULL) return;
+
+    struct peer_error *error = &history->read_error;
+    *error = (struct peer_error){ .count = 1 };
+    snprintf(error->text, sizeof(error->text), "%s", text);
+    text_sanitize(error->text, sizeof(error->text));
 }
 
 /* ---- writing ---- */

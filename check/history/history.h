@@ -25,13 +25,16 @@
  *           succeeded
  *   status  ok, fail or unknown
  *
- * Unknown fields and fields that the operation does not need are ignored. */
+ *   error   optional: why a get did not succeed
+ *
+ * Other fields are ignored, unless their name suggests a part of the key, such as "table". */
 #ifndef CHECK_HISTORY_HISTORY_H
 #define CHECK_HISTORY_HISTORY_H
 
 #include "base/base.h"
 #include "base/err.h"
 #include "base/raft/operation.h"
+#include "base/raft/peer_error.h"
 
 #include <stdio.h>
 
@@ -41,6 +44,8 @@ enum history_status { OUTCOME_LIST(HISTORY_STATUS_ENUM) HISTORY_STATUS_COUNT };
 struct operation {
     uint64_t client;
     uint64_t call_ns, return_ns; /* return_ns is TIME_NEVER if it is unknown */
+    /* If the outcome is unknown: when the client stopped waiting, or 0. Not saved in files. */
+    uint64_t left_ns;
     enum operation_kind op;
     enum history_status status;
     const char *key, *value, *expect; /* each of these is NULL if the operation does not use it */
@@ -51,6 +56,7 @@ struct operation {
     bool done_known; /* true if the history says whether a del found the key */
     uint8_t peer;    /* the peer that answered, or 0 if unknown. Not saved in files */
     bool is_load;    /* true if the load has sent it. Not saved in files */
+    bool gave_up;    /* true if the client got no definite answer in time. Not saved in files */
     uint32_t line;   /* line number in the file; 0 if the operation was recorded in memory */
 };
 struct history {
@@ -66,10 +72,16 @@ struct history {
      * known, times are relative to the first call. */
     bool has_origin;
     uint64_t origin_ns;
+    bool has_literals;            /* true if strings keep their quotes, so that 4 is not "4" */
+    size_t excused_reads;         /* the number of gets that a plan has expected to fail */
+    struct peer_error read_error; /* the last error that a get has received, if any */
 };
 
 /* Return true if the operation changed its key, or may have done so. */
 bool operation_may_write(const struct operation *operation);
+/* Get how long the client has waited: for a success, until it gave up, or until the load or the run
+ * ended. Return false if the operation was refused, or if the time is unknown. */
+bool operation_wait(const struct operation *operation, uint64_t *wait_ns);
 
 void history_init(struct history *history);
 void history_free(struct history *history);
@@ -79,6 +91,8 @@ const char *history_intern(struct history *history, const char *string);
 /* Add a copy of an operation. Return ERR_SYSTEM if out of memory, and ERR_TOO_LARGE if the history
  * would need more than bytes_max. */
 err_t history_add(struct history *history, const struct operation *operation);
+/* Set `read_error` to an untrusted text from a file, unless `text` is NULL. */
+void history_set_read_error(struct history *history, const char *text);
 /* Add the operations from a file, or from standard input if `path` is -. Return ERR_INPUT if a
  * line is invalid, ERR_SYSTEM if the file cannot be read or there is not enough memory, and
  * ERR_TOO_LARGE if the history would need more than bytes_max. After an error, the history is

@@ -65,6 +65,8 @@ static const json_t *take_key(const json_t *event, enum operation_kind op, const
         return key;
     }
 
+    if (op == OPERATION_CAS && json_array_size(tuple) == 3) return json_array_get(tuple, 0);
+
     if (!is_pair(tuple) || (op == OPERATION_CAS && !is_pair(json_array_get(tuple, 1)))) return NULL;
     *value = json_array_get(tuple, 1);
     return json_array_get(tuple, 0);
@@ -82,10 +84,10 @@ static err_t read_key(struct converter *converter, const json_t *key, struct ope
     return operation->key != NULL ? ERR_OK : err_set(ERR_INPUT, "invalid key (expected a scalar)");
 }
 
-/* Refuse unknown members of an invocation without a key, because they may name a register. */
+/* Refuse unknown members of an invocation, because they may be a part of the key. */
 static err_t check_members(const json_t *event)
 {
-    static const char *const known[] = { ":process", ":type",  ":f",    ":value",
+    static const char *const known[] = { ":process", ":type",  ":f",    ":key",   ":value",
                                          ":time",    ":index", ":node", ":final?" };
     json_auto_t *unknown = json_object();
     json_object_update(unknown, (json_t *)(uintptr_t)event);
@@ -95,9 +97,9 @@ static err_t check_members(const json_t *event)
     char name[40];
     snprintf(name, sizeof(name), "%s", json_object_iter_key(json_object_iter(unknown)));
     text_make_printable(name);
-    return err_set(ERR_INPUT,
-                   "unknown member %s (rename it to :key if it is the key, or else remove it)",
-                   name);
+    return err_set(
+        ERR_INPUT,
+        "unknown member %s (move it into the key if it is a part of it, or else remove it)", name);
 }
 
 static err_t read_function(struct converter *converter, const json_t *event,
@@ -119,6 +121,10 @@ static err_t read_function(struct converter *converter, const json_t *event,
         converter->is_string_store |= functions[i].is_string_store;
         return ERR_OK;
     }
+
+    if (has_member(event, ":f", ":txn"))
+        return err_set(ERR_INPUT, "this is a history of transactions, which Elle can check "
+                                  "(expected :read, :write or :cas)");
     return err_set(ERR_INPUT, "invalid :f (expected :read, :write, :cas, :get, :put or :append)");
 }
 
@@ -133,14 +139,18 @@ static err_t read_arguments(struct converter *converter, const json_t *event,
     bool needs_value = operation->op != OPERATION_GET || has_member(event, ":type", ":ok");
     if (needs_value && value == NULL) return err_set(ERR_INPUT, ":value is missing");
 
-    err = read_key(converter, take_key(event, operation->op, &value), operation);
+    const json_t *key = take_key(event, operation->op, &value);
+    err = read_key(converter, key, operation);
     if (err != ERR_OK) return err;
 
     if (operation->op == OPERATION_CAS) {
-        operation->value = json_string_value(json_array_get(value, 1));
-        bool has_old = is_pair(value) && read_scalar(json_array_get(value, 0), &operation->expect);
+        size_t old = key != NULL && key == json_array_get(value, 0); /* 1 in [KEY OLD NEW] */
+        operation->value = json_string_value(json_array_get(value, old + 1));
+        bool has_old = json_array_size(value) == old + 2 &&
+                       read_scalar(json_array_get(value, old), &operation->expect);
         if (has_old && operation->value != NULL) return ERR_OK;
-        return err_set(ERR_INPUT, "invalid :value (expected [OLD NEW] or [KEY [OLD NEW]])");
+        return err_set(ERR_INPUT,
+                       "invalid :value (expected [OLD NEW], [KEY [OLD NEW]] or [KEY OLD NEW])");
     }
 
     const char *text;
@@ -164,7 +174,7 @@ static err_t invoke(struct converter *converter, const json_t *event, struct ope
         return err_set(ERR_INPUT, "process %s has not completed its previous operation", process);
 
     err_t err = read_arguments(converter, event, &operation);
-    if (err == ERR_OK && converter->keys == KEYS_ABSENT) err = check_members(event);
+    if (err == ERR_OK) err = check_members(event);
     if (err != ERR_OK) return err;
 
     json_t *index = json_integer((json_int_t)converter->history->count);
@@ -199,6 +209,21 @@ static err_t read_result(struct converter *converter, const json_t *event,
     return ERR_OK;
 }
 
+/* An error is a scalar, or a vector such as [:unavailable "no leader"]. */
+static void note_read_error(struct history *history, const json_t *event)
+{
+    const json_t *error = json_object_get(event, ":error");
+    char text[PEER_ERROR_TEXT] = "";
+    struct out out = { text, sizeof(text), 0 };
+    if (json_is_string(error)) out_add(&out, "%s", json_string_value(error));
+
+    for (size_t i = 0; i < json_array_size(error); i++) {
+        const char *part = json_string_value(json_array_get(error, i));
+        out_add(&out, "%s%s", i > 0 ? " " : "", part != NULL ? part : "...");
+    }
+    if (text[0] != '\0') history_set_read_error(history, text);
+}
+
 static err_t complete(struct converter *converter, const json_t *event, enum history_status status)
 {
     const char *process = member_text(event, ":process");
@@ -207,6 +232,9 @@ static err_t complete(struct converter *converter, const json_t *event, enum his
         return err_set(ERR_INPUT, "process %s has not invoked an operation", process);
 
     size_t index = (size_t)json_integer_value(open);
+    bool is_read = open != NULL && converter->history->operations[index].op == OPERATION_GET;
+    if (is_read && status != HISTORY_OK) note_read_error(converter->history, event);
+
     json_object_del(converter->open, process);
     if (status == HISTORY_UNKNOWN) return ERR_OK;
 
@@ -296,6 +324,7 @@ static err_t convert_string_store(struct history *history, size_t first, uint32_
     }
 
     for (size_t i = first; has_only_strings && i < history->count; i++) {
+        history->has_literals = false;
         *line = history->operations[i].line;
         err_t err = convert_strings(history, &history->operations[i]);
         if (err != ERR_OK) return err;
@@ -314,11 +343,13 @@ static void unquote_keys(struct history *history, size_t first)
     for (size_t i = first; i < history->count; i++) unquote(history, &history->operations[i].key);
 }
 
-err_t history_read_edn(struct history *history, struct edn_input input, uint32_t *line)
+err_t history_read_events(struct history *history, edn_reader *read, struct edn_input input,
+                          uint32_t *line)
 {
     struct converter converter = { .history = history, .open = json_object() };
     size_t first = history->count;
-    err_t err = edn_read(input, convert_event, &converter, line);
+    history->has_literals = true;
+    err_t err = read(input, convert_event, &converter, line);
     json_decref(converter.open);
     if (err != ERR_OK) return err;
 

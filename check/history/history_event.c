@@ -43,3 +43,18 @@ struct trace_event history_event(const struct operation *operation, enum trace_k
     operation_event_encode(&event, &brief);
     return event;
 }
+
+bool history_stop_event(const struct operation *operation, uint32_t number,
+                        struct trace_event *event)
+{
+    uint64_t wait_ns;
+    bool is_unanswered = operation->is_load && operation->status != HISTORY_OK;
+    if (!is_unanswered || !operation_wait(operation, &wait_ns)) return false;
+
+    *event = (struct trace_event){ .kind = TRACE_STOPPED_WAITING,
+                                   .time_ns = operation->call_ns + wait_ns,
+                                   .extra = number,
+                                   .a = wait_ns,
+                                   .b = operation->gave_up };
+    return true;
+}

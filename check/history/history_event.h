@@ -10,5 +10,9 @@
 /* Return the event for an operation's call (TRACE_CALLED) or its answer (TRACE_ANSWERED). */
 struct trace_event history_event(const struct operation *operation, enum trace_kind kind,
                                  uint32_t number);
+/* Fill in the STOPPED_WAITING event of a load's operation, at its time on the history's clock.
+ * Return false if the operation got a definite answer in time. */
+bool history_stop_event(const struct operation *operation, uint32_t number,
+                        struct trace_event *event);
 
 #endif

@@ -3,7 +3,9 @@
 #include "check/history/history.h"
 #include "check/history/history_edn.h"
 #include "check/history/history_line.h"
+#include "check/history/json_events.h"
 
+#include <fnmatch.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -208,6 +210,22 @@ static bool is_blank(const char *line, size_t length)
     return true;
 }
 
+/* Version 1.0 ignores unknown fields, so refuse only those that usually tell registers apart. */
+static err_t check_other_fields(const json_t *line)
+{
+    static const char *const names[] = { "table",      "bucket",   "namespace", "keyspace",
+                                         "collection", "database", "db",        "register",
+                                         "object",     "row",      "column",    "subkey",
+                                         "tenant" };
+    for (size_t i = 0; i < COUNT(names); i++)
+        if (json_object_get(line, names[i]) != NULL)
+            return err_set(ERR_INPUT,
+                           "unknown field \"%s\" (move it into the key if it is a part of it, or "
+                           "else remove it)",
+                           names[i]);
+    return ERR_OK;
+}
+
 static err_t load_line(struct history *history, struct numerals *numerals, char *line,
                        size_t length, uint32_t number)
 {
@@ -224,12 +242,38 @@ static err_t load_line(struct history *history, struct numerals *numerals, char 
     err_t err = fields_parse_json(line, length, &fields);
     if (err != ERR_OK) return err;
     err = read_operation(&fields, numerals, &operation);
+    if (err == ERR_OK) err = check_other_fields(fields.json);
     if (err == ERR_OK) err = history_add(history, &operation);
+
+    if (operation.op == OPERATION_GET && operation.status != HISTORY_OK)
+        history_set_read_error(history, json_string_value(json_object_get(fields.json, "error")));
     fields_free(&fields);
     return err;
 }
 
-/* Add the operations in either format. *number counts the lines. */
+/* If the input starts like a format that cannot be read, replace `err` with its name. */
+static err_t name_format(err_t err, const char *start)
+{
+    static const struct {
+        const char *pattern, *name;
+    } formats[] = {
+        { "JEPSEN*", "Jepsen's binary test.jepsen" },
+        { "*\"[Cc]lient[Ii]d\"*\"[Ii]nput\"*", "a list of Porcupine's operations" },
+        { "\\[*\"op\"*", "a JSON array" },
+        { "[!{[(;#]*[ \t]:invoke[ \t]*", "Jepsen's text log" },
+        { "[0-9]*[ \t]invoke[ \t]*", "Jepsen's text log" },
+        { "[a-zA-Z]*[a-z],[a-zA-Z]*[a-z],[a-zA-Z]*", "CSV" },
+    };
+    for (size_t i = 0; i < COUNT(formats); i++)
+        if (fnmatch(formats[i].pattern, start, 0) == 0)
+            return err_set(ERR_INPUT,
+                           "this looks like %s (expected a line such as {\"op\":\"put\",...} for "
+                           "each operation, or Jepsen's history.edn)",
+                           formats[i].name);
+    return err;
+}
+
+/* Add the operations in any format. *number counts the lines. */
 static err_t load_lines(struct history *history, struct line_reader *reader, uint32_t *number)
 {
     char *line = NULL;
@@ -237,11 +281,20 @@ static err_t load_lines(struct history *history, struct line_reader *reader, uin
     err_t err = read_line(reader, &line, &length);
 
     struct edn_input input = { reader->buffer, reader->end, reader->file };
-    if (err != ERR_SYSTEM && history_is_edn(input)) return history_read_edn(history, input, number);
+    if (err == ERR_SYSTEM) return err;
+    if (history_is_edn(input)) return history_read_events(history, edn_read, input, number);
+    if (json_events_detect(input))
+        return history_read_events(history, json_events_read, input, number);
+
+    char start[512] = "";
+    if (input.start_bytes > 0)
+        memcpy(start, input.start, MIN_OF(input.start_bytes, sizeof(start) - 1));
 
     struct numerals numerals = { 0 };
     while (err == ERR_OK) {
-        if ((err = load_line(history, &numerals, line, length, *number)) != ERR_OK) return err;
+        err = load_line(history, &numerals, line, length, *number);
+        if (err != ERR_OK) return err == ERR_INPUT && *number == 1 ? name_format(err, start) : err;
+
         ++*number;
         err = read_line(reader, &line, &length);
     }

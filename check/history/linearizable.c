@@ -318,6 +318,19 @@ static bool has_answer(const struct history *history)
     return false;
 }
 
+/* Writes alone fit almost any order, so they say nothing about a store whose reads all fail. */
+static bool has_only_failed_reads(const struct history *history)
+{
+    size_t reads = 0;
+    for (size_t i = 0; i < history->count; i++) {
+        const struct operation *operation = &history->operations[i];
+        if (operation->op != OPERATION_GET) continue;
+        if (operation->status == HISTORY_OK) return false;
+        reads++;
+    }
+    return reads > history->excused_reads;
+}
+
 const char *linearizable_verdict_name(enum linearizable_verdict verdict)
 {
     static const char *const names[] = { [LINEARIZABLE_YES] = "yes",
@@ -346,4 +359,7 @@ void linearizable_check(const struct history *history, const struct linearizable
     }
     free(groups);
     free(operations);
+
+    if (result->verdict == LINEARIZABLE_YES && has_only_failed_reads(history))
+        result->verdict = LINEARIZABLE_EMPTY;
 }

@@ -70,9 +70,10 @@ const struct operation *missing_write_find(const struct history *history,
             return NULL;
     }
 
+    bool is_repeated = last == wrong || saw_same(last, wrong);
     *missing = (struct missing_write){ .call_ns = write->call_ns,
                                        .missed_ns = wrong->return_ns,
-                                       .last_read_ns = saw_same(last, wrong) ? last->call_ns : 0,
+                                       .last_read_ns = is_repeated ? last->call_ns : 0,
                                        .is_built_over = operation_may_write(wrong) };
     return write;
 }

@@ -22,13 +22,21 @@ struct report {
 /* Write a value as a single word. Long values are shortened. Unprintable characters are escaped,
  * because the output may go to a terminal. Values such as "c3-1;" are quoted, because their
  * punctuation would look like part of the sentence. */
-static void write_text(FILE *file, const char *text)
+static void write_text(const struct report *report, const char *text)
 {
+    FILE *file = report->file;
     char begin[VALUE_SHOWN + 1], word[4 * VALUE_SHOWN + 3];
     size_t length = strlen(text);
     bool fits = length <= VALUE_SHOWN;
     snprintf(begin, sizeof(begin), "%.*s", fits ? VALUE_SHOWN : VALUE_SHOWN - 16, text);
-    word_print(begin, word, sizeof(word));
+
+    if (report->history->has_literals && text[0] == '"') {
+        snprintf(word, sizeof(word), "%s", begin);
+        text_sanitize(word, sizeof(word));
+    } else {
+        word_print(begin, word, sizeof(word));
+    }
+
     if (fits && word[0] != '"' && strpbrk(word, ";,.:") != NULL) fprintf(file, " \"%s\"", word);
     else if (fits) fprintf(file, " %s", word);
     else fprintf(file, " %s...(%zu bytes)", word, length);
@@ -53,12 +61,12 @@ static void write_time(const struct report *report, uint64_t time_ns)
                 (double)since_ns / 1e9);
 }
 
-static void write_request(FILE *file, const struct operation *operation)
+static void write_request(const struct report *report, const struct operation *operation)
 {
-    fprintf(file, "%s", operation_name(operation->op));
-    write_text(file, operation->key);
-    if (operation->expect != NULL) write_text(file, operation->expect);
-    if (operation->value != NULL) write_text(file, operation->value);
+    fprintf(report->file, "%s", operation_name(operation->op));
+    write_text(report, operation->key);
+    if (operation->expect != NULL) write_text(report, operation->expect);
+    if (operation->value != NULL) write_text(report, operation->value);
 }
 
 /* Write when the operation returned, if the user can find this time in the recording. */
@@ -80,14 +88,14 @@ static void write_operation(const struct report *report, const struct operation 
     fprintf(file, " ..");
     write_time(report, operation->return_ns);
     fprintf(file, "  ");
-    write_request(file, operation);
+    write_request(report, operation);
     if (operation->status != HISTORY_OK) {
         fprintf(file, ": %s\n", outcome_names[operation->status]);
         return;
     }
     if (operation->op == OPERATION_GET) {
         fprintf(file, ":");
-        write_text(file, operation->output != NULL ? operation->output : "(absent)");
+        write_text(report, operation->output != NULL ? operation->output : "(absent)");
     }
     if (operation->op == OPERATION_CAS || (operation->op == OPERATION_DEL && operation->done_known))
         fprintf(file, ": %s", operation->done ? "true" : "false");
@@ -158,7 +166,7 @@ static void write_claim(const struct report *report, const struct operation *sub
     fprintf(report->file, subject->op == OPERATION_GET ? " read"
                           : found                      ? " replaced"
                                                        : " did not find");
-    write_text(report->file, observed);
+    write_text(report, observed);
 }
 
 /* Write what had changed, for example " line 2 had already replaced it with b". If only a get shows
@@ -170,7 +178,7 @@ static void write_change(const struct report *report, const struct operation *ch
     if (change->op == OPERATION_GET) {
         fprintf(report->file, " had already %s",
                 change->output != NULL ? "read" : "found no value");
-        if (change->output != NULL) write_text(report->file, change->output);
+        if (change->output != NULL) write_text(report, change->output);
         return;
     }
     fprintf(report->file, " had already %s",
@@ -178,7 +186,7 @@ static void write_change(const struct report *report, const struct operation *ch
             : change->op == OPERATION_APPEND ? "appended"
             : was_absent                     ? "written"
                                              : "replaced it with");
-    if (change->op != OPERATION_DEL) write_text(report->file, change->value);
+    if (change->op != OPERATION_DEL) write_text(report, change->value);
 }
 
 static void write_reason(const struct report *report, const struct reason *reason)
@@ -207,7 +215,7 @@ static void write_reason(const struct report *report, const struct reason *reaso
     case REASON_APPEND_REPEATED:
         write_number(report, other);
         fprintf(file, " appended");
-        write_text(file, other->value);
+        write_text(report, other->value);
         fprintf(file, " only once, and the value contains it twice");
         break;
     case REASON_STILL_THERE:
@@ -225,7 +233,7 @@ static void write_reason(const struct report *report, const struct reason *reaso
 static void write_summary(const struct report *report, const struct linearizable_result *result)
 {
     fprintf(report->file, "key");
-    write_text(report->file, result->key);
+    write_text(report, result->key);
     fprintf(report->file, ":");
     if (result->reason.kind != REASON_NONE) write_reason(report, &result->reason);
     else
@@ -268,24 +276,44 @@ static void write_contradiction(FILE *file, const struct history *history,
                       "write before all other operations\n");
 }
 
-static void write_undecided(FILE *file, const struct linearizable_result *result)
+static void write_undecided(const struct report *report, const struct linearizable_result *result)
 {
+    FILE *file = report->file;
     fprintf(file, "undecided: not enough time or memory to check key");
-    write_text(file, result->key != NULL ? result->key : "?");
+    write_text(report, result->key != NULL ? result->key : "?");
     fprintf(file, "\n");
+}
+
+static void write_read_error(FILE *file, const struct peer_error *error)
+{
+    if (error->count == 0) return;
+
+    fprintf(file, "; the last error of a read was");
+    if (error->has_code) fprintf(file, " code %lld", (long long)error->code);
+    if (error->text[0] != '\0') fprintf(file, "%s %s", error->has_code ? ":" : "", error->text);
 }
 
 /* Write why there is nothing to check: "0 of 5 operations succeeded (3 unknown, 2 failed)". */
 static void write_empty(FILE *file, const struct history *history)
 {
-    size_t failed = 0;
-    for (size_t i = 0; i < history->count; i++)
-        failed += history->operations[i].status == HISTORY_FAIL;
+    size_t all[HISTORY_STATUS_COUNT] = { 0 }, reads[HISTORY_STATUS_COUNT] = { 0 };
+    for (size_t i = 0; i < history->count; i++) {
+        const struct operation *operation = &history->operations[i];
+        all[operation->status]++;
+        reads[operation->status] += operation->op == OPERATION_GET;
+    }
+
+    bool has_success = all[HISTORY_OK] > 0;
+    const size_t *counts = has_success ? reads : all;
+    size_t unknown = counts[HISTORY_UNKNOWN], failed = counts[HISTORY_FAIL];
+
     fprintf(file, "nothing to check: ");
-    if (history->count == 0) fprintf(file, "the history contains no operations\n");
+    if (history->count == 0) fprintf(file, "the history contains no operations");
     else
-        fprintf(file, "0 of %zu operations succeeded (%zu unknown, %zu failed)\n", history->count,
-                history->count - failed, failed);
+        fprintf(file, "0 of %zu %s succeeded (%zu unknown, %zu failed)", unknown + failed,
+                has_success ? "reads" : "operations", unknown, failed);
+    write_read_error(file, &history->read_error);
+    fprintf(file, "\n");
 }
 
 static void add_missing_write(const struct history *history,
@@ -296,7 +324,7 @@ static void add_missing_write(const struct history *history,
 
     FILE *subject = fmemopen(violation->subject, sizeof(violation->subject) - 1, "w");
     CHECK_ALLOCATED(subject);
-    write_request(subject, write);
+    write_request(&(struct report){ subject, history, 0, 0 }, write);
     write_return(subject, history, write);
     fclose(subject);
 }
@@ -348,7 +376,8 @@ enum linearizable_verdict verdict_write(FILE *file, const struct history *histor
                 result.operations == 1 ? "" : "s", result.keys, result.keys == 1 ? "" : "s",
                 result.operations == 1 ? "is" : "are");
     if (result.verdict == LINEARIZABLE_EMPTY) write_empty(file, history);
-    if (result.verdict == LINEARIZABLE_UNDECIDED) write_undecided(file, &result);
+    if (result.verdict == LINEARIZABLE_UNDECIDED)
+        write_undecided(&(struct report){ file, history, 0, 0 }, &result);
     if (result.verdict == LINEARIZABLE_NO) write_contradiction(file, history, &result);
     if (violation != NULL && result.verdict == LINEARIZABLE_NO)
         *violation = violation_of(history, &result);

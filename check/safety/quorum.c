@@ -18,6 +18,11 @@ bool quorum_is_met(const struct configuration *configuration, peer_set set)
     return quorum_can_commit(configuration, set, false);
 }
 
+bool quorum_is_unchanged(const struct configuration *from, const struct configuration *to)
+{
+    return from->voters == to->voters && from->old_voters == to->old_voters;
+}
+
 struct violation *quorum_explain(struct violation *violation,
                                  const struct configuration *configuration, peer_set set)
 {

@@ -11,6 +11,8 @@ bool quorum_is_met(const struct configuration *configuration, peer_set set);
 /* Return true if `set` may commit an entry. With `half_commits`, it suffices that the other voters
  * do not outnumber it, because then they cannot elect a leader. */
 bool quorum_can_commit(const struct configuration *configuration, peer_set set, bool half_commits);
+/* Return true if both configurations have the same quorums, because only learners differ. */
+bool quorum_is_unchanged(const struct configuration *from, const struct configuration *to);
 /* Record why `set` is not a quorum, and return `violation`. Its members `peers`, `count`, `needed`
  * and `total` then describe the voters that lack a majority. */
 struct violation *quorum_explain(struct violation *violation,

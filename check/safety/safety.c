@@ -62,6 +62,7 @@ bool report_violation(struct safety *safety, const struct trace_event *first,
     *safety->violation = *violation;
     safety->violation->first = *first;
     safety->violation->second = *safety->event;
+    safety_name_declaration(safety, safety->violation);
     return true;
 }
 

@@ -92,6 +92,9 @@ void safety_events_missed(struct safety *safety, uint32_t self);
 /* If the peers use leases and a clock could explain `violation`, say whether a clock has left the
  * bound at any time. */
 void safety_blame_clock(const struct safety *safety, struct violation *violation);
+/* If a declaration or a further report of a user's node can make the behavior legal, say so in the
+ * violation's detail. safety_check_event() does this for its own violations. */
+void safety_name_declaration(const struct safety *safety, struct violation *violation);
 /* Return true if a user's node has started with the declaration `half_commits`. */
 bool safety_has_half_commits(const struct safety *safety);
 

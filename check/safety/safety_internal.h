@@ -69,7 +69,12 @@ struct counted_commits {
 struct observed_quorum {
     bool is_known; /* false if `latest` is empty or may be outdated */
     struct trace_event latest;
-    struct configuration previous; /* it has no voters if it is unknown */
+    /* The index from which on the voters of `latest` have been in effect. Later entries have
+     * changed only learners. */
+    uint64_t voters_index;
+    /* The oldest of the configurations that have followed each other without a commit. */
+    uint64_t pending_index;
+    struct configuration previous; /* before `voters_index`; it has no voters if it is unknown */
     struct configuration next;     /* from CONFIGURING; it has no voters if none is announced */
     struct configuration before_restart;
     struct trace_event
@@ -82,6 +87,7 @@ struct observed_quorum {
 struct safety {
     struct safety_rules rules;
     enum subject_kind subject; /* as far as the events show it */
+    uint32_t reported;         /* see struct coverage */
     bool has_half_commits;
     struct clock_finding clock; /* the latest clock that has left the bound of leases */
     uint64_t transfer_term;     /* the last term whose leader has sent TimeoutNow */

@@ -5,6 +5,8 @@
 #include "base/events/state_member.h"
 #include "check/coverage.h"
 
+#include <string.h>
+
 void adopt_declared_rules(struct safety *safety, const struct trace_event *event)
 {
     safety->node_problems |= node_problem_bit(event);
@@ -14,6 +16,7 @@ void adopt_declared_rules(struct safety *safety, const struct trace_event *event
 
     struct coverage coverage = { .subject = SUBJECT_NODE, .reported = ~event->unreported };
     safety->subject = coverage.subject;
+    safety->reported |= coverage.reported;
     safety->has_half_commits |= coverage_has_half_commits(coverage);
     safety->rules.has_thesis_membership |= coverage_has(coverage, COVERAGE_CONFIGURATION);
     safety->rules.features.pre_vote |= coverage_has(coverage, COVERAGE_PRE_VOTE);
@@ -34,6 +37,71 @@ bool safety_has_half_commits(const struct safety *safety)
 {
     return safety->has_half_commits;
 }
+
+/* ---- declarations that make a behavior legal ---- */
+
+static void add_remark(struct violation *violation, const char *text)
+{
+    size_t length = strlen(violation->detail);
+    struct out out = { violation->detail, sizeof(violation->detail), length };
+    out_add(&out, "%s%s", length > 0 ? "; " : "", text);
+}
+
+static void explain_small_quorum(const struct safety *safety, struct violation *violation)
+{
+    bool is_commit = violation_kind(violation) == FAILURE_COMMIT_QUORUM;
+    if (is_commit && !safety->has_half_commits &&
+        quorum_can_commit(&violation->configuration, violation->peers, true))
+        add_remark(violation, "if half of the voters may commit, declare `half_commits`");
+
+    if ((safety->reported & STATE_ANY_CHANGES) && !(safety->reported & STATE_BIT(VOTERS)))
+        add_remark(violation, "if the voters have changed, report `voters`");
+}
+
+static void explain_shorter_log(const struct safety *safety, struct violation *violation)
+{
+    if (!(safety->reported & STATE_BIT(DURABLE)))
+        add_remark(violation,
+                   "if the node reports entries before they are on disk, report `durable`");
+
+    if ((safety->reported & STATE_BIT(SNAPSHOT)) &&
+        !(safety->reported & STATE_BIT(STORING_SNAPSHOT)))
+        add_remark(violation,
+                   "if it reports a snapshot before it is on disk, report `storing_snapshot`");
+}
+
+void safety_name_declaration(const struct safety *safety, struct violation *violation)
+{
+    if (subject_has(safety->subject, SHOWS_ALL_STATE)) return;
+
+    switch (violation->reason) {
+    case VIOLATION_TOO_FEW_VOTES:
+    case VIOLATION_TOO_FEW_HOLDERS:
+    case VIOLATION_TOO_FEW_DISKS: explain_small_quorum(safety, violation); break;
+    case VIOLATION_LOG_NOT_RESTORED:
+    case VIOLATION_COMMIT_NOT_ON_DISK:
+    case VIOLATION_FORGETS_HELD_ENTRY: explain_shorter_log(safety, violation); break;
+    case VIOLATION_TERM_FORGOTTEN:
+    case VIOLATION_TERM_NOT_RESTORED:
+        if (violation->other_term == 0)
+            add_remark(violation, "random plans do not restart a node that declares `volatile`");
+        break;
+    case VIOLATION_TOO_FEW_PRE_VOTES:
+        if (!(safety->reported & (STATE_BIT(PRE_VOTES) | STATE_BIT(TIMEOUT_NOW))))
+            add_remark(violation,
+                       "a node that declares `pre_vote` must report `pre_votes` or `timeout_now`");
+        else if (!(safety->reported & STATE_BIT(TIMEOUT_NOW)))
+            add_remark(violation, "if a leader has told it to take over, report `timeout_now`");
+        break;
+    case VIOLATION_USES_DELETED_CONFIGURATION:
+    case VIOLATION_NON_VOTER_CAMPAIGNS:
+        add_remark(violation, "this rule applies because the node declares `thesis_membership`");
+        break;
+    default: break;
+    }
+}
+
+/* ---- inferred votes and copies ---- */
 
 static const struct vote *find_vote(const struct safety *safety, uint32_t id, uint64_t term)
 {

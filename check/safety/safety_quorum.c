@@ -56,7 +56,7 @@ bool check_half_commit(struct safety *safety, const struct trace_event *event)
         return false;
 
     struct configuration latest = trace_configuration(&quorum->latest);
-    bool is_settled = latest.index <= safety->highest_commit;
+    bool is_settled = quorum->voters_index <= safety->highest_commit;
     if (is_settled || quorum_is_met(&latest, event->holders)) return false;
     if (!quorum_is_met(&quorum->previous, ~event->holders)) return false;
 
@@ -103,8 +103,10 @@ static bool may_be_candidate(const struct safety *safety, uint32_t id)
     /* a user's node reports only the latest configuration in its log */
     bool knows_previous =
         safety->peers[id].has_all_events && subject_has(safety->subject, SHOWS_ALL_STATE);
-    bool was_voter = peer_in(configuration_voters(&quorum->previous), id) || !knows_previous;
-    return was_voter && latest.index > commit_index_of(safety, id);
+    if (!knows_previous) return latest.index > commit_index_of(safety, id);
+
+    bool was_voter = peer_in(configuration_voters(&quorum->previous), id);
+    return was_voter && quorum->voters_index > commit_index_of(safety, id);
 }
 
 /* Check election-safety and pre-vote: the peer is allowed to start this election. */
@@ -138,9 +140,11 @@ static enum violation_reason judge_change(const struct safety *safety,
                                           const struct configuration *to)
 {
     const struct observed_peer *peer = &safety->peers[event->self];
+    if (quorum_is_unchanged(from, to)) return VIOLATION_NONE;
     if (!is_safe_step(from, to)) return VIOLATION_CHANGE_TOO_LARGE;
     if (!peer->is_commit_known && !peer->has_all_events) return VIOLATION_NONE; /* (Y5) */
-    if (from->index > commit_index_of(safety, event->self)) return VIOLATION_CHANGES_OVERLAP;
+    if (safety->quorums[event->self].voters_index > commit_index_of(safety, event->self))
+        return VIOLATION_CHANGES_OVERLAP;
 
     /* a joint configuration has only one successor, so no other change can compete with it */
     bool has_own_commit = peer->is_commit_known && peer->commit.index_term == event->term;
@@ -164,7 +168,7 @@ bool check_change(struct safety *safety, const struct trace_event *event)
                                    .peer = event->self,
                                    .term = event->term,
                                    .index = to.index,
-                                   .other_index = from.index,
+                                   .other_index = quorum->voters_index,
                                    .configuration = to,
                                    .other_configuration = from };
     return report_violation(safety, &quorum->latest, &violation);
@@ -180,8 +184,13 @@ bool check_change_outcome(struct safety *safety, const struct trace_event *event
     if (!is_done || !is_known || !safety->rules.has_thesis_membership) return false;
 
     struct configuration latest = trace_configuration(&quorum->latest);
-    if (latest.old_voters == 0 && latest.index <= commit_index_of(safety, event->self))
-        return false;
+    uint64_t commit_index = commit_index_of(safety, event->self);
+    bool is_final = latest.old_voters == 0 && latest.index <= commit_index;
+    /* changes of learners may overlap, and the event does not say which one is done */
+    bool may_be_earlier =
+        quorum->pending_index < latest.index && quorum->pending_index <= commit_index;
+    if (is_final || may_be_earlier) return false;
+
     return REPORT(safety, &quorum->latest, CHANGE_DONE_EARLY, .peer = event->self,
                   .term = event->term, .index = latest.index, .configuration = latest);
 }
@@ -208,10 +217,22 @@ bool check_configuration_in_log(struct safety *safety, const struct trace_event 
     return true;
 }
 
-static void remember_configuration(struct observed_quorum *quorum, const struct trace_event *event)
+static void remember_configuration(struct safety *safety, const struct trace_event *event)
 {
-    quorum->previous =
-        quorum->is_known ? trace_configuration(&quorum->latest) : (struct configuration){ 0 };
+    struct observed_quorum *quorum = &safety->quorums[event->self];
+    struct configuration from = { 0 }, to = trace_configuration(event);
+    if (quorum->is_known) from = trace_configuration(&quorum->latest);
+
+    bool is_successor = quorum->is_known && to.index > from.index;
+    if (!is_successor || !quorum_is_unchanged(&from, &to)) {
+        quorum->previous = from;
+        quorum->voters_index = to.index;
+    }
+
+    bool is_proposed = event->kind == TRACE_CONFIGURED && event->extra == CONFIGURATION_PROPOSED;
+    bool overlaps =
+        is_successor && is_proposed && from.index > commit_index_of(safety, event->self);
+    if (!overlaps) quorum->pending_index = to.index;
 
     quorum->is_known = true;
     quorum->latest = *event;
@@ -230,7 +251,7 @@ void remember_quorum(struct safety *safety, const struct trace_event *event)
         break;
     case TRACE_CONFIGURING: quorum->next = trace_configuration(event); break;
     case TRACE_CONFIGURATION_LOADED:
-    case TRACE_CONFIGURED: remember_configuration(quorum, event); break;
+    case TRACE_CONFIGURED: remember_configuration(safety, event); break;
     case TRACE_BECAME_FOLLOWER: quorum->pre_votes = 0; break;
     case TRACE_BECAME_PRE_CANDIDATE:
     case TRACE_BECAME_CANDIDATE:

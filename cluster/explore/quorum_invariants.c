@@ -129,17 +129,32 @@ bool check_members(const struct state *before, const struct state *after, uint32
     return false;
 }
 
+/* Return the index of the last entry in `log` that has changed the voters, or 0. */
+static uint64_t voters_index(const struct state *state, uint64_t log)
+{
+    struct configuration latest = members_in_log(state, log);
+    while (latest.index > 0) {
+        struct configuration before = members_in_log(state, log & log_word_mask(latest.index - 1));
+        if (!quorum_is_unchanged(&before, &latest)) break;
+        latest = before;
+    }
+    return latest.index;
+}
+
 bool check_new_configuration(const struct state *before, const struct leader_status *leader,
                              const struct configuration *next, struct violation *finding)
 {
     uint32_t id = leader->self;
-    struct configuration last = members_in_log(before, FIELD_GET(before->peer[id - 1], LOG));
+    uint64_t log = FIELD_GET(before->peer[id - 1], LOG), changed_index = voters_index(before, log);
+    struct configuration last = members_in_log(before, log);
+    if (quorum_is_unchanged(&last, next)) return true;
+
     bool is_single = next->voters != 0 && peer_count(last.voters ^ next->voters) <= 1;
     bool has_committed = leader->commit_term == leader->term;
 
     enum violation_reason reason;
     if (!is_single) reason = VIOLATION_CHANGE_TOO_LARGE;
-    else if (last.index > leader->commit_index) reason = VIOLATION_CHANGES_OVERLAP;
+    else if (changed_index > leader->commit_index) reason = VIOLATION_CHANGES_OVERLAP;
     else if (!has_committed) reason = VIOLATION_CHANGES_BEFORE_OWN_COMMIT;
     else return true;
 
@@ -147,7 +162,7 @@ bool check_new_configuration(const struct state *before, const struct leader_sta
                                    .peer = id,
                                    .term = leader->term,
                                    .index = next->index,
-                                   .other_index = last.index,
+                                   .other_index = changed_index,
                                    .configuration = *next,
                                    .other_configuration = last };
     return false;

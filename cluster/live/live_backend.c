@@ -223,20 +223,25 @@ static uint64_t history_now(void *state)
     return real_now_ns();
 }
 
-static err_t start_check(struct live_backend *live)
+static err_t start_check(struct live_backend *live, size_t excused_reads)
 {
     static const struct linearizable_limits limits = { LINEARIZABLE_MEMORY_BYTES,
                                                        LINEARIZABLE_TIMEOUT_NS };
     struct history history;
     history_init(&history);
     history.shorten = load_mix_shorten;
+    history.excused_reads = excused_reads;
     err_t err = live_backend_history(live, &history);
+
+    const struct peer_error *plans_error = live_client_read_error(live->supervisor->client);
+    if (plans_error->count > 0) history.read_error = *plans_error;
+
     if (err == ERR_OK) err = checker_process_start(&live->checker, &history, &limits);
     history_free(&history);
     return err;
 }
 
-static bool check_history(void *state, struct verdict *verdict)
+static bool check_history(void *state, size_t excused_reads, struct verdict *verdict)
 {
     struct live_backend *live = state;
     struct load *load = live->supervisor->load;
@@ -247,7 +252,7 @@ static bool check_history(void *state, struct verdict *verdict)
     }
     if (live->check_state == CHECK_DRAINING) {
         if (load != NULL && load_is_running(load)) return false;
-        verdict->err = start_check(live);
+        verdict->err = start_check(live, excused_reads);
         live->check_state = verdict->err == ERR_OK ? CHECK_WORKING : CHECK_IDLE;
         return verdict->err != ERR_OK;
     }

@@ -223,6 +223,11 @@ uint32_t live_client_outstanding(const struct live_client *live)
     return client_outstanding(live->client);
 }
 
+const struct peer_error *live_client_read_error(const struct live_client *live)
+{
+    return client_read_error(live->client);
+}
+
 struct peer_error live_client_last_error(struct live_client *live)
 {
     return client_last_error(live->client, client_now(live, real_now_ns()));

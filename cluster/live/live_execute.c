@@ -378,6 +378,8 @@ void live_record_result(struct supervisor *supervisor, const struct command *com
         .value = command->value,
         .expect = command->expected,
         .return_ns = result->status == RESULT_UNKNOWN ? TIME_NEVER : real_now_ns(),
+        .left_ns = real_now_ns(),
+        .gave_up = client_gave_up(result),
         .status = (enum history_status)result->status,
         .peer = ok ? result->packet->frame.from : 0,
         .done = ok && result->packet->frame.flag != 0,

@@ -113,8 +113,13 @@ void machine_send(struct machine *machine, struct encoded_packet *encoded)
     struct world *world = machine->world;
     const struct frame *frame = (const struct frame *)(const void *)encoded->bytes;
     /* check the commits now, because the peer may still crash during this turn */
-    if (frame->kind == MESSAGE_CLIENT_REPLY && subject_has(world->subject, SHOWS_ALL_STATE))
-        machine_check_commits(machine);
+    bool shows_state = subject_has(world->subject, SHOWS_ALL_STATE);
+    if (frame->kind == MESSAGE_CLIENT_REPLY && shows_state) machine_check_commits(machine);
+
+    if (frame->kind == MESSAGE_APPEND_REPLY && frame->flag && shows_state) {
+        struct peer_status status = machine_status(machine);
+        oracle_check_acceptance(&world->oracle, &status, frame);
+    }
     oracle_check_sent(&world->oracle, frame);
     world_hash_event(world, frame->checksum);
     struct message_event message = { .event = TRACE_SENT,

@@ -80,10 +80,12 @@ static void add_times(struct run_times *times, const struct run_result *result,
 
     for (size_t i = 0; i < history->count; i++) {
         const struct operation *operation = &history->operations[i];
-        if (operation->status != HISTORY_OK) continue;
+        uint64_t latency_ns;
+        if (!operation_wait(operation, &latency_ns)) continue;
 
-        uint64_t latency_ns = operation->return_ns - operation->call_ns;
         histogram_add(&times->of[RUN_LATENCY_US], latency_ns / NS_PER_US, 1);
+        if (operation->gave_up)
+            histogram_add(&times->of[RUN_GAVE_UP_MS], latency_ns / NS_PER_MS, 1);
     }
 }
 

@@ -15,8 +15,9 @@
 #include "fault/plan/plan.h"
 #include "node/bugs/bug.h"
 
-/* The times of many runs: one sample for each run, and one for each operation that succeeded. */
-enum run_time { RUN_LEADERLESS_MS, RUN_LATENCY_US, RUN_TIME_COUNT };
+/* The times of many runs: one sample for each run, one for each operation with a latency
+ * (operation_wait), and one for each of those whose client gave up. */
+enum run_time { RUN_LEADERLESS_MS, RUN_LATENCY_US, RUN_GAVE_UP_MS, RUN_TIME_COUNT };
 struct run_times {
     struct histogram of[RUN_TIME_COUNT];
 };

@@ -210,22 +210,23 @@ static void count_operation(struct world *world, const struct operation *operati
     world->counts[count_of_operation(operation->op, operation->status)]++;
 }
 
-static void add_pending(struct history *history, const struct sim_client *client)
+static void add_pending(struct workload *workload, const struct sim_client *client)
 {
     if (!client->is_pending || client->is_change) return;
 
     struct operation operation = client->operation;
     operation.status = HISTORY_UNKNOWN;
     operation.return_ns = TIME_NEVER;
-    CHECK(history_add(history, &operation) == ERR_OK);
+    operation.left_ns = workload->world->now_ns;
+    CHECK(history_add(&workload->history, &operation) == ERR_OK);
 }
 
 void workload_add_pending(struct workload *workload)
 {
     for (size_t i = 0; i < workload->submitted_count; i++)
-        add_pending(&workload->history, workload->submitted[i]);
+        add_pending(workload, workload->submitted[i]);
     for (uint32_t i = 0; i < workload->client_count; i++)
-        add_pending(&workload->history, &workload->clients[i]);
+        add_pending(workload, &workload->clients[i]);
 }
 
 void workload_end(struct workload *workload)
@@ -242,6 +243,7 @@ static void end_operation(struct workload *workload, struct sim_client *client,
     struct operation *operation = &client->operation;
     operation->status = status;
     operation->return_ns = status == HISTORY_UNKNOWN ? TIME_NEVER : workload->world->now_ns;
+    operation->left_ns = workload->world->now_ns;
     count_operation(workload->world, operation);
     CHECK(history_add(&workload->history, operation) == ERR_OK);
     client->is_pending = false;
@@ -307,6 +309,7 @@ static void handle_result(struct workload *workload, const struct client_result 
         return;
     }
 
+    client->operation.gave_up = client_gave_up(result);
     client->unanswered = result->unanswered;
     client->failure_reason = client_result_reason(result);
     bool can_expire = workload->sessions > KV_SESSIONS;
@@ -346,8 +349,12 @@ static void receive_packet(void *clients, const struct packet *packet)
                endpoint->client != NULL) {
         counts[COUNT_NOT_LEADER] += frame->client.status == REPLY_NOT_LEADER;
         counts[COUNT_LEADERSHIP_LOST] += frame->client.status == REPLY_LEADERSHIP_LOST;
+        bool is_error = frame->client.status != REPLY_OK;
         endpoint->arrived = packet;
         poll_endpoint(workload, endpoint);
+
+        const struct peer_error *read_error = client_read_error(endpoint->client);
+        if (is_error && read_error->count > 0) workload->history.read_error = *read_error;
     }
     schedule_wake(workload);
 }

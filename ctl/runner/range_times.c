@@ -5,6 +5,7 @@
 static const char *const names[RUN_TIME_COUNT] = {
     [RUN_LEADERLESS_MS] = "longest_leaderless_ms",
     [RUN_LATENCY_US] = "latency_us",
+    [RUN_GAVE_UP_MS] = "gave_up_after_ms",
 };
 static const struct {
     const char *name;

@@ -149,6 +149,10 @@ static void add_operation(struct recorder *recorder, const struct history *histo
     struct trace_event event = history_event(operation, TRACE_CALLED, (uint32_t)index + 1);
     event.time_ns = operation->call_ns - history->origin_ns;
     recorder->operations[recorder->operation_count++] = event;
+    if (history_stop_event(operation, (uint32_t)index + 1, &event)) {
+        event.time_ns -= history->origin_ns;
+        recorder->operations[recorder->operation_count++] = event;
+    }
     if (operation->status == HISTORY_UNKNOWN) return;
     event = history_event(operation, TRACE_ANSWERED, (uint32_t)index + 1);
     event.time_ns = operation->return_ns - history->origin_ns;
@@ -161,7 +165,7 @@ void recorder_add_history(struct recorder *recorder, const struct history *histo
     struct trace_event first = { 0 };
     if (!history->has_origin) return;
     recording_event(recorder->recording, recording_first(recorder->recording), &first);
-    recorder->operations = xcalloc(2 * history->count + 1, sizeof(first));
+    recorder->operations = xcalloc(3 * history->count + 1, sizeof(first));
     for (size_t i = 0; i < history->count; i++)
         if (history->operations[i].call_ns >= history->origin_ns + first.time_ns)
             add_operation(recorder, history, i);

@@ -33,6 +33,7 @@ static void print_measurements(const struct run_result *result, struct tap *tap)
     bool has_roles = coverage_has(result->coverage, STATE_BIT(ROLE));
 
     run_summary_counts(result->counts, result->coverage, tap);
+    if (result->gave_up > 0) tap_yaml_number(tap, "gave_up", result->gave_up);
     print_number("latency_p50_us", has_latency, result->p50_ns / NS_PER_US, tap);
     print_number("latency_p99_us", has_latency, result->p99_ns / NS_PER_US, tap);
     print_number("latency_max_us", has_latency, result->max_ns / NS_PER_US, tap);

@@ -152,9 +152,14 @@ static bool has_followed_leader(const struct expect_view *view, uint32_t wanted,
     bool is_followed = is_quorum(view, leader, followers);
     if (is_followed && (wanted == 0 || wanted == leader)) return true;
 
-    describe(observed, size, "peer %u claims term %llu, and %u of %u voters follow and reach it",
-             leader, U(view->peer[leader].term), peer_count(followers & voters),
-             peer_count(voters));
+    bool can_declare = !subject_has(view->coverage.subject, OBEYS_SETTINGS) &&
+                       subject_has(view->coverage.subject, REPORTS_EACH_CHANGE);
+    bool half_would_do =
+        can_declare && !is_followed &&
+        configuration_can_commit(&view->peer[leader].configuration, followers, true);
+    describe(observed, size, "peer %u claims term %llu, and %u of %u voters follow and reach it%s",
+             leader, U(view->peer[leader].term), peer_count(followers & voters), peer_count(voters),
+             half_would_do ? " (enough only with `half_commits`)" : "");
     return false;
 }
 

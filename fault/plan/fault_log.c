@@ -43,27 +43,26 @@ static bool is_crash(const struct logged_fault *fault)
 
 /* Return true if the last read misses the write although every peer has had time to learn of it. */
 static bool outlasts_lag(const struct fault_log *log, const struct missing_write *write,
-                         uint64_t whole_ns)
+                         uint64_t whole_ns, uint64_t lag_ns)
 {
-    if (log->count == 0) return write->call_ns + USUAL_LAG_NS <= write->last_read_ns;
+    if (log->count == 0) return write->call_ns + lag_ns <= write->last_read_ns;
 
     bool is_repaired = whole_ns != TIME_NEVER && log->faults[log->count - 1].time_ns <= whole_ns;
-    return is_repaired && write->call_ns < whole_ns &&
-           whole_ns + USUAL_LAG_NS <= write->last_read_ns;
+    return is_repaired && write->call_ns < whole_ns && whole_ns + lag_ns <= write->last_read_ns;
 }
 
 bool fault_log_shows_loss(const struct fault_log *log, const struct missing_write *write,
-                          uint32_t peers, uint64_t whole_ns)
+                          struct coverage coverage, uint64_t whole_ns)
 {
-    struct fault_log since = faults_since(log, write);
-    peer_set crashed = 0;
-    for (size_t i = 0; i < since.count; i++)
-        if (is_crash(&since.faults[i])) crashed |= since.faults[i].peers;
+    /* a committed entry cannot leave these logs without breaking a safety rule first */
+    bool has_checked_logs =
+        subject_has(coverage.subject, REPORTS_EACH_CHANGE) &&
+        coverage_has(coverage, STATE_BIT(TERM) | STATE_BIT(LOG) | STATE_BIT(COMMIT));
+    if (has_checked_logs) return false;
 
-    bool has_majority_crashed = peer_count(crashed) >= configuration_majority(peers_up_to(peers));
-    bool survivor_may_lag = whole_ns == TIME_NEVER && crashed != peers_up_to(peers);
-    if (has_majority_crashed && !survivor_may_lag) return true;
-    return write->is_built_over || outlasts_lag(log, write, whole_ns);
+    /* a restarted peer may apply its log only after an election */
+    uint64_t lag_ns = MAX_OF(USUAL_LAG_NS, 2 * NS_PER_MS * coverage.election_ms);
+    return write->is_built_over || outlasts_lag(log, write, whole_ns, lag_ns);
 }
 
 static void describe_fault(struct out *out, const struct logged_fault *fault)

@@ -7,6 +7,7 @@
 #define FAULT_PLAN_FAULT_LOG_H
 
 #include "base/events/violation.h"
+#include "check/coverage.h"
 #include "fault/plan/plan.h"
 
 struct logged_fault {
@@ -25,10 +26,10 @@ void fault_log_add(struct fault_log *log, const struct step *step,
                    const struct command_effect *effect, uint64_t time_ns);
 void fault_log_free(struct fault_log *log);
 
-/* Return true if a peer that lags behind is no good explanation for the missing write. All `peers`
+/* Return true if a peer that lags behind is no good explanation for the missing write. All peers
  * have been running and connected since `whole_ns`, which is TIME_NEVER if they are not. */
 bool fault_log_shows_loss(const struct fault_log *log, const struct missing_write *write,
-                          uint32_t peers, uint64_t whole_ns);
+                          struct coverage coverage, uint64_t whole_ns);
 /* Append the faults between the write and the answer that missed it. If there are many,
  * prefer crashes and count the rest. */
 void fault_log_describe(struct out *out, const struct fault_log *log,

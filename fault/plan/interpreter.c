@@ -207,6 +207,7 @@ static bool run_operation(struct interpreter *run, const struct step *step)
                                   .reason = "no answer in time" };
     }
     if (step->no_answer) {
+        run->excused_reads += step->command->verb == VERB_GET;
         check_no_answer(run, step, &answer);
         return true;
     }
@@ -411,7 +412,7 @@ static void fail_history(struct interpreter *run, const char *name, const struct
     struct expect_view view;
     run->backend->observe(run->backend->state, &view);
     uint64_t whole_ns = is_whole(&view) ? run->result.comeback.time_ns : TIME_NEVER;
-    bool is_lost = fault_log_shows_loss(&run->faults, &wrong->missing, view.slots, whole_ns);
+    bool is_lost = fault_log_shows_loss(&run->faults, &wrong->missing, view.coverage, whole_ns);
 
     struct violation lost = *wrong;
     lost.reason = VIOLATION_ACKNOWLEDGED_WRITE_LOST;
@@ -427,7 +428,7 @@ static void fail_history(struct interpreter *run, const char *name, const struct
 static void report_verdict(struct interpreter *run, const struct step *step,
                            const struct verdict *verdict)
 {
-    char name[640] = "all operations of the run", first_line[256];
+    char name[640] = "all operations of the run", first_line[320];
     if (verdict->err == ERR_OK) {
         run->result.checked = true;
         run->result.linearizable = verdict->linearizable;
@@ -457,7 +458,7 @@ static bool run_check(struct interpreter *run, const struct step *step)
 {
     struct verdict verdict = { .err = ERR_OK };
     if (!run->checking) run->unchecked = false;
-    run->checking = !run->backend->check_history(run->backend->state, &verdict);
+    run->checking = !run->backend->check_history(run->backend->state, run->excused_reads, &verdict);
     if (run->checking) {
         poll_again_soon(run);
         return false;
@@ -812,7 +813,9 @@ static void decide_result(struct interpreter *run)
     if (!subject_has(view.coverage.subject,
                      REPORTS_EACH_CHANGE)) { /* their polled status proves nothing */
         if (!has_answers && !run->may_lack_election)
-            interpreter_fail(run, "nothing was tested", "no operation succeeded; add a `load`");
+            interpreter_fail(run, "nothing was tested",
+                             run->result.checked ? "no operation succeeded, or no read did"
+                                                 : "no operation succeeded; add a `load`");
         return;
     }
     if (run->may_lack_election || view.counts.term > 0) return;
@@ -822,7 +825,8 @@ static void decide_result(struct interpreter *run)
     else if (!has_answers) {
         char reason[MESSAGE_SIZE];
         struct out out = { reason, sizeof(reason), 0 };
-        out_add(&out, "no operation succeeded, and ");
+        out_add(&out, "no operation succeeded, %sand ",
+                run->result.checked ? "or no read did, " : "");
         expect_add_unreported(&out, missing);
         interpreter_fail(run, "nothing was tested", reason);
     }

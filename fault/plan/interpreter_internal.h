@@ -61,7 +61,8 @@ struct interpreter {
     struct leader_gaps leader_gaps;
     /* true while the history is being checked */
     bool checking;
-    bool unchecked; /* true if operations were started since the last check */
+    size_t excused_reads; /* gets with `expect no answer` */
+    bool unchecked;       /* true if operations were started since the last check */
     /* True if the plan has met an expectation that can hold without a leader. A run without an
      * election is then not an error. */
     bool may_lack_election;

@@ -137,6 +137,22 @@ void interpreter_fail_step(struct interpreter *run, const struct step *step, con
     report_failure(run, name, reason, &violation, failure_id_of_step(step));
 }
 
+/* Return true if users' nodes have not even begun an election, and their timeout is unknown. */
+static bool may_elect_slowly(const struct interpreter *run)
+{
+    struct expect_view view;
+    run->backend->observe(run->backend->state, &view);
+
+    bool is_known =
+        subject_has(view.coverage.subject, OBEYS_SETTINGS) || view.coverage.election_ms != 0;
+    bool has_terms = coverage_has(view.coverage, STATE_BIT(TERM));
+    if (is_known || !has_terms) return false;
+
+    for (uint32_t id = 1; id <= view.slots; id++)
+        if (peer_in(view.live, id) && view.peer[id].term > 0) return false;
+    return view.live != 0;
+}
+
 void interpreter_fail_stalled(struct interpreter *run, const struct step *step,
                               struct question question, const char *symptom)
 {
@@ -148,7 +164,10 @@ void interpreter_fail_stalled(struct interpreter *run, const struct step *step,
     char text[MESSAGE_SIZE];
     struct diagnosis diagnosis;
     run->backend->diagnose(run->backend->state, question, &diagnosis);
-    diagnosis_describe(&(struct out){ text, sizeof(text), 0 }, &diagnosis, symptom);
+    struct out out = { text, sizeof(text), 0 };
+    diagnosis_describe(&out, &diagnosis, symptom);
+    if (may_elect_slowly(run))
+        out_add(&out, "; if elections take more than 1s, declare `election_timeout_ms`");
     interpreter_fail_step(run, step, text);
 }
 

@@ -15,8 +15,8 @@ void run_result_latency(struct run_result *result, const struct history *history
     uint64_t *times_ns = xcalloc(history->count + 1, sizeof(*times_ns)), count = 0;
     for (size_t i = 0; i < history->count; i++) {
         const struct operation *operation = &history->operations[i];
-        if (operation->status == HISTORY_OK)
-            times_ns[count++] = operation->return_ns - operation->call_ns;
+        count += operation_wait(operation, &times_ns[count]);
+        result->gave_up += operation->gave_up;
     }
     qsort(times_ns, count, sizeof(*times_ns), compare_latencies);
     result->answered = count;

@@ -54,8 +54,9 @@ struct run_result {
     /* Lines that never had an effect, each as "line 4: kill leader: no peer matches\n". If there
      * are too many, the last line says how many more. */
     char no_effect[4096];
-    /* The number of operations that succeeded, and their latency on the history's clock. */
+    /* The number of operations with a latency (operation_wait), and its percentiles. */
     uint64_t answered, p50_ns, p99_ns, max_ns;
+    uint64_t gave_up; /* how many of these got no definite answer in time */
     /* The longest time without a leader, in cluster time, not counting the time before the first
      * election. If no leader was ever elected, this is the length of the run. */
     uint64_t leaderless_ns;

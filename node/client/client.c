@@ -56,6 +56,7 @@ struct client {
     uint32_t slot_count, slot_capacity, first_free, outstanding;
     /* the earliest deadline, and when the last scan of all deadlines began */
     uint64_t next_deadline_ns, checked_ns;
+    struct peer_error read_error;
     uint32_t next_to_check; /* next slot in the deadline scan */
     bool is_checking;       /* true while a deadline scan is in progress */
     struct packet packet;
@@ -490,6 +491,17 @@ static void finish_operation(struct client *client, struct slot *slot, struct cl
     free_slot(client, slot);
 }
 
+const struct peer_error *client_read_error(const struct client *client)
+{
+    return &client->read_error;
+}
+
+bool client_gave_up(const struct client_result *result)
+{
+    return result->status == RESULT_UNKNOWN ||
+           (result->status == RESULT_FAIL && result->packet == NULL);
+}
+
 struct peer_error client_last_error(const struct client *client, uint64_t now_ns)
 {
     bool is_old = client->error_ns + client_patience_ns(client, ERROR_MEMORY_NS) < now_ns;
@@ -542,6 +554,10 @@ static void track_errors(struct client *client, const struct slot *slot, uint64_
     struct peer_error last = client_last_error(client, now_ns);
     bool is_routine =
         frame->client.status == REPLY_NOT_LEADER && frame->client.leader != frame->from;
+    bool is_read = !is_change && slot->generation == frame->client.request >> 32 && !slot->is_write;
+    if (is_read && (!is_routine || client->read_error.count == 0))
+        client->read_error = decode_error(client, slot);
+
     bool knows_more = last.count > 0 && !client->is_error_routine;
     if (is_routine && (knows_more || subject_has(client->config.subject, SERVES_SESSIONS))) return;
 

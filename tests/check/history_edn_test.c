@@ -14,6 +14,9 @@
 #define READ_KEY(key, value)                                                                       \
     EVENT(1, invoke, read, "[" key " nil]") EVENT(1, ok, read, "[" key " " value "]")
 #define KV(f, key, value) CALL(ok, f, #value " :key " #key)
+#define JSON_EVENT(type, f, value)                                                                 \
+    "{\"process\":0,\"type\":\"" #type "\",\"f\":\"" #f "\",\"value\":" value "}"
+#define JSON_CALL(f, value, gap) JSON_EVENT(invoke, f, value) gap JSON_EVENT(ok, f, value)
 #define NEMESIS                                                                                    \
     "#jepsen.history.Op{:process :nemesis, :type :info, :f :start, #_ :gone ; a comment }\n"       \
     " :value [:cut {\"n1\" #{\"n2\"}, [1] (\\] ##Inf -1.5e3)} \"a \\\" ;\n}\" #inst \"2020\"]}\n"
@@ -62,6 +65,17 @@ static const struct verdict_row {
       "{\"op\":\"put\",\"key\":1,\"value\":5,\"call\":1,\"return\":2,\"status\":\"ok\"}\n"
       "{\"op\":\"get\",\"key\":2,\"output\":5,\"call\":3,\"return\":4,\"status\":\"ok\"}",
       false },
+    { "[KEY OLD NEW]", WRITE("[7 1]") CALL(ok, cas, "[7 1 2]") READ_KEY("7", "2"), true },
+    { "[KEY OLD NEW] of another key", WRITE("[7 1]") CALL(ok, cas, "[8 1 2]"), false },
+    { "an array of events in JSON",
+      "[\n" JSON_CALL(write, "[7,1]", ",") "," JSON_CALL(read, "[7,1]", ",") "]", true },
+    { "lines of events in JSON", JSON_CALL(write, "1", "\n") JSON_CALL(read, "null", "\n"), false },
+    { "a string in JSON is not a number", JSON_CALL(write, "1", "") JSON_CALL(read, "\"1\"", ""),
+      false },
+    { "the nemesis in JSON",
+      "{\"process\":\"nemesis\",\"type\":\"info\",\"f\":\"start\",\"value\":{\"n1\":[true]}"
+      "}" JSON_CALL(write, "1", ""),
+      true },
     { "a list", "(" WRITE("1") READ("2") ")\n", false },
 };
 
@@ -92,12 +106,21 @@ static const struct error_row {
     { ":a", "h:1: not a map (expected {:type ...})" },
     { "{:type :ok}", "h:1: invalid :process (expected a whole number or :nemesis)" },
     { "{:process 1}", "h:1: invalid :type (expected :invoke, :ok, :fail or :info)" },
-    { CALL(ok, txn, "1"), "h:1: invalid :f (expected :read, :write, :cas, :get, :put or :append)" },
+    { CALL(ok, add, "1"), "h:1: invalid :f (expected :read, :write, :cas, :get, :put or :append)" },
     { KV(append, 1, 2), "h:1: with :append or a read of \"\", all values must be strings" },
     { WRITE("1 :k 2"),
-      "h:1: unknown member :k (rename it to :key if it is the key, or else remove it)" },
+      "h:1: unknown member :k (move it into the key if it is a part of it, or else remove it)" },
+    { WRITE("[1 5] :table 2"), "h:1: unknown member :table (move it into the key if it is a part "
+                               "of it, or else remove it)" },
+    { WRITE("5 :key 1 :table 2"), "h:1: unknown member :table (move it into the key if it is a "
+                                  "part of it, or else remove it)" },
+    { JSON_CALL(write, "[1,5],\"shard\":2", ""), "h:1: unknown member :shard (move it into the key "
+                                                 "if it is a part of it, or else remove it)" },
+    { "[" JSON_CALL(write, "1", ",\n") "] x", "h:2: not JSON: text follows the array" },
+    { "[" JSON_CALL(write, "1", ",\n"), "h:2: not JSON: '[' or '{' expected near end of file" },
     { "{:process 1 :type :invoke :f :put :key 1 :val 2}", "h:1: :value is missing" },
-    { CALL(ok, cas, "1"), "h:1: invalid :value (expected [OLD NEW] or [KEY [OLD NEW]])" },
+    { CALL(ok, cas, "1"),
+      "h:1: invalid :value (expected [OLD NEW], [KEY [OLD NEW]] or [KEY OLD NEW])" },
     { READ("#{1 2}"), "h:2: invalid :value (expected a scalar or [KEY SCALAR])" },
     { WRITE("[nil 1]"), "h:1: invalid key (expected a scalar)" },
     { WRITE("[7 1]") READ("1"), "h:3: the event has no key, unlike the first operation" },

@@ -458,8 +458,15 @@ static enum linearizable_verdict brute_force_verdict(const struct history *histo
     for (size_t i = 0; i < history->count; i++)
         answered |= history->operations[i].status == HISTORY_OK;
     if (!answered) return LINEARIZABLE_EMPTY;
-    return has_order(history, (1u << history->count) - 1, NULL) ? LINEARIZABLE_YES
-                                                                : LINEARIZABLE_NO;
+    if (!has_order(history, (1u << history->count) - 1, NULL)) return LINEARIZABLE_NO;
+
+    size_t reads = 0, results = 0;
+    for (size_t i = 0; i < history->count; i++) {
+        reads += history->operations[i].op == OPERATION_GET;
+        results += history->operations[i].op == OPERATION_GET &&
+                   history->operations[i].status == HISTORY_OK;
+    }
+    return reads > 0 && results == 0 ? LINEARIZABLE_EMPTY : LINEARIZABLE_YES;
 }
 
 static void tiny_histories_agree_with_brute_force(void **state)

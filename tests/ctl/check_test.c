@@ -50,6 +50,9 @@ static void size_is_parsed(void **state)
 #define UNKNOWN_PUT                                                                                \
     "{\"key\":\"k\",\"op\":\"put\",\"status\":\"unknown\",\"value\":\"v\",\"call\":1}\n"
 #define FAILED_PUT "{\"key\":\"k\",\"op\":\"put\",\"status\":\"fail\",\"value\":\"v\",\"call\":1}\n"
+#define FAILED_GET                                                                                 \
+    "{\"key\":\"k\",\"op\":\"get\",\"status\":\"fail\",\"error\":\"no table\",\"call\":1}\n"
+#define EDN_READ "{:process 0 :type :invoke :f :read} {:process 0 :f :read :type "
 #define PUT OP("put", "\"value\":\"v\",\"call\":1,\"return\":2")
 
 #define STALE_READ                                                                                 \
@@ -95,6 +98,27 @@ static const struct check_row {
       UNKNOWN_PUT OP("get", "\"output\":\"v\",\"call\":3,\"return\":4")
           OP("get", "\"output\":null,\"call\":5,\"return\":6"),
       NULL, EXIT_UNSAFE, "line 3 found no value, but line 2 had already read v\n" },
+    { "writes do not make up for reads that all fail", PUT FAILED_GET, NULL, EXIT_UNMET,
+      "0 of 1 reads succeeded (0 unknown, 1 failed); the last error of a read was no table" },
+    { "one successful read is enough",
+      PUT FAILED_GET OP("get", "\"output\":\"v\",\"call\":3,\"return\":4"), NULL, EXIT_OK,
+      "3 operations" },
+    { "failed reads do not hide a wrong cas",
+      FAILED_GET OP("cas",
+                    "\"expect\":\"a\",\"value\":\"b\",\"output\":true,\"call\":3,\"return\":4"),
+      NULL, EXIT_UNSAFE, "not linearizable" },
+    { "the error of a read in EDN is quoted", EDN_READ ":info :error [:down \"n1\"]}", NULL,
+      EXIT_UNMET, "was :down \"n1\"" },
+    { "a string from EDN is quoted once", EDN_READ ":ok :value \"x y\"}", NULL, EXIT_UNSAFE,
+      "read \"x y\", but" },
+    { "a table may be a part of the key", OP("del", "\"table\":1,\"call\":1,\"return\":2"), NULL,
+      EXIT_INPUT, "unknown field \"table\"" },
+    { "a text log is named", "0\t:invoke\t:write\t1\n", NULL, EXIT_INPUT, "Jepsen's text log" },
+    { "a log of the test is named", "INFO  jepsen.util - 0\t:invoke\t:read\tnil\n", NULL,
+      EXIT_INPUT, "Jepsen's text log" },
+    { "an array is named", "[" PUT "]", NULL, EXIT_INPUT, "a JSON array" },
+    { "CSV is named", "op,key,value\n", NULL, EXIT_INPUT, "CSV" },
+    { "transactions are named", "{:process 0 :type :invoke :f :txn}", NULL, EXIT_INPUT, "Elle" },
     { "undecided", PUT, "--memory=1", EXIT_UNMET, "undecided" },
     { "an invalid line", PUT "{}\n", NULL, EXIT_INPUT, ":2: \"op\" is missing" },
     { "no such file", NULL, NULL, EXIT_INPUT, "/nowhere: No such file or directory" },

@@ -106,8 +106,9 @@ static void fake_observe(void *state, struct expect_view *view)
     view->counts.elections = 1;
 }
 
-static bool fake_check_history(void *state, struct verdict *verdict)
+static bool fake_check_history(void *state, size_t excused_reads, struct verdict *verdict)
 {
+    UNUSED(excused_reads);
     UNUSED(state);
     if (fake.check_end_ns == 0) fake.check_end_ns = fake.now_ns + fake.check_ns;
     if (fake.now_ns < fake.check_end_ns) return false;

@@ -15,9 +15,9 @@ static void add(struct history *history, uint64_t latency_ns, enum history_statu
     assert_int_equal(history_add(history, &operation), ERR_OK);
 }
 
-/* Successful operations take 100 us, 99 us, ... 1 us. Operations that fail or get no reply do not
- * affect the latency in the summary. */
-static void latency_counts_only_successful_operations(void **state)
+/* Successful operations take 100 us, 99 us, ... 1 us. A refusal, and a wait of unknown length, do
+ * not affect the latency in the summary. */
+static void latency_omits_refusals(void **state)
 {
     struct run_result summary = { 0 };
     struct history history;
@@ -112,7 +112,7 @@ static void summary_does_not_change_the_run(void **state)
 int main(void)
 {
     const struct CMUnitTest tests[] = {
-        cmocka_unit_test(latency_counts_only_successful_operations),
+        cmocka_unit_test(latency_omits_refusals),
         cmocka_unit_test(summary_without_replies_has_no_latency),
         cmocka_unit_test(longest_time_without_a_leader_is_measured),
         cmocka_unit_test(summary_does_not_change_the_run),

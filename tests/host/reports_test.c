@@ -65,6 +65,7 @@ static const struct script {
     { SCRIPTED "voting-learner", "<<VOTER_IS_LEARNER other=3>>" },
     { SCRIPTED "changes-overlap", NULL },
     { SCRIPTED "changes-overlap thesis_membership", RULE("configuration") },
+    { SCRIPTED "two-learners thesis_membership", NULL },
     { SCRIPTED "changes-in-turn thesis_membership", NULL },
     { SCRIPTED "change-undone thesis_membership", NULL },
     { SCRIPTED "change-replaced thesis_membership", NULL },
@@ -85,6 +86,10 @@ static const struct script {
     { SCRIPTED "leads-and-follows", "<<LEADER_FOLLOWS other=2>>" },
     { SCRIPTED "only-learners", "<<VOTERS_UNREPORTED>>" },
     { SCRIPTED "half-has-entry", "<<TOO_FEW_HOLDERS>>" },
+    { SCRIPTED "half-has-entry", "declare `half_commits`" },
+    { SCRIPTED "loses-unwritten", "report `durable`" },
+    { SCRIPTED "loses-everything", "declares `volatile`" },
+    { SCRIPTED "counts-learner-pre-vote pre_vote", "report `timeout_now`" },
     { SCRIPTED "half-has-entry half_commits", NULL },
     { SCRIPTED "third-has-entry half_commits", "<<TOO_FEW_HOLDERS>>" },
     { SCRIPTED "half-has-entry half_elects", "need not intersect" },
@@ -132,7 +137,8 @@ static void leader_of_half_meets_expectations_if_declared(void **state)
     const char *plan = sandbox_file("plan", "cluster 2\nput x 1\nkill follower\nexpect leader "
                                             "within 10ms\nexpect one leader within 10ms\n");
     assert_verdict(RUN("sim", "--node", VARIANT "raft half_commits=true", plan), NULL);
-    assert_verdict(RUN("sim", "--node", VARIANT "raft", plan), "1 of 2 voters follow and reach it");
+    assert_verdict(RUN("sim", "--node", VARIANT "raft", plan),
+                   "1 of 2 voters follow and reach it (enough only with `half_commits`)");
 }
 
 static void evidence_has_no_invented_numbers(void **state)

@@ -235,10 +235,8 @@ static void add_call(struct numbers *numbers, const struct trace_event *event)
     phases_add_first_call(&numbers->phases);
 }
 
-static void add_answer(struct numbers *numbers, const struct trace_event *event)
+static void end_call(struct numbers *numbers, const struct trace_event *event)
 {
-    numbers->answers++;
-    numbers->errors += event->self == 0; /* only a successful answer names its peer */
     for (uint32_t i = numbers->open_calls; i-- > 0;) {
         const struct open_call *call = &numbers->open_call[i];
         if (call->operation != event->extra) continue;
@@ -248,6 +246,19 @@ static void add_answer(struct numbers *numbers, const struct trace_event *event)
         remove_call(numbers, i);
         return;
     }
+}
+
+static void add_answer(struct numbers *numbers, const struct trace_event *event)
+{
+    numbers->answers++;
+    numbers->errors += event->self == 0; /* only a successful answer names its peer */
+    end_call(numbers, event);
+}
+
+static void add_unanswered(struct numbers *numbers, const struct trace_event *event)
+{
+    end_call(numbers, event);
+    if (event->b != 0) phases_add_give_up(&numbers->phases, event->a);
 }
 
 void numbers_add_load(struct numbers *numbers, const struct cluster_state *state)
@@ -365,6 +376,7 @@ void numbers_event(struct numbers *numbers, const struct trace_event *event,
     case TRACE_CALLED: add_call(numbers, event); break;
     case TRACE_ANSWERED:
     case TRACE_CONFLICTING: add_answer(numbers, event); break;
+    case TRACE_STOPPED_WAITING: add_unanswered(numbers, event); break;
     case TRACE_PROPOSED: add_proposal(numbers, event); break;
     case TRACE_COMMITTED:
         commit(numbers, event);

@@ -182,11 +182,25 @@ void phases_add_latency(struct phases *phases, uint64_t appended_ns, uint64_t co
     phase->samples++;
 }
 
-void phases_add_call(struct phases *phases, uint64_t wait_ns)
+/* A fault also delays the calls that began just before it, so use the middle of the wait. */
+static struct phase *phase_of_wait(struct phases *phases, uint64_t wait_ns)
 {
     uint64_t now_ns = current(phases)->end_ns;
-    /* a fault also delays the calls that began just before it, so use the middle of the wait */
-    struct phase *phase = phase_at(phases, now_ns - MIN_OF(wait_ns / 2, now_ns));
+    return phase_at(phases, now_ns - MIN_OF(wait_ns / 2, now_ns));
+}
+
+void phases_add_give_up(struct phases *phases, uint64_t wait_ns)
+{
+    struct phase *phase = phase_of_wait(phases, wait_ns);
+    if (phase == NULL) return;
+
+    phase->gave_up++;
+    phase->longest_call_ns = MAX_OF(phase->longest_call_ns, wait_ns);
+}
+
+void phases_add_call(struct phases *phases, uint64_t wait_ns)
+{
+    struct phase *phase = phase_of_wait(phases, wait_ns);
     if (phase != NULL) phase->longest_call_ns = MAX_OF(phase->longest_call_ns, wait_ns);
 }
 

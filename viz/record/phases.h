@@ -33,6 +33,7 @@ struct phase {
     uint64_t longest_gap_ns;  /* the longest time without a commit */
     uint64_t lag;             /* the most committed entries that a running peer lacked */
     uint64_t longest_call_ns; /* the longest time that a client of the load waited, or 0 */
+    uint64_t gave_up; /* calls of the load without a definite answer; a live cluster has none */
     uint64_t samples;
     uint32_t histogram[PHASE_BUCKETS]; /* of commit latencies, on a logarithmic scale */
 };
@@ -64,6 +65,8 @@ void phases_add_commits(struct phases *phases, uint64_t entries);
 void phases_add_latency(struct phases *phases, uint64_t appended_ns, uint64_t committed_ns);
 /* Add a call of the load that has waited for `wait_ns` until now. It may still be open. */
 void phases_add_call(struct phases *phases, uint64_t wait_ns);
+/* Add a call whose client gives up now, after `wait_ns`. */
+void phases_add_give_up(struct phases *phases, uint64_t wait_ns);
 void phases_add_lag(struct phases *phases, uint64_t entries);
 /* Discard all measurements, and begin the current phase again. */
 void phases_restart(struct phases *phases);

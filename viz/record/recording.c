@@ -4,6 +4,7 @@
 #include "base/events/trace_line.h"
 #include "viz/record/apply_event.h"
 #include "viz/record/entry_texts.h"
+#include "viz/record/phases.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -358,6 +359,7 @@ void recording_insert(struct recording *recording, const struct trace_event *eve
     recording->bytes = recording->count = recording->capacity = 0;
     recording->end = recording->first;
 
+    uint64_t real_ns = 0;
     for (uint32_t at = 0; at < count; at++) {
         struct block *block = blocks[at];
         if (at == 0 || block->keyframe->gap) {
@@ -373,9 +375,15 @@ void recording_insert(struct recording *recording, const struct trace_event *eve
             if (block->first + i != removed && !trace_is_operation(block->events[i].kind))
                 recording_add(recording, &block->events[i], block->real_ns);
         }
+        real_ns = block->real_ns;
         free(block);
     }
     free(blocks);
+
+    /* the calls that are open at the end tell how long the last outage has lasted */
+    for (; events_left > 0; events_left--, events++)
+        if (events->kind == TRACE_STOPPED_WAITING && events->a >= PHASE_MIN_NS)
+            recording_add(recording, events, real_ns);
 }
 
 /* ---- reading ---- */

@@ -44,7 +44,8 @@
 
 #include "check/history/history.h"
 
-/* LINEARIZABLE_EMPTY means that no operation has the status ok, so there is nothing to check. */
+/* LINEARIZABLE_EMPTY means that there is nothing to check: no operation has the status ok, or there
+ * are reads and none of them has. */
 enum linearizable_verdict {
     LINEARIZABLE_YES,
     LINEARIZABLE_NO,

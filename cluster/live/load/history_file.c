@@ -38,6 +38,8 @@ void history_file_add_return(struct history_file *file, size_t number,
     file->change_count++;
     operation->status = result->status;
     operation->return_ns = result->return_ns;
+    operation->left_ns = result->left_ns;
+    operation->gave_up = result->gave_up;
     operation->output = history_intern(&file->others, result->output);
     operation->peer = result->peer;
     operation->done = result->done;

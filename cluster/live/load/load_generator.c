@@ -201,6 +201,10 @@ err_t load_read_history(struct load *load, struct history *history)
             return err_set(ERR_SYSTEM, "load process %u died: %s", index + 1, death_reason);
         err_t err = load_records_read(&load->records[index], history);
         if (err != ERR_OK) return err;
+
+        struct peer_error *read_error = &load->counts[index].read_error;
+        text_sanitize(read_error->text, sizeof(read_error->text));
+        if (read_error->count > 0) history->read_error = *read_error;
     }
     return ERR_OK;
 }

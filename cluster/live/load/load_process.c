@@ -121,7 +121,8 @@ static bool finish_operation(struct load_process *process, struct load_client *c
                                   .key = client->key,
                                   .kind = LOAD_RETURN,
                                   .op = (uint8_t)client->op,
-                                  .status = (uint8_t)result->status };
+                                  .status = (uint8_t)result->status,
+                                  .gave_up = client_gave_up(result) };
     const char *text = "";
     if (result->status == RESULT_OK) {
         record.peer = result->packet->frame.from;
@@ -182,6 +183,21 @@ static void publish_oldest_call(const struct load_process *process)
                           memory_order_relaxed);
 }
 
+static void publish_read_error(const struct load_process *process)
+{
+    const struct peer_error *error = live_client_read_error(process->connection);
+    if (error->count > 0) process->config->counts->read_error = *error;
+}
+
+/* Record that no client waits for an earlier call any longer. */
+static bool abandon_calls(struct load_process *process)
+{
+    struct load_record record = { .time_ns = real_now_ns(),
+                                  .kind = LOAD_BREAK,
+                                  .status = HISTORY_UNKNOWN };
+    return write_record(process, &record, "", "");
+}
+
 static int run_until_stopped(struct load_process *process)
 {
     uint64_t drain_ns = TIME_NEVER;
@@ -191,10 +207,11 @@ static int run_until_stopped(struct load_process *process)
             if (!finish_operation(process, result.tag, &result)) return 1;
         uint64_t now_ns = real_now_ns(), wake_ns = TIME_NEVER;
         if (stopping && drain_ns == TIME_NEVER) drain_ns = now_ns + DRAIN_NS;
-        if (now_ns >= drain_ns) return 0;
+        if (now_ns >= drain_ns) return abandon_calls(process) ? 0 : 1;
         if (stopping && live_client_outstanding(process->connection) == 0) return 0;
         if (!stopping && !start_due_operations(process, now_ns, &wake_ns)) return 1;
         publish_oldest_call(process);
+        publish_read_error(process);
         live_client_sleep(process->connection, MIN_OF(wake_ns, drain_ns));
     }
 }
@@ -217,7 +234,8 @@ int load_process_run(void *context)
         rng_seed(&process.clients[i].rng, config->seed, config->first_client + i, 1);
     process.connection =
         live_client_open(config->region, config->endpoint, config->session, &timeouts);
-    int code = run_until_stopped(&process);
+    int code = abandon_calls(&process) ? run_until_stopped(&process) : 1;
+    publish_read_error(&process);
     live_client_close(process.connection);
     load_mix_close(&process.mix);
     for (uint32_t i = 0; i < config->client_count; i++) free(process.clients[i].value);

@@ -79,6 +79,8 @@ static void end_call(struct reader *reader, uint32_t slot, const struct load_rec
         .client = call->client,
         .call_ns = call->time_ns,
         .return_ns = end != NULL ? end->time_ns : TIME_NEVER,
+        .left_ns = end != NULL ? end->time_ns : 0,
+        .gave_up = end != NULL && end->gave_up,
         .op = call->op,
         .status = end != NULL ? (enum history_status)end->status : HISTORY_UNKNOWN,
         .key = key,
@@ -117,6 +119,12 @@ static void read_file(struct reader *reader, uint32_t file)
         CHECK(at + sizeof(record) + text_bytes(&record) <= bytes);
         const char *texts = map + at + sizeof(record);
         reader->newest_ns = record.time_ns;
+
+        if (record.kind == LOAD_BREAK) {
+            for (uint32_t slot = 0; slot < LOAD_CLIENTS_MAX; slot++)
+                end_call(reader, slot, &record, "");
+            continue;
+        }
 
         /* a call can find another one in its slot if the previous process was killed */
         end_call(reader, record.client % LOAD_CLIENTS_MAX,

@@ -12,7 +12,8 @@
 #include "check/history/history.h"
 #include "fault/command.h"
 
-enum load_record_kind { LOAD_CALL = 1, LOAD_RETURN };
+/* A break ends all pending calls. A process writes one when it starts, and if it ends early. */
+enum load_record_kind { LOAD_CALL = 1, LOAD_RETURN, LOAD_BREAK };
 /* A record in a load process's file. It is followed by the operation's value and expected value,
  * each NUL-terminated. */
 struct load_record {
@@ -25,8 +26,9 @@ struct load_record {
     uint8_t op, status;      /* values of enum operation_kind and enum history_status */
     /* return records only: whether the key existed (get, del) or the value was replaced (cas) */
     uint8_t found;
-    uint8_t peer; /* successful returns only: the peer that answered */
-    uint8_t unused[3];
+    uint8_t peer;    /* successful returns only: the peer that answered */
+    uint8_t gave_up; /* see struct operation */
+    uint8_t unused[2];
 };
 _Static_assert(sizeof(struct load_record) == 32,
                "records have no padding, because they are written to a file");

@@ -266,6 +266,17 @@ static void check_vote(struct oracle *oracle, const struct frame *frame, uint32_
                       .vote = candidate);
 }
 
+void oracle_check_acceptance(struct oracle *oracle, const struct peer_status *peer,
+                             const struct frame *reply)
+{
+    struct entry_id prev = reply->raft.prev;
+    uint64_t term = log_term(&peer->log, prev.index);
+    bool is_comparable = term != 0 && peer->term == reply->term;
+    if (is_comparable && term != prev.term)
+        ORACLE_REPORT(oracle, ACCEPTS_MISMATCH, .peer = peer->self, .index = prev.index,
+                      .term = prev.term, .other_term = term);
+}
+
 static void check_acknowledgment(struct oracle *oracle, const struct frame *frame)
 {
     const struct disk_contents *disk = &oracle->disks[frame->from];
@@ -547,6 +558,7 @@ static void commit_entry(struct oracle *oracle, const struct peer_status *peer, 
             VIOLATION(TOO_FEW_DISKS, .peer = id, .index = index, .term = term);
         quorum_explain_commit(&violation, &configuration, stored_on,
                               safety_has_half_commits(oracle->safety));
+        safety_name_declaration(oracle->safety, &violation);
         if (stored_on == 0) halt(oracle, &violation); /* the entry is unknown */
         else oracle_report(oracle, &violation);
         if (oracle->violated) return;

@@ -95,6 +95,10 @@ void oracle_write_snapshot(struct oracle *oracle, uint32_t id, const struct snap
 /* The same for a user's node, whose snapshot is opaque. `last.term` is 0 if it is unknown. */
 void oracle_write_node_snapshot(struct oracle *oracle, const struct peer_status *peer,
                                 struct entry_id last);
+/* Check that a peer which accepts an append has the entry before it [R §5.3]. Call this before
+ * oracle_check_sent(), which sees only the disk and would blame the storage. */
+void oracle_check_acceptance(struct oracle *oracle, const struct peer_status *peer,
+                             const struct frame *reply);
 /* Check a packet that a peer is sending. */
 void oracle_check_sent(struct oracle *oracle, const struct frame *frame);
 /* Check a trace event. */

@@ -12,7 +12,8 @@
 #define NODE "tests/host/programs/forgetful.py"
 #define LOST "linearizability/acknowledged-write-lost"
 #define WRONG "linearizability/wrong-answer"
-#define OUTAGE "cluster 1\nslow-disk 1ms\nput a 1\npower-cut all\nrestart all\nwait value a\n"
+#define OUTAGE                                                                                     \
+    "cluster 1\nslow-disk 1ms\nput a 1\npower-cut all\nrestart all\nwait 2s\nwait value a\n"
 
 static int delete_kept_files(void **state)
 {
@@ -25,10 +26,9 @@ static int delete_kept_files(void **state)
 static const struct row {
     const char *name, *plan, *id, *text;
 } rows[] = {
-    { "a crash loses a write", OUTAGE "put a 2\npause 1", LOST,
-      "faults since the write: power-cut 1 (line 4)\n" },
-    { "a cas misses a lost write", "cluster 1\nput a 1\nkill 1\nrestart 1\ncas a 1 2", LOST,
-      "was lost (put a 1 at " },
+    { "a crash loses a write", OUTAGE, LOST, "faults since the write: power-cut 1 (line 4)\n" },
+    { "a cas misses a lost write", "cluster 1\nput a 1\nkill 1\nrestart 1\nwait 2s\ncas a 1 2",
+      LOST, "was lost (put a 1 at " },
     { "a write is missing after the repair",
       "cluster 3\nput a 1 on 1\nisolate 1\nheal\nwait 1s\nget a on 2", LOST,
       ": isolate 1 (line 3)\n" },
@@ -37,8 +37,10 @@ static const struct row {
     { "a cas replaces older data", "cluster 2\nput a 1 on 2\nput a 2 on 1\ncas a 1 3 on 2", LOST,
       "(put a 2 at " },
     { "crashes are listed before other faults",
-      "cluster 1\nput a 1\nrepeat 9\npause 1\nresume 1\nend\nkill 1\nrestart 1\nget a", LOST,
-      "kill 1 (line 7) and 4 more\n" },
+      "cluster 1\nput a 1\nrepeat 9\npause 1\nresume 1\nend\nkill 1\nrestart 1\nwait 2s\nget a",
+      LOST, "kill 1 (line 7) and 4 more\n" },
+    { "a restarted peer may not have applied its log yet",
+      "cluster 1\nput a 1\nkill 1\nrestart 1\nget a", WRONG, "either the answer is stale" },
     { "an isolated peer may be stale", "cluster 3\nisolate 2\nput a 1 on 1\nwait 2s\nget a on 2",
       WRONG, "either the answer is stale" },
     { "a peer may lag briefly", "cluster 2\nput a 1 on 1\nget a on 2", WRONG,
@@ -63,6 +65,27 @@ static void wrong_answer_is_named(void **state)
     assert_contains(output.out, row->id);
     assert_contains(output.out, row->text);
     assert_int_equal(output.code, EXIT_UNSAFE);
+}
+
+static void write_in_a_reported_log_is_not_lost(void **state)
+{
+    UNUSED(state);
+    const char *plan = sandbox_file("plan", OUTAGE);
+    assert_contains(RUN("sim", "--node", NODE " reports", plan).out, WRONG);
+}
+
+static void reads_that_all_fail_prove_nothing(void **state)
+{
+    static const char *const commands[] = { "sim", "run" };
+    UNUSED(state);
+
+    const char *plan =
+        sandbox_file("plan", "cluster 1\nload put+get 200/s\nwait 500ms\nexpect linearizable");
+    for (size_t i = 0; i < COUNT(commands); i++) {
+        struct output output = RUN(commands[i], "--node", NODE " cannot-read", plan);
+        assert_int_equal(output.code, EXIT_UNMET);
+        assert_contains(output.out, "the last error of a read was code 13: no table");
+    }
 }
 
 /* ---- ranges ---- */
@@ -180,6 +203,8 @@ static void correct_raft_passes_random_plans(void **state)
 int main(void)
 {
     const struct CMUnitTest tests[] = {
+        KEEPING_FILES(write_in_a_reported_log_is_not_lost),
+        KEEPING_FILES(reads_that_all_fail_prove_nothing),
         KEEPING_FILES(failure_keeps_its_evidence),
         IN_SANDBOX(ignored_failure_keeps_nothing),
         IN_SANDBOX(shards_merge_only_with_real_ones),

@@ -1,6 +1,7 @@
 #!/usr/bin/python3 -BS
 """Each node has its own keys, and only in memory. Arguments such as min_nodes=4 are declared in init_ok.
-With `starves`, the node competes with its children for one CPU."""
+With `starves`, the node competes with its children for one CPU. With `cannot-read`, each read fails.
+With `reports`, a single node claims that it has committed one entry."""
 import json
 import os
 import sys
@@ -23,6 +24,10 @@ for line in sys.stdin:
         is_virtual = body["ringside"].get("clock") == "virtual"
         print("starting", register.me, file=sys.stderr, flush=True)
         register.send(src, type="init_ok", in_reply_to=body["msg_id"], ringside={"clock": "virtual", **declared})
+        if "reports" in sys.argv:
+            register.send("ringside", type="state", term=1, commit=1, last=1, entries=[[1, 1, "put a 1"]])
+    elif body["type"] == "read" and "cannot-read" in sys.argv:
+        register.send(src, type="error", in_reply_to=body["msg_id"], code=13, text="no table")
     elif "key" in body:
         register.send(src, **register.execute(body))
     if is_virtual:

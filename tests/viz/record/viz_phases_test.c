@@ -154,6 +154,37 @@ static void clients_notice_an_outage_that_commit_times_hide(void **state)
     assert_false(phase_table_cell(&phases, rows[2], PHASE_CALL).is_worse);
 }
 
+static void clients_that_give_up_are_counted(void **state)
+{
+    UNUSED(state);
+    const char *plan = sandbox_file(
+        "a.plan",
+        "cluster 3 seed 1\nat 1s load put 20/s clients 4\nwait 2s\npause all\nwait 12s\n");
+
+    const char *summary = RUN("sim", plan).out;
+    assert_int_equal(summary_number(summary, "gave_up"), 12);
+    assert_int_equal(summary_number(summary, "latency_p99_us"), 5000000);
+
+    const char *range = RUN("sim", "--seeds", "1..2", plan).out;
+    assert_int_equal(summary_number(strstr(range, "gave_up_after_ms"), "  samples"), 24);
+    assert_int_equal(summary_number(strstr(range, "latency_us"), "  p99"), 5000000);
+}
+
+static void phases_count_unanswered_calls(void **state)
+{
+    UNUSED(state);
+    const char *path = sandbox_path("a.rec");
+    const char *plan = "cluster 3 seed 1\nat 1s load put 20/s clients 4\nwait 2s\nkill 1 2\nwait "
+                       "7s\nrestart all\nwait 2s\npause all\nwait 3s\n";
+    assert_int_equal(RUN("sim", "--record", path, sandbox_file("a.plan", plan)).code, 0);
+
+    assert_int_equal(measure_recording(load_recording(path)), 4);
+    assert_int_equal(rows[0]->gave_up, 0);
+    assert_int_equal(rows[1]->gave_up, 4);
+    assert_int_equal(rows[1]->longest_call_ns / NS_PER_S, 5);
+    assert_int_equal(rows[3]->gave_up, 4); /* while no peer has an event */
+}
+
 static void time_without_a_waiting_client_is_no_outage(void **state)
 {
     UNUSED(state);
@@ -174,6 +205,8 @@ int main(void)
         IN_SANDBOX(late_dashboard_measures_only_what_it_sees),
         IN_SANDBOX(table_is_exported_and_drawn),
         IN_SANDBOX(clients_notice_an_outage_that_commit_times_hide),
+        IN_SANDBOX(clients_that_give_up_are_counted),
+        IN_SANDBOX(phases_count_unanswered_calls),
         IN_SANDBOX(time_without_a_waiting_client_is_no_outage),
     };
     GROUP_TESTS(tests);

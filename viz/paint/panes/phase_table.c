@@ -14,6 +14,7 @@ const struct phase_heading phase_headings[PHASE_COLUMNS] = {
     [PHASE_CALL] = { "slowest answer", "the longest time that a client waited" },
     [PHASE_LEADERS] = { "new leaders", "the number of elections won" },
     [PHASE_LAG] = { "entries behind", "the most committed entries that a running peer lacked" },
+    [PHASE_GAVE_UP] = { "gave up", "the number of calls that got no definite answer in time" },
 };
 
 /* ---- cells ---- */
@@ -27,6 +28,7 @@ static uint64_t value_of(const struct phase *phase, enum phase_column column)
     case PHASE_P99: return phase_latency_ns(phase, 99);
     case PHASE_CALL: return phase->longest_call_ns;
     case PHASE_LEADERS: return phase->new_leaders;
+    case PHASE_GAVE_UP: return phase->gave_up;
     default: return phase->lag;
     }
 }
@@ -38,6 +40,7 @@ static bool is_much_worse(enum phase_column column, uint64_t value, uint64_t bas
     case PHASE_RATE: return value * 5 < baseline * 4;
     case PHASE_GAP:
     case PHASE_CALL: return value > 2 * baseline + NOISE_GAP_MS * NS_PER_MS;
+    case PHASE_GAVE_UP:
     case PHASE_LEADERS: return value > 0;
     case PHASE_LAG: return value > 2 * baseline + NOISE_ENTRIES;
     default: return value > 2 * baseline + NOISE_MS * NS_PER_MS;
@@ -61,8 +64,11 @@ struct phase_cell phase_table_cell(const struct phases *phases, const struct pha
     uint64_t value = value_of(phase, column);
     struct phase_cell cell = { "-", false };
     bool is_time = column >= PHASE_GAP && column <= PHASE_CALL;
+    bool shows_zero = !is_time && column != PHASE_GAVE_UP; /* a live load does not report these */
+    if (value == 0 && !shows_zero) return cell;
+
     if (!is_time) text_count(value, cell.text);
-    else if (value > 0) out_rough_time(&(struct out){ cell.text, sizeof(cell.text), 0 }, value);
+    else out_rough_time(&(struct out){ cell.text, sizeof(cell.text), 0 }, value);
     cell.is_worse = baseline != NULL && is_much_worse(column, value, value_of(baseline, column));
     return cell;
 }

@@ -16,6 +16,7 @@ enum phase_column {
     PHASE_CALL,
     PHASE_LEADERS,
     PHASE_LAG,
+    PHASE_GAVE_UP,
     PHASE_COLUMNS
 };
 extern const struct phase_heading {
