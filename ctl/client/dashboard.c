@@ -9,6 +9,7 @@
 #include "ctl/client/control_client.h"
 #include "ctl/subcommands.h"
 #include "fault/command.h"
+#include "fault/plan/pane.h"
 #include "viz/model/reply.h"
 
 #include <errno.h>
@@ -363,7 +364,11 @@ static err_t parse_view(const char *view, void *context)
     options->frame.view = view;
     if (view == NULL || viz_has_pane(view)) return ERR_OK;
     viz_pane_names(views, sizeof(views));
-    return err_set(ERR_INPUT, "unknown view '%.32s' (expected one of: %s)", view, views);
+
+    struct suggestion suggestion = suggestion_for(view);
+    for (size_t i = 0; i < PANE_COUNT; i++) suggestion_consider(&suggestion, pane_titles[i]);
+    return err_set(ERR_INPUT, "unknown view '%.32s' (expected one of: %s)%s", view, views,
+                   suggestion.text);
 }
 
 err_t dashboard_parse_view(struct dashboard_options *options, int count, char **arguments,

@@ -1,6 +1,8 @@
 /* fault/plan/run_result.c - computes latencies, and names failures. */
 #include "fault/plan/run_result.h"
 
+#include "base/suggestion.h"
+
 #include <stdlib.h>
 #include <string.h>
 
@@ -85,10 +87,13 @@ static bool is_id_of_step(const char *name)
 err_t failure_id_check(const char *name)
 {
     const char *slash = strchr(name, '/');
+    struct suggestion suggestion = suggestion_for(name);
     uint64_t signature = slash != NULL ? strtoull(slash + 1, NULL, 16) : 0;
     for (uint32_t reason = VIOLATION_NONE + 1; reason < VIOLATION_REASON_COUNT; reason++) {
         struct violation violation = { .reason = reason };
-        if (strcmp(failure_name(violation_kind(&violation)), name) == 0) return ERR_OK;
+        const char *rule = failure_name(violation_kind(&violation));
+        suggestion_consider(&suggestion, rule);
+        if (strcmp(rule, name) == 0) return ERR_OK;
         if (failure_id_equals(failure_id_of(&violation), name)) return ERR_OK;
 
         violation.signature = signature;
@@ -98,6 +103,6 @@ err_t failure_id_check(const char *name)
     if (is_id_of_step(name)) return ERR_OK;
     return err_set(ERR_INPUT,
                    "unknown failure '%.64s' (expected a rule such as commit-quorum, or an ID from "
-                   "`sim --all` such as commit-quorum/commits-old-term)",
-                   name);
+                   "`sim --all` such as commit-quorum/commits-old-term)%s",
+                   name, suggestion.text);
 }

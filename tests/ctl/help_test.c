@@ -57,6 +57,9 @@ static void mistyped_words_get_a_suggestion(void **state)
     assert_contains(RUN("sim", "--topics", "defualt").err, "; did you mean 'default'?\n");
     assert_contains(RUN("bugs", "stale-vote-repyl").err, "; did you mean 'stale-vote-reply'?\n");
     assert_contains(RUN("completion", "bahs").err, "; did you mean 'bash'?\n");
+    assert_contains(RUN("watch", "--dump=clsuter").err, "; did you mean 'cluster'?\n");
+    assert_contains(RUN("play", "x", "--lanes", "-", "--format", "chrom").err, "mean 'chrome'?\n");
+    assert_contains(RUN("sim", "--ignore", "commit-qourum").err, "mean 'commit-quorum'?\n");
     assert_null(strstr(RUN("xylophone").err, "did you mean"));
 }
 

@@ -4,6 +4,7 @@
 #include "viz/export/export_file.h"
 
 #include "base/control_character.h"
+#include "base/suggestion.h"
 #include "viz/explain/proof/proof_search.h"
 #include "viz/record/apply_event.h"
 
@@ -119,8 +120,11 @@ static err_t find_format(const char *path, const char *name, const struct chart_
                          : suffix != NULL && strcmp(suffix, formats[i]->suffix) == 0)
             *found = formats[i];
     if (*found != NULL) return ERR_OK;
-    return err_set(ERR_INPUT, "unknown format '%.64s' for --lanes (expected " CHART_FORMATS ")",
-                   name);
+
+    struct suggestion suggestion = suggestion_for(name);
+    for (size_t i = 0; i < COUNT(formats); i++) suggestion_consider(&suggestion, formats[i]->name);
+    return err_set(ERR_INPUT, "unknown format '%.64s' for --lanes (expected " CHART_FORMATS ")%s",
+                   name, suggestion.text);
 }
 
 err_t chart_check(const char *path, const char *format)

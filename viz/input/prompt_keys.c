@@ -112,17 +112,6 @@ static void remove_suggested_peer(struct prompt *prompt, const struct model *mod
     prompt->text[prompt->length] = L'\0';
 }
 
-/* The logs show a write as "x=1", so accept that form: change "put x=1" to "put x 1". */
-static void split_assignment(struct prompt *prompt)
-{
-    if (prompt->sign != L':' || prompt_verb(prompt) != &verb_rows[VERB_PUT]) return;
-    wchar_t *key = prompt->text + strlen(verb_rows[VERB_PUT].word);
-    key += wcsspn(key, L" ");
-    wchar_t *equals = key + wcscspn(key, L"= \""), *end = equals + wcscspn(equals, L" ");
-    bool has_value = *end != L'\0' && wcsncmp(end, L" on ", 4) != 0;
-    if (*equals == L'=' && equals > key && equals + 1 < end && !has_value) *equals = L' ';
-}
-
 /* If the line starts with an alias, such as "write", replace the alias with its verb. */
 static void expand_alias(char *line, size_t size)
 {
@@ -259,7 +248,6 @@ void prompt_keys_handle(struct view *view, const struct model *model, bool is_fu
     bool accepts = is_function_key ? key == KEY_ENTER : key == '\r' || key == '\n' || key == '\t';
     bool is_tab = !is_function_key && key == '\t';
     if (steer_to_side(view, &model->cluster, is_tab)) return;
-    if (accepts && !is_tab) split_assignment(prompt);
     if (accepts && verb_line_suggest(view, model, arguments, sizeof(arguments))) {
         char line[MISSING_MAX + 16];
         snprintf(line, sizeof(line), "%.15ls%s", prompt->text, arguments);

@@ -204,10 +204,10 @@ static void link_fault_applies_to_the_selected_link(void **state)
 static void write_can_be_typed_as_the_logs_show_it(void **state)
 {
     static const char *const rows[][2] = {
-        { ":put x=1\r", "put x 1" },
-        { ":put x=1 on 2\r", "put x 1 on 2" },
-        { "wx=1\r", "put x 1" },
-        { ":put x=a=b\r", "put x a=b" },
+        { ":put x=1\r", "put x=1" },
+        { ":put x=1 on 2\r", "put x=1 on 2" },
+        { "wx=1\r", "put x=1" },
+        { ":put x=a=b\r", "put x=a=b" },
         { ":put a=b c\r", "put a=b c" },
         { ":put x a=b\r", "put x a=b" },
         { ":put x=\r", "" },
