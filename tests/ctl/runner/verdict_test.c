@@ -234,6 +234,7 @@ static void recording_shows_a_stale_read(void **state)
     UNUSED(state);
     static const char *const commands[] = { "sim", "run" };
     const char *path = sandbox_path("a.rec"), *lanes = sandbox_path("a.txt");
+    const char *drawing = sandbox_path("a.svg");
     const char *plan = sandbox_file(
         "a.plan", "cluster 3 seed 1\nwait leader\nrepeat 4\ntimeout 1\nwait 200ms\nend\n"
                   "put other 0\nput x 1 on 1\nisolate 1\nwait 1s\nput x 2 on leader\nget x on 1\n");
@@ -256,8 +257,8 @@ static void recording_shows_a_stale_read(void **state)
         assert_contains(frame, " <<ANSWERED operation='put x 2 with ok' extra=3>>");
         assert_null(strstr(frame, " answers put other"));
         if (i == 0) assert_contains(strstr(frame, "╯\n\n 0"), " term 3 ");
-        RUN("play", path, "--lanes", sandbox_path("a.svg"));
-        text = file_read_text(sandbox_path("a.svg"));
+        RUN("play", path, "--lanes", drawing);
+        text = file_read_text(drawing);
         assert_contains(text, ">1 <<ANSWERED operation='get x with 1' extra=4>><");
         free(text);
     }
