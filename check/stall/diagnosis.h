@@ -41,6 +41,15 @@ struct diagnosis {
 /* Fill in the other members from `facts` and `question`. They must be zero before. */
 void diagnose(struct diagnosis *diagnosis);
 
+/* A diagnosis in words. Each text starts in lower case, and has no newline and no final period. */
+enum { DIAGNOSIS_LINE_SIZE = 256, DETAILS_MAX = 24 };
+struct diagnosis_text {
+    char cause[DIAGNOSIS_LINE_SIZE]; /* one sentence; without `has_cause`, it may say "unknown" */
+    uint32_t detail_count;
+    char details[DETAILS_MAX][DIAGNOSIS_LINE_SIZE]; /* the most important comes first */
+};
+void diagnosis_put_in_words(const struct diagnosis *diagnosis, struct diagnosis_text *text);
+
 /* Append the findings and the last error. If there is no obstacle, also describe each peer.
  * `symptom` says what the caller has seen, and may be NULL. */
 void diagnosis_describe(struct out *out, const struct diagnosis *diagnosis, const char *symptom);

@@ -98,3 +98,30 @@ void diagnosis_describe(struct out *out, const struct diagnosis *diagnosis, cons
     if (symptom != NULL && diagnosis->has_cause) out_add(out, "; %s", symptom);
     if (!diagnosis->has_obstacle) add_peers(out, &diagnosis->facts);
 }
+
+/* Return the next line of details. If there are too many, it replaces the last one. */
+static struct out next_detail(struct diagnosis_text *text)
+{
+    if (text->detail_count < DETAILS_MAX) text->detail_count++;
+    return (struct out){ text->details[text->detail_count - 1], DIAGNOSIS_LINE_SIZE, 0 };
+}
+
+void diagnosis_put_in_words(const struct diagnosis *diagnosis, struct diagnosis_text *text)
+{
+    struct out cause = { text->cause, sizeof(text->cause), 0 };
+    uint32_t next = 0;
+    text->detail_count = 0;
+
+    if (diagnosis->stall.kind != STALL_NONE) stall_describe(&diagnosis->stall, &cause);
+    else if (diagnosis->has_cause) finding_describe(&cause, &diagnosis->findings[next++]);
+    else out_add(&cause, "the cause is unknown");
+
+    for (; next < diagnosis->count; next++) {
+        struct out line = next_detail(text);
+        finding_describe(&line, &diagnosis->findings[next]);
+    }
+    if (diagnosis->facts.error.count > 0) {
+        struct out line = next_detail(text);
+        add_error(&line, &diagnosis->facts.error);
+    }
+}
