@@ -220,10 +220,10 @@ void child_log(struct node_child *child, const char *format, ...)
 
 void child_read_stderr(struct node_child *child)
 {
-    char text[4096];
+    char text[1 << 16]; /* the size of a pipe, so that a read does not end inside a line */
     ssize_t length;
-    /* read at most 16 pages, so that a flood of output does not delay messages */
-    for (int i = 0; i < 16; i++) {
+    /* read at most twice, so that a flood of output does not delay messages */
+    for (int i = 0; i < 2; i++) {
         length = read(child->stderr_fd, text, sizeof(text));
         if (length == 0) child->has_closed_stderr = true;
         if (length <= 0) return;

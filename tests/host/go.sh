@@ -49,5 +49,32 @@ uncontrolled() {
     says 'main.go:[0-9]*.* blocks in net.(\*pipe).Read, which the scheduler cannot control'
 }
 
-[ $# -gt 0 ] || set -- slow_sync plain_sync standard_library uncontrolled
+panic_stack() {
+    mkdir "$work/my node"
+    cat >"$work/my node/main.go" <<'END'
+package main
+import ("log"; "os"; "sort"; "ringside")
+func descend(depth int) {
+    if depth == 0 { sort.Search(1, func(int) bool { panic("first") }) }
+    descend(depth - 1)
+}
+func work() {
+    if len(os.Args) > 1 { defer func() { recover(); panic("second") }() }
+    log.Print("the clock"); log.New(os.Stderr, "own ", log.Ltime|log.Lmicroseconds|log.LUTC).Print("01:02:03 stays")
+    descend(200)
+}
+func main() { ringside.Main(nil, func(*ringside.Node) ringside.Adapter { go work(); return nil }) }
+END
+    plan 'wait 1s'
+    for ending in ': first' ', and then in a deferred call at main.go:8 (from main.go:4): second'; do
+        ! build/release/ringside sim --go "$work/my node" ${again:-} --no-blame "$TMPDIR/plan" >"$out" 2>&1 || fail 'it passes'
+        says "panic at main.go:4 (from main.go:4)$ending"
+        cp "$(sed -n 's/^# stderr of the nodes: //p' "$out")" "$out"
+        [ "$(grep -c "$work/my node/main.go:5$" "$out")" = 200 ] || fail 'frames are missing'
+        for text in 'sort.Search' 'main.go:10$' '2020/09/1. ..:..:40 the clock' 'own 12:26:40.000... 01:02:03 stays'; do says "$text"; done
+        again=--go-args=again
+    done
+}
+
+[ $# -gt 0 ] || set -- slow_sync plain_sync standard_library uncontrolled panic_stack
 run_tests needs_go "$@"

@@ -129,6 +129,9 @@ func (p *program) rewritePackage(copied *copiedPackage) (err error) {
 		file := p.positions.File(tree.Pos())
 		r := rewriter{editor: editor{file: file, text: files[file.Name()]}, pkg: p.checked[copied.Path], info: info,
 			isCase: map[ast.Node]bool{}, passedTo: map[ast.Node]string{}}
+		if strings.HasPrefix(copied.Path, labPrefix) { // stacks and debuggers then show the user's own files
+			r.insert(tree.Name.End(), fmt.Sprintf("/*line %s:%d*/", copied.original(file.Name()), file.Line(tree.Name.End())))
+		}
 		r.visit(tree)
 		files[file.Name()] = r.result() + r.trailer
 		if p.Kind != "tests" || !copied.isTester() {
@@ -139,7 +142,7 @@ func (p *program) rewritePackage(copied *copiedPackage) (err error) {
 }
 
 var (
-	errorLine   = regexp.MustCompile(`(?m)^l[ai]b/.*\.(go|s):\d+.*$`)
+	errorLine   = regexp.MustCompile(`(?m)^(l[ai]b|\.\.|)/.*\.(go|s):\d+.*$`)
 	outOfMemory = regexp.MustCompile(`(?m)^fatal error: .*(out of|cannot allocate) memory`)
 	copyPrefix  = regexp.MustCompile(`(^|ringside/)l[ai]b/`)
 )

@@ -179,8 +179,16 @@ func (c *copier) readSource(from origin, name string, copied *copiedPackage) err
 		name = strings.TrimSuffix(name, ".go") + "_.go"
 	}
 	c.files[from.copyOf(name)] = e.result()
-	copied.Sources = append(copied.Sources, from.copyOf(name))
+	copied.Sources, copied.Folder = append(copied.Sources, from.copyOf(name)), from.folder
 	return nil
+}
+
+var notInDirective = strings.NewReplacer("*/", "_/", "\n", "_")
+
+// original returns the path of the file from which one of the sources was copied.
+func (c *copiedPackage) original(source string) string {
+	name := strings.Replace(path.Base(source), "_test_.go", "_test.go", 1)
+	return notInDirective.Replace(filepath.Join(c.Folder, name))
 }
 
 // readImport returns the new path of a package that a file imports.

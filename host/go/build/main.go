@@ -59,6 +59,7 @@ type copiedPackage struct {
 	Path    string   // the new import path
 	Version int      // the minor Go version in its go.mod, or 0
 	Sources []string // the names of its Go files in this module
+	Folder  string   // of the originals
 }
 
 // top returns the package with which the copying began.

@@ -209,7 +209,7 @@ func (p *program) harness() []string {
 		isTester := copied.isTester()
 		for _, name := range copied.Sources {
 			if text, _ := readFile(name); isTester || strings.Contains(text, "labrpc.MakeNetwork") {
-				names = append(names, name)
+				names = append(names, copied.original(name))
 			}
 		}
 	}

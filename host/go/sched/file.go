@@ -80,20 +80,3 @@ func Writer(w io.Writer) io.Writer {
 	}
 	return w
 }
-
-// LogWriter replaces the writer of a standard logger, which holds a real lock while it writes.
-func LogWriter(w io.Writer) io.Writer {
-	if _, isFile := w.(*os.File); isFile || w == io.Discard {
-		return w
-	}
-	return &logWriter{writer: w}
-}
-
-type logWriter struct{ writer io.Writer }
-
-func (w *logWriter) Write(data []byte) (count int, err error) {
-	defer func(disk func(bool, func())) { Disk = disk }(Disk)
-	Disk = nil
-	Atomically(func() { count, err = w.writer.Write(data) })
-	return count, err
-}

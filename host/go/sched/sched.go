@@ -70,7 +70,7 @@ func (g *goroutine) execute() {
 	hasReturned := false
 	defer func() {
 		if value := recover(); value != nil {
-			Fail("panic at %v: %v", currentLines(), value)
+			failWithPanic(value)
 		}
 		if hasReturned {
 			idle = append(idle, g.resume)

@@ -5,6 +5,7 @@ package sched
 import (
 	"fmt"
 	"path"
+	"reflect"
 	"runtime"
 	"strings"
 )
@@ -13,12 +14,20 @@ import (
 // goroutine is only preempted in it on behalf of a caller.
 var IsHarness = func(file string) bool { return path.Base(file) == "persister.go" }
 
-// userFolder contains the code under test. The name of a function is no guide, because a closure of this
-// package takes the name of the function into which it is inlined.
-var userFolder = func() string {
-	_, file, _, _ := runtime.Caller(0)
-	return path.Dir(path.Dir(file)) + "/lab/"
-}()
+// The code under test has its original paths, so it is in neither of these folders. The name of a function is no
+// guide, because a closure of this package takes the name of the function into which it is inlined.
+var moduleFolder, standardFolder = rootOf(func() {}), rootOf(runtime.Goexit)
+
+// rootOf returns the parent of the folder of a function's package, with a slash.
+func rootOf(function func()) string {
+	pc := reflect.ValueOf(function).Pointer()
+	file, _ := runtime.FuncForPC(pc).FileLine(pc)
+	return path.Dir(path.Dir(file)) + "/"
+}
+
+func isUserFile(file string) bool {
+	return path.IsAbs(file) && !strings.HasPrefix(file, moduleFolder) && !strings.HasPrefix(file, standardFolder)
+}
 
 // A site is the top of a stack.
 type site [6]uintptr
@@ -28,7 +37,7 @@ func here() (s site) {
 	return s
 }
 
-// A frame is a line in userFolder. It is zero for other code.
+// A frame is a line of the user's files. It is zero for other code.
 type frame struct {
 	function, line string
 	isUnderTest    bool
@@ -36,16 +45,18 @@ type frame struct {
 
 var frames = map[uintptr]frame{}
 
+func resolve(pc uintptr) runtime.Frame {
+	f, _ := runtime.CallersFrames([]uintptr{pc}).Next()
+	return f
+}
+
 func frameAt(pc uintptr) frame {
 	result, isKnown := frames[pc]
 	if isKnown {
 		return result
 	}
 
-	f, _ := runtime.CallersFrames([]uintptr{pc}).Next()
-	isTest := !path.IsAbs(f.File) && strings.HasSuffix(f.File, "_test.go") // the builder has restored its name
-	isGenerated := f.File == userFolder+"main.go"
-	if strings.HasPrefix(f.File, userFolder) && !isGenerated || isTest {
+	if f := resolve(pc); isUserFile(f.File) {
 		result = frame{f.Function, fmt.Sprintf("%s:%d", path.Base(f.File), f.Line), !IsHarness(f.File)}
 	}
 	frames[pc] = result

@@ -77,14 +77,13 @@ func blockedCall(stack []uintptr) (call string) {
 		var frame runtime.Frame
 		frame, hasMore = frames.Next()
 
-		file := strings.TrimPrefix(frame.File, strings.TrimSuffix(userFolder, "lab/"))
-		isRewritten := strings.HasPrefix(file, "lab/") || strings.HasPrefix(file, "lib/")
+		isRewritten := isUserFile(frame.File) || strings.HasPrefix(frame.File, moduleFolder+"lib/")
 		switch {
 		case waitingFunctions.MatchString(frame.Function):
 			isWaiting = true
 		case isWaiting && isRewritten:
 			return call
-		case isWaiting && file != frame.File: // this module
+		case isWaiting && strings.HasPrefix(frame.File, moduleFolder):
 			return ""
 		}
 		call = frame.Function
