@@ -39,6 +39,9 @@ type Node struct {
 	calls     map[int64]chan Message
 	lastCall  int64
 
+	streams map[int64]*stream // by their IDs
+	written []*stream         // in this turn
+
 	reported  Body
 	isReading bool // Adapter.State has not returned yet
 
@@ -47,8 +50,9 @@ type Node struct {
 }
 
 type outgoing struct {
-	to   string
-	body Body
+	to        string
+	body      Body
+	isSegment bool
 }
 
 // Main runs the node, and never returns. The features are members of init_ok.ringside, such as "syncs".
@@ -60,6 +64,7 @@ func Main(features Body, start func(*Node) Adapter) {
 		conn.Accept(features.with(Body{"defers_writes": true}))
 
 		n.syncTime, sched.Disk = syncTimes[sched.Rand.Intn(len(syncTimes))], n.performOnDisk
+		n.provideNetwork()
 		n.group.Go(func() { sched.Atomically(func() { n.adapter = start(n) }) })
 		n.settle()
 		return nodeDriver{n}
@@ -68,7 +73,9 @@ func Main(features Body, start func(*Node) Adapter) {
 
 // Send sends a message after the next report. The body needs a "type". A "term" appears in diagrams, and the
 // receiver gets the bytes of "data" in Message.Data.
-func (n *Node) Send(to string, body Body) { n.outbox = append(n.outbox, outgoing{to, body.with(nil)}) }
+func (n *Node) Send(to string, body Body) {
+	n.outbox = append(n.outbox, outgoing{to: to, body: body.with(nil)})
+}
 
 // Reply answers a request of a client or a peer. It does nothing if the body is nil.
 func (n *Node) Reply(request Message, body Body) {
@@ -116,6 +123,7 @@ func run() {
 // settle runs the goroutines, reports the state, and then sends their messages.
 func (n *Node) settle() {
 	run()
+	n.flushStreams()
 	count := len(n.outbox)
 	state, isCurrent := n.readState()
 	if !isCurrent && n.adapter != nil {
@@ -124,6 +132,9 @@ func (n *Node) settle() {
 
 	n.report(state)
 	for _, message := range n.outbox[:count] {
+		if message.isSegment && n.conn.term > 0 { // for diagrams, and for the stalls of the receiver
+			message.body["term"] = n.conn.term
+		}
 		n.conn.Write(message.to, message.body)
 	}
 	n.outbox = n.outbox[count:]
@@ -171,6 +182,8 @@ func (n nodeDriver) Receive(messages ...Message) {
 
 func (n nodeDriver) deliver(message Message) {
 	switch {
+	case message.TCP.From != 0 || message.TCP.To != 0:
+		n.receiveSegment(message.Src, segment{message.TCP, message.Type, message.Data})
 	case message.InReplyTo != 0:
 		sched.Offer(n.calls[message.InReplyTo], message)
 	case message.Src == "ringside" && message.Type == "finish":

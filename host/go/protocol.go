@@ -54,6 +54,7 @@ type Members struct {
 
 // ownMembers contains the members that only this package reads.
 type ownMembers struct {
+	TCP      header
 	Work     json.RawMessage
 	WorkID   int64    `json:"id"`
 	NodeID   string   `json:"node_id"`

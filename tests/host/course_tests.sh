@@ -89,9 +89,55 @@ END
     exits 2 tests Commit --seeds 1
     says 'raft1/TestCommit: config.go:58 (from test_test.go:6): command 1 is not applied'
     refuses 'compiler error: kvraft/server.go' tests Good --seeds 1
+}
 
-    echo 'package tester; import _ "os/exec"' >lab/tester1/daemon.go
-    refuses 'starts real processes' tests Commit --seeds 1
+selection() {
+    for folder in kvsrv1 kvraft1/rsm; do
+        mkdir -p lab/$folder
+        echo 'package lab; import "testing"; func TestOne(*testing.T) {}; func TestOneMore(*testing.T) {}' >lab/$folder/a_test.go
+    done
+    exits 0 tests kvsrv1/ --seeds 1
+    says '- 2 tests'
+    exits 0 tests rsm/TestOne --seeds 1
+    says '- kvraft1/rsm/TestOne,'
+    refuses 'no test matches' tests sm/ --seeds 1
+}
+
+# lab_of_2026 SED-ARGUMENT...: each server is a process.
+lab_of_2026() {
+    rm -rf lab
+    mkdir lab
+    cp -r "$root/tests/course_tester_2026" lab/src
+    cp -r "$root/tests/course/go.mod" "$root/tests/course/labgob" lab/src
+    sed -e 's|"6.824/labrpc"|&; "6.824/tester1"|; s/\*Persister/*tester.Persister/' "$@" \
+        "$root/tests/course/raft/raft.go" >lab/src/raft1/raft.go
+}
+
+processes() {
+    lab_of_2026
+    exits 0 ringside sim --course lab --seeds 1
+
+    # Each server has its own global variables, which are initialized in Go's order.
+    lab_of_2026 -e 's/^func Make(.*/&starts.Do(func() { owners[me]++; self = me })/; s/^func.* persist() {/&check(rf.me)/' \
+        -e '$a var ( sum = first + 1; first = len(owners) + 1; owners = map[int]int{}; self int; starts sync.Once )' \
+        -e '$a var _ error = nil' -e '$a func init() { sum *= 10 }' \
+        -e '$a func check(me int) { if self != me || len(owners) != 1 || owners[me] != 1 || sum != 20 { panic("shared") } }'
+    echo 'package main; func main() { InitDaemon(unfinished) }' >lab/src/main/kvraft1d.go
+    exits 0 tests Persist --seeds 1..4 --twice
+    never_says warning
+
+    # A kill loses them.
+    lab_of_2026 -e 's/rf.persister.Save(state.Bytes(), rf.snapshot)/disks[rf.me] = state.Bytes()/' \
+        -e 's/persister.ReadRaftState()/disks[me]/' -e '$a var disks = map[int][]byte{}'
+    sed -i 's/StartServer(i/Launch(i/' lab/src/tester1/group.go
+    exits 2 tests Persist --seeds 1 --no-blame
+    says 'the restart has lost a command'
+    says "warning: the tester's method ServerGrp.StartServer was not found"
+    never_says 'Temp\|ClientEnd'
+
+    rm lab/src/main/raft1d.go
+    exits 2 tests Persist --seeds 1 --no-blame
+    says 'expected main/raft1d.go'
 }
 
 errors() {
@@ -106,5 +152,5 @@ errors() {
     refuses 'there are no tests' tests . --seeds 1
 }
 
-[ $# -gt 0 ] || set -- correct failures replay layout errors
+[ $# -gt 0 ] || set -- correct failures replay layout selection processes errors
 run_tests new_lab "$@"

@@ -46,7 +46,7 @@ uncontrolled() {
     says 'possible deadlock: the goroutine that locked at main.go'
     says 'because main.go:[0-9]* uses os.Getpid'
     fails blocked sim
-    says 'main.go:[0-9]*.* blocks in net.(\*pipe).Read, which the scheduler cannot control'
+    says 'main.go:[0-9]*.* blocks in os.(\*File).Read, which the scheduler cannot control'
 }
 
 panic_stack() {

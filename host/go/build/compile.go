@@ -132,11 +132,12 @@ func (p *program) rewritePackage(copied *copiedPackage) (err error) {
 		if strings.HasPrefix(copied.Path, labPrefix) { // stacks and debuggers then show the user's own files
 			r.insert(tree.Name.End(), fmt.Sprintf("/*line %s:%d*/", copied.original(file.Name()), file.Line(tree.Name.End())))
 		}
-		r.visit(tree)
-		files[file.Name()] = r.result() + r.trailer
-		if p.Kind != "tests" || !copied.isTester() {
-			p.warnings = append(p.warnings, r.warnings...)
+		r.isTester = p.Kind == "tests" && isTester(copied.Path)
+		if r.visit(tree); p.separatesGlobals(file.Name()) {
+			r.separateGlobals(tree, len(p.checked))
 		}
+		files[file.Name()] = r.result() + r.trailer
+		p.warnings = append(p.warnings, r.warnings...)
 	}
 	return writeFiles(files)
 }

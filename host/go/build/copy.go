@@ -43,9 +43,9 @@ func (o origin) display(name string) string { return copyPrefix.ReplaceAllString
 
 type copier struct {
 	job
-	wants    func(from origin, name string) bool                // selects Go files, besides the build constraints
-	resolve  func(importer origin, path string) (origin, error) // finds a package outside the standard library
-	standIns map[string]string                                  // packages of this module that replace standard ones
+	wants   func(from origin, name string) bool                // selects Go files, besides the build constraints
+	resolve func(importer origin, path string) (origin, error) // finds a package outside the standard library
+	standIn func(importer origin, path string) string          // a package of this module that replaces a standard one, or ""
 
 	files  map[string]string // by their names in this module
 	isRead map[string]bool   // by the new import path
@@ -54,7 +54,7 @@ type copier struct {
 
 func newCopier(wants func(origin, string) bool, resolve func(origin, string) (origin, error)) *copier {
 	return &copier{job: job{Imports: map[string]bool{}}, wants: wants, resolve: resolve,
-		files: map[string]string{}, isRead: map[string]bool{}}
+		standIn: func(origin, string) string { return "" }, files: map[string]string{}, isRead: map[string]bool{}}
 }
 
 var notImportable = regexp.MustCompile(`[^\w./-]|\.\.\.`)
@@ -119,7 +119,9 @@ func (c *copier) readPackage(from origin) error {
 	if c.isRead[from.path] {
 		return nil
 	}
-	c.isRead[from.path] = true
+	if c.isRead[from.path] = true; c.Top == "" {
+		c.Top = from.path
+	}
 
 	copied := &copiedPackage{Path: from.path, Version: from.version}
 	entries, err := os.ReadDir(from.folder + "/")
@@ -145,7 +147,7 @@ func (c *copier) readSource(from origin, name string, copied *copiedPackage) err
 	if err != nil {
 		return err
 	}
-	if isBuilt, err := build.Default.MatchFile(from.folder, name); err == nil && !isBuilt {
+	if isBuilt, err := build.Default.MatchFile(from.folder, name); err == nil && !isBuilt && !copied.IsDaemon {
 		return nil
 	}
 
@@ -193,8 +195,12 @@ func (c *copiedPackage) original(source string) string {
 
 // readImport returns the new path of a package that a file imports.
 func (c *copier) readImport(from origin, name, old string) (string, error) {
-	if standIn, found := c.standIns[old]; found {
+	if standIn := c.standIn(from, old); standIn != "" {
 		return standIn, c.readPackage(origin{path: standIn})
+	}
+	if hasWord(rewrittenStandard, old) {
+		own := origin{modulePrefix + "std/" + old, filepath.Join(build.Default.GOROOT, "src", old), installed, true}
+		return own.path, c.readPackage(own)
 	}
 	if isStandard(old) {
 		return old, c.readPackage(origin{path: old})

@@ -49,10 +49,12 @@ var kinds = map[string]struct {
 type job struct {
 	Kind     string
 	Packages []*copiedPackage // each follows those that it imports
+	Top      string           // the path of the package with which the copying began
 	Imports  map[string]bool  // the packages that are not copies
 	Hash     string           // of all copied files
 
-	HasStrictTester bool // see package adapter
+	HasStrictTester bool     // see package adapter
+	MissingHooks    []string // a warning for each
 }
 
 type copiedPackage struct {
@@ -60,10 +62,17 @@ type copiedPackage struct {
 	Version int      // the minor Go version in its go.mod, or 0
 	Sources []string // the names of its Go files in this module
 	Folder  string   // of the originals
+
+	IsDaemon bool // a program that the tester starts
 }
 
-// top returns the package with which the copying began.
-func (j *job) top() *copiedPackage { return j.Packages[len(j.Packages)-1] }
+func (j *job) top() *copiedPackage {
+	i := len(j.Packages) - 1
+	for j.Packages[i].Path != j.Top {
+		i--
+	}
+	return j.Packages[i]
+}
 
 func main() {
 	time.AfterFunc(timeLimit, func() { exit(fmt.Errorf("the build did not finish within %v", timeLimit)) })

@@ -19,6 +19,7 @@ type rewriter struct {
 	passedTo map[ast.Node]string // the function that takes and replaces an expression
 	trailer  string              // declarations for the end of the file
 	warnings []string
+	isTester bool // the user cannot change its calls, so they get no warnings
 }
 
 func (r *rewriter) visitChildren(parent ast.Node) {

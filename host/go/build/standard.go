@@ -1,6 +1,6 @@
 package main
 
-// This file rewrites the uses of the standard library, which is itself never rewritten (docs/go.md).
+// This file rewrites the uses of the standard library, which is itself not rewritten (docs/go.md).
 
 import (
 	"fmt"
@@ -10,6 +10,9 @@ import (
 	"regexp"
 	"strings"
 )
+
+// These standard packages are copied and rewritten like a library, because they start goroutines.
+const rewrittenStandard = "net/rpc net/rpc/jsonrpc"
 
 // A nameTable contains patterns for the names in each package. A method is written as Type.Method.
 type nameTable map[string]string
@@ -23,6 +26,7 @@ var (
 		"maps":         "All DeleteFunc Keys Values",
 		"math/rand":    "NewSource Seed",
 		"math/rand/v2": "N NewPCG",
+		"net":          "Dial DialTCP DialTimeout Listen ListenTCP ResolveTCPAddr TCPConn TCPListener",
 		"net/http":     "ListenAndServe",
 		"os":           "Exit",
 		"runtime":      "GOMAXPROCS Gosched NumCPU NumGoroutine SetFinalizer",
@@ -40,24 +44,32 @@ var (
 		"fmt": "Fprint*", "io": "Copy* WriteString"}
 	takingLogWriter = nameTable{"log": "New *SetOutput", "log/slog": "NewJSONHandler NewTextHandler"}
 
+	// The methods of sched.NetProxy.
+	dialing = nameTable{"net": "Dialer.Dial Dialer.DialContext ListenConfig.Listen"}
+
+	// These functions need the goroutines of net/http. So do the methods of a client with the usual transport.
+	refused = nameTable{
+		"net/http":                   "Get Head ListenAndServeTLS Post* Serve ServeTLS Server.*Serve* Transport.RoundTrip",
+		"net/http/httptest":          "New*Server",
+		modulePrefix + "std/net/rpc": "DialHTTP*",
+	}
+	requesting = nameTable{"net/http": "Client.Do Client.Get Client.Head Client.Post*"}
+
 	// These functions block, start goroutines or differ between runs, and have no replacement.
 	uncontrolled = nameTable{
-		"crypto/tls":        "Client Dial* Listen Server",
-		"database/sql":      "Open*",
-		"hash/maphash":      "Hash.Sum* MakeSeed",
-		"io/ioutil":         "Temp*",
-		"net":               "Dial* File* Listen ListenConfig.* Listen[IMPTU]* Lookup* Pipe Resolver.*",
-		"net/http":          "Client.* Get Head ListenAndServeTLS Post* Serve ServeTLS Server.*Serve* Transport.RoundTrip",
-		"net/http/httptest": "New*Server",
-		"net/rpc":           "*",
-		"os":                "CreateTemp Getpid Getppid MkdirTemp Pipe StartProcess",
-		"os/exec":           "Command*",
-		"os/signal":         "Notify*",
-		"reflect":           "Value.Close Value.MapRange Value.*Recv Value.*Send Value.Seq*",
-		"runtime":           "AddCleanup ReadMemStats",
-		"syscall":           systemCalls,
-		unixPackage:         systemCalls,
-		"weak":              "Make",
+		"crypto/tls":   "Client Dial* Listen Server",
+		"database/sql": "Open*",
+		"hash/maphash": "Hash.Sum* MakeSeed",
+		"io/ioutil":    "Temp*",
+		"net":          "Dial[IU]* Dialer.Dial[ITU]* File* ListenConfig.ListenPacket Listen[IMPU]* Lookup* Resolver.*",
+		"os":           "CreateTemp Getpid Getppid MkdirTemp Pipe StartProcess",
+		"os/exec":      "Command*",
+		"os/signal":    "Notify*",
+		"reflect":      "Value.Close Value.MapRange Value.*Recv Value.*Send Value.Seq*",
+		"runtime":      "AddCleanup ReadMemStats",
+		"syscall":      systemCalls,
+		unixPackage:    systemCalls,
+		"weak":         "Make",
 	}
 )
 
@@ -68,11 +80,11 @@ const (
 
 // A declaration that keeps the import of each package in replaced in use.
 var anchors = map[string]string{"context": "%sContext", "io": "%sWriter", "log": "%sLogger",
-	"maps": "= %sClone[map[int]int]", "math/rand": "%sRand", "math/rand/v2": "%sRand", "net/http": "%sHandler",
+	"maps": "= %sClone[map[int]int]", "math/rand": "%sRand", "math/rand/v2": "%sRand", "net": "%sConn", "net/http": "%sHandler",
 	"os": "%sFile", "reflect": "%sValue", "runtime": "%sError", "sync": "%sLocker", "time": "%sTime"}
 
 // The replacements that have another name in package sched.
-var renamed = map[string]string{"context.AfterFunc": "AfterDone", "reflect.Select": "SelectValues"}
+var renamed = map[string]string{"context.AfterFunc": "AfterDone", "net.Pipe": "ConnPair", "reflect.Select": "SelectValues"}
 
 // The methods of sched.FileProxy, with their parameters and results.
 var fileMethods = map[string]string{"Sync": "; error", "Write": "[]byte; int error", "WriteAt": "[]byte int64; int error",
@@ -128,6 +140,9 @@ func (r *rewriter) wrapper(name *ast.Ident) (before, after string) {
 		return "_sched.Syncing(", ")"
 	case writing.has(function):
 		return "_sched.Writing(", ")"
+	case refused.has(function):
+		return fmt.Sprintf("_sched.Refused(%q, ", r.describeUse(name, fullName(function))), ")"
+	case r.isTester:
 	case uncontrolled.has(function) && isGeneric:
 		r.warn(name, fullName(function))
 	case uncontrolled.has(function):
@@ -178,6 +193,10 @@ func (r *rewriter) rewriteSelector(n *ast.SelectorExpr) {
 		r.replace(n.Sel.Pos(), n.Sel.End(), "DoForAllPeers")
 	case mayBeFileMethod(member):
 		r.wrap("_sched.File(", n.X, ")")
+	case dialing.has(member):
+		r.wrap("_sched.Net(", n.X, ")")
+	case requesting.has(member):
+		r.wrap(fmt.Sprintf("_sched.HTTPClient(%q, %s", r.describeUse(n, fullName(member)), addressOperator(receiver)), n.X, ")")
 	case member.Name() == "MapKeys" && receiver.Type.String() == "reflect.Value":
 		r.wrap("_sched.Reflected(", n.X, ")")
 	default:
@@ -185,6 +204,14 @@ func (r *rewriter) rewriteSelector(n *ast.SelectorExpr) {
 		r.wrap(before, n.X, "")
 		r.insert(n.End(), after)
 	}
+}
+
+// addressOperator returns what Go implies when it calls a method with a pointer receiver.
+func addressOperator(receiver types.TypeAndValue) string {
+	if _, isPointer := receiver.Type.Underlying().(*types.Pointer); isPointer || !receiver.Addressable() {
+		return ""
+	}
+	return "&"
 }
 
 func mayBeFileMethod(member types.Object) bool {

@@ -21,8 +21,8 @@ const (
 	testsFile      = "tests.json"
 	testingPackage = modulePrefix + "testing"
 
-	labFolders    = "raft raft1 kvraft kvraft1/rsm kvraft1 shardmaster shardctrler shardkv shardkv1"
-	testerFolders = "labrpc labgob porcupine models models1 tester1 kvtest1"
+	labFolders    = "kvsrv kvsrv1 kvsrv1/lock raft raft1 kvraft kvraft1/rsm kvraft1 shardmaster shardctrler shardkv shardkv1"
+	testerFolders = "labrpc labgob porcupine models models1 tester1 kvtest1 " + daemonFolder
 )
 
 // ---- Finding tests ----
@@ -78,18 +78,8 @@ func testNames(file *ast.File) (names []string) {
 
 func isExternalTest(file *ast.File) bool { return strings.HasSuffix(file.Name.Name, "_test") }
 
-func (l *lab) startsProcesses() bool {
-	for _, file := range parseFolder(filepath.Join(l.root, "tester1"), func(name string) bool { return !isTest(name) }) {
-		for _, spec := range file.Imports {
-			if spec.Path.Value == `"os/exec"` {
-				return true
-			}
-		}
-	}
-	return false
-}
-
-// matchTests takes a pattern of the form [FOLDER/]REGEXP. The whole name of a test selects only that test.
+// matchTests takes a pattern of the form [FOLDER/]REGEXP. FOLDER may lack its parents. The whole name of a test
+// selects only that test.
 func (l *lab) matchTests(folders []string, pattern string) (tests []test, _ error) {
 	wanted, expression := path.Split(pattern)
 	matcher, err := regexp.Compile(expression)
@@ -104,13 +94,13 @@ func (l *lab) matchTests(folders []string, pattern string) (tests []test, _ erro
 				found := test{folder + "/" + name, filepath.Join(l.root, folder)}
 				switch {
 				case name == "TestMain":
-				case !matcher.MatchString(name) || wanted != "" && wanted != folder+"/":
+				case !matcher.MatchString(name) || !strings.HasSuffix("/"+folder+"/", "/"+wanted):
 					if example == "" {
 						example = found.Name
 					}
 				case isExternalTest(file):
 					return nil, fmt.Errorf("%s is in package %s (expected a test in the lab's own package)", found.Name, file.Name)
-				case found.Name == pattern:
+				case wanted != "" && name == expression:
 					return []test{found}, nil
 				default:
 					tests = append(tests, found)
@@ -132,11 +122,6 @@ func listTests(directory, pattern string) error {
 	if err != nil {
 		return err
 	}
-	if l.startsProcesses() {
-		return errors.New("this tester starts real processes, which cannot run in virtual time " +
-			"(expected a tester from 2020 to 2025); --seeds works without --tests")
-	}
-
 	tests, err := l.matchTests(folders, pattern)
 	if err != nil {
 		return err
@@ -164,51 +149,94 @@ func readTests(directory string) (*copier, error) {
 		files := parseFolder(directory, func(other string) bool { return other == name })
 		return len(files) == 0 || !isExternalTest(files[0])
 	}, l.resolve)
-	c.standIns = map[string]string{"testing": testingPackage}
+	c.standIn = standInForTests
 	c.Imports[testingPackage] = true
 	if err := c.readPackage(l.own(folders[0])); err != nil {
 		return nil, err
 	}
+	if err := l.readDaemons(c); err != nil {
+		return nil, err
+	}
 
-	addHooks(c.files)
+	c.MissingHooks = addHooks(c.files)
 	return c, nil
 }
 
-// A hook adds a statement to the start of one of the tester's functions.
-var hooks = []struct{ files, function, statement string }{
-	{"lab/labrpc/*.go", `\*ClientEnd\) Call\(`, "defer _testing.BeginRPC()()"},
-	{"lab/*/persister.go", `\*Persister\) Save\w*\((\w+)(?:, \w+)? \[\]byte`, "_testing.CountSave($1)"},
-	{"lab/*/config.go", `\*config\) start1\(`, "_testing.BeforeStart()"},
-	{"lab/tester1/group.go", `\*ServerGrp\) StartServer\(`, "_testing.BeforeStart()"},
-	// This function would only print its message.
-	{"lab/tester1/config.go", `\*Config\) Fatalf\((\w+) string, (\w+) \.\.\.`, "new(_testing.T).Errorf($1, $2...)"},
+func standInForTests(importer origin, name string) string {
+	switch {
+	case name == "testing":
+		return testingPackage
+	case name == "os/exec" && isTester(importer.path):
+		return execPackage
+	}
+	return ""
+}
+
+// A hook adds a statement to the start of one of the tester's methods.
+type hook struct {
+	sign      string // a pattern in the testers that have the method
+	method    string // Type.Name, as a pattern
+	arguments string // a pattern for the first parameters; the statement can use its groups
+	statement string
+	without   string // what happens if the method is missing
+}
+
+const blamesNewPeer = "a restarted peer may be blamed for what its predecessor applies"
+
+var hooks = []hook{
+	{``, `ClientEnd.Call`, ``, "defer _testing.BeginRPC()()", "RPCs take no time, and busy clients can stop the clock"},
+	{`type Persister struct`, `Persister.Save\w*`, `(\w+)(?:, \w+)? \[\]byte`, "_testing.CountSave($1)",
+		"tests with long logs can be slow"},
+	{`\*config\) crash1\(`, `config.start1`, ``, "_testing.BeforeStart()", blamesNewPeer},
+	{`type ServerGrp struct`, `ServerGrp.StartServer`, ``, "_testing.BeforeStart()", blamesNewPeer},
+	// This method would only print its message.
+	{`\*Config\) Fatalf\(`, `Config.Fatalf`, `(\w+) string, (\w+) \.\.\.`, "new(_testing.T).Errorf($1, $2...)",
+		"the tester's message is only in the output"},
 }
 
 var packageClause = regexp.MustCompile(`(?m)^package \w+`)
 
-func addHooks(files map[string]string) {
-	for _, hook := range hooks {
-		start := regexp.MustCompile(`(?m)^func \(\w+ ` + hook.function + `[^)]*\)[^{]*\{`)
+// addHooks returns a warning for each method that the tester should have, but lacks.
+func addHooks(files map[string]string) (warnings []string) {
+	isHooked := map[string]bool{}
+	for _, h := range hooks {
+		receiver, method, _ := strings.Cut(h.method, ".")
+		start := regexp.MustCompile(`(?m)^func \(\w+ \*` + receiver + `\) ` + method + `\(` + h.arguments + `[^)]*\)[^{]*\{`)
+		sign, isExpected, isFound := regexp.MustCompile(h.sign), false, false
 		for name, text := range files {
-			if isWanted, _ := path.Match(hook.files, name); isWanted && start.MatchString(text) {
-				text = start.ReplaceAllString(text, "${0}"+hook.statement+";")
-				files[name] = packageClause.ReplaceAllString(text, fmt.Sprintf("$0; import _testing %q", testingPackage))
+			if !strings.HasPrefix(modulePrefix+name, labPrefix) {
+				continue
+			}
+			if isExpected = isExpected || sign.MatchString(text); start.MatchString(text) {
+				files[name], isHooked[name], isFound = start.ReplaceAllString(text, "${0}"+h.statement+";"), true, true
 			}
 		}
+
+		if isExpected && !isFound {
+			warnings = append(warnings, fmt.Sprintf("the tester's method %s was not found in its usual form, so %s",
+				strings.TrimSuffix(h.method, `\w*`), h.without))
+		}
 	}
+
+	for name := range isHooked {
+		files[name] = packageClause.ReplaceAllString(files[name], fmt.Sprintf("$0; import _testing %q", testingPackage))
+	}
+	return warnings
 }
 
-func (c *copiedPackage) isTester() bool {
-	return hasWord(testerFolders, strings.TrimPrefix(c.Path, labPrefix))
+// isTester takes the new import path of a package.
+func isTester(name string) bool {
+	folder, _, _ := strings.Cut(strings.TrimPrefix(name, labPrefix), "/")
+	return hasWord(testerFolders, folder)
 }
 
 // harness returns the ends of the names of the tester's files.
 func (p *program) harness() []string {
-	names := []string{"_test.go", "/persister.go", "/test.go", "/raft1/server.go", "/rsm/server.go"}
+	names := []string{"_test.go", "/persister.go", "/test.go", "/raft1/server.go", "/rsm/server.go",
+		"/raft1/proxy.go", "/rsm/proxy.go"}
 	for _, copied := range p.Packages {
-		isTester := copied.isTester()
 		for _, name := range copied.Sources {
-			if text, _ := readFile(name); isTester || strings.Contains(text, "labrpc.MakeNetwork") {
+			if text, _ := readFile(name); isTester(copied.Path) || strings.Contains(text, "labrpc.MakeNetwork") {
 				names = append(names, copied.original(name))
 			}
 		}
@@ -222,6 +250,7 @@ import (
 	"ringside/sched"
 	"ringside/testing"
 	lab %q
+	%s
 )
 
 func main() {
@@ -233,7 +262,7 @@ func main() {
 `
 
 func testsMain(p *program) string {
-	statements := ""
+	imports, statements := p.daemonSource()
 	scope := p.checked[p.top().Path].Scope()
 	for _, name := range scope.Names() {
 		object := scope.Lookup(name)
@@ -244,7 +273,8 @@ func testsMain(p *program) string {
 			statements += fmt.Sprintf("m.Tests[%q] = lab.%[1]s;", name)
 		}
 	}
-	return fmt.Sprintf(testsSource, p.top().Path, p.top().Version >= 23, p.harness(), p.warnings, statements)
+	return fmt.Sprintf(testsSource, p.top().Path, imports, p.top().Version >= 23, p.harness(),
+		append(p.MissingHooks, p.warnings...), statements)
 }
 
 var isTestType = regexp.MustCompile(`^func\((\w+ )?\*ringside/testing\.T\)$`).MatchString

@@ -71,6 +71,7 @@ const (
 	forChannel   reason = "waits for a channel"
 	forCondition reason = "waits for a condition"
 	forGroup     reason = "waits for a WaitGroup"
+	forNetwork   reason = "waits for the network"
 	forTime      reason = "sleeps"
 	hasExited    reason = "has returned without Unlock"
 )
@@ -96,6 +97,7 @@ func FindDeadlock() string {
 		return ""
 	}
 	for _, g := range allGoroutines() {
+		g.group.loadGlobals() // the lock may be a global variable
 		if g.waitsFor != forLock || !g.isStuck() {
 			continue
 		}

@@ -13,7 +13,10 @@ import (
 )
 
 // A Group contains the goroutines and timers of one Raft peer.
-type Group struct{ isKilled bool }
+type Group struct {
+	isKilled bool
+	process  *Process // or nil
+}
 
 type goroutine struct {
 	id     int
@@ -127,7 +130,9 @@ func (g *goroutine) activate() {
 		g.resume = make(chan *goroutine, 1)
 		go work(g.resume)
 	}
-	current = g
+	if current = g; g != root {
+		g.group.loadGlobals()
+	}
 	g.resume <- g
 }
 

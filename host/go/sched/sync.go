@@ -166,11 +166,14 @@ func (o *Once) Do(f func()) {
 	}
 }
 
-// DoForAllPeers replaces Do for a global variable. What f starts, such as a logger, outlives the peer.
+// DoForAllPeers replaces Do for a global variable. What f starts, such as a logger, outlives the peer,
+// unless the peer has its own variables.
 func (o *Once) DoForAllPeers(f func()) {
 	o.Do(func() {
 		defer func(own *Group) { current.group = own }(current.group)
-		current.group = root.group
+		if current.group.process == nil {
+			current.group = root.group
+		}
 		f()
 	})
 }

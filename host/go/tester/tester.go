@@ -21,12 +21,16 @@ func (p *Persister) Save(state, snapshot []byte) {
 
 // Annotations are for the course's own diagrams, and have no effect.
 
-func Annotate(...any)                {}
-func AnnotateInfo(...any)            {}
-func AnnotateInterval(...any)        {}
-func AnnotateContinuous(...any)      {}
-func AnnotateContinuousEnd(...any)   {}
-func AnnotatePointColor(...any)      {}
-func AnnotateIntervalColor(...any)   {}
-func AnnotateContinuousColor(...any) {}
-func GetAnnotateTimestamp() int64    { return 0 }
+func Annotate(...any)                  {}
+func AnnotatePoint(...any)             {}
+func AnnotateInfoInterval(...any)      {}
+func AnnotateInfo(...any)              {}
+func AnnotateInterval(...any)          {}
+func AnnotateContinuous(...any)        {}
+func AnnotateContinuousEnd(...any)     {}
+func AnnotatePointColor(...any)        {}
+func AnnotateIntervalColor(...any)     {}
+func AnnotateContinuousColor(...any)   {}
+func PostAnnotatorInfoInterval(...any) {}
+func GetAnnotatorTimestamp() int64     { return 0 }
+func GetAnnotateTimestamp() int64      { return 0 }

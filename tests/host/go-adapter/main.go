@@ -4,7 +4,6 @@ package main
 
 import (
 	"bufio"
-	"net"
 	"os"
 	"strings"
 	"sync"
@@ -74,7 +73,7 @@ func (a *adapter) finishWrite() {
 		checkStandardLibrary()
 		panic("orders " + orders())
 	case "blocked":
-		end, _ := net.Pipe()
+		end, _, _ := os.Pipe()
 		end.Read(make([]byte, 1))
 	case "warnings":
 		var lock sync.Mutex
