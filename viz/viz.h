@@ -67,7 +67,7 @@ struct viz_end {
     char saved[4096];  /* the file that the user saved last, or "" */
 };
 /* Run until the user quits, a signal arrives, or the cluster ends. Blocks. Return ERR_INPUT if
- * there is no terminal or if it is smaller than 80x24; err_context() is the message for the
+ * there is no terminal or if it is smaller than 40x10; err_context() is the message for the
  * user. */
 err_t viz_run(const struct viz_options *options);
 /* A single frame to write to a file. */

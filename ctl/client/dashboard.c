@@ -348,11 +348,11 @@ static err_t parse_size(const char *text, void *context)
     struct viz_dump *frame = context;
     char end;
     bool is_size = sscanf(text, "%4dx%4d%c", &frame->columns, &frame->rows, &end) == 2;
-    if (is_size && frame->columns >= 80 && frame->columns <= 1000 && frame->rows >= 24 &&
+    if (is_size && frame->columns >= 40 && frame->columns <= 1000 && frame->rows >= 10 &&
         frame->rows <= 1000)
         return ERR_OK;
     return err_set(ERR_INPUT,
-                   "invalid --size '%.32s' (expected COLUMNSxROWS from 80x24 to 1000x1000)", text);
+                   "invalid --size '%.32s' (expected COLUMNSxROWS from 40x10 to 1000x1000)", text);
 }
 
 /* Parse the view of --dump or --svg. NULL selects the whole screen. */

@@ -122,7 +122,7 @@ static const struct words_row {
     { { "watch", "--dump=faults", "--size", "80x9", "NAME" },
       1,
       "",
-      "ringside watch: invalid --size '80x9' (expected COLUMNSxROWS from 80x24 to 1000x1000)\n" },
+      "ringside watch: invalid --size '80x9' (expected COLUMNSxROWS from 40x10 to 1000x1000)\n" },
     { { "watch", "NAME", "other" }, 1, "", "ringside watch: unexpected argument 'other'\n" },
     { { "watch", "NAME", "--dump", "nothing" },
       1,

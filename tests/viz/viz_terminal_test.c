@@ -263,14 +263,17 @@ static void keys_and_resizes_are_handled(void **state)
 {
     UNUSED(state);
     struct terminal *terminal = terminal_open(80, 24);
-    struct winsize small = { .ws_row = 20, .ws_col = 60 }, large = { .ws_row = 40, .ws_col = 120 };
+    struct winsize tiny = { .ws_row = 9, .ws_col = 40 };
+    struct winsize small = { .ws_row = 10, .ws_col = 40 }, large = { .ws_row = 40, .ws_col = 120 };
     terminal_start(terminal, "xterm", never);
     size_t at = expect(terminal, 0, "help");
+    ioctl(terminal->master, TIOCSWINSZ, &small);
+    at = expect(terminal, at, "role");
     type(terminal, "3K");
     at = expect(terminal, at, "did <kill 3>");
     type(terminal, ":put k \"a b\"\r");
     at = expect(terminal, at, "put k \"a b\">");
-    ioctl(terminal->master, TIOCSWINSZ, &small);
+    ioctl(terminal->master, TIOCSWINSZ, &tiny);
     at = expect(terminal, at, "too small");
     ioctl(terminal->master, TIOCSWINSZ, &large);
     /* the dashboard shows pane shortcuts only on wide screens */
@@ -410,9 +413,9 @@ static const struct refusal_row {
     unsigned short columns, rows;
     const char *text;
 } refusal_rows[] = {
-    { "too narrow", "xterm", 79, 24,
-      "context: the terminal has 79x24 cells, but the dashboard needs 80x24" },
-    { "too short", "xterm", 80, 23, "context: the terminal has 80x23 cells" },
+    { "too narrow", "xterm", 39, 24,
+      "context: the terminal has 39x24 cells, but the dashboard needs 40x10" },
+    { "too short", "xterm", 80, 9, "context: the terminal has 80x9 cells" },
     { "dumb", "dumb", 80, 24, "context: terminal type 'dumb' cannot position the cursor" },
     { "unknown", "no-such", 80, 24, "context: unknown terminal type 'no-such'" },
 };

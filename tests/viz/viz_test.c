@@ -9,6 +9,7 @@
 #include "tests/harness/viz/frames.h"
 #include "tests/harness/viz/scenes.h"
 #include "tests/harness/wording.h"
+#include "viz/model/summary/summary.h"
 #include "viz/paint/panes.h"
 #include "viz/record/recording.h"
 
@@ -17,6 +18,8 @@
 /* A change to the header or the keys changes all of these files. Prefer a row in `panes`. */
 static const struct screen screens[] = {
     { "steady-80x24", scene_steady, 80, 24, false, "2" },
+    { "steady-40x10", scene_steady, 40, 10, false, "2" },
+    { "failed-60x20", scene_failed, 60, 20, false, "" },
     { "split-vote-80x24", scene_split_vote, 80, 24, false, "\xf2" },
     { "marked-80x24-ascii", scene_many, 80, 24, true, "9m10m" },
     { "figure7-120x40", scene_figure_7, 120, 40, false, "" },
@@ -81,8 +84,8 @@ static void small_screen_names_the_minimum_size(void **state)
     struct model *model = scene_steady();
     struct view *view = new_view(model, true);
 
-    char *narrow = frame_text(model, view, 79, 24), *tiny = frame_text(model, view, 20, 3);
-    assert_non_null(strstr(narrow, "screen too small: 79x24 (needs 80x24)"));
+    char *narrow = frame_text(model, view, 39, 24), *tiny = frame_text(model, view, 20, 3);
+    assert_non_null(strstr(narrow, "screen too small: 39x24 (needs 40x10)"));
     assert_non_null(strstr(tiny, "screen too small"));
 
     free(tiny);
@@ -189,8 +192,8 @@ static void assert_layout(const struct model *model, const struct view *view, in
 static void assert_layouts(const struct model *model, const struct view *view)
 {
     enum { STRIDE = 20 };
-    for (int rows = VIEW_ROWS_MIN; rows <= 60; rows++)
-        for (int columns = VIEW_COLUMNS_MIN + rows % STRIDE; columns <= 200; columns += STRIDE)
+    for (int rows = VIEW_ROWS_FULL; rows <= 60; rows++)
+        for (int columns = VIEW_COLUMNS_FULL + rows % STRIDE; columns <= 200; columns += STRIDE)
             assert_layout(model, view, columns, rows);
 
     for (size_t i = 0; i < COUNT(common_sizes); i++)
@@ -220,6 +223,46 @@ static void scene_fits_every_screen(void **state)
             free(view);
         }
     free(model);
+}
+
+/* Each screen below 80x24 shows the beginning of the headline, the peers that fit, and the keys. */
+static void assert_small_screen(const struct model *model, const struct view *view, int columns,
+                                int rows)
+{
+    char *text = frame_text(model, view, columns, rows), row[32];
+    struct summary summary;
+    summary_write(&model->cluster, &summary);
+    bool is_complete = strncmp(text + 1, summary.sentence[0], strlen("Peer")) == 0 &&
+                       strstr(text, view->prompt.open ? ":re" : "q quit") != NULL;
+
+    bool has_all_peers = (int)model->cluster.slots <= rows - 3 - view->prompt.open && !view->help;
+    for (uint32_t id = 1; id <= model->cluster.slots && has_all_peers; id++) {
+        snprintf(row, sizeof(row), "%2u %s", id, summary_peer(&model->cluster, id));
+        is_complete &= strstr(text, row) != NULL;
+    }
+
+    if (!is_complete) fail_msg("%dx%d:\n%s", columns, rows, text);
+    free(text);
+}
+
+static void small_screens_show_the_headline_and_the_peers(void **state)
+{
+    static const struct size sizes[] = { { 40, 10 }, { 41, 30 }, { 59, 12 },
+                                         { 79, 24 }, { 80, 23 }, { 200, 10 } };
+    UNUSED(state);
+    for (const struct scene *scene = scenes; scene < scenes + COUNT(scenes); scene++) {
+        struct model *model = scene->build();
+        state_derive(&model->cluster);
+
+        for (size_t mode = 0; mode < COUNT(modes); mode++) {
+            struct view *view = new_view(model, true);
+            type_keys(view, model, modes[mode]);
+            for (const struct size *size = sizes; size < sizes + COUNT(sizes); size++)
+                assert_small_screen(model, view, size->columns, size->rows);
+            free(view);
+        }
+        free(model);
+    }
 }
 
 /* Return the next character of a row and advance `text`. Beyond its end, a row has spaces. */
@@ -427,17 +470,19 @@ static void long_timers_are_in_minutes(void **state)
 
 int main(void)
 {
-    const struct CMUnitTest others[] = { cmocka_unit_test(colors_match_the_saved_screens),
-                                         cmocka_unit_test(all_color_schemes_show_the_same_text),
-                                         cmocka_unit_test(small_screen_names_the_minimum_size),
-                                         cmocka_unit_test(empty_lanes_are_explained),
-                                         cmocka_unit_test(filter_is_visible),
-                                         cmocka_unit_test(filter_applies_to_the_lanes),
-                                         cmocka_unit_test(
-                                             steady_writes_leave_room_for_the_election),
-                                         cmocka_unit_test(writes_and_faults_move_no_pane),
-                                         cmocka_unit_test(two_writes_do_not_cover_the_timeline),
-                                         cmocka_unit_test(long_timers_are_in_minutes) };
+    const struct CMUnitTest others[] = {
+        cmocka_unit_test(colors_match_the_saved_screens),
+        cmocka_unit_test(all_color_schemes_show_the_same_text),
+        cmocka_unit_test(small_screen_names_the_minimum_size),
+        cmocka_unit_test(small_screens_show_the_headline_and_the_peers),
+        cmocka_unit_test(empty_lanes_are_explained),
+        cmocka_unit_test(filter_is_visible),
+        cmocka_unit_test(filter_applies_to_the_lanes),
+        cmocka_unit_test(steady_writes_leave_room_for_the_election),
+        cmocka_unit_test(writes_and_faults_move_no_pane),
+        cmocka_unit_test(two_writes_do_not_cover_the_timeline),
+        cmocka_unit_test(long_timers_are_in_minutes)
+    };
     GROUP_ROWS(scenes, name, scene_fits_every_screen);
     frames_open();
     int failed = run_screens("screens", screens, COUNT(screens)) +

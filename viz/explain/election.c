@@ -465,7 +465,7 @@ static void add_command(struct explanation *steps, const struct recording *recor
     if (is_part_of_lesson(recording, position)) out_add(&out, "The lesson makes ");
     else if (is_planned(recording, position, event.time_ns)) out_add(&out, "The plan makes ");
     else out_add(&out, "You make ");
-    election_name_peers(&out, find_forced(recording, position, first.term));
+    summary_mention_peers(&out, find_forced(recording, position, first.term));
     out_add(&out, " time out early.");
     if (candidate != 0 && old_term < first.term)
         out_add(&out, " Votes from term %llu do not count in term %llu.", U(old_term),

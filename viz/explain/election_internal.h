@@ -38,8 +38,6 @@ peer_set election_bystanders(const struct cluster_state *state);
 /* Return true if the group is the outcome of a split vote. `state` is the cluster at its end. */
 bool election_is_split(const struct group *group, const struct cluster_state *state);
 
-/* Write "peer 2" or "peers 1, 2 and 4". */
-void election_name_peers(struct out *out, peer_set peers);
 /* Return true if the running election timers differ in length. */
 bool election_has_random_timers(const struct cluster_state *state);
 /* Return the peers that are dead, are paused or cannot write to their disks. */

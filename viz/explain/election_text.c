@@ -5,20 +5,12 @@
 #include "viz/model/summary/summary.h"
 
 #include "base/events/trace_text.h"
-#include <ctype.h>
 
 /* Write "Peer 2 " and `one`, or "Peers 1, 2 and 4 " and `several`. */
 static void put_subject(struct out *out, peer_set peers, const char *one, const char *several)
 {
     summary_name_peers(out, peers);
     out_add(out, " %s", peer_count(peers) == 1 ? one : several);
-}
-
-void election_name_peers(struct out *out, peer_set peers)
-{
-    char names[EXPLANATION_TEXT] = "";
-    summary_name_peers(&(struct out){ names, sizeof(names), 0 }, peers);
-    out_add(out, "%c%s", tolower((unsigned char)names[0]), names + 1);
 }
 
 bool election_has_random_timers(const struct cluster_state *state)
@@ -131,7 +123,7 @@ static void put_voters(struct out *out, peer_set voters, bool *is_first)
 {
     out_add(out, *is_first ? " " : "; ");
     if (*is_first) summary_name_peers(out, voters);
-    else election_name_peers(out, voters);
+    else summary_mention_peers(out, voters);
     out_add(out, *is_first ? " voted for " : " for ");
     *is_first = false;
 }

@@ -95,7 +95,7 @@ static int paint_table(const struct layout *layout, const struct model *model,
                        const struct view *view)
 {
     const struct area *box = &layout->part[AREA_TABLE], *rule = &layout->part[AREA_RULE];
-    struct area inside = *box, edge = area_part(rule, 0, 1, 1, rule->columns - BORDERS);
+    struct area inside = *box, edge = area_part(rule, 0, 1, rule->rows, rule->columns - BORDERS);
     int width = peers_columns(box->columns - box->columns / 3);
     if (layout->has_boxes) {
         inside = put_box(box, INK_FAINT);
@@ -168,25 +168,25 @@ static int paint_areas(const struct layout *layout, const struct model *model,
     return legend_x;
 }
 
-static void paint_too_small(const struct area *all)
+/* If the screen is too small even for its most important parts, say so and return true. */
+static bool paint_too_small(const struct area *all, const struct view *view)
 {
+    bool is_menu = view->menu.selected != 0;
+    int columns = is_menu ? VIEW_COLUMNS_FULL : VIEW_COLUMNS_MIN;
+    int rows = is_menu ? VIEW_ROWS_FULL : VIEW_ROWS_MIN;
+    if (all->columns >= columns && all->rows >= rows) return false;
+
     char text[80];
-    int length = snprintf(text, sizeof(text), "screen too small: %dx%d (needs %dx%d)", all->columns,
-                          all->rows, VIEW_COLUMNS_MIN, VIEW_ROWS_MIN);
-    put_text(all, all->rows / 2, MAX_OF((all->columns - length) / 2, 0), INK_STRONG, "%s", text);
+    snprintf(text, sizeof(text), "screen too small: %dx%d (needs %dx%d)", all->columns, all->rows,
+             columns, rows);
+    put_wrapped(all, (all->rows - 1) / 2, INK_STRONG, text);
+    return true;
 }
 
-static struct layout paint_parts(WINDOW *window, const struct model *model, const struct view *view,
-                                 struct hits *hits)
+static struct layout paint_parts(struct area all, const struct model *model,
+                                 const struct view *view)
 {
-    struct area all = { .window = window, .theme = &view->theme, .hits = hits };
-    getmaxyx(window, all.rows, all.columns);
-    werase(window);
-    if (hits != NULL) hits->count = 0;
-    if (all.rows < VIEW_ROWS_MIN || all.columns < VIEW_COLUMNS_MIN) {
-        paint_too_small(&all);
-        return (struct layout){ 0 };
-    }
+    if (paint_too_small(&all, view)) return (struct layout){ 0 };
     if (view->menu.selected != 0) {
         paint_lesson_menu(&all, view);
         return (struct layout){ 0 };
@@ -212,10 +212,15 @@ static struct layout paint_parts(WINDOW *window, const struct model *model, cons
 struct layout paint_frame(WINDOW *window, const struct model *model, const struct view *view,
                           struct hits *hits)
 {
+    struct area all = { .window = window, .theme = &view->theme, .hits = hits };
+    getmaxyx(window, all.rows, all.columns);
+    werase(window);
+    if (hits != NULL) hits->count = 0;
+
     struct model *before = highlight_undo_deletions(view, model);
     struct view copy;
     struct layout layout =
-        paint_parts(window, before != NULL ? before : model, layout_view(view, &copy), hits);
+        paint_parts(all, before != NULL ? before : model, layout_view(&all, view, &copy));
     free(before);
     return layout;
 }

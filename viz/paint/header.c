@@ -63,24 +63,48 @@ static void add_sentence(struct header *header, enum rank rank, enum ink ink, co
     bar_add(&header->bar, INK_BAR, " ");
 }
 
-/* Add the state of the cluster in sentences. */
-static void add_summary(struct header *header, const struct cluster_state *cluster)
+static enum ink summary_ink(const struct cluster_state *cluster)
+{
+    uint64_t term;
+    if (summary_rival_leaders(cluster) != 0) return INK_BAR_WARN;
+
+    bool is_led = cluster->leader != 0 && summary_split_vote(cluster, &term) == 0;
+    return is_led ? INK_BAR_STRONG : INK_BAR_ELECTION;
+}
+
+/* Draw the state of the cluster in all rows but the last, and add the remaining sentences to the
+ * bar. If the first of them is wider than `room`, cut it off. */
+static void add_summary(struct header *header, const struct area *area, int room,
+                        const struct model *model)
 {
     struct summary summary;
-    uint64_t term;
-    bool is_led = cluster->leader != 0 && summary_rival_leaders(cluster) == 0 &&
-                  summary_split_vote(cluster, &term) == 0;
-    enum ink ink = is_led                                ? INK_BAR_STRONG
-                   : summary_rival_leaders(cluster) != 0 ? INK_BAR_WARN
-                                                         : INK_BAR_ELECTION;
+    summary_write(&model->cluster, &summary);
+    enum ink first_ink = summary_ink(&model->cluster);
+    const char *rest = summary.sentence[0];
+    uint32_t next = 0;
 
-    summary_write(cluster, &summary);
-    for (uint32_t i = 0; i < summary.count; i++) {
-        enum rank rank = i == 0   ? RANK_FIRST_SENTENCE
-                         : i == 1 ? RANK_SECOND_SENTENCE
-                                  : RANK_SENTENCES + i;
-        add_sentence(header, rank, i == 0 ? ink : INK_BAR, summary.sentence[i]);
+    for (int y = 0, length; y < area->rows - 1 && next < summary.count; y++) {
+        const char *row = text_wrap_next(&rest, (size_t)area->columns - 2, &length);
+        put_text(area, y, 1, next == 0 ? first_ink : INK_BAR, "%.*s", length, row);
+        if (*rest == '\0' && ++next < summary.count) rest = summary.sentence[next];
     }
+    if (next == summary.count) return;
+
+    /* a later sentence may be omitted, but only as a whole */
+    bool must_show = next == 0 || rest != summary.sentence[next];
+    struct out *out =
+        begin(header, RANK_FIRST_SENTENCE, RANK_FIRST_SENTENCE, next == 0 ? first_ink : INK_BAR);
+    int length, width = MAX_OF(room - (int)strlen("..."), 1);
+    if (!must_show || (int)strlen(rest) <= room) out_add(out, "%s", rest);
+    else {
+        const char *row = text_wrap_next(&rest, (size_t)width, &length);
+        out_add(out, "%.*s...", length, row);
+    }
+    bar_add(&header->bar, INK_BAR, " ");
+
+    for (uint32_t i = next + 1; i < summary.count; i++)
+        add_sentence(header, i == 1 ? RANK_SECOND_SENTENCE : RANK_SENTENCES + i, INK_BAR,
+                     summary.sentence[i]);
 }
 
 /* Add a sentence if the leader seems healthy, but its entries have been waiting for a while. */
@@ -196,31 +220,39 @@ static void add_time(struct header *header, const struct model *model, const str
     add(header, rank, INK_BAR_QUIET, "%s", "");
 }
 
-void paint_header(const struct area *area, const struct model *model, const struct view *view)
+/* Add everything to the right of the sentences. */
+static void add_fields(struct header *header, const struct model *model, const struct view *view,
+                       bool is_brief)
 {
-    struct header header = { .dot = glyph_char(area->theme, GLYPH_DOT) };
-    add_summary(&header, &model->cluster);
-    bool is_brief = area->options.omits_remarks;
-    if (!is_brief) add_stall(&header, model);
-    add_sentence(&header, RANK_ALWAYS, INK_BAR, " ");
+    add_sentence(header, RANK_ALWAYS, INK_BAR, " ");
 
-    header.bar.right = header.bar.spans.count;
+    header->bar.right = header->bar.spans.count;
     if (strcmp(model->cluster.name, "main") != 0 && !is_brief)
-        add(&header, RANK_NAME, INK_BAR_QUIET, "%.*s", 40, model->cluster.name);
+        add(header, RANK_NAME, INK_BAR_QUIET, "%.*s", 40, model->cluster.name);
     if (model->cluster.bug[0] != '\0')
-        add(&header, RANK_BUG, INK_BAR_WARN, "bug %s", model->cluster.bug);
+        add(header, RANK_BUG, INK_BAR_WARN, "bug %s", model->cluster.bug);
 
     const char *label = strip_label(view);
-    if (label[0] != '\0') add(&header, RANK_LABEL, INK_BAR_GOOD, "%s", label);
-    if (!is_brief) add_load(&header, model);
-    add_speed(&header, model, view);
-    add_safety(&header, model, view);
+    if (label[0] != '\0') add(header, RANK_LABEL, INK_BAR_GOOD, "%s", label);
+    if (!is_brief) add_load(header, model);
+    add_speed(header, model, view);
+    add_safety(header, model, view);
 
     /* A failed expectation does not violate safety. Lessons explain their failures themselves. */
     if (has_plan_failed(&model->feed) && !is_brief)
-        add(&header, RANK_ALWAYS, INK_BAR_BAD, " PLAN FAILED ");
-    add_time(&header, model, view);
+        add(header, RANK_ALWAYS, INK_BAR_BAD, " PLAN FAILED ");
+    add_time(header, model, view);
+}
 
-    put_fill(area, 0, 0, area->columns, INK_BAR, L' ');
-    put_bar(area, 0, 1, area->columns + 2, &header.bar);
+void paint_header(const struct area *area, const struct model *model, const struct view *view)
+{
+    struct header header = { .dot = glyph_char(area->theme, GLYPH_DOT) }, fields = header;
+    bool is_brief = area->options.omits_remarks;
+    add_fields(&fields, model, view, is_brief);
+    for (int y = 0; y < area->rows; y++) put_fill(area, y, 0, area->columns, INK_BAR, L' ');
+
+    add_summary(&header, area, area->columns - spans_width(&fields.bar.spans, SPAN_ALWAYS), model);
+    if (!is_brief) add_stall(&header, model);
+    add_fields(&header, model, view, is_brief);
+    put_bar(area, area->rows - 1, 1, area->columns + 2, &header.bar);
 }

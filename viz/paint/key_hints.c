@@ -327,7 +327,7 @@ static bool paint_edge_keys(const struct layout *layout, int legend_x, const str
     }
 
     /* the legend does not always leave room for the selected peer's keys */
-    if (layout->part[AREA_TABLE].rows > 0)
+    if (layout->part[AREA_RULE].rows > 0)
         paint_selection_keys(area_part(&layout->part[AREA_RULE], 0, 0, 1, legend_x), 2, model,
                              view);
     return false;

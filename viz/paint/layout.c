@@ -3,6 +3,7 @@
 #include "viz/paint/panes.h"
 
 #include "viz/paint/diagram/placement.h"
+#include "viz/paint/sentence.h"
 #include "viz/paint/split.h"
 #include "viz/view/lesson_strip.h"
 
@@ -389,6 +390,56 @@ static void place_help(struct area *part, const struct view *view, int columns)
     }
 }
 
+/* ---- small screens ---- */
+
+bool layout_is_small(const struct area *all)
+{
+    return all->rows < VIEW_ROWS_FULL || all->columns < VIEW_COLUMNS_FULL;
+}
+
+/* Stack the header, the peers and the events. An explanation takes its rows before the peers do. */
+static struct layout arrange_small(struct layout layout, const struct screen *screen,
+                                   const struct area *all)
+{
+    enum { NARROW_COLUMNS = 60, EVENT_ROWS = 3 };
+    const struct playback *playback = &screen->view->playback;
+    const char *step = playback->explanation.step[playback->step].text;
+    bool is_explaining = playback->explanation.count > 0;
+    int explanation = is_explaining ? 1 + sentence_rows(step, (size_t)all->columns - 2) : 0;
+    int lesson = strip_rows(screen->view, all) > 0; /* one row asks for a larger screen */
+    int header = all->columns < NARROW_COLUMNS ? 3 : 2;
+
+    /* the most important part comes first */
+    enum { KEYS, STEP, PEERS, STATUS, HEADER, RULE_AND_EVENTS, PARTS };
+    const struct claim claims[PARTS] = {
+        [KEYS] = { .min = 1 },
+        [STEP] = { .wanted = explanation + lesson },
+        [PEERS] = { .wanted = 1 + (int)screen->peers },
+        [STATUS] = { .wanted = explanation + lesson == 0 },
+        [HEADER] = { .min = 1, .wanted = header },
+        [RULE_AND_EVENTS] = { 1 + EVENT_ROWS, .weight = 1, .is_optional = true },
+    };
+    int rows[PARTS], keys = all->rows - 1, columns = all->columns;
+    CHECK(split(all->rows, claims, PARTS, rows));
+
+    int rule = rows[HEADER] + rows[PEERS], events = MAX_OF(rows[RULE_AND_EVENTS] - 1, 0);
+    struct area *part = layout.part;
+    part[AREA_HEADER] = area_part(all, 0, 0, rows[HEADER], columns);
+    part[AREA_KEYS] = area_part(all, keys, 0, 1, columns);
+    if (has(screen, HELP)) {
+        layout.manual = area_part(all, rows[HEADER], 0, keys - rows[HEADER], columns);
+        return layout;
+    }
+
+    part[AREA_TABLE] = area_part(all, rows[HEADER], 0, rows[PEERS], columns);
+    part[AREA_RULE] = area_part(all, rule, 0, events > 0, columns);
+    part[AREA_EVENTS] = area_part(all, rule + 1, 0, events, columns);
+    part[lesson ? AREA_LESSON : AREA_EXPLANATION] =
+        area_part(all, keys - rows[STEP], 0, rows[STEP], columns);
+    part[AREA_STATUS] = area_part(all, keys - 1, 0, rows[STATUS], columns);
+    return layout;
+}
+
 /* ---- modes ---- */
 
 static unsigned find_traits(const struct model *model, const struct view *view)
@@ -407,9 +458,9 @@ static unsigned find_traits(const struct model *model, const struct view *view)
            FILM * view->is_film | BIG * view->big_type | ZOOM * view->zoom | HELP * view->help;
 }
 
-const struct view *layout_view(const struct view *view, struct view *copy)
+const struct view *layout_view(const struct area *all, const struct view *view, struct view *copy)
 {
-    if (!view->help) return view;
+    if (!view->help && !layout_is_small(all)) return view;
 
     *copy = *view;
     copy->zoom = copy->big_type = false;
@@ -443,6 +494,8 @@ struct layout layout_compute(const struct area *all, const struct model *model,
 
     for (enum area_name name = 0; name < AREA_COUNT; name++)
         base.part[name] = area_part(all, 0, 0, 0, 0);
+    if (layout_is_small(all)) return arrange_small(base, &screen, all);
+
     base.part[AREA_HEADER] = area_part(all, 0, 0, 1, all->columns);
     base.part[AREA_HEADER].is_big = has(&screen, BIG);
     int end = place_bottom(base.part, &screen, all);

@@ -283,7 +283,12 @@ static void paint_text(const struct area *area, const struct view *view)
 
 void paint_strip(const struct area *area, const struct view *view)
 {
-    if (area->rows == 0) return;
+    if (area->rows <= 1) {
+        put_text(area, 0, 1, INK_WARN, "The lesson's text needs %dx%d cells.", VIEW_COLUMNS_FULL,
+                 VIEW_ROWS_FULL);
+        return;
+    }
+
     paint_title(area, view);
     paint_text(area, view);
 }

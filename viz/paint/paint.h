@@ -249,14 +249,16 @@ void put_votes(const struct area *area, int y, int x, int width, const struct mo
 /* Draw the remaining time of a timer as a bar. It turns yellow shortly before the timeout. */
 void put_timer(const struct area *area, int y, int x, int width, enum ink ink, uint32_t left_ppm);
 
-/* Return the view to draw. The help annotates the normal layout, so it suspends zoom and big type
- * in `copy`. */
-const struct view *layout_view(const struct view *view, struct view *copy);
+/* Return true if a screen has no room for the panes. */
+bool layout_is_small(const struct area *all);
+/* Return the view to draw. The help and small screens suspend zoom and big type in `copy`. */
+const struct view *layout_view(const struct area *all, const struct view *view, struct view *copy);
 /* Return the options for all areas of a frame. */
 struct paint_options layout_options(const struct view *view);
 /* Divide a screen of at least VIEW_COLUMNS_MIN by VIEW_ROWS_MIN cells. */
 struct layout layout_compute(const struct area *all, const struct model *model,
                              const struct view *view);
+/* Draw the state of the cluster. It ends in the area's last row, next to its safety and clock. */
 void paint_header(const struct area *area, const struct model *model, const struct view *view);
 /* Return the violation that the header reports, or FAILURE_NONE. */
 enum failure_kind header_violation(const struct model *model);

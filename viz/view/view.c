@@ -14,8 +14,8 @@ void view_init(struct view *view, const struct model *model, struct theme theme)
 {
     memset(view, 0, sizeof(*view));
     view->theme = theme;
-    view->rows = VIEW_ROWS_MIN;
-    view->columns = VIEW_COLUMNS_MIN;
+    view->rows = VIEW_ROWS_FULL;
+    view->columns = VIEW_COLUMNS_FULL;
     view->selected = 1;
     view->pane = PANE_CLUSTER;
     view->previous_rate_ppm =

@@ -12,7 +12,9 @@
 #include "viz/view/prompt.h"
 #include "viz/viz.h"
 
-enum { VIEW_ROWS_MIN = 24, VIEW_COLUMNS_MIN = 80, MESSAGE_MAX = 512, LINE_MAX_BYTES = 4096 };
+enum { VIEW_ROWS_MIN = 10, VIEW_COLUMNS_MIN = 40 };   /* for the header, the peers and the keys */
+enum { VIEW_ROWS_FULL = 24, VIEW_COLUMNS_FULL = 80 }; /* for the panes and for lessons */
+enum { MESSAGE_MAX = 512, LINE_MAX_BYTES = 4096 };
 
 /* A color scheme and a character set. VIZ_AUTO has the same effect as VIZ_MONO. */
 struct theme {

@@ -568,9 +568,8 @@ static void small_terminal_is_refused(void **state)
     static struct terminal terminal;
     for (size_t i = 0; i < COUNT(words); i++) {
         char line[128];
-        snprintf(line, sizeof(line), "ringside %s: the terminal has 60x15 cells, but ",
-                 words[i][0]);
-        terminal_open(&terminal, 60, 15, words[i]);
+        snprintf(line, sizeof(line), "ringside %s: the terminal has 60x9 cells, but ", words[i][0]);
+        terminal_open(&terminal, 60, 9, words[i]);
         int code = terminal_close(&terminal);
         if (strstr(terminal.output, line) == NULL)
             fail_msg("the terminal shows: %s", terminal.output);

@@ -46,6 +46,19 @@ static void steps_have_a_title_and_plain_words(void **state)
                           "Even if a majority stores it, a later leader could overwrite it.<");
 }
 
+static void many_peers_are_named_inside_a_sentence(void **state)
+{
+    UNUSED(state);
+    const char *path = sandbox_path("a.rec");
+    RUN("sim", "--bug", "longer-log-wins", "--record", path,
+        sandbox_file("a.plan", "cluster 7 preset hand\ntimeout 1\nwait leader 1\nput a 1\n"
+                               "isolate 1\nrepeat 3\npropose x on 1\nend\ntimeout 2\n"
+                               "wait leader 2\nput b 2\nheal\nheartbeat 1\nwait 100ms\n"
+                               "timeout 1\nwait leader 1\n"));
+    assert_contains(RUN("play", path, "--html", "-").out,
+                    "The links between peer 1 and six peers are healed.");
+}
+
 static void terminal_gets_the_steps_only_if_the_plan_passes(void **state)
 {
     UNUSED(state);
@@ -119,6 +132,7 @@ int main(void)
     const struct CMUnitTest tests[] = {
         IN_SANDBOX_FAILED(summary_is_not_counted_as_a_step),
         IN_SANDBOX_FAILED(steps_have_a_title_and_plain_words),
+        IN_SANDBOX_FAILED(many_peers_are_named_inside_a_sentence),
         IN_SANDBOX_FAILED(terminal_gets_the_steps_only_if_the_plan_passes),
         IN_SANDBOX_FAILED(n_opens_the_harm_and_goes_back),
         IN_SANDBOX_FAILED(recording_marks_the_start_and_end_of_the_load),

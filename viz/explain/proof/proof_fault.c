@@ -202,10 +202,11 @@ void proof_add_healing(struct explanation_step *step, const struct proof_walk *w
     peer_set healed = find_linked(state, winner) & ~before;
     if (healed == 0) return;
 
-    char names[EXPLANATION_TEXT] = "", text[EXPLANATION_TEXT] = "";
-    summary_name_peers(&(struct out){ names, sizeof(names), 0 }, healed);
-    out_add(&(struct out){ text, sizeof(text), 0 }, "The links between peer %u and p%s are healed.",
-            winner, names + 1);
+    char text[EXPLANATION_TEXT];
+    struct out out = { text, sizeof(text), 0 };
+    out_add(&out, "The links between peer %u and ", winner);
+    summary_mention_peers(&out, healed);
+    out_add(&out, " are healed.");
     explanation_prepend(step, text);
 }
 

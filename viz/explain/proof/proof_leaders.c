@@ -125,7 +125,6 @@ static uint32_t find_rival(const struct cluster_state *state, uint32_t leader, u
 static void describe_rival(struct out *out, const struct cluster_state *state, uint32_t leader,
                            uint32_t rival, uint64_t index)
 {
-    char names[EXPLANATION_TEXT] = "";
     peer_set voters = find_voters(state, rival) & state_voters(state, rival);
     uint64_t term = state->peer[rival].page.last_term, newest = 0;
     peer_set copies = state_holders(state, index, state_term_at(state, leader, index));
@@ -134,11 +133,11 @@ static void describe_rival(struct out *out, const struct cluster_state *state, u
         if (peer_in(voters, id)) newest = MAX_OF(newest, state->peer[id].page.last_term);
     }
 
-    summary_name_peers(&(struct out){ names, sizeof(names), 0 }, voters);
     out_add(out,
             "Risk: entry %llu is on %u of %u peers, but peer %u could still win and overwrite it. ",
             U(index), peer_count(copies), state->slots, rival);
-    out_add(out, "%s would vote for peer %u: ", names, rival);
+    summary_name_peers(out, voters);
+    out_add(out, " would vote for peer %u: ", rival);
     if (term > newest)
         out_add(out, "its log ends in a later term (%llu > %llu).", U(term), U(newest));
     else out_add(out, "%u's log is at least as up to date.", rival);

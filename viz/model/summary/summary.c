@@ -166,21 +166,36 @@ static struct out begin_sentence(struct summary *summary)
     return (struct out){ .text = summary->sentence[summary->count++], .size = SUMMARY_BYTES };
 }
 
-void summary_name_peers(struct out *out, peer_set peers)
+static void name_peers(struct out *out, peer_set peers, bool is_capitalized)
 {
     enum { NAMED_MAX = 4 };
-    uint32_t count = peer_count(peers), left = count;
     /* next to peer numbers, "5 peers" is easily read as "peer 5" */
-    static const char *const words[] = { [5] = "Five", "Six", "Seven", "Eight", "Nine" };
+    static const char *const words[][2] = {
+        [5] = { "five", "Five" }, { "six", "Six" },   { "seven", "Seven" },
+        { "eight", "Eight" },     { "nine", "Nine" },
+    };
     _Static_assert(NAMED_MAX == 4, "every larger count below 10 needs a word");
+
+    uint32_t count = peer_count(peers), left = count;
     if (count >= COUNT(words)) out_add(out, "%u peers", count);
-    else if (count > NAMED_MAX) out_add(out, "%s peers", words[count]);
-    else out_add(out, count == 1 ? "Peer " : "Peers ");
+    else if (count > NAMED_MAX) out_add(out, "%s peers", words[count][is_capitalized]);
+    else out_add(out, "%s%s ", is_capitalized ? "Peer" : "peer", count == 1 ? "" : "s");
+
     for (uint32_t id = 1; id <= PEER_MAX && count <= NAMED_MAX; id++) {
         if (!peer_in(peers, id)) continue;
         out_add(out, "%u%s", id, left > 2 ? ", " : left == 2 ? " and " : "");
         left--;
     }
+}
+
+void summary_name_peers(struct out *out, peer_set peers)
+{
+    name_peers(out, peers, true);
+}
+
+void summary_mention_peers(struct out *out, peer_set peers)
+{
+    name_peers(out, peers, false);
 }
 
 /* Write "Peer 2 is cut off." or "Peers 2 and 5 are cut off.", or nothing for an empty set. */

@@ -16,6 +16,8 @@ struct summary {
 void summary_write(const struct cluster_state *state, struct summary *summary);
 /* Write the subject of a sentence: "Peer 2", "Peers 2, 3 and 5" or "Seven peers". */
 void summary_name_peers(struct out *out, peer_set peers);
+/* Write the same inside a sentence: "peer 2" or "seven peers". */
+void summary_mention_peers(struct out *out, peer_set peers);
 /* Write a finding as a sentence: "Peers 2 and 3 are dead." */
 void summary_add_finding(struct out *out, const struct finding *finding, bool has_details);
 
