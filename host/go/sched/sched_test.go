@@ -10,7 +10,7 @@ import (
 )
 
 func init() {
-	userFolder = ""
+	moduleFolder = "/nowhere/"
 	IsHarness = func(file string) bool { return !strings.HasSuffix(file, "_test.go") }
 }
 
