@@ -1,4 +1,4 @@
-// This adapter tests hashicorp/raft with its usual stores, BoltDB and snapshot files (docs/go.md):
+// This adapter tests hashicorp/raft with its TCP transport, BoltDB and snapshot files (docs/go.md):
 //
 //	ringside sim --go examples/hashicorp-raft --seeds 1..100 --all
 package main
@@ -15,16 +15,16 @@ import (
 const timeout = 250 * time.Millisecond // the library's timers expire after up to twice this time
 
 type adapter struct {
-	node      *ringside.Node
-	raft      *raft.Raft
-	storage   *storage
-	transport *transport
-	commit    uint64 // the highest index that the node has known to be committed
+	node    *ringside.Node
+	raft    *raft.Raft
+	storage *storage
+	names   map[string]string // of the nodes, by their addresses
+	commit  uint64            // the highest index that the node has known to be committed
 }
 
 func main() {
 	ringside.Main(ringside.Body{
-		"election_timeout_ms": 2 * timeout.Milliseconds(), "ordered_links": true, "retries": true,
+		"election_timeout_ms": 2 * timeout.Milliseconds(), "retries": true,
 		"syncs": true, "snapshots": true, "defers_applies": true, "defers_snapshots": true,
 		"single_changes": true, "learner_changes": true, "transfers": true,
 	}, start)
@@ -42,15 +42,21 @@ func start(node *ringside.Node) ringside.Adapter {
 	config.TrailingLogs = 2 << rand.Intn(8)
 	config.MaxAppendEntries = 4 << rand.Intn(5)
 
-	storage, transport := openStorage(node), &transport{node: node, requests: make(chan raft.RPC)}
+	storage := openStorage(node)
+	transport := must(raft.NewTCPTransport(string(address(node.Name)), nil, 3, 2*timeout, os.Stderr))
 	snapshots := must(raft.NewFileSnapshotStore(node.Dir, 2, os.Stderr))
 	first := configurationOf(node.Voters)
 	if _, isMember := find(first, node.Name); isMember && !must(raft.HasExistingState(storage, storage, snapshots)) {
 		check(raft.BootstrapCluster(config, storage, storage, snapshots, transport, first))
 	}
 
+	names := map[string]string{}
+	for _, name := range node.Nodes {
+		names[string(address(name))] = name
+	}
+
 	r := must(raft.NewRaft(config, &machine{node: node}, storage, storage, snapshots, transport))
-	return &adapter{node: node, raft: r, storage: storage, transport: transport}
+	return &adapter{node: node, raft: r, storage: storage, names: names}
 }
 
 func (a *adapter) Handle(message ringside.Message) {
@@ -61,8 +67,6 @@ func (a *adapter) Handle(message ringside.Message) {
 		a.node.Reply(message, a.change(message.Op, message.Nodes[0]))
 	case "snapshot":
 		a.raft.Snapshot()
-	default:
-		go a.transport.serve(message) // the library's own transport has a connection for each pending call
 	}
 }
 

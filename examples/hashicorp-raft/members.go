@@ -1,11 +1,18 @@
 package main
 
 import (
+	"net"
 	"time"
 
 	"github.com/hashicorp/raft"
 	"ringside"
 )
+
+type id = raft.ServerID
+
+func address(name string) raft.ServerAddress {
+	return raft.ServerAddress(must(net.ResolveTCPAddr("tcp", name+":7000")).String())
+}
 
 func configurationOf(voters []string) (c raft.Configuration) {
 	for _, name := range voters {

@@ -11,7 +11,7 @@ import (
 func (a *adapter) State() ringside.Body {
 	term, votedFor := a.storage.numbers[termKey], ""
 	if a.storage.vote.term == term {
-		votedFor = a.storage.vote.candidate
+		votedFor = a.names[a.storage.vote.candidate]
 	}
 	role := strings.ToLower(a.raft.State().String())
 	if role == "candidate" && votedFor != a.node.Name { // it has not stored its new term and its vote yet

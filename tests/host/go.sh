@@ -1,5 +1,5 @@
 #!/bin/sh
-# tests/host/go.sh - test what --go controls, with the adapter in tests/host/go-adapter. Needs Go. Run by `make test-long`.
+# tests/host/go.sh - test what --go controls, with the adapters in tests/host/go-*. Needs Go. Run by `make test-long`.
 cd "$(dirname "$0")/../.." && . tests/harness/script.sh
 out=$TMPDIR/out
 
@@ -7,7 +7,7 @@ plan() { printf '%s\n' 'cluster 1' "$@" >"$TMPDIR/plan"; }
 run() {
     mode=$1
     shift
-    build/release/ringside "$@" --go tests/host/go-adapter --go-args "$mode" "$TMPDIR/plan" >"$out" 2>&1
+    build/release/ringside "$@" --go "tests/host/go-${adapter:-adapter}" --go-args "$mode" "$TMPDIR/plan" >"$out" 2>&1
 }
 passes() { run "$@" || fail "$* fails"; }
 fails() { ! run "$@" || fail "$* passes"; }
@@ -76,5 +76,47 @@ END
     done
 }
 
-[ $# -gt 0 ] || set -- slow_sync plain_sync standard_library uncontrolled panic_stack
+network_plan() {
+    adapter=network
+    printf '%s\n' 'cluster 3' "$@" >"$TMPDIR/plan"
+}
+
+connections() {
+    # faults of the links only delay the bytes
+    network_plan 'drop 30%' 'dup 20%' 'delay 1ms..40ms' reorder 'wait 5s' 'isolate 2' 'wait 3s' heal 'put x 1'
+    passes streams sim --seeds 1..10 --twice
+    never_says warning
+    network_plan 'put x 1'
+    passes large sim
+    passes streams run
+
+    # a restart breaks a connection, even an idle one, and nothing is delivered to both incarnations
+    network_plan 'dup 50%' 'delay 1ms..300ms' reorder 'wait 2s' 'repeat 3' 'kill 2' 'restart 2' 'wait 2500ms' end heal 'put x 1'
+    passes restarts sim --seeds 1..10
+    fails streams sim --no-blame
+    says 'connection re'
+    network_plan 'put x 1' 'isolate 2' 'wait 20s'
+    fails calls sim --no-blame
+    says 'connection timed out'
+
+    # a call is two messages: in 3 virtual seconds, n1 makes about 60 calls to each of its two peers
+    network_plan 'wait 3s' 'put x 1'
+    passes calls sim
+    says 'rpcs: 2[0-9][0-9]$'
+}
+
+network_errors() {
+    network_plan 'isolate 3' 'put errors 1'
+    fails restarts sim --no-blame
+    says 'all errors are as expected'
+    says 'main.go:[0-9]*.* uses the host example.org, which is not simulated'
+
+    for call in get:Get client:Client.Get serve:Serve; do
+        network_plan "put ${call%:*} 1"
+        fails calls sim --no-blame
+        says "main.go:[0-9]* uses http.${call#*:}, but the scheduler cannot control"
+    done
+}
+
+[ $# -gt 0 ] || set -- slow_sync plain_sync standard_library uncontrolled panic_stack connections network_errors
 run_tests needs_go "$@"

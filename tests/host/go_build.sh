@@ -93,5 +93,19 @@ logging() {
     ! grep -q 'warning\|must report' out || fail 'libraries cause a warning'
 }
 
-[ $# -gt 0 ] || set -- places limits logging
+# With the go.mod from the guide, Go's own tools work in the library and in the adapter.
+beside_library() {
+    file myraft/go.mod 'module example.org/myraft' 'go 1.19'
+    library myraft myraft library
+    file myraft/adapter/main.go 'package main' 'import ("example.org/myraft"; "ringside")' \
+        'func main() { ringside.Main(nil, func(*ringside.Node) ringside.Adapter { panic("from the " + myraft.Name) }) }'
+    ! (cd myraft && go list -deps ./...) >out 2>&1 || fail 'Go finds the package ringside without help'
+
+    sed -n "/^module /,/^replace ringside/{s|/usr/local/share/ringside|$root|;p}" "$root/docs/go.md" >myraft/adapter/go.mod
+    (export CGO_ENABLED=0; cd myraft && go vet ./... && cd adapter && go vet ./...) >out 2>&1 || fail 'go vet fails'
+    fails --go myraft/adapter
+    says 'from the library'
+}
+
+[ $# -gt 0 ] || set -- beside_library places limits logging
 run_tests needs_go "$@"
