@@ -20,7 +20,6 @@ struct coverage {
     uint32_t election_ms; /* the longest election timeout that a node has declared, or 0 */
     uint8_t disk_gaps;    /* a bit for each enum disk_gap that has prevented a fault */
 };
-_Static_assert(STATE_MEMBER_COUNT < 32, "each member has a bit");
 
 /* The members that turn on the rules `configuration` and `pre-vote`. */
 #define COVERAGE_CONFIGURATION                                                                     \

@@ -215,7 +215,7 @@ int sim_main(int argc, char **argv)
           .flag = &options->shrink },
         { "no-shrink", 0, NULL, "print a failing seed's plan without shrinking it",
           .flag = &options->no_shrink },
-        { "no-blame", 0, NULL, "do not search Go code for the lines that lead to a failure",
+        { "no-blame", 0, NULL, "do not search a lab for the lines that lead to a failure",
           .flag = &options->range.skips_blame },
         { .heading = "What to test" },
         { "tests", 0, "PATTERN",

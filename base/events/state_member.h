@@ -39,18 +39,19 @@
     X(SNAPSHOTS, "snapshots")                                                                      \
     X(DEFERS_WRITES, "defers_writes")                                                              \
     X(DEFERS_APPLIES, "defers_applies")                                                            \
-    X(DEFERS_SNAPSHOTS, "defers_snapshots")
+    X(DEFERS_SNAPSHOTS, "defers_snapshots")                                                        \
+    X(CHECKS_APPLIES, "checks_applies")
 #define STATE_MEMBER_ENUM(name, text) STATE_##name,
 enum state_member { STATE_MEMBER_LIST(STATE_MEMBER_ENUM) STATE_MEMBER_COUNT };
 #undef STATE_MEMBER_ENUM
 
 /* A set of members is a uint32_t with these bits. */
-_Static_assert(STATE_MEMBER_COUNT < 32, "the set of unreported members of a node is never empty");
+_Static_assert(STATE_MEMBER_COUNT <= 32, "each member has a bit");
 #define STATE_BIT(name) (1u << STATE_##name)
 /* Either of these members gives the terms of the log. */
 #define STATE_ANY_LOG (STATE_BIT(LOG) | STATE_BIT(ENTRIES))
 
-#define STATE_DECLARATIONS ((1u << STATE_MEMBER_COUNT) - STATE_BIT(SINGLE_CHANGES))
+#define STATE_DECLARATIONS ((uint32_t)((1ull << STATE_MEMBER_COUNT) - STATE_BIT(SINGLE_CHANGES)))
 #define STATE_ANY_CHANGES                                                                          \
     (STATE_BIT(SINGLE_CHANGES) | STATE_BIT(LEARNER_CHANGES) | STATE_BIT(JOINT_CHANGES))
 /* A node with none of these members counts as the Raft of the paper, in which all nodes vote. */

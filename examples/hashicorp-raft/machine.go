@@ -15,7 +15,7 @@ type machine struct {
 
 func (m *machine) Apply(entry *raft.Log) any {
 	m.node.Await("apply")
-	return m.store.Execute(ringside.Command(entry.Data))
+	return m.store.Apply(entry.Index, ringside.Command(entry.Data))
 }
 
 func (m *machine) Restore(reader io.ReadCloser) error {

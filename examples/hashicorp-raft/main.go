@@ -26,7 +26,7 @@ func main() {
 	ringside.Main(ringside.Body{
 		"election_timeout_ms": 2 * timeout.Milliseconds(), "retries": true,
 		"syncs": true, "snapshots": true, "defers_applies": true, "defers_snapshots": true,
-		"single_changes": true, "learner_changes": true, "transfers": true,
+		"single_changes": true, "learner_changes": true, "transfers": true, "checks_applies": true,
 	}, start)
 }
 

@@ -34,6 +34,13 @@ func Drive(start func(*Conn) Driver) {
 	}
 }
 
+func failure() error {
+	if applies.violation != nil {
+		return applies.violation
+	}
+	return sched.Failure
+}
+
 func driveInVirtualTime(start func(*Conn) Driver, message Message) {
 	var conn *Conn
 	var driver *stallingDriver
@@ -53,8 +60,8 @@ func driveInVirtualTime(start func(*Conn) Driver, message Message) {
 			driver.take(message, now)
 		}
 
-		if sched.Failure != nil {
-			conn.Write("ringside", Body{"type": "idle", "failure": sched.Failure.Error()})
+		if err := failure(); err != nil {
+			conn.Write("ringside", Body{"type": "idle", "failure": err.Error()})
 		} else {
 			fmt.Fprintf(stdout, `{"src":%q,"dest":"ringside","body":{"type":"idle","wake_ms":%d}}`+"\n", conn.Name, driver.wake.Milliseconds())
 		}
@@ -78,7 +85,7 @@ func driveInRealTime(start func(*Conn) Driver, init Message) {
 	driver := start(newConn(init))
 	for {
 		Flush()
-		ExitOn(sched.Failure)
+		ExitOn(failure())
 		now := offset + time.Since(began)
 		timer := time.NewTimer(sched.NextTimer(now+sleepMax) - now)
 		select {

@@ -130,6 +130,7 @@ func (n *Node) settle() {
 		return
 	}
 
+	applies.checkGaps(&n.Log)
 	n.report(state)
 	for _, message := range n.outbox[:count] {
 		if message.isSegment && n.conn.term > 0 { // for diagrams, and for the stalls of the receiver

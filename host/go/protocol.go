@@ -94,15 +94,16 @@ func newConn(init Message) *Conn {
 	if config.Voters == nil {
 		config.Voters = config.Nodes
 	}
+	sched.TempFolder = config.Dir + "/ringside-tmp"
 	return &Conn{Config: config, init: init, warned: map[string]bool{}}
 }
 
-// Warnings are sent after each start. The builder adds what the scheduler cannot control.
+// Warnings are sent after each start.
 var Warnings []string
 
 // Accept answers init. The features are members of init_ok.ringside.
 func (c *Conn) Accept(features Body) {
-	c.features = features.with(Body{"clock": c.init.Ringside.Clock, "trials": true})
+	c.features = features.with(Body{"clock": c.init.Ringside.Clock})
 	c.Write(c.init.Src, Body{"type": "init_ok", "in_reply_to": c.init.ID, "ringside": c.features})
 
 	sched.Warn = c.warn

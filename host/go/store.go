@@ -79,12 +79,24 @@ const sessionShift = 20
 type Store struct {
 	Values   map[string]string
 	Sessions map[string][2]int64 // the last write's msg_id and error code
+	Index    uint64              `json:",omitempty"` // of the last entry that Apply got
 }
 
-// Execute returns the reply, or nil if the client has given up.
+// Apply executes the command of a log entry, and returns the reply, or nil if the client has given up. The run fails if
+// the entry has been applied before, or if a command before it was skipped, so the node can declare "checks_applies".
+// Entries without a command may be left out if Node.Log contains them. Otherwise, pass "" for them.
+func (s *Store) Apply(index uint64, c Command) Body {
+	applies.add(s.Index, index, c)
+	if s.Index = index; c == "" {
+		return nil
+	}
+	return s.Execute(c)
+}
+
+// Execute is Apply without its checks, for a command that has no index, such as a read that bypasses the log.
 func (s *Store) Execute(c Command) Body {
 	if s.Values == nil {
-		*s = Store{map[string]string{}, map[string][2]int64{}}
+		s.Values, s.Sessions = map[string]string{}, map[string][2]int64{}
 	}
 
 	client, id, operation, operands := c.parse()

@@ -44,7 +44,10 @@ bool reporter_has_log(const struct reporter *reporter)
 uint32_t reporter_members(const struct reporter *reporter)
 {
     if (!reporter->has_state) return reporter->members & STATE_DECLARATIONS;
-    return reporter_has_log(reporter) ? reporter->members : reporter->members & ~STATE_ANY_LOG;
+    if (!reporter_has_log(reporter)) return reporter->members & ~STATE_ANY_LOG;
+
+    /* Events mark a node by its unreported members, so one must remain. `entries` implies `log`. */
+    return reporter->members == UINT32_MAX ? ~STATE_BIT(LOG) : reporter->members;
 }
 
 static void emit(struct reporter *reporter, struct trace_event event)

@@ -93,7 +93,7 @@ habits() {
     # other names, a vote that is overwritten, a placeholder, and a loop that polls
     variant -e 's/LeaderCommit/CommitIdx/g; s/PrevLogIndex/PreIdx/g; s/Success/Ok/g; s/\bLog\b/Diary/g' \
         -e 's/^\tif args.PreIdx > rf.last() {/rf.VotedFor = args.LeaderId; rf.persist(); &/' \
-        -e 's/^func (rf \*Raft) apply(.*/& applyCh <- ApplyMsg{CommandValid: true}; os.Getpid()/; s/^import (/& "os"/' \
+        -e 's/^func (rf \*Raft) apply(.*/& applyCh <- ApplyMsg{CommandValid: true}; os.FindProcess(1)/; s/^import (/& "os"/' \
         -e 's/rf.changed.Wait()/rf.mu.Unlock(); rf.mu.Lock()/'
     passes sim --part C --lanes - "$root/examples/3-restart.plan"
     for text in 'placeholder at index 0' 'spins at raft.go' 'not be exactly reproducible' ' ack, term'; do says "$text"; done
@@ -197,7 +197,7 @@ late_saves() {
 
 races() {
     for race in "$root"/tests/course/races/*.sed; do
-        [ -n "${ALL_BUGS:-}" ] || [ "${race##*/}" = snapshot-overtaken.sed ] || continue
+        [ -n "${ALL_BUGS:-}" ] || [ "${race##*/}" = snapshot-overtaken-with-lock.sed ] || continue
         variant -f "$race"
         fails sim --seeds 1..300 --no-shrink
         says "$(sed -n 's/^# Expect: //p' "$race")"

@@ -30,8 +30,9 @@ static const struct row {
     int code;
     const char *text;
 } rows[] = {
-    { "full reports leave only the impossible rules", "", "leader", EXIT_OK,
-      "safe: \"yes\"\n  unchecked: \"store-first (messages), match-index," },
+    { "full reports leave only undeclared and impossible rules", "", "leader", EXIT_OK,
+      "safe: \"yes\"\n  unchecked: \"state-machine-safety (each entry once): not declared by the "
+      "nodes; store-first (messages), match-index," },
     { "followers need not name the leader", "leader", "leader", EXIT_OK, "safe: \"yes\"" },
     { "commit replaces applied", "applied", "logs equal", EXIT_OK,
       "unchecked: \"state-machine-safety: the nodes must report `applied`;" },

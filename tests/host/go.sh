@@ -24,27 +24,50 @@ plain_sync() {
     # a sync takes time even without slow-disk, and saves nothing until its end
     plan 'put x 1' 'power-cut 1' 'restart 1' 'expect value x 1'
     passes method sim --seeds 1..5
-    fails early-reply sim --seeds 1..5 --no-shrink --no-blame
+    fails early-reply sim --seeds 1..5 --no-shrink
     says 'expect value x 1\|linearizable'
 }
 
 standard_library() {
     plan 'put x 1'
-    orders() {
+    hashes() {
         fails standard sim --seed "$1"
         never_says 'reproducible'
-        grep -m1 -o 'orders [0-9]*' "$out" || fail 'a check fails' >&2
+        grep -m1 -o 'orders [0-9]* names [0-9]*' "$out" || fail 'a check fails' >&2
     }
-    first=$(orders 1)
-    [ "$first" = "$(orders 1)" ] || fail 'one seed gives two orders'
-    [ "$first" != "$(orders 2)" ] || fail 'two seeds give one order'
+    first=$(hashes 1) other=$(hashes 2)
+    [ "$first" = "$(hashes 1)" ] || fail 'one seed gives two orders or names'
+    [ "${first% names*}" != "${other% names*}" ] || fail 'two seeds give one order'
+    [ "${first#* names}" != "${other#* names}" ] || fail 'two seeds give the same names'
+}
+
+applies() {
+    plan 'put x 1' 'put x 2' 'expect value x 2'
+    for mode in applies-once applies-after-restore; do
+        passes $mode sim
+        never_says 'each entry once\|warning'
+    done
+    passes applies-without-index sim
+    says 'state-machine-safety (each entry once).*: not declared'
+    passes applies-without-log sim
+    says 'skipped entries are not checked'
+
+    for command in sim run; do
+        fails applies-twice $command
+        says 'applies entry 2, but the store has already applied entry 2'
+    done
+    fails applies-too-few sim
+    says 'applies entry 3, but has skipped entry 2 (put x 1)'
 }
 
 uncontrolled() {
     plan 'put x 1' 'wait 5s'
     passes warnings sim
     says 'possible deadlock: the goroutine that locked at main.go'
-    says 'because main.go:[0-9]* uses os.Getpid'
+    says 'because main.go:[0-9]* uses os.FindProcess in package .*go-adapter'
+    never_says 'os.Pipe\|fastrand'
+    passes linked sim
+    says 'main.go:[0-9]* uses runtime.fastrand'
     fails blocked sim
     says 'main.go:[0-9]*.* blocks in os.(\*File).Read, which the scheduler cannot control'
 }
@@ -118,5 +141,5 @@ network_errors() {
     done
 }
 
-[ $# -gt 0 ] || set -- slow_sync plain_sync standard_library uncontrolled panic_stack connections network_errors
+[ $# -gt 0 ] || set -- slow_sync plain_sync standard_library applies uncontrolled panic_stack connections network_errors
 run_tests needs_go "$@"

@@ -56,6 +56,18 @@ places() {
     says 'expected the main package'
 }
 
+embedded_module() {
+    file node/go.mod 'module example.org/versioned'
+    file node/main.go 'package main' 'import "embed"' '//go:embed go.mod' 'var text string' \
+        'func main() { _ = embed.FS{}; panic(text) }'
+    fails --go node
+    says 'panic: module example.org/versioned'
+
+    sed -i 's/text string/text embed.FS/' node/main.go
+    fails --go node
+    says 'go.mod is embedded in a file system'
+}
+
 # A submission must not get at the files of another one.
 limits() {
     library other other secret
@@ -107,5 +119,5 @@ beside_library() {
     says 'from the library'
 }
 
-[ $# -gt 0 ] || set -- beside_library places limits logging
+[ $# -gt 0 ] || set -- beside_library places embedded_module limits logging
 run_tests needs_go "$@"

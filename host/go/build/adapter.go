@@ -16,20 +16,18 @@ const adapterPackage = "_main"
 const adapterSource = `package main
 
 import (
-	"ringside"
 	"ringside/sched"
 	adapter %q
 )
 
 func main() {
 	sched.DrainsTimers = %v
-	ringside.Warnings = %#v
 	adapter.RingsideMain()
 }
 `
 
 func adapterMain(p *program) string {
-	return fmt.Sprintf(adapterSource, p.top().Path, p.top().Version >= 23, p.warnings)
+	return fmt.Sprintf(adapterSource, p.top().Path, p.top().Version >= 23)
 }
 
 func readAdapter(directory string) (*copier, error) {

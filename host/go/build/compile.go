@@ -26,11 +26,15 @@ type program struct {
 	positions *token.FileSet
 	checked   map[string]*types.Package // the copies, before they were rewritten
 	compiled  types.Importer            // all other packages
-	warnings  []string
+	linked    map[types.Object]string   // see findLinked
 }
 
 func compile() error {
-	p := &program{positions: token.NewFileSet(), checked: map[string]*types.Package{}}
+	if installed >= 24 { // this module's old version would otherwise turn off generic aliases
+		os.Setenv("GODEBUG", "gotypesalias=1")
+	}
+
+	p := &program{positions: token.NewFileSet(), checked: map[string]*types.Package{}, linked: map[types.Object]string{}}
 	text, err := os.ReadFile(jobFile)
 	if err != nil {
 		return err
@@ -38,11 +42,14 @@ func compile() error {
 	if err := json.Unmarshal(text, &p.job); err != nil {
 		return err
 	}
+	if err := writeGobOverlay(); err != nil {
+		return err
+	}
 	if err := p.compileImports(); err != nil {
 		return err
 	}
 
-	arguments := []string{"build", "-ldflags=-s -w", "-o", "node.out"}
+	arguments := []string{"build", overlayFlag, "-ldflags=-s -w", "-o", "node.out"}
 	for _, copied := range p.Packages {
 		if err := p.rewritePackage(copied); err != nil {
 			return copied.explain(err)
@@ -53,7 +60,7 @@ func compile() error {
 	if err := writeFiles(map[string]string{"lab/main.go": kinds[p.Kind].mainSource(p)}); err != nil {
 		return err
 	}
-	_, err = runGo(append(arguments, "./lab")...)
+	_, err = p.runGo(append(arguments, "./lab")...)
 	return err
 }
 
@@ -78,11 +85,11 @@ func (c *copiedPackage) explain(err error) error {
 }
 
 func (p *program) compileImports() error {
-	arguments := []string{"list", "-export", "-f={{.ImportPath}} {{.Export}}", "runtime"}
+	arguments := []string{"list", overlayFlag, "-export", "-f={{.ImportPath}} {{.Export}}", "runtime"}
 	for path := range p.Imports {
 		arguments = append(arguments, path)
 	}
-	list, err := runGo(arguments...)
+	list, err := p.runGo(arguments...)
 
 	exports := map[string]string{}
 	for _, line := range strings.Split(list, "\n") {
@@ -125,10 +132,13 @@ func (p *program) rewritePackage(copied *copiedPackage) (err error) {
 		return err
 	}
 
+	for _, text := range files {
+		findLinked(p.linked, p.checked[copied.Path], text)
+	}
 	for _, tree := range trees {
 		file := p.positions.File(tree.Pos())
 		r := rewriter{editor: editor{file: file, text: files[file.Name()]}, pkg: p.checked[copied.Path], info: info,
-			isCase: map[ast.Node]bool{}, passedTo: map[ast.Node]string{}}
+			isCase: map[ast.Node]bool{}, passedTo: map[ast.Node]string{}, linked: p.linked}
 		if strings.HasPrefix(copied.Path, labPrefix) { // stacks and debuggers then show the user's own files
 			r.insert(tree.Name.End(), fmt.Sprintf("/*line %s:%d*/", copied.original(file.Name()), file.Line(tree.Name.End())))
 		}
@@ -137,7 +147,6 @@ func (p *program) rewritePackage(copied *copiedPackage) (err error) {
 			r.separateGlobals(tree, len(p.checked))
 		}
 		files[file.Name()] = r.result() + r.trailer
-		p.warnings = append(p.warnings, r.warnings...)
 	}
 	return writeFiles(files)
 }
@@ -155,7 +164,7 @@ func compilerError(text string) error {
 func oneLine(text string) string { return strings.Join(strings.Fields(text), " ") }
 
 // runGo returns the output of a go command, or its first error.
-func runGo(arguments ...string) (string, error) {
+func (p *program) runGo(arguments ...string) (string, error) {
 	var stderr bytes.Buffer
 	command := exec.Command("go", arguments...)
 	command.Stderr = &stderr
@@ -165,8 +174,7 @@ func runGo(arguments ...string) (string, error) {
 	case err == nil:
 		return string(output), nil
 	case strings.HasPrefix(line, "lab/main.go:"):
-		return "", fmt.Errorf("cannot connect the code to Ringside (expected the course's Make and GetState): %w",
-			compilerError(line))
+		return "", fmt.Errorf("cannot connect the code to Ringside (expected %s): %w", kinds[p.Kind].expects, compilerError(line))
 	case line == "" && outOfMemory.Match(stderr.Bytes()):
 		return "", errors.New("the compiler ran out of memory")
 	case line != "":

@@ -180,7 +180,7 @@ func (c *copier) readSource(from origin, name string, copied *copiedPackage) err
 		e.insert(file.Package, fmt.Sprintf("/*line %s:%d*/", name, e.file.Line(file.Package)))
 		name = strings.TrimSuffix(name, ".go") + "_.go"
 	}
-	c.files[from.copyOf(name)] = e.result()
+	c.files[from.copyOf(name)] = renameGoMod(e.result())
 	copied.Sources, copied.Folder = append(copied.Sources, from.copyOf(name)), from.folder
 	return nil
 }
@@ -215,6 +215,7 @@ func (c *copier) readImport(from origin, name, old string) (string, error) {
 
 var (
 	embedDirective = regexp.MustCompile(`(?m)^\s*//go:embed\s(.*)`)
+	embeddedGoMod  = regexp.MustCompile(`(?m)^(\s*//go:embed\s+)"?go\.mod"?(\s*\n\s*(var\s+)?\w+\s+(string|\[\]byte))`)
 	quotedWord     = regexp.MustCompile("\"[^\"]*\"|`[^`]*`|\\S+")
 )
 
@@ -227,17 +228,33 @@ func words(line string) []string {
 	return list
 }
 
+// The copy of an embedded go.mod gets this name, because it would otherwise start another module.
+const renamedGoMod = "go.mod.embedded"
+
+func renameGoMod(text string) string {
+	return embeddedGoMod.ReplaceAllString(text, "${1}"+renamedGoMod+"${2}")
+}
+
 // readEmbedded copies the files that the go:embed directives in text name. Go reports invalid patterns later.
-func (c *copier) readEmbedded(from origin, text string) error {
+func (c *copier) readEmbedded(from origin, text string) (err error) {
+	if embeddedGoMod.MatchString(text) {
+		if c.files[from.copyOf(renamedGoMod)], err = c.read(from, "go.mod"); err != nil {
+			return err
+		}
+	}
+
 	folder := os.DirFS(from.folder)
 	copyFile := func(name string, entry fs.DirEntry, err error) error {
+		if name == "go.mod" {
+			return fmt.Errorf("%s is embedded in a file system (expected a string or a []byte)", from.display(name))
+		}
 		if _, isCopied := c.files[from.copyOf(name)]; err == nil && !entry.IsDir() && !isCopied {
 			c.files[from.copyOf(name)], err = c.read(from, name)
 		}
 		return err
 	}
 
-	for _, directive := range embedDirective.FindAllStringSubmatch(text, -1) {
+	for _, directive := range embedDirective.FindAllStringSubmatch(renameGoMod(text), -1) {
 		for _, pattern := range words(directive[1]) {
 			matches, _ := fs.Glob(folder, strings.TrimPrefix(pattern, "all:"))
 			for _, match := range matches {

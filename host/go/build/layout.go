@@ -24,7 +24,7 @@ import (
 func main() {
 	sched.DrainsTimers = %v
 	course.HasStrictTester = %v
-	course.Main(course.NewLab(%s, persister.MakePersister), %#v)
+	course.Main(course.NewLab(%s, persister.MakePersister))
 }
 `
 
@@ -36,7 +36,7 @@ func labMain(p *program) string {
 	if function, found := p.checked[raft].Scope().Lookup("Make").(*types.Func); found && function.Type().(*types.Signature).Variadic() {
 		makeRaft = "course.WithoutOptions(raft.Make)"
 	}
-	return fmt.Sprintf(labSource, raft, persister, p.top().Version >= 23, p.HasStrictTester, makeRaft, p.warnings)
+	return fmt.Sprintf(labSource, raft, persister, p.top().Version >= 23, p.HasStrictTester, makeRaft)
 }
 
 // The course's packages that Ringside replaces, by the last element of their import path.

@@ -39,10 +39,11 @@ var installed = len(build.Default.ReleaseTags)
 var kinds = map[string]struct {
 	read       func(directory string) (*copier, error)
 	mainSource func(p *program) string
+	expects    string // what the main package needs from the user's code
 }{
-	"course":  {readLab, labMain},
-	"adapter": {readAdapter, adapterMain},
-	"tests":   {readTests, testsMain},
+	"course":  {readLab, labMain, "the course's Make and GetState"},
+	"adapter": {readAdapter, adapterMain, "the main package of an adapter"},
+	"tests":   {readTests, testsMain, "a package with the course's tests"},
 }
 
 // A job is what the first step tells the second.

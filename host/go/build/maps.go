@@ -15,8 +15,10 @@ func coreType(kind types.Type) types.Type {
 	case *types.Union:
 		return coreType(k.Term(0).Type())
 	case *types.Interface:
-		if !k.IsMethodSet() && k.NumEmbeddeds() > 0 {
-			return coreType(k.EmbeddedType(0))
+		for i := 0; i < k.NumEmbeddeds(); i++ {
+			if core := coreType(k.EmbeddedType(i)); !types.IsInterface(core) {
+				return core
+			}
 		}
 	}
 	return kind.Underlying()
@@ -56,6 +58,8 @@ func (r *rewriter) markKeys(node ast.Node) {
 		targets = n.Lhs
 	case *ast.IncDecStmt:
 		targets = []ast.Expr{n.X}
+	case *ast.RangeStmt:
+		targets = []ast.Expr{n.Key, n.Value}
 	case *ast.CompositeLit:
 		for _, element := range n.Elts {
 			if pair, hasKey := element.(*ast.KeyValueExpr); hasKey {
@@ -76,13 +80,14 @@ func (r *rewriter) markKey(container, key ast.Expr) {
 	literal, isLiteral := key.(*ast.CompositeLit)
 	isUntyped := r.info.Types[key].IsNil() || r.info.Types[key].Value != nil || isLiteral && literal.Type == nil
 	if isMap && !isUntyped && hasPart(r.info.TypeOf(key), mayBeAddress) {
-		r.passedTo[key] = "_sched.Key"
+		r.passedTo[key] = "_sched.Key("
 	}
 }
 
 // rewriteMapRange declares the variables in a three-clause loop. So the iterations share them until Go 1.22.
 func (r *rewriter) rewriteMapRange(n *ast.RangeStmt, kind *types.Map) {
-	variables, pointers, assignments := []string{"_", "_"}, []string{"nil", "nil"}, ""
+	variables, pointers := []string{"_", "_"}, []string{"nil", "nil"}
+	targets, values := "_", "0" // of one assignment, so that `i, list[i]` uses the old i
 	used := []types.Type{types.Typ[types.Int], types.Typ[types.Int]}
 	for i, variable := range []ast.Expr{n.Key, n.Value} {
 		if variable == nil || r.source(variable) == "_" {
@@ -90,7 +95,7 @@ func (r *rewriter) rewriteMapRange(n *ast.RangeStmt, kind *types.Map) {
 		}
 		if variables[i] = r.source(variable); n.Tok == token.ASSIGN {
 			variables[i] = fmt.Sprint("_variable", i)
-			assignments += r.source(variable) + "=" + variables[i] + ";"
+			targets, values = targets+","+r.rewritten(variable), values+","+variables[i]
 		}
 		pointers[i], used[i] = "&"+variables[i], []types.Type{kind.Key(), kind.Elem()}[i]
 	}
@@ -99,8 +104,8 @@ func (r *rewriter) rewriteMapRange(n *ast.RangeStmt, kind *types.Map) {
 	if installed < 20 && hasPart(kind.Key(), isPlainInterface) {
 		key, value := r.spell(used[0], n.Pos()), r.spell(used[1], n.Pos())
 		if function = fmt.Sprintf("RangeAs[%s, %s]", key, value); key == "" || value == "" {
-			use := r.describeUse(n, "the order of a map with interfaces as keys (Go 1.20 or later would control it)")
-			r.wrap(fmt.Sprintf("_sched.Uncontrolled(%q, ", use), n.X, ")")
+			const what = "the order of a map with interfaces as keys (Go 1.20 or later would control it)"
+			r.wrap(r.warning("Reached", n, what), n.X, ")")
 			r.visit(n.Body)
 			return
 		}
@@ -108,13 +113,14 @@ func (r *rewriter) rewriteMapRange(n *ast.RangeStmt, kind *types.Map) {
 
 	r.replace(n.For, n.X.Pos(), fmt.Sprintf("for _cursor, %s, %s := ", variables[0], variables[1]))
 	r.wrap("_sched."+function+"(", n.X, fmt.Sprintf("); _cursor.Next(%s, %s);", pointers[0], pointers[1]))
-	r.wrap("{"+assignments, n.Body, "}")
+	r.wrap("{"+targets+"="+values+";", n.Body, "}")
 }
 
 // spell returns the source text for a type, or "" if that could mean another type at this position.
 func (r *rewriter) spell(kind types.Type, at token.Pos) string {
+	_, isBasic := kind.Underlying().(*types.Basic) // no such type is replaced
 	text := types.TypeString(kind, func(owner *types.Package) string {
-		if owner == r.pkg || replaced[owner.Path()] != "" {
+		if owner == r.pkg || replaced[owner.Path()] != "" && !isBasic {
 			return ""
 		}
 		return owner.Name()

@@ -15,11 +15,11 @@ type rewriter struct {
 	editor
 	pkg      *types.Package
 	info     *types.Info
-	isCase   map[ast.Node]bool   // the channel operations that are cases of a select
-	passedTo map[ast.Node]string // the function that takes and replaces an expression
-	trailer  string              // declarations for the end of the file
-	warnings []string
-	isTester bool // the user cannot change its calls, so they get no warnings
+	isCase   map[ast.Node]bool       // the channel operations that are cases of a select
+	passedTo map[ast.Node]string     // the start of a call that takes an expression last, and replaces it
+	linked   map[types.Object]string // see findLinked
+	trailer  string                  // declarations for the end of the file
+	isTester bool                    // the user cannot change its calls, so they get no warnings
 }
 
 func (r *rewriter) visitChildren(parent ast.Node) {
@@ -71,9 +71,17 @@ func (r *rewriter) wrap(before string, node ast.Node, after string) {
 	r.insert(node.End(), after)
 }
 
+// rewritten returns the new text of a node that has to move, and makes no edits.
+func (r *rewriter) rewritten(node ast.Node) string {
+	defer func(others []edit) { r.edits = others }(r.edits)
+	r.edits = nil
+	r.visit(node)
+	return r.edited(r.file.Offset(node.Pos()), r.file.Offset(node.End()))
+}
+
 func (r *rewriter) visit(node ast.Node) {
-	if function := r.passedTo[node]; function != "" {
-		r.insert(node.Pos(), function+"(")
+	if start := r.passedTo[node]; start != "" {
+		r.insert(node.Pos(), start)
 		defer r.insert(node.End(), ")")
 	}
 
@@ -92,7 +100,6 @@ func (r *rewriter) visit(node ast.Node) {
 	case *ast.AssignStmt, *ast.IncDecStmt, *ast.CompositeLit:
 		r.markKeys(n)
 	case *ast.FuncDecl:
-		r.checkBody(n)
 		if r.entersLibrary(n) {
 			r.insert(n.Body.Lbrace+1, "defer _sched.EnterLibrary().Leave();")
 		}
@@ -108,11 +115,11 @@ func (r *rewriter) visit(node ast.Node) {
 		}
 	case *ast.UnaryExpr:
 		if n.Op == token.ARROW {
-			r.wrap(r.choose(n, "_sched.ReceiveCase(", "_sched.Receive("), n.X, ")")
+			r.wrap(r.choose(n, "_sched.ReceiveCase(_select, ", "_sched.Receive("), n.X, ")")
 			return
 		}
 	case *ast.SendStmt:
-		r.wrap(r.choose(n, "<-_sched.SendCase(", "_sched.Send("), n.Chan, ")")
+		r.wrap(r.choose(n, "<-_sched.SendCase(_select, ", "_sched.Send("), n.Chan, ")")
 		r.replace(n.Arrow, n.Arrow+2, "(")
 		r.wrap("", n.Value, ")")
 		return
@@ -121,6 +128,7 @@ func (r *rewriter) visit(node ast.Node) {
 		return
 	case *ast.CallExpr:
 		r.markWriter(n)
+		r.markGenericCall(n)
 		if r.isAtomic(n) {
 			r.rewriteAtomic(n)
 			return
@@ -179,40 +187,99 @@ func (r *rewriter) rewriteAtomic(call *ast.CallExpr) {
 }
 
 // calledName returns nil if the function is not given by its name.
-func calledName(call *ast.CallExpr) *ast.Ident {
-	if qualified, found := call.Fun.(*ast.SelectorExpr); found {
-		return qualified.Sel
+func calledName(call *ast.CallExpr) *ast.Ident { return nameIn(call.Fun) }
+
+// nameIn skips parentheses, a qualifier and type arguments.
+func nameIn(expression ast.Expr) *ast.Ident {
+	switch e := withoutParentheses(expression).(type) {
+	case *ast.Ident:
+		return e
+	case *ast.SelectorExpr:
+		return e.Sel
+	case *ast.IndexExpr:
+		return nameIn(e.X)
+	case *ast.IndexListExpr:
+		return nameIn(e.X)
 	}
-	name, _ := call.Fun.(*ast.Ident)
-	return name
+	return nil
+}
+
+func (r *rewriter) isGeneric(function ast.Expr) bool {
+	_, hasInstance := r.info.Instances[nameIn(function)]
+	return hasInstance
 }
 
 func (r *rewriter) rewriteGo(n *ast.GoStmt) {
-	r.replace(n.Go, n.Go+2, "")
-
-	_, isGeneric := r.info.Instances[calledName(n.Call)]
-	if isGeneric || r.info.Types[n.Call.Fun].IsBuiltin() { // these functions are not values
-		r.rewriteGoWithClosure(n.Call)
+	if r.isGeneric(n.Call.Fun) || r.info.Types[n.Call.Fun].IsBuiltin() { // these functions are not values
+		r.rewriteGoWithClosure(n)
 		return
 	}
 
+	r.replace(n.Go, n.Go+2, "")
 	r.wrap("_sched.Go(", n.Call.Fun, ")")
 	for _, argument := range n.Call.Args {
 		r.visit(argument)
 	}
 }
 
-// rewriteGoWithClosure copies the arguments that are plain variables, since they may change meanwhile.
-func (r *rewriter) rewriteGoWithClosure(call *ast.CallExpr) {
-	before, after := "", ""
-	for _, argument := range call.Args {
-		if name, isName := argument.(*ast.Ident); isName && r.info.Types[name].Addressable() {
-			before, after = before+fmt.Sprintf("{%s := %[1]s;", name), after+"}"
+// rewriteGoWithClosure turns `go f(x[i], 7)` into `{var _0_0, _ = x[i], 0; Go(func() {f(_0_0, 7)})()}`.
+func (r *rewriter) rewriteGoWithClosure(n *ast.GoStmt) {
+	call := n.Call
+	var variables, operands []string
+	for i, argument := range call.Args {
+		if r.mustStayInCall(argument) {
+			variables, operands = append(variables, "_"), append(operands, r.rewritten(argument))
+			continue
+		}
+
+		count := 1
+		if tuple, isTuple := r.info.TypeOf(argument).(*types.Tuple); isTuple {
+			count = tuple.Len()
+		}
+		for part := 0; part < count; part++ {
+			name := fmt.Sprintf("_%d_%d", i, part)
+			variables, operands = append(variables, name), append(operands, name)
 		}
 	}
-	r.wrap(before+"_sched.Go(func() {", call, "})()"+after)
+	if call.Ellipsis.IsValid() {
+		operands[len(operands)-1] += "..."
+	}
+
+	start, end := "{", call.Lparen+1
+	if len(variables) > 0 {
+		start, end = "{var "+strings.Join(variables, ", ")+" = ", call.Args[len(call.Args)-1].End()
+	}
+	r.replace(n.Go, call.Fun.Pos(), start)
+	r.cut(call.Fun, "")
+	r.replace(call.Lparen, call.Lparen+1, "")
+	for _, argument := range call.Args {
+		r.evaluateEarly(argument)
+	}
+	closure := fmt.Sprintf("func() {%s(%s)}", r.rewritten(call.Fun), strings.Join(operands, ", "))
+	r.replace(end, call.End(), ";_sched.Go("+closure+")()}")
 }
 
+// mustStayInCall returns true for an argument that never changes, and may get its type from the parameter.
+func (r *rewriter) mustStayInCall(argument ast.Expr) bool {
+	operand := r.info.Types[argument]
+	return operand.Value != nil || operand.IsNil() || r.isGeneric(argument)
+}
+
+// evaluateEarly keeps the type that the parameter has given to an untyped argument, such as `1<<n` or `a == b`.
+func (r *rewriter) evaluateEarly(argument ast.Expr) {
+	kind := r.info.TypeOf(argument)
+	_, isBasic := kind.Underlying().(*types.Basic)
+	switch {
+	case r.mustStayInCall(argument):
+		r.cut(argument, "0")
+	case isBasic:
+		r.wrap(r.spell(kind, argument.Pos())+"(", argument, ")")
+	default:
+		r.visit(argument)
+	}
+}
+
+// rewriteSelect declares _select in a switch, because a label of the statement must remain valid for break.
 func (r *rewriter) rewriteSelect(n *ast.SelectStmt) {
 	count := 0
 	for _, clause := range n.Body.List {
@@ -230,12 +297,13 @@ func (r *rewriter) rewriteSelect(n *ast.SelectStmt) {
 		r.isCase[operation] = true
 		count++
 	}
+	r.insert(n.Pos(), "switch _select := new(_sched.Select); {default: ")
 	r.visitChildren(n)
 
 	if len(n.Body.List) > 0 {
 		r.insert(n.Body.Rbrace, ";")
 	}
-	r.insert(n.Body.Rbrace, fmt.Sprintf("case <-_sched.Select(%d, %v): select {}", count, count < len(n.Body.List)))
+	r.insert(n.Body.Rbrace, fmt.Sprintf("case <-_select.Choose(%v): select {}}", count < len(n.Body.List)))
 }
 
 func withoutParentheses(expression ast.Expr) ast.Expr {
@@ -246,6 +314,7 @@ func withoutParentheses(expression ast.Expr) ast.Expr {
 }
 
 func (r *rewriter) rewriteRange(n *ast.RangeStmt) {
+	r.markKeys(n)
 	switch kind := coreType(r.info.TypeOf(n.X)).(type) {
 	case *types.Chan:
 		r.rewriteChannelRange(n)
@@ -259,7 +328,7 @@ func (r *rewriter) rewriteRange(n *ast.RangeStmt) {
 func (r *rewriter) rewriteChannelRange(n *ast.RangeStmt) {
 	declared, target := "_", "_"
 	if n.Key != nil {
-		target = r.source(n.Key)
+		target = r.rewritten(n.Key)
 	}
 	if n.Tok == token.DEFINE {
 		declared = target

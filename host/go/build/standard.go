@@ -22,15 +22,19 @@ var (
 	replaced = nameTable{
 		"context":      "Cause WithCancel* WithDeadline* WithTimeout*",
 		"io":           "Pipe*",
+		"io/ioutil":    "Temp*",
 		"log":          "Fatal*",
 		"maps":         "All DeleteFunc Keys Values",
 		"math/rand":    "NewSource Seed",
 		"math/rand/v2": "N NewPCG",
 		"net":          "Dial DialTCP DialTimeout Listen ListenTCP ResolveTCPAddr TCPConn TCPListener",
 		"net/http":     "ListenAndServe",
-		"os":           "Exit",
+		"os":           "CreateTemp Exit Getpid Getppid MkdirTemp",
+		"reflect":      "MapIter",
 		"runtime":      "GOMAXPROCS Gosched NumCPU NumGoroutine SetFinalizer",
 		"sync":         "Cond Map Mutex NewCond Once* Pool RWMutex WaitGroup",
+		"syscall":      "Getpid Getppid",
+		unixPackage:    "Getpid Getppid",
 		"time":         "After AfterFunc NewTicker NewTimer Now Since Sleep Tick Ticker Timer Until",
 	}
 
@@ -60,12 +64,11 @@ var (
 		"crypto/tls":   "Client Dial* Listen Server",
 		"database/sql": "Open*",
 		"hash/maphash": "Hash.Sum* MakeSeed",
-		"io/ioutil":    "Temp*",
 		"net":          "Dial[IU]* Dialer.Dial[ITU]* File* ListenConfig.ListenPacket Listen[IMPU]* Lookup* Resolver.*",
-		"os":           "CreateTemp Getpid Getppid MkdirTemp Pipe StartProcess",
+		"os":           "FindProcess Pipe StartProcess",
 		"os/exec":      "Command*",
 		"os/signal":    "Notify*",
-		"reflect":      "Value.Close Value.MapRange Value.*Recv Value.*Send Value.Seq*",
+		"reflect":      "Value.Close Value.MapKeys Value.MapRange Value.*Recv Value.*Send Value.Seq*",
 		"runtime":      "AddCleanup ReadMemStats",
 		"syscall":      systemCalls,
 		unixPackage:    systemCalls,
@@ -75,13 +78,14 @@ var (
 
 const (
 	unixPackage = "golang.org/x/sys/unix"
-	systemCalls = "ClockGettime EpollWait ForkExec Getpid Getrandom Gettimeofday Nanosleep Poll Select Socket* Time"
+	systemCalls = "ClockGettime EpollWait ForkExec Getrandom Gettid Gettimeofday Kill Nanosleep Poll Select Socket* Time"
 )
 
 // A declaration that keeps the import of each package in replaced in use.
 var anchors = map[string]string{"context": "%sContext", "io": "%sWriter", "log": "%sLogger",
 	"maps": "= %sClone[map[int]int]", "math/rand": "%sRand", "math/rand/v2": "%sRand", "net": "%sConn", "net/http": "%sHandler",
-	"os": "%sFile", "reflect": "%sValue", "runtime": "%sError", "sync": "%sLocker", "time": "%sTime"}
+	"os": "%sFile", "reflect": "%sValue", "runtime": "%sError", "sync": "%sLocker", "time": "%sTime",
+	"io/ioutil": "= %sDiscard", "syscall": "%sErrno", unixPackage: "%sErrno"}
 
 // The replacements that have another name in package sched.
 var renamed = map[string]string{"context.AfterFunc": "AfterDone", "net.Pipe": "ConnPair", "reflect.Select": "SelectValues"}
@@ -90,16 +94,22 @@ var renamed = map[string]string{"context.AfterFunc": "AfterDone", "net.Pipe": "C
 var fileMethods = map[string]string{"Sync": "; error", "Write": "[]byte; int error", "WriteAt": "[]byte int64; int error",
 	"WriteString": "string; int error"}
 
+// The methods of reflect.Value that sched.Reflected replaces.
+var reflectedMethods = nameTable{"reflect": "Value.MapKeys Value.MapRange Value.SetIter*"}
+
+// ownerOf returns the path under which the tables list an object's package.
+func ownerOf(object types.Object) string {
+	if strings.HasSuffix(object.Pkg().Path(), "/"+unixPackage) { // it is a copy
+		return unixPackage
+	}
+	return object.Pkg().Path()
+}
+
 func (table nameTable) has(object types.Object) bool {
 	if object == nil || object.Pkg() == nil {
 		return false
 	}
-	owner := object.Pkg().Path()
-	if strings.HasSuffix(owner, "/"+unixPackage) { // it is a copy
-		owner = unixPackage
-	}
-
-	for _, pattern := range strings.Fields(table[owner]) {
+	for _, pattern := range strings.Fields(table[ownerOf(object)]) {
 		if isMatch, _ := path.Match(pattern, nameOf(object)); isMatch {
 			return true
 		}
@@ -125,17 +135,19 @@ func (r *rewriter) describeUse(node ast.Node, what string) string {
 	return fmt.Sprintf("%s:%d uses %s", path.Base(r.file.Name()), r.file.Line(node.Pos()), what)
 }
 
-// warn is for uses that sched.Uncontrolled cannot wrap.
-func (r *rewriter) warn(node ast.Node, what string) {
-	r.warnings = append(r.warnings, "runs may not be exactly reproducible, because "+r.describeUse(node, what))
+// warning returns the start of a call of sched.Uncontrolled or sched.Reached.
+func (r *rewriter) warning(function string, node ast.Node, what string) string {
+	owner := copyPrefix.ReplaceAllString(r.pkg.Path(), "")
+	return fmt.Sprintf("_sched.%s(%q, ", function, r.describeUse(node, what)+" in package "+owner)
 }
 
 // wrapper returns the text to put around a function or a method.
 func (r *rewriter) wrapper(name *ast.Ident) (before, after string) {
 	function, isFunction := r.info.Uses[name].(*types.Func)
-	_, isGeneric := r.info.Instances[name]
 	switch {
-	case !isFunction || function.Pkg() == r.pkg:
+	case r.linked[r.info.Uses[name]] != "":
+		return r.warning("Uncontrolled", name, r.linked[function]), ")"
+	case !isFunction || function.Pkg() == r.pkg || r.isGeneric(name):
 	case syncing.has(function):
 		return "_sched.Syncing(", ")"
 	case writing.has(function):
@@ -143,12 +155,17 @@ func (r *rewriter) wrapper(name *ast.Ident) (before, after string) {
 	case refused.has(function):
 		return fmt.Sprintf("_sched.Refused(%q, ", r.describeUse(name, fullName(function))), ")"
 	case r.isTester:
-	case uncontrolled.has(function) && isGeneric:
-		r.warn(name, fullName(function))
 	case uncontrolled.has(function):
-		return fmt.Sprintf("_sched.Uncontrolled(%q, ", r.describeUse(name, fullName(function))), ")"
+		return r.warning("Uncontrolled", name, fullName(function)), ")"
 	}
 	return "", ""
+}
+
+// markGenericCall warns through the first argument, because a generic function is no value that could be wrapped.
+func (r *rewriter) markGenericCall(call *ast.CallExpr) {
+	if function := r.info.Uses[calledName(call)]; !r.isTester && r.isGeneric(call.Fun) && uncontrolled.has(function) {
+		r.passedTo[call.Args[0]] = r.warning("Reached", call, fullName(function))
+	}
 }
 
 // rewriteName takes an expression that consists of a qualifier, such as "time." or "", and an identifier.
@@ -157,7 +174,7 @@ func (r *rewriter) rewriteName(n ast.Expr, qualifier string, identifier *ast.Ide
 	if !isGlobal(object) {
 		return
 	}
-	owner, name := object.Pkg().Path(), object.Name()
+	owner, name := ownerOf(object), object.Name()
 	_, isFunction := object.(*types.Func)
 	drawsNumber := strings.HasPrefix(owner, "math/rand") && isFunction && !strings.HasPrefix(name, "New")
 	replacement := renamed[owner+"."+name]
@@ -199,6 +216,8 @@ func (r *rewriter) rewriteSelector(n *ast.SelectorExpr) {
 		r.wrap(fmt.Sprintf("_sched.HTTPClient(%q, %s", r.describeUse(n, fullName(member)), addressOperator(receiver)), n.X, ")")
 	case member.Name() == "MapKeys" && receiver.Type.String() == "reflect.Value":
 		r.wrap("_sched.Reflected(", n.X, ")")
+	case reflectedMethods.has(member) && receiver.Type.String() == "*reflect.Value":
+		r.wrap("(*_sched.Reflected)(", n.X, ")")
 	default:
 		before, after := r.wrapper(n.Sel)
 		r.wrap(before, n.X, "")
@@ -244,19 +263,20 @@ func (r *rewriter) markWriter(call *ast.CallExpr) {
 	switch _, isTuple := r.info.TypeOf(call.Args[0]).(*types.Tuple); {
 	case isTuple:
 	case takingWriter.has(r.info.Uses[name.Sel]):
-		r.passedTo[call.Args[0]] = "_sched.Writer"
+		r.passedTo[call.Args[0]] = "_sched.Writer("
 	case takingLogWriter.has(r.info.Uses[name.Sel]):
-		r.passedTo[call.Args[0]] = "_sched.LogWriter"
+		r.passedTo[call.Args[0]] = "_sched.LogWriter("
 	}
 }
 
-// checkBody finds a function that go:linkname takes from Go's runtime, and that reads the clock, draws numbers or waits.
-func (r *rewriter) checkBody(n *ast.FuncDecl) {
-	if n.Body != nil {
-		return
-	}
-	link := regexp.MustCompile(`//go:linkname ` + n.Name.Name + ` ((runtime|sync|time)\.\w*(time|now|rand|hash|[Ss]em|park)\w*)`)
-	if match := link.FindStringSubmatch(r.text); match != nil {
-		r.warn(n, match[1])
+var linkname = regexp.MustCompile(`//go:linkname (\w+) ((runtime|sync|time)\.\w*(time|now|rand|hash|[Ss]em|park)\w*)`)
+
+// findLinked adds the functions that go:linkname takes from Go's runtime, and that read the clock, draw numbers or wait.
+// It maps them to their original names.
+func findLinked(linked map[types.Object]string, pkg *types.Package, text string) {
+	for _, match := range linkname.FindAllStringSubmatch(text, -1) {
+		if function, isFunction := pkg.Scope().Lookup(match[1]).(*types.Func); isFunction {
+			linked[function] = match[2]
+		}
 	}
 }

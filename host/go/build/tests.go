@@ -273,8 +273,7 @@ func testsMain(p *program) string {
 			statements += fmt.Sprintf("m.Tests[%q] = lab.%[1]s;", name)
 		}
 	}
-	return fmt.Sprintf(testsSource, p.top().Path, imports, p.top().Version >= 23, p.harness(),
-		append(p.MissingHooks, p.warnings...), statements)
+	return fmt.Sprintf(testsSource, p.top().Path, imports, p.top().Version >= 23, p.harness(), p.MissingHooks, statements)
 }
 
 var isTestType = regexp.MustCompile(`^func\((\w+ )?\*ringside/testing\.T\)$`).MatchString

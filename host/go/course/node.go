@@ -27,8 +27,7 @@ type program struct {
 }
 
 // Main runs the node. The program's argument is the part of the lab.
-func Main(lab Lab, warnings []string) {
-	ringside.Warnings = warnings
+func Main(lab Lab) {
 	lab.part = part(os.Args[1])
 
 	os.Stdout = nil // the rehearsal's debug output would confuse the student
@@ -82,7 +81,7 @@ func (p program) start(conn *ringside.Conn) ringside.Driver {
 	n := &node{Conn: conn, disk: openDisk(conn.Dir), waiting: map[command]attempt{},
 		links: make([]link, len(conn.Nodes)), calls: map[int64]call{},
 		lastCall: sched.Rand.Int63n(1 << 40)} // a restarted node must not get replies to old calls
-	n.Accept(body{"reset": true, "retries": true, "syncs": true, "min_nodes": 3,
+	n.Accept(body{"reset": true, "retries": true, "syncs": true, "min_nodes": 3, "trials": true, "checks_applies": true,
 		"elections_only": !p.lab.part.hasLog(), "volatile": !p.lab.part.persists()})
 
 	saved := n.disk.last

@@ -7,21 +7,25 @@ package sched
 import "reflect"
 
 type operation struct {
-	channel  uintptr
-	isSend   bool
-	value    any             // to send
-	try      func() bool     // performs the operation on the Go channel, unless that would block
-	complete func(value any) // makes the proxy ready
-	waiter   *goroutine
-	siblings []*operation // all cases of the same select
+	channel   uintptr
+	isSend    bool
+	value     any             // to send
+	try       func() bool     // performs the operation on the Go channel, unless that would block
+	complete  func(value any) // makes the proxy ready
+	waiter    *goroutine
+	siblings  []*operation // all cases of the same select
+	isRefused bool         // the channel was closed while this send waited
 }
+
+// A Select collects the cases of one select statement while Go evaluates them.
+type Select struct{ cases []*operation }
 
 var blocked = map[uintptr][]*operation{} // by channel, oldest first
 
 func address(channel any) uintptr { return reflect.ValueOf(channel).Pointer() }
 
 // ReceiveCase replaces the channel in `case v := <-channel`.
-func ReceiveCase[T any](channel <-chan T) <-chan T {
+func ReceiveCase[T any](s *Select, channel <-chan T) <-chan T {
 	proxy := make(chan T, 1)
 	op := &operation{channel: address(channel), complete: func(value any) { proxy <- *value.(*T) }}
 	op.try = func() bool {
@@ -36,12 +40,12 @@ func ReceiveCase[T any](channel <-chan T) <-chan T {
 			return false
 		}
 	}
-	current.cases = append(current.cases, op)
+	s.cases = append(s.cases, op)
 	return proxy
 }
 
-// SendCase turns `case channel <- v` into `case <-SendCase(channel)(v)`.
-func SendCase[T any](channel chan<- T) func(T) <-chan struct{} {
+// SendCase turns `case channel <- v` into `case <-SendCase(s, channel)(v)`.
+func SendCase[T any](s *Select, channel chan<- T) func(T) <-chan struct{} {
 	return func(value T) <-chan struct{} {
 		if Watch.Send != nil {
 			observe(func() { Watch.Send(value) })
@@ -58,26 +62,23 @@ func SendCase[T any](channel chan<- T) func(T) <-chan struct{} {
 				return false
 			}
 		}
-		current.cases = append(current.cases, op)
+		s.cases = append(s.cases, op)
 		return proxy
 	}
 }
 
-// Select is added to each select statement as its last case, which is never chosen. Go evaluates it after
-// the other count cases. It performs one of them, or none if that would block and there is a default.
-func Select(count int, hasDefault bool) <-chan struct{} {
+// Choose is added to each select statement as its last case, which is never chosen. Go evaluates it after
+// the other cases. It performs one of them, or none if that would block and there is a default.
+func (s *Select) Choose(hasDefault bool) <-chan struct{} {
 	Preempt()
-	performOne(count, hasDefault)
+	s.performOne(hasDefault)
 	return nil
 }
 
-func performOne(count int, hasDefault bool) {
-	rest := len(current.cases) - count
-	cases := current.cases[rest:]
-	current.cases = current.cases[:rest:rest]
-
+func (s *Select) performOne(hasDefault bool) {
+	cases := s.cases
 	for i := range cases {
-		if untried := count - i; untried > 1 {
+		if untried := len(cases) - i; untried > 1 {
 			other := i + choices.order.below(untried)
 			cases[i], cases[other] = cases[other], cases[i]
 		}
@@ -97,6 +98,12 @@ func performOne(count int, hasDefault bool) {
 	}
 	defer withdraw(cases) // if the goroutine is killed
 	block(forChannel)
+
+	for _, op := range cases {
+		if op.isRefused {
+			op.try() // panics
+		}
+	}
 }
 
 func (op *operation) perform() bool {
@@ -129,13 +136,7 @@ func (op *operation) release() {
 
 func withdraw(cases []*operation) {
 	for _, op := range cases {
-		list := blocked[op.channel]
-		for i := range list {
-			if list[i] == op {
-				blocked[op.channel] = append(list[:i], list[i+1:]...)
-				break
-			}
-		}
+		blocked[op.channel] = without(blocked[op.channel], op)
 		if len(blocked[op.channel]) == 0 {
 			delete(blocked, op.channel)
 		}
@@ -144,8 +145,9 @@ func withdraw(cases []*operation) {
 
 // Receive replaces the channel in `<-channel`.
 func Receive[T any](channel <-chan T) <-chan T {
-	proxy := ReceiveCase(channel)
-	Select(1, false)
+	var s Select
+	proxy := ReceiveCase(&s, channel)
+	s.Choose(false)
 	return proxy
 }
 
@@ -156,20 +158,29 @@ func RangeChannel[T any](channel <-chan T) (same <-chan T, zero T) { return chan
 func Send[T any](channel chan<- T) func(T) {
 	return func(value T) {
 		preemptSender(channel, value)
-		SendCase(channel)(value)
-		performOne(1, false)
+		var s Select
+		SendCase(&s, channel)(value)
+		s.performOne(false)
 	}
 }
 
 // Offer sends a value, unless that would block.
 func Offer[T any](channel chan<- T, value T) {
-	SendCase(channel)(value)
-	performOne(1, true)
+	var s Select
+	SendCase(&s, channel)(value)
+	s.performOne(true)
 }
 
 // Close replaces close.
 func Close(channel any) {
 	Preempt()
 	reflect.ValueOf(channel).Close()
-	serve(address(channel))
+
+	for key := address(channel); len(blocked[key]) > 0; {
+		op := blocked[key][0]
+		if op.isRefused = op.isSend; !op.isSend { // the sender panics, not the caller
+			op.try()
+		}
+		op.release()
+	}
 }

@@ -58,10 +58,19 @@ func Fail(format string, arguments ...any) {
 }
 
 // Fatal, Fatalf, Fatalln and Exit replace functions that would end the process without naming a line.
-func Fatal(values ...any)                 { panic(strings.TrimSpace(fmt.Sprint(values...))) }
+func Fatal(values ...any)                 { abort(strings.TrimSpace(fmt.Sprint(values...))) }
 func Fatalf(format string, values ...any) { Fatal(fmt.Sprintf(format, values...)) }
 func Fatalln(values ...any)               { Fatal(fmt.Sprintln(values...)) }
 func Exit(code int)                       { Fatalf("os.Exit(%d)", code) }
+
+// abort is a panic that the code under test cannot recover from. It never returns.
+func abort(text string) {
+	if current != root {
+		defer block(forTime)
+		defer func() { failWithPanic(recover()) }()
+	}
+	panic(text)
+}
 
 // A reason says why a goroutine is not running.
 type reason string
@@ -137,7 +146,7 @@ func Loop() {
 func pauseIfBusy() {
 	g := current
 	isBusy := g.iterations >= pauseIterations || g.isSpinner && g.iterations >= spinnerIterations
-	if !isBusy || g.locks > 0 || !g.isPreemptible() {
+	if !isBusy || len(g.locks) > 0 || !g.isPreemptible() {
 		return
 	}
 

@@ -30,7 +30,8 @@ var escaped any // keeps keys off the stack, which can move
 
 func rankOf(address uintptr) int {
 	if ranks[address] == 0 && address != 0 {
-		warnUncontrolled(fmt.Sprintf("%v uses the order of a map that the standard library has filled with pointers", currentLines()))
+		const what = "the order of a map that the standard library has filled with pointers"
+		warnUncontrolled(fmt.Sprintf("%s uses %s in package %s", currentLines(), what, currentPackage()))
 	}
 	return ranks[address]
 }
@@ -62,47 +63,86 @@ func describeKey(text []byte, key reflect.Value, rank func(uintptr) int) []byte 
 	return append(text, ' ')
 }
 
-// A Reflected replaces the receiver of reflect.Value.MapKeys.
-type Reflected reflect.Value
+type entry struct {
+	key, value reflect.Value
+	text       string
+}
 
-func (m Reflected) MapKeys() []reflect.Value {
-	keys := reflect.Value(m).MapKeys()
-	if len(keys) < 2 {
-		return keys
+// shuffledEntries returns the entries of a map in an order that depends only on the seed.
+func shuffledEntries(m reflect.Value) []entry {
+	sorted := make([]entry, 0, m.Len())
+	for all := m.MapRange(); all.Next(); {
+		sorted = append(sorted, entry{key: all.Key(), value: all.Value()})
+	}
+	if len(sorted) < 2 {
+		return sorted
 	}
 
-	type describedKey struct {
-		text string
-		key  reflect.Value
-	}
-	sorted := make([]describedKey, len(keys))
-	for i, key := range keys {
-		sorted[i] = describedKey{string(describeKey(nil, key, rankOf)), key}
+	for i := range sorted {
+		sorted[i].text = string(describeKey(nil, sorted[i].key, rankOf))
 	}
 	sort.Slice(sorted, func(i, j int) bool { return sorted[i].text < sorted[j].text })
-
 	if isInLibrary() {
-		for i := range keys {
-			keys[i] = sorted[i].key
-		}
-		return keys
+		return sorted
 	}
-	for i, position := range Rand.Perm(len(keys)) {
-		keys[i] = sorted[position].key
+
+	shuffled := make([]entry, len(sorted))
+	for i, position := range Rand.Perm(len(sorted)) {
+		shuffled[i] = sorted[position]
+	}
+	return shuffled
+}
+
+// A MapIter replaces reflect.MapIter.
+type MapIter struct {
+	table   reflect.Value
+	rest    []entry // nil before the first call of Next
+	current entry
+}
+
+func (m *MapIter) Reset(table reflect.Value) { *m = MapIter{table: table} }
+func (m *MapIter) Key() reflect.Value        { return m.current.key }
+func (m *MapIter) Value() reflect.Value      { return m.current.value }
+
+// Next moves to the next entry that still exists.
+func (m *MapIter) Next() bool {
+	if m.rest == nil {
+		m.rest = shuffledEntries(m.table)
+	}
+	for len(m.rest) > 0 {
+		m.current, m.rest = m.rest[0], m.rest[1:]
+		if value := m.table.MapIndex(m.current.key); value.IsValid() {
+			m.current.value = value
+			return true
+		}
+		if key := m.current.key; key.CanInterface() && key.Interface() != key.Interface() { // no lookup finds NaN
+			return true
+		}
+	}
+	return false
+}
+
+// A Reflected replaces a reflect.Value as the receiver of these methods.
+type Reflected reflect.Value
+
+func (v Reflected) MapRange() *MapIter      { return &MapIter{table: reflect.Value(v)} }
+func (v Reflected) SetIterKey(m *MapIter)   { reflect.Value(v).Set(m.Key()) }
+func (v Reflected) SetIterValue(m *MapIter) { reflect.Value(v).Set(m.Value()) }
+
+func (v Reflected) MapKeys() []reflect.Value {
+	keys := []reflect.Value{}
+	for _, e := range shuffledEntries(reflect.Value(v)) {
+		keys = append(keys, e.key)
 	}
 	return keys
 }
 
 // A Cursor visits the entries of a map in random order.
-type Cursor struct {
-	entries reflect.Value
-	keys    []reflect.Value
-}
+type Cursor struct{ entries MapIter }
 
 // RangeAs is Range for keys that contain interfaces, which are not comparable until Go 1.20.
 func RangeAs[K, V any](m any) (cursor *Cursor, key K, value V) {
-	entries := reflect.ValueOf(m)
-	return &Cursor{entries, Reflected(entries).MapKeys()}, key, value
+	return &Cursor{MapIter{table: reflect.ValueOf(m)}}, key, value
 }
 
 // Range turns `for k, v := range m` into `for c, k, v := Range(m); c.Next(&k, &v);`.
@@ -110,16 +150,12 @@ func Range[M ~map[K]V, K comparable, V any](m M) (*Cursor, K, V) { return RangeA
 
 // Next stores the next entry that still exists. Either pointer may be nil.
 func (c *Cursor) Next(key, value any) bool {
-	for len(c.keys) > 0 {
-		next := c.keys[0]
-		c.keys = c.keys[1:]
-		if found := c.entries.MapIndex(next); found.IsValid() {
-			storeIn(key, next)
-			storeIn(value, found)
-			return true
-		}
+	if !c.entries.Next() {
+		return false
 	}
-	return false
+	storeIn(key, c.entries.Key())
+	storeIn(value, c.entries.Value())
+	return true
 }
 
 func storeIn(pointer any, value reflect.Value) {

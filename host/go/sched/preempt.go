@@ -18,7 +18,7 @@ var (
 	// StallMax is how long a preempted goroutine may sleep. Leave it 0 if state is read after Run.
 	StallMax time.Duration
 	// StallsSender returns how long a goroutine is stalled before it sends a value, or 0. It is only
-	// asked about goroutines that have just started or released their last lock. Reset removes it.
+	// asked about goroutines that are at rest, and hold no lock that is wanted. Reset removes it.
 	StallsSender func(value any) time.Duration
 
 	choices   schedule
@@ -130,7 +130,7 @@ func Preempt() {
 		return
 	}
 
-	wantsStall := StallMax > 0 && g.locks == 0 && choices.dice.below(stallOdds) == 0 && mayStall(Anywhere)
+	wantsStall := StallMax > 0 && !g.holdsWantedLock() && choices.dice.below(stallOdds) == 0 && mayStall(Anywhere)
 	hasRival := len(runnable)+len(preempted) > 0
 	if !wantsStall && !hasRival || !grantPreemption(here()) {
 		return
@@ -141,6 +141,12 @@ func Preempt() {
 	} else {
 		preempted.standAside()
 	}
+}
+
+func preemptBeforeLock() {
+	g, wasAtRest := current, current.isAtRest
+	Preempt()
+	g.isAtRest = wasAtRest
 }
 
 // Preempted is Preempt within an expression.
@@ -204,10 +210,23 @@ func stall(length time.Duration) {
 	suspend()
 }
 
-func (g *goroutine) endStall() {
-	if g.stall != nil && g.stall.Stop() {
+// endStall returns false if the goroutine was not stalled.
+func (g *goroutine) endStall() bool {
+	wasStalled := g.stall != nil && g.stall.Stop()
+	if wasStalled {
 		g.wake()
 	}
+	return wasStalled
+}
+
+// A stall with such a lock would only stop the whole peer, or expose half of a change.
+func (g *goroutine) holdsWantedLock() bool {
+	for _, lock := range g.locks {
+		if lock.isWanted {
+			return true
+		}
+	}
+	return false
 }
 
 // Settle ends all stalls, and returns when the other goroutines are blocked.
@@ -222,7 +241,7 @@ func Settle() {
 
 // yieldToPreempted is for a loop that may be polling for the work of a preempted or stalled goroutine.
 func yieldToPreempted() {
-	if current.locks > 0 && current.iterations == pauseIterations { // it will not let time pass
+	if len(current.locks) > 0 && current.iterations == pauseIterations { // it will not let time pass
 		Settle()
 	} else if len(preempted) > 0 {
 		deferring.standAside()
@@ -253,7 +272,7 @@ func preemptSender(channel, value any) {
 			first.endStall()
 			deferring.standAside()
 		}
-	case current.isAtRest:
+	case current.isAtRest && !current.holdsWantedLock():
 		if length := StallsSender(value); length > 0 {
 			*first = stalledSender{current, address(channel), here()}
 			stall(length)

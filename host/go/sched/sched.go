@@ -23,20 +23,19 @@ type goroutine struct {
 	group  *Group
 	body   func()
 	resume chan *goroutine // of its worker, or nil before it first runs
-	cases  []*operation    // of the select statements that are being evaluated
 
 	waitsFor reason
 	wanted   *RWMutex      // if it waits for a lock
 	site     site          // where it last blocked
 	since    time.Duration // when it last blocked
 
-	locks      int // how many it holds
-	iterations int // of all loops, since it last blocked
-	pauses     int // how often in a row it was paused because it did not block
+	locks      []*RWMutex // those that it holds
+	iterations int        // of all loops, since it last blocked
+	pauses     int        // how often in a row it was paused because it did not block
 	isSpinner  bool
 
 	atomic   int    // the depth of calls of Atomically
-	isAtRest bool   // it has just started, or released its last lock
+	isAtRest bool   // it has just started, or released a lock, and has at most taken locks since
 	stall    *Timer // ends its latest stall
 
 	libraryCalls int // the depth of calls of EnterLibrary
@@ -159,7 +158,7 @@ func (g *goroutine) wake() { runnable = append(runnable, g) }
 func block(why reason) {
 	checkSwitches()
 	g := current
-	if g.locks > 0 || why == forLock { // reading the stack is slow
+	if len(g.locks) > 0 || why == forLock { // reading the stack is slow
 		g.site = here()
 	}
 	g.waitsFor, g.since = why, now

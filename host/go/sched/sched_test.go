@@ -91,7 +91,7 @@ func TestOperationsCanPreempt(t *testing.T) {
 		"lock":   func() { new(Mutex).Lock() },
 		"rlock":  func() { new(RWMutex).RLock() },
 		"send":   func() { Send(make(chan int, 1))(1) },
-		"select": func() { Select(0, true) },
+		"select": func() { new(Select).Choose(true) },
 		"close":  func() { Close(make(chan int)) },
 		"atomic": func() { Preempted(0) },
 	} {
@@ -176,6 +176,39 @@ func TestStalledSenderIsOvertakenOnlyByPreemption(t *testing.T) {
 	}
 	senders.expect(t, "b")
 	senders.after(func() { Replay(Trial{}, nil) }).expect(t, "a")
+}
+
+func TestHolderStallsUntilItsLockIsWanted(t *testing.T) {
+	senders := func(prepare, meanwhile func(*Mutex)) program {
+		return func(output *string) {
+			var lock Mutex
+			prepare(&lock)
+			StallsSender = func(any) time.Duration { return time.Second }
+			channel := make(chan string, 2)
+			spawn(func() {
+				lock.Lock()
+				Send(channel)("a")
+				lock.Unlock()
+			})
+
+			Sleep(time.Millisecond)
+			meanwhile(&lock)
+			Offer(channel, "b")
+			*output = <-Receive(channel)
+		}
+	}
+	ignore := func(*Mutex) {}
+	take := func(lock *Mutex) { lock.Lock(); lock.Unlock() }
+
+	senders(ignore, ignore).expect(t, "b")
+	senders(take, ignore).expect(t, "b")
+	senders(func(lock *Mutex) { lock.Lock(); Saved(); lock.Unlock() }, ignore).expect(t, "a")
+	senders(func(lock *Mutex) { Atomically(func() { take(lock) }) }, ignore).expect(t, "a")
+	senders(ignore, func(lock *Mutex) {
+		if take(lock); now >= time.Second {
+			Fail("the stall has continued")
+		}
+	}).expect(t, "a")
 }
 
 func TestStallsKeepTheirShare(t *testing.T) {

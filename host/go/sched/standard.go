@@ -33,9 +33,27 @@ func (p *Pool) Get() (item any) {
 	return item
 }
 
+// If f panics, each call of the result panics with the same value.
 func OnceFunc(f func()) func() {
 	var once Once
-	return func() { once.Do(f) }
+	var failure any
+	hasReturned := false
+	first := func() {
+		defer func() {
+			if !hasReturned {
+				failure = recover()
+				panic(failure) // here, the stack still contains f
+			}
+		}()
+		f()
+		hasReturned = true
+	}
+
+	return func() {
+		if once.Do(first); !hasReturned {
+			panic(failure)
+		}
+	}
 }
 
 func OnceValue[T any](f func() T) func() T {
@@ -61,20 +79,20 @@ func SetFinalizer(object, finalizer any) {}
 
 // SelectValues replaces reflect.Select.
 func SelectValues(cases []reflect.SelectCase) (chosen int, received reflect.Value, isOpen bool) {
-	count, hasDefault := 0, false
+	var s Select
+	hasDefault := false
 	for i, c := range cases {
 		if i := i; c.Dir == reflect.SelectDefault {
 			chosen, hasDefault = i, true
 		} else if c.Chan.IsValid() {
-			count++
-			addCase(c, func(value reflect.Value, ok bool) { chosen, received, isOpen = i, value, ok })
+			s.add(c, func(value reflect.Value, ok bool) { chosen, received, isOpen = i, value, ok })
 		}
 	}
-	Select(count, hasDefault)
+	s.Choose(hasDefault)
 	return chosen, received, isOpen
 }
 
-func addCase(c reflect.SelectCase, finish func(received reflect.Value, isOpen bool)) {
+func (s *Select) add(c reflect.SelectCase, finish func(received reflect.Value, isOpen bool)) {
 	op := &operation{channel: c.Chan.Pointer(), isSend: c.Dir == reflect.SelectSend}
 	if op.isSend {
 		op.value = reflect.New(c.Chan.Type().Elem()).Interface()
@@ -89,7 +107,7 @@ func addCase(c reflect.SelectCase, finish func(received reflect.Value, isOpen bo
 		}
 		return chosen == 0
 	}
-	current.cases = append(current.cases, op)
+	s.cases = append(s.cases, op)
 }
 
 // A pipe replaces io.Pipe.

@@ -4,13 +4,18 @@ package sched
 
 import "sync"
 
+// As in Go, a waiting writer keeps new readers out, and they enter together when a writer unlocks.
 type RWMutex struct {
 	isLocked bool
 	readers  []*goroutine
 	holder   *goroutine // the writer, or one of the readers
 	site     site       // where it was last locked
-	waiting  queue
-	writers  int // they are waiting, and keep new readers out
+
+	waitingWriters, waitingReaders queue
+	writers                        int // they are waiting, or have been woken
+
+	// Others need this lock, or it guards the state that they read. Its holders don't stall.
+	isWanted bool
 }
 
 type Mutex struct{ lock RWMutex }
@@ -20,78 +25,128 @@ func (m *Mutex) TryLock() bool { return m.lock.TryLock() }
 func (m *Mutex) Unlock()       { m.lock.Unlock() }
 
 func (m *RWMutex) admitsWriter() bool { return !m.isLocked && len(m.readers) == 0 }
-func (m *RWMutex) admitsReader() bool { return !m.isLocked && (m.writers == 0 || len(m.readers) == 0) }
+func (m *RWMutex) admitsReader() bool { return !m.isLocked && m.writers == 0 }
 
-func (m *RWMutex) TryLock() bool  { return tryLock(m.admitsWriter, m.Lock) }
-func (m *RWMutex) TryRLock() bool { return tryLock(m.admitsReader, m.RLock) }
+func (m *RWMutex) TryLock() bool  { return m.try(m.admitsWriter, m.addWriter) }
+func (m *RWMutex) TryRLock() bool { return m.try(m.admitsReader, m.addReader) }
 
-func tryLock(isFree func() bool, lock func()) bool {
-	if Preempt(); !isFree() {
+func (m *RWMutex) try(isFree func() bool, add func(*goroutine, site)) bool {
+	if preemptBeforeLock(); !isFree() {
+		m.want()
 		return false
 	}
-	Atomically(lock)
+	add(current, here())
 	return true
 }
 
 func (m *RWMutex) Lock() {
-	Preempt()
+	preemptBeforeLock()
 	m.writers++
-	defer func() { m.writers-- }()
-	for !m.admitsWriter() {
-		m.wait()
-	}
+	defer func() {
+		if m.writers--; m.admitsReader() { // the writer was killed
+			m.admitReaders()
+		}
+	}()
 
-	m.isLocked, m.holder, m.site = true, current, here()
-	current.locks++
+	for !m.admitsWriter() {
+		m.wait(&m.waitingWriters)
+	}
+	m.addWriter(current, here())
 }
 
 func (m *RWMutex) RLock() {
-	Preempt()
-	for !m.admitsReader() {
-		m.wait()
+	if preemptBeforeLock(); m.admitsReader() {
+		m.addReader(current, here())
+	} else {
+		m.wait(&m.waitingReaders)
 	}
-
-	m.readers, m.holder, m.site = append(m.readers, current), current, here()
-	current.locks++
 }
 
-func (m *RWMutex) wait() {
+func (m *RWMutex) addWriter(g *goroutine, at site) {
+	m.isLocked = true
+	m.addHolder(g, at)
+}
+
+func (m *RWMutex) addReader(g *goroutine, at site) {
+	m.readers = append(m.readers, g)
+	m.addHolder(g, at)
+}
+
+func (m *RWMutex) addHolder(g *goroutine, at site) {
+	m.holder, m.site, g.locks = g, at, append(g.locks, m)
+	if g.atomic > 0 { // an adapter asks for the state
+		m.isWanted = true
+	}
+}
+
+func (m *RWMutex) admitReaders() {
+	m.waitingReaders.dropKilled()
+	for _, g := range m.waitingReaders {
+		m.addReader(g, g.site)
+	}
+	m.waitingReaders.wakeAll()
+}
+
+// want ends the stalls of the holders. If a stall is not the cause of the wait, the lock counts as wanted for good.
+func (m *RWMutex) want() {
+	wasStalled := m.holder.endStall()
+	for _, g := range m.readers {
+		wasStalled = g.endStall() || wasStalled
+	}
+	m.isWanted = m.isWanted || !wasStalled
+}
+
+func (m *RWMutex) wait(q *queue) {
 	lockWaiters++
 	defer func() { lockWaiters-- }()
+	m.want()
 	current.wanted = m
-	m.waiting.wait(forLock)
+	q.wait(forLock)
 }
 
 func (m *RWMutex) Unlock() {
 	if !m.isLocked {
-		panic("sync: unlock of unlocked mutex")
+		abort("sync: unlock of unlocked mutex")
 	}
 	m.isLocked = false
-	m.holder.locks--
+	m.holder.locks = without(m.holder.locks, m)
+	m.admitReaders()
 	m.release()
 }
 
 func (m *RWMutex) RUnlock() {
 	if len(m.readers) == 0 {
-		panic("sync: RUnlock of unlocked RWMutex")
+		abort("sync: RUnlock of unlocked RWMutex")
 	}
-	own := len(m.readers) - 1
-	for own > 0 && m.readers[own] != current {
-		own--
+	reader := m.readers[0] // any goroutine may unlock for it
+	for _, g := range m.readers {
+		if g == current {
+			reader = g
+		}
 	}
-	m.readers[own].locks--
+	reader.locks = without(reader.locks, m)
 
-	if m.readers = append(m.readers[:own], m.readers[own+1:]...); len(m.readers) > 0 {
+	if m.readers = without(m.readers, reader); len(m.readers) > 0 {
 		m.holder = m.readers[0]
 	}
 	m.release()
 }
 
 func (m *RWMutex) release() {
-	m.waiting.wakeAll()
+	m.waitingWriters.wakeAll()
 	pauseIfBusy()
 	Preempt()
-	current.isAtRest = current.locks == 0
+	current.isAtRest = true
+}
+
+// without removes the first occurrence of an item, in place.
+func without[T comparable](list []T, item T) []T {
+	for i := range list {
+		if list[i] == item {
+			return append(list[:i], list[i+1:]...)
+		}
+	}
+	return list
 }
 
 type readLocker struct{ *RWMutex }

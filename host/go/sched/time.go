@@ -23,6 +23,7 @@ func init() { Reset(0, 0) }
 // Reset sets the clock, seeds the random numbers and clears Failure. Kill all groups first.
 func Reset(start time.Duration, seed int64) {
 	seedRandom(seed)
+	seedProcess(seed)
 	// Some solutions seed their own generator from the clock, so the peers' clocks differ a little.
 	epoch = time.Unix(1_600_000_000, Rand.Int63n(int64(time.Millisecond/2)))
 
@@ -180,6 +181,9 @@ type Ticker struct {
 }
 
 func NewTicker(period time.Duration) *Ticker {
+	if period <= 0 {
+		panic("non-positive interval for NewTicker")
+	}
 	timer := NewTimer(period)
 	send := timer.fire
 	timer.fire = func() {
@@ -189,10 +193,19 @@ func NewTicker(period time.Duration) *Ticker {
 	return &Ticker{timer.C, timer, &period}
 }
 
-func Tick(period time.Duration) <-chan time.Time { return NewTicker(period).C }
-func (t *Ticker) Stop()                          { t.timer.Stop() }
+func Tick(period time.Duration) <-chan time.Time {
+	if period <= 0 {
+		return nil
+	}
+	return NewTicker(period).C
+}
+
+func (t *Ticker) Stop() { t.timer.Stop() }
 
 func (t *Ticker) Reset(period time.Duration) {
+	if period <= 0 {
+		panic("non-positive interval for Ticker.Reset")
+	}
 	*t.period = period
 	t.timer.Reset(period)
 }

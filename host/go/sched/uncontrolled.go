@@ -5,6 +5,7 @@ package sched
 import (
 	"fmt"
 	"os"
+	"reflect"
 	"regexp"
 	"runtime"
 	"strings"
@@ -14,12 +15,36 @@ import (
 // EarlyWarnings contains the warnings from the initialization of packages, before Warn can be set.
 var EarlyWarnings []string
 
-// Uncontrolled replaces a function such as net.Dial. It warns only if the line is reached, because libraries
+// Uncontrolled replaces a function such as os.Pipe. It warns only if the function is called, because libraries
 // contain much code that an adapter never uses.
-func Uncontrolled[T any](use string, value T) T {
-	warnUncontrolled(use)
-	return value
+func Uncontrolled[F any](use string, f F) F {
+	function := reflect.ValueOf(f)
+	call := function.Call
+	if function.Type().IsVariadic() {
+		call = function.CallSlice
+	}
+
+	return reflect.MakeFunc(function.Type(), func(arguments []reflect.Value) []reflect.Value {
+		warnUncontrolled(use)
+		return call(arguments)
+	}).Interface().(F)
 }
+
+// Reached replaces an operand of something that cannot be replaced itself, and warns at once.
+func Reached[T any](use string, operand T) T {
+	warnUncontrolled(use)
+	return operand
+}
+
+// currentPackage returns the import path of the innermost rewritten function.
+func currentPackage() string {
+	for _, f := range currentFrames() {
+		return functionName.ReplaceAllString(f.function, "$1")
+	}
+	return "main"
+}
+
+var functionName = regexp.MustCompile(`^ringside/l[ai]b/((?:[^(\[]*/)?[^.]*).*`)
 
 func warnUncontrolled(use string) {
 	text := "runs may not be exactly reproducible, because " + use
@@ -78,7 +103,10 @@ func blockedCall(stack []uintptr) (call string) {
 		frame, hasMore = frames.Next()
 
 		isRewritten := isUserFile(frame.File) || strings.HasPrefix(frame.File, moduleFolder+"lib/")
+		isWrapper := strings.HasPrefix(frame.Function, "reflect.") || strings.Contains(frame.Function, "sched.Uncontrolled[")
 		switch {
+		case isWrapper:
+			continue
 		case waitingFunctions.MatchString(frame.Function):
 			isWaiting = true
 		case isWaiting && isRewritten:

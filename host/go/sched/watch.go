@@ -19,7 +19,13 @@ var Watch Watchers
 
 // Wrote and Saved are inserted by the builder.
 func Wrote() { notify(Watch.Write) }
-func Saved() { notify(Watch.Save) }
+
+func Saved() {
+	for _, lock := range current.locks {
+		lock.isWanted = true // it guards the persistent state
+	}
+	notify(Watch.Save)
+}
 
 func notify(watcher func()) {
 	if watcher != nil {

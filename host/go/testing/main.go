@@ -107,7 +107,9 @@ func Main(m *M) {
 		}
 	}
 
-	result.Warnings = m.Warnings
+	for _, text := range append(m.Warnings, sched.EarlyWarnings...) {
+		warn(text)
+	}
 	sched.Warn = warn
 	sched.IsHarness = m.isHarness
 	sched.Reset(0, hash(request.Test, request.Seed))

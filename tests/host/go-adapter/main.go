@@ -22,7 +22,12 @@ type adapter struct {
 	ticks int
 }
 
-func main() { ringside.Main(ringside.Body{"syncs": true, "retries": true}, start) }
+func main() {
+	if strings.HasPrefix(mode, "applies-") {
+		ringside.Main(ringside.Body{"checks_applies": mode != "applies-without-index"}, startApplier)
+	}
+	ringside.Main(ringside.Body{"syncs": true, "retries": true}, start)
+}
 
 func start(node *ringside.Node) ringside.Adapter {
 	flags := os.O_CREATE | os.O_APPEND | os.O_WRONLY
@@ -71,7 +76,7 @@ func (a *adapter) finishWrite() {
 		go a.file.Sync()
 	case "standard":
 		checkStandardLibrary()
-		panic("orders " + orders())
+		panic("orders " + orders() + " names " + names(a.node.Dir))
 	case "blocked":
 		end, _, _ := os.Pipe()
 		end.Read(make([]byte, 1))
@@ -79,6 +84,9 @@ func (a *adapter) finishWrite() {
 		var lock sync.Mutex
 		lock.Lock()
 		go func() { lock.Lock() }()
-		os.Getpid()
+		_ = os.Pipe
+		os.FindProcess(1)
+	case "linked":
+		fastrand()
 	}
 }

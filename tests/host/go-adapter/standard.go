@@ -1,15 +1,25 @@
 package main
 
 import (
+	"bytes"
 	"context"
+	"encoding/gob"
 	"fmt"
 	"hash/crc32"
 	"io"
+	"io/ioutil"
 	"log"
+	"os"
+	"path/filepath"
 	"reflect"
 	"sync"
+	"syscall"
 	"time"
+	_ "unsafe"
 )
+
+//go:linkname fastrand runtime.fastrand
+func fastrand() uint32
 
 func expect(isTrue bool) {
 	if !isTrue {
@@ -44,17 +54,44 @@ func orders() string {
 	for _, key := range reflect.ValueOf(pairs).MapKeys() {
 		order = append(order, pairs[key.Interface().(pair)])
 	}
+	for entries := reflect.ValueOf(pairs).MapRange(); entries.Next(); {
+		order = append(order, entries.Value().Int())
+	}
 	var key any
 	for key = range values {
 		order = append(order, values[key])
 	}
 	shared.Range(func(_, value any) bool { order = append(order, value); return true })
 
-	expect(len(order) == 83)
+	expect(len(order) == 104)
 	return fmt.Sprint(crc32.ChecksumIEEE([]byte(fmt.Sprint(order))))
 }
 
-var checks = []func(){checkLoopVariables, checkPipe, checkSelect, checkContexts, checkLogger}
+// names returns a hash of names that must depend only on the seed.
+func names(folder string) string {
+	expect(os.Getpid() == syscall.Getpid())
+	file, _ := os.CreateTemp("", "a*.tmp")
+	subfolder, _ := ioutil.TempDir(folder, "b")
+	expect(filepath.Ext(file.Name()) == ".tmp" && filepath.Dir(subfolder) == folder && os.Remove(subfolder) == nil)
+
+	text := fmt.Sprint(os.Getpid(), os.Getppid(), filepath.Base(file.Name()), filepath.Base(subfolder))
+	return fmt.Sprint(crc32.ChecksumIEEE([]byte(text)))
+}
+
+func checkGob() {
+	table := map[any]map[int]int{}
+	for i := 0; i < 20; i++ {
+		table[i], table[fmt.Sprint(i)] = map[int]int{1: i, 2: i, 3: i}, map[int]int{}
+	}
+
+	var first, second bytes.Buffer
+	var decoded map[any]map[int]int
+	expect(gob.NewEncoder(&first).Encode(table) == nil && gob.NewEncoder(&second).Encode(table) == nil)
+	expect(first.String() == second.String())
+	expect(gob.NewDecoder(&first).Decode(&decoded) == nil && reflect.DeepEqual(decoded, table))
+}
+
+var checks = []func(){checkGob, checkLoopVariables, checkPipe, checkSelect, checkContexts, checkLogger}
 
 func checkStandardLibrary() {
 	for _, check := range checks {

@@ -1,0 +1,66 @@
+package main
+
+// This file makes encoding/gob write maps in sorted order. Otherwise, equal values would get different bytes, and files,
+// checksums and messages would differ between runs. Go's overlay changes one call, and leaves Go's own files alone.
+
+import (
+	"encoding/json"
+	"go/build"
+	"os"
+	"path/filepath"
+	"strings"
+)
+
+const overlayFlag = "-overlay=overlay/files.json"
+
+const sortedMapSource = `package gob
+
+import (
+	"fmt"
+	"reflect"
+	"sort"
+)
+
+type sortedEntry struct {
+	key, value reflect.Value
+	text       string
+}
+
+// The first element is the current entry, or a placeholder.
+type sortedMap []sortedEntry
+
+func sortMap(m reflect.Value) *sortedMap {
+	list := make(sortedMap, 1, m.Len()+1)
+	for entries := m.MapRange(); entries.Next(); {
+		text := fmt.Sprintf("%#v", reflect.Indirect(entries.Key()))
+		if entries.Key().Kind() == reflect.Pointer { // two keys may point to equal values
+			text += fmt.Sprintf("%#v", entries.Value())
+		}
+		list = append(list, sortedEntry{entries.Key(), entries.Value(), text})
+	}
+	sort.SliceStable(list, func(i, j int) bool { return list[i].text < list[j].text })
+	return &list
+}
+
+func (m *sortedMap) Next() bool           { *m = (*m)[1:]; return len(*m) > 0 }
+func (m *sortedMap) Key() reflect.Value   { return (*m)[0].key }
+func (m *sortedMap) Value() reflect.Value { return (*m)[0].value }
+`
+
+func writeGobOverlay() error {
+	folder := filepath.Join(build.Default.GOROOT, "src/encoding/gob")
+	encoder, err := os.ReadFile(folder + "/encode.go")
+	if err != nil {
+		return err
+	}
+
+	list, _ := json.Marshal(map[string]any{"Replace": map[string]string{
+		folder + "/encode.go": "overlay/encode",
+		folder + "/sorted.go": "overlay/sorted",
+	}})
+	return writeFiles(map[string]string{
+		"overlay/files.json": string(list),
+		"overlay/encode":     strings.Replace(string(encoder), "mv.MapRange()", "sortMap(mv)", 1),
+		"overlay/sorted":     sortedMapSource,
+	})
+}

@@ -1,0 +1,42 @@
+package main
+
+import "ringside"
+
+// An applier is a leader that puts an entry of its own before each command, and never applies that.
+type applier struct {
+	node  *ringside.Node
+	store ringside.Store
+	last  uint64
+}
+
+func startApplier(node *ringside.Node) ringside.Adapter { return &applier{node: node} }
+
+func (a *applier) State() ringside.Body {
+	return ringside.Body{"term": 1, "role": "leader", "voted_for": "n1", "commit": a.last, "applied": a.last}
+}
+
+func (a *applier) append(text string) {
+	a.last++
+	if mode != "applies-without-log" {
+		a.node.Log.Store(ringside.Entry{Index: a.last, Term: 1, Text: text})
+	}
+}
+
+func (a *applier) Handle(message ringside.Message) {
+	command := message.Command()
+	a.append("no-op")
+	a.append(command.String())
+
+	switch mode {
+	case "applies-without-index":
+		a.node.Reply(message, a.store.Execute(command))
+		return
+	case "applies-twice":
+		a.store.Apply(a.last, command)
+	case "applies-too-few":
+		a.append(command.String())
+	case "applies-after-restore":
+		a.store.Restore(a.store.Snapshot())
+	}
+	a.node.Reply(message, a.store.Apply(a.last, command))
+}
