@@ -9,7 +9,97 @@
 #include <string.h>
 #include <unistd.h>
 
-enum { TEXT_SIZE = 8192 };
+enum { TEXT_SIZE = 8192, SUBTEST_INDENT = 4 };
+
+/* In a terminal, a verdict has four letters, and its details are indented by as much. */
+#define MARGIN "     "
+
+__attribute__((format(printf, 2, 3))) static void put(const struct tap *tap, const char *format,
+                                                      ...)
+{
+    if (tap->file == NULL) return;
+
+    va_list arguments;
+    va_start(arguments, format);
+    vfprintf(tap->file, format, arguments);
+    va_end(arguments);
+}
+
+static void put_colored(const struct tap *tap, enum tap_color color, const char *text)
+{
+    static const char *const codes[] = {
+        [TAP_BOLD] = "1", [TAP_GREEN] = "1;32", [TAP_YELLOW] = "1;33", [TAP_RED] = "1;31"
+    };
+    if (tap->has_color) put(tap, "\033[%sm%s\033[m", codes[color], text);
+    else put(tap, "%s", text);
+}
+
+static void end_line(const struct tap *tap)
+{
+    put(tap, "\n");
+    if (tap->file != NULL) fflush(tap->file);
+}
+
+struct tap tap_open(FILE *file, bool is_verbose)
+{
+    const char *no_color = getenv("NO_COLOR"), *term = getenv("TERM");
+    bool is_terminal = isatty(fileno(file));
+    bool refuses_color =
+        (no_color != NULL && no_color[0] != '\0') || (term != NULL && strcmp(term, "dumb") == 0);
+    return (struct tap){ .file = file,
+                         .is_terminal = is_terminal,
+                         .has_color = is_terminal && !refuses_color,
+                         .is_brief = is_terminal && !is_verbose,
+                         .began_ns = real_now_ns() };
+}
+
+static struct tap indented(const struct tap *tap, int spaces)
+{
+    struct tap inner = *tap;
+    inner.indent += spaces;
+    inner.points = inner.failed = 0;
+    return inner;
+}
+
+/* ---- test points ---- */
+
+void tap_begin(struct tap *tap, size_t points)
+{
+    if (tap->is_terminal) return;
+    put(tap, "TAP version 14\n1..%zu", points);
+    end_line(tap);
+}
+
+struct tap tap_subtest(struct tap *tap, const char *name)
+{
+    if (tap->is_terminal) tap_heading(tap, "%s", name);
+    else tap_comment(tap, "Subtest: %s", name);
+    return indented(tap, SUBTEST_INDENT);
+}
+
+void tap_plan(struct tap *tap)
+{
+    if (!tap->is_terminal) put(tap, "%*s1..%u\n", tap->indent, "", tap->points);
+}
+
+static void put_point(struct tap *tap, enum tap_color color, const char *word, char *name)
+{
+    bool is_ok = color != TAP_RED;
+    tap->points++;
+    tap->failed += !is_ok;
+    text_replace_controls(name);
+
+    put(tap, "%*s", tap->indent, "");
+    if (tap->is_terminal) {
+        put_colored(tap, color, word);
+        put(tap, "%s%s", &MARGIN[strlen(word)], name);
+        return;
+    }
+
+    put(tap, "%sok %u - ", is_ok ? "" : "not ", tap->points);
+    for (const char *c = name; *c != '\0'; c++) /* an unescaped # would begin a TAP directive */
+        put(tap, "%s%c", *c == '#' || *c == '\\' ? "\\" : "", *c);
+}
 
 void tap_point(struct tap *tap, bool ok, const char *format, ...)
 {
@@ -18,75 +108,132 @@ void tap_point(struct tap *tap, bool ok, const char *format, ...)
     va_start(arguments, format);
     vsnprintf(text, sizeof(text), format, arguments);
     va_end(arguments);
-    tap->points++;
-    if (!ok) tap->failed++;
-    fprintf(tap->file, "%*s%sok %u - ", tap->indent, "", ok ? "" : "not ", tap->points);
-    text_replace_controls(text);
-    for (const char *c = text; *c != '\0'; c++) {
-        /* an unescaped # would begin a TAP directive */
-        if (*c == '#' || *c == '\\') fputc('\\', tap->file);
-        fputc(*c, tap->file);
+
+    put_point(tap, ok ? TAP_GREEN : TAP_RED, ok ? "ok" : "FAIL", text);
+    end_line(tap);
+}
+
+void tap_skip(struct tap *tap, const char *name, const char *reason)
+{
+    char text[TEXT_SIZE];
+    snprintf(text, sizeof(text), "%s", name);
+    put_point(tap, TAP_YELLOW, "skip", text);
+    put(tap, "%s%s", tap->is_terminal ? ": " : " # SKIP ", reason);
+    end_line(tap);
+}
+
+void tap_bail_out(struct tap *tap, const char *reason)
+{
+    if (tap->is_terminal) return;
+    put(tap, "Bail out! %s", reason);
+    end_line(tap);
+}
+
+void tap_tally(struct tap *tap, enum tap_color color, const char *text)
+{
+    if (!tap->is_terminal) return;
+    put_colored(tap, color, text);
+    put(tap, " in %.2f s", (double)(real_now_ns() - tap->began_ns) / NS_PER_S);
+    end_line(tap);
+}
+
+/* ---- comments ---- */
+
+/* `label` begins the first line, unless it is NULL. */
+__attribute__((format(printf, 5, 0))) static void put_lines(const struct tap *tap,
+                                                            const char *margin,
+                                                            enum tap_color color, const char *label,
+                                                            const char *format, va_list arguments)
+{
+    char *text, *save = NULL;
+    if (tap->file == NULL) return;
+    CHECK(vasprintf(&text, format, arguments) >= 0);
+
+    for (char *line = strtok_r(text, "\n", &save); line != NULL;
+         line = strtok_r(NULL, "\n", &save)) {
+        text_replace_controls(line);
+        put(tap, "%*s%s", tap->indent, "", tap->is_terminal ? margin : "# ");
+        if (label != NULL) put_colored(tap, color, label);
+        put(tap, "%s%s", label != NULL ? ": " : "", line);
+        end_line(tap);
+        label = NULL;
     }
-    fputc('\n', tap->file);
-    fflush(tap->file);
+    free(text);
 }
 
 void tap_comment(struct tap *tap, const char *format, ...)
 {
-    char *text;
     va_list arguments;
     va_start(arguments, format);
-    int length = vasprintf(&text, format, arguments);
+    put_lines(tap, MARGIN, TAP_BOLD, NULL, format, arguments);
     va_end(arguments);
-    CHECK(length >= 0);
-    char *save = NULL;
-    for (char *line = strtok_r(text, "\n", &save); line != NULL;
-         line = strtok_r(NULL, "\n", &save)) {
-        text_replace_controls(line);
-        fprintf(tap->file, "%*s# %s\n", tap->indent, "", line);
-    }
-    free(text);
-    fflush(tap->file);
+}
+
+void tap_labeled(struct tap *tap, enum tap_color color, const char *label, const char *format, ...)
+{
+    va_list arguments;
+    va_start(arguments, format);
+    put_lines(tap, MARGIN, color, label, format, arguments);
+    va_end(arguments);
+}
+
+void tap_heading(struct tap *tap, const char *format, ...)
+{
+    va_list arguments;
+    va_start(arguments, format);
+    put_lines(tap, "", TAP_BOLD, NULL, format, arguments);
+    va_end(arguments);
 }
 
 void tap_progress(struct tap *tap, const char *text)
 {
-    if (tap_is_terminal(tap)) fprintf(tap->file, "\r\033[K%s", text != NULL ? text : "");
+    if (tap->is_terminal) put(tap, "\r\033[K%s", text != NULL ? text : "");
     else if (text != NULL) tap_comment(tap, "%s", text);
-    fflush(tap->file);
+    if (tap->file != NULL) fflush(tap->file);
 }
 
-void tap_plan(struct tap *tap)
+/* ---- YAML ---- */
+
+static void put_margin(const struct tap *tap)
 {
-    fprintf(tap->file, "%*s1..%u\n", tap->indent, "", tap->points);
+    put(tap, "%*s%s", tap->indent, "", tap->is_terminal ? MARGIN : "  ");
+}
+
+static void put_key(const struct tap *tap, const char *key)
+{
+    put_margin(tap);
+    put(tap, "%s:", key);
+}
+
+/* Write a space, and a string in double quotes. */
+static void put_quoted(const struct tap *tap, const char *text)
+{
+    put(tap, " \"");
+    for (size_t i = 0, length = strlen(text); i < length; i++) {
+        size_t control = control_character_length(text + i, length - i);
+        if (control > 0) put(tap, "%s", text[i] == '\n' ? "\\n" : " ");
+        else put(tap, "%s%c", text[i] == '"' || text[i] == '\\' ? "\\" : "", text[i]);
+        if (control > 1) i += control - 1;
+    }
+    put(tap, "\"\n");
 }
 
 void tap_yaml_begin(struct tap *tap)
 {
-    fprintf(tap->file, "%*s  ---\n", tap->indent, "");
+    if (!tap->is_terminal) put(tap, "%*s  ---\n", tap->indent, "");
 }
 
-/* Write a string in double quotes. */
-static void write_quoted(FILE *file, const char *text, size_t length)
+void tap_yaml_end(struct tap *tap)
 {
-    fputc('"', file);
-    for (size_t i = 0; i < length; i++) {
-        size_t control = control_character_length(text + i, length - i);
-        if (control > 0) {
-            fputs(text[i] == '\n' ? "\\n" : " ", file);
-            i += control - 1;
-            continue;
-        }
-        if (text[i] == '"' || text[i] == '\\') fputc('\\', file);
-        fputc(text[i], file);
-    }
-    fputs("\"\n", file);
+    if (tap->is_terminal) return;
+    put(tap, "%*s  ...", tap->indent, "");
+    end_line(tap);
 }
 
 void tap_yaml_text(struct tap *tap, const char *key, const char *text)
 {
-    fprintf(tap->file, "%*s  %s: ", tap->indent, "", key);
-    write_quoted(tap->file, text, strlen(text));
+    put_key(tap, key);
+    put_quoted(tap, text);
 }
 
 void tap_yaml_optional(struct tap *tap, const char *key, const char *text)
@@ -96,37 +243,39 @@ void tap_yaml_optional(struct tap *tap, const char *key, const char *text)
 
 struct tap tap_yaml_nest(struct tap *tap, const char *key)
 {
-    fprintf(tap->file, "%*s  %s:\n", tap->indent, "", key);
-    return (struct tap){ .file = tap->file, .indent = tap->indent + 2 };
+    put_key(tap, key);
+    put(tap, "\n");
+    return indented(tap, 2);
 }
 
-void tap_yaml_lines(struct tap *tap, const char *key, const char *lines)
+struct tap tap_yaml_list(struct tap *tap, const char *key, size_t count)
 {
-    fprintf(tap->file, "%*s  %s:%s\n", tap->indent, "", key, *lines == '\0' ? " []" : "");
-    for (size_t length; *lines != '\0'; lines += length + (lines[length] != '\0')) {
-        length = strcspn(lines, "\n");
-        fprintf(tap->file, "%*s    - ", tap->indent, "");
-        write_quoted(tap->file, lines, length);
-    }
+    put_key(tap, key);
+    put(tap, "%s\n", count == 0 ? " []" : "");
+    return indented(tap, 2);
+}
+
+void tap_yaml_item(struct tap *list, const char *text)
+{
+    put_margin(list);
+    put(list, "-");
+    put_quoted(list, text);
 }
 
 void tap_yaml_number(struct tap *tap, const char *key, uint64_t value)
 {
-    fprintf(tap->file, "%*s  %s: %llu\n", tap->indent, "", key, (unsigned long long)value);
+    put_key(tap, key);
+    put(tap, " %llu\n", (unsigned long long)value);
 }
 
-bool tap_is_terminal(const struct tap *tap)
+void tap_yaml_seconds(struct tap *tap, const char *key, double seconds)
 {
-    return isatty(fileno(tap->file));
+    put_key(tap, key);
+    put(tap, " %.3f\n", seconds);
 }
 
 void tap_yaml_null(struct tap *tap, const char *key)
 {
-    fprintf(tap->file, "%*s  %s: null\n", tap->indent, "", key);
-}
-
-void tap_yaml_end(struct tap *tap)
-{
-    fprintf(tap->file, "%*s  ...\n", tap->indent, "");
-    fflush(tap->file);
+    put_key(tap, key);
+    put(tap, " null\n");
 }

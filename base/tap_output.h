@@ -1,5 +1,5 @@
-/* base/tap_output.h - writes the parts of TAP version 14 that `run` and `sim` need.
- * Owns   the format of test points, comments, YAML blocks and subtests, and escaping.
+/* base/tap_output.h - writes test results: as TAP version 14, or for a person at a terminal.
+ * Owns   the format of test points, comments, YAML blocks and subtests, colors, and escaping.
  * Leaves the content to its callers. */
 #ifndef BASE_TAP_OUTPUT_H
 #define BASE_TAP_OUTPUT_H
@@ -8,17 +8,41 @@
 #include <stdint.h>
 #include <stdio.h>
 
+/* With only `file` set, it writes TAP. A zeroed struct is silent. */
 struct tap {
     FILE *file;
     int indent; /* number of spaces before each line: 4 in a subtest, otherwise 0 */
+    bool is_terminal, has_color;
+    bool is_brief; /* callers should omit steps and counters */
+    uint64_t began_ns;
     uint32_t points, failed;
 };
+enum tap_color { TAP_BOLD, TAP_GREEN, TAP_YELLOW, TAP_RED };
+
+/* Choose the notation for `file`. A terminal is brief unless `is_verbose`, and has colors unless
+ * NO_COLOR is set or TERM is dumb. */
+struct tap tap_open(FILE *file, bool is_verbose);
+/* Write the version, and the number of test points to come. */
+void tap_begin(struct tap *tap, size_t points);
+/* Introduce a subtest, and return its writer. End it with tap_plan(). */
+struct tap tap_subtest(struct tap *tap, const char *name);
+/* Write a test point for a test that has not run. */
+void tap_skip(struct tap *tap, const char *name, const char *reason);
+/* Tell a program that no more test points follow. */
+void tap_bail_out(struct tap *tap, const char *reason);
+/* End a terminal's output with `text` and the time since tap_open(). */
+void tap_tally(struct tap *tap, enum tap_color color, const char *text);
 
 /* Write "ok 3 - NAME" or "not ok 3 - NAME". */
 void tap_point(struct tap *tap, bool ok, const char *format, ...)
     __attribute__((format(printf, 3, 4)));
 /* Write each line of the formatted string as a comment: "# line". */
 void tap_comment(struct tap *tap, const char *format, ...) __attribute__((format(printf, 2, 3)));
+/* Write a comment that begins with "LABEL: ". */
+void tap_labeled(struct tap *tap, enum tap_color color, const char *label, const char *format, ...)
+    __attribute__((format(printf, 4, 5)));
+/* Write a comment that begins a section. */
+void tap_heading(struct tap *tap, const char *format, ...) __attribute__((format(printf, 2, 3)));
 /* Write the plan "1..N" at the end. N is the number of test points. */
 void tap_plan(struct tap *tap);
 /* Write a YAML block after a test point: begin, any number of members, end. */
@@ -28,11 +52,11 @@ void tap_yaml_text(struct tap *tap, const char *key, const char *text);
 void tap_yaml_optional(struct tap *tap, const char *key, const char *text);
 /* Write "KEY:", and return a tap that writes the members of this nested mapping. */
 struct tap tap_yaml_nest(struct tap *tap, const char *key);
-/* Write a YAML list with one item for each line in `lines`. */
-void tap_yaml_lines(struct tap *tap, const char *key, const char *lines);
+/* Begin a list of `count` texts, and return the tap for tap_yaml_item(). */
+struct tap tap_yaml_list(struct tap *tap, const char *key, size_t count);
+void tap_yaml_item(struct tap *list, const char *text);
+void tap_yaml_seconds(struct tap *tap, const char *key, double seconds);
 void tap_yaml_number(struct tap *tap, const char *key, uint64_t value);
-/* Return true if the output is a terminal, where long summaries push the verdict off the screen. */
-bool tap_is_terminal(const struct tap *tap);
 /* Say what takes time. A terminal shows `text` until a call with NULL; a file gets a comment. */
 void tap_progress(struct tap *tap, const char *text);
 void tap_yaml_null(struct tap *tap, const char *key); /* writes "KEY: null" */

@@ -75,6 +75,16 @@ FILE *artifact_open_beside(const char *recording, const char *kind, const char *
     return file != NULL ? file : artifact_open(kind, suffix, path);
 }
 
+void artifact_save_beside(const char *recording, const char *kind, const char *suffix,
+                          const char *text, char path[ARTIFACT_PATH_MAX])
+{
+    FILE *file = artifact_open_beside(recording, kind, suffix, path);
+    if (file == NULL) return;
+
+    fputs(text, file);
+    artifact_close(file, path);
+}
+
 bool artifact_make_folder(uint64_t seed, char path[ARTIFACT_PATH_MAX])
 {
     snprintf(path, ARTIFACT_PATH_MAX, "%s/ringside-seed-%" PRIu64 "-XXXXXX", temporary_directory(),

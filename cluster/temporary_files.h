@@ -30,6 +30,9 @@ bool artifact_name_beside(const char *recording, const char *kind, const char *s
  * is NAME-KIND-2.plan, and so on. Without a name, or on failure, act like artifact_open. */
 FILE *artifact_open_beside(const char *recording, const char *kind, const char *suffix,
                            char path[ARTIFACT_PATH_MAX]);
+/* Write `text` to such a file, and close it. */
+void artifact_save_beside(const char *recording, const char *kind, const char *suffix,
+                          const char *text, char path[ARTIFACT_PATH_MAX]);
 /* Create a folder with a unique name for the files of a seed. Return false and set errno if that
  * fails. */
 bool artifact_make_folder(uint64_t seed, char path[ARTIFACT_PATH_MAX]);

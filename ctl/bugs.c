@@ -1,6 +1,6 @@
 /* ctl/bugs.c - `ringside bugs`: list published bugs, or explain one. */
 #include "ctl/client/dashboard.h"
-#include "ctl/runner/sim_run.h"
+#include "ctl/modes/sim_record.h"
 #include "ctl/subcommands.h"
 #include "node/bugs/bug_story.h"
 

@@ -1,182 +1,174 @@
-/* ctl/grade.c - `ringside grade`: parse the command line, and run each test in its own process. */
-#include "base/spawn.h"
+/* ctl/grade.c - `ringside grade`: parse the command line, and run the tests of each submission. */
+#include "base/process/interrupt.h"
 #include "ctl/grade/grade_report.h"
-#include "ctl/options/shared_options.h"
+#include "ctl/runner/job_loop.h"
+#include "ctl/runner/junit.h"
+#include "ctl/runner/suite.h"
 #include "ctl/subcommands.h"
 #include "host/process/child.h"
 
-#include <errno.h>
 #include <fcntl.h>
 #include <limits.h>
-#include <signal.h>
 #include <stdlib.h>
 #include <string.h>
-#include <sys/mman.h>
 #include <sys/stat.h>
-#include <sys/wait.h>
 #include <unistd.h>
 
-enum { TEST_SECONDS_MAX = 600, JOBS_MAX = 1024, MEMORY_BYTES = 1 << 30 };
+enum { JOB_SECONDS_MAX = 600, MEMORY_BYTES = 1 << 30 };
 
 struct path_list {
     const char **paths; /* has room for all arguments */
     size_t count;
 };
 struct grade {
-    struct shared_options shared;
+    struct test_options options;
     struct path_list labs, adapters; /* the submissions; at most one list is used */
-    struct path_list plans;
+    struct plan_files plans;
     bool no_sandbox;
-    uint32_t jobs;
-    struct jail jail;            /* what all submissions may read */
-    char *commands[GRADE_PARTS]; /* the current submission's command for each part */
+    struct jail jail; /* what all submissions may read */
+    uint64_t until_ns;
+
     struct grade_suite suite;
+    struct test *tests; /* the same, for the loop */
     struct grade_report report;
+    FILE *junit; /* in memory */
 };
-/* The process of one test. This struct is in shared memory. */
-struct worker {
-    const struct grade *grade;
-    const struct grade_test *test;
-    pid_t pid; /* 0 unless the test is running */
-    uint64_t started_ns;
-    struct grade_result result;
+/* The tests of one submission. */
+struct grading {
+    struct grade *grade;
+    struct grade_runner runner;
+    struct summary summary;
+    struct junit_case *cases;
 };
 
-/* ---- running ---- */
+/* ---- the loop ---- */
 
-static int run_worker(void *context)
+static err_t run_job(void *context, const struct job *job, struct job_outcome *outcome)
 {
-    struct worker *worker = context;
-    const struct grade *grade = worker->grade;
-    bool names_no_files = grade->report.is_summary && !grade->report.is_json;
-    struct grade_subject subject = { grade->shared, grade->report.jail, names_no_files };
-    subject.options.subject.part = worker->test->part;
-    subject.options.subject.command = grade->commands[worker->test->part - 'A'];
-
     /* A cluster copies the last words of its nodes to stderr. The row quotes them safely. */
     int nowhere = open("/dev/null", O_WRONLY | O_CLOEXEC);
-    if (nowhere < 0 || dup2(nowhere, STDERR_FILENO) < 0) return EXIT_INPUT;
+    CHECK(nowhere >= 0 && dup2(nowhere, STDERR_FILENO) >= 0);
+    close(nowhere);
 
-    alarm(TEST_SECONDS_MAX);
-    grade_run(worker->test, &subject, &worker->result);
-    return EXIT_OK;
+    struct grading *grading = context;
+    return grade_run_job(&grading->runner, job, outcome);
 }
 
-static err_t start_worker(const struct grade *grade, size_t index, struct worker *worker)
+static void leave(void *context)
 {
-    pid_t pid; /* private, because the child also stores the result of fork() */
-    *worker = (struct worker){ grade, &grade->suite.tests[index], .started_ns = real_now_ns() };
-    err_t err = process_start("ringside-grade", run_worker, worker, &pid);
-    worker->pid = pid;
-    return err;
+    struct grading *grading = context;
+    grade_runner_close(&grading->runner);
 }
 
-static void finish_worker(struct worker *worker, int status)
+static err_t end_test(void *context, size_t index, const struct job_outcome *worst)
 {
-    worker->pid = 0;
-    worker->result.seconds = (double)(real_now_ns() - worker->started_ns) / NS_PER_S;
-    if (status == 0) return;
+    struct grading *grading = context;
+    struct grade *grade = grading->grade;
+    if (grade->tests[index].job_count == 0) return ERR_OK;
 
-    bool is_late = WIFSIGNALED(status) && WTERMSIG(status) == SIGALRM;
-    grade_result_fail(&worker->result, is_late ? "the test did not finish within 10 minutes"
-                                               : "Ringside's process for this test died");
-}
+    struct grade_result result = grade_judge(&grade->suite, &grading->summary, index, worst);
+    grade_report_add(&grade->report, &grade->suite.tests[index], &result);
 
-static void wait_for_worker(struct worker *workers, size_t count)
-{
-    for (;;) {
-        int status;
-        pid_t pid = (pid_t)TEMP_FAILURE_RETRY(wait(&status));
-        CHECK(pid > 0);
-
-        for (size_t i = 0; i < count; i++) {
-            if (workers[i].pid != pid) continue;
-            finish_worker(&workers[i], status);
-            return;
-        }
-    }
-}
-
-/* Keep `jobs` tests running, and print their rows in order. */
-static err_t run_workers(struct grade *grade, struct worker *workers)
-{
-    size_t count = grade->suite.count, started = 0, printed = 0;
-    for (size_t finished = 0; finished < count; finished++) {
-        for (; started < MIN_OF(count, finished + grade->jobs); started++) {
-            err_t err = start_worker(grade, started, &workers[started]);
-            if (err != ERR_OK) return err;
-        }
-
-        wait_for_worker(workers, started);
-        for (; printed < started && workers[printed].pid == 0; printed++)
-            grade_report_add(&grade->report, workers[printed].test, &workers[printed].result);
-    }
+    /* a test that was not checked earns no pass, so it must not look skipped */
+    enum junit_status problem = result.verdict == GRADE_FAILED ? JUNIT_FAILED : JUNIT_ERROR;
+    grading->cases[index] =
+        junit_case(result.verdict == GRADE_PASSED ? JUNIT_PASSED : problem, result.reason);
     return ERR_OK;
 }
 
-static err_t run_suite(struct grade *grade)
+static err_t run_jobs(struct grading *grading)
 {
-    size_t bytes = grade->suite.count * sizeof(struct worker);
-    void *workers = mmap(NULL, bytes, PROT_READ | PROT_WRITE, MAP_SHARED | MAP_ANONYMOUS, -1, 0);
-    if (workers == MAP_FAILED) return err_set(ERR_SYSTEM, "mmap: %s", strerror(errno));
+    struct grade *grade = grading->grade;
+    const struct job_loop loop = { .tests = grade->tests,
+                                   .order = ORDER_SIDE_BY_SIDE,
+                                   .after_failure = FAILURE_ENDS_TEST,
+                                   .workers = grade->options.workers,
+                                   .until_ns = grade->until_ns,
+                                   .hang_ns = JOB_SECONDS_MAX * NS_PER_S,
+                                   .name = "grade",
+                                   .run = run_job,
+                                   .leave = leave,
+                                   .end_test = end_test,
+                                   .context = grading };
 
     grade_report_begin(&grade->report);
-    err_t err = run_workers(grade, workers);
-    if (err == ERR_OK) grade_report_end(&grade->report);
-
-    munmap(workers, bytes);
+    err_t err = job_loop_run(&loop, &grading->summary);
+    grade_report_end(&grade->report, &grading->summary);
     return err;
 }
 
 /* ---- submissions ---- */
 
-/* Run the suite with `commands`, and free them. */
-static err_t run_commands(struct grade *grade)
+static struct grading begin_grading(struct grade *grade)
 {
+    size_t count = grade->suite.count;
+    struct grading grading = { grade,
+                               { &grade->suite, .skips_evidence = grade->report.is_summary &&
+                                                                  !grade->report.is_json },
+                               test_options_summary(&grade->options, grade->tests, count),
+                               xcalloc(count, sizeof(*grading.cases)) };
+    for (int i = 0; i < GRADE_PARTS; i++) {
+        grading.runner.parts[i] = grade->options.shared;
+        grading.runner.parts[i].subject.part = (char)('A' + i);
+    }
+    return grading;
+}
+
+static void end_grading(struct grading *grading)
+{
+    struct grade *grade = grading->grade;
+    junit_write_suite(grade->junit, grade->options.shared.subject.source, &grading->summary,
+                      grading->cases);
+    summary_free(&grading->summary);
+    free(grading->cases);
+}
+
+/* Run the tests with the given program, or with the command of --node if that is NULL. */
+static err_t grade_program(struct grade *grade, const char *program)
+{
+    struct grading grading = begin_grading(grade);
+    struct shared_options *parts = grading.runner.parts;
+    char *commands[GRADE_PARTS] = { 0 };
+    for (int i = 0; i < GRADE_PARTS && program != NULL; i++)
+        parts[i].subject.command = commands[i] = shared_options_go_command(&parts[i], program);
+
     struct jail jail = grade->jail; /* a copy, so that no submission can read another's program */
     for (size_t i = 0; i < jail.readable_count; i++) jail.readable[i] = xstrdup(jail.readable[i]);
-    grade->report.jail = grade->no_sandbox ? NULL : &jail;
+    grade->report.jail = grading.runner.jail = grade->no_sandbox ? NULL : &jail;
 
-    err_t err = grade->no_sandbox ? ERR_OK : jail_allow_command(&jail, grade->commands[0]);
-    if (err == ERR_OK) err = run_suite(grade);
+    err_t err = grade->no_sandbox ? ERR_OK : jail_allow_command(&jail, parts->subject.command);
+    if (err == ERR_OK) err = run_jobs(&grading);
 
     grade->report.jail = NULL;
     jail_free(&jail);
-    for (int i = 0; i < GRADE_PARTS; i++) free(grade->commands[i]);
+    for (int i = 0; i < GRADE_PARTS; i++) free(commands[i]);
+    end_grading(&grading);
     return err;
 }
 
 static err_t grade_node(struct grade *grade)
 {
-    err_t err = child_check_path(grade->shared.subject.command);
-    if (err != ERR_OK) return err;
-
-    for (int i = 0; i < GRADE_PARTS; i++)
-        grade->commands[i] = xstrdup(grade->shared.subject.command);
-    return run_commands(grade);
+    err_t err = child_check_path(grade->options.shared.subject.command);
+    return err == ERR_OK ? grade_program(grade, NULL) : err;
 }
 
 /* A submission that does not build gets a result. Only problems of this machine are errors. */
 static err_t grade_folder(struct grade *grade)
 {
-    struct shared_options options = grade->shared;
-    struct go_source source = shared_options_go_source(&options);
+    struct go_source source = shared_options_go_source(&grade->options.shared);
     source.is_untrusted = !grade->no_sandbox;
     grade_report_select(&grade->report, source.directory);
 
     char program[PATH_MAX];
     err_t err = go_build(&source, program);
-    if (err == ERR_INPUT) {
-        grade_report_not_built(&grade->report, &grade->suite, err_context());
-        return ERR_OK;
-    }
-    if (err != ERR_OK) return err;
+    if (err != ERR_INPUT) return err == ERR_OK ? grade_program(grade, program) : err;
 
-    for (int i = 0; i < GRADE_PARTS; i++) {
-        options.subject.part = (char)('A' + i);
-        grade->commands[i] = shared_options_go_command(&options, program);
-    }
-    return run_commands(grade);
+    struct grading grading = begin_grading(grade);
+    for (size_t i = 0; i < grade->suite.count; i++)
+        grading.cases[i] = junit_case(JUNIT_FAILED, err_context());
+    grade_report_not_built(&grade->report, &grade->suite, &grading.summary, err_context());
+    end_grading(&grading);
+    return ERR_OK;
 }
 
 static err_t grade_folders(struct grade *grade, const struct path_list *folders)
@@ -184,7 +176,7 @@ static err_t grade_folders(struct grade *grade, const struct path_list *folders)
     err_t err = ERR_OK;
     grade->report.is_summary = folders->count > 1;
     for (size_t i = 0; i < folders->count && err == ERR_OK; i++) {
-        grade->shared.subject.source = folders->paths[i];
+        grade->options.shared.subject.source = folders->paths[i];
         err = grade_folder(grade);
     }
     return err;
@@ -192,7 +184,6 @@ static err_t grade_folders(struct grade *grade, const struct path_list *folders)
 
 static err_t grade_submissions(struct grade *grade)
 {
-    signal(SIGCHLD, SIG_DFL); /* wait() fails if the caller has ignored this signal */
     grade->report.has_sandbox = !grade->no_sandbox;
     if (!grade->no_sandbox &&
         child_check_jail(&(struct jail){ .memory_bytes = MEMORY_BYTES }) != ERR_OK)
@@ -221,7 +212,7 @@ static err_t add_path(const char *path, void *context)
 /* Return the options that select a node, changed so that --course and --go can be repeated. */
 static struct option_rows submission_option_rows(struct grade *grade)
 {
-    struct option_rows rows = node_option_rows(&grade->shared);
+    struct option_rows rows = node_option_rows(&grade->options.shared);
     for (struct option_row *row = rows.row; row < rows.row + COUNT(rows.row); row++) {
         if (row->name == NULL) break;
         bool is_lab = strcmp(row->name, "course") == 0;
@@ -242,7 +233,7 @@ static bool is_folder(const char *path)
 
 static err_t take_arguments(struct grade *grade, char **arguments, size_t count)
 {
-    struct shared_options *shared = &grade->shared;
+    struct shared_options *shared = &grade->options.shared;
     if (grade->labs.count > 0) shared_options_choose(shared, SUBJECT_COURSE, grade->labs.paths[0]);
     if (grade->adapters.count > 0)
         shared_options_choose(shared, SUBJECT_GO, grade->adapters.paths[0]);
@@ -251,30 +242,69 @@ static err_t take_arguments(struct grade *grade, char **arguments, size_t count)
 
     struct path_list *folders = grade->labs.count > 0 ? &grade->labs : &grade->adapters;
     for (size_t i = 0; i < count; i++) {
-        bool is_submission = folders->count > 0 && is_folder(arguments[i]);
-        add_path(arguments[i], is_submission ? folders : &grade->plans);
+        if (folders->count > 0 && is_folder(arguments[i])) add_path(arguments[i], folders);
+        else if (plan_files_add(&grade->plans, &arguments[i], 1) != ERR_OK) return ERR_INPUT;
     }
     return shared_options_check_node(shared);
 }
 
 static err_t choose_tests(struct grade *grade)
 {
-    const struct path_list *plans = &grade->plans;
-    char part = (char)(grade->shared.subject.part != 0 ? grade->shared.subject.part : 'D');
-    if (plans->count > 0) return grade_suite_load(plans->paths, plans->count, part, &grade->suite);
+    const struct plan_files *plans = &grade->plans;
+    struct grade_suite *suite = &grade->suite;
+    char part = grade->options.shared.subject.part;
+    if (part == 0) part = 'D';
 
-    grade->suite = grade_suite_built_in(part);
+    err_t err = ERR_OK;
+    if (plans->count > 0) err = grade_suite_load(plans->paths, plans->count, part, suite);
+    else *suite = grade_suite_built_in(part);
+    if (err == ERR_OK) err = test_options_check(&grade->options, suite->count);
+    if (err != ERR_OK) return err;
+
+    grade->tests = xcalloc(suite->count, sizeof(*grade->tests));
+    for (size_t i = 0; i < suite->count; i++) {
+        const struct grade_test *test = &suite->tests[i];
+        grade->tests[i] = (struct test){ test->name, .plan = &test->plan };
+        if (test->first_seed != 0)
+            grade->tests[i] = (struct test){ test->name, NULL, test->first_seed, 1,
+                                             test->last_seed - test->first_seed + 1 };
+    }
+    test_options_select_jobs(&grade->options, grade->tests, suite->count);
     return ERR_OK;
+}
+
+static int grade_all(struct grade *grade)
+{
+    char *xml;
+    size_t bytes;
+    grade->junit = open_memstream(&xml, &bytes);
+    CHECK_ALLOCATED(grade->junit);
+    grade->until_ns = test_options_deadline(&grade->options);
+
+    interrupt_catch();
+    fputs(JUNIT_BEGIN, grade->junit);
+    int code = grade_submissions(grade) == ERR_OK ? EXIT_OK : subcommand_fail("grade");
+    fputs(code == EXIT_OK ? JUNIT_END : JUNIT_INCOMPLETE JUNIT_END, grade->junit);
+    CHECK(fclose(grade->junit) == 0);
+
+    const char *path = grade->options.junit_path;
+    if (path != NULL && output_write("--junit", path, xml) != ERR_OK)
+        code = subcommand_fail("grade");
+    free(xml);
+    return MAX_OF(code, grade->report.code);
 }
 
 static int run(struct grade *grade, char **arguments, size_t count)
 {
-    err_t err = take_arguments(grade, arguments, count);
+    err_t err = suite_begin(&grade->options);
+    if (err == ERR_OK) err = take_arguments(grade, arguments, count);
     if (err == ERR_OK) err = choose_tests(grade);
-    if (err == ERR_OK) err = grade_submissions(grade);
+    int code = err == ERR_OK ? grade_all(grade) : subcommand_fail("grade");
 
+    free(grade->tests);
     grade_suite_free(&grade->suite);
-    return err == ERR_OK ? grade->report.code : subcommand_fail("grade");
+    plan_files_free(&grade->plans);
+    return code;
 }
 
 int grade_main(int argc, char **argv)
@@ -282,7 +312,8 @@ int grade_main(int argc, char **argv)
     static const struct syntax syntax = {
         "[DIR...] [PLAN...]",
         "Grade a Raft implementation in a sandbox: elections (part A), the log (B), persistence "
-        "(C) and snapshots (D). PLAN replaces the built-in plans and seeds.\v"
+        "(C) and snapshots (D). PLAN replaces the built-in plans and seeds; with --node, a folder "
+        "stands for its plans.\v"
         "With --course or --go, each further DIR is another submission, and each submission gets "
         "one row. "
         "A test is \"not checked\" if the node does not report the state that the test needs. The "
@@ -293,21 +324,21 @@ int grade_main(int argc, char **argv)
                       "ringside grade --course src/raft --part B",
                       "ringside grade --json --course submissions/*" }
     };
-    long cpus = sysconf(_SC_NPROCESSORS_ONLN);
-    struct grade grade = { .jobs = (uint32_t)MAX_OF(cpus, 1), .jail.memory_bytes = MEMORY_BYTES };
-    struct path_list *lists[] = { &grade.labs, &grade.adapters, &grade.plans };
+    struct grade grade = { test_options_default(), .jail.memory_bytes = MEMORY_BYTES };
+    struct path_list *lists[] = { &grade.labs, &grade.adapters };
     for (size_t i = 0; i < COUNT(lists); i++)
         lists[i]->paths = xcalloc((size_t)argc, sizeof(char *));
 
-    const struct option_rows node = submission_option_rows(&grade);
+    const struct option_rows node = submission_option_rows(&grade),
+                             tests = test_option_rows(
+                                 &grade.options,
+                                 "number of tests that run at once (default: one for each CPU)");
     const struct option_row rows[] = {
         { .heading = "What to test" },
         { .table = node.row },
         { .heading = "Output" },
         { "json", 'j', NULL, "print one JSON object per line", .flag = &grade.report.is_json },
-        { .heading = "Other options" },
-        { "jobs", 0, "N", "number of tests that run at once (default: one for each CPU)",
-          .number32 = &grade.jobs, .low = 1, .high = JOBS_MAX },
+        { .table = tests.row },
         { .heading = "Sandbox" },
         { "allow", 0, "PATH",
           "let nodes read PATH, besides the files that COMMAND names; repeatable",

@@ -1,7 +1,8 @@
 /* ctl/learn.c - `ringside learn`: guided lessons in the dashboard, or as tests without it. */
+#include "base/process/interrupt.h"
 #include "cluster/live/control/control_socket.h"
 #include "ctl/learn/lesson_run.h"
-#include "ctl/runner/run_plan.h"
+#include "ctl/modes/run_plan.h"
 #include "ctl/subcommands.h"
 
 #include <stdio.h>
@@ -60,7 +61,10 @@ static bool run_part(const struct lesson_part *part, struct tap *tap, int *code)
     *code = EXIT_INPUT;
     if (part->bug != NULL) config.shared.bug = bug_find(part->bug);
     if (lesson_parse(part, &plan) != ERR_OK) return false;
-    bool can_continue = run_plan(&config, part->file, &plan, tap, code);
+
+    struct job_outcome outcome;
+    bool can_continue = run_plan_and_print(&config, part->file, &plan, tap, &outcome) == ERR_OK;
+    if (can_continue) *code = run_plan_exit_code(&config, &outcome.result);
     plan_free(&plan);
     return can_continue;
 }
@@ -71,12 +75,17 @@ static int run_tests(const struct learn *learn)
     uint32_t part_count = lesson_count * LESSON_PARTS, test_count = 0;
     int worst = EXIT_OK, code;
     for (uint32_t index = 0; index < part_count; index++) test_count += is_chosen(learn, index);
-    printf("TAP version 14\n1..%u\n", test_count);
+    interrupt_catch();
+    tap_begin(&tap, test_count);
     for (uint32_t index = 0; index < part_count; index++) {
         if (!is_chosen(learn, index)) continue;
         bool can_continue = run_part(part_at(index), &tap, &code);
         worst = MAX_OF(worst, code);
-        if (!can_continue) return subcommand_bail_out("learn", worst);
+        if (can_continue) continue;
+
+        tap_bail_out(&tap, err_context());
+        subcommand_fail("learn");
+        break;
     }
     return worst;
 }

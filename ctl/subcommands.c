@@ -54,11 +54,3 @@ int subcommand_fail(const char *name)
     fprintf(stderr, "%s: %s\n", subcommand_title(name), err_context());
     return EXIT_INPUT;
 }
-
-int subcommand_bail_out(const char *name, int worst)
-{
-    printf("Bail out! %s\n", err_context());
-    fflush(stdout);
-    int code = subcommand_fail(name); /* not inside MAX_OF(), which evaluates its arguments twice */
-    return MAX_OF(worst, code);
-}

@@ -26,9 +26,6 @@ extern const size_t subcommand_count;
 const char *subcommand_title(const char *name);
 /* Print err_context() to stderr, prefixed with the subcommand's name. Return EXIT_INPUT. */
 int subcommand_fail(const char *name);
-/* Print a TAP "Bail out!" line with err_context(), then call subcommand_fail(). `worst` is the
- * worst exit code so far; return it or EXIT_INPUT, whichever is worse. */
-int subcommand_bail_out(const char *name, int worst);
 
 int up_main(int argc, char **argv);         /* ctl/up.c */
 int watch_main(int argc, char **argv);      /* ctl/watch.c */

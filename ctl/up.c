@@ -204,9 +204,10 @@ static void print_start(const struct up *up, uint32_t peers)
 
 static void print_warnings(const struct cluster *cluster)
 {
-    char text[NODE_WARNINGS_TEXT];
-    node_warnings_describe(cluster->node_files.root, text);
-    if (text[0] != '\0') fprintf(stderr, "%s\n", text);
+    struct warning_list list = { 0 };
+    node_warnings_read(cluster->node_files.root, &list);
+    for (size_t i = 0; i < list.count; i++)
+        fprintf(stderr, "%s: %s\n", warning_label(&list.items[i]), list.items[i].text);
 }
 
 static int run(struct up *up)

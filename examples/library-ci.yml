@@ -11,7 +11,7 @@ jobs:
         with: { repository: "${{ vars.RINGSIDE }}", path: ringside }
       - run: sudo apt-get update && sudo apt-get build-dep -y ./ringside && sudo make -C ringside install
       # Build your adapter here (docs/testing-a-library.md).
-      - run: ringside sim --node ./adapter --seeds 1..1000 --for 600s
+      - run: ringside sim --node ./adapter --seeds 1..1000 --for 600s --strict --junit /tmp/ringside-results.xml
       - if: failure()
         uses: actions/upload-artifact@v4
-        with: { name: recordings, path: /tmp/ringside-*.rec }
+        with: { name: failures, path: "/tmp/ringside-*.*" }

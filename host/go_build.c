@@ -2,12 +2,14 @@
 #include "host/go_build.h"
 
 #include "base/embed.h"
+#include "base/process/interrupt.h"
 #include "base/text.h"
 #include "host/node/node_files.h"
 #include "host/process/jail.h"
 #include "host/process/reaper.h"
 
 #include <fcntl.h>
+#include <poll.h>
 #include <signal.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -34,7 +36,7 @@ static const char *next_string(const char *string)
 #define IN_MODULE "cd ringside && mkdir -p tmp && GOTMPDIR=$PWD/tmp "
 #define COMPILER_MEMORY_BYTES (2ull << 30)
 
-enum { GO_MINOR_MIN = 19, OUTPUT_SIZE = 1024, CACHE_PATH_MAX = PATH_MAX - 128 };
+enum { GO_MINOR_MIN = 19, OUTPUT_SIZE = 1024, POLL_MS = 50, CACHE_PATH_MAX = PATH_MAX - 128 };
 
 struct script {
     const char *directory; /* in a sandbox, the script can write only here */
@@ -73,6 +75,20 @@ _Noreturn static void exec_script(const struct script *script)
     _exit(EXIT_FAILURE);
 }
 
+/* Read until the end, until `output` is full, or until a signal arrives. Return the length. */
+static size_t read_output(int fd, char output[OUTPUT_SIZE])
+{
+    size_t length = 0;
+    while (length < OUTPUT_SIZE - 1 && !interrupt_has_arrived()) {
+        if (poll(&(struct pollfd){ fd, .events = POLLIN }, 1, POLL_MS) <= 0) continue;
+
+        ssize_t bytes = read(fd, output + length, OUTPUT_SIZE - 1 - length);
+        if (bytes <= 0) break;
+        length += (size_t)bytes;
+    }
+    return length;
+}
+
 /* Run a shell script, and keep the start of its output as one line. Return true if it succeeds. */
 static bool run_script(const struct script *script, char output[OUTPUT_SIZE])
 {
@@ -86,10 +102,9 @@ static bool run_script(const struct script *script, char output[OUTPUT_SIZE])
     }
 
     close(ends[1]);
-    FILE *file = fdopen(ends[0], "r");
-    CHECK_ALLOCATED(file);
-    size_t length = fread(output, 1, OUTPUT_SIZE - 1, file);
-    fclose(file);
+    size_t length = read_output(ends[0], output);
+    close(ends[0]);
+    if (pid > 0 && interrupt_has_arrived()) kill(pid, SIGTERM);
     if (pid > 0) waitpid(pid, &status, 0);
 
     output[length - (length > 0 && output[length - 1] == '\n')] = '\0';
@@ -273,17 +288,22 @@ static err_t begin_build(struct build *build)
 
     build->lock = create_file(cache, "lock");
     if (build->lock == NULL) return ERR_SYSTEM;
-    flock(fileno(build->lock), LOCK_EX);
+    while (flock(fileno(build->lock), LOCK_EX | LOCK_NB) != 0 && errno == EWOULDBLOCK) {
+        if (interrupt_has_arrived()) return ERR_SYSTEM;
+        poll(NULL, 0, POLL_MS);
+    }
 
     err = find_paths(build, cache);
     if (err == ERR_OK) err = unpack_module(build->module);
     return err == ERR_OK ? install_builder(build) : err;
 }
 
-static void end_build(const struct build *build)
+/* Return `err`, unless a signal has ended the build. That is no fault of the code. */
+static err_t end_build(const struct build *build, err_t err)
 {
     if (build->module[0] != '\0') node_files_delete(build->module);
     if (build->lock != NULL) fclose(build->lock);
+    return interrupt_check() == ERR_OK ? err : ERR_SYSTEM;
 }
 
 err_t go_build(const struct go_source *source, char program[PATH_MAX])
@@ -292,10 +312,9 @@ err_t go_build(const struct go_source *source, char program[PATH_MAX])
     err_t err = begin_build(&build);
     if (err == ERR_OK) err = copy_sources(&build);
     if (err == ERR_OK) err = compile_if_changed(&build);
-    end_build(&build);
 
     memcpy(program, build.program, PATH_MAX);
-    return err;
+    return end_build(&build, err);
 }
 
 static err_t list_tests(const struct build *build, const char *pattern, json_t **tests)
@@ -320,6 +339,5 @@ err_t go_list_tests(const char *directory, const char *pattern, json_t **tests)
     struct build build = { .source = &(struct go_source){ "tests", .directory = directory } };
     err_t err = begin_build(&build);
     if (err == ERR_OK) err = list_tests(&build, pattern, tests);
-    end_build(&build);
-    return err;
+    return end_build(&build, err);
 }

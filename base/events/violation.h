@@ -307,7 +307,9 @@
     X(TEST_FAILED, TEST_FAILED, "{subject}: {detail}")                                             \
     X(ACCEPTS_MISMATCH, LOG_MATCHING,                                                              \
       "peer {peer} accepts an append that follows index {index} term {term}, but its own entry "   \
-      "there has term {other_term}")
+      "there has term {other_term}")                                                               \
+    X(WORKER_DIED, SIMULATOR_CRASHED, "the simulator died: {detail}")                              \
+    X(WORKER_HUNG, SIMULATOR_HUNG, "the seed did not finish in time")
 #define VIOLATION_ENUM(reason, kind, text) VIOLATION_##reason,
 enum violation_reason { VIOLATION_NONE, VIOLATION_LIST(VIOLATION_ENUM) VIOLATION_REASON_COUNT };
 #undef VIOLATION_ENUM

@@ -3,7 +3,8 @@
 #include "cluster/live/cluster_internal.h"
 
 #include "base/exit_code.h"
-#include "base/spawn.h"
+#include "base/process/interrupt.h"
+#include "base/process/spawn.h"
 #include "cluster/live/exit_reason.h"
 #include "cluster/live/forced_cluster.h"
 #include "cluster/temporary_files.h"
@@ -217,6 +218,7 @@ static err_t wait_for_peer(const struct cluster *cluster, uint32_t id, siginfo_t
     uint64_t end_ns = real_now_ns() + START_TIMEOUT_NS, read_bytes = 0;
     *info = (siginfo_t){ 0 };
     while (!cluster_peer_has_started(cluster, id) && info->si_pid == 0) {
+        if (interrupt_is_pending()) break; /* the supervisor will stop the cluster */
         extend_start_deadline(cluster, id, &read_bytes, &end_ns);
         if (real_now_ns() >= end_ns)
             return err_set(ERR_SYSTEM, "peer %u did not start: it has made no progress for 60 s",
@@ -261,18 +263,10 @@ static err_t wait_for_start(struct cluster *cluster)
     return has_started_any ? ERR_OK : start_error(cluster, 1, &info);
 }
 
-static bool is_interrupted(void)
-{
-    sigset_t pending;
-    sigpending(&pending);
-    return sigismember(&pending, SIGINT) || sigismember(&pending, SIGTERM) ||
-           sigismember(&pending, SIGHUP);
-}
-
 /* Servers wait for each other, so watch all of them at once. Their bridges limit the time. */
 static err_t wait_for_servers(struct cluster *cluster)
 {
-    while (!is_interrupted()) {
+    while (!interrupt_is_pending()) {
         uint32_t started = 0;
         for (uint32_t id = 1; id <= cluster->peers; id++) {
             siginfo_t info = { 0 };

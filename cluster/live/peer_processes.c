@@ -4,7 +4,7 @@
 #include "cluster/live/cluster_internal.h"
 
 #include "base/exit_code.h"
-#include "base/spawn.h"
+#include "base/process/spawn.h"
 #include "cluster/live/exit_reason.h"
 #include "cluster/temporary_files.h"
 #include "host/process/reaper.h"

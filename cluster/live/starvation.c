@@ -1,7 +1,7 @@
 /* cluster/live/starvation.c - adds up the scheduler's statistics for all threads of the peers. */
 #include "cluster/live/starvation.h"
 
-#include "base/process_stat.h"
+#include "base/process/process_stat.h"
 
 #include <glob.h>
 #include <stdlib.h>

@@ -2,6 +2,7 @@
  * signals, pidfds, sockets and the eventfd of the peers' doorbells. */
 #include "cluster/live/supervisor.h"
 
+#include "base/process/interrupt.h"
 #include "cluster/live/control/control_server.h"
 #include "cluster/live/load/load_generator.h"
 #include "cluster/live/log_conflict.h"
@@ -21,6 +22,7 @@ static const struct client_timeouts timeouts = { .retry_ns = COMMAND_RETRY_NS,
 /* This descriptor receives the signals that stop a cluster. All clusters in this process share
  * it. */
 static int signal_fd = -1;
+static int received_signal; /* the last one that was read from it, or 0 */
 
 static void publish_violation(struct supervisor *supervisor)
 {
@@ -46,24 +48,22 @@ static void on_trace_event(void *context, const struct trace_event *event)
     if (supervisor->each_event != NULL) supervisor->each_event(supervisor->context, event);
 }
 
-/* Open a signalfd for the signals that stop the cluster. Signals that were ignored when the program
- * started, as with nohup or a script's background job, stay ignored. They must not be blocked, or
- * the signalfd would receive them anyway. */
 static err_t open_signal_fd(void)
 {
-    static const int stop_signals[] = { SIGINT, SIGTERM, SIGHUP };
-    sigset_t set;
-    sigemptyset(&set);
-    for (size_t i = 0; i < COUNT(stop_signals); i++) {
-        struct sigaction action;
-        if (sigaction(stop_signals[i], NULL, &action) == 0 && action.sa_handler != SIG_IGN)
-            sigaddset(&set, stop_signals[i]);
-    }
+    sigset_t set = interrupt_signals(); /* a signalfd would also receive the ignored ones */
     signal(SIGPIPE, SIG_IGN);
     if (signal_fd < 0) signal_fd = signalfd(-1, &set, SFD_CLOEXEC | SFD_NONBLOCK);
     if (signal_fd < 0) return err_set(ERR_SYSTEM, "signalfd: %s", strerror(errno));
     sigprocmask(SIG_BLOCK, &set, NULL);
-    return ERR_OK;
+    return interrupt_check();
+}
+
+void supervisor_release_signals(void)
+{
+    sigset_t set = interrupt_signals();
+    sigprocmask(SIG_UNBLOCK, &set, NULL);
+    if (received_signal != 0) raise(received_signal);
+    received_signal = 0;
 }
 
 err_t supervisor_open(const struct supervisor_config *config, struct supervisor *supervisor)
@@ -107,7 +107,7 @@ static void read_signals(struct supervisor *supervisor)
     struct signalfd_siginfo info;
     while (read(signal_fd, &info, sizeof(info)) == sizeof(info)) {
         supervisor->stop = true;
-        supervisor->stop_signal = (int)info.ssi_signo;
+        received_signal = (int)info.ssi_signo;
     }
 }
 

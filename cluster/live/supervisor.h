@@ -1,7 +1,7 @@
 /* cluster/live/supervisor.h - the event loop of a running cluster.
  * Owns   polling for child processes, sockets, signals and trace events.
  * Leaves processes to cluster/live/cluster.h, verbs to fault/execute.h, the control socket to
- *        cluster/live/control/control_server.h, and plans to ctl/runner/run_plan.h.
+ *        cluster/live/control/control_server.h, and plans to ctl/modes/run_plan.h.
  * Always (SU1) the loop never waits for a peer's reply. After it has killed or paused a process, it
  *              waits at most two seconds for the signal to take effect
  *        (SU2) the first safety violation pauses all peers (SIGSTOP); later ones do not. Lessons
@@ -19,5 +19,8 @@ err_t supervisor_open(const struct supervisor_config *config, struct supervisor 
 void supervisor_poll(struct supervisor *supervisor, uint64_t until_ns);
 /* Stop the cluster, finish its recording, and free everything else. */
 void supervisor_close(struct supervisor *supervisor);
+/* From supervisor_open() on, SIGINT, SIGTERM and SIGHUP only stop the cluster. Afterwards, call
+ * this to give them their usual effect again, also one that has already arrived. */
+void supervisor_release_signals(void);
 
 #endif

@@ -49,7 +49,6 @@ struct supervisor {
     uint64_t violated_ns; /* cluster time at which the violation was found */
     bool peers_paused;    /* all peers were paused because of the violation */
     bool stop;            /* the cluster must stop */
-    int stop_signal;      /* signal that stopped the cluster, or 0 if a command stopped it */
     /* Called for each trace event, for example by a plan. May be NULL. */
     void (*each_event)(void *context, const struct trace_event *event);
     void *context;

@@ -72,23 +72,6 @@ static void collect_result(struct run_result *result)
     result->counts[COUNT_COMMITS] = commits;
 }
 
-static void add_times(struct run_times *times, const struct run_result *result,
-                      const struct history *history)
-{
-    if (coverage_has(result->coverage, STATE_BIT(ROLE)))
-        histogram_add(&times->of[RUN_LEADERLESS_MS], result->leaderless_ns / NS_PER_MS, 1);
-
-    for (size_t i = 0; i < history->count; i++) {
-        const struct operation *operation = &history->operations[i];
-        uint64_t latency_ns;
-        if (!operation_wait(operation, &latency_ns)) continue;
-
-        histogram_add(&times->of[RUN_LATENCY_US], latency_ns / NS_PER_US, 1);
-        if (operation->gave_up)
-            histogram_add(&times->of[RUN_GAVE_UP_MS], latency_ns / NS_PER_MS, 1);
-    }
-}
-
 static void open_run(const struct runner_config *config, const struct plan *plan, struct tap *tap)
 {
     const struct settings *settings = &plan->settings;
@@ -167,7 +150,7 @@ void runner_run(const struct runner_config *config, const struct plan *plan, str
             collect_result(outcome);
             run_result_check_comeback(outcome, history);
             if (tap != NULL) run_result_latency(outcome, history);
-            if (config->times != NULL) add_times(config->times, outcome, history);
+            if (config->times != NULL) run_times_add(config->times, outcome, history);
             if (config->each_history != NULL)
                 config->each_history(config->observer.context, history);
         }

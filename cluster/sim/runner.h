@@ -8,19 +8,12 @@
 #ifndef CLUSTER_SIM_RUNNER_H
 #define CLUSTER_SIM_RUNNER_H
 
-#include "base/histogram.h"
 #include "base/raft/preset.h"
 #include "cluster/sim/world.h"
 #include "fault/plan/interpreter.h"
 #include "fault/plan/plan.h"
+#include "fault/plan/run_times.h"
 #include "node/bugs/bug.h"
-
-/* The times of many runs: one sample for each run, one for each operation with a latency
- * (operation_wait), and one for each of those whose client gave up. */
-enum run_time { RUN_LEADERLESS_MS, RUN_LATENCY_US, RUN_GAVE_UP_MS, RUN_TIME_COUNT };
-struct run_times {
-    struct histogram of[RUN_TIME_COUNT];
-};
 
 struct runner_config {
     const struct bug *bug;             /* NULL if Raft runs without a bug */

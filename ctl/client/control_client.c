@@ -3,7 +3,7 @@
 #include "ctl/client/control_client.h"
 
 #include "base/base.h"
-#include "base/spawn.h"
+#include "base/process/spawn.h"
 #include "cluster/live/control/control_socket.h"
 
 #include <errno.h>

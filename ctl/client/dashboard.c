@@ -3,7 +3,7 @@
  * crashes. */
 #include "ctl/client/dashboard.h"
 
-#include "base/spawn.h"
+#include "base/process/spawn.h"
 #include "base/suggestion.h"
 #include "base/text.h"
 #include "ctl/client/control_client.h"

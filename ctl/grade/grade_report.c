@@ -8,6 +8,8 @@
 #include <stdlib.h>
 #include <string.h>
 
+enum { REMARKS_SIZE = WARNINGS_MAX * (WARNING_TEXT_SIZE + 16) };
+
 static const char *const verdict_names[] = {
     [GRADE_PASSED] = "passed", [GRADE_NOT_CHECKED] = "not checked", [GRADE_FAILED] = "failed"
 };
@@ -70,40 +72,69 @@ void grade_report_begin(const struct grade_report *report)
 
 /* ---- rows ---- */
 
-static void print_row(const struct grade_test *test, const struct grade_result *result)
+/* Join the warnings and the ignored failures of a test into one clean line. Omit the warnings in
+ * `shown`, unless it is NULL, and add the others to it. */
+static void join_remarks(const struct totals *totals, struct warning_list *shown,
+                         char text[REMARKS_SIZE])
+{
+    struct out out = { text, REMARKS_SIZE, 0 };
+    text[0] = '\0';
+    for (size_t i = 0; i < totals->warnings.count; i++) {
+        const struct warning *warning = &totals->warnings.items[i];
+        bool concerns_program = warning->runs == 0;
+        if (shown != NULL && concerns_program && warning_list_find(shown, warning->id) != NULL)
+            continue;
+
+        if (shown != NULL) warning_list_add(shown, warning);
+        out_add(&out, "%s%s: %s", out.length > 0 ? " " : "", warning_label(warning), warning->text);
+    }
+
+    for (size_t i = 0; i < totals->ignored.count; i++)
+        if (totals->ignored.items[i].runs > 0)
+            out_add(&out, "%signored: %s", out.length > 0 ? " " : "",
+                    totals->ignored.items[i].name.text);
+    clean_text(text);
+}
+
+static void print_row(struct grade_submission *submission, const struct grade_test *test,
+                      const struct grade_result *result)
 {
     const struct artifacts *files = &result->artifacts;
-    printf("%-11s %6.1f s  %s\n", verdict_names[result->verdict], result->seconds, test->name);
+    char remarks[REMARKS_SIZE];
+    join_remarks(result->totals, &submission->warnings, remarks);
+
+    printf("%-11s %6.1f s  %s\n", verdict_names[result->verdict], result->totals->seconds,
+           test->name);
     if (result->reason[0] != '\0') printf("    %s\n", result->reason);
-    if (result->warnings[0] != '\0') printf("    %s\n", result->warnings);
+    if (remarks[0] != '\0') printf("    %s\n", remarks);
     if (files->recording[0] != '\0') printf("    ringside play %s\n", files->recording);
     if (files->logs[0] != '\0') printf("    stderr of the nodes: %s\n", files->logs);
 }
 
 static void set_text(json_t *object, const char *key, const char *text)
 {
-    if (text[0] == '\0' || json_object_set_new(object, key, json_string(text)) == 0) return;
-
-    char *printable = xstrdup(text); /* a path need not be UTF-8 */
-    text_make_printable(printable);
-    json_object_set_new(object, key, json_string(printable));
-    free(printable);
+    if (text[0] != '\0') json_object_set_new(object, key, json_any_text(text));
 }
 
 static json_t *row_json(const struct grade_test *test, const struct grade_result *result)
 {
+    const struct failure_list *failures = &result->totals->failures;
+    char remarks[REMARKS_SIZE];
+    join_remarks(result->totals, NULL, remarks);
+
     json_t *row = json_object();
     set_text(row, "plan", test->name);
     set_text(row, "part", (char[]){ test->part, '\0' });
     set_text(row, "verdict", verdict_names[result->verdict]);
     json_object_set_new(row, "passed", json_boolean(result->verdict == GRADE_PASSED));
-    json_object_set_new(row, "seconds", json_real(result->seconds));
+    json_object_set_new(row, "seconds", json_real(result->totals->seconds));
 
     set_text(row, result->verdict == GRADE_FAILED ? "failure" : "reason", result->reason);
-    set_text(row, "warnings", result->warnings);
+    if (failures->seed_count > 0) set_text(row, "failure_id", failures->seeds->id.text);
+    set_text(row, "warnings", remarks);
     set_text(row, "recording", result->artifacts.recording);
     set_text(row, "stderr", result->artifacts.logs);
-    coverage_to_json(result->coverage, row);
+    coverage_to_json(result->totals->coverage, row);
     return row;
 }
 
@@ -126,20 +157,14 @@ void grade_report_add(struct grade_report *report, const struct grade_test *test
 {
     struct grade_submission *submission = &report->submission;
     submission->counts[test->part - 'A'][result->verdict]++;
-    coverage_merge(&submission->coverage, result->coverage);
+    coverage_merge(&submission->coverage, result->totals->coverage);
     report->code = MAX_OF(report->code, result->code);
 
     struct grade_result shown = *result;
     clean_text(shown.reason);
-    clean_text(shown.warnings);
-    bool is_repeated = !report->is_json && strcmp(shown.warnings, submission->warnings) == 0;
-    if (is_repeated) shown.warnings[0] = '\0';
-    else if (shown.warnings[0] != '\0')
-        memcpy(submission->warnings, shown.warnings, sizeof(shown.warnings));
-
     if (report->is_summary) keep_row(report, test, &shown);
     else if (report->is_json) print_json(row_json(test, &shown));
-    else print_row(test, &shown);
+    else print_row(submission, test, &shown);
     fflush(stdout);
 }
 
@@ -160,8 +185,22 @@ static void print_counts(const char *label, const int *counts)
            counts[GRADE_NOT_CHECKED], worst_verdict(counts));
 }
 
-static void print_totals(const struct grade_report *report, const int *total)
+static void print_distinct_failures(const struct summary *summary)
 {
+    struct totals *total = summary_total(summary);
+    const struct failure_list *list = &total->failures;
+    for (size_t i = 0; i < list->distinct_count; i++)
+        printf("%s%s (%llu)%s", i == 0 ? "\ndistinct failures: " : ", ",
+               list->distinct[i].first.id.text, U(list->distinct[i].count),
+               i + 1 == list->distinct_count ? "\n" : "");
+    totals_delete(total);
+}
+
+static void print_totals(const struct grade_report *report, const struct summary *summary,
+                         const int *total)
+{
+    print_distinct_failures(summary);
+
     char text[COVERAGE_TEXT];
     if (!subject_has(report->submission.coverage.subject, SHOWS_ALL_STATE))
         printf("\nunchecked: %s\n", coverage_describe(report->submission.coverage, text));
@@ -173,6 +212,8 @@ static void print_totals(const struct grade_report *report, const int *total)
     for (int part = 0; part < GRADE_PARTS; part++)
         print_counts((char[]){ (char)('A' + part), '\0' }, report->submission.counts[part]);
     print_counts("total", total);
+    if (summary->shards > 1)
+        printf("these are only the tests of shard %u of %u\n", summary->shard, summary->shards);
 }
 
 static const char *overall_verdict(const struct grade_submission *submission, const int *total)
@@ -204,7 +245,8 @@ static json_t *counts_json(const int *counts)
                      counts[GRADE_NOT_CHECKED]);
 }
 
-static json_t *totals_json(const struct grade_report *report, const int *total)
+static json_t *totals_json(const struct grade_report *report, const struct summary *summary,
+                           const int *total)
 {
     const struct grade_submission *submission = &report->submission;
     json_t *parts = json_object();
@@ -223,11 +265,15 @@ static json_t *totals_json(const struct grade_report *report, const int *total)
     json_object_set_new(totals, "parts", parts);
     json_object_set_new(totals, "total", counts_json(total));
     json_object_set_new(totals, "sandbox", json_boolean(report->has_sandbox));
+    json_object_set_new(totals, "complete", json_boolean(summary->stop == STOP_NONE));
+    if (summary->shards > 1)
+        json_object_update_new(totals, json_pack("{si,si}", "shard", (int)summary->shard, "shards",
+                                                 (int)summary->shards));
     if (submission->rows != NULL) json_object_set(totals, "tests", submission->rows);
     return totals;
 }
 
-void grade_report_end(struct grade_report *report)
+void grade_report_end(struct grade_report *report, const struct summary *summary)
 {
     struct grade_submission *submission = &report->submission;
     int total[GRADE_VERDICT_COUNT] = { 0 };
@@ -235,9 +281,9 @@ void grade_report_end(struct grade_report *report)
         for (int verdict = 0; verdict < GRADE_VERDICT_COUNT; verdict++)
             total[verdict] += submission->counts[part][verdict];
 
-    if (report->is_json) print_json(totals_json(report, total));
+    if (report->is_json) print_json(totals_json(report, summary, total));
     else if (report->is_summary || submission->is_unbuilt) print_summary(submission, total);
-    else print_totals(report, total);
+    else print_totals(report, summary, total);
     fflush(stdout);
 
     json_decref(submission->rows);
@@ -245,7 +291,7 @@ void grade_report_end(struct grade_report *report)
 }
 
 void grade_report_not_built(struct grade_report *report, const struct grade_suite *suite,
-                            const char *reason)
+                            const struct summary *summary, const char *reason)
 {
     struct grade_submission *submission = &report->submission;
     submission->is_unbuilt = true;
@@ -253,7 +299,8 @@ void grade_report_not_built(struct grade_report *report, const struct grade_suit
     clean_text(submission->reason);
 
     for (size_t i = 0; i < suite->count; i++)
-        submission->counts[suite->tests[i].part - 'A'][GRADE_FAILED]++;
+        submission->counts[suite->tests[i].part - 'A'][GRADE_FAILED] +=
+            summary->tests[i].planned > 0;
     report->code = MAX_OF(report->code, EXIT_UNMET);
-    grade_report_end(report);
+    grade_report_end(report, summary);
 }

@@ -6,8 +6,6 @@
 
 #include "ctl/grade/grade_run.h"
 
-enum { GRADE_PARTS = 4 };
-
 /* The results of one submission so far. */
 struct grade_submission {
     const char *name;      /* the folder as it was given, or NULL for --node */
@@ -15,7 +13,7 @@ struct grade_submission {
     bool is_unbuilt;
     int counts[GRADE_PARTS][GRADE_VERDICT_COUNT];
     struct coverage coverage;
-    char warnings[NODE_WARNINGS_TEXT]; /* the last ones that the table has shown */
+    struct warning_list warnings; /* that the table has shown */
     enum grade_verdict worst;
     char reason[2048];   /* for the first test with the worst verdict */
     struct json_t *rows; /* for a summary in JSON; NULL before the first test */
@@ -33,13 +31,13 @@ struct grade_report {
 void grade_report_select(struct grade_report *report, const char *name);
 /* Print the whole result of a submission that does not build. All its tests count as failed. */
 void grade_report_not_built(struct grade_report *report, const struct grade_suite *suite,
-                            const char *reason);
+                            const struct summary *summary, const char *reason);
 
 void grade_report_begin(const struct grade_report *report);
 /* Count a result and print its row. */
 void grade_report_add(struct grade_report *report, const struct grade_test *test,
                       const struct grade_result *result);
-/* Print what was not checked, and the totals of each part. */
-void grade_report_end(struct grade_report *report);
+/* Print the distinct failures, what was not checked, and the totals of each part. */
+void grade_report_end(struct grade_report *report, const struct summary *summary);
 
 #endif

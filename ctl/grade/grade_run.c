@@ -1,189 +1,226 @@
-/* ctl/grade/grade_run.c - runs a plan or a range of seeds, and judges the outcome (GR1). */
+/* ctl/grade/grade_run.c - runs a plan or a seed, and judges the sum of a test's runs (GR1). */
 #include "ctl/grade/grade_run.h"
 
+#include "base/process/interrupt.h"
 #include "cluster/sim/investigate/blame.h"
+#include "ctl/modes/run_plan.h"
+#include "ctl/modes/sim_record.h"
 #include "ctl/runner/result_print.h"
-#include "ctl/runner/run_plan.h"
-#include "ctl/runner/sim_run.h"
 #include "fault/random/random_plan.h"
 
 #include <stdlib.h>
 #include <string.h>
 #include <unistd.h>
 
-/* ---- verdicts ---- */
-
-static struct out set_verdict(struct grade_result *result, enum grade_verdict verdict, int code)
+static const struct shared_options *options_of(const struct grade_runner *runner)
 {
-    result->verdict = verdict;
-    result->code = code;
-    return (struct out){ result->reason, sizeof(result->reason), 0 };
+    return &runner->parts[runner->test->part - 'A'];
 }
 
-void grade_result_fail(struct grade_result *result, const char *reason)
+/* Fail a job for a reason outside its plan. */
+static void fail(struct job_outcome *outcome, const char *reason)
 {
-    struct out out = set_verdict(result, GRADE_FAILED, EXIT_UNMET);
-    out_add(&out, "%s", reason);
+    struct run_result *result = &outcome->result;
+    result->end = PLAN_UNMET;
+    result->unreported = 0;
+    result->violation = (struct violation){ .reason = VIOLATION_RUN_FAILED };
+    result->id = failure_id_of(&result->violation);
+    snprintf(result->failure, sizeof(result->failure), "%s", reason);
 }
 
-/* Withhold a pass if members are missing, for the part's rules or for an `expected` state. */
-static void require_members(char part, uint32_t expected, struct grade_result *result)
+static void skip(struct job_outcome *outcome, const char *reason)
 {
-    const uint32_t election = STATE_BIT(TERM) | STATE_BIT(ROLE) | STATE_BIT(VOTED_FOR);
-    uint32_t missing = coverage_missing_for_all_rules(result->coverage);
-    if (part == 'A') missing &= election;
-    if (missing == 0) missing = expected;
-    if (missing == 0 || result->verdict == GRADE_FAILED) return;
-
-    struct out out = set_verdict(result, GRADE_NOT_CHECKED, EXIT_UNMET);
-    out_add(&out, "no failure found, but ");
-    expect_add_unreported(&out, missing);
+    outcome->is_skipped = true;
+    snprintf(outcome->result.failure, sizeof(outcome->result.failure), "%s", reason);
 }
 
-/* Add one run of a test to its result. */
-static void judge(const struct grade_test *test, uint64_t seed, const struct run_result *run,
-                  struct grade_result *result)
+/* An expectation that cannot be evaluated says nothing about the node. */
+static bool has_failed(const struct run_result *result)
 {
-    /* an expectation that cannot be evaluated says nothing about the node */
-    bool has_failed = run->end == PLAN_UNSAFE || (run->end == PLAN_UNMET && run->unreported == 0);
-    if (has_failed) {
-        struct out out = set_verdict(result, GRADE_FAILED, interpreter_exit_code(run->end));
-        if (test->first_seed != 0) out_add(&out, "seed %llu: ", U(seed));
-        result_add_failure(&out, run, true);
-    }
-
-    coverage_merge(&result->coverage, run->coverage);
-    require_members(test->part, run->unreported, result);
-}
-
-/* ---- real time ---- */
-
-static void run_in_real_time(const struct grade_test *test, const struct grade_subject *subject,
-                             struct grade_result *result)
-{
-    struct finished_run run = { 0 };
-    struct run_config config = {
-        .shared = subject->options, .jail = subject->jail, .keeps = KEEPS_EVIDENCE, .finished = &run
-    };
-    struct tap discarded = { .file = fopen("/dev/null", "we") };
-    CHECK(discarded.file != NULL);
-
-    int code;
-    if (run_plan(&config, test->name, &test->plan, &discarded, &code))
-        judge(test, test->plan.seed, &run.result, result);
-    else grade_result_fail(result, err_context());
-    fclose(discarded.file);
-
-    result->artifacts = run.artifacts;
-    memcpy(result->warnings, run.warnings, sizeof(result->warnings));
+    return result->end == PLAN_UNSAFE || (result->end == PLAN_UNMET && result->unreported == 0);
 }
 
 /* ---- virtual time ----
  * These functions return false if the nodes do not support it. */
 
 /* Only the course's adapter has a known format. Other nodes may reserve space in their files. */
-static bool limits_files(const struct grade_test *test, const struct grade_subject *subject)
+static bool limits_files(const struct grade_runner *runner)
 {
-    return test->file_bytes_max != 0 && subject_has(subject->options.subject.kind, HAS_PARTS);
+    return runner->test->file_bytes_max != 0 &&
+           subject_has(options_of(runner)->subject.kind, HAS_PARTS);
 }
 
 /* Measure the files from outside, because a node can report a shorter log than it has. */
-static void judge_files(const struct grade_test *test, const struct virtual_nodes *nodes,
-                        struct grade_result *result)
+static void judge_files(const struct grade_runner *runner, struct job_outcome *outcome)
 {
-    for (uint32_t id = 1; id <= PEER_MAX && result->verdict != GRADE_FAILED; id++) {
-        uint64_t bytes = virtual_nodes_file_bytes(nodes, id);
-        if (bytes <= test->file_bytes_max) continue;
+    for (uint32_t id = 1; id <= PEER_MAX && !has_failed(&outcome->result); id++) {
+        uint64_t bytes = virtual_nodes_file_bytes(runner->nodes, id);
+        if (bytes <= runner->test->file_bytes_max) continue;
 
-        struct out out = set_verdict(result, GRADE_FAILED, EXIT_UNMET);
-        out_add(&out,
-                "Snapshot does not discard the log: the files of peer %u have %llu bytes (expected "
-                "at most %llu)",
-                id, U(bytes), U(test->file_bytes_max));
+        char reason[160];
+        snprintf(
+            reason, sizeof(reason),
+            "Snapshot does not discard the log: the files of peer %u have %llu bytes (expected "
+            "at most %llu)",
+            id, U(bytes), U(runner->test->file_bytes_max));
+        fail(outcome, reason);
     }
 }
 
-static void add_blame(struct virtual_nodes *nodes, const struct plan *plan,
-                      const struct run_result *outcome, struct grade_result *result)
+static void add_blame(const struct runner_config *config, const struct plan *plan,
+                      struct run_result *result)
 {
-    struct blame blame = blame_plan(&(struct runner_config){ .nodes = nodes }, plan, outcome, true);
-    struct out out = { result->reason, sizeof(result->reason), strlen(result->reason) };
+    struct blame blame = blame_plan(config, plan, result, true);
+    struct out out = { result->failure, sizeof(result->failure), strlen(result->failure) };
     for (size_t i = 0; i < blame.count; i++) {
         out_add(&out, "; ");
         blame_describe(&blame.notes[i], &out);
     }
 }
 
-static bool simulate(const struct grade_test *test, const struct grade_subject *subject,
-                     const struct plan *plan, struct virtual_nodes *nodes,
-                     struct grade_result *result)
+/* `steps` is silent, or NULL for a random plan. */
+static bool simulate(const struct grade_runner *runner, const struct plan *plan, struct tap *steps,
+                     struct job_outcome *outcome)
 {
-    struct run_result outcome;
-    runner_run(&(struct runner_config){ .nodes = nodes }, plan, NULL, &outcome);
-    if (outcome.end_ns == 0 && !virtual_nodes_traits(nodes)->is_virtual) return false;
+    struct run_result *result = &outcome->result, rerun;
+    struct runner_config config = sim_config(options_of(runner), runner->nodes);
+    config.stopped = interrupt_has_arrived;
+    runner_run(&config, plan, steps, result);
+    if (interrupt_has_arrived()) return true;
+    if (result->end_ns == 0 && !virtual_nodes_traits(runner->nodes)->is_virtual) return false;
 
-    judge(test, plan->seed, &outcome, result);
-    if (outcome.end == PLAN_UNSAFE) add_blame(nodes, plan, &outcome, result);
-    if (limits_files(test, subject)) judge_files(test, nodes, result);
-    if (result->verdict == GRADE_FAILED && !subject->skips_evidence)
-        sim_record_nodes(nodes, &subject->options, plan, &result->artifacts);
-    result->coverage.disk_gaps = virtual_nodes_disk_gaps(nodes);
+    if (result->end == PLAN_UNSAFE) add_blame(&config, plan, result);
+    if (limits_files(runner)) judge_files(runner, outcome);
+    if (has_failed(result) && !runner->skips_evidence)
+        sim_record_failure(&(struct sim_recording){ options_of(runner), .nodes = runner->nodes },
+                           plan, "failed.plan", NULL, &outcome->artifacts, &rerun);
+
+    result->coverage.disk_gaps = virtual_nodes_disk_gaps(runner->nodes);
+    virtual_nodes_warnings(runner->nodes, &outcome->warnings);
     return true;
 }
 
-static bool simulate_seeds(const struct grade_test *test, const struct grade_subject *subject,
-                           struct virtual_nodes *nodes, struct grade_result *result)
+static bool simulate_seed(const struct grade_runner *runner, uint64_t seed,
+                          struct job_outcome *outcome)
 {
-    struct node_traits traits = runner_probe(nodes);
-    traits.peers_min = MAX_OF(traits.peers_min, 3u); /* the course has no smaller clusters */
-    traits.is_graded = true;
-    /* the part decides, so that a node cannot ask for easier plans */
-    traits.only_elects = test->part == 'A';
-    traits.is_volatile = test->part <= 'B';
-    traits.election_ms = 0;
+    if (!runner->traits.is_virtual) return false;
 
-    bool is_virtual = traits.is_virtual;
-    for (uint64_t seed = test->first_seed; seed <= test->last_seed; seed++) {
-        if (!is_virtual || result->verdict == GRADE_FAILED) break;
-
-        struct plan plan;
-        struct parse_error error;
-        char *text = random_plan_for_nodes(seed, &traits);
-        CHECK(plan_parse(text, strlen(text), &plan, &error) == ERR_OK);
-
-        is_virtual = simulate(test, subject, &plan, nodes, result);
-        plan_free(&plan);
-        free(text);
-    }
+    struct trial trial;
+    trial_parse(random_plan_for_nodes(seed, &runner->traits), &trial);
+    bool is_virtual = simulate(runner, &trial.plan, NULL, outcome);
+    trial_free(&trial);
     return is_virtual;
 }
 
-void grade_run(const struct grade_test *test, const struct grade_subject *subject,
-               struct grade_result *result)
+/* ---- a job ---- */
+
+void grade_runner_close(struct grade_runner *runner)
 {
+    if (runner->nodes != NULL) virtual_nodes_close(runner->nodes);
+    runner->nodes = NULL;
+}
+
+static struct node_traits probe(const struct grade_runner *runner)
+{
+    struct node_traits traits = runner_probe(runner->nodes);
+    traits.peers_min = MAX_OF(traits.peers_min, 3u); /* the course has no smaller clusters */
+    traits.is_graded = true;
+
+    /* the part decides, so that a node cannot ask for easier plans */
+    traits.only_elects = runner->test->part == 'A';
+    traits.is_volatile = runner->test->part <= 'B';
+    traits.election_ms = 0;
+    return traits;
+}
+
+static err_t begin_test(struct grade_runner *runner, const struct grade_test *test)
+{
+    grade_runner_close(runner);
+    runner->test = test;
+
     /* `reset` makes the seeds fast. The plans catch a node that uses it to keep its state. */
     bool has_seeds = test->first_seed != 0;
-    struct virtual_program program = { .command = subject->options.subject.command,
-                                       .jail = subject->jail,
+    struct virtual_program program = { .command = options_of(runner)->subject.command,
+                                       .jail = runner->jail,
                                        .ignores_reset = !has_seeds };
-    struct virtual_nodes *nodes;
-    if (virtual_nodes_open(program, &nodes) != ERR_OK) {
-        grade_result_fail(result, err_context());
-        return;
-    }
+    err_t err = virtual_nodes_open(program, &runner->nodes);
+    if (err == ERR_OK && has_seeds) runner->traits = probe(runner);
+    return err;
+}
 
-    bool is_virtual = has_seeds ? simulate_seeds(test, subject, nodes, result)
-                                : simulate(test, subject, &test->plan, nodes, result);
-    virtual_nodes_warnings(nodes, result->warnings);
-    virtual_nodes_close(nodes);
+static void run_plan_job(struct grade_runner *runner, struct job_outcome *outcome)
+{
+    const struct grade_test *test = runner->test;
+    struct tap steps = { 0 };
+    bool is_virtual = simulate(runner, &test->plan, &steps, outcome);
+    grade_runner_close(runner);
 
-    if (!is_virtual && has_seeds) {
-        struct out out = set_verdict(result, GRADE_NOT_CHECKED, EXIT_UNMET);
-        out_add(&out, "seeds need virtual time (docs/node-protocol.md, level 3)");
-    } else if (!is_virtual && limits_files(test, subject)) {
-        grade_result_fail(result, "the node does not start in virtual time");
-    } else if (!is_virtual) {
-        run_in_real_time(test, subject, result);
+    struct run_config config = { .shared = *options_of(runner),
+                                 .jail = runner->jail,
+                                 .keeps = KEEPS_EVIDENCE };
+    if (!is_virtual && limits_files(runner))
+        fail(outcome, "the node does not start in virtual time");
+    else if (!is_virtual && run_plan(&config, test->name, &test->plan, &steps, outcome) != ERR_OK)
+        fail(outcome, err_context());
+
+    if (runner->suite->is_built_in) outcome->result.idle_count = 0; /* no student can change it */
+}
+
+err_t grade_run_job(struct grade_runner *runner, const struct job *job, struct job_outcome *outcome)
+{
+    const struct grade_test *test = &runner->suite->tests[job->index];
+    if (test != runner->test && begin_test(runner, test) != ERR_OK) fail(outcome, err_context());
+    else if (test->first_seed == 0) run_plan_job(runner, outcome);
+    else if (!simulate_seed(runner, job->seed, outcome))
+        skip(outcome, "seeds need virtual time (docs/node-protocol.md, level 3)");
+
+    if (outcome->result.end == PLAN_UNMET && !has_failed(&outcome->result)) skip(outcome, "");
+    unlink(outcome->artifacts.trace); /* the recording has the same events */
+    return interrupt_check();
+}
+
+/* ---- verdicts ---- */
+
+/* Return the members that are missing for the part's rules, or else for an expectation. */
+static uint32_t missing_members(char part, const struct totals *totals,
+                                const struct job_outcome *worst)
+{
+    const uint32_t election = STATE_BIT(TERM) | STATE_BIT(ROLE) | STATE_BIT(VOTED_FOR);
+    uint32_t missing = coverage_missing_for_all_rules(totals->coverage);
+    if (part == 'A') missing &= election;
+    return missing != 0 ? missing : worst->result.unreported;
+}
+
+struct grade_result grade_judge(const struct grade_suite *suite, const struct summary *summary,
+                                size_t index, const struct job_outcome *worst)
+{
+    const struct grade_test *test = &suite->tests[index];
+    const struct totals *totals = &summary->tests[index];
+    enum test_verdict verdict = summary_verdict(summary, totals);
+    struct grade_result result = { GRADE_NOT_CHECKED, EXIT_UNMET, .totals = totals };
+    struct out out = { result.reason, sizeof(result.reason), 0 };
+
+    if (verdict == TEST_FAILED) {
+        if (test->first_seed != 0) out_add(&out, "seed %llu: ", U(totals->failures.seeds->seed));
+        result_add_failure(&out, &worst->result, true);
+        result.verdict = GRADE_FAILED;
+        result.code = summary_exit_code(summary, totals);
+        result.artifacts = worst->artifacts;
+    } else if (verdict == TEST_INCOMPLETE || totals->runs == 0) {
+        summary_add_reason(&out, summary, totals);
+        if (verdict == TEST_INCOMPLETE) result.code = EXIT_INPUT;
+    } else if (totals->runs < totals->planned) {
+        out_add(&out, "the --for limit was reached after %llu of %llu seeds", U(totals->runs),
+                U(totals->planned));
+    } else if (worst->is_skipped && worst->result.unreported == 0) {
+        out_add(&out, "%s", worst->result.failure);
+    } else if (missing_members(test->part, totals, worst) != 0) {
+        out_add(&out, "no failure found, but ");
+        expect_add_unreported(&out, missing_members(test->part, totals, worst));
+    } else {
+        summary_add_reason(&out, summary, totals);
+        result.verdict = verdict == TEST_PASSED ? GRADE_PASSED : GRADE_FAILED;
+        result.code = summary_exit_code(summary, totals);
     }
-    unlink(result->artifacts.trace); /* the recording has the same events */
+    return result;
 }

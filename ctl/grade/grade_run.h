@@ -1,41 +1,49 @@
-/* ctl/grade/grade_run.h - runs one test of `ringside grade`, in virtual time if the node supports
- * it.
+/* ctl/grade/grade_run.h - runs one job of `ringside grade`, in virtual time if the node supports
+ * it, and judges a test when its jobs have ended.
  * Owns   the decision between "passed", "failed" and "not checked".
  * Always (GR1) a test passes only if the nodes report all state that the rules of its part need,
  *              so hiding state never turns a failure into a pass. */
 #ifndef CTL_GRADE_GRADE_RUN_H
 #define CTL_GRADE_GRADE_RUN_H
 
-#include "check/coverage.h"
-#include "cluster/temporary_files.h"
 #include "ctl/grade/grade_suite.h"
 #include "ctl/options/shared_options.h"
-#include "host/node/node_warnings.h"
+#include "ctl/runner/summary.h"
+#include "host/node/virtual_nodes.h"
 #include "host/process/jail.h"
 
 /* Later verdicts are worse. */
 enum grade_verdict { GRADE_PASSED, GRADE_NOT_CHECKED, GRADE_FAILED, GRADE_VERDICT_COUNT };
 
-struct grade_subject {
-    struct shared_options options; /* selects the node */
-    const struct jail *jail;       /* NULL without a sandbox */
-    bool skips_evidence;           /* a simulated failure is not recorded */
+enum { GRADE_PARTS = 4 };
+
+struct grade_runner {
+    const struct grade_suite *suite;
+    struct shared_options parts[GRADE_PARTS]; /* select the node for the tests of each part */
+    const struct jail *jail;                  /* NULL without a sandbox */
+    bool skips_evidence;                      /* a simulated failure is not recorded */
+
+    /* Each worker keeps the nodes of its current test. Initially zero. */
+    const struct grade_test *test;
+    struct virtual_nodes *nodes;
+    struct node_traits traits;
 };
 struct grade_result {
     enum grade_verdict verdict;
     int code;          /* exit code; EXIT_OK only if the test has passed */
     char reason[1100]; /* why the test has not passed. It can quote a node, so it is untrusted */
-    double seconds;    /* real time */
-    struct coverage coverage;
-    char warnings[NODE_WARNINGS_TEXT]; /* lines from the nodes; also untrusted */
-    struct artifacts artifacts;        /* only after GRADE_FAILED */
+    const struct totals *totals; /* their warnings are also untrusted */
+    struct artifacts artifacts;  /* only after GRADE_FAILED */
 };
 
-/* Run the test, and fill the zeroed `result`, except for `seconds`. A node that does not start
- * fails the test. */
-void grade_run(const struct grade_test *test, const struct grade_subject *subject,
-               struct grade_result *result);
-/* Mark a test that could not be run to its end as failed. */
-void grade_result_fail(struct grade_result *result, const char *reason);
+/* Run a job in a worker (ctl/runner/job_loop.h). A node that does not start fails its test, so the
+ * only error is a signal. */
+err_t grade_run_job(struct grade_runner *runner, const struct job *job,
+                    struct job_outcome *outcome);
+/* Stop the worker's nodes. */
+void grade_runner_close(struct grade_runner *runner);
+/* Judge test number `index`. `worst` is the outcome that stands for it, or NULL. */
+struct grade_result grade_judge(const struct grade_suite *suite, const struct summary *summary,
+                                size_t index, const struct job_outcome *worst);
 
 #endif

@@ -64,7 +64,8 @@ static const struct test_row {
 
 struct grade_suite grade_suite_built_in(char last_part)
 {
-    struct grade_suite suite = { .tests = xcalloc(COUNT(rows), sizeof(*suite.tests)) };
+    struct grade_suite suite = { .tests = xcalloc(COUNT(rows), sizeof(*suite.tests)),
+                                 .is_built_in = true };
     for (const struct test_row *row = rows; row < rows + COUNT(rows); row++) {
         if (row->part > last_part) break;
 
@@ -102,11 +103,11 @@ static uint64_t file_limit(const struct plan *plan)
     return bytes_max;
 }
 
-err_t grade_suite_load(const char **paths, size_t count, char part, struct grade_suite *suite)
+err_t grade_suite_load(char *const *paths, size_t count, char part, struct grade_suite *suite)
 {
     const struct coverage best = { .subject = SUBJECT_NODE, .reported = STATE_DECLARATIONS };
     err_t err = ERR_OK;
-    *suite = (struct grade_suite){ xcalloc(count, sizeof(*suite->tests)), count };
+    *suite = (struct grade_suite){ xcalloc(count, sizeof(*suite->tests)), .count = count };
     for (size_t i = 0; i < count && err == ERR_OK; i++) {
         struct parse_error error;
         suite->tests[i] = (struct grade_test){ .name = paths[i], .part = part };

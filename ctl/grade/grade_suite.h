@@ -14,13 +14,14 @@ struct grade_test {
 struct grade_suite {
     struct grade_test *tests; /* sorted by part */
     size_t count;
+    bool is_built_in;
 };
 
 /* Return the built-in tests from part A up to `last_part`. */
 struct grade_suite grade_suite_built_in(char last_part);
 /* Make a test of `part` from each plan file. `paths` must outlive the suite. Return the errors of
  * plan_load(). Call grade_suite_free() in either case. */
-err_t grade_suite_load(const char **paths, size_t count, char part, struct grade_suite *suite);
+err_t grade_suite_load(char *const *paths, size_t count, char part, struct grade_suite *suite);
 void grade_suite_free(struct grade_suite *suite);
 
 #endif

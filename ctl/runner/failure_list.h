@@ -24,6 +24,7 @@ struct failed_seed {
 struct distinct_failure {
     struct failed_seed first; /* the one with the lowest seed */
     uint64_t count;
+    char *command; /* repeats `first`; NULL before failure_list_set_command() */
 };
 /* A zeroed struct is an empty list. Both arrays are sorted by seed. */
 struct failure_list {
@@ -31,13 +32,17 @@ struct failure_list {
     size_t seed_count;
     struct distinct_failure *distinct;
     size_t distinct_count;
-    char *
-        command; /* runs a seed if --seeds is appended; set it before printing. The list frees it */
+    char *command; /* the same without --tests and --seeds, or NULL */
 };
 
 struct failed_seed failed_seed_of(uint64_t seed, const struct run_result *result);
-/* Return `command` with the options that select this run. The caller frees it. */
-char *failed_seed_command(const struct failed_seed *failed, const char *command);
+/* Append "seed 4: commit-quorum: early commit: ...". */
+void failed_seed_describe(struct out *out, const struct failed_seed *failed, bool names_seed);
+/* Print that as a comment. */
+void failed_seed_print(const struct failed_seed *failed, struct tap *tap);
+
+/* Set the commands, after the last failure_list_add(). `adds_seed` appends --seeds to them. */
+void failure_list_set_command(struct failure_list *list, const char *command, bool adds_seed);
 void failure_list_add(struct failure_list *list, const struct failed_seed *failed);
 void failure_list_merge(struct failure_list *sum, const struct failure_list *other);
 void failure_list_free(struct failure_list *list);
@@ -45,10 +50,12 @@ void failure_list_free(struct failure_list *list);
 int failure_list_exit_code(const struct failure_list *list);
 
 /* Write `failure` and `distinct_failures` into an open YAML block, unless the list is empty. */
-void failure_list_print(const struct failure_list *list, struct tap *tap);
+void failure_list_print(const struct failure_list *list, bool names_seed, struct tap *tap);
 /* Add `command`, `failures` and `distinct_failures` to a JSON object. */
 void failure_list_to_json(const struct failure_list *list, json_t *object);
 /* Fill an empty list from such an object. Return false if the object is invalid. */
-bool failure_list_from_json(struct failure_list *list, const json_t *object);
+bool failure_list_from_json(struct failure_list *list, const json_t *object, bool has_seeds);
+/* Return a JSON string. JSON needs UTF-8, but nodes and file names can contain any bytes. */
+json_t *json_any_text(const char *text);
 
 #endif

@@ -4,6 +4,8 @@
 #include "fault/node_restrictions.h"
 #include "node/bugs/bug.h"
 
+#include <dirent.h>
+#include <fnmatch.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -39,6 +41,39 @@ err_t plan_check_support(const char *path, const struct plan *plan, struct cover
     return ERR_OK;
 }
 
+static void add_path(struct plan_files *files, const char *folder, const char *name)
+{
+    bool needs_slash = folder[0] != '\0' && folder[strlen(folder) - 1] != '/';
+    files->paths = xreallocarray(files->paths, files->count + 1, sizeof(*files->paths));
+    CHECK(asprintf(&files->paths[files->count++], "%s%s%s", folder, needs_slash ? "/" : "", name) >=
+          0);
+}
+
+static int is_plan_name(const struct dirent *entry)
+{
+    return fnmatch("*.plan", entry->d_name, FNM_PERIOD) == 0;
+}
+
+err_t plan_files_add(struct plan_files *files, char *const *arguments, size_t count)
+{
+    for (size_t i = 0; i < count; i++) {
+        struct dirent **entries = NULL;
+        bool is_stdin = strcmp(arguments[i], "-") == 0;
+        int found = is_stdin ? -1 : scandir(arguments[i], &entries, is_plan_name, alphasort);
+        if (found < 0) add_path(files, "", arguments[i]);
+
+        for (int j = 0; j < found; j++) {
+            add_path(files, arguments[i], entries[j]->d_name);
+            free(entries[j]);
+        }
+        free(entries);
+        if (found == 0)
+            return err_set(ERR_INPUT, "%s: the folder has no plans (expected files named *.plan)",
+                           arguments[i]);
+    }
+    return ERR_OK;
+}
+
 err_t plan_files_load(struct plan_files *files, const uint64_t *seed)
 {
     /* what only a server cannot do is refused when its plan starts */
@@ -59,8 +94,10 @@ err_t plan_files_load(struct plan_files *files, const uint64_t *seed)
 void plan_files_free(struct plan_files *files)
 {
     for (size_t i = 0; files->plans != NULL && i < files->count; i++) plan_free(&files->plans[i]);
+    for (size_t i = 0; i < files->count; i++) free(files->paths[i]);
     free(files->plans);
-    files->plans = NULL;
+    free(files->paths);
+    *files = (struct plan_files){ 0 };
 }
 
 static bool changes_members(const struct plan *plan)

@@ -1,5 +1,5 @@
 /* ctl/runner/plan_files.h - the plans named on the command line.
- * Owns   the plans until plan_files_free. */
+ * Owns   the paths and the plans until plan_files_free. */
 #ifndef CTL_RUNNER_PLAN_FILES_H
 #define CTL_RUNNER_PLAN_FILES_H
 
@@ -8,7 +8,7 @@
 #include "fault/plan/plan.h"
 
 struct plan_files {
-    char **paths; /* the paths belong to the caller */
+    char **paths;
     size_t count;
     enum subject_kind subject; /* what will run the plans */
     bool is_virtual;
@@ -20,6 +20,9 @@ struct plan_files {
 err_t plan_check_support(const char *path, const struct plan *plan, struct coverage coverage,
                          bool is_virtual);
 
+/* Add the paths of `count` arguments. A folder stands for its files named *.plan, in alphabetical
+ * order. Return ERR_INPUT if it has none. */
+err_t plan_files_add(struct plan_files *files, char *const *arguments, size_t count);
 /* Load all plans, and refuse those that cannot work whatever the nodes declare.
  * If `seed` is not NULL, it replaces the plans' own seeds. On failure, return
  * ERR_INPUT or ERR_SYSTEM, with the complete message in err_context(). */

@@ -38,14 +38,16 @@ static void print_measurements(const struct run_result *result, struct tap *tap)
     print_number("latency_p99_us", has_latency, result->p99_ns / NS_PER_US, tap);
     print_number("latency_max_us", has_latency, result->max_ns / NS_PER_US, tap);
     print_number("longest_leaderless_ms", has_roles, result->leaderless_ns / NS_PER_MS, tap);
-    tap_yaml_lines(tap, "lines_without_effect", result->no_effect);
+
+    struct tap lines = tap_yaml_list(tap, "lines_without_effect", result->idle_count);
+    for (size_t i = 0; i < result->idle_count; i++)
+        tap_yaml_item(&lines, result->idle_lines[i].text);
 }
 
-static void print_fields(const struct result_report *report, struct tap *tap)
+void result_print_fields(const struct result_report *report, struct tap *tap)
 {
     const struct run_result *result = report->result;
-    tap_yaml_begin(tap);
-    tap_yaml_optional(tap, report->is_ok ? "expected_failure" : "failure", result->failure);
+    tap_yaml_optional(tap, report->is_expected ? "expected_failure" : "failure", result->failure);
     tap_yaml_optional(tap, "trace", report->artifacts->trace);
     tap_yaml_optional(tap, "recording", report->artifacts->recording);
 
@@ -60,8 +62,7 @@ static void print_fields(const struct result_report *report, struct tap *tap)
     tap_yaml_text(tap, "linearizable", history_verdict(result));
     if (result->comeback.lacks_success)
         tap_yaml_number(tap, "no_success_since_line", result->comeback.line);
-    if (tap_is_terminal(tap)) run_summary_main_counts(result->counts, result->coverage, tap);
-    else print_measurements(result, tap);
+    print_measurements(result, tap);
 
     if (result->end != PLAN_DONE) {
         tap_yaml_text(tap, "invariant", failure_name(violation_kind(&result->violation)));
@@ -73,12 +74,11 @@ static void print_fields(const struct result_report *report, struct tap *tap)
         char hash[24];
         snprintf(hash, sizeof(hash), "%016llx", U(result->hash));
         tap_yaml_text(tap, "hash", hash);
-        if (!tap_is_terminal(tap)) run_summary_sim_counts(result->counts, tap);
+        run_summary_sim_counts(result->counts, tap);
     } else {
         tap_yaml_number(tap, "events_missed", result->events_missed);
         tap_yaml_number(tap, "longest_stall_ms", result->longest_stall_ns / NS_PER_MS);
     }
-    tap_yaml_end(tap);
 }
 
 /* ---- comments ---- */
@@ -96,43 +96,32 @@ void result_print_ignored(const struct ignore_list *ignored, uint64_t runs, stru
     }
 }
 
-static void print_limits(const struct run_result *result, const struct plan *plan, struct tap *tap)
+void result_print_warnings(const struct warning_list *list, uint64_t runs, struct tap *tap)
 {
-    const char *line = result->no_effect;
-    for (size_t length; *line != '\0'; line += length + (line[length] != '\0')) {
-        length = strcspn(line, "\n");
-        tap_comment(tap, "no effect: %.*s", (int)length, line);
+    for (const struct warning *item = list->items; item < list->items + list->count; item++) {
+        char share[96] = "";
+        if (runs > 0 && item->runs > 0)
+            snprintf(share, sizeof(share), "; in %llu of %llu run%s (first seed: %llu)",
+                     U(item->runs), U(runs), runs == 1 ? "" : "s", U(item->first_seed));
+        tap_labeled(tap, item->is_note ? TAP_BOLD : TAP_YELLOW, warning_label(item), "%s%s",
+                    item->text, share);
+    }
+}
+
+void result_print_limits(const struct run_result *result, const struct plan *plan, struct tap *tap)
+{
+    /* in a run that has passed, a fault without an effect is a warning */
+    for (size_t i = 0; i < result->idle_count; i++) {
+        const struct idle_line *idle = &result->idle_lines[i];
+        bool is_shown = idle->is_fault ? result->end != PLAN_DONE : !tap->is_brief;
+        if (is_shown) tap_comment(tap, "no effect: %s", idle->text);
     }
 
-    run_summary_comment_gaps(result->coverage.disk_gaps, tap);
-    if (result->events_missed > 0)
-        tap_comment(tap, "the safety checker missed %llu events; the verdict does not cover them",
-                    U(result->events_missed));
     if (result->longest_stall_ns >= plan->settings.election_min_ns)
         tap_comment(tap,
                     "the machine stalled: ringside did not run for %llu ms, and the peers probably "
                     "did not run either",
                     U(result->longest_stall_ns / NS_PER_MS));
-    if (result->comeback.lacks_success)
-        tap_comment(tap,
-                    "warning: no operation has succeeded since all peers came back in line %u "
-                    "(%llu started)",
-                    result->comeback.line, U(result->comeback.started));
-    result_print_ignored(&result->ignored, 1, tap);
-}
-
-void result_print(const struct result_report *report, struct tap *tap)
-{
-    const struct run_result *result = report->result;
-    tap_point(tap, report->is_ok, "%s", report->title);
-
-    /* only a simulation can be repeated in a pipe to get the fields */
-    bool is_brief = result->is_simulated && !report->is_ok && tap_is_terminal(tap);
-    if (is_brief) run_summary_comment_unchecked(result->coverage, tap);
-    else print_fields(report, tap);
-
-    print_limits(result, report->plan, tap);
-    result_print_logs(report->artifacts, tap);
 }
 
 void result_add_failure(struct out *out, const struct run_result *result, bool has_name)
@@ -152,20 +141,20 @@ void result_print_failure(const char *label, const struct run_result *result, st
                     passed);
 
     enum failure_kind kind = violation_kind(&result->violation);
-    bool is_piped = !tap_is_terminal(tap);
-    if (is_piped && failure_is_rule(kind))
+    bool is_complete = !tap->is_brief;
+    if (is_complete && failure_is_rule(kind))
         tap_comment(tap, "%s requires that %s", failure_name(kind), failure_text(kind));
 
     char text[2 * VIOLATION_TEXT];
-    result_add_failure(&(struct out){ text, sizeof(text), 0 }, result, is_piped);
-    tap_comment(tap, "%s: %s", label, text);
+    result_add_failure(&(struct out){ text, sizeof(text), 0 }, result, is_complete);
+    tap_labeled(tap, TAP_RED, label, "%s", text);
 }
 
 /* ---- files ---- */
 
 void result_print_logs(const struct artifacts *artifacts, struct tap *tap)
 {
-    bool recording_suffices = tap_is_terminal(tap) && artifacts->recording[0] != '\0';
+    bool recording_suffices = tap->is_brief && artifacts->recording[0] != '\0';
     if (artifacts->trace[0] != '\0' && !recording_suffices)
         tap_comment(tap, "trace: %s", artifacts->trace);
     if (artifacts->logs[0] != '\0') tap_comment(tap, "stderr of the nodes: %s", artifacts->logs);
@@ -175,7 +164,7 @@ void result_print_recording(const struct artifacts *artifacts, struct tap *tap)
 {
     const char *path = artifacts->recording;
     if (access(path, R_OK) == 0)
-        tap_comment(tap, "%s: ringside play %s", tap_is_terminal(tap) ? "to see why" : "recording",
-                    path);
+        tap_labeled(tap, TAP_BOLD, tap->is_terminal ? "to see why" : "recording",
+                    "ringside play %s", path);
     else if (path[0] != '\0') tap_comment(tap, "recording: %s", path);
 }

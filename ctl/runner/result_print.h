@@ -1,25 +1,28 @@
 /* ctl/runner/result_print.h - prints the result of one run, for `run`, `sim` and `grade`.
- * Owns   the names and the order of the fields, and the difference between the complete output, on
- *        which programs rely, and the short output that a terminal gets.
- * Leaves the totals of many seeds to ctl/runner/range_result.h. */
+ * Owns   the names and the order of the fields, on which programs rely.
+ * Leaves the test point and the totals of many runs to ctl/runner/report.h. */
 #ifndef CTL_RUNNER_RESULT_PRINT_H
 #define CTL_RUNNER_RESULT_PRINT_H
 
+#include "base/events/warning.h"
 #include "cluster/temporary_files.h"
 #include "fault/plan/run_result.h"
 #include "node/bugs/bug.h"
 
 struct result_report {
-    const char *title;
     const struct plan *plan;
     const struct bug *bug; /* may be NULL */
     const struct run_result *result;
     const struct artifacts *artifacts;
-    bool is_ok; /* true if the run has ended as expected; a lesson can expect a failure */
+    bool is_expected; /* a lesson can expect a failure */
 };
 
-/* Print a plan's test point, its fields, the limits of the verdict, and the names of the logs. */
-void result_print(const struct result_report *report, struct tap *tap);
+/* Print the fields into an open YAML block. */
+void result_print_fields(const struct result_report *report, struct tap *tap);
+/* Name the lines without an effect that are no warnings, and a stall of the machine. */
+void result_print_limits(const struct run_result *result, const struct plan *plan, struct tap *tap);
+/* Print the warnings and the notes. Unless `runs` is 0, say in how many of them each occurred. */
+void result_print_warnings(const struct warning_list *list, uint64_t runs, struct tap *tap);
 /* Append the reason why a run has failed, after the name of the rule if `has_name` is true. */
 void result_add_failure(struct out *out, const struct run_result *result, bool has_name);
 /* Print that reason after `label`. In a pipe, also name and state the broken rule. */

@@ -428,7 +428,7 @@ static void fail_history(struct interpreter *run, const char *name, const struct
 static void report_verdict(struct interpreter *run, const struct step *step,
                            const struct verdict *verdict)
 {
-    char name[640] = "all operations of the run", first_line[320];
+    char name[640] = "all operations of the run", first_line[sizeof(run->result.unchecked_history)];
     if (verdict->err == ERR_OK) {
         run->result.checked = true;
         run->result.linearizable = verdict->linearizable;
@@ -449,6 +449,7 @@ static void report_verdict(struct interpreter *run, const struct step *step,
     }
     if (verdict->linearizable == LINEARIZABLE_NO) fail_history(run, name, &verdict->violation);
     else if (step != NULL) interpreter_fail_step(run, step, first_line);
+    else memcpy(run->result.unchecked_history, first_line, sizeof(first_line));
     if (run->tap != NULL) tap_comment(run->tap, "%s", report);
 }
 

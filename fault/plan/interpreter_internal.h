@@ -23,6 +23,7 @@ struct background { /* a command that `every` repeats */
 };
 struct step_effect { /* summary of all executions of a command */
     bool has_effect;
+    bool has_found_leader; /* a `timeout` was needless, because its peer had already won */
     /* result of the first execution that had no effect, or NULL if there is none */
     char *no_effect_text;
     peer_set kill_pending; /* peers that will kill themselves at a kill point */

@@ -108,7 +108,7 @@ static void report_failure(struct interpreter *run, const char *name, const char
     tap_point(run->tap, false, "%s", name);
     tap_yaml_begin(run->tap);
     tap_yaml_text(run->tap, "seen", reason);
-    fprintf(run->tap->file, "%*s  at: %.3f\n", run->tap->indent, "", seconds(at_ns));
+    tap_yaml_seconds(run->tap, "at", seconds(at_ns));
     tap_yaml_end(run->tap);
 }
 
@@ -199,6 +199,8 @@ void interpreter_record_effect(struct interpreter *run, const struct step *step,
     struct step_effect *summary = &run->effects[step - run->plan->steps];
     const struct command *command = step->command;
     summary->has_effect |= effect != NULL && command_had_effect(command, effect);
+    summary->has_found_leader |=
+        effect != NULL && command->verb == VERB_TIMEOUT_NOW && effect->leaders != 0;
     if (effect != NULL && command_kills_later(command)) summary->kill_pending |= effect->peers;
     if (summary->has_effect || summary->no_effect_text != NULL) return;
     summary->no_effect_text = xstrdup(outcome);
@@ -213,29 +215,36 @@ static const char *ineffective_reason(const struct step_effect *effect, peer_set
     return is_still_pending ? "no peer has reached that point" : NULL;
 }
 
+/* Add the step, which is number `count` of those without an effect. */
+static void add_idle_line(struct run_result *result, size_t count, const struct step *step,
+                          bool is_fault, const char *reason)
+{
+    result->idle_count = MIN_OF(count, (size_t)IDLE_LINES_MAX);
+    struct idle_line *idle = &result->idle_lines[result->idle_count - 1];
+    struct out out = { idle->text, sizeof(idle->text), 0 };
+    idle->is_fault |= is_fault;
+    idle->line = count <= IDLE_LINES_MAX ? step->line : 0;
+
+    char statement[160];
+    step_print(step, statement, sizeof(statement));
+    if (idle->line != 0) out_add(&out, "line %u: %s: %s", step->line, statement, reason);
+    else out_add(&out, "and %zu more", count - IDLE_LINES_MAX + 1);
+}
+
 void interpreter_list_ineffective(struct interpreter *run)
 {
-    /* Maximum length of a line. It leaves room for a final line that says how many lines were
-     * omitted. */
-    enum { LINE_MAX_BYTES = 640 };
-    char statement[256], *text = run->result.no_effect;
-    struct out out = { text, sizeof(run->result.no_effect), 0 };
-    struct expect_view view;
-    size_t omitted = 0;
     if (run->effects == NULL) return;
+
+    struct expect_view view;
     run->backend->observe(run->backend->state, &view);
-    for (size_t i = 0; i < run->plan->count; i++) {
-        const struct step *step = &run->plan->steps[i];
+    for (size_t i = 0, count = 0; i < run->plan->count; i++) {
         const char *reason = ineffective_reason(&run->effects[i], view.kill_pending);
         if (reason == NULL) continue;
-        if (out.length + LINE_MAX_BYTES > out.size) {
-            omitted++;
-            continue;
-        }
-        step_print(step, statement, sizeof(statement));
-        out_add(&out, "line %u: %s: %.256s\n", step->line, statement, reason);
+
+        const struct step *step = &run->plan->steps[i];
+        bool is_fault = command_is_fault(step->command) && !run->effects[i].has_found_leader;
+        add_idle_line(&run->result, ++count, step, is_fault, reason);
     }
-    if (omitted > 0) out_add(&out, "and %zu more\n", omitted);
 }
 
 void interpreter_comment_step(struct interpreter *run, const struct step *step, const char *outcome)

@@ -37,14 +37,18 @@ void run_result_check_comeback(struct run_result *result, const struct history *
         result->end == PLAN_DONE && ignore_list_total(&result->ignored).ended_early == 0;
     if (!is_complete || comeback->line == 0 || history->count == 0) return;
 
-    comeback->lacks_success = true;
+    bool has_tried = false, has_succeeded = false;
     for (size_t i = 0; i < history->count; i++) {
         const struct operation *operation = &history->operations[i];
         bool is_new = operation->call_ns >= comeback->time_ns;
+        bool is_answered = operation->status != HISTORY_UNKNOWN;
+        bool is_later = is_new || (is_answered && operation->return_ns > comeback->time_ns);
+
         comeback->started += is_new;
-        if (operation->status == HISTORY_OK && (is_new || operation->return_ns > comeback->time_ns))
-            comeback->lacks_success = false;
+        has_tried |= is_later;
+        has_succeeded |= is_later && operation->status == HISTORY_OK;
     }
+    comeback->lacks_success = has_tried && !has_succeeded;
 }
 
 void run_result_set_unsafe(struct run_result *result, const struct violation *violation)

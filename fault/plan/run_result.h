@@ -1,7 +1,7 @@
 /* fault/plan/run_result.h - the result of one run of a plan, on real processes or in virtual time.
  * Owns   the type, the latencies, and the IDs of failed steps.
  * Leaves the verdict to fault/plan/interpreter.h, the other members to cluster/sim/runner.h and
- *        ctl/runner/run_plan.h, and printing to ctl/runner/result_print.h. */
+ *        ctl/modes/run_plan.h, and printing to ctl/runner/result_print.h. */
 #ifndef FAULT_PLAN_RUN_RESULT_H
 #define FAULT_PLAN_RUN_RESULT_H
 
@@ -22,13 +22,22 @@ struct comeback {
     uint32_t line;      /* of the plan, or 0 if this has not happened */
     uint64_t time_ns;   /* on the history's clock */
     uint64_t started;   /* number of operations since then */
-    bool lacks_success; /* true if the run has passed, but no operation has succeeded since then */
+    bool lacks_success; /* the run has passed, but each operation since then was in vain */
+};
+
+/* A line of the plan that has never had an effect. */
+enum { IDLE_LINES_MAX = 12 };
+struct idle_line {
+    uint32_t line;
+    bool is_fault;  /* it should have disturbed the cluster */
+    char text[320]; /* such as "line 4: kill leader: no peer matches" */
 };
 
 struct run_result {
     enum interpreter_end end;
     bool checked; /* true if a history was checked; `linearizable` is then valid */
     enum linearizable_verdict linearizable;
+    char unchecked_history[320]; /* why it is neither linearizable nor wrong, or "" */
     struct coverage coverage;
     struct ignore_list ignored;
     struct comeback comeback;
@@ -50,10 +59,10 @@ struct run_result {
     uint64_t events_missed;    /* by the checker of real processes */
     uint64_t longest_stall_ns; /* for which their supervisor had no CPU */
 
-    /* The rest is set only if the run has TAP output. */
-    /* Lines that never had an effect, each as "line 4: kill leader: no peer matches\n". If there
-     * are too many, the last line says how many more. */
-    char no_effect[4096];
+    /* The rest is set only if the run has a `struct tap`, which may be silent. */
+    /* If there are too many, the last one has the line 0, and says how many more. */
+    struct idle_line idle_lines[IDLE_LINES_MAX];
+    size_t idle_count;
     /* The number of operations with a latency (operation_wait), and its percentiles. */
     uint64_t answered, p50_ns, p99_ns, max_ns;
     uint64_t gave_up; /* how many of these got no definite answer in time */

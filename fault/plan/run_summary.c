@@ -83,13 +83,6 @@ void run_summary_sim_counts(const uint64_t *counts, struct tap *tap)
         if (counts[i] != 0) tap_yaml_number(tap, labels[i], counts[i]);
 }
 
-void run_summary_main_counts(const uint64_t *counts, struct coverage coverage, struct tap *tap)
-{
-    for (size_t i = 0; i < COUNT(main_counts); i++)
-        write_count(counts, main_counts[i], coverage, tap);
-    tap_yaml_text(tap, "more_counters", "pipe the output, for example to less");
-}
-
 const char *run_summary_safe(struct coverage coverage)
 {
     return coverage_is_partial(coverage) ? "no violation found, but some rules were not checked"

@@ -1,6 +1,6 @@
 /* fault/plan/run_summary.h - the counters and the coverage in the summary of one run or of many.
  * Owns   their names and their order.
- * Leaves the other fields to ctl/runner/result_print.h and ctl/runner/range_result.h. */
+ * Leaves the other fields to ctl/runner/result_print.h and ctl/runner/summary.h. */
 #ifndef FAULT_PLAN_RUN_SUMMARY_H
 #define FAULT_PLAN_RUN_SUMMARY_H
 
@@ -74,8 +74,6 @@ const char *count_label(uint32_t count);
 enum run_count count_of_operation(enum operation_kind op, enum history_status status);
 /* Add `times` events of one kind to their counter, if there is one. */
 void count_events(uint64_t *counts, enum trace_kind kind, uint64_t times);
-/* Write the few counters that a terminal gets, and say how to get the others. */
-void run_summary_main_counts(const uint64_t *counts, struct coverage coverage, struct tap *tap);
 /* Return false if a counter depends on members that the nodes do not report. */
 bool run_summary_knows(uint32_t counter, struct coverage coverage);
 /* Write the counters of RUN_COUNT_LIST for files and pipes. Unknown counters are null. */

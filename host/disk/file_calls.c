@@ -2,7 +2,7 @@
  * the help of /proc (FO1, FO2). */
 #include "host/disk/file_calls.h"
 
-#include "base/descriptor_message.h"
+#include "base/process/descriptor_message.h"
 #include "host/node/node_files.h"
 
 #include <errno.h>

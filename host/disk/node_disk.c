@@ -163,8 +163,8 @@ err_t node_disk_corrupt(struct node_disk_id id, const char *directory, bool in_s
     if (!file_damage_apply(open(damage.path, O_RDWR | O_NOFOLLOW | O_CLOEXEC), damage.offset))
         return err_set(ERR_STORAGE, "cannot change a file of node n%u: %s", id.peer,
                        strerror(errno));
-    node_warnings_add(id.root, "corrupt-disk has changed a byte in the middle of DIR%s",
-                      damage.path + strlen(directory));
+    node_warnings_note(id.root, "corrupt-disk has changed a byte in the middle of DIR%s",
+                       damage.path + strlen(directory));
     return ERR_OK;
 }
 

@@ -8,7 +8,7 @@
 
 #include "base/err.h"
 #include "base/events/violation.h"
-#include "base/janitor.h"
+#include "base/process/janitor.h"
 #include <limits.h>
 #include <stdbool.h>
 #include <stdint.h>

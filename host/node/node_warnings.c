@@ -1,5 +1,5 @@
 /* host/node/node_warnings.c - stores each warning as the target of a symbolic link, which is
- * created atomically, so that processes need no lock. */
+ * created atomically, so that processes need no lock. Its first character tells a note. */
 #include "host/node/node_warnings.h"
 
 #include "host/node/node_files.h"
@@ -10,6 +10,8 @@
 #include <stdio.h>
 #include <string.h>
 #include <unistd.h>
+
+enum { WARNING_MARK = 'w', NOTE_MARK = 'n' };
 
 static const char *path_of(const char *root, int number, char path[PATH_MAX])
 {
@@ -37,30 +39,41 @@ static void store_warning(const char *root, int first, char *warning)
     }
 }
 
+__attribute__((format(printf, 3, 0))) static void add(const char *root, char mark,
+                                                      const char *format, va_list arguments)
+{
+    char warning[NODE_WARNING_SIZE] = { mark };
+    vsnprintf(warning + 1, sizeof(warning) - 1, format, arguments);
+    store_warning(root, 0, warning);
+}
+
 void node_warnings_add(const char *root, const char *format, ...)
 {
-    char warning[NODE_WARNING_SIZE];
     va_list arguments;
     va_start(arguments, format);
-    vsnprintf(warning, sizeof(warning), format, arguments);
+    add(root, WARNING_MARK, format, arguments);
     va_end(arguments);
-    store_warning(root, 0, warning);
+}
+
+void node_warnings_note(const char *root, const char *format, ...)
+{
+    va_list arguments;
+    va_start(arguments, format);
+    add(root, NOTE_MARK, format, arguments);
+    va_end(arguments);
 }
 
 void node_warnings_quote(const char *root, const char *text)
 {
     char warning[NODE_WARNING_SIZE];
-    snprintf(warning, sizeof(warning), "%s", text);
+    snprintf(warning, sizeof(warning), "%c%s", WARNING_MARK, text);
     store_warning(root, NODE_WARNINGS_MAX / 2, warning);
 }
 
-void node_warnings_describe(const char *root, char text[NODE_WARNINGS_TEXT])
+void node_warnings_read(const char *root, struct warning_list *list)
 {
     char path[PATH_MAX], warning[NODE_WARNING_SIZE];
-    struct out out = { text, NODE_WARNINGS_TEXT, 0 };
-    text[0] = '\0';
-
     for (int number = 0; root != NULL && number < NODE_WARNINGS_MAX; number++)
         if (read_warning(path_of(root, number, path), warning))
-            out_add(&out, "%swarning: %s", out.length > 0 ? "\n" : "", warning);
+            warning_list_quote(list, warning[0] == NOTE_MARK, warning + 1);
 }

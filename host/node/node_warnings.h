@@ -3,16 +3,20 @@
 #ifndef HOST_NODE_NODE_WARNINGS_H
 #define HOST_NODE_NODE_WARNINGS_H
 
+#include "base/events/warning.h"
+
 /* Half of the warnings are reserved for Ringside, so that the nodes' own cannot displace them. */
 enum { NODE_WARNINGS_MAX = 32, NODE_WARNING_SIZE = 320 };
-enum { NODE_WARNINGS_TEXT = NODE_WARNINGS_MAX * (NODE_WARNING_SIZE + 16) };
 
 /* Keep the start of an untrusted text, unless it is known or there are NODE_WARNINGS_MAX. */
 void node_warnings_add(const char *root, const char *format, ...)
     __attribute__((format(printf, 2, 3)));
+/* The same for a fact on which the user cannot act. */
+void node_warnings_note(const char *root, const char *format, ...)
+    __attribute__((format(printf, 2, 3)));
 /* The same for a `warning` message of a node. */
 void node_warnings_quote(const char *root, const char *text);
-/* Write a line for each warning, without a final newline. `root` may be NULL. */
-void node_warnings_describe(const char *root, char text[NODE_WARNINGS_TEXT]);
+/* Add them all to `list`. `root` may be NULL. */
+void node_warnings_read(const char *root, struct warning_list *list);
 
 #endif

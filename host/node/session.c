@@ -84,8 +84,8 @@ static void give_up(struct session *session, struct violation failure, const cha
     fail(session, failure, text);
     if (node_disk_is_damaged(session->disk)) {
         session->end = SESSION_DAMAGED;
-        node_warnings_add(session->config.files->root, "after its files were damaged, node n%u %s",
-                          self(session), session->failure.detail);
+        node_warnings_note(session->config.files->root, "after its files were damaged, node n%u %s",
+                           self(session), session->failure.detail);
     } else if (node_disk_failures(session->disk) > 0) {
         session->end = SESSION_KILLED;
     }

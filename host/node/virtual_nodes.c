@@ -3,6 +3,7 @@
 #include "host/node/virtual_nodes.h"
 
 #include "base/bounded_log.h"
+#include "base/process/interrupt.h"
 #include "host/node/protocol.h"
 #include "host/node/request_set.h"
 #include "host/process/cpu_pin.h"
@@ -151,9 +152,9 @@ void virtual_nodes_set_trial(struct virtual_nodes *nodes, struct node_trial *tri
     nodes->trial = trial;
 }
 
-void virtual_nodes_warnings(const struct virtual_nodes *nodes, char text[NODE_WARNINGS_TEXT])
+void virtual_nodes_warnings(const struct virtual_nodes *nodes, struct warning_list *list)
 {
-    node_warnings_describe(nodes->files.root, text);
+    node_warnings_read(nodes->files.root, list);
 }
 
 const struct node_traits *virtual_nodes_traits(const struct virtual_nodes *nodes)
@@ -314,6 +315,7 @@ static bool is_hanging(struct node_child *child, struct wait *wait)
     if (!child_is_running(child, &cpu_ns)) wait->idle++;
     if (wait->cpu_ns == 0) wait->cpu_ns = cpu_ns;
     wait->checked_ns = real_now_ns();
+    if (interrupt_has_arrived()) return true; /* the caller discards this run */
     return wait->idle >= WAITS_MAX || cpu_ns - wait->cpu_ns >= WAITS_MAX * NS_PER_S;
 }
 

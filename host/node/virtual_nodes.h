@@ -37,8 +37,8 @@ void virtual_nodes_begin(struct virtual_nodes *nodes, bool is_fresh);
 void virtual_nodes_log(struct virtual_nodes *nodes, FILE *file, bool errors);
 /* Make the next run a trial. Pass NULL after that run. */
 void virtual_nodes_set_trial(struct virtual_nodes *nodes, struct node_trial *trial);
-/* Describe the warnings of all runs so far. */
-void virtual_nodes_warnings(const struct virtual_nodes *nodes, char text[NODE_WARNINGS_TEXT]);
+/* Add the warnings of all runs so far. */
+void virtual_nodes_warnings(const struct virtual_nodes *nodes, struct warning_list *list);
 
 /* Damage a node's files; see node_disk_corrupt() and node_disk_wipe(). */
 err_t virtual_nodes_corrupt(struct virtual_nodes *nodes, uint32_t id, bool in_snapshot);

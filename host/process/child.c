@@ -2,7 +2,7 @@
  * limits the size of its log file (CH1..CH4). */
 #include "host/process/child.h"
 
-#include "base/process_stat.h"
+#include "base/process/process_stat.h"
 #include "host/disk/file_calls.h"
 #include "host/node/protocol.h"
 #include "host/process/reaper.h"

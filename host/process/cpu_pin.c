@@ -1,7 +1,7 @@
 /* host/process/cpu_pin.c - sets CPU affinities. */
 #include "host/process/cpu_pin.h"
 
-#include "base/process_stat.h"
+#include "base/process/process_stat.h"
 
 #include <stdio.h>
 #include <unistd.h>

@@ -3,7 +3,7 @@
 #include "host/process/reaper.h"
 
 #include "base/base.h"
-#include "base/process_stat.h"
+#include "base/process/process_stat.h"
 
 #include <errno.h>
 #include <signal.h>

@@ -1,7 +1,7 @@
 /* host/process/watchdog.c - adds up what /proc says about the processes of a node. */
 #include "host/process/watchdog.h"
 
-#include "base/process_stat.h"
+#include "base/process/process_stat.h"
 #include "base/text.h"
 
 #include <poll.h>

@@ -2,7 +2,7 @@
  * delivers the packets that are due. */
 #include "host/server/packet_switch.h"
 
-#include "base/descriptor_message.h"
+#include "base/process/descriptor_message.h"
 #include "host/server/lost_segments.h"
 #include "host/server/namespaces.h"
 #include "node/network/ring_net.h"

@@ -1,7 +1,7 @@
 /* tests/bench/bench_commit.c - measures commits, reads, failover, and idle and large clusters. */
 #include "tests/bench/bench_cluster.h"
 
-#include "base/spawn.h"
+#include "base/process/spawn.h"
 
 #include <sys/mman.h>
 

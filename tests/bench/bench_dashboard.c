@@ -3,7 +3,7 @@
  * (SIGSTOP, SIGCONT), so that both figures come from the same run. */
 #include "tests/bench/bench.h"
 
-#include "base/spawn.h"
+#include "base/process/spawn.h"
 #include "tests/bench/bench_cluster.h"
 #include "viz/record/recording.h"
 #include "viz/viz.h"

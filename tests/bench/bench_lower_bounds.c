@@ -2,7 +2,7 @@
  * the same rings, doorbells and disk, but without Raft. */
 #include "tests/bench/bench.h"
 
-#include "base/spawn.h"
+#include "base/process/spawn.h"
 #include "cluster/temporary_files.h"
 #include "shm/region.h"
 

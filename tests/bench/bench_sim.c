@@ -2,10 +2,11 @@
  * faults, with all checks, on all CPUs. */
 #include "tests/bench/bench.h"
 
-#include "ctl/runner/seed_range.h"
+#include "cluster/sim/runner.h"
+#include "ctl/options/test_options.h"
+#include "ctl/runner/job_loop.h"
 
 #include <string.h>
-#include <unistd.h>
 
 enum { SEEDS = 60 };
 
@@ -27,32 +28,38 @@ static const char text[] = "cluster 5 preset fast\n"
                            "expect leader within 15s\n"
                            "expect linearizable\n";
 
+static err_t run_seed(void *context, const struct job *job, struct job_outcome *outcome)
+{
+    UNUSED(context);
+    struct plan plan = *job->test->plan;
+    plan.seed = job->seed;
+    runner_run(&(struct runner_config){ .times = job->times }, &plan, NULL, &outcome->result);
+    return ERR_OK;
+}
+
 err_t bench_sim(const struct bench *bench, struct figures *figures)
 {
-    UNUSED(bench);
     struct parse_error error;
     struct plan plan;
-    struct sim_result result;
-    long cpus = sysconf(_SC_NPROCESSORS_ONLN);
-    err_t err = plan_parse(text, strlen(text), &plan, &error);
-    CHECK(err == ERR_OK);
-    struct sim_range range = { .plan = &plan,
-                               .from = 1,
-                               .to = SEEDS,
-                               .shard = 1,
-                               .shards = 1,
-                               .jobs = (uint32_t)MAX_OF(cpus, 1),
-                               .time_limit_ns = TIME_NEVER,
-                               .hides_progress = true };
-    err = sim_range_run(&range, &result);
-    if (err == ERR_OK && result.failures.seed_count > 0)
-        err = err_set(ERR_INPUT, "seed %llu: %s", U(result.failures.seeds[0].seed),
-                      result.failures.seeds[0].failure);
+    CHECK(plan_parse(text, strlen(text), &plan, &error) == ERR_OK);
+
+    const struct test test = { bench->name, &plan, 1, 1, SEEDS };
+    const struct job_loop loop = { &test, .workers = test_options_default().workers,
+                                   .until_ns = TIME_NEVER, .hang_ns = 600 * NS_PER_S,
+                                   .run = run_seed };
+    struct summary summary = { 0 };
+    summary_add_tests(&summary, &test, 1, NULL);
+    err_t err = job_loop_run(&loop, &summary);
+
+    const struct totals *totals = summary.tests;
+    if (err == ERR_OK && totals->failures.seed_count > 0)
+        err = err_set(ERR_INPUT, "seed %llu: %s", U(totals->failures.seeds->seed),
+                      totals->failures.seeds->failure);
     if (err == ERR_OK) {
-        figures->ops_per_s = (double)result.seeds / result.seconds;
-        figures->ratio = (double)result.counts[COUNT_VIRTUAL_MS] / 1000 / result.seconds;
+        figures->ops_per_s = (double)totals->runs / summary.seconds;
+        figures->ratio = (double)totals->counts[COUNT_VIRTUAL_MS] / 1000 / summary.seconds;
     }
-    sim_result_free(&result);
+    summary_free(&summary);
     plan_free(&plan);
     return err;
 }

@@ -2,7 +2,7 @@
  * interface or in the networks of two servers. */
 #include "tests/bench/bench.h"
 
-#include "base/spawn.h"
+#include "base/process/spawn.h"
 #include "host/server/namespaces.h"
 #include "host/server/packet_switch.h"
 

@@ -2,7 +2,7 @@
  * encoding, decoding and system calls. The simulated network and the checkers are not included. */
 #include "tests/bench/bench.h"
 
-#include "base/spawn.h"
+#include "base/process/spawn.h"
 #include "host/node/virtual_nodes.h"
 
 #include <stdlib.h>

@@ -102,7 +102,7 @@ static const struct row {
       "nothing to check" },
     { "run: empty input", "run", NULL, NULL, write_nothing, false, EXIT_UNMET, "no commands" },
     { "check: a directory", "check", NULL, "/", NULL, false, EXIT_INPUT, "/: Is a directory" },
-    { "run: a directory", "run", NULL, "/", NULL, false, EXIT_INPUT, "/: Is a directory" },
+    { "run: a directory", "run", NULL, "/", NULL, false, EXIT_INPUT, "/: the folder has no plans" },
     { "check: endless zeros", "check", NULL, "/dev/zero", NULL, false, EXIT_INPUT,
       ":1: the line is longer than 64 MiB" },
     { "run: endless zeros", "run", NULL, "/dev/zero", NULL, false, EXIT_INPUT,

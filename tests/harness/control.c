@@ -1,6 +1,6 @@
 /* tests/harness/control.c - connects to a control socket, sends lines and parses replies. */
 #include "tests/harness/control.h"
-#include "base/process_stat.h"
+#include "base/process/process_stat.h"
 #include "tests/harness/cmocka.h"
 
 #include <errno.h>

@@ -1,7 +1,7 @@
 /* tests/harness/sandbox.c - directories, child processes and adopted orphans (SD1..SD3). */
 #include "tests/harness/sandbox.h"
-#include "base/process_stat.h"
-#include "base/spawn.h"
+#include "base/process/process_stat.h"
+#include "base/process/spawn.h"
 #include "cluster/sim/runner.h"
 #include "host/node/node_files.h"
 #include "tests/harness/cmocka.h"

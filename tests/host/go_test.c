@@ -1,41 +1,27 @@
 /* tests/host/go_test.c - the unit tests of the Go module, and one run of --course.
  * tests/host/course.sh has the longer tests. */
 #include "ctl/subcommands.h"
+#include "tests/harness/go_toolchain.h"
 #include "tests/harness/group.h"
 #include "tests/harness/long.h"
 #include "tests/harness/sandbox.h"
-#include "tests/harness/skip.h"
 
 #include <limits.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
-/* Keep Go's own cache, but give Ringside a private one. */
-static void require_go(void)
-{
-    char cache[PATH_MAX] = "";
-    FILE *go = popen("go env GOCACHE 2>/dev/null", "r");
-    assert_non_null(go);
-    bool has_answer = fgets(cache, sizeof(cache), go) != NULL;
-    if (pclose(go) != 0 || !has_answer) skip_for_package("golang-go");
-
-    cache[strcspn(cache, "\n")] = '\0';
-    if (cache[0] == '/') setenv("GOCACHE", cache, 1);
-    setenv("XDG_CACHE_HOME", sandbox_path("cache"), 1);
-}
-
 static void unit_tests_pass(void **state)
 {
     UNUSED(state);
-    require_go();
+    require_go_with_cache(sandbox_path("cache"));
     assert_int_equal(system("cd host/go && CGO_ENABLED=0 go test -vet=off ./... >&2"), 0);
 }
 
 static void course_solution_passes(void **state)
 {
     UNUSED(state);
-    require_go();
+    require_go_with_cache(sandbox_path("cache"));
 
     struct output output = RUN("sim", "--course", "tests/course", "examples/3-restart.plan");
     assert_contains(output.out, "safe: \"yes");

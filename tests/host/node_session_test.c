@@ -2,7 +2,7 @@
  * and slow or damaged disks. */
 #include "base/bounded_log.h"
 #include "base/exit_code.h"
-#include "base/process_stat.h"
+#include "base/process/process_stat.h"
 #include "host/process/panic_scanner.h"
 #include "tests/harness/control.h"
 #include "tests/harness/group.h"

@@ -53,7 +53,8 @@ static void control_characters_are_not_printed(void **unused)
     tap_point(&tap, true, "%s", hostile);
     tap_comment(&tap, "%s", hostile);
     tap_yaml_text(&tap, "a", hostile);
-    tap_yaml_lines(&tap, "b", hostile);
+    struct tap list = tap_yaml_list(&tap, "b", 1);
+    tap_yaml_item(&list, hostile);
     fclose(file);
     assert_string_equal(text, "ok 1 -  [2J  2J  \xc3\xa9\n#  [2J  2J  \xc3\xa9\n"
                               "  a: \" [2J 2J  \xc3\xa9\"\n  b:\n    - \" [2J 2J  \xc3\xa9\"\n");

@@ -3,7 +3,7 @@
 #include "cluster/live/control/control_socket.h"
 
 #include "base/base.h"
-#include "base/spawn.h"
+#include "base/process/spawn.h"
 
 #include <ctype.h>
 #include <dirent.h>

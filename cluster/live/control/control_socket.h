@@ -14,7 +14,7 @@
 #define CLUSTER_LIVE_CONTROL_CONTROL_SOCKET_H
 
 #include "base/err.h"
-#include "base/janitor.h"
+#include "base/process/janitor.h"
 #include <stdbool.h>
 #include <stddef.h>
 #include <sys/types.h>

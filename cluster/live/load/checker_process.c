@@ -2,7 +2,7 @@
  * collects its verdict. */
 #include "cluster/live/load/checker_process.h"
 
-#include "base/spawn.h"
+#include "base/process/spawn.h"
 #include "check/history/verdict.h"
 
 #include <errno.h>

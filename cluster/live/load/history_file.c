@@ -2,7 +2,7 @@
  * exit. */
 #include "cluster/live/load/history_file.h"
 
-#include "base/spawn.h"
+#include "base/process/spawn.h"
 #include "check/history/history_tail.h"
 #include "cluster/temporary_files.h"
 

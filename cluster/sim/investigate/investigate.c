@@ -66,7 +66,7 @@ enum harm investigate_harm(const struct bug *bug, const struct plan *plan,
     struct run_result later;
     runner_run(&(struct runner_config){ .bug = bug, .reports_only_harm = true }, plan, NULL,
                &later);
-    if (later.end == PLAN_DONE) return HARM_NONE;
+    if (later.end == PLAN_DONE) return HARM_ABSENT;
 
     bool is_same =
         later.violation.reason == failed->violation.reason && later.end_ns == failed->end_ns;

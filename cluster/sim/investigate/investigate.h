@@ -28,7 +28,7 @@ void investigate_smallest(const struct runner_config *config, const struct trial
 
 enum harm {
     HARM_UNKNOWN, /* there is no museum bug or no broken rule, or the run cannot continue */
-    HARM_NONE,    /* the rest of the plan passes */
+    HARM_ABSENT,  /* the rest of the plan passes */
     HARM_FOUND
 };
 /* Run a failed plan again, and continue past its violation. `bug` may be NULL. */

@@ -1,7 +1,7 @@
 package testing
 
 // This file is the main program of a package's tests. It runs one test with one seed, so that no run inherits
-// global variables from another, and prints the result as JSON for ctl/runner/course_tests.c.
+// global variables from another, and prints the result as JSON for ctl/modes/course_mode.c.
 
 import (
 	"encoding/json"

@@ -1,7 +1,7 @@
 /* tests/cluster/live/lease_stall_test.c - a leader's process stalls inside a turn, after it has
  * read its clock. It must not judge a later read by that old time [T §6.4.1]. The simulator cannot
  * show this, because it pauses peers only between turns. */
-#include "ctl/runner/run_plan.h"
+#include "ctl/modes/run_plan.h"
 #include "node/bugs/bug.h"
 #include "tests/harness/group.h"
 #include "tests/harness/sandbox.h"
@@ -40,21 +40,18 @@ static void lease_ends_during_a_stalled_turn(void **state)
 {
     UNUSED(state);
     static const struct bug stall = { .name = "stall", .hooks.receive = stall_until_request };
-    struct finished_run run;
-    struct run_config config = { .shared.bug = &stall, .finished = &run };
+    struct job_outcome run;
+    struct run_config config = { .shared.bug = &stall };
     struct parse_error error;
     struct plan plan;
     assert_int_equal(plan_parse(PLAN, sizeof(PLAN) - 1, &plan, &error), ERR_OK);
     had_lease = mmap(NULL, sizeof(bool), PROT_READ | PROT_WRITE, MAP_SHARED | MAP_ANONYMOUS, -1, 0);
     assert_true(had_lease != MAP_FAILED);
 
-    struct tap tap = { .file = fopen("/dev/null", "w") };
-    int code;
-    assert_true(run_plan(&config, "stall", &plan, &tap, &code));
-    fclose(tap.file);
+    assert_int_equal(run_plan(&config, "stall", &plan, &(struct tap){ 0 }, &run), ERR_OK);
     plan_free(&plan);
 
-    if (code != 0) fail_msg("%s", run.result.failure);
+    if (run.result.end != PLAN_DONE) fail_msg("%s", run.result.failure);
     assert_true(*had_lease);
 }
 

@@ -1,6 +1,6 @@
 /* tests/cluster/live/live_backend_test.c - a run on a live cluster detects deliberate errors: a
  * second leader, and an impossible history. */
-#include "base/spawn.h"
+#include "base/process/spawn.h"
 #include "cluster/live/live_backend.h"
 #include "cluster/live/supervisor.h"
 #include "fault/plan/interpreter.h"

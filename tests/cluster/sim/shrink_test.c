@@ -262,7 +262,7 @@ static void shrinking_stops_at_the_time_limit(void **state)
     const char *const words[] = { "sim", "--shrink", "--for", "1us", long_search(), NULL };
     UNUSED(state);
     program_start(&program, words);
-    check_end(&program, "stopped at the --for limit");
+    check_end(&program, "stopped at its time limit");
 }
 
 static void interrupted_search_prints_the_best_plan(void **state)

@@ -496,7 +496,7 @@ static const struct bad_row {
     { { "sim", "--seeds", "1..9", "--shard", "5/4" }, "expected I/N" },
     { { "sim", "--seeds", "1..9", "--shard", "0/4" }, "expected I/N" },
     { { "sim", "--seeds", "1..9", "--shard", "1" }, "expected I/N" },
-    { { "sim", "plans/election.plan", "--shard", "1/4" }, "--shard requires --seeds" },
+    { { "sim", "plans/election.plan", "--shard", "2/4" }, "there are only 1 tests" },
     { { "sim", "--seeds", "5..6", "--shard", "3/3" }, "--shard 3/3: there are only 2 seeds" },
     { { "sim", "--seeds", "1..9", "--for", "1us" }, "no seed was run" },
     { { "sim", "--seeds", "1..9", "--bug", "none-such" }, "unknown bug" },

@@ -59,24 +59,6 @@ static void many_peers_are_named_inside_a_sentence(void **state)
                     "The links between peer 1 and six peers are healed.");
 }
 
-static void terminal_gets_the_steps_only_if_the_plan_passes(void **state)
-{
-    UNUSED(state);
-    static struct terminal terminal;
-    static const char *const plans[] = { "cluster 3\nwait leader\n",
-                                         "cluster 3\nwait leader\nexpect value a c\n" };
-    for (int fails = 0; fails < 2; fails++) {
-        const char *plan = sandbox_file("a.plan", plans[fails]);
-        terminal_open(&terminal, 80, 24, (const char *const[]){ "sim", plan, NULL });
-        WAIT_UNTIL((terminal_read(&terminal),
-                    strstr(terminal.output, fails ? "ringside play " : "  ...") != NULL));
-        assert_int_equal(terminal_close(&terminal), 2 * fails);
-        assert_int_equal(strstr(terminal.output, "ok 1 - line 2: wait leader") == NULL, fails);
-        assert_int_equal(strstr(terminal.output, "# failed: ") != NULL, fails);
-        assert_contains(RUN("sim", plan).out, "ok 1 - line 2: wait leader");
-    }
-}
-
 /* Press `keys`, and wait until a complete frame contains `text`. */
 static void press_until(struct terminal *terminal, const char *keys, const char *text)
 {
@@ -133,7 +115,6 @@ int main(void)
         IN_SANDBOX_FAILED(summary_is_not_counted_as_a_step),
         IN_SANDBOX_FAILED(steps_have_a_title_and_plain_words),
         IN_SANDBOX_FAILED(many_peers_are_named_inside_a_sentence),
-        IN_SANDBOX_FAILED(terminal_gets_the_steps_only_if_the_plan_passes),
         IN_SANDBOX_FAILED(n_opens_the_harm_and_goes_back),
         IN_SANDBOX_FAILED(recording_marks_the_start_and_end_of_the_load),
     };

@@ -29,7 +29,8 @@ static void pipe_ends_with_the_verdict_and_its_recording(void **state)
         assert_contains(out, "\n# commit-quorum requires that a leader directly commits ");
         assert_contains(out, "\n# failed: commit-quorum: ");
         out = strstr(out, "\n# failed: commit-quorum: ");
-        sscanf(out, "\n%*[^\n]\n# recording: ringside play %*s\n%n", &length);
+        sscanf(out, "\n%*[^\n]\n# recording: ringside play %*s\n# 1 distinct failure:\n%*[^\n]\n%n",
+               &length);
         assert_int_equal(length, strlen(out));
     }
 }
@@ -109,15 +110,15 @@ static void range_of_seeds_records_its_smallest_plan(void **state)
     assert_contains(output.out, "\n# --record: nothing was recorded, because no seed failed\n");
     assert_null(strstr(output.out, "dropped_full: 0"));
     assert_int_not_equal(access(path, F_OK), 0);
-    snprintf(last_line, sizeof(last_line), "# recording: ringside play %s\n", path);
+    snprintf(last_line, sizeof(last_line), "# recording: ringside play %s\n# 1 distinct", path);
     output =
         RUN("sim", "--seeds", "1..3", "--bug", "apply-all", "--record", path, "--html", page, plan);
-    assert_string_equal(output.out + strlen(output.out) - strlen(last_line), last_line);
+    assert_contains(output.out, last_line);
     assert_int_equal(access(page, F_OK), 0);
     assert_null(strstr(RUN("play", path, "--lanes", "-").out, "skew"));
     output =
         RUN("sim", "--seeds", "1..3", "--bug", "apply-all", "--no-shrink", "--record", path, plan);
-    assert_string_equal(output.out + strlen(output.out) - strlen(last_line), last_line);
+    assert_contains(output.out, last_line);
     assert_contains(RUN("play", path, "--lanes", "-").out, "skew");
 }
 

@@ -1,6 +1,6 @@
 /* tests/ctl/runner/run_plan_test.c - `ringside run` with one small plan per test: exit code and
  * output. */
-#include "ctl/runner/run_plan.h"
+#include "ctl/modes/run_plan.h"
 #include "ctl/subcommands.h"
 #include "tests/harness/group.h"
 #include "tests/harness/sandbox.h"
@@ -128,7 +128,7 @@ static const struct plan_row {
       { "\n  lines_without_effect:\n    - \"line 2: kill leader: no peer matches\"\n"
         "    - \"line 4: every 20ms until 1s resume follower: no peer matches\"\n"
         "    - \"line 5: heal: no link healed\"\n  events_missed: ",
-        "\n# no effect: line 2: kill leader: no peer matches\n" } },
+        "\n# warning: no effect: line 2: kill leader: no peer matches\n" } },
     { "the summary lists kill points that no peer has reached",
       "cluster 3 preset hand\ntimeout 1\nwait leader\nkill 1 2 after-raft-commit\n"
       "kill 3 after-write\ntimeout 3\nwait leader 3 within 300ms\n",
@@ -176,15 +176,12 @@ static void failed_command_is_not_the_expected_failure(void **state)
     const struct run_config config = { .expected_code = EXIT_UNMET };
     struct parse_error error;
     struct plan plan;
-    int code;
+    struct job_outcome outcome;
     UNUSED(state);
-    struct tap tap = { .file = tmpfile() };
-    assert_non_null(tap.file);
     assert_int_equal(plan_parse(text, strlen(text), &plan, &error), ERR_OK);
-    assert_true(run_plan(&config, "a plan", &plan, &tap, &code));
-    assert_int_equal(code, EXIT_UNMET);
+    assert_int_equal(run_plan(&config, "a plan", &plan, &(struct tap){ 0 }, &outcome), ERR_OK);
+    assert_int_equal(run_plan_exit_code(&config, &outcome.result), EXIT_UNMET);
     plan_free(&plan);
-    fclose(tap.file);
 }
 
 int main(void)

@@ -347,33 +347,12 @@ static void counters_do_not_hide_the_reason(void **state)
     assert_int_equal(terminal_close(&terminal), 2);
     assert_null(strstr(terminal.output, "  commits: "));
     assert_null(strstr(terminal.output, "put_ok"));
-    assert_contains(terminal.output, "\n# failed: line 5: ");
+    assert_contains(terminal.output, " failed: line 5: ");
     words[0] = "run";
     run(words);
     /* if stdout is not a terminal, counters that are zero are also printed */
     assert_contains(out, "\n  kills: 0\n");
     assert_contains(out, "\n# failed: line 5: ");
-}
-
-static void terminal_gets_few_counters(const char **words)
-{
-    static struct terminal terminal;
-    terminal_open(&terminal, 80, 24, words);
-    WAIT_UNTIL((terminal_read(&terminal), strstr(terminal.output, "  ...") != NULL));
-    assert_int_equal(terminal_close(&terminal), 0);
-    assert_contains(terminal.output, "  commits: ");
-    assert_null(strstr(terminal.output, "put_ok"));
-    run(words);
-    assert_contains(out, "\n  put_ok: ");
-    assert_null(strstr(out, "more_counters"));
-}
-
-static void terminal_gets_few_counters_if_nothing_fails(void **state)
-{
-    UNUSED(state);
-    const char *plan = sandbox_file("a.plan", "cluster 3 seed 1\nwait leader\nput a b\n");
-    terminal_gets_few_counters((const char *[]){ "sim", "--seeds", "1..2", NULL });
-    terminal_gets_few_counters((const char *[]){ "sim", plan, NULL });
 }
 
 /* Run the words in a terminal until `last` appears, and return the output. */
@@ -393,13 +372,14 @@ static void range_of_seeds_ends_with_its_verdict(void **state)
     const char *text =
         terminal_output((const char *[]){ "sim", "--seeds", "1..9", "--jobs", "1", plan, NULL },
                         "to see why: ringside play ", 2);
-    assert_contains(text, "\n# seed 1 failed; --all also runs the remaining seeds");
-    assert_contains(text, "# failed: ");
-    assert_contains(strstr(text, "# failed: "), "\n# the smallest plan, for ");
-    assert_null(strstr(text, "# trace: "));
+    assert_contains(text, " seed 1 failed; --all also runs the remaining seeds");
+    assert_contains(text, " failed: ");
+    assert_contains(strstr(text, " failed: "), " the smallest plan, for ");
+    assert_null(strstr(text, " trace: "));
     assert_null(strstr(text, "  ---"));
-    text = terminal_output((const char *[]){ "sim", "--seeds", "1..2", NULL }, " in 2 seeds", 0);
-    assert_contains(text, "  ...\r\n# passed: no failure in 2 seeds");
+    text = terminal_output((const char *[]){ "sim", "--seeds", "1..2", NULL },
+                           "1 passed (2 runs) in ", 0);
+    assert_contains(text, "ok   random plans, seeds 1..2\r\n");
 }
 
 static void terminal_gets_no_counters_or_abbreviations_after_a_failure(void **state)
@@ -407,10 +387,10 @@ static void terminal_gets_no_counters_or_abbreviations_after_a_failure(void **st
     UNUSED(state);
     const char *words[] = { "sim", "--bug", "commit-by-counting",
                             "plans/bugs/commit-by-counting.plan", NULL };
-    const char *text = terminal_output(words, "# to see why: ringside play ", 3);
-    assert_contains(text, ".rec, continues to the harm: peers diverge\r\n# to see why: ");
+    const char *text = terminal_output(words, " to see why: ringside play ", 3);
+    assert_contains(text, ".rec, continues to the harm: peers diverge\r\n     to see why: ");
     assert_null(strstr(strstr(text, "ringside play") + 1, "ringside play"));
-    assert_contains(text, "\n# failed: early commit: <<COMMITS_OLD_TERM peer=1 term=4>>");
+    assert_contains(text, " failed: early commit: <<COMMITS_OLD_TERM peer=1 term=4>>");
     assert_null(strstr(text, "commit-quorum"));
     assert_null(strstr(text, "elections: "));
     run(words);
@@ -466,7 +446,7 @@ static void last_line_names_the_recording_of_the_shrunk_plan(void **state)
     assert_non_null(rest);
     assert_contains(rest, "\n# failed: store-first: sent before stored: ");
     const char *recording = value_after(rest, "\n# recording: ringside play ");
-    assert_string_equal(strstr(rest, recording) + strlen(recording), "\n");
+    assert_memory_equal(strstr(rest, recording) + strlen(recording), "\n# 1 distinct", 13);
     const char *frame = RUN("play", recording, "--dump").out;
     assert_contains(frame, " UNSAFE: sent before stored ");
     assert_null(strstr(frame, "skew"));
@@ -564,6 +544,7 @@ static void full_disks_are_reported(void **state)
 
 int main(void)
 {
+    setenv("NO_COLOR", "1", 1);
     const struct CMUnitTest fixed[] = {
         IN_SANDBOX_FAILED(kills_during_slow_writes_are_safe),
         IN_SANDBOX_FAILED(a_lost_vote_is_found_after_kills_during_slow_writes),
@@ -579,7 +560,6 @@ int main(void)
         IN_SANDBOX_FAILED(small_screen_shows_the_cause),
         IN_SANDBOX_FAILED(failure_is_described_once),
         IN_SANDBOX_FAILED(counters_do_not_hide_the_reason),
-        IN_SANDBOX_FAILED(terminal_gets_few_counters_if_nothing_fails),
         IN_SANDBOX_FAILED(range_of_seeds_ends_with_its_verdict),
         IN_SANDBOX_FAILED(passing_run_says_that_its_bug_was_on),
         IN_SANDBOX_FAILED(terminal_gets_no_counters_or_abbreviations_after_a_failure),

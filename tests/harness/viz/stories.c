@@ -1,8 +1,8 @@
 /* tests/harness/viz/stories.c - simulates plans into recordings, and opens them. */
 #include "tests/harness/viz/stories.h"
 
+#include "ctl/modes/sim_record.h"
 #include "ctl/runner/recorder.h"
-#include "ctl/runner/sim_run.h"
 #include "tests/harness/cmocka.h"
 #include "tests/harness/run_text.h"
 #include "tests/harness/sandbox.h"

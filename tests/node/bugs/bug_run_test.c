@@ -1,6 +1,6 @@
 /* tests/node/bugs/bug_run_test.c - `ringside bugs`, and the plans in plans/bugs on real processes.
  * Every plan passes without its bug, and some plans must always fail with it. */
-#include "ctl/runner/sim_run.h"
+#include "ctl/modes/sim_record.h"
 #include "node/bugs/bug_story.h"
 #include "tests/harness/group.h"
 #include "tests/harness/long.h"

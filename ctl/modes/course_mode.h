@@ -1,0 +1,14 @@
+/* ctl/modes/course_mode.h - runs the course's own Go tests with a range of seeds (sim --tests).
+ * Owns   the process of each run, its verdict, and the log of a failure.
+ * Leaves finding and building the tests to host/go_build.h, virtual time to host/go/testing,
+ *        and the jobs to ctl/runner/suite.h.
+ * Always (OT1) a run depends only on its test and its seed, not on the other selected tests. */
+#ifndef CTL_MODES_COURSE_MODE_H
+#define CTL_MODES_COURSE_MODE_H
+
+#include "ctl/runner/suite.h"
+
+/* Run the tests of --course that match `pattern`, like suite_run(). */
+int course_mode_run(const struct test_options *options, const char *pattern);
+
+#endif

@@ -1,0 +1,86 @@
+/* ctl/modes/failure_search.c - runs the search for a smaller plan and stops it at a time limit or
+ * a signal. */
+#include "ctl/modes/failure_search.h"
+
+#include "base/process/interrupt.h"
+
+#include <string.h>
+
+enum { PRINTED_LINES_MAX = 40, HARM_SEEDS_MAX = 200, BLAME_SECONDS_MAX = 120 };
+
+static uint64_t limit_ns; /* real time at which the search stops */
+
+static bool should_stop(void)
+{
+    return interrupt_has_arrived() || real_now_ns() >= limit_ns;
+}
+
+static search_stopped_fn *begin_search(uint64_t until_ns, const char *progress, struct tap *tap)
+{
+    limit_ns = until_ns;
+    tap_progress(tap, progress);
+    return should_stop;
+}
+
+void search_smallest(struct runner_config config, const struct trial *failed, uint64_t until_ns,
+                     struct trial *smallest, struct tap *tap)
+{
+    config.stopped = begin_search(
+        until_ns, "shrinking the plan; Ctrl-C prints the smallest plan found so far", tap);
+    investigate_smallest(&config, failed, smallest);
+    tap_progress(tap, NULL);
+
+    if (should_stop())
+        tap_comment(tap, "shrinking stopped %s: a longer search may find a smaller plan",
+                    interrupt_has_arrived() ? "by a signal" : "at its time limit");
+}
+
+bool search_harm(const struct suite *suite, const struct test *test, struct runner_config config,
+                 uint64_t *seed, struct trial *smallest, struct tap *tap)
+{
+    config.stopped = begin_search(
+        suite->until_ns, "this plan does no harm; searching for a small plan that does", tap);
+    bool is_found = false;
+    uint64_t first = *seed, last = MIN_OF(suite->options->to - first, HARM_SEEDS_MAX - 1);
+    for (uint64_t i = 0; !is_found && i <= last && !should_stop(); i++) {
+        *seed = first + i;
+        is_found =
+            investigate_smallest_harm(&config, suite_plan_text(suite, test, *seed), smallest);
+    }
+
+    tap_progress(tap, NULL);
+    return is_found;
+}
+
+search_stopped_fn *search_begin_blame(uint64_t until_ns, struct tap *tap)
+{
+    if (until_ns == TIME_NEVER) until_ns = real_now_ns() + BLAME_SECONDS_MAX * NS_PER_S;
+    return begin_search(
+        until_ns, "repeating the run to find the lines that matter; Ctrl-C or --no-blame skips it",
+        tap);
+}
+
+void search_end_blame(const struct blame *blame, struct tap *tap)
+{
+    tap_progress(tap, NULL);
+    blame_print(blame, tap);
+    if (blame->is_stopped)
+        tap_comment(tap, "the search for the lines that matter stopped %s",
+                    interrupt_has_arrived() ? "by a signal"
+                                            : "at its time limit, which --for sets");
+}
+
+void search_print_smallest(const struct shared_options *options, const char *smallest,
+                           const char *path, struct tap *tap)
+{
+    bool is_brief = tap->is_brief;
+    tap_comment(tap, "the smallest plan%s, for `ringside sim%s %s`:",
+                is_brief ? "" : " that fails in the same way", rerun_options_text(options), path);
+
+    size_t lines = 0;
+    for (const char *c = smallest; *c != '\0'; c++) lines += *c == '\n';
+    if (lines > PRINTED_LINES_MAX) tap_comment(tap, "(%zu lines; see the file)", lines);
+    else
+        for (const char *line = smallest; lines-- > 0; line = strchr(line, '\n') + 1)
+            tap_comment(tap, "%s%.*s", is_brief ? "    " : "", (int)strcspn(line, "\n"), line);
+}

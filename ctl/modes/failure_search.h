@@ -1,0 +1,28 @@
+/* ctl/modes/failure_search.h - lets the user watch and stop the searches that follow a failure.
+ * Owns   their time limits. A search that a limit or a signal stops returns what it has so far.
+ * Leaves the searches themselves to cluster/sim/investigate/. */
+#ifndef CTL_MODES_FAILURE_SEARCH_H
+#define CTL_MODES_FAILURE_SEARCH_H
+
+#include "cluster/sim/investigate/blame.h"
+#include "cluster/sim/investigate/investigate.h"
+#include "ctl/runner/suite.h"
+
+typedef bool search_stopped_fn(void);
+
+/* `until_ns` is the real time at which a search stops, or TIME_NEVER. */
+void search_smallest(struct runner_config config, const struct trial *failed, uint64_t until_ns,
+                     struct trial *smallest, struct tap *tap);
+/* Search the test's seeds from *seed on for a run that does harm. Set *seed to the first one, and
+ * shrink its plan. Return false if there is none. */
+bool search_harm(const struct suite *suite, const struct test *test, struct runner_config config,
+                 uint64_t *seed, struct trial *smallest, struct tap *tap);
+/* Print the smallest plan, and the command that runs its file. */
+void search_print_smallest(const struct shared_options *options, const char *smallest,
+                           const char *path, struct tap *tap);
+/* Call these around a search of cluster/sim/investigate/blame.h, which needs the returned function.
+ * The second one prints the result. */
+search_stopped_fn *search_begin_blame(uint64_t until_ns, struct tap *tap);
+void search_end_blame(const struct blame *blame, struct tap *tap);
+
+#endif

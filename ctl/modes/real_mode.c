@@ -1,0 +1,157 @@
+/* ctl/modes/real_mode.c - the two modes of real time. Such a run cannot be repeated, so each job
+ * saves all its evidence at once. */
+#include "ctl/modes/real_mode.h"
+
+#include "base/process/interrupt.h"
+#include "cluster/sim/investigate/investigate.h"
+#include "ctl/modes/run_plan.h"
+#include "ctl/runner/result_print.h"
+#include "ctl/subcommands.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+#define PLAN_FILE "failed.plan"
+#define OUTPUT_FILE "output.tap"
+enum { START_RETRIES = 2 };
+
+/* ---- a single run ---- */
+
+static err_t run_once(const struct suite *suite, const struct job *job, struct tap *steps,
+                      struct job_outcome *outcome)
+{
+    const char *const *name = suite->context;
+    struct run_config config = { *name, suite->options->shared, .times = job->times };
+    return run_plan(&config, job->test->name, job->test->plan, steps, outcome);
+}
+
+static err_t explain_run(const struct suite *suite, const struct failure_case *failure,
+                         struct tap *tap)
+{
+    UNUSED(suite);
+    result_print_failure("failed", &failure->outcome->result, tap);
+    result_print_recording(&failure->outcome->artifacts, tap);
+    return ERR_OK;
+}
+
+/* ---- a range of seeds ---- */
+
+static void save_text(const char *folder, const char *name, const char *text)
+{
+    char path[ARTIFACT_PATH_MAX];
+    FILE *file = artifact_open_in(folder, name, path);
+    if (file == NULL) return;
+
+    fputs(text, file);
+    artifact_close(file, path);
+}
+
+/* Run a plan without output. If the run keeps a folder, add the plan and the output to it. */
+static err_t run_quietly(const struct run_config *config, const struct trial *trial,
+                         struct job_outcome *outcome)
+{
+    char *output = NULL;
+    size_t bytes;
+    struct tap tap = { .file = open_memstream(&output, &bytes) };
+    CHECK_ALLOCATED(tap.file);
+
+    tap_begin(&tap, 1);
+    err_t err = run_plan_and_print(config, PLAN_FILE, &trial->plan, &tap, outcome);
+    fclose(tap.file);
+
+    if (outcome->folder[0] != '\0') {
+        save_text(outcome->folder, PLAN_FILE, trial->text);
+        save_text(outcome->folder, OUTPUT_FILE, output);
+    }
+    free(output);
+    return err;
+}
+
+static err_t run_seed(const struct suite *suite, const struct job *job, struct tap *steps,
+                      struct job_outcome *outcome)
+{
+    UNUSED(steps);
+    const struct shared_options *options = &suite->options->shared;
+    bool is_random = job->test->plan == NULL;
+    struct run_config config = { .shared = *options,
+                                 .keeps = KEEPS_FOLDER,
+                                 .checks_machine = true,
+                                 .times = is_random ? NULL : job->times };
+
+    /* A plan of the user's keeps its own line numbers, which the warnings name. */
+    struct trial trial;
+    trial_parse(suite_plan_text(suite, job->test, job->seed), &trial);
+    struct trial seeded = { trial.text, .plan = is_random ? trial.plan : *job->test->plan };
+    seeded.plan.seed = is_random ? trial.plan.seed : job->seed;
+    err_t err = run_quietly(&config, &seeded, outcome);
+
+    /* The probe has shown that the nodes can start. One slow start must not end a long search. */
+    int retries = is_random && subject_has(options->subject.kind, RUNS_PROGRAM) ? START_RETRIES : 0;
+    while (outcome->result.end == PLAN_RUNNING && !interrupt_has_arrived() && retries-- > 0) {
+        fprintf(stderr, "seed %llu: %s; trying again\n", U(job->seed), err_context());
+        err = run_quietly(&config, &seeded, outcome);
+    }
+
+    trial_free(&trial);
+    return err == ERR_OK ? ERR_OK : err_prefix(err, "seed %llu", U(job->seed));
+}
+
+static err_t explain_seed(const struct suite *suite, const struct failure_case *failure,
+                          struct tap *tap)
+{
+    const char *folder = failure->failed->files;
+    failed_seed_print(failure->failed, tap);
+    if (folder[0] == '\0') return ERR_OK; /* the worker has died */
+
+    tap_comment(tap, "runs in real time are not reproducible, so this plan is not shrunk");
+    tap_comment(tap, "its steps, history and logs: %s", folder);
+    tap_comment(tap, "to try it again: ringside run%s %s/" PLAN_FILE,
+                rerun_options_text(&suite->options->shared), folder);
+    tap_labeled(tap, TAP_BOLD, "to see why", "ringside play %s/" RUN_RECORDING_FILE, folder);
+    return ERR_OK;
+}
+
+/* ---- traits ---- */
+
+/* The verdict does not matter. If the nodes fail here, the first seed will say why. */
+static err_t probe_with(const struct shared_options *options, const char *steps,
+                        struct node_traits *traits)
+{
+    char text[128];
+    snprintf(text, sizeof(text), "cluster %u preset fast\n%s\n", MAX_OF(traits->peers_min, 3u),
+             steps);
+
+    struct trial trial;
+    struct job_outcome outcome;
+    struct run_config config = { .shared = *options, .keeps = KEEPS_NOTHING, .traits = traits };
+    trial_parse(xstrdup(text), &trial);
+    err_t err = run_plan(&config, PLAN_FILE, &trial.plan, &(struct tap){ 0 }, &outcome);
+    trial_free(&trial);
+    return err;
+}
+
+/* Run a user's nodes without faults, to learn what they declare and report. */
+static err_t probe(const struct shared_options *options, struct node_traits *traits)
+{
+    err_t err = probe_with(options, "wait 1ms", traits);
+    if (err != ERR_OK) return err;
+
+    /* some members are first reported after an election or a commit */
+    const char *write = "every 700ms put 0 0\nwait value 0 0\nwait 500ms";
+    return probe_with(options, traits->only_elects ? "wait leader" : write, traits);
+}
+
+int real_mode_run(const struct test_options *options, const char *name,
+                  const struct plan_files *files)
+{
+    static const struct test_mode single = { true, .run = run_once, .explain = explain_run };
+    static const struct test_mode range = { true, .run = run_seed, .explain = explain_seed };
+    struct suite suite = { "run", options, options->has_seeds ? &range : &single,
+                           .context = &name };
+
+    bool needs_traits =
+        files->count == 0 && subject_has(options->shared.subject.kind, RUNS_PROGRAM);
+    if (needs_traits && probe(&options->shared, &suite.traits) != ERR_OK)
+        return subcommand_fail("run");
+    return suite_run_plans(&suite, files);
+}

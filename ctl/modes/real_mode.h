@@ -1,0 +1,13 @@
+/* ctl/modes/real_mode.h - runs plans on real processes.
+ * Owns   finding out what nodes support, and the folder that each failed seed keeps.
+ * Leaves one run to ctl/modes/run_plan.h. */
+#ifndef CTL_MODES_REAL_MODE_H
+#define CTL_MODES_REAL_MODE_H
+
+#include "ctl/runner/suite.h"
+
+/* Run the plans, or random ones, like suite_run_plans(). `name` names the cluster, or is NULL. */
+int real_mode_run(const struct test_options *options, const char *name,
+                  const struct plan_files *files);
+
+#endif

@@ -1,0 +1,345 @@
+/* ctl/modes/run_plan.c - runs one plan on a new cluster, and collects its result and its files. */
+#include "ctl/modes/run_plan.h"
+
+#include "base/events/node_problem.h"
+#include "base/process/interrupt.h"
+#include "cluster/live/control/status_json.h"
+#include "cluster/live/live_backend.h"
+#include "cluster/live/load/load_generator.h"
+#include "cluster/live/starvation.h"
+#include "ctl/runner/plan_files.h"
+#include "ctl/runner/recorder.h"
+#include "ctl/runner/result_print.h"
+#include "ctl/subcommands.h"
+#include "fault/load_mix.h"
+#include "fault/plan/interpreter.h"
+#include "host/disk/node_disk.h"
+#include "host/node/node_warnings.h"
+
+#include <errno.h>
+#include <fcntl.h>
+#include <stdlib.h>
+#include <string.h>
+#include <unistd.h>
+
+/* ---- collecting results ---- */
+
+static void sum_links(const struct cluster *cluster, uint64_t *counts)
+{
+    uint32_t endpoints = region_endpoint_count(cluster->region);
+    for (uint32_t from = 0; from < endpoints; from++)
+        for (uint32_t to = 0; to < endpoints; to++) {
+            if (!region_has_ring(cluster->region, from, to)) continue;
+            const struct link_counts *link = region_link_counts(cluster->region, from, to);
+            struct ring ring = region_ring(cluster->region, from, to);
+            counts[COUNT_LOST] += counter_read(&link->lost);
+            counts[COUNT_CUT] += counter_read(&link->cut);
+            counts[COUNT_CORRUPT] += counter_read(&link->corrupted);
+            counts[COUNT_DUPLICATED] += counter_read(&link->duplicated);
+            counts[COUNT_DELAYED] += counter_read(&link->delayed);
+            counts[COUNT_RPCS] += counter_read(&link->requests);
+            counts[COUNT_FULL] += counter_read(&ring.producer->refused);
+        }
+}
+
+static void summarize(struct live_backend *live, struct run_result *result)
+{
+    const struct supervisor *supervisor = live->supervisor;
+    const struct cluster *cluster = supervisor->cluster;
+    result->end_ns = real_now_ns() - cluster->started_ns;
+    result->events_missed = cluster->page.missed;
+    result->longest_stall_ns = supervisor->longest_stall_ns;
+    result->coverage = live_backend_coverage(live);
+    result->coverage.disk_gaps = node_disk_gaps(cluster->node_files.root);
+    result->ignored = *supervisor->config.ignored;
+
+    /* the checker can find a violation during the interpreter's last poll */
+    if (supervisor->violated && result->end != PLAN_UNSAFE)
+        run_result_set_unsafe(result, &supervisor->violation);
+
+    result->counts[COUNT_KILLS] = live->kills;
+    /* a peer forgets its commit index when it restarts */
+    result->counts[COUNT_COMMITS] = live->counts.commits;
+    for (uint32_t kind = 0; kind < TRACE_KIND_COUNT; kind++)
+        count_events(result->counts, kind, trace_monitor_count(supervisor->monitor, kind));
+    for (uint32_t id = 1; id <= cluster->peers; id++) {
+        struct status_page page;
+        if (cluster_read_status(cluster, id, &page))
+            result->counts[COUNT_COMMITS] =
+                MAX_OF(result->counts[COUNT_COMMITS], page.commit_index);
+    }
+    sum_links(cluster, result->counts);
+}
+
+static err_t read_history(const struct run_config *config, struct supervisor *supervisor,
+                          const struct live_backend *live, struct run_result *result)
+{
+    struct history history;
+    history_init(&history);
+    if (config->shared.history_path == NULL) history.shorten = load_mix_shorten;
+    /* clients may still be working if the run was interrupted */
+    for (uint32_t i = 0; i < supervisor->cluster->config.clients; i++)
+        cluster_kill_client(supervisor->cluster, i);
+    err_t err = live_backend_history(live, &history);
+    for (size_t i = 0; i < history.count; i++) {
+        const struct operation *operation = &history.operations[i];
+        result->counts[COUNT_OPERATIONS_OK + operation->status]++;
+        result->counts[count_of_operation(operation->op, operation->status)]++;
+        result->counts[COUNT_CAS_REPLACED] += operation->op == OPERATION_CAS && operation->done;
+    }
+    if (err == ERR_OK && config->shared.history_path != NULL) {
+        err = history_save(&history, config->shared.history_path);
+        if (err != ERR_OK) err_prefix(err, "--history");
+    }
+    run_result_check_comeback(result, &history);
+    run_result_latency(result, &history);
+    if (config->times != NULL) run_times_add(config->times, result, &history);
+    if (result->end != PLAN_DONE || single_plan_option(&config->shared) != NULL)
+        recorder_add_history(supervisor->recorder.state, &history);
+    history_free(&history);
+    return err;
+}
+
+static void copy_log(const struct node_files *files, uint32_t peer, const char *folder)
+{
+    struct node_paths paths;
+    node_files_paths(files, peer, &paths);
+    int log = open(paths.log, O_RDONLY | O_CLOEXEC);
+    if (log < 0) return; /* the node was never started */
+
+    char name[32], path[ARTIFACT_PATH_MAX];
+    snprintf(name, sizeof(name), "peer-%u.log", peer);
+    FILE *copy = artifact_open_in(folder, name, path);
+    if (copy != NULL) {
+        file_copy(log, 0, copy);
+        artifact_close(copy, path);
+    }
+    close(log);
+}
+
+/* Create the folder, with the files that would disappear with the cluster. It omits the nodes'
+ * data, with which many failures could fill the disk. */
+static err_t make_folder(const struct live_backend *live, uint64_t seed, struct job_outcome *run)
+{
+    if (!artifact_make_folder(seed, run->folder))
+        return err_set(ERR_STORAGE, "%s: cannot create the directory: %s", run->folder,
+                       strerror(errno));
+
+    const struct cluster *cluster = live->supervisor->cluster;
+    for (uint32_t id = 1; id <= cluster->peers && cluster->node_files.root != NULL; id++)
+        copy_log(&cluster->node_files, id, run->folder);
+
+    char path[ARTIFACT_PATH_MAX + 16];
+    snprintf(path, sizeof(path), "%s/history.jsonl", run->folder);
+
+    struct history history;
+    history_init(&history);
+    err_t err = live_backend_history(live, &history);
+    if (err == ERR_OK) err = history_save(&history, path);
+    history_free(&history);
+    return err;
+}
+
+/* Save the temporary trace as text, and the recording. */
+static void save_events(const struct run_config *config, FILE *trace, uint32_t peers,
+                        const struct recorder *recorder, struct job_outcome *run)
+{
+    struct artifacts *paths = &run->artifacts;
+    bool has_folder = config->keeps == KEEPS_FOLDER;
+    FILE *file = has_folder ? artifact_open_in(run->folder, "trace.log", paths->trace)
+                            : artifact_open("trace", ".log", paths->trace);
+    if (file != NULL) {
+        trace_monitor_print(trace, peers, file);
+        artifact_close(file, paths->trace);
+    }
+
+    if (!has_folder) {
+        recorder_save(recorder, config->shared.record_path, paths->recording);
+        return;
+    }
+
+    file = artifact_open_in(run->folder, RUN_RECORDING_FILE, paths->recording);
+    if (file == NULL) return;
+    recording_write(recorder->recording, file);
+    artifact_close(file, paths->recording);
+}
+
+/* ---- running ---- */
+
+/* Return true if a lack of time can explain the failure. */
+static bool may_be_lateness(const struct run_result *result)
+{
+    const struct violation *violation = &result->violation;
+    bool is_silent = violation_kind(violation) == FAILURE_PROTOCOL_ERROR &&
+                     violation->signature == PROBLEM_SILENT;
+    return is_silent || violation->reason == VIOLATION_STEP_FAILED;
+}
+
+/* Run to the end of the plan and its last check. With `stops_if_late`, return at such a failure. */
+static void run_steps(struct live_backend *live, struct interpreter *interpreter,
+                      bool stops_if_late)
+{
+    struct supervisor *supervisor = live->supervisor;
+    interpreter_watch_leader(interpreter); /* before the first step changes the cluster */
+    while (!supervisor->stop && interpreter_poll(interpreter) == PLAN_RUNNING) {
+        if (stops_if_late && may_be_lateness(interpreter_result(interpreter))) return;
+
+        uint64_t wake_ns =
+            MIN_OF(interpreter_wake_ns(interpreter), interpreter_watch_leader(interpreter));
+        supervisor_poll(supervisor, live_backend_real_ns(live, wake_ns));
+    }
+}
+
+/* A run that passes although it should fail gives EXIT_UNMET. So does a run in which a step other
+ * than an expectation fails, such as starting a load. */
+int run_plan_exit_code(const struct run_config *config, const struct run_result *result)
+{
+    int code = interpreter_exit_code(result->end);
+    bool expectation_failed = result->step_kind == STEP_EXPECT;
+    if (code == config->expected_code && (code != EXIT_UNMET || expectation_failed)) return EXIT_OK;
+    return code == EXIT_OK ? EXIT_UNMET : code;
+}
+
+static bool keeps_files(const struct run_config *config, const struct run_result *result)
+{
+    bool is_inconclusive = result->end == PLAN_UNMET && result->unreported != 0;
+    if (is_inconclusive && config->keeps == KEEPS_EVIDENCE) return false;
+    return config->keeps != KEEPS_NOTHING && run_plan_exit_code(config, result) != EXIT_OK;
+}
+
+/* Run the plan on a running cluster, then stop the cluster. Return an error if the run was
+ * interrupted. */
+static err_t run_cluster(const struct run_config *config, const struct plan *plan,
+                         struct supervisor *supervisor, struct tap *tap, struct job_outcome *run)
+{
+    struct live_backend live;
+    live_backend_open(&live, supervisor);
+    struct interpreter *interpreter = interpreter_open(&live.backend, plan, tap);
+    run_steps(&live, interpreter, config->checks_machine);
+    if (config->checks_machine && may_be_lateness(interpreter_result(interpreter))) {
+        run->is_inconclusive = starvation_measure(supervisor);
+        run_steps(&live, interpreter, false);
+    }
+
+    run->result = *interpreter_result(interpreter);
+    summarize(&live, &run->result);
+    run->is_inconclusive &= may_be_lateness(&run->result); /* a worse failure may have followed */
+    if (config->traits != NULL)
+        *config->traits = status_traits(supervisor->cluster, run->result.coverage);
+    node_warnings_read(supervisor->cluster->node_files.root, &run->warnings);
+    err_t err = read_history(config, supervisor, &live, &run->result);
+    if (err != ERR_OK) snprintf(run->file_error, sizeof(run->file_error), "%s", err_context());
+
+    err = supervisor->stop ? err_set(ERR_INPUT, "stopped by `down`") : ERR_OK;
+    bool keeps = err == ERR_OK && keeps_files(config, &run->result);
+    if (keeps && config->keeps != KEEPS_FOLDER)
+        node_files_keep(&supervisor->cluster->node_files, run->artifacts.logs, ARTIFACT_PATH_MAX);
+    else if (keeps) err = make_folder(&live, plan->seed, run);
+
+    supervisor_close(supervisor);
+    interpreter_close(interpreter);
+    live_backend_close(&live);
+    return err;
+}
+
+static struct supervisor_config make_supervisor_config(const struct run_config *config,
+                                                       const struct plan *plan)
+{
+    /* other programs can connect to a named cluster, and may start a load */
+    bool has_name = config->name != NULL;
+    return (struct supervisor_config){
+        .cluster = { .name = has_name ? config->name : "run",
+                     .slots = plan->peers,
+                     .spares = plan->spares,
+                     .clients = has_name ? LOAD_PROCESSES : load_processes(plan_clients(plan)),
+                     .seed = plan->seed,
+                     .bug = config->shared.bug,
+                     .subject = config->shared.subject,
+                     .settings = plan->settings,
+                     .jail = config->jail,
+                     .log_limit = plan->log_limit },
+        .listen = has_name,
+        .log = config->shared.log,
+        .topics = config->shared.topics,
+    };
+}
+
+/* Start a cluster, run the plan, and stop the cluster. */
+static err_t supervise(const struct run_config *config, const char *path, const struct plan *plan,
+                       FILE *trace, struct recorder *recorder, struct tap *steps,
+                       struct job_outcome *run)
+{
+    struct ignore_list ignored = config->shared.ignored;
+    struct supervisor_config supervisor_config = make_supervisor_config(config, plan);
+    supervisor_config.ignored = &ignored;
+    supervisor_config.trace = trace;
+
+    struct supervisor supervisor;
+    err_t err = supervisor_open(&supervisor_config, &supervisor);
+    if (err != ERR_OK) return err;
+
+    err = plan_check_support(path, plan, status_coverage(supervisor.cluster), false);
+    if (err == ERR_OK)
+        err = recorder_open_live(recorder, &supervisor, &config->shared.exports, false);
+    if (err != ERR_OK) {
+        supervisor_close(&supervisor);
+        return err;
+    }
+
+    recorder_add_plan(recorder, plan, path, rerun_options_text(&config->shared));
+    return run_cluster(config, plan, &supervisor, steps, run);
+}
+
+err_t run_plan(const struct run_config *config, const char *path, const struct plan *plan,
+               struct tap *steps, struct job_outcome *outcome)
+{
+    memset(outcome, 0, sizeof(*outcome));
+    FILE *trace = tmpfile(); /* the file is unnamed, so it disappears even after SIGKILL */
+    if (trace == NULL)
+        return err_set(ERR_SYSTEM, "cannot create a file for the trace: %s", strerror(errno));
+
+    struct recorder recorder = { 0 };
+    err_t err = supervise(config, path, plan, trace, &recorder, steps, outcome);
+    supervisor_release_signals();
+    if (err != ERR_OK && interrupt_has_arrived()) err = interrupt_check();
+    if (err != ERR_OK) outcome->result.end = PLAN_RUNNING;
+    else if (keeps_files(config, &outcome->result))
+        save_events(config, trace, plan->peers, &recorder, outcome);
+    fclose(trace);
+
+    uint64_t missed = recorder_missed(&recorder);
+    if (missed > 0)
+        tap_comment(steps, "%llu events were missed; the recording and the diagram lack them",
+                    U(missed));
+    const char *record_path = err == ERR_OK ? config->shared.record_path : NULL;
+    if (recorder_close(&recorder, record_path) != ERR_OK && err == ERR_OK)
+        snprintf(outcome->file_error, sizeof(outcome->file_error), "%s", err_context());
+    return err;
+}
+
+err_t run_plan_and_print(const struct run_config *config, const char *path, const struct plan *plan,
+                         struct tap *tap, struct job_outcome *outcome)
+{
+    /* the steps of a plan that is expected to fail would contradict its test point */
+    struct tap steps = { 0 };
+    if (config->expected_code == EXIT_OK) steps = tap_subtest(tap, path);
+    err_t err = run_plan(config, path, plan, &steps, outcome);
+    if (err != ERR_OK) return err;
+    tap_plan(&steps);
+
+    const struct run_result *result = &outcome->result;
+    bool is_ok = run_plan_exit_code(config, result) == EXIT_OK;
+    tap_point(tap, is_ok, "%s", path);
+    tap_yaml_begin(tap);
+    result_print_fields(
+        &(struct result_report){ plan, config->shared.bug, result, &outcome->artifacts, is_ok },
+        tap);
+    tap_yaml_end(tap);
+
+    result_print_limits(result, plan, tap);
+    result_print_warnings(&outcome->warnings, 0, tap);
+    result_print_logs(&outcome->artifacts, tap);
+    if (!is_ok && result->end != PLAN_DONE) result_print_failure("failed", result, tap);
+    result_print_recording(&outcome->artifacts, tap);
+    return ERR_OK;
+}

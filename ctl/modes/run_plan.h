@@ -1,0 +1,45 @@
+/* ctl/modes/run_plan.h - runs a plan on real processes, without a dashboard.
+ * Owns   the cluster, the trace and the files of one run.
+ * Leaves the plan's steps to fault/plan/interpreter.h, and the operations on the cluster to
+ *        cluster/live/live_backend.h. */
+#ifndef CTL_MODES_RUN_PLAN_H
+#define CTL_MODES_RUN_PLAN_H
+
+#include "cluster/live/supervisor.h"
+#include "ctl/options/shared_options.h"
+#include "ctl/runner/job.h"
+
+#define RUN_RECORDING_FILE "failed.rec"
+
+/* What remains of a run that fails. */
+enum run_keeps {
+    KEEPS_FILES,    /* the trace, the recording and the nodes' directories */
+    KEEPS_EVIDENCE, /* the same, unless it fails only because the nodes do not report a member */
+    KEEPS_FOLDER,   /* one folder with the trace, the recording, the history and the nodes' logs */
+    KEEPS_NOTHING,
+};
+
+struct run_config {
+    const char *name; /* name of the cluster, or NULL to run without a control socket */
+    /* Without a recording path, a recording is saved only if the plan fails. */
+    struct shared_options shared;
+    const struct jail *jail; /* the sandbox for users' nodes, or NULL */
+    int expected_code;       /* a plan that demonstrates a bug is expected to fail */
+    enum run_keeps keeps;
+    bool checks_machine;        /* if a step fails, take a second for cluster/live/starvation.h */
+    struct run_times *times;    /* the run adds its samples; may be NULL */
+    struct node_traits *traits; /* receives those of the program; may be NULL */
+};
+
+/* Run `plan`, which came from the file `path`, write its steps to `steps`, and fill `outcome`.
+ * Return an error if the run has no result, because no cluster could be started or because it was
+ * interrupted. outcome->result.end is then PLAN_RUNNING. */
+err_t run_plan(const struct run_config *config, const char *path, const struct plan *plan,
+               struct tap *steps, struct job_outcome *outcome);
+/* Also print the result as the next test point of `tap`. */
+err_t run_plan_and_print(const struct run_config *config, const char *path, const struct plan *plan,
+                         struct tap *tap, struct job_outcome *outcome);
+/* Return EXIT_OK if the result is what config->expected_code asks for, or else its exit code. */
+int run_plan_exit_code(const struct run_config *config, const struct run_result *result);
+
+#endif

@@ -1,0 +1,245 @@
+/* ctl/modes/sim_record.c - passes the events of a simulated run to its log, its trace and its
+ * recording. */
+#include "ctl/modes/sim_record.h"
+
+#include "base/events/message_event.h"
+#include "base/events/trace_line.h"
+#include "base/events/trace_text.h"
+#include "base/process/interrupt.h"
+#include "ctl/runner/recorder.h"
+#include "node/bugs/bug_story.h"
+
+#include <string.h>
+#include <unistd.h>
+
+struct output {
+    struct trace_columns lines;
+    struct event_log *log; /* file for the --log option, or NULL */
+    FILE *trace;           /* file for the trace of a failed run, or NULL */
+    uint32_t topics;
+    const char *history_path;
+    struct recorder recorder;
+    bool is_recording;
+    const struct run_result *broken; /* a violation that the recording has yet to mark, or NULL */
+    err_t err;
+};
+
+static struct recording_header recording_head_of(const struct plan *plan, const struct bug *bug)
+{
+    struct recording_header head = { .slots = plan->peers,
+                                     .seed = plan->seed,
+                                     .name = "simulated",
+                                     .is_simulated = true,
+                                     .settings = plan->settings };
+    head.settings.voters = settings_voters(&plan->settings, plan->peers);
+    if (bug != NULL) snprintf(head.bug, sizeof(head.bug), "%s", bug->name);
+    return head;
+}
+
+static void record_event(void *context, const struct trace_event *event)
+{
+    struct output *output = context;
+    if (output->broken != NULL && event->time_ns > output->broken->end_ns) {
+        /* 1 ns later, so that the mark follows the events that broke the rule */
+        struct trace_event mark = ignored_rule_event(violation_kind(&output->broken->violation),
+                                                     output->broken->end_ns + 1);
+        recorder_add_event(&output->recorder, &mark);
+        output->broken = NULL;
+    }
+    if (output->is_recording) recorder_add_event(&output->recorder, event);
+}
+
+static void record_entry(void *context, uint32_t peer, uint64_t index, const struct entry *entry)
+{
+    struct output *output = context;
+    if (output->is_recording) recorder_add_entry(&output->recorder, peer, index, entry);
+}
+
+/* Write an event or a message to the log, the trace and the recording. */
+static void write_event(void *context, const struct trace_event *event)
+{
+    struct output *output = context;
+    char line[TRACE_LINE_MAX];
+    record_event(context, event);
+    if (output->log == NULL && output->trace == NULL) return;
+    if (!trace_is_message(event->kind)) trace_columns_update(&output->lines, event);
+    if (((output->topics >> trace_topic(event->kind)) & 1) == 0) return;
+    size_t length = trace_line_format(&output->lines, event, line);
+    if (output->log != NULL) event_log_write(output->log, line, length);
+    else fwrite(line, 1, length, output->trace);
+}
+
+static void write_operations(void *context, const struct history *history)
+{
+    struct output *output = context;
+    if (output->is_recording) recorder_add_history(&output->recorder, history);
+    if (output->history_path == NULL) return;
+    output->err = history_save(history, output->history_path);
+    if (output->err != ERR_OK) err_prefix(output->err, "--history");
+}
+
+/* If the peers run a user's node, start logging their messages to a new file. Otherwise, return
+ * NULL. */
+static FILE *open_messages(struct virtual_nodes *nodes, const char *record_path,
+                           struct artifacts *artifacts)
+{
+    if (nodes == NULL) return NULL;
+    FILE *file = artifact_open_beside(record_path, "messages", ".log", artifacts->logs);
+    virtual_nodes_log(nodes, file, true);
+    return file;
+}
+
+static void save_harm(const struct recording *recording, const char *record_path,
+                      char path[ARTIFACT_PATH_MAX])
+{
+    FILE *file = artifact_open_beside(record_path, "harm", ".rec", path);
+    if (file == NULL) return;
+    recording_write(recording, file);
+    artifact_close(file, path);
+}
+
+/* Let a recording that ends at a broken rule name the one that continues to the harm. */
+static void add_harm_file(struct recording *recording, const char *path)
+{
+    if (path != NULL) recording_set_harm_file(recording, basename(path));
+}
+
+/* ---- runs ---- */
+
+struct runner_config sim_config(const struct shared_options *options, struct virtual_nodes *nodes)
+{
+    return (struct runner_config){ .bug = options->bug,
+                                   .nodes = nodes,
+                                   .ignored = &options->ignored,
+                                   .stopped = interrupt_is_overdue };
+}
+
+static err_t open_recorder(struct output *output, const struct sim_recording *recording,
+                           const struct plan *plan, const char *path,
+                           const struct export_options *exports)
+{
+    struct recording_header head = recording_head_of(plan, recording->options->bug);
+    err_t err = recorder_open(&output->recorder, &head, exports);
+    if (err != ERR_OK) return err;
+
+    output->is_recording = true;
+    recorder_add_plan(&output->recorder, plan, path, rerun_options_text(recording->options));
+    if (recording->shrunk_from != NULL)
+        recording_set_shrunk(output->recorder.recording, recording->shrunk_from->seed);
+    return ERR_OK;
+}
+
+err_t sim_record_failure(const struct sim_recording *recording, const struct plan *plan,
+                         const char *path, const struct run_result *broken,
+                         struct artifacts *artifacts, struct run_result *result)
+{
+    static const struct shared_options no_files;
+    const struct shared_options *files =
+        recording->writes_named_files && broken == NULL ? recording->options : &no_files;
+    const char *record_path = recording->options->record_path;
+    struct output output = { .lines = { .peers = plan->peers },
+                             .topics = TOPICS_DEFAULT,
+                             .history_path = files->history_path,
+                             .broken = broken };
+    err_t err = open_recorder(&output, recording, plan, path, &files->exports);
+    if (err != ERR_OK) return err;
+
+    add_harm_file(output.recorder.recording, recording->harm_path);
+    if (broken == NULL)
+        output.trace = artifact_open_beside(record_path, "trace", ".log", artifacts->trace);
+    FILE *messages = open_messages(recording->nodes, record_path, artifacts);
+
+    struct runner_config config = sim_config(recording->options, recording->nodes);
+    config.is_fresh = true;
+    config.reports_only_harm = broken != NULL;
+    if (broken != NULL) config.ignored = NULL;
+    config.observer = (struct world_observer){ .each_event = write_event,
+                                               .each_message = record_event,
+                                               .each_entry = record_entry,
+                                               .context = &output };
+    config.each_history = write_operations;
+    config.whole_values = files->history_path != NULL;
+
+    struct run_result rerun;
+    runner_run(&config, plan, NULL, &rerun);
+    if (rerun.end != PLAN_RUNNING) *result = rerun;
+
+    if (output.trace != NULL) artifact_close(output.trace, artifacts->trace);
+    if (messages != NULL) {
+        virtual_nodes_log(config.nodes, NULL, false);
+        artifact_close(messages, artifacts->logs);
+    }
+    recorder_end(&output.recorder, &rerun.violation);
+    if (broken == NULL) recorder_save(&output.recorder, record_path, artifacts->recording);
+    else save_harm(output.recorder.recording, record_path, artifacts->recording);
+    err = recorder_close(&output.recorder, files->record_path);
+    return err != ERR_OK ? err : output.err;
+}
+
+void sim_record_harm(const struct sim_recording *recording, const struct plan *plan,
+                     const char *path, const struct run_result *failed, struct recorded_harm *harm)
+{
+    harm->state = investigate_harm(recording->options->bug, plan, failed);
+    if (harm->state == HARM_FOUND)
+        sim_record_failure(recording, plan, path, failed, &harm->files, &harm->result);
+}
+
+err_t sim_record_run(struct sim_recording recording, const struct plan *plan, const char *path,
+                     struct run_times *times, struct tap *steps, struct run_result *result,
+                     struct recorded_harm *harm)
+{
+    const struct shared_options *options = recording.options;
+    struct output output = { .lines = { .peers = plan->peers },
+                             .log = options->log,
+                             .topics = options->topics,
+                             .history_path = options->history_path };
+    bool records = options->record_path != NULL || export_option_name(&options->exports) != NULL;
+    err_t err =
+        records ? open_recorder(&output, &recording, plan, path, &options->exports) : ERR_OK;
+    if (err != ERR_OK) return err;
+
+    struct runner_config config = sim_config(options, recording.nodes);
+    config.observer.context = &output;
+    if (records || options->log != NULL)
+        config.observer.each_event = config.observer.each_message = write_event;
+    if (records) config.observer.each_entry = record_entry;
+    config.each_history = write_operations;
+    config.whole_values = options->history_path != NULL;
+    config.times = times;
+    config.stopped = interrupt_has_arrived;
+
+    runner_run(&config, plan, steps, result);
+    if (interrupt_has_arrived()) result->end = PLAN_RUNNING; /* a node may not have had its time */
+    if (harm != NULL && output.err == ERR_OK) sim_record_harm(&recording, plan, path, result, harm);
+    if (!records) return output.err;
+
+    if (harm != NULL) add_harm_file(output.recorder.recording, harm->files.recording);
+    recorder_end(&output.recorder, &result->violation);
+    err = recorder_close(&output.recorder, options->record_path);
+    return err != ERR_OK ? err : output.err;
+}
+
+/* ---- the museum ---- */
+
+bool sim_run_bug_plan(const struct bug *bug, struct trial *trial)
+{
+    struct excerpt plan = bug_plan(bug);
+    trial_run(&(struct runner_config){ .bug = bug }, strndup(plan.text, plan.bytes), trial);
+    return investigate_harm(bug, &trial->plan, &trial->result) == HARM_FOUND;
+}
+
+err_t sim_record_bug(const struct bug *bug, char path[ARTIFACT_PATH_MAX])
+{
+    const struct sim_recording recording = { .options = &(struct shared_options){ .bug = bug } };
+    struct artifacts artifacts = { 0 };
+    struct run_result recorded;
+    struct trial own;
+    bool has_harm = sim_run_bug_plan(bug, &own);
+    err_t err = sim_record_failure(&recording, &own.plan, bug->plan, has_harm ? &own.result : NULL,
+                                   &artifacts, &recorded);
+    trial_free(&own);
+
+    if (!has_harm) unlink(artifacts.trace);
+    memcpy(path, artifacts.recording, ARTIFACT_PATH_MAX);
+    return err;
+}

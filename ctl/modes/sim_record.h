@@ -1,0 +1,53 @@
+/* ctl/modes/sim_record.h - simulates a plan and writes its files: those that the user has named,
+ * and those that are kept after a failure.
+ * Owns   the observer of such a run, and the search for a recording of a bug's harm.
+ * Leaves the formats to ctl/runner/recorder.h. Nothing here prints. */
+#ifndef CTL_MODES_SIM_RECORD_H
+#define CTL_MODES_SIM_RECORD_H
+
+#include "cluster/sim/investigate/investigate.h"
+#include "cluster/temporary_files.h"
+#include "ctl/options/shared_options.h"
+
+struct sim_recording {
+    const struct shared_options *options;
+    struct virtual_nodes *nodes;    /* NULL for Ringside's Raft */
+    bool writes_named_files;        /* sim_record_failure() also writes --record and the like */
+    const struct plan *shrunk_from; /* the original plan, if this is its smallest one; or NULL */
+    const char *harm_path; /* the recording of the harm, which other recordings name; or NULL */
+};
+struct recorded_harm {
+    enum harm state; /* the other members are set only for HARM_FOUND */
+    struct run_result result;
+    struct artifacts files;
+    char plan[ARTIFACT_PATH_MAX]; /* the file of another plan that shows the harm, or "" */
+};
+
+/* Return the configuration of a run without files. */
+struct runner_config sim_config(const struct shared_options *options, struct virtual_nodes *nodes);
+
+/* In the functions below, `path` names the plan's file, and an error means that a file that the
+ * user has named cannot be written. */
+
+/* Run a plan for the first time, with its log and the other named files. If it fails, also fill
+ * `harm`, unless that is NULL. A signal leaves result->end at PLAN_RUNNING. */
+err_t sim_record_run(struct sim_recording recording, const struct plan *plan, const char *path,
+                     struct run_times *times, struct tap *steps, struct run_result *result,
+                     struct recorded_harm *harm);
+/* Repeat a failed run in fresh processes, and keep its trace and its recording. If `broken` is not
+ * NULL, continue past that violation, and keep the recording of the harm instead. `result` stays
+ * as it is if a signal ends the run. */
+err_t sim_record_failure(const struct sim_recording *recording, const struct plan *plan,
+                         const char *path, const struct run_result *broken,
+                         struct artifacts *artifacts, struct run_result *result);
+/* Find out whether the failure does harm if the run continues, and record that. */
+void sim_record_harm(const struct sim_recording *recording, const struct plan *plan,
+                     const char *path, const struct run_result *failed, struct recorded_harm *harm);
+
+/* Run a bug's own plan. Return true if it causes harm. The caller frees `trial`. */
+bool sim_run_bug_plan(const struct bug *bug, struct trial *trial);
+/* Run the plan of a bug that has one, up to the harm if there is any. Save the recording in a
+ * temporary file, and write its name to `path`. */
+err_t sim_record_bug(const struct bug *bug, char path[ARTIFACT_PATH_MAX]);
+
+#endif

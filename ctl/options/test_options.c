@@ -1,0 +1,190 @@
+/* ctl/options/test_options.c - parses a range of seeds, and divides the jobs among shards. */
+#include "ctl/options/test_options.h"
+
+#include <errno.h>
+#include <stdlib.h>
+#include <string.h>
+#include <unistd.h>
+
+enum { WORKERS_MAX = 1024 };
+
+/* Parse the number at the start of `text` and set *rest to what follows it. */
+static bool parse_leading_number(const char *text, uint64_t *number, const char **rest)
+{
+    char *end;
+    errno = 0;
+    *number = strtoull(text, &end, 10);
+    *rest = end;
+    return end != text && errno == 0 && text[0] >= '0' && text[0] <= '9';
+}
+
+static err_t parse_seeds(const char *text, void *context)
+{
+    struct test_options *options = context;
+    const char *rest;
+    bool is_valid = parse_leading_number(text, &options->from, &rest);
+    options->to = options->from;
+    options->is_one_number = *rest == '\0' && options->from > 1;
+    if (is_valid && strncmp(rest, "..", 2) == 0)
+        is_valid = parse_leading_number(rest + 2, &options->to, &rest);
+    options->has_seeds = true;
+    /* larger numbers do not fit in a JSON integer */
+    if (is_valid && *rest == '\0' && options->to <= INT64_MAX && options->from <= options->to)
+        return ERR_OK;
+    return err_set(ERR_INPUT, "invalid --seeds '%.64s' (expected a range such as 1..1000)", text);
+}
+
+/* ---- shards ---- */
+
+static bool read_environment(const char *name, uint64_t *number)
+{
+    const char *text = getenv(name), *rest;
+    return text != NULL && parse_leading_number(text, number, &rest) && *rest == '\0';
+}
+
+/* Return this task's index in a Slurm or Kubernetes array job, starting at 1, or 0 if this is not
+ * an array job. */
+static uint64_t array_job_index(void)
+{
+    uint64_t index, first, step = 1;
+    if (read_environment("SLURM_ARRAY_TASK_ID", &index)) {
+        if (!read_environment("SLURM_ARRAY_TASK_MIN", &first)) first = 1;
+        if (!read_environment("SLURM_ARRAY_TASK_STEP", &step) || step == 0) step = 1;
+        return index >= first ? (index - first) / step + 1 : 0;
+    }
+    return read_environment("JOB_COMPLETION_INDEX", &index) ? index + 1 : 0;
+}
+
+static err_t find_shard(struct test_options *options, size_t tests)
+{
+    const char *text = options->shard_text, *rest = text;
+    uint64_t index = array_job_index(), shards = 1;
+    if (text == NULL) {
+        if (index == 0 || !options->has_seeds) return ERR_OK;
+        if (!read_environment("SLURM_ARRAY_TASK_COUNT", &shards))
+            return err_set(ERR_INPUT, "the size of this array job is unknown; add --shard /N");
+    } else {
+        if (text[0] != '/' && !parse_leading_number(text, &index, &rest)) index = 0;
+        if (*rest != '/' || !parse_leading_number(rest + 1, &shards, &rest) || *rest != '\0')
+            shards = 0;
+    }
+    if (index < 1 || index > shards || shards > UINT32_MAX)
+        return err_set(ERR_INPUT,
+                       "invalid --shard '%.64s' (expected I/N such as 3/16, or /N in an array "
+                       "job whose index is at most N)",
+                       text != NULL ? text : "");
+    options->shard = (uint32_t)index;
+    options->shards = (uint32_t)shards;
+    uint64_t count = options->has_seeds ? options->to - options->from + 1 : tests;
+    if (index <= count) return ERR_OK;
+    return err_set(ERR_INPUT, "--shard %llu/%llu: there are only %llu %s", U(index), U(shards),
+                   U(count), options->has_seeds ? "seeds" : "tests");
+}
+
+/* ---- the options ---- */
+
+struct test_options test_options_default(void)
+{
+    long cpus = sysconf(_SC_NPROCESSORS_ONLN);
+    return (struct test_options){ .shared.topics = TOPICS_DEFAULT,
+                                  .shard = 1,
+                                  .shards = 1,
+                                  .workers = (uint32_t)MIN_OF(MAX_OF(cpus, 1), WORKERS_MAX),
+                                  .time_limit_ns = TIME_NEVER };
+}
+
+struct option_rows test_option_rows(struct test_options *options, const char *jobs_help)
+{
+    return (struct option_rows){ {
+        { .heading = "Which runs" },
+        { "jobs", 0, "N", jobs_help, .number32 = &options->workers, .low = 1, .high = WORKERS_MAX },
+        { "for", 0, "TIME", "after TIME, start no new runs and stop shrinking plans",
+          .time_ns = &options->time_limit_ns },
+        { "shard", 0, "I/N",
+          "run only shard I of N of the seeds, or else of the tests; with /N, I is "
+          "SLURM_ARRAY_TASK_ID or JOB_COMPLETION_INDEX",
+          .text = &options->shard_text },
+        { .heading = "Failures" },
+        { "strict", 0, NULL, "fail at any warning, such as a fault that hits no peer",
+          .flag = &options->is_strict },
+        ignore_option_row(&options->shared.ignored),
+        { .heading = "Output" },
+        { "junit", 0, "FILE", "write the results to FILE as JUnit XML, for CI systems",
+          .output = &options->junit_path },
+    } };
+}
+
+struct option_rows seed_option_rows(struct test_options *options)
+{
+    return (struct option_rows){ {
+        { .heading = "Which runs" },
+        { "seeds", 0, "A..B",
+          "run PLAN with each of these seeds; without PLAN, run a random plan for each seed. A "
+          "single number is one seed",
+          .parse = parse_seeds, .context = options },
+        { "seed", 0, "S", "use seed S instead of the plans' own seeds", .flag = &options->has_seed,
+          .number = &options->seed, .high = UINT64_MAX },
+        { "all", 0, NULL, "run all seeds, and explain each distinct failure",
+          .flag = &options->continues_after_failure },
+        { "show", 0, NULL, "print the plans of the seeds without running them",
+          .flag = &options->shows_plans },
+        { .heading = "Output" },
+        { "verbose", 'v', NULL, "in a terminal, also show the steps and the counters",
+          .flag = &options->is_verbose },
+        { "json", 0, "FILE", "write the results to FILE as JSON; - is standard output",
+          .output = &options->json_path },
+        { "history", 0, "FILE", "save the clients' operations to FILE, for ringside check",
+          .output = &options->shared.history_path },
+    } };
+}
+
+err_t test_options_check(struct test_options *options, size_t tests)
+{
+    const char *single = single_plan_option(&options->shared);
+    if (single != NULL && tests > 1) return err_set(ERR_INPUT, "%s requires a single plan", single);
+    if (options->has_seed && options->has_seeds)
+        return err_set(ERR_INPUT, "--seed and --seeds cannot be combined");
+    if (options->shows_plans && (!options->has_seeds || tests > 0))
+        return err_set(ERR_INPUT, "--show requires --seeds and takes no plan");
+
+    err_t err = export_options_check(&options->shared.exports);
+    return err == ERR_OK ? find_shard(options, tests) : err;
+}
+
+/* ---- jobs ---- */
+
+uint64_t test_options_deadline(const struct test_options *options)
+{
+    uint64_t now_ns = real_now_ns();
+    return now_ns + MIN_OF(options->time_limit_ns, TIME_NEVER - now_ns);
+}
+
+void test_options_select_jobs(const struct test_options *options, struct test *tests, size_t count)
+{
+    for (size_t i = 0; i < count; i++) {
+        struct test *test = &tests[i];
+        if (options->has_seeds) {
+            test->first_seed = options->from + options->shard - 1;
+            test->seed_step = options->shards;
+            test->job_count = (options->to - test->first_seed) / options->shards + 1;
+        } else if (i % options->shards != options->shard - 1) {
+            test->job_count = 0;
+        } else if (test->job_count == 0) {
+            test->first_seed = test->plan->seed;
+            test->job_count = 1;
+        }
+    }
+}
+
+struct summary test_options_summary(const struct test_options *options, const struct test *tests,
+                                    size_t count)
+{
+    struct summary summary = { .has_seeds = options->has_seeds,
+                               .from = options->from,
+                               .to = options->to,
+                               .shard = options->shard,
+                               .shards = options->shards,
+                               .is_strict = options->is_strict };
+    summary_add_tests(&summary, tests, count, &options->shared.ignored);
+    return summary;
+}

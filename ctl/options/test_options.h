@@ -1,0 +1,50 @@
+/* ctl/options/test_options.h - the options of `run`, `sim` and `grade`, and the jobs that they
+ * select. */
+#ifndef CTL_OPTIONS_TEST_OPTIONS_H
+#define CTL_OPTIONS_TEST_OPTIONS_H
+
+#include "ctl/options/shared_options.h"
+#include "ctl/runner/summary.h"
+
+struct test_options {
+    struct shared_options shared;
+
+    /* ---- all three subcommands ---- */
+    const char *shard_text; /* the value of --shard, or NULL */
+    uint32_t shard, shards; /* from 1; valid after test_options_check() */
+    uint32_t workers;       /* number of processes */
+    uint64_t time_limit_ns; /* TIME_NEVER for none */
+    bool is_strict;
+    const char *junit_path; /* or NULL */
+
+    /* ---- `run` and `sim` ---- */
+    bool has_seeds, is_one_number; /* --seeds, and whether its value lacks ".." */
+    uint64_t from, to;
+    bool has_seed; /* --seed */
+    uint64_t seed;
+    bool continues_after_failure, shows_plans, is_verbose;
+    const char *json_path; /* or NULL */
+
+    /* ---- only `sim` ---- */
+    bool runs_twice, shrink, no_shrink, skips_blame;
+};
+
+/* Return the defaults, with one worker for each CPU. */
+struct test_options test_options_default(void);
+/* Return the options of all three subcommands. `jobs_help` describes --jobs. */
+struct option_rows test_option_rows(struct test_options *options, const char *jobs_help);
+/* Return the further options of `run` and `sim`. */
+struct option_rows seed_option_rows(struct test_options *options);
+/* Set the shard. Return ERR_INPUT if the options do not suit each other, or so many tests. */
+err_t test_options_check(struct test_options *options, size_t tests);
+
+/* Return the real time at which jobs that start now reach the --for limit, or TIME_NEVER. */
+uint64_t test_options_deadline(const struct test_options *options);
+/* Give each test the seeds of this shard. Without --seeds, the shards divide the tests, and a test
+ * without jobs gets one, with its plan's seed. */
+void test_options_select_jobs(const struct test_options *options, struct test *tests, size_t count);
+/* Return an empty summary for these tests. The caller frees it. */
+struct summary test_options_summary(const struct test_options *options, const struct test *tests,
+                                    size_t count);
+
+#endif

@@ -1,0 +1,41 @@
+/* ctl/runner/job.h - tests, their jobs, and the outcome of a job.
+ * A test is one row of a report: a plan, random plans, or one of the course's tests. A job is a
+ * test with one seed. */
+#ifndef CTL_RUNNER_JOB_H
+#define CTL_RUNNER_JOB_H
+
+#include "base/events/warning.h"
+#include "cluster/temporary_files.h"
+#include "fault/plan/run_times.h"
+
+struct test {
+    const char *name;        /* a plan's path, or another name for people */
+    const struct plan *plan; /* NULL for random plans and for the course's tests */
+    uint64_t first_seed, seed_step;
+    uint64_t job_count; /* 0 if the test belongs to another shard */
+};
+
+struct job {
+    size_t index; /* of the test */
+    const struct test *test;
+    uint64_t seed;
+    struct run_times *times; /* empty; the job may add its samples */
+};
+
+/* It has no pointers, because it is copied between processes. */
+struct job_outcome {
+    struct run_result result;
+    bool is_skipped;      /* the job has not been judged; result.failure may say why */
+    bool is_inconclusive; /* it has failed, but the machine was too busy to blame the peers */
+    struct warning_list warnings; /* about the program; those in `result` are added for it */
+    struct artifacts artifacts;
+    char folder[ARTIFACT_PATH_MAX]; /* with the evidence of a run in real time, or "" */
+    char file_error[1024]; /* why a file that the user has named is missing, or ""; ends the loop */
+};
+
+static inline bool job_has_failed(const struct job_outcome *outcome)
+{
+    return outcome->result.end != PLAN_DONE && !outcome->is_skipped && !outcome->is_inconclusive;
+}
+
+#endif

@@ -1,0 +1,343 @@
+/* ctl/runner/job_loop.c - hands out one job at a time to each worker. The job and its outcome are
+ * in shared memory, and one byte on a socket passes them back and forth. */
+#include "ctl/runner/job_loop.h"
+
+#include "base/process/interrupt.h"
+#include "base/process/spawn.h"
+#include "ctl/runner/progress.h"
+
+#include <errno.h>
+#include <malloc.h>
+#include <poll.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/mman.h>
+#include <sys/socket.h>
+#include <sys/wait.h>
+#include <unistd.h>
+
+enum { POLL_MS = 100, ERROR_SIZE = 1024, NO_TEST = -1 };
+
+/* It belongs to the worker while its job runs, and otherwise to the loop. */
+struct exchange {
+    struct job job;
+    struct job_outcome outcome;
+    struct run_times times;
+    err_t err;
+    char error[ERROR_SIZE];
+};
+struct worker {
+    const struct job_loop *loop;
+    struct exchange *exchange;
+    pid_t pid;  /* 0 if there is no process */
+    int socket; /* the end of this process */
+    bool is_busy, has_hung;
+    ssize_t test;        /* of its latest job, or NO_TEST */
+    uint64_t started_ns; /* of that job, by job_clock_ns() */
+};
+struct test_state {
+    uint64_t started, running; /* numbers of jobs */
+    uint64_t began_ns;
+    bool has_ended_early;
+    struct job_outcome *worst;
+    uint64_t worst_seed;
+};
+struct state {
+    const struct job_loop *loop;
+    struct summary *summary;
+    struct worker *workers;
+    size_t worker_count;
+    struct test_state *tests;
+    size_t ended;             /* number of tests for which end_test() has been called */
+    struct progress progress; /* knows when the loop began */
+    err_t err;
+    char error[ERROR_SIZE];
+};
+
+static void stop(struct state *state, enum stop_reason reason)
+{
+    state->summary->stop = MAX_OF(state->summary->stop, reason);
+}
+
+/* Keep the first error and its context. */
+static void stop_at_error(struct state *state, err_t err)
+{
+    if (err == ERR_OK || state->err != ERR_OK) return;
+
+    state->err = err;
+    snprintf(state->error, sizeof(state->error), "%s", err_context());
+    stop(state, interrupt_has_arrived() ? STOP_SIGNAL : STOP_ERROR);
+}
+
+/* ---- a worker ---- */
+
+static void run_job(const struct job_loop *loop, struct exchange *exchange)
+{
+    memset(&exchange->outcome, 0, sizeof(exchange->outcome));
+    run_times_clear(&exchange->times);
+
+    exchange->err = loop->run(loop->context, &exchange->job, &exchange->outcome);
+    snprintf(exchange->error, sizeof(exchange->error), "%s", err_context());
+}
+
+static int serve(void *context)
+{
+    const struct worker *worker = context;
+    const struct job_loop *loop = worker->loop;
+    interrupt_catch();
+    /* keep freed memory, because returning it to the system takes longer than running a seed */
+    mallopt(M_MMAP_THRESHOLD, 1 << 28);
+    mallopt(M_TRIM_THRESHOLD, 1 << 28);
+
+    for (char byte; read(worker->socket, &byte, 1) == 1;) {
+        run_job(loop, worker->exchange);
+        if (write(worker->socket, &byte, 1) != 1) break;
+    }
+
+    if (loop->leave != NULL) loop->leave(loop->context);
+    return EXIT_OK;
+}
+
+static err_t start_worker(struct worker *worker)
+{
+    int ends[2];
+    if (socketpair(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0, ends) != 0)
+        return err_set(ERR_SYSTEM, "cannot start a process: %s", strerror(errno));
+
+    worker->socket = ends[1];
+    err_t err = process_start("ringside-worker", serve, worker, &worker->pid);
+    worker->socket = ends[0];
+    close(ends[1]);
+    if (err != ERR_OK) close(ends[0]);
+    return err;
+}
+
+/* Let an idle worker clean up and exit (SR2). */
+static void dismiss_worker(struct worker *worker)
+{
+    if (worker->pid == 0) return;
+
+    shutdown(worker->socket, SHUT_RDWR); /* later workers have inherited this descriptor */
+    close(worker->socket);
+    TEMP_FAILURE_RETRY(waitpid(worker->pid, NULL, 0));
+    worker->pid = 0;
+}
+
+static uint64_t job_clock_ns(const struct worker *worker)
+{
+    return worker->loop->counts_cpu ? process_cpu_ns(worker->pid) : real_now_ns();
+}
+
+/* ---- the end of a job ---- */
+
+static int badness(const struct job_outcome *outcome)
+{
+    return job_has_failed(outcome) ? 2 : outcome->is_skipped;
+}
+
+static void keep_if_worst(struct test_state *test, const struct exchange *exchange)
+{
+    int excess = test->worst == NULL ? 1 : badness(&exchange->outcome) - badness(test->worst);
+    if (excess < 0 || (excess == 0 && exchange->job.seed > test->worst_seed)) return;
+
+    if (test->worst == NULL) test->worst = xmalloc(sizeof(*test->worst));
+    *test->worst = exchange->outcome;
+    test->worst_seed = exchange->job.seed;
+}
+
+static void end_job(struct state *state, struct worker *worker)
+{
+    const struct exchange *exchange = worker->exchange;
+    struct test_state *test = &state->tests[worker->test];
+    worker->is_busy = false;
+    test->running--;
+    if (exchange->err != ERR_OK) {
+        stop_at_error(state, err_set(exchange->err, "%s", exchange->error));
+        return;
+    }
+
+    double seconds = (double)(real_now_ns() - test->began_ns) / NS_PER_S;
+    state->summary->seconds = (double)(real_now_ns() - state->progress.began_ns) / NS_PER_S;
+    summary_add_job(state->summary, &exchange->job, &exchange->outcome, seconds);
+    progress_add_job(&state->progress, &exchange->job, &exchange->outcome);
+    keep_if_worst(test, exchange);
+    if (exchange->outcome.file_error[0] != '\0')
+        stop_at_error(state, err_set(ERR_SYSTEM, "%s", exchange->outcome.file_error));
+
+    if (!job_has_failed(&exchange->outcome)) return;
+    test->has_ended_early = state->loop->after_failure == FAILURE_ENDS_TEST;
+    if (state->loop->after_failure == FAILURE_ENDS_LOOP) stop(state, STOP_FAILURE);
+}
+
+/* Replace the outcome of a worker that has died (SR4). */
+static void explain_death(const struct worker *worker, int status)
+{
+    struct exchange *exchange = worker->exchange;
+    memset(&exchange->outcome, 0, sizeof(exchange->outcome));
+    memset(&exchange->times, 0, sizeof(exchange->times));
+
+    exchange->err = worker->has_hung ? ERR_OK : process_check_killer("a worker", status);
+    snprintf(exchange->error, sizeof(exchange->error), "%s", err_context());
+
+    struct violation violation = { .reason = worker->has_hung ? VIOLATION_WORKER_HUNG
+                                                              : VIOLATION_WORKER_DIED };
+    violation_set_detail(&violation,
+                         WIFSIGNALED(status) ? strsignal(WTERMSIG(status)) : "it has exited");
+    run_result_set_unsafe(&exchange->outcome.result, &violation);
+}
+
+static void check_worker(struct state *state, struct worker *worker)
+{
+    char byte;
+    int status;
+    if (recv(worker->socket, &byte, 1, MSG_DONTWAIT) == 1) {
+        end_job(state, worker);
+    } else if (waitpid(worker->pid, &status, WNOHANG) == worker->pid) {
+        close(worker->socket);
+        worker->pid = 0;
+        if (interrupt_has_arrived()) stop_at_error(state, interrupt_check());
+        explain_death(worker, status);
+        end_job(state, worker);
+    } else if (interrupt_has_arrived()) {
+        kill(worker->pid, interrupt_is_overdue() ? SIGKILL : SIGTERM);
+        stop_at_error(state, interrupt_check());
+    } else if (job_clock_ns(worker) > worker->started_ns + state->loop->hang_ns) {
+        worker->has_hung = kill(worker->pid, SIGKILL) == 0;
+    }
+}
+
+static void wait_for_jobs(struct state *state)
+{
+    struct pollfd *fds = xcalloc(state->worker_count, sizeof(*fds));
+    for (size_t i = 0; i < state->worker_count; i++) {
+        const struct worker *worker = &state->workers[i];
+        fds[i] = (struct pollfd){ worker->is_busy ? worker->socket : -1, .events = POLLIN };
+    }
+    poll(fds, state->worker_count, POLL_MS);
+    free(fds);
+
+    for (size_t i = 0; i < state->worker_count; i++)
+        if (state->workers[i].is_busy) check_worker(state, &state->workers[i]);
+    progress_show(&state->progress);
+}
+
+/* ---- the next job ---- */
+
+static bool has_jobs_left(const struct state *state, size_t index)
+{
+    const struct test_state *test = &state->tests[index];
+    return !test->has_ended_early && test->started < state->loop->tests[index].job_count;
+}
+
+/* Return the test from which the worker takes its next job, or NO_TEST. */
+static ssize_t choose_test(const struct state *state, const struct worker *worker)
+{
+    enum job_order order = state->loop->order;
+    bool has_own_test = order == ORDER_SIDE_BY_SIDE && worker->test != NO_TEST;
+    if (has_own_test && has_jobs_left(state, worker->test)) return worker->test;
+
+    ssize_t chosen = NO_TEST;
+    for (size_t i = state->ended; i < state->summary->test_count; i++) {
+        uint64_t started = state->tests[i].started;
+        if (!has_jobs_left(state, i) || (order == ORDER_SIDE_BY_SIDE && started > 0)) continue;
+
+        if (order != ORDER_BY_SEED) return (ssize_t)i;
+        if (chosen == NO_TEST || started < state->tests[chosen].started) chosen = (ssize_t)i;
+    }
+    return chosen;
+}
+
+static void assign_job(struct state *state, struct worker *worker, size_t index)
+{
+    const struct test *test = &state->loop->tests[index];
+    struct test_state *progress = &state->tests[index];
+    if (progress->started == 0) progress->began_ns = real_now_ns();
+
+    uint64_t seed = test->first_seed + progress->started++ * test->seed_step; /* (SR3) */
+    worker->exchange->job = (struct job){ index, test, seed, &worker->exchange->times };
+    progress->running++;
+    worker->test = (ssize_t)index;
+    worker->is_busy = true;
+    worker->has_hung = false;
+}
+
+/* Give an idle worker its next job, unless the loop stops. */
+static void start_job(struct state *state, struct worker *worker)
+{
+    ssize_t index = choose_test(state, worker);
+    if (index == NO_TEST) return;
+
+    stop_at_error(state, interrupt_check());
+    bool is_first_plan = state->loop->workers == 0 && state->progress.done == 0;
+    if (real_now_ns() >= state->loop->until_ns && !is_first_plan) stop(state, STOP_TIME_LIMIT);
+    bool needs_process = state->loop->workers > 0 && worker->pid == 0;
+    if (state->summary->stop == STOP_NONE && needs_process)
+        stop_at_error(state, start_worker(worker));
+    if (state->summary->stop != STOP_NONE) return;
+
+    assign_job(state, worker, (size_t)index);
+    if (worker->pid != 0) {
+        worker->started_ns = job_clock_ns(worker);
+        send(worker->socket, "", 1, MSG_NOSIGNAL); /* check_worker() notices a dead one */
+        return;
+    }
+
+    progress_show_job(&state->progress, &worker->exchange->job);
+    run_job(state->loop, worker->exchange);
+    end_job(state, worker);
+}
+
+/* ---- the loop ---- */
+
+static void end_finished_tests(struct state *state)
+{
+    const struct job_loop *loop = state->loop;
+    for (; state->ended < state->summary->test_count; state->ended++) {
+        struct test_state *test = &state->tests[state->ended];
+        bool will_run = state->summary->stop == STOP_NONE && has_jobs_left(state, state->ended);
+        if (will_run || test->running > 0) return;
+
+        progress_hide(&state->progress);
+        if (loop->end_test != NULL)
+            stop_at_error(state, loop->end_test(loop->context, state->ended, test->worst));
+        free(test->worst);
+    }
+}
+
+static void run_all_jobs(struct state *state)
+{
+    for (end_finished_tests(state); state->ended < state->summary->test_count;) {
+        bool is_any_busy = false;
+        for (size_t i = 0; i < state->worker_count; i++) {
+            if (!state->workers[i].is_busy) start_job(state, &state->workers[i]);
+            is_any_busy |= state->workers[i].is_busy;
+        }
+
+        if (is_any_busy) wait_for_jobs(state);
+        end_finished_tests(state);
+    }
+}
+
+err_t job_loop_run(const struct job_loop *loop, struct summary *summary)
+{
+    struct state state = { loop, summary, .worker_count = MAX_OF(loop->workers, 1u) };
+    size_t bytes = state.worker_count * sizeof(struct exchange);
+    struct exchange *exchanges =
+        mmap(NULL, bytes, PROT_READ | PROT_WRITE, MAP_SHARED | MAP_ANONYMOUS, -1, 0);
+    CHECK_ALLOCATED(exchanges != MAP_FAILED ? exchanges : NULL);
+
+    state.tests = xcalloc(summary->test_count, sizeof(*state.tests));
+    state.workers = xcalloc(state.worker_count, sizeof(*state.workers));
+    for (size_t i = 0; i < state.worker_count; i++)
+        state.workers[i] = (struct worker){ loop, &exchanges[i], .test = NO_TEST };
+    state.progress = progress_begin(loop->name, summary, loop->until_ns);
+    signal(SIGCHLD, SIG_DFL); /* waitpid() fails if the caller has ignored this signal */
+
+    run_all_jobs(&state);
+
+    for (size_t i = 0; i < state.worker_count; i++) dismiss_worker(&state.workers[i]);
+    free(state.workers);
+    free(state.tests);
+    munmap(exchanges, bytes);
+    return state.err == ERR_OK ? ERR_OK : err_set(state.err, "%s", state.error);
+}

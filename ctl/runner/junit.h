@@ -1,0 +1,29 @@
+/* ctl/runner/junit.h - a summary as JUnit XML, which CI systems display. Each test is a test case.
+ * Always (JU1) the file is well formed, whatever a node has written. */
+#ifndef CTL_RUNNER_JUNIT_H
+#define CTL_RUNNER_JUNIT_H
+
+#include "ctl/runner/summary.h"
+
+#define JUNIT_BEGIN "<?xml version=\"1.0\" encoding=\"UTF-8\"?>\n<testsuites>\n"
+#define JUNIT_END "</testsuites>\n"
+#define JUNIT_INCOMPLETE                                                                           \
+    "<testsuite name=\"ringside\" tests=\"1\" errors=\"1\"><testcase name=\"all tests\">"          \
+    "<error message=\"incomplete: the command has not finished\"/></testcase></testsuite>\n"
+/* What a file contains until its command has a result. */
+#define JUNIT_PENDING JUNIT_BEGIN JUNIT_INCOMPLETE JUNIT_END
+
+enum junit_status { JUNIT_PASSED, JUNIT_FAILED, JUNIT_ERROR, JUNIT_SKIPPED, JUNIT_STATUS_COUNT };
+struct junit_case {
+    enum junit_status status;
+    char message[2 * VIOLATION_TEXT]; /* why it has not passed */
+};
+
+struct junit_case junit_case(enum junit_status status, const char *message);
+/* Write one <testsuite>. `cases` has an element for each test. */
+void junit_write_suite(FILE *file, const char *name, const struct summary *summary,
+                       const struct junit_case *cases);
+/* Return a whole document with one suite. The caller frees it. */
+char *junit_document(const char *name, const struct summary *summary);
+
+#endif

@@ -1,0 +1,77 @@
+/* ctl/runner/progress.c - estimates the time that is left from the pace so far. */
+#include "ctl/runner/progress.h"
+
+#include "base/control_character.h"
+
+#include <unistd.h>
+
+static const uint64_t TERMINAL_INTERVAL_NS = NS_PER_S / 5, FILE_INTERVAL_NS = 5 * NS_PER_S;
+
+struct progress progress_begin(const char *name, const struct summary *summary, uint64_t until_ns)
+{
+    uint64_t now_ns = real_now_ns();
+    return (struct progress){ name,     summary, now_ns,
+                              until_ns, now_ns,  .is_terminal = isatty(STDERR_FILENO) };
+}
+
+void progress_hide(struct progress *progress)
+{
+    if (progress->is_visible) fputs("\r\033[K", stderr);
+    progress->is_visible = false;
+}
+
+static void show_line(struct progress *progress, char *line)
+{
+    text_replace_controls(line);
+    progress_hide(progress);
+    fprintf(stderr, "%s: %s%s", progress->name, line, progress->is_terminal ? "" : "\n");
+    progress->is_visible = progress->is_terminal;
+}
+
+void progress_add_job(struct progress *progress, const struct job *job,
+                      const struct job_outcome *outcome)
+{
+    progress->done++;
+    progress->failed += job_has_failed(outcome);
+    if (outcome->folder[0] == '\0') return;
+
+    progress_hide(progress);
+    fprintf(stderr, "seed %llu: %s%s, see %s\n", U(job->seed), outcome->result.id.text,
+            outcome->is_inconclusive ? " (inconclusive)" : "", outcome->folder);
+}
+
+static void add_pace(struct out *out, const struct progress *progress, uint64_t now_ns)
+{
+    double per_s = (double)progress->done * NS_PER_S / (double)(now_ns - progress->began_ns);
+    if (progress->summary->is_real_time) out_add(out, "%.1f/min, ", 60 * per_s);
+    else out_add(out, "%.*f/s, ", per_s < 10, per_s);
+
+    double needed_s = (double)(summary_planned(progress->summary) - progress->done) / per_s;
+    double limit_s = (double)(progress->until_ns - MIN_OF(now_ns, progress->until_ns)) / NS_PER_S;
+    uint64_t left_s = (uint64_t)MIN_OF(needed_s, limit_s);
+    out_add(out, "%llu:%02llu:%02llu left, ", U(left_s / 3600), U(left_s / 60 % 60),
+            U(left_s % 60));
+}
+
+void progress_show(struct progress *progress)
+{
+    uint64_t now_ns = real_now_ns();
+    uint64_t interval_ns = progress->is_terminal ? TERMINAL_INTERVAL_NS : FILE_INTERVAL_NS;
+    if (progress->name == NULL || now_ns - progress->shown_ns < interval_ns) return;
+    progress->shown_ns = now_ns;
+
+    char line[128];
+    struct out out = { line, sizeof(line), 0 };
+    out_add(&out, "%llu of %llu %s, ", U(progress->done), U(summary_planned(progress->summary)),
+            progress->summary->test_count > 1 ? "runs" : "seeds");
+    if (progress->done > 0) add_pace(&out, progress, now_ns);
+    out_add(&out, "%llu failed", U(progress->failed));
+    show_line(progress, line);
+}
+
+void progress_show_job(struct progress *progress, const struct job *job)
+{
+    char line[64]; /* a line that wraps could not be erased */
+    snprintf(line, sizeof(line), "running %s", job->test->name);
+    if (progress->name != NULL && progress->is_terminal) show_line(progress, line);
+}

@@ -1,0 +1,28 @@
+/* ctl/runner/progress.h - says on stderr how far the jobs have come. A terminal has one line that
+ * changes, and a file gets a line every five seconds. */
+#ifndef CTL_RUNNER_PROGRESS_H
+#define CTL_RUNNER_PROGRESS_H
+
+#include "ctl/runner/summary.h"
+
+struct progress {
+    const char *name;
+    const struct summary *summary;
+    uint64_t began_ns, until_ns, shown_ns;
+    uint64_t done, failed;
+    bool is_terminal, is_visible;
+};
+
+/* `name` begins the line; if it is NULL, nothing is shown. `until_ns` is the time limit. */
+struct progress progress_begin(const char *name, const struct summary *summary, uint64_t until_ns);
+/* Count a job that has ended. Name its folder at once, because the rest may take hours. */
+void progress_add_job(struct progress *progress, const struct job *job,
+                      const struct job_outcome *outcome);
+/* Show the numbers, unless they were shown a moment ago. */
+void progress_show(struct progress *progress);
+/* In a terminal, name the job that this process is about to run. */
+void progress_show_job(struct progress *progress, const struct job *job);
+/* Erase the terminal's line, before other output. */
+void progress_hide(struct progress *progress);
+
+#endif

@@ -1,0 +1,362 @@
+/* ctl/runner/suite.c - connects the options, a mode and the report to the loop. */
+#include "ctl/runner/suite.h"
+
+#include "base/process/interrupt.h"
+#include "ctl/runner/job_loop.h"
+#include "ctl/runner/junit.h"
+#include "ctl/runner/report.h"
+#include "ctl/runner/summary_json.h"
+#include "ctl/subcommands.h"
+#include "fault/random/random_plan.h"
+
+#include <stdlib.h>
+#include <string.h>
+#include <sys/stat.h>
+#include <xxhash.h>
+
+/* A seed of Ringside's Raft takes milliseconds. A worker itself notices a program that hangs. */
+static const uint64_t HANG_NS = 60 * NS_PER_S, HANG_WITH_PROCESSES_NS = 3600 * NS_PER_S;
+
+struct suite_run {
+    const struct suite *suite;
+    const struct test *tests;
+    struct summary summary;
+    struct tap tap;
+    bool has_explained;
+};
+
+/* ---- files ---- */
+
+/* Return false for a pipe or a terminal, which must get only the final result. */
+static bool can_be_rewritten(const char *path)
+{
+    struct stat file;
+    return strcmp(path, "-") != 0 && (stat(path, &file) != 0 || S_ISREG(file.st_mode));
+}
+
+static err_t write_file(const char *option, const char *path, char *text, bool is_final)
+{
+    bool is_due = path != NULL && (is_final || can_be_rewritten(path));
+    err_t err = is_due ? output_write(option, path, text) : ERR_OK;
+    free(text);
+    return err;
+}
+
+err_t suite_begin(const struct test_options *options)
+{
+    err_t err = write_file("--json", options->json_path, xstrdup(SUMMARY_JSON_PENDING), false);
+    if (err != ERR_OK) return err;
+    return write_file("--junit", options->junit_path, xstrdup(JUNIT_PENDING), false);
+}
+
+static err_t write_results(const struct test_options *options, const struct summary *summary,
+                           bool is_final)
+{
+    err_t json = ERR_OK, junit = ERR_OK;
+    if (options->json_path != NULL)
+        json = write_file("--json", options->json_path, summary_json(summary), is_final);
+    if (options->junit_path != NULL)
+        junit = write_file("--junit", options->junit_path, junit_document("ringside", summary),
+                           is_final);
+    return junit != ERR_OK ? junit : json;
+}
+
+/* ---- plans ---- */
+
+char *suite_plan_text(const struct suite *suite, const struct test *test, uint64_t seed)
+{
+    if (test->plan != NULL) {
+        struct plan seeded = *test->plan;
+        seeded.seed = seed;
+        char *text = plan_print(&seeded);
+        CHECK_ALLOCATED(text);
+        return text;
+    }
+
+    bool has_traits = subject_has(suite->options->shared.subject.kind, RUNS_PROGRAM);
+    const struct node_traits *traits = has_traits ? &suite->traits : NULL;
+    if (suite->mode->is_real_time) return random_plan_in_real_time(seed, traits);
+    return has_traits ? random_plan_for_nodes(seed, traits) : random_plan(seed);
+}
+
+/* Append the plan's path. If its file cannot be read again, save a copy first. */
+static void add_plan_path(struct out *out, const struct suite *suite, const struct test *test)
+{
+    char copy[ARTIFACT_PATH_MAX];
+    const char *path = test->name;
+    if (!can_be_rewritten(path)) {
+        char *text = suite_plan_text(suite, test, test->first_seed);
+        artifact_save_beside(suite->options->shared.record_path, "input", ".plan", text, copy);
+        free(text);
+        path = copy;
+    }
+
+    out_add(out, " ");
+    out_shell_word(out, path);
+}
+
+/* Tell the failures of a test how to run it again. */
+static void name_command(const struct suite *suite, const struct test *test,
+                         struct failure_list *failures)
+{
+    const struct test_options *options = suite->options;
+    char command[5 * PATH_MAX];
+    struct out out = { command, sizeof(command), 0 };
+    out_add(&out, "ringside %s%s", suite->subcommand, rerun_options_text(&options->shared));
+    if (options->runs_twice) out_add(&out, " --twice");
+    if (options->has_seed) out_add(&out, " --seed %llu", U(options->seed));
+    if (test->plan != NULL) add_plan_path(&out, suite, test);
+
+    failure_list_set_command(failures, command, options->has_seeds);
+}
+
+/* ---- the end of a test ---- */
+
+static const struct test *test_of(const struct suite_run *run, const struct failed_seed *failed)
+{
+    size_t index = 0;
+    while (strcmp(run->tests[index].name, failed->test) != 0) index++;
+    return &run->tests[index];
+}
+
+/* Explain the first failure, or with --all each distinct one. `test` is NULL for the total. */
+static err_t explain_failures(struct suite_run *run, const struct test *test,
+                              const struct failure_list *list, const struct job_outcome *outcome)
+{
+    const struct suite *suite = run->suite;
+    bool lists_all = suite->options->continues_after_failure && suite->options->has_seeds;
+    size_t count = lists_all ? list->distinct_count : MIN_OF(list->distinct_count, 1u);
+
+    err_t err = ERR_OK;
+    for (size_t i = 0; i < count && err == ERR_OK; i++) {
+        const struct failed_seed *failed = &list->distinct[i].first;
+        if (lists_all) report_failure_heading(list, i, &run->tap);
+
+        struct failure_case failure = { test != NULL ? test : test_of(run, failed), failed,
+                                        list->distinct[i].command, outcome,
+                                        .is_first = !run->has_explained };
+        err = suite->mode->explain(suite, &failure, &run->tap);
+        run->has_explained = true;
+    }
+    return err;
+}
+
+/* Print a test point and explain its failures. `test` is NULL for the total. */
+static err_t report_point(struct suite_run *run, const char *title, const struct test *test,
+                          const struct totals *totals, const struct job_outcome *worst)
+{
+    const struct test_options *options = run->suite->options;
+    bool is_single = !options->has_seeds && worst != NULL;
+    struct test_point point = { .title = title,
+                                .summary = &run->summary,
+                                .totals = totals,
+                                .options = options,
+                                .plan = is_single ? test->plan : NULL,
+                                .outcome = is_single ? worst : NULL };
+
+    /* the command may be killed while it prints or explains */
+    bool is_last = totals->name == NULL || test == &run->tests[run->summary.test_count - 1];
+    bool has_failed = totals->failures.seed_count > 0;
+    if (is_last || (has_failed && !run->has_explained))
+        write_results(options, &run->summary, false);
+
+    report_test(&point, &run->tap);
+    bool has_passed = summary_verdict(&run->summary, totals) == TEST_PASSED;
+    if (has_passed && test != NULL && test->plan != NULL)
+        plan_files_explain_pass(test->name, test->plan, &options->shared, run->summary.is_real_time,
+                                &run->tap);
+    return explain_failures(run, test, &totals->failures, point.outcome);
+}
+
+static err_t end_test(void *context, size_t index, const struct job_outcome *worst)
+{
+    struct suite_run *run = context;
+    const struct suite *suite = run->suite;
+    const struct test *test = &run->tests[index];
+    struct totals *totals = &run->summary.tests[index];
+
+    /* the simulator's workers collect these in one place */
+    if (suite->nodes != NULL && totals->runs > 0) {
+        virtual_nodes_warnings(suite->nodes, &totals->warnings);
+        totals->coverage.disk_gaps = virtual_nodes_disk_gaps(suite->nodes);
+    }
+    if (totals->failures.seed_count > 0) name_command(suite, test, &totals->failures);
+
+    return suite->mode->is_foreign ? ERR_OK : report_point(run, test->name, test, totals, worst);
+}
+
+static err_t report_total(struct suite_run *run)
+{
+    char title[32];
+    size_t count = run->summary.test_count;
+    snprintf(title, sizeof(title), "%zu tests", count);
+
+    struct totals *total = summary_total(&run->summary);
+    err_t err = report_point(run, count == 1 ? run->tests->name : title, NULL, total, NULL);
+    totals_delete(total);
+    return err;
+}
+
+/* Write the files, end the output, free the summary, and return the exit code. */
+static int finish(const char *subcommand, const struct test_options *options,
+                  struct summary *summary, err_t err, struct tap *tap)
+{
+    struct totals *total = summary_total(summary);
+    enum test_verdict verdict = summary_verdict(summary, total);
+    char error[1024];
+    struct out out = { error, sizeof(error), 0 };
+    if (err != ERR_OK) out_add(&out, "%s", err_context());
+    else if (total->runs == 0 && verdict == TEST_NOT_RUN)
+        out_add(&out, "no seed was run, because the --for limit is too short");
+    else if (summary_exit_code(summary, total) == EXIT_INPUT)
+        summary_add_reason(&out, summary, total);
+
+    if (write_results(options, summary, true) != ERR_OK && out.length == 0)
+        out_add(&out, "%s", err_context());
+    int code = MAX_OF(summary_exit_code(summary, total), out.length > 0 ? EXIT_INPUT : EXIT_OK);
+
+    report_end(subcommand, summary, total, out.length > 0 ? error : NULL, tap);
+    totals_delete(total);
+    summary_free(summary);
+    return code;
+}
+
+/* ---- running ---- */
+
+static bool shows_steps(const struct suite_run *run)
+{
+    return !run->suite->options->has_seeds && !run->tap.is_brief;
+}
+
+static err_t run_job(void *context, const struct job *job, struct job_outcome *outcome)
+{
+    struct suite_run *run = context;
+    struct tap steps = { 0 };
+    if (shows_steps(run)) steps = tap_subtest(&run->tap, job->test->name);
+
+    err_t err = run->suite->mode->run(run->suite, job, &steps, outcome);
+    if (err == ERR_OK) tap_plan(&steps);
+    return err;
+}
+
+static void hash_tests(const struct suite_run *run, size_t count, char *text, size_t size)
+{
+    uint64_t hash = 0;
+    for (const struct test *test = run->tests; test < run->tests + count; test++) {
+        char *lines = test->plan != NULL ? plan_print(test->plan) : xstrdup(test->name);
+        CHECK_ALLOCATED(lines);
+        hash = XXH3_64bits_withSeed(lines, strlen(lines), hash);
+        free(lines);
+    }
+    snprintf(text, size, "%016llx", U(hash));
+}
+
+static void open_summary(struct suite_run *run, size_t count)
+{
+    const struct test_options *options = run->suite->options;
+    struct shared_options program = options->shared;
+    program.ignored.count = 0;
+    const char *words = rerun_options_text(&program);
+
+    struct summary *summary = &run->summary;
+    *summary = test_options_summary(options, run->tests, count);
+    summary->program = XXH32(words, strlen(words), 0);
+    summary->is_real_time = run->suite->mode->is_real_time;
+    summary->is_foreign = run->suite->mode->is_foreign;
+    if (program.bug != NULL) snprintf(summary->bug, sizeof(summary->bug), "%s", program.bug->name);
+    if (summary->is_foreign || run->tests->plan != NULL)
+        hash_tests(run, count, summary->plan, sizeof(summary->plan));
+}
+
+static struct job_loop make_loop(struct suite_run *run)
+{
+    const struct suite *suite = run->suite;
+    const struct test_options *options = suite->options;
+    bool is_foreign = suite->mode->is_foreign;
+    bool has_processes =
+        suite->mode->is_real_time || subject_has(options->shared.subject.kind, RUNS_PROGRAM);
+    bool shares_time = options->has_seeds && suite->until_ns != TIME_NEVER;
+    bool prints_meanwhile = shows_steps(run) || options->shared.log != NULL;
+
+    enum after_failure after_failure = is_foreign ? FAILURE_ENDS_LOOP : FAILURE_ENDS_TEST;
+    if (options->continues_after_failure) after_failure = FAILURE_ENDS_NOTHING;
+    return (struct job_loop){ .tests = run->tests,
+                              .order = is_foreign || shares_time ? ORDER_BY_SEED : ORDER_BY_TEST,
+                              .after_failure = after_failure,
+                              .workers = options->has_seeds ? options->workers : 0,
+                              .until_ns = suite->until_ns,
+                              .hang_ns = has_processes ? HANG_WITH_PROCESSES_NS : HANG_NS,
+                              .counts_cpu = !has_processes,
+                              .name = prints_meanwhile ? NULL : suite->subcommand,
+                              .run = run_job,
+                              .end_test = end_test,
+                              .context = run };
+}
+
+int suite_run(struct suite *suite, struct test *tests, size_t count)
+{
+    const struct test_options *options = suite->options;
+    struct suite_run run = { suite, tests, .tap = tap_open(stdout, options->is_verbose) };
+    suite->until_ns = test_options_deadline(options);
+    test_options_select_jobs(options, tests, count);
+    open_summary(&run, count);
+    tap_begin(&run.tap, suite->mode->is_foreign ? 1 : count);
+
+    struct job_loop loop = make_loop(&run);
+    err_t err = job_loop_run(&loop, &run.summary);
+    if (suite->mode->is_foreign) {
+        char error[1024];
+        snprintf(error, sizeof(error), "%s", err_context());
+        err_t file_err = report_total(&run);
+        err = err != ERR_OK ? err_set(err, "%s", error) : file_err;
+    }
+
+    return finish(suite->subcommand, options, &run.summary, err, &run.tap);
+}
+
+static int show_plans(const struct suite *suite, struct test *test)
+{
+    test_options_select_jobs(suite->options, test, 1);
+    for (uint64_t i = 0; i < test->job_count && !interrupt_has_arrived(); i++) {
+        char *text = suite_plan_text(suite, test, test->first_seed + i * test->seed_step);
+        fputs(text, stdout);
+        free(text);
+    }
+    return interrupt_check() == ERR_OK ? EXIT_OK : subcommand_fail(suite->subcommand);
+}
+
+int suite_run_plans(struct suite *suite, const struct plan_files *files)
+{
+    struct test random = { .name = "random plans" };
+    if (suite->options->shows_plans) return show_plans(suite, &random);
+    if (files->count == 0) return suite_run(suite, &random, 1);
+
+    struct test *tests = xcalloc(files->count, sizeof(*tests));
+    for (size_t i = 0; i < files->count; i++)
+        tests[i] = (struct test){ files->paths[i], .plan = &files->plans[i] };
+
+    int code = suite_run(suite, tests, files->count);
+    free(tests);
+    return code;
+}
+
+int suite_merge(const struct test_options *options, char *const *paths, size_t count)
+{
+    struct summary summary = { 0 };
+    struct tap tap = tap_open(stdout, options->is_verbose);
+    tap_begin(&tap, 1);
+    if (summary_merge_files(paths, count, &summary) != ERR_OK) {
+        summary_free(&summary);
+        tap_bail_out(&tap, err_context());
+        return subcommand_fail("sim");
+    }
+
+    char title[32];
+    snprintf(title, sizeof(title), "%zu shard%s", count, count == 1 ? "" : "s");
+    summary.is_strict |= options->is_strict;
+
+    struct totals *total = summary_total(&summary);
+    report_test(&(struct test_point){ title, &summary, .totals = total }, &tap);
+    totals_delete(total);
+    return finish("sim", options, &summary, ERR_OK, &tap);
+}

@@ -1,0 +1,62 @@
+/* ctl/runner/suite.h - runs the tests of `run` or `sim`, or merges their shards, and reports them.
+ * Owns   the jobs that the options select, the files of --json and --junit, and the exit code.
+ * Leaves the loop to ctl/runner/job_loop.h, the output to ctl/runner/report.h, and everything that
+ *        differs between the ways to test to a mode in ctl/modes/.
+ * Always (TV3) from suite_begin() on, these files never contain the result of an earlier
+ *              command. */
+#ifndef CTL_RUNNER_SUITE_H
+#define CTL_RUNNER_SUITE_H
+
+#include "ctl/options/test_options.h"
+#include "ctl/runner/plan_files.h"
+#include "ctl/runner/summary.h"
+#include "host/node/virtual_nodes.h"
+
+struct suite;
+
+/* A failure that has been reported, and may now be explained. */
+struct failure_case {
+    const struct test *test;
+    const struct failed_seed *failed;
+    const char *command;               /* runs this job again */
+    const struct job_outcome *outcome; /* only without --seeds; otherwise NULL */
+    bool is_first; /* of this command; the files that the user has named show only this one */
+};
+
+/* A way to run a job. */
+struct test_mode {
+    bool is_real_time;
+    bool is_foreign; /* see struct summary; the tests then share one test point */
+    /* Run a job, and fill the zeroed `outcome`. Write a plan's steps to `steps`, which may be
+     * silent. Return an error if the job has no result, for example because of a signal. */
+    err_t (*run)(const struct suite *suite, const struct job *job, struct tap *steps,
+                 struct job_outcome *outcome);
+    /* Print what has happened, the smallest plan, and the command to type next. This runs in the
+     * main process. Return an error if a file cannot be written. */
+    err_t (*explain)(const struct suite *suite, const struct failure_case *failure,
+                     struct tap *tap);
+};
+
+struct suite {
+    const char *subcommand;
+    const struct test_options *options;
+    const struct test_mode *mode;
+    void *context;               /* of the mode */
+    struct virtual_nodes *nodes; /* the subject's programs in the simulator, or NULL */
+    struct node_traits traits;   /* what random plans assume about a program */
+    uint64_t until_ns;           /* the real time of the --for limit; suite_run() sets it */
+};
+
+/* Mark the files of --json and --junit as pending (TV3). Call this right after parsing. */
+err_t suite_begin(const struct test_options *options);
+/* Return the plan of a job as text. The caller frees it. */
+char *suite_plan_text(const struct suite *suite, const struct test *test, uint64_t seed);
+
+/* These print the whole output, including any error, and return the exit code. */
+/* Run the plans, or random plans if there are none. With --show, only print these. */
+int suite_run_plans(struct suite *suite, const struct plan_files *files);
+/* Run these tests, of which only the names and the plans are set. */
+int suite_run(struct suite *suite, struct test *tests, size_t count);
+int suite_merge(const struct test_options *options, char *const *paths, size_t count);
+
+#endif

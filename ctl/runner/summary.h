@@ -1,0 +1,92 @@
+/* ctl/runner/summary.h - the result of a command's jobs, for each test and in total.
+ * Owns   counting jobs and shards, and the one decision whether a test has passed.
+ * Leaves running the jobs to ctl/runner/job_loop.h, and the formats to ctl/runner/report.h,
+ *        ctl/runner/summary_json.h and ctl/runner/junit.h.
+ * Always (TV1) a test passes only if one of its runs has got far enough to test something
+ *        (TV2) a test that a signal or an error has cut short does not pass. */
+#ifndef CTL_RUNNER_SUMMARY_H
+#define CTL_RUNNER_SUMMARY_H
+
+#include "ctl/runner/failure_list.h"
+#include "ctl/runner/job.h"
+
+/* The IDs of the warnings that also have a member of their own in JSON. */
+#define WARNING_UNRECOVERED "unrecovered"
+#define WARNING_MISSED_EVENTS "incomplete"
+#define WARNING_INCONCLUSIVE "inconclusive"
+
+/* Why no more jobs were started. A later reason replaces an earlier one. */
+enum stop_reason { STOP_NONE, STOP_FAILURE, STOP_TIME_LIMIT, STOP_ERROR, STOP_SIGNAL };
+
+/* The sums of some jobs. A zeroed struct has none. */
+struct totals {
+    char *name;               /* of the test, or NULL for the sum of all */
+    uint64_t planned;         /* number of jobs in this shard */
+    uint64_t runs;            /* number of jobs that have ended */
+    uint64_t skipped, tested; /* of those; see (TV1) */
+    uint64_t hash;            /* the sum of all runs' hashes; 0 in real time */
+    uint64_t counts[COUNT_PRINTED];
+    struct coverage coverage; /* what the nodes have reported in any run */
+    double seconds;           /* real time */
+    struct failure_list failures;
+    struct ignore_list ignored;
+    struct warning_list warnings;
+    struct run_times times; /* empty for random plans */
+};
+
+struct summary {
+    bool has_seeds;         /* otherwise, each plan has run once, with its own seed */
+    uint64_t from, to;      /* the first and the last seed of all shards */
+    uint32_t shard, shards; /* the number of this shard, starting at 1, and of all */
+    char bug[64];           /* the name of the bug that all peers have, or "" */
+    char plan[24];          /* a hash of the plans or the tests, or "" for random plans */
+    uint32_t program;       /* a hash of --node, --server and the like, or 0 if it is unknown */
+    bool is_real_time;
+    bool is_foreign; /* the tests are the course's own, which count only their virtual time */
+    bool is_strict;  /* a warning is a failure */
+    bool is_merged;  /* it is the sum of files */
+    enum stop_reason stop;
+    double seconds; /* real time of the whole command, or of the slowest shard */
+    struct totals *tests;
+    size_t test_count; /* at least 1 */
+};
+
+/* X(NAME, its name in JSON, exit code). The first that applies is the verdict. */
+#define TEST_VERDICT_LIST(X)                                                                       \
+    X(FAILED, "failed", EXIT_UNMET) /* or the code of the worst failure */                         \
+    X(INCOMPLETE, "incomplete", EXIT_INPUT)                                                        \
+    X(NOT_RUN, "not run", EXIT_OK)                                                                 \
+    X(INCONCLUSIVE, "inconclusive", EXIT_INPUT)                                                    \
+    X(UNTESTED, "nothing tested", EXIT_UNMET)                                                      \
+    X(WARNED, "warning", EXIT_UNMET)                                                               \
+    X(PASSED, "passed", EXIT_OK)
+#define TEST_VERDICT_ENUM(name, word, code) TEST_##name,
+enum test_verdict { TEST_VERDICT_LIST(TEST_VERDICT_ENUM) TEST_VERDICT_COUNT };
+#undef TEST_VERDICT_ENUM
+
+/* Give the summary empty totals for each test. `ignored` has the names to count, or is NULL. */
+void summary_add_tests(struct summary *summary, const struct test *tests, size_t count,
+                       const struct ignore_list *ignored);
+void summary_free(struct summary *summary);
+/* Count a job. Its test has now taken `seconds`. */
+void summary_add_job(struct summary *summary, const struct job *job,
+                     const struct job_outcome *outcome, double seconds);
+/* Return the number of jobs of all tests, or UINT64_MAX if there are more. */
+uint64_t summary_planned(const struct summary *summary);
+/* Return the sum of all tests. Free it with totals_delete(). */
+struct totals *summary_total(const struct summary *summary);
+
+void totals_add(struct totals *sum, const struct totals *part);
+void totals_delete(struct totals *totals);
+/* Return the number of runs that were inconclusive. */
+uint64_t totals_inconclusive(const struct totals *totals);
+
+/* These accept one test or the total. */
+enum test_verdict summary_verdict(const struct summary *summary, const struct totals *totals);
+int summary_exit_code(const struct summary *summary, const struct totals *totals);
+/* Append why the verdict is not TEST_PASSED, or nothing if it is. */
+void summary_add_reason(struct out *out, const struct summary *summary,
+                        const struct totals *totals);
+const char *test_verdict_name(enum test_verdict verdict);
+
+#endif

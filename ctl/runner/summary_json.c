@@ -1,0 +1,368 @@
+/* ctl/runner/summary_json.c - packs and unpacks summaries with jansson, and merges shards. */
+#include "ctl/runner/summary_json.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+static const char *const stop_names[] = { [STOP_FAILURE] = "failure",
+                                          [STOP_TIME_LIMIT] = "time-limit",
+                                          [STOP_ERROR] = "error",
+                                          [STOP_SIGNAL] = "signal" };
+/* These warnings are also members, and in version 1.0 only members. */
+static const struct warning tallies[] = {
+    { WARNING_UNRECOVERED, false, .text = "no operation has succeeded since all peers came back" },
+    { WARNING_MISSED_EVENTS, true, .text = "the safety checker missed events" },
+    { WARNING_INCONCLUSIVE, false, .text = "a step failed while the machine was too busy" },
+};
+
+static void set_number(json_t *object, const char *name, uint64_t value)
+{
+    json_object_set_new(object, name, json_integer((json_int_t)value));
+}
+
+static uint64_t get_number(const json_t *object, const char *name, uint64_t fallback)
+{
+    const json_t *member = json_object_get(object, name);
+    return json_is_integer(member) ? (uint64_t)json_integer_value(member) : fallback;
+}
+
+/* ---- writing ---- */
+
+static json_t *pack_ignored(const struct ignore_list *list)
+{
+    json_t *array = json_array();
+    for (size_t i = 0; i < list->count; i++) {
+        const struct ignored *item = &list->items[i];
+        json_array_append_new(array, json_pack("{ss,sI,sI}", "name", item->name.text, "count",
+                                               (json_int_t)item->runs, "ended_early",
+                                               (json_int_t)item->ended_early));
+    }
+    return array;
+}
+
+static bool knows_count(const struct summary *summary, struct coverage coverage, uint32_t count)
+{
+    bool is_only_simulated = count >= RUN_COUNT_COUNT;
+    if (summary->is_real_time && is_only_simulated) return false;
+    return summary->is_foreign ? count == COUNT_VIRTUAL_MS : run_summary_knows(count, coverage);
+}
+
+static json_t *pack_counts(const struct summary *summary, const struct totals *totals)
+{
+    json_t *counts = json_object();
+    for (uint32_t i = 0; i < COUNT_PRINTED; i++) {
+        bool is_known = knows_count(summary, totals->coverage, i);
+        if (is_known) set_number(counts, count_label(i), totals->counts[i]);
+        else json_object_set_new(counts, count_label(i), json_null());
+    }
+    return counts;
+}
+
+static json_t *pack_tally(const struct warning *warning)
+{
+    if (warning->runs == 0) return json_object();
+    return json_pack("{sI,sI}", "count", (json_int_t)warning->runs, "first_seed",
+                     (json_int_t)warning->first_seed);
+}
+
+static void pack_warnings(const struct warning_list *list, json_t *object)
+{
+    json_t *warnings = json_array(), *notes = json_array();
+    for (const struct warning *item = list->items; item < list->items + list->count; item++) {
+        json_t *packed = json_pack("{ss,so}", "id", item->id, "text", json_any_text(item->text));
+        json_object_update_new(packed, pack_tally(item));
+        json_array_append_new(item->is_note ? notes : warnings, packed);
+    }
+    json_object_set_new(object, "warnings", warnings);
+    json_object_set_new(object, "notes", notes);
+
+    for (size_t i = 0; i < COUNT(tallies); i++) {
+        const struct warning *item = warning_list_find(list, tallies[i].id);
+        if (item != NULL) json_object_set_new(object, item->id, pack_tally(item));
+    }
+}
+
+static void pack_totals(const struct summary *summary, const struct totals *totals, json_t *object)
+{
+    char hash[24];
+    snprintf(hash, sizeof(hash), "%016llx", U(totals->hash));
+    const char *verdict = test_verdict_name(summary_verdict(summary, totals));
+    json_object_update_new(object,
+                           json_pack("{ss,sb,ss,sf,so,so}", "verdict", verdict, "complete",
+                                     totals->runs == totals->planned, "hash", hash, "seconds",
+                                     totals->seconds, "ignored", pack_ignored(&totals->ignored),
+                                     "counts", pack_counts(summary, totals)));
+    set_number(object, "planned", MIN_OF(totals->planned, (uint64_t)INT64_MAX));
+    set_number(object, "runs", totals->runs);
+    set_number(object, "skipped", totals->skipped);
+    set_number(object, "tested", totals->tested);
+
+    pack_warnings(&totals->warnings, object);
+    failure_list_to_json(&totals->failures, object);
+    run_times_to_json(&totals->times, object);
+    coverage_to_json(totals->coverage, object);
+}
+
+static json_t *pack_head(const struct summary *summary, uint64_t runs)
+{
+    json_t *object = json_object();
+    if (summary->has_seeds) {
+        set_number(object, "from", summary->from);
+        set_number(object, "to", summary->to);
+    }
+    json_object_update_new(object, json_pack("{si,si,ss,ss}", "shard", (int)summary->shard,
+                                             "shards", (int)summary->shards, "bug", summary->bug,
+                                             "plan", summary->plan));
+    set_number(object, "seeds", summary->has_seeds ? runs / summary->test_count : runs);
+    set_number(object, "program", summary->program);
+
+    if (summary->is_foreign) set_number(object, "tests", summary->test_count);
+    if (summary->is_real_time) json_object_set_new(object, "real_time", json_true());
+    if (summary->is_strict) json_object_set_new(object, "strict", json_true());
+    if (summary->stop != STOP_NONE)
+        json_object_set_new(object, "stopped_by", json_string(stop_names[summary->stop]));
+    return object;
+}
+
+char *summary_json(const struct summary *summary)
+{
+    struct totals *total = summary_total(summary);
+    json_t *object = pack_head(summary, total->runs), *results = json_array();
+    pack_totals(summary, total, object);
+    totals_delete(total);
+
+    for (size_t i = 0; i < summary->test_count; i++) {
+        json_t *result = json_pack("{so}", "name", json_any_text(summary->tests[i].name));
+        pack_totals(summary, &summary->tests[i], result);
+        json_array_append_new(results, result);
+    }
+    json_object_set_new(object, "results", results);
+
+    char *text = json_dumps(object, JSON_COMPACT), *line;
+    CHECK_ALLOCATED(text);
+    CHECK(asprintf(&line, "%s\n", text) >= 0);
+    free(text);
+    json_decref(object);
+    return line;
+}
+
+/* ---- reading ---- */
+
+static bool unpack_ignored(struct ignore_list *list, const json_t *array)
+{
+    size_t i;
+    json_t *object;
+    json_array_foreach (array, i, object) {
+        const char *name;
+        json_int_t runs, ended_early;
+        if (json_unpack(object, "{ss,sI,sI}", "name", &name, "count", &runs, "ended_early",
+                        &ended_early) != 0)
+            return false;
+
+        struct ignored *item = ignore_list_add(list, name);
+        if (item == NULL || failure_id_check(name) != ERR_OK) return false;
+        item->runs = (uint64_t)runs;
+        item->ended_early = (uint64_t)ended_early;
+    }
+    return true;
+}
+
+static void add_with_tally(struct warning_list *list, struct warning warning, const json_t *tally)
+{
+    warning.runs = get_number(tally, "count", 0);
+    warning.first_seed = get_number(tally, "first_seed", 0);
+    warning_list_add(list, &warning);
+}
+
+static bool unpack_warnings(struct warning_list *list, const json_t *array, bool is_note)
+{
+    size_t i;
+    json_t *object;
+    json_array_foreach (array, i, object) {
+        const char *id, *text;
+        if (json_unpack(object, "{ss,ss}", "id", &id, "text", &text) != 0) return false;
+
+        struct warning warning = { .is_note = is_note };
+        snprintf(warning.id, sizeof(warning.id), "%s", id);
+        snprintf(warning.text, sizeof(warning.text), "%s", text);
+        add_with_tally(list, warning, object);
+    }
+    return true;
+}
+
+/* `totals` already has the numbers of jobs that a file of version 1.0 implies. */
+static bool unpack_totals(const struct summary *summary, struct totals *totals, json_t *object)
+{
+    const char *hash, *name = "tests";
+    json_t *counts;
+    if (json_unpack(object, "{ss,sF,so,s?s}", "hash", &hash, "seconds", &totals->seconds, "counts",
+                    &counts, "name", &name) != 0)
+        return false;
+
+    totals->name = xstrdup(name);
+    totals->planned = get_number(object, "planned", totals->planned);
+    totals->runs = get_number(object, "runs", totals->runs);
+    totals->skipped = get_number(object, "skipped", 0);
+    totals->tested = get_number(object, "tested", totals->runs - totals->skipped);
+    totals->hash = strtoull(hash, NULL, 16);
+    totals->coverage = coverage_from_json(object);
+    for (uint32_t i = 0; i < COUNT_PRINTED; i++)
+        totals->counts[i] = get_number(counts, count_label(i), 0);
+
+    const json_t *warnings = json_object_get(object, "warnings");
+    for (size_t i = 0; i < COUNT(tallies) && warnings == NULL; i++) {
+        const json_t *tally = json_object_get(object, tallies[i].id);
+        if (tally != NULL) add_with_tally(&totals->warnings, tallies[i], tally);
+    }
+
+    return unpack_warnings(&totals->warnings, warnings, false) &&
+           unpack_warnings(&totals->warnings, json_object_get(object, "notes"), true) &&
+           unpack_ignored(&totals->ignored, json_object_get(object, "ignored")) &&
+           run_times_from_json(&totals->times, object) &&
+           failure_list_from_json(&totals->failures, object, summary->has_seeds);
+}
+
+static bool unpack_head(struct summary *summary, json_t *object)
+{
+    json_int_t from = 0, to = 0, seeds;
+    int shard, shards;
+    const char *bug, *plan, *stop = "";
+    if (json_unpack(object, "{s?I,s?I,si,si,ss,ss,sI,sF,s?s}", "from", &from, "to", &to, "shard",
+                    &shard, "shards", &shards, "bug", &bug, "plan", &plan, "seeds", &seeds,
+                    "seconds", &summary->seconds, "stopped_by", &stop) != 0)
+        return false;
+
+    summary->has_seeds = json_object_get(object, "from") != NULL;
+    summary->from = (uint64_t)from;
+    summary->to = (uint64_t)to;
+    summary->shard = (uint32_t)shard;
+    summary->shards = (uint32_t)shards;
+    snprintf(summary->bug, sizeof(summary->bug), "%s", bug);
+    snprintf(summary->plan, sizeof(summary->plan), "%s", plan);
+    summary->program = (uint32_t)get_number(object, "program", 0);
+    summary->is_real_time = json_is_true(json_object_get(object, "real_time"));
+    summary->is_strict = json_is_true(json_object_get(object, "strict"));
+    summary->is_foreign = get_number(object, "tests", 0) > 0;
+    for (enum stop_reason reason = STOP_FAILURE; reason < COUNT(stop_names); reason++)
+        if (strcmp(stop, stop_names[reason]) == 0) summary->stop = reason;
+    return shard >= 1 && shards >= shard && from >= 0 && to >= from && seeds >= 0;
+}
+
+static bool unpack(struct summary *summary, json_t *object)
+{
+    if (!unpack_head(summary, object)) return false;
+
+    json_t *results = json_object_get(object, "results");
+    summary->test_count = MAX_OF(json_array_size(results), 1u);
+    summary->tests = xcalloc(summary->test_count, sizeof(*summary->tests));
+    if (results == NULL) {
+        uint64_t seeds = summary->to - summary->from + 1 + summary->shards - summary->shard;
+        summary->tests->planned = seeds / summary->shards * get_number(object, "tests", 1);
+        summary->tests->runs = get_number(object, "seeds", 0);
+        return unpack_totals(summary, summary->tests, object);
+    }
+
+    for (size_t i = 0; i < summary->test_count; i++)
+        if (!unpack_totals(summary, &summary->tests[i], json_array_get(results, i))) return false;
+    return true;
+}
+
+static err_t read_shard(const char *path, struct summary *shard)
+{
+    json_error_t error;
+    json_t *object = json_load_file(path, 0, &error);
+    if (object == NULL && error.line < 0) return err_set(ERR_INPUT, "%s", error.text);
+    if (object == NULL) return err_set(ERR_INPUT, "%s:%d: %s", path, error.line, error.text);
+
+    bool is_valid = unpack(shard, object);
+    bool is_pending = json_is_false(json_object_get(object, "complete")) && shard->tests == NULL;
+    json_decref(object);
+
+    if (is_valid) return ERR_OK;
+    if (is_pending)
+        return err_set(ERR_INPUT, "%s: its shard is running, was canceled or could not start",
+                       path);
+    return err_set(ERR_INPUT, "%s: not a result of `ringside sim --seeds A..B --json FILE`", path);
+}
+
+/* ---- merging ---- */
+
+static void add_range(struct out *out, const struct summary *summary)
+{
+    if (summary->has_seeds) out_add(out, "seeds %llu..%llu", U(summary->from), U(summary->to));
+    else out_add(out, "plans");
+    out_add(out, " in %u shards", summary->shards);
+    if (summary->bug[0] != '\0') out_add(out, " with %s", summary->bug);
+}
+
+static err_t check_shard(const struct summary *first, const struct summary *shard)
+{
+    bool has_same_seeds = shard->has_seeds == first->has_seeds && shard->from == first->from &&
+                          shard->to == first->to && shard->shards == first->shards;
+    if (!has_same_seeds || strcmp(shard->bug, first->bug) != 0) {
+        char text[512];
+        struct out out = { text, sizeof(text), 0 };
+        add_range(&out, shard);
+        out_add(&out, ", but the first file has ");
+        add_range(&out, first);
+        return err_set(ERR_INPUT, "%s", text);
+    }
+
+    if (shard->is_real_time != first->is_real_time)
+        return err_set(ERR_INPUT, "results of `run` and `sim` cannot be merged");
+    if (strcmp(shard->plan, first->plan) != 0 || shard->test_count != first->test_count)
+        return err_set(ERR_INPUT, "its seeds ran %s than the first file's",
+                       shard->is_foreign ? "other tests" : "a different plan");
+    if (!ignore_list_has_same_names(&shard->tests->ignored, &first->tests->ignored))
+        return err_set(ERR_INPUT,
+                       "its seeds ran with other --ignore options than the first file's");
+    return ERR_OK;
+}
+
+static void add_shard(struct summary *sum, const struct summary *shard)
+{
+    /* This is no error, because one program can have another path on each machine. */
+    if (sum->program == 0) sum->program = shard->program;
+    if (shard->program != 0 && shard->program != sum->program)
+        warning_list_quote(&sum->tests->warnings, false,
+                           "the shards differ in --node, --server, --go or --course");
+
+    sum->is_strict |= shard->is_strict;
+    sum->stop = MAX_OF(sum->stop, shard->stop);
+    sum->seconds = MAX_OF(sum->seconds, shard->seconds);
+    for (size_t i = 0; i < sum->test_count; i++) totals_add(&sum->tests[i], &shard->tests[i]);
+}
+
+static err_t merge_file(const char *path, struct summary *sum, bool *seen)
+{
+    struct summary shard = { 0 };
+    err_t err = read_shard(path, &shard);
+    if (err == ERR_OK && check_shard(sum, &shard) != ERR_OK)
+        err = err_prefix(ERR_INPUT, "%s", path);
+    if (err == ERR_OK && seen[shard.shard])
+        err = err_set(ERR_INPUT, "%s: shard %u of %u occurs twice", path, shard.shard, sum->shards);
+
+    if (err == ERR_OK) {
+        seen[shard.shard] = true;
+        add_shard(sum, &shard);
+    }
+    summary_free(&shard);
+    return err;
+}
+
+err_t summary_merge_files(char *const *paths, size_t count, struct summary *sum)
+{
+    err_t err = read_shard(paths[0], sum);
+    if (err != ERR_OK) return err;
+
+    bool *seen = xcalloc(sum->shards + 1u, sizeof(*seen));
+    seen[sum->shard] = true;
+    for (size_t i = 1; err == ERR_OK && i < count; i++) err = merge_file(paths[i], sum, seen);
+    for (uint32_t shard = 1; err == ERR_OK && shard <= sum->shards; shard++)
+        if (!seen[shard]) err = err_set(ERR_INPUT, "shard %u of %u is missing", shard, sum->shards);
+
+    free(seen);
+    sum->shard = sum->shards = 1;
+    sum->is_merged = true;
+    return err;
+}

@@ -1,0 +1,18 @@
+/* ctl/runner/summary_json.h - a summary as JSON, and the sum of the files of all shards.
+ * Owns   the format (docs/verdicts.md): the total, with the same members for each test in
+ *        `results`. Files of version 1.0 have only the total. */
+#ifndef CTL_RUNNER_SUMMARY_JSON_H
+#define CTL_RUNNER_SUMMARY_JSON_H
+
+#include "ctl/runner/summary.h"
+
+/* What a file contains until its command has a result. */
+#define SUMMARY_JSON_PENDING "{\"verdict\":\"incomplete\",\"complete\":false}\n"
+
+/* Return one line. The caller frees it. */
+char *summary_json(const struct summary *summary);
+/* Fill `sum` from the files of all shards. Return ERR_INPUT if a file is invalid or pending, if the
+ * shards do not belong together, or if one is missing. Call summary_free() in either case. */
+err_t summary_merge_files(char *const *paths, size_t count, struct summary *sum);
+
+#endif

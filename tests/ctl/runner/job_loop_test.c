@@ -1,0 +1,88 @@
+/* tests/ctl/runner/job_loop_test.c - the loop runs each job once, and says why it has not. */
+#include "ctl/runner/job_loop.h"
+#include "tests/harness/group.h"
+
+#include <errno.h>
+#include <signal.h>
+#include <unistd.h>
+
+enum { SEEDS = 20, WORKERS = 4, BAD_SEED = 7 };
+
+static int forks_left; /* number of forks left before fork starts failing */
+
+/* Replace the C library's fork with one that fails after `forks_left` calls. */
+pid_t fork(void)
+{
+    if (forks_left-- > 0) return _Fork();
+    errno = EAGAIN;
+    return -1;
+}
+
+static const struct row {
+    const char *name;
+    int forks;
+    int signal_number; /* that the worker gets in BAD_SEED */
+    enum test_verdict verdict;
+    const char *id;
+} rows[] = {
+    { "all jobs pass", 99, 0, TEST_PASSED, NULL },
+    { "no worker starts", 0, 0, TEST_INCOMPLETE, NULL },
+    { "one worker is missing", WORKERS - 1, 0, TEST_INCOMPLETE, NULL },
+    { "a worker crashes", 99, SIGABRT, TEST_FAILED, "simulator-crashed/worker-died" },
+    { "a worker hangs", 99, SIGSTOP, TEST_FAILED, "simulator-hung/worker-hung" },
+    { "a worker is killed from outside", 99, SIGKILL, TEST_INCOMPLETE, NULL },
+};
+
+static err_t run_job(void *context, const struct job *job, struct job_outcome *outcome)
+{
+    const struct row *row = context;
+    bool is_bad = job->seed == BAD_SEED && job->index == 0;
+    if (is_bad && row->signal_number == SIGSTOP)
+        for (volatile bool spins = true; spins;) continue;
+    if (is_bad && row->signal_number != 0) raise(row->signal_number);
+
+    outcome->result.end = PLAN_DONE;
+    outcome->result.hash = 1ull << job->seed;
+    return ERR_OK;
+}
+
+static void loop_ends_with_the_right_verdict(void **state)
+{
+    struct row row = *(const struct row *)*state;
+    const struct test tests[] = { { "a", NULL, 1, 1, SEEDS },
+                                  { "b", NULL, 1, 1, SEEDS },
+                                  { "c", NULL, 1, 1, SEEDS },
+                                  { "d", NULL, 1, 1, SEEDS } };
+    const uint64_t all_seeds = (2ull << SEEDS) - 2;
+
+    for (enum job_order order = ORDER_BY_TEST; order <= ORDER_SIDE_BY_SIDE; order++) {
+        const struct job_loop loop = { tests,
+                                       order,
+                                       FAILURE_ENDS_NOTHING,
+                                       WORKERS,
+                                       TIME_NEVER,
+                                       .hang_ns = 100 * NS_PER_MS,
+                                       .counts_cpu = true,
+                                       .run = run_job,
+                                       .context = &row };
+        struct summary summary = { 0 };
+        summary_add_tests(&summary, tests, COUNT(tests), NULL);
+        forks_left = row.forks;
+
+        bool is_complete = row.verdict != TEST_INCOMPLETE;
+        assert_int_equal(job_loop_run(&loop, &summary), is_complete ? ERR_OK : ERR_SYSTEM);
+        assert_int_equal(summary_verdict(&summary, &summary.tests[0]), row.verdict);
+        if (row.id != NULL) assert_string_equal(summary.tests[0].failures.seeds->id.text, row.id);
+        for (size_t i = 0; i < COUNT(tests) && is_complete; i++) {
+            uint64_t lost = i == 0 && row.id != NULL ? 1ull << BAD_SEED : 0;
+            assert_int_equal(summary.tests[i].hash, all_seeds - lost);
+        }
+        summary_free(&summary);
+    }
+}
+
+int main(void)
+{
+    GROUP_ROWS(rows, name, loop_ends_with_the_right_verdict);
+    return group_run("job_loop");
+}

@@ -1,0 +1,226 @@
+/* tests/ctl/runner/report_test.c - what a terminal shows, and how folders, shards, time limits and
+ * signals change a report. */
+#include "base/exit_code.h"
+#include "tests/harness/group.h"
+#include "tests/harness/long.h"
+#include "tests/harness/sandbox.h"
+#include "tests/harness/tap.h"
+#include "tests/harness/viz/terminal.h"
+
+#include <limits.h>
+#include <signal.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/stat.h>
+
+#define PASSES "cluster 3 preset fast\nwait leader\nput a 1\n"
+#define FAILS PASSES "delay 1ms\nput b 1\nexpect value a 2\n"
+
+/* ---- a terminal ---- */
+
+/* Return the output without the progress lines, which the terminal has erased. */
+static const char *shown(int code, const char *const *words)
+{
+    static struct terminal terminal;
+    terminal_open(&terminal, 200, 50, words);
+    WAIT_UNTIL((terminal_read(&terminal), strstr(terminal.output, " s\r\n") != NULL));
+    assert_int_equal(terminal_close(&terminal), code);
+
+    for (char *erase; (erase = strstr(terminal.output, "\r\033[K")) != NULL;) {
+        char *line = memrchr(terminal.output, '\n', (size_t)(erase - terminal.output));
+        const char *rest = erase + strlen("\r\033[K");
+        memmove(line != NULL ? line + 1 : terminal.output, rest, strlen(rest) + 1);
+    }
+    return terminal.output;
+}
+#define SHOWN(code, ...) shown(code, (const char *const[]){ __VA_ARGS__, NULL })
+
+static void pass_is_one_line_and_a_tally(void **state)
+{
+    UNUSED(state);
+    static const char *const subcommands[] = { "sim", "run" };
+    const char *plan = sandbox_file("a.plan", PASSES);
+    for (size_t i = 0; i < COUNT(subcommands); i++) {
+        const char *text = SHOWN(EXIT_OK, subcommands[i], plan);
+        assert_int_equal(count_matches(text, "\n"), 2);
+        assert_contains(text, "\033[1;32m1 passed\033[m in ");
+        assert_int_equal(
+            count_matches(SHOWN(EXIT_OK, subcommands[i], plan, "--seeds", "1..2"), "\n"), 2);
+
+        text = SHOWN(EXIT_OK, subcommands[i], "-v", plan);
+        assert_contains(text, "line 2: wait leader");
+        assert_contains(text, "commits: ");
+    }
+}
+
+static void failure_is_a_block_with_the_next_command(void **state)
+{
+    UNUSED(state);
+    setenv("NO_COLOR", "1", 1);
+    const char *text = SHOWN(EXIT_UNMET, "sim", sandbox_file("a.plan", FAILS));
+    unsetenv("NO_COLOR");
+
+    assert_null(strchr(text, '\033'));
+    assert_memory_equal(text, "FAIL /", 6);
+    assert_contains(text, "\n     failed: line 6: expect value a 2");
+    assert_contains(text, "\n     the smallest plan, for `ringside sim ");
+    assert_null(strstr(text, "delay 1ms"));
+    assert_contains(text, "\n     to see why: ringside play ");
+    assert_contains(text, ".rec\r\n1 failed in ");
+}
+
+static void one_number_is_one_seed(void **state)
+{
+    UNUSED(state);
+    assert_contains(RUN("sim", "--seeds", "10").out, "# --seeds 10 runs only this one seed");
+    assert_null(strstr(RUN("sim", "--seeds", "10..10").out, "only this one"));
+}
+
+/* ---- folders, shards and limits ---- */
+
+static const char *make_folder(void)
+{
+    assert_int_equal(mkdir(sandbox_path("plans"), 0700), 0);
+    assert_contains(RUN("sim", sandbox_path("plans")).err, "has no plans");
+
+    sandbox_file("plans/c.plan", FAILS);
+    sandbox_file("plans/b.plan", PASSES);
+    sandbox_file("plans/a.plan", FAILS);
+    sandbox_file("plans/notes.txt", "no plan");
+    static char folder[PATH_MAX];
+    return strcpy(folder, sandbox_path("plans"));
+}
+
+static void pipe_ends_with_the_distinct_failures(void **state)
+{
+    UNUSED(state);
+    struct output output = RUN("sim", make_folder());
+    assert_tap(output.out);
+    assert_contains(value_after(output.out, "\nok 2 - "), "/plans/b.plan");
+
+    const char *end =
+        strstr(output.out, "\n# 1 distinct failure:\n# unmet-expectation/value: 2 runs; ");
+    assert_non_null(end);
+    assert_int_equal(count_matches(end, "\n"), 3);
+    assert_contains(end, "/plans/a.plan\n");
+}
+
+static void shards_divide_plans_without_seeds(void **state)
+{
+    UNUSED(state);
+    const char *folder = make_folder();
+    assert_int_equal(RUN("sim", folder, "--shard", "1/2", "--json", sandbox_path("1")).code,
+                     EXIT_UNMET);
+    struct output output = RUN("sim", folder, "--shard", "2/2", "--json", sandbox_path("2"));
+    assert_int_equal(output.code, EXIT_OK);
+    assert_int_equal(count_matches(output.out, "# SKIP it belongs to another shard"), 2);
+
+    output = RUN("sim", "--merge", sandbox_path("2"), sandbox_path("1"), "--junit", "-");
+    assert_int_equal(output.code, EXIT_UNMET);
+    assert_contains(output.out, "tests=\"3\" failures=\"2\" errors=\"0\" skipped=\"0\"");
+}
+
+static void time_limit_is_shared_by_all_plans(void **state)
+{
+    UNUSED(state);
+    const char *plan = sandbox_file("a.plan", PASSES);
+    struct output output = RUN("sim", plan, plan, "--seeds", "1..999999999", "--for", "1s");
+    assert_int_equal(count_matches(output.out, " of the seeds 1..999999999"), 2);
+
+    assert_contains(RUN("sim", plan, plan, "--for", "0").out, "a.plan # SKIP the --for limit");
+    output = RUN("grade", "--no-sandbox", "--node", "examples/raft.py", "--for", "0");
+    assert_int_equal(output.code, EXIT_UNMET);
+    assert_contains(output.out, "total       0       0           24  not checked");
+}
+
+/* ---- warnings ---- */
+
+static void real_seeds_have_warnings_and_times(void **state)
+{
+    UNUSED(state);
+    const char *plan = sandbox_file("a.plan", "# a comment\n\n" PASSES "kill candidate\n");
+    const char *out = RUN("run", plan, "--seeds", "1..2").out;
+    assert_contains(
+        out, "# warning: no effect: line 6: kill candidate: no peer matches; in 2 of 2 runs");
+    assert_contains(out, "  latency_us:\n");
+}
+
+static void repair_without_later_operations_is_no_warning(void **state)
+{
+    UNUSED(state);
+    const char *plan = sandbox_file("a.plan", PASSES "isolate follower\nput a 2\nheal\nheal\n"
+                                                     "expect logs equal within 2s\n");
+    assert_int_equal(RUN("sim", "--strict", plan).code, EXIT_OK);
+}
+
+static void shipped_plans_have_no_warning(void **state)
+{
+    UNUSED(state);
+    struct output output =
+        RUN("sim", "--strict", "examples", "plans", "plans/bugs", "plans/thesis", "plans/course");
+    assert_null(strstr(output.out, "# warning"));
+    assert_int_equal(RUN("sim", "--strict", "--seeds", SHORT_OR_LONG("1..20", "1..300")).code,
+                     EXIT_OK);
+}
+
+/* ---- signals ---- */
+
+static void interrupted_search_keeps_its_failures(void **state)
+{
+    UNUSED(state);
+    struct program program;
+    program_start(&program, (const char *const[]){ "sim", "--all", "--jobs", "1", "--seeds",
+                                                   "1..999999999", "--json", sandbox_path("a.json"),
+                                                   sandbox_file("a.plan", FAILS), NULL });
+    WAIT_UNTIL(program_has_printed(program.err, " failed\n"));
+    kill(program.pid, SIGINT);
+
+    struct output output = program_finish(&program);
+    assert_int_equal(output.code, EXIT_UNMET);
+    assert_contains(output.out, "# seed 1: line 6: expect value a 2");
+    assert_contains(output.out, "\nBail out! interrupted by SIGINT\n");
+    assert_contains(RUN("sim", "--merge", sandbox_path("a.json")).out, "first_seed: 1\n");
+}
+
+static void signal_ends_a_probe(void **state)
+{
+    UNUSED(state);
+    static const char *const subcommands[] = { "sim", "run" };
+    for (size_t i = 0; i < COUNT(subcommands); i++) {
+        char node[PATH_MAX + 32];
+        const char *mark = sandbox_file("mark", ""), *json = sandbox_path("a.json");
+        snprintf(node, sizeof(node), "echo up >%s; sleep 1000", mark);
+        struct program program;
+        program_start(&program, (const char *const[]){ subcommands[i], "--node", node, "--seeds",
+                                                       "1..9", "--json", json, NULL });
+        struct stat file;
+        WAIT_UNTIL(stat(mark, &file) == 0 && file.st_size > 0);
+        kill(program.pid, SIGTERM);
+
+        assert_contains(program_finish(&program).err, "interrupted by SIGTERM");
+        assert_int_equal(RUN("sim", "--merge", json).code, EXIT_INPUT);
+    }
+}
+
+int main(void)
+{
+    const struct CMUnitTest tests[] = {
+        IN_SANDBOX(pass_is_one_line_and_a_tally),
+        IN_SANDBOX_FAILED(failure_is_a_block_with_the_next_command),
+        IN_SANDBOX(one_number_is_one_seed),
+        IN_SANDBOX_FAILED(pipe_ends_with_the_distinct_failures),
+        IN_SANDBOX_FAILED(shards_divide_plans_without_seeds),
+        IN_SANDBOX(time_limit_is_shared_by_all_plans),
+        IN_SANDBOX(real_seeds_have_warnings_and_times),
+        IN_SANDBOX(repair_without_later_operations_is_no_warning),
+        IN_SANDBOX_FAILED(shipped_plans_have_no_warning),
+        IN_SANDBOX(interrupted_search_keeps_its_failures),
+        IN_SANDBOX(signal_ends_a_probe),
+    };
+    GROUP_TESTS(tests);
+    TESTS_IN(LONG_RUN, "interrupted_search_*");
+    TESTS_IN(BOTH_RUNS, "shipped_*");
+    TESTS_IN(SHORT_RUN, "*");
+    return group_run("report");
+}
