@@ -214,7 +214,7 @@ func (r *rewriter) rewriteSelector(n *ast.SelectorExpr) {
 		r.wrap("_sched.Net(", n.X, ")")
 	case requesting.has(member):
 		r.wrap(fmt.Sprintf("_sched.HTTPClient(%q, %s", r.describeUse(n, fullName(member)), addressOperator(receiver)), n.X, ")")
-	case member.Name() == "MapKeys" && receiver.Type.String() == "reflect.Value":
+	case reflectedMethods.has(member) && receiver.Type.String() == "reflect.Value":
 		r.wrap("_sched.Reflected(", n.X, ")")
 	case reflectedMethods.has(member) && receiver.Type.String() == "*reflect.Value":
 		r.wrap("(*_sched.Reflected)(", n.X, ")")
