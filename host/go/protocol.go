@@ -45,7 +45,7 @@ type Members struct {
 	Term  int      // from a peer
 	Data  []byte   // from a peer
 	Text  string   // of "error"
-	Op    string   // of "change"
+	Op    string   // of "change", or from a peer
 	Nodes []string // of "change"
 
 	Key, Value, From, To json.RawMessage // from a client; see Command

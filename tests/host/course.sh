@@ -115,6 +115,20 @@ END
     is_fully_checked
 }
 
+dialects() {
+    # Part A shows less behavior, and the vote is still found.
+    variant 's/\bTerm\b/Epoch/g; s/VotedFor/Choice/g; s/VoteGranted/Yes/g; s/RequestVote/Ask/g; s/AppendEntries/Push/g'
+    passes sim --part A --seeds 1..3
+    never_says 'warning\|`voted_for`'
+
+    # Ringside cannot read a term that is sent as text.
+    variant -e 's/^\tTerm  *uint64/Term string/; s/uint64(rf.Term)/strconv.Itoa(rf.Term)/; s/"sort"/&; "strconv"/' \
+        -e 's/int(args.Term)/parse(args.Term)/; $a func parse(s string) int { n, _ := strconv.Atoi(s); return n }'
+    passes sim --seeds 1..2
+    says 'not checked, .*whom a peer follows'
+    says 'not checked, .*before it acknowledges'
+}
+
 errors() {
     variant 's/rf.Term++/rf.Trem++/'
     fails sim --seeds 1
@@ -169,11 +183,11 @@ saves() {
     says 'caused this at raft.go:295, in AppendEntries'
     never_says 'part B\|needs a preemption'
 
-    # A field that looks like a saved index hides the reply's mistake, but not the commit that depends on it.
+    # Neither does a field that looks like a saved index, if the leader ignores it.
     variant -e '/args.Entries\[i:\]/ { n; s/rf.persist()// }' -e 's/Term, Index int/&; OldLast int/' \
         -e 's/^\tif args.PrevLogIndex > rf.last() {/reply.OldLast = rf.last(); &/'
     fails sim --no-blame "$root/examples/2-replication.plan"
-    says 'invariant: "commit-quorum"'
+    says 'acknowledged entry 1 in AppendEntries without a call of Save'
 }
 
 late_saves() {
@@ -184,9 +198,9 @@ late_saves() {
     is_fully_checked
 
     # The saved index can have any name, and can be the next index.
-    variant -f "$root/tests/course/styles/late-follower.sed" -e 's/MatchIndex/Wanted/g' \
-        -e 's/^\treply.Wanted, reply.Success =/defer func() { reply.Wanted++ }(); &/' \
-        -e 's/^\tif reply.Wanted > rf.matchIndex/reply.Wanted--; &/'
+    variant -f "$root/tests/course/styles/late-follower.sed" -e 's/MatchIndex/Uncommitted/g' \
+        -e 's/^\treply.Uncommitted, reply.Success =/defer func() { reply.Uncommitted++ }(); &/' \
+        -e 's/^\tif reply.Uncommitted > rf.matchIndex/reply.Uncommitted--; &/'
     passes sim --seeds 1..2 plan
 
     variant -f "$root/tests/course/styles/late-term.sed"
@@ -204,5 +218,5 @@ races() {
     done
 }
 
-[ $# -gt 0 ] || set -- correct layouts oddities parts habits errors bugs styles saves late_saves races
+[ $# -gt 0 ] || set -- correct layouts oddities parts habits dialects errors bugs styles saves late_saves races
 run_tests needs_go "$@"

@@ -5,7 +5,6 @@ package course
 import (
 	"bytes"
 	"reflect"
-	"regexp"
 	"strings"
 )
 
@@ -75,9 +74,10 @@ func (list *readers[T]) keep(r raft, fits func(T) bool) {
 type guesses struct {
 	term, vote, commit readers[int]
 	log                readers[raftLog]
+	roles              []roleGuess
 	replyIndexes       indexFields
 
-	onlyLeadersAppend bool // in some solutions, a reply is an RPC with a similar name
+	onlyLeadersAppend bool // and only in terms in which they have asked for votes
 	showsCommands     bool // the persisted state contains the text of each command
 }
 
@@ -158,7 +158,7 @@ func integer(value reflect.Value, otherwise int) int {
 
 // fieldsOf lists the fields of the wanted kinds, the outermost first.
 func fieldsOf(outer reflect.Value, isWanted func(reflect.Kind) bool) (found []field) {
-	const depthMax = 4
+	const depthMax = 6
 	for queue := []field{{sample: outer}}; len(queue) > 0; queue = queue[1:] {
 		f := queue[0]
 		if f.sample = pointee(f.sample); isWanted(f.sample.Kind()) {
@@ -177,7 +177,7 @@ func fieldsOf(outer reflect.Value, isWanted func(reflect.Kind) bool) (found []fi
 		}
 		for i := 0; i < kind.NumField(); i++ {
 			steps := append(append([]step{}, f.steps...), step{kind, i})
-			queue = append(queue, field{f.name + "." + plainName(kind.Field(i).Name), steps, f.sample.Field(i)})
+			queue = append(queue, field{f.name + "." + kind.Field(i).Name, steps, f.sample.Field(i)})
 		}
 	}
 	return found
@@ -188,7 +188,7 @@ func fieldsOf(outer reflect.Value, isWanted func(reflect.Kind) bool) (found []fi
 func allGuesses(r raft) guesses {
 	sample := reflect.ValueOf(r)
 	g := guesses{term: guessNumber(sample, "term"), vote: guessNumber(sample, "vote"), commit: guessNumber(sample, "commit"),
-		log: guessLog(sample), replyIndexes: indexFields{}}
+		log: guessLog(sample), roles: guessRoles(sample), replyIndexes: indexFields{}}
 	if _, isDescribed := r.(describer); isDescribed {
 		g.vote = readers[int]{func(r raft) int { vote, _, _ := describe(r); return vote }}
 		g.commit = readers[int]{func(r raft) int { _, commit, _ := describe(r); return commit }}
@@ -202,15 +202,46 @@ func describe(r raft) (vote, commit int, log raftLog) {
 	return vote, commit, raftLog{first: first, entries: readEntries(reflect.ValueOf(terms), field{}, reflect.ValueOf(commands), field{})}
 }
 
-var foreignNames = regexp.MustCompile(`leader|snapshot|args?\.`) // copies of another peer's values
+var foreignHint = newHint(`leader|snapshot|args?\.`) // copies of another peer's values
 
-func guessNumber(sample reflect.Value, word string) (list readers[int]) {
+// guessNumber lists all integers. Those whose names contain the word come first.
+func guessNumber(sample reflect.Value, word string) readers[int] {
+	var named, others readers[int]
+	usual := newHint(word)
 	for _, f := range fieldsOf(sample, isInteger) {
-		if f := f; strings.Contains(f.name, word) && !foreignNames.MatchString(f.name) {
-			list = append(list, func(r raft) int { return integer(f.of(r), -1) })
+		f := f
+		read := func(r raft) int { return integer(f.of(r), -1) }
+		if usual.matches(f.name) && !foreignHint.matches(f.name) {
+			named = append(named, read)
+		} else {
+			others = append(others, read)
 		}
 	}
+	return append(named, others...)
+}
+
+// A roleGuess is a field that has one value in all leaders, and only in them.
+type roleGuess struct {
+	field
+	isLeader map[any]bool // by the values so far
+}
+
+func guessRoles(sample reflect.Value) (list []roleGuess) {
+	for _, f := range fieldsOf(sample, isScalar) {
+		list = append(list, roleGuess{f, map[any]bool{}})
+	}
 	return list
+}
+
+func (g roleGuess) fits(r raft, isLeader bool) bool {
+	value := scalar(g.of(r))
+	for old, wasLeader := range g.isLeader {
+		if (isLeader || wasLeader) && (old == value) != (isLeader == wasLeader) {
+			return false
+		}
+	}
+	g.isLeader[value] = isLeader
+	return true
 }
 
 // A column is a field of each element of a slice, or the element itself.
@@ -246,7 +277,7 @@ func readEntries(terms reflect.Value, term field, commands reflect.Value, text f
 func guessLog(sample reflect.Value) (list readers[raftLog]) {
 	for _, commands := range columnsOf(sample, func(k reflect.Kind) bool { return k == reflect.Interface }) {
 		for _, terms := range columnsOf(sample, isInteger) {
-			areParallel := commands.member.name == "" && strings.Contains(terms.slice.name, "term")
+			areParallel := commands.member.name == "" && terms.member.name == ""
 			if terms.slice.name != commands.slice.name && !areParallel {
 				continue
 			}

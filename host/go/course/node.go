@@ -40,6 +40,9 @@ func Main(lab Lab) {
 	if advice := p.guesses.advice(lab.part); advice != "" && sched.Failure == nil {
 		ringside.Warnings = append(ringside.Warnings, advice)
 	}
+	if sched.Failure == nil {
+		ringside.Warnings = append(ringside.Warnings, dialectWarnings(lab.part)...)
+	}
 	ringside.Drive(p.start)
 }
 
@@ -115,9 +118,10 @@ func (n *node) Stop() {
 	n.disk.file.Close()
 }
 
+// isVoteInField tries all guesses, because some may be copies that need not be saved.
 func (n *node) isVoteInField() bool {
-	vote, isKnown := n.peer.guesses.vote.read(n.peer.raft)
-	return isKnown && vote == n.peer.vote.Peer
+	p := n.peer
+	return p.raft != nil && filter(p.guesses.vote, func(read func(raft) int) bool { return read(p.raft) == p.vote.Peer }) != nil
 }
 
 type output struct {
@@ -160,9 +164,9 @@ func (n *node) deliver(message ringside.Message) {
 }
 
 func (n *node) serve(request ringside.Message) {
-	reply := n.peer.handle(peerNumber(request.Src), request.Type, request.Data)
+	reply := n.peer.handle(peerNumber(request.Src), request.Op, request.Data)
 	if reply.kind == appendRPC && reply.isGranted() && n.peer.part.persists() {
-		n.acks = append(n.acks, ack{request.Type, request.Data, reply.lastPromised(n.peer.guesses.replyIndexes)})
+		n.acks = append(n.acks, ack{request.Op, request.Data, reply.lastPromised(n.peer.guesses.replyIndexes)})
 	}
 	n.send(request.Src, reply.replyBody(request.ID, request.Term))
 }

@@ -14,10 +14,6 @@ type raft interface {
 	GetState() (term int, isLeader bool)
 }
 
-type snapshotter interface {
-	Snapshot(index int, snapshot []byte)
-}
-
 type persister interface {
 	ReadRaftState() []byte
 	ReadSnapshot() []byte
@@ -126,6 +122,21 @@ func (p *peer) propose(c command) (at position, isLeader bool) {
 	return position{integer(results[0], 0), integer(results[1], 0)}, results[2].Bool()
 }
 
+// snapshotMethod returns Snapshot(index int, snapshot []byte), with any results, or the zero Value.
+func (p *peer) snapshotMethod() reflect.Value {
+	if p.raft == nil {
+		return reflect.Value{}
+	}
+	method := reflect.ValueOf(p.raft).MethodByName("Snapshot")
+	if !method.IsValid() || method.Type().NumIn() != 2 {
+		return reflect.Value{}
+	}
+	if method.Type().In(0) != reflect.TypeOf(0) || method.Type().In(1) != reflect.TypeOf([]byte{}) {
+		return reflect.Value{}
+	}
+	return method
+}
+
 // handle calls an RPC handler. It must run in one of the peer's goroutines.
 func (p *peer) handle(from int, name string, data []byte) rpc {
 	method := reflect.ValueOf(p.raft).MethodByName(name)
@@ -146,7 +157,7 @@ func (p *peer) handle(from int, name string, data []byte) rpc {
 
 // checkSender fails if the peer acts as the leader of a term that it cannot have won.
 func (p *peer) checkSender(request rpc) {
-	term := request.number(termNames)
+	term := request.number(requestTerm)
 	if request.kind == voteRPC {
 		p.campaign = larger(p.campaign, term)
 	}
@@ -165,7 +176,7 @@ func (p *peer) checkSender(request rpc) {
 
 // learnFrom takes a request that the peer has sent, or has received and, if it asks for a vote, granted.
 func (p *peer) learnFrom(sender int, request rpc) {
-	news := fact{request.number(termNames), sender}
+	news := fact{request.number(requestTerm), sender}
 	switch {
 	case request.kind == appendRPC && news.Term >= p.leader.Term:
 		p.leader = news

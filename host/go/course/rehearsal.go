@@ -1,8 +1,9 @@
 package course
 
 // A node cannot take back a state report. So before it reports anything, it runs a private cluster through
-// elections, snapshots, a conflict and restarts. It keeps only the guesses that always agree with GetState,
-// Start, ApplyMsg and the RPCs. The seed is fixed, so all nodes reach the same result.
+// elections, snapshots, a conflict and restarts. The first run shows what the RPCs mean (dialect.go). The second
+// keeps only the guesses that always agree with GetState, Start, ApplyMsg and the RPCs. The seed is fixed, so all
+// nodes reach the same result.
 
 import (
 	"bytes"
@@ -22,66 +23,119 @@ type rehearsal struct {
 	guesses guesses
 	now     time.Duration
 
-	isolated int
-	leader   int                  // nobody, or a connected peer
-	started  map[command]position // the results of Start
-	votes    map[fact]int         // by term and voter
-	isActive bool                 // something has happened since the last check
+	isolated    int
+	leader      int                  // nobody, or a connected peer
+	started     map[command]position // the results of Start
+	lastStarted int                  // the latest of these indexes
+	votes       map[fact]int         // by term and voter
+	isActive    bool                 // something has happened since the last check
+	isComplete  bool                 // Raft has done all that the rehearsal asked for
+
+	exchanges    []*exchange
+	unlabeled    []*exchange    // GetState has not told their terms yet
+	reigns       map[int]*reign // by term
+	term, winner int            // of the latest reign
+
+	hasSuspects bool                // guesses.replyIndexes gets no more fields
+	tamper      func(reply rpc) rpc // changes successful append replies, or is nil
 }
 
+// rehearse sets the dialect, and returns the guesses that remain.
 func rehearse(lab Lab) guesses {
-	r := &rehearsal{lab: lab, isolated: nobody, leader: nobody, started: map[command]position{}, votes: map[fact]int{}}
+	r := newRehearsal(lab)
+	r.isComplete = r.play() && r.reelect()
+	r.learnDialect()
+	r.stop()
+
+	r = newRehearsal(lab)
+	defer r.stop()
+	if r.peers[0].raft != nil {
+		r.guesses = allGuesses(r.peers[0].raft)
+		r.guesses.onlyLeadersAppend = true
+	}
+	if r.play() {
+		r.dropCopiedCommits()
+		r.keepFirstCommits()
+	}
+	return r.guesses
+}
+
+func newRehearsal(lab Lab) *rehearsal {
+	r := &rehearsal{lab: lab, isolated: nobody, leader: nobody, started: map[command]position{}, votes: map[fact]int{},
+		reigns: map[int]*reign{}}
 	sched.Reset(0, 1)
 	sched.KeepOrder() // so that a concurrency bug does not end the rehearsal
 	for i := range r.peers {
 		r.start(i, nil, nil)
 	}
-	if r.runUntil(func() bool { return r.peers[0].raft != nil }) {
-		r.guesses = allGuesses(r.peers[0].raft)
-		r.guesses.onlyLeadersAppend = true
-		r.play()
-	}
+	r.runUntil(func() bool { return r.peers[0].raft != nil })
+	return r
+}
 
+func (r *rehearsal) stop() {
 	for _, p := range r.peers {
 		p.Kill()
 	}
-	return r.guesses
 }
 
-// play may end early, because Raft may have bugs. Guesses that it could not test at all are dropped.
-func (r *rehearsal) play() {
-	if !r.runUntil(r.hasLeader) {
+// play returns false if it ends early, because Raft has bugs. Guesses that it could not test at all are dropped.
+func (r *rehearsal) play() bool {
+	if r.peers[0].raft == nil || !r.runUntil(r.hasLeader) {
 		r.guesses = guesses{}
-		return
+		return false
 	}
-	if !r.lab.part.hasLog() || !r.agree(1) || !r.agree(snapshotInterval+1) {
+	if !r.lab.part.hasLog() || !r.agree(1) || !r.passSnapshot() {
 		r.guesses.log, r.guesses.commit, r.guesses.onlyLeadersAppend = nil, nil, false
-		return
+		return !r.lab.part.hasLog() && r.reelect() && r.keepsLeader()
 	}
 
 	r.isolated = r.leader
 	r.propose(6) // fewer entries will replace these
 	r.leader = nobody
 	if !r.agree(2) || !r.reconnect() {
-		return
+		return false
 	}
 
 	r.isolated = (r.leader + 1) % len(r.peers) // it will need a snapshot
-	if !r.agree(2*snapshotInterval) || !r.reconnect() || !r.lab.part.persists() {
-		return
+	if !r.agree(2*snapshotInterval) || !r.reconnect() {
+		return false
 	}
+	return !r.lab.part.persists() || r.confirmSavedIndexes() && r.restart()
+}
 
+func (r *rehearsal) passSnapshot() bool {
+	r.dropLateCommits()
+	return r.agree(larger(1, snapshotInterval+2-r.lastStarted))
+}
+
+func (r *rehearsal) restart() bool {
 	for i, p := range r.peers {
 		p.Kill()
 		r.start(i, p.persister.ReadRaftState(), p.persister.ReadSnapshot())
 	}
-	r.leader = nobody
-	r.agree(1)
+	r.leader, r.unlabeled = nobody, nil
+	return r.agree(1)
+}
+
+// reelect isolates the leader, and returns true as soon as there is another one.
+func (r *rehearsal) reelect() bool {
+	old := r.term
+	r.isolated, r.leader = r.winner, nobody
+	return r.runUntil(func() bool { return r.term > old })
+}
+
+func (r *rehearsal) keepsLeader() bool {
+	old := r.term
+	return !r.runFor(2*time.Second, func() bool { return r.term > old }) && sched.Failure == nil
 }
 
 func (r *rehearsal) start(me int, state, snapshot []byte) {
 	r.peers[me] = r.lab.start(me, len(r.peers), state, snapshot, func(to int, request rpc) []byte {
-		r.isActive = true
+		e := &exchange{from: me, request: request, applied: r.peers[me].applied, term: nobody}
+		if dialect.methods == nil { // it is studied later
+			e.request = request.clone()
+		}
+		r.exchanges, r.unlabeled, r.isActive = append(r.exchanges, e), append(r.unlabeled, e), true
 		sched.Sleep(time.Millisecond)
 		receiver, reply := r.peers[to], make(chan []byte, 1)
 		if me == r.isolated || to == r.isolated || receiver.raft == nil {
@@ -90,22 +144,31 @@ func (r *rehearsal) start(me int, state, snapshot []byte) {
 		}
 
 		receiver.Go(func() {
-			result := receiver.handle(me, request.method, request.data)
-			if result.kind == appendRPC && result.isGranted() {
-				r.guesses.replyIndexes.learn(request, result)
-			}
-			r.isActive = true
+			e.reply, r.isActive = r.inspect(receiver.handle(me, request.method, request.data)), true
 			sched.Sleep(time.Millisecond)
 			r.isActive = true
-			sched.Offer(reply, result.data)
+			sched.Offer(reply, e.reply.data)
 		})
 		return <-sched.Receive(reply)
 	})
 	r.isActive = true
 }
 
-func (r *rehearsal) runUntil(isDone func() bool) bool {
-	for end := r.now + 5*time.Second; r.now < end; sched.Advance(r.now) {
+// inspect returns the reply that the sender gets.
+func (r *rehearsal) inspect(reply rpc) rpc {
+	switch isAck := reply.kind == appendRPC && reply.isGranted(); {
+	case isAck && r.tamper != nil:
+		return r.tamper(reply)
+	case isAck && !r.hasSuspects:
+		r.guesses.replyIndexes.suspect(reply, r.lastStarted)
+	}
+	return reply
+}
+
+func (r *rehearsal) runUntil(isDone func() bool) bool { return r.runFor(5*time.Second, isDone) }
+
+func (r *rehearsal) runFor(limit time.Duration, isDone func() bool) bool {
+	for end := r.now + limit; r.now < end; sched.Advance(r.now) {
 		if sched.Run(); sched.Failure != nil {
 			break
 		}
@@ -131,7 +194,10 @@ func (r *rehearsal) propose(count int) (last command) {
 		r.started[c], last = position{}, c
 		leader.Go(func() {
 			if at, isLeader := leader.propose(c); isLeader {
-				r.started[c], r.isActive = at, true
+				r.started[c], r.lastStarted, r.isActive = at, at.index, true
+				if won := r.reigns[at.term]; won != nil && won.first == 0 {
+					won.first = at.index
+				}
 			}
 		})
 	}
@@ -170,8 +236,10 @@ func (r *rehearsal) check() {
 	leader := fact{Peer: nobody}
 	for _, p := range r.peers {
 		term, isLeader, isKnown := p.getState()
+		r.label(p, term, isLeader, isKnown)
 		if isKnown {
 			r.guesses.term.keep(p.raft, func(guess int) bool { return guess == term })
+			r.guesses.roles = filter(r.guesses.roles, func(guess roleGuess) bool { return guess.fits(p.raft, isLeader) })
 		}
 		if isLeader && p.me != r.isolated && term > leader.Term {
 			leader = fact{term, p.me}
@@ -196,6 +264,28 @@ func (r *rehearsal) check() {
 		if votes <= len(r.peers)/2 { // the RPCs do not show each vote
 			r.guesses.vote = nil
 		}
+	}
+}
+
+// label adds the result of GetState to the requests that a peer has sent, and to its reign.
+func (r *rehearsal) label(p *peer, term int, isLeader, isKnown bool) {
+	mayWin := r.reigns[term] == nil
+	for _, e := range r.unlabeled {
+		if e.from == p.me && isKnown {
+			e.term, e.mayWin, e.isLeader = term, mayWin, isLeader && !(e.isLate && mayWin)
+		}
+		e.isLate = e.isLate || e.from == p.me
+	}
+	r.unlabeled = filter(r.unlabeled, func(e *exchange) bool { return e.term == nobody })
+
+	if !isKnown || !isLeader {
+		return
+	}
+	if mayWin {
+		r.reigns[term] = &reign{leader: p.me}
+	}
+	if r.reigns[term].applied = p.applied; term > r.term {
+		r.term, r.winner = term, p.me
 	}
 }
 

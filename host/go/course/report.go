@@ -126,7 +126,10 @@ func (r *reporter) report(conn *ringside.Conn, p *peer, next status) {
 }
 
 func (s status) body(p *peer) body {
-	b := body{"term": s.term, "role": s.role, "leader": nodeName(s.leader), "applied": s.applied}
+	b := body{"term": s.term, "role": s.role, "applied": s.applied}
+	if !dialect.hidesLeader {
+		b["leader"] = nodeName(s.leader)
+	}
 	if len(p.guesses.vote) > 0 {
 		b["voted_for"] = nodeName(s.vote)
 	}

@@ -1,14 +1,12 @@
 package course
 
-// This file encodes RPCs, and recognizes those of Figure 2 under their usual names.
+// This file encodes RPCs, and reads the values of Figure 2 from the fields that dialect.go has found.
 
 import (
 	"bytes"
 	"encoding/gob"
 	"math"
 	"reflect"
-	"regexp"
-	"strings"
 
 	"ringside/sched"
 )
@@ -29,117 +27,89 @@ type rpc struct {
 	data   []byte
 }
 
-// A namePattern matches the lower-case names of fields, and remembers the matches in each struct.
-type namePattern struct {
-	*regexp.Regexp
-	found map[reflect.Type][]reflect.StructField
-}
-
-func names(pattern string) namePattern {
-	return namePattern{regexp.MustCompile(pattern), map[reflect.Type][]reflect.StructField{}}
-}
-
-var (
-	termNames      = names(`^(leader|candidate|follower|voter|peer|sender|reply|my)?s?(cur|curr|current)?term(id|num)?$`)
-	lastIndexNames = names(`last.*(index|idx)`)
-	lastTermNames  = names(`last.*term`)
-	prevIndexNames = names(`pre.*(index|idx)`)
-	prevTermNames  = names(`pre.*term`)
-	commitNames    = names(`commit`)
-	entriesNames   = names(`entr|log`)
-	grantedNames   = names(`grant|succ|accept|agree|^(is)?(ok|voted?|result)$`)
-	matchNames     = names(`^(last)?(match|durable|stable|saved|stored|persist|sync|ack)`)
-	anyName        = names(``)
-	preVoteNames   = names(`^(is)?pre(vote|election)?$`)
-)
-
-func plainName(name string) string { return strings.ToLower(strings.ReplaceAll(name, "_", "")) }
-
 func isInteger(kind reflect.Kind) bool { return kind >= reflect.Int && kind <= reflect.Uint64 }
-func isBool(kind reflect.Kind) bool    { return kind == reflect.Bool }
-func isStruct(kind reflect.Kind) bool  { return kind == reflect.Struct }
 func isSlice(kind reflect.Kind) bool   { return kind == reflect.Slice }
 
-// field returns the first field with such a name and kind, or the zero Value.
-func (r rpc) field(pattern namePattern, isWanted func(reflect.Kind) bool) (value reflect.Value) {
-	if r.fields.Kind() != reflect.Struct {
-		return value
+func isScalar(kind reflect.Kind) bool {
+	return isInteger(kind) || kind == reflect.Bool || kind == reflect.String
+}
+
+// scalar returns an int, a bool or a string. For a slice, it returns the length.
+func scalar(value reflect.Value) any {
+	switch value.Kind() {
+	case reflect.Bool:
+		return value.Bool()
+	case reflect.String:
+		return value.String()
+	case reflect.Slice:
+		return value.Len()
 	}
-	matches, isKnown := pattern.found[r.fields.Type()]
+	return integer(value, 0)
+}
+
+var fieldsByType = map[reflect.Type][]field{} // the search is slow
+
+// allFields returns the exported scalars and slices.
+func (r rpc) allFields() []field {
+	if !r.fields.IsValid() {
+		return nil
+	}
+	kind := r.fields.Type()
+	if _, isKnown := fieldsByType[kind]; !isKnown {
+		all := fieldsOf(r.fields, func(k reflect.Kind) bool { return isScalar(k) || isSlice(k) })
+		fieldsByType[kind] = filter(all, func(f field) bool { return f.sample.CanInterface() })
+	}
+	return fieldsByType[kind]
+}
+
+// field goes by the path's name, as gob does, because both ends may use different types. The result is zero if the
+// field is missing.
+func (r rpc) field(name string) reflect.Value {
+	for _, f := range r.allFields() {
+		if f.name != name {
+			continue
+		}
+		if value := f.in(r.fields); value.IsValid() {
+			return value
+		}
+		return reflect.Zero(f.sample.Type())
+	}
+	return reflect.Value{}
+}
+
+func (r rpc) read(at location) int {
+	value, _ := scalar(r.field(at.name)).(int)
+	return value - at.offset
+}
+
+// number returns 0 if the value is negative or unknown.
+func (r rpc) number(m member) int {
+	at, isKnown := dialect.methods[r.method].locations[m]
 	if !isKnown {
-		for _, field := range reflect.VisibleFields(r.fields.Type()) {
-			if pattern.MatchString(plainName(field.Name)) {
-				matches = append(matches, field)
-			}
-		}
-		pattern.found[r.fields.Type()] = matches
+		return 0
 	}
-
-	for _, field := range matches {
-		if isWanted(field.Type.Kind()) {
-			value, _ = r.fields.FieldByIndexErr(field.Index)
-			break
-		}
-	}
-	return value
+	return larger(0, r.read(at))
 }
 
-// number returns 0 if the field is negative, or missing as in part A.
-func (r rpc) number(pattern namePattern) int {
-	return larger(0, integer(r.field(pattern, isInteger), 0))
-}
+func (r rpc) has(m mark) bool { return m.isKnown() && scalar(r.field(m.name)) == m.value }
 
-func (r rpc) flag(pattern namePattern) bool {
-	field := r.field(pattern, isBool)
-	return field.IsValid() && field.Bool()
-}
-
-func (r rpc) isGranted() bool { return r.flag(grantedNames) }
-
-// entries returns the slice of entries in an append request, or the zero Value.
-func (r rpc) entries() reflect.Value {
-	if entries := r.field(entriesNames, isSlice); entries.IsValid() {
-		return entries
-	}
-	return rpc{fields: r.field(entriesNames, isStruct)}.field(anyName, isSlice)
-}
-
-// indexFields has the fields of a successful append reply that follow the log, by name. The number is 0 for a last
-// index, and 1 for a next index.
-type indexFields map[string]int
-
-func (known indexFields) learn(request, reply rpc) {
-	last := request.number(prevIndexNames) + length(request.entries())
-	if last <= snapshotInterval { // a term or a peer's number could be equal by chance
-		return
-	}
-	for _, f := range fieldsOf(reply.fields, isInteger) {
-		offset := integer(f.sample, 0) - last
-		if (offset == 0 || offset == 1) && !commitNames.MatchString(f.name) {
-			known[f.name] = larger(known[f.name], offset)
-		}
-	}
-}
+func (r rpc) isGranted() bool { return r.has(dialect.methods[r.method].granted) }
 
 // lastPromised limits what a successful append acknowledges. A follower may reply before it saves, if it says so.
 func (r rpc) lastPromised(known indexFields) int {
-	last := integer(r.field(matchNames, isInteger), math.MaxInt)
-	for _, f := range fieldsOf(r.fields, isInteger) {
-		if offset, isIndex := known[f.name]; isIndex {
-			last = smaller(last, integer(f.sample, 0)-offset)
+	last := math.MaxInt
+	for name, offset := range known {
+		if r.field(name).IsValid() {
+			last = smaller(last, r.read(location{name, offset}))
 		}
 	}
 	return last
 }
 
 func describeRPC(method string, value any) rpc {
-	r, name := rpc{method: method, fields: indirect(reflect.ValueOf(value))}, plainName(method)
-	switch {
-	case strings.Contains(name, "prevote") || strings.Contains(name, "snapshot") || r.flag(preVoteNames):
-	case strings.Contains(name, "vote"):
-		r.kind = voteRPC
-	case strings.Contains(name, "append") || strings.Contains(name, "heartbeat") || r.field(prevIndexNames, isInteger).IsValid():
-		r.kind = appendRPC
+	r := rpc{method: method, fields: indirect(reflect.ValueOf(value))}
+	if u := dialect.methods[method]; !u.binding.isKnown() || r.has(u.binding) {
+		r.kind = u.kind
 	}
 	return r
 }
@@ -161,33 +131,58 @@ func decode(data []byte, value any) {
 	}
 }
 
-// requestBody adds the members by which Ringside recognizes the RPC. The receiver reads only the data.
+// clone returns a copy that the sender cannot change.
+func (r rpc) clone() rpc {
+	r.fields = reflect.New(r.fields.Type()).Elem()
+	decode(r.data, r.fields.Addr().Interface())
+	return r
+}
+
+// with returns a copy in which an integer has another value.
+func (r rpc) with(at location, value int) rpc {
+	r = r.clone()
+	if f := r.field(at.name); f.CanSet() && isInteger(f.Kind()) {
+		f.Set(reflect.ValueOf(value + at.offset).Convert(f.Type()))
+	}
+	return newRPC(r.method, r.fields.Addr().Interface())
+}
+
+var usualNames = map[rpcKind]string{voteRPC: "RequestVote", appendRPC: "AppendEntries"}
+var resultNames = map[rpcKind]string{voteRPC: "voteGranted", appendRPC: "success"}
+
+var requestMembers = map[rpcKind][]member{
+	voteRPC:   {lastLogIndex, lastLogTerm},
+	appendRPC: {prevLogIndex, prevLogTerm, leaderCommit, entryCount},
+}
+
+// requestBody adds the members by which Ringside recognizes the RPC. The receiver reads only "op" and "data".
 func (r rpc) requestBody(id int64) body {
-	b := body{"type": r.method, "msg_id": id, "term": r.number(termNames), "data": r.data}
-	switch r.kind {
-	case voteRPC:
-		b["lastLogIndex"], b["lastLogTerm"] = r.number(lastIndexNames), r.number(lastTermNames)
-	case appendRPC:
-		b["prevLogIndex"], b["prevLogTerm"] = r.number(prevIndexNames), r.number(prevTermNames)
-		b["leaderCommit"], b["entries"] = r.number(commitNames), nil
-		if entries := r.entries(); entries.IsValid() {
-			b["entries"] = make([]int, entries.Len())
+	b := body{"type": r.method, "op": r.method, "msg_id": id, "term": r.number(requestTerm), "data": r.data}
+	if r.kind != otherRPC {
+		b["type"] = usualNames[r.kind]
+	}
+
+	u := dialect.methods[r.method]
+	for _, m := range requestMembers[r.kind] {
+		if _, isKnown := u.locations[m]; isKnown || !u.describesLog {
+			b[string(m)] = r.number(m)
 		}
+	}
+
+	if count, hasEntries := b[string(entryCount)].(int); hasEntries {
+		b[string(entryCount)] = make([]int, count)
 	}
 	return b
 }
 
 func (r rpc) replyBody(id int64, requestTerm int) body {
-	b := body{"type": r.method + "Reply", "in_reply_to": id, "term": r.number(termNames), "data": r.data}
+	b := body{"type": r.method + "Reply", "in_reply_to": id, "term": r.number(replyTerm), "data": r.data}
 	if b["term"] == 0 { // many solutions set the term only if it is higher
 		b["term"] = requestTerm
 	}
 
-	hasResult := r.field(grantedNames, isBool).IsValid()
-	if r.kind == voteRPC && hasResult {
-		b["voteGranted"] = r.isGranted()
-	} else if r.kind == appendRPC && hasResult {
-		b["type"], b["success"] = "AppendEntriesReply", r.isGranted()
+	if r.kind != otherRPC && dialect.methods[r.method].granted.isKnown() {
+		b["type"], b[resultNames[r.kind]] = usualNames[r.kind]+"Reply", r.isGranted()
 	}
 	return b
 }

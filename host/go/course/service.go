@@ -133,7 +133,7 @@ func (p *peer) restore(snapshot []byte) {
 // needsExactOrder returns true if the course's snapshot tests accept only the next index. Those of 2021 ignored
 // old commands, and there were none before.
 func (p *peer) needsExactOrder() bool {
-	_, takesSnapshots := p.raft.(snapshotter)
+	takesSnapshots := p.snapshotMethod().IsValid()
 	_, mayBeFrom2021 := p.raft.(installer)
 	return p.checksOrder && takesSnapshots && p.appliesSnapshots && (HasStrictTester || !mayBeFrom2021)
 }
@@ -169,8 +169,8 @@ func (p *peer) applyCommand(index int, c command) {
 }
 
 func (p *peer) takeSnapshot() {
-	raft, found := p.raft.(snapshotter)
-	if !found {
+	method := p.snapshotMethod()
+	if !method.IsValid() {
 		sched.Warn("snapshots are not tested, because Raft has no method Snapshot(index int, snapshot []byte)")
 		return
 	}
@@ -180,7 +180,8 @@ func (p *peer) takeSnapshot() {
 	}
 
 	log, _ := p.readLog()
-	raft.Snapshot(p.applied, newSnapshot(&p.store, position{p.applied, log.at(p.applied).term}))
+	snapshot := newSnapshot(&p.store, position{p.applied, log.at(p.applied).term})
+	method.Call([]reflect.Value{reflect.ValueOf(p.applied), reflect.ValueOf(snapshot)})
 	p.checkDiscarded()
 }
 

@@ -5,8 +5,6 @@ package course
 import (
 	"fmt"
 	"hash/crc32"
-	"reflect"
-	"regexp"
 
 	"ringside"
 	"ringside/sched"
@@ -16,8 +14,7 @@ import (
 // so it follows the entries by their contents.
 type witness struct {
 	*ringside.Conn
-	peer       *peer
-	roleFields []field
+	peer *peer
 
 	values         map[string]any
 	entries        map[instance]bool
@@ -40,18 +37,9 @@ func instances(list []entry) (result []instance) {
 	return result
 }
 
-var roleNames = regexp.MustCompile(`(state|role|status|identity|isleader)(\.v)?$`)
-
 func (w *witness) watch() {
 	w.values, w.sent = map[string]any{}, map[int]string{}
 	w.added, w.deleted = map[instance]string{}, map[instance]string{}
-
-	isScalar := func(kind reflect.Kind) bool { return isInteger(kind) || isBool(kind) || kind == reflect.String }
-	for _, f := range fieldsOf(reflect.ValueOf(w.peer.raft), isScalar) {
-		if roleNames.MatchString(f.name) {
-			w.roleFields = append(w.roleFields, f)
-		}
-	}
 
 	w.look()
 	sched.Watch.Write = w.look
@@ -70,8 +58,8 @@ func (w *witness) look() {
 	vote, _ := g.vote.read(r)
 	commit, _ := g.commit.read(r)
 	role := ""
-	for _, f := range w.roleFields {
-		role += fmt.Sprintf("%#v ", f.of(r))
+	for _, guess := range g.roles {
+		role += fmt.Sprintf("%#v ", guess.of(r))
 	}
 
 	w.compare("term", term)

@@ -1,0 +1,403 @@
+package course
+
+// This file learns what the student's RPCs mean. It compares their fields with what GetState, Start and ApplyMsg
+// have shown in a rehearsal. Raft may have bugs, so the field that agrees most often wins. A name only breaks ties,
+// and fills the gaps that a broken Raft leaves.
+
+import (
+	"bytes"
+	"reflect"
+	"regexp"
+	"strings"
+)
+
+// dialect is set once, by rehearse.
+var dialect struct {
+	methods     map[string]usage
+	hidesLeader bool // no RPC tells a follower who leads
+}
+
+// A usage describes the requests and replies of one method.
+type usage struct {
+	kind         rpcKind
+	locations    map[member]location
+	binding      mark // of a vote request, if pre-votes use the same method
+	granted      mark // of a reply
+	describesLog bool // otherwise, the members that describe a log are 0
+}
+
+// A member is a number of Figure 2, as docs/node-protocol.md calls it.
+type member string
+
+const (
+	requestTerm  member = "term"
+	replyTerm    member = "replyTerm"
+	lastLogIndex member = "lastLogIndex"
+	lastLogTerm  member = "lastLogTerm"
+	prevLogIndex member = "prevLogIndex"
+	prevLogTerm  member = "prevLogTerm"
+	leaderCommit member = "leaderCommit"
+	entryCount   member = "entries"
+)
+
+// A location is a field that contains a value plus an offset.
+type location struct {
+	name   string
+	offset int
+}
+
+// A mark is the value that a field has in some messages, and not in the others.
+type mark struct {
+	name  string
+	value any
+}
+
+func (m mark) isKnown() bool { return m.value != nil }
+
+// ---- Names ----
+
+type hint struct{ *regexp.Regexp }
+
+func newHint(pattern string) hint { return hint{regexp.MustCompile(pattern)} }
+
+// matches ignores case and underscores.
+func (h hint) matches(name string) bool {
+	return h.MatchString(strings.ToLower(strings.ReplaceAll(name, "_", "")))
+}
+
+var (
+	termHint    = newHint(`\.(leader|candidate|follower|voter|peer|sender|reply|my)?s?(cur|curr|current)?term(id|num|number)?$`)
+	grantedHint = newHint(`grant|succ|accept|agree|\.(is)?(ok|voted?|result)$`)
+	preVoteHint = newHint(`pre(vote|election)`)
+	kindHints   = map[rpcKind]hint{voteRPC: newHint(`vote`), appendRPC: newHint(`append|heartbeat`)}
+	memberHints = map[member]hint{
+		requestTerm:  termHint,
+		replyTerm:    termHint,
+		lastLogIndex: newHint(`last.*(index|idx)`),
+		lastLogTerm:  newHint(`last.*term`),
+		prevLogIndex: newHint(`pre.*(index|idx)`),
+		prevLogTerm:  newHint(`pre.*term`),
+		leaderCommit: newHint(`commit`),
+		entryCount:   newHint(`entr|log`),
+	}
+)
+
+// ---- Evidence ----
+
+// An exchange is an RPC of the rehearsal, with the state of its sender.
+type exchange struct {
+	from           int
+	request, reply rpc // the reply has no data if the request was lost
+	applied        int
+
+	term     int // nobody until GetState has told it
+	isLeader bool
+	isLate   bool // GetState was blocked when the request was sent
+	mayWin   bool // the term had no leader yet
+}
+
+// A reign is a term that has a leader.
+type reign struct {
+	leader  int
+	first   int // the first index that Start has returned, or 0
+	applied int // the last index that the leader has applied
+}
+
+func (r *rehearsal) isCampaign(e *exchange) bool {
+	won := r.reigns[e.term]
+	return won != nil && won.leader == e.from && e.mayWin && !e.isLeader
+}
+
+// carried returns the first index and the number of the entries in a request.
+func (r *rehearsal) carried(e *exchange) (first, count int) {
+	for c, at := range r.started {
+		if at.index == 0 || !bytes.Contains(e.request.data, []byte(c)) {
+			continue
+		}
+		if count++; count == 1 || at.index < first {
+			first = at.index
+		}
+	}
+	return first, count
+}
+
+// termAt returns the term of an entry in the log of a later term's leader.
+func (r *rehearsal) termAt(index, later int) int {
+	for term := later; term > 0; term-- {
+		if won := r.reigns[term]; won != nil && won.first != 0 && won.first <= index {
+			return term
+		}
+	}
+	return 0
+}
+
+func filter[T any](list []T, isWanted func(T) bool) (wanted []T) {
+	for _, item := range list {
+		if isWanted(item) {
+			wanted = append(wanted, item)
+		}
+	}
+	return wanted
+}
+
+// A sample is a message in which a member must be in a range.
+type sample struct {
+	message   rpc
+	low, high int
+}
+
+// A lesson is the study of one method.
+type lesson struct {
+	*rehearsal
+	usage
+	all, campaigns, orders []*exchange // orders are sent by a leader
+	samples                map[member][]sample
+}
+
+func (l *lesson) expect(m member, message rpc, value int) {
+	l.samples[m] = append(l.samples[m], sample{message, value, value})
+}
+
+// ---- Conclusions ----
+
+// learnDialect needs the cluster for more experiments.
+func (r *rehearsal) learnDialect() {
+	methods, hasAppends := map[string]usage{}, false
+	for _, first := range r.exchanges {
+		name := first.request.method
+		if _, isKnown := methods[name]; !isKnown {
+			methods[name] = r.study(name)
+			hasAppends = hasAppends || methods[name].kind == appendRPC
+		}
+	}
+
+	mayBeSilentLeader := len(r.reigns) > 0 && !r.isComplete
+	dialect.methods, dialect.hidesLeader = methods, !hasAppends && !mayBeSilentLeader
+}
+
+func (r *rehearsal) study(method string) usage {
+	l := lesson{rehearsal: r, usage: usage{locations: map[member]location{}}, samples: map[member][]sample{}}
+	l.all = filter(r.exchanges, func(e *exchange) bool { return e.request.method == method })
+	l.campaigns = filter(l.all, r.isCampaign)
+	l.orders = filter(l.all, func(e *exchange) bool { return e.isLeader })
+
+	l.kind = l.findKind(method)
+	l.sampleRequests()
+	l.locate(requestTerm, l.all[0].request)
+	for _, m := range requestMembers[l.kind] {
+		l.locate(m, l.all[0].request)
+	}
+	if _, hasTerm := l.locations[requestTerm]; !hasTerm {
+		return usage{}
+	}
+
+	l.studyReplies()
+	if l.kind == voteRPC && !(l.granted.isKnown() && l.excludePreVotes()) {
+		l.kind = otherRPC
+	}
+	return l.usage
+}
+
+func (l *lesson) findKind(method string) rpcKind {
+	won, hasEntries, hasSnapshots := map[int]bool{}, false, false
+	for _, e := range l.campaigns {
+		won[e.term] = true
+	}
+	for _, e := range l.orders {
+		_, count := l.carried(e)
+		last, _ := parseSnapshot(e.request.data)
+		hasEntries, hasSnapshots = hasEntries || count > 0 && last.index == 0, hasSnapshots || last.index > 0
+	}
+
+	isForLeaders := 4*len(l.orders) >= 3*len(l.all)
+	switch {
+	case isForLeaders && (hasEntries || !hasSnapshots):
+		return appendRPC
+	case len(won) == len(l.reigns) && len(won) > 0:
+		return voteRPC
+	case l.isComplete || preVoteHint.matches(method):
+		return otherRPC
+	case kindHints[voteRPC].matches(method):
+		return voteRPC
+	case kindHints[appendRPC].matches(method):
+		return appendRPC
+	}
+	return otherRPC
+}
+
+func (l *lesson) sampleRequests() {
+	isSampled := map[int]bool{} // after a leader's first append, prevLogTerm is soon equal to the term
+	for _, e := range l.all {
+		switch {
+		case e.term == nobody || isSampled[e.term]:
+		case l.kind == otherRPC && !e.isLeader: // a pre-vote names the next term
+			l.samples[requestTerm] = append(l.samples[requestTerm], sample{e.request, e.term, e.term + 1})
+		case l.kind != voteRPC || l.isCampaign(e):
+			l.expect(requestTerm, e.request, e.term)
+			isSampled[e.term] = l.kind == appendRPC
+		}
+	}
+
+	for _, e := range l.campaigns {
+		if first := l.reigns[e.term].first; first != 0 {
+			l.describesLog = true
+			l.expect(lastLogIndex, e.request, first-1)
+			l.expect(lastLogTerm, e.request, l.termAt(first-1, e.term))
+		}
+	}
+
+	for _, e := range l.orders {
+		if first, count := l.carried(e); count > 0 {
+			l.describesLog = true
+			l.expect(entryCount, e.request, count)
+			l.expect(prevLogIndex, e.request, first-1)
+			l.expect(prevLogTerm, e.request, l.termAt(first-1, e.term))
+			l.samples[leaderCommit] = append(l.samples[leaderCommit], sample{e.request, e.applied, l.reigns[e.term].applied})
+		}
+	}
+}
+
+// locate chooses the free field that fits most samples. The specimen is any message of this type.
+func (l *lesson) locate(m member, specimen rpc) {
+	samples, offsets := l.samples[m], []int{0}
+	if m == prevLogIndex || m == lastLogIndex {
+		offsets = []int{0, 1, -1}
+	}
+	isTerm := m == requestTerm || m == replyTerm // the other members only describe a message
+	trustsName := !isTerm || !l.isComplete || len(samples) == 0
+	needed := len(samples)/2 + 1
+	if isTerm {
+		needed = len(samples)*3/4 + 1
+	}
+
+	best := 0
+	for _, f := range specimen.allFields() {
+		hasKind := isInteger(f.sample.Kind()) && m != entryCount || isSlice(f.sample.Kind()) && m == entryCount
+		if !hasKind || m != replyTerm && l.isTaken(f.name) {
+			continue
+		}
+
+		for _, offset := range offsets {
+			at, score := location{f.name, offset}, 0
+			fitting := filter(samples, func(s sample) bool { return s.message.read(at) >= s.low && s.message.read(at) <= s.high })
+			if len(fitting) >= needed {
+				score = 2 * len(fitting)
+			}
+			if memberHints[m].matches(f.name) && (score > 0 || trustsName) {
+				score++
+			}
+			if score > best {
+				best, l.locations[m] = score, at
+			}
+		}
+	}
+}
+
+func (l *lesson) isTaken(name string) bool {
+	for _, at := range l.locations {
+		if at.name == name {
+			return true
+		}
+	}
+	return false
+}
+
+// studyReplies assumes that most replies to winners and leaders are positive, and provokes negative ones.
+func (l *lesson) studyReplies() {
+	answered := filter(l.all, func(e *exchange) bool { return e.reply.data != nil })
+	if len(answered) == 0 {
+		return
+	}
+
+	var positive []rpc
+	for _, e := range answered {
+		if l.kind == voteRPC && l.isCampaign(e) || l.kind == appendRPC && e.isLeader {
+			positive = append(positive, e.reply)
+		}
+	}
+	negative := l.provokeRefusals()
+
+	l.locate(replyTerm, answered[0].reply)
+	l.granted = findMark(answered[0].reply, positive, negative, grantedHint)
+}
+
+// excludePreVotes returns false if it cannot tell them from votes. Only a pre-vote can be sent in term 0.
+func (l *lesson) excludePreVotes() bool {
+	var votes, preVotes []rpc
+	for _, e := range l.all {
+		if e.term == 0 {
+			preVotes = append(preVotes, e.request)
+		} else if l.isCampaign(e) {
+			votes = append(votes, e.request)
+		}
+	}
+	if preVotes == nil || votes == nil {
+		return preVotes == nil
+	}
+
+	l.binding = findMark(preVotes[0], votes, preVotes, preVoteHint)
+	return l.binding.isKnown()
+}
+
+// findMark returns the value that most positive messages have, and the fewest negative ones.
+func findMark(specimen rpc, positive, negative []rpc, name hint) (best mark) {
+	bestScore := 0
+	for _, f := range specimen.allFields() {
+		m, count := commonest(f.name, positive)
+		excluded := len(filter(negative, func(r rpc) bool { return !r.has(m) }))
+
+		isFlag := f.sample.Kind() == reflect.Bool
+		isUsual := isScalar(f.sample.Kind()) && 3*count >= 2*len(positive)
+		isNamed := isFlag && m.value == true && name.matches(f.name)
+		separates := excluded > 0 && (isFlag || excluded == len(negative))
+		if !isUsual || !isNamed && !separates {
+			continue
+		}
+
+		score := 0 // each criterion outweighs all later ones
+		for _, criterion := range []int{excluded, bit(isFlag), count, bit(isNamed)} {
+			score = score*(len(positive)+2) + criterion
+		}
+		if score > bestScore {
+			best, bestScore = m, score
+		}
+	}
+	return best
+}
+
+// commonest returns a field's most frequent value and its count. Without messages, that value is true.
+func commonest(name string, messages []rpc) (mark, int) {
+	var best any = true
+	counts := map[any]int{}
+	for _, message := range messages {
+		value := scalar(message.field(name))
+		if counts[value]++; counts[value] > counts[best] {
+			best = value
+		}
+	}
+	return mark{name, best}, counts[best]
+}
+
+func bit(isSet bool) int {
+	if isSet {
+		return 1
+	}
+	return 0
+}
+
+// dialectWarnings names the checks that lack an RPC.
+func dialectWarnings(p part) (warnings []string) {
+	const prefix = "not checked, because a trial run could not interpret the RPCs: "
+	hasAcks := false
+	for _, u := range dialect.methods {
+		hasAcks = hasAcks || u.kind == appendRPC && u.granted.isKnown()
+	}
+
+	if dialect.hidesLeader {
+		warnings = append(warnings, prefix+"whom a peer follows, and whether only leaders send entries")
+	}
+	if !hasAcks && p.persists() {
+		warnings = append(warnings, prefix+"whether a follower saves entries before it acknowledges them")
+	}
+	return warnings
+}
