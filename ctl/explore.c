@@ -1,4 +1,5 @@
 /* ctl/explore.c - `ringside explore`: try every order of events in a small cluster. */
+#include "base/process/interrupt.h"
 #include "base/text.h"
 #include "cluster/explore/explore_describe.h"
 #include "cluster/explore/explore_plan.h"
@@ -49,6 +50,7 @@ static err_t parse_bug(const char *name, void *context)
     line->bug = bug_find(name);
     if (line->bug == NULL) return ERR_INPUT;
     bug_rules(line->bug, &line->options.rules);
+    interrupt_catch();
     if (memcmp(&line->options.rules, &rules_raft, sizeof(rules_raft)) != 0) return ERR_OK;
     return err_set(ERR_INPUT,
                    "--bug %s: this bug is outside the Raft core, so explore cannot find it; "
@@ -132,6 +134,11 @@ static void print_end(const struct explore_result *result, const struct explore_
                "violation found in any sequence of up to %u events\n",
                STATE_ENTRIES, STATE_TERMS, STATE_CONFIGURATIONS, result->depth);
         break;
+    case EXPLORED_INTERRUPTED:
+        printf("incomplete: a signal has arrived; no violation found in any sequence of up to %u "
+               "events\n",
+               result->depth);
+        break;
     case EXPLORED_VIOLATION: break;
     }
 }
@@ -185,6 +192,8 @@ static int run(struct command_line *line, bool is_terminal)
     if (result.end == EXPLORED_VIOLATION) explore_describe(stdout, options, &result);
     print_end(&result, options);
     print_statistics(&result);
+    if (result.end == EXPLORED_INTERRUPTED && interrupt_check() != ERR_OK)
+        return subcommand_fail("explore");
     if (result.end != EXPLORED_VIOLATION && result.elections == 0) {
         err_set(ERR_INPUT, "nothing was tested: no leader can be elected within these limits");
         return subcommand_fail("explore");

@@ -75,5 +75,6 @@ int run_main(int argc, char **argv)
     };
 
     int first = options_parse(&syntax, rows, argc, argv);
-    return first < 0 ? EXIT_INPUT : run(&options, name, argv + first, (size_t)(argc - first));
+    return first < 0 ? suite_refuse(argc, argv)
+                     : run(&options, name, argv + first, (size_t)(argc - first));
 }

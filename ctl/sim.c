@@ -3,9 +3,11 @@
 #include "cluster/sim/runner.h"
 #include "ctl/modes/course_mode.h"
 #include "ctl/modes/sim_mode.h"
+#include "ctl/runner/summary_json.h"
 #include "ctl/subcommands.h"
 
 #include <limits.h>
+#include <sys/stat.h>
 
 struct command_line {
     struct test_options options;
@@ -34,12 +36,12 @@ static err_t check_tests(struct command_line *line)
 {
     const char *argument = plan_argument(line);
     if (argument != NULL) return err_set(ERR_INPUT, "--tests cannot be combined with %s", argument);
+    if (shared_options_check_node(&line->options.shared) != ERR_OK) return ERR_INPUT;
     if (!subject_has(line->options.shared.subject.kind, HAS_PARTS) || !line->options.has_seeds)
         return err_set(ERR_INPUT, "--tests requires --course and --seeds, for example: ringside "
                                   "sim --course . --tests 3A --seeds 1..100");
 
-    err_t err = shared_options_check_node(&line->options.shared);
-    return err == ERR_OK ? test_options_check(&line->options, 0) : err;
+    return test_options_check(&line->options, 0);
 }
 
 static int run_tests(struct command_line *line)
@@ -52,15 +54,40 @@ static int run_tests(struct command_line *line)
 
 /* ---- shards ---- */
 
+/* Return an option that only the shards can follow, or NULL if there is none. */
+static const char *shard_option(const struct test_options *options)
+{
+    if (options->shared.ignored.count > 0) return "--ignore";
+    if (options->has_seeds) return "--seeds";
+    if (options->has_seed) return "--seed";
+    if (options->shard_text != NULL) return "--shard";
+    if (options->shared.bug != NULL) return "--bug";
+    if (options->shared.log_path != NULL) return "--log";
+    return single_plan_option(&options->shared);
+}
+
+static err_t check_merge(const struct command_line *line)
+{
+    const char *option = shard_option(&line->options), *json = line->options.json_path;
+    if (line->argument_count == 0)
+        return err_set(ERR_INPUT,
+                       "--merge expects files, for example: ringside sim --merge result-*.json");
+    if (option != NULL)
+        return err_set(ERR_INPUT, "%s changes the runs; give it to each shard instead of --merge",
+                       option);
+
+    struct stat file;
+    if (json != NULL && stat(json, &file) == 0 && S_ISREG(file.st_mode) &&
+        summary_file_shards(json) > 1)
+        return err_set(ERR_INPUT, "--json would replace %s, which is a shard; choose another name",
+                       json);
+    return suite_begin(&line->options);
+}
+
 static int merge(const struct command_line *line)
 {
-    if (line->argument_count == 0)
-        err_set(ERR_INPUT,
-                "--merge expects files, for example: ringside sim --merge result-*.json");
-    else if (line->options.shared.ignored.count > 0)
-        err_set(ERR_INPUT, "--ignore changes the runs; give it to each shard instead of --merge");
-    else return suite_merge(&line->options, line->arguments, line->argument_count);
-    return subcommand_fail("sim");
+    if (check_merge(line) != ERR_OK) return subcommand_fail("sim");
+    return suite_merge(&line->options, line->arguments, line->argument_count);
 }
 
 /* ---- plans ---- */
@@ -179,11 +206,11 @@ int sim_main(int argc, char **argv)
     };
 
     int first = options_parse(&syntax, rows, argc, argv);
-    if (first < 0) return EXIT_INPUT;
+    if (first < 0) return suite_refuse(argc, argv);
     line.arguments = argv + first;
     line.argument_count = (size_t)(argc - first);
 
+    if (line.should_merge && line.tests == NULL) return merge(&line);
     if (suite_begin(options) != ERR_OK) return subcommand_fail("sim");
-    if (line.tests != NULL) return run_tests(&line);
-    return line.should_merge ? merge(&line) : run_plans(&line);
+    return line.tests != NULL ? run_tests(&line) : run_plans(&line);
 }

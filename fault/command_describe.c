@@ -140,7 +140,6 @@ bool command_is_fault(const struct command *command)
     case VERB_KILL: return command->kill_point != KILL_OFF;
     case VERB_SLOW_DISK: return command->time_ns > 0;
     case VERB_FAIL_DISK: return command->disk_errno != 0;
-    case VERB_SKEW: return command->rate_ppm != PPM;
     default: return true;
     }
 }

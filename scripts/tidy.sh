@@ -28,6 +28,8 @@ for folder in $product; do
     before="${before:+$before|}$folder/"
     may_include $folder "$before"
 done
+grep -nE "^# +include|^#include (<($(echo $product tests | tr ' ' '|'))/|\".*\.\./)" $files |
+    sed 's|^|write #include "FOLDER/FILE.h": |' >>"$found"
 # The finer rules. The checkers share no code with the peers, and the dashboard only reads a cluster.
 may_include 'base/*.[ch]'   'base/[a-z_]+\.h'
 may_include node/core       'base/|node/core/'

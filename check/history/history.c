@@ -4,6 +4,7 @@
 #include "base/text.h"
 
 #include <errno.h>
+#include <fnmatch.h>
 #include <jansson.h>
 #include <stdlib.h>
 #include <string.h>
@@ -20,6 +21,24 @@ struct interned_string {
     bool add_failed; /* uthash ran out of memory while adding this string */
     char bytes[];
 };
+
+err_t history_check_member(const char *name)
+{
+    static const char pattern[] = "@(?*key*|key?*|?(*[-_:])@(table|bucket|namespace|ns|collection|"
+                                  "database|db|register|object|"
+                                  "row|column|tenant|shard|partition|region|group|topic|queue|"
+                                  "stream|path)?(?([-_])@(id|name)))";
+    bool is_the_key = strcmp(name + (name[0] == ':'), "key") == 0;
+    if (is_the_key || fnmatch(pattern, name, FNM_EXTMATCH | FNM_CASEFOLD) != 0) return ERR_OK;
+
+    char shown[40];
+    snprintf(shown, sizeof(shown), "%s", name);
+    text_make_printable(shown);
+    return err_set(
+        ERR_INPUT,
+        "unknown field \"%s\" (move it into the key if it is a part of it, or else remove it)",
+        shown);
+}
 
 bool operation_may_write(const struct operation *operation)
 {

@@ -77,6 +77,9 @@ struct history {
     struct peer_error read_error; /* the last error that a get has received, if any */
 };
 
+/* Return ERR_INPUT if the name of a member, other than `key`, suggests that it is a part of the
+ * key. */
+err_t history_check_member(const char *name);
 /* Return true if the operation changed its key, or may have done so. */
 bool operation_may_write(const struct operation *operation);
 /* Get how long the client has waited: for a success, until it gave up, or until the load or the run

@@ -193,6 +193,11 @@ static err_t read_result(struct converter *converter, const json_t *event,
     struct history *history = converter->history;
     struct operation result = { 0 };
     err_t err = read_arguments(converter, event, &result);
+
+    const char *name;
+    json_t *value;
+    json_object_foreach ((json_t *)(uintptr_t)event, name, value)
+        if (err == ERR_OK) err = history_check_member(name);
     if (err != ERR_OK) return err;
 
     /* Unlike history_intern(), this respects the memory limit. */

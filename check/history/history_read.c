@@ -211,18 +211,12 @@ static bool is_blank(const char *line, size_t length)
 }
 
 /* Version 1.0 ignores unknown fields, so refuse only those that usually tell registers apart. */
-static err_t check_other_fields(const json_t *line)
+static err_t check_other_fields(json_t *line)
 {
-    static const char *const names[] = { "table",      "bucket",   "namespace", "keyspace",
-                                         "collection", "database", "db",        "register",
-                                         "object",     "row",      "column",    "subkey",
-                                         "tenant" };
-    for (size_t i = 0; i < COUNT(names); i++)
-        if (json_object_get(line, names[i]) != NULL)
-            return err_set(ERR_INPUT,
-                           "unknown field \"%s\" (move it into the key if it is a part of it, or "
-                           "else remove it)",
-                           names[i]);
+    const char *name;
+    json_t *value;
+    json_object_foreach (line, name, value)
+        if (history_check_member(name) != ERR_OK) return ERR_INPUT;
     return ERR_OK;
 }
 

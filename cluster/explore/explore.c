@@ -2,6 +2,7 @@
  * begins the next one (E1). */
 #include "cluster/explore/explore.h"
 
+#include "base/process/interrupt.h"
 #include "cluster/explore/byte_queue.h"
 #include "cluster/explore/fingerprint.h"
 #include "cluster/explore/visited.h"
@@ -258,6 +259,10 @@ static bool expand_frontier(struct state_search *search)
         }
         byte_queue_drop_chunk(&search->pool, &search->frontier);
         report_progress(search);
+        if (interrupt_has_arrived()) {
+            search->result->end = EXPLORED_INTERRUPTED;
+            return false;
+        }
     }
     return true;
 }

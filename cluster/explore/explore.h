@@ -46,7 +46,8 @@ enum explore_end {
     EXPLORED_DEPTH,
     EXPLORED_VIOLATION,
     EXPLORED_OUT_OF_MEMORY,
-    EXPLORED_TOO_LARGE
+    EXPLORED_TOO_LARGE,
+    EXPLORED_INTERRUPTED /* see base/process/interrupt.h */
 };
 struct explore_result {
     enum explore_end end;

@@ -311,8 +311,7 @@ err_t run_plan(const struct run_config *config, const char *path, const struct p
     if (missed > 0)
         tap_comment(steps, "%llu events were missed; the recording and the diagram lack them",
                     U(missed));
-    const char *record_path = err == ERR_OK ? config->shared.record_path : NULL;
-    if (recorder_close(&recorder, record_path) != ERR_OK && err == ERR_OK)
+    if (recorder_close(&recorder, config->shared.record_path) != ERR_OK && err == ERR_OK)
         snprintf(outcome->file_error, sizeof(outcome->file_error), "%s", err_context());
     return err;
 }

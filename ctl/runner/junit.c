@@ -2,6 +2,7 @@
 #include "ctl/runner/junit.h"
 
 #include <stdlib.h>
+#include <string.h>
 
 static const char *const elements[] = {
     [JUNIT_FAILED] = "failure", [JUNIT_ERROR] = "error", [JUNIT_SKIPPED] = "skipped"
@@ -105,6 +106,17 @@ void junit_write_suite(FILE *file, const char *name, const struct summary *summa
     fputs("</testsuite>\n", file);
 }
 
+bool junit_is_own_file(const char *path)
+{
+    char start[sizeof(JUNIT_BEGIN) - 1];
+    FILE *file = fopen(path, "re");
+    if (file == NULL) return false;
+
+    bool is_read = fread(start, sizeof(start), 1, file) == 1;
+    fclose(file);
+    return is_read && memcmp(start, JUNIT_BEGIN, sizeof(start)) == 0;
+}
+
 char *junit_document(const char *name, const struct summary *summary)
 {
     struct junit_case *cases = xcalloc(summary->test_count, sizeof(*cases));
@@ -122,6 +134,7 @@ char *junit_document(const char *name, const struct summary *summary)
     CHECK_ALLOCATED(file);
     fputs(JUNIT_BEGIN, file);
     junit_write_suite(file, name, summary, cases);
+    if (summary->stop >= STOP_ERROR) fputs(JUNIT_INCOMPLETE, file);
     fputs(JUNIT_END, file);
     CHECK(fclose(file) == 0);
 

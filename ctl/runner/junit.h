@@ -5,7 +5,7 @@
 
 #include "ctl/runner/summary.h"
 
-#define JUNIT_BEGIN "<?xml version=\"1.0\" encoding=\"UTF-8\"?>\n<testsuites>\n"
+#define JUNIT_BEGIN "<?xml version=\"1.0\" encoding=\"UTF-8\"?>\n<testsuites name=\"Ringside\">\n"
 #define JUNIT_END "</testsuites>\n"
 #define JUNIT_INCOMPLETE                                                                           \
     "<testsuite name=\"ringside\" tests=\"1\" errors=\"1\"><testcase name=\"all tests\">"          \
@@ -23,6 +23,8 @@ struct junit_case junit_case(enum junit_status status, const char *message);
 /* Write one <testsuite>. `cases` has an element for each test. */
 void junit_write_suite(FILE *file, const char *name, const struct summary *summary,
                        const struct junit_case *cases);
+/* Return true if the file begins like those that Ringside writes. */
+bool junit_is_own_file(const char *path);
 /* Return a whole document with one suite. The caller frees it. */
 char *junit_document(const char *name, const struct summary *summary);
 

@@ -44,9 +44,37 @@ static err_t write_file(const char *option, const char *path, char *text, bool i
 
 err_t suite_begin(const struct test_options *options)
 {
+    if (options->shows_plans) return ERR_OK;
+
     err_t err = write_file("--json", options->json_path, xstrdup(SUMMARY_JSON_PENDING), false);
     if (err != ERR_OK) return err;
     return write_file("--junit", options->junit_path, xstrdup(JUNIT_PENDING), false);
+}
+
+/* Return the value of the option `name`, which includes its dashes, or NULL. */
+static const char *find_value(int argc, char *const *argv, const char *name)
+{
+    size_t length = strlen(name);
+    for (int i = argc - 1; i > 0; i--) {
+        if (strcmp(argv[i], name) == 0) return i + 1 < argc ? argv[i + 1] : "";
+        if (strncmp(argv[i], name, length) == 0 && argv[i][length] == '=')
+            return argv[i] + length + 1;
+    }
+    return NULL;
+}
+
+int suite_refuse(int argc, char *const *argv)
+{
+    const char *json = find_value(argc, argv, "--json"), *junit = find_value(argc, argv, "--junit");
+    bool may_be_input = find_value(argc, argv, "--merge") != NULL || strcmp(argv[0], "grade") == 0;
+
+    struct test_options stale = { 0 };
+    if (json != NULL && !may_be_input && can_be_rewritten(json) && summary_file_shards(json) > 0)
+        stale.json_path = json;
+    if (junit != NULL && can_be_rewritten(junit) && junit_is_own_file(junit))
+        stale.junit_path = junit;
+    suite_begin(&stale);
+    return EXIT_INPUT;
 }
 
 static err_t write_results(const struct test_options *options, const struct summary *summary,

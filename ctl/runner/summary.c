@@ -137,6 +137,7 @@ void totals_add(struct totals *sum, const struct totals *part)
     sum->runs += part->runs;
     sum->skipped += part->skipped;
     sum->tested += part->tested;
+    sum->has_untested_shard |= part->has_untested_shard;
     sum->seconds = MAX_OF(sum->seconds, part->seconds);
 
     sum->hash += part->hash;
@@ -185,14 +186,16 @@ const char *test_verdict_name(enum test_verdict verdict)
 
 static enum test_verdict judge(const struct summary *summary, const struct totals *totals)
 {
-    bool is_cut_short = summary->stop >= STOP_ERROR && totals->runs < totals->planned;
+    bool is_total = totals->name == NULL;
+    bool is_cut_short = summary->stop >= STOP_ERROR && (is_total || totals->runs < totals->planned);
     /* Among the course's tests, one may skip itself or have a known failure. */
-    bool must_test = !summary->is_foreign || totals->name == NULL;
+    bool must_test = !summary->is_foreign || is_total;
 
     if (totals->failures.seed_count > 0) return TEST_FAILED;
     if (is_cut_short) return TEST_INCOMPLETE; /* (TV2) */
     if (totals->runs == 0) return TEST_NOT_RUN;
     if (totals_inconclusive(totals) == totals->runs) return TEST_INCONCLUSIVE;
+    if (totals->has_untested_shard) return TEST_UNTESTED;
     if (totals->tested == 0) return must_test ? TEST_UNTESTED : TEST_NOT_RUN;
     if (summary->is_strict && warning_list_first(&totals->warnings) != NULL) return TEST_WARNED;
     return TEST_PASSED;
@@ -224,6 +227,7 @@ int summary_exit_code(const struct summary *summary, const struct totals *totals
 
 static const char *untested_reason(const struct totals *totals)
 {
+    if (totals->tested > 0) return "nothing was tested in one of the shards";
     if (totals->skipped == totals->runs) return "nothing was tested: every run was skipped";
     return "nothing was tested: no run got past an ignored failure";
 }

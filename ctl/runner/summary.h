@@ -24,6 +24,7 @@ struct totals {
     uint64_t planned;         /* number of jobs in this shard */
     uint64_t runs;            /* number of jobs that have ended */
     uint64_t skipped, tested; /* of those; see (TV1) */
+    bool has_untested_shard;  /* a merged shard has failed for that reason */
     uint64_t hash;            /* the sum of all runs' hashes; 0 in real time */
     uint64_t counts[COUNT_PRINTED];
     struct coverage coverage; /* what the nodes have reported in any run */

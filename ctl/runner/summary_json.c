@@ -193,10 +193,10 @@ static bool unpack_warnings(struct warning_list *list, const json_t *array, bool
 /* `totals` already has the numbers of jobs that a file of version 1.0 implies. */
 static bool unpack_totals(const struct summary *summary, struct totals *totals, json_t *object)
 {
-    const char *hash, *name = "tests";
+    const char *hash, *name = "tests", *verdict = "";
     json_t *counts;
-    if (json_unpack(object, "{ss,sF,so,s?s}", "hash", &hash, "seconds", &totals->seconds, "counts",
-                    &counts, "name", &name) != 0)
+    if (json_unpack(object, "{ss,sF,so,s?s,s?s}", "hash", &hash, "seconds", &totals->seconds,
+                    "counts", &counts, "name", &name, "verdict", &verdict) != 0)
         return false;
 
     totals->name = xstrdup(name);
@@ -204,6 +204,7 @@ static bool unpack_totals(const struct summary *summary, struct totals *totals, 
     totals->runs = get_number(object, "runs", totals->runs);
     totals->skipped = get_number(object, "skipped", 0);
     totals->tested = get_number(object, "tested", totals->runs - totals->skipped);
+    totals->has_untested_shard = strcmp(verdict, test_verdict_name(TEST_UNTESTED)) == 0;
     totals->hash = strtoull(hash, NULL, 16);
     totals->coverage = coverage_from_json(object);
     for (uint32_t i = 0; i < COUNT_PRINTED; i++)
@@ -283,6 +284,14 @@ static err_t read_shard(const char *path, struct summary *shard)
         return err_set(ERR_INPUT, "%s: its shard is running, was canceled or could not start",
                        path);
     return err_set(ERR_INPUT, "%s: not a result of `ringside sim --seeds A..B --json FILE`", path);
+}
+
+uint32_t summary_file_shards(const char *path)
+{
+    struct summary shard = { 0 };
+    uint32_t shards = read_shard(path, &shard) == ERR_OK ? shard.shards : 0;
+    summary_free(&shard);
+    return shards;
 }
 
 /* ---- merging ---- */

@@ -11,6 +11,8 @@
 
 /* Return one line. The caller frees it. */
 char *summary_json(const struct summary *summary);
+/* Return the number of shards that the result in this file belongs to, or 0 if it is no result. */
+uint32_t summary_file_shards(const char *path);
 /* Fill `sum` from the files of all shards. Return ERR_INPUT if a file is invalid or pending, if the
  * shards do not belong together, or if one is missing. Call summary_free() in either case. */
 err_t summary_merge_files(char *const *paths, size_t count, struct summary *sum);

@@ -425,6 +425,15 @@ static void fail_history(struct interpreter *run, const char *name, const struct
                     wrong->subject, faults);
 }
 
+static bool expects_answers(const struct plan *plan)
+{
+    for (const struct step *step = plan->steps; step < plan->steps + plan->count; step++) {
+        if (step->command == NULL || step->no_answer) continue;
+        if (step->command->verb == VERB_LOAD || verb_is_operation(step->command->verb)) return true;
+    }
+    return false;
+}
+
 static void report_verdict(struct interpreter *run, const struct step *step,
                            const struct verdict *verdict)
 {
@@ -449,7 +458,8 @@ static void report_verdict(struct interpreter *run, const struct step *step,
     }
     if (verdict->linearizable == LINEARIZABLE_NO) fail_history(run, name, &verdict->violation);
     else if (step != NULL) interpreter_fail_step(run, step, first_line);
-    else memcpy(run->result.unchecked_history, first_line, sizeof(first_line));
+    else if (expects_answers(run->plan))
+        memcpy(run->result.unchecked_history, first_line, sizeof(first_line));
     if (run->tap != NULL) tap_comment(run->tap, "%s", report);
 }
 

@@ -215,6 +215,12 @@ static const char *ineffective_reason(const struct step_effect *effect, peer_set
     return is_still_pending ? "no peer has reached that point" : NULL;
 }
 
+static bool should_disturb(const struct command *command, const struct step_effect *effect)
+{
+    if (command->verb == VERB_SKEW) return command->rate_ppm != PPM;
+    return command_is_fault(command) && !effect->has_found_leader;
+}
+
 /* Add the step, which is number `count` of those without an effect. */
 static void add_idle_line(struct run_result *result, size_t count, const struct step *step,
                           bool is_fault, const char *reason)
@@ -242,8 +248,8 @@ void interpreter_list_ineffective(struct interpreter *run)
         if (reason == NULL) continue;
 
         const struct step *step = &run->plan->steps[i];
-        bool is_fault = command_is_fault(step->command) && !run->effects[i].has_found_leader;
-        add_idle_line(&run->result, ++count, step, is_fault, reason);
+        add_idle_line(&run->result, ++count, step, should_disturb(step->command, &run->effects[i]),
+                      reason);
     }
 }
 

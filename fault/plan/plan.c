@@ -236,9 +236,20 @@ static peer_set parse_numbered_peers(struct line_parser *line, uint32_t peers)
 
 /* Parse EXPECTATION [within TIME | for TIME]. If `waits` is true, accept only expectations that a
  * plan can wait for. */
-static void parse_expectation(struct line_parser *line, uint32_t peers, bool waits,
-                              struct step *step)
+/* Return true if the current word is the key of an earlier command, even if it contains "=". */
+static bool is_at_written_key(const struct parser *parser)
 {
+    for (size_t i = 0; i < parser->command_count; i++) {
+        const char *key = parser->plan.commands[i].key;
+        if (key != NULL && strchr(key, '=') != NULL && line_is(&parser->line, key)) return true;
+    }
+    return false;
+}
+
+static void parse_expectation(struct parser *parser, bool waits, struct step *step)
+{
+    struct line_parser *line = &parser->line;
+    uint32_t peers = known_peers(parser);
     const char *words[EXPECT_COUNT];
     size_t count = 0, i = 0;
     for (size_t e = 0; e < EXPECT_COUNT; e++)
@@ -261,6 +272,7 @@ static void parse_expectation(struct line_parser *line, uint32_t peers, bool wai
     if (i == EXPECT_COMMITS || i == EXPECT_ELECTIONS || i == EXPECT_RPCS)
         step->number = line_number(line, "a number", i == EXPECT_RPCS ? 0 : 1, INT64_MAX);
     if (i == EXPECT_VALUE) {
+        if (line_omits_text(line, 1) && !is_at_written_key(parser)) line_split_assignment(line);
         step->key = line_text(line, "a key", 1, TEXT_MAX);
         bool accepts_any = step->kind == STEP_WAIT && line_omits_text(line, 0);
         if (!accepts_any) step->value = line_text(line, "a value", 0, TEXT_MAX);
@@ -277,7 +289,7 @@ static void parse_wait(struct parser *parser, struct step *step)
         step->time_ns = line_time(line, "a time", 1);
     } else {
         step->within_ns = WITHIN_DEFAULT;
-        parse_expectation(line, known_peers(parser), true, step);
+        parse_expectation(parser, true, step);
     }
 }
 
@@ -292,7 +304,7 @@ static void parse_await(struct parser *parser, struct step *step)
 
 static void parse_expect(struct parser *parser, struct step *step)
 {
-    parse_expectation(&parser->line, known_peers(parser), false, step);
+    parse_expectation(parser, false, step);
 }
 
 static void parse_say(struct parser *parser, struct step *step)

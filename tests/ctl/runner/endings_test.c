@@ -156,7 +156,7 @@ static void add_plan(struct command_line *line, const struct cell *cell)
 
 static bool has_begun(const struct program *program)
 {
-    return program_has_printed(program->out, "1..1") ||
+    return program_ended(program) || program_has_printed(program->out, "1..1") ||
            find_child_process(program->pid, "ringside-worker") != 0;
 }
 

@@ -134,6 +134,34 @@ static void time_limit_is_shared_by_all_plans(void **state)
     assert_contains(output.out, "total       0       0           24  not checked");
 }
 
+static void refused_command_leaves_no_old_result(void **state)
+{
+    UNUSED(state);
+    const char *json = sandbox_path("a.json"), *plan = sandbox_file("a.plan", PASSES);
+    RUN("sim", plan, "--json", json);
+    assert_int_equal(RUN("sim", "--merge", "--json", json, json).code, EXIT_INPUT);
+    assert_int_equal(RUN("sim", "--merge", json).code, EXIT_OK);
+
+    RUN("sim", plan, "--jobs", "0", "--json", json);
+    assert_contains(RUN("sim", "--merge", json).err, "could not start");
+    RUN("sim", "--no-such-option", "--json", plan);
+    assert_int_equal(RUN("sim", plan, "--history", "/dev/full", "--json", json).code, EXIT_INPUT);
+    assert_contains(RUN("sim", "--merge", json).out, "incomplete: an error");
+}
+
+static void shard_that_tested_nothing_fails_the_merge(void **state)
+{
+    UNUSED(state);
+    const char *plan = sandbox_file("a.plan", PASSES);
+    RUN("sim", plan, "--seeds=1..2", "--shard=1/2", "--ignore=crash", "--node=examples/raft.py",
+        "--json", sandbox_path("1"));
+    RUN("sim", plan, "--seeds=1..2", "--shard=2/2", "--ignore=crash", "--node=false", "--json",
+        sandbox_path("2"));
+    assert_int_equal(RUN("sim", "--merge", sandbox_path("1"), sandbox_path("2")).code, EXIT_UNMET);
+    assert_contains(RUN("sim", "--merge", "--json", sandbox_path("1"), sandbox_path("2")).err,
+                    "which is a shard");
+}
+
 /* ---- warnings ---- */
 
 static void real_seeds_have_warnings_and_times(void **state)
@@ -144,6 +172,28 @@ static void real_seeds_have_warnings_and_times(void **state)
     assert_contains(
         out, "# warning: no effect: line 6: kill candidate: no peer matches; in 2 of 2 runs");
     assert_contains(out, "  latency_us:\n");
+}
+
+static void strict_fails_only_what_the_author_can_repair(void **state)
+{
+    UNUSED(state);
+    static const struct {
+        const char *steps;
+        int code;
+    } rows[] = {
+        { "skew +50% on candidate", EXIT_UNMET },
+        { "wait value a=2 within 1s", EXIT_UNMET },
+        { "expect value a=1\nput b=c 1\nwait value b=c", EXIT_OK },
+    };
+    for (size_t i = 0; i < COUNT(rows); i++) {
+        char text[256];
+        snprintf(text, sizeof(text), PASSES "%s\n", rows[i].steps);
+        assert_int_equal(RUN("sim", "--strict", sandbox_file("a.plan", text)).code, rows[i].code);
+    }
+
+    const char *plan =
+        sandbox_file("a.plan", "cluster 1\nwait leader\nkill 1\nput a 1 expect no answer\n");
+    assert_int_equal(RUN("sim", "--strict", plan).code, EXIT_OK);
 }
 
 static void repair_without_later_operations_is_no_warning(void **state)
@@ -212,6 +262,9 @@ int main(void)
         IN_SANDBOX_FAILED(pipe_ends_with_the_distinct_failures),
         IN_SANDBOX_FAILED(shards_divide_plans_without_seeds),
         IN_SANDBOX(time_limit_is_shared_by_all_plans),
+        IN_SANDBOX(refused_command_leaves_no_old_result),
+        IN_SANDBOX(shard_that_tested_nothing_fails_the_merge),
+        IN_SANDBOX_FAILED(strict_fails_only_what_the_author_can_repair),
         IN_SANDBOX(real_seeds_have_warnings_and_times),
         IN_SANDBOX(repair_without_later_operations_is_no_warning),
         IN_SANDBOX_FAILED(shipped_plans_have_no_warning),
