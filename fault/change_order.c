@@ -92,6 +92,7 @@ struct question command_question(const struct command *command, uint64_t waited_
     struct question question = { .peers = needs_others ? ~named : named,
                                  .promotes =
                                      adds_voters || verb == VERB_PROMOTE || verb == VERB_VOTERS };
+    question.has_failed = true;
     question.knows_outcome = verb_is_change(verb);
     if (waited_ns >= precision_ns)
         question.wait = (struct time_limit){ LIMIT_CLIENT, waited_ns - waited_ns % precision_ns };

@@ -2,11 +2,41 @@
  * timeouts. */
 #include "check/stall/cluster_facts.h"
 
+enum { QUIET_TIMEOUTS = 3 };
+static const uint64_t UNKNOWN_QUIET_NS = 4 * NS_PER_S;
+
 uint64_t facts_election_ns(const struct cluster_facts *facts)
 {
     if (!subject_has(facts->coverage.subject, OBEYS_SETTINGS))
         return facts->coverage.election_ms * NS_PER_MS;
     return facts->settings.election_max_ns;
+}
+
+struct time_limit facts_election_limit(const struct cluster_facts *facts)
+{
+    return (struct time_limit){ LIMIT_ELECTION_MAX, facts_election_ns(facts) };
+}
+
+bool facts_has_timers(const struct cluster_facts *facts)
+{
+    return facts_election_ns(facts) < PRESET_HOUR_MS * NS_PER_MS;
+}
+
+uint64_t facts_quiet_ns(const struct cluster_facts *facts)
+{
+    uint64_t election_ns = facts_election_ns(facts);
+    return election_ns != 0 ? QUIET_TIMEOUTS * election_ns : UNKNOWN_QUIET_NS;
+}
+
+bool facts_is_recent(const struct cluster_facts *facts, uint64_t time_ns)
+{
+    return time_ns + facts_quiet_ns(facts) >= facts->now_ns;
+}
+
+uint32_t facts_count_recent_reigns(const struct cluster_facts *facts, uint64_t wait_ns)
+{
+    uint64_t period_ns = MIN_OF(MAX_OF(wait_ns, facts_quiet_ns(facts)), facts->now_ns);
+    return evidence_count_ended_reigns(facts->evidence, facts->now_ns - period_ns);
 }
 
 bool facts_has_newer_log(const struct cluster_facts *facts, uint32_t id, uint32_t other)
@@ -30,6 +60,42 @@ uint64_t facts_reply_ns(const struct cluster_facts *facts, uint32_t asker, uint3
 {
     return average_delay_ns(facts, asker, id) + facts->peer[id].slow_disk_ns +
            average_delay_ns(facts, id, asker);
+}
+
+bool facts_link_works(const struct cluster_facts *facts, uint32_t asker, uint32_t id)
+{
+    if (asker == id) return true;
+
+    uint64_t trip_ns = average_delay_ns(facts, asker, id) + average_delay_ns(facts, id, asker);
+    bool is_late = facts_election_ns(facts) != 0 && trip_ns > facts_election_ns(facts);
+    return !is_late && !link_rule_blocks(facts->rule(facts->links, asker, id)) &&
+           !link_rule_blocks(facts->rule(facts->links, id, asker));
+}
+
+uint32_t facts_loss_ppm(const struct cluster_facts *facts, uint32_t from, uint32_t to)
+{
+    const struct link_rule *rule = facts->rule(facts->links, from, to);
+    uint64_t kept_ppm = (uint64_t)(PPM - rule->loss_ppm) * (PPM - rule->corrupt_ppm) / PPM;
+    if (rule->unreliable != UNRELIABLE_OFF) kept_ppm = kept_ppm * (PPM - UNRELIABLE_LOSS_PPM) / PPM;
+    return PPM - (uint32_t)kept_ppm;
+}
+
+/* Round, but not to 0% or 100%. */
+static uint64_t percent_of(uint32_t loss_ppm)
+{
+    return MIN_OF(MAX_OF((loss_ppm + PPM / 200) / (PPM / 100), 1u), 99u);
+}
+
+struct finding facts_common_loss(const struct cluster_facts *facts)
+{
+    uint32_t loss_ppm = facts->slots > 1 ? facts_loss_ppm(facts, 1, 2) : 0;
+    bool is_common = loss_ppm > 0 && loss_ppm < PPM;
+    for (uint32_t from = 1; from <= facts->slots; from++)
+        for (uint32_t to = 1; to <= facts->slots && is_common; to++)
+            is_common = from == to || facts_loss_ppm(facts, from, to) == loss_ppm;
+
+    return (struct finding){ is_common ? FINDING_ALL_LOSSY : FINDING_NONE,
+                             .count = percent_of(loss_ppm) };
 }
 
 static struct finding own_fault(const struct peer_facts *peer, uint32_t id)
@@ -67,8 +133,10 @@ struct faults facts_faults(const struct cluster_facts *facts, uint32_t asker, ui
 
     struct faults faults = { 0 };
     uint32_t bytes_per_s = bandwidth_of(out, back);
-    if (link_rule_loses_messages(out) || link_rule_loses_messages(back))
-        faults.fault[faults.count++] = FINDING(LOSSY, id, .other = asker);
+    uint32_t loss_ppm = MAX_OF(facts_loss_ppm(facts, asker, id), facts_loss_ppm(facts, id, asker));
+    if (loss_ppm > 0)
+        faults.fault[faults.count++] =
+            FINDING(LOSSY, id, .other = asker, .count = percent_of(loss_ppm));
     if (bytes_per_s != 0)
         faults.fault[faults.count++] = FINDING(NARROW, id, .other = asker, .count = bytes_per_s);
 

@@ -48,6 +48,23 @@ struct faults { /* the last one can be FINDING_NONE */
 
 /* Return the longest election timeout, or 0 if it is unknown. */
 uint64_t facts_election_ns(const struct cluster_facts *facts);
+struct time_limit facts_election_limit(const struct cluster_facts *facts);
+/* Return false if elections begin only by command. */
+bool facts_has_timers(const struct cluster_facts *facts);
+/* Return a time in which every timer of a peer expires more than once. */
+uint64_t facts_quiet_ns(const struct cluster_facts *facts);
+/* Return true if a cluster time is at most facts_quiet_ns() ago. */
+bool facts_is_recent(const struct cluster_facts *facts, uint64_t time_ns);
+/* Return how many leaders have lost their office recently, or within the last `wait_ns`. It needs
+ * `evidence`. */
+uint32_t facts_count_recent_reigns(const struct cluster_facts *facts, uint64_t wait_ns);
+
+/* Return the share of the messages that one direction of a link drops or corrupts at random. */
+uint32_t facts_loss_ppm(const struct cluster_facts *facts, uint32_t from, uint32_t to);
+/* Return FINDING_ALL_LOSSY if all links between peers have the same loss, or else FINDING_NONE. */
+struct finding facts_common_loss(const struct cluster_facts *facts);
+/* Return true if healthy peers would get a reply over this link within an election timeout. */
+bool facts_link_works(const struct cluster_facts *facts, uint32_t asker, uint32_t id);
 /* Return true if the log of `id` is known to be more up to date than `other`'s [R §5.4.1]. */
 bool facts_has_newer_log(const struct cluster_facts *facts, uint32_t id, uint32_t other);
 /* Return the average time until `asker` has a reply for which peer `id` must write to disk. */

@@ -8,35 +8,7 @@
 #ifndef CHECK_STALL_DIAGNOSIS_H
 #define CHECK_STALL_DIAGNOSIS_H
 
-#include "check/stall/cluster_facts.h"
-
-/* What the caller has waited for, besides a leader that can commit. */
-struct question {
-    peer_set peers;         /* these peers must keep up with the leader */
-    bool needs_all;         /* so must all running members */
-    bool promotes;          /* learners are to become voters: `peers`, or else any */
-    bool knows_outcome;     /* it has asked for a change, and reports the outcome itself */
-    struct time_limit wait; /* how long it has waited */
-};
-
-enum { FINDINGS_MAX = 12 };
-struct diagnosis {
-    struct cluster_facts facts;
-    struct question question;
-
-    uint32_t leader;                    /* the newest one that no quorum has left behind, or 0 */
-    struct configuration configuration; /* the leader's, or else the newest one */
-    peer_set working;                   /* the peers that run and can write */
-    peer_set connected;                 /* those that may lead and have links to a working quorum */
-    peer_set electable;                 /* those that would also get its votes in time */
-    bool can_commit;                    /* there is a leader, and a quorum can answer it */
-
-    bool has_obstacle; /* the faults or the peers' state explain the stall */
-    bool has_cause; /* they or the peers' behavior do; otherwise, the findings only slow it down */
-    uint32_t count;
-    struct finding findings[FINDINGS_MAX];
-    struct stall stall; /* an exchange of messages that leads nowhere */
-};
+#include "check/stall/diagnosis_state.h"
 
 /* Fill in the other members from `facts` and `question`. They must be zero before. */
 void diagnose(struct diagnosis *diagnosis);
@@ -50,8 +22,8 @@ struct diagnosis_text {
 };
 void diagnosis_put_in_words(const struct diagnosis *diagnosis, struct diagnosis_text *text);
 
-/* Append the findings and the last error. If there is no obstacle, also describe each peer.
- * `symptom` says what the caller has seen, and may be NULL. */
+/* Append the sentence and the details as one line. `symptom` says what the caller has seen, and may
+ * be NULL. */
 void diagnosis_describe(struct out *out, const struct diagnosis *diagnosis, const char *symptom);
 
 #endif

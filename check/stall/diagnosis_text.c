@@ -1,15 +1,11 @@
-/* check/stall/diagnosis_text.c - writes a diagnosis as one line of clauses. */
+/* check/stall/diagnosis_text.c - writes a diagnosis as one sentence and lines of details. */
 #include "check/stall/diagnosis.h"
 
-static void begin_clause(struct out *out)
-{
-    if (out->length > 0) out_add(out, "; ");
-}
+enum { SENTENCE_BYTES = 125 }; /* about 25 words */
 
 static void add_error(struct out *out, const struct peer_error *error)
 {
     bool is_change = error->outcome != CHANGE_PENDING;
-    begin_clause(out);
     finding_add_subject(out, error->peers);
 
     if (is_change) {
@@ -27,77 +23,39 @@ static void add_error(struct out *out, const struct peer_error *error)
     if (error->count > 1) out_add(out, " (%u times)", error->count);
 }
 
-/* Return the fault that stops a peer, or FINDING_NONE. */
-static enum finding_kind condition_of(const struct cluster_facts *facts, uint32_t id)
+/* ---- the sentence ---- */
+
+/* Append the causes before findings[end], and their effect. */
+static void add_causes(struct out *out, const struct diagnosis *diagnosis, uint32_t end,
+                       bool has_details)
 {
-    enum finding_kind kind = facts_fault(facts, id, id).kind;
-    return finding_blocks(kind) ? kind : FINDING_NONE;
-}
-
-static bool are_alike(const struct cluster_facts *facts, uint32_t id, uint32_t other)
-{
-    const struct peer_facts *a = &facts->peer[id], *b = &facts->peer[other];
-    if (condition_of(facts, id) != condition_of(facts, other)) return false;
-    if (condition_of(facts, id) != FINDING_NONE) return true;
-
-    return a->role == b->role && a->term == b->term && a->last_index == b->last_index &&
-           a->last_term == b->last_term &&
-           configuration_has_same_sets(&a->configuration, &b->configuration);
-}
-
-static void add_state(struct out *out, const struct peer_facts *peer, struct coverage coverage)
-{
-    out_add(out, ": %s",
-            coverage_has(coverage, STATE_BIT(ROLE)) ? role_name(peer->role) : "role not reported");
-    if (coverage_has(coverage, STATE_BIT(TERM))) out_add(out, ", term %llu", U(peer->term));
-    if (coverage_has(coverage, STATE_BIT(LOG)))
-        out_add(out, ", last entry %llu", U(peer->last_index));
-    if (peer->last_term != 0) out_add(out, " of term %llu", U(peer->last_term));
-
-    out_add(out, ", ");
-    if (peer->configuration.voters != 0) configuration_print(out, &peer->configuration);
-    else out_add(out, "no voters");
-}
-
-/* Describe each different state once. */
-static void add_peers(struct out *out, const struct cluster_facts *facts)
-{
-    for (peer_set left = peers_up_to(facts->slots); left != 0;) {
-        uint32_t first = (uint32_t)__builtin_ctzll(left);
-        struct finding group = { .kind = condition_of(facts, first) };
-        for (uint32_t id = first; id <= facts->slots; id++)
-            if (are_alike(facts, first, id)) group.peers |= peer_bit(id);
-        left &= ~group.peers;
-
-        begin_clause(out);
-        if (group.kind != FINDING_NONE) {
-            finding_describe(out, &group);
-            continue;
-        }
-        finding_add_subject(out, group.peers);
-        add_state(out, &facts->peer[first], facts->coverage);
+    uint32_t first = diagnosis->has_effect;
+    for (uint32_t i = first; i < end; i++) {
+        if (i > first) out_add(out, i + 1 < end ? ", " : ", and ");
+        finding_add_clause(out, &diagnosis->findings[i], has_details);
     }
+    if (!diagnosis->has_effect) return;
+
+    if (end > first) out_add(out, ", so ");
+    finding_add_clause(out, &diagnosis->findings[0], false);
 }
 
-void diagnosis_describe(struct out *out, const struct diagnosis *diagnosis, const char *symptom)
+/* Write as many of the causes as fit in a sentence. Return how many findings it tells in full. */
+static uint32_t write_causes(const struct diagnosis *diagnosis, char *text, size_t size)
 {
-    /* a cause comes first, because small screens show only the first clause */
-    if (symptom != NULL && !diagnosis->has_cause) out_add(out, "%s", symptom);
-    if (diagnosis->stall.kind != STALL_NONE) begin_clause(out);
-    stall_describe(&diagnosis->stall, out);
-    for (uint32_t i = 0; i < diagnosis->count; i++) {
-        begin_clause(out);
-        finding_describe(out, &diagnosis->findings[i]);
-    }
+    uint32_t end = diagnosis->cause_count, shortest = diagnosis->has_effect + 1u;
+    struct out out = { text, size, 0 };
+    add_causes(&out, diagnosis, end, true);
+    if (out.length <= SENTENCE_BYTES) return end;
 
-    const struct peer_error *error = &diagnosis->facts.error;
-    bool is_known =
-        diagnosis->question.knows_outcome && error->count == 1 && error->text[0] == '\0';
-    if (error->count > 0 && !is_known) add_error(out, error);
-
-    if (symptom != NULL && diagnosis->has_cause) out_add(out, "; %s", symptom);
-    if (!diagnosis->has_obstacle) add_peers(out, &diagnosis->facts);
+    do {
+        out = (struct out){ text, size, 0 };
+        add_causes(&out, diagnosis, end, false);
+    } while (out.length > SENTENCE_BYTES && --end >= shortest);
+    return 0;
 }
+
+/* ---- details ---- */
 
 /* Return the next line of details. If there are too many, it replaces the last one. */
 static struct out next_detail(struct diagnosis_text *text)
@@ -106,22 +64,150 @@ static struct out next_detail(struct diagnosis_text *text)
     return (struct out){ text->details[text->detail_count - 1], DIAGNOSIS_LINE_SIZE, 0 };
 }
 
+static void add_finding(struct diagnosis_text *text, const struct finding *finding)
+{
+    struct out line = next_detail(text);
+    finding_add_clause(&line, finding, true);
+}
+
+/* Return the fault that stops a peer, or FINDING_NONE. */
+static enum finding_kind condition_of(const struct cluster_facts *facts, uint32_t id)
+{
+    enum finding_kind kind = facts_fault(facts, id, id).kind;
+    return finding_blocks(kind) ? kind : FINDING_NONE;
+}
+
+static bool are_alike(const struct diagnosis *diagnosis, uint32_t id, uint32_t other)
+{
+    const struct cluster_facts *facts = &diagnosis->facts;
+    const struct peer_facts *a = &facts->peer[id], *b = &facts->peer[other];
+    if (condition_of(facts, id) != condition_of(facts, other)) return false;
+    if (condition_of(facts, id) != FINDING_NONE) return true;
+    if (peer_in(diagnosis->connected, id) != peer_in(diagnosis->connected, other)) return false;
+
+    return a->role == b->role && a->term == b->term && a->last_index == b->last_index &&
+           a->last_term == b->last_term &&
+           configuration_has_same_sets(&a->configuration, &b->configuration);
+}
+
+/* Append only what the peer has reported. */
+static void add_state(struct out *out, const struct peer_facts *peer, struct coverage coverage)
+{
+    out_add(out, ": %s",
+            coverage_has(coverage, STATE_BIT(ROLE)) ? role_name(peer->role) : "role not reported");
+    if (coverage_has(coverage, STATE_BIT(TERM))) out_add(out, ", term %llu", U(peer->term));
+    if (coverage_has(coverage, STATE_BIT(LOG)))
+        out_add(out, ", last entry %llu", U(peer->last_index));
+    if (peer->last_term != 0) out_add(out, " of term %llu", U(peer->last_term));
+    if (!coverage_has(coverage, STATE_BIT(VOTERS))) return;
+
+    out_add(out, ", ");
+    if (peer->configuration.voters != 0) configuration_print(out, &peer->configuration);
+    else out_add(out, "no voters");
+}
+
+/* Describe peer `id` and those among `peers` that are in the same state. Return them. */
+static peer_set add_peers(struct diagnosis_text *text, const struct diagnosis *diagnosis,
+                          uint32_t id, peer_set peers)
+{
+    const struct cluster_facts *facts = &diagnosis->facts;
+    struct finding group = { .kind = condition_of(facts, id) };
+    for (uint32_t other = 1; other <= facts->slots; other++)
+        if (peer_in(peers, other) && are_alike(diagnosis, id, other))
+            group.peers |= peer_bit(other);
+
+    if (group.kind != FINDING_NONE) {
+        add_finding(text, &group);
+        return group.peers;
+    }
+    struct out line = next_detail(text);
+    finding_add_subject(&line, group.peers);
+    add_state(&line, &facts->peer[id], facts->coverage);
+    return group.peers;
+}
+
+/* Return the peer that the caller has asked about, or else the one that is closest to a majority.
+ */
+static uint32_t first_peer(const struct diagnosis *diagnosis)
+{
+    const struct question *question = &diagnosis->question;
+    peer_set asked = question->peers & peers_up_to(diagnosis->facts.slots);
+    if (question->leader != PEER_NONE && question->leader <= diagnosis->facts.slots)
+        return question->leader;
+    return peer_count(asked) == 1 ? (uint32_t)__builtin_ctzll(asked) : diagnosis->focus;
+}
+
+/* Return the peers whose state is worth a line, because no finding says that they are stopped. */
+static peer_set peers_to_describe(const struct diagnosis *diagnosis)
+{
+    peer_set peers = peers_up_to(diagnosis->facts.slots);
+    for (uint32_t i = 0; i < diagnosis->count; i++)
+        if (diagnosis->findings[i].kind <= FINDING_HANGING_DISK)
+            peers &= ~diagnosis->findings[i].peers;
+    return peers;
+}
+
+static void add_messages(struct diagnosis_text *text, const struct diagnosis *diagnosis)
+{
+    if (diagnosis->stall.kind != STALL_NONE && diagnosis->source != SOURCE_STALL) {
+        struct out line = next_detail(text);
+        stall_describe(&diagnosis->stall, &line);
+    }
+
+    const struct peer_error *error = &diagnosis->facts.error;
+    bool is_known =
+        diagnosis->question.knows_outcome && error->count == 1 && error->text[0] == '\0';
+    if (error->count > 0 && !is_known && diagnosis->source != SOURCE_ERROR) {
+        struct out line = next_detail(text);
+        add_error(&line, error);
+    }
+}
+
+/* `told` is the number of findings that the sentence tells in full. */
+static void add_details(struct diagnosis_text *text, const struct diagnosis *diagnosis,
+                        uint32_t told)
+{
+    const struct finding *findings = diagnosis->findings;
+    bool has_tally = diagnosis->has_effect && findings[0].kind == FINDING_NO_QUORUM;
+    uint32_t first = first_peer(diagnosis);
+    peer_set left = peers_to_describe(diagnosis);
+
+    bool is_counted = has_tally && peer_in(findings[0].peers, first);
+    if (peer_in(left, first) && !is_counted) left &= ~add_peers(text, diagnosis, first, left);
+    if (has_tally) add_finding(text, &findings[0]);
+
+    for (uint32_t i = MAX_OF(told, (uint32_t)diagnosis->has_effect); i < diagnosis->count; i++)
+        add_finding(text, &findings[i]);
+    add_messages(text, diagnosis);
+
+    while (left != 0 && !diagnosis->has_obstacle)
+        left &= ~add_peers(text, diagnosis, (uint32_t)__builtin_ctzll(left), left);
+}
+
 void diagnosis_put_in_words(const struct diagnosis *diagnosis, struct diagnosis_text *text)
 {
     struct out cause = { text->cause, sizeof(text->cause), 0 };
-    uint32_t next = 0;
+    uint32_t told = 0;
+    switch (diagnosis->source) {
+    case SOURCE_NONE: out_add(&cause, "the cause is unknown"); break;
+    case SOURCE_FINDINGS: told = write_causes(diagnosis, text->cause, sizeof(text->cause)); break;
+    case SOURCE_STALL: stall_describe(&diagnosis->stall, &cause); break;
+    case SOURCE_ERROR: add_error(&cause, &diagnosis->facts.error); break;
+    }
+
     text->detail_count = 0;
+    add_details(text, diagnosis, told);
+}
 
-    if (diagnosis->stall.kind != STALL_NONE) stall_describe(&diagnosis->stall, &cause);
-    else if (diagnosis->has_cause) finding_describe(&cause, &diagnosis->findings[next++]);
-    else out_add(&cause, "the cause is unknown");
+void diagnosis_describe(struct out *out, const struct diagnosis *diagnosis, const char *symptom)
+{
+    struct diagnosis_text text;
+    diagnosis_put_in_words(diagnosis, &text);
 
-    for (; next < diagnosis->count; next++) {
-        struct out line = next_detail(text);
-        finding_describe(&line, &diagnosis->findings[next]);
-    }
-    if (diagnosis->facts.error.count > 0) {
-        struct out line = next_detail(text);
-        add_error(&line, &diagnosis->facts.error);
-    }
+    /* a cause comes first, because small screens show only the first clause */
+    if (out->length > 0) out_add(out, "; ");
+    if (symptom != NULL && !diagnosis->has_cause) out_add(out, "%s; ", symptom);
+    out_add(out, "%s", text.cause);
+    for (uint32_t i = 0; i < text.detail_count; i++) out_add(out, "; %s", text.details[i]);
+    if (symptom != NULL && diagnosis->has_cause) out_add(out, "; %s", symptom);
 }

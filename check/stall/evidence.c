@@ -1,7 +1,9 @@
-/* check/stall/evidence.c - counts refused votes and deposed leaders. */
+/* check/stall/evidence.c - counts refused votes, and notes how leaders lose their office. */
 #include "check/stall/evidence.h"
 
 #include <stdlib.h>
+
+static const uint64_t PAUSE_STEP_NS = 100 * NS_PER_MS; /* so that similar pauses are equal */
 
 struct evidence *evidence_new(uint32_t slots)
 {
@@ -54,7 +56,7 @@ static void add_candidacy(struct evidence *evidence, const struct trace_event *e
         is_first &= evidence->peer[id].candidate_term != event->term;
 
     if (is_first && !peer->is_prompted) peer->candidate_term = event->term;
-    peer->campaign_ns = event->time_ns;
+    peer->campaign_ns = peer->candidacy_ns = event->time_ns;
     peer->is_prompted = false;
 }
 
@@ -65,14 +67,138 @@ static void repeat(const struct evidence *evidence, struct repetition *times, ui
     times->last_ns = now_ns;
 }
 
+/* ---- logs ---- */
+
+static struct growth growth_at(struct growth growth, uint64_t time_ns)
+{
+    uint64_t second = time_ns / NS_PER_S;
+    if (second <= growth.second) return growth;
+    return (struct growth){ second, { 0, second == growth.second + 1 ? growth.entries[0] : 0 } };
+}
+
+uint64_t evidence_growth(const struct evidence *evidence, uint32_t id, uint64_t now_ns)
+{
+    struct growth growth = growth_at(evidence->peer[id].growth, now_ns);
+    return growth.entries[0] + growth.entries[1];
+}
+
+static void add_entries(struct peer_evidence *peer, const struct trace_event *event)
+{
+    peer->growth = growth_at(peer->growth, event->time_ns);
+    peer->growth.entries[0] += event->last_index - event->first_index + 1;
+}
+
+/* ---- reigns ---- */
+
+/* Before the first election, this is an unused reign without a leader. */
+static size_t newest_reign(const struct evidence *evidence)
+{
+    return (evidence->reign_count - 1) % REIGNS_MAX;
+}
+
+const struct reign *evidence_ended_reign(const struct evidence *evidence, uint32_t age)
+{
+    bool lasts = evidence->reigns[newest_reign(evidence)].ended_ns == 0;
+    return &evidence->reigns[(newest_reign(evidence) + 2 * (size_t)REIGNS_MAX - lasts - age) %
+                             REIGNS_MAX];
+}
+
+uint32_t evidence_count_ended_reigns(const struct evidence *evidence, uint64_t since_ns)
+{
+    uint32_t count = 0;
+    for (; count < REIGNS_MAX - 1; count++) {
+        uint64_t ended_ns = evidence_ended_reign(evidence, count)->ended_ns;
+        if (ended_ns == 0 || ended_ns < since_ns) break;
+    }
+    return count;
+}
+
+/* End the newest reign if peer `id` holds it. */
+static void end_reign(struct evidence *evidence, uint32_t id, struct finding end, uint64_t now_ns)
+{
+    struct reign *reign = &evidence->reigns[newest_reign(evidence)];
+    if (id == PEER_NONE || reign->leader != id || reign->ended_ns != 0) return;
+
+    reign->ended_ns = now_ns;
+    reign->end = end;
+}
+
+/* End the newest reign, because `challenger` has begun a newer term. */
+static void challenge(struct evidence *evidence, uint32_t challenger, uint64_t now_ns)
+{
+    struct reign *reign = &evidence->reigns[newest_reign(evidence)];
+    const struct peer_evidence *leader = &evidence->peer[reign->leader];
+    struct finding end = FINDING(NONE, reign->leader);
+    if (reign->challenger == PEER_NONE) reign->challenger = challenger;
+
+    if (evidence->peer[challenger].forced_ns > reign->begun_ns)
+        end = FINDING(FORCED_TIMEOUT, challenger);
+    if (leader->is_paused) end = FINDING(PAUSED, reign->leader);
+    end_reign(evidence, reign->leader, end, now_ns);
+}
+
+static void add_victory(struct evidence *evidence, const struct trace_event *event)
+{
+    evidence->leadership_ns = event->time_ns;
+    exchanges_add_victory(evidence->exchanges, event->self, event->term, event->time_ns);
+    challenge(evidence, event->self, event->time_ns);
+
+    evidence->reign_count++;
+    evidence->reigns[newest_reign(evidence)] =
+        (struct reign){ event->self, event->time_ns, .end.kind = FINDING_NONE };
+}
+
+/* Now it is known for how long a leader was paused. */
+static void add_resumption(struct evidence *evidence, const struct trace_event *event)
+{
+    struct peer_evidence *peer = &evidence->peer[event->other];
+    uint64_t duration_ns =
+        (event->time_ns - peer->paused_ns + PAUSE_STEP_NS / 2) / PAUSE_STEP_NS * PAUSE_STEP_NS;
+    peer->is_paused = false;
+
+    for (struct reign *reign = evidence->reigns; reign < evidence->reigns + REIGNS_MAX; reign++)
+        if (reign->leader == event->other && reign->end.kind == FINDING_PAUSED)
+            reign->end = FINDING(WAS_PAUSED, reign->leader, .duration_ns = duration_ns);
+}
+
 static void add_step_down(struct evidence *evidence, const struct trace_event *event)
 {
+    uint32_t challenger = event->other;
     evidence->leadership_ns = event->time_ns;
     for (uint32_t id = 1; id <= evidence->slots; id++) {
         struct repetition *depositions = &evidence->peer[id].depositions;
         if (id == event->self || evidence->peer[id].candidate_term != event->term) continue;
 
         repeat(evidence, depositions, event->time_ns);
+        challenger = id;
+    }
+
+    bool is_newest = evidence->reigns[newest_reign(evidence)].leader == event->self;
+    if (is_newest) challenge(evidence, challenger, event->time_ns);
+}
+
+static void add_fault(struct evidence *evidence, const struct trace_event *event)
+{
+    struct peer_evidence *victim = &evidence->peer[event->other];
+    struct reign *reign = &evidence->reigns[newest_reign(evidence)];
+    evidence->fault_ns = event->time_ns;
+
+    switch (event->kind) {
+    case TRACE_KILLED:
+    case TRACE_DIED:
+        end_reign(evidence, event->other, FINDING(WAS_KILLED, event->other), event->time_ns);
+        add_resumption(evidence, event);
+        break;
+    case TRACE_PAUSED:
+        victim->is_paused = true;
+        victim->paused_ns = event->time_ns;
+        break;
+    case TRACE_RESUMED: add_resumption(evidence, event); break;
+    case TRACE_LINKS_CHANGED:
+        evidence->links_ns = event->time_ns;
+        if (reign->ended_ns == 0) reign->links_ns = event->time_ns;
+        break;
+    default: break;
     }
 }
 
@@ -91,16 +217,20 @@ void evidence_add(struct evidence *evidence, const struct trace_event *event)
     case TRACE_SLOW_DISK:
     case TRACE_SKEWED:
     case TRACE_DISK_FAILED:
-    case TRACE_DISK_RESUMED: evidence->fault_ns = event->time_ns; break;
+    case TRACE_DISK_RESUMED: add_fault(evidence, event); break;
 
     case TRACE_TIMEOUT_FORCED:
-    case TRACE_TIMEOUT_NOW_OBEYED: peer->is_prompted = true; break;
+        peer->is_prompted = true;
+        peer->forced_ns = event->time_ns;
+        break;
+    case TRACE_TIMEOUT_NOW_OBEYED:
+        peer->is_prompted = true;
+        end_reign(evidence, event->other, FINDING(HANDED_OVER, event->other, .other = event->self),
+                  event->time_ns);
+        break;
     case TRACE_BECAME_PRE_CANDIDATE: peer->campaign_ns = event->time_ns; break;
     case TRACE_BECAME_CANDIDATE: add_candidacy(evidence, event); break;
-    case TRACE_BECAME_LEADER:
-        evidence->leadership_ns = event->time_ns;
-        exchanges_add_victory(evidence->exchanges, event->self, event->term, event->time_ns);
-        break;
+    case TRACE_BECAME_LEADER: add_victory(evidence, event); break;
     case TRACE_STEPPED_DOWN: add_step_down(evidence, event); break;
 
     case TRACE_VOTE_GRANTED: add_vote(evidence, event, FINDING_NONE); break;
@@ -110,6 +240,12 @@ void evidence_add(struct evidence *evidence, const struct trace_event *event)
     case TRACE_VOTE_REJECTED_LEADER: add_vote(evidence, event, FINDING_REFUSES_LEADER); break;
     case TRACE_PRE_VOTE_REJECTED: add_vote(evidence, event, pre_vote_reason(event->extra)); break;
 
+    case TRACE_COMMITTED: evidence->commit_ns = event->time_ns; break;
+    case TRACE_PROPOSED:
+        if (evidence->proposal_ns <= evidence->commit_ns) evidence->proposal_ns = event->time_ns;
+        add_entries(peer, event);
+        break;
+    case TRACE_APPENDED: add_entries(peer, event); break;
     case TRACE_SNAPSHOT_SENDING:
         repeat(evidence, &evidence->peer[event->other].snapshots, event->time_ns);
         break;

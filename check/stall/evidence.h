@@ -7,6 +7,7 @@
 #include "check/stall/finding.h"
 #include "check/stall/stall.h"
 
+enum { REPETITIONS_MIN = 3 }; /* fewer refusals or restarts are normal */
 struct repetition {
     uint32_t count;
     uint64_t last_ns;
@@ -15,7 +16,25 @@ struct refusal { /* of votes or pre-votes, for the same reason, since the last c
     enum finding_kind reason;
     struct repetition times;
 };
+enum { REIGNS_MAX = 16 };
+struct reign { /* the time from one election to the next */
+    uint32_t leader;
+    uint64_t begun_ns;
+    uint64_t ended_ns;   /* 0 while it lasts */
+    uint32_t challenger; /* the peer whose newer term has ended it, or 0 */
+    struct finding end;  /* FINDING_NONE unless the events show why it has ended */
+    uint64_t links_ns;   /* when links last changed during it, or 0 */
+};
+struct growth { /* of a log, in whole seconds of cluster time */
+    uint64_t second;
+    uint64_t entries[2]; /* in that second, and in the one before */
+};
 struct peer_evidence {
+    uint64_t candidacy_ns; /* when it last began a term */
+    uint64_t forced_ns;    /* when a command last made it time out */
+    uint64_t paused_ns;    /* when it was last paused */
+    bool is_paused;
+    struct growth growth;
     uint64_t campaign_ns;          /* when it last asked for votes or pre-votes */
     uint64_t candidate_term;       /* the last term that it began because its own timer expired */
     bool is_prompted;              /* a command or a leader has told it to start an election */
@@ -27,9 +46,14 @@ struct evidence {
     uint32_t slots;
     struct exchanges *exchanges;
     uint64_t fault_ns;                  /* when a fault last began or ended */
+    uint64_t links_ns;                  /* when a link last changed */
     uint64_t leadership_ns;             /* when a leader last won or stepped down */
+    uint64_t commit_ns;                 /* when a leader last committed */
+    uint64_t proposal_ns;               /* when one first appended an entry after that */
     uint64_t configured_ns;             /* when a peer last changed its configuration */
     struct configuration configuration; /* the newest one; empty if there was no change */
+    uint64_t reign_count;
+    struct reign reigns[REIGNS_MAX]; /* the last ones, as a ring */
     struct peer_evidence peer[PEER_MAX + 1];
     struct refusal refusals[]; /* see evidence_refusal() */
 };
@@ -41,5 +65,11 @@ void evidence_free(struct evidence *evidence);
 void evidence_add(struct evidence *evidence, const struct trace_event *event);
 struct refusal evidence_refusal(const struct evidence *evidence, uint32_t voter,
                                 uint32_t candidate);
+/* Return how many of the remembered reigns have ended at or after `since_ns`. */
+uint32_t evidence_count_ended_reigns(const struct evidence *evidence, uint64_t since_ns);
+/* Return one of them. `age` is 0 for the last one. */
+const struct reign *evidence_ended_reign(const struct evidence *evidence, uint32_t age);
+/* Return how many entries a peer has appended in the last one to two seconds. */
+uint64_t evidence_growth(const struct evidence *evidence, uint32_t id, uint64_t now_ns);
 
 #endif

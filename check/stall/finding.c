@@ -20,6 +20,12 @@ const char *finding_name(enum finding_kind kind)
     return rows[kind].name;
 }
 
+bool finding_equals(const struct finding *a, const struct finding *b)
+{
+    return a->kind == b->kind && a->other == b->other && a->count == b->count &&
+           a->duration_ns == b->duration_ns && a->counted == b->counted;
+}
+
 void finding_add_subject(struct out *out, peer_set peers)
 {
     out_add(out, peers == 0 ? "the cluster" : peer_count(peers) == 1 ? "peer " : "peers ");
@@ -82,9 +88,11 @@ void finding_add_predicate(struct out *out, const struct finding *finding, bool 
     if (has_details) expand(out, finding, rows[finding->kind].details);
 }
 
-void finding_describe(struct out *out, const struct finding *finding)
+void finding_add_clause(struct out *out, const struct finding *finding, bool has_details)
 {
-    finding_add_subject(out, finding->peers);
-    out_add(out, " ");
-    finding_add_predicate(out, finding, true);
+    if (finding->kind < FINDING_NO_LASTING_LEADER) {
+        finding_add_subject(out, finding->peers);
+        out_add(out, " ");
+    }
+    finding_add_predicate(out, finding, has_details);
 }

@@ -8,7 +8,8 @@
 
 /* X(KIND, name, predicate, details): the texts follow a subject such as "peers 2 3". [a|b] is for
  * one peer and for several, and {name} stands for a member of struct finding. The kinds before
- * LOSSY keep a peer from counting, and those up to SLOW_DISK only slow it down. */
+ * LOSSY keep a peer from counting, and those up to SLOW_DISK only slow it down. Those from
+ * NO_LASTING_LEADER on have no subject. */
 #define FINDING_LIST(X)                                                                            \
     X(DEAD, "dead", "[is|are] dead", "")                                                           \
     X(PAUSED, "paused", "[is|are] paused", "")                                                     \
@@ -33,7 +34,8 @@
       " ({count}% so far)")                                                                        \
     X(SNAPSHOT_RESTARTS, "snapshot-restarts", "still [needs|need] a snapshot from peer {other}",   \
       ", and the transfer has started over {count} times")                                         \
-    X(LOSSY, "lossy-link", "[has a lossy link|have lossy links] to peer {other}", "")              \
+    X(LOSSY, "lossy-link", "[has a lossy link|have lossy links] to peer {other}",                  \
+      " ({count}% loss)")                                                                          \
     X(NARROW, "narrow-link", "[has a narrow link|have narrow links] to peer {other}",              \
       " ({count} bytes per second)")                                                               \
     X(DELAYED, "slow-link", "[has a slow link|have slow links] to peer {other}",                   \
@@ -53,7 +55,7 @@
       ", and cannot start an election")                                                            \
     X(SLOW_ROUNDS, "slow-rounds", "[needs|need] {duration} for each round of catching up",         \
       ", but a round must take less than {limit}")                                                 \
-    X(TRANSFER, "transfer", "is handing over to peer {other}", ", and accepts no writes")          \
+    X(TRANSFER, "transfer", "is handing over to peer {other}", " and accepts no writes")           \
     X(SILENT_LEADER, "silent-leader", "[gets|get] nothing from leader {other}",                    \
       ", which has sent [it|them] no request for over {duration}")                                 \
     X(CLIENTS_CUT_OFF, "clients-cut-off", "[is|are] cut off from the clients", "")                 \
@@ -68,7 +70,30 @@
     X(HELD_BACK, "held-back", "could win an election, but [starts|start] none",                    \
       " while peer {other} keeps sending [it|them] requests")                                      \
     X(SLOW_CLOCK, "slow-clock", "[has a slow clock|have slow clocks]",                             \
-      ", so an election timeout takes up to {duration}")                                           \
+      " ({count}% of the normal speed)")                                                           \
+    X(FAST_CLOCK, "fast-clock", "[has a fast clock|have fast clocks]",                             \
+      " ({count}% of the normal speed)")                                                           \
+    X(TIMERS_RUNNING, "timers-running",                                                            \
+      "could win an election, but [its timer has|their timers have] not run out yet",              \
+      " (a timeout takes up to {duration})")                                                       \
+    X(SAME_TIMERS, "same-timers",                                                                  \
+      "[has|have] an election timeout of {duration} that is hardly random", "")                    \
+    X(NO_HEARTBEATS, "no-heartbeats", "sends no heartbeats, because no timers run",                \
+      " (use `heartbeat`)")                                                                        \
+    X(FEW_PRE_VOTES, "few-pre-votes", "could win an election, but [gets|get] too few pre-votes",   \
+      " for over {duration}")                                                                      \
+    X(OLD_ENTRY, "old-entry",                                                                      \
+      "commits entry {count}, which is from an earlier term, only with an entry of its own term",  \
+      " (section 5.4.2 of the Raft paper)")                                                        \
+    X(OVERLOADED, "overloaded",                                                                    \
+      "cannot catch up, because the load exceeds [its link|their links] to peer {other}",          \
+      " ({count} bytes per second)")                                                               \
+    X(WAS_KILLED, "was-killed", "died while [it|they] led", "")                                    \
+    X(WAS_PAUSED, "was-paused", "[was|were] paused for about {duration} while [it|they] led",      \
+      ", longer than the followers wait")                                                          \
+    X(LOST_LINKS, "lost-links", "lost the leadership right after links were changed", "")          \
+    X(HANDED_OVER, "handed-over", "[has|have] handed over to peer {other}", "")                    \
+    X(FORCED_TIMEOUT, "forced-timeout", "[was|were] forced to time out by a command", "")          \
     X(REFUSES_LOG, "refuses-log", TEXT_REFUSES, " {count} times: {other}'s log is behind")         \
     X(REFUSES_GOOD_LOG, "refuses-good-log", TEXT_REFUSES,                                          \
       " {count} times because of {other}'s log, although that log is up to date")                  \
@@ -76,7 +101,14 @@
     X(REFUSES_VOTED, "refuses-voted", TEXT_REFUSES,                                                \
       " {count} times: [it|they] had already voted in each term")                                  \
     X(REFUSES_LEADER, "refuses-leader", TEXT_REFUSES,                                              \
-      " {count} times: [it believes|they believe] that a leader is alive")
+      " {count} times: [it believes|they believe] that a leader is alive")                         \
+    X(SLOW_COMMITS, "slow-commits", "is slow to commit", "")                                       \
+    X(NO_LASTING_LEADER, "no-lasting-leader", "no leader lasts", "")                               \
+    X(FALLS_BEHIND, "falls-behind", "replication lags", "")                                        \
+    X(NO_WINNER, "no-winner", "no election succeeds", "")                                          \
+    X(ALL_LOSSY, "all-lossy", "{count}% of all messages between peers are lost", "")               \
+    X(UNKNOWN_VOTERS, "unknown-voters", "Ringside does not know which peers vote",                 \
+      ", and assumes that all do")
 #define TEXT_REFUSES "[has|have] refused to vote for peer {other}"
 #define FINDING_ENUM(kind, ...) FINDING_##kind,
 enum finding_kind { FINDING_LIST(FINDING_ENUM) FINDING_NONE };
@@ -105,18 +137,23 @@ struct finding {
 #define FINDING_WITH_MEMBERS(name, id, ...)                                                        \
     ((struct finding){ .kind = FINDING_##name, .peers = peer_bit(id), __VA_ARGS__ })
 
+#define CLUSTER_FINDING(name) ((struct finding){ .kind = FINDING_##name })
+
 /* Return true if a peer with this finding cannot be part of a quorum. */
 static inline bool finding_blocks(enum finding_kind kind)
 {
     return kind < FINDING_LOSSY;
 }
 
+/* Return true if two findings say the same, possibly about different peers. */
+bool finding_equals(const struct finding *a, const struct finding *b);
+
 /* Append "peer 1" or "peers 2 3". */
 void finding_add_subject(struct out *out, peer_set peers);
 /* Append "wait 7s for their disks", for example. */
 void finding_add_predicate(struct out *out, const struct finding *finding, bool has_details);
-/* Append the subject, the predicate and the details. */
-void finding_describe(struct out *out, const struct finding *finding);
+/* Append the subject, if the kind has one, and the predicate. */
+void finding_add_clause(struct out *out, const struct finding *finding, bool has_details);
 const char *finding_name(enum finding_kind kind);
 
 #endif

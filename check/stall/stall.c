@@ -167,7 +167,13 @@ static struct stall check_link(const struct exchanges *exchanges, uint32_t from,
     if (reply->time_ns + RECENT_NS < request->time_ns) {
         /* an unrecognized message from the receiver may be a reply */
         const struct streak *back = &exchanges->sent[link_of(exchanges, to, from)].requests;
-        bool is_clear = request->kind != MESSAGE_NODE && back->last.kind != MESSAGE_NODE;
+        bool may_be_reply =
+            back->last.kind == MESSAGE_NODE && back->last.time_ns + RECENT_NS >= request->time_ns;
+        /* an unrecognized request may be a pre-vote, but a leader's may need no reply */
+        uint64_t won_term = exchanges->sender[from].won_term;
+        bool may_need_none =
+            request->kind == MESSAGE_NODE && won_term != 0 && won_term >= request->term;
+        bool is_clear = !may_be_reply && !may_need_none;
         if (!is_clear || requests->count < ELECTIONS_MIN) return no_stall;
         return (struct stall){ STALL_NO_REPLY, to, from, 0, requests->count, *request };
     }
@@ -204,14 +210,16 @@ static void keep_better(struct stall *best, struct stall other)
 struct stall stall_find(const struct exchanges *exchanges, const peer_set *reaches, uint64_t now_ns)
 {
     struct stall best = no_stall;
-    for (uint32_t id = 1; exchanges->has_rpcs && id <= exchanges->slots; id++) {
+    for (uint32_t id = 1; id <= exchanges->slots; id++) {
         peer_set others = reaches[id] & ~peer_bit(id);
         if (!peer_in(reaches[id], id) || others == 0) continue;
 
-        keep_better(&best, check_sender(&exchanges->sender[id], id, others, now_ns));
-        keep_better(&best, check_victories(exchanges, id, now_ns));
         for (uint32_t to = 1; to <= exchanges->slots; to++)
             if (peer_in(others, to)) keep_better(&best, check_link(exchanges, id, to, now_ns));
+        if (!exchanges->has_rpcs) continue;
+
+        keep_better(&best, check_sender(&exchanges->sender[id], id, others, now_ns));
+        keep_better(&best, check_victories(exchanges, id, now_ns));
     }
     return best;
 }
@@ -267,4 +275,40 @@ void stall_describe(const struct stall *stall, struct out *out)
         break;
     case STALL_NONE: break;
     }
+}
+
+/* Return the last message on a link, whose `from` is 0 if there was none. */
+static const struct message_event *last_message(const struct exchanges *exchanges, uint32_t from,
+                                                uint32_t to)
+{
+    const struct sent *sent = &exchanges->sent[link_of(exchanges, from, to)];
+    bool is_reply =
+        sent->replies.count > 0 && sent->replies.last.time_ns >= sent->requests.last.time_ns;
+    return is_reply ? &sent->replies.last : &sent->requests.last;
+}
+
+static void add_last_message(struct out *out, const struct message_event *message)
+{
+    char text[96];
+    if (message->from == PEER_NONE) return;
+
+    message_event_text(message, text, sizeof(text));
+    out_add(out, "; the last message from peer %u was `%s`", message->from, text);
+}
+
+void stall_describe_storm(const struct exchanges *exchanges, uint32_t a, uint32_t b,
+                          uint64_t now_ns, struct out *out)
+{
+    if (MIN_OF(a, b) == PEER_NONE || MAX_OF(a, b) > exchanges->slots) return;
+
+    struct stall stall = check_link(exchanges, a, b, now_ns);
+    keep_better(&stall, check_link(exchanges, b, a, now_ns));
+    if (stall.kind != STALL_NONE && a != b) {
+        out_add(out, "; ");
+        stall_describe(&stall, out);
+        return;
+    }
+
+    add_last_message(out, last_message(exchanges, a, b));
+    if (a != b) add_last_message(out, last_message(exchanges, b, a));
 }

@@ -44,5 +44,8 @@ uint64_t exchanges_last_request_ns(const struct exchanges *exchanges, uint32_t f
 struct stall stall_find(const struct exchanges *exchanges, const peer_set *reaches,
                         uint64_t now_ns);
 void stall_describe(const struct stall *stall, struct out *out);
+/* Append "; " and the exchange that two peers repeat, or nothing if their messages are unknown. */
+void stall_describe_storm(const struct exchanges *exchanges, uint32_t a, uint32_t b,
+                          uint64_t now_ns, struct out *out);
 
 #endif

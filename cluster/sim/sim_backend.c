@@ -421,6 +421,9 @@ static void diagnose_world(void *state, struct question question, struct diagnos
     for (uint32_t id = 1; id <= diagnosis->facts.slots; id++)
         diagnosis->facts.peer[id] = machine_facts(&world->machines[id]);
     diagnose(diagnosis);
+
+    if (world->observer.each_diagnosis != NULL)
+        world->observer.each_diagnosis(world->observer.context, diagnosis, world);
 }
 
 /* ---- commands ---- */

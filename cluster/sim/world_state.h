@@ -13,7 +13,9 @@
 #include "host/node/virtual_nodes.h"
 #include "node/bugs/bug.h"
 
+struct diagnosis;
 struct machine;
+struct world;
 /* The world calls `wake` at `due_ns`, and `receive` for each packet that arrives for a client. */
 struct world_clients {
     uint64_t due_ns;
@@ -25,6 +27,8 @@ struct world_observer { /* optional callbacks that observe a run */
     void (*each_event)(void *context, const struct trace_event *event);
     void (*each_message)(void *context, const struct trace_event *event); /* only between peers */
     void (*each_entry)(void *context, uint32_t peer, uint64_t index, const struct entry *entry);
+    void (*each_diagnosis)(void *context, const struct diagnosis *diagnosis,
+                           const struct world *world);
     void *context;
 };
 struct world {

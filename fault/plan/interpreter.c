@@ -534,11 +534,17 @@ static void fail_expectation(struct interpreter *run, const struct step *step, u
         return;
     }
 
+    bool is_about_leader = step->expect == EXPECT_LEADER || step->expect == EXPECT_ONE_LEADER ||
+                           step->expect == EXPECT_TERM;
     enum limit_kind limit = step->expect == EXPECT_VALUE ? LIMIT_CLIENT : LIMIT_PLAN;
     struct question question = {
         .peers = step->on | (step->expect == EXPECT_VOTERS ? step->peers : 0),
         .needs_all = step->expect == EXPECT_LOGS_EQUAL || step->expect == EXPECT_CAUGHT_UP,
         .promotes = step->expect == EXPECT_VOTERS,
+        .skips_unreachable = step->expect == EXPECT_CAUGHT_UP,
+        .keeps_leader = step->expect == EXPECT_ELECTIONS || (is_about_leader && step->for_ns > 0),
+        .leader = step->expect == EXPECT_LEADER ? (uint32_t)step->number : PEER_NONE,
+        .has_failed = true,
         .wait = { limit, within_ns },
     };
     interpreter_fail_stalled(run, step, question, seen);
@@ -593,9 +599,21 @@ static bool has_lapsed(struct interpreter *run, const struct step *step)
     return true;
 }
 
+/* Replace what was seen between two polls, unless the expectation is met again. */
+static void refresh_observation(struct interpreter *run, const struct step *step)
+{
+    struct expect_view view;
+    char observed[sizeof(run->observed)];
+    run->backend->observe(run->backend->state, &view);
+    if (!expect_holds(&view, step, &run->step_start_counts, observed, sizeof(observed)))
+        memcpy(run->observed, observed, sizeof(observed));
+}
+
 /* Check an expectation with `for`: it must be met until the time has elapsed. */
 static bool run_expect_for(struct interpreter *run, const struct step *step)
 {
+    /* if it still fails, describe the state that the diagnosis sees, and not an earlier one */
+    if (run->is_decided && step->expect == EXPECT_LEADER) refresh_observation(run, step);
     if (run->is_decided || !is_met(run, step, true) || has_lapsed(run, step)) {
         fail_expectation(run, step, 0);
         return true;

@@ -119,11 +119,27 @@ void interpreter_fail(struct interpreter *run, const char *name, const char *rea
     report_failure(run, name, reason, &violation, failure_id_of(&violation));
 }
 
+/* Append the exchange that repeats. */
+static void add_storm(struct out *out, const struct interpreter *run, const struct violation *storm)
+{
+    if (run->backend->diagnose == NULL) return;
+
+    struct diagnosis diagnosis;
+    run->backend->diagnose(run->backend->state, (struct question){ 0 }, &diagnosis);
+    if (diagnosis.facts.evidence != NULL)
+        stall_describe_storm(diagnosis.facts.evidence->exchanges, storm->peer, storm->other,
+                             diagnosis.facts.now_ns, out);
+}
+
 void interpreter_fail_unsafe(struct interpreter *run, const char *name,
                              const struct violation *violation)
 {
-    report_failure(run, name, violation_describe(violation).text, violation,
-                   failure_id_of(violation));
+    char text[sizeof(run->result.failure)];
+    struct out out = { text, sizeof(text), 0 };
+    out_add(&out, "%s", violation_describe(violation).text);
+    if (violation_kind(violation) == FAILURE_MESSAGE_STORM) add_storm(&out, run, violation);
+
+    report_failure(run, name, text, violation, failure_id_of(violation));
 }
 
 void interpreter_fail_step(struct interpreter *run, const struct step *step, const char *reason)

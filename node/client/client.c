@@ -538,6 +538,13 @@ static bool is_same_error(const struct peer_error *a, const struct peer_error *b
            strcmp(a->text, b->text) == 0;
 }
 
+/* Return true if a change was refused only because there is nothing left to change. */
+static bool is_needless(const struct peer_error *error)
+{
+    return error->outcome == CHANGE_IS_MEMBER || error->outcome == CHANGE_NOT_MEMBER ||
+           error->outcome == CHANGE_NOT_LEARNER || error->outcome == CHANGE_NOT_VOTER;
+}
+
 /* Update the last error from a reply, even if no operation waits for it. */
 static void track_errors(struct client *client, const struct slot *slot, uint64_t now_ns)
 {
@@ -561,7 +568,10 @@ static void track_errors(struct client *client, const struct slot *slot, uint64_
     bool knows_more = last.count > 0 && !client->is_error_routine;
     if (is_routine && (knows_more || subject_has(client->config.subject, SERVES_SESSIONS))) return;
 
-    client->error = decode_error(client, slot);
+    struct peer_error error = decode_error(client, slot);
+    if (knows_more && is_needless(&error) && !is_needless(&last)) return;
+
+    client->error = error;
     client->error_ns = now_ns;
     client->is_error_routine = is_routine;
     if (last.count == 0 || !is_same_error(&last, &client->error)) return;

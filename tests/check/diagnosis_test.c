@@ -18,19 +18,23 @@ static const struct fault_row {
     const char *name, *plan, *said, *unsaid;
 } fault_rows[] = {
     { "two of four voters are no majority", LED_BY_1("4") "kill 3\nfail-disk eio on 4\nput a 2\n",
-      "3 of the voters 1 2 3 4 and has 2; peer 3 is dead; peer 4 cannot write", "peer 2" },
+      "peer 3 is dead, and peer 4 cannot write to its disk, so peer 1 has no majority; peer 1 has "
+      "no majority: it needs 3 of the voters 1 2 3 4 and has 2",
+      "peer 2" },
     { "a removal loses the majority", LED_BY_1("3 preset production") "kill 3\nremove 2 force\n",
-      "it needs 2 of the voters 1 3 and has 1; peer 3 is dead", "stuck" },
+      "peer 3 is dead, so peer 1 has no majority; peer 1 has no majority: it needs 2 of the voters "
+      "1 3 and has 1",
+      "stuck" },
     { "a refused removal names the missing peer", LED_BY_1("3") "kill 3\nwait 1s\nremove 2\n",
       "peer 3 is dead; refused", "stuck" },
     { "each side counts its own voters",
       LED_BY_1("5 preset production") "partition 1 2 3 | 4 5\nremove 1 force nowait\nwait "
                                       "2s\nexpect leader within 5s\n",
-      "3 of the voters 2 3 4 5 and has 2; peers 4 5 are cut off from peer 1; peer 4 has no "
-      "majority: it needs 3 of the voters 1 2 3 4 5 and has 2",
+      "3 of the voters 2 3 4 5 and has 2; peer 4 has no majority: it needs 3 of the voters 1 2 3 4 "
+      "5 and has 2",
       "refuse" },
     { "a learner does not count", LED_BY_1("3 voters 2") "add 3 as learner\npause 2\nput a 2\n",
-      "peer 2 is paused; peer 3 is a learner", "stuck" },
+      "voters 1 2 and has 1; peer 3 is a learner", "stuck" },
     { "a learner with the newest log blocks the election",
       LED_BY_1("4 preset production voters 3") "add 4 as learner\nwait logs equal\npartition 1 | 2 "
                                                "3\npromote 4 on 1 nowait\nawait configuration "
@@ -56,13 +60,15 @@ static const struct fault_row {
       "peer 3 needs 200ms for each round of catching up", "majority" },
     { "a transfer holds up writes",
       LED_BY_1("3 election 20s..30s") "kill 2\ntransfer 2 nowait\nwait 10ms\nput a 2\n",
-      "peer 1 is handing over to peer 2, and accepts no writes; peer 2 is dead", "majority" },
+      "peer 1 is handing over to peer 2 and accepts no writes, and peer 2 is dead", "majority" },
     { "a removed peer starts elections",
       LED_BY_1("5") "cut all > 5\nremove 5 nowait\nwait 3s\nexpect elections < 3 for 10s\n",
       "peer 5 was removed, but starts elections", "stuck" },
     { "a snapshot is on its way",
       BEHIND_A_SNAPSHOT "bandwidth 1MB/s on 3\nrestart 3\nexpect caught up within 1s\n",
-      "% so far); peer 3 has a narrow link to peer 1", "stuck" },
+      "% so far); peer 1: leader, term 1, last entry 105 of term 1, voters 1 2 3; peer 3 has a "
+      "narrow link to peer 1",
+      "stuck" },
     { "a snapshot cannot be stored",
       BEHIND_A_SNAPSHOT "fail-disk eio on 3\nrestart 3\nexpect caught up within 2s\n",
       "peer 3 cannot store the snapshot", "stuck" },
@@ -79,21 +85,49 @@ static const struct fault_row {
       "majority" },
     { "the clients' delay adds to that of the disks",
       LED_BY_1("3") "delay 3s on clients\nslow-disk 4s on 2 3\nput a 2\n",
-      "clients (up to 6s per round trip); peers 2 3 have slow disks", "majority" },
+      "clients (up to 6s per round trip); peer 1: leader, term 1, last entry 3 of term 1, voters 1 "
+      "2 3; peers 2 3 have slow disks",
+      "majority" },
     { "a change does not need the clients' links",
       LED_BY_1("3") "drop 100% on clients\nkill 3\nremove 2 force\n", "peer 3 is dead", "clients" },
     { "harmless faults do not hide a narrow direction",
-      LED_BY_1("3") "bandwidth 1GB/s on clients\nbandwidth 1MB/s\ndrop 1%\n"
-                    "bandwidth 10B/s on all > 1\nput a 2\n",
+      LED_BY_1("3") "bandwidth 1GB/s on clients\nbandwidth 1MB/s\ndrop 1%\nbandwidth 10B/s on all "
+                    "> 1\nput a 2\n",
       "narrow links to peer 1 (10 bytes per second)", "stuck" },
     { "a poll takes too long", LED_BY_1("3 preset production") "delay 200ms on 2\nremove 3\n",
       "peer 2 needs 400ms to answer peer 1, longer than the election timeout", "peer 3" },
     { "a cluster without timers elects no leader", "cluster 3 preset hand\nwait leader\n",
       "no timers run", "stuck" },
     { "a healthy cluster is only described", LED_BY_1("3") "kill 3\nexpect commit 9 within 9s\n",
-      "9s: the highest commit index is 2; peer 1: leader, term 1, last entry 2 of term 1, voters 1 "
-      "2 3; peer 2: follower",
+      "9s: the highest commit index is 2; the cause is unknown; peer 1: leader, term 1, last entry "
+      "2 of term 1, voters 1 2 3; peer 2: follower",
       "stuck" },
+    { "timers have not run out",
+      "cluster 3 election 10s..11s heartbeat 3s\nwait leader\nkill leader\nput a 2\n",
+      "their timers have not run out yet (a timeout takes up to 11s)", "unknown" },
+    { "an entry of an earlier term waits",
+      "cluster 5 seed 3 preset lab\nwait leader\nkill leader after-raft-commit\npropose x on "
+      "leader\nexpect commit 2 within 5s\n",
+      "entry 1, which is from an earlier term, only with an entry of its own term", "majority" },
+    { "the peer that reaches a majority has an old log",
+      LED_BY_1("5 preset production") "partition 1 2 3 | 4 5\nput a 2\nkill 1 2\nheal\npartition 3 "
+                                      "| 5\nexpect leader within 5s\n",
+      "5s: peers 1 2 are dead, and peer 3 has a newer log than peer 4", "stuck" },
+    { "leaders are paused",
+      "cluster 3 election 1s..2s\nwait leader\nrepeat 4\nwait 5s\npause leader\nwait "
+      "2500ms\nresume all\nend\nexpect elections < 2\n",
+      "paused for about 2.5s while they led", "unknown" },
+    { "most messages are lost",
+      "cluster 9 seed 3\nload put 100/s\ndrop 60%\nwait 5s\nexpect logs equal within 2s\n",
+      "2s: 60% of all messages between peers are lost, so no ", "stuck" },
+    { "a leader hands over", LED_BY_1("3") "transfer 2 nowait\nexpect leader 1 for 1s\n",
+      "1s: peer 1 has handed over to peer 2", "peer 1 claims" },
+    { "the load exceeds a link",
+      LED_BY_1("3 preset production") "bandwidth 50kB/s on 3\nload put 100/s bytes 2000\nwait "
+                                      "3s\nexpect caught up within 2s\n",
+      "2s: peer 3 cannot catch up, because the load exceeds its link to peer 1", "stuck" },
+    { "a mild fault is not blamed", LED_BY_1("3") "drop 2% delay 2ms\nexpect commit 9 within 2s\n",
+      "the cause is unknown", ", so " },
     { "a wrong value is no stall", LED_BY_1("3") "expect value a 2\n", "a is 1", "peer" },
 };
 
@@ -143,6 +177,7 @@ static void liveness_bug_is_diagnosed(void **state)
 /* ---- users' nodes ---- */
 
 #define NODE "python3 -S tests/host/programs/stalled.py"
+#define PUPPET "python3 -S tests/host/programs/puppet.py"
 
 static const struct node_row {
     const char *name, *command, *node, *plan, *said;
@@ -154,6 +189,16 @@ static const struct node_row {
       "peers 2 3 get nothing from leader 1" },
     { "nodes without a leader are described", "sim", NODE, "cluster 3\nexpect leader within 5s\n",
       "peers 1 2 3: follower, term 1, last entry 0, voters 1 2 3" },
+    { "the refusal that matters is quoted", "sim", PUPPET " busy",
+      "cluster 3 voters 2\nwait leader\nevery 420ms add 1\nevery 440ms add 2\nevery 460ms add "
+      "3\nexpect voters 1 2 3 within 3s\n",
+      "3s: peer 1 refused `add 3` with `busy`" },
+    { "pre-votes are ignored", "sim", PUPPET " ignores",
+      "cluster 3\nisolate 1\nexpect leader within 9s\n",
+      "peer 3 is stuck: it does not answer peer 2 (pre_vote" },
+    { "pre-votes are refused", "sim", PUPPET " refuses",
+      "cluster 3\nisolate 1\nexpect leader within 9s\n",
+      "peer 2 could win an election, but gets too few pre-votes" },
     { "sim quotes an error", "sim", NODE, "cluster 1\nexpect value a 1 within 1s\n",
       "peer 1 answered error 13: the table?is gone (" },
     { "run quotes an error", "run", NODE, "cluster 1\nput a 1\n",
@@ -168,6 +213,15 @@ static void node_is_diagnosed(void **state)
     assert_contains(output.out, row->said);
     assert_int_equal(output.code, EXIT_UNMET);
     if (strcmp(row->command, "run") == 0) sandbox_delete_node_logs();
+}
+
+static void storm_names_its_exchange(void **state)
+{
+    UNUSED(state);
+    const char *node = PUPPET " storm", *plan = sandbox_file("a.plan", "cluster 3\nwait 10s\n");
+    assert_contains(
+        RUN("sim", "--node", node, plan).out,
+        "without progress; peer 2 is stuck: it has rejected the same append from peer 1");
 }
 
 /* ---- leases ---- */
@@ -201,5 +255,7 @@ int main(void)
     GROUP_ROWS_WITH(node_rows, name, node_is_diagnosed, sandbox_setup, sandbox_teardown_failed);
     group_add_test(&(struct CMUnitTest)cmocka_unit_test_setup_teardown(
         broken_lease_names_the_clock_or_the_transfer, sandbox_setup, sandbox_teardown_failed));
+    group_add_test(&(struct CMUnitTest)cmocka_unit_test_setup_teardown(
+        storm_names_its_exchange, sandbox_setup, sandbox_teardown_failed));
     return group_run("diagnosis");
 }

@@ -1,0 +1,356 @@
+/* check/stall/causes_of_behavior.c - the causes that only the past of a cluster shows. */
+#include "check/stall/causes.h"
+
+enum { DEPOSITIONS_MIN = 2, REIGNS_MIN = 2 };          /* fewer are normal */
+static const uint64_t BRIEF_DELAY_NS = 50 * NS_PER_MS; /* too short to cause many repetitions */
+
+/* Return true if the peers have had time to react to the faults, the leader and the members. */
+static bool is_settled(const struct cluster_facts *facts)
+{
+    const struct evidence *past = facts->evidence;
+    return !facts_is_recent(facts, past->fault_ns) &&
+           !facts_is_recent(facts, past->leadership_ns) &&
+           !facts_is_recent(facts, past->configured_ns);
+}
+
+static bool sends_requests(const struct cluster_facts *facts, uint32_t from, uint32_t to)
+{
+    return facts_is_recent(facts, exchanges_last_request_ns(facts->evidence->exchanges, from, to));
+}
+
+/* Return a finding if a peer's clock runs at half the normal speed or less, or at twice or more. */
+static struct finding clock_fault(const struct cluster_facts *facts, uint32_t id,
+                                  enum finding_kind kind)
+{
+    uint64_t rate_ppm = facts->peer[id].clock_rate_ppm;
+    bool is_so = kind == FINDING_SLOW_CLOCK ? rate_ppm <= PPM / 2 : rate_ppm >= 2 * PPM;
+    if (rate_ppm == 0 || !is_so) return FINDING(NONE, id);
+
+    return (struct finding){ kind, peer_bit(id), .count = (rate_ppm * 100 + PPM - 1) / PPM,
+                             .duration_ns = facts_election_ns(facts) / rate_ppm * PPM };
+}
+
+/* ---- leaders that change ---- */
+
+/* Return the fault that keeps a follower and its leader from hearing each other in time. */
+static struct finding contact_fault(const struct diagnosis *diagnosis, uint32_t leader, uint32_t id)
+{
+    const struct cluster_facts *facts = &diagnosis->facts;
+    struct handicap own = support_handicap(diagnosis, leader, leader);
+    struct handicap link = support_handicap(diagnosis, leader, id);
+    struct finding obstacle = link_obstacle(diagnosis, leader, id);
+    struct finding common = facts_common_loss(facts);
+
+    /* in the order of their certainty */
+    const struct finding faults[] = {
+        obstacle.kind == FINDING_CUT_OFF ? obstacle : FINDING(NONE, id),
+        own.severity >= SEVERE ? own.fault : FINDING(NONE, id),
+        link.severity >= SEVERE && link.fault.kind == FINDING_LOSSY ? common : FINDING(NONE, id),
+        link.severity >= SEVERE ? link.fault : FINDING(NONE, id),
+        clock_fault(facts, leader, FINDING_SLOW_CLOCK),
+        clock_fault(facts, id, FINDING_FAST_CLOCK),
+        obstacle.kind == FINDING_UNHEARD ? obstacle : FINDING(NONE, id),
+    };
+    for (size_t i = 0; i < COUNT(faults); i++)
+        if (faults[i].kind != FINDING_NONE) return faults[i];
+    return FINDING(NONE, id);
+}
+
+/* Return why a leader has lost its office, or FINDING_NONE if that is unknown. */
+static struct finding explain_end(const struct diagnosis *diagnosis, const struct reign *reign)
+{
+    const struct cluster_facts *facts = &diagnosis->facts;
+    if (reign->end.kind != FINDING_NONE) return reign->end;
+    if (reign->challenger == PEER_NONE) return FINDING(NONE, reign->leader);
+
+    struct finding own = link_obstacle(diagnosis, reign->leader, reign->leader);
+    if (own.kind == FINDING_FAILED_DISK) return own;
+
+    struct finding fault = contact_fault(diagnosis, reign->leader, reign->challenger);
+    if (fault.kind != FINDING_NONE) return fault;
+
+    /* the links have changed again since then, so they no longer show what has happened */
+    bool were_links_changed = reign->links_ns != 0 && reign->links_ns < facts->evidence->links_ns &&
+                              reign->ended_ns < reign->links_ns + facts_quiet_ns(facts);
+    return were_links_changed ? FINDING(LOST_LINKS, reign->leader) : fault;
+}
+
+/* Add the most frequent reason why the last `count` leaders have lost their office. */
+static void add_ends(struct diagnosis *diagnosis, uint32_t count)
+{
+    struct finding ends[REIGNS_MAX], best = { .kind = FINDING_NONE };
+    uint32_t times[FINDING_NONE + 1] = { 0 };
+    for (uint32_t age = 0; age < count; age++) {
+        ends[age] = explain_end(diagnosis, evidence_ended_reign(diagnosis->facts.evidence, age));
+        if (ends[age].kind != FINDING_NONE && ++times[ends[age].kind] > times[best.kind])
+            best = ends[age];
+    }
+    if (best.kind == FINDING_NONE) return;
+
+    if (times[best.kind] >= REIGNS_MIN)
+        diagnosis_add_effect(diagnosis, CLUSTER_FINDING(NO_LASTING_LEADER));
+    for (uint32_t age = 0; age < count; age++)
+        if (finding_equals(&ends[age], &best)) diagnosis_add(diagnosis, ends[age]);
+}
+
+void cause_lost_leader(struct diagnosis *diagnosis)
+{
+    const struct question *question = &diagnosis->question;
+    const struct evidence *past = diagnosis->facts.evidence;
+    if (question->keeps_leader && question->leader == PEER_NONE) {
+        add_ends(diagnosis, evidence_count_ended_reigns(past, 0));
+        return;
+    }
+
+    bool still_leads = diagnosis->can_commit && diagnosis->leader == question->leader;
+    for (uint32_t age = 0; age < evidence_count_ended_reigns(past, 0) && !still_leads; age++) {
+        const struct reign *reign = evidence_ended_reign(past, age);
+        if (reign->leader != question->leader) continue;
+
+        diagnosis_add(diagnosis, explain_end(diagnosis, reign));
+        return;
+    }
+}
+
+void cause_changing_leaders(struct diagnosis *diagnosis)
+{
+    uint32_t count = facts_count_recent_reigns(&diagnosis->facts, diagnosis->question.wait.ns);
+    if (count >= REIGNS_MIN) add_ends(diagnosis, count);
+}
+
+void cause_disruptions(struct diagnosis *diagnosis)
+{
+    const struct cluster_facts *facts = &diagnosis->facts;
+    for (uint32_t id = 1; id <= facts->slots; id++) {
+        struct repetition times = facts->evidence->peer[id].depositions;
+        bool goes_on = peer_in(diagnosis->working, id) && facts_is_recent(facts, times.last_ns);
+        if (!goes_on || times.count < DEPOSITIONS_MIN) continue;
+
+        if (!peer_in(configuration_members(&diagnosis->configuration), id)) {
+            diagnosis_add(diagnosis, FINDING(REMOVED_DISRUPTS, id, .count = times.count));
+            continue;
+        }
+
+        uint32_t rival = support_best_candidate(diagnosis, diagnosis->working & ~peer_bit(id));
+        if (diagnosis->can_commit) rival = diagnosis->leader;
+        struct finding obstacle = append_obstacle(diagnosis, rival, id);
+        if (rival != PEER_NONE && finding_blocks(obstacle.kind)) diagnosis_add(diagnosis, obstacle);
+        diagnosis_add(diagnosis, FINDING(DISRUPTS, id, .count = times.count));
+    }
+}
+
+/* ---- followers ---- */
+
+/* The leader's log grows faster than that of a follower behind a narrow link. */
+void cause_overload(struct diagnosis *diagnosis)
+{
+    const struct cluster_facts *facts = &diagnosis->facts;
+    uint32_t leader = diagnosis->leader;
+    if (!diagnosis->can_commit) return;
+
+    for (uint32_t id = 1; id <= facts->slots; id++) {
+        struct handicap handicap = support_handicap(diagnosis, leader, id);
+        bool is_narrow = handicap.fault.kind == FINDING_NARROW && handicap.severity >= SEVERE;
+        bool is_behind = facts->peer[id].last_index < facts->peer[leader].commit_index;
+        if (!is_narrow || !is_behind || !peer_in(support_needed(diagnosis), id)) continue;
+
+        uint64_t gained = evidence_growth(facts->evidence, id, facts->now_ns);
+        if (evidence_growth(facts->evidence, leader, facts->now_ns) > gained + REPETITIONS_MIN)
+            diagnosis_add(diagnosis,
+                          FINDING(OVERLOADED, id, .other = leader, .count = handicap.fault.count));
+    }
+}
+
+void cause_silent_leader(struct diagnosis *diagnosis)
+{
+    const struct cluster_facts *facts = &diagnosis->facts;
+    uint32_t leader = diagnosis->leader;
+    if (!diagnosis->can_commit || !facts_has_timers(facts) || !is_settled(facts)) return;
+    if (facts_fault(facts, leader, leader).kind != FINDING_NONE) return;
+
+    peer_set followers = support_of(diagnosis, timing_obstacle, leader) &
+                         configuration_members(&diagnosis->configuration);
+    for (uint32_t id = 1; id <= facts->slots; id++) {
+        if (id == leader || !peer_in(followers, id) || sends_requests(facts, leader, id)) continue;
+
+        diagnosis_add(diagnosis, clock_fault(facts, leader, FINDING_SLOW_CLOCK));
+        diagnosis_add(diagnosis, FINDING(SILENT_LEADER, id, .other = leader,
+                                         .duration_ns = facts_quiet_ns(facts)));
+    }
+}
+
+/* ---- candidates ---- */
+
+/* Return true if the cluster needs a new leader, and this peer's timer could make it one. */
+static bool is_successor(const struct diagnosis *diagnosis, uint32_t id)
+{
+    const struct cluster_facts *facts = &diagnosis->facts;
+    return !diagnosis->can_commit && peer_in(diagnosis->electable, id) &&
+           facts->peer[id].role != LEADER && facts_has_timers(facts) &&
+           coverage_has(facts->coverage, STATE_BIT(ROLE));
+}
+
+static bool has_campaigned(const struct cluster_facts *facts, uint32_t id)
+{
+    return facts_is_recent(facts, facts->evidence->peer[id].campaign_ns);
+}
+
+static bool is_idle(const struct diagnosis *diagnosis, uint32_t id)
+{
+    const struct cluster_facts *facts = &diagnosis->facts;
+    return is_successor(diagnosis, id) && is_settled(facts) && !has_campaigned(facts, id) &&
+           facts->peer[id].role != PRE_CANDIDATE;
+}
+
+/* Return a peer whose requests may keep resetting the timer of peer `id`, or 0. */
+static uint32_t find_holder(const struct cluster_facts *facts, uint32_t id)
+{
+    for (uint32_t other = 1; other <= facts->slots; other++)
+        if (sends_requests(facts, other, id) &&
+            !link_rule_blocks(facts->rule(facts->links, other, id)))
+            return other;
+    return PEER_NONE;
+}
+
+void cause_idle_candidates(struct diagnosis *diagnosis)
+{
+    const struct cluster_facts *facts = &diagnosis->facts;
+    for (uint32_t id = 1; id <= facts->slots; id++) {
+        if (!is_idle(diagnosis, id) || find_holder(facts, id) != PEER_NONE) continue;
+
+        struct finding clock = clock_fault(facts, id, FINDING_SLOW_CLOCK);
+        struct handicap own = support_handicap(diagnosis, id, id);
+        if (clock.kind != FINDING_NONE) diagnosis_add(diagnosis, clock); /* (DG2) */
+        else if (own.severity >= SEVERE) diagnosis_add(diagnosis, own.fault);
+        else
+            diagnosis_add(diagnosis,
+                          FINDING(NO_CANDIDATE, id, .duration_ns = facts_quiet_ns(facts)));
+    }
+}
+
+void cause_held_back(struct diagnosis *diagnosis)
+{
+    for (uint32_t id = 1; id <= diagnosis->facts.slots; id++) {
+        uint32_t holder = find_holder(&diagnosis->facts, id);
+        if (is_idle(diagnosis, id) && holder != PEER_NONE)
+            diagnosis_add(diagnosis, FINDING(HELD_BACK, id, .other = holder));
+    }
+}
+
+/* The caller has not waited as long as an election takes. */
+void cause_timers_running(struct diagnosis *diagnosis)
+{
+    const struct cluster_facts *facts = &diagnosis->facts;
+    uint64_t election_ns = facts_election_ns(facts), wait_ns = diagnosis->question.wait.ns;
+    bool is_brief = election_ns != 0 && wait_ns < 2 * election_ns;
+
+    for (uint32_t id = 1; id <= facts->slots; id++) {
+        bool is_electing = wait_ns == 0 && role_is_campaigning(facts->peer[id].role);
+        if (is_electing && is_successor(diagnosis, id)) return;
+    }
+    for (uint32_t id = 1; id <= facts->slots; id++) {
+        if (!is_successor(diagnosis, id)) continue;
+
+        if (is_brief)
+            diagnosis_add(diagnosis, FINDING(TIMERS_RUNNING, id, .duration_ns = election_ns));
+        else diagnosis_add(diagnosis, clock_fault(facts, id, FINDING_SLOW_CLOCK));
+    }
+}
+
+static void add_refusals(struct diagnosis *diagnosis, uint32_t candidate)
+{
+    const struct cluster_facts *facts = &diagnosis->facts;
+    for (uint32_t id = 1; id <= facts->slots; id++) {
+        struct refusal refusal = evidence_refusal(facts->evidence, id, candidate);
+        bool goes_on =
+            peer_in(diagnosis->working, id) && facts_is_recent(facts, refusal.times.last_ns);
+        if (!goes_on || refusal.times.count < REPETITIONS_MIN) continue;
+
+        /* requests that are lost or wait in a queue lose the race for a term (DG2) */
+        enum finding_kind fault = facts_fault(facts, candidate, id).kind;
+        bool is_race =
+            refusal.reason == FINDING_REFUSES_TERM || refusal.reason == FINDING_REFUSES_VOTED;
+        if (is_race && fault != FINDING_NONE && fault != FINDING_DELAYED) continue;
+
+        if (refusal.reason == FINDING_REFUSES_LOG && !facts_has_newer_log(facts, id, candidate))
+            refusal.reason = FINDING_REFUSES_GOOD_LOG;
+        diagnosis_add(diagnosis, (struct finding){ refusal.reason, peer_bit(id), candidate,
+                                                   .count = refusal.times.count });
+    }
+}
+
+void cause_refused_votes(struct diagnosis *diagnosis)
+{
+    for (uint32_t id = 1; id <= diagnosis->facts.slots; id++)
+        if (is_successor(diagnosis, id) && has_campaigned(&diagnosis->facts, id))
+            add_refusals(diagnosis, id);
+}
+
+/* Users' nodes do not say why they refuse a pre-vote. */
+void cause_few_pre_votes(struct diagnosis *diagnosis)
+{
+    const struct cluster_facts *facts = &diagnosis->facts;
+    for (uint32_t id = 1; id <= facts->slots && is_settled(facts); id++) {
+        bool stays_pre_candidate = facts->peer[id].role == PRE_CANDIDATE &&
+                                   !facts_is_recent(facts, facts->evidence->peer[id].candidacy_ns);
+        if (is_successor(diagnosis, id) && stays_pre_candidate)
+            diagnosis_add(diagnosis,
+                          FINDING(FEW_PRE_VOTES, id, .duration_ns = facts_quiet_ns(facts)));
+    }
+}
+
+/* ---- exchanges ---- */
+
+/* Return the members whose exchanges with peer `id` should work (DG2). */
+static peer_set partners_of(const struct diagnosis *diagnosis, uint32_t id)
+{
+    const struct cluster_facts *facts = &diagnosis->facts;
+    peer_set partners = support_of(diagnosis, timing_obstacle, id);
+    if (!peer_in(diagnosis->connected, id)) return 0;
+
+    for (uint32_t other = 1; other <= facts->slots; other++) {
+        enum finding_kind fault = facts_fault(facts, id, other).kind;
+        /* the labs' unreliable network is the normal one for students' nodes */
+        bool is_usual = subject_has(facts->coverage.subject, RUNS_PROGRAM) &&
+                        fault == FINDING_LOSSY &&
+                        facts->rule(facts->links, id, other)->unreliable != UNRELIABLE_OFF;
+        bool is_brief =
+            fault == FINDING_DELAYED && facts_reply_ns(facts, id, other) < BRIEF_DELAY_NS;
+        if (fault != FINDING_NONE && !is_usual && !is_brief) partners &= ~peer_bit(other);
+    }
+
+    if (id == diagnosis->leader) return partners & configuration_members(&diagnosis->configuration);
+    bool should_win = !diagnosis->can_commit && peer_in(diagnosis->electable, id);
+    return should_win ? partners & support_voters(diagnosis, id) : 0;
+}
+
+/* Look for the kinds of exchanges up to `last_kind`. */
+static void find_exchange(struct diagnosis *diagnosis, enum stall_kind last_kind)
+{
+    const struct cluster_facts *facts = &diagnosis->facts;
+    const struct evidence *past = facts->evidence;
+    if (!facts_has_timers(facts) || past->fault_ns + facts_election_ns(facts) > facts->now_ns)
+        return;
+
+    peer_set partners[PEER_MAX + 1] = { 0 };
+    for (uint32_t id = 1; id <= facts->slots; id++) partners[id] = partners_of(diagnosis, id);
+    struct stall stall = stall_find(past->exchanges, partners, facts->now_ns);
+
+    bool is_premature = stall.kind == STALL_SILENCE ? !is_settled(facts)
+                                                    : stall.request.time_ns < past->configured_ns;
+    if (stall.kind > last_kind || is_premature) return;
+
+    diagnosis->stall = stall;
+    if (!diagnosis->has_cause) diagnosis->source = SOURCE_STALL;
+}
+
+void cause_stuck_exchange(struct diagnosis *diagnosis)
+{
+    find_exchange(diagnosis, STALL_IGNORED_REPLY);
+}
+
+/* Unused votes and silence are often only the effect of another cause. */
+void cause_futile_exchange(struct diagnosis *diagnosis)
+{
+    find_exchange(diagnosis, STALL_SILENCE);
+}

@@ -1,0 +1,466 @@
+/* check/stall/causes_of_state.c - the causes that the faults, the settings and the peers' state
+ * show. */
+#include "check/stall/causes.h"
+
+enum { TALLIES_MAX = 2 }; /* number of hopeless candidates that are described */
+
+static void add_obstacles(struct diagnosis *diagnosis, obstacle_finder *find, uint32_t asker,
+                          peer_set peers)
+{
+    for (uint32_t id = 1; id <= diagnosis->facts.slots; id++)
+        if (peer_in(peers, id)) diagnosis_add(diagnosis, find(diagnosis, asker, id));
+}
+
+static void add_faults(struct diagnosis *diagnosis, uint32_t asker, uint32_t id)
+{
+    struct faults faults = facts_faults(&diagnosis->facts, asker, id);
+    for (uint32_t i = 0; i < faults.count; i++) diagnosis_add(diagnosis, faults.fault[i]);
+}
+
+/* ---- majorities ---- */
+
+/* Return true if no peer would reach a majority in time, even if all of them were healthy. */
+static bool is_network_to_blame(const struct diagnosis *diagnosis)
+{
+    const struct cluster_facts *facts = &diagnosis->facts;
+    for (uint32_t asker = 1; asker <= facts->slots; asker++) {
+        peer_set reached = 0;
+        for (uint32_t id = 1; id <= facts->slots; id++)
+            if (facts_link_works(facts, asker, id)) reached |= peer_bit(id);
+        if (support_suffices(diagnosis, PEER_NONE, reached)) return false;
+    }
+    return true;
+}
+
+/* Return the peers that one kind of fault stops, if that alone prevents a majority, or else 0. */
+static peer_set victims_of_one_fault(const struct diagnosis *diagnosis, uint32_t asker)
+{
+    peer_set victims[FINDING_NONE + 1] = { 0 };
+    for (uint32_t id = 1; id <= diagnosis->facts.slots; id++)
+        victims[timing_obstacle(diagnosis, PEER_NONE, id).kind] |= peer_bit(id);
+
+    for (enum finding_kind kind = 0; finding_blocks(kind); kind++)
+        if (!support_suffices(diagnosis, asker, ~victims[kind])) return victims[kind];
+    return 0;
+}
+
+/* Return the missing voters that suffice to explain why there is no majority. A dead peer is beside
+ * the point if the network alone prevents one, and the other way round. */
+static peer_set decisive_voters(const struct diagnosis *diagnosis, uint32_t asker, peer_set missing)
+{
+    peer_set able = support_of(diagnosis, timing_obstacle, PEER_NONE);
+    peer_set victims = victims_of_one_fault(diagnosis, asker);
+    if (victims != 0) return missing & victims;
+    if (is_network_to_blame(diagnosis) && (missing & able) != 0) return missing & able;
+    return support_suffices(diagnosis, asker, able) ? missing : missing & ~able;
+}
+
+/* If `asker` has no quorum, say so, and why the decisive peers or all of them do not count. */
+static void add_tally(struct diagnosis *diagnosis, obstacle_finder *find, uint32_t asker)
+{
+    const struct configuration *configuration = support_configuration(diagnosis, asker);
+    peer_set counted = support_of(diagnosis, find, asker),
+             voters = support_voters(diagnosis, asker);
+    if (support_suffices(diagnosis, asker, counted)) return;
+
+    struct finding tally = { FINDING_NO_QUORUM, asker != PEER_NONE ? peer_bit(asker) : 0,
+                             .configuration = *configuration, .counted = counted & voters };
+    peer_set missing = voters & ~counted;
+    bool is_detail = diagnosis->has_cause;
+    diagnosis_add_effect(diagnosis, tally);
+    add_obstacles(diagnosis, find, asker,
+                  is_detail ? missing : decisive_voters(diagnosis, asker, missing));
+
+    peer_set learners = configuration->learners & counted & ~voters;
+    if (is_detail && learners != 0)
+        diagnosis_add(diagnosis, (struct finding){ FINDING_LEARNER, .peers = learners });
+}
+
+static obstacle_finder *finder_for(const struct diagnosis *diagnosis, uint32_t asker)
+{
+    if (asker == PEER_NONE) return timing_obstacle;
+
+    bool lacks_replies =
+        !support_suffices(diagnosis, asker, support_of(diagnosis, append_obstacle, asker));
+    return asker == diagnosis->leader && lacks_replies ? append_obstacle : vote_obstacle;
+}
+
+static bool is_hopeless(const struct diagnosis *diagnosis)
+{
+    return !diagnosis->can_commit && diagnosis->electable == 0;
+}
+
+void cause_no_majority(struct diagnosis *diagnosis)
+{
+    if (!is_hopeless(diagnosis)) return;
+    add_tally(diagnosis, finder_for(diagnosis, diagnosis->focus), diagnosis->focus);
+}
+
+void cause_leader_without_majority(struct diagnosis *diagnosis)
+{
+    uint32_t leader = diagnosis->leader;
+    if (leader == PEER_NONE || diagnosis->can_commit) return;
+
+    struct finding own = append_obstacle(diagnosis, leader, leader);
+    if (finding_blocks(own.kind)) diagnosis_add(diagnosis, own);
+    else add_tally(diagnosis, append_obstacle, leader);
+}
+
+/* ---- the leader and its followers ---- */
+
+static bool is_behind(const struct diagnosis *diagnosis, uint32_t id)
+{
+    const struct peer_facts *peer = &diagnosis->facts.peer[id];
+    const struct peer_facts *leader = &diagnosis->facts.peer[diagnosis->leader];
+    return peer->last_index != leader->last_index || peer->last_term != leader->last_term ||
+           peer->commit_index < leader->commit_index || peer->term != leader->term;
+}
+
+/* Return the needed peers that the caller is still waiting for (DG1). */
+static peer_set awaited_peers(const struct diagnosis *diagnosis)
+{
+    const struct question *question = &diagnosis->question;
+    peer_set awaited = support_needed(diagnosis);
+    bool compares_logs = question->needs_all && question->wait.ns != 0 &&
+                         coverage_has(diagnosis->facts.coverage, STATE_BIT(LOG));
+
+    for (uint32_t id = 1; id <= diagnosis->facts.slots; id++) {
+        enum finding_kind fault = link_obstacle(diagnosis, diagnosis->leader, id).kind;
+        bool is_unreachable = fault == FINDING_CUT_OFF || fault == FINDING_UNHEARD;
+        bool is_excused = is_unreachable && question->skips_unreachable;
+        bool is_done = compares_logs && !is_behind(diagnosis, id) && is_unreachable;
+        if (is_excused || is_done) awaited &= ~peer_bit(id);
+    }
+    return awaited;
+}
+
+/* A learner is promoted after a round that is shorter than an election timeout [T §4.2.1]. */
+static struct finding round_obstacle(const struct diagnosis *diagnosis, uint32_t id)
+{
+    const struct cluster_facts *facts = &diagnosis->facts;
+    struct time_limit limit = { LIMIT_ELECTION_MIN, facts->settings.election_min_ns };
+    uint64_t round_ns = facts_reply_ns(facts, diagnosis->leader, id);
+    if (!peer_in(diagnosis->configuration.learners, id) || round_ns < limit.ns)
+        return FINDING(NONE, id);
+    return FINDING(SLOW_ROUNDS, id, .duration_ns = round_ns, .limit = limit);
+}
+
+static struct finding follower_obstacle(const struct diagnosis *diagnosis, uint32_t leader,
+                                        uint32_t id)
+{
+    const struct question *question = &diagnosis->question;
+    struct finding obstacle = append_obstacle(diagnosis, leader, id);
+    if (finding_blocks(obstacle.kind)) return obstacle;
+    if (!subject_has(diagnosis->facts.coverage.subject, OBEYS_SETTINGS)) return FINDING(NONE, id);
+    if (question->promotes) return round_obstacle(diagnosis, id);
+
+    /* Ringside's leader waits an election timeout for a poll or a transfer */
+    obstacle = timing_obstacle(diagnosis, leader, id);
+    return question->knows_outcome && finding_blocks(obstacle.kind) ? obstacle : FINDING(NONE, id);
+}
+
+void cause_needed_peer_blocked(struct diagnosis *diagnosis)
+{
+    if (!diagnosis->can_commit) return;
+
+    peer_set awaited = awaited_peers(diagnosis);
+    for (uint32_t id = 1; id <= diagnosis->facts.slots; id++) {
+        if (!peer_in(awaited, id)) continue;
+
+        struct finding obstacle = follower_obstacle(diagnosis, diagnosis->leader, id);
+        struct handicap handicap = support_handicap(diagnosis, diagnosis->leader, id);
+        bool is_in_transit = obstacle.kind >= FINDING_NO_SNAPSHOT && finding_blocks(obstacle.kind);
+        diagnosis_add(diagnosis, obstacle);
+        if (is_in_transit && handicap.severity >= SEVERE) diagnosis_add(diagnosis, handicap.fault);
+    }
+}
+
+void cause_transfer(struct diagnosis *diagnosis)
+{
+    uint32_t leader = diagnosis->leader;
+    uint64_t target = diagnosis->facts.peer[leader].transfer_target;
+    if (leader == PEER_NONE || target == PEER_NONE || target > diagnosis->facts.slots) return;
+
+    struct finding obstacle = append_obstacle(diagnosis, leader, (uint32_t)target);
+    diagnosis_add(diagnosis, FINDING(TRANSFER, leader, .other = (uint32_t)target));
+    if (finding_blocks(obstacle.kind)) diagnosis_add(diagnosis, obstacle);
+}
+
+/* A leader does not count the copies of an entry from an earlier term [R §5.4.2]. */
+void cause_old_entry(struct diagnosis *diagnosis)
+{
+    const struct peer_facts *leader = &diagnosis->facts.peer[diagnosis->leader];
+    bool is_old = leader->last_term != 0 && leader->last_term < leader->term;
+    bool is_waiting = coverage_has(diagnosis->facts.coverage, STATE_BIT(COMMIT)) &&
+                      leader->commit_index < leader->last_index;
+    if (!diagnosis->can_commit || !is_old || !is_waiting) return;
+
+    /* a client's command would bring the missing entry */
+    const struct question *question = &diagnosis->question;
+    if (question->keeps_leader || question->wait.kind == LIMIT_CLIENT) return;
+
+    diagnosis_add(diagnosis, FINDING(OLD_ENTRY, diagnosis->leader, .count = leader->last_index));
+}
+
+/* ---- clients ---- */
+
+static struct finding client_obstacle(struct finding fault, uint32_t id, struct time_limit wait)
+{
+    switch (fault.kind) {
+    case FINDING_CUT_OFF:
+    case FINDING_UNHEARD: return FINDING(CLIENTS_CUT_OFF, id);
+    case FINDING_LOSSY: return FINDING(CLIENTS_LOSSY, id);
+    case FINDING_NARROW: return FINDING(CLIENTS_NARROW, id, .count = fault.count);
+    case FINDING_DELAYED:
+        if (wait.ns != 0 && fault.duration_ns > wait.ns)
+            return FINDING(CLIENTS_LATE, id, .duration_ns = fault.duration_ns, .limit = wait);
+        return FINDING(CLIENTS_DELAYED, id, .duration_ns = fault.duration_ns);
+    default: return FINDING(NONE, id);
+    }
+}
+
+/* Return the peers that a client's operation must reach. Changes do not use the clients' links. */
+static peer_set asked_peers(const struct diagnosis *diagnosis)
+{
+    const struct question *question = &diagnosis->question;
+    if (question->wait.kind != LIMIT_CLIENT || question->knows_outcome) return 0;
+    if (question->peers != 0) return question->peers;
+    if (diagnosis->leader != PEER_NONE) return peer_bit(diagnosis->leader);
+
+    return coverage_has(diagnosis->facts.coverage, STATE_BIT(ROLE)) ? 0 : diagnosis->electable;
+}
+
+void cause_clients_cut_off(struct diagnosis *diagnosis)
+{
+    for (uint32_t id = 1; id <= diagnosis->facts.slots; id++) {
+        if (!peer_in(asked_peers(diagnosis), id)) continue;
+
+        struct faults faults = facts_faults(&diagnosis->facts, LINK_CLIENTS, id);
+        for (uint32_t i = 0; i < faults.count; i++) {
+            struct finding fault = client_obstacle(faults.fault[i], id, diagnosis->question.wait);
+            if (fault.kind == FINDING_CLIENTS_CUT_OFF || fault.kind == FINDING_CLIENTS_LATE)
+                diagnosis_add(diagnosis, fault);
+        }
+    }
+}
+
+void cause_slow_clients(struct diagnosis *diagnosis)
+{
+    for (uint32_t id = 1; id <= diagnosis->facts.slots; id++) {
+        struct handicap handicap = support_handicap(diagnosis, LINK_CLIENTS, id);
+        if (peer_in(asked_peers(diagnosis), id) && handicap.severity >= SEVERE)
+            diagnosis_add(diagnosis, client_obstacle(handicap.fault, id, diagnosis->question.wait));
+    }
+}
+
+/* The leader says itself why it does not do what the caller waits for. */
+void cause_refusal(struct diagnosis *diagnosis)
+{
+    const struct question *question = &diagnosis->question;
+    const struct peer_error *error = &diagnosis->facts.error;
+    bool is_from_leader = error->count > 0 && peer_in(error->peers, diagnosis->leader);
+    bool refuses_change = question->promotes && change_is_refused(error->outcome);
+    bool fails_operation =
+        question->wait.kind == LIMIT_CLIENT && error->has_code && error->text[0] != '\0';
+
+    if (diagnosis->can_commit && is_from_leader && !question->knows_outcome &&
+        (refuses_change || fails_operation))
+        diagnosis->source = SOURCE_ERROR;
+}
+
+/* ---- slow links and disks ---- */
+
+/* Return the peers whose severe handicaps hold `asker` up: those in `needed`, and all voters if
+ * the others are no quorum (DG1). */
+static peer_set slow_peers(const struct diagnosis *diagnosis, uint32_t asker, peer_set needed)
+{
+    peer_set reached = support_of(diagnosis, link_obstacle, asker), slow = 0;
+    for (uint32_t id = 1; id <= diagnosis->facts.slots; id++)
+        if (support_handicap(diagnosis, asker, id).severity >= SEVERE) slow |= peer_bit(id);
+
+    if (!support_suffices(diagnosis, asker, reached & ~slow))
+        needed |= support_voters(diagnosis, asker);
+    return slow & reached & (needed | peer_bit(asker));
+}
+
+/* Add the worst kind of handicap among `peers`, and its effect. */
+static void add_handicaps(struct diagnosis *diagnosis, uint32_t asker, peer_set peers,
+                          struct finding effect)
+{
+    struct handicap worst = { FINDING(NONE, asker), 0 };
+    for (uint32_t id = 1; id <= diagnosis->facts.slots; id++) {
+        struct handicap handicap = support_handicap(diagnosis, asker, id);
+        if (peer_in(peers, id) && handicap.severity > worst.severity) worst = handicap;
+    }
+    if (worst.fault.kind == FINDING_NONE) return;
+
+    diagnosis_add_effect(diagnosis, effect);
+    struct finding everywhere = facts_common_loss(&diagnosis->facts);
+    if (worst.fault.kind == FINDING_LOSSY && everywhere.kind != FINDING_NONE) {
+        diagnosis_add(diagnosis, everywhere);
+        return;
+    }
+
+    for (uint32_t id = 1; id <= diagnosis->facts.slots; id++) {
+        struct finding fault = support_handicap(diagnosis, asker, id).fault;
+        if (peer_in(peers, id) && finding_equals(&fault, &worst.fault))
+            diagnosis_add(diagnosis, fault);
+    }
+}
+
+static bool do_leaders_change(const struct diagnosis *diagnosis)
+{
+    const struct cluster_facts *facts = &diagnosis->facts;
+    return facts->evidence != NULL &&
+           facts_count_recent_reigns(facts, diagnosis->question.wait.ns) > 0;
+}
+
+void cause_slow_candidate(struct diagnosis *diagnosis)
+{
+    if (diagnosis->can_commit || diagnosis->electable == 0) return;
+    if (!facts_has_timers(&diagnosis->facts)) return;
+
+    /* one candidate with good links would be enough */
+    for (uint32_t id = 1; id <= diagnosis->facts.slots; id++)
+        if (peer_in(diagnosis->electable, id) && slow_peers(diagnosis, id, 0) == 0) return;
+
+    struct finding effect = do_leaders_change(diagnosis) ? CLUSTER_FINDING(NO_LASTING_LEADER)
+                                                         : CLUSTER_FINDING(NO_WINNER);
+    add_handicaps(diagnosis, diagnosis->focus, slow_peers(diagnosis, diagnosis->focus, 0), effect);
+}
+
+void cause_slow_quorum(struct diagnosis *diagnosis)
+{
+    const struct question *question = &diagnosis->question;
+    const struct peer_facts *leader = &diagnosis->facts.peer[diagnosis->leader];
+    bool has_command = question->wait.kind == LIMIT_CLIENT || question->knows_outcome;
+    bool has_work = has_command || leader->commit_index < leader->last_index;
+    if (!diagnosis->can_commit || !(has_work || do_leaders_change(diagnosis))) return;
+
+    add_handicaps(diagnosis, diagnosis->leader, slow_peers(diagnosis, diagnosis->leader, 0),
+                  do_leaders_change(diagnosis) ? CLUSTER_FINDING(NO_LASTING_LEADER)
+                                               : FINDING(SLOW_COMMITS, diagnosis->leader));
+}
+
+void cause_slow_followers(struct diagnosis *diagnosis)
+{
+    if (!diagnosis->can_commit) return;
+
+    peer_set awaited = awaited_peers(diagnosis), behind = 0;
+    for (uint32_t id = 1; id <= diagnosis->facts.slots; id++)
+        if (peer_in(awaited, id) && is_behind(diagnosis, id)) behind |= peer_bit(id);
+    if (behind == 0) return;
+
+    add_handicaps(diagnosis, diagnosis->leader, slow_peers(diagnosis, diagnosis->leader, behind),
+                  CLUSTER_FINDING(FALLS_BEHIND));
+}
+
+/* ---- timers ---- */
+
+static peer_set possible_successors(const struct diagnosis *diagnosis)
+{
+    bool knows_roles = coverage_has(diagnosis->facts.coverage, STATE_BIT(ROLE));
+    peer_set peers = diagnosis->can_commit || !knows_roles ? 0 : diagnosis->electable;
+    for (uint32_t id = 1; id <= diagnosis->facts.slots; id++)
+        if (diagnosis->facts.peer[id].role == LEADER) peers &= ~peer_bit(id);
+    return peers;
+}
+
+void cause_no_timers(struct diagnosis *diagnosis)
+{
+    peer_set peers = possible_successors(diagnosis);
+    if (peers != 0 && !facts_has_timers(&diagnosis->facts))
+        diagnosis_add(diagnosis, (struct finding){ FINDING_NO_TIMERS, .peers = peers });
+}
+
+/* Without heartbeats, a leader does not repeat a message that was lost. */
+void cause_no_heartbeats(struct diagnosis *diagnosis)
+{
+    const struct peer_facts *leader = &diagnosis->facts.peer[diagnosis->leader];
+    bool has_heartbeats = diagnosis->facts.settings.heartbeat_ns < PRESET_HOUR_MS * NS_PER_MS;
+    if (!diagnosis->can_commit || has_heartbeats) return;
+
+    bool has_work = leader->commit_index < leader->last_index;
+    peer_set followers = support_of(diagnosis, link_obstacle, diagnosis->leader) &
+                         configuration_members(&diagnosis->configuration);
+    for (uint32_t id = 1; id <= diagnosis->facts.slots; id++)
+        has_work |= peer_in(followers, id) && is_behind(diagnosis, id);
+    if (has_work) diagnosis_add(diagnosis, FINDING(NO_HEARTBEATS, diagnosis->leader));
+}
+
+/* Only random timeouts resolve a split vote [R §5.2]. */
+void cause_same_timers(struct diagnosis *diagnosis)
+{
+    const struct settings *settings = &diagnosis->facts.settings;
+    peer_set rivals = possible_successors(diagnosis);
+    for (uint32_t id = 1; id <= diagnosis->facts.slots; id++)
+        if (!role_is_campaigning(diagnosis->facts.peer[id].role)) rivals &= ~peer_bit(id);
+    if (peer_count(rivals) < 2 || !subject_has(diagnosis->facts.coverage.subject, OBEYS_SETTINGS))
+        return;
+
+    uint64_t spread_ns = settings->election_max_ns - settings->election_min_ns;
+    uint32_t first = (uint32_t)__builtin_ctzll(rivals), last = PEER_MAX - __builtin_clzll(rivals);
+    if (spread_ns > facts_reply_ns(&diagnosis->facts, first, last) / 2) return;
+
+    diagnosis_add_effect(diagnosis, CLUSTER_FINDING(NO_WINNER));
+    diagnosis_add(diagnosis, (struct finding){ FINDING_SAME_TIMERS, rivals,
+                                               .duration_ns = settings->election_max_ns });
+}
+
+/* ---- details ---- */
+
+/* Count the votes for the best candidate of each side and of each configuration. */
+static void add_tallies(struct diagnosis *diagnosis)
+{
+    peer_set able = support_of(diagnosis, timing_obstacle, PEER_NONE), left = 0;
+    for (uint32_t id = 1; id <= diagnosis->facts.slots; id++)
+        if (peer_in(able, id) && support_may_lead(diagnosis, id)) left |= peer_bit(id);
+    peer_set unaware = able & ~left & support_voters(diagnosis, PEER_NONE);
+
+    uint32_t best = diagnosis->focus;
+    for (int tally = 0; tally < TALLIES_MAX && best != PEER_NONE; tally++) {
+        peer_set side = support_of(diagnosis, link_obstacle, best);
+        add_tally(diagnosis, finder_for(diagnosis, best), best);
+
+        for (uint32_t id = 1; id <= diagnosis->facts.slots; id++)
+            if (peer_in(side, id) &&
+                support_voters(diagnosis, id) == support_voters(diagnosis, best))
+                left &= ~peer_bit(id);
+        best = support_best_candidate(diagnosis, left);
+    }
+    if (unaware != 0)
+        diagnosis_add(diagnosis, (struct finding){ FINDING_STALE_LEARNER, .peers = unaware });
+}
+
+/* List the faults that every quorum or a needed peer suffers from (DG1). */
+static void add_slowdowns(struct diagnosis *diagnosis, uint32_t asker)
+{
+    const struct cluster_facts *facts = &diagnosis->facts;
+    peer_set faultless = 0, needed = support_needed(diagnosis) | peer_bit(asker);
+    for (uint32_t id = 1; id <= facts->slots; id++)
+        if (facts_fault(facts, asker, id).kind == FINDING_NONE) faultless |= peer_bit(id);
+    if (!support_suffices(diagnosis, asker, faultless)) needed |= support_voters(diagnosis, asker);
+
+    needed &= support_of(diagnosis, link_obstacle, asker);
+    for (uint32_t id = 1; id <= facts->slots; id++)
+        if (peer_in(needed, id)) add_faults(diagnosis, asker, id);
+}
+
+void causes_add_background(struct diagnosis *diagnosis)
+{
+    const struct coverage coverage = diagnosis->facts.coverage;
+    uint32_t focus = diagnosis->focus;
+    if (is_hopeless(diagnosis)) add_tallies(diagnosis);
+    else add_slowdowns(diagnosis, focus);
+
+    /* the missing voters explain why a candidate depends on the others */
+    peer_set missing =
+        support_voters(diagnosis, focus) & ~support_of(diagnosis, link_obstacle, focus);
+    if (focus != PEER_NONE && !diagnosis->can_commit)
+        add_obstacles(diagnosis, link_obstacle, focus, missing);
+
+    /* a node is told its first voters, but a server chooses them itself */
+    if (!subject_has(coverage.subject, REPORTS_EACH_CHANGE) &&
+        !coverage_has(coverage, STATE_BIT(VOTERS)))
+        diagnosis_add(diagnosis, CLUSTER_FINDING(UNKNOWN_VOTERS));
+}

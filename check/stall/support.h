@@ -1,0 +1,43 @@
+/* check/stall/support.h - which peers can answer a leader or vote for a candidate, and how fast.
+ * Owns   the obstacles between peers, the quorums that remain, and how much a slow link matters.
+ * Leaves conclusions to check/stall/causes.h. */
+#ifndef CHECK_STALL_SUPPORT_H
+#define CHECK_STALL_SUPPORT_H
+
+#include "check/stall/diagnosis_state.h"
+
+/* Return what keeps peer `id` from supporting `asker`, or else what slows it down, or FINDING_NONE.
+ */
+typedef struct finding obstacle_finder(const struct diagnosis *diagnosis, uint32_t asker,
+                                       uint32_t id);
+obstacle_finder link_obstacle;   /* faults */
+obstacle_finder timing_obstacle; /* also replies after an election timeout; `asker` may be 0 */
+obstacle_finder vote_obstacle;   /* also newer logs */
+obstacle_finder
+    append_obstacle; /* faults, replies after the caller's wait, and missing snapshots */
+
+/* Return the peers that `find` has no objection to. */
+peer_set support_of(const struct diagnosis *diagnosis, obstacle_finder *find, uint32_t asker);
+/* Return true if `set` is a quorum for `asker`, or for the cluster if `asker` is 0. */
+bool support_suffices(const struct diagnosis *diagnosis, uint32_t asker, peer_set set);
+const struct configuration *support_configuration(const struct diagnosis *diagnosis,
+                                                  uint32_t asker);
+peer_set support_voters(const struct diagnosis *diagnosis, uint32_t asker);
+/* Return the members that the question needs besides a quorum. */
+peer_set support_needed(const struct diagnosis *diagnosis);
+bool support_may_lead(const struct diagnosis *diagnosis, uint32_t id);
+/* Return the peer among `peers` that comes closest to a majority, or 0 if the set is empty. */
+uint32_t support_best_candidate(const struct diagnosis *diagnosis, peer_set peers);
+/* Fill in the members of a diagnosis from `leader` to `focus`. */
+void support_survey(struct diagnosis *diagnosis);
+
+/* A fault that slows a peer down. From SEVERE on, it can keep Raft from working. */
+enum { SEVERE = 100 };
+struct handicap {
+    struct finding fault;
+    uint64_t severity; /* 0 without a fault */
+};
+/* Return the worst handicap of peer `id` when it answers `asker`, which may be LINK_CLIENTS. */
+struct handicap support_handicap(const struct diagnosis *diagnosis, uint32_t asker, uint32_t id);
+
+#endif
