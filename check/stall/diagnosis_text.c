@@ -208,6 +208,6 @@ void diagnosis_describe(struct out *out, const struct diagnosis *diagnosis, cons
     if (out->length > 0) out_add(out, "; ");
     if (symptom != NULL && !diagnosis->has_cause) out_add(out, "%s; ", symptom);
     out_add(out, "%s", text.cause);
-    for (uint32_t i = 0; i < text.detail_count; i++) out_add(out, "; %s", text.details[i]);
     if (symptom != NULL && diagnosis->has_cause) out_add(out, "; %s", symptom);
+    for (uint32_t i = 0; i < text.detail_count; i++) out_add(out, "; %s", text.details[i]);
 }

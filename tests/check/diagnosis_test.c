@@ -18,12 +18,10 @@ static const struct fault_row {
     const char *name, *plan, *said, *unsaid;
 } fault_rows[] = {
     { "two of four voters are no majority", LED_BY_1("4") "kill 3\nfail-disk eio on 4\nput a 2\n",
-      "peer 3 is dead, and peer 4 cannot write to its disk, so peer 1 has no majority; peer 1 has "
-      "no majority: it needs 3 of the voters 1 2 3 4 and has 2",
-      "peer 2" },
+      "peer 3 is dead, and peer 4 cannot write to its disk, so peer 1 has no majority", "peer 2" },
     { "a removal loses the majority", LED_BY_1("3 preset production") "kill 3\nremove 2 force\n",
-      "peer 3 is dead, so peer 1 has no majority; peer 1 has no majority: it needs 2 of the voters "
-      "1 3 and has 1",
+      "peer 3 is dead, so peer 1 has no majority; unknown: the leader stepped down; the change may "
+      "or may not take effect; peer 1 has no majority: it needs 2 of the voters 1 3 and has 1",
       "stuck" },
     { "a refused removal names the missing peer", LED_BY_1("3") "kill 3\nwait 1s\nremove 2\n",
       "peer 3 is dead; refused", "stuck" },
@@ -66,8 +64,8 @@ static const struct fault_row {
       "peer 5 was removed, but starts elections", "stuck" },
     { "a snapshot is on its way",
       BEHIND_A_SNAPSHOT "bandwidth 1MB/s on 3\nrestart 3\nexpect caught up within 1s\n",
-      "% so far); peer 1: leader, term 1, last entry 105 of term 1, voters 1 2 3; peer 3 has a "
-      "narrow link to peer 1",
+      "% so far); peer 3 has applied only 0 of 105 entries; peer 1: leader, term 1, last entry 105 "
+      "of term 1, voters 1 2 3; peer 3 has a narrow link to peer 1",
       "stuck" },
     { "a snapshot cannot be stored",
       BEHIND_A_SNAPSHOT "fail-disk eio on 3\nrestart 3\nexpect caught up within 2s\n",
@@ -85,8 +83,9 @@ static const struct fault_row {
       "majority" },
     { "the clients' delay adds to that of the disks",
       LED_BY_1("3") "delay 3s on clients\nslow-disk 4s on 2 3\nput a 2\n",
-      "clients (up to 6s per round trip); peer 1: leader, term 1, last entry 3 of term 1, voters 1 "
-      "2 3; peers 2 3 have slow disks",
+      "clients (up to 6s per round trip); no answer in time; the command may or may not take "
+      "effect; peer 1: leader, term 1, last entry 3 of term 1, voters 1 2 3; peers 2 3 have slow "
+      "disks",
       "majority" },
     { "a change does not need the clients' links",
       LED_BY_1("3") "drop 100% on clients\nkill 3\nremove 2 force\n", "peer 3 is dead", "clients" },

@@ -232,7 +232,7 @@ static void operation_without_an_answer_names_the_peers_that_cannot_reply(void *
     json_t *answer = control_receive(control);
     assert_string_equal(json_text(answer, "status"), "unknown");
     assert_contains(json_text(answer, "error"), "the cluster clock is stopped; ");
-    assert_contains(json_text(answer, "error"), "voters 1 2 3 and has 1; peers 1 3 are paused");
+    assert_contains(json_text(answer, "error"), "peers 1 3 are paused, so peer 2 has no majority");
     json_decref(answer);
 
     control_do(control, "rate 1");

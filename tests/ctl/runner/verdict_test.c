@@ -97,7 +97,7 @@ static const struct failure_row {
       "sim",
       NULL,
       "cluster 3 seed 1\nwait leader\nkill 1 2\nput a b\n",
-      "peers 1 2 are dead; ",
+      "peers 1 2 are dead, so peer 3 has no majority",
       { "plan <<PLAN_STEP line=3 command='kill 1 2'>>" } },
     { "sim: a recording opens at a failed check",
       "sim",
@@ -530,8 +530,7 @@ static void full_disks_are_reported(void **state)
     assert_int_equal(run((const char *const[]){ "status", "--name", ringside.name, NULL }), 0);
     assert_contains(out, "peer 2 cannot write to its disk: No space left on device\n");
     assert_contains(out, "nothing can be committed: ");
-    assert_contains(out,
-                    "2 of the voters 1 2 3 and has 0; peers 1 2 3 cannot write to their disks");
+    assert_contains(out, "peers 1 2 3 cannot write to their disks, so the cluster has no majority");
     assert_int_equal(run((const char *const[]){ "status", "--json", ringside.name, NULL }), 0);
     assert_contains(out, "\"kind\": \"failed-disk\"");
     assert_int_equal(ringside_down(&ringside), 0);

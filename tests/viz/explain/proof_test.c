@@ -216,11 +216,12 @@ static const struct cause_row {
     const char *name, *fault, *cause;
 } cause_rows[] = {
     { "a failed write names the links that lose the acks", "cut rest > leader",
-      "and has 1; peers 1 2 3 4 cannot reply to peer 5; " },
+      "peers 1 2 3 4 cannot reply to peer 5, so peer 5 has no majority" },
     { "a failed write says how far its entry got", "drop 100% on followers > leader",
       "entry 3 is on 5 of 5 peers, but leader 5 has not committed it" },
     { "a copy in memory does not count as stored", "fail-disk enospc on 1 2 3",
-      "peers 1 2 3 cannot write to their disks; entry 3 is on 2 of 5 peers" },
+      "peers 1 2 3 cannot write to their disks, so peer 5 has no majority; entry 3 is on 2 of 5 "
+      "peers" },
     { "a copy that is being written does not count as stored", "slow-disk 10s on 1 2 3",
       "entry 3 is on 2 of 5 peers" },
 };
@@ -548,10 +549,10 @@ static void steps_explain_a_failed_plan_or_check(void **state)
     const char *plan = sandbox_file("a.plan", "cluster 3 seed 1\nwait leader\nput a b\nkill 1 2\n"
                                               "expect leader within 1s\n");
     RUN("sim", "--record", path, plan);
-    assert_steps(path, (const char *[]){
-                           "Fault: kill 1.", "Peers 1 and 2 are now stopped",
-                           "The plan fails at \"expect leader within 1s\": peer 3 has no majority",
-                           NULL });
+    assert_steps(path, (const char *[]){ "Fault: kill 1.", "Peers 1 and 2 are now stopped",
+                                         "The plan fails at \"expect leader within 1s\": peers 1 2 "
+                                         "are dead, so peer 3 has no majority",
+                                         NULL });
     RUN("sim", "--bug", "apply-all", "--record", path, plan);
     assert_steps(path, (const char *[]){ "<<BECAME_CANDIDATE>>", "to RequestVote from", "\nCause: ",
                                          " has applied an entry beyond its commit index", NULL });
