@@ -232,7 +232,9 @@ void cause_held_back(struct diagnosis *diagnosis)
 {
     for (uint32_t id = 1; id <= diagnosis->facts.slots; id++) {
         uint32_t holder = find_holder(&diagnosis->facts, id);
-        if (is_idle(diagnosis, id) && holder != PEER_NONE)
+        if (!is_idle(diagnosis, id) || holder == PEER_NONE) continue;
+
+        if (support_handicap(diagnosis, holder, id).severity < SEVERE) /* (DG2) */
             diagnosis_add(diagnosis, FINDING(HELD_BACK, id, .other = holder));
     }
 }

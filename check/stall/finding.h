@@ -26,7 +26,7 @@
     X(LATE_VOTE, "late-vote", "[needs|need] {duration} to vote for peer {other}",                  \
       " (including the candidate's own slow write), longer than {limit}")                          \
     X(NEWER_LOG, "newer-log", "[has a newer log|have newer logs] than peer {other}",               \
-      ", and must refuse to vote for it")                                                          \
+      " and must refuse to vote for it")                                                           \
     X(FAILED_SNAPSHOT, "failed-snapshot", "cannot store the snapshot that [it needs|they need]",   \
       "")                                                                                          \
     X(NO_SNAPSHOT, "no-snapshot", "still [needs|need] a snapshot from peer {other}", "")           \
