@@ -572,7 +572,10 @@ static void failed_plan_shows_why_the_leader_stepped_down(void **state)
     assert_contains(frame, " <<STEPPED_DOWN>>");
     assert_contains(frame, " hidden: routine (f detail), minor (z zoom)");
     assert_null(strstr(frame, "\n\n\n")); /* minor events fill the free rows */
-    /* a web page has the same frames as a cast, but compresses them */
+
+    /* a web page has the same frames as a cast, but compresses them; it has room for more events */
+    RUN("sim", "--bug", "commit-by-counting", "--record", path,
+        "plans/bugs/commit-by-counting.plan");
     const char *cast = RUN("play", path, "--cast", "-").out;
     assert_contains(cast, "hidden: minor");
     assert_null(strstr(cast, "(z"));
