@@ -448,7 +448,6 @@ static void add_slowdowns(struct diagnosis *diagnosis, uint32_t asker)
 
 void causes_add_background(struct diagnosis *diagnosis)
 {
-    const struct coverage coverage = diagnosis->facts.coverage;
     uint32_t focus = diagnosis->focus;
     if (is_hopeless(diagnosis)) add_tallies(diagnosis);
     else add_slowdowns(diagnosis, focus);
@@ -459,8 +458,6 @@ void causes_add_background(struct diagnosis *diagnosis)
     if (focus != PEER_NONE && !diagnosis->can_commit)
         add_obstacles(diagnosis, link_obstacle, focus, missing);
 
-    /* a node is told its first voters, but a server chooses them itself */
-    if (!subject_has(coverage.subject, REPORTS_EACH_CHANGE) &&
-        !coverage_has(coverage, STATE_BIT(VOTERS)))
+    if (!facts_knows_voters(&diagnosis->facts))
         diagnosis_add(diagnosis, CLUSTER_FINDING(UNKNOWN_VOTERS));
 }

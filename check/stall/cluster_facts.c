@@ -17,6 +17,13 @@ struct time_limit facts_election_limit(const struct cluster_facts *facts)
     return (struct time_limit){ LIMIT_ELECTION_MAX, facts_election_ns(facts) };
 }
 
+/* A node is told its first voters, but a server chooses them itself. */
+bool facts_knows_voters(const struct cluster_facts *facts)
+{
+    return subject_has(facts->coverage.subject, REPORTS_EACH_CHANGE) ||
+           coverage_has(facts->coverage, STATE_BIT(VOTERS));
+}
+
 bool facts_has_timers(const struct cluster_facts *facts)
 {
     return facts_election_ns(facts) < PRESET_HOUR_MS * NS_PER_MS;

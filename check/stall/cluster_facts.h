@@ -49,6 +49,8 @@ struct faults { /* the last one can be FINDING_NONE */
 /* Return the longest election timeout, or 0 if it is unknown. */
 uint64_t facts_election_ns(const struct cluster_facts *facts);
 struct time_limit facts_election_limit(const struct cluster_facts *facts);
+/* Return false if Ringside only assumes that all peers vote. */
+bool facts_knows_voters(const struct cluster_facts *facts);
 /* Return false if elections begin only by command. */
 bool facts_has_timers(const struct cluster_facts *facts);
 /* Return a time in which every timer of a peer expires more than once. */

@@ -25,6 +25,11 @@ static void add_error(struct out *out, const struct peer_error *error)
 
 /* ---- the sentence ---- */
 
+static bool is_assumed_tally(const struct diagnosis *diagnosis, const struct finding *finding)
+{
+    return finding->kind == FINDING_NO_QUORUM && !facts_knows_voters(&diagnosis->facts);
+}
+
 /* Append the causes before findings[end], and their effect. */
 static void add_causes(struct out *out, const struct diagnosis *diagnosis, uint32_t end,
                        bool has_details)
@@ -38,6 +43,7 @@ static void add_causes(struct out *out, const struct diagnosis *diagnosis, uint3
 
     if (end > first) out_add(out, ", so ");
     finding_add_clause(out, &diagnosis->findings[0], false);
+    if (is_assumed_tally(diagnosis, &diagnosis->findings[0])) out_add(out, " if all peers vote");
 }
 
 /* Write as many of the causes as fit in a sentence. Return how many findings it tells in full. */
@@ -168,7 +174,8 @@ static void add_details(struct diagnosis_text *text, const struct diagnosis *dia
                         uint32_t told)
 {
     const struct finding *findings = diagnosis->findings;
-    bool has_tally = diagnosis->has_effect && findings[0].kind == FINDING_NO_QUORUM;
+    bool has_tally = diagnosis->has_effect && findings[0].kind == FINDING_NO_QUORUM &&
+                     facts_knows_voters(&diagnosis->facts);
     uint32_t first = first_peer(diagnosis);
     peer_set left = peers_to_describe(diagnosis);
 
@@ -177,7 +184,7 @@ static void add_details(struct diagnosis_text *text, const struct diagnosis *dia
     if (has_tally) add_finding(text, &findings[0]);
 
     for (uint32_t i = MAX_OF(told, (uint32_t)diagnosis->has_effect); i < diagnosis->count; i++)
-        add_finding(text, &findings[i]);
+        if (!is_assumed_tally(diagnosis, &findings[i])) add_finding(text, &findings[i]);
     add_messages(text, diagnosis);
 
     while (left != 0 && !diagnosis->has_obstacle)

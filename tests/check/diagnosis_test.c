@@ -223,6 +223,45 @@ static void storm_names_its_exchange(void **state)
         "without progress; peer 2 is stuck: it has rejected the same append from peer 1");
 }
 
+/* ---- servers ---- */
+
+static const struct link_rule *healthy_link(const void *links, uint32_t from, uint32_t to)
+{
+    static const struct link_rule rule;
+    UNUSED(links);
+    UNUSED(from);
+    UNUSED(to);
+    return &rule;
+}
+
+static const struct server_row {
+    const char *name;
+    uint32_t dead;
+    const char *said;
+} server_rows[] = {
+    { "a server may have fewer voters than peers", 2, "the cause is unknown" },
+    { "a server's majority is only assumed", 3, "has no majority if all peers vote" },
+};
+
+static void unknown_voters_are_not_stated(void **state)
+{
+    const struct server_row *row = *state;
+    struct diagnosis diagnosis = {
+        .facts = { .slots = 5, .coverage.subject = SUBJECT_SERVER, .rule = healthy_link }
+    };
+    for (uint32_t id = 1; id <= diagnosis.facts.slots; id++)
+        diagnosis.facts.peer[id] = (struct peer_facts){ .is_dead = id <= row->dead,
+                                                        .configuration = configuration_initial(5) };
+    diagnose(&diagnosis);
+
+    char text[1024];
+    diagnosis_describe(&(struct out){ text, sizeof(text), 0 }, &diagnosis, NULL);
+    assert_contains(text, row->said);
+    assert_contains(text, " are dead");
+    assert_contains(text, "Ringside does not know which peers vote");
+    assert_null(strstr(text, "voters 1 2"));
+}
+
 /* ---- leases ---- */
 
 static void broken_lease_names_the_clock_or_the_transfer(void **state)
@@ -251,6 +290,7 @@ int main(void)
             group_add_test(&(struct CMUnitTest){ bug->name, liveness_bug_is_diagnosed,
                                                  sandbox_setup, sandbox_teardown_failed,
                                                  (void *)(uintptr_t)bug });
+    GROUP_ROWS(server_rows, name, unknown_voters_are_not_stated);
     GROUP_ROWS_WITH(node_rows, name, node_is_diagnosed, sandbox_setup, sandbox_teardown_failed);
     group_add_test(&(struct CMUnitTest)cmocka_unit_test_setup_teardown(
         broken_lease_names_the_clock_or_the_transfer, sandbox_setup, sandbox_teardown_failed));

@@ -159,6 +159,17 @@ static bool is_true(const struct run *run, const struct world *world, const stru
     }
 }
 
+/* Return true if what a finding says about the whole cluster is so for peer `id`. */
+static bool is_true_of_all(const struct world *world, const struct finding *finding, uint32_t id)
+{
+    if (finding->kind == FINDING_NO_QUORUM)
+        return is_running(world, id) || !peer_in(finding->counted, id);
+
+    for (uint32_t to = 1; to <= world->slots && finding->kind == FINDING_ALL_LOSSY; to++)
+        if (to != id && !is_lossy(rule(world, id, to))) return false;
+    return true;
+}
+
 static void see_event(void *context, const struct trace_event *event)
 {
     struct run *run = context;
@@ -183,7 +194,10 @@ static void see_diagnosis(void *context, const struct diagnosis *diagnosis,
 
         for (uint32_t i = 0; i < diagnosis->count; i++) {
             const struct finding *finding = &diagnosis->findings[i];
-            if (peer_in(finding->peers, id) && !is_true(run, world, finding, id))
+            if (finding->peers != 0 && !peer_in(finding->peers, id)) continue;
+
+            if (finding->peers != 0 ? !is_true(run, world, finding, id)
+                                    : !is_true_of_all(world, finding, id))
                 run->false_statement = finding_name(finding->kind);
         }
     }
