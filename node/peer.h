@@ -50,13 +50,17 @@ struct pending_reads { /* reads that bypass the log, oldest first (node/client_r
 struct log_mark { /* an index, and log_sum.bytes of the entries up to it */
     uint64_t index, bytes;
 };
-enum { CHUNKS_IN_FLIGHT = 16 }; /* they fill a quarter of a ring */
+enum { CHUNKS_IN_FLIGHT = 32 }; /* counted at their current size; earlier ones may be smaller */
 struct early_chunk;             /* a chunk that has arrived before the previous one was stored */
 struct chunk_window {           /* the chunks that are on their way to a follower */
     uint64_t start;             /* the offset at which sending began, or resumed after a loss */
     uint64_t stored, sent;      /* the bytes between these offsets are in flight */
     uint64_t sent_ns;           /* when the latest chunk was sent */
     bool has_sent_last;
+};
+struct chunk_pace { /* the size of chunks that a link is known to carry in time */
+    uint32_t chunk_bytes;
+    uint64_t from, since_ns; /* the bytes after offset `from` were sent after `since_ns` */
 };
 struct transfer {    /* a follower's way from a snapshot back to the log (node/peer_transfers.c) */
     bool is_sending; /* true until the follower has `snapshot` */
@@ -66,6 +70,7 @@ struct transfer {    /* a follower's way from a snapshot back to the log (node/p
     uint64_t offset, match_index;    /* how far the follower has come */
     uint64_t progress_ns;            /* when it last advanced */
     struct chunk_window window;
+    struct chunk_pace pace;
 };
 
 struct peer;
@@ -149,7 +154,7 @@ struct peer {
     uint64_t compact_to; /* the log is compacted up to this index, as far as transfers allow */
     int snapshot_errno;  /* errno value of the last write to a snapshot, or 0 if it succeeded */
     struct transfer transfers[PEER_MAX + 1];
-    struct early_chunk *early_chunks[CHUNKS_IN_FLIGHT]; /* in any order; free slots are NULL */
+    struct early_chunk *early_chunks[2 * CHUNKS_IN_FLIGHT]; /* in any order; free slots are NULL */
     /* progress of the incoming snapshot at the last trace event, in tenths */
     uint64_t received_tenths;
     bool snapshot_wanted;    /* true if a user has requested an immediate snapshot */

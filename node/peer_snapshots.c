@@ -272,18 +272,41 @@ static const struct packet *find_early_chunk(const struct peer *peer, uint64_t o
     return NULL;
 }
 
+/* Return the slot of the early chunk that `packet` continues and fits into, or else a free slot, or
+ * NULL. The chunks that wait for a slow disk then need only one write. */
+static struct early_chunk **find_slot(struct peer *peer, const struct packet *packet)
+{
+    struct early_chunk **free_slot = NULL;
+    for (size_t i = 0; i < COUNT(peer->early_chunks); i++) {
+        struct early_chunk **slot = &peer->early_chunks[i];
+        if (*slot == NULL) {
+            free_slot = slot;
+            continue;
+        }
+
+        const struct frame *kept = &(*slot)->packet.frame;
+        bool continues = kept->snapshot.offset + kept->body_bytes == packet->frame.snapshot.offset;
+        if (continues && kept->body_bytes + packet->frame.body_bytes <= SNAPSHOT_CHUNK_BYTES)
+            return slot;
+    }
+    return free_slot;
+}
+
 /* If there is no room, the chunk is lost, and the leader sends it again. */
 static void keep_early_chunk(struct peer *peer, const struct packet *packet)
 {
-    size_t slot = 0;
-    while (slot < COUNT(peer->early_chunks) && peer->early_chunks[slot] != NULL) slot++;
+    struct early_chunk **slot = find_slot(peer, packet);
     bool is_duplicate = find_early_chunk(peer, packet->frame.snapshot.offset) != NULL;
-    if (is_duplicate || slot == COUNT(peer->early_chunks)) return;
+    if (is_duplicate || slot == NULL) return;
 
-    struct early_chunk *chunk = xmalloc(sizeof(*chunk) + packet->frame.body_bytes);
-    chunk->packet = (struct packet){ .frame = packet->frame, .body = chunk->bytes };
-    memcpy(chunk->bytes, packet->body, packet->frame.body_bytes);
-    peer->early_chunks[slot] = chunk;
+    uint32_t kept_bytes = *slot != NULL ? (*slot)->packet.frame.body_bytes : 0;
+    struct frame frame = packet->frame;
+    frame.snapshot.offset -= kept_bytes;
+    frame.body_bytes += kept_bytes;
+
+    struct early_chunk *chunk = *slot = xrealloc(*slot, sizeof(*chunk) + frame.body_bytes);
+    chunk->packet = (struct packet){ .frame = frame, .body = chunk->bytes };
+    memcpy(chunk->bytes + kept_bytes, packet->body, packet->frame.body_bytes);
 }
 
 /* Store the next chunk if it has already arrived, and the core accepts it. */

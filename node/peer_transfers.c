@@ -6,13 +6,23 @@
  * stuck, and it keeps only a limited amount of entries.
  *
  * Several chunks are in flight. As in TCP's slow start (RFC 5681), the window begins with one
- * chunk, grows by what the follower has stored, and begins again after a loss. */
+ * chunk, grows by what the follower has stored, and begins again after a loss.
+ *
+ * A follower hears nothing from its leader while a chunk occupies the link. If that outlasts its
+ * election timeout, it deposes the leader, and the transfer starts over. So chunks begin small, and
+ * grow only as far as the follower's progress proves the link to be fast enough. */
 #include "node/peer_internal.h"
 
 /* how many election timeouts a follower may go without a reply, and without progress */
 enum { SILENT_TIMEOUTS = 4, STUCK_TIMEOUTS = 50 };
 /* The entries that a transfer keeps are limited to the largest of these three amounts. */
 enum { KEPT_BYTES = 64 << 20, KEPT_LOG_LIMITS = 16, KEPT_SNAPSHOT_SIZES = 4 };
+enum { BYTES_IN_FLIGHT = 1 << 20 }; /* a quarter of a ring */
+/* The longest time for which a chunk should occupy a link. A whole window then fits in its queue. */
+static const uint64_t CHUNK_NS = 50 * NS_PER_MS;
+/* the time for a SNAPSHOT_CHUNK_UNIT on a narrow link, of about 30 kB/s */
+static const uint64_t NARROW_UNIT_NS = 35 * NS_PER_MS;
+static const uint64_t STORE_NS = 25 * NS_PER_MS; /* the time that a chunk may need to be stored */
 
 static struct log_mark snapshot_mark(const struct peer *peer)
 {
@@ -52,6 +62,30 @@ static void make_room(struct peer *peer, uint32_t follower)
         if (!peer_in(voters, id)) stop_sending(peer, id);
 }
 
+/* Return the size of the first chunk: what a narrow link carries in an election timeout. If the
+ * previous transfer has failed, the link may be narrower still. */
+static uint32_t first_chunk_bytes(const struct raft *raft, const struct transfer *previous)
+{
+    if (previous->match_index < previous->snapshot.last.index) return SNAPSHOT_CHUNK_UNIT;
+
+    uint64_t units = MAX_OF(raft->config.election_min_ns / NARROW_UNIT_NS, 1);
+    return (uint32_t)MIN_OF(units * SNAPSHOT_CHUNK_UNIT, SNAPSHOT_CHUNK_BYTES);
+}
+
+/* Enlarge the chunks to what the link carries in a small part of an election timeout. The time
+ * includes delays and the follower's disk, so the link's speed is never overestimated. */
+static void grow_chunks(const struct raft *raft, struct chunk_pace *pace, uint64_t stored)
+{
+    if (stored <= pace->from) return;
+
+    uint64_t allowed_ns = MIN_OF(CHUNK_NS, raft->config.election_min_ns / 3);
+    uint64_t bytes_per_ms = (stored - pace->from) * NS_PER_MS / (raft->now_ns - pace->since_ns + 1);
+    uint64_t bytes = MIN_OF(bytes_per_ms, UINT32_MAX) * allowed_ns / NS_PER_MS;
+
+    bytes = MIN_OF(bytes - bytes % SNAPSHOT_CHUNK_UNIT, SNAPSHOT_CHUNK_BYTES);
+    pace->chunk_bytes = MAX_OF(pace->chunk_bytes, (uint32_t)bytes);
+}
+
 /* Move the window to the offset that a follower has requested. Return false if no chunk is due. */
 static bool move_window(struct peer *peer, uint32_t id, uint64_t offset)
 {
@@ -61,33 +95,44 @@ static bool move_window(struct peer *peer, uint32_t id, uint64_t offset)
     if (!transfer->is_sending) {
         make_room(peer, id);
         if (!can_begin_transfer(peer)) return false;
+
+        uint32_t chunk_bytes = first_chunk_bytes(&peer->raft, transfer);
         *transfer = (struct transfer){ .is_sending = true,
                                        .keeps_entries = true,
                                        .snapshot = peer->snapshot,
                                        .kept = snapshot_mark(peer),
                                        .next_kept = snapshot_mark(peer),
                                        .progress_ns = peer->raft.now_ns,
-                                       .window = restarted };
+                                       .window = restarted,
+                                       .pace = { chunk_bytes, offset, peer->raft.now_ns } };
         return true;
     }
 
     if (offset > window->stored) {
+        grow_chunks(&peer->raft, &transfer->pace, offset);
         window->stored = offset;
         window->sent = MAX_OF(window->sent, offset);
         return !window->has_sent_last;
     }
 
-    /* until a later request has arrived, the chunks may still be on their way */
-    bool is_lost = peer->raft.followers[id].echoed.sent_ns > window->sent_ns;
-    if (is_lost) *window = restarted;
-    return is_lost;
+    /* until a later request has arrived, the chunks may still be on their way, or being stored */
+    bool is_lost = peer->raft.followers[id].echoed.sent_ns > window->sent_ns + STORE_NS;
+    if (!is_lost) return false;
+
+    /* do not measure the time in which the follower was absent, or what was sent before now */
+    struct chunk_pace *pace = &transfer->pace;
+    if (window->stored == 0)
+        *pace = (struct chunk_pace){ pace->chunk_bytes, window->sent, peer->raft.now_ns };
+
+    *window = restarted;
+    return true;
 }
 
-static bool has_room(const struct chunk_window *window)
+static bool has_room(const struct chunk_window *window, uint32_t chunk_bytes)
 {
     uint64_t in_flight = window->sent - window->stored;
-    return !window->has_sent_last && in_flight <= window->stored - window->start &&
-           in_flight / SNAPSHOT_CHUNK_BYTES < CHUNKS_IN_FLIGHT;
+    bool is_full = in_flight >= MIN_OF(CHUNKS_IN_FLIGHT * chunk_bytes, BYTES_IN_FLIGHT);
+    return !window->has_sent_last && !is_full && in_flight <= window->stored - window->start;
 }
 
 /* Read a follower's next chunk, and count it as sent. Return false if there is none to send. */
@@ -95,12 +140,13 @@ static bool take_chunk(struct peer *peer, uint32_t id, struct snapshot_chunk *ch
 {
     const struct snapshots *snapshots = &peer->config.snapshots;
     struct chunk_window *window = &peer->transfers[id].window;
-    if (!has_room(window)) return false;
+    uint32_t chunk_bytes = peer->transfers[id].pace.chunk_bytes;
+    if (!has_room(window, chunk_bytes)) return false;
 
-    err_t err = snapshots->read_chunk(snapshots->state, id, window->sent, chunk);
+    err_t err = snapshots->read_chunk(snapshots->state, id, window->sent, chunk_bytes, chunk);
     if (err == ERR_EMPTY) { /* the request was about a different snapshot */
         *window = (struct chunk_window){ 0 };
-        err = snapshots->read_chunk(snapshots->state, id, 0, chunk);
+        err = snapshots->read_chunk(snapshots->state, id, 0, chunk_bytes, chunk);
     }
     if (err == ERR_STORAGE) peer_stop(peer);
     if (err != ERR_OK) return false;

@@ -276,7 +276,7 @@ static void memory_end_sending(void *state, uint32_t follower)
     stream_clear(&((struct snapshot_memory *)state)->sending[follower]);
 }
 
-static err_t memory_read_chunk(void *state, uint32_t follower, uint64_t offset,
+static err_t memory_read_chunk(void *state, uint32_t follower, uint64_t offset, uint32_t max_bytes,
                                struct snapshot_chunk *chunk)
 {
     struct snapshot_memory *memory = state;
@@ -287,7 +287,7 @@ static err_t memory_read_chunk(void *state, uint32_t follower, uint64_t offset,
     }
     if (offset > stream->length) return ERR_EMPTY;
     uint64_t length = MIN_OF(stream->length / memory->chunks + 1, stream->length - offset);
-    length = MIN_OF(length, SNAPSHOT_CHUNK_BYTES);
+    length = MIN_OF(length, max_bytes);
     *chunk = (struct snapshot_chunk){ .id = stream->id,
                                       .offset = offset,
                                       .total = stream->length,

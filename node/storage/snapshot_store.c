@@ -30,7 +30,8 @@ struct receive_job { /* a request to store a chunk from the leader */
     struct snapshot_id id;
     uint64_t offset;
     uint32_t length;
-    uint8_t bytes[SNAPSHOT_CHUNK_BYTES];
+    /* the chunk, after the part of its first page that earlier chunks have brought */
+    uint8_t bytes[SUM_PAGE_BYTES + SNAPSHOT_CHUNK_BYTES];
 };
 struct finished_job {
     struct snapshot_result result;
@@ -61,7 +62,7 @@ struct store {
     uint32_t current;               /* the file with the current snapshot, or NO_FILE */
     uint32_t sending[PEER_MAX + 1]; /* for each follower, the file that is being sent to it */
     bool is_sending[PEER_MAX + 1];
-    uint8_t chunk[SNAPSHOT_CHUNK_BYTES]; /* the result of `read_chunk` */
+    uint8_t chunk[SUM_PAGE_BYTES + SNAPSHOT_CHUNK_BYTES]; /* the pages of the latest `read_chunk` */
 
     /* used only by the background thread */
     /* the newest complete file; it becomes `current` when `poll` returns the result */
@@ -170,7 +171,7 @@ static struct finished_job run_write_job(struct store *store, const struct write
 static int accept_footer(struct store *store, const struct receive_job *job)
 {
     struct snapshot_footer footer;
-    memcpy(&footer, job->bytes + job->length - SNAPSHOT_FOOTER_BYTES, sizeof(footer));
+    memcpy(&footer, job->bytes, sizeof(footer)); /* it follows the last whole page */
 
     bool is_expected = memcmp(&footer.id, &job->id, sizeof(footer.id)) == 0 &&
                        footer.cluster == store->config.cluster && footer.bytes == store->received;
@@ -186,21 +187,27 @@ static int begin_receiving(struct store *store)
     return reserve_file(store, &store->receiving);
 }
 
-/* Store a chunk, excluding the footer that ends the last chunk. Return 0 or an errno value. */
-static int chunk_write(struct store *store, const struct receive_job *job)
+/* Store the pages that a chunk completes (SF5). Move the rest, which is the start of a page or the
+ * footer, to the front of the job's bytes. Return 0 or an errno value. */
+static int chunk_write(struct store *store, struct receive_job *job)
 {
     uint32_t footer_bytes = job->is_last ? SNAPSHOT_FOOTER_BYTES : 0;
     if (store->receiving == NO_FILE || job->offset != store->received) return EBADMSG;
-    if (job->length % SUM_PAGE_BYTES != footer_bytes) return EBADMSG;
+
+    uint64_t end = job->offset + job->length, rest = end % SUM_PAGE_BYTES;
+    if (job->is_last ? rest != footer_bytes : rest % SNAPSHOT_CHUNK_UNIT != 0) return EBADMSG;
 
     const struct data_file *file = &store->files[store->receiving].file;
-    uint32_t length = job->length - footer_bytes;
-    store->received += length;
-    int error = data_file_write(file, job->bytes, length, job->offset);
-    return error != 0 ? error : data_file_flush(file, job->offset, length);
+    uint64_t start = job->offset - job->offset % SUM_PAGE_BYTES, length = end - rest - start;
+    store->received = end - footer_bytes;
+    if (length == 0) return 0;
+
+    int error = data_file_write(file, job->bytes, length, start);
+    memmove(job->bytes, job->bytes + length, rest);
+    return error != 0 ? error : data_file_flush(file, start, length);
 }
 
-static struct finished_job run_receive_job(struct store *store, const struct receive_job *job)
+static struct finished_job run_receive_job(struct store *store, struct receive_job *job)
 {
     int error = injected_error(store);
     if (error == 0 && job->offset == 0) error = begin_receiving(store);
@@ -347,13 +354,13 @@ static void store_receive(void *state, const struct snapshot_id *id, uint64_t of
     struct receive_job *job = &store->receive;
     pthread_mutex_lock(&store->mutex);
     CHECK(!job->pending);
-    CHECK(length <= sizeof(job->bytes));
+    CHECK(length <= SNAPSHOT_CHUNK_BYTES);
     job->pending = true;
     job->is_last = is_last;
     job->id = *id;
     job->offset = offset;
     job->length = length;
-    if (length > 0) memcpy(job->bytes, bytes, length);
+    if (length > 0) memcpy(job->bytes + offset % SUM_PAGE_BYTES, bytes, length);
     pthread_cond_signal(&store->changed);
     pthread_mutex_unlock(&store->mutex);
 }
@@ -384,7 +391,7 @@ static void store_end_sending(void *state, uint32_t follower)
     store->is_sending[follower] = false;
 }
 
-static err_t store_read_chunk(void *state, uint32_t follower, uint64_t offset,
+static err_t store_read_chunk(void *state, uint32_t follower, uint64_t offset, uint32_t max_bytes,
                               struct snapshot_chunk *chunk)
 {
     struct store *store = state;
@@ -398,14 +405,18 @@ static err_t store_read_chunk(void *state, uint32_t follower, uint64_t offset,
     const struct snapshot_file *file = &store->files[store->sending[follower]];
     CHECK(file->database != NULL); /* the snapshot stays available while it is being sent (P3) */
     uint64_t total = file->footer.bytes + SNAPSHOT_FOOTER_BYTES;
-    if (offset >= total || offset % SNAPSHOT_CHUNK_BYTES != 0) return ERR_EMPTY;
+    if (offset >= total || offset % SNAPSHOT_CHUNK_UNIT != 0) return ERR_EMPTY;
 
-    uint64_t length = MIN_OF(total - offset, SNAPSHOT_CHUNK_BYTES);
-    if (snapshot_file_read(file, store->chunk, length, offset) != 0) return ERR_STORAGE;
+    /* only whole pages can be verified (SF3) */
+    uint64_t length = MIN_OF(total - offset, max_bytes), skipped = offset % SUM_PAGE_BYTES;
+    uint64_t pages = (skipped + length + SUM_PAGE_BYTES - 1) / SUM_PAGE_BYTES;
+    uint64_t start = offset - skipped, read_bytes = MIN_OF(pages * SUM_PAGE_BYTES, total - start);
+    if (snapshot_file_read(file, store->chunk, read_bytes, start) != 0) return ERR_STORAGE;
+
     *chunk = (struct snapshot_chunk){ .id = file->footer.id,
                                       .offset = offset,
                                       .total = total,
-                                      .bytes = store->chunk,
+                                      .bytes = store->chunk + skipped,
                                       .length = (uint32_t)length,
                                       .is_last = offset + length == total };
     return ERR_OK;

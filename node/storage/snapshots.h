@@ -18,7 +18,8 @@
 #include "base/err.h"
 #include "node/core/log.h"
 
-#define SNAPSHOT_CHUNK_BYTES (64u << 10)
+#define SNAPSHOT_CHUNK_BYTES (64u << 10) /* the largest chunk */
+#define SNAPSHOT_CHUNK_UNIT 1024u        /* the smallest limit for a chunk */
 #define SNAPSHOTS_SENT_MAX 2u /* so many different snapshots can be sent at the same time */
 
 /* `stop` is called if a peer's stored data is damaged or unreadable; err_context() names the file.
@@ -102,9 +103,10 @@ struct snapshots {
      * new one afterwards. A live peer is woken when a result is ready. */
     bool (*poll)(void *state, struct snapshot_result *result);
     /* Read the chunk at `offset` of the snapshot that is being sent to `follower`. If there is
-     * none, start sending the current one. Return ERR_EMPTY if no chunk has this offset. The bytes
-     * are valid until the next call. */
-    err_t (*read_chunk)(void *state, uint32_t follower, uint64_t offset,
+     * none, start sending the current one. `max_bytes` is a multiple of SNAPSHOT_CHUNK_UNIT, up to
+     * SNAPSHOT_CHUNK_BYTES. Return ERR_EMPTY if no chunk has this offset. The bytes are valid until
+     * the next call. */
+    err_t (*read_chunk)(void *state, uint32_t follower, uint64_t offset, uint32_t max_bytes,
                         struct snapshot_chunk *chunk);
     /* Stop sending a snapshot to `follower`, if one is being sent. */
     void (*end_sending)(void *state, uint32_t follower);

@@ -84,8 +84,8 @@ int test_snapshots_send(struct test_snapshots *from, struct test_snapshots *to, 
     int error = 0;
     for (; error == 0 && !chunk.is_last && chunks > 0; chunks--) {
         error = -1;
-        if (from->store.read_chunk(from->store.state, 2, chunk.offset + chunk.length, &chunk) !=
-            ERR_OK)
+        if (from->store.read_chunk(from->store.state, 2, chunk.offset + chunk.length,
+                                   SNAPSHOT_CHUNK_BYTES, &chunk) != ERR_OK)
             break;
         to->store.receive(to->store.state, &chunk.id, chunk.offset, chunk.bytes, chunk.length,
                           chunk.is_last);

@@ -243,7 +243,9 @@ static void abandoned_transfer_does_not_block_snapshots(void **state)
     for (uint32_t i = 1; i <= SNAPSHOTS_SENT_MAX + 3; i++) {
         assert_int_equal(test_snapshots_write(&other, (struct entry_id){ 1, i }), 0);
         if (i <= SNAPSHOTS_SENT_MAX)
-            assert_int_equal(other.store.read_chunk(other.store.state, i, 0, &chunk), ERR_OK);
+            assert_int_equal(
+                other.store.read_chunk(other.store.state, i, 0, SNAPSHOT_CHUNK_BYTES, &chunk),
+                ERR_OK);
     }
 }
 

@@ -249,7 +249,12 @@ static struct snapshot_result transfer(struct bench *from, struct bench *to, uin
     struct snapshot_chunk chunk;
     static uint8_t bytes[SNAPSHOT_CHUNK_BYTES];
     if (offset == 0) from->snapshots.end_sending(from->snapshots.state, 2);
-    CHECK(from->snapshots.read_chunk(from->snapshots.state, 2, offset, &chunk) == ERR_OK);
+
+    /* most chunks begin and end in the middle of a page */
+    uint32_t max_bytes =
+        SNAPSHOT_CHUNK_BYTES - (offset / SNAPSHOT_CHUNK_UNIT + 63) % 64 * SNAPSHOT_CHUNK_UNIT;
+    CHECK(from->snapshots.read_chunk(from->snapshots.state, 2, offset, max_bytes, &chunk) ==
+          ERR_OK);
     CHECK(chunk.offset == offset);
     memcpy(bytes, chunk.bytes, chunk.length);
     if (damage) bytes[chunk.length / 2] ^= 4;
@@ -310,14 +315,17 @@ static void new_snapshot_waits_for_a_free_file(void **state)
     bench_open(&bench, &test_store_modes[0]);
     rng_seed(&model.rng, 6, 2, 3);
     const struct snapshots *snapshots = &bench.snapshots;
-    assert_int_equal(snapshots->read_chunk(snapshots->state, 1, 0, &chunk), ERR_EMPTY);
+    assert_int_equal(snapshots->read_chunk(snapshots->state, 1, 0, SNAPSHOT_CHUNK_BYTES, &chunk),
+                     ERR_EMPTY);
     for (;; written++) {
         step_choose(&step, &model);
         int why = bench_write(&bench, &step);
         if (why == EBUSY) break;
         assert_int_equal(why, 0);
         step_apply(&step);
-        assert_int_equal(snapshots->read_chunk(snapshots->state, written + 1, 0, &chunk), ERR_OK);
+        assert_int_equal(
+            snapshots->read_chunk(snapshots->state, written + 1, 0, SNAPSHOT_CHUNK_BYTES, &chunk),
+            ERR_OK);
         assert_int_equal(chunk.id.last.index, model.index);
     }
     assert_int_equal(written, SNAPSHOT_FILES);
@@ -326,7 +334,8 @@ static void new_snapshot_waits_for_a_free_file(void **state)
     assert_int_equal(bench_write(&bench, &step), 0);
     step_apply(&step);
     assert_null(difference(&bench, &model));
-    assert_int_equal(snapshots->read_chunk(snapshots->state, 1, 1, &chunk), ERR_EMPTY);
+    assert_int_equal(snapshots->read_chunk(snapshots->state, 1, 1, SNAPSHOT_CHUNK_BYTES, &chunk),
+                     ERR_EMPTY);
     bench_close(&bench);
 }
 
