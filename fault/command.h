@@ -17,6 +17,7 @@
 #include "base/raft/disk_work.h"
 #include "base/raft/kill_point.h"
 #include "base/raft/operation.h"
+#include "fault/electable.h"
 #include "fault/selector.h"
 
 /* VERB(name, word, syntax in fault/command_syntax.c, enum verb_flag, arguments for the help,
@@ -124,7 +125,9 @@
       "start or stop clients, as in load 50/s or load off. The clients send random operations "    \
       "and record a history. OPS is one or more of put+get+del+append+cas (default: put+get, "     \
       "16 clients, 16 keys, 16-byte values). A value such as c3-4; comes from operation 4 of "     \
-      "client 3")
+      "client 3")                                                                                  \
+    X(ELECTABLE, "electable", nothing, NO_PEERS, "", 0, NULL,                                      \
+      "say which peers could win an election with their logs, and why the others cannot")
 #define VERB_ENUM(name, word, syntax, flags, arguments, key, line, help) VERB_##name,
 enum verb { VERB_LIST(VERB_ENUM) VERB_COUNT };
 #undef VERB_ENUM
@@ -228,8 +231,9 @@ struct command_effect {
     uint32_t hub; /* if exactly the links to and from one peer have changed, that peer; else 0 */
     /* For commands on links, the peers that words such as `leader` chose: "3 > 1". May be "". */
     char chosen[64];
-    uint64_t moved_ns; /* how far `step` has advanced the clock */
-    bool holding;      /* true if messages are held */
+    uint64_t moved_ns;          /* how far `step` has advanced the clock */
+    bool holding;               /* true if messages are held */
+    struct prospects prospects; /* the answer to `electable` */
 };
 /* Describe the effect in a few words, truncated to `size`. */
 void command_describe(const struct command *command, const struct command_effect *effect,

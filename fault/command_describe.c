@@ -151,6 +151,7 @@ bool command_had_effect(const struct command *command, const struct command_effe
     case VERB_HEARTBEAT:
     case VERB_PROPOSE: return (effect->peers & effect->leaders) != 0;
     case VERB_STEP: return effect->moved_ns > 0;
+    case VERB_ELECTABLE: return true;
     default: break;
     }
     if (verb_rows[command->verb].flags & ON_PEERS) return (effect->peers & ~effect->unchanged) != 0;
@@ -170,6 +171,7 @@ void command_describe(const struct command *command, const struct command_effect
                 effect->holding ? "messages are held until you deliver them"
                                 : "messages are delivered normally");
         break;
+    case VERB_ELECTABLE: electable_describe(&out, &effect->prospects); break;
     case VERB_LOAD: out_add(&out, "load %s", command->load.ops != 0 ? "on" : "off"); break;
     default:
         if (verb_rows[command->verb].flags & ON_PEERS) describe_peers(&out, command, effect);

@@ -451,6 +451,16 @@ static void print_step(struct out *out, const struct command *command)
     out_time(out, command->time_ns);
 }
 
+static void parse_nothing(struct line_parser *line, uint32_t peers, struct command *command)
+{
+    UNUSED(line), UNUSED(peers), UNUSED(command);
+}
+
+static void print_nothing(struct out *out, const struct command *command)
+{
+    UNUSED(out), UNUSED(command);
+}
+
 static void parse_hold(struct line_parser *line, uint32_t peers, struct command *command)
 {
     static const char *const words[] = { "on", "off" };

@@ -316,6 +316,19 @@ static err_t execute_change(const struct execute_target *target, const struct co
 
 /* ---- all verbs ---- */
 
+static struct prospects judge_candidacies(const struct execute_target *target)
+{
+    struct cluster_view view;
+    struct candidacy candidacies[PEER_MAX + 1];
+    peer_set running = 0;
+
+    target->driver->view(target->state, &view);
+    for (uint32_t id = 1; id <= view.slots; id++)
+        if (target->driver->get_candidacy(target->state, id, &candidacies[id]))
+            running |= peer_bit(id);
+    return electable_judge(candidacies, view.slots, running);
+}
+
 err_t execute_command(const struct execute_target *target, const struct command *command,
                       struct command_effect *effect)
 {
@@ -334,6 +347,7 @@ err_t execute_command(const struct execute_target *target, const struct command 
         if (driver->step(target->state, command->time_ns, &effect->moved_ns)) return ERR_OK;
         return err_set(ERR_INPUT, "nothing to step to: no timer is running and no message is held");
     case VERB_LOAD: err = driver->load(target->state, command, &changed); break;
+    case VERB_ELECTABLE: effect->prospects = judge_candidacies(target); break;
     case VERB_HOLD: changed = driver->hold(target->state, command->is_on); break;
     default:
         if (command_targets_message(command)) return execute_on_message(target, command, effect);

@@ -32,6 +32,8 @@ enum disk_damage { DAMAGE_LOG, DAMAGE_SNAPSHOT, DAMAGE_WIPE };
  * message in err_context() if they fail. */
 struct cluster_driver {
     void (*view)(void *state, struct cluster_view *view);
+    /* Return false if the peer is dead. A peer that is starting has the state of its disk. */
+    bool (*get_candidacy)(void *state, uint32_t peer, struct candidacy *candidacy);
     /* Set the event's time and add the event to the trace. */
     void (*trace)(void *state, struct trace_event *event);
 

@@ -105,6 +105,8 @@ err_t node_restrictions_check(const struct command *command, struct coverage cov
         reason = FEW_OPERATIONS;
     if (duplicates_on_clients(command) && !coverage_has(coverage, STATE_BIT(RETRIES)))
         reason = "`dup` on clients needs nodes that declare `retries` in init_ok";
+    if (command->verb == VERB_ELECTABLE && !coverage_has(coverage, STATE_BIT(LOG)))
+        reason = "the peers have not reported their logs";
     if (reason == NULL && subject_has(coverage.subject, SENDS_PACKETS))
         reason = server_reason(command);
     if (reason == NULL) return check_declarations(command, coverage);

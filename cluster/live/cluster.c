@@ -8,6 +8,7 @@
 #include "cluster/live/exit_reason.h"
 #include "cluster/live/forced_cluster.h"
 #include "cluster/temporary_files.h"
+#include "fault/plan/given_state.h"
 #include "node/bugs/bug.h"
 
 #include <fcntl.h>
@@ -362,10 +363,29 @@ static err_t open_data(struct cluster *cluster)
     return err;
 }
 
+static err_t store_given_peer(const struct store_config *store, const struct given_peer *peer)
+{
+    struct disk disk;
+    err_t err = journal_open(store, &disk);
+    if (err != ERR_OK) return err;
+
+    int error;
+    struct restart_state empty;
+    struct disk_save *save = given_peer_save(peer);
+    err = disk.load(disk.state, NULL, &empty);
+    if (err == ERR_OK) err = disk.write(disk.write_state, save, &error);
+
+    free(save);
+    disk.close(disk.state);
+    return err;
+}
+
 err_t cluster_start(const struct cluster_config *config, struct cluster **started)
 {
     if (!subject_has(config->subject.kind, OBEYS_SETTINGS) && config->bug != NULL)
         return err_set(ERR_INPUT, "--bug changes Ringside's own Raft; it does not affect --node");
+    if (config->given != NULL) CHECK(subject_has(config->subject.kind, USES_STORE));
+    if (config->given != NULL) CHECK(config->data_dir == NULL);
     if (config->survivor != PEER_NONE) {
         if (config->data_dir == NULL || !subject_has(config->subject.kind, USES_STORE))
             return err_set(ERR_INPUT,
@@ -385,6 +405,8 @@ err_t cluster_start(const struct cluster_config *config, struct cluster **starte
     cluster->stderr_fd = unnamed_file_open(NULL, O_APPEND);
     err_t err = open_data(cluster);
     if (err == ERR_OK) err = create_region(cluster);
+    for (uint32_t id = 1; err == ERR_OK && config->given != NULL && id <= cluster->peers; id++)
+        err = store_given_peer(&cluster->stores.peer[id], &config->given->peer[id]);
     if (err == ERR_OK && config->survivor != PEER_NONE)
         err = forced_cluster_create(&cluster->stores, config->survivor, config->accepts_data_loss);
     if (err == ERR_OK && subject_has(config->subject.kind, SENDS_PACKETS)) {

@@ -26,6 +26,7 @@
 #define CLUSTER_SPARES 8u
 
 struct bug;
+struct given_state; /* see fault/plan/given_state.h */
 struct cluster_config {
     const char *name;
     uint32_t slots, clients;
@@ -40,6 +41,8 @@ struct cluster_config {
     bool durable; /* sync every write to disk; true if `data_dir` is set, and in some benchmarks */
     const char *scratch_dir; /* directory for unnamed files, or NULL for $TMPDIR or /tmp */
     struct settings settings;
+    /* what the peers start with, or NULL; needs USES_STORE and no `data_dir`, and is only read by cluster_start */
+    const struct given_state *given;
     /* peers take a snapshot after this many bytes of entries; 0 selects the default */
     uint64_t log_limit;
     /* approximate limit for the files with the load's history, or 0 to keep all operations */

@@ -21,6 +21,19 @@ static void view(void *state, struct cluster_view *view)
     cluster_get_view(supervisor->cluster, view);
 }
 
+static bool get_candidacy(void *state, uint32_t peer, struct candidacy *candidacy)
+{
+    const struct cluster *cluster = ((const struct supervisor *)state)->cluster;
+    struct status_page page;
+    if (!cluster_peer_is_alive(cluster, peer) || !cluster_read_status(cluster, peer, &page))
+        return false;
+
+    *candidacy = (struct candidacy){ .last = { .term = page.last_term, .index = page.last_index },
+                                     .commit_index = page.commit_index,
+                                     .configuration = page.configuration };
+    return true;
+}
+
 static void trace(void *state, struct trace_event *event)
 {
     struct supervisor *supervisor = state;
@@ -281,6 +294,7 @@ static err_t decide_message(void *state, const struct command *command, uint32_t
 
 static const struct cluster_driver driver = {
     .view = view,
+    .get_candidacy = get_candidacy,
     .trace = trace,
     .change_process = change_process,
     .add_peers = add_peers,

@@ -192,6 +192,17 @@ void machine_fail_disk(struct machine *machine, int error)
     snapshot_memory_set_error(machine->snapshots, error);
 }
 
+void machine_prepare_disk(struct machine *machine, const struct disk_save *save)
+{
+    CHECK(machine->starts == 0);
+    real_journal_load(machine->journal, NULL);
+    real_journal_write(machine->journal, save);
+    real_journal_close(machine->journal);
+
+    oracle_write(&machine->world->oracle, machine->id, save);
+    machine_publish_entries(machine, save);
+}
+
 /* Report the peer's current snapshot to the oracle, which checks it against the committed log. */
 static void check_snapshot(struct machine *machine)
 {

@@ -14,6 +14,8 @@
 /* The simulator can also crash a peer between two sends, which enum kill_point does not cover. */
 enum { CRASH_AMONG_SENDS = KILL_OFF + 1, CRASH_POINTS };
 
+/* Write to the disk of a peer that has never started. */
+void machine_prepare_disk(struct machine *machine, const struct disk_save *save);
 /* Start the peer from its disk, if it is down and the disk is readable. */
 void machine_start(struct machine *machine);
 /* Return true if the peer is running and has a kill point set that it has not reached yet. */

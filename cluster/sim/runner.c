@@ -8,6 +8,7 @@
 
 #include <setjmp.h>
 #include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
 
 /* maximum time between the arrival of a packet and the turn that receives it */
@@ -72,6 +73,16 @@ static void collect_result(struct run_result *result)
     result->counts[COUNT_COMMITS] = commits;
 }
 
+static void prepare_disks(const struct plan *plan)
+{
+    CHECK(subject_has(run.world.subject, USES_STORE));
+    for (uint32_t id = 1; id <= plan->peers; id++) {
+        struct disk_save *save = given_peer_save(&plan->given->peer[id]);
+        machine_prepare_disk(&run.world.machines[id], save);
+        free(save);
+    }
+}
+
 static void open_run(const struct runner_config *config, const struct plan *plan, struct tap *tap)
 {
     const struct settings *settings = &plan->settings;
@@ -105,6 +116,7 @@ static void open_run(const struct runner_config *config, const struct plan *plan
     for (uint32_t id = 1; runs_journal && id <= run.world.slots; id++)
         run.world.machines[id].journal = real_journal_new(&run.world, id, plan->seed);
 
+    if (plan->given != NULL) prepare_disks(plan);
     world_start(&run.world);
     sim_backend_open(&run.backend, &run.world, plan->seed);
     run.backend.settings = *settings;

@@ -93,6 +93,17 @@ static void view(void *state, struct cluster_view *view)
     }
 }
 
+static bool get_candidacy(void *state, uint32_t id, struct candidacy *candidacy)
+{
+    const struct machine *machine = &((const struct sim_backend *)state)->world->machines[id];
+    if (!machine->up) return false;
+
+    struct peer_status status = machine_status(machine);
+    *candidacy =
+        (struct candidacy){ log_last(&status.log), status.commit_index, status.configuration };
+    return true;
+}
+
 static err_t change_process(void *state, enum process_change change, uint32_t id)
 {
     struct sim_backend *backend = state;
@@ -430,6 +441,7 @@ static void diagnose_world(void *state, struct question question, struct diagnos
 
 static const struct cluster_driver driver = {
     .view = view,
+    .get_candidacy = get_candidacy,
     .trace = trace,
     .change_process = change_process,
     .add_peers = add_peers,

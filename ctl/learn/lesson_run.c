@@ -343,6 +343,7 @@ static err_t open_lesson(struct running_lesson *lesson, const struct plan *plan)
                      .defers_stderr = true,
                      .bug = config->part->bug != NULL ? bug_find(config->part->bug) : NULL,
                      .settings = settings,
+                     .given = plan->given,
                      .log_limit = plan->log_limit },
         .listen = !config->is_headless,
         .runs_if_unsafe = true,

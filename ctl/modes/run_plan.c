@@ -257,6 +257,7 @@ static struct supervisor_config make_supervisor_config(const struct run_config *
                      .subject = config->shared.subject,
                      .settings = plan->settings,
                      .jail = config->jail,
+                     .given = plan->given,
                      .log_limit = plan->log_limit },
         .listen = has_name,
         .log = config->shared.log,

@@ -27,6 +27,11 @@ err_t plan_check_support(const char *path, const struct plan *plan, struct cover
     coverage.reported |= ~STATE_DECLARATIONS; /* these members can still be reported later */
     for (size_t i = 0; i < plan->count; i++) {
         const struct step *step = &plan->steps[i];
+        if (step->kind == STEP_LOG && !subject_has(coverage.subject, USES_STORE))
+            return err_set(ERR_INPUT,
+                           "%s:%u: `log` works only with Ringside's own Raft, because Ringside "
+                           "cannot write another program's files",
+                           path, step->line);
         if (!subject_has(coverage.subject, REPORTS_EACH_CHANGE) && !suits_servers(step))
             return err_set(
                 ERR_INPUT,

@@ -1,6 +1,7 @@
 /* fault/plan/plan.c - parses plans. fault/plan/plan_print.c prints them. */
 #include "fault/plan/plan.h"
 
+#include "fault/plan/reachable.h"
 #include "fault/settings_syntax.h"
 
 #include <errno.h>
@@ -42,6 +43,7 @@ struct parser {
     /* for each depth, the time of the last `at` in the round */
     uint64_t last_at[REPEAT_DEPTH_MAX + 1];
     bool has_statement, out_of_memory;
+    bool has_begun;  /* true after the first step that takes effect while the peers run */
     uint32_t number; /* number of the current line */
     struct line_parser line;
 };
@@ -158,6 +160,26 @@ static void parse_cluster(struct parser *parser, struct step *step)
 
     if (settings_check(&plan->settings, plan->peers) != ERR_OK)
         line_error(line, "%s", err_context());
+}
+
+static void parse_log(struct parser *parser, struct step *step)
+{
+    struct line_parser *line = &parser->line;
+    struct plan *plan = &parser->plan;
+    uint32_t voters = settings_voters(&plan->settings, plan->peers);
+    if (plan->given == NULL) plan->given = xcalloc(1, sizeof(*plan->given));
+
+    struct line_parser at_peer = *line;
+    step->number = line_number(line, "a voter", 1, voters);
+    struct given_peer *peer = &plan->given->peer[step->number];
+    if (peer->line != 0) {
+        *line = at_peer;
+        line_error(line, "line %u already gives the state of this peer", peer->line);
+    }
+
+    peer->line = parser->number;
+    given_peer_parse(line, voters, peer);
+    step->given = peer;
 }
 
 static void parse_at(struct parser *parser, struct step *step)
@@ -388,10 +410,12 @@ static void parse_command(struct parser *parser, struct step *step)
 static void parse_statement(struct parser *parser, bool after_at)
 {
     static void (*const parsers[])(struct parser *, struct step *) = {
-        [STEP_CLUSTER] = parse_cluster, [STEP_AT] = parse_at,           [STEP_EVERY] = parse_every,
-        [STEP_WAIT] = parse_wait,       [STEP_EXPECT] = parse_expect,   [STEP_SAY] = parse_say,
-        [STEP_REPEAT] = parse_repeat,   [STEP_END] = parse_end,         [STEP_WITH] = parse_with,
-        [STEP_AWAIT] = parse_await,     [STEP_COMMAND] = parse_command,
+        [STEP_CLUSTER] = parse_cluster, [STEP_AT] = parse_at,
+        [STEP_EVERY] = parse_every,     [STEP_WAIT] = parse_wait,
+        [STEP_EXPECT] = parse_expect,   [STEP_SAY] = parse_say,
+        [STEP_REPEAT] = parse_repeat,   [STEP_END] = parse_end,
+        [STEP_WITH] = parse_with,       [STEP_AWAIT] = parse_await,
+        [STEP_LOG] = parse_log,         [STEP_COMMAND] = parse_command,
     };
     struct line_parser *line = &parser->line;
     struct step step = { .kind = 0 };
@@ -399,11 +423,14 @@ static void parse_statement(struct parser *parser, bool after_at)
         step.kind++;
     if (step.kind == STEP_CLUSTER && parser->has_statement)
         line_error(line, "'cluster' must be the first statement");
+    if (step.kind == STEP_LOG && parser->has_begun)
+        line_error(line, "'log' must precede all other steps, because the peers start with it");
     if (step.kind == STEP_END && parser->depth == 0) line_error(line, "'end' without 'repeat'");
     if (after_at && (step.kind <= STEP_AT || step.kind == STEP_REPEAT || step.kind == STEP_END))
         line_expected(line, "a verb, every, wait, expect or say");
     if (line->failed) return;
     parser->has_statement = true;
+    parser->has_begun |= step.kind > STEP_LOG && step.kind != STEP_WITH;
     if (step.kind != STEP_COMMAND) line_next(line);
     parsers[step.kind](parser, &step);
     if (step.kind != STEP_CLUSTER) add_step(parser, step);
@@ -429,6 +456,18 @@ static err_t parse_lines(struct parser *parser, size_t length, struct parse_erro
     return ERR_INPUT;
 }
 
+static err_t complete_given_state(struct plan *plan, struct parse_error *error)
+{
+    uint32_t culprit, voters = settings_voters(&plan->settings, plan->peers);
+    if (plan->given == NULL || reachable_complete(plan->given, voters, &culprit) == ERR_OK)
+        return ERR_OK;
+
+    *error =
+        (struct parse_error){ .line = MAX_OF(plan->given->peer[culprit].line, 1), .column = 1 };
+    snprintf(error->text, sizeof(error->text), "Raft cannot reach this state: %s", err_context());
+    return ERR_INPUT;
+}
+
 err_t plan_parse(const char *text, size_t length, struct plan *plan, struct parse_error *error)
 {
     struct parser parser = { .plan = {
@@ -447,6 +486,7 @@ err_t plan_parse(const char *text, size_t length, struct plan *plan, struct pars
     if (length > 0) memcpy(parser.plan.text, text, length);
     parser.plan.text[length] = '\0';
     err = parse_lines(&parser, length, error);
+    if (err == ERR_OK) err = complete_given_state(&parser.plan, error);
     if (parser.out_of_memory) err = err_set(ERR_SYSTEM, "out of memory while parsing the plan");
     if (err != ERR_OK) {
         plan_free(&parser.plan);
@@ -459,6 +499,7 @@ err_t plan_parse(const char *text, size_t length, struct plan *plan, struct pars
 
 void plan_free(struct plan *plan)
 {
+    free(plan->given);
     free(plan->steps);
     free(plan->commands);
     free(plan->text);

@@ -8,6 +8,7 @@
  *        (PL3) steps are plain values, so a plan with some steps removed can share everything else.
  *
  *   cluster 5 seed 7 preset fast           header; must be the first statement; default: cluster 5
+ *   log 2 term 3 vote 1 terms 1 1 2        what peer 2 has on its disk when it starts
  *   at 2s    partition leader 1 | rest     wait until 2 s after the start of the plan or round
  *   every 300ms until 6s  drop 5% on all   run now and then every 300 ms, while the next lines run;
  *                                          ends at 6 s, or with the round or plan
@@ -29,6 +30,7 @@
 #include "base/raft/settings.h"
 #include "fault/command.h"
 #include "fault/event_watch.h"
+#include "fault/plan/given_state.h"
 #include "fault/plan/pane.h"
 
 /* STATEMENT(name, word, arguments, help): the words that can start a line, other than verbs */
@@ -40,6 +42,9 @@
       "set the number of peers and the settings; must be the first statement. Peers take a "       \
       "snapshot after BYTES "                                                                      \
       "of log entries (default 64 MiB)")                                                           \
+    X(LOG, "log", "PEER [term N] [vote PEER|none] [terms N...]",                                   \
+      "start PEER with this term and vote, and with one entry for each of the terms; must "        \
+      "precede all other steps")                                                                   \
     X(AT, "at", "TIME [STATEMENT]",                                                                \
       "wait until TIME after the start of the plan, or of the current round of repeat")            \
     X(EVERY, "every", "TIME [until TIME] VERB...",                                                 \
@@ -175,6 +180,7 @@ struct step {
     const char *key, *value;
     enum pane pane;                  /* for SAY: the pane to open */
     enum lesson_direction direction; /* for WITH; its argument is `value` or `number` */
+    const struct given_peer *given; /* for LOG: the state of peer `number`, in the plan's `given` */
 };
 /* A parsed plan. A line can become more than one step: "at 2s kill leader" is an AT and a COMMAND.
  * The times of AT steps never decrease within a round. */
@@ -185,6 +191,8 @@ struct plan {
     struct settings settings; /* the default is the preset `fast` */
     /* peers take a snapshot after this many bytes of entries; 0 selects the default */
     uint32_t log_limit;
+    /* the state of each peer at the start, which Raft can reach; NULL without `log` statements */
+    struct given_state *given;
     struct step *steps;
     size_t count;
     struct command *commands; /* the commands that the steps point to */

@@ -69,6 +69,10 @@ static void out_step(struct out *out, const struct step *step)
         if (step->outcomes != 0) out_outcomes(out, step->outcomes);
         out_for(out, step);
         break;
+    case STEP_LOG:
+        out_add(out, "log %llu", U(step->number));
+        given_peer_print(out, step->given);
+        break;
     case STEP_AT:
         out_add(out, "at ");
         out_time(out, step->time_ns);

@@ -273,6 +273,7 @@ static const struct good_row {
     { "step 15ms", NULL, { .verb = VERB_STEP, .time_ns = 15 * MS } },
     { "hold on", NULL, { .verb = VERB_HOLD, .is_on = true } },
     { "hold off", NULL, { .verb = VERB_HOLD } },
+    { "electable", NULL, { .verb = VERB_ELECTABLE } },
     { "deliver 1 > 2 message 7",
       NULL,
       { .verb = VERB_DELIVER, .groups = 2, .group = { IDS(2), IDS(4) }, .sequence = 7 } },
@@ -422,7 +423,7 @@ static void lines_sent_by_keys_can_be_parsed(void **unused)
     "corrupt-disk, wipe-disk, "                                                                    \
     "skew, "                                                                                       \
     "rate, step, hold, deliver, keep, heartbeat, add, promote, demote, remove, voters, transfer, " \
-    "propose, put, get, del, append, cas, load)"
+    "propose, put, get, del, append, cas, load, electable)"
 
 static const struct bad_row {
     const char *line;

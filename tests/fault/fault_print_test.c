@@ -104,6 +104,7 @@ static struct command random_command(struct rng *rng, uint32_t peers, char space
 {
     struct command command = { .verb = (enum verb)below(rng, VERB_COUNT) };
     switch (command.verb) {
+    case VERB_ELECTABLE: break;
     case VERB_HOLD: command.is_on = below(rng, 2) != 0; break;
     case VERB_HEAL:
         command.only_cuts = below(rng, 2) != 0;
@@ -239,7 +240,7 @@ static struct plan random_plan(struct rng *rng)
         uint32_t i = (uint32_t)plan.count;
         struct step *step = &plan.steps[i];
         char(*space)[TEXT] = (char(*)[TEXT])(plan.text + (size_t)i * 3 * TEXT);
-        step->kind = (enum step_kind)(STEP_AT + below(rng, STEP_COMMAND));
+        step->kind = (enum step_kind)(STEP_AT + below(rng, STEP_COMMAND + 1 - STEP_AT));
         step->line = i + 1;
         if (step->kind == STEP_END && depth == 0) continue;
         if (step->kind == STEP_REPEAT && (depth == REPEAT_DEPTH_MAX || i + depth + 2 > wanted))
@@ -249,7 +250,8 @@ static struct plan random_plan(struct rng *rng)
             step->command = &plan.commands[i];
         }
         switch (step->kind) {
-        case STEP_CLUSTER: break; /* the `cluster` line is not a step */
+        case STEP_CLUSTER:    /* the `cluster` line is not a step */
+        case STEP_LOG: break; /* given_state_test.c prints these */
         case STEP_COMMAND: random_outcome(rng, step); break;
         case STEP_AT: step->time_ns = last[depth] = number(rng, last[depth], TIME_MAX_NS); break;
         case STEP_EVERY:
