@@ -5,11 +5,9 @@
 #define FAULT_ELECTABLE_H
 
 #include "base/raft/configuration.h"
-#include "node/core/log.h"
 
 struct candidacy { /* what a running peer would enter an election with */
-    struct entry_id last;
-    uint64_t commit_index;
+    uint64_t last_term, last_index, commit_index;
     struct configuration configuration;
 };
 struct prospects {

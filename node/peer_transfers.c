@@ -18,7 +18,7 @@ enum { SILENT_TIMEOUTS = 4, STUCK_TIMEOUTS = 50 };
 /* The entries that a transfer keeps are limited to the largest of these three amounts. */
 enum { KEPT_BYTES = 64 << 20, KEPT_LOG_LIMITS = 16, KEPT_SNAPSHOT_SIZES = 4 };
 enum { BYTES_IN_FLIGHT = 1 << 20 }; /* a quarter of a ring */
-/* The longest time for which a chunk should occupy a link. A whole window then fits in its queue. */
+/* The longest time for which a chunk should occupy a link. A window then fits in its queue. */
 static const uint64_t CHUNK_NS = 50 * NS_PER_MS;
 /* the time for a SNAPSHOT_CHUNK_UNIT on a narrow link, of about 30 kB/s */
 static const uint64_t NARROW_UNIT_NS = 35 * NS_PER_MS;

@@ -7,8 +7,8 @@
 #include "base/process/spawn.h"
 #include "cluster/live/exit_reason.h"
 #include "cluster/live/forced_cluster.h"
+#include "cluster/sim/given_disk.h"
 #include "cluster/temporary_files.h"
-#include "fault/plan/given_state.h"
 #include "node/bugs/bug.h"
 
 #include <fcntl.h>
@@ -371,7 +371,7 @@ static err_t store_given_peer(const struct store_config *store, const struct giv
 
     int error;
     struct restart_state empty;
-    struct disk_save *save = given_peer_save(peer);
+    struct disk_save *save = given_disk_save(peer);
     err = disk.load(disk.state, NULL, &empty);
     if (err == ERR_OK) err = disk.write(disk.write_state, save, &error);
 

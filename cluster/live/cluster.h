@@ -41,7 +41,7 @@ struct cluster_config {
     bool durable; /* sync every write to disk; true if `data_dir` is set, and in some benchmarks */
     const char *scratch_dir; /* directory for unnamed files, or NULL for $TMPDIR or /tmp */
     struct settings settings;
-    /* what the peers start with, or NULL; needs USES_STORE and no `data_dir`, and is only read by cluster_start */
+    /* what cluster_start writes to the disks, or NULL; needs USES_STORE and no `data_dir` */
     const struct given_state *given;
     /* peers take a snapshot after this many bytes of entries; 0 selects the default */
     uint64_t log_limit;

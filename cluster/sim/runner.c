@@ -3,6 +3,7 @@
 #include "cluster/sim/runner.h"
 
 #include "cluster/sim/checks/machine_checks.h"
+#include "cluster/sim/given_disk.h"
 #include "cluster/sim/sim_backend.h"
 #include "node/peer_config.h"
 
@@ -77,7 +78,7 @@ static void prepare_disks(const struct plan *plan)
 {
     CHECK(subject_has(run.world.subject, USES_STORE));
     for (uint32_t id = 1; id <= plan->peers; id++) {
-        struct disk_save *save = given_peer_save(&plan->given->peer[id]);
+        struct disk_save *save = given_disk_save(&plan->given->peer[id]);
         machine_prepare_disk(&run.world.machines[id], save);
         free(save);
     }

@@ -1,7 +1,5 @@
-/* fault/plan/given_state.c - parses, prints and stores the state of one peer. */
+/* fault/plan/given_state.c - parses and prints the state of one peer. */
 #include "fault/plan/given_state.h"
-
-#include <stdio.h>
 
 static void parse_terms(struct line_parser *line, struct given_peer *peer)
 {
@@ -40,24 +38,4 @@ void given_peer_print(struct out *out, const struct given_peer *peer)
 
     if (peer->count > 0) out_add(out, " terms");
     for (uint32_t i = 0; i < peer->count; i++) out_add(out, " %u", peer->terms[i]);
-}
-
-struct disk_save *given_peer_save(const struct given_peer *peer)
-{
-    struct entry entries[GIVEN_ENTRIES_MAX];
-    char commands[GIVEN_ENTRIES_MAX][12];
-    for (uint32_t i = 0; i < peer->count; i++) {
-        int length = snprintf(commands[i], sizeof(commands[i]), "%u", i + 1);
-        entries[i] = (struct entry){ .term = peer->terms[i],
-                                     .kind = ENTRY_OPAQUE,
-                                     .bytes = (uint32_t)length,
-                                     .data = (const uint8_t *)commands[i] };
-    }
-
-    return disk_save_copy(&(struct disk_save){ .has_term_and_vote = true,
-                                               .term = peer->term,
-                                               .voted_for = peer->vote,
-                                               .first_index = peer->count > 0,
-                                               .entries = entries,
-                                               .count = peer->count });
 }

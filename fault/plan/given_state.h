@@ -1,11 +1,11 @@
 /* fault/plan/given_state.h - the terms, votes and logs with which a plan's peers start.
- * Owns   the `log` statement's arguments, and what they put on a peer's disk.
+ * Owns   the `log` statement's arguments.
  * Leaves the decision whether Raft can reach such a state to fault/plan/reachable.h. */
 #ifndef FAULT_PLAN_GIVEN_STATE_H
 #define FAULT_PLAN_GIVEN_STATE_H
 
+#include "base/raft/raft_types.h"
 #include "fault/line_parser.h"
-#include "node/storage/disk.h"
 
 enum { GIVEN_ENTRIES_MAX = 100, GIVEN_TERM_MAX = 999 };
 
@@ -25,8 +25,5 @@ struct given_state {
 void given_peer_parse(struct line_parser *line, uint32_t voters, struct given_peer *peer);
 /* Append what given_peer_parse has read, with a space before each word. */
 void given_peer_print(struct out *out, const struct given_peer *peer);
-/* Return the write that turns an empty disk into the peer's. Each entry's command is its index, as
- * if it came from `propose`. The caller frees the result. Aborts if out of memory. */
-struct disk_save *given_peer_save(const struct given_peer *peer);
 
 #endif

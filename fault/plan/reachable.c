@@ -1,7 +1,9 @@
-/* fault/plan/reachable.c - checks each peer, then each pair of peers, and then undoes one term after
- * the other. Every run of Raft has the same result as one in which the terms do not overlap, so
- * each term is one election, followed by what its leader has sent. */
+/* fault/plan/reachable.c - checks each peer, then each pair of peers, and then undoes the terms.
+ * Every run of Raft has the same result as one in which the terms do not overlap, so each term is
+ * one election, followed by what its leader has sent. */
 #include "fault/plan/reachable.h"
+
+#include "base/raft/configuration.h"
 
 /* The cluster at the end of a term. A log that a later leader has sent says nothing about the log
  * that it has replaced, so such a peer is free to have had any log. */
@@ -198,7 +200,7 @@ static err_t undo_leader(struct past *past, uint32_t term, uint32_t holder)
     }
     if (voters == 0) return refuse_election(past, term, holder, refusers);
 
-    /* without these votes, the term could get a second leader (RE2) */
+    /* without these votes, the term could get a second leader (RCH2) */
     for (uint32_t id = 1; id <= past->voters; id++)
         if (peer_in(voters, id) && past->state->peer[id].term == term)
             past->state->peer[id].vote = leader;
@@ -209,7 +211,7 @@ static err_t undo_leader(struct past *past, uint32_t term, uint32_t holder)
 }
 
 /* Undo a term without entries. It may have had a leader that has only copied older ones, as in
- * [R Fig.8c]. Assume that every possible leader has done so (RE1). */
+ * [R Fig.8c]. Assume that every possible leader has done so (RCH1). */
 static void undo_copies(struct past *past, uint32_t term)
 {
     peer_set reached = peers_that_reached(past, term);
@@ -311,7 +313,9 @@ static err_t try_term(struct past *past, uint32_t usual_term)
 
 err_t reachable_complete(struct given_state *state, uint32_t voters, uint32_t *culprit)
 {
-    struct past past = { .state = state, .voters = voters, .majority = voters / 2 + 1 };
+    struct past past = { .state = state,
+                         .voters = voters,
+                         .majority = configuration_majority(peers_up_to(voters)) };
     uint32_t lowest = highest_given_term(state, voters);
 
     /* each further term can free another peer */

@@ -1,9 +1,9 @@
 /* fault/plan/reachable.h - decides whether Raft can reach a given state, and fills in its gaps.
  * Owns   the conditions that all terms, votes and logs of a cluster with fixed voters meet.
  * Leaves the syntax to fault/plan/given_state.h.
- * Always (RE1) a state that Raft can reach is accepted. A leader may send entries before it has
+ * Always (RCH1) a state that Raft can reach is accepted. A leader may send entries before it has
  *              stored them [T §10.2.1], and need not append an entry of its own
- *        (RE2) correct Raft breaks no safety rule after an accepted state. A few states are
+ *        (RCH2) correct Raft breaks no safety rule after an accepted state. A few states are
  *              accepted although they would need more elections than their terms allow. */
 #ifndef FAULT_PLAN_REACHABLE_H
 #define FAULT_PLAN_REACHABLE_H

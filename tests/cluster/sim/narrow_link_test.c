@@ -1,5 +1,5 @@
-/* tests/cluster/sim/narrow_link_test.c - a snapshot arrives over a link on which a large chunk would
- * outlast the election timeout, and the leader stays in office. */
+/* tests/cluster/sim/narrow_link_test.c - a snapshot arrives over a link on which a large chunk
+ * would outlast the election timeout. */
 #include "base/exit_code.h"
 #include "tests/harness/group.h"
 #include "tests/harness/long.h"

@@ -1,0 +1,12 @@
+/* cluster/sim/given_disk.h - what a plan's `log` statement puts on a live or simulated disk. */
+#ifndef CLUSTER_SIM_GIVEN_DISK_H
+#define CLUSTER_SIM_GIVEN_DISK_H
+
+#include "fault/plan/given_state.h"
+#include "node/storage/disk.h"
+
+/* Return the write that turns an empty disk into the peer's. Each entry's command is its index, as
+ * if it came from `propose`. The caller frees the result. Aborts if out of memory. */
+struct disk_save *given_disk_save(const struct given_peer *peer);
+
+#endif
