@@ -72,6 +72,10 @@ static err_t send_command(struct control_client *client, const struct cli *cli, 
     if (err != ERR_OK || reply_is_ok(*reply, &error)) return err;
     make_printable(*reply);
     reply_is_ok(*reply, &error);
+
+    const char *reason, *cause;
+    if (json_unpack(*reply, "{s:s,s:s}", "reason", &reason, "cause", &cause) == 0)
+        return err_set(ERR_INPUT, "%s; %s", reason, cause);
     return err_set(ERR_INPUT, "%s", error);
 }
 
@@ -227,6 +231,8 @@ static int run_command(const struct cli *cli, const char *line)
     json_t *reply;
     err_t err = send_command(&client, cli, line, &reply);
     int code = err == ERR_OK ? print_reply(cli, reply) : subcommand_fail(cli->command);
+    status_print_details(reply, stderr);
+
     bool is_mismatch =
         verb_of_line(line) == VERB_CAS && json_is_false(json_object_get(reply, "output"));
     if (is_mismatch) code = EXIT_UNMET;

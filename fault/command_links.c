@@ -96,11 +96,11 @@ void link_table_events(const struct link_table *before, const struct link_table 
                        uint32_t peers, void (*each)(void *context, struct trace_event *event),
                        void *context)
 {
-    for (uint32_t from = 1; from <= peers; from++)
-        for (uint32_t to = 1; to <= peers; to++) {
+    for (uint32_t from = LINK_CLIENTS; from <= peers; from++)
+        for (uint32_t to = LINK_CLIENTS; to <= peers; to++) {
             const struct link_rule *rule = &after->rule[from][to];
             struct trace_event event;
-            if (memcmp(rule, &before->rule[from][to], sizeof(*rule)) == 0) continue;
+            if (from == to || memcmp(rule, &before->rule[from][to], sizeof(*rule)) == 0) continue;
             link_rule_encode(rule, from, to, &event);
             each(context, &event);
         }

@@ -208,7 +208,8 @@ static bool is_at_failure(const struct recording *recording, const struct viz_op
 static void open_explanation(struct view *view, const struct recording *recording)
 {
     const struct explanation *steps = &view->playback.explanation;
-    if (recording_failure(recording) == FAILURE_NONE || !playback_explain(view, recording)) return;
+    if (recording_failure(recording) == FAILURE_NONE || !playback_explain(view, recording, NULL))
+        return;
     if (!steps->has_summary && view->continues_at == 0) playback_show_step(view, steps->count - 1);
     view_show_pane(view, PANE_CLUSTER);
     view->message[0] = L'\0';

@@ -54,8 +54,8 @@ enum { CORRUPT_SHIFT = 24, CUT_SHIFT = 48, UNRELIABLE_SHIFT = 56, PPM_MASK = (1 
 void link_rule_encode(const struct link_rule *rule, uint32_t from, uint32_t to,
                       struct trace_event *event)
 {
-    CHECK(from >= 1 && from <= PEER_MAX); /* link_rule_decode() rejects IDs outside this range */
-    CHECK(to >= 1 && to <= PEER_MAX);
+    CHECK(from <= PEER_MAX); /* link_rule_decode() rejects IDs outside this range */
+    CHECK(to <= PEER_MAX);
     CHECK(from != to);
     CHECK(link_rule_is_valid(rule));
 
@@ -75,8 +75,8 @@ void link_rule_encode(const struct link_rule *rule, uint32_t from, uint32_t to,
 bool link_rule_decode(const struct trace_event *event, uint32_t *from, uint32_t *to,
                       struct link_rule *rule)
 {
-    if (event->kind != TRACE_RULE || event->other < 1 || event->other > PEER_MAX || event->to < 1 ||
-        event->to > PEER_MAX || event->to == event->other)
+    if (event->kind != TRACE_RULE || event->other > PEER_MAX || event->to > PEER_MAX ||
+        event->to == event->other)
         return false;
     struct link_rule decoded = { .delay_min_ns = event->delay_min_ns,
                                  .delay_max_ns = event->delay_max_ns,

@@ -57,7 +57,7 @@ bool link_rule_is_valid(const struct link_rule *rule);
 /* Return the longest possible delay of a message, not counting reordering and bandwidth. */
 uint64_t link_rule_max_delay_ns(const struct link_rule *rule);
 
-/* Encode a rule as a trace event (TRACE_RULE), for recordings. */
+/* Encode a rule as a trace event (TRACE_RULE), for recordings. One end can be LINK_CLIENTS. */
 void link_rule_encode(const struct link_rule *rule, uint32_t from, uint32_t to,
                       struct trace_event *event);
 /* Decode a rule from a trace event. Return false if the event is not a valid TRACE_RULE. */

@@ -40,6 +40,25 @@ struct violation *violation_set_detail(struct violation *violation, const char *
     return violation;
 }
 
+/* Return the offset of a stall's details in `detail`. */
+static size_t stall_details_at(const struct violation *violation)
+{
+    size_t last = sizeof(violation->detail) - 1;
+    return MIN_OF(strnlen(violation->detail, last) + 1, last);
+}
+
+void violation_set_stall_details(struct violation *violation, const char *lines)
+{
+    size_t at = stall_details_at(violation);
+    snprintf(violation->detail + at, sizeof(violation->detail) - at, "%s", lines);
+}
+
+const char *violation_stall_details(const struct violation *violation)
+{
+    if (violation->reason != VIOLATION_STEP_FAILED) return "";
+    return violation->detail + stall_details_at(violation);
+}
+
 static void sanitize(char *text, size_t size)
 {
     text[size - 1] = '\0';
@@ -56,6 +75,9 @@ void violation_sanitize(struct violation *violation)
     preview_sanitize(&violation->other_entry.command);
     sanitize(violation->subject, sizeof(violation->subject));
     sanitize(violation->detail, sizeof(violation->detail));
+
+    for (char *c = violation->detail + stall_details_at(violation); *c != '\0'; c++)
+        if (*c != '\n' && (*c < ' ' || *c > '~')) *c = '?';
 }
 
 /* ---- facts ---- */

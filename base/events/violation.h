@@ -388,6 +388,11 @@ struct violation violation_from_check(const struct failed_check *check, uint32_t
 
 /* Copy as much of `text` as fits to `detail`, and return `violation`. */
 struct violation *violation_set_detail(struct violation *violation, const char *text);
+/* A step that has stalled has the cause as its `detail`, and lines of details behind its null byte.
+ * Append as much of `lines` as fits; each ends with a newline. */
+void violation_set_stall_details(struct violation *violation, const char *lines);
+/* Return those lines, or "" if no step has stalled or the violation is from version 1.0. */
+const char *violation_stall_details(const struct violation *violation);
 /* Make a violation from a file or from shared memory safe to use and to print. */
 void violation_sanitize(struct violation *violation);
 

@@ -7,6 +7,8 @@
 
 /* Random plans and default deadlines are made for USUAL_ELECTION_MS. */
 enum { USUAL_ELECTION_MS = 300, ELECTION_MS_MIN = 10, ELECTION_MS_MAX = 30000 };
+/* When the client that executes commands such as `put` gives up. */
+#define COMMAND_GIVE_UP_NS (8 * NS_PER_S)
 
 /* Multiply a duration by `to_ms / from_ms`. The result is TIME_NEVER if it would be too large. */
 static inline uint64_t time_scale(uint64_t ns, uint32_t from_ms, uint32_t to_ms)

@@ -366,6 +366,12 @@ static peer_set possible_successors(const struct diagnosis *diagnosis)
     return peers;
 }
 
+void cause_held_messages(struct diagnosis *diagnosis)
+{
+    if (diagnosis->facts.holds_messages && diagnosis->facts.slots > 1)
+        diagnosis_add(diagnosis, (struct finding){ .kind = FINDING_HELD });
+}
+
 void cause_no_timers(struct diagnosis *diagnosis)
 {
     peer_set peers = possible_successors(diagnosis);

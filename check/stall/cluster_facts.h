@@ -36,6 +36,7 @@ struct cluster_facts {
     /* Return the rule of a link. One side can be LINK_CLIENTS. */
     const struct link_rule *(*rule)(const void *links, uint32_t from, uint32_t to);
     const void *links;
+    bool holds_messages; /* the user delivers each message by hand */
 
     const struct evidence *evidence; /* NULL if the past is unknown */
     struct peer_error error;

@@ -20,6 +20,7 @@ static const struct cause {
 
     /* progress is impossible */
     { cause_no_majority, IS_OBSTACLE },
+    { cause_held_messages, IS_OBSTACLE },
     { cause_clients_cut_off, IS_OBSTACLE },
     { cause_needed_peer_blocked, IS_OBSTACLE },
     { cause_transfer, IS_OBSTACLE },

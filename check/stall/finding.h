@@ -107,6 +107,7 @@
     X(FALLS_BEHIND, "falls-behind", "replication lags", "")                                        \
     X(NO_WINNER, "no-winner", "no election succeeds", "")                                          \
     X(ALL_LOSSY, "all-lossy", "{count}% of all messages between peers are lost", "")               \
+    X(HELD, "held", "all messages are held until you deliver them", " (use `hold off`)")           \
     X(UNKNOWN_VOTERS, "unknown-voters", "Ringside does not know which peers vote",                 \
       ", and assumes that all do")
 #define TEXT_REFUSES "[has|have] refused to vote for peer {other}"

@@ -64,27 +64,31 @@ struct peer_facts live_peer_facts(const struct cluster *cluster, uint32_t id)
                                 .transfer_target = page.transfer_target };
 }
 
+struct cluster_facts live_facts(const struct supervisor *supervisor)
+{
+    const struct cluster *cluster = supervisor->cluster;
+    struct cluster_facts facts = { .slots = cluster->peers,
+                                   .now_ns = cluster_now_ns(cluster),
+                                   .settings = cluster->config.settings,
+                                   .coverage = status_coverage(cluster),
+                                   .rule = link_table_rule,
+                                   .links = &cluster->links,
+                                   .holds_messages = cluster->page.holding != 0,
+                                   .evidence = supervisor->monitor != NULL
+                                                   ? trace_monitor_evidence(supervisor->monitor)
+                                                   : NULL,
+                                   .error = live_client_last_error(supervisor->client) };
+
+    for (uint32_t id = 1; id <= cluster->peers; id++) {
+        facts.peer[id] = live_peer_facts(cluster, id);
+        facts.peer[id].has_hanging_disk = cluster_peer_is_blocked_on_disk(cluster, id);
+    }
+    return facts;
+}
+
 void live_diagnose(const struct supervisor *supervisor, struct question question,
                    struct diagnosis *diagnosis)
 {
-    const struct cluster *cluster = supervisor->cluster;
-    *diagnosis = (struct diagnosis){
-        .question = question,
-        .facts = { .slots = cluster->peers,
-                   .now_ns = cluster_now_ns(cluster),
-                   .settings = cluster->config.settings,
-                   .coverage = status_coverage(cluster),
-                   .rule = link_table_rule,
-                   .links = &cluster->links,
-                   .evidence = supervisor->monitor != NULL
-                                   ? trace_monitor_evidence(supervisor->monitor)
-                                   : NULL,
-                   .error = live_client_last_error(supervisor->client) },
-    };
-
-    for (uint32_t id = 1; id <= cluster->peers; id++) {
-        diagnosis->facts.peer[id] = live_peer_facts(cluster, id);
-        diagnosis->facts.peer[id].has_hanging_disk = cluster_peer_is_blocked_on_disk(cluster, id);
-    }
+    *diagnosis = (struct diagnosis){ .facts = live_facts(supervisor), .question = question };
     diagnose(diagnosis);
 }

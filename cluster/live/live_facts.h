@@ -12,7 +12,9 @@ struct coverage status_coverage(const struct cluster *cluster);
 struct node_traits status_traits(const struct cluster *cluster, struct coverage coverage);
 /* Return the state of a peer, without has_hanging_disk, which is too slow to poll. */
 struct peer_facts live_peer_facts(const struct cluster *cluster, uint32_t id);
-/* Answer a question about the cluster as it is now. */
+/* Return the facts about the cluster as it is now. They point into the supervisor. */
+struct cluster_facts live_facts(const struct supervisor *supervisor);
+/* Answer a question about those facts. */
 void live_diagnose(const struct supervisor *supervisor, struct question question,
                    struct diagnosis *diagnosis);
 

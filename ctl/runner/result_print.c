@@ -145,9 +145,15 @@ void result_print_failure(const char *label, const struct run_result *result, st
     if (is_complete && failure_is_rule(kind))
         tap_comment(tap, "%s requires that %s", failure_name(kind), failure_text(kind));
 
+    const char *details = violation_stall_details(&result->violation);
     char text[2 * VIOLATION_TEXT];
-    result_add_failure(&(struct out){ text, sizeof(text), 0 }, result, is_complete);
+    struct out out = { text, sizeof(text), 0 };
+    if (details[0] != '\0') out_add(&out, "%s", violation_describe(&result->violation).text);
+    else result_add_failure(&out, result, is_complete);
     tap_labeled(tap, TAP_RED, label, "%s", text);
+
+    for (const char *end; (end = strchr(details, '\n')) != NULL; details = end + 1)
+        tap_comment(tap, "  %.*s", (int)(end - details), details);
 }
 
 /* ---- files ---- */

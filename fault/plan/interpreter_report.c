@@ -74,8 +74,17 @@ static void set_failed_step(struct run_result *result, const struct step *step)
     step_print(step, result->subject, sizeof(result->subject));
 }
 
+static void print_stall(struct tap *tap, const struct diagnosis_text *stall)
+{
+    tap_yaml_text(tap, "seen", stall->cause);
+    struct tap list = tap_yaml_list(tap, "details", stall->detail_count);
+    for (uint32_t i = 0; i < stall->detail_count; i++) tap_yaml_item(&list, stall->details[i]);
+}
+
+/* `stall` is NULL unless a step has stalled for a known cause. */
 static void report_failure(struct interpreter *run, const char *name, const char *cause,
-                           const struct violation *violation, struct failure_id id)
+                           const struct diagnosis_text *stall, const struct violation *violation,
+                           struct failure_id id)
 {
     char reason[sizeof(run->result.failure)];
     struct out out = { reason, sizeof(reason), 0 };
@@ -98,7 +107,7 @@ static void report_failure(struct interpreter *run, const char *name, const char
         result->end = end;
         result->id = id;
         result->violation = *violation;
-        if (is_unmet) violation_set_detail(&result->violation, reason);
+        if (is_unmet && stall == NULL) violation_set_detail(&result->violation, reason);
         if (step != NULL) set_failed_step(result, step);
     }
 
@@ -107,7 +116,8 @@ static void report_failure(struct interpreter *run, const char *name, const char
 
     tap_point(run->tap, false, "%s", name);
     tap_yaml_begin(run->tap);
-    tap_yaml_text(run->tap, "seen", reason);
+    if (stall != NULL) print_stall(run->tap, stall);
+    else tap_yaml_text(run->tap, "seen", reason);
     tap_yaml_seconds(run->tap, "at", seconds(at_ns));
     tap_yaml_end(run->tap);
 }
@@ -116,7 +126,7 @@ void interpreter_fail(struct interpreter *run, const char *name, const char *rea
 {
     struct violation violation = { .reason = VIOLATION_RUN_FAILED };
     snprintf(violation.subject, sizeof(violation.subject), "%s", name);
-    report_failure(run, name, reason, &violation, failure_id_of(&violation));
+    report_failure(run, name, reason, NULL, &violation, failure_id_of(&violation));
 }
 
 /* Append the exchange that repeats. */
@@ -139,18 +149,35 @@ void interpreter_fail_unsafe(struct interpreter *run, const char *name,
     out_add(&out, "%s", violation_describe(violation).text);
     if (violation_kind(violation) == FAILURE_MESSAGE_STORM) add_storm(&out, run, violation);
 
-    report_failure(run, name, text, violation, failure_id_of(violation));
+    report_failure(run, name, text, NULL, violation, failure_id_of(violation));
 }
 
-void interpreter_fail_step(struct interpreter *run, const struct step *step, const char *reason)
+/* Keep the diagnosis in the violation, so that recordings can quote it. */
+static void keep_stall(struct violation *violation, const struct diagnosis_text *stall)
+{
+    char lines[sizeof(violation->detail)] = "";
+    struct out out = { lines, sizeof(lines), 0 };
+    for (uint32_t i = 0; i < stall->detail_count; i++) out_add(&out, "%s\n", stall->details[i]);
+
+    violation_set_stall_details(violation_set_detail(violation, stall->cause), lines);
+}
+
+static void fail_step(struct interpreter *run, const struct step *step, const char *reason,
+                      const struct diagnosis_text *stall)
 {
     char name[640];
     interpreter_name_step(run, step, name, sizeof(name));
 
     struct violation violation = VIOLATION(STEP_FAILED, .line = step->line);
     add_statement(&(struct out){ violation.subject, sizeof(violation.subject), 0 }, run, step);
+    if (stall != NULL) keep_stall(&violation, stall);
 
-    report_failure(run, name, reason, &violation, failure_id_of_step(step));
+    report_failure(run, name, reason, stall, &violation, failure_id_of_step(step));
+}
+
+void interpreter_fail_step(struct interpreter *run, const struct step *step, const char *reason)
+{
+    fail_step(run, step, reason, NULL);
 }
 
 /* Return true if users' nodes have not even begun an election, and their timeout is unknown. */
@@ -169,6 +196,15 @@ static bool may_elect_slowly(const struct interpreter *run)
     return view.live != 0;
 }
 
+/* Put a line before the other details. If there are too many, drop the last one. */
+static void add_detail(struct diagnosis_text *text, const char *line)
+{
+    if (text->detail_count < DETAILS_MAX) text->detail_count++;
+    memmove(text->details[1], text->details[0],
+            (text->detail_count - 1) * sizeof(text->details[0]));
+    snprintf(text->details[0], sizeof(text->details[0]), "%s", line);
+}
+
 void interpreter_fail_stalled(struct interpreter *run, const struct step *step,
                               struct question question, const char *symptom)
 {
@@ -177,14 +213,25 @@ void interpreter_fail_stalled(struct interpreter *run, const struct step *step,
         return;
     }
 
-    char text[MESSAGE_SIZE];
     struct diagnosis diagnosis;
+    struct diagnosis_text words;
     run->backend->diagnose(run->backend->state, question, &diagnosis);
-    struct out out = { text, sizeof(text), 0 };
-    diagnosis_describe(&out, &diagnosis, symptom);
-    if (may_elect_slowly(run))
-        out_add(&out, "; if elections take more than 1s, declare `election_timeout_ms`");
-    interpreter_fail_step(run, step, text);
+    diagnosis_put_in_words(&diagnosis, &words);
+
+    char reason[MESSAGE_SIZE];
+    struct out line = { reason, sizeof(reason), 0 };
+    diagnosis_describe(&line, &diagnosis, symptom);
+
+    if (may_elect_slowly(run)) {
+        const char *hint = "if elections take more than 1s, declare `election_timeout_ms`";
+        out_add(&line, "; %s", hint);
+        add_detail(&words, hint);
+    }
+
+    add_detail(&words, symptom);
+
+    /* without a cause, the symptom and the states of the peers are all that the reader has */
+    fail_step(run, step, reason, diagnosis.has_cause ? &words : NULL);
 }
 
 /* Return true if the cluster has had enough time to elect its first leader. */

@@ -30,6 +30,7 @@
 #include "base/raft/peer_error.h"
 #include "base/raft/settings.h"
 #include "base/raft/subject.h"
+#include "base/raft/time_scale.h"
 #include "node/kv.h"
 #include "node/network/net.h"
 
@@ -40,7 +41,6 @@
 #define LOAD_RETRY_NS (100 * NS_PER_MS)
 #define LOAD_GIVE_UP_NS (5 * NS_PER_S)
 #define COMMAND_RETRY_NS (300 * NS_PER_MS)
-#define COMMAND_GIVE_UP_NS (8 * NS_PER_S)
 
 #define RESULT_ENUM(name, text) RESULT_##name,
 enum result_status { OUTCOME_LIST(RESULT_ENUM) };

@@ -20,7 +20,9 @@ static const struct frame_row {
     const char *phrase, *wrong; /* the last frame must contain `phrase`, but not `wrong` */
 } frame_rows[] = {
     { "the header reports a stall", "at 1s cut 2 3 4 > 1\npropose x\nwait 3500ms\n", "",
-      "No commit for 3 s.", "of 5 peers" },
+      "Peers 2 3 4 cannot reply to peer 1", "of 5 peers" },
+    { "the header says for how long", "at 1s kill 2 3 4\npropose x\nwait 3500ms\n", "",
+      "No commit for 3 s.", "Peers 2, 3 and 4 are dead" },
     { "an idle cluster has no stall", "at 1s propose x\nwait 5s\n", "", "5 of 5 peers",
       "No commit" },
     { "a leader waits for acknowledgments",

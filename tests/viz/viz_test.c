@@ -231,7 +231,8 @@ static void assert_small_screen(const struct model *model, const struct view *vi
 {
     char *text = frame_text(model, view, columns, rows), row[32];
     struct summary summary;
-    summary_write(&model->cluster, &summary);
+    struct stall_report stall = model_stall(model);
+    summary_write(&model->cluster, &stall, &summary);
     bool is_complete = strncmp(text + 1, summary.sentence[0], strlen("Peer")) == 0 &&
                        strstr(text, view->prompt.open ? ":re" : "q quit") != NULL;
 

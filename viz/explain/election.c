@@ -314,48 +314,6 @@ static void count_missing_votes(struct group *outcome, const struct recording *r
     }
 }
 
-/* Return the receiver of a candidate's last vote request up to position `at`, or PEER_NONE. Set
- * `*receivers` to all receivers in that term. A blocked call may be many terms old. */
-static uint32_t find_last_call(const struct recording *recording, uint64_t at, uint32_t candidate,
-                               peer_set *receivers)
-{
-    struct trace_event event;
-    struct message_event sent;
-    uint32_t last = PEER_NONE;
-
-    for (at++; at > 0 && recording_event(recording, --at, &event);) {
-        if (event.self != candidate) continue;
-        if (event.kind == TRACE_STARTED ||
-            (event.kind == TRACE_BECAME_CANDIDATE && last != PEER_NONE))
-            break;
-        if (event.kind != TRACE_SENT && event.kind != TRACE_LOST_FULL) continue;
-        if (!message_event_decode(&event, &sent) || sent.kind != MESSAGE_VOTE_REQUEST) continue;
-        if (last == PEER_NONE) last = sent.to;
-        *receivers |= peer_bit(sent.to);
-    }
-    return last;
-}
-
-/* Find the candidates that have asked a stopped peer last, and have not asked all working peers.
- * `state` is the cluster at the end of `outcome`. */
-static void find_blocked_calls(struct group *outcome, const struct recording *recording,
-                               const struct cluster_state *state)
-{
-    uint64_t end = recording_find_time(recording, state->time_ns); /* include the whole turn */
-    peer_set stopped = election_stopped_peers(state),
-             working = peers_up_to(state->slots) & ~stopped;
-
-    for (uint32_t id = 1; id <= state->slots && stopped != 0; id++) {
-        if (!peer_in(outcome->peers & working, id)) continue;
-        peer_set receivers = peer_bit(id);
-        uint32_t callee = find_last_call(recording, end, id, &receivers);
-        if (!peer_in(stopped, callee) || (working & state_voters(state, id) & ~receivers) == 0)
-            continue;
-        outcome->blocked |= peer_bit(id);
-        outcome->awaited |= peer_bit(callee);
-    }
-}
-
 /* ---- steps ---- */
 
 static bool is_effect(const struct trace_event *event)
@@ -588,7 +546,6 @@ static void add_steps(struct explanation *steps, const struct recording *recordi
 
         struct out out = explanation_add_step(steps, recording, step);
         recording_show(recording, at, model);
-        if (group->event.kind == OUTCOME) find_blocked_calls(group, recording, &model->cluster);
         election_explain_group(&out, &groups, group, &model->cluster);
         if (group->event.kind != TRACE_BECAME_CANDIDATE) continue;
         election_explain_early_answers(&out, recording, group->event.term, extent->first, at);

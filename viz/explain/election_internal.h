@@ -16,8 +16,6 @@ struct group {
     uint64_t first_term;
     uint32_t terms;
     uint32_t lost, refusals; /* the lost vote messages and the refused votes in those terms */
-    /* candidates that wait for a stopped peer's reply before they ask others, and those peers */
-    peer_set blocked, awaited;
 };
 struct groups {
     uint32_t count;

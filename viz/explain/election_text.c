@@ -63,36 +63,6 @@ static void put_obstacles(struct out *out, const struct cluster_state *state, pe
     }
 }
 
-/* Name the delays if a candidate's timer can run out before a majority has replied. */
-static void put_delays(struct out *out, const struct cluster_state *state, peer_set candidates)
-{
-    peer_set stopped = election_stopped_peers(state);
-    for (uint32_t id = 1; id <= state->slots; id++) {
-        uint64_t link_ns = 0, disk_ns = 0, own_ns = state->peer[id].control_page.slow_disk_ns;
-        peer_set timely = peer_bit(id), voters = state_voters(state, id) & ~stopped;
-        if (!peer_in(candidates & ~stopped, id)) continue;
-
-        for (uint32_t voter = 1; voter <= state->slots; voter++) {
-            uint64_t request_ns = state->link[id][voter].rule.delay_max_ns;
-            uint64_t reply_ns = state->link[voter][id].rule.delay_max_ns;
-            uint64_t write_ns = state->peer[voter].control_page.slow_disk_ns;
-            if (voter == id || !peer_in(voters, voter)) continue;
-            if (own_ns + request_ns + write_ns + reply_ns < state->election_min_ns) {
-                timely |= peer_bit(voter);
-                continue;
-            }
-            link_ns = MAX_OF(link_ns, request_ns > reply_ns ? request_ns : reply_ns);
-            disk_ns = MAX_OF(disk_ns, own_ns > write_ns ? own_ns : write_ns);
-        }
-        if (state_has_quorum(state, id, timely) || link_ns + disk_ns == 0) continue;
-
-        out_add(out, " %s by up to %g ms, so a candidate can time out before its votes arrive.",
-                link_ns >= disk_ns ? "Links delay messages" : "Slow disks delay writes",
-                (double)MAX_OF(link_ns, disk_ns) / NS_PER_MS);
-        return;
-    }
-}
-
 /* ---- groups ---- */
 
 static void explain_candidacy(struct out *out, const struct group *group,
@@ -201,16 +171,6 @@ static void explain_outcome(struct out *out, const struct group *group,
     put_obstacles(out, state,
                   has_majority ? stopped & group->peers : stopped & state_voters(state, PEER_NONE));
 
-    if (has_majority && group->blocked != 0) {
-        put_obstacles(out, state, group->awaited & ~group->peers);
-        out_add(out, " ");
-        put_subject(out, group->blocked, "waits for that reply before it asks",
-                    "wait for that reply before they ask");
-        out_add(out, " the next peer.");
-        return;
-    }
-
-    if (has_majority && !are_cut_off) put_delays(out, state, group->peers);
     put_missing_votes(out, group);
     if ((group->peers & stopped) == 0)
         explanation_remark(out, "A candidate that does not win tries again at its next timeout.");

@@ -168,12 +168,31 @@ peer_set explanation_peer(uint32_t id)
     return id >= 1 && id <= PEER_MAX ? peer_bit(id) : 0;
 }
 
-void explanation_shorten(struct out *out)
+void explanation_begin_with_stall(struct explanation *explanation,
+                                  const struct recording *recording, uint64_t position,
+                                  const struct stall_report *stall)
 {
-    enum { LENGTH_MAX = 300 };
-    const char *end = out->length > LENGTH_MAX ? memrchr(out->text, ';', LENGTH_MAX) : NULL;
-    if (end == NULL) return;
+    enum { DETAILS_SHOWN = 3, LENGTH_MAX = 300 }; /* a small screen also needs room for the peers */
+    if (stall->progress != PROGRESS_STALLED || explanation->has_summary) return;
 
-    out->length = (size_t)(end - out->text);
-    out->text[out->length] = '\0';
+    struct trace_event event = { 0 };
+    recording_event(recording, position, &event);
+    struct explanation_step step = { .position = position, .time_ns = event.time_ns };
+    struct out out = { step.text, sizeof(step.text), 0 };
+    summary_add_sentence(&out, stall->cause);
+
+    const char *line = stall->details;
+    for (int i = 0; i < DETAILS_SHOWN; i++) {
+        const char *end = strchr(line, '\n');
+        if (end == NULL || out.length + (size_t)(end - line) > LENGTH_MAX) break;
+
+        out_add(&out, "\n- %.*s", (int)(end - line), line);
+        line = end + 1;
+    }
+
+    if (explanation->count == 0)
+        snprintf(explanation->title, sizeof(explanation->title), "Why there is no progress");
+    explanation->count = MIN_OF(explanation->count, EXPLANATION_STEPS - 1U);
+    memmove(explanation->step + 1, explanation->step, explanation->count++ * sizeof(step));
+    explanation->step[0] = step;
 }

@@ -77,7 +77,10 @@ void explanation_value(struct out *out, const struct recording *recording, uint3
                        uint64_t index, uint64_t term);
 /* Return the set that contains peer `id`, or the empty set if an untrusted ID is invalid. */
 peer_set explanation_peer(uint32_t id);
-/* Drop the last clauses of a step that would leave no room for the cluster on a small screen. */
-void explanation_shorten(struct out *out);
+/* Put a step before all others, with the cause of a stall and the details that fit. It shows the
+ * event at `position`. Do nothing unless the cluster is stalled, or if the steps have a summary. */
+void explanation_begin_with_stall(struct explanation *explanation,
+                                  const struct recording *recording, uint64_t position,
+                                  const struct stall_report *stall);
 
 #endif

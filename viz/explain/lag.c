@@ -10,6 +10,7 @@
 #include <stdio.h>
 
 struct lag {
+    const struct model *model;       /* the end of the recording */
     const struct cluster_state *now; /* the cluster at the end of the recording */
     uint32_t leader, peer;
     uint64_t index;            /* the first committed entry that the peer lacks */
@@ -32,15 +33,16 @@ static bool is_slowed(const struct cluster_state *now, uint32_t id)
 
 /* Return true if peer `id` is stuck, and fill `lag`. A peer that has never heard from the leader
  * does not count, because the explanation of the election covers it. */
-static bool find_lag(const struct recording *recording, const struct cluster_state *now,
-                     uint32_t id, struct lag *lag)
+static bool find_lag(const struct recording *recording, const struct model *model, uint32_t id,
+                     struct lag *lag)
 {
+    const struct cluster_state *now = &model->cluster;
     const struct status_page *page = &now->peer[id].page;
     uint64_t term = now->peer[now->leader].page.term, behind = state_behind(now, id);
     bool has_followed =
         page->last_term == term || (page->term == term && page->leader == now->leader);
     if (id == now->leader || behind == 0 || !has_followed) return false;
-    *lag = (struct lag){ now, now->leader, id, .index = now->commit_index - behind + 1 };
+    *lag = (struct lag){ model, now, now->leader, id, .index = now->commit_index - behind + 1 };
     struct trace_event event;
     bool has_news = false;
     for (uint64_t at = recording_end(recording);
@@ -60,7 +62,7 @@ static bool find_lag(const struct recording *recording, const struct cluster_sta
 
 static void describe_cause(struct out *out, const struct lag *lag)
 {
-    struct diagnosis diagnosis = { state_facts(lag->now), .question.peers = peer_bit(lag->peer) };
+    struct diagnosis diagnosis = { model_facts(lag->model), .question.peers = peer_bit(lag->peer) };
     diagnose(&diagnosis);
 
     for (uint32_t i = 0; i < diagnosis.count; i++) {
@@ -137,7 +139,7 @@ bool lag_explain(const struct recording *recording, uint32_t preferred, struct e
     struct lag chosen = { 0 }, lag;
     recording_show(recording, recording_end(recording) - 1, model);
     for (uint32_t id = 1; id <= now->slots && now->leader != 0; id++) {
-        if (!find_lag(recording, now, id, &lag)) continue;
+        if (!find_lag(recording, model, id, &lag)) continue;
         if (id == preferred) {
             chosen = lag;
             break;

@@ -6,7 +6,6 @@
 #include "viz/model/summary/quorum_text.h"
 #include "viz/model/summary/summary.h"
 
-#include <ctype.h>
 #include <stdio.h>
 
 struct stuck_entry {
@@ -190,25 +189,6 @@ static void add_steps(struct explanation *steps, const struct recording *recordi
     explanation_define_terms(steps);
 }
 
-/* If there is no leader and no peer can become one, add a last step that says why. */
-static bool add_deadlock(struct explanation *steps, const struct recording *recording,
-                         const struct cluster_state *now)
-{
-    struct diagnosis diagnosis = { .facts = state_facts(now) };
-    diagnose(&diagnosis);
-    if (diagnosis.leader != PEER_NONE || diagnosis.electable != 0 || now->term == 0) return false;
-
-    struct explanation_step step = { .position = recording_end(recording) - 1 };
-    steps->count = MIN_OF(steps->count, EXPLANATION_STEPS - 1U);
-    if (steps->count == 0) snprintf(steps->title, sizeof(steps->title), "Why there is no leader");
-    struct out out = explanation_add_step(steps, recording, step);
-    diagnosis_describe(&out, &diagnosis, NULL);
-    explanation_shorten(&out);
-    out_add(&out, ".");
-    out.text[0] = (char)toupper((unsigned char)out.text[0]);
-    return true;
-}
-
 bool stuck_entry_explain(const struct recording *recording, struct explanation *steps)
 {
     if (recording_end(recording) == recording_first(recording)) return false;
@@ -223,7 +203,6 @@ bool stuck_entry_explain(const struct recording *recording, struct explanation *
             chosen = entry;
     if (chosen.leader != 0) add_steps(steps, recording, &chosen);
 
-    bool is_stuck = chosen.leader != 0 || add_deadlock(steps, recording, &model->cluster);
     model_free(model);
-    return is_stuck;
+    return chosen.leader != 0;
 }

@@ -12,8 +12,7 @@
  * last of `steps`, replace the steps with the reason. Otherwise, return false. An entry is stuck if
  * it has waited for the shortest election timeout (without timers, for a second), or if no majority
  * can confirm it. It also counts if links or disks have changed after `steps`, and faults slow
- * every majority down. Of several such entries, choose the newest.
- * If no peer leads or can be elected, add the diagnosis to the steps instead. */
+ * every majority down. Of several such entries, choose the newest. */
 bool stuck_entry_explain(const struct recording *recording, struct explanation *steps);
 /* Return true if no fault noticeably delays a majority that includes the leader. */
 bool stuck_entry_has_fast_majority(const struct cluster_state *now, uint32_t leader);

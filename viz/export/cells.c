@@ -59,5 +59,5 @@ void put_escaped(FILE *file, const char *text)
         else if (*text == '>') fputs("&gt;", file);
         else if (*text == '&') fputs("&amp;", file);
         else if (*text == '"') fputs("&quot;", file);
-        else if ((unsigned char)*text >= ' ') fputc(*text, file);
+        else if ((unsigned char)*text >= ' ' || *text == '\n') fputc(*text, file);
 }

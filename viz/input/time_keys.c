@@ -2,6 +2,7 @@
 #include "viz/input/time_keys.h"
 
 #include "viz/explain/election.h"
+#include "viz/view/lesson_strip.h"
 #include "viz/view/past.h"
 #include "viz/view/playback.h"
 #include "viz/view/speed.h"
@@ -77,13 +78,16 @@ static bool handle_playback_key(struct view *view, const struct model *model, en
     }
 }
 
-static void explain(struct view *view, const struct recording *recording)
+static void explain(struct view *view, const struct model *model)
 {
-    if (recording != NULL && !view->past && election_is_due(recording)) {
+    const struct recording *recording = model->recording;
+    const struct model *shown = strip_is_active(view) ? NULL : model; /* lessons explain stalls */
+    bool is_stalled = shown != NULL && model_stall(model).progress == PROGRESS_STALLED;
+    if (recording != NULL && !view->past && !is_stalled && election_is_due(recording)) {
         view_show_message(view, true,
                           "The next election has not begun yet. Press v again when it is over.");
         view->message_topic = ABOUT_DUE_ELECTION;
-    } else if (recording == NULL || !playback_explain(view, recording))
+    } else if (recording == NULL || !playback_explain(view, recording, shown))
         view_show_message(view, false, "there is no election in the recording");
     else if (view->pane != PANE_LANES && view->pane != PANE_LOG) view_show_pane(view, PANE_CLUSTER);
 }
@@ -92,7 +96,7 @@ static void explain(struct view *view, const struct recording *recording)
 static void show_cause(struct view *view, const struct model *model)
 {
     struct playback *playback = &view->playback;
-    if (playback->explanation.count == 0 && model->proof.end != 0) explain(view, model->recording);
+    if (playback->explanation.count == 0 && model->proof.end != 0) explain(view, model);
     if (!playback->explanation.has_summary &&
         view->continues_at != 0) { /* the cause came earlier */
         view->big_type = false;
@@ -129,7 +133,7 @@ bool time_keys_handle(struct view *view, const struct model *model, enum view_ke
     case VIEW_MESSAGE: go_to_event(view, model, key == VIEW_MESSAGE_BACK, STOP_ANY); break;
     case VIEW_ELECTION_BACK:
     case VIEW_ELECTION: go_to_event(view, model, key == VIEW_ELECTION_BACK, STOP_ELECTION); break;
-    case VIEW_EXPLAIN: explain(view, model->recording); break;
+    case VIEW_EXPLAIN: explain(view, model); break;
     case VIEW_CAUSE: show_cause(view, model); break;
     case VIEW_HARM: view->quit = view->switches = true; break;
     case VIEW_FAULT_BACK:

@@ -91,6 +91,7 @@ static void count_event(struct model *model, const struct trace_event *event)
     const struct cluster_state *after =
         model->recording != NULL ? recording_end_state(model->recording) : &model->cluster;
     numbers_event(&model->numbers, event, after);
+    model_observe(model, event);
 }
 
 static void show_event(struct model *model, const struct trace_event *event)
@@ -125,7 +126,10 @@ static void read_events(struct live_model *live)
         model->skipped += skip;
         if (!skip) show_event(model, &event);
     }
-    model->skipped += reader_finish(&live->reader, model->recording);
+
+    uint64_t missed = reader_finish(&live->reader, model->recording);
+    model->skipped += missed;
+    if (missed > 0 || live->is_overloaded) model_observe_gap(model);
 }
 
 /* ---- reading everything ---- */

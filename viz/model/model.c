@@ -1,6 +1,7 @@
 /* viz/model/model.c - functions for live and recorded models. */
 #include "viz/model/model.h"
 
+#include "base/raft/disk_work.h"
 #include "viz/model/summary/summary.h"
 
 #include <stdlib.h>
@@ -11,11 +12,13 @@ struct model *model_new(const struct recording_header *header)
     recording_header_init_state(header, &model->cluster);
     model->past = true;
     model->position = UINT64_MAX;
+    model_forget_behavior(model);
     return model;
 }
 
 void model_free(struct model *model)
 {
+    if (model != NULL) model_forget_behavior(model);
     free(model);
 }
 
@@ -60,6 +63,76 @@ void model_event(struct model *model, const struct trace_event *event,
     if (model->timeline.forced != 0 && summary_split_vote(after, &term) != 0)
         timeline_set_split_vote(&model->timeline, true);
 }
+
+/* ---- the input of a diagnosis ---- */
+
+void model_forget_behavior(struct model *model)
+{
+    evidence_free(model->behavior.evidence);
+    model->behavior = (struct behavior){ .failed_ns = TIME_NEVER };
+}
+
+void model_observe_gap(struct model *model)
+{
+    if (model->behavior.evidence == NULL) model->behavior.evidence = evidence_new(PEER_MAX);
+    model->behavior.evidence->fault_ns = model->cluster.time_ns;
+}
+
+void model_observe(struct model *model, const struct trace_event *event)
+{
+    struct behavior *behavior = &model->behavior;
+    if (behavior->evidence == NULL) {
+        behavior->evidence = evidence_new(PEER_MAX); /* peers may be added later */
+        behavior->evidence->fault_ns = event->time_ns;
+    }
+
+    struct message_event message;
+    if (message_event_decode(event, &message)) {
+        exchanges_add(behavior->evidence->exchanges, &message);
+        behavior->message_ns = event->time_ns;
+        return;
+    }
+    evidence_add(behavior->evidence, event);
+
+    /* the dashboard skips the messages of a busy cluster, also in the recordings that it saves */
+    bool lacks_messages = behavior->message_ns + model->cluster.election_min_ns < event->time_ns;
+    if (event->kind == TRACE_COMMITTED && lacks_messages)
+        behavior->evidence->fault_ns = event->time_ns;
+
+    if (event->kind == TRACE_PLAN_FAILED) behavior->failed_ns = model->cluster.time_ns;
+    if (event->kind != TRACE_SLOW_DISK) return;
+
+    bool delays_writes = event->extra == WORK_ANY || event->extra == WORK_WRITE;
+    behavior->slow_work &= ~trace_others(event);
+    if (!delays_writes) behavior->slow_work |= trace_others(event);
+}
+
+struct cluster_facts model_facts(const struct model *model)
+{
+    struct cluster_facts facts = state_facts(&model->cluster);
+    facts.evidence = model->behavior.evidence;
+
+    for (uint32_t id = 1; id <= facts.slots; id++) {
+        if (!peer_in(model->behavior.slow_work, id)) continue;
+
+        facts.peer[id].slow_work_ns = facts.peer[id].slow_disk_ns;
+        facts.peer[id].slow_disk_ns = 0;
+    }
+    return facts;
+}
+
+struct stall_report model_stall(const struct model *model)
+{
+    const struct cluster_state *state = &model->cluster;
+    struct stall_report verdict = stall_report_of_verdict(&state->page.first_violation);
+    bool is_at_failure = model->past && model->behavior.failed_ns == state->time_ns;
+    if (is_at_failure && verdict.progress != PROGRESS_NORMAL) return verdict;
+
+    struct cluster_facts facts = model_facts(model);
+    return stall_report_of_facts(&facts, state);
+}
+
+/* ---- verdicts ---- */
 
 enum subject_kind model_live_subject(const struct model *model)
 {

@@ -11,12 +11,21 @@
 #include "viz/model/node_output.h"
 #include "viz/model/proof.h"
 #include "viz/model/space_time.h"
+#include "viz/model/summary/stall_report.h"
 #include "viz/record/numbers.h"
 #include "viz/record/recording.h"
 #include "viz/record/state.h"
 #include "viz/record/timeline.h"
 
 enum { HELD_MAX = 256 };
+
+/* What a diagnosis needs to know about the events so far. */
+struct behavior {
+    struct evidence *evidence; /* NULL before the first event; model_free frees it */
+    peer_set slow_work;        /* the peers whose `slow-disk` does not delay their writes */
+    uint64_t message_ns;       /* when the last message was seen */
+    uint64_t failed_ns;        /* when the plan failed, or TIME_NEVER */
+};
 
 struct entry_texts;
 struct model {
@@ -50,6 +59,7 @@ struct model {
     struct space_time space_time;
     struct proof proof;
     struct numbers numbers;
+    struct behavior behavior;
 };
 
 /* Create an empty model of the cluster that `header` describes; free it with model_free. */
@@ -66,6 +76,16 @@ enum failure_kind model_broken_rule(const struct model *model);
  * the leader of that term. `after` is the state of the cluster after the event. */
 void model_detect_split_vote(struct model *model, const struct trace_event *event,
                              const struct cluster_state *after);
+/* Add an event to the model's `behavior`, after it has been applied to the cluster. */
+void model_observe(struct model *model, const struct trace_event *event);
+/* Note that events are missing, so that no peer is blamed for its silence until now. */
+void model_observe_gap(struct model *model);
+void model_forget_behavior(struct model *model);
+/* Return the input of a diagnosis. It points into the model. */
+struct cluster_facts model_facts(const struct model *model);
+/* Diagnose the moment that the model shows. At a step that has stalled, quote the verdict, because
+ * only the plan knows what the step was waiting for. */
+struct stall_report model_stall(const struct model *model);
 /* Remember the current status pages, so that later changes can be highlighted. Changes are
  * highlighted only if the clock is stopped or the model shows the past. */
 void model_set_baseline(struct model *model);

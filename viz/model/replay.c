@@ -43,15 +43,19 @@ static void replay_earlier_blocks(const struct recording *recording, uint32_t be
                                   struct model *model)
 {
     numbers_clear(&model->numbers);
+    model_forget_behavior(model);
     space_time_clear(&model->space_time);
 
     for (uint32_t at = 0; at < before; at++) {
         struct recording_block block = recording_block(recording, at);
         if (at == 0 || block.follows_gap) recording_restore_block(recording, at, &model->cluster);
+        if (block.follows_gap) model_observe_gap(model);
+
         for (uint32_t i = 0; i < block.count; i++) {
             const struct trace_event *event = &block.events[i];
             if (!trace_is_message(event->kind)) apply_event(&model->cluster, event, 0);
             model_detect_split_vote(model, event, &model->cluster);
+            model_observe(model, event);
             numbers_event(&model->numbers, event, &model->cluster);
             if (!space_time_is_rare(event)) continue;
             state_derive(&model->cluster); /* a row marks the stale leaders */
@@ -84,14 +88,17 @@ static void apply_next(const struct recording *recording, struct model *model)
     uint32_t at = recording_block_of(recording, model->position);
     struct recording_block block = recording_block(recording, at);
     const struct trace_event *event = &block.events[model->position - block.first];
-    if (model->position == block.first && block.follows_gap)
+    if (model->position == block.first && block.follows_gap) {
         recording_restore_block(recording, at, &model->cluster);
+        model_observe_gap(model);
+    }
 
     /* give each event its own animation time, so that drawing code can find the message that the
      * current event sends or ends */
     model->view_ns = MAX_OF(model->view_ns + 1, event->time_ns);
     apply_event(&model->cluster, event, model->view_ns);
     space_time_event(&model->space_time, &model->cluster, event, model->position);
+    model_observe(model, event);
     numbers_event(&model->numbers, event, &model->cluster);
     if (!trace_is_message(event->kind)) feed_add(&model->feed, event);
     model_detect_split_vote(model, event, &model->cluster);

@@ -73,13 +73,14 @@ static enum ink summary_ink(const struct cluster_state *cluster)
 }
 
 /* Draw the state of the cluster in all rows but the last, and add the remaining sentences to the
- * bar. If the first of them is wider than `room`, cut it off. */
-static void add_summary(struct header *header, const struct area *area, int room,
+ * bar. If the first of them leaves no room for the `fields`, cut it off. */
+static void add_summary(struct header *header, const struct area *area, const struct spans *fields,
                         const struct model *model)
 {
     struct summary summary;
-    summary_write(&model->cluster, &summary);
-    enum ink first_ink = summary_ink(&model->cluster);
+    struct stall_report stall = model_stall(model);
+    summary_write(&model->cluster, area->options.omits_remarks ? NULL : &stall, &summary);
+    enum ink first_ink = summary.is_stalled ? INK_BAR_WARN : summary_ink(&model->cluster);
     const char *rest = summary.sentence[0];
     uint32_t next = 0;
 
@@ -89,6 +90,12 @@ static void add_summary(struct header *header, const struct area *area, int room
         if (*rest == '\0' && ++next < summary.count) rest = summary.sentence[next];
     }
     if (next == summary.count) return;
+
+    /* the cause of a stall can be long, but must not displace the clock */
+    detail_set clock =
+        SPAN_DETAIL(RANK_STEP_TIME) | SPAN_DETAIL(RANK_MODE) | SPAN_DETAIL(RANK_TIME);
+    bool keeps_clock = summary.is_stalled && area->rows == 1;
+    int room = area->columns - spans_width(fields, keeps_clock ? clock : SPAN_ALWAYS);
 
     /* a later sentence may be omitted, but only as a whole */
     bool must_show = next == 0 || rest != summary.sentence[next];
@@ -251,7 +258,7 @@ void paint_header(const struct area *area, const struct model *model, const stru
     add_fields(&fields, model, view, is_brief);
     for (int y = 0; y < area->rows; y++) put_fill(area, y, 0, area->columns, INK_BAR, L' ');
 
-    add_summary(&header, area, area->columns - spans_width(&fields.bar.spans, SPAN_ALWAYS), model);
+    add_summary(&header, area, &fields.bar.spans, model);
     if (!is_brief) add_stall(&header, model);
     add_fields(&header, model, view, is_brief);
     put_bar(area, area->rows - 1, 1, area->columns + 2, &header.bar);

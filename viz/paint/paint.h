@@ -186,8 +186,8 @@ enum glyph highlight_bar(const struct theme *theme);
  * possible. Return the first visible row. */
 uint32_t first_visible(uint32_t chosen, uint32_t visible, uint32_t all);
 
-/* Return the next row of `text`, which is wrapped at spaces, and advance `text` past it. At the
- * end, `text` is "". */
+/* Return the next row of `text`, which is wrapped at spaces and newlines, and advance `text` past
+ * it. At the end, `text` is "". */
 const char *text_wrap_next(const char **text, size_t width, int *length);
 /* Draw wrapped text and return the row after it. */
 int put_wrapped(const struct area *area, int y, enum ink ink, const char *text);

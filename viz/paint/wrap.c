@@ -32,7 +32,7 @@ static size_t keep_together(const char *row, size_t end, const char *opening, ch
 const char *text_wrap_next(const char **text, size_t width, int *length)
 {
     const char *row = *text;
-    size_t end = strlen(row);
+    size_t end = strcspn(row, "\n");
     if (end > width) {
         for (end = width; end > width / 2 && row[end] != ' ';) end--;
         if (row[end] != ' ') end = width; /* split a word that is longer than a row */
@@ -43,5 +43,6 @@ const char *text_wrap_next(const char **text, size_t width, int *length)
     }
     *length = (int)end;
     for (*text = row + end; **text == ' ';) ++*text;
+    if (**text == '\n') ++*text;
     return row;
 }

@@ -355,7 +355,7 @@ static void add_slot(struct cluster_state *state)
 {
     uint32_t id = ++state->slots;
     state->peer[id] = (struct model_peer){ 0 };
-    for (uint32_t other = 1; other <= id; other++)
+    for (uint32_t other = LINK_CLIENTS; other <= id; other++)
         state->link[id][other] = state->link[other][id] = (struct model_link){ 0 };
 }
 

@@ -343,8 +343,6 @@ void numbers_event(struct numbers *numbers, const struct trace_event *event,
         measure_lag(numbers, after);
         add_wait(numbers, numbers_stall_s(numbers, after) * NS_PER_S);
     }
-    if (event->kind == TRACE_BECAME_CANDIDATE && numbers->leader_gaps.has_leader)
-        numbers->early_timeouts++;
     if (first || concerns_leader(event)) update_leader(numbers, after);
     if (message_event_decode(event, &message)) {
         count_message(numbers, &message, after);
@@ -354,7 +352,7 @@ void numbers_event(struct numbers *numbers, const struct trace_event *event,
         return;
     }
     if (phases_add_event(&numbers->phases, event)) /* old samples would hide the command's effect */
-        numbers->commit.count = numbers->call.count = numbers->early_timeouts = 0;
+        numbers->commit.count = numbers->call.count = 0;
     switch (event->kind) {
     case TRACE_BECAME_LEADER: count_election(numbers, event); break;
     case TRACE_BECAME_CANDIDATE: start_election(numbers, event); break;
@@ -446,9 +444,4 @@ uint32_t numbers_slowest_disk(const struct numbers *numbers)
         slowest = id;
     }
     return slowest;
-}
-
-bool numbers_show_early_timeouts(const struct numbers *numbers)
-{
-    return numbers->early_timeouts > 0 || numbers->election_rounds > 1;
 }

@@ -75,8 +75,6 @@ struct numbers {
     /* when a dashboard attached whose load had already run, or 0; earlier calls are unknown */
     uint64_t attached_ns;
     struct phases phases;
-    /* elections that have started since the last command, although there was a leader */
-    uint64_t early_timeouts;
     uint64_t committed, committed_ns; /* the highest committed index, and when it was reached */
     /* Histogram of message latencies for each link, since its faults last changed. The upper bound
      * is 64 us for the first bucket and doubles with each bucket after that. */
@@ -127,9 +125,5 @@ struct link_traffic numbers_recent_traffic(const struct numbers *numbers, uint32
 uint32_t numbers_slowest_disk(const struct numbers *numbers);
 /* Return a percentile of the samples, or 0 if there are none. */
 uint32_t latencies_percentile(const struct latencies *times, uint32_t percent);
-
-/* Return true if a peer has timed out under a working leader since the faults changed, or if the
- * current election has taken several terms. */
-bool numbers_show_early_timeouts(const struct numbers *numbers);
 
 #endif

@@ -91,8 +91,11 @@ bool phases_add_event(struct phases *phases, const struct trace_event *event)
 {
     struct phase *phase = current(phases);
     if (event->kind == TRACE_BECAME_LEADER && phases->is_measuring) phase->new_leaders++;
-    if (event->kind == TRACE_RULE && event->other <= PEER_MAX && event->to <= PEER_MAX)
-        phases->changing.receivers[event->other] |= peer_bit((uint32_t)event->to);
+
+    struct link_rule rule;
+    uint32_t from, to;
+    if (link_rule_decode(event, &from, &to, &rule) && from != LINK_CLIENTS && to != LINK_CLIENTS)
+        phases->changing.receivers[from] |= peer_bit(to);
 
     bool is_accepted = event->kind == TRACE_CHANGE && event->extra == CHANGE_PENDING;
     if (event->self != 0 && event->kind != TRACE_TIMEOUT_FORCED && !is_accepted) return false;

@@ -45,7 +45,7 @@ static void read_peer(struct reader *reader, uint32_t id, uint64_t now_ns)
     peer->age_ns = peer->published && now_ns > published_ns ? now_ns - published_ns : 0;
 }
 
-static void read_link(struct reader *reader, uint32_t from, uint32_t to)
+static void read_rule(struct reader *reader, uint32_t from, uint32_t to)
 {
     const struct region *region = reader->region;
     struct model_link *link = &reader->state->link[from][to];
@@ -57,6 +57,13 @@ static void read_link(struct reader *reader, uint32_t from, uint32_t to)
         link->rule = rule;
         reader->rule_version[from][to] = version;
     }
+}
+
+static void read_link(struct reader *reader, uint32_t from, uint32_t to)
+{
+    const struct region *region = reader->region;
+    struct model_link *link = &reader->state->link[from][to];
+    read_rule(reader, from, to);
 
     struct ring ring = region_ring(region, from, to);
     const struct link_counts *counts = region_link_counts(region, from, to);
@@ -81,6 +88,8 @@ static void read_peers(struct reader *reader, uint64_t now_ns)
     for (uint32_t to = 1; to <= cluster->slots; to++) {
         struct model_peer *peer = &cluster->peer[to];
         read_peer(reader, to, now_ns);
+        read_rule(reader, LINK_CLIENTS, to);
+        read_rule(reader, to, LINK_CLIENTS);
         peer->inbox_bytes = 0;
 
         for (uint32_t from = 1; from <= cluster->slots; from++) {

@@ -19,8 +19,8 @@ static bool is_unused_link(const struct model_link *link)
 static struct keyframe *keyframe_take(const struct cluster_state *state)
 {
     uint32_t links = 0;
-    for (uint32_t from = 1; from <= state->slots; from++)
-        for (uint32_t to = 1; to <= state->slots; to++)
+    for (uint32_t from = LINK_CLIENTS; from <= state->slots; from++)
+        for (uint32_t to = LINK_CLIENTS; to <= state->slots; to++)
             links += !is_unused_link(&state->link[from][to]);
 
     size_t bytes = keyframe_bytes(state->slots, links, state->in_flight.count);
@@ -38,8 +38,8 @@ static struct keyframe *keyframe_take(const struct cluster_state *state)
            keyframe->transits * sizeof(struct transit));
 
     struct keyframe_link *link = keyframe_links(keyframe);
-    for (uint32_t from = 1; from <= state->slots; from++)
-        for (uint32_t to = 1; to <= state->slots; to++)
+    for (uint32_t from = LINK_CLIENTS; from <= state->slots; from++)
+        for (uint32_t to = LINK_CLIENTS; to <= state->slots; to++)
             if (!is_unused_link(&state->link[from][to]))
                 *link++ = (struct keyframe_link){ from, to, state->link[from][to] };
     return keyframe;
@@ -88,14 +88,13 @@ static void keyframe_restore(const struct keyframe *keyframe, struct cluster_sta
     state->in_flight.count = MIN_OF(keyframe->transits, IN_FLIGHT_MAX);
     memcpy(state->in_flight.transit, keyframe_transits((struct keyframe *)(uintptr_t)keyframe),
            state->in_flight.count * sizeof(struct transit));
-    for (uint32_t from = 1; from <= state->slots; from++)
-        for (uint32_t to = 1; to <= state->slots; to++)
+    for (uint32_t from = LINK_CLIENTS; from <= state->slots; from++)
+        for (uint32_t to = LINK_CLIENTS; to <= state->slots; to++)
             state->link[from][to] = (struct model_link){ 0 };
 
     for (uint32_t i = 0; i < keyframe->links; i++) {
-        bool has_sender = link[i].from >= 1 && link[i].from <= state->slots;
-        bool has_receiver = link[i].to >= 1 && link[i].to <= state->slots;
-        if (has_sender && has_receiver && link_rule_is_valid(&link[i].link.rule))
+        bool has_ends = MAX_OF(link[i].from, link[i].to) <= state->slots;
+        if (has_ends && link_rule_is_valid(&link[i].link.rule))
             state->link[link[i].from][link[i].to] = link[i].link;
     }
     clear_held(state);
@@ -123,6 +122,7 @@ void recording_header_init_state(const struct recording_header *header, struct c
     state->is_simulated = header->is_simulated != 0;
     state->sends_packets = header->sends_packets != 0;
     state->initial_voters = MIN_OF(header->settings.voters, header->slots);
+    state->settings = header->settings;
     state->features = header->settings.features;
     state->election_min_ns = header->settings.election_min_ns;
     state->election_max_ns = header->settings.election_max_ns;

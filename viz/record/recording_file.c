@@ -285,7 +285,8 @@ static struct keyframe *read_keyframe(const void *bytes, size_t size, uint32_t p
 
     memcpy(&header, bytes, sizeof(header));
     bool has_valid_counts = header.slots >= 1 && header.slots <= peers &&
-                            header.transits <= IN_FLIGHT_MAX && header.links <= PEER_MAX * PEER_MAX;
+                            header.transits <= IN_FLIGHT_MAX &&
+                            header.links <= (PEER_MAX + 1) * PEER_MAX;
     if (!has_valid_counts || header.bytes != size ||
         size != keyframe_bytes(header.slots, header.links, header.transits))
         return NULL;

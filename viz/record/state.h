@@ -46,8 +46,9 @@ struct model_link {
 struct cluster_state {
     char name[64], bug[32];
     bool is_simulated, sends_packets;
-    uint32_t slots;          /* grows when a new peer starts */
-    uint32_t initial_voters; /* 0 stands for all slots */
+    uint32_t slots;           /* grows when a new peer starts */
+    uint32_t initial_voters;  /* 0 stands for all slots */
+    struct settings settings; /* as in the recording's header */
     struct features features;
     uint64_t election_min_ns, election_max_ns; /* range of the random election timeouts */
     uint64_t time_ns;                          /* cluster time */
@@ -60,7 +61,7 @@ struct cluster_state {
     /* the highest commit index and the highest last index of all peers */
     uint64_t commit_index, log_end;
     struct model_peer peer[PEER_MAX + 1];
-    struct model_link link[PEER_MAX + 1][PEER_MAX + 1]; /* [from][to] */
+    struct model_link link[PEER_MAX + 1][PEER_MAX + 1]; /* [from][to]; 0 is LINK_CLIENTS */
     struct in_flight in_flight;
     struct led_terms led_terms; /* in a recording, this includes later terms */
 };

@@ -94,22 +94,29 @@ static void remove_known_steps(struct explanation *explanation, uint64_t positio
 }
 
 /* Explain the newest election, lost write, stuck entry or lagging follower of the episode that is
- * shown. */
+ * shown. The cause of a stall comes first. */
 static bool explain_episode(const struct view *view, const struct recording *recording,
-                            struct explanation *explanation)
+                            const struct model *shown, struct explanation *explanation)
 {
     struct recording *part =
         view->past ? recording_until(recording, episode_end(recording, view->at)) : NULL;
     if (part != NULL) recording = part;
-    bool has_election = election_explain(recording, explanation);
-    bool has_loss = lost_entry_explain(recording, explanation);
-    bool is_behind = stuck_entry_explain(recording, explanation) ||
-                     lag_explain(recording, view->has_selected ? view->selected : 0, explanation);
+    election_explain(recording, explanation);
+    lost_entry_explain(recording, explanation);
+    if (!stuck_entry_explain(recording, explanation))
+        lag_explain(recording, view->has_selected ? view->selected : 0, explanation);
+
+    if (shown != NULL && recording_end(recording) > 0) {
+        struct stall_report stall = model_stall(shown);
+        uint64_t position = view->past ? view->at : recording_end(recording) - 1;
+        explanation_begin_with_stall(explanation, recording, position, &stall);
+    }
     free(part);
-    return has_election || has_loss || is_behind;
+    return explanation->count > 0;
 }
 
-bool playback_explain(struct view *view, const struct recording *recording)
+bool playback_explain(struct view *view, const struct recording *recording,
+                      const struct model *shown)
 {
     struct explanation explanation = { 0 };
     if (view->playback.explanation.count > 0) {
@@ -118,7 +125,7 @@ bool playback_explain(struct view *view, const struct recording *recording)
         return true;
     }
     if (!proof_explain_with_key(recording, &explanation, view->harm == HARM_OFFERED ? 'n' : 0) &&
-        !explain_episode(view, recording, &explanation))
+        !explain_episode(view, recording, shown, &explanation))
         return false;
     if (view->harm == HARM_SHOWN)
         snprintf(explanation.title, sizeof(explanation.title), "Second recording: the harm");

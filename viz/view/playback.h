@@ -17,8 +17,10 @@
 /* Start or stop playback. At the end of a recording, start from the beginning. */
 void playback_toggle(struct view *view, const struct model *past);
 /* Explain the failure, or else the election, lost write or lagging follower at the moment that is
- * shown (PY4). Restart an explanation that is already open. Return false if there is none. */
-bool playback_explain(struct view *view, const struct recording *recording);
+ * shown (PY4). Restart an explanation that is already open. Return false if there is none.
+ * If the cluster in `shown` is stalled, begin with the cause. `shown` may be NULL. */
+bool playback_explain(struct view *view, const struct recording *recording,
+                      const struct model *shown);
 /* Go to a step of the explanation, counted from 0. */
 void playback_show_step(struct view *view, uint32_t number);
 /* Pause at the next or previous step. Return false if no explanation is shown. */

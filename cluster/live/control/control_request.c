@@ -58,34 +58,41 @@ static void reply_unexpected_text(struct control_request *request, const char *r
     reply_error(request, NULL, "expected the end of the line, found '%.64s'", rest);
 }
 
-/* Append why a command has stalled to its error message. */
-static void add_diagnosis(struct out *error, const struct supervisor *supervisor,
-                          const struct control_request *request, bool has_timed_out)
+/* Add why a command has stalled to its reply, whose `error` so far becomes `reason`. */
+static void add_diagnosis(json_t *answer, const struct control_request *request,
+                          const struct supervisor *supervisor, bool has_timed_out)
 {
     struct diagnosis diagnosis;
     uint64_t waited_ns = has_timed_out ? real_now_ns() - request->first_try_ns : 0;
     live_diagnose(supervisor, command_question(&request->command, waited_ns), &diagnosis);
-    diagnosis_describe(error, &diagnosis, NULL);
+
+    char text[VIOLATION_TEXT];
+    struct out error = { text, sizeof(text), 0 };
+    json_t *reason = json_object_get(answer, "error");
+    out_add(&error, "%s", json_string_value(reason));
+    diagnosis_describe(&error, &diagnosis, NULL);
+
+    json_object_set(answer, "reason", reason);
+    json_object_set_new(answer, "error", json_string(text));
+    status_add_cause(answer, &diagnosis);
 }
 
 /* Reply to an operation that did not succeed. */
 static void reply_to_failure(struct control_request *request, const struct client_result *result)
 {
     const struct supervisor *supervisor = request->peer_request.context;
-    char text[VIOLATION_TEXT];
-    struct out error = { text, sizeof(text), 0 };
-    out_add(&error, "%s", client_result_reason(result));
+    const char *reason = client_result_reason(result);
+    bool is_not_leader =
+        result->status == RESULT_FAIL && result->unanswered && result->packet != NULL;
+    json_t *answer =
+        json_pack("{s:b,s:s,s:s,s:s,s:b}", "ok", 0, "status", outcome_names[result->status],
+                  "error", reason, "reason", reason, "not_leader", is_not_leader);
 
     bool has_timed_out = result->packet == NULL && !result->is_clock_stopped;
     bool is_node_error = result->reply == REPLY_REFUSED || result->reply == REPLY_OUTCOME_UNKNOWN;
     if (result->packet == NULL || is_node_error)
-        add_diagnosis(&error, supervisor, request, has_timed_out);
-
-    bool is_not_leader =
-        result->status == RESULT_FAIL && result->unanswered && result->packet != NULL;
-    reply(request, json_pack("{s:b,s:s,s:s,s:s,s:b}", "ok", 0, "status",
-                             outcome_names[result->status], "error", text, "reason",
-                             client_result_reason(result), "not_leader", is_not_leader));
+        add_diagnosis(answer, request, supervisor, has_timed_out);
+    reply(request, answer);
 }
 
 static void reply_to_operation(struct control_request *request, const struct client_result *result)
@@ -159,12 +166,13 @@ static void reply_to_change(struct control_request *request, const struct client
     struct out error = { text, sizeof(text), 0 };
     bool is_unknown = change_is_unknown(outcome);
     change_order_describe(&error, outcome);
-    if (change_order_has_stalled(outcome))
-        add_diagnosis(&error, request->peer_request.context, request, outcome == CHANGE_PENDING);
 
-    reply(request,
-          json_pack("{s:b,s:s,s:s,s:s}", "ok", 0, "status", is_unknown ? "unknown" : "fail",
-                    "outcome", change_outcome_words[outcome], "error", text));
+    json_t *answer =
+        json_pack("{s:b,s:s,s:s,s:s}", "ok", 0, "status", is_unknown ? "unknown" : "fail",
+                  "outcome", change_outcome_words[outcome], "error", text);
+    if (change_order_has_stalled(outcome))
+        add_diagnosis(answer, request, request->peer_request.context, outcome == CHANGE_PENDING);
+    reply(request, answer);
 }
 
 static void reply_to_start(struct control_request *request, const struct client_result *result)
@@ -262,11 +270,14 @@ static void send_change(struct supervisor *supervisor, struct control_request *r
     bool may_wait = may_wait_for_leader(supervisor, request);
     if (err == ERR_OK || (err == ERR_FULL && may_wait)) return;
 
-    char text[VIOLATION_TEXT];
-    struct out error = { text, sizeof(text), 0 };
-    out_add(&error, "%s", err_context());
-    if (err == ERR_FULL) add_diagnosis(&error, supervisor, request, true);
-    reply_error(request, err == ERR_INPUT ? NULL : "fail", "%s", text);
+    if (err != ERR_FULL) {
+        reply_error(request, err == ERR_INPUT ? NULL : "fail", "%s", err_context());
+        return;
+    }
+
+    json_t *answer = json_pack("{s:b,s:s,s:s}", "ok", 0, "status", "fail", "error", err_context());
+    add_diagnosis(answer, request, supervisor, true);
+    reply(request, answer);
 }
 
 /* Send a request to one peer. If the peer is still starting, wait, because it would lose the

@@ -1,5 +1,6 @@
 /* cluster/live/control/status_json.c - the state of a cluster as one JSON object. */
 #include "cluster/live/control/status_json.h"
+#include "check/stall/progress.h"
 
 #include "node/bugs/bug.h"
 
@@ -265,11 +266,26 @@ static json_t *finding_json(const struct finding *finding)
     return object;
 }
 
+void status_add_cause(json_t *object, const struct diagnosis *diagnosis)
+{
+    struct diagnosis_text text;
+    if (!diagnosis->has_cause) return;
+    diagnosis_put_in_words(diagnosis, &text);
+
+    json_t *details = json_array();
+    for (uint32_t i = 0; i < text.detail_count; i++)
+        json_array_append_new(details, json_string(text.details[i]));
+    json_object_set_new(object, "cause", json_string(text.cause));
+    json_object_set_new(object, "details", details);
+}
+
 /* Return null if nothing is known to be in the way. */
 static json_t *diagnosis_json(const struct supervisor *supervisor)
 {
     struct diagnosis diagnosis;
-    live_diagnose(supervisor, (struct question){ .needs_all = true }, &diagnosis);
+    diagnosis.facts = live_facts(supervisor);
+    progress_diagnose(&diagnosis);
+
     bool knows_roles = coverage_has(diagnosis.facts.coverage, STATE_BIT(ROLE));
     /* a leader with late followers may still commit now and then */
     bool is_blocked =
@@ -286,7 +302,10 @@ static json_t *diagnosis_json(const struct supervisor *supervisor)
     char text[VIOLATION_TEXT];
     diagnosis_describe(&(struct out){ text, sizeof(text), 0 }, &diagnosis,
                        diagnosis.has_cause ? NULL : "no leader");
-    return json_pack("{s:b,s:o,s:s}", "blocked", is_blocked, "findings", findings, "text", text);
+    json_t *json =
+        json_pack("{s:b,s:o,s:s}", "blocked", is_blocked, "findings", findings, "text", text);
+    status_add_cause(json, &diagnosis);
+    return json;
 }
 
 json_t *status_json(const struct supervisor *supervisor)
@@ -427,12 +446,24 @@ static void print_problems(json_t *peers, FILE *file)
     }
 }
 
+void status_print_details(json_t *object, FILE *file)
+{
+    size_t i;
+    json_t *detail;
+    json_array_foreach (json_object_get(object, "details"), i, detail)
+        if (json_is_string(detail)) fprintf(file, "  %s\n", json_string_value(detail));
+}
+
 static void print_diagnosis(json_t *diagnosis, FILE *file)
 {
     int is_blocked;
-    const char *text;
-    if (json_unpack(diagnosis, "{s:b,s:s}", "blocked", &is_blocked, "text", &text) == 0)
-        fprintf(file, "%s: %s\n", is_blocked ? "nothing can be committed" : "warning", text);
+    const char *text, *cause = NULL;
+    if (json_unpack(diagnosis, "{s:b,s:s,s?s}", "blocked", &is_blocked, "text", &text, "cause",
+                    &cause) != 0)
+        return;
+    fprintf(file, "%s: %s\n", is_blocked ? "nothing can be committed" : "warning",
+            cause != NULL ? cause : text);
+    status_print_details(diagnosis, file);
 }
 
 /* Print the numbers in a peer's row, or "?" if they are unknown. */

@@ -10,6 +10,10 @@
 
 /* Return the reply to `status`. Programs rely on its members; see docs/control-socket.md. */
 json_t *status_json(const struct supervisor *supervisor);
+/* Add the members `cause` and `details` to a reply, unless the cause is unknown. */
+void status_add_cause(json_t *object, const struct diagnosis *diagnosis);
+/* Print those details on indented lines. `object` may be NULL or lack them. */
+void status_print_details(json_t *object, FILE *file);
 /* Print the reply to `status` as a table with one line for each peer. */
 void status_print(json_t *status, FILE *file);
 /* Return a new array with the IDs of the peers. */

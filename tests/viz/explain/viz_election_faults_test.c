@@ -63,8 +63,7 @@ static const struct fault_row {
       "Too few peers are working", "next time" },
     { "slow clocks of other followers", "at 1s kill 1\nskew -90% on 3 4 5\nwait 1s\n",
       "Peers 3, 4 and 5 have slow clocks", "random" },
-    { "long delays", "at 1s delay 400ms\nwait 4s\n", "delay messages by up to 400 ms",
-      "runs out first" },
+    { "long delays", "at 1s delay 400ms\nwait 4s\n", "800ms", "runs out first" },
 };
 
 static void fault_is_named(void **state)
@@ -76,7 +75,8 @@ static void fault_is_named(void **state)
     char text[EXPLANATION_STEPS * EXPLANATION_TEXT];
     struct out out = { text, sizeof(text), 0 };
     recording_show(replay.recording, recording_end(replay.recording) - 1, replay.model);
-    summary_write(&replay.model->cluster, &summary);
+    struct stall_report stall = model_stall(replay.model);
+    summary_write(&replay.model->cluster, &stall, &summary);
     assert_true(election_explain(replay.recording, &steps));
     for (uint32_t i = 0; i < summary.count; i++) out_add(&out, "%s\n", summary.sentence[i]);
     for (uint32_t i = 0; i < steps.count; i++) out_add(&out, "%s\n", steps.step[i].text);

@@ -42,7 +42,7 @@ static void moment_is_explained(void **state)
     if (row->next != STOP_ANY) assert_true(past_seek(view, replay.recording, false, row->next));
     /* a second v returns to the first step of the same explanation */
     for (int presses = 0; presses < 2; presses++) {
-        assert_true(playback_explain(view, replay.recording));
+        assert_true(playback_explain(view, replay.recording, NULL));
         assert_phrases(view->playback.explanation.title, (const char *[]){ row->title, NULL });
         assert_int_equal(view->playback.step, 0);
         playback_turn_step(view, false);

@@ -40,7 +40,7 @@ static void header_says_when_the_mistake_is_made(void **state)
 {
     UNUSED(state);
     struct replay replay = replay_open(record_bug("stale-vote-reply"));
-    assert_true(playback_explain(replay.view, replay.recording));
+    assert_true(playback_explain(replay.view, replay.recording, NULL));
     /* the summary shows the moment of the cause; the last two steps show both leaders */
     static const char *const verdicts[] = { "mistake made", " safe ",       " safe ",
                                             " safe ",       "mistake made", "mistake made",

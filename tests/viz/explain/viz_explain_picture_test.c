@@ -19,7 +19,7 @@ static void first_step_names_the_peer_with_the_least_time_left(void **state)
                  1000 + seed, seed % 2 == 0 ? "kill" : "isolate");
         struct replay replay = replay_open(record_seed(seed, plan));
         const struct cluster_state *cluster = &replay.model->cluster;
-        assert_true(playback_explain(replay.view, replay.recording));
+        assert_true(playback_explain(replay.view, replay.recording, NULL));
         playback_show(replay.view, replay.model);
         const char *text = replay.view->playback.explanation.step[0].text;
         const char *name = strstr(text, "and peer ");
@@ -42,7 +42,7 @@ static void refused_arrows_are_explained(void **state)
             record_seed(seed, "at 1s delay 5ms..10ms on all\npartition 1 2 | rest\npropose 1\n"
                               "wait 1s\nput a b\nheal\nwait 1s\n"));
         const struct explanation *steps = &replay.view->playback.explanation;
-        assert_true(playback_explain(replay.view, replay.recording));
+        assert_true(playback_explain(replay.view, replay.recording, NULL));
         for (uint32_t i = 0; i < steps->count; i++) {
             playback_show(replay.view, replay.model);
             char *frame = frame_text(replay.model, replay.view, 80, 24);
@@ -78,7 +78,7 @@ static void logs_name_the_lost_entry_in_the_last_step(void **state)
         replay_open(record_seed(1, "timeout 1\nwait 1s\npartition 1 2 | rest\npropose left on 1\n"
                                    "wait 1s\nput x right\nheal\nwait 1s\n"));
     replay.model->texts = recording_texts(replay.recording);
-    assert_true(playback_explain(replay.view, replay.recording));
+    assert_true(playback_explain(replay.view, replay.recording, NULL));
     assert_int_equal(count_in_picture(&replay, 120, 40, " was left "), 0);
     while (replay.view->playback.step + 1 < replay.view->playback.explanation.count)
         playback_turn_step(replay.view, false);
@@ -93,7 +93,7 @@ static void each_vote_request_has_a_label(void **state)
 {
     UNUSED(state);
     struct replay replay = replay_open(record_seed(1, "wait 1s\n"));
-    assert_true(playback_explain(replay.view, replay.recording));
+    assert_true(playback_explain(replay.view, replay.recording, NULL));
     playback_turn_step(replay.view, false);
     assert_int_equal(count_in_picture(&replay, 120, 40, "vote?"), 4);
     replay_close(&replay);
@@ -103,7 +103,7 @@ static void legend_does_not_deny_a_vote_in_flight(void **state)
 {
     UNUSED(state);
     struct replay replay = replay_open(record_seed(1, "wait 1s\n"));
-    assert_true(playback_explain(replay.view, replay.recording));
+    assert_true(playback_explain(replay.view, replay.recording, NULL));
     while (replay.view->playback.step + 1 < replay.view->playback.explanation.count)
         playback_turn_step(replay.view, false);
     assert_int_equal(count_in_picture(&replay, 80, 24, "vote not received"), 1);
@@ -117,7 +117,7 @@ static void first_step_explains_the_election_that_prepares_a_tie(void **state)
     /* with two peers, V also needs an earlier election to make the leader step down */
     struct replay replay = replay_open(
         record_faults("at 1s delay 10ms on all\ntimeout 2\nwait 15ms\ntimeout all\nwait 50ms\n"));
-    assert_true(playback_explain(replay.view, replay.recording));
+    assert_true(playback_explain(replay.view, replay.recording, NULL));
     assert_true(count_in_picture(&replay, 80, 24, "candidate") > 0);
     assert_phrases(replay.view->playback.explanation.step[0].text,
                    (const char *[]){ "peer 2 a candidate in term 2", "time out early.",
@@ -140,7 +140,7 @@ static void forced_timeout_names_the_lesson_or_the_reader(void **state)
         }
         recording_add_page(recording, &page);
         struct replay replay = replay_open(recording);
-        assert_true(playback_explain(replay.view, recording));
+        assert_true(playback_explain(replay.view, recording, NULL));
         assert_phrases(replay.view->playback.explanation.step[0].text,
                        (const char *[]){ "Peer 1 leads term 1, but is paused.",
                                          is_reader ? "You make" : "The lesson makes", NULL });

@@ -35,7 +35,7 @@ static void assert_followers_have_timers(const struct replay *replay)
     struct model *model = replay->model;
     struct view *view = replay->view;
     uint32_t left_ppm;
-    assert_true(playback_explain(view, replay->recording));
+    assert_true(playback_explain(view, replay->recording, NULL));
     for (uint32_t i = 0; i < view->playback.explanation.count; i++) {
         playback_show(view, model);
         for (uint32_t id = 1; id <= model->cluster.slots; id++)
@@ -237,7 +237,7 @@ static void old_election_is_named_and_starts_at_the_kill(void **state)
         replay_open(record_faults("at 1s timeout 2\nat 2s kill 2\nat 6s drop 1% on all\n"));
     const struct explanation *steps = &replay.view->playback.explanation;
     replay.view->strip.lesson.state = LESSON_WAITS;
-    assert_true(playback_explain(replay.view, replay.recording));
+    assert_true(playback_explain(replay.view, replay.recording, NULL));
     playback_show(replay.view, replay.model);
     assert_ptr_equal(strstr(steps->step[0].text, "Leader 2 is dead"), steps->step[0].text);
     assert_non_null(strstr(steps->title, " won term 3"));
@@ -257,9 +257,10 @@ static void long_headline_keeps_the_label_and_the_time(void **state)
     char *text = frame_text(replay.model, replay.view, 80, 24);
     assert_true(strstr(text, "00:0") < strchr(text, '\n'));
     free(text);
-    assert_true(playback_explain(replay.view, replay.recording));
+    assert_true(playback_explain(replay.view, replay.recording, NULL));
     text = frame_text(replay.model, replay.view, 80, 24);
-    assert_non_null(strstr(text, "but no majority can communicate."));
+    assert_true(strstr(text, "... ") < strchr(text, '\n')); /* the cause is cut off */
+    assert_non_null(strstr(text, "... "));
     assert_non_null(strstr(text, "EXPLAIN"));
     free(text);
     replay_close(&replay);

@@ -20,7 +20,7 @@ static struct replay open_bug(const char *name)
     struct replay replay = replay_open(record_bug(name));
     past_replay_timeline(replay.recording, &replay.model->timeline);
     proof_of_recording(replay.recording, &replay.model->proof);
-    assert_true(playback_explain(replay.view, replay.recording));
+    assert_true(playback_explain(replay.view, replay.recording, NULL));
     view_show_pane(replay.view, PANE_CLUSTER);
     playback_show(replay.view, replay.model);
     return replay;

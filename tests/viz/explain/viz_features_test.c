@@ -60,7 +60,7 @@ static const struct row screens[] = {
     { "an unfinished transfer",
       THREE,
       "at 1s pause 2\ntransfer 2 nowait\nwait 60ms\n",
-      { "Peer 2 is to take over" },
+      { "handing over to peer 2" },
       "<<CHANGE extra=1>>" },
     { "a failed transfer",
       THREE,

@@ -223,17 +223,6 @@ static void equal_timers_are_not_called_random(void **state)
     recording_free(recording);
 }
 
-static void election_names_a_blocked_call(void **state)
-{
-    UNUSED(state);
-    struct recording *recording = record_unnamed_bug("sync-rpc", TIME_NEVER);
-    struct explanation steps = { 0 };
-    assert_true(election_explain(recording, &steps));
-    assert_phrases(steps.step[steps.count - 1].text,
-                   (const char *[]){ "Peer 1 is paused.", "for that reply", NULL });
-    recording_free(recording);
-}
-
 static void leader_without_timers_does_not_keep_trying(void **state)
 {
     UNUSED(state);
@@ -254,7 +243,6 @@ int main(void)
     GROUP_ROWS(stuck_rows, name, is_explained);
     GROUP_TEST(enter_shows_the_next_step_and_the_header_keeps_a_stale_leader);
     GROUP_TEST(equal_timers_are_not_called_random);
-    GROUP_TEST(election_names_a_blocked_call);
     static const struct CMUnitTest tests[] = { IN_SANDBOX(
         leader_without_timers_does_not_keep_trying) };
     GROUP_TESTS(tests);

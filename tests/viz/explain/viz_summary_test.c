@@ -199,12 +199,6 @@ static void replies_cut(struct cluster_state *state)
     state->link[3][2].rule.cut = true;
 }
 
-static void replies_cut_and_behind(struct cluster_state *state)
-{
-    replies_cut(state);
-    state->peer[2].page.commit_index = state->peer[2].page.last_index = 500;
-}
-
 /* Each row changes a cluster in which peer 2 is the leader of term 4. Afterwards, `peer` must have
  * the state `expected`. */
 static const struct summary_row {
@@ -219,18 +213,14 @@ static const struct summary_row {
     { "a lossy link", one_lossy_link, "Peer 2 leads term 4. 50% loss on link 2 > 3.", 2, "leader" },
     { "a follower that cannot reply", replies_cut, "Peer 2 leads term 4. Link 3 > 2 is cut.", 3,
       "follower" },
-    { "a follower that cannot reply and is behind", replies_cut_and_behind,
-      "Peer 2 leads term 4. Link 3 > 2 is cut. Peer 3 is behind, and its replies cannot reach the "
-      "leader.",
-      3, "follower" },
     { "a lossy peer", lossy_peer, "Peer 2 leads term 4. 30% loss on peer 3.", 2, "leader" },
     { "different faults on one peer", faulty_peer,
       "Peer 2 leads term 4. Peer 3's links are faulty.", 2, "leader" },
     { "two dead peers", two_dead, "Peer 2 leads term 4. Peers 1 and 5 are dead.", 3, "follower" },
-    { "a leader without a majority", three_dead,
-      "Peer 2 leads term 4, but has no majority. Peers 1, 4 and 5 are dead.", 2, "leader" },
+    { "a leader without a majority", three_dead, "Peer 2 leads term 4. Peers 1, 4 and 5 are dead.",
+      2, "leader" },
     { "too many peers are dead to elect a leader", leader_and_majority_dead,
-      "No leader: only 2 of 5 peers are working. Peers 1, 2 and 5 are dead.", 2, "dead" },
+      "There is no leader. Peers 1, 2 and 5 are dead.", 2, "dead" },
     { "time without a leader", leader_dead, "No leader for 0.3 s. Peer 2 is dead.", 1, "follower" },
     { "candidates", candidates,
       "No leader for 0.3 s. Peers 1 and 3 ask for votes in term 12. Peer 2 is dead.", 1,
@@ -251,15 +241,14 @@ static const struct summary_row {
     { "a leader that is cut off, and a newer term", leader_cut_off_in_old_term,
       "Peer 2 leads term 4, but is cut off. Peer 3 asks for votes in term 5.", 2, "stale leader" },
     { "no majority of the peers can communicate", no_majority_connected,
-      "Peer 2 leads term 4, but no majority can communicate. Peers 1 and 5 are dead.", 3,
-      "follower" },
+      "Peer 2 leads term 4, but is cut off. Peers 1 and 5 are dead.", 3, "follower" },
     { "a leader that was replaced", old_leader_cut_off,
       "Peer 4 leads term 5. Peer 2 thinks it leads term 4.", 2, "stale leader" },
     { "a leader that was replaced by a peer that has died", new_leader_dead,
       "Term 5 has no leader. Peer 4 is dead. Peer 2 thinks it leads.", 2, "stale leader" },
     { "a leader that was replaced, but all peers in the newer term are dead",
       all_peers_in_new_term_dead,
-      "No leader: only 2 of 5 peers are working. Peers 3, 4 and 5 are dead. Peer 2 thinks it "
+      "Term 4 has no leader. Peers 3, 4 and 5 are dead. Peer 2 thinks it "
       "leads.",
       2, "stale leader" },
     { "a leader with a majority, and a peer in a newer term", follower_in_new_term,
@@ -285,7 +274,7 @@ static void cluster_is_described(void **state)
     char text[SUMMARY_SENTENCES * SUMMARY_BYTES] = "";
     row->change(&model->cluster);
     state_derive(&model->cluster);
-    summary_write(&model->cluster, &summary);
+    summary_write(&model->cluster, NULL, &summary);
     for (uint32_t i = 0; i < summary.count; i++) {
         if (i > 0) strcat(text, " ");
         strcat(text, summary.sentence[i]);

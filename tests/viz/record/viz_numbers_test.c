@@ -8,8 +8,8 @@
 #include "tests/harness/event_lines.h"
 #include "tests/harness/run_text.h"
 #include "tests/harness/sandbox.h"
-#include "viz/model/summary/advice.h"
 #include "viz/record/apply_event.h"
+#include "viz/record/numbers.h"
 
 static struct numbers numbers; /* this struct is too large for the stack */
 static struct cluster_state cluster;
@@ -232,54 +232,6 @@ static void messages_to_a_dead_peer_are_counted_as_lost(void **state)
     assert_int_equal(lost(LOSS_DOWN), 2);
 }
 
-static void recommended_timeouts_are_shown(void **state)
-{
-    UNUSED(state);
-    char text[256];
-    cluster.election_min_ns = 150 * NS_PER_MS;
-    assert_true(advice_write(&numbers, &cluster, text, sizeof(text)));
-    assert_non_null(strstr(text, "timing is unknown"));
-    send(10, TRACE_RECEIVED, 8);
-    assert_true(advice_write(&numbers, &cluster, text, sizeof(text)));
-    assert_non_null(strstr(text, "timing is safe"));
-    send(30, TRACE_RECEIVED, 10);
-    send(50, TRACE_RECEIVED, 30);
-    send(70, TRACE_RECEIVED, 50);
-    assert_false(advice_write(&numbers, &cluster, text, sizeof(text)));
-    assert_non_null(strstr(text, "messages take 20.0 ms"));
-    cluster.election_min_ns = NS_PER_S;
-    assert_true(advice_write(&numbers, &cluster, text, sizeof(text)));
-    struct trace_event stored = { 80 * NS_PER_MS, TRACE_STORED, 1, 0, 200000, 1, 0, 0, 0, 0 };
-    numbers_event(&numbers, &stored, &cluster);
-    assert_false(advice_write(&numbers, &cluster, text, sizeof(text)));
-    assert_non_null(strstr(text, "disk writes take 200.0 ms"));
-}
-
-static void advice_is_stable_while_a_link_is_faulty(void **state)
-{
-    UNUSED(state);
-    char first[320], text[320];
-    cluster.election_min_ns = 1500 * NS_PER_MS;
-    cluster.link[1][2].rule = (struct link_rule){ .loss_ppm = PPM * 2 / 5,
-                                                  .delay_min_ns = 100 * NS_PER_MS,
-                                                  .delay_max_ns = 200 * NS_PER_MS };
-    assert_false(advice_write(&numbers, &cluster, first, sizeof(first)));
-    assert_string_equal(first, "200 ms delay on link 1 > 2; a round trip should take at most 150 "
-                               "ms, a tenth of the election timeout");
-    cluster.election_min_ns = 150 * NS_PER_MS; /* now another preset would help */
-    cluster.link[1][2].rule.delay_max_ns = 100 * NS_PER_MS;
-    assert_false(advice_write(&numbers, &cluster, first, sizeof(first)));
-    assert_string_equal(first, "100 ms delay on link 1 > 2; the election timeout (--preset) should "
-                               "be 10 round trips: 1000 ms, not 150");
-    for (uint64_t i = 0; i < 100; i++) {
-        send(1000 + i, TRACE_RECEIVED, 900);
-        assert_false(advice_write(&numbers, &cluster, text, sizeof(text)));
-        assert_string_equal(text, first);
-    }
-    assert_int_equal(numbers.delayed.count, 100);
-    assert_int_equal(numbers.delivery.count, 0);
-}
-
 static void cells_keep_the_worst_latency_and_lag(void **state)
 {
     UNUSED(state);
@@ -291,17 +243,6 @@ static void cells_keep_the_worst_latency_and_lag(void **state)
     assert_int_equal(numbers.cells[numbers.cell % NUMBER_CELLS].wait_us, 70000);
     send(1600, TRACE_SENT, 0); /* peer 2 is still behind, although nothing is committed */
     assert_int_equal(numbers.cells[numbers.cell % NUMBER_CELLS].lag, 8);
-}
-
-static void loss_is_a_warning(void **state)
-{
-    UNUSED(state);
-    char text[320];
-    cluster.election_min_ns = 1500 * NS_PER_MS;
-    cluster.link[1][2].rule.loss_ppm = PPM / 4;
-    send(10, TRACE_RECEIVED, 8);
-    assert_false(advice_write(&numbers, &cluster, text, sizeof(text)));
-    assert_string_equal(text, "25% loss on link 1 > 2 can slow commits and cause elections");
 }
 
 static void change_links(uint64_t ms, const char *command)
@@ -324,21 +265,6 @@ static void conflicting_entries_count_as_lag(void **state)
     add_event(2010, 1, TRACE_PROPOSED, 0, 2, 9, 9);
     add_event(2020, 1, TRACE_COMMITTED, 0, 2, 9, 0);
     assert_int_equal(numbers.phases.phase[1].lag, 9); /* the same as the peak of the graph */
-}
-
-static void only_a_timeout_under_a_working_leader_is_early(void **state)
-{
-    UNUSED(state);
-    cluster.slots = 3;
-    for (uint32_t id = 1; id <= 3; id++) add_event(1000, id, TRACE_STARTED, 0, 0, 1, 0);
-    add_event(1200, 1, TRACE_BECAME_CANDIDATE, 0, 1, 0, 0);
-    add_event(1210, 1, TRACE_BECAME_LEADER, 0, 1, 0, 0);
-    follow(1210, 2, 1, 1);
-    assert_false(numbers_show_early_timeouts(&numbers));
-    add_event(3000, 3, TRACE_BECAME_CANDIDATE, 0, 2, 0, 0);
-    assert_true(numbers_show_early_timeouts(&numbers));
-    change_links(4000, "heal");
-    assert_false(numbers_show_early_timeouts(&numbers));
 }
 
 static void cells_mark_leaders_and_count_the_lag_of_running_peers(void **state)
@@ -429,29 +355,6 @@ static void random_events_cause_no_crash(void **state)
         event.kind = (uint16_t)rng_range(&rng, 0, TRACE_KIND_COUNT + 3);
         numbers_event(&numbers, &event, &cluster);
     }
-    char text[64];
-    cluster.election_min_ns = 1;
-    advice_write(&numbers, &cluster, text, sizeof(text));
-    assert_true(text[0] != '\0');
-}
-
-static void advice_for_users_nodes_ignores_the_preset(void **state)
-{
-    UNUSED(state);
-    char text[256];
-    struct trace_event event;
-    cluster.election_min_ns = 1500 * NS_PER_MS;
-    message_event_encode(&(struct message_event){ .time_ns = 10 * NS_PER_MS,
-                                                  .event = TRACE_RECEIVED,
-                                                  .from = 1,
-                                                  .to = 2,
-                                                  .kind = MESSAGE_NODE,
-                                                  .detail = 8 * NS_PER_MS },
-                         &event);
-    numbers_event(&numbers, &event, &cluster);
-    advice_write(&numbers, &cluster, text, sizeof(text));
-    assert_string_equal(
-        text, "round trips take up to 4.0 ms; your election timeout should be 10 times that");
 }
 
 int main(void)
@@ -465,17 +368,12 @@ int main(void)
         cmocka_unit_test_setup(messages_and_their_latency_are_counted, begin),
         cmocka_unit_test_setup(recent_traffic_forgets_old_losses, begin),
         cmocka_unit_test_setup(messages_to_a_dead_peer_are_counted_as_lost, begin),
-        cmocka_unit_test_setup(recommended_timeouts_are_shown, begin),
-        cmocka_unit_test_setup(advice_is_stable_while_a_link_is_faulty, begin),
         cmocka_unit_test_setup(cells_keep_the_worst_latency_and_lag, begin),
         cmocka_unit_test_setup(conflicting_entries_count_as_lag, begin),
-        cmocka_unit_test_setup(loss_is_a_warning, begin),
-        cmocka_unit_test_setup(only_a_timeout_under_a_working_leader_is_early, begin),
         cmocka_unit_test_setup(cells_mark_leaders_and_count_the_lag_of_running_peers, begin),
         cmocka_unit_test_setup(numbers_match_the_simulator_counters, begin),
         IN_SANDBOX(pane_shows_clients_and_followers_if_it_has_room),
         cmocka_unit_test_setup(random_events_cause_no_crash, begin),
-        cmocka_unit_test_setup(advice_for_users_nodes_ignores_the_preset, begin),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

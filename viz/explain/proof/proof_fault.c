@@ -120,6 +120,7 @@ static uint64_t find_open_fault(const struct recording *recording, uint64_t posi
     for (uint64_t at = recording_first(recording);
          at < position && recording_event(recording, at, &event); at++) {
         if (link_rule_decode(&event, &from, &to, &rule)) {
+            if (from == LINK_CLIENTS || to == LINK_CLIENTS) continue;
             if (rule.cut == 0) since[from][to] = 0;
             else if (since[from][to] == 0) since[from][to] = at;
         } else if (event.self > PEER_MAX || event.other > PEER_MAX) continue;

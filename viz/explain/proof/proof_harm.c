@@ -4,8 +4,9 @@
 #include "base/events/operation_event.h"
 #include "viz/explain/proof/proof_cause.h"
 #include "viz/explain/proof/proof_search.h"
+#include "viz/model/summary/summary.h"
 
-#include <ctype.h>
+#include <string.h>
 
 /* Write an entry's command as the other steps do. */
 static void simplify_command(struct named_entry *entry)
@@ -69,15 +70,18 @@ void proof_explain_failure(struct out *out, const struct proof_walk *walk,
                            const struct violation *violation)
 {
     enum failure_kind kind = violation_kind(violation);
-    if (failure_is_rule(kind) && proof_is_harm(walk->proof, violation)) out_add(out, "Harm: ");
+    enum { DETAIL_MAX = 230 }; /* a small screen also needs room for the peers */
+    char text[EXPLANATION_TEXT];
+    struct out clause = { text, sizeof(text), 0 };
+    if (failure_is_rule(kind) && proof_is_harm(walk->proof, violation)) out_add(&clause, "harm: ");
 
     if (kind == FAILURE_UNMET_EXPECTATION) {
-        add_failed_command(out, violation);
-        out_add(out, ": %s", violation->detail);
-        explanation_shorten(out);
-    } else if (!add_stale_answer(out, walk->proof, violation)) proof_add_violation(out, violation);
-    out_add(out, ".");
-    out->text[0] = (char)toupper((unsigned char)out->text[0]);
+        add_failed_command(&clause, violation);
+        out_add(&clause, ": %.*s%s", DETAIL_MAX, violation->detail,
+                strlen(violation->detail) > DETAIL_MAX ? ".." : ""); /* the period follows */
+    } else if (!add_stale_answer(&clause, walk->proof, violation))
+        proof_add_violation(&clause, violation);
+    summary_add_sentence(out, text);
 
     proof_add_lost_write(out, walk, "The write");
     if (failure_is_rule(kind)) out_add(out, " %s is broken.", failure_rule_name(kind));

@@ -13,7 +13,6 @@
 #include "viz/model/replay.h"
 #include "viz/model/summary/summary.h"
 
-#include <ctype.h>
 #include <stdio.h>
 #include <string.h>
 
@@ -164,10 +163,12 @@ static enum weight weigh(const struct story *story, uint32_t row)
 static void explain_mistake(struct story *story, struct out *out, const struct mistake *mistake)
 {
     bool is_cause = story->cause.rule == NULL, is_repeated = mistake->rule == story->cause.rule;
-    out_add(out, "%s%s.%s ", is_cause ? "Cause: " : "", mistake->action, mistake->fields);
+    if (is_cause) out_add(out, "Cause: %s.", mistake->action);
+    else summary_add_sentence(out, mistake->action);
+    out_add(out, "%s ", mistake->fields);
     if (is_repeated) out_add(out, "This is the same mistake again.");
     else out_add(out, "Raft requires that %s", mistake->rule->demand);
-    out->text[0] = (char)toupper((unsigned char)out->text[0]);
+
     story->steps->step[story->steps->newest].weight = is_cause      ? WEIGHT_CAUSE
                                                       : is_repeated ? WEIGHT_CONTEXT
                                                                     : WEIGHT_KEY;
@@ -467,5 +468,8 @@ bool proof_explain_with_key(const struct recording *recording, struct explanatio
            count_max > STORY_STEPS / 2 + 1)
         count_max--;
     explanation_define_terms(steps);
+
+    struct stall_report stall = stall_report_of_verdict(recording_violation(recording));
+    explanation_begin_with_stall(steps, recording, proof.end, &stall);
     return true;
 }

@@ -20,6 +20,7 @@
 #include "viz/export/web/chapters.h"
 #include "viz/export/web/web_operations.h"
 #include "viz/export/web/web_state.h"
+#include "viz/model/replay.h"
 #include "viz/model/summary/summary.h"
 
 #include <stdlib.h>
@@ -400,9 +401,12 @@ static void put_failure(FILE *file, const struct recording *recording)
     put_escaped(file, heading);
     fputs("</h2>", file);
     put_cause(file, recording);
-    fputs("<p>", file);
+    fputs(is_step ? "<p class=lines>" : "<p>", file);
     put_escaped(file,
                 is_step || is_history ? violation->detail : violation_describe(violation).text);
+
+    if (violation_stall_details(violation)[0] != '\0') fputc('\n', file);
+    put_escaped(file, violation_stall_details(violation));
     fputs("</p>", file);
 }
 
@@ -417,6 +421,12 @@ static void put_explanation(FILE *file, const struct recording *recording, uint6
             recording_until(recording, recording_find_time(recording, to_ns) + 1);
         lost_entry_explain(shown, &steps);
         stuck_entry_explain(shown, &steps);
+
+        struct model *model = recording_model(shown);
+        recording_show(shown, recording_end(shown) - 1, model);
+        struct stall_report stall = model_stall(model);
+        explanation_begin_with_stall(&steps, shown, recording_end(shown) - 1, &stall);
+        model_free(model);
         free(shown);
     }
 

@@ -301,7 +301,8 @@ json_t *web_state_json(const struct model *model, const struct view *view)
     uint64_t first = cluster->log_end > ENTRIES_MAX ? cluster->log_end - ENTRIES_MAX + 1 : 1;
     json_t *peers = json_array(), *sentences = json_array();
     struct summary summary;
-    summary_write(cluster, &summary);
+    struct stall_report report = model_stall(model);
+    summary_write(cluster, strip_is_active(view) ? NULL : &report, &summary);
     for (uint32_t i = 0; i < summary.count; i++)
         json_array_append_new(sentences, json_string(summary.sentence[i]));
 

@@ -3,9 +3,9 @@
 #include "viz/model/summary/summary.h"
 
 #include "base/text.h"
-#include "viz/model/summary/quorum_text.h"
 
 #include "viz/model/feed.h"
+#include <ctype.h>
 #include <inttypes.h>
 #include <stdio.h>
 #include <string.h>
@@ -166,6 +166,11 @@ static struct out begin_sentence(struct summary *summary)
     return (struct out){ .text = summary->sentence[summary->count++], .size = SUMMARY_BYTES };
 }
 
+void summary_add_sentence(struct out *out, const char *clause)
+{
+    if (clause[0] != '\0') out_add(out, "%c%s.", toupper((unsigned char)clause[0]), clause + 1);
+}
+
 static void name_peers(struct out *out, peer_set peers, bool is_capitalized)
 {
     enum { NAMED_MAX = 4 };
@@ -222,49 +227,32 @@ static void describe_fault(struct summary *summary, peer_set peers, enum finding
     summary_add_finding(&out, &(struct finding){ .kind = kind, .peers = peers }, false);
 }
 
-/* Return the first obstacle that the cards and links do not show, or NULL. */
-static const struct finding *find_hidden_cause(const struct diagnosis *diagnosis)
+static void describe_stall(struct summary *summary, const struct stall_report *stall)
 {
-    for (uint32_t i = 0; i < diagnosis->count; i++) {
-        const struct finding *finding = &diagnosis->findings[i];
-        if (finding->kind >= FINDING_LATE_DISK && finding_blocks(finding->kind)) return finding;
-    }
-    return NULL;
+    struct out out = begin_sentence(summary);
+    summary_add_sentence(&out, stall->cause);
 }
 
-/* Describe the leader, or explain why there is none. `waiting` peers have not started yet. */
+/* Describe the leader, or its absence. `waiting` peers have not started yet. */
 static void describe_leader(struct summary *summary, const struct cluster_state *state,
-                            const struct diagnosis *diagnosis, uint32_t waiting)
+                            uint32_t waiting)
 {
-    peer_set working = diagnosis->working;
     const struct model_peer *leader = &state->peer[state->leader];
-    bool has_majority = state_has_quorum(state, state->leader, working);
-    bool has_other_voters = state_voters(state, state->leader) != peer_bit(state->leader);
-    bool split = has_majority && diagnosis->connected == 0;
-    struct out out = begin_sentence(summary);
-    char cut[32];
-
-    snprintf(cut, sizeof(cut), ", but %s", cut_texts[cut_of(state, state->leader)][0]);
     peer_set rivals = summary_rival_leaders(state);
+    struct out out = begin_sentence(summary);
+
     if (rivals != 0) {
         summary_name_peers(&out, rivals);
         out_add(&out, " %s lead term %" PRIu64 ".", peer_count(rivals) == 2 ? "both" : "all",
                 state->peer[__builtin_ctzll(rivals)].page.term);
-    } else if (state->leader != 0)
-        out_add(&out, "Peer %u leads term %" PRIu64 "%s.", state->leader, leader->page.term,
-                leader->process.paused                      ? ", but is paused"
-                : split                                     ? ", but no majority can communicate"
-                : !can_reach_majority(state, state->leader) ? cut
-                : !has_majority && has_other_voters         ? ", but has no majority"
-                                                            : "");
-    else if (waiting > 0) out_add(&out, "The peers are starting.");
-    else if (working == 0) out_add(&out, "No peer is working.");
+    } else if (state->leader != 0) {
+        out_add(&out, "Peer %u leads term %" PRIu64, state->leader, leader->page.term);
+        if (leader->process.paused) out_add(&out, ", but is paused");
+        else if (!can_reach_majority(state, state->leader))
+            out_add(&out, ", but %s", cut_texts[cut_of(state, state->leader)][0]);
+        out_add(&out, ".");
+    } else if (waiting > 0) out_add(&out, "The peers are starting.");
     else if (!state_knows(state, STATE_ROLE)) out_add(&out, "The leader is unknown.");
-    else if (!has_majority)
-        out_add(&out, "No leader: only %s %s are working.",
-                quorum_share(state, PEER_NONE, working).text, quorum_noun(state, PEER_NONE));
-    else if (split) out_add(&out, "No leader: no majority can communicate.");
-    else if (diagnosis->has_obstacle) out_add(&out, "No leader.");
     else if (summary_leaders(state) != 0)
         out_add(&out, "Term %" PRIu64 " has no leader.", state->term);
     else if (state->term == 0) out_add(&out, "There is no leader yet.");
@@ -449,9 +437,8 @@ static void put_votes(struct out *out, const struct cluster_state *state, peer_s
 
 /* Describe the leader and the candidates. A split vote comes first, so that it always fits. */
 static void describe_election(struct summary *summary, const struct cluster_state *state,
-                              const struct diagnosis *diagnosis, uint32_t waiting)
+                              peer_set working, uint32_t waiting)
 {
-    peer_set working = diagnosis->working;
     uint64_t term;
     peer_set candidates = find_candidates(state, &term);
     char one[48], several[48];
@@ -460,12 +447,11 @@ static void describe_election(struct summary *summary, const struct cluster_stat
         out_add(&out, "The vote in term %llu is split", U(term));
         put_votes(&out, state, candidates, term);
         out_add(&out, ".");
-        if (state->leader != 0 || !state_has_quorum(state, PEER_NONE, working))
-            describe_leader(summary, state, diagnosis, waiting);
+        if (state->leader != 0) describe_leader(summary, state, waiting);
         return;
     }
 
-    describe_leader(summary, state, diagnosis, waiting);
+    describe_leader(summary, state, waiting);
     snprintf(one, sizeof(one), "asks for votes in term %llu", U(term));
     snprintf(several, sizeof(several), "ask for votes in term %llu", U(term));
     for (uint32_t id = 1; id <= state->slots; id++)
@@ -492,31 +478,10 @@ static void describe_change(struct summary *summary, const struct cluster_state 
     }
 }
 
-/* Return the followers that are far behind and cannot reply. They keep receiving the leader's
- * messages, so they look healthy, but the leader never learns what they lack. */
-static peer_set find_stuck(const struct cluster_state *state)
+void summary_write(const struct cluster_state *state, const struct stall_report *stall,
+                   struct summary *summary)
 {
-    enum { STUCK_ENTRIES = 20 }; /* a few entries may still be on their way */
-    const struct status_page *leader = &state->peer[state->leader].page;
-    peer_set stuck = 0;
-    for (uint32_t id = 1; id <= state->slots && state->leader != 0; id++) {
-        const struct model_peer *peer = &state->peer[id];
-        bool follows = has_role(state, id, FOLLOWER) && !peer->process.paused;
-        bool cannot_reply =
-            state->link[id][state->leader].rule.cut && !state->link[state->leader][id].rule.cut;
-        bool is_behind = peer->page.last_index + STUCK_ENTRIES < leader->commit_index;
-        if (follows && cannot_reply && is_behind) stuck |= peer_bit(id);
-    }
-    return stuck;
-}
-
-void summary_write(const struct cluster_state *state, struct summary *summary)
-{
-    struct diagnosis diagnosis = { .facts = state_facts(state) };
-    diagnose(&diagnosis);
-
-    peer_set dead = 0, paused = 0, failing = 0, cut = 0, stale = 0;
-    peer_set working = diagnosis.working, slow = 0, skewed = 0;
+    peer_set dead = 0, paused = 0, failing = 0, cut = 0, stale = 0, slow = 0, skewed = 0;
     uint32_t waiting = 0;
     char still_leads[48];
 
@@ -537,14 +502,18 @@ void summary_write(const struct cluster_state *state, struct summary *summary)
         else if (alive && !can_reach_majority(state, id)) cut |= peer_bit(id);
     }
 
+    /* two leaders of one term matter more than a stall */
+    bool names_stall = stall != NULL && summary_rival_leaders(state) == 0;
+    enum cluster_progress progress = names_stall ? stall->progress : PROGRESS_NORMAL;
+
+    peer_set working = state_running(state) & ~failing;
     summary->count = 0;
-    describe_election(summary, state, &diagnosis, waiting);
-    const struct finding *cause = find_hidden_cause(&diagnosis);
-    if (cause != NULL) {
-        struct out out = begin_sentence(summary);
-        summary_add_finding(&out, cause, false);
-        slow &= ~cause->peers;
+    summary->is_stalled = progress == PROGRESS_STALLED;
+    if (summary->is_stalled) {
+        describe_stall(summary, stall);
+        dead = paused = failing = slow = 0; /* the cause has named those that matter */
     }
+    describe_election(summary, state, working, waiting);
     describe_change(summary, state);
 
     /* the card of an active peer shows its role instead of its standing */
@@ -569,9 +538,7 @@ void summary_write(const struct cluster_state *state, struct summary *summary)
     describe_fault(summary, failing, FINDING_FAILED_DISK);
     describe_fault(summary, paused, FINDING_PAUSED);
     describe_fault(summary, slow, FINDING_SLOW_DISK);
-    describe(summary, find_stuck(state) & members,
-             "is behind, and its replies cannot reach the leader",
-             "are behind, and their replies cannot reach the leader");
     describe_faulty_links(summary, state);
     describe(summary, skewed, "has clock skew", "have clock skew");
+    if (progress == PROGRESS_LAGGING && (cut | failing) == 0) describe_stall(summary, stall);
 }

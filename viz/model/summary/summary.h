@@ -6,14 +6,20 @@
 #define VIZ_MODEL_SUMMARY_SUMMARY_H
 
 #include "base/text.h"
+#include "viz/model/summary/stall_report.h"
 #include "viz/record/state_facts.h"
 
-enum { SUMMARY_SENTENCES = 18, SUMMARY_BYTES = 80 };
+enum { SUMMARY_SENTENCES = 18, SUMMARY_BYTES = DIAGNOSIS_LINE_SIZE + 1 };
 struct summary {
-    uint32_t count; /* at least 1 */
+    uint32_t count;  /* at least 1 */
+    bool is_stalled; /* the first sentence is the cause of a stall */
     char sentence[SUMMARY_SENTENCES][SUMMARY_BYTES];
 };
-void summary_write(const struct cluster_state *state, struct summary *summary);
+/* `stall` is NULL in lessons, which explain their stalls themselves. */
+void summary_write(const struct cluster_state *state, const struct stall_report *stall,
+                   struct summary *summary);
+/* Write a clause that starts in lower case as a sentence, with a capital letter and a period. */
+void summary_add_sentence(struct out *out, const char *clause);
 /* Write the subject of a sentence: "Peer 2", "Peers 2, 3 and 5" or "Seven peers". */
 void summary_name_peers(struct out *out, peer_set peers);
 /* Write the same inside a sentence: "peer 2" or "seven peers". */

@@ -1,8 +1,7 @@
 /* viz/paint/panes/numbers_pane.c - the numbers pane: rates, latencies, elections, messages,
- * followers, and advice on timeouts. */
+ * followers, and the cause of a stall. */
 #include "viz/paint/paint.h"
 
-#include "viz/model/summary/advice.h"
 #include "viz/paint/panes/phase_table.h"
 #include "viz/record/recording.h"
 
@@ -222,9 +221,7 @@ static int phase_rows(const struct area *area, const struct phases *phases, bool
 void paint_numbers(const struct area *area, const struct model *model, const struct view *view)
 {
     const struct numbers *numbers = &model->numbers;
-    char advice[160];
-    bool is_warning = !advice_write(numbers, &model->cluster, advice, sizeof(advice)) &&
-                      numbers_show_early_timeouts(numbers);
+    struct stall_report stall = model_stall(model);
     int phases = phase_rows(area, &numbers->phases, area->options.shows_details);
     bool has_tables =
         area->options.shows_details || area->rows >= (phases > 0 ? TALL_ROWS : ROOMY_ROWS);
@@ -235,7 +232,7 @@ void paint_numbers(const struct area *area, const struct model *model, const str
     struct area table = area_part(area, y, 0, MAX_OF(rows + phases - y, 0), area->columns);
     if (phases > 0)
         y += paint_phase_table(&table, &numbers->phases, area->options.shows_details) + 1;
-    y = put_wrapped(area, y, is_warning ? INK_WARN : INK_QUIET, advice);
+    y = MAX_OF(put_wrapped(area, y, INK_WARN, stall.cause), y + 1);
     y += has_tables && area->rows - y > TABLE_ROWS;
     struct area tables = area_part(area, y, 0, area->rows - y, area->columns);
     if (has_tables) paint_tables(&tables, model, view);
