@@ -32,27 +32,47 @@ static bool is_network_to_blame(const struct diagnosis *diagnosis)
     return true;
 }
 
-/* Return the peers that one kind of fault stops, if that alone prevents a majority, or else 0. */
-static peer_set victims_of_one_fault(const struct diagnosis *diagnosis, uint32_t asker)
+/* Return those of the `missing` voters that one kind of obstacle stops, if that kind alone prevents
+ * a majority. Otherwise, return all of them. */
+static peer_set narrow_down(const struct diagnosis *diagnosis, obstacle_finder *find,
+                            uint32_t asker, peer_set missing)
 {
     peer_set victims[FINDING_NONE + 1] = { 0 };
     for (uint32_t id = 1; id <= diagnosis->facts.slots; id++)
-        victims[timing_obstacle(diagnosis, PEER_NONE, id).kind] |= peer_bit(id);
+        if (peer_in(missing, id)) victims[find(diagnosis, asker, id).kind] |= peer_bit(id);
 
     for (enum finding_kind kind = 0; finding_blocks(kind); kind++)
         if (!support_suffices(diagnosis, asker, ~victims[kind])) return victims[kind];
-    return 0;
+    return missing;
 }
 
-/* Return the missing voters that suffice to explain why there is no majority. A dead peer is beside
- * the point if the network alone prevents one, and the other way round. */
-static peer_set decisive_voters(const struct diagnosis *diagnosis, uint32_t asker, peer_set missing)
+/* If `find` sees the same fault, it knows better which timeout matters. */
+static void add_own_faults(struct diagnosis *diagnosis, obstacle_finder *find, uint32_t asker,
+                           peer_set peers)
+{
+    for (uint32_t id = 1; id <= diagnosis->facts.slots; id++) {
+        struct finding own = timing_obstacle(diagnosis, PEER_NONE, id);
+        struct finding seen = find(diagnosis, asker, id);
+        if (peer_in(peers, id)) diagnosis_add(diagnosis, seen.kind == own.kind ? seen : own);
+    }
+}
+
+/* Add the obstacles that suffice to explain why there is no majority. A cut is beside the point if
+ * too many peers are dead anyway, and the other way round. */
+static void add_decisive(struct diagnosis *diagnosis, obstacle_finder *find, uint32_t asker,
+                         peer_set missing)
 {
     peer_set able = support_of(diagnosis, timing_obstacle, PEER_NONE);
-    peer_set victims = victims_of_one_fault(diagnosis, asker);
-    if (victims != 0) return missing & victims;
-    if (is_network_to_blame(diagnosis) && (missing & able) != 0) return missing & able;
-    return support_suffices(diagnosis, asker, able) ? missing : missing & ~able;
+    if (!support_suffices(diagnosis, asker, able)) {
+        peer_set stopped = support_voters(diagnosis, asker) & ~able;
+        add_own_faults(diagnosis, find, asker,
+                       narrow_down(diagnosis, timing_obstacle, PEER_NONE, stopped));
+        return;
+    }
+
+    if (is_network_to_blame(diagnosis) && (missing & able) != 0)
+        missing = narrow_down(diagnosis, find, asker, missing & able);
+    add_obstacles(diagnosis, find, asker, missing);
 }
 
 /* If `asker` has no quorum, say so, and why the decisive peers or all of them do not count. */
@@ -68,8 +88,8 @@ static void add_tally(struct diagnosis *diagnosis, obstacle_finder *find, uint32
     peer_set missing = voters & ~counted;
     bool is_detail = diagnosis->has_cause;
     diagnosis_add_effect(diagnosis, tally);
-    add_obstacles(diagnosis, find, asker,
-                  is_detail ? missing : decisive_voters(diagnosis, asker, missing));
+    if (is_detail) add_obstacles(diagnosis, find, asker, missing);
+    else add_decisive(diagnosis, find, asker, missing);
 
     peer_set learners = configuration->learners & counted & ~voters;
     if (is_detail && learners != 0)
@@ -222,12 +242,20 @@ static struct finding client_obstacle(struct finding fault, uint32_t id, struct 
 /* Return the peers that a client's operation must reach. Changes do not use the clients' links. */
 static peer_set asked_peers(const struct diagnosis *diagnosis)
 {
+    const struct cluster_facts *facts = &diagnosis->facts;
     const struct question *question = &diagnosis->question;
     if (question->wait.kind != LIMIT_CLIENT || question->knows_outcome) return 0;
     if (question->peers != 0) return question->peers;
-    if (diagnosis->leader != PEER_NONE) return peer_bit(diagnosis->leader);
+    if (diagnosis->can_commit) return peer_bit(diagnosis->leader);
 
-    return coverage_has(diagnosis->facts.coverage, STATE_BIT(ROLE)) ? 0 : diagnosis->electable;
+    /* any peer that can be elected would do, so their links matter only if all are faulty */
+    for (uint32_t id = 1; id <= facts->slots; id++) {
+        bool is_faultless = link_rule_is_faultless(facts->rule(facts->links, LINK_CLIENTS, id)) &&
+                            link_rule_is_faultless(facts->rule(facts->links, id, LINK_CLIENTS));
+        bool knows_roles = coverage_has(facts->coverage, STATE_BIT(ROLE));
+        if (peer_in(diagnosis->electable, id) && is_faultless && knows_roles) return 0;
+    }
+    return diagnosis->electable;
 }
 
 void cause_clients_cut_off(struct diagnosis *diagnosis)

@@ -123,6 +123,13 @@ static void end_reign(struct evidence *evidence, uint32_t id, struct finding end
     reign->end = end;
 }
 
+static struct finding last_pause(const struct evidence *evidence, uint32_t id)
+{
+    uint64_t exact_ns = evidence->peer[id].resumed_ns - evidence->peer[id].paused_ns;
+    uint64_t steps = MAX_OF((exact_ns + PAUSE_STEP_NS / 2) / PAUSE_STEP_NS, 1u);
+    return FINDING(WAS_PAUSED, id, .duration_ns = steps * PAUSE_STEP_NS);
+}
+
 /* End the newest reign, because `challenger` has begun a newer term. */
 static void challenge(struct evidence *evidence, uint32_t challenger, uint64_t now_ns)
 {
@@ -133,6 +140,11 @@ static void challenge(struct evidence *evidence, uint32_t challenger, uint64_t n
 
     if (evidence->peer[challenger].forced_ns > reign->begun_ns)
         end = FINDING(FORCED_TIMEOUT, challenger);
+
+    /* a leader may learn only after its pause that a follower has timed out meanwhile */
+    uint64_t campaign_ns = evidence->peer[challenger].campaign_ns;
+    if (leader->paused_ns < campaign_ns && campaign_ns <= leader->resumed_ns)
+        end = last_pause(evidence, reign->leader);
     if (leader->is_paused) end = FINDING(PAUSED, reign->leader);
     end_reign(evidence, reign->leader, end, now_ns);
 }
@@ -152,13 +164,14 @@ static void add_victory(struct evidence *evidence, const struct trace_event *eve
 static void add_resumption(struct evidence *evidence, const struct trace_event *event)
 {
     struct peer_evidence *peer = &evidence->peer[event->other];
-    uint64_t duration_ns =
-        (event->time_ns - peer->paused_ns + PAUSE_STEP_NS / 2) / PAUSE_STEP_NS * PAUSE_STEP_NS;
+    if (!peer->is_paused) return;
+
     peer->is_paused = false;
+    peer->resumed_ns = event->time_ns;
 
     for (struct reign *reign = evidence->reigns; reign < evidence->reigns + REIGNS_MAX; reign++)
         if (reign->leader == event->other && reign->end.kind == FINDING_PAUSED)
-            reign->end = FINDING(WAS_PAUSED, reign->leader, .duration_ns = duration_ns);
+            reign->end = last_pause(evidence, reign->leader);
 }
 
 static void add_step_down(struct evidence *evidence, const struct trace_event *event)

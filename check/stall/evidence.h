@@ -30,9 +30,9 @@ struct growth { /* of a log, in whole seconds of cluster time */
     uint64_t entries[2]; /* in that second, and in the one before */
 };
 struct peer_evidence {
-    uint64_t candidacy_ns; /* when it last began a term */
-    uint64_t forced_ns;    /* when a command last made it time out */
-    uint64_t paused_ns;    /* when it was last paused */
+    uint64_t candidacy_ns;          /* when it last began a term */
+    uint64_t forced_ns;             /* when a command last made it time out */
+    uint64_t paused_ns, resumed_ns; /* when that last happened to it */
     bool is_paused;
     struct growth growth;
     uint64_t campaign_ns;          /* when it last asked for votes or pre-votes */
