@@ -2,6 +2,7 @@
 #include "base/process/interrupt.h"
 #include "cluster/sim/runner.h"
 #include "ctl/modes/course_mode.h"
+#include "ctl/modes/debug_run.h"
 #include "ctl/modes/sim_mode.h"
 #include "ctl/runner/summary_json.h"
 #include "ctl/subcommands.h"
@@ -17,6 +18,30 @@ struct command_line {
     size_t argument_count;
 };
 
+static err_t check_debugger(struct command_line *line)
+{
+    struct test_options *options = &line->options;
+    struct debugger *debugger = &options->debugger;
+    enum subject_kind subject = options->shared.subject.kind;
+    if (!debugger->is_wanted) return ERR_OK;
+
+    if (!subject_has(subject, RUNS_PROGRAM) || line->should_merge)
+        return err_set(ERR_INPUT, "--debug requires --node, --course or --go");
+    if ((debugger->peer == PEER_NONE) != (line->tests != NULL))
+        return err_set(ERR_INPUT, "--debug expects TIME with --tests, and otherwise PEER@TIME");
+    if (options->has_seeds && options->from != options->to)
+        return err_set(ERR_INPUT, "--debug requires a single seed");
+
+    const char *file = single_plan_option(&options->shared);
+    if (options->shared.log_path != NULL) file = "--log";
+    if (options->json_path != NULL) file = "--json";
+    if (options->junit_path != NULL) file = "--junit";
+    if (file != NULL) return err_set(ERR_INPUT, "--debug cannot be combined with %s", file);
+
+    debugger->is_for_go = options->shared.is_for_debugger = subject_has(subject, IS_BUILT);
+    return debugger_check(debugger);
+}
+
 /* ---- the course's own tests ---- */
 
 /* Return an argument that needs Ringside's own plans, or NULL if there is none. */
@@ -29,7 +54,7 @@ static const char *plan_argument(const struct command_line *line)
     if (options->shrink) return "--shrink";
     if (options->shared.subject.part != 0) return "--part";
     if (options->shared.log_path != NULL) return "--log";
-    return single_plan_option(&options->shared);
+    return options->shared.history_path != NULL ? "--history" : NULL;
 }
 
 static err_t check_tests(struct command_line *line)
@@ -99,6 +124,8 @@ static err_t check_options(struct test_options *options, size_t plans)
                        "expected a plan or --seeds, for example: ringside sim --seeds 1..1000");
     if (options->shared.subject.command != NULL && options->shared.bug != NULL)
         return err_set(ERR_INPUT, "--bug changes Ringside's own Raft; it does not affect --node");
+    if (options->debugger.is_wanted && plans > 1)
+        return err_set(ERR_INPUT, "--debug requires a single plan");
     if (options->runs_twice && !options->has_seeds)
         return err_set(ERR_INPUT, "--twice requires --seeds, for example --seeds 1..1");
     return test_options_check(options, plans);
@@ -195,6 +222,10 @@ int sim_main(int argc, char **argv)
           .flag = &options->no_shrink },
         { "no-blame", 0, NULL, "do not search a lab for the lines that lead to a failure",
           .flag = &options->skips_blame },
+        { "debug", 0, "[PEER@]TIME",
+          "run once without time limits, and attach delve or gdb to a node, or to one of the "
+          "course's tests, at TIME",
+          .parse = debug_parse, .context = &options->debugger },
         { .table = shared.row },
         { "tests", 0, "PATTERN",
           "with --course and --seeds, run the course's own tests that match PATTERN, such as 3B or "
@@ -210,6 +241,7 @@ int sim_main(int argc, char **argv)
     line.arguments = argv + first;
     line.argument_count = (size_t)(argc - first);
 
+    if (check_debugger(&line) != ERR_OK) return subcommand_fail("sim");
     if (line.should_merge && line.tests == NULL) return merge(&line);
     if (suite_begin(options) != ERR_OK) return subcommand_fail("sim");
     return line.tests != NULL ? run_tests(&line) : run_plans(&line);

@@ -178,7 +178,8 @@ static err_t find_paths(struct build *build, const char *cache)
     if (realpath(source->directory, build->directory) == NULL)
         return err_set(ERR_INPUT, "%s (expected a folder with Go code)", strerror(errno));
 
-    uint64_t hash = XXH64(build->directory, strlen(build->directory), source->is_untrusted);
+    uint64_t hash = XXH64(build->directory, strlen(build->directory),
+                          source->is_untrusted + 2u * source->is_for_debugger);
     snprintf(name, sizeof(name), "/%s-%016llx", source->kind, U(hash));
     join(build->program, real, name);
     join(build->stamp, build->program, ".stamp");
@@ -268,8 +269,9 @@ static err_t compile_if_changed(const struct build *build)
     join(output, build->module, "/node.out");
     if (access(job, F_OK) != 0) return ERR_OK;
 
-    const struct script script = { build->workspace,
-                                   .text = IN_MODULE "exec ../../builder compile" };
+    const struct script script = { build->workspace, IN_MODULE "exec ../../builder compile \"$@\"",
+                                   .arguments = { build->source->is_for_debugger ? "debug"
+                                                                                 : NULL } };
     err_t err =
         build->source->is_untrusted ? compile_in_sandbox(build) : run_step(&script, ERR_INPUT);
     if (err != ERR_OK) return err;

@@ -15,7 +15,8 @@
 struct go_source {
     const char *kind; /* a key of `kinds` in host/go/build/main.go */
     const char *directory;
-    bool is_untrusted; /* the compiler runs in the sandbox */
+    bool is_untrusted;    /* the compiler runs in the sandbox */
+    bool is_for_debugger; /* the program has debug information, and is not optimized */
 };
 
 /* Build the code, unless it is unchanged, and write the real path of the program. It needs no other

@@ -340,6 +340,7 @@ const struct region_config *region_config(const struct region *region)
 enum subject_kind region_subject(const struct region *region)
 {
     if (region->config.sends_packets) return SUBJECT_SERVER;
+    if (region->config.is_course) return SUBJECT_COURSE;
     return region->config.node_files[0] != '\0' ? SUBJECT_NODE : SUBJECT_OWN;
 }
 

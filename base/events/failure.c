@@ -41,6 +41,17 @@ bool failure_is_rule(enum failure_kind kind)
     return row_of(kind)->is_rule;
 }
 
+bool failure_is_unmet(enum failure_kind kind)
+{
+    return kind == FAILURE_UNMET_EXPECTATION || kind == FAILURE_TEST_FAILED;
+}
+
+const char *failure_banner(enum failure_kind kind)
+{
+    if (kind == FAILURE_TEST_FAILED) return "TEST FAILED";
+    return kind == FAILURE_UNMET_EXPECTATION ? "PLAN FAILED" : "UNSAFE";
+}
+
 bool failure_is_found_by_plan(enum failure_kind kind)
 {
     return kind == FAILURE_UNMET_EXPECTATION || kind == FAILURE_LINEARIZABILITY;

@@ -213,7 +213,7 @@ enum trait {
     X(UNSAFE, FAULT, MAIN, EQUAL, IS_MAJOR, "UNSAFE: {a.failure}[more? ({a.rule})]")               \
     X(PLAN_STEP, PLAN, MAIN, EQUAL, IS_MAJOR, "line {line}: *{command}*")                          \
     X(PLAN_FAILED, FAULT, MAIN, EQUAL, IS_MAJOR,                                                   \
-      "PLAN FAILED[extra? at line {extra}][why?: {command}]")                                      \
+      "[extra?PLAN FAILED at line {extra}|FAILED][why?: {command}]")                               \
     X(CALLED, PLAN, FILLER, EQUAL, IS_HIDDEN,                                                      \
       "client calls {operation}[more? (operation {extra})]")                                       \
     X(ANSWERED, PLAN, CONTEXT, EQUAL, IS_HIDDEN, "answers {operation}[more? (operation {extra})]") \

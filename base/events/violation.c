@@ -102,7 +102,7 @@ bool violation_names_operation(const struct violation *violation, uint32_t numbe
 struct trace_event violation_event(const struct violation *violation)
 {
     enum failure_kind kind = violation_kind(violation);
-    if (kind == FAILURE_UNMET_EXPECTATION) {
+    if (failure_is_unmet(kind)) {
         struct trace_event event = { .kind = TRACE_PLAN_FAILED, .extra = violation->line };
         trace_event_set_command(&event, violation->detail);
         return event;

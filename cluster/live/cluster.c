@@ -184,6 +184,7 @@ static err_t create_region(struct cluster *cluster)
         .seed = config->seed,
         .settings = config->settings,
         .sends_packets = subject_has(config->subject.kind, SENDS_PACKETS),
+        .is_course = subject_has(config->subject.kind, HAS_PARTS),
     };
     snprintf(region.name, sizeof(region.name), "%s", config->name);
     snprintf(region.bug, sizeof(region.bug), "%s", config->bug != NULL ? config->bug->name : "");

@@ -374,6 +374,7 @@ static err_t start_node(struct machine *machine, struct boot *boot)
                                    .net = machine_net(machine),
                                    .on_kill_point = reach_kill_point,
                                    .context = machine };
+    virtual_nodes_set_time(world->nodes, world->now_ns);
     err_t err = virtual_nodes_start(world->nodes, &config, boot->local_ns, boot->random);
 
     /* the node may be killed before it has another turn */
@@ -394,6 +395,7 @@ static uint64_t run_node_turn(struct machine *machine, uint64_t local_ns, uint64
     struct session_faults faults = { .disk_error = machine->disk_errno,
                                      .is_kill_pending = machine->crash_at == KILL_BEFORE_WRITE,
                                      .slow_disk = { machine->write_delay_ns, machine->slow_work } };
+    virtual_nodes_set_time(world->nodes, world->now_ns);
     uint64_t due_ns = virtual_nodes_turn(world->nodes, machine->id, local_ns, &faults);
     machine->depositions += was_leader && machine_status(machine).role != LEADER;
 

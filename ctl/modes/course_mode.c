@@ -5,9 +5,12 @@
 #include "base/control_character.h"
 #include "base/process/interrupt.h"
 #include "base/process/spawn.h"
+#include "base/raft/preset.h"
+#include "ctl/modes/course_feed.h"
+#include "ctl/modes/debug_run.h"
 #include "ctl/modes/failure_search.h"
+#include "ctl/runner/result_print.h"
 #include "ctl/subcommands.h"
-#include "host/process/panic_scanner.h"
 
 #include <errno.h>
 #include <fcntl.h>
@@ -20,7 +23,7 @@
 #include <unistd.h>
 #include <xxhash.h>
 
-enum { LOG_BYTES_MAX = 256 << 20, STOP_POLL_MS = 100 };
+enum { STOP_POLL_MS = 100 };
 
 struct course {
     json_t *list; /* from go_list_tests(); it owns the names */
@@ -34,13 +37,24 @@ struct course {
 struct test_run {
     const char *program, *name;
     uint64_t seed;
-    FILE *log;                     /* for the output, or NULL */
-    struct node_trial *trial;      /* or NULL */
-    struct warning_list *warnings; /* or NULL */
-    bool (*stopped)(void);         /* ends the process early */
+    const struct ignore_list *ignored;
+    bool (*stopped)(void); /* ends the process early */
+
+    /* Each of these may be NULL. */
+    FILE *log;                 /* for the timeline */
+    struct recorder *recorder; /* zeroed; it is opened when a peer starts */
+    const struct export_options *exports;
+    struct node_trial *trial;
+    const struct course_findings *suspect; /* the trial only follows the peers of its broken rule */
+    struct warning_list *warnings;
+    struct debugger *debugger;
 
     /* The rest is set by run_test(). */
+    pid_t pid;
+    int resume_fd; /* the test waits for the debugger until this is closed */
+    err_t recorder_err;
     struct violation violation; /* its reason is VIOLATION_NONE if the test has passed */
+    struct course_findings findings;
     uint64_t hash, virtual_ms;
     bool is_skipped;
 };
@@ -50,28 +64,70 @@ static struct test_run test_run_of(const struct suite *suite, const struct test 
 {
     const struct course *course = suite->context;
     return (struct test_run){ course->programs[test - course->tests], test->name, seed,
-                              .stopped = interrupt_has_arrived };
+                              &suite->options->shared.ignored, .stopped = interrupt_has_arrived };
 }
 
-_Noreturn static void exec_test(const struct test_run *run, int result_fd, int output_fd)
+/* host/go/testing/main.go defines the request. */
+static json_t *request_of(const struct test_run *run)
 {
     json_t *request = json_pack("{ss,sI,sb}", "test", basename(run->name), "seed",
                                 (json_int_t)run->seed, "keeps_files", run->log != NULL);
     struct trial_share share = node_trial_start(run->trial);
-    if (run->trial != NULL)
+    if (run->suspect != NULL) {
+        const struct violation *broken = &run->suspect->broken;
+        json_object_set_new(request, "witnesses", json_pack("[ii]", broken->peer, broken->other));
+        json_object_set_new(request, "until_ns", json_integer((json_int_t)run->suspect->broken_ns));
+    } else if (run->trial != NULL) {
         json_object_set_new(request, "trial",
                             json_pack("{sI,sI,sI}", "Preemptions", (json_int_t)share.preemptions,
                                       "Order", (json_int_t)share.order, "OrderAt",
                                       (json_int_t)share.order_ns));
+    }
 
-    setenv("RINGSIDE_TEST", json_dumps(request, JSON_COMPACT), 1);
+    if (run->debugger != NULL)
+        json_object_set_new(request, "debug_ns", json_integer((json_int_t)run->debugger->time_ns));
+    return request;
+}
+
+_Noreturn static void exec_test(const struct test_run *run, const int fds[3])
+{
+    setenv("RINGSIDE_TEST", json_dumps(request_of(run), JSON_COMPACT), 1);
     setenv("GOMAXPROCS", "1", 1);
+    if (run->debugger != NULL) debugger_allow();
 
-    dup2(result_fd, STDOUT_FILENO);
-    dup2(output_fd, STDERR_FILENO);
-    if (freopen("/dev/null", "r", stdin) != NULL) execl(run->program, run->program, NULL);
+    for (int i = 0; i < 3; i++) dup2(fds[i], i);
+    execl(run->program, run->program, NULL);
     perror(run->program);
     _exit(EXIT_FAILURE);
+}
+
+static struct recorder *open_recorder(void *context, uint32_t peers)
+{
+    struct test_run *run = context;
+    struct recording_header header = { .slots = peers,
+                                       .is_simulated = true,
+                                       .traits = RECORDS_COURSE,
+                                       .seed = run->seed,
+                                       .settings = preset_settings("lab") };
+    header.settings.voters = peers;
+    snprintf(header.name, sizeof(header.name), "%s", run->name);
+    if (run->recorder == NULL) return NULL;
+
+    run->recorder_err = recorder_open(run->recorder, &header, run->exports);
+    return run->recorder_err == ERR_OK ? run->recorder : NULL;
+}
+
+static void resume(struct test_run *run)
+{
+    if (run->resume_fd >= 0) close(run->resume_fd);
+    run->resume_fd = -1;
+}
+
+static void attach_debugger(void *context)
+{
+    struct test_run *run = context;
+    if (run->debugger != NULL && run->debugger->pid == 0) debugger_attach(run->debugger, run->pid);
+    resume(run);
 }
 
 /* Return 0 at the end of the output, or if the run is stopped. */
@@ -83,18 +139,11 @@ static ssize_t read_or_stop(const struct test_run *run, int fd, char *text, size
     return 0;
 }
 
-static void read_output(const struct test_run *run, int fd, struct panic_scanner *scanner)
+static void read_output(const struct test_run *run, int fd, struct course_feed *feed)
 {
-    FILE *log = run->log;
     char text[1 << 16];
-    size_t total = 0;
-    for (ssize_t length; (length = read_or_stop(run, fd, text, sizeof(text))) > 0;) {
-        panic_scanner_add(scanner, text, (size_t)length);
-        total += (size_t)length;
-        if (log != NULL && total <= LOG_BYTES_MAX) fwrite(text, 1, (size_t)length, log);
-    }
-
-    if (log != NULL && total > LOG_BYTES_MAX) fputs("\nringside: the rest is omitted\n", log);
+    for (ssize_t length; (length = read_or_stop(run, fd, text, sizeof(text))) > 0;)
+        course_feed_add(feed, text, (size_t)length);
 }
 
 /* `place` and `deadlock` may be "". They don't affect the failure's ID (FI1). */
@@ -130,6 +179,15 @@ static void unpack_preemptions(struct node_trial *trial, json_t *list)
     }
 }
 
+static void unpack_warnings(const struct test_run *run, json_t *list, bool are_notes)
+{
+    size_t i;
+    json_t *text;
+    json_array_foreach (list, i, text)
+        if (json_is_string(text) && run->warnings != NULL)
+            warning_list_quote(run->warnings, are_notes, json_string_value(text));
+}
+
 /* Return false if `result` is NULL or invalid. host/go/testing/main.go defines it. */
 static bool unpack_result(struct test_run *run, json_t *result)
 {
@@ -144,14 +202,12 @@ static bool unpack_result(struct test_run *run, json_t *result)
     run->hash = (uint64_t)hash;
     run->virtual_ms = (uint64_t)virtual_ms;
     run->is_skipped = is_skipped;
-    if (run->trial != NULL) unpack_preemptions(run->trial, json_object_get(result, "preemptions"));
+    if (run->trial != NULL && run->suspect == NULL)
+        unpack_preemptions(run->trial, json_object_get(result, "preemptions"));
     if (failure[0] != '\0') set_failure(run, place, failure, deadlock);
 
-    size_t i;
-    json_t *warnings = json_object_get(result, "warnings"), *warning;
-    json_array_foreach (warnings, i, warning)
-        if (json_is_string(warning) && run->warnings != NULL)
-            warning_list_quote(run->warnings, false, json_string_value(warning));
+    unpack_warnings(run, json_object_get(result, "warnings"), false);
+    unpack_warnings(run, json_object_get(result, "notes"), true);
     return true;
 }
 
@@ -161,32 +217,39 @@ static size_t read_block(void *buffer, size_t size, void *fd)
     return (size_t)read(*(int *)fd, buffer, size);
 }
 
-static err_t run_process(struct test_run *run, int result_fd)
+static err_t run_process(struct test_run *run, int result_fd, struct course_feed *feed)
 {
-    int output[2], status = 0;
-    if (pipe2(output, O_CLOEXEC) != 0) return err_set(ERR_SYSTEM, "pipe: %s", strerror(errno));
-    pid_t pid = process_fork();
-    if (pid == 0) exec_test(run, result_fd, output[1]);
-    err_t err = pid > 0 ? ERR_OK : err_set(ERR_SYSTEM, "fork: %s", strerror(errno));
+    int input[2], output[2], status = 0;
+    if (pipe2(input, O_CLOEXEC) != 0 || pipe2(output, O_CLOEXEC) != 0)
+        return err_set(ERR_SYSTEM, "pipe: %s", strerror(errno));
+    run->pid = process_fork();
+    if (run->pid == 0) exec_test(run, (int[3]){ input[0], result_fd, output[1] });
+    err_t err = run->pid > 0 ? ERR_OK : err_set(ERR_SYSTEM, "fork: %s", strerror(errno));
 
-    struct panic_scanner scanner = { 0 };
+    close(input[0]);
     close(output[1]);
-    read_output(run, output[0], &scanner);
+    run->resume_fd = input[1];
+    if (run->debugger == NULL) resume(run);
+    read_output(run, output[0], feed);
     close(output[0]);
+    resume(run);
+    run->findings = *course_feed_finish(feed);
     if (err != ERR_OK) return err;
 
     if (run->stopped()) {
-        process_kill(&pid);
+        process_kill(&run->pid);
         return interrupt_has_arrived() ? interrupt_check() : err_set(ERR_TIMEOUT, "out of time");
     }
-    TEMP_FAILURE_RETRY(waitpid(pid, &status, 0));
-    if (process_check_killer(run->name, status) != ERR_OK) return ERR_SYSTEM;
+    TEMP_FAILURE_RETRY(waitpid(run->pid, &status, 0));
+    if (run->debugger == NULL && process_check_killer(run->name, status) != ERR_OK)
+        return ERR_SYSTEM;
 
     lseek(result_fd, 0, SEEK_SET);
     json_t *result = json_load_callback(read_block, &result_fd, JSON_ALLOW_NUL, NULL);
     if (!unpack_result(run, result))
-        set_failure(run, "the process ended early",
-                    WIFSIGNALED(status) ? strsignal(WTERMSIG(status)) : scanner.reason, "");
+        set_failure(
+            run, "the process ended early",
+            WIFSIGNALED(status) ? strsignal(WTERMSIG(status)) : run->findings.scanner.reason, "");
     json_decref(result);
     return ERR_OK;
 }
@@ -197,7 +260,11 @@ static err_t run_test(struct test_run *run)
     int result_fd = memfd_create("result", MFD_CLOEXEC);
     if (result_fd < 0) return err_set(ERR_SYSTEM, "memfd_create: %s", strerror(errno));
 
-    err_t err = run_process(run, result_fd);
+    struct course_feed *feed = course_feed_open(
+        &(struct course_feed_config){ run->log, run->suspect != NULL ? run->trial : NULL,
+                                      run->ignored, open_recorder, attach_debugger, run });
+    err_t err = run_process(run, result_fd, feed);
+    course_feed_close(feed, &run->violation);
     close(result_fd);
     return err;
 }
@@ -217,6 +284,54 @@ static err_t run_test_twice(struct test_run *run)
 
 /* ---- the mode ---- */
 
+static bool has_broken_rule(const struct test_run *run)
+{
+    return run->findings.broken.reason != VIOLATION_NONE;
+}
+
+static void add_broken_rule(struct out *out, const struct course_findings *findings)
+{
+    out_add(out, "at ");
+    out_decimal(out, findings->broken_ns / NS_PER_MS, 1000);
+    out_add(out, " s, %s: %s", failure_name(violation_kind(&findings->broken)),
+            violation_describe(&findings->broken).text);
+}
+
+/* The tester decides. Only --strict lets a broken rule fail a test. */
+static void apply_strictness(const struct suite *suite, struct test_run *run)
+{
+    bool has_passed = run->violation.reason == VIOLATION_NONE;
+    if (has_passed && has_broken_rule(run) && suite->options->is_strict)
+        set_failure(run, "", "the tester is satisfied, but --strict allows no broken rule", "");
+}
+
+static void warn_of_broken_rule(const struct test_run *run)
+{
+    struct warning warning = { .runs = 1, .first_seed = run->seed };
+    snprintf(warning.id, sizeof(warning.id), "%s",
+             failure_name(violation_kind(&run->findings.broken)));
+
+    struct out out = { warning.text, sizeof(warning.text), 0 };
+    out_add(&out, "%s passes, but breaks a safety rule (peer 1 is `me` 0; --strict shows more): ",
+            run->name);
+    add_broken_rule(&out, &run->findings);
+    warning_list_add(run->warnings, &warning);
+}
+
+static struct run_result result_of(const struct test_run *run)
+{
+    struct run_result result = { .end = PLAN_DONE,
+                                 .hash = run->hash,
+                                 .coverage = run->findings.coverage,
+                                 .ignored = *run->ignored };
+    result.counts[COUNT_VIRTUAL_MS] = run->virtual_ms;
+    if (run->violation.reason != VIOLATION_NONE) run_result_set_unsafe(&result, &run->violation);
+
+    /* the tester does not say whether a failure concerns safety */
+    if (result.violation.reason == VIOLATION_TEST_FAILED) result.end = PLAN_UNMET;
+    return result;
+}
+
 static err_t run_job(const struct suite *suite, const struct job *job, struct tap *steps,
                      struct job_outcome *outcome)
 {
@@ -226,71 +341,153 @@ static err_t run_job(const struct suite *suite, const struct job *job, struct ta
     err_t err = suite->options->runs_twice ? run_test_twice(&run) : run_test(&run);
     if (err != ERR_OK) return err;
 
-    struct run_result *result = &outcome->result;
-    *result = (struct run_result){ .end = PLAN_DONE,
-                                   .hash = run.hash,
-                                   .ignored = suite->options->shared.ignored };
-    result->counts[COUNT_VIRTUAL_MS] = run.virtual_ms;
+    apply_strictness(suite, &run);
+    if (run.violation.reason == VIOLATION_NONE && has_broken_rule(&run)) warn_of_broken_rule(&run);
+    outcome->result = result_of(&run);
     outcome->is_skipped = run.is_skipped;
-    if (run.violation.reason != VIOLATION_NONE) run_result_set_unsafe(result, &run.violation);
-
-    /* the tester does not say whether a failure concerns safety */
-    if (result->violation.reason == VIOLATION_TEST_FAILED) result->end = PLAN_UNMET;
     return ERR_OK;
 }
 
-/* Run a failed test again, to keep its output. */
-static void save_log(struct test_run *run, const struct failed_seed *failure, struct tap *tap)
+/* Save the recording, and the files that the user has named. Return an error for the latter. */
+static err_t save_recording(const struct test_run *run, const struct failure_case *failure,
+                            const char *chosen, struct artifacts *files)
 {
-    char path[ARTIFACT_PATH_MAX];
-    run->log = artifact_open("test", ".log", path);
+    if (run->recorder->recording == NULL) return run->recorder_err;
+
+    recording_set_reproducer(run->recorder->recording, REPRODUCER_COMMAND, failure->command,
+                             strlen(failure->command));
+    recorder_save(run->recorder, chosen, files->recording);
+    return recorder_close(run->recorder, chosen);
+}
+
+/* Run a failed test again, to keep its timeline and its recording. */
+static err_t repeat(const struct suite *suite, const struct failure_case *failure,
+                    struct test_run *run, struct artifacts *files, struct tap *tap)
+{
+    const struct shared_options *options = &suite->options->shared;
+    const char *chosen = failure->is_first ? options->record_path : NULL;
+    struct recorder recorder = { 0 };
+    run->log = artifact_open_beside(options->record_path, "test", ".log", files->logs);
+    run->recorder = &recorder;
+    run->exports = failure->is_first ? &options->exports : NULL;
+
     err_t err = run_test(run);
-    bool has_failed = run->violation.reason != VIOLATION_NONE;
-    if (run->log != NULL) {
-        if (has_failed) fprintf(run->log, "FAIL: %s\n", violation_describe(&run->violation).text);
-        artifact_close(run->log, path);
+    if (run->log != NULL) artifact_close(run->log, files->logs);
+    if (err != ERR_OK) {
+        recording_free(recorder_take_recording(&recorder));
+        tap_comment(tap, "output: %s", err_context());
+        return ERR_OK;
     }
 
-    bool repeats = failure_id_equals(failure_id_of(&run->violation), failure->id.text);
-    if (err == ERR_OK && !repeats && failure->kind == FAILURE_TEST_FAILED)
+    apply_strictness(suite, run);
+    bool repeats = failure_id_equals(failure_id_of(&run->violation), failure->failed->id.text);
+    if (!repeats && failure->failed->kind == FAILURE_TEST_FAILED)
         tap_comment(tap, "the test %s when it runs again, so it is not deterministic",
-                    has_failed ? "fails differently" : "passes");
-    tap_comment(tap, "output: %s", err == ERR_OK ? path : err_context());
+                    run->violation.reason != VIOLATION_NONE ? "fails differently" : "passes");
+    if (run->findings.peers == 0 && failure->is_first && single_plan_option(options) != NULL)
+        tap_comment(tap, "%s: nothing was recorded, because no Raft was followed",
+                    single_plan_option(options));
+
+    tap_comment(tap, "output: %s", files->logs);
+    return save_recording(run, failure, chosen, files);
+}
+
+static bool is_same_failure(const struct violation *a, const struct violation *b)
+{
+    return a->reason != VIOLATION_NONE &&
+           failure_id_equals(failure_id_of(a), failure_id_of(b).text);
+}
+
+static struct test_run trial_of(const struct test_run *failed, struct node_trial *trial)
+{
+    return (struct test_run){ failed->program, failed->name,    failed->seed,
+                              failed->ignored, failed->stopped, .trial = trial };
 }
 
 static bool test_fails(void *context, struct node_trial *trial)
 {
     const struct test_run *failed = context;
-    struct test_run run = { failed->program, failed->name, failed->seed, .trial = trial,
-                            .stopped = failed->stopped };
-    if (run_test(&run) != ERR_OK || run.violation.reason == VIOLATION_NONE) return false;
-    return failure_id_equals(failure_id_of(&run.violation), failure_id_of(&failed->violation).text);
+    struct test_run run = trial_of(failed, trial);
+    return run_test(&run) == ERR_OK && is_same_failure(&run.violation, &failed->violation);
+}
+
+static bool rule_breaks(void *context, struct node_trial *trial)
+{
+    const struct test_run *failed = context;
+    struct test_run run = trial_of(failed, trial);
+    run.suspect = &failed->findings;
+    return run_test(&run) == ERR_OK &&
+           is_same_failure(&run.findings.broken, &failed->findings.broken);
+}
+
+/* Name the lines that have broken the rule, and the preemption that the test's failure needs. */
+static void print_blame(const struct suite *suite, struct test_run *run, struct tap *tap)
+{
+    run->stopped = search_begin_blame(suite->until_ns, tap);
+    struct blame lines = { 0 };
+    if (has_broken_rule(run))
+        lines = blame_find(&(struct failed_run){ &run->findings.broken, rule_breaks, run,
+                                                 .skips_preemptions = true, run->stopped });
+
+    struct blame blame = blame_find(
+        &(struct failed_run){ &run->violation, test_fails, run, .stopped = run->stopped });
+    tap_progress(tap, NULL);
+    blame_print(&lines, tap);
+    search_end_blame(&blame, tap);
 }
 
 static err_t explain(const struct suite *suite, const struct failure_case *failure, struct tap *tap)
 {
     const struct failed_seed *failed = failure->failed;
     struct test_run run = test_run_of(suite, failure->test, failed->seed);
+    struct artifacts files = { 0 };
+    err_t err = ERR_OK;
     failed_seed_print(failed, tap);
     if (failed->kind != FAILURE_SIMULATOR_HUNG && !interrupt_has_arrived())
-        save_log(&run, failed, tap);
+        err = repeat(suite, failure, &run, &files, tap);
+    if (err != ERR_OK) return err;
 
-    if (run.violation.reason != VIOLATION_NONE && !suite->options->skips_blame) {
-        run.stopped = search_begin_blame(suite->until_ns, tap);
-        struct blame blame = blame_find(
-            &(struct failed_run){ &run.violation, test_fails, &run, .stopped = run.stopped });
-        search_end_blame(&blame, tap);
+    if (has_broken_rule(&run)) {
+        char text[2 * VIOLATION_TEXT];
+        add_broken_rule(&(struct out){ text, sizeof(text), 0 }, &run.findings);
+        tap_labeled(tap, TAP_RED, "first broken rule", "%s", text);
+    }
+    if (run.violation.reason != VIOLATION_NONE && !suite->options->skips_blame)
+        print_blame(suite, &run, tap);
+
+    uint64_t stop_ns = has_broken_rule(&run) ? run.findings.broken_ns : run.virtual_ms * NS_PER_MS;
+    tap_labeled(tap, TAP_BOLD, "to run it again", "%s", failure->command);
+    debug_print_command(failure->command, PEER_NONE, stop_ns, tap);
+    result_print_recording(&files, tap);
+    return ERR_OK;
+}
+
+/* The timeline goes to the terminal while the test runs. */
+static int debug(const struct suite *suite)
+{
+    const struct course *course = suite->context;
+    if (course->count > 1) {
+        err_set(ERR_INPUT, "--debug requires a single test, such as %s", course->tests->name);
+        return subcommand_fail("sim");
     }
 
-    tap_labeled(tap, TAP_BOLD, "to run it again", "%s", failure->command);
-    return ERR_OK;
+    struct debugger debugger = suite->options->debugger;
+    struct test_run run = test_run_of(suite, course->tests, suite->options->from);
+    run.debugger = &debugger;
+    run.log = stderr;
+    if (run_test(&run) != ERR_OK) return subcommand_fail("sim");
+
+    apply_strictness(suite, &run);
+    struct run_result result = result_of(&run);
+    return debug_end(&debugger, &result);
 }
 
 /* ---- building ---- */
 
-static err_t build_tests(struct course *course, const char *directory, const char *pattern)
+static err_t build_tests(struct course *course, const struct shared_options *options,
+                         const char *pattern)
 {
-    err_t err = go_list_tests(directory, pattern, &course->list);
+    err_t err = go_list_tests(options->subject.source, pattern, &course->list);
     if (err != ERR_OK) return err;
 
     course->count = json_array_size(course->list);
@@ -299,7 +496,7 @@ static err_t build_tests(struct course *course, const char *directory, const cha
 
     const char *built = "";
     for (size_t i = 0; i < course->count && err == ERR_OK; i++) {
-        struct go_source source = { .kind = "tests" };
+        struct go_source source = { .kind = "tests", .is_for_debugger = options->is_for_debugger };
         CHECK(json_unpack(json_array_get(course->list, i), "{ss,ss}", "name",
                           &course->tests[i].name, "folder", &source.directory) == 0);
 
@@ -317,10 +514,13 @@ int course_mode_run(const struct test_options *options, const char *pattern)
     struct suite suite = { "sim", options, &mode, .context = &course };
     const char *directory = options->shared.subject.source;
 
-    err_t err = build_tests(&course, directory, pattern);
+    err_t err = build_tests(&course, &options->shared, pattern);
     if (err != ERR_OK) err_prefix(err, "--course %s", directory);
-    int code =
-        err == ERR_OK ? suite_run(&suite, course.tests, course.count) : subcommand_fail("sim");
+
+    int code;
+    if (err != ERR_OK) code = subcommand_fail("sim");
+    else if (options->debugger.is_wanted) code = debug(&suite);
+    else code = suite_run(&suite, course.tests, course.count);
 
     json_decref(course.list);
     free(course.tests);

@@ -1,7 +1,7 @@
 /* ctl/modes/course_mode.h - runs the course's own Go tests with a range of seeds (sim --tests).
- * Owns   the process of each run, its verdict, and the log of a failure.
+ * Owns   the process of each run, its verdict, and the files of a failure.
  * Leaves finding and building the tests to host/go_build.h, virtual time to host/go/testing,
- *        and the jobs to ctl/runner/suite.h.
+ *        the output to ctl/modes/course_feed.h, and the jobs to ctl/runner/suite.h.
  * Always (OT1) a run depends only on its test and its seed, not on the other selected tests. */
 #ifndef CTL_MODES_COURSE_MODE_H
 #define CTL_MODES_COURSE_MODE_H

@@ -3,6 +3,7 @@
 #include "ctl/modes/sim_mode.h"
 
 #include "base/process/interrupt.h"
+#include "ctl/modes/debug_run.h"
 #include "ctl/modes/failure_search.h"
 #include "ctl/modes/sim_record.h"
 #include "ctl/modes/twice.h"
@@ -85,7 +86,21 @@ static void print_failure(const struct suite *suite, const struct plan *plan,
 {
     if (!tap->is_brief) print_harm(suite->options->shared.bug, harm, tap);
     if (result->end != PLAN_DONE) result_print_failure("failed", result, tap);
+    result_print_size(suite->options->shared.subject.kind, plan, tap);
     print_blame(suite, plan, result, tap);
+}
+
+/* Stop the peer that has broken a rule before its last turn. Other failures have no such moment. */
+static void print_debug_command(const struct suite *suite, const char *command,
+                                const struct run_result *result, struct tap *tap)
+{
+    const struct violation *violation = &result->violation;
+    uint32_t peer = violation->second.self != PEER_NONE ? violation->second.self : violation->peer;
+    if (suite->nodes == NULL || result->end == PLAN_DONE) return;
+
+    if (peer != PEER_NONE && result->end == PLAN_UNSAFE)
+        debug_print_command(command, peer, result->end_ns, tap);
+    else debug_print_command(command, 1, 0, tap);
 }
 
 static void print_recordings(const struct artifacts *artifacts, const struct recorded_harm *harm,
@@ -156,6 +171,11 @@ static void print_smallest(const struct suite *suite, const struct sim_recording
     print_failure(suite, &trial->plan, &trial->result, &smallest->harm, tap);
 
     if (tap->is_brief) search_print_smallest(recording->options, trial->text, smallest->path, tap);
+    char command[4 * PATH_MAX];
+    struct out out = { command, sizeof(command), 0 };
+    out_add(&out, "ringside sim%s ", rerun_options_text(recording->options));
+    out_shell_word(&out, smallest->path);
+    print_debug_command(suite, command, &trial->result, tap);
     print_recordings(&smallest->files, &smallest->harm, tap);
 }
 
@@ -261,6 +281,7 @@ static err_t explain_run(const struct suite *suite, const struct failure_case *f
         print_smaller_plan(suite, &trial, tap);
         trial_free(&trial);
     }
+    print_debug_command(suite, failure->command, &failure->outcome->result, tap);
     print_recordings(&failure->outcome->artifacts, harm, tap);
 
     if (options->shrink && begin_shrinking(suite, failure, &trial)) {
@@ -323,7 +344,9 @@ static err_t record_seed(const struct suite *suite, const struct failure_case *f
     snprintf(label, sizeof(label), "seed %llu", U(failure->failed->seed));
     if (repeats) result_print_failure(label, &trial->result, tap);
     else failed_seed_print(failure->failed, tap);
+    result_print_size(suite->options->shared.subject.kind, &trial->plan, tap);
     if (repeats) print_blame(suite, &trial->plan, &trial->result, tap);
+    print_debug_command(suite, failure->command, &trial->result, tap);
     result_print_recording(&artifacts, tap);
     return ERR_OK;
 }
@@ -369,6 +392,27 @@ static err_t explain_seed(const struct suite *suite, const struct failure_case *
     return err;
 }
 
+/* Run the only plan, or the only seed, and end the nodes. */
+static int debug(const struct suite *suite, const struct plan_files *files)
+{
+    const struct test_options *options = suite->options;
+    const struct test test = { .plan = files->count > 0 ? files->plans : NULL };
+    struct debugger debugger = options->debugger;
+    struct runner_config config = config_of(suite);
+    struct trial trial;
+
+    config.is_fresh = true;
+    virtual_nodes_set_debugger(suite->nodes, &debugger);
+    uint64_t seed = options->has_seeds || test.plan == NULL ? options->from : test.plan->seed;
+    trial_run(&config, suite_plan_text(suite, &test, seed), &trial);
+    virtual_nodes_begin(suite->nodes, true);
+    virtual_nodes_set_debugger(suite->nodes, NULL);
+
+    int code = debug_end(&debugger, &trial.result);
+    trial_free(&trial);
+    return code;
+}
+
 int sim_mode_run(const struct test_options *options, struct virtual_nodes *nodes,
                  const struct plan_files *files)
 {
@@ -379,5 +423,5 @@ int sim_mode_run(const struct test_options *options, struct virtual_nodes *nodes
                            .nodes = nodes };
 
     if (nodes != NULL && files->count == 0) suite.traits = runner_probe(nodes);
-    return suite_run_plans(&suite, files);
+    return options->debugger.is_wanted ? debug(&suite, files) : suite_run_plans(&suite, files);
 }

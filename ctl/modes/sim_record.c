@@ -24,12 +24,15 @@ struct output {
     err_t err;
 };
 
-static struct recording_header recording_head_of(const struct plan *plan, const struct bug *bug)
+static struct recording_header recording_head_of(const struct plan *plan,
+                                                 const struct shared_options *options)
 {
+    const struct bug *bug = options->bug;
     struct recording_header head = { .slots = plan->peers,
                                      .seed = plan->seed,
                                      .name = "simulated",
                                      .is_simulated = true,
+                                     .traits = recording_traits_of(options->subject.kind),
                                      .settings = plan->settings };
     head.settings.voters = settings_voters(&plan->settings, plan->peers);
     if (bug != NULL) snprintf(head.bug, sizeof(head.bug), "%s", bug->name);
@@ -118,7 +121,7 @@ static err_t open_recorder(struct output *output, const struct sim_recording *re
                            const struct plan *plan, const char *path,
                            const struct export_options *exports)
 {
-    struct recording_header head = recording_head_of(plan, recording->options->bug);
+    struct recording_header head = recording_head_of(plan, recording->options);
     err_t err = recorder_open(&output->recorder, &head, exports);
     if (err != ERR_OK) return err;
 

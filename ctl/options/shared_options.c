@@ -148,7 +148,8 @@ struct go_source shared_options_go_source(const struct shared_options *options)
 {
     const struct subject *subject = &options->subject;
     if (!subject_has(subject->kind, IS_BUILT)) return (struct go_source){ 0 };
-    return (struct go_source){ subject_rows[subject->kind].go_kind, .directory = subject->source };
+    return (struct go_source){ subject_rows[subject->kind].go_kind, .directory = subject->source,
+                               .is_for_debugger = options->is_for_debugger };
 }
 
 char *shared_options_go_command(const struct shared_options *options, const char *program)

@@ -23,6 +23,7 @@ struct shared_options {
     struct export_options exports;
     const struct bug *bug; /* NULL for correct Raft */
     struct subject subject;
+    bool is_for_debugger;       /* Go code is built for --debug */
     unsigned chosen_kinds;      /* a bit for each enum subject_kind that an option has selected */
     struct ignore_list ignored; /* only for run and sim */
 };

@@ -5,6 +5,7 @@
 
 #include "ctl/options/shared_options.h"
 #include "ctl/runner/summary.h"
+#include "host/process/debugger.h"
 
 struct test_options {
     struct shared_options shared;
@@ -27,6 +28,7 @@ struct test_options {
 
     /* ---- only `sim` ---- */
     bool runs_twice, shrink, no_shrink, skips_blame;
+    struct debugger debugger; /* --debug */
 };
 
 /* Return the defaults, with one worker for each CPU. */

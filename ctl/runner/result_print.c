@@ -156,6 +156,13 @@ void result_print_failure(const char *label, const struct run_result *result, st
         tap_comment(tap, "  %.*s", (int)(end - details), details);
 }
 
+void result_print_size(enum subject_kind subject, const struct plan *plan, struct tap *tap)
+{
+    if (subject_has(subject, HAS_PARTS) && plan->peers == 4)
+        tap_comment(tap, "this plan has four peers; the course's tests never use four, so they may "
+                         "not show this failure");
+}
+
 /* ---- files ---- */
 
 void result_print_logs(const struct artifacts *artifacts, struct tap *tap)

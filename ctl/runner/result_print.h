@@ -9,6 +9,9 @@
 #include "fault/plan/run_result.h"
 #include "node/bugs/bug.h"
 
+#define COURSE_NUMBERS                                                                             \
+    "Ringside counts from 1: its peer 1, or n1, is `me` 0 in your code and the course's tests"
+
 struct result_report {
     const struct plan *plan;
     const struct bug *bug; /* may be NULL */
@@ -33,5 +36,7 @@ void result_print_ignored(const struct ignore_list *ignored, uint64_t runs, stru
 void result_print_logs(const struct artifacts *artifacts, struct tap *tap);
 /* Print the command that opens the recording, if there is one. */
 void result_print_recording(const struct artifacts *artifacts, struct tap *tap);
+/* Say if a lab has failed in a cluster of a size that the course never tests. */
+void result_print_size(enum subject_kind subject, const struct plan *plan, struct tap *tap);
 
 #endif

@@ -5,6 +5,7 @@
 #include "ctl/runner/job_loop.h"
 #include "ctl/runner/junit.h"
 #include "ctl/runner/report.h"
+#include "ctl/runner/result_print.h"
 #include "ctl/runner/summary_json.h"
 #include "ctl/subcommands.h"
 #include "fault/random/random_plan.h"
@@ -132,6 +133,7 @@ static void name_command(const struct suite *suite, const struct test *test,
     struct out out = { command, sizeof(command), 0 };
     out_add(&out, "ringside %s%s", suite->subcommand, rerun_options_text(&options->shared));
     if (options->runs_twice) out_add(&out, " --twice");
+    if (options->is_strict && suite->mode->is_foreign) out_add(&out, " --strict");
     if (options->has_seed) out_add(&out, " --seed %llu", U(options->seed));
     if (test->plan != NULL) add_plan_path(&out, suite, test);
 
@@ -154,6 +156,9 @@ static err_t explain_failures(struct suite_run *run, const struct test *test,
     const struct suite *suite = run->suite;
     bool lists_all = suite->options->continues_after_failure && suite->options->has_seeds;
     size_t count = lists_all ? list->distinct_count : MIN_OF(list->distinct_count, 1u);
+
+    bool is_course = subject_has(suite->options->shared.subject.kind, HAS_PARTS);
+    if (is_course && count > 0 && !run->has_explained) tap_comment(&run->tap, COURSE_NUMBERS);
 
     err_t err = ERR_OK;
     for (size_t i = 0; i < count && err == ERR_OK; i++) {

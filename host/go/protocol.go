@@ -82,6 +82,7 @@ type Config struct {
 type Conn struct {
 	Config
 	init   Message
+	output io.Writer
 	warned map[string]bool
 
 	features Body
@@ -95,7 +96,16 @@ func newConn(init Message) *Conn {
 		config.Voters = config.Nodes
 	}
 	sched.TempFolder = config.Dir + "/ringside-tmp"
-	return &Conn{Config: config, init: init, warned: map[string]bool{}}
+	return &Conn{Config: config, init: init, output: stdout, warned: map[string]bool{}}
+}
+
+// NewReporter is for a peer that Ringside does not drive, as in the course's tests. Each line is one call of Write.
+func NewReporter(name string, output io.Writer, isTrial bool) *Conn {
+	c := &Conn{Config: Config{Name: name}, output: output}
+	if isTrial {
+		c.init.Ringside.Trial = new(trial)
+	}
+	return c
 }
 
 // Warnings are sent after each start.
@@ -121,7 +131,7 @@ func (c *Conn) warn(text string) {
 
 // Write writes a message. It leaves the process at the end of the turn, or at Flush.
 func (c *Conn) Write(dest string, body Body) {
-	ExitOn(json.NewEncoder(stdout).Encode(struct {
+	ExitOn(json.NewEncoder(c.output).Encode(struct {
 		Src  string `json:"src"`
 		Dest string `json:"dest"`
 		Body Body   `json:"body"`

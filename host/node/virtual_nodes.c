@@ -49,7 +49,9 @@ struct virtual_nodes {
     size_t error_bytes;   /* number of bytes from stderr that were logged in this turn */
     uint64_t now_ms;
     struct node_traits traits;
-    struct node_trial *trial; /* or NULL */
+    struct node_trial *trial;  /* or NULL */
+    struct debugger *debugger; /* or NULL */
+    uint64_t cluster_ns;
     struct violation problem; /* its reason is VIOLATION_NONE if there is none */
     struct node node[PEER_MAX + 1];
 };
@@ -145,6 +147,16 @@ void virtual_nodes_log(struct virtual_nodes *nodes, FILE *file, bool errors)
     if (nodes->log != NULL) fclose(nodes->log);
     nodes->log = file != NULL ? bounded_log_open(file, LOG_PART_BYTES) : NULL;
     nodes->logs_errors = errors;
+}
+
+void virtual_nodes_set_debugger(struct virtual_nodes *nodes, struct debugger *debugger)
+{
+    nodes->debugger = debugger;
+}
+
+void virtual_nodes_set_time(struct virtual_nodes *nodes, uint64_t cluster_ns)
+{
+    nodes->cluster_ns = cluster_ns;
 }
 
 void virtual_nodes_set_trial(struct virtual_nodes *nodes, struct node_trial *trial)
@@ -353,7 +365,7 @@ static void serve_node(struct node *node, struct wait *wait)
     enum child_event event = child_read(session->child, &line, &length);
     if (event == CHILD_NOTHING) {
         if (wait->has_file_call) session_on_file_call(session);
-        if (is_working(node) && is_hanging(session->child, wait))
+        if (is_working(node) && is_hanging(session->child, wait) && node->nodes->debugger == NULL)
             session_on_hang(session, "did not end its turn with `idle` within 10 s");
         return;
     }
@@ -362,6 +374,27 @@ static void serve_node(struct node *node, struct wait *wait)
     session_on_output(session, event, line, length);
     node->written += MAX_OF(length, (size_t)LINE_BYTES);
     if (node->written > TURN_BYTES) fail(node, "keeps writing instead of sending `idle`");
+}
+
+/* Attach the debugger if it is due. A new process first gets the time to start. */
+static void offer_to_debugger(struct node *node)
+{
+    enum { POLL_NS = 10 * NS_PER_MS };
+    struct debugger *debugger = node->nodes->debugger;
+    if (debugger == NULL || debugger->pid != 0 || debugger->peer != node->id) return;
+    if (node->nodes->cluster_ns < debugger->time_ns) return;
+
+    struct node_child *child = node->session.child;
+    uint64_t cpu_ns;
+    for (bool is_busy = true; is_busy && node->session.end == SESSION_RUNNING;) {
+        is_busy = child_is_running(child, &cpu_ns);
+        child_read_stderr(child);
+        if (!child_wait(child, real_now_ns() + POLL_NS)) continue;
+
+        session_on_file_call(&node->session);
+        is_busy = true;
+    }
+    debugger_attach(debugger, child_pid(child));
 }
 
 /* Give the node its next line. Return false if none is due. */
@@ -373,6 +406,7 @@ static bool begin_turn(struct node *node)
     free(node->input);
     node->input = input;
     node->written = node->nodes->error_bytes = 0;
+    offer_to_debugger(node);
     log_line(node, "reads ", input, strlen(input));
     child_write(node->session.child, input, strlen(input));
     return true;
@@ -441,6 +475,7 @@ err_t virtual_nodes_start(struct virtual_nodes *nodes, const struct session_peer
                    .directory = directory,
                    .keep = { nodes->files.janitor.fd },
                    .stops_file_calls = true,
+                   .allows_debugger = nodes->debugger != NULL,
                    .on_stderr = log_errors,
                    .context = node },
         .disk = { .id = disk_id(nodes, id),

@@ -15,6 +15,7 @@
 #include "base/text.h"
 #include "host/node/node_warnings.h"
 #include "host/node/session.h"
+#include "host/process/debugger.h"
 #include <stdio.h>
 
 struct virtual_nodes;
@@ -35,6 +36,10 @@ void virtual_nodes_begin(struct virtual_nodes *nodes, bool is_fresh);
  * `errors` is true, it also receives the nodes' stderr. Only the first and the last 4 MiB
  * are kept. Pass NULL to complete the log. */
 void virtual_nodes_log(struct virtual_nodes *nodes, FILE *file, bool errors);
+/* Attach `debugger` in the next run, which must be fresh, and give turns no time limit. */
+void virtual_nodes_set_debugger(struct virtual_nodes *nodes, struct debugger *debugger);
+/* Tell the debugger the cluster time, which may differ from the clocks of the nodes. */
+void virtual_nodes_set_time(struct virtual_nodes *nodes, uint64_t cluster_ns);
 /* Make the next run a trial. Pass NULL after that run. */
 void virtual_nodes_set_trial(struct virtual_nodes *nodes, struct node_trial *trial);
 /* Add the warnings of all runs so far. */

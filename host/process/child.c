@@ -5,6 +5,7 @@
 #include "base/process/process_stat.h"
 #include "host/disk/file_calls.h"
 #include "host/node/protocol.h"
+#include "host/process/debugger.h"
 #include "host/process/reaper.h"
 
 #include <errno.h>
@@ -88,6 +89,7 @@ _Noreturn static void exec_program(const struct child_config *config, const int 
     pid_t self = getpid();
     if (write(ends[1], &self, sizeof(self)) != sizeof(self)) _exit(0);
     if (socket >= 0) file_calls_install(socket);
+    if (config->allows_debugger) debugger_allow();
     /* duplicate the descriptor first, because dup2(0, 0) would keep O_CLOEXEC */
     for (int i = 0; i < 3; i++) {
         int fd = fcntl(ends[i], F_DUPFD, 10 + i);
@@ -441,6 +443,19 @@ bool child_is_running(const struct node_child *child, uint64_t *cpu_ns)
     process_stat_each_descendant(child->reaper, add_process, &activity);
     *cpu_ns = activity.cpu_ns;
     return activity.is_running;
+}
+
+static void find_program(void *pid, const struct process_stat *process)
+{
+    bool is_shell = strcmp(process->name, "sh") == 0 || strcmp(process->name, "bash") == 0;
+    if (*(pid_t *)pid == 0 && !is_shell) *(pid_t *)pid = process->pid;
+}
+
+pid_t child_pid(const struct node_child *child)
+{
+    pid_t pid = 0;
+    process_stat_each_descendant(child->reaper, find_program, &pid);
+    return pid;
 }
 
 /* ---- shutdown ---- */

@@ -34,6 +34,7 @@ struct child_config {
     bool joins_group;
     /* true if the caller answers the program's file operations (see child_listener()) */
     bool stops_file_calls;
+    bool allows_debugger;
     /* Descriptors that stay open until all processes of the program have exited. Unused elements
      * are 0. */
     int keep[2];
@@ -86,6 +87,8 @@ void child_log(struct node_child *child, const char *format, ...)
 /* Return true if a process of the program is running, runnable or waiting for disk I/O.
  * `cpu_ns` is the CPU time that they have used. */
 bool child_is_running(const struct node_child *child, uint64_t *cpu_ns);
+/* Return the first process of the program that is not a shell, or 0. */
+pid_t child_pid(const struct node_child *child);
 /* Return why the program exited, for example "exited with code 1: NameError: ...". */
 const char *child_exit_reason(const struct node_child *child);
 /* Return the part of that text which distinguishes this exit from others. */

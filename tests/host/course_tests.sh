@@ -87,7 +87,7 @@ END
     sed -i '/go rf.apply(/d' lab/raft1/raft.go
     echo 'an unfinished lab' >>lab/kvraft/server.go
     exits 2 tests Commit --seeds 1
-    says 'raft1/TestCommit: config.go:58 (from test_test.go:6): command 1 is not applied'
+    says 'raft1/TestCommit: config.go:91 (from test_test.go:10): command 1 is not applied'
     refuses 'compiler error: kvraft/server.go' tests Good --seeds 1
 }
 
@@ -125,6 +125,7 @@ processes() {
     echo 'package main; func main() { InitDaemon(unfinished) }' >lab/src/main/kvraft1d.go
     exits 0 tests Persist --seeds 1..4 --twice
     never_says warning
+    says 'note: .* was not found in its usual form, so the safety rules are not checked'
 
     # A kill loses them.
     lab_of_2026 -e 's/rf.persister.Save(state.Bytes(), rf.snapshot)/disks[rf.me] = state.Bytes()/' \
@@ -140,17 +141,72 @@ processes() {
     says 'expected main/raft1d.go'
 }
 
+plant() { sed -i -f "$root/tests/course/$1.sed" lab/raft/raft.go; }
+
+# fail_late STATEMENT: TestCommitAfterCuts ends with it.
+fail_late() { sed -i "\$s/}/$1 }/" lab/raft/test_test.go; }
+
+rules() {
+    exits 0 tests AfterCuts --seeds 1..8 --strict
+    never_says 'must report\|note:'
+
+    # The tester does not notice a lost vote.
+    plant bugs/forget-vote
+    exits 0 tests AfterCuts --seeds 1
+    says 'warning: raft/TestCommitAfterCuts passes, but breaks a safety rule .* one-vote: peer . voted'
+    exits 0 tests AfterCuts --seeds 1 --strict --ignore one-vote --ignore store-first
+    exits 2 tests AfterCuts --seeds 1 --strict
+    says 'first broken rule: at [0-9.]* s, one-vote'
+    says "last changed its vote at raft.go:"
+
+    new_lab
+    sed -i 's/^\tvotes := 1$/&; rf.lead()/' lab/raft/raft.go
+    fail_late 't.Fatal("on purpose")'
+    exits 2 tests AfterCuts --seeds 1
+    says 'first broken rule: .* election-safety: peer .* became leader'
+    says "last changed its role at raft.go:$(grep -n 'rf.role = leader' lab/raft/raft.go | cut -d: -f1), called by"
+}
+
+recording() {
+    sed -i 's|^\t"bytes"|&; "log"|; s|^\trf.role = leader|&; log.Printf("me %d leads", rf.me); print("\\x00ringside unfinished")|' lab/raft/raft.go
+    fail_late 't.Fatal("on purpose")'
+    exits 2 tests AfterCuts --seeds 2 --no-blame --record a.rec --html a.html --lanes lanes
+    says 'its peer 1, or n1, is `me` 0'
+    never_says 'broken rule'
+    for text in 'peer 1 is me 0' 'Test failed' 'on purpose'; do grep -q "$text" a.html || fail "the page lacks '$text'"; done
+
+    cp "$(sed -n 's/^# output: //p' out)" out
+    says '^ *0\.[0-9]*  2020/09/1. ..:..:40 me . leads'
+    for text in 'tester: isolate [123]$' 'tester: heal cuts' 'tester: kill 2 (me 1)' 'peer 2 (me 1) starts in term' \
+        'FAIL: .*on purpose'; do says "^ *[0-9.]*  -- $text"; done
+    awk 'NR > 1 { print $1 }' out | sort -c -n || fail 'the time goes back'
+    [ "$(grep -c 'leads$' out)" = "$(grep -c 'becomes leader' out)" ] || fail 'the rehearsal has printed'
+
+    exits 0 ringside play a.rec --dump events
+    for text in 'TEST FAILED' 'peer 1 is me 0'; do says "$text"; done
+    for text in 'vote? term 1' 'append 1, term 1' 'the link is cut' 'takes a snapshot' 'action: restart 2'; do
+        grep -q "$text" lanes || fail "the lanes lack '$text'"
+    done
+}
+
+numbers() {
+    sed -i 's|^\trf.Term++|&; if len(rf.peers) == 4 { panic("four") }|' lab/raft/raft.go
+    printf 'cluster 4\nwait 2s\n' >four.plan
+    exits 3 ringside sim --course lab --no-blame four.plan
+    for text in 'its peer 1, or n1, is `me` 0' 'never use four'; do says "$text"; done
+}
+
 errors() {
     refuses 'no test matches "9Z" .*raft/TestCommit' tests 9Z --seeds 1
     refuses 'invalid --tests' tests '(' --seeds 1
     refuses 'requires --course and --seeds' tests Commit
     refuses 'requires --course and --seeds' ringside sim --tests Commit --seeds 1
-    for argument in a.plan --show --shrink --part=A --log=- --record=a.rec --html=a.html --node=true; do
+    for argument in a.plan --show --shrink --part=A --log=- --history=a --node=true; do
         refuses 'combined' tests Commit --seeds 1 $argument
     done
     rm lab/*/*_test.go
     refuses 'there are no tests' tests . --seeds 1
 }
 
-[ $# -gt 0 ] || set -- correct failures replay layout selection processes errors
+[ $# -gt 0 ] || set -- correct failures replay layout selection processes rules recording numbers errors
 run_tests new_lab "$@"

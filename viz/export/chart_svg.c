@@ -206,10 +206,11 @@ static void put_paragraph(FILE *file, const char *attributes, const char *text, 
 static int put_heading(FILE *file, const struct chart *chart, int width)
 {
     enum failure_kind kind = violation_kind(&chart->violation);
-    char verdict[256] = "PLAN FAILED";
+    char verdict[256];
     int y = 0;
     if (chart->title[0] == '\0') return 0;
-    if (kind != FAILURE_UNMET_EXPECTATION)
+    if (failure_is_unmet(kind)) snprintf(verdict, sizeof(verdict), "%s", failure_banner(kind));
+    else
         snprintf(verdict, sizeof(verdict), "UNSAFE: %s (%s: %s)", failure_title(kind),
                  failure_rule_name(kind), failure_text(kind));
     put_paragraph(file, "font-weight=\"bold\"", chart->title, width, &y);

@@ -236,6 +236,7 @@ static void add_fields(struct header *header, const struct model *model, const s
     header->bar.right = header->bar.spans.count;
     if (strcmp(model->cluster.name, "main") != 0 && !is_brief)
         add(header, RANK_NAME, INK_BAR_QUIET, "%.*s", 40, model->cluster.name);
+    if (model->cluster.is_course) add(header, RANK_BUG, INK_BAR_QUIET, "peer 1 is me 0");
     if (model->cluster.bug[0] != '\0')
         add(header, RANK_BUG, INK_BAR_WARN, "bug %s", model->cluster.bug);
 
@@ -246,8 +247,9 @@ static void add_fields(struct header *header, const struct model *model, const s
     add_safety(header, model, view);
 
     /* A failed expectation does not violate safety. Lessons explain their failures themselves. */
+    bool is_test = model->cluster.page.first_violation.reason == VIOLATION_TEST_FAILED;
     if (has_plan_failed(&model->feed) && !is_brief)
-        add(header, RANK_ALWAYS, INK_BAR_BAD, " PLAN FAILED ");
+        add(header, RANK_ALWAYS, INK_BAR_BAD, " %s FAILED ", is_test ? "TEST" : "PLAN");
     add_time(header, model, view);
 }
 

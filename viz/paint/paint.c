@@ -276,7 +276,6 @@ const char *text_brief_time(uint64_t time_ns, char text[32])
 
 void text_failure(struct out *out, const struct violation *violation)
 {
-    bool is_unmet = violation_kind(violation) == FAILURE_UNMET_EXPECTATION;
     const char *details = violation_stall_details(violation);
     int seen = (int)strcspn(details, "\n"); /* the first line says what the step has seen */
 
@@ -284,7 +283,7 @@ void text_failure(struct out *out, const struct violation *violation)
         out_add(out, "PLAN FAILED at line %u: %s%s%.*s (%s)", violation->line, violation->detail,
                 seen > 0 ? "; " : "", seen, details, violation->subject);
     else
-        out_add(out, "%s: %s", is_unmet ? "PLAN FAILED" : "UNSAFE",
+        out_add(out, "%s: %s", failure_banner(violation_kind(violation)),
                 violation_describe(violation).text);
 }
 

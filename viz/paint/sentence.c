@@ -38,7 +38,7 @@ void sentence_list_commands(struct out *out, const struct trace_event *event,
 static bool marks_violation(const struct trace_event *event, const struct violation *violation)
 {
     enum failure_kind kind = violation_kind(violation);
-    if (event->kind == TRACE_PLAN_FAILED) return kind == FAILURE_UNMET_EXPECTATION;
+    if (event->kind == TRACE_PLAN_FAILED) return failure_is_unmet(kind);
     return event->kind == TRACE_UNSAFE && kind != FAILURE_NONE && event->failure == kind;
 }
 
@@ -65,7 +65,7 @@ bool sentence_add_failure(struct spans *spans, const struct trace_event *event,
     if (part == PART_ALL || part == PART_DETAILS) text_failure(out, violation);
     else if (violation->reason == VIOLATION_STEP_FAILED)
         out_add(out, "PLAN FAILED at line %u: %s", violation->line, violation->subject);
-    else if (event->kind == TRACE_PLAN_FAILED) out_add(out, "PLAN FAILED");
+    else if (event->kind == TRACE_PLAN_FAILED) out_add(out, "%s", failure_banner(kind));
     else if (part == PART_RULE && failure_is_rule(kind))
         out_add(out, "%s is broken. It requires that %s", rule, failure_text(kind));
     else out_add(out, "UNSAFE: %s", failure_title(kind));

@@ -102,11 +102,17 @@ static void keyframe_restore(const struct keyframe *keyframe, struct cluster_sta
 
 /* ---- creation ---- */
 
+uint16_t recording_traits_of(enum subject_kind subject)
+{
+    if (subject_has(subject, SENDS_PACKETS)) return RECORDS_PACKETS;
+    return subject_has(subject, HAS_PARTS) ? RECORDS_COURSE : 0;
+}
+
 struct recording_header recording_header_of(const struct region *region)
 {
     const struct region_config *config = region_config(region);
     struct recording_header header = { .slots = region_used_slots(region),
-                                       .sends_packets = config->sends_packets != 0,
+                                       .traits = recording_traits_of(region_subject(region)),
                                        .seed = config->seed,
                                        .settings = config->settings };
     memcpy(header.name, config->name, sizeof(header.name) - 1);
@@ -120,7 +126,8 @@ void recording_header_init_state(const struct recording_header *header, struct c
     CHECK(header->slots <= PEER_MAX);
     state->slots = header->slots;
     state->is_simulated = header->is_simulated != 0;
-    state->sends_packets = header->sends_packets != 0;
+    state->sends_packets = (header->traits & RECORDS_PACKETS) != 0;
+    state->is_course = (header->traits & RECORDS_COURSE) != 0;
     state->initial_voters = MIN_OF(header->settings.voters, header->slots);
     state->settings = header->settings;
     state->features = header->settings.features;

@@ -19,9 +19,14 @@
 #define RECORDING_MINUTES 10u
 #define RECORDING_MIB 64u
 
+enum recording_trait {
+    RECORDS_PACKETS = 1, /* the peers have SENDS_PACKETS */
+    RECORDS_COURSE = 2   /* they are a lab, whose code counts them from 0 */
+};
 struct recording_header {
     uint32_t slots; /* at the end; earlier states have fewer if peers were added */
-    uint16_t is_simulated, sends_packets;
+    uint16_t is_simulated;
+    uint16_t traits; /* bits of enum recording_trait */
     uint64_t seed;
     struct settings settings;
     char name[64], bug[32];            /* all strings are NUL-terminated */
@@ -50,6 +55,7 @@ enum reproducer_part {
 };
 struct recording;
 
+uint16_t recording_traits_of(enum subject_kind subject);
 struct recording_header recording_header_of(const struct region *region);
 /* Create an empty recording. A limit of 0 means unlimited. `max_ns` is real time. */
 struct recording *recording_new(const struct recording_header *header, uint64_t max_bytes,

@@ -29,7 +29,7 @@ type program struct {
 	linked    map[types.Object]string   // see findLinked
 }
 
-func compile() error {
+func compile(isForDebugger bool) error {
 	if installed >= 24 { // this module's old version would otherwise turn off generic aliases
 		os.Setenv("GODEBUG", "gotypesalias=1")
 	}
@@ -49,12 +49,17 @@ func compile() error {
 		return err
 	}
 
-	arguments := []string{"build", overlayFlag, "-ldflags=-s -w", "-o", "node.out"}
+	linkerFlags, compilerFlags := "-s -w", ""
+	if isForDebugger {
+		linkerFlags, compilerFlags = "", "-N -l "
+	}
+
+	arguments := []string{"build", overlayFlag, "-ldflags=" + linkerFlags, "-o", "node.out"}
 	for _, copied := range p.Packages {
 		if err := p.rewritePackage(copied); err != nil {
 			return copied.explain(err)
 		}
-		arguments = append(arguments, fmt.Sprintf("-gcflags=%s=-lang=go1.%d", copied.Path, copied.language()))
+		arguments = append(arguments, fmt.Sprintf("-gcflags=%s=%s-lang=go1.%d", copied.Path, compilerFlags, copied.language()))
 	}
 
 	if err := writeFiles(map[string]string{"lab/main.go": kinds[p.Kind].mainSource(p)}); err != nil {

@@ -29,14 +29,18 @@ func main() {
 `
 
 func labMain(p *program) string {
-	raft, persister, makeRaft := p.top().Path, p.top().Path, "raft.Make"
+	raft, persister := p.top().Path, p.top().Path
 	if tester := replacedPackages["tester1"].path; p.Imports[tester] {
 		persister = tester
 	}
-	if function, found := p.checked[raft].Scope().Lookup("Make").(*types.Func); found && function.Type().(*types.Signature).Variadic() {
-		makeRaft = "course.WithoutOptions(raft.Make)"
+	return fmt.Sprintf(labSource, raft, persister, p.top().Version >= 23, p.HasStrictTester, makeExpression(p.checked[raft]))
+}
+
+func makeExpression(raft *types.Package) string {
+	if function, found := raft.Scope().Lookup("Make").(*types.Func); found && function.Type().(*types.Signature).Variadic() {
+		return "course.WithoutOptions(raft.Make)"
 	}
-	return fmt.Sprintf(labSource, raft, persister, p.top().Version >= 23, p.HasStrictTester, makeRaft)
+	return "raft.Make"
 }
 
 // The course's packages that Ringside replaces, by the last element of their import path.

@@ -2,7 +2,7 @@
 // this module (host/go_build.c), in two steps, so that the second one can run in a sandbox:
 //
 //	build copy KIND DIR STAMP
-//	build compile
+//	build compile [debug]
 //
 // The first step copies all packages outside the standard library into the module, and describes them in
 // job.json. It writes nothing if the file STAMP already has that text. The second step rewrites the copies,
@@ -56,6 +56,8 @@ type job struct {
 
 	HasStrictTester bool     // see package adapter
 	MissingHooks    []string // a warning for each
+	Raft            string   // with --tests, the path of the Raft package
+	Unwatched       string   // why its peers cannot be followed, or ""
 }
 
 type copiedPackage struct {
@@ -83,7 +85,7 @@ func main() {
 	if os.Args[1] == "list" {
 		exit(listTests(os.Args[2], os.Args[3]))
 	}
-	exit(compile())
+	exit(compile(len(os.Args) > 2))
 }
 
 func exit(err error) {

@@ -158,7 +158,8 @@ func readTests(directory string) (*copier, error) {
 		return nil, err
 	}
 
-	c.MissingHooks = addHooks(c.files)
+	c.Raft = l.own(l.raft).path
+	c.addHooks()
 	return c, nil
 }
 
@@ -170,58 +171,6 @@ func standInForTests(importer origin, name string) string {
 		return execPackage
 	}
 	return ""
-}
-
-// A hook adds a statement to the start of one of the tester's methods.
-type hook struct {
-	sign      string // a pattern in the testers that have the method
-	method    string // Type.Name, as a pattern
-	arguments string // a pattern for the first parameters; the statement can use its groups
-	statement string
-	without   string // what happens if the method is missing
-}
-
-const blamesNewPeer = "a restarted peer may be blamed for what its predecessor applies"
-
-var hooks = []hook{
-	{``, `ClientEnd.Call`, ``, "defer _testing.BeginRPC()()", "RPCs take no time, and busy clients can stop the clock"},
-	{`type Persister struct`, `Persister.Save\w*`, `(\w+)(?:, \w+)? \[\]byte`, "_testing.CountSave($1)",
-		"tests with long logs can be slow"},
-	{`\*config\) crash1\(`, `config.start1`, ``, "_testing.BeforeStart()", blamesNewPeer},
-	{`type ServerGrp struct`, `ServerGrp.StartServer`, ``, "_testing.BeforeStart()", blamesNewPeer},
-	// This method would only print its message.
-	{`\*Config\) Fatalf\(`, `Config.Fatalf`, `(\w+) string, (\w+) \.\.\.`, "new(_testing.T).Errorf($1, $2...)",
-		"the tester's message is only in the output"},
-}
-
-var packageClause = regexp.MustCompile(`(?m)^package \w+`)
-
-// addHooks returns a warning for each method that the tester should have, but lacks.
-func addHooks(files map[string]string) (warnings []string) {
-	isHooked := map[string]bool{}
-	for _, h := range hooks {
-		receiver, method, _ := strings.Cut(h.method, ".")
-		start := regexp.MustCompile(`(?m)^func \(\w+ \*` + receiver + `\) ` + method + `\(` + h.arguments + `[^)]*\)[^{]*\{`)
-		sign, isExpected, isFound := regexp.MustCompile(h.sign), false, false
-		for name, text := range files {
-			if !strings.HasPrefix(modulePrefix+name, labPrefix) {
-				continue
-			}
-			if isExpected = isExpected || sign.MatchString(text); start.MatchString(text) {
-				files[name], isHooked[name], isFound = start.ReplaceAllString(text, "${0}"+h.statement+";"), true, true
-			}
-		}
-
-		if isExpected && !isFound {
-			warnings = append(warnings, fmt.Sprintf("the tester's method %s was not found in its usual form, so %s",
-				strings.TrimSuffix(h.method, `\w*`), h.without))
-		}
-	}
-
-	for name := range isHooked {
-		files[name] = packageClause.ReplaceAllString(files[name], fmt.Sprintf("$0; import _testing %q", testingPackage))
-	}
-	return warnings
 }
 
 // isTester takes the new import path of a package.
@@ -263,6 +212,9 @@ func main() {
 
 func testsMain(p *program) string {
 	imports, statements := p.daemonSource()
+	moreImports, moreStatements := p.onlookerSource()
+	imports = moreImports + imports
+
 	scope := p.checked[p.top().Path].Scope()
 	for _, name := range scope.Names() {
 		object := scope.Lookup(name)
@@ -273,7 +225,7 @@ func testsMain(p *program) string {
 			statements += fmt.Sprintf("m.Tests[%q] = lab.%[1]s;", name)
 		}
 	}
-	return fmt.Sprintf(testsSource, p.top().Path, imports, p.top().Version >= 23, p.harness(), p.MissingHooks, statements)
+	return fmt.Sprintf(testsSource, p.top().Path, imports, p.top().Version >= 23, p.harness(), p.MissingHooks, statements+moreStatements)
 }
 
 var isTestType = regexp.MustCompile(`^func\((\w+ )?\*ringside/testing\.T\)$`).MatchString

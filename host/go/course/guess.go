@@ -267,9 +267,7 @@ func readEntries(terms reflect.Value, term field, commands reflect.Value, text f
 	entries := make([]entry, smaller(length(terms), length(commands)))
 	for i := range entries {
 		entries[i].term = integer(term.in(terms.Index(i)), 0)
-		if value := text.in(commands.Index(i)); value.Kind() == reflect.String {
-			entries[i].command = asCommand(value.String())
-		}
+		entries[i].command = readCommand(text.in(commands.Index(i)))
 	}
 	return entries
 }

@@ -19,7 +19,6 @@ func (n *node) checkGuesses() {
 
 	for log, isKnown := p.readLog(); isKnown && n.reporter.misreads(p, log); log, isKnown = p.readLog() {
 		if p.guesses.log = p.guesses.log[1:]; len(p.guesses.log) == 0 {
-			os.WriteFile(n.withdrawalPath(), nil, 0o600)
 			n.withdrawLog()
 		}
 	}
@@ -35,6 +34,9 @@ func (n *node) recallWithdrawal() {
 }
 
 func (n *node) withdrawLog() {
+	if n.disk != nil {
+		os.WriteFile(n.withdrawalPath(), nil, 0o600)
+	}
 	n.peer.guesses.log, n.peer.guesses.commit = nil, nil
 	n.Write("ringside", body{"type": "withdraw_log"})
 	sched.Warn("the log is not checked, because the field that seemed to hold it has stopped fitting. Either Raft " +

@@ -30,20 +30,27 @@ type program struct {
 func Main(lab Lab) {
 	lab.part = part(os.Args[1])
 
-	os.Stdout = nil // the rehearsal's debug output would confuse the student
-	logOutput := log.Writer()
-	log.SetOutput(io.Discard)
-	p := program{lab, rehearse(lab)}
-	log.SetOutput(logOutput)
-	os.Stdout = os.Stderr
+	guesses, unknowns := rehearseQuietly(lab)
+	ringside.Warnings = append(ringside.Warnings, unknowns...)
+	ringside.Drive(program{lab, guesses}.start)
+}
 
-	if advice := p.guesses.advice(lab.part); advice != "" && sched.Failure == nil {
-		ringside.Warnings = append(ringside.Warnings, advice)
+// rehearseQuietly also returns warnings about what it could not learn.
+func rehearseQuietly(lab Lab) (g guesses, warnings []string) {
+	stdout, logOutput := os.Stdout, log.Writer()
+	os.Stdout = nil // the rehearsal's debug output would confuse the student
+	log.SetOutput(io.Discard)
+	g = rehearse(lab)
+	log.SetOutput(logOutput)
+	os.Stdout = stdout
+
+	if sched.Failure != nil {
+		return g, nil
 	}
-	if sched.Failure == nil {
-		ringside.Warnings = append(ringside.Warnings, dialectWarnings(lab.part)...)
+	if advice := g.advice(lab.part); advice != "" {
+		warnings = append(warnings, advice)
 	}
-	ringside.Drive(p.start)
+	return g, append(warnings, dialectWarnings(lab.part)...)
 }
 
 // ---- One incarnation ----
@@ -230,28 +237,33 @@ func (n *node) sendsTermAbove(old int) bool {
 	return false
 }
 
-// settle runs the student's goroutines, and publishes their effects.
-func (n *node) settle() {
+// publish reports the state, unless a restart may still take it back without harm.
+func (n *node) publish(next status) {
 	p, last := n.peer, n.reporter.status
-	sched.Run()
-	next := last
-	isKnown := next.readRole(p)
-	if sched.Failure != nil {
-		return
-	}
-
-	if !n.writeSaves() {
-		return
-	}
 	if next.term > last.term && n.mayForgetStepDown() {
 		next = last
 	}
+
 	hasEffect := n.reporter.hasNewSave || n.sendsTermAbove(-1) || last.role == ""
 	mayForgetTerm := next.term != last.term && p.part.persists() // no RPC depends on it yet
 	hasNews := next != last || len(n.outbox) > 0 || n.hasProgress()
-	if isKnown && (hasEffect || hasNews && !mayForgetTerm) {
+	if hasEffect || hasNews && !mayForgetTerm {
 		n.checkGuesses()
 		n.reporter.report(n.Conn, p, next)
+	}
+}
+
+// settle runs the student's goroutines, and publishes their effects.
+func (n *node) settle() {
+	sched.Run()
+	next := n.reporter.status
+	isKnown := next.readRole(n.peer)
+	if sched.Failure != nil || !n.writeSaves() {
+		return
+	}
+
+	if isKnown {
+		n.publish(next)
 	}
 	for _, a := range n.acks {
 		n.checkAck(a)

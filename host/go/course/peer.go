@@ -4,7 +4,6 @@ package course
 
 import (
 	"reflect"
-	"strings"
 
 	"ringside/labrpc"
 	"ringside/sched"
@@ -102,7 +101,7 @@ func (lab Lab) start(me, peers int, state, snapshot []byte, send transport) *pee
 		to := i
 		ends[to] = labrpc.NewEnd(func(method string, args, reply any) bool {
 			sched.Preempt()
-			request := newRPC(method[strings.LastIndex(method, ".")+1:], args)
+			request := newRPC(methodOf(method), args)
 			p.checkSender(request)
 			p.learnFrom(me, request)
 			data := send(to, request)
@@ -148,11 +147,15 @@ func (p *peer) handle(from int, name string, data []byte) rpc {
 	request := describeRPC(name, args.Elem().Interface())
 
 	method.Call([]reflect.Value{args.Elem(), reply})
-	result := newRPC(name, reply.Interface())
-	if result.kind = request.kind; request.kind != voteRPC || result.isGranted() {
+	return p.learnFromReply(from, request, newRPC(name, reply.Interface()))
+}
+
+// learnFromReply returns the reply with the kind of its request.
+func (p *peer) learnFromReply(from int, request, reply rpc) rpc {
+	if reply.kind = request.kind; request.kind != voteRPC || reply.isGranted() {
 		p.learnFrom(from, request)
 	}
-	return result
+	return reply
 }
 
 // checkSender fails if the peer acts as the leader of a term that it cannot have won.

@@ -90,9 +90,15 @@ func (r *rehearsal) play() bool {
 	}
 
 	r.isolated = r.leader
-	r.propose(6) // fewer entries will replace these
+	lost := r.propose(6) // fewer entries will replace these
 	r.leader = nobody
-	if !r.agree(2) || !r.reconnect() {
+	if !r.agree(2) {
+		return false
+	}
+
+	// a queue of messages for applyCh also has terms and commands, but never these entries
+	r.guesses.log.keep(r.peers[r.isolated].raft, func(guess raftLog) bool { return guess.last() >= r.started[lost].index })
+	if !r.reconnect() {
 		return false
 	}
 

@@ -142,7 +142,7 @@ func (s status) body(p *peer) body {
 func (log raftLog) since(first int) (entries []ringside.Entry) {
 	for index := first; index <= log.last(); index++ {
 		e := log.at(index)
-		entries = append(entries, ringside.Entry{Index: uint64(index), Term: uint64(e.term), Text: e.command.String()})
+		entries = append(entries, ringside.Entry{Index: uint64(index), Term: uint64(e.term), Text: textOf(e.command)})
 	}
 	return entries
 }

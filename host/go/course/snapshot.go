@@ -6,6 +6,7 @@ import (
 	"bytes"
 	"encoding/json"
 	"fmt"
+	"reflect"
 	"strings"
 
 	"ringside"
@@ -19,6 +20,22 @@ func asCommand(text string) command {
 		return ""
 	}
 	return command(text)
+}
+
+// readCommand takes the command of an entry. The Onlooker replaces it.
+var readCommand = func(value reflect.Value) command {
+	if value.Kind() != reflect.String {
+		return ""
+	}
+	return asCommand(value.String())
+}
+
+// textOf also takes a result of describeCommand.
+func textOf(c command) string {
+	if asCommand(string(c)) != c {
+		return string(c)
+	}
+	return c.String()
 }
 
 // A position is the index and the term of an entry. The term is 0 if it is unknown.

@@ -43,7 +43,7 @@ func (w *witness) watch() {
 
 	w.look()
 	sched.Watch.Write = w.look
-	sched.Watch.Send = func(value any) {
+	sched.Watch.Send = func(_ uintptr, value any) {
 		if w.peer.isApplyMsg(value) {
 			w.sent[convertApplyMsg(value).CommandIndex] = sched.Place()
 		}
@@ -97,7 +97,7 @@ func (w *witness) compareEntries(list []entry) {
 // noteLog names the places that have turned one reported log into the next.
 func (w *witness) noteLog(before, after raftLog, changed int) {
 	for index := changed; w.IsTrial() && index <= larger(before.last(), after.last()); index++ {
-		hash := crc32.ChecksumIEEE([]byte(fmt.Sprint(after.at(index))))
+		hash := crc32.ChecksumIEEE([]byte(fmt.Sprint(after.at(index).term, textOf(after.at(index).command))))
 		w.Note("deletion", w.deleted[before.instanceAt(index)], body{"index": index})
 		w.Note("entry", w.origin(after, index), body{"index": index, "hash": hash})
 	}

@@ -48,7 +48,7 @@ func ReceiveCase[T any](s *Select, channel <-chan T) <-chan T {
 func SendCase[T any](s *Select, channel chan<- T) func(T) <-chan struct{} {
 	return func(value T) <-chan struct{} {
 		if Watch.Send != nil {
-			observe(func() { Watch.Send(value) })
+			observe(func() { Watch.Send(address(channel), value) })
 		}
 
 		proxy := make(chan struct{})

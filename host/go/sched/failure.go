@@ -54,8 +54,14 @@ func init() {
 func Fail(format string, arguments ...any) {
 	if Failure == nil && !current.group.isKilled {
 		Failure = fmt.Errorf(format, arguments...)
+		Breakpoint()
 	}
 }
+
+// Breakpoint is called at a failure. A debugger stops here (host/process/debugger.c).
+//
+//go:noinline
+func Breakpoint() {}
 
 // Fatal, Fatalf, Fatalln and Exit replace functions that would end the process without naming a line.
 func Fatal(values ...any)                 { abort(strings.TrimSpace(fmt.Sprint(values...))) }

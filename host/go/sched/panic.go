@@ -9,6 +9,9 @@ import (
 	"strings"
 )
 
+// HasHarnessPanicked is true if Failure is a panic that has interrupted no code under test.
+var HasHarnessPanicked bool
+
 // failWithPanic must be called by a deferred function. The stack then still has the frames of the panic, and below them
 // those of any panic during which it began. Go keeps only the value of the last one.
 func failWithPanic(value any) {
@@ -25,7 +28,9 @@ func failWithPanic(value any) {
 	}
 	printStack(value, stack[panics[0]+1:])
 
-	place := describe(userFrames(stack[panics[len(panics)-1]:]))
+	first := userFrames(stack[panics[len(panics)-1]:])
+	HasHarnessPanicked = len(first) > 0 && !first[0].isUnderTest
+	place := describe(first)
 	if len(panics) > 1 {
 		place += ", and then in a deferred call at " + describe(userFrames(stack[panics[0]:]))
 	}

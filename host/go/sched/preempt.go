@@ -23,7 +23,8 @@ var (
 
 	choices   schedule
 	preempted queue
-	deferring queue // they wait until no goroutine is preempted
+	deferring queue    // they wait until no goroutine is preempted
+	stalls    []*Timer // if StallMax allows them
 )
 
 type schedule struct {
@@ -204,9 +205,20 @@ func Stall(kind StallKind, odds int, limit time.Duration) time.Duration {
 	return length
 }
 
+// IsStalled returns true if a goroutine may have stopped in the middle of a change.
+func IsStalled() bool {
+	for len(stalls) > 0 && !stalls[0].isActive {
+		stalls = stalls[1:]
+	}
+	return len(stalls) > 0
+}
+
 func stall(length time.Duration) {
 	g := current
 	g.stall, g.waitsFor = Schedule(length, g.wake), forTime
+	if StallMax > 0 {
+		stalls = append(stalls, g.stall)
+	}
 	suspend()
 }
 

@@ -34,7 +34,7 @@ func Reset(start time.Duration, seed int64) {
 			heap.Push(&timers, t)
 		}
 	}
-	now, reads, Failure = start, 0, nil
+	now, reads, Failure, HasHarnessPanicked = start, 0, nil, false
 	runnable.dropKilled()
 	preempted.dropKilled()
 	deferring.dropKilled()

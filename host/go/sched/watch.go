@@ -9,9 +9,9 @@ import (
 
 // Watchers are called in the goroutine that acts. Any of them may be nil.
 type Watchers struct {
-	Write func()          // after an assignment to a field or an element
-	Save  func()          // after a call that changes a Persister
-	Send  func(value any) // before a value is sent on a channel
+	Write func()                           // after an assignment to a field or an element
+	Save  func()                           // after a call that changes a Persister
+	Send  func(channel uintptr, value any) // before a value is sent on a channel
 }
 
 // Watch lasts until Reset.
@@ -43,6 +43,9 @@ func observe(watcher func()) {
 }
 
 var closureSuffix = regexp.MustCompile(`(\.(func|gowrap|deferwrap)?\d+)+$`)
+
+// IsInUserCode returns true if the code under test has led to the call of a watcher.
+func IsInUserCode() bool { stack := currentFrames(); return len(stack) > 0 && stack[0].isUnderTest }
 
 // Place names the current line and the handler or goroutine that it belongs to, or returns "".
 func Place() string {

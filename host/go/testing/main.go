@@ -8,11 +8,13 @@ import (
 	"fmt"
 	"hash/fnv"
 	"os"
+	"regexp"
 	"runtime"
 	"runtime/debug"
 	"strings"
 	"time"
 
+	"ringside/course"
 	"ringside/sched"
 )
 
@@ -23,10 +25,13 @@ const (
 
 // The request is in the environment, because the student's code may parse the arguments.
 var request struct {
-	Test       string       `json:"test"`
-	Seed       int64        `json:"seed"`
-	KeepsFiles bool         `json:"keeps_files"`
-	Trial      *sched.Trial `json:"trial"`
+	Test       string         `json:"test"`
+	Seed       int64          `json:"seed"`
+	KeepsFiles bool           `json:"keeps_files"`
+	Trial      *sched.Trial   `json:"trial"`
+	Witnesses  []int          `json:"witnesses"` // the peers whose changes get notes
+	Until      time.Duration  `json:"until_ns"`  // if not 0, the run ends early
+	Debug      *time.Duration `json:"debug_ns"`  // when to wait for a debugger
 }
 
 var result struct {
@@ -37,9 +42,16 @@ var result struct {
 	VirtualMs int64    `json:"virtual_ms"`
 	Hash      int64    `json:"hash"`
 	Warnings  []string `json:"warnings"`
+	Notes     []string `json:"notes"`
 
 	Preemptions [][2]any `json:"preemptions"` // the place and the time, in a trial without a limit
 }
+
+// Onlooker gets the calls that build/hooks.go adds.
+var Onlooker = new(course.Onlooker)
+
+// lastLook keeps a failed test from cleaning up until the Onlooker has seen the peers.
+var lastLook sched.WaitGroup
 
 func fail(place, message string) {
 	if message = strings.Join(strings.Fields(message), " "); message == "" {
@@ -47,6 +59,7 @@ func fail(place, message string) {
 	}
 	if result.Failure == "" {
 		result.Place, result.Failure = place, message
+		sched.Breakpoint()
 	}
 }
 
@@ -71,6 +84,9 @@ type M struct {
 	TestMain func(*M) // or nil
 	Harness  []string // the ends of the names of the tester's files
 	Warnings []string
+
+	Lab       *course.Lab // nil if there are no Rafts to follow
+	IsRaftLab bool
 
 	isDone bool
 }
@@ -107,11 +123,13 @@ func Main(m *M) {
 		}
 	}
 
+	sched.IsHarness = m.isHarness
+	m.rehearse()
+
 	for _, text := range append(m.Warnings, sched.EarlyWarnings...) {
 		warn(text)
 	}
 	sched.Warn = warn
-	sched.IsHarness = m.isHarness
 	sched.Reset(0, hash(request.Test, request.Seed))
 	sched.StallMax = chooseStallMax()
 	if request.Trial != nil {
@@ -124,9 +142,28 @@ func Main(m *M) {
 		m.Run()
 	})
 
+	lastLook.Add(1)
 	m.simulate()
+	m.finish()
 	m.conclude()
 	json.NewEncoder(sched.Stdout).Encode(result)
+}
+
+var partName = regexp.MustCompile(`\d([A-D])$`)
+
+// rehearse spares the parts of the Raft lab that follow the test's, because they may be half written.
+func (m *M) rehearse() {
+	Onlooker.IsRecording, Onlooker.Witnesses = request.KeepsFiles, request.Witnesses
+	if m.Lab == nil {
+		return
+	}
+
+	part := "D"
+	if match := partName.FindStringSubmatch(request.Test); match != nil && m.IsRaftLab {
+		part = match[1]
+	}
+	Onlooker.Rehearse(*m.Lab, part)
+	saves, savedBytes = 0, 0
 }
 
 func measuresSpeed() bool { return strings.Contains(request.Test, "Speed") }
@@ -153,7 +190,7 @@ func hash(values ...any) int64 {
 var now time.Duration
 
 func (m *M) simulate() {
-	for sched.Run(); !m.isDone && result.Failure == "" && sched.Failure == nil && now < timeLimit; sched.Run() {
+	for m.runInstant(); !m.isOver(); m.runInstant() {
 		runtime.GOMAXPROCS(1) // the tester asks for more, which only slows the switches down
 
 		now = (sched.NextTimer(timeLimit) + tick - 1).Truncate(tick)
@@ -162,10 +199,33 @@ func (m *M) simulate() {
 	}
 }
 
-func (m *M) conclude() {
+func (m *M) isOver() bool {
+	isCutShort := request.Until != 0 && now > request.Until
+	return m.isDone || result.Failure != "" || sched.Failure != nil || now >= timeLimit || isCutShort
+}
+
+func (m *M) runInstant() {
+	if Onlooker.Begin(now); request.Debug != nil && now >= *request.Debug {
+		request.Debug = nil
+		Onlooker.AwaitDebugger()
+	}
+	if sched.Run(); !m.isOver() {
+		Onlooker.Look()
+	}
+}
+
+// finish lets the Onlooker see the peers of a failed test, and then lets the test clean up.
+func (m *M) finish() {
 	if sched.Failure != nil {
 		fail("", sched.Failure.Error())
 	}
+	Onlooker.End(m.isDone)
+	lastLook.Done()
+	sched.Run()
+	result.Notes = Onlooker.Notes
+}
+
+func (m *M) conclude() {
 	if !m.isDone && result.Failure == "" {
 		fail("", fmt.Sprintf("the test did not finish within %v minutes", timeLimit.Minutes()))
 		stacks := make([]byte, 1<<20)

@@ -32,7 +32,7 @@ func (t *T) Failed() bool              { return result.Failure != "" }
 func (t *T) Skipped() bool             { return t.isSkipped }
 
 func (t *T) Log(values ...any)   { fmt.Printf("    %s: %s", callers(), fmt.Sprintln(values...)) }
-func (t *T) Error(values ...any) { fail(callers(), fmt.Sprintln(values...)) }
+func (t *T) Error(values ...any) { fail(callers(), fmt.Sprintln(values...)); lastLook.Wait() }
 func (t *T) Fatal(values ...any) { t.Error(values...); runtime.Goexit() }
 func (t *T) Skip(values ...any)  { t.Log(values...); t.SkipNow() }
 func (t *T) Fail()               { t.Error() }

@@ -18,7 +18,7 @@ var end *labrpc.ClientEnd
 func TestMain(m *testing.M) {
 	network := labrpc.MakeNetwork()
 	network.Plug(0, &Server{})
-	end = network.Ends(0, 1)[0]
+	end = network.Ends(1)[0]
 	os.Exit(m.Run())
 }
 

@@ -352,7 +352,7 @@ static void unmet_expectation_can_be_repeated_from_the_page(void **state)
     assert_value("byId('failure').firstChild.textContent", "line 6: expect value a c");
     assert_value("document.querySelector('#steps .failed[aria-current=true]').value", "6");
     assert_value("showView('picture') ?? document.querySelector('.badges').textContent",
-                 "safePLAN FAILED");
+                 "safeFAILED");
     assert_value("byId('command').textContent", "ringside sim --seed 1 unmet.plan");
     assert_value("byId('download').download", "unmet.plan");
     char *text =

@@ -62,7 +62,7 @@ static bool add_stale_answer(struct out *out, const struct proof *proof,
 static void add_failed_command(struct out *out, const struct violation *violation)
 {
     bool is_step = violation->reason == VIOLATION_STEP_FAILED;
-    out_add(out, "the plan fails");
+    out_add(out, "the %s fails", violation->reason == VIOLATION_TEST_FAILED ? "test" : "plan");
     out_add(out, is_step ? " at \"%s\"" : ": %s", violation->subject);
 }
 
@@ -75,7 +75,7 @@ void proof_explain_failure(struct out *out, const struct proof_walk *walk,
     struct out clause = { text, sizeof(text), 0 };
     if (failure_is_rule(kind) && proof_is_harm(walk->proof, violation)) out_add(&clause, "harm: ");
 
-    if (kind == FAILURE_UNMET_EXPECTATION) {
+    if (failure_is_unmet(kind)) {
         add_failed_command(&clause, violation);
         out_add(&clause, ": %.*s%s", DETAIL_MAX, violation->detail,
                 strlen(violation->detail) > DETAIL_MAX ? ".." : ""); /* the period follows */
@@ -128,7 +128,7 @@ void proof_add_harm(struct out *out, const struct proof_walk *walk,
     else if (violation->reason == VIOLATION_STALE_READ) out_add(out, "a client reads an old state");
     else if (kind == FAILURE_READ_FRESHNESS) out_add(out, "a client could read an old state");
     else if (kind == FAILURE_LINEARIZABILITY) out_add(out, "a client gets a wrong answer");
-    else if (kind == FAILURE_UNMET_EXPECTATION) add_failed_command(out, violation);
+    else if (failure_is_unmet(kind)) add_failed_command(out, violation);
     else if (kind == FAILURE_DEFINITE_FAILURE) out_add(out, "the client cannot trust an error");
     else if (kind == FAILURE_INTERNAL_ERROR) out_add(out, "the peer stops at an internal check");
     else out_add(out, "%s", failure_title(kind));

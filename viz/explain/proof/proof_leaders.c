@@ -64,7 +64,7 @@ bool proof_explain_lost_elections(struct out *out, const struct recording *recor
     peer_set losers = 0;
     uint32_t candidate = proof->row[row].event.self;
     if (proof->row[row].event.kind != TRACE_BECAME_CANDIDATE ||
-        violation_kind(&header->violation) != FAILURE_UNMET_EXPECTATION)
+        !failure_is_unmet(violation_kind(&header->violation)))
         return false;
 
     for (uint64_t at = recording_first(recording);

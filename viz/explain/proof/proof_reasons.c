@@ -316,7 +316,8 @@ static bool explain_vote_reply(const struct moment *now, const struct message_ev
     uint64_t term = now->state->peer[reply->to].page.term;
     if (reply->term >= term) return false;
 
-    if (breaks(now, FAILURE_UNMET_EXPECTATION)) explain_late_vote(now);
+    if (breaks(now, FAILURE_UNMET_EXPECTATION) || breaks(now, FAILURE_TEST_FAILED))
+        explain_late_vote(now);
     else if (now->state->peer[reply->to].page.role == FOLLOWER)
         out_add(now->out, " Peer %u is a follower now, so it must ignore this reply.", reply->to);
     else

@@ -359,7 +359,7 @@ static bool find_proof(const struct recording *recording, const struct violation
                        struct proof *proof)
 {
     struct search search = { .recording = recording, .violation = violation };
-    bool is_plan = is_rule(&search, FAILURE_UNMET_EXPECTATION);
+    bool is_plan = failure_is_unmet(violation_kind(violation));
     search.end = recording_find(recording, recording_first(recording), false,
                                 is_plan ? STOP_PLAN_FAILED : STOP_UNSAFE);
     if (!recording_event(recording, search.end, &search.unsafe)) return false;

@@ -222,7 +222,7 @@ static void add_row(struct story *story, uint32_t row)
 
     /* a fault that cuts no peer off is only the background of a violation */
     if (event->kind == TRACE_LINKS_CHANGED && reason[0] == '\0' &&
-        violation_kind(story->violation) != FAILURE_UNMET_EXPECTATION)
+        !failure_is_unmet(violation_kind(story->violation)))
         return;
 
     bool is_mistake = proof_find_mistake(recording, proof, row, story->walk.model, &mistake);
@@ -317,7 +317,7 @@ static void add_failure(struct story *story)
     if (story->cause.rule == NULL)
         proof_add_risk(&out, proof, story->violation); /* else the summary has it */
     bool names_mistake = story->cause.rule != NULL || violation->second.kind == TRACE_ILLEGAL_STATE;
-    if (!names_mistake && kind != FAILURE_UNMET_EXPECTATION)
+    if (!names_mistake && !failure_is_unmet(kind))
         out_add(&out, " The recording does not show which peer made a mistake.");
 }
 

@@ -186,6 +186,7 @@ static const char *failure_verdict(const struct recording *recording)
 {
     uint64_t first = recording_first(recording), end = recording_end(recording);
     if (recording_find(recording, first, false, STOP_UNSAFE) != end) return "Safety violated";
+    if (recording_failure(recording) == FAILURE_TEST_FAILED) return "Test failed";
     return recording_violation(recording)->reason != VIOLATION_NONE ? "Plan failed" : NULL;
 }
 
@@ -357,6 +358,7 @@ static void put_summary(FILE *file, const struct recording *recording)
     fprintf(file, "%s · %u peer%s", header->is_simulated ? "simulated" : "real processes",
             header->slots, header->slots == 1 ? "" : "s");
     if (!header->is_shrunk) fprintf(file, " · seed %llu", U(header->seed));
+    if (header->traits & RECORDS_COURSE) fputs(" · peer 1 is me 0", file);
 }
 
 /* Write the verdict on the whole recording. The verdict of a failed run leads to the failure. */

@@ -525,7 +525,7 @@ function drawPicture(state, columns, isNarrow) {
       make(
           "b", {class: state.verdict},
           state.verdict + (state.violation ? `: ${state.violation}` : "")),
-      state.isFailure && !state.violation ? make("b", {class: "failed"}, "PLAN FAILED") : "");
+      state.isFailure && !state.violation ? make("b", {class: "failed"}, "FAILED") : "");
   const sentences =
       (state.headline ? [state.headline] : state.summary.slice(0, 2))
           .flatMap(

@@ -96,7 +96,7 @@ static void paint_symbols(const struct card *card, const struct area *text, enum
 /* Draw the name at the left end of the first row, and the role at its right end. */
 static void paint_heading(const struct card *card, const struct area *area)
 {
-    char name[16];
+    char name[32];
     const char *role = summary_peer(&card->model->cluster, card->id);
     enum ink ink = header_ink(card, area);
     int corner = !area->is_card && area->rows > 1, room = area->columns - (int)strlen(role) - 1;
@@ -106,6 +106,11 @@ static void paint_heading(const struct card *card, const struct area *area)
     int number = snprintf(name, sizeof(name), "%u", card->id);
     int width = vote != 0 ? snprintf(name, sizeof(name), "%u  %u", card->id, (uint8_t)vote)
                           : snprintf(name, sizeof(name), "peer %u", card->id);
+
+    /* the course counts from 0 */
+    bool names_me = card->model->cluster.is_course && vote == 0;
+    if (names_me && width + (int)strlen(" (me 0)") + 2 * PADDING <= room)
+        width = snprintf(name, sizeof(name), "peer %u (me %u)", card->id, card->id - 1);
 
     /* a long role takes the padding, or else the word "peer" */
     int padding = width + 2 * PADDING > room && width + 2 <= room ? 1 : PADDING;

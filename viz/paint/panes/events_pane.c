@@ -186,8 +186,7 @@ static bool explains_failure(const struct feed_line *line, const struct model *m
     if (sentence_is_proof(line, model)) return true;
 
     /* later events must not push out the faults that are still in effect */
-    if (rule == FAILURE_UNMET_EXPECTATION && has_proven_fault(&model->proof))
-        return kind == TRACE_PLAN_FAILED;
+    if (failure_is_unmet(rule) && has_proven_fault(&model->proof)) return kind == TRACE_PLAN_FAILED;
     if (line->is_split_vote) return line->event.term + 1 >= model->cluster.term;
     if (kind == TRACE_VOTE_GRANTED || kind == TRACE_VOTE_COUNTED)
         return rule == FAILURE_ELECTION_SAFETY || rule == FAILURE_ONE_VOTE;

@@ -1,0 +1,51 @@
+/* ctl/modes/course_feed.h - reads the standard error of one of the course's tests.
+ * Between the test's prints, host/go/course/onlooker.go writes lines that begin with a null byte
+ * and the word "ringside":
+ *   time NS          the prints from here on are made at this time
+ *   look NS          the next lines tell what has happened until then; prints are not the test's
+ *   start PEER COUNT a peer starts, in a cluster of COUNT
+ *   kill PEER BUSY   it is killed; BUSY is 1 if it may have changed since its last report
+ *   do COMMAND       the tester changes links, as this line of a plan would
+ *   node PEER LINE   a line of docs/node-protocol.md. Messages to peers are numbered from 1
+ *   end NUMBER FATE  a message is `received`, `lost`, `cut`, or meets a `dead` peer
+ *   stop             the test waits for a debugger
+ * Owns   the events that follow from these lines, the first broken rule, and the timeline.
+ * Leaves reports to host/report/mirror.h, and the rules to check/safety/safety.h.
+ * Always (CF1) the reports of one look have no order, so the checker gets all votes and logs before
+ *              the elections and commits that rest on them
+ *        (CF2) the test can print any bytes. A line that is not valid counts as a print. */
+#ifndef CTL_MODES_COURSE_FEED_H
+#define CTL_MODES_COURSE_FEED_H
+
+#include "ctl/runner/recorder.h"
+#include "host/node/node_trial.h"
+#include "host/process/panic_scanner.h"
+
+/* All members are optional, and none is owned. */
+struct course_feed_config {
+    FILE *timeline;
+    struct node_trial *trial; /* gets the notes */
+    const struct ignore_list *ignored;
+    /* Called when the first peer starts. Return an open recorder, or NULL. */
+    struct recorder *(*on_cluster)(void *context, uint32_t peers);
+    void (*on_stop)(void *context);
+    void *context;
+};
+struct course_findings {
+    struct violation broken; /* the first broken rule; its reason may be VIOLATION_NONE */
+    uint64_t broken_ns;
+    uint32_t peers;           /* 0 if no peer has started */
+    struct coverage coverage; /* zeroed in that case */
+    struct panic_scanner scanner;
+};
+struct course_feed;
+
+struct course_feed *course_feed_open(const struct course_feed_config *config);
+/* Process the next bytes, which need not end with a line. */
+void course_feed_add(struct course_feed *feed, const char *bytes, size_t length);
+/* Process the rest. The result is valid until course_feed_close(). */
+const struct course_findings *course_feed_finish(struct course_feed *feed);
+/* End the timeline and the recording with the test's failure, if any, and free the feed. */
+void course_feed_close(struct course_feed *feed, const struct violation *failure);
+
+#endif

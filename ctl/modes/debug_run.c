@@ -1,0 +1,41 @@
+/* ctl/modes/debug_run.c - reads and writes the value of --debug. */
+#include "ctl/modes/debug_run.h"
+
+#include "base/text.h"
+#include "ctl/subcommands.h"
+
+#include <string.h>
+
+err_t debug_parse(const char *text, void *context)
+{
+    struct debugger *debugger = context;
+    const char *at = strchr(text, '@');
+    uint64_t peer = 0;
+    bool has_peer =
+        at != NULL && decimal_parse(text, (size_t)(at - text), 1, PEER_MAX, &peer) && peer > 0;
+
+    debugger->peer = (uint32_t)peer;
+    debugger->is_wanted = true;
+    if (time_parse(has_peer ? at + 1 : text, &debugger->time_ns) == ERR_OK) return ERR_OK;
+    return err_set(ERR_INPUT, "invalid --debug '%.64s' (expected [PEER@]TIME, such as 2@1.5s)",
+                   text);
+}
+
+void debug_print_command(const char *command, uint32_t peer, uint64_t time_ns, struct tap *tap)
+{
+    char value[64];
+    struct out out = { value, sizeof(value), 0 };
+    if (peer != PEER_NONE) out_add(&out, "%u@", peer);
+    out_decimal(&out, time_ns / NS_PER_MS, 1000);
+    tap_labeled(tap, TAP_BOLD, "to debug", "%s --debug %ss", command, value);
+}
+
+int debug_end(struct debugger *debugger, const struct run_result *result)
+{
+    if (debugger_finish(debugger) != ERR_OK) return subcommand_fail("sim");
+
+    bool has_passed = result->end == PLAN_DONE;
+    printf("\nringside: the run has %s%s\n",
+           has_passed ? "passed" : "failed: ", has_passed ? "" : result->failure);
+    return interpreter_exit_code(result->end);
+}

@@ -1,0 +1,19 @@
+/* ctl/modes/debug_run.h - what --debug is like in all modes: the command that a failure prints, and
+ * the end of a run under a debugger.
+ * Leaves the debugger itself to host/process/debugger.h. */
+#ifndef CTL_MODES_DEBUG_RUN_H
+#define CTL_MODES_DEBUG_RUN_H
+
+#include "fault/plan/run_result.h"
+#include "host/process/debugger.h"
+
+/* Parse [PEER@]TIME into a struct debugger. Return ERR_INPUT if it is invalid. */
+err_t debug_parse(const char *text, void *debugger);
+/* Print `command` with the option that stops `peer`, or the whole test if that is 0, at the last
+ * whole millisecond up to `time_ns`. */
+void debug_print_command(const char *command, uint32_t peer, uint64_t time_ns, struct tap *tap);
+/* Wait for the debugger, and print how the run has ended. Return the exit code. End the programs
+ * first. */
+int debug_end(struct debugger *debugger, const struct run_result *result);
+
+#endif

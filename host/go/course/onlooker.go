@@ -1,0 +1,377 @@
+package course
+
+// This file follows the Rafts that the course's tester starts (--tests). It reports their state as a node would, but
+// drives nothing, and never fails a test. ctl/modes/course_feed.h describes the lines that it writes.
+
+import (
+	"bytes"
+	"fmt"
+	"os"
+	"reflect"
+	"time"
+
+	"ringside"
+	"ringside/labrpc"
+	"ringside/sched"
+)
+
+// An Onlooker gets the calls that the builder adds to the tester and to Raft (build/hooks.go). It ignores them
+// unless Rehearse was called.
+type Onlooker struct {
+	IsRecording bool  // it also writes the messages, and the time of the test's prints
+	Witnesses   []int // the peers, from 1, whose changes get notes
+	Notes       []string
+
+	lab       Lab
+	guesses   guesses
+	warnings  []string                  // for a test that starts a cluster
+	rehearsed map[any]*labrpc.ClientEnd // by the tester's ends; nil except during the rehearsal
+	isActive  bool
+
+	network
+	peers     []*incarnation // the latest incarnation of each peer, or nil
+	snapshots []takenSnapshot
+	pending   []func() // each writes what has happened since the last look
+	now       time.Duration
+	unwritten []byte
+}
+
+// An incarnation is a followed peer from its start to its crash. Its outbox only tells what it has sent since its last report.
+type incarnation struct {
+	node
+	applyCh         uintptr
+	server          string // its name in the network
+	isAlive, isBusy bool   // it is busy if it has done something since its last report
+	heldVote        bool   // its vote was in the field when it was killed
+}
+
+type takenSnapshot struct {
+	position
+	data []byte
+}
+
+// TesterLab takes the function Make, in a program that has the course's own labrpc and Persister.
+func TesterLab[E, P, M any, R raft](o *Onlooker, makeRaft func([]*E, int, *P, chan M) R) Lab {
+	return NewLab(func(own []*labrpc.ClientEnd, me int, saved persister, applied chan M) R {
+		ends := make([]*E, len(own))
+		for i := range ends {
+			ends[i] = new(E)
+			o.rehearsed[ends[i]] = own[i]
+		}
+		return makeRaft(ends, me, any(saved).(*P), applied)
+	}, func() persister { return any(new(P)).(persister) })
+}
+
+// Rehearse learns where Raft keeps its state, with the lab up to a part. Call sched.Reset afterwards.
+func (o *Onlooker) Rehearse(lab Lab, last string) {
+	o.beginLook()
+	lab.part, o.rehearsed = part(last), map[any]*labrpc.ClientEnd{}
+	o.lab, o.network = lab, newNetwork()
+	o.guesses, o.warnings = rehearseQuietly(lab)
+	o.guesses.showsCommands, readCommand = false, describeCommand
+	o.rehearsed, o.isActive = nil, true
+}
+
+// IsRehearsing returns true while Raft runs without the tester.
+func (o *Onlooker) IsRehearsing() bool { return o.rehearsed != nil }
+
+// RehearsedEnd returns the end that takes the calls of another one, or nil.
+func (o *Onlooker) RehearsedEnd(end any) *labrpc.ClientEnd { return o.rehearsed[end] }
+
+// giveUp ends the reports for this run.
+func (o *Onlooker) giveUp(reason string) {
+	o.isActive = false
+	o.Notes = append(o.Notes, "the safety rules and the recording do not cover the whole test, because "+reason)
+}
+
+// contain keeps a panic of Ringside, or of RingsideState, from failing the test.
+func (o *Onlooker) contain() {
+	if value := recover(); value != nil {
+		o.giveUp(fmt.Sprint("reading Raft's state has failed: ", value))
+	}
+}
+
+// judge turns what would end a node into a broken rule.
+func (o *Onlooker) judge(m *incarnation, check func()) {
+	if sched.Failure != nil {
+		return
+	}
+	if sched.Atomically(check); sched.Failure != nil {
+		idle := body{"type": "idle", "failure": sched.Failure.Error()}
+		o.pending, sched.Failure = append(o.pending, func() { m.Write("ringside", idle) }), nil
+	}
+}
+
+// ---- Hooks in Raft ----
+
+// Make is called at the start of Make. The result takes a pointer to Make's result.
+func (o *Onlooker) Make(ends any, me int, saved any, applyCh any) func(result any) {
+	m := o.join(reflect.ValueOf(ends), me)
+	if m == nil {
+		return func(any) {}
+	}
+	m.peer.persister, m.applyCh = saved.(persister), reflect.ValueOf(applyCh).Pointer()
+	m.peer.part = "B" // until it has saved something
+	sched.Atomically(func() {
+		if len(m.peer.persister.ReadRaftState()) > 0 {
+			m.peer.part = "C"
+		}
+	})
+
+	return func(result any) {
+		defer o.contain()
+		if made := reflect.ValueOf(result).Elem(); !made.IsZero() {
+			m.peer.raft = made.Interface().(raft)
+			sched.Atomically(func() { o.welcome(m) })
+		}
+	}
+}
+
+// join returns nil for a Raft that is not followed.
+func (o *Onlooker) join(ends reflect.Value, me int) *incarnation {
+	if !o.isActive || !o.adopt(ends, me) {
+		return nil
+	}
+
+	p := &peer{me: me, guesses: o.guesses, service: newService()}
+	m := &incarnation{node: node{peer: p}, isAlive: true, isBusy: true}
+	m.Conn = ringside.NewReporter(nodeName(me), lineWriter{o, me + 1}, hasNumber(o.Witnesses, me+1))
+	p.witness = witness{Conn: m.Conn, peer: p}
+	if old := o.peers[me]; old != nil {
+		o.kill(old)
+		p.guesses, p.vote, p.campaign, m.heldVote = old.peer.guesses, old.peer.vote, old.peer.campaign, old.heldVote
+	}
+
+	o.noteLinks() // the tester connects the new peer later
+	o.peers[me] = m
+	o.attach(m, ends)
+	o.pending = append(o.pending, func() { o.write("start %d %d", me+1, len(o.peers)) })
+	return m
+}
+
+func hasNumber(list []int, wanted int) bool {
+	return filter(list, func(number int) bool { return number == wanted }) != nil
+}
+
+// welcome runs when Make returns, before the peer gets an RPC.
+func (o *Onlooker) welcome(m *incarnation) {
+	if m.heldVote && !m.isVoteInField() {
+		m.peer.vote = fact{}
+	}
+	if m.IsTrial() {
+		m.peer.witness.watch()
+		sched.Watch.Write = o.onWrite
+	}
+	sched.Watch.Send = o.onSend
+}
+
+func (o *Onlooker) kill(m *incarnation) {
+	if !m.isAlive {
+		return
+	}
+	defer o.contain()
+	m.isAlive = false
+	sched.Atomically(func() { m.heldVote = m.peer.raft != nil && m.isVoteInField() })
+	o.add(func() { o.write("kill %d %d", m.peer.me+1, map[bool]int{true: 1}[m.isBusy]) })
+}
+
+// living returns the peers whose Make has returned.
+func (o *Onlooker) living() []*incarnation {
+	return filter(o.peers, func(m *incarnation) bool { return o.isActive && m != nil && m.isAlive && m.peer.raft != nil })
+}
+
+func (o *Onlooker) onWrite() {
+	for _, m := range o.living() {
+		if m.IsTrial() && sched.IsInUserCode() {
+			m.peer.witness.look()
+		}
+	}
+}
+
+// onSend sees an ApplyMsg before it is delivered. So it cannot judge their order, which the tester does.
+func (o *Onlooker) onSend(channel uintptr, value any) {
+	for _, m := range o.peers {
+		if m == nil || m.applyCh != channel {
+			continue
+		}
+		o.judge(m, func() {
+			if message, p := convertApplyMsg(value), m.peer; message.CommandValid {
+				p.commands[message.CommandIndex] = describeCommand(indirect(reflect.ValueOf(message.Command)))
+				p.applied, m.isBusy = larger(p.applied, message.CommandIndex), true
+			}
+		})
+	}
+}
+
+// Saved is called after each method that changes a Persister.
+func (o *Onlooker) Saved(saved any) {
+	defer o.contain()
+	for _, m := range o.peers {
+		if o.isActive && m != nil && any(m.peer.persister) == saved {
+			m.savedTerm, _ = m.peer.guesses.term.read(m.peer.raft)
+			m.peer.part, m.reporter.hasNewSave, m.isBusy = "C", true, true
+		}
+	}
+}
+
+// Snapshot is called before Raft gets a snapshot, whose format is unknown. So it notes the last entry now.
+func (o *Onlooker) Snapshot(index int, data []byte) {
+	defer o.contain()
+	for _, m := range o.living() {
+		c, isApplied := m.peer.commands[index]
+		last := m.reporter.log.at(index)
+		if m.reporter.commit < index && isApplied {
+			sched.Atomically(func() { log, _ := m.peer.guesses.log.read(m.peer.raft); last = log.at(index) })
+		}
+
+		if isApplied && last.term > 0 && last.command == c {
+			o.snapshots = append(o.snapshots, takenSnapshot{position{index, last.term}, append([]byte{}, data...)})
+			return
+		}
+	}
+}
+
+// ---- Looks ----
+
+// Begin is called before the goroutines run at a new time.
+func (o *Onlooker) Begin(now time.Duration) {
+	if o.now = now; o.IsRecording {
+		o.write("time %d", now)
+		o.Flush()
+	}
+}
+
+// Look is called when all goroutines are blocked. It waits for the end of a stall, which may interrupt a change.
+func (o *Onlooker) Look() {
+	defer o.contain()
+	if !o.isActive || sched.IsStalled() {
+		return
+	}
+
+	o.noteLinks()
+	isDue := func(m *incarnation) bool { return m.isBusy || o.now >= m.nextLook }
+	if len(o.pending) == 0 && filter(o.living(), isDue) == nil {
+		return
+	}
+
+	o.beginLook()
+	o.writePending()
+	for _, m := range filter(o.living(), isDue) {
+		o.report(m)
+	}
+	o.writePending()
+	o.write("time %d", o.now)
+}
+
+// End writes what is left. After a panic in the code under test, no state is read.
+func (o *Onlooker) End(hasCleanedUp bool) {
+	if failure := sched.Failure; o.isActive && !hasCleanedUp && (failure == nil || sched.HasHarnessPanicked) {
+		sched.Failure = nil
+		new(sched.Group).Go(sched.Settle)
+		sched.Run()
+		o.Look()
+		sched.Failure = failure
+	}
+
+	o.isActive = false
+	o.beginLook()
+	o.writePending()
+	o.Begin(o.now)
+	o.Flush()
+}
+
+func (o *Onlooker) beginLook() {
+	if o.write("look %d", o.now); o.IsRecording {
+		o.Flush()
+	}
+}
+
+func (o *Onlooker) writePending() {
+	for ; len(o.pending) > 0; o.pending = o.pending[1:] {
+		o.pending[0]()
+	}
+}
+
+func (o *Onlooker) report(m *incarnation) {
+	if !o.isActive || !m.isAlive || m.peer.raft == nil || sched.Failure != nil {
+		return
+	}
+
+	next := m.reporter.status
+	if next.readRole(m.peer) {
+		o.judge(m, func() {
+			o.findBase(m)
+			m.publish(next)
+		})
+	}
+	m.outbox, m.isBusy, m.nextLook = nil, false, o.now+quietTime
+}
+
+// findBase recognizes the persisted snapshot. Of several equal ones, it takes the one at which the log begins.
+func (o *Onlooker) findBase(m *incarnation) {
+	p := m.peer
+	if !m.reporter.hasNewSave && m.reporter.role != "" || len(p.guesses.log) == 0 {
+		return
+	}
+	saved := p.persister.ReadSnapshot()
+	if len(saved) == 0 {
+		return
+	}
+
+	log, _ := p.guesses.log.read(p.raft)
+	wanted := log.first - 1
+	if log.has(log.first) && log.entries[0].command == "" {
+		wanted++ // a placeholder
+	}
+	distance := func(at position) int { return larger(2*(at.index-wanted), 3*(wanted-at.index)) }
+
+	var best position
+	for i := len(o.snapshots) - 1; i >= 0; i-- {
+		s := o.snapshots[i]
+		if (best.index == 0 || distance(s.position) < distance(best)) && bytes.Contains(saved, s.data) {
+			best = s.position
+		}
+	}
+
+	if best.index > p.base.index {
+		p.base, p.applied = best, larger(p.applied, best.index)
+	} else if best.index == 0 && log.first > 1 {
+		m.withdrawLog()
+	}
+}
+
+// ---- Output ----
+
+// The lines share standard error with the test's prints, which keeps both in order.
+var stderr = os.Stderr
+
+func (o *Onlooker) write(format string, values ...any) {
+	const bytesMax = 32 << 10
+	if o.unwritten = fmt.Appendf(o.unwritten, "\x00ringside "+format+"\n", values...); len(o.unwritten) > bytesMax {
+		o.Flush()
+	}
+}
+
+// Flush passes the lines to Ringside.
+func (o *Onlooker) Flush() {
+	stderr.Write(o.unwritten)
+	o.unwritten = o.unwritten[:0]
+}
+
+// AwaitDebugger returns when Ringside has attached one.
+func (o *Onlooker) AwaitDebugger() {
+	o.write("stop")
+	o.Flush()
+	os.Stdin.Read(make([]byte, 1))
+}
+
+// A lineWriter takes whole lines of the node protocol.
+type lineWriter struct {
+	onlooker *Onlooker
+	peer     int
+}
+
+func (w lineWriter) Write(line []byte) (int, error) {
+	w.onlooker.write("node %d %s", w.peer, bytes.TrimSpace(line))
+	return len(line), nil
+}
