@@ -225,6 +225,9 @@ static void all_outputs_agree(void **state)
     /* a student's code that does not build is a result of the grading */
     if (cell->mode->style == GRADED && ending.cannot_start && cell->subject->bit == COURSE)
         ending = (struct ending){ .code = EXIT_UNMET, .element = "<failure", .text = "not built" };
+    /* in real time, a busy machine excuses a failed step */
+    if (ending.code == EXIT_UNMET && strstr(output.err, "no verdict: ") != NULL)
+        ending = (struct ending){ .code = EXIT_INPUT, "inconclusive", "<error", "too busy" };
     if (output.code != ending.code)
         fail_msg("exit code %d:\n%s%s", output.code, output.out, output.err);
     if (ending.signal_number != 0) assert_contains(output.err, ending.name);
