@@ -97,7 +97,9 @@ static bool has_tested(const struct job_outcome *outcome)
     if (result->end != PLAN_DONE || ignore_list_total(&result->ignored).runs == 0) return true;
 
     const uint64_t *counts = result->counts;
-    return counts[COUNT_ELECTIONS] + counts[COUNT_COMMITS] + counts[COUNT_OPERATIONS_OK] > 0;
+    bool is_judged = subject_has(result->coverage.subject, REPORTS_EACH_CHANGE);
+    if (counts[COUNT_OPERATIONS_OK] > 0) return true;
+    return is_judged && counts[COUNT_ELECTIONS] + counts[COUNT_COMMITS] > 0;
 }
 
 void summary_add_job(struct summary *summary, const struct job *job,

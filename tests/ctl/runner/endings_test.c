@@ -54,6 +54,7 @@ static const struct mode {
 static const struct ending {
     const char *name, *steps, *course_test, *options[2];
     int signal_number;
+    bool is_empty; /* no election may precede the first step */
     bool cannot_start;
     int code;
     const char *verdict, *element; /* in JSON and in XML */
@@ -81,6 +82,7 @@ static const struct ending {
       "kill all\nput a 1\n",
       "GoodSkip",
       { "--ignore=unmet-expectation" },
+      .is_empty = true,
       .code = EXIT_UNMET,
       "nothing tested",
       "<failure",
@@ -146,8 +148,8 @@ static void add_plan(struct command_line *line, const struct cell *cell)
         add(line, i == 1 && is_broken ? subject->broken : subject->words[i]);
 
     char text[256];
-    snprintf(text, sizeof(text), "cluster %d preset fast\n%s",
-             subject->bit & (NODE | COURSE) ? 3 : 1, cell->ending->steps);
+    snprintf(text, sizeof(text), "cluster %d preset %s\n%s", subject->bit & (NODE | COURSE) ? 2 : 1,
+             cell->ending->is_empty ? "production" : "fast", cell->ending->steps);
     bool lacks_plan = is_broken && subject->bit == OWN;
     snprintf(input_path, sizeof(input_path), "%s",
              lacks_plan ? sandbox_path("none.plan") : sandbox_file("a.plan", text));
