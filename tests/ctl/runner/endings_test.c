@@ -149,7 +149,7 @@ static void add_plan(struct command_line *line, const struct cell *cell)
 
     char text[256];
     snprintf(text, sizeof(text), "cluster %d preset %s\n%s", subject->bit & (NODE | COURSE) ? 2 : 1,
-             cell->ending->is_empty ? "production" : "fast", cell->ending->steps);
+             cell->ending->is_empty && subject->bit == OWN ? "hand" : "fast", cell->ending->steps);
     bool lacks_plan = is_broken && subject->bit == OWN;
     snprintf(input_path, sizeof(input_path), "%s",
              lacks_plan ? sandbox_path("none.plan") : sandbox_file("a.plan", text));
