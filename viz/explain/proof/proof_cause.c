@@ -54,7 +54,8 @@ static bool resets_timer(const struct suspect *now)
     while (recording_event(now->recording, ++at, &event) && event.time_ns <= now->event->time_ns) {
         if (event.self != self) continue;
         if (event.kind == TRACE_RECEIVED || event.kind == TRACE_BECAME_FOLLOWER) break;
-        if (event.kind == TRACE_BECAME_PRE_CANDIDATE) break;
+        /* the timer may expire in the same turn, and each campaign restarts it */
+        if (event.kind == TRACE_BECAME_PRE_CANDIDATE || event.kind == TRACE_BECAME_CANDIDATE) break;
         if (event.kind == TRACE_TIMER_RESET) return true;
     }
     return false;
