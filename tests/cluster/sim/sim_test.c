@@ -128,7 +128,7 @@ static const struct verdict_row {
     { "one election", "cluster 3\nwait leader\nwait 3s\nexpect elections < 2\n", PLAN_DONE, "" },
     { "a second election is counted",
       "cluster 3\nwait leader\ntimeout follower\nwait 1s\nexpect elections < 2\n", PLAN_UNMET,
-      "expect elections < 2: 2 leaders were elected" },
+      "expect elections < 2: peer 2 was forced to time out by a command; 2 leaders were elected" },
     { "elections are counted from the start of the round",
       "cluster 3\nwait leader\nrepeat 2\nwait 1s\nexpect elections < 1\nend\n", PLAN_DONE, "" },
     { "elections are counted over a given period",

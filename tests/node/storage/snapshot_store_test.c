@@ -251,8 +251,8 @@ static struct snapshot_result transfer(struct bench *from, struct bench *to, uin
     if (offset == 0) from->snapshots.end_sending(from->snapshots.state, 2);
 
     /* most chunks begin and end in the middle of a page */
-    uint32_t max_bytes =
-        SNAPSHOT_CHUNK_BYTES - (offset / SNAPSHOT_CHUNK_UNIT + 63) % 64 * SNAPSHOT_CHUNK_UNIT;
+    uint32_t spare_units = (uint32_t)((offset / SNAPSHOT_CHUNK_UNIT + 63) % 64);
+    uint32_t max_bytes = SNAPSHOT_CHUNK_BYTES - spare_units * SNAPSHOT_CHUNK_UNIT;
     CHECK(from->snapshots.read_chunk(from->snapshots.state, 2, offset, max_bytes, &chunk) ==
           ERR_OK);
     CHECK(chunk.offset == offset);

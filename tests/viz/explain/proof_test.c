@@ -173,7 +173,7 @@ static const struct mistake_row {
       { "\nCause: leader ", "but has deleted that entry" } },
     { "a snapshot deletes committed entries",
       "snapshot-deletes-tail",
-      "163..163",
+      "638..638",
       { "\nCause: ", " installs a snapshot" } },
 };
 
