@@ -132,12 +132,12 @@ static const struct seed_row {
       "Cause: peer 1 tries to replace entry 28, which is already in its snapshot" },
     { "the proof of a stuck follower shows that it repeats a snapshot",
       "old-snapshot-installed",
-      "cluster 3 seed 4 preset fast log-limit 3679\nload put+get 200/s keys 1 clients 8\n"
+      "cluster 3 seed 19 preset fast log-limit 3679\nload put+get 200/s keys 1 clients 8\n"
       "at 2.911s drop 6% dup 6% on all\nat 3.272s partition 1 | rest\nat 3.661s timeout random\n"
       "at 7.8s heal\nat 7.8s drop 6% delay 0s..1ms dup 6% on all\nisolate 3\nput last word\n",
-      { "▌1 <<SNAPSHOT_INSTALLED a=1486>>", "▌2 <<SNAPSHOT_SENDING other=1>>",
-        "▌1 <<SNAPSHOT_INSTALLED a=1486>>" },
-      "Cause: peer 1 <<SNAPSHOT_INSTALLED a=1486>>, but already has one" },
+      { "▌1 <<SNAPSHOT_INSTALLED a=1444>>", "▌2 <<SNAPSHOT_SENDING other=1>>",
+        "▌1 <<SNAPSHOT_INSTALLED a=1444>>" },
+      "Cause: peer 1 <<SNAPSHOT_INSTALLED a=1444>>, but already has one" },
 };
 
 static void proof_of_a_seed_is_marked(void **state)

@@ -324,12 +324,12 @@ static void wrong_ack_is_the_cause_of_an_early_commit(void **state)
 {
     UNUSED(state);
     record("ack-own-last",
-           "cluster 3 seed 71 preset fast log-limit 3170\n"
+           "cluster 3 seed 27 preset fast log-limit 3170\n"
            "load put+get+cas 200/s keys 3 clients 8\nat 6.91s cut all > 2\nat 11.865s cut all > 3\n"
            "at 14.523s kill random after-raft-commit\nat 18.625s heal\n");
     const char *steps = check_steps(sandbox_path("a-harm.rec"));
-    assert_contains(steps, "Cause: peer 1 acknowledges index 2060");
-    assert_contains(steps, "Leader 3 was killed. Peer 1");
+    assert_contains(steps, "Cause: peer 3 acknowledges index 2087");
+    assert_contains(steps, "Leader 1 was killed. Peer 3");
 }
 
 static void fault_of_every_gets_no_other_plan_line(void **state)
