@@ -170,8 +170,10 @@ static char *line_end(struct connection *connection)
 static bool execute_next_line(struct control_server *server, struct connection *connection)
 {
     if (connection->fd < 0 || !has_room(connection)) return false;
-    char *end = line_end(connection), *start = connection->input + connection->input_start;
+    char *end = line_end(connection);
     if (end == NULL) return false;
+
+    char *start = connection->input + connection->input_start;
     size_t length = (size_t)(end - start);
     if (length > 0 && end[-1] == '\r') length--;
     struct control_request *request = control_request_new(server->supervisor, start, length);
