@@ -230,10 +230,14 @@ static void search_recording(struct search *search)
     if (is_rule(search, FAILURE_LEADER_STABILITY) || is_rule(search, FAILURE_COMMIT_DURABILITY) ||
         is_rule(search, FAILURE_STATE_MACHINE_SAFETY))
         search_add_last_request(search, search->end, search->peer[0], 0, UINT64_MAX);
+
+    /* the request has carried the entry that the violation names, or has directly followed it */
+    bool was_carried = is_rule(search, FAILURE_LOG_MATCHING) &&
+                       search->violation->reason != VIOLATION_ACCEPTS_MISMATCH;
     if ((is_rule(search, FAILURE_LOG_MATCHING) || is_rule(search, FAILURE_STORE_FIRST)) &&
         search->index != 0)
         search_add_last_request(search, search->end, search->peer[0], 0,
-                                search->index - is_rule(search, FAILURE_LOG_MATCHING));
+                                search->index - was_carried);
 
     /* the second vote may belong to a term that has not been stored yet */
     if (is_rule(search, FAILURE_ONE_VOTE) && search->count > 0) {
