@@ -273,6 +273,12 @@ static void check_figure_7(const char *subcommand)
     assert_int_equal(output.code, EXIT_OK);
     assert_contains(output.out, " safe ");
     assert_contains(output.out, "[2] [2] [3] ");
+
+    /* peer 7 has deleted entries of terms 2 and 3 at once */
+    output = RUN("play", recording, "--dump=log", "--size=140x60");
+    assert_contains(output.out, " 6     2  \"6\" ");
+    assert_contains(output.out, " 9     3  \"9\" ");
+    assert_null(strstr(output.out, " 9     2  "));
 }
 
 static void figure_7_is_repaired_in_sim(void **state)

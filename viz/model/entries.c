@@ -50,6 +50,27 @@ static void add_peer(const struct model *model, uint32_t id, uint64_t index,
     if (index <= page->last_applied) found[i].applied |= peer_bit(id);
 }
 
+/* Add the entry at `index` that peer `id` has deleted in `event`, if its term is known. */
+static void add_deleter(const struct model *model, const struct trace_event *event, uint32_t id,
+                        uint64_t index, struct entry_copies found[ENTRIES_AT_MAX], uint32_t *count)
+{
+    uint64_t term = index == event->first_index
+                        ? event->entry_term
+                        : deleted_terms_find(&model->deleted_terms, id, event->term, index);
+    if (term == 0) return;
+
+    uint32_t i = 0;
+    while (i < *count && (found[i].deleted == 0 || found[i].term != term)) i++;
+    if (i == ENTRIES_AT_MAX) return;
+
+    if (i == *count) {
+        const struct preview_entry *command = entries_find(model->texts, id, index, term);
+        found[(*count)++] =
+            (struct entry_copies){ .index = index, .term = term, .command = command };
+    }
+    found[i].deleted |= peer_bit(id);
+}
+
 /* Add the entries at `index` that peers have deleted recently. */
 static void add_deleted(const struct model *model, uint64_t index,
                         struct entry_copies found[ENTRIES_AT_MAX], uint32_t *count)
@@ -59,18 +80,9 @@ static void add_deleted(const struct model *model, uint64_t index,
         if (event->kind != TRACE_TRUNCATED || event->entry_term == 0) continue;
         if (index < event->first_index || index > event->last_index) continue;
 
-        uint32_t i = 0;
-        while (i < *count && (found[i].deleted == 0 || found[i].term != event->entry_term)) i++;
-        if (i == ENTRIES_AT_MAX) return;
-
-        if (i == *count) {
-            const struct preview_entry *command =
-                entries_find(model->texts, event->self, index, event->entry_term);
-            found[(*count)++] = (struct entry_copies){ .index = index,
-                                                       .term = event->entry_term,
-                                                       .command = command };
-        }
-        found[i].deleted |= model->feed.lines[line].peers;
+        for (uint32_t id = 1; id <= model->cluster.slots; id++)
+            if (peer_in(model->feed.lines[line].peers, id))
+                add_deleter(model, event, id, index, found, count);
     }
 }
 

@@ -76,6 +76,7 @@ void model_observe_gap(struct model *model)
 {
     if (model->behavior.evidence == NULL) model->behavior.evidence = evidence_new(PEER_MAX);
     model->behavior.evidence->fault_ns = model->cluster.time_ns;
+    deleted_terms_add_gap(&model->deleted_terms);
 }
 
 void model_observe(struct model *model, const struct trace_event *event)
@@ -93,6 +94,7 @@ void model_observe(struct model *model, const struct trace_event *event)
         return;
     }
     evidence_add(behavior->evidence, event);
+    deleted_terms_add_event(&model->deleted_terms, event);
 
     /* the dashboard skips the messages of a busy cluster, also in the recordings that it saves */
     bool lacks_messages = behavior->message_ns + model->cluster.election_min_ns < event->time_ns;

@@ -12,6 +12,7 @@
 #include "viz/model/proof.h"
 #include "viz/model/space_time.h"
 #include "viz/model/summary/stall_report.h"
+#include "viz/record/deleted_terms.h"
 #include "viz/record/numbers.h"
 #include "viz/record/recording.h"
 #include "viz/record/state.h"
@@ -60,6 +61,7 @@ struct model {
     struct proof proof;
     struct numbers numbers;
     struct behavior behavior;
+    struct deleted_terms deleted_terms;
 };
 
 /* Create an empty model of the cluster that `header` describes; free it with model_free. */
@@ -76,7 +78,7 @@ enum failure_kind model_broken_rule(const struct model *model);
  * the leader of that term. `after` is the state of the cluster after the event. */
 void model_detect_split_vote(struct model *model, const struct trace_event *event,
                              const struct cluster_state *after);
-/* Add an event to the model's `behavior`, after it has been applied to the cluster. */
+/* Add an event to `behavior` and `deleted_terms`, after it has been applied to the cluster. */
 void model_observe(struct model *model, const struct trace_event *event);
 /* Note that events are missing, so that no peer is blamed for its silence until now. */
 void model_observe_gap(struct model *model);
