@@ -81,6 +81,11 @@ void electable_describe(struct out *out, const struct prospects *prospects)
         out_add(out, "; ");
         out_clause(out, prospects->dead, "is dead", "are dead");
     }
+    if (prospects->paused != 0) {
+        out_add(out, "; ");
+        out_clause(out, prospects->paused, "is paused, but is counted",
+                   "are paused, but are counted");
+    }
     if (prospects->outsiders != 0) {
         out_add(out, "; ");
         out_clause(out, prospects->outsiders, "is not a voter", "are not voters");

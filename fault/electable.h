@@ -13,6 +13,7 @@ struct candidacy { /* what a running peer would enter an election with */
 struct prospects {
     peer_set winners, losers;
     peer_set dead, outsiders;      /* the peers that are not running, and that are not voters */
+    peer_set paused;               /* they are judged as if they ran */
     peer_set newer[PEER_MAX + 1];  /* for each loser, its running voters that have newer logs */
     uint8_t missing[PEER_MAX + 1]; /* and how many votes it lacks */
 };

@@ -326,7 +326,10 @@ static struct prospects judge_candidacies(const struct execute_target *target)
     for (uint32_t id = 1; id <= view.slots; id++)
         if (target->driver->get_candidacy(target->state, id, &candidacies[id]))
             running |= peer_bit(id);
-    return electable_judge(candidacies, view.slots, running);
+
+    struct prospects prospects = electable_judge(candidacies, view.slots, running);
+    prospects.paused = view.paused & running;
+    return prospects;
 }
 
 err_t execute_command(const struct execute_target *target, const struct command *command,

@@ -32,6 +32,21 @@ static struct finding clock_fault(const struct cluster_facts *facts, uint32_t id
 
 /* ---- leaders that change ---- */
 
+/* A fast clock is harmless as long as heartbeats arrive before its shortest timeout. */
+static struct finding early_timeouts(const struct cluster_facts *facts, uint32_t leader,
+                                     uint32_t id)
+{
+    struct finding clock = clock_fault(facts, id, FINDING_FAST_CLOCK);
+    if (clock.kind == FINDING_NONE || !subject_has(facts->coverage.subject, OBEYS_SETTINGS))
+        return clock;
+
+    uint64_t timeout_ns = facts->settings.election_min_ns / facts->peer[id].clock_rate_ppm * PPM;
+    uint64_t gap_ns = facts_slowed_ns(facts, leader, facts->settings.heartbeat_ns) +
+                      facts_reply_ns(facts, leader, id);
+    bool may_miss_one = facts_loss_ppm(facts, leader, id) > 0;
+    return timeout_ns <= (may_miss_one ? 2 * gap_ns : gap_ns) ? clock : FINDING(NONE, id);
+}
+
 /* Return the fault that keeps a follower and its leader from hearing each other in time. */
 static struct finding contact_fault(const struct diagnosis *diagnosis, uint32_t leader, uint32_t id)
 {
@@ -40,15 +55,16 @@ static struct finding contact_fault(const struct diagnosis *diagnosis, uint32_t 
     struct handicap link = support_handicap(diagnosis, leader, id);
     struct finding obstacle = link_obstacle(diagnosis, leader, id);
     struct finding common = facts_common_loss(facts);
+    bool is_unreached = finding_is_cut(obstacle.kind) && obstacle.kind != FINDING_UNHEARD;
 
     /* in the order of their certainty */
     const struct finding faults[] = {
-        obstacle.kind == FINDING_CUT_OFF ? obstacle : FINDING(NONE, id),
+        is_unreached ? obstacle : FINDING(NONE, id),
         own.severity >= SEVERE ? own.fault : FINDING(NONE, id),
         link.severity >= SEVERE && link.fault.kind == FINDING_LOSSY ? common : FINDING(NONE, id),
         link.severity >= SEVERE ? link.fault : FINDING(NONE, id),
         clock_fault(facts, leader, FINDING_SLOW_CLOCK),
-        clock_fault(facts, id, FINDING_FAST_CLOCK),
+        early_timeouts(facts, leader, id),
         obstacle.kind == FINDING_UNHEARD ? obstacle : FINDING(NONE, id),
     };
     for (size_t i = 0; i < COUNT(faults); i++)
@@ -66,12 +82,18 @@ static struct finding explain_end(const struct diagnosis *diagnosis, const struc
     struct finding own = link_obstacle(diagnosis, reign->leader, reign->leader);
     if (own.kind == FINDING_FAILED_DISK) return own;
 
+    bool follows_link_change =
+        reign->links_ns != 0 && reign->ended_ns < reign->links_ns + facts_quiet_ns(facts);
+    bool is_back = !finding_is_cut(facts_fault(facts, reign->leader, reign->challenger).kind) &&
+                   support_handicap(diagnosis, reign->leader, reign->challenger).severity < SEVERE;
+    if (follows_link_change && peer_in(reign->ahead, reign->challenger) && is_back)
+        return FINDING(REJOINED, reign->challenger, .other = reign->leader);
+
     struct finding fault = contact_fault(diagnosis, reign->leader, reign->challenger);
     if (fault.kind != FINDING_NONE) return fault;
 
     /* the links have changed again since then, so they no longer show what has happened */
-    bool were_links_changed = reign->links_ns != 0 && reign->links_ns < facts->evidence->links_ns &&
-                              reign->ended_ns < reign->links_ns + facts_quiet_ns(facts);
+    bool were_links_changed = follows_link_change && reign->links_ns < facts->evidence->links_ns;
     return were_links_changed ? FINDING(LOST_LINKS, reign->leader) : fault;
 }
 
@@ -87,29 +109,44 @@ static void add_ends(struct diagnosis *diagnosis, uint32_t count)
     }
     if (best.kind == FINDING_NONE) return;
 
-    if (times[best.kind] >= REIGNS_MIN)
+    bool goes_on = facts_count_recent_reigns(&diagnosis->facts, diagnosis->question.wait.ns) > 0;
+    if (times[best.kind] >= REIGNS_MIN && goes_on)
         diagnosis_add_effect(diagnosis, CLUSTER_FINDING(NO_LASTING_LEADER));
     for (uint32_t age = 0; age < count; age++)
         if (finding_equals(&ends[age], &best)) diagnosis_add(diagnosis, ends[age]);
 }
 
-void cause_lost_leader(struct diagnosis *diagnosis)
+/* Add why the leader that the caller names has lost its office, if that was in one of the last
+ * `count` reigns. */
+static void add_end_of_named(struct diagnosis *diagnosis, uint32_t count)
 {
-    const struct question *question = &diagnosis->question;
-    const struct evidence *past = diagnosis->facts.evidence;
-    if (question->keeps_leader && question->leader == PEER_NONE) {
-        add_ends(diagnosis, evidence_count_ended_reigns(past, 0));
-        return;
-    }
-
-    bool still_leads = diagnosis->can_commit && diagnosis->leader == question->leader;
-    for (uint32_t age = 0; age < evidence_count_ended_reigns(past, 0) && !still_leads; age++) {
-        const struct reign *reign = evidence_ended_reign(past, age);
-        if (reign->leader != question->leader) continue;
+    uint32_t named = diagnosis->question.leader;
+    bool still_leads = diagnosis->can_commit && diagnosis->leader == named;
+    for (uint32_t age = 0; age < count && !still_leads; age++) {
+        const struct reign *reign = evidence_ended_reign(diagnosis->facts.evidence, age);
+        if (reign->leader != named) continue;
 
         diagnosis_add(diagnosis, explain_end(diagnosis, reign));
         return;
     }
+}
+
+void cause_lost_leader(struct diagnosis *diagnosis)
+{
+    const struct question *question = &diagnosis->question;
+    if (!question->keeps_leader) return;
+
+    uint32_t count =
+        evidence_count_reigns_lost_since(diagnosis->facts.evidence, question->since_ns);
+    if (question->leader == PEER_NONE) add_ends(diagnosis, count);
+    else add_end_of_named(diagnosis, count);
+}
+
+/* Only the last change of leaders explains who leads now. */
+void cause_former_leader(struct diagnosis *diagnosis)
+{
+    add_end_of_named(diagnosis,
+                     MIN_OF(evidence_count_ended_reigns(diagnosis->facts.evidence, 0), 1u));
 }
 
 void cause_changing_leaders(struct diagnosis *diagnosis)
@@ -205,10 +242,13 @@ static bool is_idle(const struct diagnosis *diagnosis, uint32_t id)
 /* Return a peer whose requests may keep resetting the timer of peer `id`, or 0. */
 static uint32_t find_holder(const struct cluster_facts *facts, uint32_t id)
 {
-    for (uint32_t other = 1; other <= facts->slots; other++)
-        if (sends_requests(facts, other, id) &&
-            !link_rule_blocks(facts->rule(facts->links, other, id)))
-            return other;
+    /* a candidate's requests hold only a faulty peer back, so a slow clock explains more (DG2) */
+    bool is_slow = clock_fault(facts, id, FINDING_SLOW_CLOCK).kind != FINDING_NONE;
+    for (uint32_t other = 1; other <= facts->slots; other++) {
+        bool is_heard = sends_requests(facts, other, id) &&
+                        !link_rule_blocks(facts->rule(facts->links, other, id));
+        if (is_heard && (!is_slow || facts->peer[other].role == LEADER)) return other;
+    }
     return PEER_NONE;
 }
 
@@ -254,7 +294,8 @@ void cause_timers_running(struct diagnosis *diagnosis)
         if (!is_successor(diagnosis, id)) continue;
 
         if (is_brief)
-            diagnosis_add(diagnosis, FINDING(TIMERS_RUNNING, id, .duration_ns = election_ns));
+            diagnosis_add(diagnosis, FINDING(TIMERS_RUNNING, id,
+                                             .duration_ns = facts_election_limit(facts, id).ns));
         else diagnosis_add(diagnosis, clock_fault(facts, id, FINDING_SLOW_CLOCK));
     }
 }

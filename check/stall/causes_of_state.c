@@ -126,6 +126,32 @@ void cause_leader_without_majority(struct diagnosis *diagnosis)
     else add_tally(diagnosis, append_obstacle, leader);
 }
 
+/* Return the peer that should lead: the one that the caller names, or else a leader that it wanted
+ * to keep, and that has stepped down by itself. */
+static uint32_t wanted_leader(const struct diagnosis *diagnosis)
+{
+    const struct question *question = &diagnosis->question;
+    const struct evidence *past = diagnosis->facts.evidence;
+    if (question->leader != PEER_NONE || !question->keeps_leader) return question->leader;
+    if (past == NULL || evidence_count_reigns_lost_since(past, question->since_ns) == 0)
+        return PEER_NONE;
+
+    const struct reign *last = evidence_ended_reign(past, 0);
+    return last->challenger == PEER_NONE ? last->leader : PEER_NONE;
+}
+
+void cause_wanted_leader(struct diagnosis *diagnosis)
+{
+    uint32_t id = wanted_leader(diagnosis);
+    if (id == PEER_NONE || id > diagnosis->facts.slots || id == diagnosis->leader) return;
+
+    /* a working leader would bring the peer's log up to date */
+    obstacle_finder *find = diagnosis->can_commit ? link_obstacle : vote_obstacle;
+    struct finding own = find(diagnosis, id, id);
+    if (finding_blocks(own.kind)) diagnosis_add(diagnosis, own);
+    else if (support_may_lead(diagnosis, id)) add_tally(diagnosis, find, id);
+}
+
 /* ---- the leader and its followers ---- */
 
 static bool is_behind(const struct diagnosis *diagnosis, uint32_t id)
@@ -145,8 +171,7 @@ static peer_set awaited_peers(const struct diagnosis *diagnosis)
                          coverage_has(diagnosis->facts.coverage, STATE_BIT(LOG));
 
     for (uint32_t id = 1; id <= diagnosis->facts.slots; id++) {
-        enum finding_kind fault = link_obstacle(diagnosis, diagnosis->leader, id).kind;
-        bool is_unreachable = fault == FINDING_CUT_OFF || fault == FINDING_UNHEARD;
+        bool is_unreachable = finding_is_cut(link_obstacle(diagnosis, diagnosis->leader, id).kind);
         bool is_excused = is_unreachable && question->skips_unreachable;
         bool is_done = compares_logs && !is_behind(diagnosis, id) && is_unreachable;
         if (is_excused || is_done) awaited &= ~peer_bit(id);
@@ -158,7 +183,9 @@ static peer_set awaited_peers(const struct diagnosis *diagnosis)
 static struct finding round_obstacle(const struct diagnosis *diagnosis, uint32_t id)
 {
     const struct cluster_facts *facts = &diagnosis->facts;
-    struct time_limit limit = { LIMIT_ELECTION_MIN, facts->settings.election_min_ns };
+    struct time_limit limit = { LIMIT_ELECTION_MIN,
+                                facts_slowed_ns(facts, diagnosis->leader,
+                                                facts->settings.election_min_ns) };
     uint64_t round_ns = facts_reply_ns(facts, diagnosis->leader, id);
     if (!peer_in(diagnosis->configuration.learners, id) || round_ns < limit.ns)
         return FINDING(NONE, id);
@@ -217,7 +244,7 @@ void cause_old_entry(struct diagnosis *diagnosis)
 
     /* a client's command would bring the missing entry */
     const struct question *question = &diagnosis->question;
-    if (question->keeps_leader || question->wait.kind == LIMIT_CLIENT) return;
+    if (question->needs_no_commit || question->wait.kind == LIMIT_CLIENT) return;
 
     diagnosis_add(diagnosis, FINDING(OLD_ENTRY, diagnosis->leader, .count = leader->last_index));
 }
@@ -226,9 +253,9 @@ void cause_old_entry(struct diagnosis *diagnosis)
 
 static struct finding client_obstacle(struct finding fault, uint32_t id, struct time_limit wait)
 {
+    if (finding_is_cut(fault.kind)) return FINDING(CLIENTS_CUT_OFF, id);
+
     switch (fault.kind) {
-    case FINDING_CUT_OFF:
-    case FINDING_UNHEARD: return FINDING(CLIENTS_CUT_OFF, id);
     case FINDING_LOSSY: return FINDING(CLIENTS_LOSSY, id);
     case FINDING_NARROW: return FINDING(CLIENTS_NARROW, id, .count = fault.count);
     case FINDING_DELAYED:
@@ -244,6 +271,10 @@ static peer_set asked_peers(const struct diagnosis *diagnosis)
 {
     const struct cluster_facts *facts = &diagnosis->facts;
     const struct question *question = &diagnosis->question;
+    const struct peer_facts *leader = &facts->peer[diagnosis->leader];
+    bool is_idle = diagnosis->can_commit && leader->commit_index == leader->last_index;
+    if (question->needs_load && is_idle) return peer_bit(diagnosis->leader);
+
     if (question->wait.kind != LIMIT_CLIENT || question->knows_outcome) return 0;
     if (question->peers != 0) return question->peers;
     if (diagnosis->can_commit) return peer_bit(diagnosis->leader);
@@ -272,13 +303,25 @@ void cause_clients_cut_off(struct diagnosis *diagnosis)
     }
 }
 
-void cause_slow_clients(struct diagnosis *diagnosis)
+static void add_client_handicaps(struct diagnosis *diagnosis, uint64_t severity_min)
 {
     for (uint32_t id = 1; id <= diagnosis->facts.slots; id++) {
         struct handicap handicap = support_handicap(diagnosis, LINK_CLIENTS, id);
-        if (peer_in(asked_peers(diagnosis), id) && handicap.severity >= SEVERE)
+        if (peer_in(asked_peers(diagnosis), id) && handicap.severity >= severity_min)
             diagnosis_add(diagnosis, client_obstacle(handicap.fault, id, diagnosis->question.wait));
     }
+}
+
+/* Such a link is worth naming before any client has failed. */
+void cause_hopeless_clients(struct diagnosis *diagnosis)
+{
+    enum { HOPELESS = 10 * SEVERE };
+    add_client_handicaps(diagnosis, HOPELESS);
+}
+
+void cause_slow_clients(struct diagnosis *diagnosis)
+{
+    add_client_handicaps(diagnosis, SEVERE);
 }
 
 /* The leader says itself why it does not do what the caller waits for. */
@@ -343,17 +386,36 @@ static bool do_leaders_change(const struct diagnosis *diagnosis)
            facts_count_recent_reigns(facts, diagnosis->question.wait.ns) > 0;
 }
 
+/* Return true if it is known that no peer leads, or has recently tried to. */
+static bool are_all_waiting(const struct diagnosis *diagnosis)
+{
+    const struct cluster_facts *facts = &diagnosis->facts;
+    if (facts->evidence == NULL || !subject_has(facts->coverage.subject, OBEYS_SETTINGS))
+        return false;
+
+    for (uint32_t id = 1; id <= facts->slots; id++) {
+        bool is_active = peer_in(diagnosis->working, id) && facts->peer[id].role != FOLLOWER;
+        if (is_active || facts_is_recent(facts, facts->evidence->peer[id].campaign_ns))
+            return false;
+    }
+    return true;
+}
+
 void cause_slow_candidate(struct diagnosis *diagnosis)
 {
     if (diagnosis->can_commit || diagnosis->electable == 0) return;
-    if (!facts_has_timers(&diagnosis->facts)) return;
+    if (!facts_has_timers(&diagnosis->facts) || are_all_waiting(diagnosis)) return;
 
     /* one candidate with good links would be enough */
     for (uint32_t id = 1; id <= diagnosis->facts.slots; id++)
         if (peer_in(diagnosis->electable, id) && slow_peers(diagnosis, id, 0) == 0) return;
 
-    struct finding effect = do_leaders_change(diagnosis) ? CLUSTER_FINDING(NO_LASTING_LEADER)
-                                                         : CLUSTER_FINDING(NO_WINNER);
+    /* the effect must not depend on when the caller asks, or on how long it has waited */
+    const struct evidence *past = diagnosis->facts.evidence;
+    bool had_leader = diagnosis->facts.peer[diagnosis->focus].commit_index > 0 ||
+                      (past != NULL && past->reign_count > 0);
+    struct finding effect =
+        had_leader ? CLUSTER_FINDING(NO_LASTING_LEADER) : CLUSTER_FINDING(NO_WINNER);
     add_handicaps(diagnosis, diagnosis->focus, slow_peers(diagnosis, diagnosis->focus, 0), effect);
 }
 

@@ -3,6 +3,7 @@
 #include "check/stall/cluster_facts.h"
 
 enum { QUIET_TIMEOUTS = 3 };
+enum { REPLY_BYTES_PER_S = 4000 }; /* enough for the replies to a leader */
 static const uint64_t UNKNOWN_QUIET_NS = 4 * NS_PER_S;
 
 uint64_t facts_election_ns(const struct cluster_facts *facts)
@@ -12,9 +13,24 @@ uint64_t facts_election_ns(const struct cluster_facts *facts)
     return facts->settings.election_max_ns;
 }
 
-struct time_limit facts_election_limit(const struct cluster_facts *facts)
+uint64_t facts_slowed_ns(const struct cluster_facts *facts, uint32_t id, uint64_t timer_ns)
 {
-    return (struct time_limit){ LIMIT_ELECTION_MAX, facts_election_ns(facts) };
+    uint64_t rate_ppm = PPM;
+    for (uint32_t other = 1; other <= facts->slots; other++) {
+        const struct peer_facts *peer = &facts->peer[other];
+        bool counts = id == PEER_NONE ? !peer->is_dead : other == id;
+        if (counts && peer->clock_rate_ppm != 0) rate_ppm = MIN_OF(rate_ppm, peer->clock_rate_ppm);
+    }
+    if (rate_ppm == PPM) return timer_ns;
+
+    uint64_t slowed_ms = (timer_ns + rate_ppm - 1) / rate_ppm; /* a millisecond has PPM ns */
+    return slowed_ms * NS_PER_MS;
+}
+
+struct time_limit facts_election_limit(const struct cluster_facts *facts, uint32_t id)
+{
+    return (struct time_limit){ LIMIT_ELECTION_MAX,
+                                facts_slowed_ns(facts, id, facts_election_ns(facts)) };
 }
 
 /* A node is told its first voters, but a server chooses them itself. */
@@ -74,7 +90,8 @@ bool facts_link_works(const struct cluster_facts *facts, uint32_t asker, uint32_
     if (asker == id) return true;
 
     uint64_t trip_ns = average_delay_ns(facts, asker, id) + average_delay_ns(facts, id, asker);
-    bool is_late = facts_election_ns(facts) != 0 && trip_ns > facts_election_ns(facts);
+    uint64_t limit_ns = facts_election_limit(facts, asker).ns;
+    bool is_late = limit_ns != 0 && trip_ns > limit_ns;
     return !is_late && !link_rule_blocks(facts->rule(facts->links, asker, id)) &&
            !link_rule_blocks(facts->rule(facts->links, id, asker));
 }
@@ -116,9 +133,13 @@ static struct finding own_fault(const struct peer_facts *peer, uint32_t id)
     return peer->has_hanging_disk ? FINDING(HANGING_DISK, id) : FINDING(NONE, id);
 }
 
-/* Return the lower limit of the two directions, or 0 if neither has one. */
-static uint32_t bandwidth_of(const struct link_rule *out, const struct link_rule *back)
+/* Return the limit of the direction that matters more, or 0 if neither has one. */
+static uint32_t bandwidth_of(const struct link_rule *out, const struct link_rule *back,
+                             bool has_backlog)
 {
+    bool do_entries_queue = has_backlog && out->bytes_per_s != 0;
+    if (do_entries_queue && back->bytes_per_s >= REPLY_BYTES_PER_S) return out->bytes_per_s;
+
     uint32_t lower = MIN_OF(out->bytes_per_s, back->bytes_per_s);
     return lower != 0 ? lower : MAX_OF(out->bytes_per_s, back->bytes_per_s);
 }
@@ -128,6 +149,13 @@ static struct faults only(struct finding fault)
     return (struct faults){ 1, { fault } };
 }
 
+/* `out` lets no message through. */
+static enum finding_kind blockage_of(const struct link_rule *out, const struct link_rule *back)
+{
+    if (!out->cut && out->loss_ppm < PPM) return FINDING_GARBLED;
+    return link_rule_blocks(back) ? FINDING_CUT_OFF : FINDING_UNREACHED;
+}
+
 struct faults facts_faults(const struct cluster_facts *facts, uint32_t asker, uint32_t id)
 {
     struct finding own = own_fault(&facts->peer[id], id);
@@ -135,11 +163,13 @@ struct faults facts_faults(const struct cluster_facts *facts, uint32_t asker, ui
 
     const struct link_rule *out = facts->rule(facts->links, asker, id);
     const struct link_rule *back = facts->rule(facts->links, id, asker);
-    if (link_rule_blocks(out)) return only(FINDING(CUT_OFF, id, .other = asker));
+    if (link_rule_blocks(out))
+        return only((struct finding){ blockage_of(out, back), peer_bit(id), .other = asker });
     if (link_rule_blocks(back)) return only(FINDING(UNHEARD, id, .other = asker));
 
     struct faults faults = { 0 };
-    uint32_t bytes_per_s = bandwidth_of(out, back);
+    bool has_backlog = facts->peer[id].last_index < facts->peer[asker].last_index;
+    uint32_t bytes_per_s = bandwidth_of(out, back, has_backlog);
     uint32_t loss_ppm = MAX_OF(facts_loss_ppm(facts, asker, id), facts_loss_ppm(facts, id, asker));
     if (loss_ppm > 0)
         faults.fault[faults.count++] =

@@ -49,7 +49,11 @@ struct faults { /* the last one can be FINDING_NONE */
 
 /* Return the longest election timeout, or 0 if it is unknown. */
 uint64_t facts_election_ns(const struct cluster_facts *facts);
-struct time_limit facts_election_limit(const struct cluster_facts *facts);
+/* Return how long a timer of peer `id` takes if its clock is slow, or else `timer_ns`. For
+ * PEER_NONE, use the slowest clock of a living peer. */
+uint64_t facts_slowed_ns(const struct cluster_facts *facts, uint32_t id, uint64_t timer_ns);
+/* Return the longest election timeout, slowed in that way. */
+struct time_limit facts_election_limit(const struct cluster_facts *facts, uint32_t id);
 /* Return false if Ringside only assumes that all peers vote. */
 bool facts_knows_voters(const struct cluster_facts *facts);
 /* Return false if elections begin only by command. */

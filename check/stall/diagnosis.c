@@ -20,6 +20,7 @@ static const struct cause {
 
     /* progress is impossible */
     { cause_no_majority, IS_OBSTACLE },
+    { cause_wanted_leader, IS_OBSTACLE | IS_FALLBACK },
     { cause_held_messages, IS_OBSTACLE },
     { cause_clients_cut_off, IS_OBSTACLE },
     { cause_needed_peer_blocked, IS_OBSTACLE },
@@ -29,6 +30,7 @@ static const struct cause {
 
     /* progress is unlikely */
     { cause_overload, NEEDS_EVIDENCE },
+    { cause_hopeless_clients, IS_FALLBACK },
     { cause_slow_clients, IS_FALLBACK | NEEDS_DELAY },
     { cause_slow_candidate, IS_FALLBACK | NEEDS_DELAY },
     { cause_slow_quorum, IS_FALLBACK | NEEDS_DELAY },
@@ -51,6 +53,9 @@ static const struct cause {
     { cause_no_heartbeats, IS_FALLBACK | NEEDS_DELAY },
     { cause_timers_running, NEEDS_EVIDENCE | IS_FALLBACK },
     { cause_futile_exchange, NEEDS_EVIDENCE | IS_FALLBACK },
+
+    /* nothing is in the way, but another peer leads than the caller wants */
+    { cause_former_leader, NEEDS_EVIDENCE | IS_FALLBACK },
 };
 
 /* Return true if the caller has waited in vain, or if nothing has been committed for some time

@@ -161,9 +161,12 @@ static void add_messages(struct diagnosis_text *text, const struct diagnosis *di
     }
 
     const struct peer_error *error = &diagnosis->facts.error;
-    bool is_known =
-        diagnosis->question.knows_outcome && error->count == 1 && error->text[0] == '\0';
-    if (error->count > 0 && !is_known && diagnosis->source != SOURCE_ERROR) {
+    const struct question *question = &diagnosis->question;
+    bool is_known = question->knows_outcome && error->count == 1 && error->text[0] == '\0';
+    bool awaits_change =
+        question->knows_outcome || question->promotes || question->leader != PEER_NONE;
+    bool is_related = error->outcome == CHANGE_PENDING || awaits_change;
+    if (error->count > 0 && is_related && !is_known && diagnosis->source != SOURCE_ERROR) {
         struct out line = next_detail(text);
         add_error(&line, error);
     }

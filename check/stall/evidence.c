@@ -113,6 +113,16 @@ uint32_t evidence_count_ended_reigns(const struct evidence *evidence, uint64_t s
     return count;
 }
 
+uint32_t evidence_count_reigns_lost_since(const struct evidence *evidence, uint64_t since_ns)
+{
+    uint32_t count = 0;
+    for (uint32_t ended = evidence_count_ended_reigns(evidence, 0); count < ended; count++) {
+        uint64_t replaced_ns = evidence_ended_reign(evidence, count)->replaced_ns;
+        if (replaced_ns != 0 && replaced_ns < since_ns) break;
+    }
+    return count;
+}
+
 /* End the newest reign if peer `id` holds it. */
 static void end_reign(struct evidence *evidence, uint32_t id, struct finding end, uint64_t now_ns)
 {
@@ -155,6 +165,7 @@ static void add_victory(struct evidence *evidence, const struct trace_event *eve
     exchanges_add_victory(evidence->exchanges, event->self, event->term, event->time_ns);
     challenge(evidence, event->self, event->time_ns);
 
+    evidence->reigns[newest_reign(evidence)].replaced_ns = event->time_ns;
     evidence->reign_count++;
     evidence->reigns[newest_reign(evidence)] =
         (struct reign){ event->self, event->time_ns, .end.kind = FINDING_NONE };
@@ -190,10 +201,20 @@ static void add_step_down(struct evidence *evidence, const struct trace_event *e
     if (is_newest) challenge(evidence, challenger, event->time_ns);
 }
 
+static void add_link_change(struct evidence *evidence, uint64_t now_ns)
+{
+    struct reign *reign = &evidence->reigns[newest_reign(evidence)];
+    evidence->links_ns = now_ns;
+    if (reign->ended_ns != 0) return;
+
+    reign->links_ns = now_ns;
+    for (uint32_t id = 1; id <= evidence->slots; id++)
+        if (evidence->peer[id].candidacy_ns > reign->begun_ns) reign->ahead |= peer_bit(id);
+}
+
 static void add_fault(struct evidence *evidence, const struct trace_event *event)
 {
     struct peer_evidence *victim = &evidence->peer[event->other];
-    struct reign *reign = &evidence->reigns[newest_reign(evidence)];
     evidence->fault_ns = event->time_ns;
 
     switch (event->kind) {
@@ -207,10 +228,7 @@ static void add_fault(struct evidence *evidence, const struct trace_event *event
         victim->paused_ns = event->time_ns;
         break;
     case TRACE_RESUMED: add_resumption(evidence, event); break;
-    case TRACE_LINKS_CHANGED:
-        evidence->links_ns = event->time_ns;
-        if (reign->ended_ns == 0) reign->links_ns = event->time_ns;
-        break;
+    case TRACE_LINKS_CHANGED: add_link_change(evidence, event->time_ns); break;
     default: break;
     }
 }

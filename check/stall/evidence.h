@@ -20,10 +20,12 @@ enum { REIGNS_MAX = 16 };
 struct reign { /* the time from one election to the next */
     uint32_t leader;
     uint64_t begun_ns;
-    uint64_t ended_ns;   /* 0 while it lasts */
-    uint32_t challenger; /* the peer whose newer term has ended it, or 0 */
-    struct finding end;  /* FINDING_NONE unless the events show why it has ended */
-    uint64_t links_ns;   /* when links last changed during it, or 0 */
+    uint64_t ended_ns;    /* 0 while it lasts */
+    uint64_t replaced_ns; /* when the next one has begun, or 0 */
+    uint32_t challenger;  /* the peer whose newer term has ended it, or 0 */
+    struct finding end;   /* FINDING_NONE unless the events show why it has ended */
+    uint64_t links_ns;    /* when links last changed during it, or 0 */
+    peer_set ahead;       /* the peers that had begun newer terms by then */
 };
 struct growth { /* of a log, in whole seconds of cluster time */
     uint64_t second;
@@ -67,6 +69,8 @@ struct refusal evidence_refusal(const struct evidence *evidence, uint32_t voter,
                                 uint32_t candidate);
 /* Return how many of the remembered reigns have ended at or after `since_ns`. */
 uint32_t evidence_count_ended_reigns(const struct evidence *evidence, uint64_t since_ns);
+/* Return how many of them had no successor before `since_ns`. */
+uint32_t evidence_count_reigns_lost_since(const struct evidence *evidence, uint64_t since_ns);
 /* Return one of them. `age` is 0 for the last one. */
 const struct reign *evidence_ended_reign(const struct evidence *evidence, uint32_t age);
 /* Return how many entries a peer has appended in the last one to two seconds. */

@@ -18,6 +18,8 @@
     X(HANGING_DISK, "hanging-disk",                                                                \
       "[is waiting for its slow disk|are waiting for their slow disks]", "")                       \
     X(CUT_OFF, "cut-off", "[is|are] cut off from peer {other}", "")                                \
+    X(UNREACHED, "cut-off", "[gets|get] no messages from peer {other}", "")                        \
+    X(GARBLED, "cut-off", "[gets|get] only corrupt messages from peer {other}", "")                \
     X(UNHEARD, "unheard", "cannot reply to peer {other}", "")                                      \
     X(LATE_DISK, "late-disk", "[waits|wait] {duration} for [its disk|their disks]",                \
       ", longer than {limit}")                                                                     \
@@ -58,7 +60,7 @@
     X(TRANSFER, "transfer", "is handing over to peer {other}", " and accepts no writes")           \
     X(SILENT_LEADER, "silent-leader", "[gets|get] nothing from leader {other}",                    \
       ", which has sent [it|them] no request for over {duration}")                                 \
-    X(CLIENTS_CUT_OFF, "clients-cut-off", "[is|are] cut off from the clients", "")                 \
+    X(CLIENTS_CUT_OFF, "clients-cut-off", "cannot exchange messages with the clients", "")         \
     X(CLIENTS_LATE, "clients-late", "[needs|need] up to {duration} to answer a client",            \
       ", longer than {limit}")                                                                     \
     X(DISRUPTS, "disrupts", "[has|have each] timed out and deposed {count} running leaders", "")   \
@@ -92,6 +94,8 @@
     X(WAS_PAUSED, "was-paused", "[was|were] paused for about {duration} while [it|they] led",      \
       ", longer than the followers wait")                                                          \
     X(LOST_LINKS, "lost-links", "lost the leadership right after links were changed", "")          \
+    X(REJOINED, "rejoined",                                                                        \
+      "[was|were] out of contact, and came back with a higher term that deposed peer {other}", "") \
     X(HANDED_OVER, "handed-over", "[has|have] handed over to peer {other}", "")                    \
     X(FORCED_TIMEOUT, "forced-timeout", "[was|were] forced to time out by a command", "")          \
     X(REFUSES_LOG, "refuses-log", TEXT_REFUSES, " {count} times: {other}'s log is behind")         \
@@ -144,6 +148,12 @@ struct finding {
 static inline bool finding_blocks(enum finding_kind kind)
 {
     return kind < FINDING_LOSSY;
+}
+
+/* Return true if a link lets no message through, in one direction or in both. */
+static inline bool finding_is_cut(enum finding_kind kind)
+{
+    return kind >= FINDING_CUT_OFF && kind <= FINDING_UNHEARD;
 }
 
 /* Return true if two findings say the same, possibly about different peers. */

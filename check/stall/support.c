@@ -11,8 +11,9 @@ struct finding link_obstacle(const struct diagnosis *diagnosis, uint32_t asker, 
 struct finding timing_obstacle(const struct diagnosis *diagnosis, uint32_t asker, uint32_t id)
 {
     const struct cluster_facts *facts = &diagnosis->facts;
+    uint32_t waiter = asker != id ? asker : PEER_NONE; /* any peer may wait for one's own disk */
     return facts_fault_within(facts, asker != PEER_NONE ? asker : id, id,
-                              facts_election_limit(facts));
+                              facts_election_limit(facts, waiter));
 }
 
 struct finding vote_obstacle(const struct diagnosis *diagnosis, uint32_t candidate, uint32_t id)
@@ -24,7 +25,7 @@ struct finding vote_obstacle(const struct diagnosis *diagnosis, uint32_t candida
         return FINDING(NEWER_LOG, id, .other = candidate);
 
     /* Ringside's candidates store their own vote before they ask, while their timer runs */
-    struct time_limit limit = facts_election_limit(facts);
+    struct time_limit limit = facts_election_limit(facts, candidate);
     uint64_t vote_ns = facts->peer[candidate].slow_disk_ns + facts_reply_ns(facts, candidate, id);
     if (!subject_has(facts->coverage.subject, OBEYS_SETTINGS) || limit.ns == 0 ||
         vote_ns <= limit.ns)
@@ -225,12 +226,14 @@ static uint64_t loss_severity(const struct cluster_facts *facts, uint32_t asker,
 static uint64_t narrowness_severity(const struct diagnosis *diagnosis, uint32_t asker, uint32_t id,
                                     uint64_t bytes_per_s)
 {
-    const struct peer_facts *peers = diagnosis->facts.peer;
+    const struct cluster_facts *facts = &diagnosis->facts;
     uint64_t limit_ns = tolerance_ns(diagnosis, asker);
     uint64_t message_ns = MESSAGE_BYTES * NS_PER_S / bytes_per_s;
     uint64_t severity = SEVERE * 2 * message_ns / limit_ns;
 
-    bool has_backlog = peers[id].last_index < peers[asker].last_index;
+    bool carries_entries = facts->rule(facts->links, asker, id)->bytes_per_s == bytes_per_s;
+    bool has_backlog =
+        carries_entries && facts->peer[id].last_index < facts->peer[asker].last_index;
     bool is_batch_late = BATCH_BYTES * NS_PER_S / bytes_per_s > limit_ns;
     return has_backlog && is_batch_late ? MAX_OF(severity, (uint64_t)SEVERE) : severity;
 }

@@ -526,6 +526,16 @@ static bool is_met(struct interpreter *run, const struct step *step, bool last)
     return met;
 }
 
+/* Return true if the last `load` before a step has turned the load on. */
+static bool follows_load(const struct plan *plan, const struct step *step)
+{
+    bool is_on = false;
+    for (const struct step *earlier = plan->steps; earlier < step; earlier++)
+        if (earlier->command != NULL && earlier->command->verb == VERB_LOAD)
+            is_on = earlier->command->load.ops != 0;
+    return is_on;
+}
+
 static void fail_expectation(struct interpreter *run, const struct step *step, uint64_t within_ns)
 {
     const char *seen = run->observed[0] != '\0' ? run->observed : "no peer has answered the get";
@@ -536,6 +546,8 @@ static void fail_expectation(struct interpreter *run, const struct step *step, u
 
     bool is_about_leader = step->expect == EXPECT_LEADER || step->expect == EXPECT_ONE_LEADER ||
                            step->expect == EXPECT_TERM;
+    bool needs_entries = step->expect == EXPECT_COMMIT || step->expect == EXPECT_SNAPSHOTS;
+    uint64_t since_ns = step->for_ns > 0 ? run->step_start_ns : run->rounds[run->depth].start_ns;
     enum limit_kind limit = step->expect == EXPECT_VALUE ? LIMIT_CLIENT : LIMIT_PLAN;
     struct question question = {
         .peers = step->on | (step->expect == EXPECT_VOTERS ? step->peers : 0),
@@ -543,6 +555,10 @@ static void fail_expectation(struct interpreter *run, const struct step *step, u
         .promotes = step->expect == EXPECT_VOTERS,
         .skips_unreachable = step->expect == EXPECT_CAUGHT_UP,
         .keeps_leader = step->expect == EXPECT_ELECTIONS || (is_about_leader && step->for_ns > 0),
+        .needs_no_commit =
+            is_about_leader || step->expect == EXPECT_ELECTIONS || step->expect == EXPECT_CANDIDATE,
+        .needs_load = needs_entries && follows_load(run->plan, step),
+        .since_ns = run->cluster_start_ns + since_ns,
         .leader = step->expect == EXPECT_LEADER ? (uint32_t)step->number : PEER_NONE,
         .has_failed = true,
         .wait = { limit, within_ns },

@@ -11,6 +11,10 @@
 #define BEHIND_A_SNAPSHOT                                                                          \
     LED_BY_1("3 preset production")                                                                \
     "kill 3\nload put 100/s keys 30 bytes 64000\nwait 1s\nload off\nsnapshot 1 2\nwait 1s\n"
+#define OLD_LOG_ON_3(settings)                                                                     \
+    "cluster 3 " settings "\nlog 1 terms 1 1\nlog 2 terms 1 1\nlog 3 terms 1\n"
+#define DIED_LONG_AGO LED_BY_1("3") "kill 1\nwait 10s\nrestart 1\nwait 20s\n"
+#define REJOINS "isolate 2\nwait 2s\nheal\n"
 
 /* ---- faults ---- */
 
@@ -74,10 +78,10 @@ static const struct fault_row {
       LED_BY_1("5 preset production") "kill 5\nisolate 3\nput a 2\nexpect logs equal within 5s\n",
       "peer 3 is cut off from peer 1", "dead" },
     { "clients cannot reach the leader", LED_BY_1("3") "drop 100% on clients\nput a 2\n",
-      "peer 1 is cut off from the clients", "majority" },
+      "peer 1 cannot exchange messages with the clients", "majority" },
     { "clients cannot reach the peer that they ask",
       LED_BY_1("3 reads index") "drop 100% on clients > 1 3\nget a on 3\n",
-      "peer 3 is cut off from the clients", "peer 1" },
+      "peer 3 cannot exchange messages with the clients", "peer 1" },
     { "a little loss does not hide the clients' delay",
       LED_BY_1("3") "drop 1% delay 20s on clients\nput a 2\n", "needs up to 40s to answer a client",
       "majority" },
@@ -128,6 +132,69 @@ static const struct fault_row {
     { "a mild fault is not blamed", LED_BY_1("3") "drop 2% delay 2ms\nexpect commit 9 within 2s\n",
       "the cause is unknown", ", so " },
     { "a wrong value is no stall", LED_BY_1("3") "expect value a 2\n", "a is 1", "peer" },
+    { "leaders that died before the period are not blamed",
+      DIED_LONG_AGO "kill leader\nwait 1s\nrestart all\nwait 30s\ntimeout follower\n"
+                    "expect elections < 1 for 2s\n",
+      "was forced to time out", "lasts" },
+    { "a leader that died just before the period is blamed",
+      LED_BY_1("3") "kill 1\nwait 50ms\nexpect elections < 1 for 2s\n",
+      "2s: peer 1 died while it led", "lasts" },
+    { "a transfer before the period is not blamed",
+      LED_BY_1("3") "transfer 3\nwait 1s\n" REJOINS "expect elections < 1 for 2s\n",
+      "2s: peer 2 was out of contact, and came back with a higher term that deposed peer 3",
+      "handed" },
+    { "a peer that rejoins deposes the leader", LED_BY_1("3") REJOINS "expect leader 1 for 2s\n",
+      "2s: peer 2 was out of contact", "unknown" },
+    { "a harmless fast clock is not blamed",
+      LED_BY_1("3") "skew +100% on 2\n" REJOINS "expect elections < 1 for 2s\n",
+      "2s: peer 2 was out of contact", "clock" },
+    { "refused vote requests hold no peer back",
+      OLD_LOG_ON_3("") "kill 1\nskew -99% on 2\nexpect leader within 5s\n",
+      "5s: peer 2 has a slow clock", "keeps sending" },
+    { "dead peers matter more than an old death",
+      DIED_LONG_AGO "kill 2 3\nexpect leader 1 within 5s\n", "5s: peers 2 3 are dead", "died" },
+    { "an isolation matters more than an old death",
+      DIED_LONG_AGO "isolate 1\nexpect leader 1 within 5s\n",
+      "5s: peers 2 3 are cut off from peer 1, so peer 1 has no majority", "died" },
+    { "the wanted leader has handed over",
+      LED_BY_1("3") "transfer 2\nwait 5s\nexpect leader 1 within 1s\n",
+      "1s: peer 1 has handed over to peer 2", "majority" },
+    { "a leader needs no commit",
+      OLD_LOG_ON_3("preset lab") "wait leader\nexpect leader 3 within 3s\n", "the cause is unknown",
+      "5.4.2" },
+    { "a term needs no commit", OLD_LOG_ON_3("preset lab") "wait leader\nexpect term 9 within 3s\n",
+      "the cause is unknown", "5.4.2" },
+    { "the wanted leader has an old log",
+      OLD_LOG_ON_3("preset hand") "timeout 3\nexpect leader 3 within 1s\n",
+      "1s: peers 1 2 have newer logs than peer 3", "unknown" },
+    { "slow clocks lengthen the election timeout",
+      LED_BY_1("3") "skew -90% on all\ndelay 200ms\nwait 1s\nkill 1\nwait 1s\nexpect leader within "
+                    "100ms\n",
+      "100ms: peers 2 3 have slow clocks", "300ms" },
+    { "the direction of the entries is too narrow",
+      LED_BY_1("3 pre-vote on") "bandwidth 50kB/s on 1 > 3\nbandwidth 20kB/s on 3 > 1\n"
+                                "load put 200/s bytes 1000\nwait 3s\nexpect caught up within 2s\n",
+      "(50000 bytes per second)", "20000" },
+    { "a lost leader is told alike however long ago it was",
+      LED_BY_1("3") "drop 99%\ntimeout 2\nwait 9s\ntimeout 1\nwait 2s\nexpect leader within 1s\n",
+      "so no leader lasts", "succeeds" },
+    { "the load cannot reach the leader",
+      LED_BY_1("3") "cut clients > 1\nload put 100/s\nexpect commit 50 within 3s\n",
+      "3s: peer 1 cannot exchange messages with the clients", "cut off" },
+    { "without a load, commits do not need the clients",
+      LED_BY_1("3") "cut clients > 1\nexpect commit 50 within 3s\n", "the cause is unknown",
+      "clients" },
+    { "the wanted leader steps down without replies",
+      LED_BY_1("3 preset production") "cut 2 3 > 1\nexpect leader 1 on 1 for 2s\n",
+      "2s: peers 2 3 cannot reply to peer 1", "cut off" },
+    { "any leader steps down without replies",
+      LED_BY_1("3 preset production") "cut 2 3 > 1\nexpect leader on 1 for 2s\n",
+      "2s: peers 2 3 cannot reply to peer 1", "cut off" },
+    { "corruption is no cut", LED_BY_1("3") "corrupt 100% on 2 3\nput a 2\n",
+      "peers 2 3 get only corrupt messages from peer 1", "cut off" },
+    { "a refused transfer does not explain a write",
+      LED_BY_1("3") "transfer 1 nowait\nwait 10ms\nkill 2 3\nput a 2\n", "peers 2 3 are dead",
+      "transfer" },
 };
 
 static void fault_is_named(void **state)
@@ -138,6 +205,36 @@ static void fault_is_named(void **state)
 
     assert_contains(result.failure, row->said);
     if (strstr(result.failure, row->unsaid) != NULL) fail_msg("%s", result.failure);
+}
+
+static void electable_names_paused_peers(void **state)
+{
+    UNUSED(state);
+    const char *plan = sandbox_file("a.plan", OLD_LOG_ON_3("preset hand") "pause 2 3\nelectable\n");
+    assert_contains(RUN("sim", plan).out, "; peers 2 3 are paused, but are counted");
+}
+
+/* ---- the dashboard ---- */
+
+static const struct headline_row {
+    const char *name, *plan, *size, *keys, *said;
+} headline_rows[] = {
+    { "the headline names the clients' loss", LED_BY_1("3") "drop 99% on clients\nwait 2s\n",
+      "200x40", "", "Peer 1 has a lossy link to the clients." },
+    { "a small headline keeps some words", LED_BY_1("3") "drop 97%\nwait 12s\n", "40x10", "v",
+      " 97% of all" },
+};
+
+static void headline_names_the_cause(void **state)
+{
+    const struct headline_row *row = *state;
+    char path[256];
+    snprintf(path, sizeof(path), "%s", sandbox_path("a.rec"));
+    RUN("sim", "--record", path, sandbox_file("a.plan", row->plan));
+
+    char *frame = RUN("play", path, "--dump", "--size", row->size, "--keys", row->keys).out;
+    frame[strcspn(frame, "\n")] = '\0';
+    assert_contains(frame, row->said);
 }
 
 /* ---- the museum ---- */
@@ -290,6 +387,10 @@ int main(void)
             group_add_test(&(struct CMUnitTest){ bug->name, liveness_bug_is_diagnosed,
                                                  sandbox_setup, sandbox_teardown_failed,
                                                  (void *)(uintptr_t)bug });
+    group_add_test(&(struct CMUnitTest)cmocka_unit_test_setup_teardown(
+        electable_names_paused_peers, sandbox_setup, sandbox_teardown_failed));
+    GROUP_ROWS_WITH(headline_rows, name, headline_names_the_cause, sandbox_setup,
+                    sandbox_teardown_failed);
     GROUP_ROWS(server_rows, name, unknown_voters_are_not_stated);
     GROUP_ROWS_WITH(node_rows, name, node_is_diagnosed, sandbox_setup, sandbox_teardown_failed);
     group_add_test(&(struct CMUnitTest)cmocka_unit_test_setup_teardown(

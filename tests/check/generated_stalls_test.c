@@ -120,7 +120,9 @@ static bool is_true(const struct run *run, const struct world *world, const stru
     case FINDING_SLOW_CLOCK: return machine->rate_ppm < PPM;
     case FINDING_FAST_CLOCK: return machine->rate_ppm > PPM;
 
-    case FINDING_CUT_OFF: return is_blocked(in);
+    case FINDING_CUT_OFF: return is_blocked(in) && is_blocked(out);
+    case FINDING_UNREACHED: return is_blocked(in);
+    case FINDING_GARBLED: return in->corrupt_ppm == PPM;
     case FINDING_UNHEARD: return is_blocked(out);
     case FINDING_CLIENTS_CUT_OFF: return is_blocked(in) || is_blocked(out);
     case FINDING_LOSSY:
@@ -153,6 +155,7 @@ static bool is_true(const struct run *run, const struct world *world, const stru
 
     case FINDING_WAS_PAUSED: return peer_in(run->were_paused & run->have_led, id);
     case FINDING_WAS_KILLED: return peer_in(run->were_killed & run->have_led, id);
+    case FINDING_REJOINED: return peer_in(run->have_led, finding->other);
     case FINDING_LOST_LINKS:
     case FINDING_HANDED_OVER: return peer_in(run->have_led, id);
     default: return true; /* it tells what has happened, and not how things are */
@@ -269,7 +272,10 @@ static unsigned suspects_of(enum finding_kind kind)
     case FINDING_FAST_CLOCK: return SKEWS;
 
     case FINDING_CUT_OFF:
+    case FINDING_UNREACHED:
+    case FINDING_GARBLED:
     case FINDING_UNHEARD:
+    case FINDING_REJOINED:
     case FINDING_LOST_LINKS: return CUTS;
     case FINDING_LOSSY:
     case FINDING_ALL_LOSSY: return LOSES;

@@ -126,6 +126,27 @@ static void status_selects_a_leader_but_is_not_judged(void **state)
     assert_null(strstr(output.out, "rpcs"));
 }
 
+static void unknown_voters_give_no_majority(void **state)
+{
+    UNUSED(state);
+    skip_without_namespaces();
+    char path[256];
+    snprintf(path, sizeof(path), "%s", sandbox_path("a.rec"));
+    const char *server = SERVER " daemon";
+    const char *plan = sandbox_file(
+        "plan", "cluster 3\nput k 1\nisolate 3\nkill 1\nexpect value k 1 within 200ms\n");
+
+    const char *verdict = RUN("run", "--server", server, "--record", path, plan).out;
+    assert_contains(verdict, "does not know which peers vote");
+    assert_null(strstr(verdict, "voters 1 2"));
+
+    const char *frame = RUN("play", path, "--dump", "--size", "200x40", "--keys", "v").out;
+    assert_contains(frame, "Fault: kill 1.");
+    assert_null(strstr(frame, "a majority"));
+    assert_null(strstr(frame, "minority"));
+    sandbox_delete_node_logs();
+}
+
 #define RESTART_AFTER(fault)                                                                       \
     "cluster 1\nput k 1\n" fault " 1\nrestart 1\nget k\nexpect linearizable\n"
 
@@ -244,6 +265,7 @@ int main(void)
         IN_SANDBOX(power_cut_leaves_connections_silent),
         IN_SANDBOX(heal_does_not_wait_for_a_retransmission),
         IN_SANDBOX(status_selects_a_leader_but_is_not_judged),
+        IN_SANDBOX_FAILED(unknown_voters_give_no_majority),
         IN_SANDBOX_FAILED(power_cut_loses_only_unsynced_writes),
         IN_SANDBOX(data_outside_the_directory_causes_a_warning),
         IN_SANDBOX(wrong_types_cause_warnings),

@@ -28,6 +28,8 @@ enum rank {
     RANK_ALWAYS
 };
 
+enum { SENTENCE_COLUMNS_MIN = 16 }; /* fewer say nothing */
+
 struct header {
     struct bar bar;
     wchar_t dot;
@@ -94,7 +96,8 @@ static void add_summary(struct header *header, const struct area *area, const st
     /* the cause of a stall can be long, but must not displace the clock */
     detail_set clock =
         SPAN_DETAIL(RANK_STEP_TIME) | SPAN_DETAIL(RANK_MODE) | SPAN_DETAIL(RANK_TIME);
-    bool keeps_clock = summary.is_stalled && area->rows == 1;
+    bool has_room_for_both = area->columns - spans_width(fields, clock) >= SENTENCE_COLUMNS_MIN;
+    bool keeps_clock = summary.is_stalled && area->rows == 1 && has_room_for_both;
     int room = area->columns - spans_width(fields, keeps_clock ? clock : SPAN_ALWAYS);
 
     /* a later sentence may be omitted, but only as a whole */

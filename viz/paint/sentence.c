@@ -244,7 +244,7 @@ static peer_set alive_after(const struct feed_line *line, const struct model *mo
 static void add_survivors(struct spans *spans, const struct feed_line *line,
                           const struct model *model)
 {
-    if (precedes_change(line, &model->feed)) return;
+    if (precedes_change(line, &model->feed) || !quorum_is_known(&model->cluster)) return;
 
     peer_set alive = alive_after(line, model);
     spans_add(spans, SPAN_WHY, ": %s left", quorum_share(&model->cluster, PEER_NONE, alive).text);

@@ -1,6 +1,7 @@
 /* viz/view/sides.c - chooses and describes the sides of a partition. */
 #include "viz/view/sides.h"
 
+#include "viz/model/summary/quorum_text.h"
 #include "viz/model/summary/summary.h"
 
 #include <string.h>
@@ -17,7 +18,8 @@ peer_set side_of(const struct cluster_state *cluster, uint32_t peer)
 
 bool side_has_majority(const struct cluster_state *cluster, peer_set side)
 {
-    return state_has_quorum(cluster, PEER_NONE, side & state_alive(cluster));
+    return quorum_is_known(cluster) &&
+           state_has_quorum(cluster, PEER_NONE, side & state_alive(cluster));
 }
 
 static bool has_leader(const struct cluster_state *cluster, uint32_t peer)
@@ -81,10 +83,11 @@ void side_describe(struct out *out, const struct cluster_state *cluster, uint32_
         out_add(out, "goes to %sleader %u in the ",
                 summary_is_stale_leader(cluster, receiver) ? "stale " : "", receiver);
     else out_add(out, "goes to the ");
-    out_add(out, "%s (", state_has_quorum(cluster, receiver, side) ? "majority" : "minority");
+    const char *name = state_has_quorum(cluster, receiver, side) ? "majority" : "minority";
+    out_add(out, "%s (", quorum_is_known(cluster) ? name : "side");
     out_peers(out, side);
     out_add(out, ")");
-    if (has_leader(cluster, peer)) return;
+    if (has_leader(cluster, peer) || !quorum_is_known(cluster)) return;
     out_add(out, side_is_electing(cluster, peer) ? ", which has no leader yet"
                                                  : ", which cannot elect a leader");
 }
@@ -95,7 +98,7 @@ bool side_predict(struct out *out, const struct cluster_state *cluster, const ch
     struct parse_error error;
     char copy[LINE_MAX_BYTES];
     snprintf(copy, sizeof(copy), "%s", line);
-    if (cluster->leader == 0 ||
+    if (cluster->leader == 0 || !quorum_is_known(cluster) ||
         command_parse_line(copy, cluster->slots, &command, &error) != ERR_OK ||
         command.verb != VERB_PARTITION)
         return false;

@@ -289,7 +289,7 @@ static void unequal_logs_name_the_cut_links(void **state)
     assert_contains(RUN("sim", plan).out, " cannot reply to peer ");
     plan = sandbox_file("a.plan", "cluster 3 seed 1\nat 0s timeout 1\nwait leader\ncut 1 > 3\n"
                                   "put x 1\nexpect logs equal within 10ms\n");
-    assert_contains(RUN("sim", plan).out, "peer 3 is cut off from peer 1; the ");
+    assert_contains(RUN("sim", plan).out, "peer 3 gets no messages from peer 1; the ");
 }
 
 static void steps_explain_a_violation_and_its_harm(void **state)

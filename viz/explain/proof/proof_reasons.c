@@ -443,6 +443,8 @@ static void explain_stop(const struct moment *now)
         summary_name_peers(now->out, stopped);
         out_add(now->out, " are now stopped.");
     }
+    if (!quorum_is_known(now->state)) return;
+
     out_add(now->out, " That leaves %s peers, which is %s a majority.",
             quorum_share(now->state, PEER_NONE, running).text,
             state_has_quorum(now->state, PEER_NONE, running) ? "still" : "not");
@@ -453,7 +455,7 @@ static void explain_links(const struct moment *now)
     peer_set cut_off = 0;
     for (uint32_t id = 1; id <= now->state->slots; id++)
         if (summary_cut_off(now->state, id) != NULL) cut_off |= peer_bit(id);
-    if (cut_off == 0) return;
+    if (cut_off == 0 || !quorum_is_known(now->state)) return;
     out_add(now->out, " ");
     summary_name_peers(now->out, cut_off);
     out_add(now->out, " cannot hear from a majority now.");

@@ -21,6 +21,11 @@ static struct quorum_text describe_set(const struct configuration *configuration
                     peer_count(set & configuration->old_voters), is_fraction);
 }
 
+bool quorum_is_known(const struct cluster_state *state)
+{
+    return !state->sends_packets || state_knows(state, STATE_VOTERS);
+}
+
 struct quorum_text quorum_share(const struct cluster_state *state, uint32_t id, peer_set set)
 {
     struct configuration configuration = state_configuration(state, id);

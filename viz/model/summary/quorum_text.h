@@ -11,6 +11,8 @@ struct quorum_text {
     char text[40];
 };
 
+/* Return false if Ringside only assumes that all peers vote. No text may claim a majority then. */
+bool quorum_is_known(const struct cluster_state *state);
 /* Return "2 of 3", or "2 of 3 new and 1 of 3 old" if the configuration is joint. */
 struct quorum_text quorum_share(const struct cluster_state *state, uint32_t id, peer_set set);
 /* Return the size of a quorum in the same form. */

@@ -1,5 +1,6 @@
 /* viz/paint/diagram/cluster_pane.c - the cluster pane: peers as cards, active or faulty links as
  * wires, and messages as arrows that move along them. Important messages have a label. */
+#include "viz/model/summary/quorum_text.h"
 #include "viz/paint/diagram/diagram.h"
 #include "viz/view/sides.h"
 
@@ -224,7 +225,7 @@ static void paint_legend(const struct diagram *diagram, const struct area *area)
         snprintf(text, sizeof(text), "%s links: %s",
                  faulty && !diagram->all_share_rule ? "other" : "all",
                  text_rule(diagram->common_rule, faults, sizeof(faults)));
-    if (diagram->placement.sides > 1 &&
+    if (diagram->placement.sides > 1 && quorum_is_known(&diagram->model->cluster) &&
         !side_has_majority(&diagram->model->cluster, diagram->placement.side[0]))
         x = put_text(area, y, x, INK_BAD, "no side has a majority  ");
     if (diagram->placement.is_regrouped)
