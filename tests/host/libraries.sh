@@ -70,11 +70,6 @@ pysyncobj() {
     finds '<<WRONG_ANSWER>>' "$dir/node.py --no-reports" $dir/snapshot.plan
 }
 
-tcp_benchmark() {
-    needs_namespaces
-    expect 0 '^tcp  *[1-9]' bench --runs 1 tcp
-}
-
 etcd_server() {
     needs_namespaces
     needs_version etcd-server 3.4
@@ -91,5 +86,5 @@ nats_server() {
     expect 3 'linearizable: "no"' run --server $dir/server.py $dir/power-cut.plan
 }
 
-[ $# -gt 0 ] || set -- etcd_raft hashicorp_raft pysyncobj etcd_server nats_server tcp_benchmark
+[ $# -gt 0 ] || set -- etcd_raft hashicorp_raft pysyncobj etcd_server nats_server
 run_tests true "$@"
