@@ -6,6 +6,7 @@
 #include "fault/command_event.h"
 #include "viz/model/feed.h"
 #include "viz/model/replay.h"
+#include "viz/model/summary/quorum_text.h"
 #include "viz/model/summary/summary.h"
 
 #include <signal.h>
@@ -227,7 +228,8 @@ bool proof_explain_vacancy(struct out *out, const struct proof_walk *walk, uint6
         return false;
 
     out_add(out, "Leader %u ", old.self);
-    if (event.kind == TRACE_LINKS_CHANGED) out_add(out, "is cut off from the majority");
+    const char *others = quorum_is_known(&walk->model->cluster) ? "the majority" : "other peers";
+    if (event.kind == TRACE_LINKS_CHANGED) out_add(out, "is cut off from %s", others);
     else if (event.kind == TRACE_PAUSED) out_add(out, "is paused");
     else if (event.kind == TRACE_DIED && event.signal_number != SIGKILL) out_add(out, "has died");
     else if (stops_peer(&event)) out_add(out, "was killed");

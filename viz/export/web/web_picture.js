@@ -133,7 +133,10 @@ function drawPeer(peer, id, [x, y], scale, isLesson) {
       peer.fault ? pill(0, CARD.height / 2 + 6, "fault", peer.fault) : "");
 }
 
-const sideName = side => side.every(peer => peer.inMinority) ? "minority" : "majority";
+function sideName(side) {
+  if (side.some(peer => peer.hasUnknownVoters)) return "side";
+  return side.every(peer => peer.inMinority) ? "minority" : "majority";
+}
 
 /* Return the peers in clockwise order. They keep their places unless the sides of a partition would
  * overlap. */

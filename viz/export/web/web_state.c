@@ -193,7 +193,8 @@ static json_t *peer_json(const struct model *model, const struct view *view, uin
         !state_has_reconfigured(cluster, id))
         json_object_set_new(json, "votes", votes_json(cluster, id));
 
-    if (!state_has_quorum(cluster, id, side_of(cluster, id)))
+    if (!quorum_is_known(cluster)) json_object_set_new(json, "hasUnknownVoters", json_true());
+    else if (!state_has_quorum(cluster, id, side_of(cluster, id)))
         json_object_set_new(json, "inMinority", json_true());
     if (peer->process.alive && state_chosen_candidate(cluster, id) != 0)
         json_object_set_new(json, "chosen", json_integer(state_chosen_candidate(cluster, id)));
