@@ -58,6 +58,7 @@ type outgoing struct {
 // Main runs the node, and never returns. The features are members of init_ok.ringside, such as "syncs".
 // start opens the library's files and starts the library. Messages are lost until it returns.
 func Main(features Body, start func(*Node) Adapter) {
+	sched.HonorsSeeds = true
 	Drive(func(conn *Conn) Driver {
 		n := &Node{Config: conn.Config, conn: conn, unhandled: map[string][]Message{}, calls: map[int64]chan Message{},
 			lastCall: sched.Rand.Int63n(1 << 40)} // a restarted node must not get replies to old calls

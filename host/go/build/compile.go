@@ -147,6 +147,7 @@ func (p *program) rewritePackage(copied *copiedPackage) (err error) {
 		if strings.HasPrefix(copied.Path, labPrefix) { // stacks and debuggers then show the user's own files
 			r.insert(tree.Name.End(), fmt.Sprintf("/*line %s:%d*/", copied.original(file.Name()), file.Line(tree.Name.End())))
 		}
+		r.isAdapter = p.Kind == "adapter"
 		r.isTester = p.Kind == "tests" && isTester(copied.Path)
 		if r.visit(tree); p.separatesGlobals(file.Name()) {
 			r.separateGlobals(tree, len(p.checked))

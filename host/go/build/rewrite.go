@@ -13,13 +13,14 @@ import (
 // A rewriter makes its edits in the order of the source text, so that nested edits stay nested.
 type rewriter struct {
 	editor
-	pkg      *types.Package
-	info     *types.Info
-	isCase   map[ast.Node]bool       // the channel operations that are cases of a select
-	passedTo map[ast.Node]string     // the start of a call that takes an expression last, and replaces it
-	linked   map[types.Object]string // see findLinked
-	trailer  string                  // declarations for the end of the file
-	isTester bool                    // the user cannot change its calls, so they get no warnings
+	pkg       *types.Package
+	info      *types.Info
+	isCase    map[ast.Node]bool       // the channel operations that are cases of a select
+	passedTo  map[ast.Node]string     // the start of a call that takes an expression last, and replaces it
+	linked    map[types.Object]string // see findLinked
+	trailer   string                  // declarations for the end of the file
+	isTester  bool                    // the user cannot change its calls, so they get no warnings
+	isAdapter bool                    // each node has its own process, also in real life
 }
 
 func (r *rewriter) visitChildren(parent ast.Node) {
@@ -127,6 +128,9 @@ func (r *rewriter) visit(node ast.Node) {
 		r.visitChildren(n.Call) // it must remain the outermost call
 		return
 	case *ast.CallExpr:
+		if r.keepsSeed(n) {
+			return
+		}
 		r.markWriter(n)
 		r.markGenericCall(n)
 		if r.isAtomic(n) {

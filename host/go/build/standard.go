@@ -27,7 +27,7 @@ var (
 		"maps":         "All DeleteFunc Keys Values",
 		"math/rand":    "NewSource Seed",
 		"math/rand/v2": "N NewPCG",
-		"net":          "Dial DialTCP DialTimeout Listen ListenTCP ResolveTCPAddr TCPConn TCPListener",
+		"net":          "Dial DialTCP DialTimeout Listen ListenTCP LookupHost LookupIP Resolve[IT]*Addr ResolveUDPAddr TCPConn TCPListener",
 		"net/http":     "ListenAndServe",
 		"os":           "CreateTemp Exit Getpid Getppid MkdirTemp",
 		"reflect":      "MapIter",
@@ -47,6 +47,8 @@ var (
 	takingWriter = nameTable{"bufio": "NewWriter* Writer.Reset", "encoding/binary": "Write", "encoding/json": "NewEncoder",
 		"fmt": "Fprint*", "io": "Copy* WriteString"}
 	takingLogWriter = nameTable{"log": "New *SetOutput", "log/slog": "NewJSONHandler NewTextHandler"}
+
+	seeding = nameTable{"math/rand": "NewSource", "math/rand/v2": "NewPCG"}
 
 	// The methods of sched.NetProxy.
 	dialing = nameTable{"net": "Dialer.Dial Dialer.DialContext ListenConfig.Listen"}
@@ -166,6 +168,16 @@ func (r *rewriter) markGenericCall(call *ast.CallExpr) {
 	if function := r.info.Uses[calledName(call)]; !r.isTester && r.isGeneric(call.Fun) && uncontrolled.has(function) {
 		r.passedTo[call.Args[0]] = r.warning("Reached", call, fullName(function))
 	}
+}
+
+// keepsSeed returns true for a call that creates a generator from constants, and needs no replacement.
+func (r *rewriter) keepsSeed(call *ast.CallExpr) bool {
+	for _, argument := range call.Args {
+		if r.info.Types[argument].Value == nil {
+			return false
+		}
+	}
+	return r.isAdapter && seeding.has(r.info.Uses[calledName(call)])
 }
 
 // rewriteName takes an expression that consists of a qualifier, such as "time." or "", and an identifier.

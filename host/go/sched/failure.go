@@ -8,6 +8,7 @@ import (
 	"strings"
 	"syscall"
 	"time"
+	"unsafe"
 )
 
 const (
@@ -48,6 +49,11 @@ func init() {
 		files = os.TempDir()
 	}
 	os.Chdir(files)
+
+	// When delve kills a program, it leaves its breakpoints behind. Go's handler would print all stacks at one of them.
+	var defaultAction [4]uint64
+	const maskBytes = 8
+	syscall.RawSyscall6(syscall.SYS_RT_SIGACTION, uintptr(syscall.SIGTRAP), uintptr(unsafe.Pointer(&defaultAction)), 0, maskBytes, 0, 0)
 }
 
 // Fail sets Failure.
@@ -94,7 +100,9 @@ const (
 // isStuck follows the chain of lock holders that a goroutine waits for.
 func (g *goroutine) isStuck() bool {
 	for seen := map[*goroutine]bool{}; g.waitsFor == forLock && !seen[g]; g = g.wanted.holder {
-		seen[g] = true
+		if seen[g] = true; g.wanted.holder == nil { // g was killed, and the lock is free
+			break
+		}
 	}
 	return g.waitsFor != forTime && now-g.since >= DeadlockTime
 }

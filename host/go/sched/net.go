@@ -25,7 +25,7 @@ var Network struct {
 const firstFreePort = 32768
 
 var (
-	listeners = map[string]*TCPListener{} // by listenerKey
+	listeners []*TCPListener
 	lastPort  = firstFreePort
 )
 
@@ -73,12 +73,50 @@ func ResolveTCPAddr(network, address string) (*net.TCPAddr, error) {
 	case err != nil:
 		return nil, &net.AddrError{Err: "invalid port", Addr: address}
 	case ip == nil:
-		return nil, unavailable("the host "+host, &net.DNSError{Err: "no such host", Name: host, IsNotFound: true})
+		return nil, noSuchHost(host)
 	case host == "":
 		return &net.TCPAddr{Port: int(port)}, nil
 	default:
 		return &net.TCPAddr{IP: ip, Port: int(port)}, nil
 	}
+}
+
+func ResolveUDPAddr(network, address string) (*net.UDPAddr, error) {
+	tcp, err := ResolveTCPAddr(network, address)
+	return (*net.UDPAddr)(tcp), err
+}
+
+func ResolveIPAddr(network, host string) (*net.IPAddr, error) {
+	tcp, err := ResolveTCPAddr(network, net.JoinHostPort(host, "0"))
+	if err != nil {
+		return nil, err
+	}
+	return &net.IPAddr{IP: tcp.IP}, nil
+}
+
+func LookupIP(host string) ([]net.IP, error) {
+	if ip := hostIP(host); ip != nil && host != "" {
+		return []net.IP{ip}, nil
+	}
+	return nil, noSuchHost(host)
+}
+
+func LookupHost(host string) ([]string, error) {
+	ips, err := LookupIP(host)
+	if err != nil {
+		return nil, err
+	}
+	return []string{ips[0].String()}, nil
+}
+
+func noSuchHost(host string) error {
+	return unavailable("the host "+host, &net.DNSError{Err: "no such host", Name: host, IsNotFound: true})
+}
+
+// The lookups that have no replacement must not reach a real name server.
+func init() {
+	net.DefaultResolver.PreferGo = true
+	net.DefaultResolver.Dial = func(context.Context, string, string) (net.Conn, error) { return nil, syscall.ENETUNREACH }
 }
 
 func resolveAddress(network, address string) (net.Addr, error) {
@@ -99,7 +137,7 @@ func unavailable(what string, err error) error {
 
 // ---- Listening ----
 
-// A TCPListener also listens on UNIX sockets. It accepts connections to all addresses of its host.
+// A TCPListener also listens on UNIX sockets.
 type TCPListener struct {
 	socketOptions
 	address  net.Addr
@@ -110,17 +148,22 @@ type TCPListener struct {
 	waiting  queue
 }
 
-func listenerKey(address net.Addr) string {
-	if tcp, isTCP := address.(*net.TCPAddr); isTCP {
-		return "tcp " + strconv.Itoa(tcp.Port)
+// overlaps returns true if the addresses are equal, or one stands for all addresses with the other's port.
+func overlaps(a, b net.Addr) bool {
+	x, isTCP := a.(*net.TCPAddr)
+	y, isAlsoTCP := b.(*net.TCPAddr)
+	if !isTCP || !isAlsoTCP {
+		return isTCP == isAlsoTCP && a.String() == b.String()
 	}
-	return "unix " + address.String()
+	return x.Port == y.Port && (x.IP.Equal(y.IP) || x.IP.IsUnspecified() || y.IP.IsUnspecified())
 }
 
 // listenerAt returns nil if there is no listener.
 func listenerAt(address net.Addr) *TCPListener {
-	if l := listeners[listenerKey(address)]; l != nil && !l.group.isKilled {
-		return l
+	for _, l := range listeners {
+		if !l.group.isKilled && overlaps(l.address, address) {
+			return l
+		}
 	}
 	return nil
 }
@@ -130,7 +173,14 @@ func Listen(network, address string) (net.Listener, error) {
 	if err != nil {
 		return nil, &net.OpError{Op: "listen", Net: network, Err: err}
 	}
+	refusal := func(reason error) error {
+		return &net.OpError{Op: "listen", Net: network, Addr: local, Err: os.NewSyscallError("bind", reason)}
+	}
+
 	if tcp, isTCP := local.(*net.TCPAddr); isTCP {
+		if host, isKnown := hostAt(tcp.IP); !isKnown || host != Network.Self {
+			return nil, refusal(syscall.EADDRNOTAVAIL)
+		}
 		if tcp.Port == 0 {
 			tcp.Port = freeAddress().Port
 		}
@@ -139,11 +189,11 @@ func Listen(network, address string) (net.Listener, error) {
 		}
 	}
 	if listenerAt(local) != nil {
-		return nil, &net.OpError{Op: "listen", Net: network, Addr: local, Err: syscall.EADDRINUSE}
+		return nil, refusal(syscall.EADDRINUSE)
 	}
 
 	l := &TCPListener{address: local, group: current.group}
-	listeners[listenerKey(local)] = l
+	listeners = append(listeners, l)
 	l.group.own(l)
 	return l, nil
 }
@@ -198,7 +248,7 @@ func (l *TCPListener) Close() error {
 		return l.failure("close", net.ErrClosed)
 	}
 	l.isClosed = true
-	delete(listeners, listenerKey(l.address))
+	listeners = without(listeners, l)
 
 	for _, conn := range l.pending {
 		conn.Close()
@@ -229,6 +279,9 @@ func dial(ctx context.Context, network, address string, timeout time.Duration) (
 	conn := &TCPConn{local: &net.UnixAddr{Net: network}, remote: remote}
 	host, isKnown := Network.Self, true
 	if tcp, isTCP := remote.(*net.TCPAddr); isTCP {
+		if tcp.IP == nil || tcp.IP.IsUnspecified() {
+			tcp.IP = hostIP("localhost")
+		}
 		conn.local = freeAddress()
 		host, isKnown = hostAt(tcp.IP)
 	}
@@ -245,6 +298,9 @@ func dial(ctx context.Context, network, address string, timeout time.Duration) (
 		err = syscall.ECONNREFUSED
 	default:
 		conn.out = admit(conn.local, remote, conn)
+	}
+	if _, isFromKernel := err.(syscall.Errno); isFromKernel {
+		err = os.NewSyscallError("connect", err)
 	}
 	if err != nil {
 		return nil, conn.failure("dial", err)

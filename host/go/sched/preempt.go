@@ -234,7 +234,7 @@ func (g *goroutine) endStall() bool {
 // A stall with such a lock would only stop the whole peer, or expose half of a change.
 func (g *goroutine) holdsWantedLock() bool {
 	for _, lock := range g.locks {
-		if lock.isWanted {
+		if wantedLocks[lock] {
 			return true
 		}
 	}

@@ -19,14 +19,22 @@ func seedRandom(seed int64) {
 // draw different numbers even if they set the same seed.
 func Seed(int64) {}
 
+// HonorsSeeds is set when an adapter's node starts: it has its own process, and its own clock.
+var HonorsSeeds bool
+
 type sharedSource struct{ *rand.Rand }
 
-func (sharedSource) Seed(int64) {}
+func (s *sharedSource) Seed(seed int64) {
+	if HonorsSeeds {
+		s.Rand = rand.New(rand.NewSource(seed))
+	}
+}
 
-// NewSource ignores the seed of a global generator, for the same reason.
+// NewSource ignores the seed of a global generator, for the same reason. So it does before an adapter's node starts,
+// because all nodes then read the same time. An adapter's constant seeds never get here (build/standard.go).
 func NewSource(seed int64) rand.Source {
-	if current.group == root.group {
-		return sharedSource{Rand}
+	if current.group == root.group && !HonorsSeeds {
+		return &sharedSource{Rand}
 	}
 	return rand.NewSource(seed)
 }

@@ -1,21 +1,47 @@
 package sched
 
-// This file replaces the types of package sync that can block.
+// This file replaces the types of package sync that can block. As in Go, they are comparable, and one that is not in
+// use equals a new one.
 
 import "sync"
+
+// A roster is a queue that is comparable. It is zero while it is empty.
+type roster struct{ list *queue }
+
+func (r *roster) all() queue {
+	if r.list == nil {
+		return nil
+	}
+	return *r.list
+}
+
+func (r *roster) set(members queue) {
+	if r.list = nil; len(members) > 0 {
+		r.list = new(queue)
+		*r.list = members
+	}
+}
+
+func (r *roster) add(g *goroutine) { r.set(append(r.all(), g)) }
+func (r *roster) wait(why reason)  { r.add(current); block(why) }
+
+func (r *roster) wakeAll() {
+	runnable = append(runnable, r.all()...)
+	r.list = nil
+}
+
+// Others need these locks, or they guard the state that others read. Their holders don't stall.
+var wantedLocks = map[*RWMutex]bool{}
 
 // As in Go, a waiting writer keeps new readers out, and they enter together when a writer unlocks.
 type RWMutex struct {
 	isLocked bool
-	readers  []*goroutine
+	readers  roster
 	holder   *goroutine // the writer, or one of the readers
 	site     site       // where it was last locked
 
-	waitingWriters, waitingReaders queue
+	waitingWriters, waitingReaders roster
 	writers                        int // they are waiting, or have been woken
-
-	// Others need this lock, or it guards the state that they read. Its holders don't stall.
-	isWanted bool
 }
 
 type Mutex struct{ lock RWMutex }
@@ -24,7 +50,7 @@ func (m *Mutex) Lock()         { m.lock.Lock() }
 func (m *Mutex) TryLock() bool { return m.lock.TryLock() }
 func (m *Mutex) Unlock()       { m.lock.Unlock() }
 
-func (m *RWMutex) admitsWriter() bool { return !m.isLocked && len(m.readers) == 0 }
+func (m *RWMutex) admitsWriter() bool { return !m.isLocked && m.readers.list == nil }
 func (m *RWMutex) admitsReader() bool { return !m.isLocked && m.writers == 0 }
 
 func (m *RWMutex) TryLock() bool  { return m.try(m.admitsWriter, m.addWriter) }
@@ -68,35 +94,40 @@ func (m *RWMutex) addWriter(g *goroutine, at site) {
 }
 
 func (m *RWMutex) addReader(g *goroutine, at site) {
-	m.readers = append(m.readers, g)
+	m.readers.add(g)
 	m.addHolder(g, at)
 }
 
 func (m *RWMutex) addHolder(g *goroutine, at site) {
 	m.holder, m.site, g.locks = g, at, append(g.locks, m)
 	if g.atomic > 0 { // an adapter asks for the state
-		m.isWanted = true
+		wantedLocks[m] = true
 	}
 }
 
 func (m *RWMutex) admitReaders() {
-	m.waitingReaders.dropKilled()
-	for _, g := range m.waitingReaders {
+	admitted := m.waitingReaders.all()
+	m.waitingReaders.set(nil)
+
+	admitted.dropKilled()
+	for _, g := range admitted {
 		m.addReader(g, g.site)
 	}
-	m.waitingReaders.wakeAll()
+	admitted.wakeAll()
 }
 
 // want ends the stalls of the holders. If a stall is not the cause of the wait, the lock counts as wanted for good.
 func (m *RWMutex) want() {
 	wasStalled := m.holder.endStall()
-	for _, g := range m.readers {
+	for _, g := range m.readers.all() {
 		wasStalled = g.endStall() || wasStalled
 	}
-	m.isWanted = m.isWanted || !wasStalled
+	if !wasStalled {
+		wantedLocks[m] = true
+	}
 }
 
-func (m *RWMutex) wait(q *queue) {
+func (m *RWMutex) wait(q *roster) {
 	lockWaiters++
 	defer func() { lockWaiters-- }()
 	m.want()
@@ -115,25 +146,31 @@ func (m *RWMutex) Unlock() {
 }
 
 func (m *RWMutex) RUnlock() {
-	if len(m.readers) == 0 {
+	readers := m.readers.all()
+	if len(readers) == 0 {
 		abort("sync: RUnlock of unlocked RWMutex")
 	}
-	reader := m.readers[0] // any goroutine may unlock for it
-	for _, g := range m.readers {
+	reader := readers[0] // any goroutine may unlock for it
+	for _, g := range readers {
 		if g == current {
 			reader = g
 		}
 	}
 	reader.locks = without(reader.locks, m)
 
-	if m.readers = without(m.readers, reader); len(m.readers) > 0 {
-		m.holder = m.readers[0]
+	if readers = without(readers, reader); len(readers) > 0 {
+		m.holder = readers[0]
 	}
+	m.readers.set(readers)
 	m.release()
 }
 
 func (m *RWMutex) release() {
 	m.waitingWriters.wakeAll()
+	if m.admitsWriter() && m.admitsReader() { // nobody holds it or waits
+		*m = RWMutex{}
+	}
+
 	pauseIfBusy()
 	Preempt()
 	current.isAtRest = true
@@ -157,7 +194,7 @@ func (r readLocker) Unlock()            { r.RUnlock() }
 
 type Cond struct {
 	L       sync.Locker
-	waiting queue
+	waiting roster
 }
 
 func NewCond(l sync.Locker) *Cond { return &Cond{L: l} }
@@ -171,15 +208,15 @@ func (c *Cond) Wait() {
 }
 
 func (c *Cond) Signal() {
-	if len(c.waiting) > 0 {
-		c.waiting[0].wake()
-		c.waiting = c.waiting[1:]
+	if waiting := c.waiting.all(); len(waiting) > 0 {
+		waiting[0].wake()
+		c.waiting.set(waiting[1:])
 	}
 }
 
 type WaitGroup struct {
 	count   int
-	waiting queue
+	waiting roster
 }
 
 func (w *WaitGroup) Done() { w.Add(-1) }

@@ -35,6 +35,7 @@ func Reset(start time.Duration, seed int64) {
 		}
 	}
 	now, reads, Failure, HasHarnessPanicked = start, 0, nil, false
+	wantedLocks = map[*RWMutex]bool{}
 	runnable.dropKilled()
 	preempted.dropKilled()
 	deferring.dropKilled()

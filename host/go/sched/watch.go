@@ -22,7 +22,7 @@ func Wrote() { notify(Watch.Write) }
 
 func Saved() {
 	for _, lock := range current.locks {
-		lock.isWanted = true // it guards the persistent state
+		wantedLocks[lock] = true // it guards the persistent state
 	}
 	notify(Watch.Save)
 }

@@ -32,6 +32,8 @@ func start(node *ringside.Node) ringside.Adapter {
 	rpc.Register(&Counter{map[int64]int{}})
 	go rpc.Accept(must(net.Listen("tcp", ":1")))
 	go echo(must(net.ListenTCP("tcp", must(net.ResolveTCPAddr("tcp", node.Name+":2")))))
+	must(net.Listen("tcp", "localhost:4"))
+	must(net.Listen("tcp", "127.0.0.2:4"))
 
 	a := &adapter{node: node}
 	for _, peer := range node.Nodes {
@@ -161,9 +163,14 @@ func transfer(peer string, rounds *int) error {
 func checkErrors() {
 	for _, host := range []string{"localhost", "n1", "n2"} {
 		_, err := net.Dial("tcp", host+":3")
-		expect(errors.Is(err, syscall.ECONNREFUSED))
+		expect(errors.Is(err, syscall.ECONNREFUSED) && errors.As(err, new(*os.SyscallError)))
+		_, err = net.Dial("tcp", host+":4")
+		expect((err == nil) == (host == "localhost"))
 
-		conn := must(net.Dial("tcp", host+":2"))
+		ip := must(net.ResolveTCPAddr("tcp", host+":2")).IP
+		expect(must(net.ResolveIPAddr("ip", host)).IP.Equal(ip) && must(net.LookupHost(host))[0] == ip.String())
+
+		conn := must(net.Dial("tcp", host+":1"))
 		conn.SetDeadline(time.Now().Add(10 * time.Millisecond))
 		_, err = conn.Read(make([]byte, 1))
 		expect(os.IsTimeout(err))
@@ -179,6 +186,10 @@ func checkErrors() {
 	expect(os.IsTimeout(err))
 	_, err = net.Listen("tcp", "n1:1")
 	expect(errors.Is(err, syscall.EADDRINUSE))
+	_, err = net.Listen("tcp", ":4")
+	expect(errors.Is(err, syscall.EADDRINUSE))
+	_, err = net.Listen("tcp", "n2:5")
+	expect(errors.Is(err, syscall.EADDRNOTAVAIL))
 	_, err = net.Dial("tcp", "example.org:80")
 	expect(err != nil)
 

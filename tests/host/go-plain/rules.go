@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"log"
 	"math"
+	"math/rand"
 	"os"
 	"reflect"
 	"runtime"
@@ -21,6 +22,12 @@ var fatalErrors = map[string]func(){
 	"exit":    func() { os.Exit(1) },
 	"log":     func() { log.Fatal("the end") },
 }
+
+var (
+	fixedDice = rand.New(rand.NewSource(42))
+	clockDice = rand.New(rand.NewSource(time.Now().UnixNano()))
+	diceOnce  sync.Once
+)
 
 func surviveFatalError(name string) { attempt(fatalErrors[name]) }
 
@@ -42,6 +49,37 @@ func init() {
 	add("ticker reset without period", func() { time.NewTicker(time.Hour).Reset(-1) })
 	add("tick without period", func() { say(time.Tick(0) == nil) })
 	add("unhashable key", func() { new(sync.Map).Store([]int{}, 1) })
+
+	add("unused and used values of package sync are equal", func() {
+		type all struct {
+			mutex sync.Mutex
+			rw    sync.RWMutex
+			group sync.WaitGroup
+			once  sync.Once
+		}
+		a, b := new(all), new(all)
+		for _, lock := range []sync.Locker{&a.mutex, &a.rw, a.rw.RLocker()} {
+			lock.Lock()
+			say(*a == all{}, a.rw.TryLock() && attempt(a.rw.Unlock) == nil)
+			lock.Unlock()
+		}
+		a.group.Add(1)
+		go a.group.Done()
+		a.group.Wait()
+		settle()
+		say(*a == all{}, any(*a) == any(*b), reflect.DeepEqual(a, b), sync.Cond{} == sync.Cond{})
+
+		a.once.Do(func() {})
+		say(*a == *b)
+		b.once.Do(func() {})
+		say(*a == *b)
+	})
+	add("generators with fixed seeds", func() {
+		say(fixedDice.Perm(6))
+		clockDice.Seed(42)
+		say(clockDice.Perm(6))
+		diceOnce.Do(func() { say(rand.New(rand.NewSource(int64(len(fatalErrors)))).Perm(6)) })
+	})
 
 	add("select does not meet itself", func() {
 		channel := make(chan int)
