@@ -189,6 +189,17 @@ recording() {
     done
 }
 
+# Each link is cut when a call begins, but is back before labrpc looks at it.
+late_links() {
+    sed -i 's|^func (e \*ClientEnd) Call(.*|&\n\te.Enable(true); defer e.Enable(false)|' lab/labrpc/labrpc.go
+    sed -i 's|^\tnewCluster(t).commit(1)|&; t.Fatal("on purpose")|' lab/raft/test_test.go
+    exits 2 tests raft/TestCommit --seeds 2 --no-blame --lanes lanes
+    says 'on purpose'
+    cp lanes out
+    says 'append 1, term 1'
+    never_says 'the link is cut'
+}
+
 numbers() {
     sed -i 's|^\trf.Term++|&; if len(rf.peers) == 4 { panic("four") }|' lab/raft/raft.go
     printf 'cluster 4\nwait 2s\n' >four.plan
@@ -208,5 +219,5 @@ errors() {
     refuses 'there are no tests' tests . --seeds 1
 }
 
-[ $# -gt 0 ] || set -- correct failures replay layout selection processes rules recording numbers errors
+[ $# -gt 0 ] || set -- correct failures replay layout selection processes rules recording late_links numbers errors
 run_tests new_lab "$@"

@@ -296,10 +296,11 @@ func (o *Onlooker) Call(end any, method string, args any) (finish func(isAnswere
 
 	b := request.requestBody(0)
 	c := &followedCall{request: o.send(w.from, w.to, b)}
-	if fate := o.obstacle(w); fate != "" {
-		o.end(c.request, fate)
-	} else if o.IsRecording {
+	if o.IsRecording {
 		c.summary, w.calls = fmt.Sprint(b), append(w.calls, c)
+	}
+	if o.IsRecording && o.obstacle(w) != "" { // the tester may remove it before labrpc looks, so decide at the next look
+		o.add(func() { o.endRequest(w, c, o.obstacle(w)) })
 	}
 
 	return func(isAnswered *bool) {
@@ -319,7 +320,14 @@ func (o *Onlooker) finishCall(w *wire, c *followedCall, isAnswered bool) {
 
 	if c.reply != 0 {
 		o.end(c.reply, fate)
-	} else if w.take(func(other *followedCall) bool { return other == c }) != nil {
+	} else {
+		o.endRequest(w, c, fate)
+	}
+}
+
+// endRequest does nothing if the request has ended already, or if its fate is "".
+func (o *Onlooker) endRequest(w *wire, c *followedCall, fate string) {
+	if fate != "" && w.take(func(other *followedCall) bool { return other == c }) != nil {
 		o.end(c.request, fate)
 	}
 }
