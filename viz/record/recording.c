@@ -402,9 +402,12 @@ uint64_t recording_first(const struct recording *recording)
 
 uint64_t recording_missing_ns(const struct recording *recording)
 {
-    struct trace_event first = { 0 };
-    recording_event(recording, recording->first, &first);
-    return first.time_ns;
+    struct trace_event first;
+    if (!recording_event(recording, recording->first, &first)) return 0;
+
+    const struct keyframe *start = recording->blocks[0]->keyframe;
+    bool has_earlier_events = start->cluster_ns > 0 || start->gap;
+    return has_earlier_events ? first.time_ns : 0;
 }
 
 uint64_t recording_end(const struct recording *recording)

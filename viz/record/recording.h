@@ -110,7 +110,7 @@ const struct lesson_page *recording_page(const struct recording *recording, uint
 /* Events are numbered first .. end - 1. Numbers don't change when older events are dropped. */
 uint64_t recording_first(const struct recording *recording);
 uint64_t recording_end(const struct recording *recording);
-/* Return the cluster time of the first event. Unless it is 0, the run's beginning is missing. */
+/* Return the cluster time of the first event if earlier events are missing, and otherwise 0. */
 uint64_t recording_missing_ns(const struct recording *recording);
 /* Return false if the recording has no event with this number. */
 bool recording_event(const struct recording *recording, uint64_t position,

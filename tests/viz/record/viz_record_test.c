@@ -93,6 +93,7 @@ static void oldest_events_are_deleted_first(void **state)
     assert_false(recording_event(small, 0, &event));
     assert_true(recording_event(brief, recording_first(brief), &event));
     assert_true(event.time_ns > 7 * NS_PER_S);
+    assert_int_equal(recording_missing_ns(brief), event.time_ns);
     struct model *x = recording_model(all), *y = recording_model(small);
     uint64_t events[] = { recording_first(small), recording_end(small) - 1 };
     /* the remaining events can be shown even though earlier ones were deleted */
@@ -120,6 +121,7 @@ static void playback_continues_after_a_gap(void **state)
         .time_ns = 5, .kind = TRACE_BECAME_CANDIDATE, .self = 2, .term = 3
     };
     recording_add(recording, &event, 0);
+    assert_int_equal(recording_missing_ns(recording), 0); /* a late first event is no loss */
     page->cluster.peer[2].page.term = 8;
     page->cluster.link[2][1].sent = 70;
     recording_resume(recording, &page->cluster, 0);
