@@ -243,6 +243,9 @@ static err_t run_process(struct test_run *run, int result_fd, struct course_feed
     TEMP_FAILURE_RETRY(waitpid(run->pid, &status, 0));
     if (run->debugger == NULL && process_check_killer(run->name, status) != ERR_OK)
         return ERR_SYSTEM;
+    if (run->debugger != NULL && WIFSIGNALED(status))
+        debugger_note_end(run->debugger, WTERMSIG(status));
+    if (run->debugger != NULL && run->debugger->has_killed) return ERR_OK;
 
     lseek(result_fd, 0, SEEK_SET);
     json_t *result = json_load_callback(read_block, &result_fd, JSON_ALLOW_NUL, NULL);

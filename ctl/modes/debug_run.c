@@ -4,6 +4,7 @@
 #include "base/text.h"
 #include "ctl/subcommands.h"
 
+#include <stdlib.h>
 #include <string.h>
 
 err_t debug_parse(const char *text, void *context)
@@ -33,6 +34,10 @@ void debug_print_command(const char *command, uint32_t peer, uint64_t time_ns, s
 int debug_end(struct debugger *debugger, const struct run_result *result)
 {
     if (debugger_finish(debugger) != ERR_OK) return subcommand_fail("sim");
+    if (debugger->has_killed) {
+        puts("\nringside: the debugger has ended the run");
+        return EXIT_FAILURE;
+    }
 
     bool has_passed = result->end == PLAN_DONE;
     printf("\nringside: the run has %s%s\n",

@@ -371,6 +371,8 @@ static void serve_node(struct node *node, struct wait *wait)
     }
 
     if (event == CHILD_LINE) log_line(node, "writes ", line, length);
+    if (event == CHILD_ENDED && node->nodes->debugger != NULL)
+        debugger_note_end(node->nodes->debugger, child_exit_signal(session->child));
     session_on_output(session, event, line, length);
     node->written += MAX_OF(length, (size_t)LINE_BYTES);
     if (node->written > TURN_BYTES) fail(node, "keeps writing instead of sending `idle`");

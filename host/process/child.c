@@ -465,6 +465,11 @@ const char *child_exit_reason(const struct node_child *child)
     return child->exit_reason;
 }
 
+int child_exit_signal(const struct node_child *child)
+{
+    return child->signal_number;
+}
+
 const char *child_exit_cause(const struct node_child *child)
 {
     /* before a segmentation fault, for example, the last line can be about anything */

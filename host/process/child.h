@@ -91,7 +91,9 @@ bool child_is_running(const struct node_child *child, uint64_t *cpu_ns);
 pid_t child_pid(const struct node_child *child);
 /* Return why the program exited, for example "exited with code 1: NameError: ...". */
 const char *child_exit_reason(const struct node_child *child);
-/* Return the part of that text which distinguishes this exit from others. */
+/* Return the signal that has killed the program, or 0. */
+int child_exit_signal(const struct node_child *child);
+/* Return the part of the reason which distinguishes this exit from others. */
 const char *child_exit_cause(const struct node_child *child);
 /* Forget what was found on stderr, because the process begins another incarnation. */
 void child_forget_stderr(struct node_child *child);

@@ -9,6 +9,7 @@
 #include <string.h>
 #include <sys/mman.h>
 #include <sys/prctl.h>
+#include <sys/resource.h>
 #include <sys/wait.h>
 #include <unistd.h>
 
@@ -26,6 +27,7 @@ err_t debugger_check(const struct debugger *debugger)
 void debugger_allow(void)
 {
     prctl(PR_SET_PTRACER, PR_SET_PTRACER_ANY);
+    setrlimit(RLIMIT_CORE, &(struct rlimit){ 0 });
 }
 
 _Noreturn static void exec_debugger(const struct debugger *debugger, pid_t program)
@@ -84,6 +86,13 @@ void debugger_attach(struct debugger *debugger, pid_t program)
 
     while (debugger->pid > 0 && !has_ended(debugger->pid) && !is_traced(program)) usleep(POLL_US);
     debugger->is_attached = is_traced(program);
+}
+
+/* Delve kills with SIGINT, but the program may first reach a breakpoint that is left. */
+void debugger_note_end(struct debugger *debugger, int signal_number)
+{
+    bool is_from_delve = signal_number == SIGINT || signal_number == SIGTRAP;
+    if (debugger->is_attached && debugger->is_for_go && is_from_delve) debugger->has_killed = true;
 }
 
 err_t debugger_finish(struct debugger *debugger)

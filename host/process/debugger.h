@@ -18,6 +18,7 @@ struct debugger {
 
     pid_t pid;        /* 0 until debugger_attach() */
     bool is_attached; /* it has taken control, and may have ended since */
+    bool has_killed;  /* the user has let it end the program, so the run has no result */
 };
 
 /* Return ERR_SYSTEM if the debugger is not installed. */
@@ -26,6 +27,8 @@ err_t debugger_check(const struct debugger *debugger);
 void debugger_allow(void);
 /* Start the debugger, and block until it controls all threads of `program`, or has ended. */
 void debugger_attach(struct debugger *debugger, pid_t program);
+/* Take the signal that has ended the program, or 0. */
+void debugger_note_end(struct debugger *debugger, int signal_number);
 /* Block until the user has quit the debugger. Return an error if it was never attached. */
 err_t debugger_finish(struct debugger *debugger);
 

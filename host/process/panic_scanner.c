@@ -30,6 +30,16 @@ static bool ends_with(const char *line, char last)
 
 static bool is_go_panic(const char *line)
 {
+    static const char *const signals[] = { "SIGABRT: abort",
+                                           "SIGBUS: bus error",
+                                           "SIGFPE: floating-point exception",
+                                           "SIGILL: illegal instruction",
+                                           "SIGQUIT: quit",
+                                           "SIGSEGV: segmentation violation",
+                                           "SIGSYS: bad system call",
+                                           "SIGTRAP: trace trap" };
+    for (size_t i = 0; i < COUNT(signals); i++)
+        if (strcmp(line, signals[i]) == 0) return true;
     return starts_with(line, "panic: ") || starts_with(line, "fatal error: ");
 }
 

@@ -33,10 +33,18 @@ stops_in_lab() {
     says "the run has failed: .*panic at raft.go:$line"
 }
 
+# The user answers `y` when delve offers to kill the program.
+ends_quietly() {
+    debug 'continue\nexit\ny\n' "$@"
+    says 'the debugger has ended the run\|the run has failed: .*panic at raft.go'
+    never_says 'SIGTRAP\|ended early'
+}
+
 course() {
     lab
     debug "$steps" --course lab --part A plan
     stops_in_lab
+    ends_quietly --course lab --part A plan
 }
 
 tests() {
@@ -44,6 +52,7 @@ tests() {
     cp -r "$root"/tests/course_tester/* lab
     debug "$steps" --course lab --tests raft/TestCommit --seeds 1
     stops_in_lab
+    ends_quietly --course lab --tests raft/TestCommit --seeds 1
 }
 
 adapter() {

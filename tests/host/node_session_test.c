@@ -183,6 +183,8 @@ static const struct crash_row {
       false },
     { "exceptions of C++ differ", CPP_THROW("no entry"), CPP_THROW("bad term"), false },
     { "assertions after a long name differ", CPP_ASSERT("a"), CPP_ASSERT("b"), false },
+    { "Go's signals differ, whatever the registers",
+      "SIGILL: illegal instruction\nPC=0x1\ngs 0x0\n", "SIGABRT: abort\nPC=0x1\ngs 0x0\n", false },
     { "messages in JSON differ", "{\"msg\":\"no entry\"}\n", "{\"msg\":\"bad term\"}\n", false },
     { "colored messages differ", "\033[1;31mgap\033[0m\n", "\033[1;31mloop\033[0m\n", false },
     { "words after a range differ", "[3, 5) is compacted\n", "[3, 5) is missing\n", false },
