@@ -157,6 +157,7 @@ static err_t grade_folder(struct grade *grade)
 {
     struct go_source source = shared_options_go_source(&grade->options.shared);
     source.is_untrusted = !grade->no_sandbox;
+    grade->report.is_course = subject_has(grade->options.shared.subject.kind, HAS_PARTS);
     grade_report_select(&grade->report, source.directory);
 
     char program[PATH_MAX];

@@ -3,6 +3,7 @@
 
 #include "base/control_character.h"
 #include "base/exit_code.h"
+#include "ctl/runner/result_print.h"
 
 #include <jansson.h>
 #include <stdlib.h>
@@ -199,6 +200,7 @@ static void print_distinct_failures(const struct summary *summary)
 static void print_totals(const struct grade_report *report, const struct summary *summary,
                          const int *total)
 {
+    if (report->is_course && total[GRADE_FAILED] > 0) printf("\n%s\n", COURSE_NUMBERS);
     print_distinct_failures(summary);
 
     char text[COVERAGE_TEXT];

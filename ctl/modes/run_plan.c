@@ -339,6 +339,8 @@ err_t run_plan_and_print(const struct run_config *config, const char *path, cons
     result_print_limits(result, plan, tap);
     result_print_warnings(&outcome->warnings, 0, tap);
     result_print_logs(&outcome->artifacts, tap);
+    if (!is_ok && subject_has(config->shared.subject.kind, HAS_PARTS))
+        tap_comment(tap, COURSE_NUMBERS);
     if (!is_ok && result->end != PLAN_DONE) result_print_failure("failed", result, tap);
     result_print_recording(&outcome->artifacts, tap);
     return ERR_OK;

@@ -205,6 +205,10 @@ numbers() {
     printf 'cluster 4\nwait 2s\n' >four.plan
     exits 3 ringside sim --course lab --no-blame four.plan
     for text in 'its peer 1, or n1, is `me` 0' 'never use four'; do says "$text"; done
+    for command in run 'grade --no-sandbox'; do
+        ! ringside $command --course lab four.plan >out 2>&1 || fail "$command passes"
+        says 'its peer 1, or n1, is `me` 0'
+    done
 }
 
 errors() {
