@@ -36,11 +36,11 @@ static const struct cause {
     { cause_slow_quorum, IS_FALLBACK | NEEDS_DELAY },
     { cause_slow_followers, IS_FALLBACK | NEEDS_DELAY },
     { cause_changing_leaders, NEEDS_EVIDENCE | IS_FALLBACK | NEEDS_DELAY },
-    { cause_disruptions, NEEDS_EVIDENCE },
     { cause_same_timers, IS_FALLBACK | NEEDS_DELAY },
 
     /* no fault explains what the peers do (DG2) */
     { cause_stuck_exchange, NEEDS_EVIDENCE },
+    { cause_disruptions, NEEDS_EVIDENCE }, /* a leader that is stuck is deposed again and again */
     { cause_silent_leader, NEEDS_EVIDENCE },
     { cause_refused_votes, NEEDS_EVIDENCE },
     { cause_few_pre_votes, NEEDS_EVIDENCE | IS_FALLBACK },
