@@ -89,7 +89,7 @@ static const struct script {
     { SCRIPTED "half-has-entry", "declare `half_commits`" },
     { SCRIPTED "loses-unwritten", "report `durable`" },
     { SCRIPTED "loses-everything", "declares `volatile`" },
-    { SCRIPTED "counts-learner-pre-vote pre_vote", "report `timeout_now`" },
+    { SCRIPTED "counts-learner-pre-vote pre_vote", "report `pre_votes` or `timeout_now`" },
     { SCRIPTED "half-has-entry half_commits", NULL },
     { SCRIPTED "third-has-entry half_commits", "<<TOO_FEW_HOLDERS>>" },
     { SCRIPTED "half-has-entry half_elects", "need not intersect" },

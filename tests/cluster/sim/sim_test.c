@@ -252,7 +252,7 @@ static void same_seed_gives_the_same_run(void **state)
 static void random_plans_use_every_verb(void **state)
 {
     UNUSED(state);
-    struct output output = RUN("sim", "--seeds", SHORT_OR_LONG("1..80", "1..300"));
+    struct output output = RUN("sim", "--seeds", SHORT_OR_LONG("1..80", "1..400"));
     if (output.code != EXIT_OK) fail_msg("%s", output.out);
     for (uint32_t i = 0; i < COUNT_PRINTED; i++) {
         const char *key = count_label(i);
