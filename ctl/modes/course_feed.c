@@ -54,7 +54,8 @@ static void add_to_timeline(struct course_feed *feed, const char *actor, const c
     FILE *file = feed->config.timeline;
     if (file == NULL) return;
 
-    fprintf(file, "%8.3f  %s", (double)(feed->now_ns / NS_PER_MS) / 1e3, actor);
+    uint64_t ms = feed->now_ns / NS_PER_MS;
+    fprintf(file, "%8.3f  %s", (double)ms / 1e3, actor);
     fwrite(text, 1, length, file);
     fputc('\n', file);
 }

@@ -363,21 +363,19 @@ static err_t save_recording(const struct test_run *run, const struct failure_cas
     return recorder_close(run->recorder, chosen);
 }
 
-/* Run a failed test again, to keep its timeline and its recording. */
+/* Run a failed test again, to keep its timeline and its recording. run->recorder is zeroed. */
 static err_t repeat(const struct suite *suite, const struct failure_case *failure,
                     struct test_run *run, struct artifacts *files, struct tap *tap)
 {
     const struct shared_options *options = &suite->options->shared;
     const char *chosen = failure->is_first ? options->record_path : NULL;
-    struct recorder recorder = { 0 };
     run->log = artifact_open_beside(options->record_path, "test", ".log", files->logs);
-    run->recorder = &recorder;
     run->exports = failure->is_first ? &options->exports : NULL;
 
     err_t err = run_test(run);
     if (run->log != NULL) artifact_close(run->log, files->logs);
     if (err != ERR_OK) {
-        recording_free(recorder_take_recording(&recorder));
+        recording_free(recorder_take_recording(run->recorder));
         tap_comment(tap, "output: %s", err_context());
         return ERR_OK;
     }
@@ -444,6 +442,9 @@ static err_t explain(const struct suite *suite, const struct failure_case *failu
     const struct failed_seed *failed = failure->failed;
     struct test_run run = test_run_of(suite, failure->test, failed->seed);
     struct artifacts files = { 0 };
+    struct recorder recorder = { 0 };
+    run.recorder = &recorder;
+
     err_t err = ERR_OK;
     failed_seed_print(failed, tap);
     if (failed->kind != FAILURE_SIMULATOR_HUNG && !interrupt_has_arrived())

@@ -742,8 +742,8 @@ static bool run_step(struct interpreter *run, const struct step *step)
             run->step_start_counts = counts_now(run);
     }
     switch (step->kind) {
-    case STEP_CLUSTER: break; /* skip the header, because it is not a step */
-    case STEP_LOG: break;     /* the peers have started with it */
+    case STEP_CLUSTER:
+    case STEP_LOG: break; /* the peers have started with these */
     case STEP_COMMAND: is_done = run_command(run, step); break;
     case STEP_AT:
         is_done = has_reached(run, run->rounds[run->depth].start_ns + step->time_ns);
