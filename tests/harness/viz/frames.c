@@ -119,7 +119,7 @@ static char *screen_text(const struct screen *screen, draw_function *draw, bool 
     type_keys(view, model, screen->keys);
     char *text = draw(model, view, screen->columns, screen->rows);
     free(view);
-    free(model);
+    model_free(model);
     return text;
 }
 
