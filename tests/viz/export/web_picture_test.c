@@ -111,7 +111,7 @@ static void page_explains_a_stall(void **state)
                     "show(frames.length - 1) ?? ['.headline p', '.pill.fault', '#offer']"
                     ".map(part => document.querySelector(part).textContent.trim()).join('|') + "
                     "'|' + document.querySelectorAll('.ring .cut').length",
-                    "Peers 3 4 are dead, and peer 5 cannot reply to peer 1, so peer 1 has no "
+                    "Peers 3\u00a04 are dead, and peer 5 cannot reply to peer 1, so peer 1 has no "
                     "majority. No commit for 2 s.|slow disk|"
                     "Explain: Why peer 1 cannot commit entry 2|1");
     assert_page_has("stall.html", "document.title.split(': ')[1]",
