@@ -9,7 +9,7 @@
 static const struct rule {
     enum failure_kind kind;
     const char *part; /* NULL if the row covers the whole rule */
-    uint32_t needs;   /* besides `term`, which all rules need */
+    state_set needs;  /* besides `term`, which all rules need */
     bool is_impossible;
     bool is_optional; /* a correct Raft need not follow it; listed only for STATE_BEYOND_PAPER */
 } rules[] = {
@@ -26,7 +26,8 @@ static const struct rule {
     { FAILURE_COMMIT_QUORUM, .needs = STATE_BIT(ROLE) | STATE_BIT(COMMIT) | STATE_BIT(LOG) },
     { FAILURE_STORE_FIRST, "restarts", .needs = STATE_BIT(VOTED_FOR) | STATE_BIT(LOG) },
     { FAILURE_STORE_FIRST, "messages", .is_impossible = true },
-    { FAILURE_MATCH_INDEX, .is_impossible = true },
+    { FAILURE_MATCH_INDEX, .needs = STATE_BIT(ROLE) | STATE_FOLLOWER_INDEXES },
+    { FAILURE_MATCH_INDEX, "copies", .is_impossible = true },
     { FAILURE_SNAPSHOT_MATCHING, "contents", .is_impossible = true },
     { FAILURE_LEADER_STABILITY, .is_impossible = true },
     { FAILURE_CONFIGURATION, .needs = COVERAGE_CONFIGURATION, .is_optional = true },
@@ -37,28 +38,28 @@ static const struct rule {
     { FAILURE_LEADER_WITHOUT_QUORUM, .is_impossible = true, .is_optional = true },
 };
 
-uint32_t coverage_withdrawn(struct coverage coverage)
+state_set coverage_withdrawn(struct coverage coverage)
 {
-    const uint32_t log = STATE_ANY_LOG | STATE_BIT(FIRST) | STATE_BIT(LAST) | STATE_BIT(SNAPSHOT) |
-                         STATE_BIT(DURABLE) | STATE_BIT(COMMIT) | STATE_BIT(APPLIED);
+    const state_set log = STATE_ANY_LOG | STATE_BIT(FIRST) | STATE_BIT(LAST) | STATE_BIT(SNAPSHOT) |
+                          STATE_BIT(DURABLE) | STATE_BIT(COMMIT) | STATE_BIT(APPLIED);
     return coverage.problems >> PROBLEM_LOG_WITHDRAWN & 1 ? log : 0;
 }
 
 bool coverage_excuses(struct coverage coverage, enum failure_kind kind)
 {
     bool may_concern_log = kind == FAILURE_CONSISTENT_REPORTS || kind == FAILURE_SNAPSHOT_MATCHING;
-    uint32_t needs = may_concern_log ? STATE_BIT(LOG) : 0;
+    state_set needs = may_concern_log ? STATE_BIT(LOG) : 0;
     for (size_t i = 0; i < COUNT(rules); i++)
         if (rules[i].kind == kind) needs |= rules[i].needs;
     return (needs & coverage_withdrawn(coverage)) != 0;
 }
 
-uint32_t coverage_missing(struct coverage coverage, uint32_t needs)
+state_set coverage_missing(struct coverage coverage, state_set needs)
 {
     if (subject_has(coverage.subject, SHOWS_ALL_STATE)) return 0;
 
     coverage.reported &= ~coverage_withdrawn(coverage);
-    uint32_t missing = needs & ~coverage.reported;
+    state_set missing = needs & ~coverage.reported;
     if ((coverage.reported | needs) & STATE_BIT(ENTRIES)) missing &= ~STATE_BIT(LOG);
     if (missing & STATE_BIT(LOG)) missing |= STATE_BIT(LAST) & ~coverage.reported;
     return missing;
@@ -69,7 +70,7 @@ static bool is_impossible(struct coverage coverage, const struct rule *rule)
     return rule->is_impossible || !subject_has(coverage.subject, REPORTS_EACH_CHANGE);
 }
 
-static uint32_t missing_for_rule(struct coverage coverage, const struct rule *rule)
+static state_set missing_for_rule(struct coverage coverage, const struct rule *rule)
 {
     return is_impossible(coverage, rule)
                ? 0
@@ -77,21 +78,22 @@ static uint32_t missing_for_rule(struct coverage coverage, const struct rule *ru
 }
 
 /* Why a rule is listed as unchecked. */
-enum listing { NOT_LISTED, LACKS_MEMBERS, NOT_DECLARED, IMPOSSIBLE };
+enum listing { NOT_LISTED, LACKS_MEMBERS, NOT_DECLARED, LACKS_INDEXES, IMPOSSIBLE };
 
 static enum listing listing_of(struct coverage coverage, const struct rule *rule)
 {
     if (rule->is_optional && !(coverage.reported & STATE_BEYOND_PAPER)) return NOT_LISTED;
     if (is_impossible(coverage, rule)) return IMPOSSIBLE;
 
-    uint32_t missing = missing_for_rule(coverage, rule);
+    state_set missing = missing_for_rule(coverage, rule);
     if (missing & STATE_DECLARATIONS) return NOT_DECLARED;
+    if (missing & STATE_FOLLOWER_INDEXES) return LACKS_INDEXES;
     return missing != 0 ? LACKS_MEMBERS : NOT_LISTED;
 }
 
-uint32_t coverage_missing_for_all_rules(struct coverage coverage)
+state_set coverage_missing_for_all_rules(struct coverage coverage)
 {
-    uint32_t needs = STATE_BIT(TERM);
+    state_set needs = STATE_BIT(TERM);
     for (size_t i = 0; i < COUNT(rules); i++)
         if (listing_of(coverage, &rules[i]) == LACKS_MEMBERS) needs |= rules[i].needs;
     return coverage_missing(coverage, needs);
@@ -115,11 +117,11 @@ void coverage_merge(struct coverage *sum, struct coverage other)
 
 /* ---- text ---- */
 
-void coverage_name_members(struct out *out, uint32_t members)
+void coverage_name_members(struct out *out, state_set members)
 {
     for (; members != 0; members &= members - 1) {
-        int left = __builtin_popcount(members);
-        out_add(out, "`%s`", state_member_names[__builtin_ctz(members)]);
+        int left = __builtin_popcountll(members);
+        out_add(out, "`%s`", state_member_names[__builtin_ctzll(members)]);
         if (left > 1) out_add(out, left == 2 ? " and " : ", ");
     }
 }
@@ -158,6 +160,8 @@ const char *coverage_describe(struct coverage coverage, char text[COVERAGE_TEXT]
         out_add(&out, "; ");
     }
     if (name_rules(&out, coverage, NOT_DECLARED)) out_add(&out, ": not declared by the nodes; ");
+    if (name_rules(&out, coverage, LACKS_INDEXES))
+        out_add(&out, ": needs `match_index` and `next_index`; ");
     name_rules(&out, coverage, IMPOSSIBLE);
     out_add(&out, ": not possible for nodes (docs/verdicts.md)");
     return text;
@@ -168,7 +172,7 @@ const char *coverage_describe(struct coverage coverage, char text[COVERAGE_TEXT]
 #define PROBLEM_KEY(name, text) #name,
 static const char *const problem_keys[] = { NODE_PROBLEM_LIST(PROBLEM_KEY) };
 
-static json_t *members_json(uint32_t members)
+static json_t *members_json(state_set members)
 {
     json_t *names = json_array();
     for (uint32_t member = 0; member < STATE_MEMBER_COUNT; member++)
@@ -183,7 +187,7 @@ void coverage_to_json(struct coverage coverage, json_t *object)
 
     json_t *unchecked = json_array();
     for (const struct rule *rule = rules; rule < rules + COUNT(rules); rule++) {
-        uint32_t missing = missing_for_rule(coverage, rule);
+        state_set missing = missing_for_rule(coverage, rule);
         if (listing_of(coverage, rule) == NOT_LISTED) continue;
 
         json_t *needs = is_impossible(coverage, rule) ? json_null() : members_json(missing);
@@ -220,7 +224,7 @@ struct coverage coverage_from_json(const json_t *object)
     for (size_t i = 0; i < json_array_size(names); i++) {
         const char *name = json_string_value(json_array_get(names, i));
         for (uint32_t member = 0; member < STATE_MEMBER_COUNT && name != NULL; member++)
-            if (strcmp(name, state_member_names[member]) == 0) coverage.reported |= 1u << member;
+            if (strcmp(name, state_member_names[member]) == 0) coverage.reported |= 1ull << member;
     }
 
     const json_t *faults = json_object_get(object, "unchecked_faults");

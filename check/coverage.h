@@ -15,7 +15,7 @@
 /* A zeroed struct stands for Ringside's own Raft, whose whole state is known. */
 struct coverage {
     enum subject_kind subject;
-    uint32_t reported;    /* a STATE_BIT for each member that a node has reported or declared */
+    state_set reported;   /* a STATE_BIT for each member that a node has reported or declared */
     uint32_t problems;    /* a bit for each enum node_problem that did not end the run */
     uint32_t election_ms; /* the longest election timeout that a node has declared, or 0 */
     uint8_t disk_gaps;    /* a bit for each enum disk_gap that has prevented a fault */
@@ -31,23 +31,24 @@ enum { COVERAGE_TEXT = 1024 };
 
 /* Return the members of `needs` that were never reported. `entries` also counts as `log`.
  * Without `entries`, `log` needs `last`. */
-uint32_t coverage_missing(struct coverage coverage, uint32_t needs);
-static inline bool coverage_has(struct coverage coverage, uint32_t needs)
+state_set coverage_missing(struct coverage coverage, state_set needs);
+static inline bool coverage_has(struct coverage coverage, state_set needs)
 {
     return coverage_missing(coverage, needs) == 0;
 }
-/* Return the members that would enable more safety rules. */
-uint32_t coverage_missing_for_all_rules(struct coverage coverage);
+/* Return the members that would enable more safety rules. A leader's indexes for its followers
+ * don't count: other rules find the harm that they cause, and nodes of version 1.0 lack them. */
+state_set coverage_missing_for_all_rules(struct coverage coverage);
 /* Return true if more members would enable more safety rules, or a report may have been dropped. */
 bool coverage_is_partial(struct coverage coverage);
 /* Return the members that are unknown for all nodes, because one node has withdrawn its log. */
-uint32_t coverage_withdrawn(struct coverage coverage);
+state_set coverage_withdrawn(struct coverage coverage);
 /* Return true if a violation of this kind may rest on such members. */
 bool coverage_excuses(struct coverage coverage, enum failure_kind kind);
 void coverage_merge(struct coverage *sum, struct coverage other);
 
 /* Append the names of members: "`role`, `commit` and `log`". */
-void coverage_name_members(struct out *out, uint32_t members);
+void coverage_name_members(struct out *out, state_set members);
 /* Say in one line which rules were not checked, and what enables them. Return `text`, which is
  * empty for Ringside's own Raft. */
 const char *coverage_describe(struct coverage coverage, char text[COVERAGE_TEXT]);

@@ -148,7 +148,9 @@ class Raft:
             self.next_index[src] = max(self.next_index[src], index + 1)
             if index + 1 == self.next_index[src] < len(self.log):   # it waits for the next batch
                 self.send_batch(src)
-        elif index + 1 < self.next_index[src]:
+            return
+        index = max(index, self.match_index[src])   # a rejection can arrive late
+        if index + 1 < self.next_index[src]:
             self.next_index[src] = index + 1
             self.timeout = self.now             # send earlier entries in this turn
 
@@ -255,6 +257,8 @@ def report(node, reported):
     state = {"type": "state", "term": node.current_term, "role": node.role, "leader": node.leader,
              "voted_for": node.voted_for, "commit": node.commit_index, "applied": node.last_applied,
              "last": len(node.log) - 1}
+    if node.role == LEADER:
+        state.update(match_index=dict(node.match_index), next_index=dict(node.next_index))
     if state != reported or node.changed_from < len(node.log):
         for first in range(node.changed_from, len(node.log) + 1, ENTRIES_MAX):
             entries = enumerate(node.log[first:first + ENTRIES_MAX], first)

@@ -45,14 +45,14 @@ static bool may_name_several(const struct selector *selector)
     return names > 1 || (selector->words & ~SELECT_ONE_PEER) != 0;
 }
 
-static uint32_t needed_declarations(const struct command *command)
+static state_set needed_declarations(const struct command *command)
 {
     if (command->verb == VERB_TRANSFER) return STATE_BIT(TRANSFERS);
     if (command->verb == VERB_SNAPSHOT) return STATE_BIT(SNAPSHOTS);
     if (command->work != WORK_ANY) return STATE_DEFERS(command->work);
     if (!verb_is_change(command->verb)) return 0;
 
-    uint32_t needs = 0;
+    state_set needs = 0;
     if (command->verb == VERB_VOTERS || may_name_several(&command->group[0]))
         needs |= STATE_BIT(JOINT_CHANGES);
     if (command->verb == VERB_PROMOTE || command->verb == VERB_DEMOTE || command->as_learner)
@@ -63,7 +63,7 @@ static uint32_t needed_declarations(const struct command *command)
 static err_t check_declarations(const struct command *command, struct coverage coverage)
 {
     char names[64];
-    uint32_t missing = coverage_missing(coverage, needed_declarations(command));
+    state_set missing = coverage_missing(coverage, needed_declarations(command));
     coverage_name_members(&(struct out){ names, sizeof(names), 0 }, missing);
     if (missing != 0)
         return err_set(ERR_INPUT, "the nodes do not declare %s in init_ok (docs/node-protocol.md)",

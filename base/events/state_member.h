@@ -1,6 +1,7 @@
 /* base/events/state_member.h - the members of a node's state report (docs/node-protocol.md, level
  * 2). Each one is optional. What a node has never reported is unknown. The members from
- * SINGLE_CHANGES on are declarations, which a node makes once, in `init_ok`. */
+ * SINGLE_CHANGES to CHECKS_APPLIES are declarations, which a node makes once, in `init_ok`.
+ * Recordings store the members' numbers, so add new ones at the end. */
 #ifndef BASE_EVENTS_STATE_MEMBER_H
 #define BASE_EVENTS_STATE_MEMBER_H
 
@@ -40,18 +41,22 @@
     X(DEFERS_WRITES, "defers_writes")                                                              \
     X(DEFERS_APPLIES, "defers_applies")                                                            \
     X(DEFERS_SNAPSHOTS, "defers_snapshots")                                                        \
-    X(CHECKS_APPLIES, "checks_applies")
+    X(CHECKS_APPLIES, "checks_applies")                                                            \
+    X(MATCH_INDEX, "match_index")                                                                  \
+    X(NEXT_INDEX, "next_index")
 #define STATE_MEMBER_ENUM(name, text) STATE_##name,
 enum state_member { STATE_MEMBER_LIST(STATE_MEMBER_ENUM) STATE_MEMBER_COUNT };
 #undef STATE_MEMBER_ENUM
 
-/* A set of members is a uint32_t with these bits. */
-_Static_assert(STATE_MEMBER_COUNT <= 32, "each member has a bit");
-#define STATE_BIT(name) (1u << STATE_##name)
+/* A set of members has these bits. Fields whose size recordings fix hold only the first 32. */
+typedef uint64_t state_set;
+_Static_assert(STATE_MEMBER_COUNT <= 64, "each member has a bit");
+#define STATE_BIT(name) ((state_set)1 << STATE_##name)
 /* Either of these members gives the terms of the log. */
 #define STATE_ANY_LOG (STATE_BIT(LOG) | STATE_BIT(ENTRIES))
+#define STATE_FOLLOWER_INDEXES (STATE_BIT(MATCH_INDEX) | STATE_BIT(NEXT_INDEX))
 
-#define STATE_DECLARATIONS ((uint32_t)((1ull << STATE_MEMBER_COUNT) - STATE_BIT(SINGLE_CHANGES)))
+#define STATE_DECLARATIONS (2 * STATE_BIT(CHECKS_APPLIES) - STATE_BIT(SINGLE_CHANGES))
 #define STATE_ANY_CHANGES                                                                          \
     (STATE_BIT(SINGLE_CHANGES) | STATE_BIT(LEARNER_CHANGES) | STATE_BIT(JOINT_CHANGES))
 /* A node with none of these members counts as the Raft of the paper, in which all nodes vote. */

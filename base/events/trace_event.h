@@ -240,7 +240,9 @@ enum trait {
     X(TRAFFIC, RESET, FILLER, OWN, IS_HIDDEN,                                                      \
       "has [other?sent {a} messages to {other}|received {a} requests]")                            \
     X(STOPPED_WAITING, RESET, FILLER, OWN, IS_HIDDEN,                                              \
-      "client [b?gives up on|stops waiting for] operation {extra} after {a.ms} ms")
+      "client [b?gives up on|stops waiting for] operation {extra} after {a.ms} ms")                \
+    X(FOLLOWER_INDEXES, RESET, FILLER, OWN, IS_HIDDEN,                                             \
+      "has match index {b} and next index {a} for {other}")
 #define TRACE_ENUM(name, ...) TRACE_##name,
 enum trace_kind { TRACE_LIST(TRACE_ENUM) TRACE_KIND_COUNT };
 #undef TRACE_ENUM
@@ -269,8 +271,11 @@ enum read_proof { READ_BY_QUORUM = 0, READ_BY_LEASE = 1, READ_BY_LEADER = 2 }; /
  *   STARTED        other: the vote; log_hash: 0 if unknown, UNREPORTED if the peer is a user's
  *                  node that has not reported its state; extra: the number of entries that a
  *                  snapshot has replaced
- *   REPORTS_MORE   unreported: a STATE_BIT for each part of the state that is unknown. STARTED
- *                  has the first such set, which is 0 for Ringside's own Raft
+ *   REPORTS_MORE   unreported: those of the first 32 STATE_BITs that are unknown. STARTED has the
+ *                  first such set, which is 0 for Ringside's own Raft. reported: all known ones,
+ *                  or 0 in recordings of version 1.0
+ *   FOLLOWER_INDEXES  only a user's node has this event, when an index changes. An unknown
+ *                  index is 0. extra: 1 if the next index is known
  *   WRITING        precedes events published before their disk write completes. If the peer is
  *                  killed before the next STORED, these events may be undone (node/peer.h, U4)
  *   STORED         a disk write is done. term, other: the stored term and vote; first_index:
@@ -346,7 +351,7 @@ struct trace_event {
         uint64_t snapshot_index; /* for SNAPSHOT_TAKEN and SNAPSHOT_INSTALLED events */
         uint64_t prev_index;     /* for APPEND_REJECTED_SHORT and APPEND_REJECTED_PREV events */
         uint64_t old_index;      /* for BACKED_OFF and MATCH_BACK events */
-        uint64_t next_index;     /* for SNAPSHOT_SENDING events */
+        uint64_t next_index;     /* for SNAPSHOT_SENDING and FOLLOWER_INDEXES events */
         uint64_t candidate_last_term; /* for BECAME_CANDIDATE and VOTE_REJECTED_LOG events */
         uint64_t old_term;            /* for TERM_SEEN and STEPPED_DOWN events */
         /* for VOTE_REJECTED_TERM, VOTE_STALE and APPEND_REJECTED_TERM events */
@@ -381,6 +386,8 @@ struct trace_event {
         uint64_t reset_ns;             /* for TIMER_RESET events */
         uint64_t delay_min_ns;         /* for RULE events */
         uint64_t by_command;           /* for DIED events */
+        uint64_t match_index;          /* for FOLLOWER_INDEXES events */
+        uint64_t reported;             /* for REPORTS_MORE events */
         uint64_t disks;                /* for SLOW_DISK events */
     };
     union {

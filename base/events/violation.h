@@ -309,7 +309,10 @@
       "peer {peer} accepts an append that follows index {index} term {term}, but its own entry "   \
       "there has term {other_term}")                                                               \
     X(WORKER_DIED, SIMULATOR_CRASHED, "the simulator died: {detail}")                              \
-    X(WORKER_HUNG, SIMULATOR_HUNG, "the seed did not finish in time")
+    X(WORKER_HUNG, SIMULATOR_HUNG, "the seed did not finish in time")                              \
+    X(NEXT_NOT_ABOVE_MATCH, MATCH_INDEX,                                                           \
+      "peer {peer} leads term {term} and has next_index {other_index} for peer {other}, which is " \
+      "not above its match_index {index}")
 #define VIOLATION_ENUM(reason, kind, text) VIOLATION_##reason,
 enum violation_reason { VIOLATION_NONE, VIOLATION_LIST(VIOLATION_ENUM) VIOLATION_REASON_COUNT };
 #undef VIOLATION_ENUM

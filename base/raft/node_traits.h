@@ -17,7 +17,7 @@ struct node_traits {
     bool is_polled;        /* its state is only polled, as that of an unmodified server */
     uint32_t peers_min;    /* its smallest cluster: 1..PEER_MAX, or 0 if any size will do */
     uint32_t election_ms;  /* its longest election timeout, or 0 if it has not declared one */
-    uint32_t members;      /* the STATE_BIT of each member that it has reported or declared */
+    uint32_t members;      /* of the first 32 STATE_BITs, those that it has reported or declared */
 };
 
 #endif

@@ -19,7 +19,8 @@
  *        commit-quorum: a leader commits only entries of its own term that a majority has, and
  *          counts itself only for entries that it has stored [R §5.4.2]; all these peers keep the
  *          entry in later terms
- *        match-index: within a term, a leader never lowers its match index for a follower [R Fig.2]
+ *        match-index: within a term, a leader never lowers its match index for a follower, and its
+ *          next index stays above it [R Fig.2], unless the follower has lost entries
  *        store-first: everything that a peer promises (a vote, its candidacy, an acknowledgment, a
  *          term) is on its disk before the message is sent, and still there after a restart
  *          [R §5.1, Fig.2]

@@ -6,6 +6,7 @@
 #ifndef CHECK_SAFETY_SAFETY_INTERNAL_H
 #define CHECK_SAFETY_SAFETY_INTERNAL_H
 
+#include "base/events/state_member.h"
 #include "base/hash_table.h"
 #include "base/raft/subject.h"
 #include "base/text.h"
@@ -87,7 +88,7 @@ struct observed_quorum {
 struct safety {
     struct safety_rules rules;
     enum subject_kind subject; /* as far as the events show it */
-    uint32_t reported;         /* see struct coverage */
+    state_set reported;        /* see struct coverage */
     bool has_half_commits;
     struct clock_finding clock; /* the latest clock that has left the bound of leases */
     uint64_t transfer_term;     /* the last term whose leader has sent TimeoutNow */
@@ -108,6 +109,8 @@ struct safety {
     struct counted_commits counted[PEER_MAX + 1];
     /* for each of a user's nodes, the highest COMMITTED event whose entry it had on disk */
     struct trace_event held[PEER_MAX + 1];
+    /* for each peer, the newest leader's term when the peer last restarted with a shorter log */
+    uint64_t loss_term[PEER_MAX + 1];
     uint64_t highest_commit;
     uint32_t node_problems;          /* a bit for each enum node_problem so far */
     struct storms *storms;           /* NULL until the first TRAFFIC event */

@@ -221,13 +221,34 @@ bool check_log_matching(struct safety *safety, const struct trace_event *event)
     return false;
 }
 
-/* Check match-index: within a term, a leader never lowers its match index for a follower
- * [R Fig.2]. */
+/* A log that is empty after a restart may also be one that the node does not report. */
+static void remember_lost_entries(struct safety *safety, const struct trace_event *start)
+{
+    bool may_be_shorter =
+        start->last_index == 0 || start->last_index < safety->disks[start->self].event.last_index;
+    if (may_be_shorter && safety->newest != NULL)
+        safety->loss_term[start->self] = safety->newest->term;
+}
+
+/* Check match-index: matchIndex "increases monotonically", and nextIndex is the "next log entry to
+ * send" [R Fig.2], so it follows the entries that are known to match. Both assume that followers
+ * keep what they acknowledge. If one does not, the leader must go back to repair its log. */
 bool check_match_index(struct safety *safety, const struct trace_event *event)
 {
-    if (event->kind != TRACE_MATCH_BACK) return false;
+    if (event->kind == TRACE_STARTED) remember_lost_entries(safety, event);
+
+    bool has_next = event->kind == TRACE_FOLLOWER_INDEXES && event->extra != 0;
+    bool is_next_too_low =
+        has_next && event->match_index > 0 && event->next_index <= event->match_index;
+    if (event->kind != TRACE_MATCH_BACK && !is_next_too_low) return false;
+    if (event->other > PEER_MAX || safety->loss_term[event->other] >= event->term) return false;
+
     const struct leadership *leadership = find_or_add_leadership(safety, event->term);
     const struct trace_event *first = leadership->leader.self != 0 ? &leadership->leader : event;
+    if (is_next_too_low)
+        return REPORT(safety, first, NEXT_NOT_ABOVE_MATCH, .peer = event->self, .term = event->term,
+                      .other = event->other, .index = event->match_index,
+                      .other_index = event->next_index);
     return REPORT(safety, first, MATCH_DECREASED, .peer = event->self, .term = event->term,
                   .other = event->other, .index = event->old_index,
                   .other_index = event->new_index);

@@ -12,7 +12,7 @@ struct coverage status_coverage(const struct cluster *cluster)
          id++) {
         if (!cluster_read_status(cluster, id, &page)) continue;
 
-        coverage.reported |= (uint32_t)page.node_members;
+        coverage.reported |= page.node_members;
         if (page.node_traits.election_ms <= ELECTION_MS_MAX)
             coverage.election_ms = MAX_OF(coverage.election_ms, page.node_traits.election_ms);
     }
@@ -27,7 +27,7 @@ struct node_traits status_traits(const struct cluster *cluster, struct coverage 
 
     traits.peers_min = MIN_OF(traits.peers_min, (uint32_t)PEER_MAX);
     traits.election_ms = coverage.election_ms;
-    traits.members = coverage.reported;
+    traits.members = (uint32_t)coverage.reported;
     traits.is_polled = !subject_has(coverage.subject, REPORTS_EACH_CHANGE);
     return traits;
 }

@@ -341,7 +341,7 @@ struct coverage sim_backend_coverage(const struct world *world)
     return (struct coverage){ .subject = world->subject,
                               .problems = safety_node_problems(world->oracle.safety),
                               .election_ms = virtual_nodes_traits(world->nodes)->election_ms,
-                              .reported = virtual_nodes_traits(world->nodes)->members };
+                              .reported = virtual_nodes_members(world->nodes) };
 }
 
 /* A simulated peer runs its whole turn when a slow write starts. Hide the progress that a real peer

@@ -182,11 +182,11 @@ err_t grade_run_job(struct grade_runner *runner, const struct job *job, struct j
 /* ---- verdicts ---- */
 
 /* Return the members that are missing for the part's rules, or else for an expectation. */
-static uint32_t missing_members(char part, const struct totals *totals,
-                                const struct job_outcome *worst)
+static state_set missing_members(char part, const struct totals *totals,
+                                 const struct job_outcome *worst)
 {
-    const uint32_t election = STATE_BIT(TERM) | STATE_BIT(ROLE) | STATE_BIT(VOTED_FOR);
-    uint32_t missing = coverage_missing_for_all_rules(totals->coverage);
+    const state_set election = STATE_BIT(TERM) | STATE_BIT(ROLE) | STATE_BIT(VOTED_FOR);
+    state_set missing = coverage_missing_for_all_rules(totals->coverage);
     if (part == 'A') missing &= election;
     return missing != 0 ? missing : worst->result.unreported;
 }

@@ -465,9 +465,9 @@ bool expects_progress(const struct step *step)
 }
 
 /* Return the members of a state report that an expectation reads. */
-static uint32_t needed_members(const struct expect_view *view, const struct step *step)
+static state_set needed_members(const struct expect_view *view, const struct step *step)
 {
-    uint32_t role = STATE_BIT(TERM) | STATE_BIT(ROLE), log = STATE_BIT(TERM) | STATE_BIT(LOG);
+    state_set role = STATE_BIT(TERM) | STATE_BIT(ROLE), log = STATE_BIT(TERM) | STATE_BIT(LOG);
     bool has_applied = coverage_has(view->coverage, STATE_BIT(APPLIED));
     bool is_about_leader = step->expect == EXPECT_LEADER || step->expect == EXPECT_NO_LEADER;
     if (step->on != 0 && is_about_leader) return role | STATE_BIT(LEADER);
@@ -486,12 +486,12 @@ static uint32_t needed_members(const struct expect_view *view, const struct step
     }
 }
 
-uint32_t expect_unreported(const struct expect_view *view, const struct step *step)
+state_set expect_unreported(const struct expect_view *view, const struct step *step)
 {
     return coverage_missing(view->coverage, needed_members(view, step));
 }
 
-void expect_add_unreported(struct out *out, uint32_t missing)
+void expect_add_unreported(struct out *out, state_set missing)
 {
     out_add(out, "the nodes have not reported ");
     coverage_name_members(out, missing);
@@ -508,7 +508,7 @@ bool expect_holds(const struct expect_view *view, const struct step *step,
         describe(observed, size, "no peer is running, so there is nothing to check");
         return false;
     }
-    uint32_t missing = expect_unreported(view, step);
+    state_set missing = expect_unreported(view, step);
     if (missing != 0) {
         if (size > 0) expect_add_unreported(&(struct out){ observed, size, 0 }, missing);
         return false;

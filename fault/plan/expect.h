@@ -66,8 +66,8 @@ bool expects_absence(const struct step *step);
 /* Return true if a stalled or unstable cluster can be the reason why an expectation fails. */
 bool expects_progress(const struct step *step);
 /* Return the members that expect_holds() needs for the step, but no node has reported. */
-uint32_t expect_unreported(const struct expect_view *view, const struct step *step);
+state_set expect_unreported(const struct expect_view *view, const struct step *step);
 /* Append that the nodes do not report the `missing` members. */
-void expect_add_unreported(struct out *out, uint32_t missing);
+void expect_add_unreported(struct out *out, state_set missing);
 
 #endif

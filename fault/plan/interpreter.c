@@ -514,7 +514,7 @@ static bool is_met(struct interpreter *run, const struct step *step, bool last)
     if (step->expect == EXPECT_VALUE) return is_value_met(run, step);
     run->backend->observe(run->backend->state, &view);
     /* the verdict says that the log was not checked */
-    uint32_t withdrawn = coverage_withdrawn(view.coverage);
+    state_set withdrawn = coverage_withdrawn(view.coverage);
     if (withdrawn != 0 && (expect_unreported(&view, step) & withdrawn) != 0) return true;
 
     const struct expect_counts *since = &run->rounds[run->depth].counts;
@@ -866,7 +866,7 @@ static void decide_result(struct interpreter *run)
     }
     if (run->may_lack_election || view.counts.term > 0) return;
 
-    uint32_t missing = coverage_missing(view.coverage, STATE_BIT(TERM) | STATE_BIT(ROLE));
+    state_set missing = coverage_missing(view.coverage, STATE_BIT(TERM) | STATE_BIT(ROLE));
     if (missing == 0) interpreter_fail(run, "nothing was tested", "no leader was ever elected");
     else if (!has_answers) {
         char reason[MESSAGE_SIZE];

@@ -348,7 +348,7 @@ void interpreter_add_leader(struct interpreter *run, char *text, size_t size)
     struct out out = { text, size, strlen(text) };
     struct expect_view view;
     run->backend->observe(run->backend->state, &view);
-    uint32_t missing = coverage_missing(view.coverage, STATE_BIT(TERM) | STATE_BIT(ROLE));
+    state_set missing = coverage_missing(view.coverage, STATE_BIT(TERM) | STATE_BIT(ROLE));
     if (missing != 0) {
         out_add(&out, "; ");
         expect_add_unreported(&out, missing);

@@ -50,7 +50,8 @@ struct run_result {
     uint32_t line;
     enum step_kind step_kind;
     char subject[256];
-    uint32_t unreported; /* the members of a state report that it reads, but no node has reported */
+    state_set
+        unreported; /* the members of a state report that it reads, but no node has reported */
 
     bool is_simulated;
     uint64_t end_ns; /* the length of the run, in virtual or real time */

@@ -52,7 +52,7 @@ static bool is_shown(uint32_t counter, uint64_t value)
 
 bool run_summary_knows(uint32_t counter, struct coverage coverage)
 {
-    static const uint32_t needs[] = {
+    static const state_set needs[] = {
         [COUNT_COMMITS] = STATE_BIT(COMMIT),
         [COUNT_ELECTIONS] = STATE_BIT(ROLE),
         [COUNT_CANDIDACIES] = STATE_BIT(VOTED_FOR),

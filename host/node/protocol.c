@@ -427,10 +427,10 @@ static bool is_listed(const char *name, const char *const *list)
 }
 
 /* Return the STATE_BIT of the member with this name, or 0. */
-static uint32_t member_bit(const char *name)
+static state_set member_bit(const char *name)
 {
     for (uint32_t member = 0; member < STATE_MEMBER_COUNT; member++)
-        if (strcmp(name, state_member_names[member]) == 0) return 1u << member;
+        if (strcmp(name, state_member_names[member]) == 0) return 1ull << member;
     return 0;
 }
 
@@ -453,7 +453,7 @@ static const char *find_ignored_declaration(json_t *ringside)
 static const char *find_ignored_member(json_t *body, const struct state_report *report)
 {
     static const char *const envelope[] = { "type", "msg_id", "in_reply_to", NULL };
-    if (json_object_size(body) == 1u + __builtin_popcount(report->members)) return NULL;
+    if (json_object_size(body) == 1u + __builtin_popcountll(report->members)) return NULL;
 
     const char *name;
     json_t *value;
@@ -481,7 +481,7 @@ static enum node_problem decode_init_ok(json_t *body, struct protocol_message *m
 
     for (uint32_t member = 0; member < STATE_MEMBER_COUNT; member++)
         if (json_is_true(json_object_get(ringside, state_member_names[member])))
-            message->traits.members |= 1u << member & STATE_DECLARATIONS;
+            message->traits.members |= (uint32_t)(1ull << member & STATE_DECLARATIONS);
 
     json_t *half = json_object_get(ringside, state_member_names[STATE_HALF_COMMITS]);
     message->has_unsafe_quorums = json_is_true(json_object_get(ringside, "half_elects")) ||

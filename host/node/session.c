@@ -20,7 +20,7 @@ static uint32_t self(const struct session *session)
     return session->config.peer.mirror.self;
 }
 
-static bool declares(const struct session *session, uint32_t member)
+static bool declares(const struct session *session, state_set member)
 {
     return (session->traits.members & member) != 0;
 }
@@ -277,10 +277,10 @@ static void process_note(const struct session *session, struct node_note note)
 
 static enum node_problem begin_work(struct session *session, const struct protocol_message *message)
 {
-    uint32_t declaration = STATE_DEFERS(message->work.kind);
+    state_set declaration = STATE_DEFERS(message->work.kind);
     if (!declares(session, declaration))
         return protocol_problem(PROBLEM_NOT_A_MESSAGE, "init_ok lacks '%s'",
-                                state_member_names[__builtin_ctz(declaration)]);
+                                state_member_names[__builtin_ctzll(declaration)]);
 
     /* an endless chain of work is a storm, like one of messages from the node to itself */
     if (session->is_finishing) {
@@ -318,6 +318,7 @@ static enum node_problem process_message(struct session *session,
     /* in real time, nothing else marks the end of the first reports */
     bool is_sent = kind == PROTOCOL_FORWARD || kind == PROTOCOL_REPLY;
     if (is_sent && !session->config.is_virtual) mirror_start(&session->mirror);
+    if (is_sent || kind == PROTOCOL_IDLE) reporter_settle(&session->mirror.reporter);
 
     if (kind == PROTOCOL_FORWARD || kind == PROTOCOL_LOOPBACK)
         traffic_meter_add_message(&session->traffic, message->to, message->text,

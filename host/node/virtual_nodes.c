@@ -48,6 +48,7 @@ struct virtual_nodes {
     bool logs_errors;     /* true if the log also contains stderr */
     size_t error_bytes;   /* number of bytes from stderr that were logged in this turn */
     uint64_t now_ms;
+    state_set members;
     struct node_traits traits;
     struct node_trial *trial;  /* or NULL */
     struct debugger *debugger; /* or NULL */
@@ -125,7 +126,7 @@ void virtual_nodes_begin(struct virtual_nodes *nodes, bool is_fresh)
     bool is_broken = violation_kind(&nodes->problem) == FAILURE_PROTOCOL_ERROR;
     if (is_fresh || is_broken) stop_all(nodes);
     nodes->problem.reason = VIOLATION_NONE;
-    nodes->traits.members = 0;
+    nodes->members = nodes->traits.members = 0;
     log_hashes_free(nodes->files.hashes);
     nodes->files.hashes = log_hashes_new();
     request_set_free(nodes->files.requests);
@@ -172,6 +173,17 @@ void virtual_nodes_warnings(const struct virtual_nodes *nodes, struct warning_li
 const struct node_traits *virtual_nodes_traits(const struct virtual_nodes *nodes)
 {
     return &nodes->traits;
+}
+
+state_set virtual_nodes_members(const struct virtual_nodes *nodes)
+{
+    return nodes->members;
+}
+
+static void remember_members(struct virtual_nodes *nodes, const struct session *session)
+{
+    nodes->members |= reporter_members(&session->mirror.reporter);
+    nodes->traits.members = (uint32_t)nodes->members;
 }
 
 /* ---- the log ---- */
@@ -440,7 +452,7 @@ uint64_t virtual_nodes_turn(struct virtual_nodes *nodes, uint32_t id, uint64_t n
     nodes->now_ms = now_ns / NS_PER_MS;
     session_advance(session, now_ns, faults);
     run_node(&nodes->node[id]);
-    nodes->traits.members |= reporter_members(&session->mirror.reporter);
+    remember_members(nodes, session);
 
     if (session_is_blocked(session)) return session_write_due_ns(session);
     return session_input_due_ns(session);
@@ -499,8 +511,7 @@ err_t virtual_nodes_start(struct virtual_nodes *nodes, const struct session_peer
     if (session->end == SESSION_DAMAGED) return ERR_CORRUPT;
 
     mirror_start(&session->mirror);
-    uint32_t members = nodes->traits.members | reporter_members(&session->mirror.reporter);
     if (session->is_ready) nodes->traits = session->traits;
-    nodes->traits.members = members;
+    remember_members(nodes, session);
     return ERR_OK;
 }

@@ -67,6 +67,7 @@ const struct session *virtual_nodes_session(const struct virtual_nodes *nodes, u
 struct peer_status virtual_nodes_status(const struct virtual_nodes *nodes, uint32_t id);
 /* Return what the nodes have declared and reported in the latest run. */
 const struct node_traits *virtual_nodes_traits(const struct virtual_nodes *nodes);
+state_set virtual_nodes_members(const struct virtual_nodes *nodes);
 /* Append the panic message of the first node that has written one and has not exited. */
 void virtual_nodes_add_panic(struct virtual_nodes *nodes, struct out *out);
 /* Return what a node did wrong in this run (VN2), or NULL. */

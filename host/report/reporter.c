@@ -6,6 +6,8 @@
 #include "base/events/state_member.h"
 #include "node/entry_text.h"
 
+#include <string.h>
+
 void reporter_open(struct reporter *reporter, const struct reporter_config *config)
 {
     *reporter = (struct reporter){ .config = *config,
@@ -18,7 +20,7 @@ void reporter_close(struct reporter *reporter)
     node_log_close(&reporter->log);
 }
 
-err_t reporter_declare(struct reporter *reporter, uint32_t declarations)
+err_t reporter_declare(struct reporter *reporter, state_set declarations)
 {
     const struct reporter_config *config = &reporter->config;
     reporter->members |= declarations;
@@ -30,24 +32,25 @@ err_t reporter_declare(struct reporter *reporter, uint32_t declarations)
                    config->voters);
 }
 
-static bool knows_any(const struct reporter *reporter, uint32_t members)
+static bool knows_any(const struct reporter *reporter, state_set members)
 {
     return (reporter->members & members) != 0;
 }
 
 bool reporter_has_log(const struct reporter *reporter)
 {
-    uint32_t runs = STATE_BIT(LOG) | STATE_BIT(LAST);
+    state_set runs = STATE_BIT(LOG) | STATE_BIT(LAST);
     return knows_any(reporter, STATE_BIT(ENTRIES)) || (reporter->members & runs) == runs;
 }
 
-uint32_t reporter_members(const struct reporter *reporter)
+state_set reporter_members(const struct reporter *reporter)
 {
     if (!reporter->has_state) return reporter->members & STATE_DECLARATIONS;
     if (!reporter_has_log(reporter)) return reporter->members & ~STATE_ANY_LOG;
 
     /* Events mark a node by its unreported members, so one must remain. `entries` implies `log`. */
-    return reporter->members == UINT32_MAX ? ~STATE_BIT(LOG) : reporter->members;
+    bool has_all = (uint32_t)reporter->members == UINT32_MAX;
+    return has_all ? reporter->members & ~STATE_BIT(LOG) : reporter->members;
 }
 
 static void emit(struct reporter *reporter, struct trace_event event)
@@ -220,7 +223,7 @@ static void emit_start(struct reporter *reporter, bool is_reported)
          (struct trace_event){ .kind = TRACE_STARTED,
                                .other = (uint8_t)reporter->now.voted_for,
                                .incarnation = (uint32_t)reporter->config.incarnation,
-                               .unreported = ~reporter_members(reporter),
+                               .unreported = (uint32_t)~reporter_members(reporter),
                                .last_index = last,
                                .last_term = node_log_term(log, last),
                                .log_hash = is_reported ? node_log_hash(log, last) : UNREPORTED });
@@ -428,6 +431,74 @@ static void emit_snapshot(struct reporter *reporter, const struct node_state *be
                                          .snapshot_term = node_log_term(&reporter->log, index) });
 }
 
+/* ---- a leader's view of its followers ---- */
+
+static void copy_followers(struct reporter *reporter, const struct state_report *report,
+                           const struct node_state *before)
+{
+    struct node_followers *followers = &reporter->followers;
+    const struct node_state *now = &reporter->now;
+    if (!knows_any(reporter, STATE_FOLLOWER_INDEXES)) return;
+
+    if (now->term != before->term)
+        followers->match = followers->next = (struct reported_indexes){ 0 };
+    if (state_has(report, STATE_MATCH_INDEX)) followers->match = report->match;
+    if (state_has(report, STATE_NEXT_INDEX)) followers->next = report->next;
+
+    /* one change of the configuration can remove a follower and add it again (RT6) */
+    bool has_same_role = now->term == before->term && now->role == before->role;
+    if (!has_same_role) memset(followers->settled, 0, sizeof(followers->settled));
+    if (!has_same_role || !has_same_configuration(before, now)) followers->comparable = 0;
+    followers->comparable &= followers->match.named;
+    followers->is_settled = false;
+}
+
+static void emit_if_lower(struct reporter *reporter, enum trace_kind kind, uint32_t id,
+                          uint64_t old_index, uint64_t new_index)
+{
+    if (new_index >= old_index) return;
+
+    emit(reporter, (struct trace_event){ .kind = (uint16_t)kind,
+                                         .other = (uint8_t)id,
+                                         .old_index = old_index,
+                                         .new_index = new_index });
+}
+
+static void settle_follower(struct reporter *reporter, uint32_t id, struct follower_progress now)
+{
+    struct follower_progress before = reporter->followers.settled[id];
+    if (now.match_index == before.match_index && now.next_index == before.next_index) return;
+
+    reporter->followers.settled[id] = now;
+    if (peer_in(reporter->followers.comparable, id)) {
+        emit_if_lower(reporter, TRACE_MATCH_BACK, id, before.match_index, now.match_index);
+        if (now.next_index != 0)
+            emit_if_lower(reporter, TRACE_BACKED_OFF, id, before.next_index, now.next_index);
+    }
+    emit(reporter, (struct trace_event){ .kind = TRACE_FOLLOWER_INDEXES,
+                                         .other = (uint8_t)id,
+                                         .extra = peer_in(reporter->followers.next.named, id),
+                                         .next_index = now.next_index,
+                                         .match_index = now.match_index });
+}
+
+void reporter_settle(struct reporter *reporter)
+{
+    struct node_followers *followers = &reporter->followers;
+    if (followers->is_settled || !reporter->has_state || reporter->now.role != LEADER) return;
+
+    /* an array may have slots for the leader and for nodes that are not members */
+    peer_set others =
+        configuration_members(&reporter->now.configuration) & ~peer_bit(reporter->config.self);
+    for (uint32_t id = 1; id <= reporter->config.peers; id++) {
+        struct follower_progress now = { followers->next.of[id], followers->match.of[id] };
+        settle_follower(reporter, id, peer_in(others, id) ? now : (struct follower_progress){ 0 });
+    }
+
+    followers->comparable = others & followers->match.named;
+    followers->is_settled = true;
+}
+
 /* ---- reports ---- */
 
 static void store_entry_texts(struct reporter *reporter, const struct state_report *report)
@@ -562,7 +633,7 @@ struct report_effect reporter_process(struct reporter *reporter, const struct st
                                       uint32_t cause)
 {
     struct node_state before = reporter->now;
-    uint32_t known = reporter_members(reporter);
+    state_set known = reporter_members(reporter);
     bool is_first = !reporter->has_state;
     struct report_effect effect = { .is_new_log = is_first || !reporter_has_log(reporter) };
     if (effect.is_new_log) before.commit = before.applied = 0; /* neither was emitted yet */
@@ -572,6 +643,7 @@ struct report_effect reporter_process(struct reporter *reporter, const struct st
     copy_disk(reporter, report, !effect.is_new_log && effect.log.snapshot.index != 0);
     copy_members(reporter, report);
     copy_configuration(&reporter->now, report);
+    copy_followers(reporter, report, &before);
     store_entry_texts(reporter, report);
 
     if (is_first && expects_more(reporter, report)) return effect;
@@ -582,9 +654,13 @@ struct report_effect reporter_process(struct reporter *reporter, const struct st
     else emit_later_report(reporter, report, &before, &effect.log, cause);
 
     if (!effect.is_new_log) emit_snapshot(reporter, &before, &effect.log);
-    if (!is_first && reporter_members(reporter) != known)
+
+    state_set members = reporter_members(reporter);
+    if (is_first) known = (uint32_t)members; /* STARTED has room only for these */
+    if (members != known)
         emit(reporter, (struct trace_event){ .kind = TRACE_REPORTS_MORE,
-                                             .unreported = ~reporter_members(reporter) });
+                                             .unreported = (uint32_t)~members,
+                                             .reported = members });
     if (effect.log.kept_term == 0) check_state(reporter, report, &before);
     return effect;
 }
@@ -616,4 +692,5 @@ void reporter_fill_page(const struct reporter *reporter, struct status_page *pag
     page->last_applied = now->applied;
     page->state_hash = node_log_hash(log, now->applied);
     status_page_set_runs(page, log->runs, log->run_count);
+    memcpy(page->followers, reporter->followers.settled, sizeof(page->followers));
 }

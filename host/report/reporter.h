@@ -11,7 +11,11 @@
  *        (RT3) a report does not say whether a new configuration came before or after its election
  *              or commit, so CONFIGURING and CONFIGURED enclose those events
  *        (RT4) while a snapshot that has replaced the log is being stored, the disk has the old
- *              log. Neither the snapshot nor the entries after it count as stored. */
+ *              log. Neither the snapshot nor the entries after it count as stored
+ *        (RT5) a leader's indexes for its followers count only when it sends a message or ends its
+ *              turn, because it may report between two assignments
+ *        (RT6) an index is compared with the previous one only if all reports since have had the
+ *              same term, role and configuration, and a match index for that follower. */
 #ifndef HOST_REPORT_REPORTER_H
 #define HOST_REPORT_REPORTER_H
 
@@ -33,6 +37,12 @@ struct node_state { /* a node's state according to its reports */
     struct configuration configuration;
     uint64_t configuration_term;
 };
+struct node_followers {                             /* a leader's view of its followers */
+    struct reported_indexes match, next;            /* the latest reports in this term */
+    struct follower_progress settled[PEER_MAX + 1]; /* the indexes that count (RT5) */
+    peer_set comparable;                            /* (RT6) */
+    bool is_settled;                                /* false if a report has come since */
+};
 struct reporter_config {
     uint32_t self, peers;
     uint32_t voters; /* nodes 1..voters vote until the node reports otherwise */
@@ -45,11 +55,12 @@ struct reporter_config {
 };
 struct reporter { /* other modules only read the members */
     struct reporter_config config;
-    bool has_started; /* true if STARTED was emitted, with or without a state */
-    bool has_state;   /* true once the node has reported its term, and all of its log if any */
-    uint32_t members; /* the STATE_BIT of each member that was reported */
+    bool has_started;  /* true if STARTED was emitted, with or without a state */
+    bool has_state;    /* true once the node has reported its term, and all of its log if any */
+    state_set members; /* the STATE_BIT of each member that was reported */
     bool has_emitted[VIOLATION_REASON_COUNT]; /* a wrong state lasts, but has only one event */
     struct node_state now;
+    struct node_followers followers;
     struct node_log log;
     struct preview_page preview; /* the newest entries, for the dashboard */
 };
@@ -62,16 +73,18 @@ void reporter_open(struct reporter *reporter, const struct reporter_config *conf
 void reporter_close(struct reporter *reporter);
 /* Record the declarations of `init_ok`. Return ERR_INPUT if the node would ignore that only some
  * nodes are initial voters. The context then continues the words "the node". */
-err_t reporter_declare(struct reporter *reporter, uint32_t declarations);
+err_t reporter_declare(struct reporter *reporter, state_set declarations);
 /* Emit STARTED with what the node has reported so far, unless that was already done. */
 void reporter_start(struct reporter *reporter);
 /* Process a report. `cause` is the sender of the last message the node read, or 0. */
 struct report_effect reporter_process(struct reporter *reporter, const struct state_report *report,
                                       uint32_t cause);
+/* Call this when the node acts on the state that it has reported (RT5). */
+void reporter_settle(struct reporter *reporter);
 /* Tell the checkers that the reported log may be wrong from now on. */
 void reporter_withdraw_log(struct reporter *reporter);
 /* Return the STATE_BIT of each member that is known. Without a term, only declarations are. */
-uint32_t reporter_members(const struct reporter *reporter);
+state_set reporter_members(const struct reporter *reporter);
 /* Return true if the terms of the log are known. */
 bool reporter_has_log(const struct reporter *reporter);
 /* Fill in the status page members that come from a node's reports. */

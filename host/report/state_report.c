@@ -16,17 +16,41 @@ static bool decode_number(const json_t *json, uint64_t *number)
     return true;
 }
 
-/* Parse "n3"; null and "" stand for no node. */
-static bool decode_node(const json_t *json, uint32_t peers, uint32_t *node)
+/* Parse "n3". */
+static bool decode_name(const char *name, uint32_t peers, uint32_t *node)
 {
-    const char *name = json_string_value(json);
-    char *end;
-    *node = PEER_NONE;
-    if (json_is_null(json) || (name != NULL && name[0] == '\0')) return true;
     if (name == NULL || name[0] != 'n' || name[1] < '1' || name[1] > '9') return false;
+
+    char *end;
     unsigned long number = strtoul(name + 1, &end, 10);
     *node = (uint32_t)number;
     return *end == '\0' && number <= peers;
+}
+
+/* null and "" stand for no node. */
+static bool decode_node(const json_t *json, uint32_t peers, uint32_t *node)
+{
+    const char *name = json_string_value(json);
+    *node = PEER_NONE;
+    if (json_is_null(json) || (name != NULL && name[0] == '\0')) return true;
+    return decode_name(name, peers, node);
+}
+
+/* Decode {"n2": 7, "n3": -1, "n4": null}. Many programs use -1 for "no entry". */
+static bool decode_indexes(json_t *json, uint32_t peers, struct reported_indexes *indexes)
+{
+    const char *name;
+    json_t *index;
+    json_object_foreach (json, name, index) {
+        uint32_t node;
+        if (!decode_name(name, peers, &node)) return false;
+        if (json_is_null(index)) continue;
+
+        indexes->named |= peer_bit(node);
+        if (json_integer_value(index) != -1 && !decode_number(index, &indexes->of[node]))
+            return false;
+    }
+    return json_is_object(json) || json_is_null(json);
 }
 
 static bool decode_nodes(const json_t *json, uint32_t peers, peer_set *nodes)
@@ -87,7 +111,7 @@ static bool decode_entries(const json_t *json, struct state_report *report)
     return true;
 }
 
-static bool decode_member(enum state_member member, const json_t *json, uint32_t peers,
+static bool decode_member(enum state_member member, json_t *json, uint32_t peers,
                           struct state_report *report)
 {
     switch (member) {
@@ -113,6 +137,8 @@ static bool decode_member(enum state_member member, const json_t *json, uint32_t
         return decode_pair(json, &report->configuration.index, &report->configuration.term);
     case STATE_PRE_VOTES: return decode_nodes(json, peers, &report->pre_votes);
     case STATE_TIMEOUT_NOW: return decode_node(json, peers, &report->timeout_now);
+    case STATE_MATCH_INDEX: return decode_indexes(json, peers, &report->match);
+    case STATE_NEXT_INDEX: return decode_indexes(json, peers, &report->next);
     default: return false;
     }
 }
@@ -120,11 +146,11 @@ static bool decode_member(enum state_member member, const json_t *json, uint32_t
 err_t state_report_decode(uint32_t peers, const json_t *body, struct state_report *report)
 {
     for (enum state_member member = 0; member < STATE_MEMBER_COUNT; member++) {
-        const json_t *json = json_object_get(body, state_member_names[member]);
+        json_t *json = json_object_get(body, state_member_names[member]);
         if (json == NULL || (STATE_DECLARATIONS >> member & 1)) continue;
         if (!decode_member(member, json, peers, report))
             return err_set(ERR_INPUT, "invalid member '%s'", state_member_names[member]);
-        report->members |= 1u << member;
+        report->members |= 1ull << member;
     }
     return ERR_OK;
 }

@@ -16,14 +16,20 @@ struct state_entry {
     const char *text;
     size_t bytes;
 };
+/* The member `match_index` or `next_index`. */
+struct reported_indexes {
+    peer_set named;
+    uint64_t of[PEER_MAX + 1]; /* 0 for the other nodes */
+};
 struct state_report {
-    uint32_t members; /* a bit for each member that is present; missing members are 0 */
-    uint32_t role;    /* enum role */
+    state_set members; /* a bit for each member that is present; missing members are 0 */
+    uint32_t role;     /* enum role */
     uint32_t voted_for, leader, timeout_now;
     peer_set voters, old_voters, learners, pre_votes;
     uint64_t term, commit, applied, first, last, durable;
     struct entry_id snapshot, configuration;
     bool is_storing_snapshot;
+    struct reported_indexes match, next;
     struct term_run *runs; /* the term runs of the log, in ascending order */
     /* the reported entries; their indexes are consecutive */
     struct state_entry *entries;

@@ -1,4 +1,4 @@
-/* tests/compatibility/compatibility_test.c - files of version 1.0 still work
+/* tests/compatibility/compatibility_test.c - files of each version still work
  * (docs/compatibility.md). If a test fails, fix the program; never change a sample. */
 #include "base/events/failure.h"
 #include "ctl/client/control_client.h"
@@ -11,6 +11,7 @@
 #include <string.h>
 
 #define SAMPLES "tests/compatibility/1.0/"
+#define SAMPLES_1_1 "tests/compatibility/1.1/"
 
 /* The exit codes are numbers here, because the numbers must not change. */
 static const struct row {
@@ -30,6 +31,14 @@ static const struct row {
       { "run", "--node", SAMPLES "node.py", SAMPLES "node.plan" },
       0,
       "\nok 1" },
+    { "a node reports its followers' indexes",
+      { "sim", "--node", SAMPLES_1_1 "indexes.py", SAMPLES_1_1 "probe.plan" },
+      0,
+      "\nok 1" },
+    { "a match index that decreases gives 3",
+      { "sim", "--node", SAMPLES_1_1 "indexes.py", SAMPLES_1_1 "decrease.plan" },
+      3,
+      "match-index" },
     { "shards can be merged",
       { "sim", "--merge", SAMPLES "shard-1.json", SAMPLES "shard-2.json" },
       2,

@@ -45,7 +45,7 @@ static void read_log(struct fuzz_input *input, const struct node_log *log,
 static void read_configuration(struct fuzz_input *input, uint32_t peers,
                                struct state_report *report)
 {
-    report->members |= (uint32_t)input_byte(input) << STATE_SINGLE_CHANGES & STATE_DECLARATIONS;
+    report->members |= (state_set)input_byte(input) << STATE_SINGLE_CHANGES & STATE_DECLARATIONS;
     report->voters = input_byte(input) & peers_up_to(peers);
     report->old_voters = number_near(input, 0) & peers_up_to(peers);
     report->learners = number_near(input, 0) & peers_up_to(peers);

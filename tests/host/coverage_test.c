@@ -32,7 +32,11 @@ static const struct row {
 } rows[] = {
     { "full reports leave only undeclared and impossible rules", "", "leader", EXIT_OK,
       "safe: \"yes\"\n  unchecked: \"state-machine-safety (each entry once): not declared by the "
-      "nodes; store-first (messages), match-index," },
+      "nodes; store-first (messages), match-index (copies)," },
+    { "match-index needs the indexes, but the verdict does not", "match_index next_index", "leader",
+      EXIT_OK,
+      "safe: \"yes\"\n  unchecked: \"state-machine-safety (each entry once): not declared by the "
+      "nodes; match-index: needs `match_index` and `next_index`;" },
     { "followers need not name the leader", "leader", "leader", EXIT_OK, "safe: \"yes\"" },
     { "commit replaces applied", "applied", "logs equal", EXIT_OK,
       "unchecked: \"state-machine-safety: the nodes must report `applied`;" },

@@ -99,6 +99,14 @@ static const struct script {
     { SCRIPTED "counts-learner-vote half_commits", "<<TOO_FEW_VOTES>>" },
     { SCRIPTED "half-during-change half_commits", "<<QUORUMS_DISJOINT index=2>>" },
     { SCRIPTED "half-after-change half_commits", NULL },
+    { SCRIPTED "match-goes-back", "<<MATCH_DECREASED peer=1 other=2 index=2 other_index=1>>" },
+    { SCRIPTED "next-goes-too-far-back", "match-index/next-not-above-match" },
+    { SCRIPTED "match-overtakes-next", "<<NEXT_NOT_ABOVE_MATCH other=2 index=2 other_index=1>>" },
+    { SCRIPTED "probes", NULL },
+    { SCRIPTED "reports-each-assignment", NULL },
+    { SCRIPTED "has-odd-slots", NULL },
+    { SCRIPTED "adds-again", NULL },
+    { SCRIPTED "index-of-nobody", "invalid member 'match_index'" },
 };
 
 static void script_gets_its_verdict(void **state)
@@ -118,6 +126,7 @@ static const struct script real_scripts[] = {
     { SCRIPTED "one-tally-of-copies", "commit-quorum" },
     { SCRIPTED "half-has-entry half_commits", NULL },
     { SCRIPTED "keeps-old-term", "<<TERM_BEHIND_LOG>>" },
+    { SCRIPTED "starts-too-far-back", "<<NEXT_NOT_ABOVE_MATCH>>" },
 };
 
 static void script_gets_its_verdict_in_real_time(void **state)

@@ -99,6 +99,7 @@ static void apply_start(struct model_peer *peer, const struct trace_event *event
     page->lease_end_ns = page->transfer_target = 0;
     page->disk_writes = page->disk_ns = page->proposals = page->answers = 0;
     page->timer_deadline_ns = TIME_NEVER;
+    page->node_members = 0;
     memset(page->followers, 0, sizeof(page->followers));
 
     peer->published = true;
@@ -159,8 +160,10 @@ static void become_leader(struct model_peer *peer, const struct trace_event *eve
     page->term = event->term;
     page->leader = event->self;
     page->timer_deadline_ns = TIME_NEVER;
+
+    uint64_t next_index = peer->unreported == 0 ? event->leader_last_index + 1 : 0;
     for (uint32_t id = 1; id <= peers; id++)
-        page->followers[id] = (struct follower_progress){ event->leader_last_index + 1, 0 };
+        page->followers[id] = (struct follower_progress){ next_index, 0 };
     peer->probing = peers_up_to(peers);
     if (event->extra != 0)
         extend_log(page, event->leader_last_index + 1, event->leader_last_index + 1, event->term);
@@ -181,6 +184,22 @@ static void configure(struct model_peer *peer, const struct trace_event *event)
     for (uint32_t id = 1; id <= PEER_MAX; id++)
         if (peer_in(added, id))
             page->followers[id] = (struct follower_progress){ page->configuration.index, 0 };
+}
+
+static void track_follower(struct model_peer *leader, const struct trace_event *event)
+{
+    struct follower_progress *follower = &leader->page.followers[event->other];
+    switch (event->kind) {
+    case TRACE_BACKED_OFF:
+        follower->next_index = event->new_index;
+        leader->probing |= peer_bit(event->other);
+        break;
+    case TRACE_MATCH_BACK: follower->match_index = event->new_index; break;
+    case TRACE_FOLLOWER_INDEXES:
+        *follower = (struct follower_progress){ event->next_index, event->match_index };
+        break;
+    default: break;
+    }
 }
 
 static void track_transfer(struct status_page *page, const struct trace_event *event)
@@ -251,7 +270,10 @@ static void apply_peer_event(struct cluster_state *state, const struct trace_eve
     struct status_page *page = &peer->page;
     switch (event->kind) {
     case TRACE_STARTED: apply_start(peer, event); break;
-    case TRACE_REPORTS_MORE: peer->unreported = event->unreported; break;
+    case TRACE_REPORTS_MORE:
+        peer->unreported = event->unreported;
+        page->node_members = event->reported;
+        break;
     case TRACE_TERM_SEEN: update_term(peer, event); break;
     case TRACE_BECAME_FOLLOWER: become_follower(peer); break;
     case TRACE_BECAME_CANDIDATE: become_candidate(page, event); break;
@@ -310,12 +332,7 @@ static void apply_peer_event(struct cluster_state *state, const struct trace_eve
         break;
     case TRACE_DISK_FAILED: page->disk_errno = (uint32_t)event->error; break;
     case TRACE_DISK_RESUMED: page->disk_errno = 0; break;
-    case TRACE_BACKED_OFF:
-        page->followers[event->other].next_index = event->new_index;
-        peer->probing |= peer_bit(event->other);
-        break;
-    case TRACE_MATCH_BACK: page->followers[event->other].match_index = event->new_index; break;
-    default: break;
+    default: track_follower(peer, event);
     }
 }
 

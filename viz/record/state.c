@@ -216,7 +216,7 @@ void state_derive(struct cluster_state *state)
 static struct coverage peer_coverage(const struct model_peer *peer)
 {
     return (struct coverage){ .subject = peer->unreported != 0 ? SUBJECT_NODE : SUBJECT_OWN,
-                              .reported = ~peer->unreported };
+                              .reported = ~peer->unreported | peer->page.node_members };
 }
 
 struct coverage state_coverage(const struct cluster_state *state)
@@ -230,12 +230,12 @@ struct coverage state_coverage(const struct cluster_state *state)
 
 bool state_peer_knows(const struct model_peer *peer, enum state_member member)
 {
-    return coverage_has(peer_coverage(peer), 1u << member);
+    return coverage_has(peer_coverage(peer), 1ull << member);
 }
 
 bool state_knows(const struct cluster_state *state, enum state_member member)
 {
-    return coverage_has(state_coverage(state), 1u << member);
+    return coverage_has(state_coverage(state), 1ull << member);
 }
 
 const char *state_number(const struct model_peer *peer, enum state_member member, uint64_t value,

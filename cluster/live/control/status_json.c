@@ -40,11 +40,10 @@ static json_t *followers_json(const struct cluster *cluster, const struct status
 /* Replace the values that a user's node has not reported with null. */
 static void clear_unreported(json_t *peer, const struct status_page *page)
 {
-    static const char *const never_reported[] = { "votes", "election_in_ms", "next_index",
-                                                  "match_index" };
+    static const char *const never_reported[] = { "votes", "election_in_ms" };
     static const struct {
         const char *key;
-        uint32_t needs;
+        state_set needs;
     } values[] = {
         { "role", STATE_BIT(ROLE) },
         { "term", STATE_BIT(TERM) },
@@ -55,9 +54,10 @@ static void clear_unreported(json_t *peer, const struct status_page *page)
         { "durable_index", STATE_BIT(LOG) },
         { "commit_index", STATE_BIT(COMMIT) },
         { "last_applied", STATE_BIT(APPLIED) },
+        { "next_index", STATE_BIT(NEXT_INDEX) },
+        { "match_index", STATE_BIT(MATCH_INDEX) },
     };
-    struct coverage coverage = { .subject = SUBJECT_NODE,
-                                 .reported = (uint32_t)page->node_members };
+    struct coverage coverage = { .subject = SUBJECT_NODE, .reported = page->node_members };
 
     for (size_t i = 0; i < COUNT(never_reported); i++)
         json_object_set_new(peer, never_reported[i], json_null());

@@ -127,6 +127,24 @@ SCRIPTS |= {
     "half-during-change": REMOVING + [(6, 1, BOTH)],
     "half-after-change": REMOVING + [(6, 2, log(Y)), (7, 1, BOTH), (8, 1, log(SECOND) | dict(commit=3))],
 }
+
+
+def tracks(match, next, node="n2"):
+    return dict(match_index={node: match}, next_index={node: next})
+
+
+MATCHED = ELECTED + [(3, 1, log(X, Y)), (3, 2, log(X, Y)), (4, 1, tracks(2, 3))]
+SCRIPTS |= {
+    "match-goes-back": MATCHED + [(5, 1, tracks(1, 3))],
+    "next-goes-too-far-back": MATCHED + [(5, 1, tracks(2, 2))],
+    "match-overtakes-next": MATCHED[:-1] + [(4, 1, tracks(0, 1)), (5, 1, dict(match_index={"n2": 2}))],
+    "starts-too-far-back": MATCHED[:-1] + [(4, 1, tracks(2, 2))],
+    "probes": MATCHED[:-1] + [(4, 1, tracks(0, 3)), (5, 1, tracks(0, 1)), (6, 1, tracks(1, 3)), (7, 1, tracks(1, 2))],
+    "reports-each-assignment": MATCHED[:-1] + [(4, 1, tracks(0, 1)), (5, 1, tracks(2, 1)), (5, 1, tracks(2, 3))],
+    "has-odd-slots": MATCHED + [(5, 1, dict(match_index=dict(n1=2, n2=2, n3=-1), next_index=dict(n1=0, n2=None, n3=0)))],
+    "adds-again": MATCHED + [(5, 1, uses("123", at=Y) | tracks(0, 3))],
+    "index-of-nobody": MATCHED + [(5, 1, tracks(2, 3, node="n4"))],
+}
 DECLARED = dict.fromkeys(sys.argv[2:], True)
 
 

@@ -515,6 +515,7 @@ const struct raft_rule *proof_violated_rule(const struct violation *violation)
     case VIOLATION_SNAPSHOT_CONFIGURATION: return &raft_rules[MUST_LOAD_CONFIGURATION];
     case VIOLATION_BREAKS_LEASE: return &raft_rules[MUST_KEEP_PROMISE];
     case VIOLATION_APPEND_REPEATED: return &raft_rules[MUST_EXECUTE_ONCE];
+    case VIOLATION_NEXT_NOT_ABOVE_MATCH: return &raft_rules[MUST_KEEP_NEXT_INDEX];
     default: break;
     }
 

@@ -154,7 +154,7 @@ static void paint_followers(const struct area *area, const struct cluster_state 
     int y = 0;
     for (uint32_t id = 1; id <= cluster->slots && cluster->leader != 0; id++) {
         uint64_t match = page->followers[id].match_index, next = page->followers[id].next_index;
-        /* users' nodes do not report next_index */
+        /* a user's node need not report next_index */
         if (id == cluster->leader || next == 0 ||
             !peer_in(state_members(cluster, cluster->leader), id))
             continue;

@@ -295,7 +295,7 @@ static void paint_followers(struct rows *rows, const struct model *model, uint32
 
     for (uint32_t i = 1; i <= model->cluster.slots; i++) {
         const struct follower_progress *follower = &page->followers[i];
-        /* users' nodes do not report next_index */
+        /* a user's node need not report next_index */
         if (i == id || follower->next_index == 0 || !peer_in(state_members(&model->cluster, id), i))
             continue;
 
