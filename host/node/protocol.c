@@ -7,6 +7,7 @@
 #include "base/raft/time_scale.h"
 #include "base/text.h"
 #include "host/node/idle_line.h"
+#include "host/node/plain_json.h"
 #include "host/node/rpc_fields.h"
 
 #include <errno.h>
@@ -592,7 +593,6 @@ static enum node_problem decode_to_ringside(uint32_t peers, json_t *body,
 enum node_problem protocol_decode(uint32_t self, uint32_t peers, const char *line, size_t length,
                                   struct protocol_message *message)
 {
-    json_error_t error;
     uint64_t number;
     if (idle_line_parse(line, length, &number)) {
         *message =
@@ -600,8 +600,8 @@ enum node_problem protocol_decode(uint32_t self, uint32_t peers, const char *lin
         return PROBLEM_NONE;
     }
 
-    *message =
-        (struct protocol_message){ .line = json_loadb(line, length, JSON_ALLOW_NUL, &error) };
+    *message = (struct protocol_message){ .line = plain_json_parse(line, length) };
+    if (message->line == NULL) message->line = json_loadb(line, length, JSON_ALLOW_NUL, NULL);
     if (length == 0) return protocol_problem(PROBLEM_NOT_JSON, "the line is empty");
     if (message->line == NULL)
         return protocol_problem(PROBLEM_NOT_JSON, "%.*s", (int)MIN_OF(length, 100), line);
