@@ -36,7 +36,8 @@ struct node_child {
     bool has_ended;
     int signal_number; /* the signal that has killed the program, or 0 */
     bool has_closed_stderr;
-    bool has_closed_stdin; /* true if the program has closed its stdin */
+    bool has_only_file_call; /* true if child_wait has just found that, and no output */
+    bool has_closed_stdin;   /* true if the program has closed its stdin */
     /* true if SIGIO is enabled for the program's stdin (see child_notify_when_ready()) */
     bool is_sigio_enabled;
     void (*on_stderr)(void *context, const char *text, size_t length);
@@ -362,11 +363,12 @@ size_t child_unfinished_line(const struct node_child *child, const char **line)
 
 enum child_event child_read(struct node_child *child, const char **line, size_t *length)
 {
-    bool is_closed = false;
+    bool is_closed = false, is_quiet = child->has_only_file_call;
+    child->has_only_file_call = false;
     if (child->pending != NULL) continue_write(child);
     for (;;) {
         enum child_event event = next_line(child, line, length);
-        if (event != CHILD_NOTHING) return event;
+        if (event != CHILD_NOTHING || is_quiet) return event;
         if (!fill_buffer(child, &is_closed)) break;
     }
     child_read_stderr(child);
@@ -392,7 +394,10 @@ bool child_wait(struct node_child *child, uint64_t until_ns)
     if (until_ns <= now_ns) return false;
     uint64_t wait_ns = MIN_OF(until_ns - now_ns, NS_PER_S);
     struct timespec wait = { (time_t)(wait_ns / NS_PER_S), (long)(wait_ns % NS_PER_S) };
-    ppoll(fds, COUNT(fds), &wait, NULL);
+
+    /* the listener is checked first, so output that precedes a file operation is never missed */
+    child->has_only_file_call =
+        ppoll(fds, COUNT(fds), &wait, NULL) == 1 && fds[0].revents == POLLIN;
     return (fds[0].revents & POLLIN) != 0;
 }
 

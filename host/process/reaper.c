@@ -30,16 +30,20 @@ static void kill_descendants(void)
     }
 }
 
-/* Wait until the program has exited. Return its wait status, or SIGTERM if this process is told to
- * terminate first. */
+/* Wait until the program has exited, and return its wait status. If this process is told to
+ * terminate first, kill the program, which usually saves a search of /proc, and return SIGTERM. */
 static int await_program(pid_t program, const sigset_t *signals)
 {
     int status;
     for (;;) {
         for (pid_t exited; (exited = waitpid(-1, &status, WNOHANG)) > 0;)
             if (exited == program) return status;
-        if (sigwaitinfo(signals, NULL) == SIGTERM) return SIGTERM;
+        if (sigwaitinfo(signals, NULL) == SIGTERM) break;
     }
+
+    kill(program, SIGKILL);
+    waitpid(program, NULL, 0);
+    return SIGTERM;
 }
 
 /* Exit the same way as the program did, but without a core dump. */
