@@ -22,8 +22,9 @@ import (
 )
 
 const (
-	tickMs        = 50
-	electionTicks = 8 // a timeout takes up to twice as many
+	tickMs         = 50
+	heartbeatTicks = 2
+	electionTicks  = 8 // a timeout takes up to twice as many
 )
 
 var useLease = flag.Bool("lease", false, "read with ReadOnlyLeaseBased instead of ReadOnlySafe")
@@ -49,6 +50,7 @@ type node struct {
 	id                uint64
 	disk              *disk
 	nowMs, nextTickMs uint64
+	timers            timers
 
 	isBusy    bool // with saving or applying ready
 	ready     raft.Ready
@@ -123,7 +125,7 @@ func (n *node) start(m message) {
 	}
 
 	config := raft.Config{
-		ID: n.id, Storage: n.disk, HeartbeatTick: 2, ElectionTick: electionTicks,
+		ID: n.id, Storage: n.disk, HeartbeatTick: heartbeatTicks, ElectionTick: electionTicks,
 		PreVote: true, CheckQuorum: true, MaxInflightMsgs: 16,
 		MaxSizePerMsg: draw(1, 200, 64<<10), MaxCommittedSizePerReady: draw(1, 200, 64<<10),
 		Logger: &raft.DefaultLogger{Logger: log.New(io.Discard, "", 0)},
@@ -132,6 +134,7 @@ func (n *node) start(m message) {
 		config.ReadOnlyOption = raft.ReadOnlyLeaseBased
 	}
 	n.RawNode = must(raft.NewRawNode(&config))
+	n.timers = timersOf(n.RawNode)
 
 	n.reply(m.request(), `"type":"init_ok","ringside":`+string(must(json.Marshal(declarations))))
 	n.endReport()
@@ -178,15 +181,6 @@ func (n *node) serve(r request) {
 		n.ReadIndex(r.encode())
 	} else if n.Propose(r.encode()) != nil {
 		n.reply(r, `"type":"error","code":11,"text":"handing over"`)
-	}
-}
-
-func (n *node) tick() {
-	n.nextTickMs = n.nowMs + tickMs
-	if n.isLeader() || n.mayCampaign() {
-		n.Tick()
-	} else {
-		n.TickQuiesced()
 	}
 }
 
@@ -240,6 +234,7 @@ func (n *node) handle(m message) {
 	}
 
 	n.nowMs = m.number("now_ms")
+	n.catchUp()
 	switch kind {
 	case "read", "write", "cas":
 		n.serve(m.request())
@@ -249,7 +244,7 @@ func (n *node) handle(m message) {
 			n.answerChange(m.request(), reason)
 		}
 	case "tick":
-		n.tick()
+		n.tick(n.nowMs)
 	case "snapshot":
 		n.takeSnapshot()
 	case "slow":
@@ -275,7 +270,7 @@ func main() {
 	lines := bufio.NewScanner(directFile(syscall.Stdin))
 	for lines.Buffer(nil, math.MaxInt); lines.Scan(); {
 		n.handle(message(lines.Text()))
-		n.endTurn(n.nextTickMs)
+		n.endTurn(n.wakeMs())
 	}
 	check(lines.Err())
 }
