@@ -7,6 +7,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <xxhash.h>
 
 /* ---- the clients' network ---- */
 
@@ -86,11 +87,33 @@ static void schedule_wake(struct workload *workload)
 
 /* ---- starting operations ---- */
 
+/* Each request to a user's node costs two context switches, so spare the needless ones. */
+static struct client_roles find_roles(const struct world *world)
+{
+    struct client_roles roles = { 0 };
+    if (world->nodes == NULL || !(virtual_nodes_traits(world->nodes)->members & STATE_BIT(ROLE)))
+        return roles;
+
+    for (uint32_t id = 1; id <= world->slots; id++) {
+        const struct machine *machine = &world->machines[id];
+        if (!machine->up) continue;
+
+        struct peer_status status = machine_status(machine);
+        uint64_t facts[] = { id, machine->starts, status.term, status.role, status.leader };
+        roles.hash = XXH3_64bits_withSeed(facts, sizeof(facts), roles.hash);
+        if (status.role == LEADER) roles.leaders |= peer_bit(id);
+    }
+    return roles;
+}
+
 static void report_losses(struct client_endpoint *endpoint)
 {
     const struct world *world = endpoint->workload->world;
-    if (endpoint->arrived == NULL) /* too slow to do for each reply */
+    if (endpoint->arrived == NULL) { /* too slow to do for each reply */
         client_set_retired(endpoint->client, world_retired_peers(world));
+        client_set_roles(endpoint->client, find_roles(world));
+    }
+
     for (uint32_t id = 1; id <= world->slots; id++) {
         uint64_t losses = world_count_losses(world, endpoint->id, id);
         const struct machine *machine = &world->machines[id];

@@ -13,6 +13,8 @@ static const uint32_t NO_SLOT = UINT32_MAX;
 static const uint64_t CHECK_INTERVAL_NS = 5 * NS_PER_MS;
 /* delay before the next attempt after a rejection that does not name the leader */
 static const uint64_t REJECTED_DELAY_NS = 10 * NS_PER_MS;
+/* time between two rounds of attempts if no peer changes (CL10) */
+static const uint64_t QUIET_ROUND_NS = USUAL_ELECTION_MS * NS_PER_MS;
 /* how long an operation waits on a stopped cluster clock */
 static const uint64_t STOPPED_CLOCK_NS = NS_PER_S;
 /* how long an error may explain a stall */
@@ -33,9 +35,10 @@ struct slot {
     bool is_write;
     uint32_t sends;
     uint64_t duplicates_before; /* the result of count_duplicates before the first send */
-    peer_set awaited;    /* peers to which the command was sent, and which may still answer (CL3) */
-    peer_set tried;      /* peers to which the command was sent in this round (CL4) */
-    uint32_t last_reply; /* status of the last rejection (enum reply_status) */
+    peer_set awaited; /* peers to which the command was sent, and which may still answer (CL3) */
+    peer_set tried;   /* peers to which the command was sent in this round (CL4) */
+    uint64_t round_ns, round_hash; /* when this round began, and the hash of the roles then */
+    uint32_t last_reply;           /* status of the last rejection (enum reply_status) */
     uint64_t session, sequence;
     uint64_t started_ns, retry_at_ns, give_up_ns;
     void *tag;
@@ -48,6 +51,7 @@ struct client {
     uint32_t leader;  /* the peer to which new commands are sent */
     uint32_t reads;   /* number of reads that could have been spread (CL9) */
     peer_set retired; /* never all peers */
+    struct client_roles roles;
     uint64_t sequence;
     uint64_t oldest; /* lowest sequence number that may be outstanding */
     /* argument of the last call to client_clock_moved(), or TIME_NEVER if it was never called */
@@ -210,6 +214,11 @@ static void send_command(struct client *client, struct slot *slot, uint32_t peer
     CHECK(slot->only_peer == 0 || slot->only_peer == peer);
     /* never retry a write that may have taken effect (CL6) */
     CHECK(!slot->send_once || slot->uncertain_sends == 0);
+
+    if (slot->tried == 0 || slot->only_peer != 0) {
+        slot->round_ns = now_ns;
+        slot->round_hash = client->roles.hash;
+    }
     slot->tried |= peer_bit(peer);
     slot->awaited |= peer_bit(peer);
     slot->uncertain_sends++;
@@ -284,6 +293,18 @@ static void send_first_time(struct client *client, struct slot *slot,
     else send_to_next_peer(client, slot, now_ns);
 }
 
+/* Return true if the operation has just asked all its peers in vain, none of them leads, and
+ * nothing has changed since then (CL10). */
+static bool is_retry_needless(const struct client *client, const struct slot *slot, uint64_t now_ns)
+{
+    const struct client_roles *roles = &client->roles;
+    bool is_unchanged = roles->hash != 0 && roles->hash == slot->round_hash;
+    if (!is_unchanged || slot->awaited != 0 || (slot->tried & roles->leaders) != 0) return false;
+
+    bool has_asked_all = slot->only_peer != 0 || choose_peer(client, slot->tried) == 0;
+    return has_asked_all && now_ns < slot->round_ns + client_patience_ns(client, QUIET_ROUND_NS);
+}
+
 /* Return true if the session's window has room for another outstanding command. */
 static bool has_window_room(struct client *client)
 {
@@ -332,6 +353,11 @@ void client_set_retired(struct client *client, peer_set retired)
 {
     bool leaves_any = (peers_up_to(client->config.peers) & ~retired) != 0;
     client->retired = leaves_any ? retired : 0;
+}
+
+void client_set_roles(struct client *client, struct client_roles roles)
+{
+    client->roles = roles;
 }
 
 bool client_send_query(struct client *client, const struct client_query *query)
@@ -648,6 +674,9 @@ static bool check_slot(struct client *client, struct slot *slot, uint64_t now_ns
         free_slot(client, slot);
         return true;
     }
+
+    if (now_ns >= slot->retry_at_ns && is_retry_needless(client, slot, now_ns))
+        slot->retry_at_ns = now_ns + client_patience_ns(client, REJECTED_DELAY_NS);
     if (now_ns >= slot->retry_at_ns && slot->send_once && slot->uncertain_sends > 0)
         keep_waiting(client, slot, now_ns);
     else if (now_ns >= slot->retry_at_ns) send_to_next_peer(client, slot, now_ns);

@@ -23,7 +23,10 @@
  *              session only if no copy of it can have been applied in the old one [T §6.3]
  *        (CL9) under load, every second read starts at each peer in turn, unless reads are known to
  *              go through the log. So followers and deposed leaders get their chance to answer
- *              with a stale value. */
+ *              with a stale value
+ *        (CL10) if the caller knows the roles, a rejected operation goes to the same followers and
+ *              candidates only once per election timeout. If any role or term changes, it is
+ *              retried as early as without that knowledge. */
 #ifndef NODE_CLIENT_CLIENT_H
 #define NODE_CLIENT_CLIENT_H
 
@@ -98,6 +101,13 @@ void client_set_leader(struct client *client, uint32_t leader);
 /* Name the peers that are neither running nor members. The client does not look for the leader
  * there. */
 void client_set_retired(struct client *client, peer_set retired);
+
+struct client_roles {
+    peer_set leaders;
+    uint64_t hash; /* differs after any change of a role or a term; 0 if they are unknown */
+};
+/* Tell the client what the running peers are now (CL10). */
+void client_set_roles(struct client *client, struct client_roles roles);
 
 struct client_query { /* a request that is not a command, such as `start` or `applied` */
     uint32_t peer;

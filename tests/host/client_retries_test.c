@@ -1,0 +1,47 @@
+/* tests/host/client_retries_test.c - in virtual time, clients spare nodes the retries that would
+ * find nothing new, and no others (CL10 in node/client/client.h). */
+#include "ctl/subcommands.h"
+#include "tests/harness/group.h"
+#include "tests/harness/sandbox.h"
+
+#include <stdio.h>
+
+#define LOAD "cluster 3\nload put 100/s keys 1 clients 1\nwait 3s\nget x\n"
+#define PINNED "cluster 3\nget x on 2\n"
+
+/* How many requests n2 gets in a period. It campaigns at 2130 ms, and leads from 2190 ms on. */
+static const struct row {
+    const char *name, *plan, *argument;
+    int from_ms, to_ms, min, max;
+} rows[] = {
+    { "a follower is asked once per election timeout", LOAD, "", 0, 2130, 7, 8 },
+    { "a new candidate is asked in the next round", LOAD, "", 2130, 2170, 1, 2 },
+    { "a leader is asked in each round", LOAD, "", 2190, 3000, 20, 30 },
+    { "without reports, all nodes are asked in each round", LOAD, "silent", 0, 2130, 55, 75 },
+    { "a named follower is asked once per election timeout", PINNED, "", 0, 2130, 7, 8 },
+    { "a named leader is asked at once", PINNED, "", 2190, 2201, 1, 2 },
+};
+
+static void node_gets_its_requests(void **state)
+{
+    const struct row *row = *state;
+    char node[512];
+    const char *path = sandbox_path("requests");
+    snprintf(node, sizeof(node), "tests/host/programs/rejects.py %s %s", path, row->argument);
+    struct output output = RUN("sim", "--node", node, sandbox_file("plan", row->plan));
+    if (output.code != EXIT_OK) fail_msg("%s%s", output.out, output.err);
+
+    FILE *requests = fopen(path, "re");
+    assert_non_null(requests);
+    int count = 0;
+    for (int ms, id; fscanf(requests, "%d %d", &ms, &id) == 2;)
+        count += id == 2 && ms >= row->from_ms && ms < row->to_ms;
+    fclose(requests);
+    assert_in_range(count, row->min, row->max);
+}
+
+int main(void)
+{
+    GROUP_ROWS_WITH(rows, name, node_gets_its_requests, sandbox_setup, sandbox_teardown);
+    return group_run("client_retries");
+}
