@@ -59,13 +59,11 @@ static json_t *parse_integer(struct cursor *text)
 
 static json_t *parse_value(struct cursor *text, int depth);
 
-static bool add_element(struct cursor *text, int depth, json_t *array)
+/* Add the next element to an array, or the next member to an object. */
+static bool add_item(struct cursor *text, int depth, json_t *list)
 {
-    return json_array_append_new(array, parse_value(text, depth)) == 0;
-}
+    if (json_is_array(list)) return json_array_append_new(list, parse_value(text, depth)) == 0;
 
-static bool add_member(struct cursor *text, int depth, json_t *object)
-{
     size_t length;
     const char *start = take(text, '"') ? take_string(text, &length) : NULL;
     if (start == NULL || length >= NAME_SIZE || !take(text, ':')) return false;
@@ -73,7 +71,7 @@ static bool add_member(struct cursor *text, int depth, json_t *object)
     char name[NAME_SIZE];
     memcpy(name, start, length);
     name[length] = '\0';
-    return json_object_set_new_nocheck(object, name, parse_value(text, depth)) == 0;
+    return json_object_set_new_nocheck(list, name, parse_value(text, depth)) == 0;
 }
 
 /* Parse an object or an array after its opening bracket. */
@@ -82,7 +80,7 @@ static json_t *parse_list(struct cursor *text, int depth, char closer)
     json_t *list = closer == '}' ? json_object() : json_array();
     if (take(text, closer)) return list;
 
-    while (closer == '}' ? add_member(text, depth, list) : add_element(text, depth, list)) {
+    while (add_item(text, depth, list)) {
         if (take(text, closer)) return list;
         if (!take(text, ',')) break;
     }

@@ -6,24 +6,6 @@
 
 enum { NAME_SIZE = 64 };
 
-enum field {
-    PRE_VOTE,
-    VOTE_GRANTED,
-    GRANTED,
-    SUCCESS,
-    ENTRIES,
-    PREV_INDEX,
-    PREV_TERM,
-    LEADER_COMMIT,
-    LAST_INDEX,
-    LAST_TERM,
-    FIELD_COUNT
-};
-static const char *const field_letters[FIELD_COUNT] = {
-    "prevote",      "votegranted", "granted",      "success",      "entries",
-    "prevlogindex", "prevlogterm", "leadercommit", "lastlogindex", "lastlogterm"
-};
-
 /* Copy the letters of a name in lower case, and return `letters`. */
 static const char *letters_of(const char *name, char letters[NAME_SIZE])
 {
@@ -34,62 +16,55 @@ static const char *letters_of(const char *name, char letters[NAME_SIZE])
     return letters;
 }
 
-/* For each field, find the first member whose name has its letters. */
-static void find_fields(json_t *body, const json_t *fields[FIELD_COUNT])
+/* Return the member whose name has these letters, or NULL. */
+static const json_t *find_member(json_t *body, const char *wanted)
 {
-    const char *name;
-    json_t *value;
-    json_object_foreach (body, name, value) {
-        char letters[NAME_SIZE];
-        letters_of(name, letters);
-        for (enum field field = 0; field < FIELD_COUNT; field++) {
-            const char *wanted = field_letters[field];
-            bool is_match = letters[0] == wanted[0] && strcmp(letters, wanted) == 0;
-            if (is_match && fields[field] == NULL) fields[field] = value;
-        }
-    }
+    char letters[NAME_SIZE];
+    for (void *at = json_object_iter(body); at != NULL; at = json_object_iter_next(body, at))
+        if (strcmp(letters_of(json_object_iter_key(at), letters), wanted) == 0)
+            return json_object_iter_value(at);
+    return NULL;
 }
 
-static bool read_number(const json_t *member, uint64_t *number)
+static bool read_number(json_t *body, const char *letters, uint64_t *number)
 {
+    const json_t *member = find_member(body, letters);
     *number = (uint64_t)json_integer_value(member);
     return json_is_integer(member) && json_integer_value(member) >= 0;
 }
 
-static bool read_result(const json_t *member, struct node_rpc *rpc)
+static bool read_result(json_t *body, const char *letters, struct node_rpc *rpc)
 {
+    const json_t *member = find_member(body, letters);
     rpc->granted = json_is_true(member);
     return json_is_boolean(member);
 }
 
-static bool read_append_request(const json_t *const fields[FIELD_COUNT], struct node_rpc *rpc)
+static bool read_append_request(json_t *body, struct node_rpc *rpc)
 {
-    const json_t *entries = fields[ENTRIES];
+    const json_t *entries = find_member(body, "entries");
     rpc->count = json_array_size(entries);
     return (json_is_array(entries) || json_is_null(entries)) &&
-           read_number(fields[PREV_INDEX], &rpc->prev.index) &&
-           read_number(fields[PREV_TERM], &rpc->prev.term) &&
-           read_number(fields[LEADER_COMMIT], &rpc->commit_index);
+           read_number(body, "prevlogindex", &rpc->prev.index) &&
+           read_number(body, "prevlogterm", &rpc->prev.term) &&
+           read_number(body, "leadercommit", &rpc->commit_index);
 }
 
 static enum message_kind read_rpc(json_t *body, const char *type, struct node_rpc *rpc)
 {
-    const json_t *fields[FIELD_COUNT] = { 0 };
-    find_fields(body, fields);
-
     /* a pre-vote has the fields of a vote, but is not one [T §9.6] */
-    if (strstr(type, "prevote") != NULL || json_is_true(fields[PRE_VOTE]) ||
+    if (strstr(type, "prevote") != NULL || json_is_true(find_member(body, "prevote")) ||
         strstr(type, "snapshot") != NULL || json_integer_value(json_object_get(body, "term")) < 1)
         return MESSAGE_NODE;
     /* check for replies first, because some of them also describe the sender's log */
-    if (read_result(fields[VOTE_GRANTED], rpc) ||
-        (strstr(type, "vote") != NULL && read_result(fields[GRANTED], rpc)))
+    if (read_result(body, "votegranted", rpc) ||
+        (strstr(type, "vote") != NULL && read_result(body, "granted", rpc)))
         return MESSAGE_VOTE_REPLY;
-    if (read_result(fields[SUCCESS], rpc))
+    if (read_result(body, "success", rpc))
         return strstr(type, "append") != NULL ? MESSAGE_APPEND_REPLY : MESSAGE_NODE;
-    if (read_append_request(fields, rpc)) return MESSAGE_APPEND_REQUEST;
-    if (strstr(type, "append") == NULL && read_number(fields[LAST_INDEX], &rpc->prev.index) &&
-        read_number(fields[LAST_TERM], &rpc->prev.term))
+    if (read_append_request(body, rpc)) return MESSAGE_APPEND_REQUEST;
+    if (strstr(type, "append") == NULL && read_number(body, "lastlogindex", &rpc->prev.index) &&
+        read_number(body, "lastlogterm", &rpc->prev.term))
         return MESSAGE_VOTE_REQUEST;
     return MESSAGE_NODE;
 }
