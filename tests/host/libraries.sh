@@ -53,11 +53,13 @@ hashicorp_raft() {
     dir=examples/hashicorp-raft
     passes sim --seeds 1..1 --twice --go $dir $dir/features.plan
 
-    # shows CODE PATTERN PLAN
-    shows() { expect "$1" "$2" sim --seeds 1..100 --no-shrink --go $dir "$dir/$3.plan"; }
+    # shows CODE PATTERN PLAN [IGNORED]
+    shows() { expect "$1" "$2" sim --seeds 1..100 --no-shrink ${4:+--ignore "$4"} --go $dir "$dir/$3.plan"; }
     shows 3 monotonic-term/term-decreased heartbeat
     shows 3 log-matching/keeps-conflicting-tail stale-suffix
     shows 2 unmet-expectation/logs-equal compacted-entry
+    shows 3 state-machine-safety/applies-again old-snapshot log-matching/keeps-conflicting-tail
+    shows 3 monotonic-term/term-behind-log old-term monotonic-term/term-decreased
 }
 
 pysyncobj() {
