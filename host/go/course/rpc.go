@@ -125,12 +125,6 @@ func newRPC(method string, value any) rpc {
 	return r
 }
 
-func decode(data []byte, value any) {
-	if err := gob.NewDecoder(bytes.NewReader(data)).Decode(value); err != nil {
-		sched.Fatalf("cannot decode an RPC: %v", err)
-	}
-}
-
 // clone returns a copy that the sender cannot change.
 func (r rpc) clone() rpc {
 	r.fields = reflect.New(r.fields.Type()).Elem()

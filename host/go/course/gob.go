@@ -1,0 +1,67 @@
+package course
+
+// Each RPC is a complete stream of gob: the definitions of its types, and then its value. Compiling the definitions
+// takes most of the time, so this file reuses a decoder that has read exactly the same ones.
+
+import (
+	"bytes"
+	"encoding/gob"
+
+	"ringside/sched"
+)
+
+type decoder struct {
+	*gob.Decoder
+	input *bytes.Buffer
+}
+
+var idleDecoders = map[string]decoder{} // by the definitions that they have read
+
+func decode(data []byte, value any) {
+	definitions := string(data[:definitionBytes(data)])
+	d, isReused := idleDecoders[definitions]
+	if isReused {
+		delete(idleDecoders, definitions) // the student's GobDecode may be preempted
+		d.input.Write(data[len(definitions):])
+	} else {
+		d.input = bytes.NewBuffer(append([]byte{}, data...))
+		d.Decoder = gob.NewDecoder(d.input)
+	}
+
+	if err := d.Decode(value); err != nil {
+		sched.Fatalf("cannot decode an RPC: %v", err)
+	} else if definitions != "" {
+		idleDecoders[definitions] = d
+	}
+}
+
+// definitionBytes returns the length of the messages before the value, or 0 if the value takes several messages. Such
+// a value defines more types, because it contains an interface with a struct.
+func definitionBytes(stream []byte) int {
+	defer func() { recover() }() // gob itself explains a damaged stream
+
+	for rest := stream; ; {
+		length, message := cutNumber(rest)
+		id, _ := cutNumber(message)
+		switch isDefinition := id%2 == 1; {
+		case isDefinition:
+			rest = message[length:]
+		case length == len(message):
+			return len(stream) - len(rest)
+		default:
+			return 0
+		}
+	}
+}
+
+// cutNumber reads a byte below 128, or a negated count and so many bytes, the highest first.
+func cutNumber(data []byte) (number int, rest []byte) {
+	count := -int(int8(data[0]))
+	if count <= 0 {
+		return int(data[0]), data[1:]
+	}
+	for _, digit := range data[1 : 1+count] {
+		number = number<<8 | int(digit)
+	}
+	return number, data[1+count:]
+}
