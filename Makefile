@@ -181,7 +181,7 @@ $(OUT)/ctl/grade/grade_suite.o: $(wildcard plans/course/*.plan)
 $(OUT)/ctl/completion.o: $(wildcard ctl/completion/*)
 $(OUT)/node/bugs/bug_story.o: node/bugs/stories.txt $(wildcard node/core/*.c node/bugs/wrong_*.c) \
                         node/turn_rules.c node/peer.c node/storage/journal.c $(OUT)/bug_plans.txt
-GO_SOURCES := host/go/go.mod $(sort $(shell find host/go -name '*.go' ! -name '*_test.go'))
+GO_SOURCES := host/go/go.mod $(sort $(shell find host/go -name '*.s' -o -name '*.go' ! -name '*_test.go'))
 $(OUT)/go_sources.bin: $(GO_SOURCES) $(dir $(GO_SOURCES)) | $(OUT)
 	@for f in $(GO_SOURCES); do printf '%s\0' "$${f#host/go/}"; cat "$$f"; printf '\0'; done >$@
 $(OUT)/bug_plans.txt: $(sort $(wildcard plans/bugs/*.plan)) | $(OUT)

@@ -3,9 +3,10 @@ package ringside
 // This file runs a node in virtual or in real time.
 
 import (
-	"fmt"
 	"runtime"
 	"runtime/debug"
+	"strconv"
+	"syscall"
 	"time"
 
 	"ringside/sched"
@@ -41,10 +42,20 @@ func failure() error {
 	return sched.Failure
 }
 
+// calmRuntime keeps Go's runtime from waking threads, which have nothing to do in virtual time.
+func calmRuntime() {
+	stdin.Reset(rawPipe(syscall.Stdin))
+	stdout.Reset(rawPipe(syscall.Stdout))
+
+	// The runtime's monitor thread sleeps for as little as 20 µs. The kernel may now wake it this much later.
+	const slack = 50 * time.Millisecond
+	syscall.AllThreadsSyscall(syscall.SYS_PRCTL, syscall.PR_SET_TIMERSLACK, uintptr(slack), 0)
+}
+
 func driveInVirtualTime(start func(*Conn) Driver, message Message) {
 	var conn *Conn
 	var driver *stallingDriver
-	for stdin.Reset(rawStdin{}); ; message = read() {
+	for calmRuntime(); ; message = read() {
 		now := time.Duration(message.Ringside.Now) * time.Millisecond
 		if message.Type == "init" {
 			if driver != nil {
@@ -63,7 +74,8 @@ func driveInVirtualTime(start func(*Conn) Driver, message Message) {
 		if err := failure(); err != nil {
 			conn.Write("ringside", Body{"type": "idle", "failure": err.Error()})
 		} else {
-			fmt.Fprintf(stdout, `{"src":%q,"dest":"ringside","body":{"type":"idle","wake_ms":%d}}`+"\n", conn.Name, driver.wake.Milliseconds())
+			wake := strconv.FormatInt(driver.wake.Milliseconds(), 10)
+			stdout.WriteString(`{"src":"` + conn.Name + `","dest":"ringside","body":{"type":"idle","wake_ms":` + wake + "}}\n")
 		}
 		Flush()
 	}

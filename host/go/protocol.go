@@ -146,13 +146,22 @@ var (
 	stdout = bufio.NewWriterSize(sched.Stdout, 64<<10)
 )
 
-// rawStdin blocks the whole process. In virtual time, nothing else could run, and Go would only waste time
-// waking other threads.
-type rawStdin struct{}
+// A rawPipe blocks the whole process. In virtual time, nothing else could run, and Go would only waste time
+// waking other threads. It is a file descriptor.
+type rawPipe uintptr
 
-func (rawStdin) Read(buffer []byte) (int, error) {
+func (p rawPipe) Read(buffer []byte) (int, error) { return p.transfer(syscall.SYS_READ, buffer) }
+
+func (p rawPipe) Write(data []byte) (total int, err error) {
+	for count := 0; total < len(data) && err == nil; total += count {
+		count, err = p.transfer(syscall.SYS_WRITE, data[total:])
+	}
+	return total, err
+}
+
+func (p rawPipe) transfer(call uintptr, buffer []byte) (int, error) {
 	for {
-		count, _, errno := syscall.RawSyscall(syscall.SYS_READ, 0, uintptr(unsafe.Pointer(&buffer[0])), uintptr(len(buffer)))
+		count, _, errno := syscall.RawSyscall(call, uintptr(p), uintptr(unsafe.Pointer(&buffer[0])), uintptr(len(buffer)))
 		if errno == 0 && count > 0 {
 			return int(count), nil
 		} else if errno != syscall.EINTR {

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"reflect"
 	"strings"
+	"unsafe"
 
 	"ringside/sched"
 )
@@ -59,11 +60,21 @@ func (n *Node) readState() (state Body, isCurrent bool) {
 }
 
 func (n *Node) report(state Body) {
-	if state != nil && (n.Log.isChanged || !reflect.DeepEqual(state, n.reported)) {
+	if state != nil && (n.Log.isChanged || !state.equals(n.reported)) {
 		n.reported = state
 		members, entries := n.Log.takeChanges()
 		n.conn.Report(state.with(members), entries)
 	}
+}
+
+// equals is faster than reflect.DeepEqual, which is slow for maps.
+func (b Body) equals(other Body) bool {
+	for name, value := range b {
+		if old, found := other[name]; !found || !reflect.DeepEqual(value, old) {
+			return false
+		}
+	}
+	return len(b) == len(other)
 }
 
 // A Log mirrors the library's log for the reports. Update it after the library has loaded or stored something.
@@ -140,7 +151,8 @@ func (l *Log) takeChanges() (members Body, entries []Entry) {
 // on the way is nil. Adapter.State needs no lock for this, because no other goroutine runs meanwhile.
 func Peek[T any](pointer any, path string) (result T) {
 	value := reflect.ValueOf(pointer)
-	for _, name := range strings.Split(path, ".") {
+	for name := ""; path != ""; {
+		name, path, _ = strings.Cut(path, ".")
 		for value.Kind() == reflect.Pointer || value.Kind() == reflect.Interface {
 			value = value.Elem()
 		}
@@ -150,9 +162,11 @@ func Peek[T any](pointer any, path string) (result T) {
 		value = value.FieldByIndex(field{value.Type(), name}.indexes())
 	}
 
-	readable := reflect.NewAt(value.Type(), value.Addr().UnsafePointer()).Elem()
-	target := reflect.ValueOf(&result).Elem()
-	target.Set(readable.Convert(target.Type()))
+	address, wanted := unsafe.Pointer(value.UnsafeAddr()), reflect.TypeOf((*T)(nil)).Elem()
+	if value.Type() == wanted {
+		return *(*T)(address)
+	}
+	result, _ = reflect.NewAt(value.Type(), address).Elem().Convert(wanted).Interface().(T)
 	return result
 }
 

@@ -32,8 +32,29 @@ func isUserFile(file string) bool {
 // A site is the top of a stack.
 type site [6]uintptr
 
-func here() (s site) {
-	runtime.Callers(3, s[:])
+// A link is what a frame pointer points to.
+type link struct {
+	caller        *link
+	returnAddress uintptr
+}
+
+// A chain contains the top return addresses of a stack. It is longer than a site, because it includes wrappers.
+type chain [2*len(site{}) + 2]uintptr
+
+var sites = map[chain]site{} // runtime.Callers is slow, and each lock needs a site
+
+//go:noinline
+func here() site {
+	var key chain
+	for i, l := 0, callersFrame(); i < len(key) && l != nil; i, l = i+1, l.caller {
+		key[i] = l.returnAddress
+	}
+
+	s, isKnown := sites[key]
+	if hasChain := key[0] != 0; !isKnown || !hasChain {
+		runtime.Callers(3, s[:])
+		sites[key] = s
+	}
 	return s
 }
 

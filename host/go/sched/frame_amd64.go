@@ -1,0 +1,4 @@
+package sched
+
+// callersFrame returns the frame pointer of its caller.
+func callersFrame() *link
