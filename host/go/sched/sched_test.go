@@ -2,7 +2,9 @@ package sched
 
 import (
 	"fmt"
+	"reflect"
 	"regexp"
+	"runtime"
 	"sort"
 	"strings"
 	"testing"
@@ -247,4 +249,55 @@ func TestTimersFireInOrder(t *testing.T) {
 		list[2].Stop()
 		list[1].Reset(4)
 	}).expect(t, "3401")
+}
+
+func TestTimerWithoutWaiterNeedsNoTurn(t *testing.T) {
+	group, output := &Group{}, ""
+	defer group.Kill()
+	Reset(0, 1)
+	group.Go(func() {
+		var unread []<-chan time.Time
+		for _, delay := range []time.Duration{3, 1, 7, 4, 2, 9} {
+			unread = append(unread, After(delay*time.Second))
+		}
+		<-Receive(After(5 * time.Second))
+		for _, channel := range unread {
+			output += fmt.Sprint(len(channel))
+		}
+		<-Receive(unread[5])
+	})
+
+	var turns []time.Duration
+	for Run(); Advance(NextTimer(time.Minute)); Run() {
+		turns = append(turns, now.Truncate(time.Second))
+	}
+	if got, expected := fmt.Sprint(output, turns), "110110[5s 9s]"; got != expected {
+		t.Errorf("got %q (expected %q)", got, expected)
+	}
+}
+
+// descend calls itself from another line for each bit of the path. Some of these calls pass through wrappers.
+func descend(path int, visit func()) {
+	switch {
+	case path == 1:
+		visit()
+	case path%2 == 0:
+		descend(path/2, visit)
+	default:
+		reflect.ValueOf(descend).Call([]reflect.Value{reflect.ValueOf(path / 2), reflect.ValueOf(visit)})
+	}
+}
+
+func TestRememberedSitesEqualTheRealStack(t *testing.T) {
+	for i := 0; i < 512; i++ {
+		descend(1+i%256, func() {
+			func() {
+				var expected site
+				runtime.Callers(2, expected[:])
+				if got := here(); got != expected {
+					t.Fatalf("got %x (expected %x)", got, expected)
+				}
+			}()
+		})
+	}
 }

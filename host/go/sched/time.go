@@ -42,28 +42,38 @@ func Reset(start time.Duration, seed int64) {
 	resetChoices(seed)
 }
 
-// NextTimer returns when the next timer expires, or limit if that is sooner.
-func NextTimer(limit time.Duration) time.Duration {
-	if len(timers) > 0 && timers[0].due < limit {
-		return timers[0].due
+// NextTimer returns when the next timer expires that has an effect, or limit if that is sooner.
+func NextTimer(limit time.Duration) time.Duration { return timers.firstAwaited(0, limit) }
+
+// firstAwaited searches the part of the heap that begins at a position.
+func (h timerHeap) firstAwaited(position int, limit time.Duration) time.Duration {
+	switch {
+	case position >= len(h) || h[position].due >= limit:
+		return limit
+	case h[position].isAwaited():
+		return h[position].due
 	}
-	return limit
+	return h.firstAwaited(2*position+2, h.firstAwaited(2*position+1, limit))
 }
 
-// Advance sets the clock and fires one timer. It returns false if none is due.
+// Advance sets the clock and fires timers, up to the first one that has an effect. It returns false if none is due.
 func Advance(to time.Duration) bool {
 	if to > now {
 		now, reads = to, 0
 		choices.beginInstant()
 	}
-	if len(timers) == 0 || timers[0].due > now {
-		return false
-	}
 
-	if t := heap.Pop(&timers).(*Timer); !t.group.isKilled {
-		t.fire()
+	for len(timers) > 0 && timers[0].due <= now {
+		t := heap.Pop(&timers).(*Timer)
+		hasEffect := t.isAwaited()
+		if !t.group.isKilled {
+			t.fire()
+		}
+		if hasEffect {
+			return true
+		}
 	}
-	return true
+	return false
 }
 
 func Now() time.Time {
@@ -84,7 +94,13 @@ type Timer struct {
 	isActive bool
 	number   int // orders timers that are due at the same time
 	position int // in the heap
+
+	onlyFills uintptr // the address of C, if fire does nothing but send to it
 }
+
+// isAwaited returns false if the timer wakes no goroutine, like most results of After. It then needs no turn of its
+// own, because it fires before the next goroutine runs.
+func (t *Timer) isAwaited() bool { return t.onlyFills == 0 || len(blocked[t.onlyFills]) > 0 }
 
 // A timerHeap contains the active timers. The next one is first.
 type timerHeap []*Timer
@@ -156,7 +172,7 @@ func (t *Timer) Reset(delay time.Duration) bool {
 func NewTimer(delay time.Duration) *Timer {
 	channel := make(chan time.Time, 1)
 	t := Schedule(delay, func() { Offer(channel, Now()) })
-	t.C = channel
+	t.C, t.onlyFills = channel, address(channel)
 	return t
 }
 
@@ -187,6 +203,7 @@ func NewTicker(period time.Duration) *Ticker {
 	}
 	timer := NewTimer(period)
 	send := timer.fire
+	timer.onlyFills = 0
 	timer.fire = func() {
 		send()
 		timer.start(period)
