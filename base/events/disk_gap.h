@@ -15,7 +15,10 @@
       "loss of unsynced data, because Ringside could not copy the node's files")                   \
     X(UNSEEN, "unseen", "disk faults, because Ringside did not see the node write its files")      \
     X(NO_SYNC, "no-sync",                                                                          \
-      "slow disks in at least one run, in which no node synced a file while its disk was slow")
+      "slow disks in at least one run, in which no node synced a file while its disk was slow")    \
+    X(EXEMPT, "exempt",                                                                            \
+      "loss of unsynced data in a file that is also written with O_SYNC or O_DSYNC, because "      \
+      "such a file is exempt from power cuts")
 #define DISK_GAP_ENUM(name, key, text) GAP_##name,
 enum disk_gap { DISK_GAP_LIST(DISK_GAP_ENUM) GAP_NONE };
 #undef DISK_GAP_ENUM

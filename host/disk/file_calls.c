@@ -28,7 +28,7 @@
 #define SECCOMP_FILTER_FLAG_WAIT_KILLABLE_RECV (1ul << 5)
 #endif
 
-enum { NONE = -1, OPEN_FLAGS = O_CREAT | O_TRUNC | (O_TMPFILE & ~O_DIRECTORY) };
+enum { NONE = -1, OPEN_FLAGS = O_WRONLY | O_RDWR | O_CREAT | O_TRUNC };
 
 #define CALL(name, kind) #name, SCMP_SYS(name), FILE_CALL_##kind
 static const struct call_row {
@@ -49,7 +49,7 @@ static const struct call_row {
     { CALL(fallocate, WRITE), 0, NONE, NONE, 0 },
     { CALL(ftruncate, TRUNCATE), 0, NONE, NONE, 0 },
     { CALL(truncate, TRUNCATE), NONE, 0, NONE, 0 },
-    { CALL(creat, TRUNCATE), NONE, 0, NONE, 0 },
+    { CALL(creat, CREATE), NONE, 0, NONE, 0 },
     { CALL(open, CREATE), NONE, 0, 1, OPEN_FLAGS },
     { CALL(openat, CREATE), 0, 1, 2, OPEN_FLAGS },
     { CALL(mkdir, CREATE), NONE, 0, NONE, 0 },
@@ -64,7 +64,11 @@ static const struct call_row {
     { CALL(unlink, RENAME), NONE, 0, NONE, 0 },
     { CALL(unlinkat, RENAME), 0, 1, NONE, 0 },
     { CALL(rmdir, RENAME), NONE, 0, NONE, 0 },
-    { CALL(mmap, MAP), 4, NONE, 3, MAP_SHARED },
+    { CALL(mmap, BYPASS), 4, NONE, 3, MAP_SHARED },
+    { CALL(dup, BYPASS), 0, NONE, NONE, 0 },
+    { CALL(dup2, BYPASS), 0, NONE, NONE, 0 },
+    { CALL(dup3, BYPASS), 0, NONE, NONE, 0 },
+    { CALL(fcntl, BYPASS), 0, NONE, NONE, 0 },
     { CALL(fsync, SYNC), 0, NONE, NONE, 0 },
     { CALL(fdatasync, SYNC), 0, NONE, NONE, 0 },
     { CALL(msync, SYNC), NONE, NONE, 2, MS_SYNC },
@@ -77,19 +81,29 @@ static const struct call_row {
 
 /* ---- the filter ---- */
 
+static bool stop_if(scmp_filter_ctx filter, int number, int argument, int comparison,
+                    unsigned value)
+{
+    struct scmp_arg_cmp condition = SCMP_CMP(argument, comparison, value, value);
+    return seccomp_rule_add(filter, SCMP_ACT_NOTIFY, number, 1, condition) == 0;
+}
+
 static bool add_rules(scmp_filter_ctx filter, const struct call_row *row)
 {
-    if (row->number < 0) return true; /* this architecture lacks the call */
-    if (row->kind == FILE_CALL_WRITE)
-        return seccomp_rule_add(filter, SCMP_ACT_NOTIFY, row->number, 1,
-                                SCMP_CMP(row->fd, SCMP_CMP_GT, STDERR_FILENO, 0)) == 0;
-    if (row->needed_flags == 0)
-        return seccomp_rule_add(filter, SCMP_ACT_NOTIFY, row->number, 0) == 0;
+    int number = row->number;
+    if (number < 0) return true; /* this architecture lacks the call */
+    if (number == SCMP_SYS(write) || number == SCMP_SYS(writev))
+        return stop_if(filter, number, 0, SCMP_CMP_GT, STDERR_FILENO);
+    if (number == SCMP_SYS(dup2) || number == SCMP_SYS(dup3))
+        return stop_if(filter, number, 1, SCMP_CMP_LE, STDERR_FILENO);
+    if (number == SCMP_SYS(fcntl))
+        return stop_if(filter, number, 1, SCMP_CMP_EQ, F_DUPFD) &&
+               stop_if(filter, number, 1, SCMP_CMP_EQ, F_DUPFD_CLOEXEC);
+    if (row->needed_flags == 0) return seccomp_rule_add(filter, SCMP_ACT_NOTIFY, number, 0) == 0;
 
     for (unsigned flag = 1; flag <= row->needed_flags; flag <<= 1) {
         if ((row->needed_flags & flag) == 0) continue;
-        struct scmp_arg_cmp has_flag = SCMP_CMP(row->flags, SCMP_CMP_MASKED_EQ, flag, flag);
-        if (seccomp_rule_add(filter, SCMP_ACT_NOTIFY, row->number, 1, has_flag) != 0) return false;
+        if (!stop_if(filter, number, row->flags, SCMP_CMP_MASKED_EQ, flag)) return false;
     }
     return true;
 }
@@ -204,72 +218,169 @@ static bool find_name(uint32_t pid, int fd, uint64_t address, char path[PATH_MAX
     return false;
 }
 
-static bool find_mapping(uint32_t pid, uint64_t address, char path[PATH_MAX])
+static bool find_mapping(uint32_t pid, uint64_t address, struct file_call *call)
 {
     char line[PATH_MAX + 128];
     snprintf(line, sizeof(line), "/proc/%u/maps", pid);
     FILE *maps = fopen(line, "re");
     if (maps == NULL) return false;
 
-    path[0] = '\0';
-    while (path[0] == '\0' && fgets(line, sizeof(line), maps) != NULL) {
+    while (call->path[0] == '\0' && fgets(line, sizeof(line), maps) != NULL) {
         char *dash, *name = strchr(line, '/');
         uint64_t start = strtoull(line, &dash, 16), end = strtoull(dash + 1, NULL, 16);
         bool has_address = start <= address && address < end;
-        if (has_address && name != NULL)
-            snprintf(path, PATH_MAX, "%.*s", (int)strcspn(name, "\n"), name);
+        if (!has_address || name == NULL) continue;
+
+        snprintf(call->path, PATH_MAX, "%.*s", (int)strcspn(name, "\n"), name);
+        call->inode = strtoull(strchr(strchr(line, ':'), ' '), NULL, 10); /* follows the device */
     }
     fclose(maps);
     return true;
 }
 
-static bool find_file(const struct call_row *row, const struct seccomp_notif *request, char *path)
+static uint64_t inode_of(const char *path)
+{
+    struct stat status;
+    return stat(path, &status) == 0 && S_ISREG(status.st_mode) ? status.st_ino : 0;
+}
+
+static uint64_t field_of(const char *info, const char *name, int base)
+{
+    const char *field = strstr(info, name);
+    return field != NULL ? strtoull(field + strlen(name), NULL, base) : 0;
+}
+
+/* Read the state of the descriptor into `call` and `mode`. Return an ID of the file that has this
+ * descriptor now, or 0 after an error and before Linux 5.14. */
+static uint64_t read_info(const struct file_watch *watch, struct file_call *call, int *mode)
+{
+    char info[128] = "";
+    if (pread(watch->info, info, sizeof(info) - 1, 0) < 0) return 0;
+
+    call->offset = (off_t)field_of(info, "pos:", 10);
+    *mode = (int)field_of(info, "flags:", 8);
+    uint64_t number = field_of(info, "\nino:", 10);
+    return number != 0 ? number ^ field_of(info, "mnt_id:", 10) << 48 : 0;
+}
+
+/* This takes only one system call if the thread has used the same file last time. */
+static bool find_open_file(struct file_watch *watch, uint32_t pid, int fd, struct file_call *call,
+                           int *mode)
+{
+    bool is_known = watch->thread == pid && watch->fd == fd && watch->file_id != 0;
+    if (is_known && read_info(watch, call, mode) == watch->file_id) {
+        call->inode = watch->inode;
+        return snprintf(call->path, PATH_MAX, "%s", watch->path) > 0;
+    }
+
+    if (!find_descriptor(pid, fd, call->path)) return false;
+    if (!path_is_inside(call->path, watch->directory)) return true;
+
+    char name[64];
+    snprintf(name, sizeof(name), "/proc/%u/fd/%d", pid, fd);
+    call->inode = inode_of(name);
+    snprintf(name, sizeof(name), "/proc/%u/fdinfo/%d", pid, fd);
+    if (watch->info >= 0) close(watch->info);
+    *watch = (struct file_watch){ watch->directory, open(name, O_RDONLY | O_CLOEXEC), fd, pid,
+                                  .inode = call->inode };
+    if (watch->info < 0) return false;
+
+    watch->file_id = read_info(watch, call, mode);
+    return snprintf(watch->path, PATH_MAX, "%s", call->path) > 0;
+}
+
+static bool find_file(const struct call_row *row, const struct seccomp_notif *request,
+                      struct file_watch *watch, struct file_call *call, int *mode)
 {
     const __u64 *arguments = request->data.args;
     int fd = row->fd != NONE ? (int)arguments[row->fd] : AT_FDCWD;
-    if (row->path != NONE) return find_name(request->pid, fd, arguments[row->path], path);
-    if (row->fd != NONE) return find_descriptor(request->pid, fd, path);
-    return find_mapping(request->pid, arguments[0], path);
+    if (row->path != NONE) return find_name(request->pid, fd, arguments[row->path], call->path);
+    if (row->fd != NONE) return find_open_file(watch, request->pid, fd, call, mode);
+    return find_mapping(request->pid, arguments[0], call);
 }
 
 /* ---- the kind of a call ---- */
 
-static enum file_call_kind kind_of_write(const struct call_row *row,
-                                         const struct seccomp_notif *request, uint64_t flags)
+static off_t vector_length(const struct seccomp_notif *request)
 {
-    char path[64], info[128] = "";
-    if (row->number == SCMP_SYS(fallocate)) return FILE_CALL_WRITE;
+    struct iovec parts[IOV_MAX];
+    size_t count = MIN_OF(request->data.args[2], COUNT(parts)), length = 0;
+    if (!read_memory(request->pid, request->data.args[1], parts, count * sizeof(*parts))) return 0;
 
-    snprintf(path, sizeof(path), "/proc/%u/fdinfo/%d", request->pid,
-             (int)request->data.args[row->fd]);
-    int fd = open(path, O_RDONLY | O_CLOEXEC);
-    if (fd < 0) return errno == ENOENT ? FILE_CALL_WRITE : FILE_CALL_UNKNOWN;
-    const char *field = read(fd, info, sizeof(info) - 1) > 0 ? strstr(info, "flags:") : NULL;
-    close(fd);
-
-    uint64_t mode = field != NULL ? strtoull(field + strlen("flags:"), NULL, 8) : 0;
-    bool is_synced = (mode & O_DSYNC) != 0 || (flags & (RWF_SYNC | RWF_DSYNC)) != 0;
-    if (is_synced) return FILE_CALL_SYNC_WRITE;
-    return (mode & O_APPEND) != 0 && flags == 0 ? FILE_CALL_APPEND : FILE_CALL_WRITE;
+    for (size_t i = 0; i < count; i++) length += parts[i].iov_len;
+    return (off_t)length;
 }
 
-static enum file_call_kind kind_of_create(const char *path, uint64_t flags)
+/* `call->offset` is the descriptor's position, and `mode` has its flags. */
+static enum file_call_kind decode_write(const struct seccomp_notif *request, uint64_t flags,
+                                        int mode, struct file_call *call)
+{
+    const __s64 *arguments = (const __s64 *)request->data.args;
+    switch (request->data.nr) {
+    case SCMP_SYS(pwrite64): call->offset = arguments[3]; /* fall through */
+    case SCMP_SYS(write): call->length = arguments[2]; break;
+    case SCMP_SYS(pwritev):
+    case SCMP_SYS(pwritev2):
+        call->offset = arguments[3] != -1 ? arguments[3] : call->offset; /* fall through */
+    case SCMP_SYS(writev): call->length = vector_length(request); break;
+    case SCMP_SYS(fallocate):
+        call->offset = arguments[2];
+        if ((arguments[1] & ~FALLOC_FL_KEEP_SIZE) == 0) call->length = 0;
+        return FILE_CALL_WRITE;
+    default: call->offset = 0; /* sendfile, splice and copy_file_range are rare */
+    }
+
+    if ((mode & O_APPEND) != 0 && flags == 0) call->length = 0;
+    bool is_synced = (mode & O_DSYNC) != 0 || (flags & (RWF_SYNC | RWF_DSYNC)) != 0;
+    return is_synced ? FILE_CALL_SYNC_WRITE : FILE_CALL_WRITE;
+}
+
+/* Return true if a call's new descriptor will be 0, 1 or 2 (FO2). */
+static bool is_redirection(const struct seccomp_notif *request)
+{
+    char path[PATH_MAX];
+    for (int fd = 0; fd <= STDERR_FILENO; fd++)
+        if (!find_descriptor(request->pid, fd, path)) return true;
+    return request->data.nr == SCMP_SYS(dup2) || request->data.nr == SCMP_SYS(dup3);
+}
+
+static enum file_call_kind kind_of_bypass(const struct seccomp_notif *request, int mode)
+{
+    if ((mode & OPEN_FLAGS) == 0) return FILE_CALL_UNRELATED;
+    if (request->data.nr == SCMP_SYS(mmap))
+        return request->data.args[2] != PROT_READ ? FILE_CALL_BYPASS : FILE_CALL_UNRELATED;
+
+    if (!is_redirection(request)) return FILE_CALL_UNRELATED;
+    return (mode & O_DSYNC) != 0 ? FILE_CALL_SYNC_BYPASS : FILE_CALL_BYPASS;
+}
+
+static enum file_call_kind kind_of_create(const struct seccomp_notif *request, const char *path,
+                                          int flags)
 {
     if ((flags & O_TMPFILE) == O_TMPFILE) return FILE_CALL_UNKNOWN;
-    if (access(path, F_OK) != 0) return FILE_CALL_CREATE;
+
+    enum file_call_kind bypass = kind_of_bypass(request, flags);
+    bool exists = access(path, F_OK) == 0, only_opens = flags != 0 && (flags & O_CREAT) == 0;
+    if (!exists && only_opens) return FILE_CALL_UNRELATED;
+    if (bypass != FILE_CALL_UNRELATED)
+        return exists ? bypass : FILE_CALL_UNKNOWN; /* has no inode yet */
+    if (!exists) return FILE_CALL_CREATE;
     return (flags & O_TRUNC) != 0 ? FILE_CALL_TRUNCATE : FILE_CALL_UNRELATED;
 }
 
-/* Return true if a call moves or links a file into the directory. Its syncs were not seen. */
-static bool is_import(const struct call_row *row, const struct seccomp_notif *request,
-                      const char *directory)
+/* Return true if a call moves a file into the directory, or links across its border. Syncs under
+ * the name outside are not seen. */
+static bool crosses_border(const struct call_row *row, const struct seccomp_notif *request,
+                           const char *directory, bool is_inside)
 {
-    char path[PATH_MAX];
-    struct call_row source = { .fd = NONE, .path = 0 };
-    if (row->path == 3) source = (struct call_row){ .fd = 0, .path = 1 }; /* renameat or linkat */
-    else if (row->number != SCMP_SYS(rename) && row->number != SCMP_SYS(link)) return false;
+    bool has_fds = row->path == 3; /* renameat or linkat */
+    bool has_source = has_fds || row->number == SCMP_SYS(rename) || row->number == SCMP_SYS(link);
+    if (!has_source || (row->kind == FILE_CALL_RENAME && !is_inside)) return false;
 
-    return find_file(&source, request, path) && !path_is_inside(path, directory);
+    char path[PATH_MAX];
+    int fd = has_fds ? (int)request->data.args[0] : AT_FDCWD;
+    return find_name(request->pid, fd, request->data.args[has_fds ? 1 : 0], path) &&
+           path_is_inside(path, directory) != is_inside;
 }
 
 /* The filter cannot test the flags of openat2, which are in a struct. Bubblewrap uses this call. */
@@ -282,27 +393,36 @@ static bool is_plain_openat2(const struct seccomp_notif *request)
 }
 
 static enum file_call_kind decode(const struct call_row *row, const struct seccomp_notif *request,
-                                  const char *directory, char path[PATH_MAX])
+                                  struct file_watch *watch, struct file_call *call)
 {
     if (is_plain_openat2(request)) return FILE_CALL_UNRELATED;
 
     bool has_file = row->fd != NONE || row->path != NONE || row->kind == FILE_CALL_SYNC;
     if (!has_file) {
-        snprintf(path, PATH_MAX, "%s", directory);
+        snprintf(call->path, PATH_MAX, "%s", watch->directory);
         return row->kind;
     }
 
-    if (!find_file(row, request, path)) {
+    int mode = 0;
+    if (row->path != NONE) watch->file_id = 0; /* the path that it remembers may change */
+    if (!find_file(row, request, watch, call, &mode)) {
         bool is_invalid_call = errno == ENOENT || errno == ESRCH || errno == EFAULT;
         return is_invalid_call ? FILE_CALL_UNRELATED : FILE_CALL_UNKNOWN;
     }
-    if (!path_is_inside(path, directory))
+
+    bool is_inside = path_is_inside(call->path, watch->directory);
+    if (crosses_border(row, request, watch->directory, is_inside)) return FILE_CALL_UNKNOWN;
+    if (!is_inside)
         return row->kind == FILE_CALL_SYNC ? FILE_CALL_OUTSIDE_SYNC : FILE_CALL_UNRELATED;
-    if (is_import(row, request, directory)) return FILE_CALL_UNKNOWN;
 
     uint64_t flags = row->flags != NONE ? request->data.args[row->flags] : 0;
-    if (row->kind == FILE_CALL_WRITE) return kind_of_write(row, request, flags);
-    if (row->kind == FILE_CALL_CREATE) return kind_of_create(path, flags);
+    if (row->number == SCMP_SYS(creat)) flags = O_WRONLY | O_CREAT | O_TRUNC;
+    if (row->path != NONE) call->inode = inode_of(call->path);
+    if (row->kind == FILE_CALL_TRUNCATE) call->offset = (off_t)request->data.args[1];
+
+    if (row->kind == FILE_CALL_WRITE) return decode_write(request, flags, mode, call);
+    if (row->kind == FILE_CALL_BYPASS) return kind_of_bypass(request, mode);
+    if (row->kind == FILE_CALL_CREATE) return kind_of_create(request, call->path, (int)flags);
     return row->kind;
 }
 
@@ -314,7 +434,7 @@ bool file_calls_is_waiting(int listener)
     return TEMP_FAILURE_RETRY(poll(&state, 1, 0)) > 0 && (state.revents & POLLIN) != 0;
 }
 
-bool file_calls_receive(int listener, const char *directory, struct file_call *call)
+bool file_calls_receive(int listener, struct file_watch *watch, struct file_call *call)
 {
     struct seccomp_notif request = { 0 };
     if (ioctl(listener, SECCOMP_IOCTL_NOTIF_RECV, &request) != 0) return false;
@@ -323,9 +443,8 @@ bool file_calls_receive(int listener, const char *directory, struct file_call *c
     while (i < COUNT(rows) && rows[i].number != request.data.nr) i++;
     CHECK(i < COUNT(rows));
 
-    call->id = request.id;
-    call->name = rows[i].name;
-    call->kind = decode(&rows[i], &request, directory, call->path);
+    *call = (struct file_call){ .id = request.id, .name = rows[i].name, .length = INT64_MAX };
+    call->kind = decode(&rows[i], &request, watch, call);
     /* /proc also denies access if the caller has just been killed */
     return call->kind != FILE_CALL_UNKNOWN ||
            TEMP_FAILURE_RETRY(ioctl(listener, SECCOMP_IOCTL_NOTIF_ID_VALID, &call->id)) == 0 ||

@@ -3,7 +3,8 @@
  * Owns   the table of these calls, the filter, and finding the file that a call refers to.
  * Leaves the answer to each call to host/disk/node_disk.h.
  * Always (FO1) a call has no effect until it is answered
- *        (FO2) writes to descriptors 0 to 2 are not stopped, so messages cost nothing extra.
+ *        (FO2) write() and writev() to descriptors 0 to 2 are not stopped, so messages cost nothing
+ *              extra. Instead, a call that puts a file there is stopped, as a bypass.
  * This is not a sandbox: a hostile program can evade it. */
 #ifndef HOST_DISK_FILE_CALLS_H
 #define HOST_DISK_FILE_CALLS_H
@@ -11,14 +12,15 @@
 #include "base/base.h"
 
 #include <limits.h>
+#include <sys/types.h>
 
 enum file_call_kind {
     FILE_CALL_UNRELATED,    /* does not change the directory or its files */
     FILE_CALL_OUTSIDE_SYNC, /* syncs something outside the directory */
     FILE_CALL_UNKNOWN,      /* has effects that cannot be followed, such as io_uring */
-    FILE_CALL_MAP,          /* lets the program change a file without further calls */
+    FILE_CALL_BYPASS,       /* lets the program change a file without being stopped (FO2, mmap) */
+    FILE_CALL_SYNC_BYPASS,  /* the same, with O_SYNC or O_DSYNC */
     FILE_CALL_CREATE,
-    FILE_CALL_APPEND,
     FILE_CALL_WRITE,
     FILE_CALL_SYNC_WRITE, /* a write with O_SYNC, O_DSYNC, RWF_SYNC or RWF_DSYNC */
     FILE_CALL_TRUNCATE,
@@ -29,8 +31,17 @@ enum file_call_kind {
 struct file_call {
     uint64_t id;
     enum file_call_kind kind;
-    const char *name;    /* the system call */
-    char path[PATH_MAX]; /* the absolute path of the file */
+    const char *name;     /* the system call */
+    char path[PATH_MAX];  /* the absolute path of the file */
+    uint64_t inode;       /* 0 unless it is a regular file that exists */
+    off_t offset, length; /* what a write or a truncation may overwrite; 0 bytes for an append */
+};
+/* Remembers the descriptor that a program has used last. Close `info` unless it is -1. */
+struct file_watch {
+    const char *directory; /* a real path */
+    int info, fd;          /* `info` is the fdinfo of `fd` in /proc, and initially -1 */
+    uint64_t thread, file_id, inode;
+    char path[PATH_MAX];
 };
 
 /* Filter the calls of this process, and send the listener through a Unix socket. Call this between
@@ -44,8 +55,8 @@ void file_calls_enable_sigio(int listener);
 
 /* Return true if a call is waiting. Does not block. */
 bool file_calls_is_waiting(int listener);
-/* Take the waiting call. Return false if a signal has canceled it. `directory` is a real path. */
-bool file_calls_receive(int listener, const char *directory, struct file_call *call);
+/* Take the waiting call. Return false if a signal has canceled it. */
+bool file_calls_receive(int listener, struct file_watch *watch, struct file_call *call);
 /* Let the kernel execute the call. */
 void file_calls_execute(int listener, const struct file_call *call);
 /* Make the call return without effect: with an errno value, or successfully if `error` is 0. */

@@ -11,7 +11,6 @@
 #include "host/node/node_files.h"
 #include "host/node/node_warnings.h"
 
-#include <dirent.h>
 #include <fcntl.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -43,6 +42,7 @@ struct node_disk {
     char directory[PATH_MAX];
     int backup; /* descriptor of the directory with the marks and the synced data */
     struct synced_files *synced;
+    struct file_watch watch;
     struct node_disk_faults faults;
     struct rng rng;
     uint64_t failures;
@@ -88,14 +88,14 @@ static void add_gap(struct node_disk *disk, enum disk_gap gap)
     set_mark(disk->backup, disk_gap_rows[gap].key);
 }
 
-static void report_gap(struct node_disk *disk)
+static void report_gap(struct node_disk *disk, enum disk_gap gap)
 {
     char text[256];
-    if (disk->gap == disk->reported_gap || disk->gap >= GAP_NONE) return;
-    disk->reported_gap = disk->gap;
+    if (gap == disk->reported_gap || gap >= GAP_NONE) return;
+    disk->reported_gap = gap;
 
-    set_shared_mark(disk, disk_gap_rows[disk->gap].key);
-    snprintf(text, sizeof(text), "is not tested for %s", disk_gap_rows[disk->gap].text);
+    set_shared_mark(disk, disk_gap_rows[gap].key);
+    snprintf(text, sizeof(text), "is not tested for %s", disk_gap_rows[gap].text);
     disk->config.log(disk->config.context, text);
 }
 
@@ -193,24 +193,16 @@ static void finish_wipe(struct node_disk *disk)
     unlinkat(disk->backup, MARK_WIPE, 0);
 }
 
-static bool is_empty(const char *directory)
-{
-    struct dirent **entries;
-    int count = scandir(directory, &entries, NULL, NULL);
-    for (int i = 0; i < count; i++) free(entries[i]);
-    if (count >= 0) free(entries);
-    return count <= 2; /* "." and ".." */
-}
-
 /* Discard what was not synced, if (ND1) allows it. Return false after an I/O error. */
 static bool lose_unsynced_data(struct node_disk *disk)
 {
     /* for example, a container daemon runs the node outside the filter */
-    if (!disk->has_seen_call && !is_empty(disk->directory)) add_gap(disk, GAP_UNSEEN);
-    report_gap(disk);
+    if (!disk->has_seen_call && node_files_bytes(disk->directory) > 0) add_gap(disk, GAP_UNSEEN);
+    report_gap(disk, disk->gap);
 
-    bool can_lose = disk->gap == GAP_NONE && disk->has_seen_call;
-    if (can_lose && !synced_files_restore(disk->synced)) return false;
+    bool can_lose = disk->gap == GAP_NONE && disk->has_seen_call, has_spared = false;
+    if (can_lose && !synced_files_restore(disk->synced, &has_spared)) return false;
+    if (has_spared) report_gap(disk, GAP_EXEMPT);
     return unlinkat(disk->backup, MARK_POWER_CUT, 0) == 0;
 }
 
@@ -224,6 +216,7 @@ err_t node_disk_open(const struct node_disk_config *config, struct node_disk **r
     if (realpath(config->directory, disk->directory) == NULL)
         snprintf(disk->directory, sizeof(disk->directory), "%s", config->directory);
     disk->synced = synced_files_open(disk->directory, backup);
+    disk->watch = (struct file_watch){ .directory = disk->directory, .info = -1 };
     if (has_mark(backup, MARK_WIPE)) finish_wipe(disk);
     disk->has_seen_call = has_mark(backup, MARK_SEEN);
     while (disk->gap < GAP_NONE && !has_mark(backup, disk_gap_rows[disk->gap].key)) disk->gap++;
@@ -252,6 +245,7 @@ void node_disk_close(struct node_disk *disk)
 
     while (disk->slow_syncs != NULL) drop_oldest_sync(disk);
     synced_files_close(disk->synced);
+    if (disk->watch.info >= 0) close(disk->watch.info);
     close(disk->backup);
     free(disk);
 }
@@ -311,14 +305,19 @@ static bool update_backup(struct node_disk *disk, const struct file_call *call)
         disk->has_seen_call = true;
     }
 
+    struct synced_files *synced = disk->synced;
     switch (call->kind) {
-    case FILE_CALL_SYNC: return synced_files_sync(disk->synced, call->path);
-    case FILE_CALL_SYNC_ALL: return synced_files_sync_all(disk->synced);
-    /* the kernel does not report the end of a call, so there is no moment to copy the file */
-    case FILE_CALL_SYNC_WRITE: return synced_files_sync_always(disk->synced, call->path);
-    case FILE_CALL_MAP:
     case FILE_CALL_WRITE:
-    case FILE_CALL_TRUNCATE: synced_files_will_overwrite(disk->synced, call->path); return true;
+    case FILE_CALL_TRUNCATE:
+        return synced_files_will_change(synced, call->inode, call->offset, call->length);
+    case FILE_CALL_BYPASS: return synced_files_will_bypass(synced, call->inode);
+    case FILE_CALL_SYNC: return synced_files_sync(synced, call->inode);
+    case FILE_CALL_SYNC_ALL: return synced_files_sync_all(synced);
+    /* the kernel does not report the end of a call, so these cannot be told from later writes */
+    case FILE_CALL_SYNC_WRITE: return synced_files_exempt(synced, call->inode);
+    case FILE_CALL_SYNC_BYPASS:
+        return synced_files_exempt(synced, call->inode) &&
+               synced_files_will_bypass(synced, call->inode);
     default: return true;
     }
 }
@@ -368,7 +367,7 @@ void node_disk_set_faults(struct node_disk *disk, struct node_disk_faults faults
     bool is_slow = faults.sync_delay_ns > 0;
     bool has_fault = faults.error != 0 || faults.is_kill_pending || is_slow;
     bool misses_calls = disk->gap == GAP_FORBIDDEN || disk->gap == GAP_UNKNOWN_CALL;
-    if (has_fault && misses_calls) report_gap(disk);
+    if (has_fault && misses_calls) report_gap(disk, disk->gap);
     if (is_slow && !disk->was_slow) set_shared_mark(disk, disk_gap_rows[GAP_NO_SYNC].key);
     disk->was_slow |= is_slow;
 
@@ -394,7 +393,7 @@ static void warn_about_outside_data(struct node_disk *disk, char *path)
 bool node_disk_serve(struct node_disk *disk, int listener)
 {
     struct file_call call;
-    if (!file_calls_receive(listener, disk->directory, &call)) return true;
+    if (!file_calls_receive(listener, &disk->watch, &call)) return true;
     if (call.kind == FILE_CALL_UNKNOWN) add_gap(disk, GAP_UNKNOWN_CALL);
     if (call.kind == FILE_CALL_OUTSIDE_SYNC) warn_about_outside_data(disk, call.path);
 
@@ -404,7 +403,8 @@ bool node_disk_serve(struct node_disk *disk, int listener)
         return true;
     }
 
-    bool can_inject = disk->has_begun && call.kind != FILE_CALL_MAP;
+    bool is_bypass = call.kind == FILE_CALL_BYPASS || call.kind == FILE_CALL_SYNC_BYPASS;
+    bool can_inject = disk->has_begun && !is_bypass;
     if (can_inject && should_kill(disk)) {
         log_fault(disk, "is killed before", &call);
         return false;

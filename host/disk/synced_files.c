@@ -1,35 +1,51 @@
-/* host/disk/synced_files.c - keeps the backup (SY1, SY2). It contains these files:
+/* host/disk/synced_files.c - keeps the backup (SY1..SY3). It contains these files:
  *   names         "INODE PATH\0" for each name, parents first. INODE is 0 for a directory
  *   INODE.link    a hard link, which preserves a removed file and prevents reuse of its number
- *   INODE.copy    the synced contents; missing if the file was never synced
- *   INODE.always  exists if the file loses nothing */
+ *   INODE.undo    a struct undo; missing or all zeros if the file was never synced
+ *   INODE.copy    the synced contents of the blocks that have changed since then
+ *   INODE.bypass  exists if the file can change at any time */
 #include "host/disk/synced_files.h"
 
 #include "base/base.h"
-#include "base/hash_table.h"
 #include "base/text.h"
 #include "host/node/node_files.h"
 
+#include <errno.h>
 #include <fcntl.h>
 #include <fts.h>
 #include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/param.h>
 #include <sys/stat.h>
+#include <time.h>
 #include <unistd.h>
 
-enum { CHUNK_BYTES = 32 << 10, LIST_ATTEMPTS = 10 };
+enum { CHUNK_BYTES = 32 << 10, LIST_ATTEMPTS = 10, OPEN_BACKUPS_MAX = 8 };
+enum { BLOCK_BYTES_MIN = 4096, BLOCKS_MAX = 32000 }; /* a file above 125 MiB has larger blocks */
 
-struct known_file {
-    uint64_t inode;
-    bool is_linked, is_copied;
-    /* This is never reset, because a mapping or another thread can still write after a sync. */
-    bool is_overwritten;
-    UT_hash_handle hh;
+/* This fits into one page, so a kill cannot interrupt its write (SY2). */
+struct undo {
+    bool is_synced, is_exempt;
+    off_t size;                        /* at the last sync; valid unless is_synced */
+    uint8_t is_copied[BLOCKS_MAX / 8]; /* a bit for each block */
+};
+struct open_backup {
+    uint64_t inode; /* 0 if this element is unused */
+    int link_fd, undo_fd;
+    bool is_bypassed;
+    struct undo undo;
+};
+struct name_list {
+    char *text;
+    size_t bytes;
 };
 struct synced_files {
     char *directory;
     int backup;
-    struct known_file *known;
-    uint64_t names_hash; /* hash of the last list of names that this process has saved */
+    struct open_backup open[OPEN_BACKUPS_MAX];
+    struct name_list names; /* the last list that this process has saved */
+    uint64_t names_stamp;   /* its stamp_of() */
 };
 struct backup_name {
     char text[32];
@@ -43,9 +59,16 @@ struct synced_files *synced_files_open(const char *directory, int backup)
     return files;
 }
 
+static void close_backup(struct open_backup *backup)
+{
+    if (backup->inode != 0) close(backup->link_fd), close(backup->undo_fd);
+    backup->inode = 0;
+}
+
 void synced_files_close(struct synced_files *files)
 {
-    HASH_FREE(files->known);
+    for (size_t i = 0; i < OPEN_BACKUPS_MAX; i++) close_backup(&files->open[i]);
+    free(files->names.text);
     free(files->directory);
     free(files);
 }
@@ -57,21 +80,30 @@ static struct backup_name name_of(uint64_t inode, const char *suffix)
     return name;
 }
 
-static int open_backup(const struct synced_files *files, uint64_t inode, const char *suffix)
+static int open_part(const struct synced_files *files, uint64_t inode, const char *suffix)
 {
     return openat(files->backup, name_of(inode, suffix).text, O_RDWR | O_CREAT | O_CLOEXEC, 0600);
 }
 
-static struct known_file *find_or_add(struct synced_files *files, uint64_t inode)
+/* Return NULL and set errno after an error. ENOENT means that no saved name refers to the file. */
+static struct open_backup *open_backup(struct synced_files *files, uint64_t inode)
 {
-    struct known_file *file;
-    HASH_FIND(hh, files->known, &inode, sizeof(inode), file);
-    if (file != NULL) return file;
+    struct open_backup *backup = &files->open[inode % OPEN_BACKUPS_MAX];
+    if (backup->inode == inode && inode != 0) return backup;
 
-    file = xcalloc(1, sizeof(*file));
-    file->inode = inode;
-    HASH_ADD(hh, files->known, inode, sizeof(inode), file);
-    return file;
+    int link = openat(files->backup, name_of(inode, "link").text, O_RDONLY | O_CLOEXEC);
+    if (link < 0) return NULL;
+
+    close_backup(backup);
+    bool is_bypassed = faccessat(files->backup, name_of(inode, "bypass").text, F_OK, 0) == 0;
+    *backup = (struct open_backup){ inode, link, open_part(files, inode, "undo"),
+                                    .is_bypassed = is_bypassed };
+    return read(backup->undo_fd, &backup->undo, sizeof(backup->undo)) >= 0 ? backup : NULL;
+}
+
+static bool write_undo(const struct open_backup *backup)
+{
+    return pwrite(backup->undo_fd, &backup->undo, sizeof(backup->undo), 0) == sizeof(backup->undo);
 }
 
 /* ---- contents ---- */
@@ -84,15 +116,15 @@ static off_t next_data(int fd, off_t at, off_t end)
     return errno == ENXIO ? end : at;
 }
 
-/* Make two files equal, given that their first `at` bytes are. */
-static bool copy_contents(int from, int to, off_t at)
+/* Make two files equal from `at` to just before `end`. Missing bytes count as zeros. */
+static bool copy_bytes(int from, int to, off_t at, off_t end)
 {
     char chunk[CHUNK_BYTES], old[CHUNK_BYTES];
-    off_t end = lseek(from, 0, SEEK_END);
     while (at < end) {
-        ssize_t bytes = pread(from, chunk, sizeof(chunk), at);
-        if (bytes < 0) return false;
-        if (bytes == 0) break;
+        ssize_t bytes = MIN_OF(end - at, (off_t)CHUNK_BYTES);
+        ssize_t filled = pread(from, chunk, bytes, at);
+        if (filled < 0) return false;
+        memset(chunk + filled, 0, bytes - filled);
 
         bool is_equal = pread(to, old, bytes, at) == bytes && memcmp(old, chunk, bytes) == 0;
         if (!is_equal && pwrite(to, chunk, bytes, at) != bytes) return false;
@@ -102,39 +134,78 @@ static bool copy_contents(int from, int to, off_t at)
         off_t new_data = next_data(from, at, end), old_data = next_data(to, at, end);
         at = MIN_OF(new_data, old_data);
     }
-    return end >= 0 && (lseek(to, 0, SEEK_END) == end || ftruncate(to, end) == 0);
+    return true;
+}
+
+/* Copy the blocks from `at` to just before `end` whose bit is `is_copied`, and set their bits. */
+static bool copy_blocks(struct undo *undo, bool is_copied, int from, int to, off_t at, off_t end)
+{
+    off_t bytes = MAX_OF(undo->size / BLOCKS_MAX + 1, (off_t)BLOCK_BYTES_MIN);
+    for (off_t block = at / bytes; block * bytes < end; block++) {
+        off_t first = block;
+        for (; block * bytes < end && isclr(undo->is_copied, block) != is_copied; block++)
+            setbit(undo->is_copied, block);
+        if (!copy_bytes(from, to, first * bytes, MIN_OF(block * bytes, undo->size))) return false;
+    }
+    return true;
+}
+
+bool synced_files_will_change(struct synced_files *files, uint64_t inode, off_t at, off_t length)
+{
+    struct open_backup *backup = open_backup(files, inode);
+    if (backup == NULL) return errno == ENOENT;
+
+    struct undo *undo = &backup->undo;
+    bool was_synced = undo->is_synced;
+    if (was_synced)
+        *undo = (struct undo){ .is_exempt = undo->is_exempt,
+                               .size = lseek(backup->link_fd, 0, SEEK_END) };
+
+    bool overwrites = length > 0 && at >= 0 && at < undo->size;
+    if (!overwrites || undo->is_exempt) return !was_synced || write_undo(backup);
+
+    int copy = open_part(files, inode, "copy");
+    off_t end = at + MIN_OF(length, undo->size - at);
+    bool is_copied = copy_blocks(undo, false, backup->link_fd, copy, at, end);
+    return close(copy) == 0 && is_copied && write_undo(backup);
+}
+
+bool synced_files_will_bypass(struct synced_files *files, uint64_t inode)
+{
+    close_backup(&files->open[inode % OPEN_BACKUPS_MAX]); /* so that the mark is read */
+    return close(open_part(files, inode, "bypass")) == 0 &&
+           synced_files_will_change(files, inode, 0, INT64_MAX);
 }
 
 static bool save_contents(struct synced_files *files, uint64_t inode)
 {
-    struct known_file *file = find_or_add(files, inode);
-    int from = openat(files->backup, name_of(inode, "link").text, O_RDONLY | O_CLOEXEC);
-    if (from < 0) return errno == ENOENT; /* another thread has removed the file */
+    struct open_backup *backup = open_backup(files, inode);
+    if (backup == NULL) return errno == ENOENT;
 
-    int to = open_backup(files, inode, "copy");
-    bool has_only_grown = file->is_copied && !file->is_overwritten;
-    file->is_copied =
-        to >= 0 && copy_contents(from, to, has_only_grown ? lseek(to, 0, SEEK_END) : 0);
-    close(from);
-    if (to >= 0) close(to);
-    return file->is_copied;
+    backup->undo.is_synced = true;
+    if (!write_undo(backup)) return false;
+    return !backup->is_bypassed || synced_files_will_change(files, inode, 0, INT64_MAX);
 }
 
 /* ---- names ---- */
 
+static bool is_listed(struct name_list list, uint64_t inode)
+{
+    char start[32];
+    int length = snprintf(start, sizeof(start), "%c%llu ", '\0', U(inode));
+    return list.text != NULL && memmem(list.text, list.bytes, start, length) != NULL;
+}
+
 static bool link_file(struct synced_files *files, const char *path, uint64_t inode)
 {
-    struct known_file *file = find_or_add(files, inode);
-    if (file->is_linked) return true;
-
     struct backup_name link = name_of(inode, "link");
     struct stat status;
-    if (linkat(AT_FDCWD, path, files->backup, link.text, 0) != 0 && errno != EEXIST) return false;
+    if (linkat(AT_FDCWD, path, files->backup, link.text, 0) != 0) return errno == EEXIST;
     if (fstatat(files->backup, link.text, &status, AT_SYMLINK_NOFOLLOW) != 0) return false;
 
-    file->is_linked = status.st_ino == inode; /* another thread may have replaced the file */
-    if (!file->is_linked) unlinkat(files->backup, link.text, 0);
-    return file->is_linked;
+    /* another thread may have replaced the file */
+    if (status.st_ino != inode) unlinkat(files->backup, link.text, 0);
+    return status.st_ino == inode;
 }
 
 static bool list_entry(struct synced_files *files, const FTSENT *entry, FILE *list)
@@ -144,7 +215,7 @@ static bool list_entry(struct synced_files *files, const FTSENT *entry, FILE *li
 
     uint64_t inode = entry->fts_info == FTS_D ? 0 : entry->fts_statp->st_ino;
     fprintf(list, "%llu %s%c", U(inode), entry->fts_path, '\0');
-    return inode == 0 || link_file(files, entry->fts_path, inode);
+    return inode == 0 || is_listed(files->names, inode) || link_file(files, entry->fts_path, inode);
 }
 
 static bool list_names(struct synced_files *files, bool saves_contents, FILE *list)
@@ -162,86 +233,107 @@ static bool list_names(struct synced_files *files, bool saves_contents, FILE *li
     return is_ok;
 }
 
-/* Delete the backups of files that are not in the list of names. */
-static void forget_removed(struct synced_files *files, const char *list, size_t bytes)
+/* Delete the backups of files that are not in the new list of names. */
+static void forget_removed(struct synced_files *files, struct name_list list)
 {
-    static const char *const suffixes[] = { "copy", "always", "link" };
-    for (struct known_file *file = files->known; file != NULL; file = file->hh.next) {
-        if (!file->is_linked) continue;
-        char start[32];
-        int length = snprintf(start, sizeof(start), "%c%llu ", '\0', U(file->inode));
-        if (memmem(list, bytes, start, length) != NULL) continue;
+    static const char *const suffixes[] = { "undo", "copy", "bypass", "link" };
+    for (size_t at = 0; at < files->names.bytes; at += strlen(files->names.text + at) + 1) {
+        uint64_t inode = strtoull(files->names.text + at, NULL, 10);
+        if (inode == 0 || is_listed(list, inode)) continue;
 
+        close_backup(&files->open[inode % OPEN_BACKUPS_MAX]);
         for (size_t i = 0; i < COUNT(suffixes); i++)
-            unlinkat(files->backup, name_of(file->inode, suffixes[i]).text, 0);
-        file->is_linked = file->is_copied = false;
+            unlinkat(files->backup, name_of(inode, suffixes[i]).text, 0);
     }
 }
 
-static bool write_names(struct synced_files *files, const char *list, size_t bytes)
+static bool is_same_list(struct name_list a, struct name_list b)
 {
-    uint64_t hash = XXH3_64bits(list, bytes);
-    if (hash == files->names_hash) return true;
+    return a.text != NULL && a.bytes == b.bytes && memcmp(a.text, b.text, a.bytes) == 0;
+}
+
+static bool write_names(struct synced_files *files, struct name_list list)
+{
+    if (is_same_list(files->names, list)) return true;
 
     /* ext4 starts real I/O after O_TRUNC and after a rename that replaces a file, so avoid both */
     int backup = files->backup, fd = openat(backup, "next", O_WRONLY | O_CREAT | O_CLOEXEC, 0600);
     if (fd < 0) return false;
-    bool is_written = write(fd, list, bytes) == (ssize_t)bytes && ftruncate(fd, (off_t)bytes) == 0;
+    bool is_written = write(fd, list.text, list.bytes) == (ssize_t)list.bytes &&
+                      ftruncate(fd, (off_t)list.bytes) == 0;
     close(fd);
     if (!is_written) return false;
 
     bool is_exchanged = renameat2(backup, "next", backup, "names", RENAME_EXCHANGE) == 0;
     if (!is_exchanged && renameat(backup, "next", backup, "names") != 0) return false;
 
-    files->names_hash = hash;
-    forget_removed(files, list, bytes);
+    forget_removed(files, list);
+    free(files->names.text);
+    files->names = (struct name_list){ xmalloc(list.bytes), list.bytes };
+    memcpy(files->names.text, list.text, list.bytes);
     return true;
 }
 
-/* Save all names. An attempt can fail because another thread is renaming or removing a file. */
+static uint64_t ns_of(struct timespec time)
+{
+    return (uint64_t)time.tv_sec * NS_PER_S + (uint64_t)time.tv_nsec;
+}
+
+/* Return a number that changes with the names in the listed directories. Return 0 if a ctime is
+ * not before `begun`, or is in whole seconds, because the next change could leave it the same. */
+static uint64_t stamp_of(struct name_list list, struct timespec begun)
+{
+    uint64_t stamp = 0;
+    for (size_t at = 0; at < list.bytes; at += strlen(list.text + at) + 1) {
+        struct stat status;
+        if (list.text[at] != '0') continue;
+        if (lstat(list.text + at + strlen("0 "), &status) != 0) return 0;
+
+        uint64_t changed_ns = ns_of(status.st_ctim);
+        if (changed_ns >= ns_of(begun) || status.st_ctim.tv_nsec == 0) return 0;
+        stamp += changed_ns;
+    }
+    return stamp;
+}
+
+/* Save all names. If another thread is changing them, an attempt can fail, or miss a file that is
+ * being moved. So after a recent change, two attempts must agree. */
 static bool save_names(struct synced_files *files, bool saves_contents)
 {
-    bool is_saved = false;
-    for (int i = 0; i < LIST_ATTEMPTS && !is_saved; i++) {
-        char *text;
-        size_t bytes;
-        FILE *list = open_memstream(&text, &bytes);
-        CHECK_ALLOCATED(list);
-        bool is_complete = list_names(files, saves_contents, list);
-        CHECK(fclose(list) == 0);
+    struct timespec begun;
+    clock_gettime(CLOCK_REALTIME_COARSE, &begun); /* the clock of file systems */
+    bool is_saved = !saves_contents && files->names_stamp != 0 &&
+                    stamp_of(files->names, begun) == files->names_stamp;
 
-        is_saved = is_complete && write_names(files, text, bytes);
-        free(text);
+    struct name_list last = { 0 }, list = { 0 };
+    for (int i = 0; i < LIST_ATTEMPTS && !is_saved; i++, last = list) {
+        FILE *stream = open_memstream(&list.text, &list.bytes);
+        CHECK_ALLOCATED(stream);
+        bool is_complete = list_names(files, saves_contents, stream);
+        CHECK(fclose(stream) == 0);
+
+        files->names_stamp = stamp_of(list, begun);
+        bool is_settled =
+            files->names_stamp != 0 || is_same_list(i == 0 ? files->names : last, list);
+        is_saved = is_complete && is_settled && write_names(files, list);
+        free(last.text);
     }
+    free(list.text);
     return is_saved;
 }
 
 /* ---- what a node does ---- */
 
-/* Return the inode number of a regular file, or 0. */
-static uint64_t inode_of(const char *path)
-{
-    struct stat status;
-    return lstat(path, &status) == 0 && S_ISREG(status.st_mode) ? status.st_ino : 0;
-}
-
-void synced_files_will_overwrite(struct synced_files *files, const char *path)
-{
-    find_or_add(files, inode_of(path))->is_overwritten = true;
-}
-
 int synced_files_open_copy(int backup, const char *path)
 {
-    return openat(backup, name_of(inode_of(path), "copy").text, O_RDWR | O_CLOEXEC);
+    struct stat status;
+    if (lstat(path, &status) != 0) return -1;
+    return openat(backup, name_of(status.st_ino, "copy").text, O_RDWR | O_CLOEXEC);
 }
 
-bool synced_files_sync(struct synced_files *files, const char *path)
+bool synced_files_sync(struct synced_files *files, uint64_t inode)
 {
-    /* a file whose name is gone may still have another name */
-    if (access(path, F_OK) != 0) return synced_files_sync_all(files);
-
-    uint64_t inode = inode_of(path);
-    return save_names(files, false) && (inode == 0 || save_contents(files, inode));
+    return save_names(files, false) && save_contents(files, inode);
 }
 
 bool synced_files_sync_all(struct synced_files *files)
@@ -249,36 +341,47 @@ bool synced_files_sync_all(struct synced_files *files)
     return save_names(files, true);
 }
 
-bool synced_files_sync_always(struct synced_files *files, const char *path)
+bool synced_files_exempt(struct synced_files *files, uint64_t inode)
 {
-    uint64_t inode = inode_of(path);
     if (!save_names(files, false)) return false;
 
-    int fd = open_backup(files, inode, "always");
-    return fd >= 0 && close(fd) == 0;
+    struct open_backup *backup = open_backup(files, inode);
+    if (backup == NULL) return errno == ENOENT;
+    if (backup->undo.is_exempt) return true;
+
+    bool was_always_empty = backup->undo.size == 0 && lseek(backup->link_fd, 0, SEEK_END) == 0;
+    backup->undo.is_exempt = true;
+    return was_always_empty ? save_contents(files, inode) : write_undo(backup);
 }
 
 /* ---- a power cut ---- */
 
-static bool restore_file(struct synced_files *files, uint64_t inode, const char *path)
+static bool restore_file(struct synced_files *files, uint64_t inode, const char *path,
+                         bool *has_spared)
 {
     struct stat status;
     if (linkat(files->backup, name_of(inode, "link").text, AT_FDCWD, path, 0) != 0) return false;
     if (lstat(path, &status) != 0) return false;
-    bool loses_nothing = faccessat(files->backup, name_of(inode, "always").text, F_OK, 0) == 0;
-    if (loses_nothing || !S_ISREG(status.st_mode)) return true;
+    if (!S_ISREG(status.st_mode)) return true;
 
     chmod(path, 0600); /* the node may have made the file read-only */
-    int from = open_backup(files, inode, "copy"), to = open(path, O_RDWR | O_CLOEXEC);
+    struct open_backup *backup = open_backup(files, inode);
+    int from = open_part(files, inode, "copy"), to = open(path, O_RDWR | O_CLOEXEC);
     chmod(path, status.st_mode);
 
-    bool is_restored = from >= 0 && to >= 0 && copy_contents(from, to, 0);
+    bool is_restored = backup != NULL && from >= 0 && to >= 0;
+    if (is_restored && !backup->undo.is_synced) {
+        struct undo *undo = &backup->undo;
+        *has_spared |= undo->is_exempt;
+        is_restored = undo->is_exempt || (copy_blocks(undo, true, from, to, 0, undo->size) &&
+                                          ftruncate(to, undo->size) == 0);
+    }
     if (from >= 0) close(from);
     if (to >= 0) close(to);
     return is_restored;
 }
 
-bool synced_files_restore(struct synced_files *files)
+bool synced_files_restore(struct synced_files *files, bool *has_spared)
 {
     int fd = openat(files->backup, "names", O_RDONLY | O_CLOEXEC);
     if (fd < 0) return false;
@@ -291,7 +394,7 @@ bool synced_files_restore(struct synced_files *files)
     bool is_ok = true;
     while (is_ok && getdelim(&line, &size, '\0', list) > 0) {
         uint64_t inode = strtoull(line, &space, 10);
-        if (inode != 0) is_ok = restore_file(files, inode, space + 1);
+        if (inode != 0) is_ok = restore_file(files, inode, space + 1, has_spared);
         else is_ok = mkdir(space + 1, 0700) == 0 || errno == EEXIST;
     }
     free(line);

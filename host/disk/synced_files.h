@@ -1,15 +1,19 @@
 /* host/disk/synced_files.h - remembers what a node has synced, and restores it after a power
  * cut.
- * Owns   a backup: a copy of each file at its last sync, and the list of names at the last sync.
+ * Owns   a backup: the names at the last sync, and how to undo each file's unsynced changes.
  * Leaves noticing syncs to host/disk/file_calls.h.
  * Always (SY1) a sync saves the contents of one file and the names of all files, like a file system
  *              that commits one journal. POSIX promises less, so no correct program loses data
  *        (SY2) the backup consists of files, and stays valid if this process is killed. An
- *              interrupted sync may have saved a part of its changes, as on a real disk. */
+ *              interrupted sync may have saved a part of its changes, as on a real disk
+ *        (SY3) only announced changes are undone. So a write that was not seen, or that takes
+ *              effect late, may survive without a sync, but is never lost after one. */
 #ifndef HOST_DISK_SYNCED_FILES_H
 #define HOST_DISK_SYNCED_FILES_H
 
 #include <stdbool.h>
+#include <stdint.h>
+#include <sys/types.h>
 
 struct synced_files;
 
@@ -17,19 +21,23 @@ struct synced_files;
  * valid until synced_files_close(). */
 struct synced_files *synced_files_open(const char *directory, int backup);
 void synced_files_close(struct synced_files *files);
-/* Announce a change other than an append. Without one, a sync copies only the end of the file. */
-void synced_files_will_overwrite(struct synced_files *files, const char *path);
-/* Open the synced contents of a file for writing. Return -1 if there are none. */
+/* Open a file's old blocks, which are at their own offsets. Return -1 if there are none. */
 int synced_files_open_copy(int backup, const char *path);
 
-/* The remaining functions return false after an I/O error, which makes the backup useless. */
+/* The remaining functions return false after an I/O error, which makes the backup useless.
+ * `inode` is the number of a regular file, or 0 for any other file, such as a directory. */
 
+/* Announce a change of a file's size or bytes. This copies those bytes, once between two syncs. */
+bool synced_files_will_change(struct synced_files *files, uint64_t inode, off_t at, off_t length);
+/* Announce that a file can change at any time. Each of its syncs will then read all of it. */
+bool synced_files_will_bypass(struct synced_files *files, uint64_t inode);
 /* Record a sync of a file or a directory (SY1). */
-bool synced_files_sync(struct synced_files *files, const char *path);
+bool synced_files_sync(struct synced_files *files, uint64_t inode);
 bool synced_files_sync_all(struct synced_files *files);
-/* Treat all past and future writes to this file as synced. */
-bool synced_files_sync_always(struct synced_files *files, const char *path);
-/* Undo all changes that were not synced. The node must not be using its files. */
-bool synced_files_restore(struct synced_files *files);
+/* Exempt a file from power cuts: treat all its past and future writes as synced. */
+bool synced_files_exempt(struct synced_files *files, uint64_t inode);
+/* Undo all changes that were not synced. The node must not be using its files. Set `has_spared` if
+ * an exempt file may have had such changes. */
+bool synced_files_restore(struct synced_files *files, bool *has_spared);
 
 #endif

@@ -38,6 +38,15 @@ def in_thread(data):
     thread.join()
 
 
+def with_dd(data, options):
+    os.system(f"printf {data.decode()} | dd of=sub/value status=none {options}")
+
+
+def after_o_dsync(data):
+    write("sub/value", b"1000", os.O_DSYNC, None)
+    write("sub/value", data, sync=None)
+
+
 def after_io_uring(data):
     import ctypes
     ctypes.CDLL(None).syscall(425, 0, 0)  # io_uring_setup
@@ -51,6 +60,10 @@ save = {
     "o-dsync": lambda data: write("sub/value", data, os.O_DSYNC, None),
     "rwf-dsync": lambda data: os.pwritev(os.open("sub/value", os.O_WRONLY), [data], 0, os.RWF_DSYNC),
     "shell": lambda data: os.system(f"printf {data.decode()} > sub/value; sync -f ."),
+    "stdout": lambda data: with_dd(data, "conv=notrunc,fsync"),
+    "stdout-no-sync": lambda data: with_dd(data, "conv=notrunc"),
+    "stdout-o-dsync": lambda data: with_dd(data, "conv=notrunc oflag=dsync"),
+    "no-sync-after-o-dsync": after_o_dsync,
     "thread": in_thread,
     "rename-unsynced-file": lambda data: replace(data, sync_file=None),
     "rename-unsynced-directory": lambda data: replace(data, sync_directory=None),

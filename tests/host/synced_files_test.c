@@ -1,0 +1,614 @@
+/* tests/host/synced_files_test.c - runs generated file operations through the real filter, cuts the
+ * power, and compares the files with a model of docs/node-disks.md. Each incarnation has two
+ * processes: the node, and a helper that answers its calls and is then killed. */
+#include "base/events/disk_gap.h"
+#include "base/rng.h"
+#include "host/disk/file_calls.h"
+#include "host/disk/node_disk.h"
+#include "host/node/node_files.h"
+#include "tests/harness/group.h"
+#include "tests/harness/long.h"
+#include "tests/harness/sandbox.h"
+#include "tests/harness/seccomp.h"
+
+#include <fcntl.h>
+#include <poll.h>
+#include <pthread.h>
+#include <signal.h>
+#include <stdatomic.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/mman.h>
+#include <sys/prctl.h>
+#include <sys/sendfile.h>
+#include <sys/socket.h>
+#include <sys/stat.h>
+#include <sys/uio.h>
+#include <sys/wait.h>
+#include <unistd.h>
+#include <xxhash.h>
+
+enum { INCARNATIONS = 4, STEPS = 50, HANDLES = 3, FILES_MAX = INCARNATIONS * STEPS + 1 };
+enum { OFFSET_MAX = 40000, WRITE_MAX = 9000, FILE_BYTES_MAX = 1 << 19, WRITERS = 4 };
+
+static const char *const names[] = { "a", "b", "c", "sub/d", "sub/e" };
+
+/* The model knows a file's contents by their hash, and takes it from the kernel at each sync. */
+struct model_file {
+    uint64_t hash, synced_hash;
+    bool is_exempt;
+    bool has_unsynced_write;
+};
+/* All processes share this. File 0 stands for a missing file. */
+static struct model {
+    struct model_file files[FILES_MAX];
+    unsigned file_count, named[COUNT(names)], synced_named[COUNT(names)];
+    atomic_bool is_splicing;
+    atomic_uint acknowledged[WRITERS], acknowledgments;
+} * model;
+
+static struct rng rng;
+static char root[PATH_MAX], directory[PATH_MAX + 8];
+
+static unsigned below(size_t limit)
+{
+    return (unsigned)(rng_next(&rng) % limit);
+}
+
+static uint64_t hash_of(int fd)
+{
+    static char bytes[FILE_BYTES_MAX];
+    ssize_t size = pread(fd, bytes, sizeof(bytes), 0);
+    CHECK(size >= 0 && size < FILE_BYTES_MAX);
+    return XXH3_64bits(bytes, (size_t)size);
+}
+
+/* ---- the node's operations ---- */
+
+static struct handle {
+    int fd;
+    unsigned file;
+    char *mapping;
+} handles[HANDLES], *handle;
+static char data[WRITE_MAX];
+static size_t length;
+static off_t offset;
+
+static void model_sync_names(void)
+{
+    memcpy(model->synced_named, model->named, sizeof(model->named));
+}
+
+static void model_sync(unsigned number)
+{
+    model->files[number].synced_hash = model->files[number].hash;
+    model->files[number].has_unsynced_write = false;
+    model_sync_names();
+}
+
+static void model_write(bool is_synchronous)
+{
+    struct model_file *file = &model->files[handle->file];
+    uint64_t hash = hash_of(handle->fd);
+    if (!file->is_exempt) file->has_unsynced_write = file->hash != file->synced_hash;
+    file->has_unsynced_write |= !is_synchronous && hash != file->hash;
+    file->hash = hash;
+
+    file->is_exempt |= is_synchronous;
+    if (is_synchronous) model_sync_names();
+}
+
+static void wrote(ssize_t bytes)
+{
+    CHECK(bytes == (ssize_t)length);
+    model_write((fcntl(handle->fd, F_GETFL) & O_DSYNC) != 0);
+}
+
+static bool is_plain(void)
+{
+    return (fcntl(handle->fd, F_GETFL) & (O_APPEND | O_DSYNC)) == 0;
+}
+
+/* Return one of the names that the file has now, or NULL. */
+static const char *name_of_handle(void)
+{
+    for (size_t i = 0; i < COUNT(names); i++)
+        if (model->named[i] == handle->file) return names[i];
+    return NULL;
+}
+
+static void do_open(void)
+{
+    static const int flags[] = { 0, 0, 0, 0, O_APPEND, O_APPEND, O_TRUNC, O_TRUNC | O_APPEND };
+    unsigned name = below(COUNT(names));
+    if (handle->file != 0) close(handle->fd); /* so that its number is reused */
+    if (model->named[name] == 0) {
+        model->named[name] = ++model->file_count;
+        model->files[model->file_count].synced_hash = XXH3_64bits("", 0);
+        model->files[model->file_count].hash = XXH3_64bits("", 0);
+    }
+
+    int mode = O_RDWR | O_CREAT | flags[below(COUNT(flags))] | (below(16) == 0 ? O_DSYNC : 0);
+    *handle = (struct handle){ open(names[name], mode, 0600), model->named[name], NULL };
+    model_write(false);
+}
+
+static void do_dup(void)
+{
+    struct handle *other = &handles[below(HANDLES)];
+    if (other == handle || other->file == 0) return;
+    *other = (struct handle){ dup2(handle->fd, other->fd), handle->file, NULL };
+}
+
+static void do_toggle_append(void)
+{
+    fcntl(handle->fd, F_SETFL, fcntl(handle->fd, F_GETFL) ^ O_APPEND);
+}
+
+static void do_write(void)
+{
+    if (below(2) == 0) lseek(handle->fd, offset, SEEK_SET);
+    wrote(write(handle->fd, data, length));
+}
+
+static void do_pwrite(void)
+{
+    wrote(pwrite(handle->fd, data, length, offset));
+}
+
+static void do_write_vector(void)
+{
+    struct iovec parts[] = { { data, 1 }, { data + 1, length - 1 } };
+    switch (below(5)) {
+    case 0: wrote(writev(handle->fd, parts, 2)); break;
+    case 1: wrote(pwritev(handle->fd, parts, 2, offset)); break;
+    case 2: wrote(pwritev2(handle->fd, parts, 2, -1, 0)); break;
+    case 3: wrote(pwritev2(handle->fd, parts, 2, offset, RWF_APPEND)); break;
+    default:
+        if (below(3) != 0) break;
+        CHECK(pwritev2(handle->fd, parts, 2, offset, RWF_DSYNC) > 0);
+        model_write(true);
+    }
+}
+
+static void do_copy(void)
+{
+    if (!is_plain()) return;
+
+    int ends[2], source = memfd_create("source", 0);
+    CHECK(pipe(ends) == 0 && write(ends[1], data, length) > 0 && write(source, data, length) > 0);
+    switch (below(3)) {
+    case 0: wrote(sendfile(handle->fd, source, &(off_t){ 0 }, length)); break;
+    case 1: wrote(splice(ends[0], NULL, handle->fd, NULL, length, 0)); break;
+    default: wrote(splice(ends[0], NULL, handle->fd, &offset, length, 0));
+    }
+    close(ends[0]), close(ends[1]), close(source);
+}
+
+/* Write through descriptor 0, 1 or 2, after getting it in one of five ways. */
+static void do_write_to_standard_descriptor(void)
+{
+    int fd = (int)below(3), saved = dup(fd), way = (int)below(5);
+    int flags = fcntl(handle->fd, F_GETFL);
+    if (way >= 2) close(fd);
+
+    if (way == 0) CHECK(dup2(handle->fd, fd) == fd);
+    else if (way == 1) CHECK(dup3(handle->fd, fd, O_CLOEXEC) == fd);
+    else if (way == 2 && name_of_handle() != NULL) CHECK(open(name_of_handle(), flags) == fd);
+    else if (way == 3) CHECK(fcntl(handle->fd, F_DUPFD, 0) == fd);
+    else CHECK(dup(handle->fd) == fd);
+
+    lseek(fd, offset, SEEK_SET);
+    wrote(write(fd, data, length));
+    if (below(2) == 0 && fsync(fd) == 0) model_sync(handle->file);
+    if (below(2) == 0 && is_plain()) wrote(write(fd, data, length));
+    dup2(saved, fd);
+    close(saved);
+}
+
+static void do_resize(void)
+{
+    int punch = FALLOC_FL_PUNCH_HOLE | FALLOC_FL_KEEP_SIZE;
+    switch (below(4)) {
+    case 0: CHECK(ftruncate(handle->fd, offset) == 0); break;
+    case 1: CHECK(name_of_handle() == NULL || truncate(name_of_handle(), offset) == 0); break;
+    case 2: fallocate(handle->fd, punch, offset, (off_t)length); break;
+    default: fallocate(handle->fd, 0, 0, OFFSET_MAX + WRITE_MAX);
+    }
+    model_write(false);
+}
+
+static void do_store(void)
+{
+    enum { BYTES = OFFSET_MAX + WRITE_MAX };
+    struct stat status;
+    if (fstat(handle->fd, &status) != 0 || status.st_size == 0) return;
+
+    if (handle->mapping == NULL) {
+        bool is_writable = below(2) == 0;
+        int protection = is_writable ? PROT_READ | PROT_WRITE : PROT_NONE;
+        handle->mapping = mmap(NULL, BYTES, protection, MAP_SHARED, handle->fd, 0);
+        if (!is_writable) CHECK(mprotect(handle->mapping, BYTES, PROT_READ | PROT_WRITE) == 0);
+    }
+    handle->mapping[offset % status.st_size] ^= 1;
+    model_write(false);
+    if (below(2) == 0 && msync(handle->mapping, BYTES, MS_SYNC) == 0) model_sync(handle->file);
+}
+
+static void do_sync(void)
+{
+    CHECK((below(2) == 0 ? fsync : fdatasync)(handle->fd) == 0);
+    model_sync(handle->file);
+}
+
+static void do_sync_names(void)
+{
+    int fd = open("sub", O_RDONLY);
+    bool syncs_all = below(3) == 0;
+    CHECK((syncs_all ? syncfs : fsync)(fd) == 0);
+    close(fd);
+
+    model_sync_names();
+    for (size_t i = 0; i < COUNT(names) && syncs_all; i++) model_sync(model->named[i]);
+}
+
+static void do_change_names(void)
+{
+    unsigned from = below(COUNT(names)), to = below(COUNT(names)), file = model->named[from];
+    switch (below(3)) {
+    case 0:
+        if (link(names[from], names[to]) == 0) model->named[to] = file;
+        break;
+    case 1:
+        if (unlink(names[from]) == 0) model->named[from] = 0;
+        break;
+    default:
+        if (rename(names[from], names[to]) != 0 || model->named[to] == file) break;
+        model->named[to] = file;
+        model->named[from] = 0;
+    }
+}
+
+static void *splice_from(void *pipe_end)
+{
+    model->is_splicing = true;
+    CHECK(splice(*(int *)pipe_end, NULL, handle->fd, &offset, 1, 0) == 1);
+    return NULL;
+}
+
+/* Sync between the answer to a write and its effect. The write waits for an empty pipe. */
+static void do_overtaken_write(void)
+{
+    int ends[2];
+    if (!is_plain() || pipe(ends) != 0) return;
+
+    pthread_t thread;
+    CHECK(pthread_create(&thread, NULL, splice_from, &ends[0]) == 0);
+    while (!model->is_splicing) sched_yield();
+    sched_yield(); /* usually, the splice then arrives first */
+
+    CHECK(fsync(handle->fd) == 0 && write(ends[1], data, 1) == 1);
+    pthread_join(thread, NULL);
+    model->is_splicing = false;
+    close(ends[0]), close(ends[1]);
+    model_write(false);
+    do_sync();
+}
+
+static void *take_step(void *unused)
+{
+    static void (*const operations[])(void) = {
+        do_open,         do_open,
+        do_dup,          do_toggle_append,
+        do_write,        do_write,
+        do_pwrite,       do_pwrite,
+        do_write_vector, do_write_vector,
+        do_copy,         do_write_to_standard_descriptor,
+        do_resize,       do_resize,
+        do_store,        do_sync,
+        do_sync,         do_sync,
+        do_sync_names,   do_change_names,
+        do_change_names, do_overtaken_write,
+    };
+    handle = &handles[below(HANDLES)];
+    offset = below(OFFSET_MAX);
+    length = 1 + below(below(2) == 0 ? WRITE_MAX : 20);
+    memset(data, (int)(1 + below(255)), length);
+
+    if (handle->file == 0) do_open();
+    else operations[below(COUNT(operations))]();
+    return unused;
+}
+
+static void run_steps(void)
+{
+    for (unsigned steps = 1 + below(STEPS); steps > 0; steps--) {
+        pthread_t thread;
+        if (below(4) != 0) take_step(NULL);
+        else
+            CHECK(pthread_create(&thread, NULL, take_step, NULL) == 0 &&
+                  pthread_join(thread, NULL) == 0);
+    }
+}
+
+/* ---- incarnations ---- */
+
+static void ignore_log(void *context, const char *text)
+{
+    UNUSED(context);
+    UNUSED(text);
+}
+
+static struct node_disk *open_disk(void)
+{
+    struct node_disk_config config = {
+        .id = { root, 0, 1 }, .directory = directory, .is_temporary = true, .log = ignore_log
+    };
+    struct node_disk *disk;
+    CHECK(node_disk_open(&config, &disk) == ERR_OK);
+    return disk;
+}
+
+static pid_t fork_mortal(void)
+{
+    fflush(NULL);
+    pid_t pid = fork();
+    if (pid == 0) prctl(PR_SET_PDEATHSIG, SIGKILL);
+    return pid;
+}
+
+_Noreturn static void answer_calls(int listener)
+{
+    struct node_disk *disk = open_disk();
+    node_disk_begin(disk, listener, true);
+    for (;;) {
+        poll(&(struct pollfd){ listener, POLLIN, 0 }, 1, -1);
+        if (!file_calls_is_waiting(listener)) pause();
+        node_disk_serve(disk, listener);
+    }
+}
+
+/* Run a node until it ends. If `acknowledgments` is not 0, kill the helper after so many. */
+static void run_incarnation(void (*run_node)(void), unsigned acknowledgments)
+{
+    int sockets[2], status;
+    assert_int_equal(socketpair(AF_UNIX, SOCK_STREAM, 0, sockets), 0);
+    pid_t node = fork_mortal();
+    if (node == 0) {
+        CHECK(chdir(directory) == 0);
+        file_calls_install(sockets[1]);
+        run_node();
+        _exit(0);
+    }
+
+    int listener = file_calls_accept(sockets[0]);
+    pid_t helper = fork_mortal();
+    if (helper == 0) answer_calls(listener);
+    close(listener), close(sockets[0]), close(sockets[1]);
+
+    while (model->acknowledgments < acknowledgments && waitpid(helper, NULL, WNOHANG) == 0)
+        usleep(100);
+    if (acknowledgments > 0) kill(helper, SIGKILL);
+    waitpid(node, &status, 0);
+    kill(helper, SIGKILL);
+    waitpid(helper, NULL, 0);
+    assert_int_equal(status, 0);
+}
+
+static void begin_seed(uint64_t seed)
+{
+    char sub[sizeof(directory) + 8];
+    snprintf(root, sizeof(root), "%s", sandbox_path("root"));
+    snprintf(directory, sizeof(directory), "%s/files", root);
+    snprintf(sub, sizeof(sub), "%s/sub", directory);
+    node_files_delete(root);
+    assert_true(mkdir(root, 0700) == 0 && mkdir(directory, 0700) == 0 && mkdir(sub, 0700) == 0);
+
+    memset(model, 0, sizeof(*model));
+    rng_seed(&rng, seed, 0, 0);
+}
+
+static void cut_power(void)
+{
+    node_disk_cut_power((struct node_disk_id){ root, 0, 1 });
+    node_disk_close(open_disk());
+}
+
+static int open_file(const char *name)
+{
+    char path[sizeof(directory) + 32];
+    snprintf(path, sizeof(path), "%s/%s", directory, name);
+    return open(path, O_RDONLY);
+}
+
+/* ---- one operation at a time ---- */
+
+struct tally {
+    unsigned lost, kept, exempt; /* files */
+};
+
+static void compare_after_power_cut(uint64_t seed, struct tally *tally)
+{
+    bool must_warn = false, may_warn = false;
+    for (unsigned i = 1; i <= model->file_count; i++) may_warn |= model->files[i].is_exempt;
+    memcpy(model->named, model->synced_named, sizeof(model->named));
+
+    for (size_t i = 0; i < COUNT(names); i++) {
+        struct model_file *file = &model->files[model->named[i]];
+        int fd = open_file(names[i]);
+        if ((fd >= 0) != (model->named[i] != 0)) fail_msg("seed %llu: name %s", U(seed), names[i]);
+        if (fd < 0) continue;
+
+        if (file->is_exempt) tally->exempt++;
+        else if (file->hash != file->synced_hash) tally->lost++;
+        else tally->kept++;
+
+        must_warn |= file->is_exempt && file->has_unsynced_write;
+        if (!file->is_exempt) file->hash = file->synced_hash;
+        if (hash_of(fd) != file->hash) fail_msg("seed %llu: contents of %s", U(seed), names[i]);
+        close(fd);
+    }
+
+    uint8_t gaps = node_disk_gaps(root);
+    bool is_right = gaps == 0 ? !must_warn : gaps == 1u << GAP_EXEMPT && may_warn;
+    if (!is_right) fail_msg("seed %llu: gaps %#x", U(seed), gaps);
+}
+
+static void power_cut_leaves_exactly_what_was_synced(void **state)
+{
+    UNUSED(state);
+    skip_without_seccomp();
+
+    struct tally tally = { 0 };
+    for (uint64_t seed = 1; seed <= SHORT_OR_LONG(40, 600); seed++) {
+        begin_seed(seed);
+        for (unsigned i = 1; i <= INCARNATIONS; i++) {
+            rng_seed(&rng, seed, i, 0);
+            run_incarnation(run_steps, 0);
+            if (i < INCARNATIONS && below(3) == 0) continue; /* only a kill */
+
+            cut_power();
+            compare_after_power_cut(seed, &tally);
+        }
+    }
+    assert_true(tally.lost >= 40 && tally.kept >= 40 && tally.exempt >= 10);
+}
+
+/* ---- concurrent operations ---- */
+
+struct record {
+    uint32_t writer, number;
+};
+static int shared_fd;
+
+/* Each writer stores a record in a file that all share, and in a file of its own, which it replaces
+ * and moves between two directories. It stops when its calls fail, because the helper is dead. */
+static void *write_records(void *context)
+{
+    struct record record = { *(uint32_t *)context, 0 };
+    char fresh[16], own[2][16];
+    snprintf(fresh, sizeof(fresh), "new%u", record.writer);
+    snprintf(own[0], sizeof(own[0]), "own%u", record.writer);
+    snprintf(own[1], sizeof(own[1]), "sub/own%u", record.writer);
+
+    for (record.number = 1;; record.number++) {
+        int fd = open(fresh, O_WRONLY | O_CREAT, 0600);
+        bool is_stored = write(fd, &record, sizeof(record)) > 0 && fsync(fd) == 0 &&
+                         rename(fresh, own[0]) == 0 &&
+                         write(shared_fd, &record, sizeof(record)) > 0 && fsync(shared_fd) == 0;
+        close(fd);
+        if (!is_stored) return NULL;
+
+        model->acknowledged[record.writer] = record.number;
+        model->acknowledgments++;
+        if (rename(own[0], own[1]) != 0 || rename(own[1], own[0]) != 0) return NULL;
+    }
+}
+
+static void run_writers(void)
+{
+    static const int flags[] = { 0, 0, O_APPEND, O_APPEND | O_DSYNC };
+    int mode = flags[below(COUNT(flags))];
+    shared_fd = open("log", O_WRONLY | O_CREAT | mode, 0600);
+    if (mode == 0) CHECK(ftruncate(shared_fd, FILE_BYTES_MAX) == 0);
+
+    pthread_t threads[WRITERS];
+    uint32_t writers[WRITERS], started = 0;
+    for (; started < WRITERS; started++) {
+        writers[started] = started;
+        if (pthread_create(&threads[started], NULL, write_records, &writers[started]) != 0) break;
+    }
+    while (started > 0) pthread_join(threads[--started], NULL);
+}
+
+/* Return the number of a writer's last record in a file. With `is_log`, stop at a missing one. */
+static uint32_t last_record(const char *name, uint32_t writer, bool is_log)
+{
+    static struct record records[FILE_BYTES_MAX / sizeof(struct record)];
+    int fd = open_file(name);
+    if (fd < 0) return 0;
+    ssize_t count = read(fd, records, sizeof(records)) / (ssize_t)sizeof(*records);
+    close(fd);
+
+    uint32_t last = 0;
+    for (ssize_t i = 0; i < count; i++) {
+        bool is_next = !is_log || records[i].number == last + 1;
+        if (records[i].writer == writer && is_next) last = records[i].number;
+    }
+    return last;
+}
+
+static void synced_records_survive_other_threads_and_a_killed_helper(void **state)
+{
+    UNUSED(state);
+    skip_without_seccomp();
+
+    for (uint64_t seed = 1; seed <= SHORT_OR_LONG(15, 200); seed++) {
+        begin_seed(seed);
+        run_incarnation(run_writers, 1 + below(30));
+        cut_power();
+        assert_int_equal(node_disk_gaps(root) & ~(1u << GAP_EXEMPT), 0);
+
+        for (uint32_t writer = 0; writer < WRITERS; writer++) {
+            char moved[16];
+            snprintf(moved, sizeof(moved), "sub/own%u", writer);
+            uint32_t above = last_record(moved + strlen("sub/"), writer, false);
+            uint32_t beneath = last_record(moved, writer, false);
+
+            assert_true(MAX_OF(above, beneath) >= model->acknowledged[writer]);
+            assert_true(last_record("log", writer, true) >= model->acknowledged[writer]);
+        }
+    }
+}
+
+/* ---- costs ---- */
+
+enum { LOG_BYTES = 8 << 20, SYNCS = 200 };
+
+static void write_to_large_log(void)
+{
+    int fd = open("log", O_RDWR | O_CREAT, 0600);
+    memset(data, 'x', sizeof(data));
+    for (off_t at = 0; at < LOG_BYTES; at += WRITE_MAX) CHECK(pwrite(fd, data, WRITE_MAX, at) > 0);
+    CHECK(mmap(NULL, LOG_BYTES, PROT_READ, MAP_SHARED, fd, 0) != MAP_FAILED); /* as bbolt does */
+
+    for (int i = 0; i < SYNCS; i++) {
+        CHECK(fdatasync(fd) == 0);
+        CHECK((i % 2 == 0 ? write(fd, "y", 1) : pwrite(fd, "z", 1, below(LOG_BYTES))) == 1);
+    }
+}
+
+/* This includes the children that have ended. */
+static uint64_t bytes_read(void)
+{
+    char text[64] = "";
+    int fd = open("/proc/self/io", O_RDONLY);
+    if (fd < 0) skip_for_feature("I/O accounting");
+    assert_true(read(fd, text, sizeof(text) - 1) > 0);
+    close(fd);
+    return strtoull(text + strlen("rchar:"), NULL, 10);
+}
+
+static void syncs_read_only_the_blocks_that_were_written(void **state)
+{
+    UNUSED(state);
+    skip_without_seccomp();
+    begin_seed(1);
+
+    uint64_t before = bytes_read();
+    run_incarnation(write_to_large_log, 0);
+    assert_in_range(bytes_read() - before, SYNCS * 1024, SYNCS * 16 * 1024);
+}
+
+int main(void)
+{
+    const struct CMUnitTest tests[] = {
+        IN_SANDBOX(power_cut_leaves_exactly_what_was_synced),
+        IN_SANDBOX(synced_records_survive_other_threads_and_a_killed_helper),
+        IN_SANDBOX(syncs_read_only_the_blocks_that_were_written),
+    };
+    model = mmap(NULL, sizeof(*model), PROT_READ | PROT_WRITE, MAP_SHARED | MAP_ANONYMOUS, -1, 0);
+    GROUP_TESTS(tests);
+    return group_run("synced_files");
+}
