@@ -36,6 +36,12 @@ static inline bool coverage_has(struct coverage coverage, state_set needs)
 {
     return coverage_missing(coverage, needs) == 0;
 }
+/* Return the members that show which peer leads. A server's status needs no term. */
+static inline state_set coverage_leader_members(struct coverage coverage)
+{
+    bool needs_term = subject_has(coverage.subject, REPORTS_EACH_CHANGE);
+    return STATE_BIT(ROLE) | (needs_term ? STATE_BIT(TERM) : 0);
+}
 /* Return the members that would enable more safety rules. A leader's indexes for its followers
  * don't count: other rules find the harm that they cause, and nodes of version 1.0 lack them. */
 state_set coverage_missing_for_all_rules(struct coverage coverage);

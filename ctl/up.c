@@ -81,7 +81,7 @@ static err_t override_preset(struct up *up)
 
     const struct cluster_config *cluster = &up->config.cluster;
     if (!subject_has(up->shared.subject.kind, OBEYS_SETTINGS) &&
-        node_restrictions_check_settings(&cluster->settings) != ERR_OK)
+        node_restrictions_check_settings(&cluster->settings, up->shared.subject.kind) != ERR_OK)
         return ERR_INPUT;
     return settings_check(&cluster->settings, cluster->slots);
 }
@@ -206,6 +206,7 @@ static void print_warnings(const struct cluster *cluster)
 {
     struct warning_list list = { 0 };
     node_warnings_read(cluster->node_files.root, &list);
+    node_warnings_read_counted(cluster->node_files.root, cluster->config.seed, &list);
     for (size_t i = 0; i < list.count; i++)
         fprintf(stderr, "%s: %s\n", warning_label(&list.items[i]), list.items[i].text);
 }

@@ -31,12 +31,32 @@ static const char *clock_reason(const struct command *command)
     return NULL;
 }
 
+static bool duplicates_on_clients(const struct command *command)
+{
+    return command->rule.dup_ppm > 0 &&
+           (command->group[0].has_clients || command->group[1].has_clients);
+}
+
+static const char *option_of(enum subject_kind subject)
+{
+    return subject == SUBJECT_SERVER ? "--server" : "--node";
+}
+
+/* Return the reasons that differ from those for nodes, which would advise the impossible. */
 static const char *server_reason(const struct command *command)
 {
     enum kill_point point = command->kill_point;
     bool is_visible = point == KILL_NOWHERE || point == KILL_OFF || point == KILL_BEFORE_WRITE;
-    if (command->verb != VERB_KILL || is_visible) return NULL;
-    return "the only kill point that Ringside sees in a server is `before-write`";
+    bool sets_speed =
+        command->verb == VERB_RATE && command->rate_ppm != 0 && command->rate_ppm != PPM;
+
+    if (command->verb == VERB_KILL && !is_visible)
+        return "the only kill point that Ringside sees in a server is `before-write`";
+    if (command->verb == VERB_SKEW || command->verb == VERB_STEP || sets_speed)
+        return "servers use the machine's clock, which only `rate 0` and `rate 1` affect";
+    if (command->verb == VERB_ELECTABLE) return "Ringside cannot see the logs of servers";
+    if (duplicates_on_clients(command)) return "a server would execute a repeated write twice";
+    return NULL;
 }
 
 static bool may_name_several(const struct selector *selector)
@@ -77,12 +97,6 @@ static err_t check_declarations(const struct command *command, struct coverage c
     return err_set(ERR_INPUT, "the nodes have not reported `voters` (docs/node-protocol.md)");
 }
 
-static bool duplicates_on_clients(const struct command *command)
-{
-    return command->rule.dup_ppm > 0 &&
-           (command->group[0].has_clients || command->group[1].has_clients);
-}
-
 err_t node_restrictions_check(const struct command *command, struct coverage coverage,
                               bool is_virtual)
 {
@@ -107,19 +121,21 @@ err_t node_restrictions_check(const struct command *command, struct coverage cov
         reason = "`dup` on clients needs nodes that declare `retries` in init_ok";
     if (command->verb == VERB_ELECTABLE && !coverage_has(coverage, STATE_BIT(LOG)))
         reason = "the peers have not reported their logs";
-    if (reason == NULL && subject_has(coverage.subject, SENDS_PACKETS))
+    if (subject_has(coverage.subject, SENDS_PACKETS) && server_reason(command) != NULL)
         reason = server_reason(command);
     if (reason == NULL) return check_declarations(command, coverage);
-    return err_set(ERR_INPUT, "this command does not work with %s: %s",
-                   coverage.subject == SUBJECT_SERVER ? "--server" : "--node", reason);
+    return err_set(ERR_INPUT, "this command does not work with %s: %s", option_of(coverage.subject),
+                   reason);
 }
 
-err_t node_restrictions_check_settings(const struct settings *settings)
+err_t node_restrictions_check_settings(const struct settings *settings, enum subject_kind subject)
 {
     const struct features *features = &settings->features;
     if (features->pre_vote || features->check_quorum || features->reads != READS_LOG)
-        return err_set(ERR_INPUT, "pre-vote, check-quorum, reads and the preset production do not "
-                                  "work with --node: nodes choose their own features");
+        return err_set(ERR_INPUT,
+                       "pre-vote, check-quorum, reads and the preset production do not "
+                       "work with %s: nodes choose their own features",
+                       option_of(subject));
 
     struct settings preset = preset_settings(settings->preset);
     bool has_preset_timers = settings->election_min_ns == preset.election_min_ns &&
@@ -127,5 +143,6 @@ err_t node_restrictions_check_settings(const struct settings *settings)
                              settings->heartbeat_ns == preset.heartbeat_ns;
     if (has_preset_timers) return ERR_OK;
     return err_set(ERR_INPUT,
-                   "election and heartbeat do not work with --node: nodes have their own timers");
+                   "election and heartbeat do not work with %s: nodes have their own timers",
+                   option_of(subject));
 }

@@ -36,9 +36,12 @@ struct status_page {
     /* term of the entry before first_index; 0 if there is no such entry, or if it is unknown */
     uint64_t base_term;
     uint64_t durable_index, commit_index, last_applied;
-    uint64_t state_hash;       /* hash of all applied entries */
-    uint64_t log_bytes;        /* size of the log without the snapshot */
-    uint64_t timer_started_ns; /* cluster time at which the election timer was last reset */
+    uint64_t state_hash; /* hash of all applied entries */
+    uint64_t log_bytes;  /* size of the log without the snapshot */
+    union {
+        uint64_t timer_started_ns; /* cluster time at which the election timer was last reset */
+        uint64_t claimed_ns;       /* for a server, cluster time at which it last began to lead */
+    };
     /* Cluster time of the next election timeout; TIME_NEVER for a leader. */
     uint64_t timer_deadline_ns;
     /* cluster time of a leader's next heartbeat; TIME_NEVER for other roles */
@@ -61,6 +64,14 @@ struct status_page {
     /* the state of each follower, by peer ID; only leaders set this */
     struct follower_progress followers[PEER_MAX + 1];
 };
+/* Return true if a leader's claim is newer than another leader's. Servers may have no terms, so
+ * `is_server` lets the time decide between equal ones. */
+static inline bool status_page_has_newer_claim(const struct status_page *page,
+                                               const struct status_page *other, bool is_server)
+{
+    if (page->term != other->term) return page->term > other->term;
+    return is_server && page->claimed_ns > other->claimed_ns;
+}
 /* Publish a log's newest term runs (consecutive entries with the same term). */
 static inline void status_page_set_runs(struct status_page *page, const struct term_run *runs,
                                         size_t count)

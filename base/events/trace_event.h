@@ -74,19 +74,20 @@ enum trait {
     X(TIMEOUT_FORCED, TIMER, CONTEXT, OWN, 0,                                                      \
       "[trace?starts an election on request|"                                                      \
       "{is} forced to time out by a command[why?: timeout {peers}]]")                              \
-    X(BECAME_FOLLOWER, TERM, CONTEXT, EQUAL, 0, "become{s} follower in term {term}")               \
+    X(BECAME_FOLLOWER, TERM, CONTEXT, EQUAL, 0, "become{s} follower[term? in term {term}]")        \
     X(BECAME_CANDIDATE, VOTE, DETAIL, OWN, IS_MAJOR,                                               \
       "[c?[long?become{s}|time{s} out, now]|become{s}] *candidate[many?s]* in term {term}"         \
       "[c?[long? after waiting {c.whole_ms} ms for a [extra?majority|leader]]]"                    \
       "[more?, and [many?each ]votes for itself]")                                                 \
     X(BECAME_LEADER, LEAD, MAIN, EQUAL, IS_MAJOR,                                                  \
-      "[story?win{s}|become{s} *leader* of] term {term}[a?[why?: {a} of {b} votes suffice]]")      \
+      "[term?[story?win{s}|become{s} *leader* of] term {term}|become{s} *leader*]"                 \
+      "[a?[why?: {a} of {b} votes suffice]]")                                                      \
     X(TERM_SEEN, TERM, CONTEXT, EQUAL, IS_MINOR,                                                   \
       "update{s} term from {a} to {term}[other?[why? (message from peer {other})]]")               \
     X(STEPPED_DOWN, LEAD, CONTEXT, EQUAL, IS_MAJOR,                                                \
       "*step{s} down*[a?[long? as leader of term {a}]][other?[why?: peer {other} has term "        \
       "{term}]]")                                                                                  \
-    X(LEADER_KNOWN, LEAD, CONTEXT, EQUAL, IS_MINOR, "follow{s} {other} in term {term}")            \
+    X(LEADER_KNOWN, LEAD, CONTEXT, EQUAL, IS_MINOR, "follow{s} {other}[term? in term {term}]")     \
     X(VOTE_GRANTED, VOTE, CONTEXT, OWN, IS_CHORUS,                                                 \
       "vote{s} for [story?peer ]{other} in term {term}")                                           \
     X(VOTE_REJECTED_TERM, VOTE, CONTEXT, OWN, IS_PROBLEM, TEXT_REJECTS_VOTE TEXT_STALE_TERM)       \

@@ -23,6 +23,7 @@ struct peer_facts {
     uint32_t leader; /* the leader that the peer follows, which can be itself, or 0 */
     uint64_t term, first_index, last_index, last_term, durable_index, commit_index, last_applied;
     uint64_t state_hash; /* 0 if unknown */
+    uint64_t claimed_ns; /* when a server began to lead, which orders equal terms; otherwise 0 */
     struct configuration configuration;
     uint64_t transfer_target;
 };

@@ -134,7 +134,8 @@ void cluster_set_clock_rate(struct cluster *cluster, uint64_t rate_ppm)
 
 void cluster_get_view(const struct cluster *cluster, struct cluster_view *view)
 {
-    uint64_t term = 0;
+    bool is_server = subject_has(cluster->config.subject.kind, SENDS_PACKETS);
+    struct status_page newest = { 0 };
     *view = (struct cluster_view){ .slots = cluster->peers,
                                    .actor = cluster->watch.actor,
                                    .subject = cluster->config.subject.kind };
@@ -150,12 +151,12 @@ void cluster_get_view(const struct cluster *cluster, struct cluster_view *view)
         if (view->leader == PEER_NONE)
             configuration_keep_newer(&view->configuration, &page.configuration);
         bool is_newest =
-            view->leader == PEER_NONE || page.term > term; /* a server may have no term */
+            view->leader == PEER_NONE || status_page_has_newer_claim(&page, &newest, is_server);
         if (page.role != LEADER || !is_newest) continue;
 
         view->configuration = page.configuration;
         view->leader = id;
-        term = page.term;
+        newest = page;
     }
 }
 
@@ -390,7 +391,7 @@ err_t cluster_start(const struct cluster_config *config, struct cluster **starte
     if (config->survivor != PEER_NONE) {
         if (config->data_dir == NULL || !subject_has(config->subject.kind, USES_STORE))
             return err_set(ERR_INPUT,
-                           "--force-new-cluster needs --data DIR, and does not work with --node");
+                           "--force-new-cluster needs --data DIR and Ringside's own Raft");
         if (forced_cluster_check(config->data_dir, config->survivor) != ERR_OK) return ERR_INPUT;
     }
 

@@ -15,6 +15,7 @@ struct live_client {
     struct ring_net *net;
     struct client *client;
     uint32_t self, peers;
+    uint32_t claimant; /* the last argument of live_client_set_leader() */
     struct client_timeouts timeouts;
     struct clock_view clock;
     uint64_t clock_moved_ns;            /* real time at which the cluster's clock last advanced */
@@ -49,7 +50,7 @@ static void report_peers(struct live_client *live)
 {
     struct configuration newest = { 0 };
     uint32_t used = region_used_slots(live->region);
-    peer_set stopped = 0, spares = peers_up_to(live->peers) & ~peers_up_to(used);
+    peer_set dead = 0, stopped = 0, spares = peers_up_to(live->peers) & ~peers_up_to(used);
     for (uint32_t peer = 1; peer <= used; peer++) {
         struct status_page page;
         struct process_page process;
@@ -58,6 +59,7 @@ static void report_peers(struct live_client *live)
                         NULL))
             continue;
 
+        if (!process.alive) dead |= peer_bit(peer);
         if (!process.alive || process.paused) stopped |= peer_bit(peer);
         else configuration_keep_newer(&newest, &page.configuration);
 
@@ -68,7 +70,13 @@ static void report_peers(struct live_client *live)
     }
 
     peer_set outsiders = newest.voters != 0 ? ~configuration_members(&newest) : 0;
-    client_set_retired(live->client, spares | (stopped & outsiders));
+    peer_set retired = spares | (stopped & outsiders);
+
+    /* A dead server would refuse the connection. Only the load keeps asking a paused one, where a
+     * write stays pending until `resume`, and could then undo a later line of the plan. */
+    if (subject_has(region_subject(live->region), SENDS_PACKETS))
+        retired |= live->self == SUPERVISOR ? stopped : dead;
+    client_set_retired(live->client, retired);
 }
 
 /* Follow what the nodes have declared at startup. */
@@ -194,6 +202,11 @@ bool live_client_submit(struct live_client *live, const struct kv_command *comma
 
 void live_client_set_leader(struct live_client *live, uint32_t leader)
 {
+    /* a server may keep claiming to lead after the client has found out otherwise */
+    bool is_polled = !subject_has(region_subject(live->region), REPORTS_EACH_CHANGE);
+    if (is_polled && leader == live->claimant) return;
+
+    live->claimant = leader;
     client_set_leader(live->client, leader);
 }
 

@@ -32,7 +32,8 @@ void live_client_close(struct live_client *live);
  * then poll and try again. */
 bool live_client_submit(struct live_client *live, const struct kv_command *command, uint32_t peer,
                         void *tag);
-/* Set the peer that new commands try first; see client_set_leader. */
+/* Set the peer that new commands try first; see client_set_leader. For servers, only a change
+ * of the leader has an effect. */
 void live_client_set_leader(struct live_client *live, uint32_t leader);
 /* Send a request to one peer, without retries; see client_send_query. `query->give_up_ns` is
  * relative to the current time. */

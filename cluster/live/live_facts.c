@@ -39,6 +39,7 @@ struct peer_facts live_peer_facts(const struct cluster *cluster, uint32_t id)
     struct status_page page = { 0 };
     bool is_current =
         cluster_read_status(cluster, id, &page) && page.published_ns >= child->started_ns;
+    bool is_server = subject_has(cluster->config.subject.kind, SENDS_PACKETS);
     bool is_failing_node =
         !subject_has(cluster->config.subject.kind, USES_STORE) && faults->fail_disk != 0;
 
@@ -60,6 +61,7 @@ struct peer_facts live_peer_facts(const struct cluster *cluster, uint32_t id)
                                 .commit_index = page.commit_index,
                                 .last_applied = page.last_applied,
                                 .state_hash = page.state_hash,
+                                .claimed_ns = is_server ? page.claimed_ns : 0,
                                 .configuration = page.configuration,
                                 .transfer_target = page.transfer_target };
 }

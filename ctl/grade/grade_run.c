@@ -216,7 +216,8 @@ struct grade_result grade_judge(const struct grade_suite *suite, const struct su
         out_add(&out, "%s", worst->result.failure);
     } else if (missing_members(test->part, totals, worst) != 0) {
         out_add(&out, "no failure found, but ");
-        expect_add_unreported(&out, missing_members(test->part, totals, worst));
+        expect_add_unreported(&out, totals->coverage.subject,
+                              missing_members(test->part, totals, worst));
     } else {
         summary_add_reason(&out, summary, totals);
         result.verdict = verdict == TEST_PASSED ? GRADE_PASSED : GRADE_FAILED;

@@ -93,6 +93,9 @@ static err_t read_history(const struct run_config *config, struct supervisor *su
     }
     run_result_check_comeback(result, &history);
     run_result_latency(result, &history);
+    if (subject_has(result->coverage.subject, SENDS_PACKETS) &&
+        !run_result_knows_leaderless(result))
+        run_result_infer_leaderless(result, &history, real_now_ns());
     if (config->times != NULL) run_times_add(config->times, result, &history);
     if (result->end != PLAN_DONE || single_plan_option(&config->shared) != NULL)
         recorder_add_history(supervisor->recorder.state, &history);
@@ -227,6 +230,7 @@ static err_t run_cluster(const struct run_config *config, const struct plan *pla
     if (config->traits != NULL)
         *config->traits = status_traits(supervisor->cluster, run->result.coverage);
     node_warnings_read(supervisor->cluster->node_files.root, &run->warnings);
+    node_warnings_read_counted(supervisor->cluster->node_files.root, plan->seed, &run->warnings);
     err_t err = read_history(config, supervisor, &live, &run->result);
     if (err != ERR_OK) snprintf(run->file_error, sizeof(run->file_error), "%s", err_context());
 

@@ -21,7 +21,7 @@ err_t plan_check_support(const char *path, const struct plan *plan, struct cover
                          bool is_virtual)
 {
     if (!subject_has(coverage.subject, OBEYS_SETTINGS) &&
-        node_restrictions_check_settings(&plan->settings) != ERR_OK)
+        node_restrictions_check_settings(&plan->settings, coverage.subject) != ERR_OK)
         return err_prefix(ERR_INPUT, "%s", path);
 
     coverage.reported |= ~STATE_DECLARATIONS; /* these members can still be reported later */
@@ -79,17 +79,24 @@ err_t plan_files_add(struct plan_files *files, char *const *arguments, size_t co
     return ERR_OK;
 }
 
+/* What only a server cannot do is refused when its plan starts. */
+static err_t check_early(const struct plan_files *files, size_t i)
+{
+    struct coverage best = { MIN_OF(files->subject, SUBJECT_NODE), .reported = STATE_DECLARATIONS };
+    if (plan_check_support(files->paths[i], &files->plans[i], best, files->is_virtual) == ERR_OK)
+        return ERR_OK;
+
+    best.subject = files->subject; /* the advice depends on it */
+    return plan_check_support(files->paths[i], &files->plans[i], best, files->is_virtual);
+}
+
 err_t plan_files_load(struct plan_files *files, const uint64_t *seed)
 {
-    /* what only a server cannot do is refused when its plan starts */
-    const struct coverage best = { .subject = MIN_OF(files->subject, SUBJECT_NODE),
-                                   .reported = STATE_DECLARATIONS };
     files->plans = xcalloc(files->count + 1, sizeof(*files->plans));
     for (size_t i = 0; i < files->count; i++) {
         struct parse_error error;
         err_t err = plan_load(files->paths[i], &files->plans[i], &error);
-        if (err == ERR_OK)
-            err = plan_check_support(files->paths[i], &files->plans[i], best, files->is_virtual);
+        if (err == ERR_OK) err = check_early(files, i);
         if (err != ERR_OK) return err;
         if (seed != NULL) files->plans[i].seed = *seed;
     }

@@ -30,14 +30,14 @@ static void print_number(const char *key, bool is_known, uint64_t value, struct 
 static void print_measurements(const struct run_result *result, struct tap *tap)
 {
     bool has_latency = result->answered > 0;
-    bool has_roles = coverage_has(result->coverage, STATE_BIT(ROLE));
+    bool has_gaps = run_result_knows_leaderless(result);
 
     run_summary_counts(result->counts, result->coverage, tap);
     if (result->gave_up > 0) tap_yaml_number(tap, "gave_up", result->gave_up);
     print_number("latency_p50_us", has_latency, result->p50_ns / NS_PER_US, tap);
     print_number("latency_p99_us", has_latency, result->p99_ns / NS_PER_US, tap);
     print_number("latency_max_us", has_latency, result->max_ns / NS_PER_US, tap);
-    print_number("longest_leaderless_ms", has_roles, result->leaderless_ns / NS_PER_MS, tap);
+    print_number("longest_leaderless_ms", has_gaps, result->leaderless_ns / NS_PER_MS, tap);
 
     struct tap lines = tap_yaml_list(tap, "lines_without_effect", result->idle_count);
     for (size_t i = 0; i < result->idle_count; i++)

@@ -48,8 +48,9 @@ def write(key, value):
 
 def status():
     with urlopen("http://127.0.0.1:8222/jsz?streams=true") as response:
-        group = json.load(response)["account_details"][0]["stream_detail"][0]["cluster"]
-    return {"role": "leader" if group.get("leader") == socket.gethostname() else "follower"}
+        streams = json.load(response)["account_details"][0].get("stream_detail", [])
+    leaders = [stream["cluster"].get("leader") for stream in streams]  # none without a replica
+    return {"role": "leader" if socket.gethostname() in leaders else "follower"}
 
 
 ringside.serve(start, read, write, status=status, setup=setup,

@@ -45,11 +45,25 @@ void expect_view_connect(struct expect_view *view, const struct link_table *link
     }
 }
 
+/* Return the live leader with the highest term and then the latest claim, or 0 if there is none. */
+static uint32_t newest_leader(const struct expect_view *view, peer_set among)
+{
+    uint32_t newest = 0;
+    for (uint32_t id = 1; id <= view->slots; id++) {
+        const struct peer_facts *peer = &view->peer[id], *best = &view->peer[newest];
+        bool is_newer = peer->term != best->term ? peer->term > best->term
+                                                 : peer->claimed_ns > best->claimed_ns;
+        if (peer_in(among, id) && is_leader(view, id) && (newest == 0 || is_newer)) newest = id;
+    }
+    return newest;
+}
+
 static uint32_t leader_of_term(const struct expect_view *view, uint64_t term)
 {
+    peer_set in_term = 0;
     for (uint32_t id = 1; id <= view->slots; id++)
-        if (is_leader(view, id) && view->peer[id].term == term) return id;
-    return PEER_NONE;
+        if (view->peer[id].term == term) in_term |= peer_bit(id);
+    return newest_leader(view, in_term);
 }
 
 void expect_view_infer(struct expect_view *view)
@@ -66,17 +80,6 @@ void expect_view_infer(struct expect_view *view)
             peer->state_hash = 0;
         }
     }
-}
-
-/* Return the live leader with the highest term, or 0 if there is none. */
-static uint32_t newest_leader(const struct expect_view *view, peer_set among)
-{
-    uint32_t newest = 0;
-    for (uint32_t id = 1; id <= view->slots; id++)
-        if (peer_in(among, id) && is_leader(view, id) &&
-            (newest == 0 || view->peer[id].term > view->peer[newest].term))
-            newest = id;
-    return newest;
 }
 
 /* Return the newest leader's configuration, or else the newest one of a live peer. */
@@ -157,8 +160,11 @@ static bool has_followed_leader(const struct expect_view *view, uint32_t wanted,
     bool half_would_do =
         can_declare && !is_followed &&
         configuration_can_commit(&view->peer[leader].configuration, followers, true);
-    describe(observed, size, "peer %u claims term %llu, and %u of %u voters follow and reach it%s",
-             leader, U(view->peer[leader].term), peer_count(followers & voters), peer_count(voters),
+    char claim[32] = "to lead";
+    if (coverage_has(view->coverage, STATE_BIT(TERM)))
+        snprintf(claim, sizeof(claim), "term %llu", U(view->peer[leader].term));
+    describe(observed, size, "peer %u claims %s, and %u of %u voters follow and reach it%s", leader,
+             claim, peer_count(followers & voters), peer_count(voters),
              half_would_do ? " (enough only with `half_commits`)" : "");
     return false;
 }
@@ -467,7 +473,8 @@ bool expects_progress(const struct step *step)
 /* Return the members of a state report that an expectation reads. */
 static state_set needed_members(const struct expect_view *view, const struct step *step)
 {
-    state_set role = STATE_BIT(TERM) | STATE_BIT(ROLE), log = STATE_BIT(TERM) | STATE_BIT(LOG);
+    state_set role = coverage_leader_members(view->coverage),
+              log = STATE_BIT(TERM) | STATE_BIT(LOG);
     bool has_applied = coverage_has(view->coverage, STATE_BIT(APPLIED));
     bool is_about_leader = step->expect == EXPECT_LEADER || step->expect == EXPECT_NO_LEADER;
     if (step->on != 0 && is_about_leader) return role | STATE_BIT(LEADER);
@@ -476,11 +483,12 @@ static state_set needed_members(const struct expect_view *view, const struct ste
     case EXPECT_DEAD:
     case EXPECT_RPCS: return 0;
     case EXPECT_LOG: return log;
+    case EXPECT_TERM: return role | STATE_BIT(TERM);
     case EXPECT_VOTERS: return role | STATE_BIT(COMMIT) | STATE_BIT(VOTERS);
     case EXPECT_LOGS_EQUAL: return has_applied ? log : log | STATE_BIT(COMMIT);
     case EXPECT_CAUGHT_UP: return role | log | STATE_BIT(COMMIT);
     case EXPECT_COMMITS: return log | STATE_BIT(COMMIT);
-    case EXPECT_COMMIT: return STATE_BIT(TERM) | STATE_BIT(COMMIT);
+    case EXPECT_COMMIT: return (role & STATE_BIT(TERM)) | STATE_BIT(COMMIT);
     case EXPECT_SNAPSHOTS: return log | STATE_BIT(SNAPSHOT);
     default: return role;
     }
@@ -491,8 +499,17 @@ state_set expect_unreported(const struct expect_view *view, const struct step *s
     return coverage_missing(view->coverage, needed_members(view, step));
 }
 
-void expect_add_unreported(struct out *out, state_set missing)
+void expect_add_unreported(struct out *out, enum subject_kind subject, state_set missing)
 {
+    if (!subject_has(subject, REPORTS_EACH_CHANGE)) {
+        state_set hidden = missing & ~(STATE_BIT(ROLE) | STATE_BIT(TERM) | STATE_BIT(COMMIT));
+        out_add(out,
+                hidden != 0 ? "Ringside cannot see a server's " : "status() has not returned ");
+        coverage_name_members(out, hidden != 0 ? hidden : missing);
+        out_add(out, " (docs/servers.md)");
+        return;
+    }
+
     out_add(out, "the nodes have not reported ");
     coverage_name_members(out, missing);
     out_add(out, " (docs/node-protocol.md, level 2)");
@@ -510,7 +527,9 @@ bool expect_holds(const struct expect_view *view, const struct step *step,
     }
     state_set missing = expect_unreported(view, step);
     if (missing != 0) {
-        if (size > 0) expect_add_unreported(&(struct out){ observed, size, 0 }, missing);
+        if (size > 0)
+            expect_add_unreported(&(struct out){ observed, size, 0 }, view->coverage.subject,
+                                  missing);
         return false;
     }
     if (step->on != 0) return holds_on_peers(view, step, observed, size);

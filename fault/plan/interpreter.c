@@ -11,6 +11,7 @@ enum { STEPS_PER_POLL = 64, BACKGROUND_RUNS_PER_POLL = 16 };
 static const uint64_t WAIT_WITHIN_NS = 30 * NS_PER_S;
 /* interval between gets while polling for a value */
 static const uint64_t GET_INTERVAL_NS = 20 * NS_PER_MS;
+static const uint64_t ATTEMPT_INTERVAL_NS = 300 * NS_PER_MS; /* see may_try_again() */
 /* interval between checks of an expectation */
 static const uint64_t OBSERVE_INTERVAL_NS = 10 * NS_PER_MS;
 
@@ -186,6 +187,19 @@ static void fail_operation(struct interpreter *run, const struct step *step,
     fail_command(run, step, answer->unanswered, text);
 }
 
+/* Return true if a server's client sends the step's write again after an unknown outcome. Each
+ * attempt is an operation of its own, because an earlier one may still take effect. */
+static bool may_try_again(const struct interpreter *run, const struct step *step)
+{
+    struct expect_view view;
+    run->backend->observe(run->backend->state, &view);
+    bool is_pinned = step->command->groups > 0;
+    if (!subject_has(view.coverage.subject, SENDS_PACKETS) || is_pinned) return false;
+
+    bool has_time = run->now_ns - run->step_start_ns < patience_ns(run, COMMAND_GIVE_UP_NS);
+    return has_time || run->failed_attempts + 1 < peer_count(view.live);
+}
+
 /* Run a put, get, del, append or cas. Return true when the step is done, whether it passed or
  * failed. */
 static bool run_operation(struct interpreter *run, const struct step *step)
@@ -193,6 +207,7 @@ static bool run_operation(struct interpreter *run, const struct step *step)
     char text[MESSAGE_SIZE];
     struct answer answer;
     if (run->pending == NULL) {
+        if (!has_reached(run, run->next_call_ns)) return false;
         err_t err = submit(run, step->command, &run->pending);
         poll_again_soon(run);
         if (err == ERR_OK || err == ERR_FULL) return false;
@@ -211,11 +226,27 @@ static bool run_operation(struct interpreter *run, const struct step *step)
         check_no_answer(run, step, &answer);
         return true;
     }
-    interpreter_answer_text(step->command, &answer, text, sizeof(text));
+    if (answer.status == HISTORY_UNKNOWN && step->command->verb != VERB_GET &&
+        may_try_again(run, step)) {
+        run->pending = NULL;
+        run->failed_attempts++;
+        run->next_call_ns = run->now_ns + patience_ns(run, ATTEMPT_INTERVAL_NS);
+        wake_at(run, run->next_call_ns);
+        return false;
+    }
+    if (answer.status == HISTORY_FAIL && run->failed_attempts > 0) {
+        answer.status = HISTORY_UNKNOWN;
+        answer.reason = "the last attempt had no effect, but an earlier one may still take effect";
+    }
     if (answer.status != HISTORY_OK) {
         fail_operation(run, step, &answer);
         return true;
     }
+
+    interpreter_answer_text(step->command, &answer, text, sizeof(text));
+    if (run->failed_attempts > 0)
+        out_add(&(struct out){ text, sizeof(text), strlen(text) },
+                " in attempt %u; an earlier one may still take effect", run->failed_attempts + 1);
     interpreter_trace_step(run, step, text);
     interpreter_comment_step(run, step, text);
     return true;
@@ -488,15 +519,15 @@ static bool is_value_met(struct interpreter *run, const struct step *step)
     struct command get = { .verb = VERB_GET, .key = step->key };
     struct answer answer;
     if (run->pending == NULL) {
-        if (!has_reached(run, run->next_get_ns)) return false;
+        if (!has_reached(run, run->next_call_ns)) return false;
         if (submit(run, &get, &run->pending) != ERR_OK) run->pending = NULL;
         poll_again_soon(run);
         return false;
     }
     if (!get_answer(run, &answer)) return false;
     run->pending = NULL;
-    run->next_get_ns = run->now_ns + patience_ns(run, GET_INTERVAL_NS);
-    wake_at(run, run->next_get_ns);
+    run->next_call_ns = run->now_ns + patience_ns(run, GET_INTERVAL_NS);
+    wake_at(run, run->next_call_ns);
     run->has_read_value = answer.status == HISTORY_OK;
     if (answer.status != HISTORY_OK) {
         interpreter_answer_text(&get, &answer, run->observed, sizeof(run->observed));
@@ -735,7 +766,8 @@ static bool run_step(struct interpreter *run, const struct step *step)
         run->has_step_begun = true;
         run->step_start_ns = run->now_ns;
         run->pending = NULL;
-        run->next_get_ns = 0;
+        run->next_call_ns = 0;
+        run->failed_attempts = 0;
         run->has_read_value = false;
         run->observed[0] = '\0';
         if (step->for_ns > 0 || step->expect == EXPECT_CAUGHT_UP)
@@ -873,7 +905,7 @@ static void decide_result(struct interpreter *run)
         struct out out = { reason, sizeof(reason), 0 };
         out_add(&out, "no operation succeeded, %sand ",
                 run->result.checked ? "or no read did, " : "");
-        expect_add_unreported(&out, missing);
+        expect_add_unreported(&out, view.coverage.subject, missing);
         interpreter_fail(run, "nothing was tested", reason);
     }
 }

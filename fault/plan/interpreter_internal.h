@@ -54,8 +54,9 @@ struct interpreter {
     bool is_decided;
     bool restarting;
     struct pending_operation *pending;
-    uint64_t next_get_ns;
-    bool has_read_value; /* true if the last get of `expect value` has succeeded */
+    uint64_t next_call_ns;    /* the earliest time for the step's next operation */
+    uint32_t failed_attempts; /* of the step's write, with an unknown outcome */
+    bool has_read_value;      /* true if the last get of `expect value` has succeeded */
     char observed[MESSAGE_SIZE];
     uint64_t next_watch_ns; /* time on the plan's clock at which to look for a leader again */
     bool watches_leader;

@@ -348,10 +348,10 @@ void interpreter_add_leader(struct interpreter *run, char *text, size_t size)
     struct out out = { text, size, strlen(text) };
     struct expect_view view;
     run->backend->observe(run->backend->state, &view);
-    state_set missing = coverage_missing(view.coverage, STATE_BIT(TERM) | STATE_BIT(ROLE));
+    state_set missing = coverage_missing(view.coverage, coverage_leader_members(view.coverage));
     if (missing != 0) {
         out_add(&out, "; ");
-        expect_add_unreported(&out, missing);
+        expect_add_unreported(&out, view.coverage.subject, missing);
         return;
     }
 

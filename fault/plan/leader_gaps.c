@@ -35,7 +35,8 @@ void leader_gaps_update(struct leader_gaps *gaps, uint64_t now_ns, const struct 
     leader_gaps_advance(gaps, now_ns);
     gaps->has_leader = has_leader;
     if (!has_leader) return;
-    if (gaps->term == 0) gaps->total_ns = gaps->longest_ns = 0;
+    if (!gaps->has_had_leader) gaps->total_ns = gaps->longest_ns = 0;
+    gaps->has_had_leader = true;
     gaps->term = view->counts.term;
     gaps->since_ns = gaps->last_ns;
 }

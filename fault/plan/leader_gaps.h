@@ -9,8 +9,8 @@
 #include "base/base.h"
 
 struct leader_gaps {
-    bool has_leader;
-    uint64_t term; /* term of the last leader, or 0 if there has been no leader yet */
+    bool has_leader, has_had_leader;
+    uint64_t term; /* term of the last leader, or 0 if it is unknown */
     /* time of the last update, or the start of the measurement if there was no update yet */
     uint64_t last_ns;
     /* last time at which there was a leader, or the start of the measurement if there was none

@@ -30,6 +30,33 @@ void run_result_latency(struct run_result *result, const struct history *history
     free(times_ns);
 }
 
+void run_result_infer_leaderless(struct run_result *result, const struct history *history,
+                                 uint64_t end_ns)
+{
+    uint64_t *calls_ns = xcalloc(history->count + 1, sizeof(*calls_ns));
+    uint64_t *successes_ns = xcalloc(history->count + 1, sizeof(*successes_ns));
+    size_t calls = 0, successes = 0;
+    for (size_t i = 0; i < history->count; i++) {
+        const struct operation *operation = &history->operations[i];
+        if (operation->op == OPERATION_GET) continue; /* a read may succeed without a leader */
+
+        calls_ns[calls++] = operation->call_ns;
+        if (operation->status == HISTORY_OK) successes_ns[successes++] = operation->return_ns;
+    }
+    successes_ns[successes++] = end_ns;
+    qsort(calls_ns, calls, sizeof(*calls_ns), compare_latencies);
+    qsort(successes_ns, successes, sizeof(*successes_ns), compare_latencies);
+
+    result->is_leaderless_inferred = calls > 0;
+    result->leaderless_ns = 0;
+    for (size_t call = 0, next = 0; call < calls; call++) {
+        while (successes_ns[next] < calls_ns[call]) next++;
+        result->leaderless_ns = MAX_OF(result->leaderless_ns, successes_ns[next] - calls_ns[call]);
+    }
+    free(calls_ns);
+    free(successes_ns);
+}
+
 void run_result_check_comeback(struct run_result *result, const struct history *history)
 {
     struct comeback *comeback = &result->comeback;

@@ -70,7 +70,17 @@ struct run_result {
     /* The longest time without a leader, in cluster time, not counting the time before the first
      * election. If no leader was ever elected, this is the length of the run. */
     uint64_t leaderless_ns;
+    bool is_leaderless_inferred; /* see run_result_infer_leaderless() */
 };
+
+static inline bool run_result_knows_leaderless(const struct run_result *result)
+{
+    return result->is_leaderless_inferred || coverage_has(result->coverage, STATE_BIT(ROLE));
+}
+/* For servers without roles, set `leaderless_ns` to the longest time from the call of a write until
+ * any write succeeded, or until `end_ns` on the history's clock. It is unknown without writes. */
+void run_result_infer_leaderless(struct run_result *result, const struct history *history,
+                                 uint64_t end_ns);
 
 /* Compute the latencies from the history. */
 void run_result_latency(struct run_result *result, const struct history *history);

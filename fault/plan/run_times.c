@@ -15,7 +15,7 @@ static const struct {
 void run_times_add(struct run_times *times, const struct run_result *result,
                    const struct history *history)
 {
-    if (coverage_has(result->coverage, STATE_BIT(ROLE)))
+    if (run_result_knows_leaderless(result))
         histogram_add(&times->of[RUN_LEADERLESS_MS], result->leaderless_ns / NS_PER_MS, 1);
 
     for (size_t i = 0; i < history->count; i++) {

@@ -44,6 +44,7 @@ static uint32_t traits_of_node(const struct node_traits *node)
         { STATE_BIT(THESIS_MEMBERSHIP), THESIS_MEMBERSHIP },
     };
     struct coverage coverage = { .subject = SUBJECT_NODE, .reported = node->members };
+    if (node->is_polled) coverage.reported |= STATE_BIT(TERM); /* its roles need no term */
 
     uint32_t traits =
         VIRTUAL_CLOCK | RESTARTS | DISORDER | CLIENTS | RETRIES | REJOINS | ANY_TIMING | TURNS;

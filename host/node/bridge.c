@@ -87,6 +87,9 @@ static void write_event(void *context, const struct trace_event *event)
         if (++bridge->problems[event->extra] > 1) return;
     }
 
+    if (event->kind == TRACE_BECAME_LEADER && bridge->config->is_server)
+        bridge->page.claimed_ns = bridge->now_ns;
+
     struct trace_event stamped = *event;
     stamped.time_ns = bridge->now_ns;
     trace_write(region_trace(bridge->region, bridge->config->self), &stamped);
@@ -340,7 +343,8 @@ static struct session_peer describe_peer(struct bridge *bridge)
                     .slots = bridge->peers,
                     .voters = voters,
                     .observer = { .on_event = write_event, .context = bridge },
-                    .incarnation = config->incarnation },
+                    .incarnation = config->incarnation,
+                    .is_polled = config->is_server },
         .net = { .state = bridge, .send = send_packet, .receive = receive_packet },
         .is_restart = config->incarnation > 1,
         .on_kill_point = reach_kill_point,

@@ -1,5 +1,6 @@
 /* host/node/node_warnings.c - stores each warning as the target of a symbolic link, which is
- * created atomically, so that processes need no lock. Its first character tells a note. */
+ * created atomically, so that processes need no lock. Its first character tells a note.
+ * Each occurrence of a counted warning appends one byte to a file. */
 #include "host/node/node_warnings.h"
 
 #include "host/node/node_files.h"
@@ -9,13 +10,22 @@
 #include <stdarg.h>
 #include <stdio.h>
 #include <string.h>
+#include <sys/stat.h>
 #include <unistd.h>
+#include <xxhash.h>
 
 enum { WARNING_MARK = 'w', NOTE_MARK = 'n' };
+enum { FIRST_COUNTED = NODE_WARNINGS_MAX, END_COUNTED = FIRST_COUNTED + NODE_COUNTED_MAX };
 
 static const char *path_of(const char *root, int number, char path[PATH_MAX])
 {
     snprintf(path, PATH_MAX, "%s/" NODE_DISK_FOLDER "/warning-%d", root, number);
+    return path;
+}
+
+static const char *tally_path(const char *root, int number, char path[PATH_MAX])
+{
+    snprintf(path, PATH_MAX, "%s/" NODE_DISK_FOLDER "/tally-%d", root, number);
     return path;
 }
 
@@ -27,16 +37,27 @@ static bool read_warning(const char *path, char text[NODE_WARNING_SIZE])
     return length > 0;
 }
 
-/* Use the first free number from `first` on. */
-static void store_warning(const char *root, int first, char *warning)
+/* Return the length of the part that tells one warning from another. */
+static size_t key_length(int number, const char *warning)
+{
+    return strcspn(warning, number >= FIRST_COUNTED ? ":" : "");
+}
+
+/* Use the first free number from `first` on. Return the warning's number, or -1 without room. */
+static int store_warning(const char *root, int first, char *warning)
 {
     char path[PATH_MAX], known[NODE_WARNING_SIZE];
     text_make_printable(warning);
+    size_t length = key_length(first, warning);
 
-    for (int number = first; number < NODE_WARNINGS_MAX; number++) {
-        if (symlink(warning, path_of(root, number, path)) == 0) return;
-        if (!read_warning(path, known) || strcmp(known, warning) == 0) return;
+    int end = first < FIRST_COUNTED ? FIRST_COUNTED : END_COUNTED;
+    for (int number = first; number < end; number++) {
+        if (symlink(warning, path_of(root, number, path)) == 0) return number;
+        if (!read_warning(path, known)) break;
+        if (key_length(number, known) == length && memcmp(known, warning, length) == 0)
+            return number;
     }
+    return -1;
 }
 
 __attribute__((format(printf, 3, 0))) static void add(const char *root, char mark,
@@ -76,4 +97,33 @@ void node_warnings_read(const char *root, struct warning_list *list)
     for (int number = 0; root != NULL && number < NODE_WARNINGS_MAX; number++)
         if (read_warning(path_of(root, number, path), warning))
             warning_list_quote(list, warning[0] == NOTE_MARK, warning + 1);
+}
+
+void node_warnings_count(const char *root, bool is_note, const char *text)
+{
+    char path[PATH_MAX], warning[NODE_WARNING_SIZE];
+    snprintf(warning, sizeof(warning), "%c%s", is_note ? NOTE_MARK : WARNING_MARK, text);
+    int number = store_warning(root, FIRST_COUNTED, warning);
+    FILE *tally = number >= 0 ? fopen(tally_path(root, number, path), "ae") : NULL;
+    if (tally == NULL) return;
+
+    fputc('.', tally);
+    fclose(tally);
+}
+
+void node_warnings_read_counted(const char *root, uint64_t seed, struct warning_list *list)
+{
+    char path[PATH_MAX], text[NODE_WARNING_SIZE];
+    struct stat tally;
+    for (int number = FIRST_COUNTED; root != NULL && number < END_COUNTED; number++) {
+        if (!read_warning(path_of(root, number, path), text)) return;
+        if (stat(tally_path(root, number, path), &tally) != 0 || tally.st_size == 0) continue;
+
+        struct warning warning = { .is_note = text[0] == NOTE_MARK, .runs = 1, .first_seed = seed };
+        snprintf(warning.id, sizeof(warning.id), "counted/%08x",
+                 XXH32(text, key_length(number, text), 0));
+        snprintf(warning.text, sizeof(warning.text), "%s (%llu time%s)", text + 1, U(tally.st_size),
+                 tally.st_size == 1 ? "" : "s");
+        warning_list_add(list, &warning);
+    }
 }

@@ -273,6 +273,15 @@ static void process_note(const struct session *session, struct node_note note)
     if (session->config.trial != NULL) node_trial_add(session->config.trial, &note);
 }
 
+static void process_warning(const struct session *session, const struct protocol_message *message)
+{
+    const char *root = session->config.files->root;
+    child_log(session->child, "warning: %.*s", NODE_WARNING_SIZE, message->warning);
+    if (message->is_counted && !session->config.is_virtual)
+        node_warnings_count(root, message->is_note, message->warning);
+    else node_warnings_quote(root, message->warning);
+}
+
 /* The next functions return PROBLEM_NONE, or else leave the details in err_context(). */
 
 static enum node_problem begin_work(struct session *session, const struct protocol_message *message)
@@ -337,10 +346,7 @@ static enum node_problem process_message(struct session *session,
     case PROTOCOL_STATE: process_report(session, &message->state); break;
     case PROTOCOL_WITHDRAW: reporter_withdraw_log(&session->mirror.reporter); break;
     case PROTOCOL_BEGIN: return begin_work(session, message);
-    case PROTOCOL_WARNING:
-        child_log(session->child, "warning: %.*s", NODE_WARNING_SIZE, message->warning);
-        node_warnings_quote(session->config.files->root, message->warning);
-        break;
+    case PROTOCOL_WARNING: process_warning(session, message); break;
     case PROTOCOL_NOTE: process_note(session, message->note); break;
     case PROTOCOL_WROTE: reach_kill_point(session, KILL_AFTER_WRITE); break;
     case PROTOCOL_IDLE: process_idle(session, message); break;

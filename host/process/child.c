@@ -3,6 +3,7 @@
 #include "host/process/child.h"
 
 #include "base/process/process_stat.h"
+#include "base/text.h"
 #include "host/disk/file_calls.h"
 #include "host/node/protocol.h"
 #include "host/process/debugger.h"
@@ -289,17 +290,20 @@ static void check_exit(struct node_child *child)
     int options = WEXITED | WNOHANG | WNOWAIT;
     if (waitid(P_PID, (id_t)child->reaper, &info, options) != 0 || info.si_pid == 0) return;
     child->has_ended = true;
-    if (info.si_code != CLD_EXITED) child->signal_number = info.si_status;
     child_read_stderr(child);
     panic_scanner_add(&child->scanner, "\n", 1);
-    int length =
-        info.si_code == CLD_EXITED
-            ? snprintf(child->exit_reason, REASON_SIZE, "exited with code %d", info.si_status)
-            : snprintf(child->exit_reason, REASON_SIZE, "was killed by signal %d (%s)",
-                       info.si_status, strsignal(info.si_status));
-    if (child->scanner.reason[0] != '\0')
-        snprintf(child->exit_reason + length, REASON_SIZE - (size_t)length, ": %s",
-                 child->scanner.reason);
+
+    /* shells and scripts pass a server's signal on as an exit code */
+    bool is_exit = info.si_code == CLD_EXITED;
+    bool hides_signal =
+        child->scanner.has_server && info.si_status > 128 && info.si_status <= 128 + SIGSYS;
+    if (!is_exit || hides_signal) child->signal_number = info.si_status % 128;
+
+    struct out out = { child->exit_reason, REASON_SIZE, 0 };
+    int number = child->signal_number;
+    if (number != 0) out_add(&out, "was killed by signal %d (%s)", number, strsignal(number));
+    else out_add(&out, "exited with code %d", info.si_status);
+    if (child->scanner.reason[0] != '\0') out_add(&out, ": %s", child->scanner.reason);
 }
 
 /* Handle a closed pipe. The program has probably exited. Return CHILD_ENDED. */

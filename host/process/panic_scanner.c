@@ -5,6 +5,7 @@
 #include "host/node/protocol.h"
 
 #include <ctype.h>
+#include <signal.h>
 #include <stdio.h>
 #include <string.h>
 #include <xxhash.h>
@@ -15,6 +16,7 @@ enum { TRAILER_LINES = 8, USAGE_LINES = 100 };
 #define RUST_MARK " panicked at "
 #define ASSERT_MARK ": Assertion "
 #define CPP_MARK "what():  "
+#define SCRIPT_MARK "[script] " /* see host/server/ringside.py */
 
 /* ---- kinds of lines ---- */
 
@@ -61,6 +63,19 @@ static bool is_panic(const char *line)
     for (size_t i = 0; i < COUNT(marks); i++)
         if (strstr(line, marks[i]) != NULL) return true;
     return is_go_panic(line) || is_python_heading(line) || starts_with(line, CPP_MARK);
+}
+
+/* Return true for a line such as "Aborted (core dumped)". */
+static bool is_shells_remark(const char *line)
+{
+    for (int number = 1; number <= SIGTERM; number++) {
+        const char *name = strsignal(number);
+        if (!starts_with(line, name)) continue;
+
+        const char *rest = line + strlen(name);
+        return rest[0] == '\0' || strcmp(rest, " (core dumped)") == 0;
+    }
+    return false;
 }
 
 /* ---- backtraces ---- */
@@ -126,6 +141,11 @@ static void scan_message(struct panic_scanner *scanner, const char *line)
 static void scan_line(struct panic_scanner *scanner, const char *line)
 {
     if (line[0] == '\0' || starts_with(line, "Node.js v")) return;
+    if (strcmp(line, SCRIPT_MARK "starts the server") == 0) {
+        *scanner = (struct panic_scanner){ .has_server = true };
+        return;
+    }
+    if (scanner->has_server && (starts_with(line, SCRIPT_MARK) || is_shells_remark(line))) return;
 
     if (is_go_panic(scanner->reason)) scan_go_frame(scanner, line);
     else if (starts_with(line, "  " CPP_MARK)) scan_message(scanner, line + strlen("  "));

@@ -15,6 +15,7 @@ struct panic_scanner {
     char origin[PANIC_ORIGIN_SIZE];
     /* the first panic, as printable text. A program can outlive the thread that wrote it */
     char panic[PANIC_LINE_SIZE];
+    bool has_server; /* a script has started a server, and only the server's lines count */
 
     /* private */
     char line[PANIC_LINE_SIZE];

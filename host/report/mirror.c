@@ -44,6 +44,7 @@ void mirror_open(struct mirror *mirror, const struct mirror_config *config,
                                                                 .peers = config->slots,
                                                                 .voters = config->voters,
                                                                 .incarnation = config->incarnation,
+                                                                .is_polled = config->is_polled,
                                                                 .hashes = hashes,
                                                                 .emit = process_event,
                                                                 .context = mirror });

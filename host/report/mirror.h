@@ -20,6 +20,7 @@ struct mirror_config {
     uint32_t self, slots, voters;
     struct mirror_observer observer;
     uint64_t incarnation; /* number of starts, including this one, or 0 if it is unknown */
+    bool is_polled;       /* see struct reporter_config */
 };
 struct mirror {
     struct reporter reporter;

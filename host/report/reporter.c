@@ -590,7 +590,8 @@ static void copy_disk(struct reporter *reporter, const struct state_report *repo
 /* Return true if the state with which the node has started may continue in its next report. */
 static bool expects_more(const struct reporter *reporter, const struct state_report *report)
 {
-    if (!knows_any(reporter, STATE_BIT(TERM))) return true;
+    state_set start = STATE_BIT(TERM) | (reporter->config.is_polled ? STATE_BIT(ROLE) : 0);
+    if (!knows_any(reporter, start)) return true;
     if (reporter_has_log(reporter))
         return report->entry_count > 0 && report->last > reporter->log.last;
     return !reporter->has_started && reporter->config.incarnation != 1;

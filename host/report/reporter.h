@@ -48,6 +48,7 @@ struct reporter_config {
     uint32_t voters; /* nodes 1..voters vote until the node reports otherwise */
     /* number of times the node has been started, including the current start */
     uint64_t incarnation;
+    bool is_polled;            /* the state is not judged, so it may lack a term */
     struct log_hashes *hashes; /* shared by the cluster */
     /* callback that receives each event; the event's time is not set */
     void (*emit)(void *context, const struct trace_event *event);

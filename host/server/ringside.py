@@ -26,11 +26,16 @@ _REQUESTS_MAX = 256
 _PROBE_KEY, _ABSENT_KEY = "ringside-probe", "ringside-absent"
 _UNSUPPORTED, _REFUSED, _UNKNOWN, _DIFFERS = 10, 11, 13, 22
 _PR_SET_CHILD_SUBREAPER = 36
+_ROLES = "leader", "follower", "candidate", "pre-candidate"
+_SCRIPT_MARK = b"[script] "  # see host/process/panic_scanner.c
 
 
 def serve(start, read, write, cas=None, status=None, setup=None,
           election_timeout_ms=2000, min_nodes=1, start_timeout_s=30):
     """Start the server, and answer clients until it ends."""
+    if not (10 <= election_timeout_ms <= 30000 and 1 <= min_nodes <= 63):
+        sys.exit("serve() needs an election_timeout_ms of 10..30000, and a min_nodes of 1..63")
+
     node = _Node(read, write, cas)
     init = json.loads(node.input.readline())["body"]
     node.name = init["node_id"]
@@ -39,13 +44,16 @@ def serve(start, read, write, cas=None, status=None, setup=None,
     os.chdir(init["ringside"]["dir"])
     socket.setdefaulttimeout(max(10, 2 * election_timeout_ms / 1000))
     is_new = not os.listdir()
-    _start_server(start(peers[node.name], list(peers.values())))
+    with node.deadline(start_timeout_s, "start() must return the command, and not run it"):
+        command = start(peers[node.name], list(peers.values()))
+    _start_server(command)
+    _mark_own_output()
 
     # After a restart, there may be no quorum to wait for.
     if not init["ringside"].get("restarted"):
         if setup and is_new and node.name == "n1":
-            node.retry(setup, start_timeout_s)
-        node.retry(node.probe, start_timeout_s)
+            node.set_up(setup, start_timeout_s)
+        node.await_service(start_timeout_s, election_timeout_ms / 1000)
         os.sync()  # a power cut must not undo the installation
     elif is_new:
         node.warn("a server restarts with an empty directory: it was wiped, or the data is elsewhere")
@@ -73,6 +81,7 @@ def _start_server(command):
         sys.exit(f"start must return the server's command, but returns {command!r}")
 
     words = ["/bin/sh", "-c", command] if isinstance(command, str) else list(map(str, command))
+    os.write(2, _SCRIPT_MARK + b"starts the server\n")
     if keeper := os.fork():
         _spawn(lambda: os._exit(_exit_code(os.waitpid(keeper, 0)[1])))
         return
@@ -91,8 +100,19 @@ def _start_server(command):
     os._exit(_exit_code(status))
 
 
+def _mark_own_output():
+    """Mark the lines of the script and its helpers, so that a crash quotes only the server."""
+    log, (source, sink) = os.dup(2), os.pipe()
+    os.dup2(sink, 1)
+    os.dup2(sink, 2)
+    _spawn(lambda: all(os.write(log, _SCRIPT_MARK + line) for line in open(source, "rb")))
+
+    # The thread does not outlive an uncaught exception.
+    sys.excepthook = lambda *error: (os.dup2(log, 2), sys.__excepthook__(*error))
+
+
 def _describe(error):
-    return f"{type(error).__name__}: {error}"[:200]
+    return f"{type(error).__name__}: {error}".rstrip(": ")[:200]
 
 
 def _is_refusal(error):
@@ -114,7 +134,7 @@ def _protocol_value(value):
 class _Node:
     def __init__(self, read, write, cas):
         self.read, self.write, self.cas = read, write, cas
-        self.name = None
+        self.name = self.obstacle = None
         self.warnings = set()
         self.lock, self.slots = threading.Lock(), threading.Semaphore(_REQUESTS_MAX)
 
@@ -134,34 +154,65 @@ class _Node:
             self.warnings.add(text)
             self.send("ringside", "warning", text=text)
 
-    def warn_if_bug(self, function, error):
-        if isinstance(error, (NameError, TypeError, AttributeError, ImportError)):
-            self.warn(f"{function} raises {_describe(error)}")
+    def count_exception(self, function, error):
+        """Faults cause exceptions, so only those that look like bugs in the script are warnings."""
+        is_bug = isinstance(error, (NameError, TypeError, AttributeError, ImportError, SystemExit))
+        if not isinstance(error, Refused):
+            self.send("ringside", "warning", text=f"{function} raises {_describe(error)}",
+                      counted=True, note=not is_bug)
 
-    def retry(self, function, timeout_s):
-        """Call the function until it succeeds. If it is too late, the cluster does not start."""
-        def give_up():
-            text = f"the server is not ready after {timeout_s} s (start_timeout_s): {reason}"
-            self.send("c0", "error", in_reply_to=1, code=_UNKNOWN, text=text)
+    @contextlib.contextmanager
+    def deadline(self, timeout_s, obstacle):
+        """If the block takes too long, the peer does not start, and `self.obstacle` says why."""
+        def watch():  # counts short waits, so that the time in `pause` is left out
+            if not any(is_done.wait(timeout_s / 100) for _ in range(100)):
+                text = f"the server is not ready after {timeout_s} s (start_timeout_s): "
+                self.send("c0", "error", in_reply_to=1, code=_UNKNOWN, text=text + self.obstacle)
 
-        reason = "it does not answer"
-        timer = threading.Timer(timeout_s, give_up)
-        timer.start()
-        while True:
-            try:
-                function()
-                return timer.cancel()
-            except Exception as error:
-                reason = _describe(error)
-                time.sleep(_POLL_S)
+        self.obstacle, is_done = obstacle, threading.Event()
+        _spawn(watch)
+        yield
+        is_done.set()
 
-    def probe(self):
-        with contextlib.suppress(Refused):  # a follower may refuse everything
-            self.write(_PROBE_KEY, "ready")
-            value = _protocol_value(self.read(_PROBE_KEY))
-            if value not in ("ready", None):
-                raise ValueError(f"read returns {value!r} after a write of 'ready'")
-            self.probe_absent_key()
+    def attempt(self, function, name):
+        """Return None if the function succeeds. Otherwise, wait a moment and return its error."""
+        try:
+            function()
+        except Exception as error:
+            self.obstacle = f"{name} raises {_describe(error)}"
+            time.sleep(_POLL_S)
+            return error
+
+    def set_up(self, setup, timeout_s):
+        with self.deadline(timeout_s, "setup() does not return"):
+            while self.attempt(setup, "setup()") is not None:
+                pass
+
+    def await_service(self, timeout_s, election_s):
+        """Wait until this server has served a request, or keeps refusing although another has.
+
+        A server that boots also refuses, so it gets time to finish: an election timeout, or nearly
+        all the time if it does not even accept connections.
+        """
+        served, end = os.environ["RINGSIDE_SERVED"], time.monotonic() + 0.8 * timeout_s
+        with self.deadline(timeout_s, "it does not answer"):
+            while (error := self.attempt(lambda: self.probe(served), "a request")) is not None:
+                if not (_is_refusal(error) and os.path.isdir(served)):
+                    continue
+                is_settled = time.time() - os.path.getmtime(served) > election_s
+                if isinstance(error, Refused) and is_settled:
+                    return
+                if time.monotonic() > end:
+                    return self.warn(f"{self.name} has served nothing at the start: {self.obstacle}")
+
+    def probe(self, served):
+        self.write(_PROBE_KEY, "ready")
+        os.makedirs(served, exist_ok=True)
+
+        value = _protocol_value(self.read(_PROBE_KEY))
+        if value not in ("ready", None):
+            raise ValueError(f"read returns {value!r} after a write of 'ready'")
+        self.probe_absent_key()
 
     def probe_absent_key(self):
         """An exception would hide lost writes, and a value would look like a bug in the server."""
@@ -196,21 +247,28 @@ class _Node:
         if self.slots.acquire(blocking=False):
             try:
                 reply = self.execute(request)
-            except Exception as error:
-                self.warn_if_bug(request["type"], error)
+            except BaseException as error:
+                self.count_exception(request["type"], error)
                 is_harmless = _is_refusal(error) or request["type"] == "read"
                 reply.update(code=_REFUSED if is_harmless else _UNKNOWN, text=_describe(error))
             self.slots.release()
         self.send(client, in_reply_to=request["msg_id"], **reply)
 
+    def read_status(self, status):
+        state = json.loads(json.dumps(status() or {}))  # checks the types
+        if state.setdefault("role", "follower") not in _ROLES:
+            self.warn(f"status gives the role {state['role']!r}, which counts as 'follower'")
+            state["role"] = "follower"
+        return state
+
     def poll(self, status):
-        reported = {"term": 0}
+        reported = {}
         while True:
-            state = {**reported, "role": "follower"}  # if the server does not say otherwise
             try:
-                state = json.loads(json.dumps({**state, **(status() or {})}))  # checks the types
-            except Exception as error:
-                self.warn_if_bug("status", error)
+                state = {**reported, **self.read_status(status)}
+            except BaseException as error:
+                self.count_exception("status", error)
+                state = reported and {**reported, "role": "follower"}
 
             if state != reported:
                 self.send("ringside", "state", **state)

@@ -87,6 +87,9 @@ static void set_environment(const struct node_files *files, uint32_t peer)
     extend_list("PYTHONPATH", modules, modules);
     extend_list("PATH", "/usr/bin:/bin", "/usr/sbin"); /* Debian installs many servers in sbin */
 
+    /* the first script whose server has served a request creates this directory */
+    setenv("RINGSIDE_SERVED", shared_path(files, "served", path), true);
+
     snprintf(name, sizeof(name), "tmp-%u", peer);
     mkdir(shared_path(files, name, path), 0700);
     setenv("TMPDIR", path, true);

@@ -492,6 +492,18 @@ static bool is_retried(struct client *client, struct slot *slot, const struct fr
     return !handle_rejection(client, slot, frame, now_ns);
 }
 
+/* Return the peer that the next operations try first. */
+static uint32_t peer_after_answer(const struct client *client, const struct frame *frame)
+{
+    uint32_t hint = leader_hint(client, frame); /* a follower may have answered a read */
+    if (subject_has(client->config.subject, REPORTS_EACH_CHANGE))
+        return hint != 0 ? hint : frame->from;
+
+    /* a server's hint may be outdated, and one that is cut off only fails */
+    if (frame->client.status != REPLY_OUTCOME_UNKNOWN) return frame->from;
+    return client->leader == frame->from ? next_peer(client, frame->from) : client->leader;
+}
+
 static void finish_operation(struct client *client, struct slot *slot, struct client_result *result)
 {
     const struct frame *frame = &client->packet.frame;
@@ -502,9 +514,8 @@ static void finish_operation(struct client *client, struct slot *slot, struct cl
                                       .sequence = slot->sequence,
                                       .unanswered = is_rejected,
                                       .packet = &client->packet };
-    uint32_t hint = leader_hint(client, frame); /* a follower may have answered a read */
     if (slot->is_command && !is_rejected && !slot->is_spread)
-        client->leader = hint != 0 ? hint : frame->from;
+        client->leader = peer_after_answer(client, frame);
 
     bool is_refused = frame->client.status == REPLY_REFUSED;
     bool has_other_copy =

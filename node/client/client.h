@@ -98,8 +98,8 @@ bool client_submit(struct client *client, const struct client_request *request, 
  * commit it. */
 void client_set_leader(struct client *client, uint32_t leader);
 
-/* Name the peers that are neither running nor members. The client does not look for the leader
- * there. */
+/* Name the peers at which the client does not look for the leader, such as those that are neither
+ * running nor members. */
 void client_set_retired(struct client *client, peer_set retired);
 
 struct client_roles {

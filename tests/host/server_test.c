@@ -123,7 +123,7 @@ static void status_selects_a_leader_but_is_not_judged(void **state)
     assert_int_equal(summary_number(output.out, "kills"), 1);
     assert_true(summary_number(output.out, "duplicated") > 0);
     assert_contains(output.out, "servers are judged only by");
-    assert_null(strstr(output.out, "rpcs"));
+    assert_contains(output.out, "rpcs: null");
 }
 
 static void unknown_voters_give_no_majority(void **state)
@@ -134,7 +134,8 @@ static void unknown_voters_give_no_majority(void **state)
     snprintf(path, sizeof(path), "%s", sandbox_path("a.rec"));
     const char *server = SERVER " daemon";
     const char *plan = sandbox_file(
-        "plan", "cluster 3\nput k 1\nisolate 3\nkill 1\nexpect value k 1 within 200ms\n");
+        "plan",
+        "cluster 3\nput k 1\nisolate 3\ncut 2 > 1\nkill 1\nexpect value k 1 within 200ms\n");
 
     const char *verdict = RUN("run", "--server", server, "--record", path, plan).out;
     assert_contains(verdict, "does not know which peers vote");
@@ -178,6 +179,82 @@ static void wrong_types_cause_warnings(void **state)
     assert_contains(output.out, "status raises TypeError");
 }
 
+static void exceptions_are_counted_and_quoted(void **state)
+{
+    UNUSED(state);
+    const char *plan = "cluster 1\nrepeat 3\nput bad 1 on 1 expect no answer\nend\nkill 1\n"
+                       "restart 1\nput bad 2 on 1 expect no answer\nput k 1\nget k\n";
+    struct output output = run(SLOPPY " raises", plan, EXIT_OK);
+    assert_contains(output.out, "note: write raises KeyError: 'no room for 1' (4 times)");
+    assert_contains(output.out, "warning: status raises SystemExit");
+}
+
+static const struct crash {
+    const char *name, *script, *text;
+} crashes[] = {
+    { "a crash names its signal", SLOPPY " segfaults",
+      "signal 11 (Segmentation fault): last words\"" },
+    { "a shell hides neither signal nor last words", "true; " SLOPPY " aborts-in-shell; exit $?",
+      "signal 6 (Aborted): last words\"" },
+    { "a silent crash quotes nothing", SLOPPY " exits-silently", "exited with code 3\"" },
+};
+
+static void crash_quotes_only_the_server(void **state)
+{
+    const struct crash *row = *state;
+    const char *plan = "cluster 1\nput a 1\nevery 100ms put crash 1\nwait 100s\n";
+    assert_contains(run(row->script, plan, EXIT_UNSAFE).out, row->text);
+    sandbox_delete_node_logs();
+}
+
+/* Otherwise, the power cut would undo the installation. */
+static void start_waits_until_a_request_is_served(void **state)
+{
+    UNUSED(state);
+    skip_without_seccomp();
+    run(SLOPPY " refuses-at-first",
+        "cluster 1\nput a 1\npower-cut 1\nrestart 1\nwait 500ms\nput a 2\n", EXIT_OK);
+}
+
+/* Peer 1 is dead for at least a second. */
+static void numbers_come_from_the_clients(void **state)
+{
+    UNUSED(state);
+    skip_without_namespaces();
+    const char *plan = sandbox_file("plan", "cluster 1\nload put 50/s\nput k 1\nwait 1s\nkill 1\n"
+                                            "wait 500ms\nrepeat 1\nevery 1s put k 2\nwait 1s\nend\n"
+                                            "restart 1\nput k 3\nget k\n");
+    const char *const scripts[] = { SLOPPY " none", SLOPPY " role-only" };
+    for (size_t i = 0; i < COUNT(scripts); i++) {
+        const char *out = RUN("run", "--server", scripts[i], "--phases", "-", plan).out;
+        assert_contains(out, "answers/s");
+        assert_int_not_equal(atoi(value_after(strstr(out, "answers/s"), "load 50/s")), 0);
+        assert_true(summary_number(out, "longest_leaderless_ms") >= 1000);
+    }
+    assert_contains(run(SLOPPY " none", "cluster 1\nget k\n", EXIT_OK).out,
+                    "longest_leaderless_ms: null");
+}
+
+static void unknown_term_is_not_shown_as_0(void **state)
+{
+    UNUSED(state);
+    skip_without_namespaces();
+    char path[256];
+    snprintf(path, sizeof(path), "%s", sandbox_path("a.rec"));
+    const char *server = SLOPPY " role-only";
+    const char *plan =
+        sandbox_file("plan", "cluster 1\nwait leader within 60s\nget k\nwait 300ms\n");
+    assert_int_equal(RUN("run", "--server", server, "--record", path, plan).code, EXIT_OK);
+
+    const char *const keys[] = { "", "<v" };
+    for (size_t i = 0; i < COUNT(keys); i++) {
+        const char *frame =
+            RUN("play", path, "--dump", "--size", "160x50", "--at", "end", "--keys", keys[i]).out;
+        assert_contains(frame, "Peer 1 leads.");
+        assert_null(strstr(frame, "term 0"));
+    }
+}
+
 /* On a busy machine, the script can take longer to load than a node may. */
 static void script_may_restart_slowly(void **state)
 {
@@ -199,6 +276,14 @@ static const struct refusal {
     { "absent key gives ''", SLOPPY " absent-is-empty", "cluster 1\nget k\n" },
     { "the status is polled", SERVER, "cluster 1\nexpect one leader\n" },
     { "the only kill point", SERVER, "cluster 1\nkill 1 after-send\n" },
+    { "in a server is `before-write`", SERVER, "cluster 1\nkill 1 during-snapshot\n" },
+    { "only `rate 0` and `rate 1` affect", SERVER, "cluster 1\nrate 2\n" },
+    { "would execute a repeated write twice", SERVER, "cluster 1\ndup 10% on clients\n" },
+    { "do not work with --server", SERVER, "cluster 1 pre-vote on\nget k\n" },
+    { "start() must return the command", SLOPPY " start-hangs", "cluster 1\nget k\n" },
+    { "setup() raises ZeroDivisionError", SLOPPY " setup-raises", "cluster 1\nget k\n" },
+    { "a request raises Refused: no", SLOPPY " always-refuses", "cluster 1\nget k\n" },
+    { "election_timeout_ms of 10..30000", SLOPPY " long-timeout", "cluster 1\nget k\n" },
 };
 
 static void error_has_one_line(void **state)
@@ -269,6 +354,10 @@ int main(void)
         IN_SANDBOX_FAILED(power_cut_loses_only_unsynced_writes),
         IN_SANDBOX(data_outside_the_directory_causes_a_warning),
         IN_SANDBOX(wrong_types_cause_warnings),
+        IN_SANDBOX(exceptions_are_counted_and_quoted),
+        IN_SANDBOX(start_waits_until_a_request_is_served),
+        IN_SANDBOX(numbers_come_from_the_clients),
+        IN_SANDBOX(unknown_term_is_not_shown_as_0),
         IN_SANDBOX(up_fails_if_the_network_ends),
         IN_SANDBOX(forbidden_namespaces_are_explained),
         IN_SANDBOX(sigkill_leaves_nothing_behind),
@@ -277,6 +366,8 @@ int main(void)
 
     GROUP_TESTS(tests);
     if (is_long_run()) GROUP_TESTS(long_tests);
+    GROUP_ROWS_WITH(crashes, name, crash_quotes_only_the_server, sandbox_setup,
+                    sandbox_teardown_failed);
     GROUP_ROWS_WITH(refusals, message, error_has_one_line, sandbox_setup, sandbox_teardown);
     return group_run("server");
 }

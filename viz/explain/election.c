@@ -492,6 +492,7 @@ static void put_title(struct explanation *steps, const struct groups *groups, ui
 
     if (has_old_log) out_add(&out, "Why no candidate won term %llu", U(split_term));
     else if (split_term != 0) out_add(&out, "Why the vote in term %llu split", U(split_term));
+    else if (win != NULL && win->term == 0) out_add(&out, "How peer %u became leader", win->self);
     else if (win != NULL) out_add(&out, "How peer %u won term %llu", win->self, U(win->term));
     else out_add(&out, "Why no candidate has won yet");
 }

@@ -61,8 +61,9 @@ static void put_slice(struct chart *chart, const char *phase, uint32_t peer, uin
                                          [LANE_PAUSED] = "paused" };
     char name[64];
     if (chart->lane[peer] == LANE_DEAD) return;
-    snprintf(name, sizeof(name), "%s, term %llu", roles[chart->lane[peer]],
-             (unsigned long long)chart->term[peer]);
+    struct out out = { name, sizeof(name), 0 };
+    out_add(&out, "%s", roles[chart->lane[peer]]);
+    if (chart->term[peer] != 0) out_add(&out, ", term %llu", U(chart->term[peer]));
     put_json(chart, json_pack("{ss, ss, si, si, sf}", "ph", phase, "name", name, "pid", (int)peer,
                               "tid", TRACK_ROLE, "ts", microseconds(time_ns)));
 }

@@ -40,7 +40,8 @@ static void write_text(FILE *file, const struct report *report)
         width = MAX_OF(width, (int)strlen(phase_name(report->row[i], name)));
     fprintf(file, "%-10s %-*s", "from", width, "phase");
     for (enum phase_column column = 0; column < PHASE_COLUMNS; column++)
-        fprintf(file, "%*s", phase_table_width(column), phase_headings[column].title);
+        fprintf(file, "%*s", phase_table_width(column),
+                phase_table_heading(report->phases, column)->title);
     for (int i = report->first; i < report->end; i++) {
         const struct phase *phase = report->row[i];
         fprintf(file, "\n%-10s %-*s", text_time(phase->start_ns, time), width,
@@ -61,6 +62,9 @@ err_t phase_report_write(const char *path, const struct recording *recording,
     if (err != ERR_OK) return err;
     struct report report = measure(recording, selection);
     if (report.first < report.end) write_text(file, &report);
+    else if (numbers_lack_load(&report.model->numbers) &&
+             !state_shows_commits(&report.model->cluster))
+        fputs("Nothing was measured. Only the recording of a plan has the load's calls.\n", file);
     else fputs("Nothing was measured. A phase needs a load, such as: load put 100/s\n", file);
     if (report.is_partial) fputs(OMITTED "\n", file);
     model_free(report.model);
@@ -86,13 +90,14 @@ static void write_html(FILE *file, const struct report *report)
 {
     fputs("<table><thead><tr><th>phase", file);
     for (enum phase_column column = 0; column < PHASE_COLUMNS; column++)
-        fprintf(file, "<th>%s", phase_headings[column].title);
+        fprintf(file, "<th>%s", phase_table_heading(report->phases, column)->title);
     fputs("<tbody>", file);
     for (int i = report->first; i < report->end; i++)
         write_html_row(file, report->phases, report->row[i]);
     fprintf(file, "</table>%s<dl>", report->is_partial ? "<p>" OMITTED "</p>" : "");
     for (enum phase_column column = 0; column < PHASE_COLUMNS; column++)
-        fprintf(file, "<dt>%s<dd>%s", phase_headings[column].title, phase_headings[column].meaning);
+        fprintf(file, "<dt>%s<dd>%s", phase_table_heading(report->phases, column)->title,
+                phase_table_heading(report->phases, column)->meaning);
     fputs("</dl>", file);
 }
 

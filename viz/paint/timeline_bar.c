@@ -156,7 +156,8 @@ static void label_period(const struct columns *columns, int begin, int end)
         put_label(columns, begin, end, knows_roles ? " no leader " : " leader unknown ");
         return;
     }
-    for (size_t i = 0; i < COUNT(forms); i++) {
+    bool knows_terms = columns->cell[begin].term != 0;
+    for (size_t i = 0; i < COUNT(forms) && knows_terms; i++) {
         snprintf(label, sizeof(label), "%s%" PRIu64 "%s", forms[i].before,
                  columns->cell[begin].term, forms[i].after);
         if (put_label(columns, begin, end - forms[i].bar, label)) return;

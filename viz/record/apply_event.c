@@ -153,9 +153,12 @@ static void become_candidate(struct status_page *page, const struct trace_event 
     page->votes = 0;
 }
 
-static void become_leader(struct model_peer *peer, const struct trace_event *event, uint32_t peers)
+static void become_leader(struct model_peer *peer, const struct trace_event *event,
+                          const struct cluster_state *state)
 {
     struct status_page *page = &peer->page;
+    uint32_t peers = state->slots;
+    if (state->sends_packets) page->claimed_ns = event->time_ns;
     page->role = LEADER;
     page->term = event->term;
     page->leader = event->self;
@@ -277,7 +280,7 @@ static void apply_peer_event(struct cluster_state *state, const struct trace_eve
     case TRACE_TERM_SEEN: update_term(peer, event); break;
     case TRACE_BECAME_FOLLOWER: become_follower(peer); break;
     case TRACE_BECAME_CANDIDATE: become_candidate(page, event); break;
-    case TRACE_BECAME_LEADER: become_leader(peer, event, state->slots); break;
+    case TRACE_BECAME_LEADER: become_leader(peer, event, state); break;
     case TRACE_BECAME_PRE_CANDIDATE: become_pre_candidate(page); break;
     case TRACE_STEPPED_DOWN: step_down(peer); break;
     case TRACE_CHANGE: track_transfer(page, event); break;

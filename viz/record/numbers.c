@@ -52,7 +52,7 @@ static void advance_time(struct numbers *numbers, uint64_t time_ns)
         leader_gaps_begin(&numbers->leader_gaps, time_ns);
         numbers->cell = time_ns / NUMBER_CELL_NS;
     }
-    if (numbers->has_load_calls && numbers->open_calls == 0)
+    if (numbers->has_load_calls && numbers->open_calls == 0 && !numbers->is_failing)
         phases_advance_idle(&numbers->phases, time_ns);
     else phases_advance(&numbers->phases, time_ns);
     if (time_ns <= numbers->last_ns) return;
@@ -111,6 +111,7 @@ static bool concerns_leader(const struct trace_event *event)
 static void update_leader(struct numbers *numbers, const struct cluster_state *state)
 {
     struct expect_view view = { .slots = state->slots };
+    if (state->sends_packets) view.coverage = state_coverage(state);
     for (uint32_t id = 1; id <= state->slots; id++) {
         if (!state->peer[id].published) continue;
 
@@ -122,6 +123,7 @@ static void update_leader(struct numbers *numbers, const struct cluster_state *s
         for (uint32_t b = 1; b <= state->slots && view.peer[a].role == LEADER; b++)
             if (peer_in(view.live, b) && state_is_linked(state, a, b))
                 view.reaches[a] |= peer_bit(b);
+    expect_view_infer(&view);
     leader_gaps_update(&numbers->leader_gaps, numbers->last_ns, &view);
 }
 
@@ -235,14 +237,35 @@ static void add_call(struct numbers *numbers, const struct trace_event *event)
     phases_add_first_call(&numbers->phases);
 }
 
+/* Let successful answers stand for commits if the peers do not show their logs. */
+static void choose_source(struct numbers *numbers, const struct cluster_state *state)
+{
+    numbers->phases.counts_answers = !state_shows_commits(state);
+    numbers->phases.lacks_roles = !state_knows(state, STATE_ROLE);
+}
+
+static void count_successes(struct numbers *numbers, uint64_t count)
+{
+    numbers->successes += count;
+    cell_now(numbers)->commits += (uint32_t)count;
+    phases_add_commits(&numbers->phases, count);
+}
+
 static void end_call(struct numbers *numbers, const struct trace_event *event)
 {
+    /* only a successful answer names its peer */
+    bool is_success = event->kind != TRACE_STOPPED_WAITING && event->self != 0;
+    bool is_commit = numbers->phases.counts_answers && is_success;
+    numbers->is_failing = numbers->phases.counts_answers && !is_success;
+    if (is_commit) count_successes(numbers, 1);
+
     for (uint32_t i = numbers->open_calls; i-- > 0;) {
         const struct open_call *call = &numbers->open_call[i];
         if (call->operation != event->extra) continue;
         uint64_t wait_ns = event->time_ns - MIN_OF(call->time_ns, event->time_ns);
         add_latency(numbers, &numbers->call, wait_ns);
         if (numbers->has_load_calls) phases_add_call(&numbers->phases, wait_ns);
+        if (is_commit) phases_add_latency(&numbers->phases, call->time_ns, event->time_ns);
         remove_call(numbers, i);
         return;
     }
@@ -265,15 +288,27 @@ void numbers_add_load(struct numbers *numbers, const struct cluster_state *state
 {
     const struct load_report *load = &state->page.load;
     uint64_t count = MIN_OF(load->samples - numbers->load_samples, LOAD_SAMPLES);
+    bool is_first = numbers->load_samples == 0; /* earlier successes may be old */
     numbers->load_samples = load->samples;
     if (count == 0 && load->oldest_call_ns == 0) return;
     /* a cluster without a leader has no events, but its clients keep waiting */
     advance_time(numbers, state->time_ns);
     measure_lag(numbers, state);
+    choose_source(numbers, state);
+
+    uint64_t successes =
+        state->page.operations - MIN_OF(numbers->load_successes, state->page.operations);
+    bool has_commits = numbers->phases.counts_answers && successes > 0 && !is_first;
+    numbers->load_successes = state->page.operations;
+    if (has_commits) count_successes(numbers, successes);
+
     for (uint64_t i = load->samples - count; i != load->samples; i++) {
         uint64_t wait_ns = load->latency_us[i % LOAD_SAMPLES] * NS_PER_US;
         add_latency(numbers, &numbers->call, wait_ns);
         phases_add_call(&numbers->phases, wait_ns);
+        if (has_commits)
+            phases_add_latency(&numbers->phases, state->time_ns - MIN_OF(wait_ns, state->time_ns),
+                               state->time_ns);
     }
     if (load->oldest_call_ns == 0) return;
     uint64_t wait_ns = state->time_ns - MIN_OF(load->oldest_call_ns, state->time_ns);
@@ -371,7 +406,10 @@ void numbers_event(struct numbers *numbers, const struct trace_event *event,
     case TRACE_APPEND_REJECTED_SHORT: /* the peer may catch up before the next commit */
         measure_lag(numbers, after);
         break;
-    case TRACE_CALLED: add_call(numbers, event); break;
+    case TRACE_CALLED:
+        choose_source(numbers, after);
+        add_call(numbers, event);
+        break;
     case TRACE_ANSWERED:
     case TRACE_CONFLICTING: add_answer(numbers, event); break;
     case TRACE_STOPPED_WAITING: add_unanswered(numbers, event); break;

@@ -66,6 +66,10 @@ struct numbers {
      * counted as answers. */
     uint64_t calls, answers, errors;
     uint64_t load_samples; /* number of samples that a live load had published at the last read */
+    /* With phases.counts_answers: the successful answers, those that a live load had published at
+     * the last read, and whether the last call has failed. */
+    uint64_t successes, load_successes;
+    bool is_failing;
     bool has_load, has_load_calls; /* a load has started; its calls are among the events */
     uint32_t open_calls;           /* the newest calls without an answer, oldest first */
     struct open_call {

@@ -46,6 +46,9 @@ struct link_set {
 struct phases {
     uint64_t newest; /* the number of the current phase, from 0 */
     bool is_measuring;
+    /* If the peers' logs are unknown, each successful answer to a client stands for a commit. */
+    bool counts_answers;
+    bool lacks_roles;         /* `new_leaders` is unknown */
     uint64_t committed_ns;    /* the time of the last commit, or the last idle moment */
     struct link_set changing; /* the links with a new rule; the event of their command follows */
     struct link_set changed;  /* the links that the previous command on links has changed */

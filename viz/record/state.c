@@ -188,9 +188,14 @@ bool state_is_outdated(const struct cluster_state *state, uint32_t id)
     return state_has_quorum(state, id, newer);
 }
 
+bool state_has_newer_claim(const struct cluster_state *state, uint32_t id, uint32_t other)
+{
+    return status_page_has_newer_claim(&state->peer[id].page, &state->peer[other].page,
+                                       state->sends_packets);
+}
+
 void state_derive(struct cluster_state *state)
 {
-    uint64_t leader_term = 0;
     state->term = 0;
     state->leader = 0;
     state->commit_index = state->log_end = 0;
@@ -206,10 +211,8 @@ void state_derive(struct cluster_state *state)
 
         state->term = MAX_OF(state->term, peer->page.term);
         bool leads = peer->page.role == LEADER && !state_is_outdated(state, i);
-        if (leads && (state->leader == 0 || peer->page.term > leader_term)) {
+        if (leads && (state->leader == 0 || state_has_newer_claim(state, i, state->leader)))
             state->leader = i;
-            leader_term = peer->page.term;
-        }
     }
 }
 

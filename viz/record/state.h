@@ -68,10 +68,23 @@ struct cluster_state {
 
 /* Update leader, term, commit_index, log_end and led_terms from the peers' pages. */
 void state_derive(struct cluster_state *state);
+/* Return true if leader `id` has a higher term than `other`, or as a server a later claim. */
+bool state_has_newer_claim(const struct cluster_state *state, uint32_t id, uint32_t other);
 /* Return false if the peer is a user's node that has not reported `member`. */
 bool state_peer_knows(const struct model_peer *peer, enum state_member member);
 /* Return true if `member` is known for at least one peer. */
 bool state_knows(const struct cluster_state *state, enum state_member member);
+/* Return true if the peers' events show their commits. */
+static inline bool state_shows_commits(const struct cluster_state *state)
+{
+    return state_knows(state, STATE_COMMIT) && state_knows(state, STATE_LOG);
+}
+/* Return true if it is known when a majority follows a leader. */
+static inline bool state_shows_leader_gaps(const struct cluster_state *state)
+{
+    return state_knows(state, STATE_ROLE) &&
+           (state->sends_packets || state_knows(state, STATE_LEADER));
+}
 /* Return what a user's nodes have reported. */
 struct coverage state_coverage(const struct cluster_state *state);
 /* Return `value` as text, or "?" if the peer has not reported `member`. */

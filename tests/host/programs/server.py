@@ -27,7 +27,7 @@ def start(me, peers):
 def call(*words):
     with socket.create_connection(STORE) as connection:
         connection.sendall(" ".join(words).encode() + b"\n")
-        return connection.makefile().readline().strip() or None
+        return next(connection.makefile()).strip() or None  # raises if the store has ended
 
 
 def connect(address, timeout_s=None):

@@ -1,11 +1,47 @@
 """A command for --server. Its argument selects a mistake that authors of such scripts make."""
+import os
 import sys
+import time
 
 import ringside
 
 store = {}
+INSTALL = ("test -e installed || { sleep 1; echo yes > new; mv new installed; sync .; }; "
+           "test -s installed && exec sleep 1000")
+
+
+def throw(error):
+    raise error
+
+
+def crashing(ending):
+    """The server ends after a write of `crash`. The script writes to stderr before and after it."""
+    def write(key, value):
+        store[key] = value
+        open(key, "w").close()
+
+    print("a line of the script", file=sys.stderr)
+    wait = "until test -e crash; do sleep 0.1; done; "
+    return {"start": lambda me, peers: wait + ending, "write": write,
+            "status": lambda: os.system("echo a line of its helper >&2") and None}
+
+
+LAST_WORDS = "ulimit -c 0; echo last words; sleep 0.5; "
+CRASHES = {"segfaults": LAST_WORDS + "kill -SEGV $$", "exits-silently": "exit 3",
+           "aborts-in-shell": LAST_WORDS + "sh -c 'kill -ABRT $$'; exit $?"}
 CORRECT = {"start": lambda me, peers: ["sleep", 1000], "read": store.get, "write": store.__setitem__}
 MISTAKES = {
+    "none": {},
+    "role-only": {"status": lambda: {"role": "leader"}},
+    "start-hangs": {"start": lambda me, peers: time.sleep(1000), "start_timeout_s": 0.3},
+    "setup-raises": {"setup": lambda: 1 / 0, "start_timeout_s": 0.5},
+    "always-refuses": {"write": lambda *_: throw(ringside.Refused("no")), "start_timeout_s": 0.5},
+    "refuses-at-first": {"start": lambda me, peers: INSTALL, "write": lambda key, value:
+                         store.update({key: value}) if os.path.exists("installed")
+                         else throw(ringside.Refused("booting"))},
+    "long-timeout": {"election_timeout_ms": 60000},
+    "raises": {"status": sys.exit, "write": lambda key, value:
+               throw(KeyError("no room for " + value)) if key == "bad" else store.update({key: value})},
     "no-command": {"start": lambda me, peers: []},
     "absent-raises": {"read": store.__getitem__, "start_timeout_s": 0.5},
     "absent-is-empty": {"read": lambda key: store.get(key, ""), "start_timeout_s": 0.5},
@@ -14,4 +50,5 @@ MISTAKES = {
               "status": lambda: {"role": b"leader"}},
 }
 
-ringside.serve(**{**CORRECT, **MISTAKES[sys.argv[1]]})
+name = sys.argv[1]
+ringside.serve(**{**CORRECT, **(crashing(CRASHES[name]) if name in CRASHES else MISTAKES[name])})

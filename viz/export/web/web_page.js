@@ -412,10 +412,11 @@ const WINDOW = {
 
 /* Return the commits per second just before each frame, or [] without a steady load. The highest
  * commit index so far counts, because peers forget theirs when they restart. Only runs with long
- * logs have `commits` in their states. */
+ * logs have `commits` in their states. If the logs are unknown, successful `answers` count. */
 function commitRates() {
   let highest = 0, from = 0;
-  const commits = frames.map(({state}) => highest = Math.max(highest, state.commits ?? 0));
+  const commits =
+      frames.map(({state}) => highest = Math.max(highest, state.answers ?? state.commits ?? 0));
   const times = frames.filter((_, i) => commits[i] > commits[i - 1]).map(frame => frame.time);
   if (new Set(times.map(time => Math.floor(10 * time))).size < STEADY_TENTHS) return [];
   const span =
@@ -436,10 +437,11 @@ function addGraph() {
         top = Math.ceil(peak / unit) * unit;
   const line =
       rates.slice(first).map((rate, i) => `${timeShare(first + i)} ${1 - rate / top}`).join("L");
+  const title = `${frames.at(-1).state.answers === undefined ? "commits" : "answers"} per second`;
   byId("graph").hidden = false;
+  byId("graph").setAttribute("aria-label", `Graph of ${title}`);
   byId("graph").append(
-      make(
-          "p", {}, make("span", {}, `commits per second, 0 to ${top}`), make("span", {id: "rate"})),
+      make("p", {}, make("span", {}, `${title}, 0 to ${top}`), make("span", {id: "rate"})),
       make("div", {id: "labels"}, ...phaseLabels()),
       make(
           "svg", {viewBox: "0 0 1 1", preserveAspectRatio: "none"},

@@ -182,7 +182,9 @@ static json_t *peer_json(const struct model *model, const struct view *view, uin
     json_object_set_new(json, "role",
                         json_string(role_name((uint32_t)MIN_OF(peer->page.role, ROLE_COUNT))));
     json_object_set_new(json, "condition", json_string(condition_name(cluster, id)));
-    if (!state_peer_knows(peer, STATE_TERM)) json_object_set_new(json, "term", json_string("?"));
+    bool is_silent_server = model->cluster.sends_packets && !peer->published;
+    if (!state_peer_knows(peer, STATE_TERM) || is_silent_server)
+        json_object_set_new(json, "term", json_string("?"));
     if (json_array_size(faulty) > 0) json_object_set(json, "faulty", faulty);
     json_decref(faulty);
     if (peer->process.alive && state_peer_fault(peer) != NULL)
@@ -327,7 +329,9 @@ json_t *web_state_json(const struct model *model, const struct view *view)
         json_object_set_new(state, "label", json_string(strip_label(view)));
     if (strip_is_active(view) && view->strip.lesson.hides_logs)
         json_object_set_new(state, "hidesLogs", json_true());
-    if (!strip_is_active(view) && !film_has_few_entries(model->recording))
+    if (model->numbers.phases.counts_answers && model->numbers.has_load_calls)
+        json_object_set_new(state, "answers", json_integer((json_int_t)model->numbers.successes));
+    else if (!strip_is_active(view) && !film_has_few_entries(model->recording))
         json_object_set_new(state, "commits", json_integer((json_int_t)cluster->commit_index));
     if (strip_watched_peer(view) != 0)
         json_object_set_new(state, "repair", repair_json(cluster, strip_watched_peer(view), first));

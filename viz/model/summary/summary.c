@@ -80,7 +80,8 @@ static bool has_role(const struct cluster_state *state, uint32_t id, enum role r
 
 bool summary_is_stale_leader(const struct cluster_state *state, uint32_t id)
 {
-    bool has_newer_term = state->peer[id].page.term < state->term;
+    bool has_newer_term = state->peer[id].page.term < state->term ||
+                          (state->leader != 0 && state_has_newer_claim(state, state->leader, id));
     return has_role(state, id, LEADER) &&
            (state_is_outdated(state, id) ||
             (has_newer_term && (id != state->leader || !can_reach_majority(state, id))));
@@ -96,7 +97,7 @@ peer_set summary_leaders(const struct cluster_state *state)
 
 peer_set summary_rival_leaders(const struct cluster_state *state)
 {
-    peer_set leaders = summary_leaders(state);
+    peer_set leaders = state_knows(state, STATE_TERM) ? summary_leaders(state) : 0;
     for (uint32_t id = 1; id <= state->slots; id++) {
         peer_set rivals = 0;
         for (uint32_t other = id; other <= state->slots && peer_in(leaders, id); other++)
@@ -246,7 +247,9 @@ static void describe_leader(struct summary *summary, const struct cluster_state 
         out_add(&out, " %s lead term %" PRIu64 ".", peer_count(rivals) == 2 ? "both" : "all",
                 state->peer[__builtin_ctzll(rivals)].page.term);
     } else if (state->leader != 0) {
-        out_add(&out, "Peer %u leads term %" PRIu64, state->leader, leader->page.term);
+        out_add(&out, "Peer %u leads", state->leader);
+        if (state_peer_knows(leader, STATE_TERM))
+            out_add(&out, " term %" PRIu64, leader->page.term);
         if (leader->process.paused) out_add(&out, ", but is paused");
         else if (!can_reach_majority(state, state->leader))
             out_add(&out, ", but %s", cut_texts[cut_of(state, state->leader)][0]);
@@ -526,7 +529,8 @@ void summary_write(const struct cluster_state *state, const struct stall_report 
     stale &= ~summary_rival_leaders(state);
     uint32_t first = stale != 0 ? (uint32_t)__builtin_ctzll(stale) : 0;
     uint64_t term = state->peer[first].page.term;
-    if (summary->count > 1) /* after several sentences, only a short one fits in 80 columns */
+    /* after several sentences, only a short one fits in 80 columns */
+    if (summary->count > 1 || !state_knows(state, STATE_TERM))
         snprintf(still_leads, sizeof(still_leads), "thinks it leads");
     else snprintf(still_leads, sizeof(still_leads), "thinks it leads term %" PRIu64, term);
     describe(summary, stale, still_leads, "think they lead");

@@ -43,7 +43,8 @@ static void paint_slider(const struct area *area, int y, enum slider slider,
     paint_bar(area, y, slider, at);
     slider_target(slider, view, target, sizeof(target));
     if (!subject_has(model_live_subject(model), OBEYS_SETTINGS) && slider == SLIDER_SKEW)
-        put_text(area, y, TARGET, INK_QUIET, "not with --node");
+        put_text(area, y, TARGET, INK_QUIET, "not with --%s",
+                 model->cluster.sends_packets ? "server" : "node");
     /* the slider shows only the selected peers */
     else if (slider_describe_others(slider, model, view,
                                     &(struct out){ others, sizeof(others), 0 }))

@@ -65,7 +65,7 @@ static uint64_t current_value(const struct model *model, enum series series)
 {
     const struct numbers *numbers = &model->numbers;
     /* these two numbers must equal those in the header and next to the logs */
-    if (series == COMMITS && !model_is_stopped(model))
+    if (series == COMMITS && !model_is_stopped(model) && !numbers->phases.counts_answers)
         return (uint64_t)(model->commits_per_s + 0.5);
     if (series == LAG) return numbers_lag(&model->cluster);
     uint64_t now = value_of(numbers_last_cell(numbers), series);
@@ -99,6 +99,7 @@ static uint64_t round_top(uint64_t peak)
 
 static const char *title_of(const struct numbers *numbers, enum series series)
 {
+    if (series == COMMITS && numbers->phases.counts_answers) return "answers";
     return series == LATENCY && !numbers_know_clients(numbers) ? "slowest commit"
                                                                : series_rows[series].title;
 }
@@ -236,12 +237,12 @@ static void paint_phases(const struct area *area, const struct graph *graph)
 /* ---- all graphs ---- */
 
 /* Return false if a series depends on members that a user's nodes do not report. */
-static bool is_known(enum series series, const struct cluster_state *cluster)
+static bool is_known(enum series series, const struct model *model)
 {
-    if (series == LEADERLESS)
-        return state_knows(cluster, STATE_ROLE) && state_knows(cluster, STATE_LEADER);
-    if (series != COMMITS && series != LAG) return true;
-    return state_knows(cluster, STATE_COMMIT) && state_knows(cluster, STATE_LOG);
+    if (series == LEADERLESS) return state_shows_leader_gaps(&model->cluster);
+    if (series == COMMITS && model->numbers.phases.counts_answers)
+        return numbers_know_clients(&model->numbers);
+    return (series != COMMITS && series != LAG) || state_shows_commits(&model->cluster);
 }
 
 int paint_graphs(const struct area *area, const struct model *model, const struct view *view)
@@ -262,7 +263,7 @@ int paint_graphs(const struct area *area, const struct model *model, const struc
     for (int i = 0; i < count; i++) {
         struct area part = area_part(area, i * rows, 0, rows - gap, area->columns);
         graph.series = (enum series)i;
-        if (is_known(graph.series, &model->cluster)) paint_graph(&part, &graph, model, view);
+        if (is_known(graph.series, model)) paint_graph(&part, &graph, model, view);
         else put_text(&part, 0, 0, INK_QUIET, "%s: unknown", series_rows[i].title);
     }
     struct area axis = area_part(area, y + 1, LEFT, 2, graph.columns);

@@ -92,7 +92,7 @@ static void paint_totals(struct rows *rows, const struct model *model, const str
     const struct leader_gaps *gaps = &numbers->leader_gaps;
     double total_ns = (double)MAX_OF(numbers->last_ns - numbers->first_ns, 1);
     bool has_roles = state_knows(&model->cluster, STATE_ROLE);
-    bool knows_gaps = has_roles && state_knows(&model->cluster, STATE_LEADER);
+    bool knows_gaps = state_shows_leader_gaps(&model->cluster);
     uint32_t gap_us = knows_gaps ? (uint32_t)MIN_OF(gaps->longest_ns / NS_PER_US, UINT32_MAX) : 0;
     struct model_link all = sum_of_links(&model->cluster);
     char text[32];

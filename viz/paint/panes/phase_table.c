@@ -6,7 +6,7 @@
 
 enum { NAME_X = 10, NAME_MIN = 22, VALUE_MIN = 6, GAP = 2 };
 
-const struct phase_heading phase_headings[PHASE_COLUMNS] = {
+static const struct phase_heading headings[PHASE_COLUMNS] = {
     [PHASE_RATE] = { "commits/s", "the average for the whole phase" },
     [PHASE_GAP] = { "no commit for", "the longest time without a commit" },
     [PHASE_MEDIAN] = { "commit p50", "the median time from append to commit" },
@@ -16,6 +16,18 @@ const struct phase_heading phase_headings[PHASE_COLUMNS] = {
     [PHASE_LAG] = { "entries behind", "the most committed entries that a running peer lacked" },
     [PHASE_GAVE_UP] = { "gave up", "the number of calls that got no definite answer in time" },
 };
+static const struct phase_heading answer_headings[PHASE_COLUMNS] = {
+    [PHASE_RATE] = { "answers/s", "the successful operations, on average for the whole phase" },
+    [PHASE_GAP] = { "no answer for", "the longest time in which no operation succeeded" },
+    [PHASE_MEDIAN] = { "answer p50", "the median time from call to successful answer" },
+};
+
+const struct phase_heading *phase_table_heading(const struct phases *phases,
+                                                enum phase_column column)
+{
+    bool differs = phases->counts_answers && answer_headings[column].title != NULL;
+    return differs ? &answer_headings[column] : &headings[column];
+}
 
 /* ---- cells ---- */
 
@@ -65,7 +77,9 @@ struct phase_cell phase_table_cell(const struct phases *phases, const struct pha
     struct phase_cell cell = { "-", false };
     bool is_time = column >= PHASE_GAP && column <= PHASE_CALL;
     bool shows_zero = !is_time && column != PHASE_GAVE_UP; /* a live load does not report these */
-    if (value == 0 && !shows_zero) return cell;
+    bool is_unknown = (column == PHASE_LAG && phases->counts_answers) ||
+                      (column == PHASE_LEADERS && phases->lacks_roles);
+    if (is_unknown || (value == 0 && !shows_zero)) return cell;
 
     if (!is_time) text_count(value, cell.text);
     else out_rough_time(&(struct out){ cell.text, sizeof(cell.text), 0 }, value);
@@ -75,7 +89,7 @@ struct phase_cell phase_table_cell(const struct phases *phases, const struct pha
 
 int phase_table_width(enum phase_column column)
 {
-    return GAP + MAX_OF((int)strlen(phase_headings[column].title), VALUE_MIN);
+    return GAP + MAX_OF((int)strlen(headings[column].title), VALUE_MIN);
 }
 
 int phase_table_rows(const struct phases *phases, const struct phase *rows[PHASES_MAX])
@@ -126,7 +140,7 @@ int paint_phase_table(const struct area *area, const struct phases *phases, bool
     for (enum phase_column column = 0; column < PHASE_COLUMNS; column++) {
         int width = phase_table_width(column);
         if (x + width > area->columns) break;
-        put_text(area, 0, x, INK_STRONG, "%*s", width, phase_headings[column].title);
+        put_text(area, 0, x, INK_STRONG, "%*s", width, phase_table_heading(phases, column)->title);
         for (int i = 0; i < count; i++) {
             struct phase_cell cell = phase_table_cell(phases, rows[i], column);
             put_text(area, 1 + i, x, cell.is_worse ? INK_WARN : INK_PLAIN, "%*s", width, cell.text);

@@ -19,9 +19,11 @@ enum phase_column {
     PHASE_GAVE_UP,
     PHASE_COLUMNS
 };
-extern const struct phase_heading {
+struct phase_heading {
     const char *title, *meaning;
-} phase_headings[PHASE_COLUMNS];
+};
+const struct phase_heading *phase_table_heading(const struct phases *phases,
+                                                enum phase_column column);
 
 struct phase_cell {
     char text[32];
