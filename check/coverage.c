@@ -26,7 +26,8 @@ static const struct rule {
     { FAILURE_COMMIT_QUORUM, .needs = STATE_BIT(ROLE) | STATE_BIT(COMMIT) | STATE_BIT(LOG) },
     { FAILURE_STORE_FIRST, "restarts", .needs = STATE_BIT(VOTED_FOR) | STATE_BIT(LOG) },
     { FAILURE_STORE_FIRST, "messages", .is_impossible = true },
-    { FAILURE_MATCH_INDEX, .needs = STATE_BIT(ROLE) | STATE_FOLLOWER_INDEXES },
+    { FAILURE_MATCH_INDEX, .needs = STATE_BIT(ROLE) | STATE_BIT(MATCH_INDEX) },
+    { FAILURE_MATCH_INDEX, "next index", .needs = STATE_BIT(ROLE) | STATE_FOLLOWER_INDEXES },
     { FAILURE_MATCH_INDEX, "copies", .is_impossible = true },
     { FAILURE_SNAPSHOT_MATCHING, "contents", .is_impossible = true },
     { FAILURE_LEADER_STABILITY, .is_impossible = true },
@@ -160,8 +161,11 @@ const char *coverage_describe(struct coverage coverage, char text[COVERAGE_TEXT]
         out_add(&out, "; ");
     }
     if (name_rules(&out, coverage, NOT_DECLARED)) out_add(&out, ": not declared by the nodes; ");
-    if (name_rules(&out, coverage, LACKS_INDEXES))
-        out_add(&out, ": needs `match_index` and `next_index`; ");
+    if (name_rules(&out, coverage, LACKS_INDEXES)) {
+        out_add(&out, ": no ");
+        coverage_name_members(&out, coverage_missing(coverage, STATE_FOLLOWER_INDEXES));
+        out_add(&out, " in the reports; ");
+    }
     name_rules(&out, coverage, IMPOSSIBLE);
     out_add(&out, ": not possible for nodes (docs/verdicts.md)");
     return text;

@@ -93,6 +93,10 @@ void safety_name_declaration(const struct safety *safety, struct violation *viol
         else if (!(safety->reported & STATE_BIT(TIMEOUT_NOW)))
             add_remark(violation, "if a leader has told it to take over, report `timeout_now`");
         break;
+    case VIOLATION_NEXT_NOT_ABOVE_MATCH:
+        add_remark(violation,
+                   "if leaders may send entries that are known to match, omit `next_index`");
+        break;
     case VIOLATION_USES_DELETED_CONFIGURATION:
     case VIOLATION_NON_VOTER_CAMPAIGNS:
         add_remark(violation, "this rule applies because the node declares `thesis_membership`");

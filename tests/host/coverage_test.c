@@ -36,7 +36,9 @@ static const struct row {
     { "match-index needs the indexes, but the verdict does not", "match_index next_index", "leader",
       EXIT_OK,
       "safe: \"yes\"\n  unchecked: \"state-machine-safety (each entry once): not declared by the "
-      "nodes; match-index: needs `match_index` and `next_index`;" },
+      "nodes; match-index, match-index (next index): no `match_index` and `next_index` in" },
+    { "a match index is checked without a next index", "next_index", "leader", EXIT_OK,
+      "nodes; match-index (next index): no `next_index` in" },
     { "followers need not name the leader", "leader", "leader", EXIT_OK, "safe: \"yes\"" },
     { "commit replaces applied", "applied", "logs equal", EXIT_OK,
       "unchecked: \"state-machine-safety: the nodes must report `applied`;" },

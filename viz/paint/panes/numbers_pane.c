@@ -154,8 +154,9 @@ static void paint_followers(const struct area *area, const struct cluster_state 
     int y = 0;
     for (uint32_t id = 1; id <= cluster->slots && cluster->leader != 0; id++) {
         uint64_t match = page->followers[id].match_index, next = page->followers[id].next_index;
-        /* a user's node need not report next_index */
-        if (id == cluster->leader || next == 0 ||
+        char text[32];
+        bool is_unknown = next == 0 && match == 0;
+        if (id == cluster->leader || is_unknown ||
             !peer_in(state_members(cluster, cluster->leader), id))
             continue;
         if (y == 0) put_text(area, y++, 3, INK_STRONG, "peer  matchIndex  nextIndex  unacked");
@@ -164,7 +165,8 @@ static void paint_followers(const struct area *area, const struct cluster_state 
         else if (match == 0 && page->last_index > 0) /* next_index is still only a guess */
             put_text(area, y++, 11, INK_QUIET, "%8s", "unknown");
         else
-            put_text(area, y++, 11, INK_PLAIN, "%8llu %10llu %8llu", U(match), U(next),
+            put_text(area, y++, 11, INK_PLAIN, "%8llu %10s %8llu", U(match),
+                     state_number(&cluster->peer[cluster->leader], STATE_NEXT_INDEX, next, text),
                      U(page->last_index - MIN_OF(match, page->last_index)));
     }
 }

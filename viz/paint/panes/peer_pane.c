@@ -295,9 +295,8 @@ static void paint_followers(struct rows *rows, const struct model *model, uint32
 
     for (uint32_t i = 1; i <= model->cluster.slots; i++) {
         const struct follower_progress *follower = &page->followers[i];
-        /* a user's node need not report next_index */
-        if (i == id || follower->next_index == 0 || !peer_in(state_members(&model->cluster, id), i))
-            continue;
+        bool is_unknown = follower->next_index == 0 && follower->match_index == 0;
+        if (i == id || is_unknown || !peer_in(state_members(&model->cluster, id), i)) continue;
 
         if (shown++ == 0) {
             rows->y += gap;
@@ -305,10 +304,14 @@ static void paint_followers(struct rows *rows, const struct model *model, uint32
             row_add(rows, INK_TITLE, "peer  nextIndex  matchIndex    unacked");
         }
 
+        char next[32];
         uint64_t match = follower->match_index;
         row_begin(rows, "");
         row_add(rows, INK_PLAIN, "%4u", i);
-        row_add(rows, INK_STRONG, " %10llu %11llu", U(follower->next_index), U(match));
+        row_add(
+            rows, INK_STRONG, " %10s %11llu",
+            state_number(&model->cluster.peer[id], STATE_NEXT_INDEX, follower->next_index, next),
+            U(match));
         row_add(rows, INK_QUIET, " %10llu", U(page->last_index - MIN_OF(match, page->last_index)));
     }
 }
