@@ -189,6 +189,8 @@ func (n *node) accepts(m pb.Message) bool {
 	switch m.Type {
 	case pb.MsgTimeoutNow:
 		return n.mayCampaign()
+	case pb.MsgAppResp:
+		return !n.isLateRejection(m)
 	case pb.MsgReadIndex:
 		return !n.isLeaving()
 	case pb.MsgSnap: // the library uses its configuration at once, so no older change may follow

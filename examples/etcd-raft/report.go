@@ -1,8 +1,11 @@
 package main
 
 import (
+	"strings"
+
 	"go.etcd.io/etcd/raft"
 	pb "go.etcd.io/etcd/raft/raftpb"
+	"go.etcd.io/etcd/raft/tracker"
 )
 
 var roles = map[raft.StateType]string{raft.StateFollower: "follower", raft.StateLeader: "leader",
@@ -27,9 +30,35 @@ type view struct {
 	permission
 	members   pb.ConfState
 	membersAt position
+	followers []follower
 }
 
-func (n *node) view() view { return view{n.BasicStatus(), n.permission, n.members, n.membersAt} }
+// follower has a leader's indexes for another node.
+type follower struct{ id, match, next uint64 }
+
+func (n *node) view() view {
+	v := view{n.BasicStatus(), n.permission, n.members, n.membersAt, nil}
+	if v.RaftState == raft.StateLeader {
+		n.WithProgress(func(id uint64, _ raft.ProgressType, p tracker.Progress) {
+			if id != v.ID {
+				v.followers = append(v.followers, follower{id, p.Match, p.Next})
+			}
+		})
+	}
+	return v
+}
+
+// reportIndexes reports one index of each follower, unless they are all the same as before.
+func (n *node) reportIndexes(name string, now, before []follower, index func(follower) uint64) {
+	isSame := len(now) == len(before)
+	for i := 0; isSame && i < len(now); i++ {
+		isSame = now[i].id == before[i].id && index(now[i]) == index(before[i])
+	}
+	if !isSame {
+		pairs := mapped(now, func(f follower) string { return `"n` + number(f.id) + `":` + number(index(f)) })
+		n.report(name, "{"+strings.Join(pairs, ",")+"}")
+	}
+}
 
 // reportView reports the members that have changed.
 func (n *node) reportView(now view) {
@@ -50,6 +79,12 @@ func (n *node) reportView(now view) {
 	if isFirst || now.Commit != before.Commit {
 		n.report("commit", number(now.Commit))
 	}
+
+	if now.Term != before.Term {
+		before.followers = nil
+	}
+	n.reportIndexes("match_index", now.followers, before.followers, func(f follower) uint64 { return f.match })
+	n.reportIndexes("next_index", now.followers, before.followers, func(f follower) uint64 { return f.next })
 
 	if members := now.members; isFirst || now.membersAt != before.membersAt {
 		n.report("configuration", now.membersAt.pair())

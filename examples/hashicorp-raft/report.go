@@ -31,9 +31,21 @@ func (a *adapter) State() ringside.Body {
 		members[server.Suffrage] = append(members[server.Suffrage], server.ID)
 	}
 
-	return ringside.Body{"term": term, "voted_for": votedFor, "role": role, "commit": a.commit, "applied": a.peek("lastApplied"),
+	state := ringside.Body{"term": term, "voted_for": votedFor, "role": role, "commit": a.commit, "applied": a.peek("lastApplied"),
 		"voters": members[raft.Voter], "learners": members[raft.Nonvoter],
 		"configuration": a.node.Log.Position(a.peek("configurations.latestIndex"))}
+	if role == "leader" {
+		// There is no next_index, because the library lowers it after any refusal, even below the match index.
+		match := ringside.Body{}
+		indexes := ringside.Peek[map[id]uint64](a.raft, "leaderState.commitment.matchIndexes")
+		for _, voter := range members[raft.Voter] {
+			if index, isTracked := indexes[voter]; isTracked && string(voter) != a.node.Name {
+				match[string(voter)] = index
+			}
+		}
+		state["match_index"] = match
+	}
+	return state
 }
 
 func (a *adapter) peek(field string) uint64 { return ringside.Peek[uint64](a.raft, field) }

@@ -49,6 +49,10 @@ def name_of(number):
     return number and f"n{number}"
 
 
+def by_name(indexes):
+    return {name_of(node.id): index for node, index in indexes.items()}
+
+
 def describe(command):
     """Return a command in Ringside's words, such as "put x 1". Its first byte is its type."""
     return " ".join(map(str, pickle.loads(command[1:])[1])) if command[1:] else ""
@@ -111,6 +115,9 @@ class Adapter(Transport):
                  "commit": store.raftCommitIndex, "applied": store.raftLastApplied,
                  "snapshot": [base_index, base_term],
                  "first": base_index + 1, "last": base_index + len(log)}
+        if store._isLeader():
+            state.update(match_index=by_name(store._SyncObj__raftMatchIndex),
+                         next_index=by_name(store._SyncObj__raftNextIndex))
 
         is_extended = log[:len(self.reported_log)] == self.reported_log
         new = log[len(self.reported_log):] if is_extended else log

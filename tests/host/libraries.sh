@@ -45,6 +45,7 @@ etcd_raft() {
     exposes unapplied-change 3 leader-completeness
     exposes repeated-read 3 '<<WRONG_ANSWER>>'
     exposes pending-snapshot 3 'error getting unapplied entries'
+    exposes late-rejection 3 match-index/next-not-above-match
 }
 
 hashicorp_raft() {
@@ -70,6 +71,11 @@ pysyncobj() {
     finds '<<COMMITS_OLD_TERM>>' $dir/node.py $dir/new-leader.plan
     finds 'read old' "$dir/node.py --no-reports" $dir/lost-write.plan
     finds '<<WRONG_ANSWER>>' "$dir/node.py --no-reports" $dir/snapshot.plan
+
+    others='--ignore commit-quorum --ignore commit-durability --ignore state-machine-safety'
+    finds_only() { expect 3 "$1" sim --seeds 1..100 --no-shrink $others --ignore "$2" --node $dir/node.py $dir/indexes.plan; }
+    finds_only match-index/match-decreased: match-index/next-not-above-match
+    finds_only match-index/next-not-above-match: match-index/match-decreased
 }
 
 etcd_server() {
