@@ -11,7 +11,7 @@ cd "$work"
 run() { command=$1; shift; ./ringside "$command" --course lab "$@" >out 2>&1; }
 passes() { run "$@" || fail "$* fails"; }
 fails() { ! run "$@" || fail "$* passes"; }
-is_fully_checked() { never_says 'must report\|warning\|not checked'; }
+is_fully_checked() { never_says 'must report\|in the reports\|warning\|not checked'; }
 
 # Make a new lab, and change its raft.go with the arguments of sed.
 variant() {
@@ -34,6 +34,30 @@ correct() {
 
     variant 's/go rf.watchTimer()/go func() { checkLanguage(); rf.watchTimer() }()/'
     passes sim --seeds 1
+}
+
+follower_indexes() {
+    # maps with other names, and a field that follows the entries that were sent
+    variant -e 's/nextIndex, matchIndex  *\[\]int/ahead, behind map[int]int; sent [9]int/' \
+        -e 's/rf.nextIndex, rf.matchIndex = .*/rf.ahead, rf.behind = map[int]int{}, map[int]int{}/' \
+        -e 's/stored := append.*/var stored []int; for i := range rf.peers { stored = append(stored, rf.behind[i]) }/' \
+        -e 's/^\t\tif prev := rf.nextIndex/rf.sent[i] = rf.last(); &/' -e 's/nextIndex/ahead/g; s/matchIndex/behind/g'
+    passes sim --seeds 1
+    is_fully_checked
+
+    # late replies are a warning
+    plan=$root/examples/etcd-raft/late-rejection.plan
+    variant 's/if reply.Index > rf.matchIndex\[i\] {/{/'
+    passes sim "$plan"
+    says 'warning: match-index: .* decreases'
+
+    # a match index that counts from -1 is not mistaken for anything
+    variant -e 's/rf.matchIndex\[i\] = reply.Index/& - 1/; s/\(>=* rf.matchIndex\[i\]\)/\1+1/' \
+        -e 's/rf.matchIndex\[rf.me\] = rf.last()/& - 1/; s/index := stored\[.*/& + 1/' \
+        -e 's/rf.nextIndex\[i\], rf.heard\[i\] = /rf.matchIndex[i] = -1; &/'
+    passes sim "$plan"
+    says 'no `match_index` and `next_index` in the reports'
+    never_says warning
 }
 
 layouts() {
@@ -218,5 +242,5 @@ races() {
     done
 }
 
-[ $# -gt 0 ] || set -- correct layouts oddities parts habits dialects errors bugs styles saves late_saves races
+[ $# -gt 0 ] || set -- correct follower_indexes layouts oddities parts habits dialects errors bugs styles saves late_saves races
 run_tests needs_go "$@"

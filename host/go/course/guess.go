@@ -76,6 +76,7 @@ type guesses struct {
 	log                readers[raftLog]
 	roles              []roleGuess
 	replyIndexes       indexFields
+	followers          *indexColumns // nil if they are unknown
 
 	onlyLeadersAppend bool // and only in terms in which they have asked for votes
 	showsCommands     bool // the persisted state contains the text of each command
@@ -129,9 +130,9 @@ func (f field) in(value reflect.Value) reflect.Value {
 	return indirect(value)
 }
 
-// element returns a sample of a slice's elements.
+// element returns a sample of the elements of a slice, an array or a map.
 func (f field) element() reflect.Value {
-	if f.sample.Len() > 0 {
+	if f.sample.Kind() != reflect.Map && f.sample.Len() > 0 {
 		return f.sample.Index(0)
 	}
 	return reflect.Zero(f.sample.Type().Elem())
@@ -247,8 +248,8 @@ func (g roleGuess) fits(r raft, isLeader bool) bool {
 // A column is a field of each element of a slice, or the element itself.
 type column struct{ slice, member field }
 
-func columnsOf(sample reflect.Value, isWanted func(reflect.Kind) bool) (columns []column) {
-	for _, slice := range fieldsOf(sample, isSlice) {
+func columnsOf(sample reflect.Value, isContainer, isWanted func(reflect.Kind) bool) (columns []column) {
+	for _, slice := range fieldsOf(sample, isContainer) {
 		for _, member := range fieldsOf(slice.element(), isWanted) {
 			columns = append(columns, column{slice, member})
 		}
@@ -273,8 +274,8 @@ func readEntries(terms reflect.Value, term field, commands reflect.Value, text f
 }
 
 func guessLog(sample reflect.Value) (list readers[raftLog]) {
-	for _, commands := range columnsOf(sample, func(k reflect.Kind) bool { return k == reflect.Interface }) {
-		for _, terms := range columnsOf(sample, isInteger) {
+	for _, commands := range columnsOf(sample, isSlice, func(k reflect.Kind) bool { return k == reflect.Interface }) {
+		for _, terms := range columnsOf(sample, isSlice, isInteger) {
 			areParallel := commands.member.name == "" && terms.member.name == ""
 			if terms.slice.name != commands.slice.name && !areParallel {
 				continue

@@ -60,6 +60,7 @@ type node struct {
 	peer     *peer
 	disk     *disk
 	reporter reporter
+	indexes  followerReporter
 	nextLook time.Duration
 	outbox   []output
 	saves    []record            // since the outbox was last sent
@@ -264,6 +265,9 @@ func (n *node) settle() {
 
 	if isKnown {
 		n.publish(next)
+	}
+	if next.role == "leader" && next.term == n.reporter.term {
+		n.indexes.report(n.Conn, n.peer, next.term)
 	}
 	for _, a := range n.acks {
 		n.checkAck(a)

@@ -56,6 +56,7 @@ func rehearse(lab Lab) guesses {
 	if r.play() {
 		r.dropCopiedCommits()
 		r.keepFirstCommits()
+		r.findFollowerIndexes()
 	}
 	return r.guesses
 }

@@ -1,0 +1,132 @@
+package course
+
+// This file finds, checks and reports a leader's matchIndex and nextIndex.
+
+import (
+	"reflect"
+	"time"
+
+	"ringside"
+	"ringside/sched"
+)
+
+// indexes are a leader's view of one follower.
+type indexes struct{ match, next int }
+
+// indexColumns are the fields that hold them.
+type indexColumns struct{ match, next column }
+
+func isTable(kind reflect.Kind) bool {
+	return kind == reflect.Slice || kind == reflect.Array || kind == reflect.Map
+}
+
+// at returns a peer's value, or -1 if there is none.
+func (c column) at(r raft, peer int) int {
+	switch table := c.slice.of(r); {
+	case table.Kind() == reflect.Map && isInteger(table.Type().Key().Kind()):
+		return integer(c.member.in(table.MapIndex(reflect.ValueOf(peer).Convert(table.Type().Key()))), -1)
+	case table.Kind() != reflect.Map && table.IsValid() && peer < table.Len():
+		return integer(c.member.in(table.Index(peer)), -1)
+	}
+	return -1
+}
+
+// choose returns the only column, or else the only one whose name contains the word.
+func choose(columns []column, word string) (chosen column, isClear bool) {
+	if usual := newHint(word); len(columns) > 1 {
+		columns = filter(columns, func(c column) bool { return usual.matches(c.slice.name + c.member.name) })
+	}
+	if len(columns) != 1 {
+		return chosen, false
+	}
+	return columns[0], true
+}
+
+// findFollowerIndexes isolates one follower. When the leader then applies an entry, it has just learned that the other
+// follower has this entry.
+func (r *rehearsal) findFollowerIndexes() {
+	if !r.lab.part.hasLog() || !r.hasLeader() {
+		return
+	}
+
+	leader, old := r.peers[r.leader], r.lastStarted
+	connected := (leader.me + 1) % len(r.peers)
+	r.isolated = (leader.me + 2) % len(r.peers)
+
+	matches := columnsOf(reflect.ValueOf(leader.raft), isTable, isInteger)
+	nexts := matches
+	for count := 1; count <= 2; count++ { // a counter would not follow both steps
+		c := r.propose(count)
+		isApplied := func() bool { return r.started[c].index > old && leader.applied >= r.started[c].index }
+		if !r.runFor(time.Second, isApplied) || r.leader != leader.me {
+			return
+		}
+
+		last := r.lastStarted
+		matches = filter(matches, func(c column) bool {
+			return c.at(leader.raft, connected) == last && c.at(leader.raft, r.isolated) <= old
+		})
+		nexts = filter(nexts, func(c column) bool { return c.at(leader.raft, connected) == last+1 })
+	}
+
+	match, hasMatch := choose(matches, "match")
+	if next, hasNext := choose(nexts, "next"); hasMatch && hasNext {
+		r.guesses.followers = &indexColumns{match, next}
+	}
+}
+
+// followerReporter remembers what a leader has reported in one term.
+type followerReporter struct {
+	term  int
+	known []indexes // by peer
+}
+
+// report turns a violation of the rule match-index into a warning, and leaves that follower's matchIndex out. Figure 2
+// itself leads to both kinds if replies are late, and the other rules find any harm.
+func (f *followerReporter) report(conn *ringside.Conn, p *peer, term int) {
+	guess, hasChanged := p.guesses.followers, false
+	if guess == nil || p.isQuerying || p.leader != (fact{term, p.me}) { // its first append shows that it is ready
+		return
+	}
+	if f.term != term {
+		*f = followerReporter{term, make([]indexes, len(conn.Nodes))}
+	}
+
+	for peer, old := range f.known {
+		now := indexes{larger(0, guess.match.at(p.raft, peer)), larger(0, guess.next.at(p.raft, peer))}
+		if peer == p.me {
+			continue
+		}
+		if flaw := now.flawAfter(old); flaw != "" {
+			sched.Warn("match-index: " + flaw + ". This alone does no harm; check how the leader handles late replies")
+			now.match = -1
+		}
+		f.known[peer], hasChanged = now, hasChanged || now != old
+	}
+	if hasChanged {
+		f.write(conn, p.me)
+	}
+}
+
+func (now indexes) flawAfter(old indexes) string {
+	switch {
+	case now.match < old.match:
+		return "a leader's matchIndex for a follower decreases"
+	case now.match > 0 && now.next <= now.match:
+		return "a leader's nextIndex for a follower is not above its matchIndex"
+	}
+	return ""
+}
+
+func (f *followerReporter) write(conn *ringside.Conn, me int) {
+	match, next := body{}, body{}
+	for peer, known := range f.known {
+		if peer != me && known.match >= 0 {
+			match[nodeName(peer)] = known.match
+		}
+		if peer != me {
+			next[nodeName(peer)] = known.next
+		}
+	}
+	conn.Write("ringside", body{"type": "state", "match_index": match, "next_index": next})
+}
