@@ -15,6 +15,7 @@ import (
 	"runtime"
 	"sync"
 	"syscall"
+	"time"
 	_ "unsafe" // for go:linkname
 
 	"go.etcd.io/etcd/raft"
@@ -43,6 +44,11 @@ var libraryRandom *struct {
 	sync.Mutex
 	*rand.Rand
 }
+
+// quietLogger does not even format the library's frequent remarks.
+type quietLogger struct{ raft.Logger }
+
+func (quietLogger) Infof(string, ...any) {}
 
 type node struct {
 	*raft.RawNode
@@ -128,7 +134,7 @@ func (n *node) start(m message) {
 		ID: n.id, Storage: n.disk, HeartbeatTick: heartbeatTicks, ElectionTick: electionTicks,
 		PreVote: true, CheckQuorum: true, MaxInflightMsgs: 16,
 		MaxSizePerMsg: draw(1, 200, 64<<10), MaxCommittedSizePerReady: draw(1, 200, 64<<10),
-		Logger: &raft.DefaultLogger{Logger: log.New(io.Discard, "", 0)},
+		Logger: quietLogger{&raft.DefaultLogger{Logger: log.New(io.Discard, "", 0)}},
 	}
 	if *useLease {
 		config.ReadOnlyOption = raft.ReadOnlyLeaseBased
@@ -267,6 +273,8 @@ func main() {
 		check(expose(*bugs))
 	}
 	runtime.GOMAXPROCS(1) // Ringside runs one simulation on each CPU
+	// The runtime's monitor thread would wake up at least every 10 ms, and interrupt the only goroutine.
+	syscall.AllThreadsSyscall(syscall.SYS_PRCTL, syscall.PR_SET_TIMERSLACK, uintptr(time.Second), 0)
 
 	var n node
 	lines := bufio.NewScanner(directFile(syscall.Stdin))
