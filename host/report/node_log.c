@@ -12,7 +12,7 @@ void node_log_open(struct node_log *log, struct log_hashes *shared)
         .first = 1, .run_capacity = 16, .hashed_from = TIME_NEVER, .shared = shared
     };
     log->runs = xcalloc(log->run_capacity, sizeof(*log->runs));
-    log->sums = xcalloc(NODE_LOG_HASHES, sizeof(*log->sums));
+    log->sums = xmalloc(NODE_LOG_HASHES * sizeof(*log->sums)); /* has_sum() guards them */
 }
 
 void node_log_close(struct node_log *log)
