@@ -134,13 +134,6 @@ static void do_open(void)
     model_write(false);
 }
 
-static void do_dup(void)
-{
-    struct handle *other = &handles[below(HANDLES)];
-    if (other == handle || other->file == 0) return;
-    *other = (struct handle){ dup2(handle->fd, other->fd), handle->file, NULL };
-}
-
 static void do_toggle_append(void)
 {
     fcntl(handle->fd, F_SETFL, fcntl(handle->fd, F_GETFL) ^ O_APPEND);
@@ -155,6 +148,17 @@ static void do_write(void)
 static void do_pwrite(void)
 {
     wrote(pwrite(handle->fd, data, length, offset));
+}
+
+/* Let a descriptor refer to another file between two writes. */
+static void do_dup(void)
+{
+    const struct handle *other = &handles[below(HANDLES)];
+    if (other == handle || other->file == 0) return;
+
+    do_write();
+    *handle = (struct handle){ dup2(other->fd, handle->fd), other->file, NULL };
+    do_pwrite();
 }
 
 static void do_write_vector(void)
