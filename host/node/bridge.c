@@ -479,6 +479,10 @@ static uint64_t end_turn(struct bridge *bridge)
     if (real_now_ns() < report_ns) wake_ns = MIN_OF(wake_ns, report_ns);
     else if (!reporter_has_log(&bridge->session.mirror.reporter))
         mirror_start(&bridge->session.mirror);
+
+    /* a plan must not begin before a server's first status, or its start event */
+    if (bridge->config->is_server && !bridge->session.mirror.reporter.has_started) return wake_ns;
+
     uint64_t publish_ns = publish(bridge);
     if (bridge->throttled_until_ns > bridge->turn_ns)
         wake_ns = MIN_OF(wake_ns, bridge->throttled_until_ns);

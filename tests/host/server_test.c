@@ -61,6 +61,9 @@ static void servers_reach_each_other_and_nothing_else(void **state)
     assert_true(gives("udp", "20000"));
     assert_true(gives("broadcast", "20000"));
     assert_true(gives("outside", "ENETUNREACH"));
+    struct output status = RUN("status", ringside.name);
+    assert_contains(status.out, "supervisor pid");
+    assert_null(strstr(status.out, "voters")); /* they are unknown */
 
     control_do(&ringside.control, "pause 1");
     assert_true(gives("connect", "connected"));
@@ -255,6 +258,17 @@ static void unknown_term_is_not_shown_as_0(void **state)
     }
 }
 
+static void server_without_status_is_shown_as_started(void **state)
+{
+    UNUSED(state);
+    skip_without_namespaces();
+    char path[256];
+    snprintf(path, sizeof(path), "%s", sandbox_path("a.rec"));
+    const char *server = SLOPPY " none", *plan = sandbox_file("plan", "cluster 3\nget k\n");
+    assert_int_equal(RUN("run", "--server", server, "--record", path, plan).code, EXIT_OK);
+    assert_contains(RUN("play", path, "--dump", "--at", "end").out, "The leader is unknown.");
+}
+
 /* On a busy machine, the script can take longer to load than a node may. */
 static void script_may_restart_slowly(void **state)
 {
@@ -280,6 +294,7 @@ static const struct refusal {
     { "only `rate 0` and `rate 1` affect", SERVER, "cluster 1\nrate 2\n" },
     { "would execute a repeated write twice", SERVER, "cluster 1\ndup 10% on clients\n" },
     { "do not work with --server", SERVER, "cluster 1 pre-vote on\nget k\n" },
+    { "`voters 1`: serve() has no", SLOPPY " none", "cluster 2 voters 1\nget k\n" },
     { "start() must return the command", SLOPPY " start-hangs", "cluster 1\nget k\n" },
     { "setup() raises ZeroDivisionError", SLOPPY " setup-raises", "cluster 1\nget k\n" },
     { "a request raises Refused: no", SLOPPY " always-refuses", "cluster 1\nget k\n" },
@@ -358,6 +373,7 @@ int main(void)
         IN_SANDBOX(start_waits_until_a_request_is_served),
         IN_SANDBOX(numbers_come_from_the_clients),
         IN_SANDBOX(unknown_term_is_not_shown_as_0),
+        IN_SANDBOX(server_without_status_is_shown_as_started),
         IN_SANDBOX(up_fails_if_the_network_ends),
         IN_SANDBOX(forbidden_namespaces_are_explained),
         IN_SANDBOX(sigkill_leaves_nothing_behind),

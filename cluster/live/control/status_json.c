@@ -521,7 +521,8 @@ void status_print(json_t *status, FILE *file)
         print_numbers(peer, file);
     }
 
-    print_configurations(json_object_get(status, "peers"), &configuration, file);
+    if (!subject_has(coverage.subject, SENDS_PACKETS) || coverage_has(coverage, STATE_BIT(VOTERS)))
+        print_configurations(json_object_get(status, "peers"), &configuration, file);
     print_settings(json_object_get(status, "settings"), file);
     print_problems(json_object_get(status, "peers"), file);
     print_diagnosis(json_object_get(status, "diagnosis"), file);
