@@ -13,6 +13,7 @@
     X(VOTE_GRANTED, "vote")                                                                        \
     X(BECAME_LEADER, "election")                                                                   \
     X(STEPPED_DOWN, "step-down")                                                                   \
+    X(APPENDED, "append")                                                                          \
     X(COMMITTED, "commit")                                                                         \
     X(TRUNCATED, "truncation")                                                                     \
     X(CONFIGURED, "configuration")                                                                 \

@@ -316,7 +316,8 @@ enum read_proof { READ_BY_QUORUM = 0, READ_BY_LEASE = 1, READ_BY_LEADER = 2 }; /
  *   SLOW_DISK      disks: the peers that the command affects. Older recordings have one event for
  *                  each peer, which is in `other`
  *   DIED           signal_number: 0 if the peer exited, and b is its exit code. by_command: 1 if a
- *                  command killed it with this signal
+ *                  command killed it with this signal. was_writing: 1 if a simulated node had
+ *                  begun a write, and not synced it
  *   ILLEGAL_STATE  see violation_to_illegal_state() in base/events/violation.h
  *   UNSAFE         marks the time of a violation, whose facts are stored outside the trace
  *   CALLED, ANSWERED  the supervisor writes them for its own operations. `other` is the peer that
@@ -402,6 +403,7 @@ struct trace_event {
         uint64_t voter_last_term;   /* for VOTE_REJECTED_LOG events */
         uint64_t own_term;          /* for APPEND_REJECTED_PREV events */
         uint64_t snapshot_hash;     /* for SNAPSHOT_TAKEN and SNAPSHOT_INSTALLED events */
+        uint64_t was_writing;       /* for DIED events */
         uint64_t delay_max_ns;      /* for RULE events */
     };
     union {

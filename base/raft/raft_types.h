@@ -84,6 +84,11 @@ struct entry { /* a log entry, which does not own its payload */
     uint32_t bytes;
     const uint8_t *data;
 };
+/* An entry's term and index identify it: if two logs contain an entry with the same term and index,
+ * the logs are equal up to that entry [R §5.3]. */
+struct entry_id {
+    uint64_t term, index;
+};
 struct term_run { /* consecutive log entries with the same term */
     uint64_t first_index, term;
 };

@@ -4,6 +4,7 @@
 
 #include "base/events/message_event.h"
 #include "base/events/node_problem.h"
+#include "fault/random/situation_watch.h"
 #include "shm/trace_merge.h"
 
 #include <stdlib.h>
@@ -21,6 +22,7 @@ struct trace_monitor {
     struct trace_columns columns;
     uint64_t counts[TRACE_KIND_COUNT];
     bool logs_messages;
+    struct situation_watch situations;
     struct evidence *evidence;
     struct trace_reader messages[PEER_MAX + 1]; /* for the evidence */
 };
@@ -59,6 +61,11 @@ void trace_monitor_close(struct trace_monitor *monitor)
 uint64_t trace_monitor_count(const struct trace_monitor *monitor, enum trace_kind kind)
 {
     return monitor->counts[kind];
+}
+
+situation_set trace_monitor_reached(const struct trace_monitor *monitor)
+{
+    return monitor->situations.reached;
 }
 
 const struct safety *trace_monitor_safety(const struct trace_monitor *monitor)
@@ -126,6 +133,8 @@ static void handle_event(struct trace_monitor *monitor, const struct trace_event
     if (monitor->config.on_event != NULL) monitor->config.on_event(monitor->config.context, event);
     if (!subject_has(monitor->cluster->config.subject.kind, REPORTS_EACH_CHANGE))
         return; /* a polled status proves nothing */
+
+    situation_watch_see(&monitor->situations, event);
     if (!safety_check_event(monitor->safety, event, &violation)) return;
     monitor->cluster->page.violations++;
     if (monitor->config.on_violation != NULL)

@@ -12,6 +12,7 @@
 #include "check/stall/evidence.h"
 #include "cluster/event_log.h"
 #include "cluster/live/cluster.h"
+#include "fault/random/situation.h"
 #include <stdio.h>
 
 struct trace_monitor;
@@ -35,6 +36,7 @@ void trace_monitor_poll(struct trace_monitor *monitor);
 void trace_monitor_close(struct trace_monitor *monitor);
 /* Return how many events of this kind have been seen, each with its trace_weight(). */
 uint64_t trace_monitor_count(const struct trace_monitor *monitor, enum trace_kind kind);
+situation_set trace_monitor_reached(const struct trace_monitor *monitor);
 /* Return the checker, which the monitor owns. */
 const struct safety *trace_monitor_safety(const struct trace_monitor *monitor);
 /* Add the newest messages to the evidence, which the monitor owns, and return it. Messages are read

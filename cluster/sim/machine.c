@@ -119,6 +119,9 @@ void machine_kill(struct machine *machine)
 {
     bool writing = machine->write_done_ns != TIME_NEVER;
     bool by_command = !machine->has_crashed;
+    bool has_unsynced_write =
+        subject_has(machine->world->subject, RUNS_PROGRAM) &&
+        session_is_writing(virtual_nodes_session(machine->world->nodes, machine->id));
     interrupt_write(machine);
     peer_close(&machine->peer);
     /* roll back unfinished snapshots, which may depend on the interrupted write */
@@ -139,7 +142,8 @@ void machine_kill(struct machine *machine)
     struct trace_event died = { .kind = TRACE_DIED,
                                 .other = (uint8_t)machine->id,
                                 .signal_number = SIGKILL,
-                                .by_command = by_command };
+                                .by_command = by_command,
+                                .was_writing = has_unsynced_write };
     if (machine->has_found_damage) died = death_by_damage(machine);
     machine->has_found_damage = false;
     world_publish_event(machine->world, &died);

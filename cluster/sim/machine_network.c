@@ -30,12 +30,12 @@ static void trace_message(struct world *world, const struct frame *frame,
 {
     struct trace_event event;
     bool is_evidence = world->evidence != NULL && message.event == TRACE_SENT;
-    if (world->observer.each_message == NULL && !is_evidence) return;
     if (message.from < 1 || message.from > world->slots) return;
     if (message.to < 1 || message.to > world->slots) return;
     message.time_ns = world->now_ns;
     message_event_set_frame(&message, frame);
     if (is_evidence) exchanges_add(world->evidence->exchanges, &message);
+    if (message.event == TRACE_RECEIVED) situation_watch_see_arrival(&world->situations, &message);
     if (world->observer.each_message == NULL) return;
 
     message_event_encode(&message, &event);

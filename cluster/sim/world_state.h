@@ -10,6 +10,7 @@
 #include "cluster/sim/counts.h"
 #include "cluster/sim/network.h"
 #include "fault/event_watch.h"
+#include "fault/random/situation_watch.h"
 #include "host/node/virtual_nodes.h"
 #include "node/bugs/bug.h"
 
@@ -56,6 +57,7 @@ struct world {
     struct machine *machines; /* by id */
     uint64_t counts[COUNT_ALL];
     struct event_watch watch;
+    struct situation_watch situations;
     struct world_clients clients;
     struct world_observer observer;
 };
@@ -65,6 +67,7 @@ static inline void world_publish_event(struct world *world, struct trace_event *
     event->time_ns = world->now_ns;
     if (world->watch.is_waiting) event_watch_see(&world->watch, event);
     if (world->evidence != NULL) evidence_add(world->evidence, event);
+    situation_watch_see(&world->situations, event);
     count_events(world->counts, event->kind, trace_weight(event));
     if (world->observer.each_event != NULL)
         world->observer.each_event(world->observer.context, event);

@@ -5,6 +5,7 @@
 #include "base/events/message_event.h"
 #include "check/safety/safety.h"
 #include "fault/command_event.h"
+#include "fault/random/situation_watch.h"
 #include "host/node/protocol.h"
 #include "host/report/mirror.h"
 
@@ -27,6 +28,7 @@ struct course_feed {
     struct recorder *recorder; /* or NULL */
     struct ignore_list ignored;
     struct safety *safety;
+    struct situation_watch situations;
     struct log_hashes *hashes;
     struct followed_peer peer[PEER_MAX + 1];
     struct link_table links, old_links;
@@ -114,6 +116,7 @@ static void set_broken(struct course_feed *feed, const struct violation *violati
 static void check(struct course_feed *feed, const struct trace_event *event)
 {
     struct violation violation;
+    situation_watch_see(&feed->situations, event);
     if (safety_check_event(feed->safety, event, &violation)) set_broken(feed, &violation);
 }
 
@@ -389,6 +392,10 @@ const struct course_findings *course_feed_finish(struct course_feed *feed)
     if (feed->length > 0) take_line(feed);
     end_look(feed);
     feed->findings.coverage.problems = safety_node_problems(feed->safety);
+
+    struct node_traits traits = { .members = (uint32_t)feed->findings.coverage.reported };
+    if (feed->findings.peers > 0)
+        feed->findings.reach = (struct reach){ feed->situations.reached, situations_of(&traits) };
     return &feed->findings;
 }
 

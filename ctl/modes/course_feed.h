@@ -18,6 +18,7 @@
 #define CTL_MODES_COURSE_FEED_H
 
 #include "ctl/runner/recorder.h"
+#include "fault/random/situation.h"
 #include "host/node/node_trial.h"
 #include "host/process/panic_scanner.h"
 
@@ -36,6 +37,7 @@ struct course_findings {
     uint64_t broken_ns;
     uint32_t peers;           /* 0 if no peer has started */
     struct coverage coverage; /* zeroed in that case */
+    struct reach reach;       /* the same */
     struct panic_scanner scanner;
 };
 struct course_feed;

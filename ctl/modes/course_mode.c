@@ -326,6 +326,7 @@ static struct run_result result_of(const struct test_run *run)
     struct run_result result = { .end = PLAN_DONE,
                                  .hash = run->hash,
                                  .coverage = run->findings.coverage,
+                                 .reach = run->findings.reach,
                                  .ignored = *run->ignored };
     result.counts[COUNT_VIRTUAL_MS] = run->virtual_ms;
     if (run->violation.reason != VIOLATION_NONE) run_result_set_unsafe(&result, &run->violation);

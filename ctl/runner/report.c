@@ -100,6 +100,7 @@ static void print_totals(const struct test_point *point, struct tap *tap)
     print_speed(point, tap);
     run_times_print(&totals->times, tap);
     print_counts(point, tap);
+    reach_tally_print(&totals->reach, tap);
 }
 
 static void print_fields(const struct test_point *point, const char *reason, struct tap *tap)
@@ -232,6 +233,11 @@ void report_end(const char *subcommand, const struct summary *summary, const str
     const struct failure_list *failures = &total->failures;
     bool is_visible = tap->is_brief && failures->distinct_count == 1 && !summary->is_merged;
     if (failures->distinct_count > 0 && !is_visible) print_distinct_failures(failures, tap);
+
+    /* a written plan is not meant to reach everything */
+    bool is_written = summary->plan[0] != '\0' && !summary->is_foreign;
+    if (tap->is_brief && summary->has_seeds && failures->distinct_count == 0)
+        reach_tally_comment(&total->reach, !is_written, tap);
 
     if (error != NULL) {
         tap_bail_out(tap, error);

@@ -115,6 +115,7 @@ void summary_add_job(struct summary *summary, const struct job *job,
     totals->hash += result->hash;
     for (uint32_t i = 0; i < COUNT_PRINTED; i++) totals->counts[i] += result->counts[i];
     coverage_merge(&totals->coverage, result->coverage);
+    reach_tally_add(&totals->reach, result->reach);
     ignore_list_merge(&totals->ignored, &result->ignored);
     run_times_merge(&totals->times, job->times);
     add_warnings(totals, job, outcome);
@@ -145,6 +146,7 @@ void totals_add(struct totals *sum, const struct totals *part)
     sum->hash += part->hash;
     for (uint32_t i = 0; i < COUNT_PRINTED; i++) sum->counts[i] += part->counts[i];
     coverage_merge(&sum->coverage, part->coverage);
+    reach_tally_merge(&sum->reach, &part->reach);
     ignore_list_merge(&sum->ignored, &part->ignored);
     run_times_merge(&sum->times, &part->times);
     warning_list_merge(&sum->warnings, &part->warnings);

@@ -28,7 +28,8 @@ struct totals {
     uint64_t hash;            /* the sum of all runs' hashes; 0 in real time */
     uint64_t counts[COUNT_PRINTED];
     struct coverage coverage; /* what the nodes have reported in any run */
-    double seconds;           /* real time */
+    struct reach_tally reach;
+    double seconds; /* real time */
     struct failure_list failures;
     struct ignore_list ignored;
     struct warning_list warnings;

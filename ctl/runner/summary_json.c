@@ -101,6 +101,7 @@ static void pack_totals(const struct summary *summary, const struct totals *tota
     failure_list_to_json(&totals->failures, object);
     run_times_to_json(&totals->times, object);
     coverage_to_json(totals->coverage, object);
+    reach_tally_to_json(&totals->reach, object);
 }
 
 static json_t *pack_head(const struct summary *summary, uint64_t runs)
@@ -207,6 +208,7 @@ static bool unpack_totals(const struct summary *summary, struct totals *totals, 
     totals->has_untested_shard = strcmp(verdict, test_verdict_name(TEST_UNTESTED)) == 0;
     totals->hash = strtoull(hash, NULL, 16);
     totals->coverage = coverage_from_json(object);
+    totals->reach = reach_tally_from_json(object);
     for (uint32_t i = 0; i < COUNT_PRINTED; i++)
         totals->counts[i] = get_number(counts, count_label(i), 0);
 

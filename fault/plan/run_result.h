@@ -9,6 +9,7 @@
 #include "check/history/linearizable.h"
 #include "check/ignore_list.h"
 #include "fault/plan/run_summary.h"
+#include "fault/random/situation.h"
 
 enum interpreter_end { PLAN_RUNNING, PLAN_DONE, PLAN_UNMET, PLAN_UNSAFE };
 /* Return the exit code of a command whose plan has finished. */
@@ -41,6 +42,7 @@ struct run_result {
     struct coverage coverage;
     struct ignore_list ignored;
     struct comeback comeback;
+    struct reach reach;
 
     /* The first failure of the most serious kind. These members are empty if the run has passed. */
     struct violation violation;

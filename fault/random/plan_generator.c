@@ -74,6 +74,23 @@ void emit_wait(struct plan_generator *plan, uint32_t low_ms, uint32_t high_ms)
     if (!plan->is_timed && ms > 0) emit(plan, "wait %ums", ms);
 }
 
+void emit_busy_wait(struct plan_generator *plan, uint32_t low_ms, uint32_t high_ms)
+{
+    uint32_t ms = random_between(plan, low_ms, high_ms);
+    if (!plan->is_idle) {
+        emit_wait(plan, ms, ms);
+        return;
+    }
+
+    /* usually a few entries, and sometimes more than one message holds */
+    uint32_t writes = random_between(plan, 1, chance(plan, 80) ? 4 : 80);
+    uint32_t period_ms = MAX_OF(ms / writes, 1u), key = generator_new_key(plan);
+    CHECK(!plan->is_timed);
+    emit(plan, "repeat 1\nevery %ums put %u 1 on leader", period_ms, key);
+    emit_wait(plan, ms, ms);
+    emit(plan, "end");
+}
+
 /* ---- moves ---- */
 
 static uint32_t weigh(const struct plan_generator *plan, const struct move *move, uint64_t bits)
@@ -97,6 +114,8 @@ void emit_move(struct plan_generator *plan, const struct move *moves, size_t cou
     }
     if (chosen == NULL) return;
 
+    if (chosen->aim != REACHED_NOTHING)
+        fprintf(plan->file, "# an episode that aims at %s\n", situation_name(chosen->aim));
     if (chosen->lines != NULL) emit(plan, "%s", chosen->lines);
     if (chosen->print != NULL) chosen->print(plan);
 }

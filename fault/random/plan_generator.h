@@ -8,56 +8,12 @@
 #include "base/raft/configuration.h"
 #include "base/raft/subject.h"
 #include "base/rng.h"
+#include "fault/random/plan_traits.h"
+#include "fault/random/situation.h"
 
 #include <stdio.h>
 
-enum plan_trait {
-    /* what the peers tolerate */
-    VIRTUAL_CLOCK = 1 << 0,
-    RESTARTS = 1 << 1,
-    DISORDER = 1 << 2, /* duplicated and reordered messages */
-    CLIENTS = 1 << 3,
-    RETRIES = 1 << 4,
-    REJOINS = 1 << 5,     /* a removed peer may be added again */
-    DISK_ERRORS = 1 << 6, /* a peer recovers from them without a restart */
-    ANY_TIMING = 1 << 7,  /* the plan has not switched on leases */
-
-    /* what they report */
-    ROLES = 1 << 8,
-    VOTES = 1 << 9,
-    LOGS = 1 << 10, /* including the commit index */
-    INSTALLS = 1 << 11,
-
-    /* the commands that they accept */
-    SNAPSHOTS = 1 << 12,
-    SINGLE_CHANGES = 1 << 13,
-    LEARNER_CHANGES = 1 << 14,
-    JOINT_CHANGES = 1 << 15,
-    CHANGES = 1 << 16, /* at least one of the three kinds */
-    TRANSFERS = 1 << 17,
-    SLOW_WRITES = 1 << 18,
-    SLOW_APPLIES = 1 << 19,
-    SLOW_SNAPSHOTS = 1 << 20,
-
-    /* how they work */
-    PRE_VOTE = 1 << 21,
-    CHECK_QUORUM = 1 << 22,
-    THESIS_MEMBERSHIP = 1 << 23,
-    TUNABLE = 1 << 24, /* OBEYS_SETTINGS, for the tables of moves */
-
-    /* the cluster in this plan; until the voters are settled, all peers count */
-    TWO_VOTERS = 1 << 25,
-    THREE_VOTERS = 1 << 26,
-    FIVE_VOTERS = 1 << 27,
-    IGNORES_REMOVED = 1 << 28, /* a removed peer cannot depose every leader [T §4.2.3] */
-    REAL_TIME = 1 << 29,       /* it runs on real processes, where any step can be late */
-
-    /* Ringside sees each turn of the peers. Without this trait, roles only help to aim faults. */
-    TURNS = 1 << 30,
-
-    TIMEOUTS = TUNABLE | ANY_TIMING,
-    ALL_CHANGES = SINGLE_CHANGES | LEARNER_CHANGES | JOINT_CHANGES | CHANGES,
-};
+enum { FIRST_KEY = 100 }; /* the load uses lower ones */
 
 struct link_faults {
     uint32_t loss, dup, reorder, corrupt; /* percent */
@@ -81,6 +37,7 @@ struct plan_generator {
     uint64_t action_swarm, strike_swarm;
     struct link_faults network, client_network; /* an action can override them on some links */
     bool uses_ranks;
+    bool is_idle; /* the safety phase has no load, so moves must make their own writes */
     peer_set removable;
 
     /* the state after the lines so far */
@@ -102,6 +59,7 @@ struct move {
     const char *lines;
     void (*print)(struct plan_generator *plan);
     bool is_in_every_swarm;
+    enum situation aim; /* of an episode; a comment in the plan names it */
 };
 
 static inline bool has(const struct plan_generator *plan, uint32_t traits)
@@ -139,6 +97,8 @@ __attribute__((format(printf, 2, 3))) void emit(struct plan_generator *plan, con
 void emit_peers(struct plan_generator *plan, const char *before, peer_set peers, const char *after);
 /* Let a random time pass before the next line. */
 void emit_wait(struct plan_generator *plan, uint32_t low_ms, uint32_t high_ms);
+/* The same, and make the leader append entries in the meantime, even without a load. */
+void emit_busy_wait(struct plan_generator *plan, uint32_t low_ms, uint32_t high_ms);
 
 /* Print a random one of the moves whose needs are met, if there is any. Two bits of `swarm` for
  * each move make it absent, ordinary or frequent. */
@@ -150,6 +110,12 @@ uint32_t generator_choose_peer(struct plan_generator *plan, peer_set among);
 /* Return at least one peer. Each one is included with about this chance. */
 peer_set generator_choose_peers(struct plan_generator *plan, uint32_t percent);
 void generator_count_voters(struct plan_generator *plan, uint32_t voters);
+
+/* Return a key that neither the load nor an earlier line uses. Some nodes accept only numbers. */
+static inline uint32_t generator_new_key(struct plan_generator *plan)
+{
+    return FIRST_KEY + plan->keys_used++;
+}
 
 /* ---- fault/random/random_action.c: faults at random times ---- */
 void generator_choose_network(struct plan_generator *plan);

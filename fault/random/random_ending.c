@@ -3,15 +3,7 @@
  * Raft with the needed traits makes progress (RP2). At last, all peers must agree. */
 #include "fault/random/plan_generator.h"
 
-enum { FIRST_KEY = 100 };
-
 /* ---- expectations ---- */
-
-/* Return a key that neither the load nor an earlier line uses. Some nodes accept only numbers. */
-static uint32_t new_key(struct plan_generator *plan)
-{
-    return FIRST_KEY + plan->keys_used++;
-}
 
 static void expect_leader(struct plan_generator *plan)
 {
@@ -25,7 +17,7 @@ void generator_expect_progress(struct plan_generator *plan)
     expect_leader(plan);
     if (!has(plan, CLIENTS)) return;
 
-    uint32_t key = new_key(plan);
+    uint32_t key = generator_new_key(plan);
     bool may_fail = !has(plan, RETRIES) || (plan->failed_disks != 0 && !has(plan, DISK_ERRORS));
     /* a client gives up sooner than the course's tester */
     if (plan->is_graded || has(plan, REAL_TIME) || may_fail)
@@ -37,7 +29,7 @@ void generator_expect_progress(struct plan_generator *plan)
 static void expect_logs(struct plan_generator *plan, const char *expectation)
 {
     if (!has(plan, LOGS)) return;
-    emit(plan, "repeat 1\nevery 3s put %u 1\nexpect %s within 20s\nend", new_key(plan),
+    emit(plan, "repeat 1\nevery 3s put %u 1\nexpect %s within 20s\nend", generator_new_key(plan),
          expectation);
 }
 
@@ -76,7 +68,7 @@ static void request_single_changes(struct plan_generator *plan, peer_set voters)
  * request until it has committed an entry, or has left a joint configuration. */
 static void print_settling(struct plan_generator *plan, peer_set voters)
 {
-    uint32_t key = new_key(plan);
+    uint32_t key = generator_new_key(plan);
     print_repair(plan);
     emit(plan, "repeat 1");
     if (has(plan, JOINT_CHANGES)) emit_peers(plan, "every 300ms voters", voters, "");
@@ -217,7 +209,8 @@ static void print_hasty_candidate(struct plan_generator *plan)
 static void print_diverged_logs(struct plan_generator *plan)
 {
     emit(plan, "load off\nisolate leader");
-    emit(plan, "repeat 1\nevery 10ms put %u 1 on leader\nwait {20..60}ms\nend", new_key(plan));
+    emit(plan, "repeat 1\nevery 10ms put %u 1 on leader\nwait {20..60}ms\nend",
+         generator_new_key(plan));
 
     if (has(plan, VOTES) && chance(plan, 40)) {
         emit(plan, "await vote within 1s\npause candidate\nheal");
@@ -253,7 +246,7 @@ static void print_narrow_miss(struct plan_generator *plan)
     expect_logs(plan, "logs equal");
 
     emit(plan, "kill follower");
-    emit(plan, "repeat {1,2}\nevery 1s put %u 1\nwait 100ms\nend", new_key(plan));
+    emit(plan, "repeat {1,2}\nevery 1s put %u 1\nwait 100ms\nend", generator_new_key(plan));
     emit(plan, "snapshot all\nwait 300ms\nrestart all");
     expect_logs(plan, "caught up");
 }

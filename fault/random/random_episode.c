@@ -146,6 +146,7 @@ static void provoke_election(struct plan_generator *plan)
 
 static void await_commit(struct plan_generator *plan)
 {
+    if (plan->is_idle) emit_busy_wait(plan, 1, 1);
     print_await(plan, AWAITED_COMMITTED, 200);
 }
 
@@ -178,14 +179,14 @@ static void print_reunion(struct plan_generator *plan)
 
 static void provoke_truncation(struct plan_generator *plan)
 {
-    emit_wait(plan, 1, 700); /* let the logs diverge */
+    emit_busy_wait(plan, 1, 700); /* let the logs diverge */
     print_reunion(plan);
     print_await(plan, AWAITED_TRUNCATED, 300);
 }
 
 static void provoke_install(struct plan_generator *plan)
 {
-    emit_wait(plan, 1, 700);
+    emit_busy_wait(plan, 1, 700);
     if (has(plan, SNAPSHOTS)) emit(plan, "snapshot all\nwait 30ms");
     if (has(plan, SLOW_SNAPSHOTS) && chance(plan, 70))
         emit(plan, "slow-disk {50..1200}ms for snapshots");
@@ -259,7 +260,7 @@ static void print_replaced_change(struct plan_generator *plan)
 static void print_unanswered_leader(struct plan_generator *plan)
 {
     emit(plan, "cut all > leader");
-    emit_wait(plan, 20, 200);
+    emit_busy_wait(plan, 20, 200);
     emit(plan, "isolate leader");
 
     print_await(plan, chance(plan, 50) ? AWAITED_BECAME_CANDIDATE : AWAITED_BECAME_LEADER, 700);
@@ -298,7 +299,7 @@ static void print_unapplied_changes(struct plan_generator *plan)
 /* Former voters restart and replay their logs slowly, so they pass through old configurations. */
 static void print_slow_replay(struct plan_generator *plan)
 {
-    emit_wait(plan, 300, 800); /* let the logs grow */
+    emit_busy_wait(plan, 300, 800); /* let the logs grow */
     print_several_changes(plan);
 
     emit(plan, "slow-disk {40..150}ms for applies\nslow-disk 0 on leader\nisolate leader");
@@ -306,18 +307,19 @@ static void print_slow_replay(struct plan_generator *plan)
     emit_wait(plan, 600, 1200);
 }
 
-/* The removal of a peer overtakes the message that tells it to take over. */
+/* A peer is removed while the message that tells it to take over is on its way. It may learn of its
+ * removal first. */
 static void print_overtaken_transfer(struct plan_generator *plan)
 {
     uint32_t id = generator_choose_peer(plan, plan->removable);
-    emit(plan, "delay {300..900}ms on leader > %u\ntransfer %u nowait", id, id);
+    emit(plan, "delay {500..900}ms on leader > %u\ntransfer %u nowait", id, id);
     emit_wait(plan, 1, 10);
-    emit(plan, "delay 0ms on all > %u", id);
-    emit_wait(plan, 1, 400);
+    emit(plan, "{delay 0ms on,cut} all > %u", id);
 
-    emit(plan, "remove %u{, force} nowait", id);
+    emit(plan, "repeat 1\nevery {50..200}ms remove %u{, force}", id);
     note_removal(plan, peer_bit(id));
-    emit_wait(plan, 300, 600);
+    emit_wait(plan, 700, 1000);
+    emit(plan, "end");
 }
 
 /* A peer's entries are replaced, perhaps twice, while it is still writing them. */
@@ -325,7 +327,7 @@ static void print_overtaken_writes(struct plan_generator *plan)
 {
     emit(plan, "slow-disk {200..1200}ms for writes on {leader,follower,minority}");
     for (uint32_t count = random_between(plan, 1, 3); count > 0; count--) {
-        emit_wait(plan, 1, 100);
+        emit_busy_wait(plan, 1, 100);
         print_deposition(plan);
         print_await(plan, AWAITED_BECAME_LEADER, 700);
         print_reunion(plan);
@@ -333,21 +335,116 @@ static void print_overtaken_writes(struct plan_generator *plan)
     print_strike(plan, "follower");
 }
 
+/* A follower falls behind while it writes slowly, gets a snapshot, and crashes. It may then have
+ * stored only some of its entries, its term and the snapshot. */
+static void print_slow_install(struct plan_generator *plan)
+{
+    emit(plan, "await append within 200ms\nslow-disk {100..600}ms%s on actor",
+         has(plan, SLOW_WRITES) ? "{, for writes}" : "");
+    emit_busy_wait(plan, 20, 100);
+    emit(plan, "isolate actor");
+    emit_busy_wait(plan, 50, 150);
+
+    emit(plan, "snapshot leader\nwait 30ms\nheal cuts\nawait install within 2s");
+    if (chance(plan, 40)) emit_wait(plan, 1, 300);
+    emit(plan, "{kill,power-cut,power-cut} actor\nslow-disk 0ms\nrestart all");
+    emit_wait(plan, 100, 400);
+}
+
+/* Two leaders in a row append entries that reach nobody. The first is then paused. */
+static void print_two_lone_leaders(struct plan_generator *plan)
+{
+    emit(plan, "isolate leader");
+    emit_busy_wait(plan, 5, 100);
+    if (has(plan, VIRTUAL_CLOCK | ANY_TIMING))
+        emit(plan, "skew +100%% on leader"); /* it should win again */
+
+    emit(plan,
+         "pause leader\nawait vote within 1s\ncut candidate > rest\nawait election within 300ms");
+    emit_busy_wait(plan, 5, 30);
+    plan->at_ms += 300;
+}
+
+static void print_last_truncation(struct plan_generator *plan)
+{
+    emit(plan, "await truncation within 1s\nresume all\nheal cuts");
+    if (has(plan, VIRTUAL_CLOCK | ANY_TIMING)) emit(plan, "skew +0%%");
+    plan->at_ms += 700;
+}
+
+/* The second leader reaches only the first, and a third overwrites them both. */
+static void print_double_replacement(struct plan_generator *plan)
+{
+    if (has(plan, SLOW_WRITES) && chance(plan, 50))
+        emit(plan, "slow-disk {5..40}ms for writes on leader");
+    print_two_lone_leaders(plan);
+
+    emit(plan, "heal cuts\ncut leader > followers\nresume all\nawait truncation within 300ms");
+    emit(plan, "pause actor leader\nawait election within 1s");
+    emit_busy_wait(plan, 5, 30);
+    emit(plan, "heal cuts\nresume all");
+    print_last_truncation(plan);
+}
+
+/* The first leader returns, and brings its entries to a majority. Then the second returns
+ * [R Fig.8]. */
+static void print_figure_8(struct plan_generator *plan)
+{
+    print_two_lone_leaders(plan);
+    emit(plan, "heal cuts\nisolate leader\nresume all\nawait election within 2s");
+    for (uint32_t followers = plan->peers / 2; followers > 0; followers--)
+        emit(plan, "await append within 300ms");
+
+    emit(plan, "heal cuts\ncut leader > rest\nawait commit within 50ms\npause leader");
+    print_last_truncation(plan);
+}
+
+/* The first leader has compacted the start of its entries, and a follower may need these too. */
+static void print_figure_8_with_snapshot(struct plan_generator *plan)
+{
+    if (chance(plan, 50)) emit(plan, "cut leader > follower");
+    emit_busy_wait(plan, 20, 80);
+    emit(plan, "snapshot {leader,all}\nwait 30ms");
+    print_figure_8(plan);
+}
+
 static const struct move episodes[] = {
-    { 20, ROLES, .print = print_chain },
-    { 2, THREE_VOTERS | ROLES | CLIENTS, .print = print_unanswered_leader },
-    { 2, THREE_VOTERS | CHANGES | INSTALLS, .print = print_replaced_change },
-    { 2, THREE_VOTERS | INSTALLS, .print = print_interrupted_install },
-    { 3, THREE_VOTERS | INSTALLS | SLOW_SNAPSHOTS, .print = print_interrupted_install },
-    { 2, THREE_VOTERS | CHANGES | SNAPSHOTS | LOGS, .print = print_snapshot_of_change },
-    { 5, THREE_VOTERS | CHANGES | SLOW_APPLIES, .print = print_unapplied_changes },
-    { 5, THREE_VOTERS | CHANGES | SLOW_APPLIES | RESTARTS, .print = print_slow_replay },
-    { 1, TWO_VOTERS | SINGLE_CHANGES | TRANSFERS | DISORDER, .print = print_overtaken_transfer },
-    { 3, THREE_VOTERS | ROLES | SLOW_WRITES, .print = print_overtaken_writes },
+    { 20, ROLES, .print = print_chain, .aim = REACHED_TWO_LEADERS },
+    { 2, THREE_VOTERS | ROLES | CLIENTS, .print = print_unanswered_leader,
+      .aim = REACHED_INHERITED_ENTRIES },
+    { 2, THREE_VOTERS | CHANGES | INSTALLS, .print = print_replaced_change,
+      .aim = REACHED_INSTALL_OVER_CONFLICT },
+    { 2, THREE_VOTERS | INSTALLS, .print = print_interrupted_install, .aim = REACHED_INSTALL },
+    { 3, THREE_VOTERS | INSTALLS | SLOW_SNAPSHOTS, .print = print_interrupted_install,
+      .aim = REACHED_INSTALL },
+    { 2, THREE_VOTERS | SNAPSHOTS | LOGS | RESTARTS, .print = print_slow_install,
+      .aim = REACHED_CRASH_AFTER_INSTALL },
+    { 2, THREE_VOTERS | CHANGES | SNAPSHOTS | LOGS, .print = print_snapshot_of_change,
+      .aim = REACHED_CHANGE_FROM_SNAPSHOT },
+    { 5, THREE_VOTERS | CHANGES | SLOW_APPLIES, .print = print_unapplied_changes,
+      .aim = REACHED_OUTDATED_CANDIDATE },
+    { 5, THREE_VOTERS | CHANGES | SLOW_APPLIES | RESTARTS, .print = print_slow_replay,
+      .aim = REACHED_REMOVED_CANDIDATE },
+    { 3, THREE_VOTERS | ROLES | SLOW_WRITES, .print = print_overtaken_writes,
+      .aim = REACHED_TRUNCATION },
+    { 3, FIVE_VOTERS | VOTES | LOGS, .print = print_double_replacement,
+      .aim = REACHED_REPLACED_TWICE },
+};
+
+/* A load would spoil these. */
+static const struct move idle_episodes[] = {
+    { 2, THREE_VOTERS | VOTES | LOGS, .print = print_figure_8, .aim = REACHED_FIGURE_8 },
+    { 2, THREE_VOTERS | VOTES | LOGS | SNAPSHOTS, .print = print_figure_8_with_snapshot,
+      .aim = REACHED_FIGURE_8_WITH_SNAPSHOT },
+    { 4, TWO_VOTERS | SINGLE_CHANGES | TRANSFERS | DISORDER, .print = print_overtaken_transfer,
+      .aim = REACHED_OVERTAKEN_TIMEOUT_NOW },
 };
 
 void generator_print_episode(struct plan_generator *plan)
 {
     plan->subject = "leader";
-    emit_move(plan, episodes, COUNT(episodes), ALL_MOVES);
+    if (plan->is_idle && chance(plan, 60))
+        emit_move(plan, idle_episodes, COUNT(idle_episodes), ALL_MOVES);
+    else emit_move(plan, episodes, COUNT(episodes), ALL_MOVES);
+    fputs("# the end of the episode\n", plan->file);
 }

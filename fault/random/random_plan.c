@@ -4,64 +4,15 @@
 
 #include "base/raft/settings.h"
 #include "base/raft/time_scale.h"
-#include "check/coverage.h"
 #include "fault/plan/plan.h"
 #include "fault/random/plan_generator.h"
 
 #include <stdlib.h>
 #include <string.h>
 
-/* ---- traits ---- */
-
 /* Ringside's Raft has every trait, except that its disk has one speed for all work. */
 static const uint32_t OWN_TRAITS =
     ~(uint32_t)(SLOW_WRITES | SLOW_APPLIES | SLOW_SNAPSHOTS | REAL_TIME);
-
-static uint32_t traits_of_node(const struct node_traits *node)
-{
-    enum {
-        ROLE = STATE_BIT(TERM) | STATE_BIT(ROLE),
-        LOG = ROLE | STATE_BIT(COMMIT) | STATE_BIT(LOG),
-        OUTCOME = ROLE | STATE_BIT(COMMIT) | STATE_BIT(VOTERS), /* shows how a change has ended */
-    };
-    static const struct {
-        uint32_t members, traits;
-    } rows[] = {
-        { ROLE, ROLES },
-        { ROLE | STATE_BIT(VOTED_FOR), VOTES },
-        { LOG, LOGS },
-        { LOG | STATE_BIT(SNAPSHOT), INSTALLS },
-        { LOG | STATE_BIT(SNAPSHOTS), INSTALLS },
-        { STATE_BIT(SNAPSHOTS), SNAPSHOTS },
-        { OUTCOME | STATE_BIT(SINGLE_CHANGES), CHANGES | SINGLE_CHANGES },
-        { OUTCOME | STATE_BIT(LEARNER_CHANGES), CHANGES | LEARNER_CHANGES },
-        { OUTCOME | STATE_BIT(JOINT_CHANGES), CHANGES | JOINT_CHANGES },
-        { ROLE | STATE_BIT(TRANSFERS), TRANSFERS },
-        { STATE_BIT(DEFERS_WRITES), SLOW_WRITES },
-        { STATE_BIT(DEFERS_APPLIES), SLOW_APPLIES },
-        { STATE_BIT(DEFERS_SNAPSHOTS), SLOW_SNAPSHOTS },
-        { STATE_BIT(PRE_VOTE), PRE_VOTE | IGNORES_REMOVED },
-        { STATE_BIT(THESIS_MEMBERSHIP), THESIS_MEMBERSHIP },
-    };
-    struct coverage coverage = { .subject = SUBJECT_NODE, .reported = node->members };
-    if (node->is_polled) coverage.reported |= STATE_BIT(TERM); /* its roles need no term */
-
-    uint32_t traits =
-        VIRTUAL_CLOCK | RESTARTS | DISORDER | CLIENTS | RETRIES | REJOINS | ANY_TIMING | TURNS;
-    for (size_t i = 0; i < COUNT(rows); i++)
-        if (coverage_has(coverage, rows[i].members)) traits |= rows[i].traits;
-
-    uint32_t lacks = 0;
-    if (!node->is_virtual) lacks |= VIRTUAL_CLOCK | SLOW_WRITES | SLOW_APPLIES | SLOW_SNAPSHOTS;
-    if (node->is_polled) lacks |= TURNS | VOTES | LOGS | INSTALLS | ALL_CHANGES | TRANSFERS;
-    if (!node->can_retry) lacks |= RETRIES;
-    if (node->is_volatile) lacks |= RESTARTS;
-    if (node->needs_order) lacks |= DISORDER;
-    if (node->removes_for_good) lacks |= REJOINS;
-    if (node->only_elects) lacks |= CLIENTS | LOGS | INSTALLS | SNAPSHOTS | ALL_CHANGES;
-    if (node->peers_min > 1) lacks |= ALL_CHANGES; /* they can leave any number of voters */
-    return traits & ~lacks;
-}
 
 /* ---- settings ---- */
 
@@ -184,7 +135,10 @@ static void print_recovery(struct plan_generator *plan)
 {
     generator_print_repair(plan);
     generator_print_network(plan);
+    if (plan->is_idle)
+        emit(plan, "repeat 1\nevery 100ms put %u 1 on leader", generator_new_key(plan));
     emit(plan, has(plan, LOGS) ? "await commit within 1s" : "wait 300ms");
+    if (plan->is_idle) emit(plan, "end\nwait 50ms");
     plan->at_ms += 200;
 
     if (!has(plan, ANY_TIMING) && chance(plan, 50)) /* the worst clocks that leases allow */
@@ -197,10 +151,11 @@ static void print_mixed_moves(struct plan_generator *plan)
     bool has_requests = has(plan, CHANGES) || has(plan, TRANSFERS);
     bool has_episodes = has(plan, ROLES) && (has_requests || chance(plan, 60));
     uint32_t episodes = has_episodes ? PICK(plan, shares) : 0;
+    if (plan->is_idle) episodes = MAX_OF(episodes, 40u);
     uint32_t requests = has_requests ? random_between(plan, 0, 60) : 0;
     uint32_t gap_ms = choose_pace(plan);
 
-    if (has(plan, CLIENTS)) print_load(plan);
+    if (has(plan, CLIENTS) && !plan->is_idle) print_load(plan);
     if (has(plan, SNAPSHOTS | ROLES) && chance(plan, 20)) print_snapshot_races(plan);
     plan->is_timed = true;
     generator_print_network(plan);
@@ -210,10 +165,12 @@ static void print_mixed_moves(struct plan_generator *plan)
         plan->subject = "leader";
         if (chance(plan, episodes)) {
             end_timed_lines(plan);
-            if (chance(plan, 60)) print_recovery(plan);
+            if (chance(plan, plan->is_idle ? 90 : 60)) print_recovery(plan);
             generator_print_episode(plan);
         } else if (chance(plan, requests)) {
             generator_print_requests(plan);
+        } else if (plan->is_idle && chance(plan, 25)) {
+            emit(plan, "every 1s until %ums put %u 1", plan->at_ms + 1, generator_new_key(plan));
         } else {
             generator_print_action(plan);
         }
@@ -221,6 +178,13 @@ static void print_mixed_moves(struct plan_generator *plan)
 
     end_timed_lines(plan);
     if (has(plan, RESTARTS) && chance(plan, 15)) emit(plan, "{kill,power-cut} all");
+}
+
+/* A load hides some bugs: each new entry commits the old ones, and outdates a candidate's log. */
+static void print_idle_moves(struct plan_generator *plan)
+{
+    plan->is_idle = true;
+    print_mixed_moves(plan);
 }
 
 /* Replace the leader a few times while many clients use one key. This exposes stale reads. */
@@ -291,6 +255,8 @@ static void print_outages(struct plan_generator *plan)
 static const struct move safety_phases[] = {
     { 24, 0, .print = print_mixed_moves },
     { 60, TUNABLE, .print = print_mixed_moves }, /* its heavier load also exposes stale reads */
+    { 6, THREE_VOTERS | LOGS, .print = print_idle_moves },
+    { 8, THREE_VOTERS | LOGS | TUNABLE, .print = print_idle_moves },
     { 3, THREE_VOTERS | CLIENTS, .print = print_depositions },
     { 1, THREE_VOTERS | CLIENTS | ROLES | DISORDER, .print = print_late_confirmations },
     { 2, THREE_VOTERS | INSTALLS | SNAPSHOTS | DISORDER, .print = print_late_snapshots },
@@ -332,7 +298,7 @@ static char *generate(uint64_t seed, enum subject_kind kind, uint32_t traits,
 
 static char *generate_for_nodes(uint64_t seed, const struct node_traits *traits, uint32_t extra)
 {
-    char *text = generate(seed, SUBJECT_NODE, traits_of_node(traits) | extra, traits);
+    char *text = generate(seed, SUBJECT_NODE, plan_traits_of(traits) | extra, traits);
     if (traits->election_ms == 0) return text;
 
     struct plan plan;

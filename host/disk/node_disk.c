@@ -47,7 +47,7 @@ struct node_disk {
     struct rng rng;
     uint64_t failures;
     int error; /* the injected errno value, until an operation succeeds without the fault */
-    bool is_error_traced;
+    bool is_error_traced, is_writing;
     uint64_t now_ns, failed_ns;
     struct slow_sync *slow_syncs; /* the oldest comes first */
     enum disk_gap gap, reported_gap;
@@ -264,6 +264,11 @@ bool node_disk_has_synced(const struct node_disk *disk)
     return disk->has_synced;
 }
 
+bool node_disk_is_writing(const struct node_disk *disk)
+{
+    return disk->is_writing;
+}
+
 uint64_t node_disk_failures(const struct node_disk *disk)
 {
     return disk->failures;
@@ -340,6 +345,7 @@ static void complete_call(struct node_disk *disk, int listener, const struct fil
     if (disk->gap == GAP_NONE && !update_backup(disk, call)) add_gap(disk, GAP_NO_BACKUP);
 
     bool only_syncs = call->kind == FILE_CALL_SYNC || call->kind == FILE_CALL_SYNC_ALL;
+    if (only_syncs || call->kind == FILE_CALL_WRITE) disk->is_writing = !only_syncs;
     if (only_syncs && disk->config.is_temporary) file_calls_skip(listener, call, 0);
     else file_calls_execute(listener, call);
 }

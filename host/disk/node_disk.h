@@ -50,6 +50,8 @@ void node_disk_set_faults(struct node_disk *disk, struct node_disk_faults faults
 uint64_t node_disk_due_ns(const struct node_disk *disk);
 /* Return true if this incarnation has called for a sync since init_ok. */
 bool node_disk_has_synced(const struct node_disk *disk);
+/* Return true if it has written to a file since its last sync ended. */
+bool node_disk_is_writing(const struct node_disk *disk);
 /* Record that a slow disk has had an effect (ND3). */
 void node_disk_note_delay(struct node_disk *disk);
 /* Answer the call that is waiting at `listener`. Return false if the caller must kill the node. */

@@ -160,6 +160,12 @@ void session_advance(struct session *session, uint64_t now_ns, const struct sess
     if (session_write_due_ns(session) <= now_ns) session->stored_ns = TIME_NEVER;
 }
 
+bool session_is_writing(const struct session *session)
+{
+    if (session->disk == NULL) return false;
+    return node_disk_is_writing(session->disk) || session->deferred.queues[WORK_WRITE] != NULL;
+}
+
 uint64_t session_write_due_ns(const struct session *session)
 {
     if (session->stored_ns != TIME_NEVER) return session->stored_ns + write_delay_ns(session);

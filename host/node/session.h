@@ -102,6 +102,8 @@ bool session_is_reusable(const struct session *session);
 void session_advance(struct session *session, uint64_t now_ns, const struct session_faults *faults);
 /* Return true while the node waits for a slow write. */
 bool session_is_blocked(const struct session *session);
+/* Return true if the node has begun or announced a write, and not synced it yet. */
+bool session_is_writing(const struct session *session);
 /* Return when the next slow write ends, or TIME_NEVER. */
 uint64_t session_write_due_ns(const struct session *session);
 /* Return when the next input other than a packet is due, or TIME_NEVER. */

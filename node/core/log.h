@@ -12,11 +12,6 @@
 
 #include "base/raft/raft_types.h"
 
-/* An entry's term and index identify it: if two logs contain an entry with the same term and index,
- * the logs are equal up to that entry [R §5.3]. */
-struct entry_id {
-    uint64_t term, index;
-};
 struct log {
     struct term_run *runs; /* the array of runs, whose memory the host owns */
     uint32_t count, capacity;

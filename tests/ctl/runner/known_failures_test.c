@@ -145,6 +145,27 @@ static void each_failure_is_listed_and_shrunk_once(void **state)
     assert_int_equal(sum, 20);
 }
 
+static void merged_shards_reach_the_same_situations(void **state)
+{
+    UNUSED(state);
+    static const char *const keys[] = { "reached", "never_reached", "not_applicable" };
+    RUN("sim", "--seeds", "1..4", "--json", sandbox_path("whole"));
+    RUN("sim", "--seeds", "1..4", "--shard", "1/2", "--json", sandbox_path("1"));
+    RUN("sim", "--seeds", "1..4", "--shard", "2/2", "--json", sandbox_path("2"));
+
+    struct output merged =
+        RUN("sim", "--merge", sandbox_path("1"), sandbox_path("2"), "--json", sandbox_path("sum"));
+    assert_contains(merged.out, "  reached:\n");
+    assert_contains(merged.out,
+                    "    - \"joint-election\"\n"); /* these seeds run the paper's Raft */
+    for (size_t i = 0; i < COUNT(keys); i++) {
+        json_t *whole = load_member("whole", keys[i]), *sum = load_member("sum", keys[i]);
+        assert_true(json_equal(whole, sum));
+        json_decref(whole);
+        json_decref(sum);
+    }
+}
+
 static void merged_shards_equal_the_whole_range(void **state)
 {
     UNUSED(state);
@@ -207,6 +228,7 @@ int main(void)
         IN_SANDBOX_FAILED(crashes_differ_by_their_words_only),
         IN_SANDBOX_FAILED(unrelated_lines_do_not_change_a_crash),
         IN_SANDBOX_FAILED(each_failure_is_listed_and_shrunk_once),
+        IN_SANDBOX_FAILED(merged_shards_reach_the_same_situations),
         IN_SANDBOX_FAILED(merged_shards_equal_the_whole_range),
         IN_SANDBOX_FAILED(ignored_rule_does_not_hide_its_harm),
         IN_SANDBOX(ranges_count_runs_without_success),

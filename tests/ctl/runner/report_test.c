@@ -45,13 +45,16 @@ static void pass_is_one_line_and_a_tally(void **state)
         const char *text = SHOWN(EXIT_OK, subcommands[i], plan);
         assert_int_equal(count_matches(text, "\n"), 2);
         assert_contains(text, "\033[1;32m1 passed\033[m in ");
-        assert_int_equal(
-            count_matches(SHOWN(EXIT_OK, subcommands[i], plan, "--seeds", "1..2"), "\n"), 2);
+
+        text = SHOWN(EXIT_OK, subcommands[i], plan, "--seeds", "1..2");
+        assert_int_equal(count_matches(text, "\n"), 3);
+        assert_contains(text, " of 31 situations");
 
         text = SHOWN(EXIT_OK, subcommands[i], "-v", plan);
         assert_contains(text, "line 2: wait leader");
         assert_contains(text, "commits: ");
     }
+    assert_contains(SHOWN(EXIT_OK, "sim", "--seeds", "1..2"), " situations; never: ");
 }
 
 static void failure_is_a_block_with_the_next_command(void **state)
