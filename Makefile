@@ -176,7 +176,7 @@ $(OUT)/%.o: %.c Makefile | deps $(OUT)
 $(OUT)/ctl/learn/lessons.o: $(wildcard plans/lessons/*.plan)
 $(OUT)/viz/export/web/web_page.o: $(wildcard viz/export/web/web_page.*) viz/export/web/web_picture.js
 $(OUT)/host/go_build.o $(FUZZ_OUT)/host/go_build.o: $(OUT)/go_sources.bin
-$(OUT)/host/server/server.o: host/server/ringside.py
+$(OUT)/host/server/server.o: host/server/ringside.py host/server/ringside_members.py
 $(OUT)/ctl/grade/grade_suite.o: $(wildcard plans/course/*.plan)
 $(OUT)/ctl/completion.o: $(wildcard ctl/completion/*)
 $(OUT)/node/bugs/bug_story.o: node/bugs/stories.txt $(wildcard node/core/*.c node/bugs/wrong_*.c) \

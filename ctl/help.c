@@ -37,6 +37,8 @@ void help_plans(FILE *file)
     print_left_column(file, "put|get|del|append|cas ...", "expect no answer [for TIME]");
     fprintf(file, "fail if the operation succeeds within TIME (default: until its client gives up "
                   "after 8s)\n");
+    print_left_column(file, "put|get|del|append|cas ...", "expect any result");
+    fprintf(file, "continue when the operation has ended, even if it has failed\n");
     print_left_column(file, "add|promote|demote|remove|voters|transfer ...",
                       "expect refusal [REASON] | failure [REASON] | no answer [for TIME]");
     fprintf(file, "fail unless the change ends in this way\n");

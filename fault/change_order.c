@@ -59,7 +59,8 @@ bool change_order_is_retried(const struct command *command, enum change_outcome 
 {
     bool names_receiver = command->groups > 1;
     if (names_receiver || !may_wait) return false;
-    return outcome == CHANGE_NOT_LEADER || outcome == CHANGE_NO_OWN_COMMIT;
+    return outcome == CHANGE_NOT_LEADER || outcome == CHANGE_NO_OWN_COMMIT ||
+           outcome == CHANGE_DECLINED;
 }
 
 void change_order_describe(struct out *out, enum change_outcome outcome)
@@ -77,7 +78,7 @@ bool change_order_has_stalled(enum change_outcome outcome)
 {
     if (change_is_refused(outcome))
         return outcome == CHANGE_BUSY || outcome == CHANGE_NO_QUORUM ||
-               outcome == CHANGE_NO_OWN_COMMIT;
+               outcome == CHANGE_NO_OWN_COMMIT || outcome == CHANGE_DECLINED;
     return outcome != CHANGE_DONE;
 }
 

@@ -22,8 +22,8 @@ struct change_order {
 err_t change_order_prepare(const struct command *command, const struct cluster_view *view,
                            const struct link_table *links, struct rng *rng,
                            struct change_order *order);
-/* Return true if the outcome only says that the leader has changed, so that the command should be
- * prepared and sent again. `may_wait` is false if it has waited long enough for a leader. */
+/* Return true if the outcome only says that the leader has changed or is not ready, so that the
+ * command should be sent again. `may_wait` is false if it has waited long enough for a leader. */
 bool change_order_is_retried(const struct command *command, enum change_outcome outcome,
                              bool may_wait);
 /* Append "done", or "refused", "failed" or "unknown" with a reason. CHANGE_PENDING is no answer. */

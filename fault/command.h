@@ -120,12 +120,12 @@
     X(APPEND, "append", operation, ONE_PEER, "KEY VALUE [on PEER]", 0, NULL, "append to a value")  \
     X(CAS, "cas", operation, ONE_PEER, "KEY EXPECTED VALUE [on PEER]", 0, NULL,                    \
       "replace a value if it equals EXPECTED")                                                     \
-    X(LOAD, "load", load, NO_PEERS, "[OPS] [RATE/s] [keys N] [clients N] [bytes N] | off", 0,      \
-      NULL,                                                                                        \
+    X(LOAD, "load", load, NO_PEERS, "[OPS] [RATE/s] [keys N|burst N] [clients N] [bytes N] | off", \
+      0, NULL,                                                                                     \
       "start or stop clients, as in load 50/s or load off. The clients send random operations "    \
       "and record a history. OPS is one or more of put+get+del+append+cas (default: put+get, "     \
       "16 clients, 16 keys, 16-byte values). A value such as c3-4; comes from operation 4 of "     \
-      "client 3")                                                                                  \
+      "client 3. A burst ends when one operation has succeeded on each of N keys")                 \
     X(ELECTABLE, "electable", nothing, NO_PEERS, "", 0, NULL,                                      \
       "say which peers could win an election with their logs, and why the others cannot")
 #define VERB_ENUM(name, word, syntax, flags, arguments, key, line, help) VERB_##name,
@@ -159,6 +159,7 @@ enum load_op { OPERATION_LIST(LOAD_ENUM) };
 #define LOAD_KEYS 16u /* default settings of the `load` verb */
 #define LOAD_CLIENTS 16u
 #define LOAD_BYTES 16u
+#define LOAD_KEYS_MAX 1000000u /* the keys of a burst come after these */
 /* maximum number of client processes; each has one session and serves several clients */
 #define LOAD_PROCESSES 4u
 #define LOAD_CLIENTS_MAX 64u
@@ -199,6 +200,8 @@ struct command {
     struct {
         uint32_t ops; /* bit mask of enum load_op, or 0 to turn the load off */
         uint32_t per_second, keys, clients, bytes; /* per_second is 0 if there is no limit */
+        uint32_t
+            burst; /* the number of keys of a burst, or 0 if the load runs until it is stopped */
     } load;
     /* these point into the parsed line, or are NULL if the verb does not take them */
     const char *key, *value, *expected;

@@ -568,11 +568,12 @@ static void print_operation(struct out *out, const struct command *command)
 
 static void parse_load_options(struct line_parser *line, struct command *command)
 {
-    enum { KEYS, CLIENTS, BYTES, OPTIONS };
-    static const char *const words[OPTIONS] = { "keys", "clients", "bytes" };
-    static const uint64_t limits[OPTIONS] = { 1000000, LOAD_CLIENTS_MAX, LOAD_BYTES_MAX };
+    enum { KEYS, CLIENTS, BYTES, BURST, OPTIONS };
+    static const char *const words[OPTIONS] = { "keys", "clients", "bytes", "burst" };
+    static const uint64_t limits[OPTIONS] = { LOAD_KEYS_MAX, LOAD_CLIENTS_MAX, LOAD_BYTES_MAX,
+                                              LOAD_KEYS_MAX };
     uint32_t *const numbers[OPTIONS] = { &command->load.keys, &command->load.clients,
-                                         &command->load.bytes };
+                                         &command->load.bytes, &command->load.burst };
     uint32_t seen = 0;
     while (!line_at_end(line)) {
         struct line_parser before = *line;
@@ -584,6 +585,11 @@ static void parse_load_options(struct line_parser *line, struct command *command
             return;
         }
         seen |= 1u << i;
+        if (((seen >> KEYS) & 1) && ((seen >> BURST) & 1)) {
+            *line = before;
+            line_error(line, "a burst has its own keys; omit 'keys'");
+            return;
+        }
         *numbers[i] = (uint32_t)(i == BYTES ? line_size(line, limits[i])
                                             : line_number(line, "a number", 1, limits[i]));
     }
@@ -627,6 +633,7 @@ static void print_load(struct out *out, const struct command *command)
     if (command->load.ops == 0) return;
     if (command->load.per_second > 0) out_add(out, " %u/s", command->load.per_second);
     if (command->load.keys != LOAD_KEYS) out_add(out, " keys %u", command->load.keys);
+    if (command->load.burst > 0) out_add(out, " burst %u", command->load.burst);
     if (command->load.clients != LOAD_CLIENTS) out_add(out, " clients %u", command->load.clients);
     if (command->load.bytes != LOAD_BYTES) out_add(out, " bytes %u", command->load.bytes);
 }

@@ -7,7 +7,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-enum { FILLER = '~' };
+enum { FILLER = '~', LONG_PADDING = 16 };
 /* Longest value to remember. A cas that expects a longer one might not fit in a log entry. */
 enum { LAST_VALUE_MAX = 512 << 10 };
 
@@ -32,20 +32,24 @@ void load_mix_close(struct load_mix *mix)
     *mix = (struct load_mix){ 0 };
 }
 
-enum operation_kind load_mix_draw(const struct load_mix *mix, struct rng *rng, uint32_t *key)
+uint32_t load_mix_draw_key(const struct load_mix *mix, struct rng *rng)
+{
+    return (uint32_t)rng_range(rng, 1, mix->keys);
+}
+
+enum operation_kind load_mix_draw(const struct load_mix *mix, struct rng *rng, uint32_t key)
 {
     uint32_t sum = 0, operation = 0;
     for (uint32_t i = 0; i < OPERATION_COUNT; i++)
         if ((mix->ops >> i) & 1) sum += weights[i];
     CHECK(sum > 0);
-    *key = (uint32_t)rng_range(rng, 1, mix->keys);
     uint64_t draw = rng_range(rng, 0, sum - 1);
     for (;; operation++) {
         if (!((mix->ops >> operation) & 1)) continue;
         if (draw < weights[operation]) break;
         draw -= weights[operation];
     }
-    if (operation == OPERATION_CAS && mix->last_values[*key] == NULL)
+    if (operation == OPERATION_CAS && mix->last_values[key] == NULL)
         return OPERATION_PUT; /* a cas needs a known value to expect (LI1) */
     return (enum operation_kind)operation;
 }
@@ -54,9 +58,10 @@ char *load_mix_value(const struct load_mix *mix, uint32_t client, uint64_t opera
 {
     char text[48];
     size_t length = (size_t)snprintf(text, sizeof(text), "c%u-%llu;", client, U(operation));
-    if (mix->has_numbers) /* the number must fit in 32 bits */
+    bool is_number = mix->has_numbers && bytes <= LOAD_BYTES;
+    if (is_number) /* the number must fit in 32 bits */
         length = (size_t)snprintf(text, sizeof(text), "%llu", U(operation * 1000 + client % 1000));
-    size_t padded_length = mix->has_numbers ? length : MAX_OF(length, bytes);
+    size_t padded_length = is_number ? length : MAX_OF(length, bytes);
     char *value = xmalloc(padded_length + 1);
     memset(value, FILLER, padded_length);
     memcpy(value, text, length);
@@ -71,7 +76,13 @@ void load_mix_shorten(char *text)
     enum { NOTHING, C, CLIENT, DASH, OPERATION, ALL } matched = NOTHING;
     char *to = text;
     for (const char *from = text; *from != '\0'; from++) {
-        if (matched == ALL && *from == FILLER) continue;
+        if (matched == ALL && *from == FILLER) {
+            size_t padding = strspn(from, (char[]){ FILLER, '\0' });
+            from += padding - 1;
+            if (padding >= LONG_PADDING) to += snprintf(to, padding, "(+%zu)", padding);
+            continue;
+        }
+
         *to++ = *from;
         bool digit = isdigit((unsigned char)*from);
         if (*from == 'c') matched = C;

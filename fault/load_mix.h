@@ -15,20 +15,23 @@
 struct load_mix {
     uint32_t ops; /* bit mask of enum load_op */
     uint32_t keys;
-    bool has_numbers; /* true if values are numbers, since many nodes accept only numbers */
+    bool has_numbers; /* true if keys and short values are numbers, which many nodes need */
     /* for each key, the last value read or written, or NULL if it is unknown or absent */
     char **last_values;
 };
 
 void load_mix_open(struct load_mix *mix, uint32_t ops, uint32_t keys);
 void load_mix_close(struct load_mix *mix);
-/* Choose a random operation and a random key. Keys are numbered from 1. */
-enum operation_kind load_mix_draw(const struct load_mix *mix, struct rng *rng, uint32_t *key);
-/* Return a new value, padded to `bytes` bytes. It contains the client number and the operation
- * number, which make it unique. The caller frees it. */
+/* Choose a random key. Keys are numbered from 1. */
+uint32_t load_mix_draw_key(const struct load_mix *mix, struct rng *rng);
+/* Choose a random operation for a key. */
+enum operation_kind load_mix_draw(const struct load_mix *mix, struct rng *rng, uint32_t key);
+/* Return a new value, padded to `bytes` bytes unless it is a number. The client number and the
+ * operation number make it unique. The caller frees it. */
 char *load_mix_value(const struct load_mix *mix, uint32_t client, uint64_t operation, size_t bytes);
 /* Remove the padding from all values in `text`. Appends can leave several values in one string.
- * This keeps the history small even when values are large, and equal values remain equal. */
+ * This keeps the history small even when values are large, and equal values remain equal. Long
+ * padding leaves its length, so that a truncated value remains different. */
 void load_mix_shorten(char *text);
 /* Return the value that a cas on the key expects. */
 const char *load_mix_expected(const struct load_mix *mix, uint32_t key);

@@ -80,10 +80,23 @@ static state_set needed_declarations(const struct command *command)
     return needs != 0 ? needs : STATE_BIT(SINGLE_CHANGES);
 }
 
+/* Explain the `missing` declarations in the terms of host/server/ringside.py. */
+static const char *serve_reason(state_set missing)
+{
+    if (missing == STATE_BIT(TRANSFERS)) return "serve() has no `transfer`";
+    if (missing == STATE_BIT(SNAPSHOTS)) return "serve() has no `snapshot`";
+    if (missing == STATE_BIT(SINGLE_CHANGES))
+        return "serve() has no `add_member` and `remove_member`";
+    return "serve() can only add or remove one voter at a time";
+}
+
 static err_t check_declarations(const struct command *command, struct coverage coverage)
 {
     char names[64];
     state_set missing = coverage_missing(coverage, needed_declarations(command));
+    if (missing != 0 && subject_has(coverage.subject, SENDS_PACKETS))
+        return err_set(ERR_INPUT, "%s (docs/servers.md)", serve_reason(missing));
+
     coverage_name_members(&(struct out){ names, sizeof(names), 0 }, missing);
     if (missing != 0)
         return err_set(ERR_INPUT, "the nodes do not declare %s in init_ok (docs/node-protocol.md)",
@@ -108,6 +121,10 @@ err_t node_restrictions_check(const struct command *command, struct coverage cov
         return err_set(
             ERR_INPUT,
             "the simulator cannot hold messages: it derives delivery times from the seed");
+
+    if (is_virtual && command->load.burst > 0)
+        return err_set(ERR_INPUT,
+                       "a burst needs real time; in the simulator, use a rate and `wait`");
 
     if (!subject_has(coverage.subject, RUNS_PROGRAM)) return ERR_OK;
 

@@ -25,7 +25,8 @@ struct change_request {
 };
 
 /* OUTCOME(name, word in plans and replies, description)
- * The outcomes from NOT_LEADER on are refusals, which change nothing. */
+ * The outcomes from NOT_LEADER to DECLINED are refusals, which change nothing. Recordings contain
+ * the numbers. */
 #define CHANGE_OUTCOME_LIST(X)                                                                     \
     X(PENDING, "pending", "the request is in progress")                                            \
     X(DONE, "done", "done")                                                                        \
@@ -48,7 +49,9 @@ struct change_request {
     X(LAST_VOTER, "last-voter", "at least one voter must remain")                                  \
     X(BAD_TARGET, "bad-target", "only a voter other than the leader can take over")                \
     X(NO_QUORUM, "no-quorum",                                                                      \
-      "the peers that reply are not a majority of the new voters ('force' overrides this)")
+      "the peers that reply are not a majority of the new voters ('force' overrides this)")        \
+    X(DECLINED, "declined", "the server has declined the request")                                 \
+    X(UNCONFIRMED, "unconfirmed", "the server has not confirmed it; it may still take effect")
 #define CHANGE_OUTCOME_ENUM(name, word, text) CHANGE_##name,
 enum change_outcome { CHANGE_OUTCOME_LIST(CHANGE_OUTCOME_ENUM) CHANGE_OUTCOME_COUNT };
 #undef CHANGE_OUTCOME_ENUM
@@ -56,14 +59,14 @@ extern const char *const change_outcome_words[CHANGE_OUTCOME_COUNT];
 
 static inline bool change_is_refused(enum change_outcome outcome)
 {
-    return outcome >= CHANGE_NOT_LEADER;
+    return outcome >= CHANGE_NOT_LEADER && outcome <= CHANGE_DECLINED;
 }
 
 /* Return true if the request may or may not take effect. */
 static inline bool change_is_unknown(enum change_outcome outcome)
 {
     return outcome == CHANGE_PENDING || outcome == CHANGE_LEADERSHIP_LOST ||
-           outcome == CHANGE_TRANSFER_UNKNOWN;
+           outcome == CHANGE_TRANSFER_UNKNOWN || outcome == CHANGE_UNCONFIRMED;
 }
 
 /* Return the description of an outcome, or "?" if there is no such outcome. */

@@ -4,20 +4,24 @@
 
 #include "base/base.h"
 
+enum { COMPACTION_WRITES_MAX = 60000 };
+
+/* Recordings contain this struct, so its size and its offsets must not change. */
 struct node_traits {
-    bool is_virtual;       /* it supports virtual time */
-    bool can_reset;        /* it accepts another `init` instead of a restart */
-    bool can_retry;        /* it executes a repeated request only once */
-    bool needs_order;      /* its links must neither duplicate nor reorder messages */
-    bool is_volatile;      /* it persists nothing, so it must not be restarted */
-    bool only_elects;      /* it elects leaders, but does not serve clients */
-    bool removes_for_good; /* a removed ID must never be added again */
-    bool has_trials;       /* it follows `trial` in `init` */
-    bool is_graded;        /* it needs only the course's odd cluster sizes and speed */
-    bool is_polled;        /* its state is only polled, as that of an unmodified server */
-    uint32_t peers_min;    /* its smallest cluster: 1..PEER_MAX, or 0 if any size will do */
-    uint32_t election_ms;  /* its longest election timeout, or 0 if it has not declared one */
-    uint32_t members;      /* of the first 32 STATE_BITs, those that it has reported or declared */
+    bool is_virtual;            /* it supports virtual time */
+    bool can_reset;             /* it accepts another `init` instead of a restart */
+    bool can_retry;             /* it executes a repeated request only once */
+    bool needs_order;           /* its links must neither duplicate nor reorder messages */
+    bool is_volatile;           /* it persists nothing, so it must not be restarted */
+    bool only_elects;           /* it elects leaders, but does not serve clients */
+    bool removes_for_good;      /* a removed ID must never be added again */
+    bool has_trials;            /* it follows `trial` in `init` */
+    bool is_graded;             /* it needs only the course's odd cluster sizes and speed */
+    bool is_polled;             /* its state is only polled, as that of an unmodified server */
+    uint16_t compaction_writes; /* after so many writes, a peer needs a snapshot; 0 if unknown */
+    uint32_t peers_min;         /* its smallest cluster: 1..PEER_MAX, or 0 if any size will do */
+    uint32_t election_ms;       /* its longest election timeout, or 0 if it has not declared one */
+    uint32_t members; /* of the first 32 STATE_BITs, those that it has reported or declared */
 };
 
 #endif

@@ -195,6 +195,8 @@ static void observe(void *state, struct expect_view *view)
                              trace_monitor_count(monitor, TRACE_SNAPSHOT_INSTALLED);
     live->counts.missed = cluster->page.missed;
     view->counts = live->counts;
+    if (live->supervisor->load != NULL)
+        view->counts.burst_left = load_burst_left(live->supervisor->load);
     for (uint32_t a = 1; a <= view->slots; a++)
         for (uint32_t b = 1; b <= view->slots; b++)
             if (a != b)

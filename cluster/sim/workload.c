@@ -175,8 +175,12 @@ static const char *intern_value(struct workload *workload, const char *value, si
 static void draw_operation(struct workload *workload, struct sim_client *client)
 {
     enum operation_kind kind = OPERATION_GET;
-    if (workload->is_stopping) client->key = client->reads_left--;
-    else kind = load_mix_draw(&workload->mix, &workload->rng, &client->key);
+    if (workload->is_stopping) {
+        client->key = client->reads_left--;
+    } else {
+        client->key = load_mix_draw_key(&workload->mix, &workload->rng);
+        kind = load_mix_draw(&workload->mix, &workload->rng, client->key);
+    }
     client->operations++;
     client->operation = (struct operation){
         .client = client->number, .call_ns = workload->world->now_ns, .op = kind, .is_load = true

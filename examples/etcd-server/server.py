@@ -6,16 +6,22 @@ With --serializable, reads need no quorum. Other options, such as --unsafe-no-fs
 import json
 import sys
 from base64 import b64decode, b64encode
+from urllib.error import HTTPError
 from urllib.request import urlopen
 
 import ringside
 
 
+def url(peer):
+    return f"http://{peer.address}:2380"
+
+
 def start(me, peers):
-    cluster = ",".join(f"{peer.name}=http://{peer.address}:2380" for peer in peers)
+    cluster = ",".join(f"{peer.name}={url(peer)}" for peer in peers)
     return ["etcd", "--name", me.name, "--initial-cluster", cluster, "--logger", "zap",
-            "--listen-peer-urls", "http://0.0.0.0:2380",
-            "--initial-advertise-peer-urls", f"http://{me.address}:2380",
+            "--initial-cluster-state", "existing" if me.is_added else "new",
+            "--listen-peer-urls", "http://0.0.0.0:2380", "--initial-advertise-peer-urls", url(me),
+            "--snapshot-count", 100,
             *(option for option in sys.argv[1:] if option != "--serializable")]
 
 
@@ -51,4 +57,41 @@ def status():
             "term": int(result["raftTerm"]), "commit": int(result["raftIndex"])}
 
 
-ringside.serve(start, read, write, cas, status, election_timeout_ms=2000)
+def find_member(peer):
+    call("kv/range", key=encode("any"))  # after a linearizable read, the list is current
+    members = call("cluster/member/list")["members"]
+    return next((member["ID"] for member in members if url(peer) in member["peerURLs"]), None)
+
+
+def reconfigure(path, **arguments):
+    try:
+        call(path, **arguments)
+    except HTTPError as error:
+        message = error.read().decode()
+        is_refused = "unhealthy cluster" in message or "not enough started members" in message
+        raise (ringside.Refused if is_refused else RuntimeError)(message)
+
+
+def add_member(peer):
+    if not find_member(peer):
+        reconfigure("cluster/member/add", peerURLs=[url(peer)])
+
+
+def remove_member(peer):
+    if member := find_member(peer):
+        reconfigure("cluster/member/remove", ID=member)
+
+
+def transfer(peer):
+    call("maintenance/transfer-leadership", targetID=find_member(peer))
+
+
+def snapshot():
+    """etcd takes Raft snapshots only by count. On request, it rewrites their database."""
+    call("maintenance/defragment")
+
+
+# After a snapshot, etcd keeps 5,000 entries.
+ringside.serve(start, read, write, cas, status, election_timeout_ms=2000, compaction_writes=5200,
+               add_member=add_member, remove_member=remove_member, transfer=transfer,
+               snapshot=snapshot)

@@ -476,6 +476,7 @@ static state_set needed_members(const struct expect_view *view, const struct ste
     state_set role = coverage_leader_members(view->coverage),
               log = STATE_BIT(TERM) | STATE_BIT(LOG);
     bool has_applied = coverage_has(view->coverage, STATE_BIT(APPLIED));
+    bool is_polled = !subject_has(view->coverage.subject, REPORTS_EACH_CHANGE);
     bool is_about_leader = step->expect == EXPECT_LEADER || step->expect == EXPECT_NO_LEADER;
     if (step->on != 0 && is_about_leader) return role | STATE_BIT(LEADER);
 
@@ -484,7 +485,7 @@ static state_set needed_members(const struct expect_view *view, const struct ste
     case EXPECT_RPCS: return 0;
     case EXPECT_LOG: return log;
     case EXPECT_TERM: return role | STATE_BIT(TERM);
-    case EXPECT_VOTERS: return role | STATE_BIT(COMMIT) | STATE_BIT(VOTERS);
+    case EXPECT_VOTERS: return role | STATE_BIT(VOTERS) | (is_polled ? 0 : STATE_BIT(COMMIT));
     case EXPECT_LOGS_EQUAL: return has_applied ? log : log | STATE_BIT(COMMIT);
     case EXPECT_CAUGHT_UP: return role | log | STATE_BIT(COMMIT);
     case EXPECT_COMMITS: return log | STATE_BIT(COMMIT);

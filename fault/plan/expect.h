@@ -24,9 +24,10 @@ struct expect_counts {  /* totals since the cluster started */
     uint64_t elections; /* number of elections won; too low if events were missed */
     /* term of the newest leader, even if it is dead, or 0 if no leader was ever elected */
     uint64_t term;
-    uint64_t commits;   /* number of committed entries (the highest commit index so far) */
-    uint64_t snapshots; /* number of snapshots taken or installed */
-    uint64_t missed;    /* number of lost trace events */
+    uint64_t commits;    /* number of committed entries (the highest commit index so far) */
+    uint64_t snapshots;  /* number of snapshots taken or installed */
+    uint64_t burst_left; /* number of operations of the current burst that have not succeeded */
+    uint64_t missed;     /* number of lost trace events */
 };
 /* The state of all peers at one moment, limited to what expectations need. */
 struct expect_view {

@@ -211,7 +211,8 @@ static bool run_operation(struct interpreter *run, const struct step *step)
         err_t err = submit(run, step->command, &run->pending);
         poll_again_soon(run);
         if (err == ERR_OK || err == ERR_FULL) return false;
-        if (err == ERR_DOWN && step->no_answer) interpreter_pass_step(run, step);
+        if (err == ERR_DOWN && (step->no_answer || step->any_result))
+            interpreter_pass_step(run, step);
         else interpreter_fail_step(run, step, err_context());
         return true;
     }
@@ -226,7 +227,7 @@ static bool run_operation(struct interpreter *run, const struct step *step)
         check_no_answer(run, step, &answer);
         return true;
     }
-    if (answer.status == HISTORY_UNKNOWN && step->command->verb != VERB_GET &&
+    if (answer.status == HISTORY_UNKNOWN && step->command->verb != VERB_GET && !step->any_result &&
         may_try_again(run, step)) {
         run->pending = NULL;
         run->failed_attempts++;
@@ -238,7 +239,7 @@ static bool run_operation(struct interpreter *run, const struct step *step)
         answer.status = HISTORY_UNKNOWN;
         answer.reason = "the last attempt had no effect, but an earlier one may still take effect";
     }
-    if (answer.status != HISTORY_OK) {
+    if (answer.status != HISTORY_OK && !step->any_result) {
         fail_operation(run, step, &answer);
         return true;
     }
@@ -332,12 +333,31 @@ static bool all_have_started(struct interpreter *run)
     return view.starting == 0;
 }
 
+/* Return true when a burst has ended. It may take any time, as long as operations succeed. */
+static bool run_burst(struct interpreter *run, const struct step *step)
+{
+    uint64_t left = counts_now(run).burst_left, limit_ns = patience_ns(run, WAIT_WITHIN_NS);
+    if (left != run->burst_left) run->burst_moved_ns = run->now_ns;
+    run->burst_left = left;
+    if (left == 0) return true;
+
+    poll_again_soon(run);
+    if (run->now_ns < run->burst_moved_ns + limit_ns) return false;
+
+    char text[MESSAGE_SIZE];
+    snprintf(text, sizeof(text), "the burst has stopped with %llu of %u operations left", U(left),
+             step->command->load.burst);
+    interpreter_fail_stalled(run, step, command_question(step->command, limit_ns), text);
+    return true;
+}
+
 /* Execute a command. Return true when the step is done, whether it passed or failed. */
 static bool run_command(struct interpreter *run, const struct step *step)
 {
     char outcome[MESSAGE_SIZE] = "";
     if (verb_is_operation(step->command->verb)) return run_operation(run, step);
     if (command_awaits_change(step->command)) return run_change(run, step);
+    if (run->burst_left > 0) return run_burst(run, step);
     if (run->restarting) {
         run->restarting = !all_have_started(run);
         return !run->restarting;
@@ -350,6 +370,8 @@ static bool run_command(struct interpreter *run, const struct step *step)
         return true;
     }
     interpreter_comment_step(run, step, outcome);
+    if (step->command->load.burst > 0) return run_burst(run, step);
+
     run->restarting = step->command->verb == VERB_RESTART && !all_have_started(run);
     return !run->restarting;
 }
@@ -563,7 +585,7 @@ static bool follows_load(const struct plan *plan, const struct step *step)
     bool is_on = false;
     for (const struct step *earlier = plan->steps; earlier < step; earlier++)
         if (earlier->command != NULL && earlier->command->verb == VERB_LOAD)
-            is_on = earlier->command->load.ops != 0;
+            is_on = earlier->command->load.ops != 0 && earlier->command->load.burst == 0;
     return is_on;
 }
 

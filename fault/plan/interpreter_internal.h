@@ -53,6 +53,8 @@ struct interpreter {
     /* true if, since the last poll, the expectation has held, or with `for` has failed */
     bool is_decided;
     bool restarting;
+    uint64_t burst_left;     /* its operations that had not succeeded at the last poll, or 0 */
+    uint64_t burst_moved_ns; /* when that number last changed */
     struct pending_operation *pending;
     uint64_t next_call_ns;    /* the earliest time for the step's next operation */
     uint32_t failed_attempts; /* of the step's write, with an unknown outcome */

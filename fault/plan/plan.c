@@ -380,6 +380,15 @@ static void parse_no_answer(struct line_parser *line, struct step *step)
     step->no_answer = true;
 }
 
+/* Parse what follows an operation and `expect`. */
+static void parse_result(struct line_parser *line, struct step *step)
+{
+    step->any_result = line_accept(line, "any");
+    if (!step->any_result && line_is(line, "no")) parse_no_answer(line, step);
+    else if (!step->any_result || !line_accept(line, "result"))
+        line_expected(line, "'no answer' or 'any result'");
+}
+
 /* Parse what follows a change and `expect`. */
 static void parse_outcomes(struct line_parser *line, struct step *step)
 {
@@ -401,7 +410,7 @@ static void parse_command(struct parser *parser, struct step *step)
     if (!command_parse(&parser->line, known_peers(parser), &command))
         report_expected_statement(&parser->line, "a verb or statement", STEP_AT);
     else if (verb_is_operation(command.verb) && line_accept(&parser->line, "expect"))
-        parse_no_answer(&parser->line, step);
+        parse_result(&parser->line, step);
     else if (command_awaits_change(&command) && line_accept(&parser->line, "expect"))
         parse_outcomes(&parser->line, step);
     add_command(parser, &command);

@@ -22,6 +22,7 @@
  *   expect elections < 2 for 2s            must be true throughout the next 2 s
  *   put x 1 expect no answer [for 2s]      an operation that must not succeed within 2 s, or before
  *                                          its client gives up
+ *   put x 1 expect any result              an operation that may fail
  *   add 4 expect refusal [busy]            also: expect failure [REASON], expect no answer */
 #ifndef FAULT_PLAN_PLAN_H
 #define FAULT_PLAN_PLAN_H
@@ -141,7 +142,7 @@ struct direction_row {
 extern const struct direction_row direction_rows[DIRECTION_COUNT];
 
 /* The outcomes of a change that `expect refusal` and `expect failure` accept. */
-#define OUTCOMES_REFUSAL ((1u << CHANGE_OUTCOME_COUNT) - (1u << CHANGE_NOT_LEADER))
+#define OUTCOMES_REFUSAL ((2u << CHANGE_DECLINED) - (1u << CHANGE_NOT_LEADER))
 #define OUTCOMES_FAILURE ((1u << CHANGE_NOT_LEADER) - (1u << CHANGE_LEADERSHIP_LOST))
 
 #define WITHIN_DEFAULT TIME_NEVER /* the interpreter chooses the time limit */
@@ -176,6 +177,7 @@ struct step {
     uint32_t outcomes;
     const struct command *command; /* the command of a COMMAND or EVERY; otherwise NULL */
     bool no_answer;                /* for COMMAND: true if the operation must not succeed */
+    bool any_result;               /* for COMMAND: true if the operation need not succeed */
     /* the arguments of EXPECT_VALUE (`value` may be NULL), or the text of SAY (in `value`) */
     const char *key, *value;
     enum pane pane;                  /* for SAY: the pane to open */

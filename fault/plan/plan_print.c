@@ -66,6 +66,7 @@ static void out_step(struct out *out, const struct step *step)
     case STEP_COMMAND:
         out_command(out, step->command);
         if (step->no_answer) out_add(out, " expect no answer");
+        if (step->any_result) out_add(out, " expect any result");
         if (step->outcomes != 0) out_outcomes(out, step->outcomes);
         out_for(out, step);
         break;

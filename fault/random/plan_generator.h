@@ -6,6 +6,7 @@
 #define FAULT_RANDOM_PLAN_GENERATOR_H
 
 #include "base/raft/configuration.h"
+#include "base/raft/node_traits.h"
 #include "base/raft/subject.h"
 #include "base/rng.h"
 #include "fault/random/plan_traits.h"
@@ -47,6 +48,7 @@ struct plan_generator {
     uint32_t longest_delay_ms; /* of any message */
     uint32_t longest_queue_ms; /* the additional time on a link with limited bandwidth */
     uint32_t keys_used;
+    uint32_t burst_keys;   /* the keys that bursts have written */
     peer_set failed_disks; /* peers that may need a restart after a disk error */
     peer_set retired;      /* peers that must not be added again */
     peer_set voters;       /* 0 until they are known */
@@ -134,5 +136,14 @@ void generator_print_episode(struct plan_generator *plan);
 /* Require a leader, and a write that succeeds. */
 void generator_expect_progress(struct plan_generator *plan);
 void generator_print_liveness_phase(struct plan_generator *plan);
+
+/* ---- fault/random/random_server.c: safety phases for unmodified servers ---- */
+struct server_phase {
+    uint32_t peers; /* the size of its cluster */
+    void (*print)(struct plan_generator *plan, const struct node_traits *server);
+};
+/* Return the phase for a seed. Its `print` is NULL if the plan is to have an ordinary phase. */
+struct server_phase generator_choose_server_phase(const struct plan_generator *plan, uint64_t seed,
+                                                  const struct node_traits *server);
 
 #endif

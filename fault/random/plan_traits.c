@@ -39,7 +39,7 @@ uint32_t plan_traits_of(const struct node_traits *node)
 
     uint32_t lacks = 0;
     if (!node->is_virtual) lacks |= VIRTUAL_CLOCK | SLOW_WRITES | SLOW_APPLIES | SLOW_SNAPSHOTS;
-    if (node->is_polled) lacks |= TURNS | VOTES | LOGS | INSTALLS | ALL_CHANGES | TRANSFERS;
+    if (node->is_polled) lacks |= TURNS | VOTES | LOGS | INSTALLS | ALL_CHANGES;
     if (!node->can_retry) lacks |= RETRIES;
     if (node->is_volatile) lacks |= RESTARTS;
     if (node->needs_order) lacks |= DISORDER;

@@ -316,7 +316,7 @@ static const struct move endings[] = {
     { 2, THREE_VOTERS | ROLES | CLIENTS, .print = print_diverged_logs },
     { 3, THREE_VOTERS | LOGS | RESTARTS, .print = print_slow_return },
     { 2, THREE_VOTERS | LOGS | RESTARTS | SNAPSHOTS, .print = print_narrow_miss },
-    { 3, TWO_VOTERS | TRANSFERS, .print = print_transfer },
+    { 3, TWO_VOTERS | TRANSFERS | TURNS, .print = print_transfer },
     { 14, FREE_CHANGES | THESIS_MEMBERSHIP | RESTARTS, .print = print_interrupted_change },
     { 4, FREE_CHANGES | THREE_VOTERS | SNAPSHOTS | LOGS, .print = print_joint_snapshot },
 };
@@ -334,6 +334,7 @@ static void print_final_reads(struct plan_generator *plan)
     for (uint32_t key = 1; key <= plan->load_keys; key++)
         emit(plan, "wait value %s%u", subject_has(plan->kind, SERVES_SESSIONS) ? "k" : "", key);
     for (uint32_t i = 0; i < plan->keys_used; i++) emit(plan, "wait value %u", FIRST_KEY + i);
+    if (plan->burst_keys > 0) emit(plan, "load get burst %u", plan->burst_keys);
 }
 
 static void print_agreement(struct plan_generator *plan)

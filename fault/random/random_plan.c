@@ -280,6 +280,8 @@ static char *generate(uint64_t seed, enum subject_kind kind, uint32_t traits,
     plan.load_keys = 4;
     plan.peers = choose_size(&plan, seed);
     plan.peers = MAX_OF(plan.peers, node->peers_min);
+    struct server_phase phase = generator_choose_server_phase(&plan, seed, node);
+    plan.peers = phase.peers;
     plan.is_graded = node->is_graded;
     if (plan.is_graded && plan.peers % 2 == 0 && plan.peers < PEER_MAX) plan.peers++;
     generator_count_voters(&plan, plan.peers);
@@ -289,7 +291,8 @@ static char *generate(uint64_t seed, enum subject_kind kind, uint32_t traits,
     generator_choose_network(&plan);
 
     print_cluster(&plan, seed);
-    emit_move(&plan, safety_phases, COUNT(safety_phases), ALL_MOVES);
+    if (phase.print != NULL) phase.print(&plan, node);
+    else emit_move(&plan, safety_phases, COUNT(safety_phases), ALL_MOVES);
     generator_print_liveness_phase(&plan);
 
     CHECK(fclose(plan.file) == 0);

@@ -5,7 +5,7 @@
  *        and run on real processes.
  * Always (RP1) the same seed gives the same plan
  *        (RP2) correct Raft passes every plan
- *        (RP3) less than a tenth of the seeds have only one or two peers.
+ *        (RP3) less than a tenth of the seeds have only one or two peers, except for servers.
  *
  * Each kind of fault is either absent or frequent in a plan (swarm testing: Groce et al. 2012),
  * because some bugs appear only without a certain fault, and others only with it. Delays are either

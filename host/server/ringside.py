@@ -14,7 +14,11 @@ import sys
 import threading
 import time
 
-Peer = collections.namedtuple("Peer", "id name address")  # 1, "n1", "10.0.0.1"
+from ringside_members import Failure, Members
+
+
+class Peer(collections.namedtuple("Peer", "id name address")):  # 1, "n1", "10.0.0.1"
+    is_added = False  # true for `me` in start(), if it is not a founder of the cluster
 
 
 class Refused(Exception):
@@ -31,10 +35,15 @@ _SCRIPT_MARK = b"[script] "  # see host/process/panic_scanner.c
 
 
 def serve(start, read, write, cas=None, status=None, setup=None,
-          election_timeout_ms=2000, min_nodes=1, start_timeout_s=30):
+          election_timeout_ms=2000, min_nodes=1, start_timeout_s=30, *, compaction_writes=None,
+          add_member=None, remove_member=None, transfer=None, snapshot=None):
     """Start the server, and answer clients until it ends."""
     if not (10 <= election_timeout_ms <= 30000 and 1 <= min_nodes <= 63):
         sys.exit("serve() needs an election_timeout_ms of 10..30000, and a min_nodes of 1..63")
+    if bool(add_member) != bool(remove_member):
+        sys.exit("serve() needs both `add_member` and `remove_member`, or neither")
+    if compaction_writes is not None and compaction_writes not in range(1, 60001):
+        sys.exit("serve() needs a compaction_writes of 1..60000; make the server compact sooner")
 
     node = _Node(read, write, cas)
     init = json.loads(node.input.readline())["body"]
@@ -44,51 +53,72 @@ def serve(start, read, write, cas=None, status=None, setup=None,
     os.chdir(init["ringside"]["dir"])
     socket.setdefaulttimeout(max(10, 2 * election_timeout_ms / 1000))
     is_new = not os.listdir()
+    admin = _Admin(node, start_timeout_s, start=start, status=status, add_member=add_member,
+                   remove_member=remove_member, transfer=transfer, snapshot=snapshot)
     with node.deadline(start_timeout_s, "start() must return the command, and not run it"):
-        command = start(peers[node.name], list(peers.values()))
-    _start_server(command)
+        is_member = admin.begin(peers, init["ringside"].get("voters", peers))
     _mark_own_output()
 
     # After a restart, there may be no quorum to wait for.
-    if not init["ringside"].get("restarted"):
+    if is_member and not init["ringside"].get("restarted"):
         if setup and is_new and node.name == "n1":
             node.set_up(setup, start_timeout_s)
         node.await_service(start_timeout_s, election_timeout_ms / 1000)
         os.sync()  # a power cut must not undo the installation
-    elif is_new:
+    elif is_member and is_new:
         node.warn("a server restarts with an empty directory: it was wiped, or the data is elsewhere")
 
     node.send("c0", "init_ok", in_reply_to=init["msg_id"], ringside={
-        "syncs": True, "election_timeout_ms": election_timeout_ms, "min_nodes": min_nodes})
+        "syncs": True, "election_timeout_ms": election_timeout_ms, "min_nodes": min_nodes,
+        "single_changes": bool(add_member), "transfers": bool(transfer),
+        "snapshots": bool(snapshot),
+        **({"compaction_writes": compaction_writes} if compaction_writes else {})})
+    admin.watch_members()
     if status:
-        _spawn(node.poll, status)
+        _spawn(node.poll, admin.status)
     for line in node.input:
         message = json.loads(line)
-        _spawn(node.answer, message["src"], message["body"])
+        is_admin = message["body"]["type"] in ("change", "snapshot")
+        _spawn(admin.answer if is_admin else node.answer, message["src"], message["body"])
 
 
 def _spawn(function, *arguments):
     threading.Thread(target=function, args=arguments, daemon=True).start()
 
 
+def _repeat(function, period_s):
+    while True:
+        with contextlib.suppress(OSError):  # the disk may have a fault
+            function()
+        time.sleep(period_s)
+
+
 def _exit_code(status):
     return os.WEXITSTATUS(status) if os.WIFEXITED(status) else 128 + os.WTERMSIG(status)
 
 
-def _start_server(command):
-    """Run the command below a process that adopts daemons, and exit when the server does."""
+def _start_server(command, log, excuses_exit):
+    """Run the command below a process that adopts daemons, and return the ID of that process.
+
+    The script exits when the server does, unless excuses_exit(code) returns True.
+    """
+    def wait():
+        code = _exit_code(os.waitpid(keeper, 0)[1])
+        if not excuses_exit(code):
+            os._exit(code)
+
     if not command:
         sys.exit(f"start must return the server's command, but returns {command!r}")
 
     words = ["/bin/sh", "-c", command] if isinstance(command, str) else list(map(str, command))
-    os.write(2, _SCRIPT_MARK + b"starts the server\n")
+    os.write(log, _SCRIPT_MARK + b"starts the server\n")
     if keeper := os.fork():
-        _spawn(lambda: os._exit(_exit_code(os.waitpid(keeper, 0)[1])))
-        return
+        _spawn(wait)
+        return keeper
 
     ctypes.CDLL(None).prctl(_PR_SET_CHILD_SUBREAPER, 1, 0, 0, 0)
     try:
-        server = subprocess.Popen(words)
+        server = subprocess.Popen(words, stdout=log, stderr=log)
     except OSError as error:
         sys.exit(f"cannot run {words[0]}: {error.strerror}; install it, or use its absolute path")
 
@@ -135,6 +165,7 @@ class _Node:
     def __init__(self, read, write, cas):
         self.read, self.write, self.cas = read, write, cas
         self.name = self.obstacle = None
+        self.members = None
         self.warnings = set()
         self.lock, self.slots = threading.Lock(), threading.Semaphore(_REQUESTS_MAX)
 
@@ -227,6 +258,8 @@ class _Node:
 
     def execute(self, request):
         type, key = request["type"], str(request["key"])
+        if self.members and self.members.is_joining:  # it may still be a cluster of its own
+            raise Refused("the server has not joined yet")
         if type == "read":
             return {"type": "read_ok", "value": _protocol_value(self.read(key))}
         if type == "write":
@@ -274,3 +307,99 @@ class _Node:
                 self.send("ringside", "state", **state)
             reported = state
             time.sleep(_POLL_S)
+
+
+class _Admin:
+    """Starts the server, and executes changes, transfers and snapshots."""
+
+    def __init__(self, node, timeout_s, **functions):
+        self.node, self.timeout_s, self.functions = node, timeout_s, functions
+        self.peers = self.members = self.reported = None
+        self.log = os.dup(2)  # the server's lines bypass _mark_own_output()
+        self.report_lock, self.snapshot_lock = threading.Lock(), threading.Lock()
+
+    def begin(self, peers, voters):
+        """Start the server and return True, unless this peer is not a member."""
+        self.peers, me = peers, peers[self.node.name]
+        if not self.functions["add_member"]:
+            if len(voters) < len(peers):
+                sys.exit("`voters` needs `add_member` and `remove_member` in serve()")
+            self.launch(me, list(peers.values()), lambda code: False)
+            return True
+
+        by_id = {peer.id: peer for peer in peers.values()}
+        self.members = self.node.members = Members(me, by_id, [peers[v].id for v in voters], self)
+        self.members.follow_roster(may_join=False)
+        return self.members.is_member
+
+    def launch(self, me, members, excuses_exit):
+        return _start_server(self.functions["start"](me, members), self.log, excuses_exit)
+
+    def count_exit(self, code):
+        self.node.send("ringside", "warning", counted=True, note=True,
+                       text=f"a server that joins, leaves or has left exits with code {code}")
+
+    def watch_members(self):
+        if self.members:
+            _spawn(_repeat, self.report_voters, _POLL_S)
+            _spawn(_repeat, self.members.follow_roster, _POLL_S)
+            _spawn(_repeat, self.members.repeat_change, 1)
+
+    def report_voters(self):
+        with self.report_lock:
+            voters = self.members.read().voters()
+            if voters != self.reported:
+                self.node.send("ringside", "state", **voters)
+            self.reported = voters
+
+    def status(self):
+        """A server outside the cluster does not lead it, whatever it claims."""
+        return self.functions["status"]() if not self.members or self.members.is_member else {}
+
+    def may_lead(self):
+        with contextlib.suppress(Exception):
+            return not self.functions["status"] or self.status()["role"] == "leader"
+
+    def answers(self):
+        with contextlib.suppress(Exception):
+            with contextlib.suppress(Refused):  # a follower may refuse everything
+                self.node.read(_PROBE_KEY)
+            return True
+
+    def call(self, name, *arguments):
+        """Call one of the script's functions, and turn its exceptions into a Failure."""
+        try:
+            if self.functions[name](*arguments) is False:
+                raise TypeError("it must raise an exception if it fails, not return False")
+        except Exception as error:
+            self.node.count_exception(name, error)
+            reason = "declined" if _is_refusal(error) else "unconfirmed"
+            raise Failure(reason, f"{name} raises {_describe(error)}") from None
+
+    def take_snapshot(self):
+        if self.snapshot_lock.acquire(blocking=False):
+            with contextlib.suppress(Failure):
+                self.call("snapshot")
+            self.snapshot_lock.release()
+
+    def change(self, op, peer):
+        if op != "transfer":
+            self.members.change(op, peer.id, self.timeout_s)
+            return self.report_voters()
+
+        is_outsider = self.members and peer.id not in self.members.read().members
+        if is_outsider or peer.name == self.node.name:
+            raise Failure("bad-target", "")
+        self.call("transfer", peer)
+
+    def answer(self, client, request):
+        if request["type"] == "snapshot":
+            return self.take_snapshot()
+
+        reply = {"type": "change_ok"}
+        try:
+            self.change(request["op"], self.peers[request["nodes"][0]])
+        except Failure as failure:
+            reply = {"type": "error", "reason": failure.args[0], "text": failure.args[1]}
+            time.sleep(_POLL_S)  # after a refusal, the client asks again at once
+        self.node.send(client, in_reply_to=request["msg_id"], **reply)

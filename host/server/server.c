@@ -18,6 +18,7 @@
 #include <unistd.h>
 
 EMBED(python_module, "host/server/ringside.py")
+EMBED(python_members, "host/server/ringside_members.py")
 
 static const char *shared_path(const struct node_files *files, const char *name,
                                char path[PATH_MAX])
@@ -45,6 +46,8 @@ err_t server_create_files(const struct node_files *files, uint32_t peers)
 
     mkdir(shared_path(files, "", path), 0700);
     err_t err = write_file(shared_path(files, "hosts", path), hosts);
+    if (err == ERR_OK)
+        err = write_file(shared_path(files, "ringside_members.py", path), embedded_python_members);
     if (err != ERR_OK) return err;
     return write_file(shared_path(files, "ringside.py", path), embedded_python_module);
 }

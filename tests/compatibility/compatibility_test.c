@@ -5,6 +5,7 @@
 #include "tests/harness/files.h"
 #include "tests/harness/group.h"
 #include "tests/harness/sandbox.h"
+#include "tests/harness/skip.h"
 
 #include <jansson.h>
 #include <stdlib.h>
@@ -171,6 +172,18 @@ static void recording_shows_the_same_failure(void **state)
     assert_contains(output.out, failure_title(FAILURE_ELECTION_SAFETY));
 }
 
+static void server_changes_members_and_takes_a_burst(void **state)
+{
+    UNUSED(state);
+    if (system("unshare --map-root-user --net --mount --uts true 2>/dev/null") != 0)
+        skip_for_feature("user namespaces");
+
+    setenv("D", sandbox_path(""), 1);
+    struct output output = RUN("run", "--server", "python3 tests/compatibility/1.1/server.py $D",
+                               "tests/compatibility/1.1/server.plan");
+    if (output.code != 0) fail_msg("%s%s", output.out, output.err);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -178,6 +191,7 @@ int main(void)
         IN_SANDBOX(nodes_replicate_and_histories_keep_their_members),
         IN_SANDBOX(data_directory_keeps_its_values_and_replies_their_members),
         IN_SANDBOX(recording_shows_the_same_failure),
+        IN_SANDBOX(server_changes_members_and_takes_a_burst),
     };
     GROUP_ROWS_WITH(rows, name, command_has_the_same_result, sandbox_setup,
                     sandbox_teardown_failed);

@@ -34,9 +34,10 @@ static inline bool step_equal(const struct step *a, const struct step *b)
     if (a->command != NULL && !command_equal(a->command, b->command)) return false;
     return a->kind == b->kind && a->time_ns == b->time_ns && a->until_ns == b->until_ns &&
            a->within_ns == b->within_ns && a->for_ns == b->for_ns && a->no_answer == b->no_answer &&
-           a->expect == b->expect && a->match == b->match && a->on == b->on &&
-           a->peers == b->peers && a->outcomes == b->outcomes && a->number == b->number &&
-           text_equal(a->key, b->key) && text_equal(a->value, b->value) && a->pane == b->pane;
+           a->any_result == b->any_result && a->expect == b->expect && a->match == b->match &&
+           a->on == b->on && a->peers == b->peers && a->outcomes == b->outcomes &&
+           a->number == b->number && text_equal(a->key, b->key) && text_equal(a->value, b->value) &&
+           a->pane == b->pane;
 }
 
 static inline bool settings_equal(const struct settings *a, const struct settings *b)

@@ -218,6 +218,7 @@ static struct settings random_settings(struct rng *rng, uint32_t peers)
 static void random_outcome(struct rng *rng, struct step *step)
 {
     step->no_answer = verb_is_operation(step->command->verb) && below(rng, 2);
+    step->any_result = verb_is_operation(step->command->verb) && !step->no_answer && below(rng, 2);
     if (command_awaits_change(step->command))
         step->outcomes =
             (uint32_t[]){ 0, OUTCOMES_REFUSAL, OUTCOMES_FAILURE, 1u << CHANGE_BUSY }[below(rng, 4)];

@@ -73,6 +73,9 @@ static void real_plans_suit_nodes_and_servers(void **state)
         struct node_traits traits = { .is_virtual = true,
                                       .is_polled = seed % 2,
                                       .members = seed % 3 != 0 ? PAPER : 0 };
+        if (traits.is_polled && seed % 7 < 4)
+            traits.members |= STATE_BIT(VOTERS) | STATE_BIT(SINGLE_CHANGES) | STATE_BIT(TRANSFERS) |
+                              STATE_BIT(SNAPSHOTS);
         struct coverage coverage = { .subject = traits.is_polled ? SUBJECT_SERVER : SUBJECT_NODE,
                                      .reported = traits.members };
 

@@ -25,6 +25,7 @@ struct load {
     struct load_records records[CLIENT_MAX];
     uint32_t client_count; /* number of clients in the history so far */
     uint32_t start_count;  /* number of loads so far */
+    uint64_t burst_end;    /* the number of successes with which the latest burst ends */
     /* Real time at which the clients will be killed, or TIME_NEVER if load_finish was not
      * called. */
     uint64_t kill_at_ns;
@@ -70,7 +71,8 @@ static err_t start_process(struct load *load, uint32_t index, uint32_t process_c
         .session = live_client_new_session(),
         .ops = has_numbers ? command->load.ops & NODE_LOAD_OPS : command->load.ops,
         .per_second = command->load.per_second,
-        .keys = command->load.keys,
+        .keys = command->load.burst > 0 ? command->load.burst : command->load.keys,
+        .is_burst = command->load.burst > 0,
         .bytes = command->load.bytes,
         .counts = &load->counts[index],
     };
@@ -93,6 +95,7 @@ err_t load_start(struct cluster *cluster, const struct command *command, struct 
     kill_processes(*load);
     (*load)->kill_at_ns = TIME_NEVER;
     (*load)->start_count++;
+    (*load)->burst_end = load_success_count(*load) + command->load.burst;
     for (uint32_t index = 0; index < process_count; index++) {
         err_t err = start_process(*load, index, process_count, command);
         if (err == ERR_OK) continue;
@@ -140,6 +143,12 @@ uint64_t load_success_count(const struct load *load)
     uint64_t sum = 0;
     for (size_t i = 0; i < CLIENT_MAX; i++) sum += counter_read(&load->counts[i].ok);
     return sum;
+}
+
+uint64_t load_burst_left(const struct load *load)
+{
+    uint64_t successes = load_success_count(load);
+    return load->burst_end - MIN_OF(load->burst_end, successes);
 }
 
 /* Add the measurements of one process to the report. At high rates, keep only the newest. */

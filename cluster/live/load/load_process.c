@@ -23,7 +23,8 @@ struct load_client { /* one of the clients that this process simulates */
     uint64_t call_ns; /* cluster time at which the pending operation was called */
     enum operation_kind op;
     uint32_t key;
-    char *value; /* the value that the pending operation writes */
+    bool keeps_key; /* true in a burst, until an operation on the key has succeeded */
+    char *value;    /* the value that the pending operation writes */
 };
 
 struct load_process {
@@ -36,6 +37,8 @@ struct load_process {
     /* cluster time of the next operation; with a period of 0, operations are sent back to back */
     uint64_t next_ns, period_ns;
     struct load_mix mix;
+    /* in a burst: this process's next key, and how many of its keys lack a success */
+    uint32_t next_key, keys_left;
 };
 
 static volatile sig_atomic_t stopping;
@@ -51,6 +54,11 @@ static uint32_t client_id(const struct load_process *process, const struct load_
     return process->config->first_client + (uint32_t)(client - process->clients);
 }
 
+static uint32_t key_number(const struct load_process *process, const struct load_client *client)
+{
+    return process->config->is_burst ? LOAD_KEYS_MAX + client->key : client->key;
+}
+
 /* ---- the record file ---- */
 
 static bool write_record(struct load_process *process, const struct load_record *record,
@@ -63,11 +71,27 @@ static bool write_record(struct load_process *process, const struct load_record 
 
 /* ---- starting operations ---- */
 
+/* Choose the key of a client's next operation. Return false if a burst has none left. */
+static bool choose_key(struct load_process *process, struct load_client *client)
+{
+    const struct load_process_config *config = process->config;
+    if (!config->is_burst) {
+        client->key = load_mix_draw_key(&process->mix, &client->rng);
+    } else if (!client->keeps_key) {
+        if (process->next_key > config->keys) return false;
+
+        client->key = process->next_key;
+        client->keeps_key = true;
+        process->next_key += config->process_count;
+    }
+    return true;
+}
+
 static void choose_operation(struct load_process *process, struct load_client *client)
 {
     uint32_t number = client_id(process, client);
     client->operations++;
-    client->op = load_mix_draw(&process->mix, &client->rng, &client->key);
+    client->op = load_mix_draw(&process->mix, &client->rng, client->key);
     if (client->op == OPERATION_GET || client->op == OPERATION_DEL) return;
     client->value =
         load_mix_value(&process->mix, number, client->operations, process->config->bytes);
@@ -79,14 +103,14 @@ static bool start_operation(struct load_process *process, struct load_client *cl
 {
     char key[16];
     choose_operation(process, client);
-    load_key_name(client->key, process->mix.has_numbers, key);
+    load_key_name(key_number(process, client), process->mix.has_numbers, key);
     const char *expected =
         client->op == OPERATION_CAS ? load_mix_expected(&process->mix, client->key) : NULL;
     struct kv_command command = kv_command_of(client->op, key, client->value, expected);
     command.is_load = true;
     struct load_record record = { .time_ns = real_now_ns(),
                                   .client = client_id(process, client),
-                                  .key = client->key,
+                                  .key = key_number(process, client),
                                   .value_bytes = command.value_bytes,
                                   .expected_bytes = command.expected_bytes,
                                   .kind = LOAD_CALL,
@@ -113,12 +137,21 @@ static void count_operation(struct load_counts *counts, bool is_ok, uint64_t lat
     atomic_store_explicit(&counts->samples, samples + 1, memory_order_release);
 }
 
+/* Pause after a failure, so that quick errors do not flood the history. */
+static void advance_burst(struct load_process *process, struct load_client *client,
+                          const struct client_result *result, uint64_t now_ns)
+{
+    client->keeps_key = result->status != RESULT_OK;
+    if (client->keeps_key) process->next_ns = now_ns + LOAD_RETRY_NS;
+    else process->keys_left--;
+}
+
 static bool finish_operation(struct load_process *process, struct load_client *client,
                              const struct client_result *result)
 {
     struct load_record record = { .time_ns = real_now_ns(),
                                   .client = client_id(process, client),
-                                  .key = client->key,
+                                  .key = key_number(process, client),
                                   .kind = LOAD_RETURN,
                                   .op = (uint8_t)client->op,
                                   .status = (uint8_t)result->status,
@@ -145,6 +178,7 @@ static bool finish_operation(struct load_process *process, struct load_client *c
     uint64_t now_ns = clock_now(&process->clock, record.time_ns);
     count_operation(process->config->counts, result->status == RESULT_OK,
                     now_ns - MIN_OF(client->call_ns, now_ns));
+    if (process->config->is_burst) advance_burst(process, client, result, now_ns);
     return true;
 }
 
@@ -156,13 +190,13 @@ static bool start_due_operations(struct load_process *process, uint64_t now_ns, 
 {
     uint64_t cluster_ns = clock_now(&process->clock, now_ns);
     for (uint32_t i = 0; i < process->config->client_count; i++) {
-        if (process->period_ns > 0 && cluster_ns < process->next_ns) {
+        if (cluster_ns < process->next_ns) {
             *wake_ns = MIN_OF(*wake_ns, clock_when(&process->clock.state, process->next_ns));
             return true;
         }
         struct load_client *client = &process->clients[process->next_client];
         process->next_client = (process->next_client + 1) % process->config->client_count;
-        if (client->is_pending) continue;
+        if (client->is_pending || !choose_key(process, client)) continue;
         process->next_ns += process->period_ns;
         if (!start_operation(process, client)) return false;
     }
@@ -208,6 +242,7 @@ static int run_until_stopped(struct load_process *process)
         uint64_t now_ns = real_now_ns(), wake_ns = TIME_NEVER;
         if (stopping && drain_ns == TIME_NEVER) drain_ns = now_ns + DRAIN_NS;
         if (now_ns >= drain_ns) return abandon_calls(process) ? 0 : 1;
+        if (process->config->is_burst && process->keys_left == 0) return 0;
         if (stopping && live_client_outstanding(process->connection) == 0) return 0;
         if (!stopping && !start_due_operations(process, now_ns, &wake_ns)) return 1;
         publish_oldest_call(process);
@@ -225,6 +260,9 @@ int load_process_run(void *context)
     sigaction(SIGTERM, &action, NULL);
     load_mix_open(&process.mix, config->ops, config->keys);
     process.mix.has_numbers = !subject_has(region_subject(config->region), SERVES_SESSIONS);
+    process.next_key = config->index + 1;
+    process.keys_left =
+        (config->keys + config->process_count - process.next_key) / config->process_count;
     if (config->per_second > 0) {
         process.period_ns = NS_PER_S * config->process_count / config->per_second;
         process.next_ns = clock_now(&process.clock, real_now_ns()) +

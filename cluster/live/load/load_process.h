@@ -35,10 +35,11 @@ struct load_process_config {
     const struct load_records *records;
     /* the arguments of `load`; see struct command */
     uint32_t ops, per_second, keys, bytes;
+    bool is_burst; /* if true, `keys` is the size of the burst */
     struct load_counts *counts;
 };
-/* Run until SIGTERM, then wait up to a second for pending operations. `config` is a struct
- * load_process_config. Return the exit code. */
+/* Run until a burst ends, or until SIGTERM and then up to a second for pending operations. `config`
+ * is a struct load_process_config. Return the exit code. */
 int load_process_run(void *config);
 
 #endif

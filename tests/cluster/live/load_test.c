@@ -107,7 +107,7 @@ static void load_is_traced_before_its_clients_start(void **state)
     UNUSED(state);
     struct trace_reader reader;
     struct trace_event event;
-    struct command command = { .verb = VERB_LOAD, .load = { LOAD_GET, 0, 16, 16, 16 } };
+    struct command command = { .verb = VERB_LOAD, .load = { LOAD_GET, 0, 16, 16, 16, 0 } };
     char text[128];
     trace_reader_open(&reader, region_trace(supervisor.cluster->region, SUPERVISOR), false);
     supervisor.cluster->config.clients = 0;

@@ -1,0 +1,130 @@
+/* tests/host/server_plans_test.c - bursts, large values and membership changes for servers. */
+#include "base/exit_code.h"
+#include "tests/harness/files.h"
+#include "tests/harness/group.h"
+#include "tests/harness/long.h"
+#include "tests/harness/sandbox.h"
+#include "tests/harness/skip.h"
+
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/stat.h>
+
+/* Return the command for tests/host/programs/member_server.py. */
+static const char *server(const char *flaw)
+{
+    static char command[512];
+    if (system("unshare --map-root-user --net --mount --uts true 2>/dev/null") != 0)
+        skip_for_feature("user namespaces");
+
+    mkdir(sandbox_path("shared"), 0700);
+    snprintf(command, sizeof(command), "python3 -S tests/host/programs/member_server.py %s %s",
+             sandbox_path("shared"), flaw);
+    return command;
+}
+
+#define BURST "cluster 1\nload put burst 300\nload get burst 300\nexpect linearizable\n"
+#define LARGE "cluster 1\nload put burst 5 bytes 10000\nload get burst 5\nexpect linearizable\n"
+#define LED(cluster) "cluster " cluster "\nput k 1\nwait leader 1\n"
+
+static const struct row {
+    const char *name, *flaw, *plan;
+    int code;
+    const char *output;
+} rows[] = {
+    { "a burst writes and reads each key once", "", BURST, EXIT_OK, "600 operations on 300 keys" },
+    { "a burst repeats a failed write", "fails-once", BURST, EXIT_OK, "601 operations" },
+    { "a lost write in a burst is found", "loses", BURST, EXIT_UNSAFE, "key 1000150" },
+    { "large values pass", "", LARGE, EXIT_OK, "10 operations on 5 keys" },
+    { "a truncated value is found", "truncates", LARGE, EXIT_UNSAFE, "(+4995)" },
+    { "any result accepts a failure", "stalls",
+      "cluster 1\nput 1000150 1 expect any result\nput k 1\nget k\n", EXIT_OK, "result: unknown" },
+    { "a declined removal changes nothing", "declines",
+      LED("2") "remove 2 on 1 expect refusal declined\nwait voters 1 2\nget k on 2\n"
+               "add 2 expect refusal is-member\ntransfer 1 expect refusal bad-target\n",
+      EXIT_OK, "" },
+    { "the leader repeats an unconfirmed change", "confirms-late",
+      LED("2") "remove 2\nwait voters 1\nremove 1 expect refusal last-voter\nget k\n",
+      EXIT_OK, "" },
+    { "an unconfirmed removal is not believed", "never-confirms",
+      LED("3") "remove 3 expect no answer\nadd 3 expect refusal busy\nwait voters 1 2 within 1s\n",
+      EXIT_UNMET, "not ok 4 - line 6" },
+    { "an addition needs a server that answers", "never-joins", LED("2 voters 1") "add 2\n",
+      EXIT_UNMET, "the server has not confirmed it" },
+    { "the exit of an added member is a crash", "", LED("2 voters 1") "add 2\nkill 1\n"
+      "put crash 1 on 2 expect any result\nwait 100s\n", EXIT_UNSAFE, "n2 exited with code 7" },
+    { "learners are refused", "", "cluster 2\ndemote 2\n", EXIT_INPUT, "only add or remove one" },
+}, long_rows[] = {
+    { "a burst that makes no progress fails", "stalls", BURST, EXIT_UNMET, "1 of 300 operations" },
+};
+
+static void plan_has_result(void **state)
+{
+    const struct row *row = *state;
+    const char *command = server(row->flaw);
+    struct output output = RUN("run", "--server", command, sandbox_file("plan", row->plan));
+    if (output.code != row->code)
+        fail_msg("exit code %d: %s%s", output.code, output.out, output.err);
+
+    assert_contains(row->code == EXIT_INPUT ? output.err : output.out, row->output);
+    if (row->code > EXIT_INPUT) sandbox_delete_node_logs();
+}
+
+static void removed_peer_may_exit_and_returns_without_files(void **state)
+{
+    UNUSED(state);
+    const char *command = server("");
+    const char *plan = sandbox_file(
+        "plan", LED("4 voters 3") "transfer 2\nwait leader 2\nsnapshot 2\nremove 1\nwait 500ms\n"
+                                  "kill 3\nrestart 3\nadd 1\nwait voters 1 2 3\nget k on 1\n");
+    struct output output = RUN("run", "--server", command, plan);
+    if (output.code != EXIT_OK) fail_msg("%s%s", output.out, output.err);
+
+    char *calls = file_read_text(sandbox_path("shared/calls"));
+    assert_contains(calls, "n2 takes a snapshot\n");
+    assert_contains(calls, "n1 joins n1 n2 n3 with []\n");
+    assert_null(strstr(calls, "n4"));
+    free(calls);
+}
+
+static void refusal_names_the_missing_function(void **state)
+{
+    UNUSED(state);
+    server("");
+    static const char *const cases[][2] = { { "cluster 1\nremove 1\n", "`remove_member`" },
+                                            { "cluster 1\ntransfer 1\n", "`transfer`" },
+                                            { "cluster 1\nsnapshot 1\n", "`snapshot`" } };
+    for (size_t i = 0; i < COUNT(cases); i++) {
+        const char *plan = sandbox_file("plan", cases[i][0]);
+        assert_contains(
+            RUN("run", "--server", "python3 -S tests/host/programs/server.py", plan).err,
+            cases[i][1]);
+    }
+}
+
+static void random_plans_have_each_phase(void **state)
+{
+    UNUSED(state);
+    const char *plans = RUN("run", "--server", server(""), "--seeds", "1..10", "--show").out;
+    assert_contains(plans, "cluster 1 ");
+    assert_contains(plans, " expect any result\npower-cut all\n");
+    assert_contains(plans, "load put burst 3");
+    assert_contains(plans, " remove ");
+    assert_int_equal(count_matches(plans, "load put burst"), 2);
+    assert_int_equal(count_matches(plans, "load get burst"), 2);
+}
+
+int main(void)
+{
+    const struct CMUnitTest tests[] = {
+        IN_SANDBOX(removed_peer_may_exit_and_returns_without_files),
+        IN_SANDBOX(refusal_names_the_missing_function),
+        IN_SANDBOX(random_plans_have_each_phase),
+    };
+    GROUP_TESTS(tests);
+    GROUP_ROWS_WITH(rows, name, plan_has_result, sandbox_setup, sandbox_teardown_failed);
+    if (is_long_run())
+        GROUP_ROWS_WITH(long_rows, name, plan_has_result, sandbox_setup, sandbox_teardown_failed);
+    return group_run("server_plans");
+}
