@@ -65,8 +65,13 @@ static void check_event(void *context, const struct trace_event *event)
 static void start_node(struct bench *bench, uint32_t id)
 {
     reporter_close(&bench->nodes[id]);
-    reporter_open(&bench->nodes[id], &(struct reporter_config){ id, PEERS, PEERS, 1, bench->hashes,
-                                                                check_event, bench });
+    reporter_open(&bench->nodes[id], &(struct reporter_config){ .self = id,
+                                                                .peers = PEERS,
+                                                                .voters = PEERS,
+                                                                .incarnation = 1,
+                                                                .hashes = bench->hashes,
+                                                                .emit = check_event,
+                                                                .context = bench });
 }
 
 static void bench_open(struct bench *bench)
