@@ -84,8 +84,8 @@ names_of = $(patsubst %_test.c,%,$(notdir $(1)))
 expand   = $(filter-out %/,$(1)) $(call names_of,$(call in_folders,$(1),$(TEST_SOURCES)))
 programs = $(patsubst %,$(OUT)/tests/%_test,$(filter $(1),$(LONGEST)) $(filter-out $(LONGEST),$(1)))
 CHOSEN  := $(filter-out $(call expand,$(SKIP)),$(call expand,$(TESTS)))
-# These spend all their time in Chromium, so `make test` runs them only if TESTS names them.
-ONLY_LONG := web_slides web_picture chrome_trace
+# These spend all their time in Chromium or in hundreds of seeds, so `make test` runs them only if TESTS names them.
+ONLY_LONG := web_slides web_picture chrome_trace episode
 HAVE_LONG_RUNS := $(ONLY_LONG) $(call names_of,$(shell grep -l tests/harness/long.h $(TEST_SOURCES)))
 RUN_TESTS := PATH="/usr/bin:$$PATH" scripts/run_tests.py --jobs $(JOBS) $(UPTIME:%=--uptime %) $(SLOW:%=--slow %)
 

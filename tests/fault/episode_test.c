@@ -5,7 +5,6 @@
 #include "fault/random/random_plan.h"
 #include "fault/random/situation_watch.h"
 #include "tests/harness/group.h"
-#include "tests/harness/long.h"
 #include "tests/harness/skip.h"
 
 #include <limits.h>
@@ -163,7 +162,6 @@ int main(void)
         cmocka_unit_test(episodes_work_with_our_raft),
         cmocka_unit_test(episodes_work_with_etcd),
     };
-    TESTS_IN(LONG_RUN, "episodes_*");
     GROUP_TESTS(tests);
     return group_run("episode");
 }
