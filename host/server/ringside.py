@@ -322,8 +322,6 @@ class _Admin:
         """Start the server and return True, unless this peer is not a member."""
         self.peers, me = peers, peers[self.node.name]
         if not self.functions["add_member"]:
-            if len(voters) < len(peers):
-                sys.exit("`voters` needs `add_member` and `remove_member` in serve()")
             self.launch(me, list(peers.values()), lambda code: False)
             return True
 

@@ -229,7 +229,7 @@ int main(void)
     GROUP_TESTS(tests);
 
     for (const struct bug *bug = bugs; bug < bugs + bug_count; bug++) {
-        bool applies = bug != bug_find("skip-large-entry"); /* a load sends nodes only numbers */
+        bool applies = bug != bug_find("skip-large-entry"); /* their loads have small values */
         if (applies && (is_long_run() || bug == bug_find("old-leader-heard")))
             group_add(bug->name, bug_is_found, (void *)(uintptr_t)bug);
     }
