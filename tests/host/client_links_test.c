@@ -27,8 +27,8 @@ static const struct row {
       .failure = "declare `retries`" },
     { "a refused copy is not a definite failure", "tests/host/programs/copies.py refuses",
       COPIES LOAD, .counts = { "operations_unknown" } },
-    { "executing a copy again is caught", "tests/host/programs/copies.py repeats", COPIES LOAD,
-      .failure = "not linearizable" },
+    { "executing a copy again is caught", "tests/host/programs/copies.py repeats",
+      COPIES "load put+get 400/s keys 1 clients 8\nwait 1s\n" LOAD, .failure = "not linearizable" },
     { "only operations on the named links are affected", NULL,
       "cluster 1\ndrop 100% on all\nput x 1\n"
       "cut 1 > clients\nput x 2 expect no answer for 100ms\nwait commit 2\n"

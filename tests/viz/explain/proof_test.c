@@ -161,7 +161,7 @@ static const struct mistake_row {
       { "Cause: leader ", " moves nextIndex back" } },
     { "a reordered acknowledgment names its fault",
       "match-goes-back",
-      "2..2",
+      "1..1",
       { "\nFault: ", "will arrive after a newer one" } },
     { "a follower ignores a snapshot",
       "term-from-snapshot",
@@ -169,11 +169,11 @@ static const struct mistake_row {
       { "\nCause: ", " ignores InstallSnapshot from leader" } },
     { "a leader sends a deleted entry",
       "append-instead-of-snapshot",
-      "8..8",
+      "29..29",
       { "\nCause: leader ", "but has deleted that entry" } },
     { "a snapshot deletes committed entries",
       "snapshot-deletes-tail",
-      "638..638",
+      "322..322",
       { "\nCause: ", " installs a snapshot" } },
 };
 
