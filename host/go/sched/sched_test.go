@@ -276,6 +276,25 @@ func TestTimerWithoutWaiterNeedsNoTurn(t *testing.T) {
 	}
 }
 
+func TestTimerWithoutTurnSendsItsOwnTime(t *testing.T) {
+	group := &Group{}
+	defer group.Kill()
+	Reset(0, 1)
+
+	var elapsed time.Duration
+	group.Go(func() {
+		start, unread := Now(), After(time.Second)
+		Sleep(5 * time.Second)
+		elapsed = (<-Receive(unread)).Sub(start).Round(time.Second)
+	})
+
+	for Run(); Advance(NextTimer(time.Minute)); Run() {
+	}
+	if elapsed != time.Second {
+		t.Errorf("got %v (expected 1s)", elapsed)
+	}
+}
+
 // descend calls itself from another line for each bit of the path. Some of these calls pass through wrappers.
 func descend(path int, visit func()) {
 	switch {

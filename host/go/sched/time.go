@@ -65,10 +65,15 @@ func Advance(to time.Duration) bool {
 
 	for len(timers) > 0 && timers[0].due <= now {
 		t := heap.Pop(&timers).(*Timer)
-		hasEffect := t.isAwaited()
+		hasEffect, present := t.isAwaited(), now
+		if !hasEffect {
+			now = t.due // it sends the time of the turn that it did not get
+		}
 		if !t.group.isKilled {
 			t.fire()
 		}
+
+		now = present
 		if hasEffect {
 			return true
 		}
