@@ -61,9 +61,8 @@ static void collect_result(struct run_result *result)
     result->end_ns = world->now_ns;
     result->coverage = sim_backend_coverage(world);
     result->ignored = run.ignored;
-    result->reach.reached = world->situations.reached;
-    result->reach.applicable =
-        situations_of(world->nodes != NULL ? virtual_nodes_traits(world->nodes) : NULL);
+    result->reach = reach_of(world->situations.reached,
+                             world->nodes != NULL ? virtual_nodes_traits(world->nodes) : NULL);
     if (world->oracle.violated) run_result_set_unsafe(result, &world->oracle.violation);
 
     memcpy(result->counts, world->counts, sizeof(result->counts));

@@ -395,7 +395,11 @@ const struct course_findings *course_feed_finish(struct course_feed *feed)
 
     struct node_traits traits = { .members = (uint32_t)feed->findings.coverage.reported };
     if (feed->findings.peers > 0)
-        feed->findings.reach = (struct reach){ feed->situations.reached, situations_of(&traits) };
+        feed->findings.reach = reach_of(feed->situations.reached, &traits);
+
+    /* a tester has no disks, and pauses no peer */
+    feed->findings.reach.applicable &=
+        ~(situation_bit(REACHED_DISK_ERROR) | situation_bit(REACHED_PAUSED_LEADER_RETURNS));
     return &feed->findings;
 }
 

@@ -56,8 +56,8 @@ static void summarize(struct live_backend *live, struct run_result *result)
     struct node_traits traits = status_traits(cluster, result->coverage);
     traits.is_virtual = false;
     bool is_program = subject_has(cluster->config.subject.kind, RUNS_PROGRAM);
-    result->reach = (struct reach){ trace_monitor_reached(supervisor->monitor),
-                                    situations_of(is_program ? &traits : NULL) };
+    result->reach =
+        reach_of(trace_monitor_reached(supervisor->monitor), is_program ? &traits : NULL);
 
     /* the checker can find a violation during the interpreter's last poll */
     if (supervisor->violated && result->end != PLAN_UNSAFE)

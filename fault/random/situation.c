@@ -21,16 +21,28 @@ const char *situation_name(enum situation situation)
     return rows[situation].name;
 }
 
-situation_set situations_of(const struct node_traits *traits)
+static situation_set situations_with(const struct node_traits *traits, uint64_t assumed)
 {
     if (traits == NULL) return ALL;
     if (traits->is_polled) return 0;
 
-    uint64_t present = plan_traits_of(traits);
+    uint64_t present = plan_traits_of(traits) | assumed;
     situation_set applicable = 0;
     for (uint32_t i = SITUATION_FIRST; i < SITUATION_END; i++)
         if ((rows[i].needs & ~present) == 0) applicable |= situation_bit(i);
     return applicable;
+}
+
+situation_set situations_of(const struct node_traits *traits)
+{
+    return situations_with(traits, 0);
+}
+
+/* A written plan may do what the other traits keep random plans from doing. */
+struct reach reach_of(situation_set seen, const struct node_traits *traits)
+{
+    const uint64_t evidence = ROLES | VOTES | LOGS | INSTALLS | TRANSFERS;
+    return (struct reach){ seen & situations_with(traits, ~evidence), situations_of(traits) };
 }
 
 /* ---- sums ---- */

@@ -31,7 +31,7 @@
     X(LEADER_WITH_EMPTY_LOG, "leader-with-empty-log", INSTALLS)                                    \
     X(CRASH_BEFORE_SYNC, "crash-before-sync", RESTARTS | VIRTUAL_CLOCK)                            \
     X(DISK_ERROR, "disk-error", RESTARTS)                                                          \
-    X(TOTAL_OUTAGE, "total-outage", RESTARTS)                                                      \
+    X(TOTAL_OUTAGE, "total-outage", ROLES | RESTARTS)                                              \
     X(LEADER_REMOVED, "leader-removed", CHANGES)                                                   \
     X(REMOVED_CANDIDATE, "removed-candidate", CHANGES)                                             \
     X(OUTDATED_CANDIDATE, "outdated-candidate", CHANGES)                                           \
@@ -60,6 +60,10 @@ situation_set situations_of(const struct node_traits *traits);
 struct reach {
     situation_set reached, applicable;
 };
+/* Keep those of the `seen` situations that don't rest on something that the program has not
+ * reported. `traits` is as above. */
+struct reach reach_of(situation_set seen, const struct node_traits *traits);
+
 /* The sum of some runs. A zeroed struct has none. */
 struct reach_tally {
     uint64_t runs[SITUATION_END];

@@ -89,6 +89,11 @@ static void see_append(struct situation_watch *watch, struct watched_peer *peer,
 
     put_entries(&peer->log, (struct term_run){ event->first_index, term }, event->last_index);
     peer->has_only_snapshot = false;
+
+    /* a crash can undo a deletion */
+    bool is_back = term_at(&peer->log, peer->deleted.index) == peer->deleted.term;
+    if (event->kind == TRACE_LOADED && is_back) peer->deleted_to = 0;
+
     if (event->kind == TRACE_APPENDED && term != 0 && term < event->term)
         look_for_figure_8(watch, peer, event);
 }
@@ -180,7 +185,7 @@ static void see_election(struct situation_watch *watch, struct watched_peer *pee
         note(watch, REACHED_SHORTER_LOG_WINS, other->log.last > peer->log.last);
     }
     note(watch, REACHED_LEADER_REELECTED, peer->leader_term != 0 && watch->leader != event->self);
-    note(watch, REACHED_UNKNOWN_COMMIT, peer->commit < watch->commit);
+    note(watch, REACHED_UNKNOWN_COMMIT, MAX_OF(peer->commit, peer->snapshot.index) < watch->commit);
     note(watch, REACHED_LEADER_WITH_EMPTY_LOG,
          peer->log.last > 0 && peer->log.last == peer->snapshot.index);
     note(watch, REACHED_JOINT_ELECTION, configuration_is_joint(&peer->configuration));
@@ -260,14 +265,17 @@ static void see_start(struct situation_watch *watch, struct watched_peer *peer,
     bool is_restart = peer_in(watch->started, event->self);
     bool has_open_vote = event->other != PEER_NONE && event->term > watch->leader_term;
     note(watch, REACHED_RESTART_AFTER_VOTE, is_restart && has_open_vote);
-    note(watch, REACHED_RESTART_FROM_SNAPSHOT, peer->snapshot.index > 0 && event->last_index > 0);
+
+    if (event->last_index < peer->snapshot.index)
+        peer->snapshot = (struct entry_id){ 0 }; /* lost */
+    note(watch, REACHED_RESTART_FROM_SNAPSHOT, peer->snapshot.index > 0);
 
     watch->slots = MAX_OF(watch->slots, event->self);
     watch->started |= peer_bit(event->self);
     watch->running |= peer_bit(event->self);
     *peer = (struct watched_peer){ .log.last = event->last_index,
                                    .snapshot = peer->snapshot,
-                                   .deleted.index = peer->deleted.index,
+                                   .deleted = peer->deleted,
                                    .deleted_to = peer->deleted_to };
 }
 

@@ -42,7 +42,8 @@ static inline bool state_has(const struct state_report *report, enum state_membe
 }
 
 /* Decode the body of a `state` message. Return ERR_INPUT if a member is invalid; err_context()
- * names it. Call state_report_free in both cases. */
+ * names it. Call state_report_free in both cases. If `match_index` or `next_index` is invalid,
+ * both only count as missing. */
 struct json_t;
 err_t state_report_decode(uint32_t peers, const struct json_t *body, struct state_report *report);
 void state_report_free(struct state_report *report);

@@ -80,6 +80,10 @@ static const struct story {
     { REACHED_REPLACED_TWICE,
       { DO(1, TRUNCATED, ENTRIES(2, 2, 0)), ONLY_IF(1, TRUNCATED, ENTRIES(2, 3, 0)),
         DO(1, TRUNCATED, ENTRIES(4, 4, 0)) } },
+    { REACHED_REPLACED_TWICE,
+      { OLD_ENTRY, DO(1, TRUNCATED, ENTRIES(2, 2, 0)), DO(1, STARTED, .last_index = 2),
+        DO(1, LOADED, ENTRIES(1, 1, 1)), DO(1, LOADED, ENTRIES(2, 2, 2)),
+        ONLY_IF(1, TRUNCATED, ENTRIES(2, 2, 0)) } },
     { REACHED_REPLACED_BY_LOWER_TERM,
       { DO(2, APPENDED, .term = 1, ENTRIES(2, 2, 1)), RIVAL_ENTRY,
         DO(2, TRUNCATED, ENTRIES(2, 2, 0)), DO(2, APPENDED, .term = 3, ENTRIES(2, 2, 1)) } },
@@ -157,6 +161,23 @@ static void each_situation_needs_its_decisive_event(void **state)
         told |= situation_bit(story->situation);
     }
     assert_int_equal(told, situations_of(NULL));
+}
+
+static void near_misses_are_not_counted(void **state)
+{
+    UNUSED(state);
+    static const struct story misses[] = {
+        { REACHED_REPLACED_TWICE, /* a crash has undone the first deletion */
+          { OLD_ENTRY, DO(1, TRUNCATED, ENTRIES(2, 2, 0)), DO(1, STARTED, .last_index = 2),
+            DO(1, LOADED, ENTRIES(1, 2, 1)), DO(1, TRUNCATED, ENTRIES(2, 2, 0)) } },
+        { REACHED_UNKNOWN_COMMIT, /* the snapshot shows what is committed */
+          { DO(2, SNAPSHOT_TAKEN, SNAPSHOT(1, 1)), DO(2, STARTED, .last_index = 1), WINS(2, 2) } },
+        { REACHED_RESTART_FROM_SNAPSHOT, /* a crash has lost the snapshot */
+          { DO(2, SNAPSHOT_INSTALLED, SNAPSHOT(5, 1)), DO(2, STARTED, .last_index = 1),
+            DO(2, STARTED, .last_index = 9) } },
+    };
+    for (const struct story *story = misses; story < misses + COUNT(misses); story++)
+        if (tell(story, true) != 0) fail_msg("%s is imagined", situation_name(story->situation));
 }
 
 static bool is_overtaken(const char *type, uint8_t from, uint64_t sent_ns)
@@ -269,6 +290,7 @@ int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(each_situation_needs_its_decisive_event),
+        cmocka_unit_test(near_misses_are_not_counted),
         cmocka_unit_test(only_a_later_message_overtakes_timeout_now),
         cmocka_unit_test(any_bytes_are_accepted),
         cmocka_unit_test(events_agree_with_the_disks),

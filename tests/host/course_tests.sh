@@ -149,6 +149,8 @@ fail_late() { sed -i "\$s/}/$1 }/" lab/raft/test_test.go; }
 rules() {
     exits 0 tests AfterCuts --seeds 1..8 --strict
     never_says 'must report\|note:'
+    [ "$(sed -n '/not_applicable:/,$p' out | grep -c 'disk-error\|paused-leader')" = 2 ] ||
+        fail 'a tester has neither disks nor pauses'
 
     # The tester does not notice a lost vote.
     plant bugs/forget-vote

@@ -106,7 +106,8 @@ static const struct script {
     { SCRIPTED "reports-each-assignment", NULL },
     { SCRIPTED "has-odd-slots", NULL },
     { SCRIPTED "adds-again", NULL },
-    { SCRIPTED "index-of-nobody", "invalid member 'match_index'" },
+    { SCRIPTED "index-of-nobody", NULL },
+    { SCRIPTED "next-becomes-a-list", NULL },
 };
 
 static void script_gets_its_verdict(void **state)
@@ -114,6 +115,31 @@ static void script_gets_its_verdict(void **state)
     const struct script *script = *state;
     const char *plan = sandbox_file("plan", "cluster 3\nwait 90ms\nkill 1\nrestart 1\nwait 50ms\n");
     assert_verdict(RUN("sim", "--node", script->node, plan), script->failure);
+}
+
+/* Version 1.0 ignored these members, so its nodes may have them in any form. */
+static void unusable_indexes_are_unchecked(void **state)
+{
+    UNUSED(state);
+    const char *plan = sandbox_file("plan", "cluster 3\nwait 90ms\n");
+    struct output output = RUN("sim", "--node", SCRIPTED "lists-indexes", plan);
+    assert_verdict(output, NULL);
+    assert_contains(output.out, "'match_index' of `state` is ignored");
+    assert_contains(output.out, "no `match_index` and `next_index` in the reports");
+}
+
+/* Without roles, each term seems to have no leader. */
+static void situations_need_their_reports(void **state)
+{
+    UNUSED(state);
+    const char *plan = sandbox_file("plan", "cluster 3\nwait 90ms\nkill all\nrestart all\n");
+    struct output output = RUN("sim", "--node", SCRIPTED "hides-roles", "--seeds", "1..2", plan);
+    assert_verdict(output, NULL);
+
+    const char *rest = strstr(output.out, "not_applicable:");
+    assert_non_null(rest);
+    assert_contains(rest, "restart-after-vote");
+    assert_contains(rest, "total-outage");
 }
 
 static const struct script real_scripts[] = {
@@ -292,6 +318,8 @@ int main(void)
         IN_SANDBOX_FAILED(changes_reach_only_nodes_that_declare_them),
         IN_SANDBOX_FAILED(random_plans_make_only_declared_requests),
         IN_SANDBOX_FAILED(own_messages_arrive_and_types_matter),
+        IN_SANDBOX_FAILED(unusable_indexes_are_unchecked),
+        IN_SANDBOX_FAILED(situations_need_their_reports),
     };
     GROUP_TESTS(fixed);
     GROUP_ROWS_WITH(scripts, node, script_gets_its_verdict, sandbox_setup, sandbox_teardown_failed);

@@ -144,6 +144,9 @@ SCRIPTS |= {
     "has-odd-slots": MATCHED + [(5, 1, dict(match_index=dict(n1=2, n2=2, n3=-1), next_index=dict(n1=0, n2=None, n3=0)))],
     "adds-again": MATCHED + [(5, 1, uses("123", at=Y) | tracks(0, 3))],
     "index-of-nobody": MATCHED + [(5, 1, tracks(2, 3, node="n4"))],
+    "next-becomes-a-list": MATCHED[:-1] + [(4, 1, tracks(1, 2)), (5, 1, tracks(2, 3) | dict(next_index=[0, 3, 1]))],
+    "lists-indexes": MATCHED[:-1] + [(4, 1, dict(match_index=[0, 2, 0], next_index=[0, 3, 1]))],
+    "hides-roles": [(step, n, dict(term=1, voted_for="n1")) for step in (0, 9) for n in (1, 2, 3)],
 }
 DECLARED = dict.fromkeys(sys.argv[2:], True)
 
