@@ -72,7 +72,9 @@ static void check_report(void *context, const struct mirror *mirror,
     if (log->last > INDEX_MAX)
         ORACLE_REPORT(oracle, INDEX_TOO_HIGH, .peer = machine->id, .index = log->last,
                       .last_index = INDEX_MAX);
-    if (oracle->violated || !reporter_has_log(&mirror->reporter)) return;
+    /* once a node has withdrawn its log, the copies lack entries that the others commit */
+    bool is_withdrawn = safety_node_problems(oracle->safety) >> PROBLEM_LOG_WITHDRAWN & 1;
+    if (oracle->violated || is_withdrawn || !reporter_has_log(&mirror->reporter)) return;
 
     struct peer_status status = mirror_status(mirror);
     uint64_t durable = find_durable_index(oracle, machine->id, &mirror->reporter.now);
