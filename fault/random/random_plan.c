@@ -223,10 +223,33 @@ static void print_late_confirmations(struct plan_generator *plan)
     emit(plan, "isolate leader\nwait %ums\nload off", plan->longest_delay_ms);
 }
 
+/* Send one write to the leader, and run these lines without waiting for its answer. */
+static void print_write_during(struct plan_generator *plan, const char *lines)
+{
+    emit(plan, "repeat 1\nevery 1s put %u 1 on leader\n%s\nend", generator_new_key(plan), lines);
+}
+
+/* Two entries are overtaken, so a follower rejects the third, and is sent a snapshot with the
+ * first. Before that arrives, it acknowledges both, and the leader needs it to commit the
+ * second. */
+static void print_overtaken_entries(struct plan_generator *plan)
+{
+    print_write_during(plan, "await append within 300ms\nwait 10ms");
+    emit(plan, "delay 20ms on followers > leader\ndelay 110ms on actor > leader");
+    emit(plan, "delay 140ms on leader > actor");
+    print_write_during(plan, "wait 5ms\npause followers\nresume actor");
+    print_write_during(plan, "wait 5ms\ndelay 0ms on leader > actor");
+    print_write_during(plan, "wait 15ms\ndelay 160ms on leader > actor");
+    emit(plan, "snapshot leader\nwait 320ms\nresume all\nheal\nwait 100ms");
+}
+
 /* Snapshots arrive after the entries that they contain, some of which still look uncommitted. */
 static void print_late_snapshots(struct plan_generator *plan)
 {
-    emit(plan, "await election within 2s\nload put+get 60/s keys 4 clients 16");
+    emit(plan, "await election within 2s\nwait 50ms");
+    print_overtaken_entries(plan);
+
+    emit(plan, "load put+get 60/s keys 4 clients 16");
     emit(plan, "delay {30..90}ms on followers > leader");
     emit(plan, "dup {0..50}%% reorder delay 0ms..{150..300}ms on leader > follower");
     emit(plan, "repeat 1\nevery {30..80}ms snapshot {leader,all}\nwait {2000..3000}ms\nend");

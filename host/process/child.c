@@ -30,7 +30,7 @@
 enum { PIPE_BYTES = 4096, REASON_SIZE = 400 };
 /* How long to wait for a program to exit after it has closed a pipe. It usually exits
  * immediately. The wait is repeated while the program uses a CPU or waits for one. */
-enum { EXIT_TIMEOUT_MS = 200, EXIT_WAITS_MAX = 25 };
+enum { EXIT_TIMEOUT_MS = 200, EXIT_CPU_MS = 5000, EXIT_MAX_MS = 60000 };
 
 struct node_child {
     pid_t reaper;
@@ -309,9 +309,11 @@ static void check_exit(struct node_child *child)
 /* Handle a closed pipe. The program has probably exited. Return CHILD_ENDED. */
 static enum child_event wait_for_exit(struct node_child *child, const char *reason)
 {
-    for (int ms = 1; !child->has_ended && ms < EXIT_WAITS_MAX * EXIT_TIMEOUT_MS; ms++) {
-        uint64_t cpu_ns;
+    /* limit its CPU time, because a busy machine makes any exit slow */
+    uint64_t first_cpu_ns = 0, cpu_ns = 0;
+    for (int ms = 1; cpu_ns < first_cpu_ns + EXIT_CPU_MS * NS_PER_MS && ms < EXIT_MAX_MS; ms++) {
         bool is_asleep = ms % EXIT_TIMEOUT_MS == 0 && !child_is_running(child, &cpu_ns);
+        if (first_cpu_ns == 0) first_cpu_ns = cpu_ns;
         check_exit(child);
         if (child->has_ended || is_asleep) break;
 
