@@ -44,6 +44,15 @@ static bool has_remark(const char *sed_path, const char *remark)
     return is_found;
 }
 
+static int smallest_lines(const char *sed_path)
+{
+    static const char remark[] = "# Its shrunk plan has up to ";
+    char *script = file_read_text(sed_path), *found = strstr(script, remark);
+    int lines = found != NULL ? atoi(found + strlen(remark)) : SMALLEST_LINES;
+    free(script);
+    return lines;
+}
+
 /* If the bug's file has a line "# Cause: TEXT", the summary of the failure must contain TEXT. */
 static void assert_cause(const char *sed_path, const char *recording_path)
 {
@@ -92,8 +101,7 @@ static void seeds_find_the_bug(void **state)
     int lines = 0;
     for (const char *at = plan; *at != '\0'; at = strchr(at, '\n') + 1) lines += *at != '#';
     bool has_expectation = found.code == EXIT_UNMET;
-    bool needs_more = has_remark(*state, "# Needs one more line");
-    if (lines > SMALLEST_LINES + has_expectation + needs_more) fail_msg("%s", plan);
+    if (lines > smallest_lines(*state) + has_expectation) fail_msg("%s", plan);
     free(plan);
 }
 

@@ -11,7 +11,7 @@ import ringside
 PROGRAM = os.path.abspath("tests/host/programs/tcp_store.py")
 STORE = "n1", 7000
 idle = socket.socket()
-terms = itertools.cycle([5, 4])
+terms = itertools.chain([5, 4] * 5, itertools.repeat(4))  # two peers agree in the end
 
 
 def start(me, peers):
