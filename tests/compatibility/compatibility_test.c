@@ -40,6 +40,11 @@ static const struct row {
       { "sim", "--node", SAMPLES_1_1 "indexes.py", SAMPLES_1_1 "decrease.plan" },
       3,
       "match-index" },
+    { "a plan has given logs", { "sim", SAMPLES_1_1 "logs.plan" }, 0, "\nok 1" },
+    { "merged results keep their situations",
+      { "sim", "--merge", SAMPLES_1_1 "result.json" },
+      0,
+      "    truncation: 2\n" },
     { "shards can be merged",
       { "sim", "--merge", SAMPLES "shard-1.json", SAMPLES "shard-2.json" },
       2,
@@ -102,6 +107,9 @@ static void results_keep_their_members(void **state)
     assert_extends_sample(
         SAMPLES "shard-1.json",
         RUN("sim", SAMPLES "unmet.plan", "--seeds", "1..2", "--no-shrink", "--json", "-").out);
+    assert_extends_sample(
+        SAMPLES_1_1 "result.json",
+        RUN("sim", SAMPLES_1_1 "logs.plan", "--seeds", "1..2", "--json", "-").out);
     assert_extends_sample(SAMPLES "grade.json", RUN("grade", "--json", "--no-sandbox", "--node",
                                                     SAMPLES "node.py", SAMPLES "node.plan")
                                                     .out);
