@@ -16,19 +16,22 @@
 
 pid_t process_fork(void)
 {
+    sigset_t all, old, none;
+    sigfillset(&all);
     fflush(NULL);
+    sigprocmask(SIG_SETMASK, &all, &old); /* an early signal must not run the parent's handler */
     pid_t parent = getpid(), pid = fork();
+    if (pid != 0) sigprocmask(SIG_SETMASK, &old, NULL);
     if (pid > 0) setpgid(pid, pid);
     if (pid != 0) return pid;
     setpgid(0, 0);
     prctl(PR_SET_PDEATHSIG, SIGKILL);  /* die with the parent (PO1) */
     if (getppid() != parent) _exit(0); /* the parent died between fork and prctl */
-    sigset_t none;
-    sigemptyset(&none);
-    sigprocmask(SIG_SETMASK, &none, NULL);
     for (int number = 1; number < NSIG; number++)
         if (number != SIGKILL && number != SIGSTOP) signal(number, SIG_DFL);
     signal(SIGPIPE, SIG_IGN);
+    sigemptyset(&none);
+    sigprocmask(SIG_SETMASK, &none, NULL);
     return 0;
 }
 

@@ -19,7 +19,8 @@ struct node_traits {
     bool is_graded;             /* it needs only the course's odd cluster sizes and speed */
     bool is_polled;             /* its state is only polled, as that of an unmodified server */
     uint16_t compaction_writes; /* after so many writes, a peer needs a snapshot; 0 if unknown */
-    uint32_t peers_min;         /* its smallest cluster: 1..PEER_MAX, or 0 if any size will do */
+    uint16_t peers_min;         /* its smallest cluster: 1..PEER_MAX, or 0 if any size will do */
+    uint16_t value_bytes_max;   /* random plans write no larger values; 0 if there is no limit */
     uint32_t election_ms;       /* its longest election timeout, or 0 if it has not declared one */
     uint32_t members; /* of the first 32 STATE_BITs, those that it has reported or declared */
 };

@@ -345,8 +345,11 @@ static bool run_burst(struct interpreter *run, const struct step *step)
     if (run->now_ns < run->burst_moved_ns + limit_ns) return false;
 
     char text[MESSAGE_SIZE];
-    snprintf(text, sizeof(text), "the burst has stopped with %llu of %u operations left", U(left),
-             step->command->load.burst);
+    bool may_be_too_large =
+        left == step->command->load.burst && step->command->load.bytes > LOAD_BYTES;
+    snprintf(text, sizeof(text), "the burst has stopped with %llu of %u operations left%s", U(left),
+             step->command->load.burst,
+             may_be_too_large ? " (if the values are too large, declare `max_value_bytes`)" : "");
     interpreter_fail_stalled(run, step, command_question(step->command, limit_ns), text);
     return true;
 }
@@ -403,6 +406,8 @@ static void run_background(struct interpreter *run, struct background *backgroun
     struct pending_operation *pending;
     char outcome[MESSAGE_SIZE];
     const struct step *step = background->step;
+    if (run->checking && step->command->verb == VERB_LOAD) return; /* the check awaits its end */
+
     err_t err = verb_is_operation(step->command->verb) ? submit(run, step->command, &pending)
                                                        : execute(run, step, outcome);
     background->runs++;

@@ -78,9 +78,10 @@ static void print_many_writes(struct plan_generator *plan, const struct node_tra
 
 static void print_large_writes(struct plan_generator *plan, const struct node_traits *server)
 {
-    UNUSED(server);
     uint32_t bytes = random_between(plan, 10000, 100000);
-    print_missed_burst(plan, random_between(plan, 5000000, 20000000) / bytes, bytes);
+    uint32_t writes = random_between(plan, 5000000, 20000000) / bytes;
+    if (server->value_bytes_max != 0) bytes = MIN_OF(bytes, server->value_bytes_max);
+    print_missed_burst(plan, writes, bytes);
 }
 
 /* ---- membership ---- */

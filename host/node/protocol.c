@@ -441,8 +441,9 @@ static const char *find_ignored_declaration(json_t *ringside)
                                          "ordered_links",  "volatile",
                                          "elections_only", "permanent_removal",
                                          "trials",         NULL };
-    static const char *const values[] = { "clock", "min_nodes", "election_timeout_ms",
-                                          "compaction_writes", NULL };
+    static const char *const values[] = {
+        "clock", "min_nodes", "election_timeout_ms", "compaction_writes", "max_value_bytes", NULL
+    };
     const char *name;
     json_t *value;
     json_object_foreach (ringside, name, value) {
@@ -493,7 +494,7 @@ static enum node_problem decode_init_ok(json_t *body, struct protocol_message *m
     json_int_t peers = json_integer_value(minimum);
     if (minimum != NULL && (peers < 1 || peers > PEER_MAX))
         return protocol_problem(PROBLEM_NOT_A_MESSAGE, "'min_nodes' must be 1..%u", PEER_MAX);
-    message->traits.peers_min = (uint32_t)peers;
+    message->traits.peers_min = (uint16_t)peers;
 
     json_t *compaction = json_object_get(ringside, "compaction_writes");
     json_int_t writes = json_integer_value(compaction);
@@ -501,6 +502,11 @@ static enum node_problem decode_init_ok(json_t *body, struct protocol_message *m
         return protocol_problem(PROBLEM_NOT_A_MESSAGE, "'compaction_writes' must be 1..%d",
                                 COMPACTION_WRITES_MAX);
     message->traits.compaction_writes = (uint16_t)writes;
+
+    json_t *limit = json_object_get(ringside, "max_value_bytes");
+    if (limit != NULL && json_integer_value(limit) < 16)
+        return protocol_problem(PROBLEM_NOT_A_MESSAGE, "'max_value_bytes' must be at least 16");
+    message->traits.value_bytes_max = (uint16_t)MIN_OF(json_integer_value(limit), UINT16_MAX);
 
     json_t *timeout = json_object_get(ringside, "election_timeout_ms");
     double ms = json_number_value(timeout);

@@ -7,6 +7,7 @@
 #include <ctype.h>
 #include <signal.h>
 #include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
 #include <xxhash.h>
 
@@ -17,6 +18,7 @@ enum { TRAILER_LINES = 8, USAGE_LINES = 100 };
 #define ASSERT_MARK ": Assertion "
 #define CPP_MARK "what():  "
 #define SCRIPT_MARK "[script] " /* see host/server/ringside.py */
+#define EXIT_MARK SCRIPT_MARK "excuses the exit code "
 
 /* ---- kinds of lines ---- */
 
@@ -138,13 +140,30 @@ static void scan_message(struct panic_scanner *scanner, const char *line)
     }
 }
 
+/* An orderly exit can have any code, so only a panic or the signal of a fault tells a crash. */
+static void scan_excused_exit(struct panic_scanner *scanner, long code)
+{
+    static const int faults[] = { SIGILL, SIGTRAP, SIGABRT, SIGBUS, SIGFPE, SIGSEGV, SIGSYS };
+    const char *cause = code != 0 && scanner->is_reason_fatal ? "panic" : NULL;
+    for (size_t i = 0; i < COUNT(faults); i++)
+        if (code == 128 + faults[i]) cause = strsignal(faults[i]);
+    if (cause == NULL) return;
+
+    struct out out = { scanner->excused_crash, sizeof(scanner->excused_crash), 0 };
+    out_add(&out, "(%s)%s%s", cause, scanner->reason[0] != '\0' ? ": " : "", scanner->reason);
+}
+
 static void scan_line(struct panic_scanner *scanner, const char *line)
 {
     if (line[0] == '\0' || starts_with(line, "Node.js v")) return;
     if (strcmp(line, SCRIPT_MARK "starts the server") == 0) {
-        *scanner = (struct panic_scanner){ .has_server = true };
+        struct panic_scanner fresh = { .has_server = true };
+        memcpy(fresh.excused_crash, scanner->excused_crash, sizeof(fresh.excused_crash));
+        *scanner = fresh;
         return;
     }
+    if (starts_with(line, EXIT_MARK))
+        scan_excused_exit(scanner, strtol(line + strlen(EXIT_MARK), NULL, 10));
     if (scanner->has_server && (starts_with(line, SCRIPT_MARK) || is_shells_remark(line))) return;
 
     if (is_go_panic(scanner->reason)) scan_go_frame(scanner, line);

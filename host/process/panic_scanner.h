@@ -16,6 +16,8 @@ struct panic_scanner {
     /* the first panic, as printable text. A program can outlive the thread that wrote it */
     char panic[PANIC_LINE_SIZE];
     bool has_server; /* a script has started a server, and only the server's lines count */
+    /* how a server has crashed although its script goes on; kept when the server starts again */
+    char excused_crash[PANIC_LINE_SIZE];
 
     /* private */
     char line[PANIC_LINE_SIZE];

@@ -36,7 +36,7 @@ _SCRIPT_MARK = b"[script] "  # see host/process/panic_scanner.c
 
 def serve(start, read, write, cas=None, status=None, setup=None,
           election_timeout_ms=2000, min_nodes=1, start_timeout_s=30, *, compaction_writes=None,
-          add_member=None, remove_member=None, transfer=None, snapshot=None):
+          max_value_bytes=None, add_member=None, remove_member=None, transfer=None, snapshot=None):
     """Start the server, and answer clients until it ends."""
     if not (10 <= election_timeout_ms <= 30000 and 1 <= min_nodes <= 63):
         sys.exit("serve() needs an election_timeout_ms of 10..30000, and a min_nodes of 1..63")
@@ -63,7 +63,7 @@ def serve(start, read, write, cas=None, status=None, setup=None,
     if is_member and not init["ringside"].get("restarted"):
         if setup and is_new and node.name == "n1":
             node.set_up(setup, start_timeout_s)
-        node.await_service(start_timeout_s, election_timeout_ms / 1000)
+        node.await_service(start_timeout_s, election_timeout_ms / 1000, status)
         os.sync()  # a power cut must not undo the installation
     elif is_member and is_new:
         node.warn("a server restarts with an empty directory: it was wiped, or the data is elsewhere")
@@ -72,7 +72,8 @@ def serve(start, read, write, cas=None, status=None, setup=None,
         "syncs": True, "election_timeout_ms": election_timeout_ms, "min_nodes": min_nodes,
         "single_changes": bool(add_member), "transfers": bool(transfer),
         "snapshots": bool(snapshot),
-        **({"compaction_writes": compaction_writes} if compaction_writes else {})})
+        **({"compaction_writes": compaction_writes} if compaction_writes else {}),
+        **({"max_value_bytes": max_value_bytes} if max_value_bytes else {})})
     admin.watch_members()
     if status:
         _spawn(node.poll, admin.status)
@@ -120,7 +121,9 @@ def _start_server(command, log, excuses_exit):
     try:
         server = subprocess.Popen(words, stdout=log, stderr=log)
     except OSError as error:
-        sys.exit(f"cannot run {words[0]}: {error.strerror}; install it, or use its absolute path")
+        text = f"cannot run {words[0]}: {error.strerror}; install it, or use its absolute path\n"
+        os.write(log, text.encode())
+        os._exit(1)  # in a thread, sys.exit() would give 0
 
     with contextlib.suppress(ChildProcessError):
         while True:
@@ -185,12 +188,14 @@ class _Node:
             self.warnings.add(text)
             self.send("ringside", "warning", text=text)
 
+    def count(self, text, is_note):
+        self.send("ringside", "warning", text=text, counted=True, note=is_note)
+
     def count_exception(self, function, error):
         """Faults cause exceptions, so only those that look like bugs in the script are warnings."""
         is_bug = isinstance(error, (NameError, TypeError, AttributeError, ImportError, SystemExit))
         if not isinstance(error, Refused):
-            self.send("ringside", "warning", text=f"{function} raises {_describe(error)}",
-                      counted=True, note=not is_bug)
+            self.count(f"{function} raises {_describe(error)}", is_note=not is_bug)
 
     @contextlib.contextmanager
     def deadline(self, timeout_s, obstacle):
@@ -219,21 +224,33 @@ class _Node:
             while self.attempt(setup, "setup()") is not None:
                 pass
 
-    def await_service(self, timeout_s, election_s):
+    def await_service(self, timeout_s, election_s, status):
         """Wait until this server has served a request, or keeps refusing although another has.
 
-        A server that boots also refuses, so it gets time to finish: an election timeout, or nearly
-        all the time if it does not even accept connections.
+        A server that boots also refuses, so it gets twice the time of the first server, and an
+        election timeout. It gets nearly all the time if it refuses connections or its status fails.
         """
-        served, end = os.environ["RINGSIDE_SERVED"], time.monotonic() + 0.8 * timeout_s
+        def check_status():
+            state = self.read_status(status)
+            if state.get("term") == 0 or "candidate" in state["role"]:
+                raise ValueError("the server follows no leader")
+
+        served, begin = os.environ["RINGSIDE_SERVED"], time.time()
         with self.deadline(timeout_s, "it does not answer"):
             while (error := self.attempt(lambda: self.probe(served), "a request")) is not None:
                 if not (_is_refusal(error) and os.path.isdir(served)):
                     continue
-                is_settled = time.time() - os.path.getmtime(served) > election_s
+
+                waited_s, first_s = time.time() - begin, os.path.getmtime(served) - begin
+                is_late = waited_s > 0.8 * timeout_s
+                is_settled = is_late or waited_s > first_s + max(first_s, 0) + election_s
                 if isinstance(error, Refused) and is_settled:
-                    return
-                if time.monotonic() > end:
+                    if not status:
+                        return self.count("a server that only refuses is assumed to have booted; "
+                                          "add `status`", is_note=True)
+                    if self.attempt(check_status, "status()") is None:
+                        return
+                if is_late:
                     return self.warn(f"{self.name} has served nothing at the start: {self.obstacle}")
 
     def probe(self, served):
@@ -334,13 +351,19 @@ class _Admin:
         return _start_server(self.functions["start"](me, members), self.log, excuses_exit)
 
     def count_exit(self, code):
-        self.node.send("ringside", "warning", counted=True, note=True,
-                       text=f"a server that joins, leaves or has left exits with code {code}")
+        os.write(self.log, b"\n%sexcuses the exit code %d\n" % (_SCRIPT_MARK, code))
+        self.node.count(f"a server that joins, leaves or has left exits with code {code}", True)
+
+    def follow_roster(self):
+        try:
+            self.members.follow_roster()
+        except BaseException as error:
+            self.node.count_exception("starting a member", error)
 
     def watch_members(self):
         if self.members:
             _spawn(_repeat, self.report_voters, _POLL_S)
-            _spawn(_repeat, self.members.follow_roster, _POLL_S)
+            _spawn(_repeat, self.follow_roster, _POLL_S)
             _spawn(_repeat, self.members.repeat_change, 1)
 
     def report_voters(self):
@@ -369,7 +392,7 @@ class _Admin:
         try:
             if self.functions[name](*arguments) is False:
                 raise TypeError("it must raise an exception if it fails, not return False")
-        except Exception as error:
+        except BaseException as error:
             self.node.count_exception(name, error)
             reason = "declined" if _is_refusal(error) else "unconfirmed"
             raise Failure(reason, f"{name} raises {_describe(error)}") from None
@@ -379,6 +402,8 @@ class _Admin:
             with contextlib.suppress(Failure):
                 self.call("snapshot")
             self.snapshot_lock.release()
+        else:
+            self.node.count("a snapshot is skipped, because the last call has not returned", True)
 
     def change(self, op, peer):
         if op != "transfer":

@@ -444,6 +444,7 @@ static bool handle_rejection(struct client *client, struct slot *slot, const str
 {
     uint32_t leader = leader_hint(client, frame);
     bool was_tried = peer_in(slot->tried | slot->awaited | client->retired, leader);
+    bool is_late = !slot->send_once && !peer_in(slot->awaited, frame->from);
     slot->last_reply = frame->client.status;
     slot->awaited &= ~peer_bit(frame->from);
     bool had_no_effect = frame->client.status != REPLY_LEADERSHIP_LOST &&
@@ -452,6 +453,7 @@ static bool handle_rejection(struct client *client, struct slot *slot, const str
 
     /* a node may reply twice, and its second rejection must not refuse the next attempt (CL6) */
     if (slot->send_once && slot->uncertain_sends == 0) slot->generation++;
+    if (is_late && client->config.is_patient) return false;
 
     slot->retry_at_ns = now_ns + client_patience_ns(client, REJECTED_DELAY_NS);
     if (slot->only_peer != 0) return frame->client.status == REPLY_NOT_LEADER && leader != 0;

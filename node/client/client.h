@@ -77,6 +77,7 @@ struct client_config {
     struct features features;  /* those of Ringside's own Raft (CL9) */
     /* true if the user's nodes deduplicate commands; see client_allow_repeats() */
     bool can_repeat;
+    bool is_patient;      /* a late rejection does not shorten the wait between two rounds (CL6) */
     uint32_t election_ms; /* see client_allow_election_time() */
 };
 struct client *client_open(const struct client_config *config);

@@ -4,6 +4,7 @@
 #include "tests/harness/group.h"
 #include "tests/harness/long.h"
 #include "tests/harness/sandbox.h"
+#include "tests/harness/seccomp.h"
 #include "tests/harness/skip.h"
 
 #include <stdio.h>
@@ -27,6 +28,7 @@ static const char *server(const char *flaw)
 #define BURST "cluster 1\nload put burst 300\nload get burst 300\nexpect linearizable\n"
 #define LARGE "cluster 1\nload put burst 5 bytes 10000\nload get burst 5\nexpect linearizable\n"
 #define LED(cluster) "cluster " cluster "\nput k 1\nwait leader 1\n"
+#define LEAVES LED("2") "remove 2\nwait 1s\nadd 2\n"
 
 static const struct row {
     const char *name, *flaw, *plan;
@@ -54,9 +56,26 @@ static const struct row {
       EXIT_UNMET, "the server has not confirmed it" },
     { "the exit of an added member is a crash", "", LED("2 voters 1") "add 2\nkill 1\n"
       "put crash 1 on 2 expect any result\nwait 100s\n", EXIT_UNSAFE, "n2 exited with code 7" },
+    { "a panic of a leaving server is a warning", "panics", LEAVES, EXIT_OK,
+      "warning: a server that joins, leaves or has left has crashed (panic): panic: out of range" },
+    { "so is the signal of a fault", "aborts", LEAVES, EXIT_OK, "has crashed (Aborted)" },
     { "learners are refused", "", "cluster 2\ndemote 2\n", EXIT_INPUT, "only add or remove one" },
 }, long_rows[] = {
     { "a burst that makes no progress fails", "stalls", BURST, EXIT_UNMET, "1 of 300 operations" },
+    { "a burst does not overload a slow server", "queues", "cluster 1\nload put burst 40\n",
+      EXIT_OK, "40 operations on 40 keys" },
+    { "a load can be stopped right after its start", "queues",
+      "cluster 1\nput k 1\nrepeat 5\nload put clients 1\nexpect linearizable\nend\n", EXIT_OK, "" },
+    { "a repeated load lets the check begin", "queues",
+      "cluster 1\nput k 1\nevery 100ms load put clients 1\nwait 250ms\nexpect linearizable\n",
+      EXIT_OK, "" },
+    { "a burst of refused values gives advice", "limits", LARGE, EXIT_UNMET, "`max_value_bytes`" },
+    { "a new member's failed start is quoted", "never-starts", LED("2 voters 1") "add 2\n",
+      EXIT_UNMET, "starting a member raises KeyError: 'port'" },
+    { "a missing program is no orderly exit", "never-runs", LED("2 voters 1") "add 2\n",
+      EXIT_UNMET, "exits with code 1" },
+    { "sys.exit in a change is quoted", "never-returns", LED("2") "remove 2\n",
+      EXIT_UNMET, "remove_member raises SystemExit: no" },
 };
 
 static void plan_has_result(void **state)
@@ -78,7 +97,7 @@ static void removed_peer_may_exit_and_returns_without_files(void **state)
     const char *plan = sandbox_file(
         "plan", LED("4 voters 3") "transfer 2\nwait leader 2\nsnapshot 2\nremove 1\nwait 500ms\n"
                                   "kill 3\nrestart 3\nadd 1\nwait voters 1 2 3\nget k on 1\n");
-    struct output output = RUN("run", "--server", command, plan);
+    struct output output = RUN("run", "--strict", "--server", command, plan);
     if (output.code != EXIT_OK) fail_msg("%s%s", output.out, output.err);
 
     char *calls = file_read_text(sandbox_path("shared/calls"));
@@ -113,6 +132,20 @@ static void random_plans_have_each_phase(void **state)
     assert_contains(plans, " remove ");
     assert_int_equal(count_matches(plans, "load put burst"), 2);
     assert_int_equal(count_matches(plans, "load get burst"), 2);
+
+    plans = RUN("run", "--server", server("limits"), "--seeds", "9", "--show").out;
+    assert_contains(plans, " bytes 4096\n");
+}
+
+/* This node syncs each copy of a request, and its followers reject them late. */
+static void burst_does_not_overload_a_slow_node(void **state)
+{
+    UNUSED(state);
+    skip_without_seccomp();
+    const char *plan =
+        sandbox_file("plan", "cluster 3\nput k 1\nslow-disk 40ms\nload put burst 80\n");
+    struct output output = RUN("run", "--node", "examples/raft.py", plan);
+    if (output.code != EXIT_OK) fail_msg("%s%s", output.out, output.err);
 }
 
 int main(void)
@@ -121,8 +154,10 @@ int main(void)
         IN_SANDBOX(removed_peer_may_exit_and_returns_without_files),
         IN_SANDBOX(refusal_names_the_missing_function),
         IN_SANDBOX(random_plans_have_each_phase),
+        IN_SANDBOX(burst_does_not_overload_a_slow_node),
     };
     GROUP_TESTS(tests);
+    TESTS_IN(LONG_RUN, "burst_does_not_overload*");
     GROUP_ROWS_WITH(rows, name, plan_has_result, sandbox_setup, sandbox_teardown_failed);
     if (is_long_run())
         GROUP_ROWS_WITH(long_rows, name, plan_has_result, sandbox_setup, sandbox_teardown_failed);

@@ -1,6 +1,7 @@
 /* tests/host/server_test.c - unmodified servers in their own networks (`--server`). */
 #include "base/exit_code.h"
 #include "tests/harness/control.h"
+#include "tests/harness/files.h"
 #include "tests/harness/group.h"
 #include "tests/harness/long.h"
 #include "tests/harness/seccomp.h"
@@ -219,6 +220,29 @@ static void start_waits_until_a_request_is_served(void **state)
         "cluster 1\nput a 1\npower-cut 1\nrestart 1\nwait 500ms\nput a 2\n", EXIT_OK);
 }
 
+static void start_waits_for_the_status_of_a_peer_that_refuses(void **state)
+{
+    UNUSED(state);
+    skip_without_seccomp();
+    const char *plan = "cluster 2\nwait 100ms\npower-cut 2\nrestart 2\nwait 500ms\nput a 1\n";
+    assert_null(strstr(run(SLOPPY " boots-slowly", plan, EXIT_OK).out, "status raises"));
+    assert_contains(run(SLOPPY " only-refuses", "cluster 2\nput a 1\n", EXIT_OK).out,
+                    "is assumed to have booted");
+}
+
+static void web_page_does_not_call_servers_safe(void **state)
+{
+    UNUSED(state);
+    skip_without_namespaces();
+    const char *server = SLOPPY " none", *plan = sandbox_file("plan", "cluster 1\nput a 1\n");
+    assert_int_equal(RUN("run", "--server", server, "--html", sandbox_path("a.html"), plan).code,
+                     EXIT_OK);
+
+    char *page = file_read_text(sandbox_path("a.html"));
+    assert_contains(page, "class=unverified>Partly checked<");
+    free(page);
+}
+
 /* Peer 1 is dead for at least a second. */
 static void numbers_come_from_the_clients(void **state)
 {
@@ -371,6 +395,8 @@ int main(void)
         IN_SANDBOX(wrong_types_cause_warnings),
         IN_SANDBOX(exceptions_are_counted_and_quoted),
         IN_SANDBOX(start_waits_until_a_request_is_served),
+        IN_SANDBOX(start_waits_for_the_status_of_a_peer_that_refuses),
+        IN_SANDBOX(web_page_does_not_call_servers_safe),
         IN_SANDBOX(numbers_come_from_the_clients),
         IN_SANDBOX(unknown_term_is_not_shown_as_0),
         IN_SANDBOX(server_without_status_is_shown_as_started),

@@ -12,9 +12,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-static const struct client_timeouts timeouts = { .retry_ns = LOAD_RETRY_NS,
-                                                 .give_up_ns = LOAD_GIVE_UP_NS };
-static const uint64_t DRAIN_NS = NS_PER_S;
+static const uint64_t DRAIN_NS = NS_PER_S, SLOW_ANSWER_NS = LOAD_GIVE_UP_NS / 5;
 
 struct load_client { /* one of the clients that this process simulates */
     bool is_pending;
@@ -39,6 +37,7 @@ struct load_process {
     struct load_mix mix;
     /* in a burst: this process's next key, and how many of its keys lack a success */
     uint32_t next_key, keys_left;
+    uint32_t window; /* how many operations may be pending: 1..client_count */
 };
 
 static volatile sig_atomic_t stopping;
@@ -137,13 +136,17 @@ static void count_operation(struct load_counts *counts, bool is_ok, uint64_t lat
     atomic_store_explicit(&counts->samples, samples + 1, memory_order_release);
 }
 
-/* Pause after a failure, so that quick errors do not flood the history. */
+/* Pause after a failure, so that quick errors do not flood the history. Send less after a slow
+ * answer, or else a queue can grow until each answer arrives after its client has given up. */
 static void advance_burst(struct load_process *process, struct load_client *client,
                           const struct client_result *result, uint64_t now_ns)
 {
     client->keeps_key = result->status != RESULT_OK;
     if (client->keeps_key) process->next_ns = now_ns + LOAD_RETRY_NS;
     else process->keys_left--;
+
+    if (now_ns > client->call_ns + SLOW_ANSWER_NS) process->window = (process->window + 1) / 2;
+    else if (process->window < process->config->client_count) process->window++;
 }
 
 static bool finish_operation(struct load_process *process, struct load_client *client,
@@ -190,6 +193,8 @@ static bool start_due_operations(struct load_process *process, uint64_t now_ns, 
 {
     uint64_t cluster_ns = clock_now(&process->clock, now_ns);
     for (uint32_t i = 0; i < process->config->client_count; i++) {
+        bool is_throttled = process->window < process->config->client_count;
+        if (is_throttled && live_client_outstanding(process->connection) >= process->window) break;
         if (cluster_ns < process->next_ns) {
             *wake_ns = MIN_OF(*wake_ns, clock_when(&process->clock.state, process->next_ns));
             return true;
@@ -260,6 +265,7 @@ int load_process_run(void *context)
     sigaction(SIGTERM, &action, NULL);
     load_mix_open(&process.mix, config->ops, config->keys);
     process.mix.has_numbers = !subject_has(region_subject(config->region), SERVES_SESSIONS);
+    process.window = config->is_burst ? 1 : config->client_count;
     process.next_key = config->index + 1;
     process.keys_left =
         (config->keys + config->process_count - process.next_key) / config->process_count;
@@ -270,6 +276,11 @@ int load_process_run(void *context)
     }
     for (uint32_t i = 0; i < config->client_count; i++)
         rng_seed(&process.clients[i].rng, config->seed, config->first_client + i, 1);
+
+    /* a burst keeps the cluster busy, so more copies of its requests would overload it */
+    struct client_timeouts timeouts = { .retry_ns = LOAD_RETRY_NS,
+                                        .give_up_ns = LOAD_GIVE_UP_NS,
+                                        .is_patient = config->is_burst };
     process.connection =
         live_client_open(config->region, config->endpoint, config->session, &timeouts);
     int code = abandon_calls(&process) ? run_until_stopped(&process) : 1;

@@ -27,7 +27,7 @@ def status():
     return {"role": "leader" if me.name == (read("leader") or "n1") else "follower"}
 
 
-ringside.serve(start, read, write, status=status, compaction_writes=100,
+ringside.serve(start, read, write, status=status, compaction_writes=100, max_value_bytes=1000,
                add_member=lambda peer: write("added", peer.name),
                remove_member=lambda peer: write("removed", peer.address),
                transfer=lambda peer: write("leader", peer.name),

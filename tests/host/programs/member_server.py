@@ -6,11 +6,14 @@ each call. Like etcd, a server exits as soon as it is not a member.
 import os
 import pathlib
 import sys
+import threading
+import time
 
 import ringside
 
 SHARED, FLAW = pathlib.Path(sys.argv[1]), sys.argv[-1]
-me = None
+me, writing = None, threading.Lock()
+ENDINGS = {"panics": "echo panic: out of range; exit 2", "aborts": "ulimit -c 0; kill -ABRT $$"}
 
 
 def note(*words):
@@ -25,15 +28,21 @@ def member(peer):
 def start(self, peers):
     global me
     me = self
+    if me.is_added and FLAW == "never-starts":
+        raise KeyError("port")
+    if me.is_added and FLAW == "never-runs":
+        return ["no-such-program"]
+
     if me.is_added:
         note(me.name, "joins", *(peer.name for peer in peers), "with", os.listdir())
     else:
         member(me).touch()
-    return f"touch log; while [ -e {member(me)} -a ! -e {SHARED}/crash ]; do sleep .1; done; exit 7"
+    return (f"touch log; while [ -e {member(me)} -a ! -e {SHARED}/crash ]; do sleep .1; done; "
+            + ENDINGS.get(FLAW, "exit 7"))
 
 
 def path(key):
-    if not member(me).exists() or (FLAW == "never-joins" and me.is_added):
+    if not member(me).exists() or (FLAW in ("never-joins", "never-runs") and me.is_added):
         raise ConnectionRefusedError
     return SHARED / key
 
@@ -43,6 +52,11 @@ def read(key):
 
 
 def write(key, value):
+    if FLAW == "limits" and len(value) > 4096:
+        raise ValueError("too large")
+    if FLAW == "queues":
+        with writing:
+            time.sleep(0.5)
     if key == "1000150" and FLAW == "loses":
         return
     if key == "1000150" and (FLAW == "stalls" or FLAW == "fails-once" and read(key) is None):
@@ -59,6 +73,8 @@ def status():
 def remove_member(peer):
     if FLAW == "declines":
         raise ringside.Refused
+    if FLAW == "never-returns":
+        sys.exit("no")
     was_member = member(peer).exists()
     member(peer).unlink(missing_ok=True)
     if FLAW == "never-confirms" or (FLAW == "confirms-late" and was_member):
@@ -67,6 +83,7 @@ def remove_member(peer):
 
 ringside.serve(start, read, write, status=status, election_timeout_ms=300, compaction_writes=300,
                start_timeout_s=5 if FLAW.startswith("never") else 100,
+               max_value_bytes=4096 if FLAW == "limits" else None,
                add_member=lambda peer: member(peer).touch(), remove_member=remove_member,
                transfer=lambda peer: write("leader", str(peer.id)),
                snapshot=lambda: note(me.name, "takes a snapshot"))

@@ -26,6 +26,21 @@ def crashing(ending):
             "status": lambda: os.system("echo a line of its helper >&2") and None}
 
 
+def leader_only():
+    """Peer 1 serves at once. The others always refuse, and have a status once they are installed."""
+    def start(me, peers):
+        store["id"] = me.id
+        return ["sleep", 1000] if me.id == 1 else INSTALL
+
+    def write(key, value):
+        if store["id"] != 1:
+            raise ringside.Refused
+        store[key] = value
+
+    return {"start": start, "write": write, "election_timeout_ms": 100,
+            "status": lambda: {"term": 1 if store["id"] == 1 else os.stat("installed").st_nlink}}
+
+
 LAST_WORDS = "ulimit -c 0; echo last words; sleep 0.5; "
 CRASHES = {"segfaults": LAST_WORDS + "kill -SEGV $$", "exits-silently": "exit 3",
            "aborts-in-shell": LAST_WORDS + "sh -c 'kill -ABRT $$'; exit $?"}
@@ -39,6 +54,8 @@ MISTAKES = {
     "refuses-at-first": {"start": lambda me, peers: INSTALL, "write": lambda key, value:
                          store.update({key: value}) if os.path.exists("installed")
                          else throw(ringside.Refused("booting"))},
+    "boots-slowly": leader_only(),
+    "only-refuses": {**leader_only(), "status": None},
     "long-timeout": {"election_timeout_ms": 60000},
     "raises": {"status": sys.exit, "write": lambda key, value:
                throw(KeyError("no room for " + value)) if key == "bad" else store.update({key: value})},

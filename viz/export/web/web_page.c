@@ -370,6 +370,8 @@ static void put_verdict(FILE *file, const struct recording *recording)
                 failure);
     else if (recording_end_state(recording)->page.missed > 0)
         fputs("<b id=verdict class=unverified>Unverified</b>", file);
+    else if (coverage_is_partial(state_coverage(recording_end_state(recording))))
+        fputs("<b id=verdict class=unverified>Partly checked</b>", file);
     else fputs("<b id=verdict class=safe>Safe</b>", file);
 }
 
