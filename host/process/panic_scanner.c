@@ -80,6 +80,12 @@ static bool is_shells_remark(const char *line)
     return false;
 }
 
+/* Some servers indent their log, which is no backtrace. */
+static bool begins_with_date(const char *text)
+{
+    return strspn(text, "0123456789") == 4 && (text[4] == '-' || text[4] == '/');
+}
+
 /* ---- backtraces ---- */
 
 static void set_origin(struct panic_scanner *scanner, const char *text, size_t length)
@@ -166,9 +172,11 @@ static void scan_line(struct panic_scanner *scanner, const char *line)
         scan_excused_exit(scanner, strtol(line + strlen(EXIT_MARK), NULL, 10));
     if (scanner->has_server && (starts_with(line, SCRIPT_MARK) || is_shells_remark(line))) return;
 
+    const char *text = line + strspn(line, " \t");
     if (is_go_panic(scanner->reason)) scan_go_frame(scanner, line);
     else if (starts_with(line, "  " CPP_MARK)) scan_message(scanner, line + strlen("  "));
-    else if (line[0] == ' ' || line[0] == '\t') scan_indented_frame(scanner, line);
+    else if (begins_with_date(text)) scan_message(scanner, text);
+    else if (text != line) scan_indented_frame(scanner, line);
     else scan_message(scanner, line);
 }
 

@@ -186,6 +186,8 @@ static const struct crash_row {
     { "Go's signals differ, whatever the registers",
       "SIGILL: illegal instruction\nPC=0x1\ngs 0x0\n", "SIGABRT: abort\nPC=0x1\ngs 0x0\n", false },
     { "messages in JSON differ", "{\"msg\":\"no entry\"}\n", "{\"msg\":\"bad term\"}\n", false },
+    { "indented logs differ", "Starting\n    2026-01-02 no ID\n",
+      "Starting\n    2026-01-02 no port\n", false },
     { "colored messages differ", "\033[1;31mgap\033[0m\n", "\033[1;31mloop\033[0m\n", false },
     { "words after a range differ", "[3, 5) is compacted\n", "[3, 5) is missing\n", false },
     { "Rust's files differ", "thread 'main' panicked at a.rs:1:2:\nNone\n",
