@@ -5,8 +5,8 @@
 #include <string.h>
 
 #define FOR_EACH_PEER(watch, peer)                                                                 \
-    for (const struct watched_peer *peer = (watch)->peers + 1;                                     \
-         peer <= (watch)->peers + (watch)->slots; peer++)
+    for (const struct watched_peer *(peer) = (watch)->peers + 1;                                   \
+         (peer) <= (watch)->peers + (watch)->slots; (peer)++)
 
 static void note(struct situation_watch *watch, enum situation situation, bool is_reached)
 {

@@ -169,6 +169,7 @@ static void live_places_agree_with_the_client(void **state)
     ringside_close(&cluster);
 }
 
+/* Just after a commit, `status` may name a cause while the dashboard does not show a stall yet. */
 static bool blames_removed_peer(struct ringside *cluster, json_t **status)
 {
     json_decref(*status);
@@ -179,7 +180,10 @@ static bool blames_removed_peer(struct ringside *cluster, json_t **status)
     *status = control_ask_ok(&cluster->control, "status");
     const char *cause =
         json_string_value(json_object_get(json_object_get(*status, "diagnosis"), "cause"));
-    return cause != NULL && strstr(cause, "removed") != NULL;
+    if (cause == NULL || strstr(cause, "removed") == NULL) return false;
+
+    const char *screen = RUN("watch", cluster->name, "--dump", "--size", WIDE).out;
+    return strstr(screen, "eer 3 was removed") != NULL;
 }
 
 static void dashboard_sees_what_the_peers_have_done(void **state)
@@ -194,7 +198,6 @@ static void dashboard_sees_what_the_peers_have_done(void **state)
     json_decref(control_ask(&cluster.control, "remove 3"));
 
     WAIT_UNTIL(blames_removed_peer(&cluster, &status));
-    assert_contains(RUN("watch", cluster.name, "--dump", "--size", WIDE).out, "eer 3 was removed");
     json_decref(status);
     ringside_down(&cluster);
     ringside_close(&cluster);
