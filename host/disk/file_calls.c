@@ -467,3 +467,10 @@ void file_calls_skip(int listener, const struct file_call *call, int error)
 {
     answer(listener, (struct seccomp_notif_resp){ .id = call->id, .error = -error });
 }
+
+void file_calls_refuse(int listener)
+{
+    struct seccomp_notif request = { 0 };
+    if (file_calls_is_waiting(listener) && ioctl(listener, SECCOMP_IOCTL_NOTIF_RECV, &request) == 0)
+        answer(listener, (struct seccomp_notif_resp){ .id = request.id, .error = -EIO });
+}

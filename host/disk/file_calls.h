@@ -61,5 +61,7 @@ bool file_calls_receive(int listener, struct file_watch *watch, struct file_call
 void file_calls_execute(int listener, const struct file_call *call);
 /* Make the call return without effect: with an errno value, or successfully if `error` is 0. */
 void file_calls_skip(int listener, const struct file_call *call, int error);
+/* Make the waiting call fail with EIO, if there is one. `listener` may be -1. */
+void file_calls_refuse(int listener);
 
 #endif

@@ -317,6 +317,7 @@ static enum child_event wait_for_exit(struct node_child *child, const char *reas
         check_exit(child);
         if (child->has_ended || is_asleep) break;
 
+        file_calls_refuse(child->listener); /* it may need such a call to print its last words */
         child_read_stderr(child);
         poll(NULL, 0, 1);
     }

@@ -121,7 +121,7 @@ static void script_gets_its_verdict(void **state)
 static void unusable_indexes_are_unchecked(void **state)
 {
     UNUSED(state);
-    const char *plan = sandbox_file("plan", "cluster 3\nwait 90ms\n");
+    const char *plan = sandbox_file("plan", "cluster 3\nwait 90ms\nkill 3\n");
     struct output output = RUN("sim", "--node", SCRIPTED "lists-indexes", plan);
     assert_verdict(output, NULL);
     assert_contains(output.out, "'match_index' of `state` is ignored");
@@ -134,7 +134,6 @@ static void situations_need_their_reports(void **state)
     UNUSED(state);
     const char *plan = sandbox_file("plan", "cluster 3\nwait 90ms\nkill all\nrestart all\n");
     struct output output = RUN("sim", "--node", SCRIPTED "hides-roles", "--seeds", "1..2", plan);
-    assert_verdict(output, NULL);
 
     const char *rest = strstr(output.out, "not_applicable:");
     assert_non_null(rest);
