@@ -106,6 +106,9 @@ static void run_seed(struct scorer *scorer, struct virtual_nodes *nodes, struct 
     };
     runner_run(&config, &plan, NULL, &result);
     plan_free(&plan);
+    bool is_exposed_bug = nodes != NULL && result.end == PLAN_UNSAFE;
+    if (result.end != PLAN_DONE && !is_exposed_bug)
+        fail_msg("seed %llu: %s", U(seed), result.failure);
     reach_tally_add(&scorer->tally, result.reach);
 }
 

@@ -134,6 +134,7 @@ static void situations_need_their_reports(void **state)
     UNUSED(state);
     const char *plan = sandbox_file("plan", "cluster 3\nwait 90ms\nkill all\nrestart all\n");
     struct output output = RUN("sim", "--node", SCRIPTED "hides-roles", "--seeds", "1..2", plan);
+    assert_verdict(output, "nothing was tested: no operation succeeded");
 
     const char *rest = strstr(output.out, "not_applicable:");
     assert_non_null(rest);

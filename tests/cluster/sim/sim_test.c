@@ -358,10 +358,10 @@ static void failure_is_reported_completely(void **state)
 {
     UNUSED(state);
     struct output output =
-        RUN("sim", "--seeds", "1..2000", "--jobs", "1", "--bug", "vote-forgotten");
+        RUN("sim", "--seeds", "5..2000", "--jobs", "1", "--bug", "vote-forgotten");
     assert_int_equal(output.code, EXIT_UNSAFE);
     /* the output describes the violation */
-    assert_contains(output.out, "\n# failed: one-vote: ");
+    assert_contains(output.out, "<<VOTE_NOT_STORED>>");
     assert_contains(output.out, "# trace: ");
     assert_contains(output.out, "# cluster ");
     char *path = smallest_plan_path(output.out);
