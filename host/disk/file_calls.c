@@ -19,6 +19,7 @@
 #include <sys/ioctl.h>
 #include <sys/mman.h>
 #include <sys/prctl.h>
+#include <sys/socket.h>
 #include <sys/stat.h>
 #include <sys/syscall.h>
 #include <sys/uio.h>
@@ -65,6 +66,7 @@ static const struct call_row {
     { CALL(unlinkat, RENAME), 0, 1, NONE, 0 },
     { CALL(rmdir, RENAME), NONE, 0, NONE, 0 },
     { CALL(mmap, BYPASS), 4, NONE, 3, MAP_SHARED },
+    { CALL(mprotect, BYPASS), NONE, NONE, 2, PROT_WRITE },
     { CALL(dup, BYPASS), 0, NONE, NONE, 0 },
     { CALL(dup2, BYPASS), 0, NONE, NONE, 0 },
     { CALL(dup3, BYPASS), 0, NONE, NONE, 0 },
@@ -75,6 +77,7 @@ static const struct call_row {
     { CALL(sync, SYNC_ALL), NONE, NONE, NONE, 0 },
     { CALL(syncfs, SYNC_ALL), NONE, NONE, NONE, 0 },
     { "openat2", SYS_openat2, FILE_CALL_UNKNOWN, 0, 1, NONE, 0 },
+    { CALL(recvmsg, UNKNOWN), NONE, NONE, NONE, 0 },
     { CALL(io_setup, UNKNOWN), NONE, NONE, NONE, 0 },
     { CALL(io_uring_setup, UNKNOWN), NONE, NONE, NONE, 0 },
 };
@@ -281,8 +284,11 @@ static bool find_open_file(struct file_watch *watch, uint32_t pid, int fd, struc
     call->inode = inode_of(name);
     snprintf(name, sizeof(name), "/proc/%u/fdinfo/%d", pid, fd);
     if (watch->info >= 0) close(watch->info);
-    *watch = (struct file_watch){ watch->directory, open(name, O_RDONLY | O_CLOEXEC), fd, pid,
-                                  .inode = call->inode };
+    watch->info = open(name, O_RDONLY | O_CLOEXEC);
+    watch->fd = fd;
+    watch->thread = pid;
+    watch->inode = call->inode;
+    watch->file_id = 0;
     if (watch->info < 0) return false;
 
     watch->file_id = read_info(watch, call, mode);
@@ -346,12 +352,18 @@ static bool is_redirection(const struct seccomp_notif *request)
 
 static enum file_call_kind kind_of_bypass(const struct seccomp_notif *request, int mode)
 {
-    if ((mode & OPEN_FLAGS) == 0) return FILE_CALL_UNRELATED;
-    if (request->data.nr == SCMP_SYS(mmap))
-        return request->data.args[2] != PROT_READ ? FILE_CALL_BYPASS : FILE_CALL_UNRELATED;
-
-    if (!is_redirection(request)) return FILE_CALL_UNRELATED;
+    if ((mode & OPEN_FLAGS) == 0 || !is_redirection(request)) return FILE_CALL_UNRELATED;
     return (mode & O_DSYNC) != 0 ? FILE_CALL_SYNC_BYPASS : FILE_CALL_BYPASS;
+}
+
+static enum file_call_kind decode_mapping(const struct seccomp_notif *request, int mode,
+                                          struct file_watch *watch)
+{
+    if ((mode & OPEN_FLAGS) == 0) return FILE_CALL_UNRELATED;
+    if (request->data.args[2] != PROT_READ) return FILE_CALL_BYPASS;
+
+    watch->has_read_only_mapping = true;
+    return FILE_CALL_UNRELATED;
 }
 
 static enum file_call_kind kind_of_create(const struct seccomp_notif *request, const char *path,
@@ -387,17 +399,36 @@ static bool crosses_border(const struct call_row *row, const struct seccomp_noti
 static bool is_plain_openat2(const struct seccomp_notif *request)
 {
     uint64_t flags = 0;
-    if (request->data.nr != SYS_openat2) return false;
     return read_memory(request->pid, request->data.args[2], &flags, sizeof(flags)) &&
            (flags & OPEN_FLAGS) == 0;
+}
+
+/* The file of a received descriptor is unknown, so it cannot be marked as bypassed (FO2). */
+static bool may_receive_redirection(const struct seccomp_notif *request)
+{
+    struct msghdr message = { 0 };
+    return read_memory(request->pid, request->data.args[1], &message, sizeof(message)) &&
+           message.msg_controllen > 0 && is_redirection(request);
+}
+
+/* Return true if a call is stopped only because the filter cannot tell that it is harmless. */
+static bool is_harmless(const struct seccomp_notif *request, const struct file_watch *watch)
+{
+    switch (request->data.nr) {
+    case SYS_openat2: return is_plain_openat2(request);
+    case SCMP_SYS(mprotect): return !watch->has_read_only_mapping;
+    case SCMP_SYS(recvmsg): return !may_receive_redirection(request);
+    default: return false;
+    }
 }
 
 static enum file_call_kind decode(const struct call_row *row, const struct seccomp_notif *request,
                                   struct file_watch *watch, struct file_call *call)
 {
-    if (is_plain_openat2(request)) return FILE_CALL_UNRELATED;
+    if (is_harmless(request, watch)) return FILE_CALL_UNRELATED;
 
-    bool has_file = row->fd != NONE || row->path != NONE || row->kind == FILE_CALL_SYNC;
+    bool has_address = row->number == SCMP_SYS(msync) || row->number == SCMP_SYS(mprotect);
+    bool has_file = row->fd != NONE || row->path != NONE || has_address;
     if (!has_file) {
         snprintf(call->path, PATH_MAX, "%s", watch->directory);
         return row->kind;
@@ -420,6 +451,8 @@ static enum file_call_kind decode(const struct call_row *row, const struct secco
     if (row->path != NONE) call->inode = inode_of(call->path);
     if (row->kind == FILE_CALL_TRUNCATE) call->offset = (off_t)request->data.args[1];
 
+    if (has_address) return row->kind;
+    if (row->number == SCMP_SYS(mmap)) return decode_mapping(request, mode, watch);
     if (row->kind == FILE_CALL_WRITE) return decode_write(request, flags, mode, call);
     if (row->kind == FILE_CALL_BYPASS) return kind_of_bypass(request, mode);
     if (row->kind == FILE_CALL_CREATE) return kind_of_create(request, call->path, (int)flags);

@@ -2,6 +2,7 @@
  * power, and compares the files with a model of docs/node-disks.md. Each incarnation has two
  * processes: the node, and a helper that answers its calls and is then killed. */
 #include "base/events/disk_gap.h"
+#include "base/process/descriptor_message.h"
 #include "base/rng.h"
 #include "host/disk/file_calls.h"
 #include "host/disk/node_disk.h"
@@ -230,10 +231,11 @@ static void do_store(void)
     if (fstat(handle->fd, &status) != 0 || status.st_size == 0) return;
 
     if (handle->mapping == NULL) {
-        bool is_writable = below(2) == 0;
-        int protection = is_writable ? PROT_READ | PROT_WRITE : PROT_NONE;
+        static const int protections[] = { PROT_NONE, PROT_READ, PROT_READ | PROT_WRITE };
+        int protection = protections[below(COUNT(protections))];
         handle->mapping = mmap(NULL, BYTES, protection, MAP_SHARED, handle->fd, 0);
-        if (!is_writable) CHECK(mprotect(handle->mapping, BYTES, PROT_READ | PROT_WRITE) == 0);
+        if ((protection & PROT_WRITE) == 0)
+            CHECK(mprotect(handle->mapping, BYTES, PROT_READ | PROT_WRITE) == 0);
     }
     handle->mapping[offset % status.st_size] ^= 1;
     model_write(false);
@@ -479,6 +481,31 @@ static void power_cut_leaves_exactly_what_was_synced(void **state)
     assert_true(tally.lost >= 40 && tally.kept >= 40 && tally.exempt >= 10);
 }
 
+static void write_to_received_descriptor(void)
+{
+    int sockets[2], fd = open("log", O_WRONLY | O_CREAT | O_DSYNC, 0600);
+    CHECK(fsync(fd) == 0 && socketpair(AF_UNIX, SOCK_STREAM, 0, sockets) == 0);
+    descriptor_send(sockets[0], fd, &(char){ 0 }, 1);
+
+    close(STDIN_FILENO);
+    CHECK(descriptor_receive(sockets[1], &(char){ 0 }, 1) == STDIN_FILENO);
+    CHECK(write(STDIN_FILENO, "x", 1) == 1);
+}
+
+static void synced_write_to_a_received_descriptor_survives(void **state)
+{
+    UNUSED(state);
+    skip_without_seccomp();
+    begin_seed(1);
+    run_incarnation(write_to_received_descriptor, 0);
+    cut_power();
+
+    int fd = open_file("log");
+    assert_int_equal(lseek(fd, 0, SEEK_END), 1);
+    assert_int_equal(node_disk_gaps(root), 1u << GAP_UNKNOWN_CALL);
+    close(fd);
+}
+
 /* ---- concurrent operations ---- */
 
 struct record {
@@ -609,6 +636,7 @@ int main(void)
 {
     const struct CMUnitTest tests[] = {
         IN_SANDBOX(power_cut_leaves_exactly_what_was_synced),
+        IN_SANDBOX(synced_write_to_a_received_descriptor_survives),
         IN_SANDBOX(synced_records_survive_other_threads_and_a_killed_helper),
         IN_SANDBOX(syncs_read_only_the_blocks_that_were_written),
     };
