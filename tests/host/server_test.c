@@ -116,7 +116,7 @@ static void heal_does_not_wait_for_a_retransmission(void **state)
 
 /* ---- verdicts ---- */
 
-/* Both peers claim to lead, and their terms go back and forth. */
+/* Both peers claim to lead, and their terms go back and forth. Then peer 2 gives way. */
 static void status_selects_a_leader_but_is_not_judged(void **state)
 {
     UNUSED(state);

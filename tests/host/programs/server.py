@@ -1,6 +1,5 @@
 """A command for --server. All peers use the store on n1. Reading some keys runs an experiment."""
 import errno
-import itertools
 import os
 import select
 import socket
@@ -11,7 +10,7 @@ import ringside
 PROGRAM = os.path.abspath("tests/host/programs/tcp_store.py")
 STORE = "n1", 7000
 idle = socket.socket()
-terms = itertools.chain([5, 4] * 5, itertools.repeat(4))  # two peers agree in the end
+rival_terms = iter([5, 4] * 5)
 
 
 def start(me, peers):
@@ -67,7 +66,9 @@ def read(key):
 def status():
     if "daemon" in sys.argv:
         return {"role": "follower"}
-    return {"role": "leader", "term": next(terms), "leader": "n1"}
+    if term := next(rival_terms, None):
+        return {"role": "leader", "term": term}
+    return {"role": "leader" if socket.gethostname() == "n1" else "follower", "term": 4, "leader": "n1"}
 
 
 ringside.serve(start, read, call, status=status, setup=lambda: call("setup", "done"),
