@@ -415,6 +415,12 @@ class _Admin:
             raise Failure("bad-target", "")
         self.call("transfer", peer)
 
+        deadline = time.monotonic() + self.timeout_s
+        while self.functions["status"] and self.may_lead():
+            if time.monotonic() > deadline:
+                raise Failure("unconfirmed", f"transfer returns, but {self.node.name} still leads")
+            time.sleep(_POLL_S)
+
     def answer(self, client, request):
         if request["type"] == "snapshot":
             return self.take_snapshot()

@@ -74,6 +74,10 @@ static const struct row {
       EXIT_UNMET, "starting a member raises KeyError: 'port'" },
     { "a missing program is no orderly exit", "never-runs", LED("2 voters 1") "add 2\n",
       EXIT_UNMET, "exits with code 1" },
+    { "a transfer without effect is not believed", "never-transfers", LED("2") "transfer 2\n",
+      EXIT_UNMET, "the server has not confirmed it" },
+    { "a transfer may end after its call", "transfers-late",
+      LED("2") "transfer 2\nwait leader 2\n", EXIT_OK, "" },
     { "sys.exit in a change is quoted", "never-returns", LED("2") "remove 2\n",
       EXIT_UNMET, "remove_member raises SystemExit: no" },
 };

@@ -81,9 +81,16 @@ def remove_member(peer):
         raise TimeoutError
 
 
+def transfer(peer):
+    if FLAW == "transfers-late":
+        threading.Timer(1, write, ["leader", str(peer.id)]).start()
+    elif FLAW != "never-transfers":
+        write("leader", str(peer.id))
+
+
 ringside.serve(start, read, write, status=status, election_timeout_ms=300, compaction_writes=300,
                start_timeout_s=5 if FLAW.startswith("never") else 100,
                max_value_bytes=4096 if FLAW == "limits" else None,
                add_member=lambda peer: member(peer).touch(), remove_member=remove_member,
-               transfer=lambda peer: write("leader", str(peer.id)),
+               transfer=transfer,
                snapshot=lambda: note(me.name, "takes a snapshot"))
