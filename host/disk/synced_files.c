@@ -144,7 +144,7 @@ static bool copy_blocks(struct undo *undo, bool is_copied, int from, int to, off
     for (off_t block = at / bytes; block * bytes < end; block++) {
         off_t first = block;
         for (; block * bytes < end && isclr(undo->is_copied, block) != is_copied; block++)
-            setbit(undo->is_copied, block);
+            undo->is_copied[block / CHAR_BIT] |= (uint8_t)(1u << block % CHAR_BIT);
         if (!copy_bytes(from, to, first * bytes, MIN_OF(block * bytes, undo->size))) return false;
     }
     return true;
