@@ -133,7 +133,6 @@ struct live_client *live_client_open(struct region *region, uint32_t self, uint6
                                     .count_duplicates = count_duplicates,
                                     .features = region_config(region)->settings.features,
                                     .retry_ns = timeouts->retry_ns,
-                                    .is_patient = timeouts->is_patient,
                                     .subject = region_subject(region) };
     live->client = client_open(&config);
     return live;

@@ -15,7 +15,6 @@ struct client_timeouts {
      * and the operation times out within a second if the cluster's clock is stopped. If false, both
      * timeouts are measured in cluster time. */
     bool is_interactive;
-    bool is_patient; /* see struct client_config */
 };
 struct live_client;
 

@@ -453,7 +453,7 @@ static bool handle_rejection(struct client *client, struct slot *slot, const str
 
     /* a node may reply twice, and its second rejection must not refuse the next attempt (CL6) */
     if (slot->send_once && slot->uncertain_sends == 0) slot->generation++;
-    if (is_late && client->config.is_patient) return false;
+    if (is_late && !subject_has(client->config.subject, SERVES_SESSIONS)) return false;
 
     slot->retry_at_ns = now_ns + client_patience_ns(client, REJECTED_DELAY_NS);
     if (slot->only_peer != 0) return frame->client.status == REPLY_NOT_LEADER && leader != 0;

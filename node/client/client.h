@@ -17,7 +17,8 @@
  *        (CL6) most users' nodes cannot deduplicate commands. A write is retried only after a
  *              rejection, and its result is UNKNOWN if the peer that received it restarts. Other
  *              operations are retried after a second, despite CL3: a node that has lost and
- *              regained its leadership may never answer
+ *              regained its leadership may never answer. A late rejection does not shorten that
+ *              second, because more copies would overload nodes that are already slow
  *        (CL7) the caller provides the time, so the same calls send the same packets
  *        (CL8) if its session has expired, the client opens a new one. A command moves to the new
  *              session only if no copy of it can have been applied in the old one [T §6.3]
@@ -77,7 +78,6 @@ struct client_config {
     struct features features;  /* those of Ringside's own Raft (CL9) */
     /* true if the user's nodes deduplicate commands; see client_allow_repeats() */
     bool can_repeat;
-    bool is_patient;      /* a late rejection does not shorten the wait between two rounds (CL6) */
     uint32_t election_ms; /* see client_allow_election_time() */
 };
 struct client *client_open(const struct client_config *config);

@@ -40,8 +40,28 @@ static void node_gets_its_requests(void **state)
     assert_in_range(count, row->min, row->max);
 }
 
+/* The template syncs each copy of a request, and its followers reject requests late (CL6). */
+static void retries_do_not_overload_slow_nodes(void **state)
+{
+    UNUSED(state);
+    for (int clients = 4; clients <= 8; clients *= 2) {
+        for (int sync_ms = 40; sync_ms <= 100; sync_ms += 60) {
+            char plan[128];
+            snprintf(plan, sizeof(plan),
+                     "cluster 3\nput k 1\nslow-disk %dms\nload put clients %d\nwait 5s\nput k 2\n",
+                     sync_ms, clients);
+
+            struct output output =
+                RUN("sim", "--node", "examples/raft.py", sandbox_file("plan", plan));
+            if (output.code != EXIT_OK) fail_msg("%s%s%s", plan, output.out, output.err);
+        }
+    }
+}
+
 int main(void)
 {
+    const struct CMUnitTest tests[] = { IN_SANDBOX(retries_do_not_overload_slow_nodes) };
+    GROUP_TESTS(tests);
     GROUP_ROWS_WITH(rows, name, node_gets_its_requests, sandbox_setup, sandbox_teardown);
     return group_run("client_retries");
 }

@@ -277,10 +277,7 @@ int load_process_run(void *context)
     for (uint32_t i = 0; i < config->client_count; i++)
         rng_seed(&process.clients[i].rng, config->seed, config->first_client + i, 1);
 
-    /* a burst keeps the cluster busy, so more copies of its requests would overload it */
-    struct client_timeouts timeouts = { .retry_ns = LOAD_RETRY_NS,
-                                        .give_up_ns = LOAD_GIVE_UP_NS,
-                                        .is_patient = config->is_burst };
+    struct client_timeouts timeouts = { .retry_ns = LOAD_RETRY_NS, .give_up_ns = LOAD_GIVE_UP_NS };
     process.connection =
         live_client_open(config->region, config->endpoint, config->session, &timeouts);
     int code = abandon_calls(&process) ? run_until_stopped(&process) : 1;
