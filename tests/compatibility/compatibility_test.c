@@ -191,8 +191,7 @@ static void recording_shows_the_same_failure(void **state)
 static void server_changes_members_and_takes_a_burst(void **state)
 {
     UNUSED(state);
-    if (system("unshare --map-root-user --net --mount --uts true 2>/dev/null") != 0)
-        skip_for_feature("user namespaces");
+    skip_without_namespaces();
 
     setenv("D", sandbox_path(""), 1);
     struct output output = RUN("run", "--server", "python3 tests/compatibility/1.1/server.py $D",

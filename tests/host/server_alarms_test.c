@@ -35,8 +35,7 @@ static bool has_status(size_t variant)
 static void start_variant(struct program *program, size_t variant, const char *flaw,
                           const char *plan)
 {
-    if (system("unshare --map-root-user --net --mount --uts true 2>/dev/null") != 0)
-        skip_for_feature("user namespaces");
+    skip_without_namespaces();
     skip_without_seccomp();
 
     char name[32], server[512];

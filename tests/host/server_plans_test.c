@@ -16,8 +16,7 @@
 static const char *server(const char *flaw)
 {
     static char command[512];
-    if (system("unshare --map-root-user --net --mount --uts true 2>/dev/null") != 0)
-        skip_for_feature("user namespaces");
+    skip_without_namespaces();
 
     mkdir(sandbox_path("shared"), 0700);
     snprintf(command, sizeof(command), "python3 -S tests/host/programs/member_server.py %s %s",

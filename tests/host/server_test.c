@@ -16,13 +16,6 @@
 
 static struct ringside ringside;
 
-/* This does not ask Ringside, so a bug in it cannot cause a skip. */
-static void skip_without_namespaces(void)
-{
-    if (system("unshare --map-root-user --net --mount --uts true 2>/dev/null") != 0)
-        skip_for_feature("user namespaces");
-}
-
 static struct output run(const char *server, const char *plan, int code)
 {
     skip_without_namespaces();

@@ -1,3 +1,3 @@
-# A candidate counts votes for an earlier term. It then leads without a majority, or next to the real winner.
-# Expect: election-safety: 
+# A candidate counts votes for an earlier term. It then leads without a majority.
+# Expect: <<TOO_FEW_VOTES>>
 s/ rf.Term != args.Term || rf.role != candidate / rf.role != candidate /

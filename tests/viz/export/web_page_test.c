@@ -611,6 +611,28 @@ static void key_and_button_toggle_full_screen(void **state)
     assert_value("document.fullscreenElement", "null");
 }
 
+static void graph_of_a_server_shows_its_answers_and_an_outage(void **state)
+{
+    UNUSED(state);
+    if (browser == NULL) skip_for_package("chromium");
+    skip_without_namespaces();
+
+    char url[512];
+    const char *server = "python3 -S tests/host/programs/sloppy_server.py none";
+    const char *path = sandbox_file("server.plan", "cluster 1\nload put 100/s\n"
+                                                   "repeat 40\nput k 1\nwait 100ms\nend\n"
+                                                   "kill 1\nwait 5s\n");
+    snprintf(url, sizeof(url), "file://%s.html", path);
+    assert_int_equal(RUN("run", "--server", server, "--html", url + strlen("file://"), path).code,
+                     0);
+
+    browser_visit(browser, url,
+                  "location.href.endsWith('server.plan.html') && typeof current == 'number'");
+    assert_value("byId('graph').getAttribute('aria-label')", "Graph of answers per second");
+    assert_value("rates.some(rate => rate > 0)", "true");
+    assert_value("rates.at(-1)", "0");
+}
+
 static void page_causes_no_errors(void **state)
 {
     UNUSED(state);
@@ -640,6 +662,7 @@ int main(void)
         cmocka_unit_test(recorded_lesson_can_be_read_on_a_phone),
         cmocka_unit_test(repair_shows_messages_and_marks_for_one_follower),
         cmocka_unit_test(key_and_button_toggle_full_screen),
+        cmocka_unit_test(graph_of_a_server_shows_its_answers_and_an_outage),
         cmocka_unit_test(page_causes_no_errors),
     };
     GROUP_TESTS(tests);
