@@ -121,6 +121,19 @@ static void known_plan_finds_the_bug(void **state)
     assert_cause(path, value_after(found.out, "# recording: ringside play "));
 }
 
+static void stale_vote_explains_two_winners(void **state)
+{
+    UNUSED(state);
+    const char *node = changed_template("-f tests/host/bugs/stale-vote.sed");
+    const char *plan = "cluster 3 seed 10\nawait vote within 1s\npause candidate\nput a 1\n"
+                       "resume all\nput b 1\n";
+
+    struct output found = RUN("sim", "--node", node, sandbox_file("plan", plan));
+    assert_contains(found.out, "election-safety/two-winners");
+    assert_cause("tests/host/bugs/stale-vote.sed",
+                 value_after(found.out, "# recording: ringside play "));
+}
+
 /* ---- the template ---- */
 
 /* This node needs longer for an election than a client or `wait leader` usually waits. */
@@ -409,6 +422,7 @@ static void add_search(char *sed_path)
 int main(void)
 {
     static const struct CMUnitTest fixed[] = {
+        IN_SANDBOX_FAILED(stale_vote_explains_two_winners),
         IN_SANDBOX_FAILED(example_node_passes),
         IN_SANDBOX_FAILED(example_plans_pass),
         IN_SANDBOX_FAILED(course_plans_pass),

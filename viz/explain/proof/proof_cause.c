@@ -202,6 +202,32 @@ static const struct raft_rule *check_count(const struct suspect *now)
     return &raft_rules[MUST_IGNORE_OLD_VOTES];
 }
 
+/* Return true if the winner receives a vote at the position `at`, and get that reply. */
+static bool is_vote_for_winner(const struct suspect *now, uint64_t at, struct message_event *reply)
+{
+    struct trace_event event;
+    bool is_arrival = recording_event(now->recording, at, &event) && event.kind == TRACE_RECEIVED &&
+                      message_event_decode(&event, reply);
+    return is_arrival && reply->to == now->event->self && reply->from <= PEER_MAX &&
+           reply->kind == MESSAGE_VOTE_REPLY && reply->granted;
+}
+
+/* Return true if a node has won without a majority. Of two winners, at least one has, unless a peer
+ * has voted twice. The candidacy is at the position `begin`. */
+static bool has_too_few_votes(const struct suspect *now, uint64_t begin)
+{
+    enum violation_reason reason = recording_violation(now->recording)->reason;
+    if (reason != VIOLATION_TWO_WINNERS) return reason == VIOLATION_TOO_FEW_VOTES;
+
+    const struct trace_event *win = now->event;
+    peer_set votes = peer_bit(win->self);
+    struct message_event reply;
+    for (uint64_t at = begin; at < now->position; at++)
+        if (is_vote_for_winner(now, at, &reply) && reply.term >= win->term)
+            votes |= peer_bit(reply.from);
+    return !state_has_quorum(now->state, win->self, votes);
+}
+
 /* A user's node does not report which votes it counts. If it has won with too few, look for a vote
  * from an earlier term that has arrived during its candidacy. */
 static const struct raft_rule *check_node_win(const struct suspect *now)
@@ -209,15 +235,11 @@ static const struct raft_rule *check_node_win(const struct suspect *now)
     const struct trace_event *win = now->event;
     struct trace_event event;
     struct message_event reply;
-    if (recording_violation(now->recording)->reason != VIOLATION_TOO_FEW_VOTES) return NULL;
-
     uint64_t begin = suspect_find_last(now, TRACE_BECAME_CANDIDATE, win->self, 0, &event);
-    for (uint64_t at = now->position;
-         at > begin && recording_event(now->recording, --at, &event);) {
-        bool reaches_winner = event.kind == TRACE_RECEIVED &&
-                              message_event_decode(&event, &reply) && reply.to == win->self;
-        bool is_stale_vote = reaches_winner && reply.kind == MESSAGE_VOTE_REPLY && reply.granted &&
-                             reply.term < win->term;
+    if (!has_too_few_votes(now, begin)) return NULL;
+
+    for (uint64_t at = now->position; at > begin; at--) {
+        bool is_stale_vote = is_vote_for_winner(now, at - 1, &reply) && reply.term < win->term;
         if (!is_stale_vote) continue;
 
         explanation_clause(now->out, "peer", win);
