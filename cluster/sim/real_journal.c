@@ -21,6 +21,7 @@ struct real_journal {
     struct disk disk; /* `state` is NULL while the journal is closed */
     struct rng rng;
     bool is_retired, is_tearing;
+    bool was_torn; /* the previous write was torn */
 };
 
 static const struct disk_contents *expected_of(const struct real_journal *journal)
@@ -48,7 +49,10 @@ static void report_error(struct real_journal *journal)
 
 /* ---- writing ---- */
 
-/* A torn write ends with a wrong byte, because the missing ones could be right by accident. */
+/* Raft allows a failed write to take effect, but the simulated disk has decided that it does not.
+ * So it ends with a wrong byte, which is synced: the missing bytes could be right by accident. A
+ * second torn write is synced as a whole, or a power cut could complete the first with its sectors.
+ */
 static int write_or_tear(void *state, int fd, const struct file_write *write)
 {
     enum { PADDING_MAX = 8 };
@@ -59,9 +63,8 @@ static int write_or_tear(void *state, int fd, const struct file_write *write)
     size_t length = rng_range(&journal->rng, 0, write->length - PADDING_MAX);
     uint8_t wrong = (uint8_t) ~((const uint8_t *)write->bytes)[length];
     layer.write(layer.state, fd,
-                &(struct file_write){ write->bytes, length, write->position, false });
-    layer.write(layer.state, fd,
-                &(struct file_write){ &wrong, 1, write->position + length, false });
+                &(struct file_write){ write->bytes, length, write->position, journal->was_torn });
+    layer.write(layer.state, fd, &(struct file_write){ &wrong, 1, write->position + length, true });
     return EIO;
 }
 
@@ -75,6 +78,7 @@ static void write_save(struct real_journal *journal, const struct disk_save *sav
     journal->is_tearing = is_torn;
     journal->world->counts[COUNT_JOURNAL_WRITES]++;
     err_t err = journal->disk.write(journal->disk.write_state, save, &error);
+    journal->was_torn = is_torn;
     if (err != ERR_OK && !is_torn) retire(journal);
 }
 
