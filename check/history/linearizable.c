@@ -7,14 +7,13 @@
 #include <stdlib.h>
 #include <string.h>
 
-/* Base CPU time limits for shortening a counterexample: overall and per step. Both are
- * extended in proportion to the time that the search took. */
-#define SHRINK_NS NS_PER_MS
-#define SHRINK_STEP_NS NS_PER_MS
+/* These limits count steps and not time (Z4). Shortening a counterexample may take SHRINK_STEPS,
+ * plus twice the steps of the search that found it. */
+#define SHRINK_STEPS 100000u
+#define QUICK_STEPS 200000u /* to search for an order before looking for simple reasons */
+#define PAIRS_PER_STEP 32   /* pairs of operations that reason_find() compares during one step */
 #define SEEN_COMPARISONS_MAX 10000000u
-/* how long to search for an order before looking for simple reasons */
-#define QUICK_NS (20 * NS_PER_MS)
-#define REASON_NS 3 /* approximate time reason_find() takes per pair of operations */
+#define BYTES_PER_COMPARISON 16 /* searching a longer value counts as several comparisons */
 
 /* The operations on one key: a slice of the list sorted by key. */
 struct key_group {
@@ -74,7 +73,7 @@ struct minimizer {
     bool *optional;
     size_t *required; /* indexes of the operations that may still become optional */
     size_t required_count;
-    uint64_t memory_bytes, step_ns, deadline_ns;
+    struct search_budget budget;
     bool has_appends;
 };
 
@@ -126,9 +125,8 @@ static bool make_optional(struct minimizer *minimizer, const size_t *indexes, si
     for (size_t i = 0; i < count; i++)
         if (minimizer->optional[indexes[i]] || indexes[i] >= minimizer->count) return false;
     for (size_t i = 0; i < count; i++) minimizer->optional[indexes[i]] = true;
-    uint64_t deadline_ns = MIN_OF(minimizer->deadline_ns, cpu_now_ns() + minimizer->step_ns);
-    if (find_order(minimizer->operations, minimizer->count, minimizer->optional,
-                   minimizer->memory_bytes, deadline_ns, &failed) == LINEARIZABLE_NO) {
+    if (find_order(minimizer->operations, minimizer->count, minimizer->optional, &minimizer->budget,
+                   &failed) == LINEARIZABLE_NO) {
         remove_later(minimizer, failed);
         return true;
     }
@@ -146,7 +144,7 @@ static void make_all_optional(struct minimizer *minimizer,
     for (size_t size = minimizer->required_count; size > 0;) {
         bool more = size > 1;
         for (size_t from = 0; from < minimizer->required_count; from += size) {
-            if (cpu_now_ns() > minimizer->deadline_ns) return;
+            if (search_budget_is_spent(&minimizer->budget)) return;
             /* NOLINTNEXTLINE(clang-analyzer-unix.Malloc): find_counterexample frees `required` */
             more |= make_optional(minimizer, minimizer->required + from,
                                   MIN_OF(size, minimizer->required_count - from));
@@ -181,33 +179,43 @@ static bool is_seen(const struct minimizer *minimizer, size_t at)
     return false;
 }
 
+/* Estimate the comparisons that is_seen() needs for all operations together. */
+static uint64_t seen_comparisons(const struct minimizer *minimizer)
+{
+    uint64_t bytes = 0;
+    for (size_t i = 0; minimizer->has_appends && i < minimizer->required_count; i++) {
+        const struct operation *reader = minimizer->operations[minimizer->required[i]];
+        const char *seen;
+        bool is_equal;
+        if (read_answer(reader, &seen, &is_equal) && seen != NULL) bytes += strlen(seen);
+    }
+    uint64_t optional_count = minimizer->count - minimizer->required_count;
+    return optional_count * (minimizer->required_count + bytes / BYTES_PER_COMPARISON);
+}
+
 static void write_counterexample(const struct minimizer *minimizer, const struct history *history,
                                  struct linearizable_result *result)
 {
     size_t next = 0;
-    bool check_seen = minimizer->required_count * minimizer->count < SEEN_COMPARISONS_MAX;
+    bool check_seen = seen_comparisons(minimizer) < SEEN_COMPARISONS_MAX;
     for (size_t i = 0; i < minimizer->count; i++) {
         bool kept = next < minimizer->required_count && minimizer->required[next] == i;
         next += kept;
-        /* comparing long values can be slow */
-        check_seen = check_seen && cpu_now_ns() < minimizer->deadline_ns + SHRINK_NS;
         if (kept || (check_seen && is_seen(minimizer, i)))
             result->counterexample[result->counterexample_count++] =
                 (size_t)(minimizer->operations[i] - history->operations);
     }
 }
 
-/* Find the counterexample. Return false if out of memory. */
+/* Find the counterexample, after a search that has used `used`. Return false if out of memory. */
 static bool find_counterexample(const struct history *history, const struct key_group *group,
-                                size_t failed, uint64_t memory_bytes, uint64_t search_ns,
-                                uint64_t deadline_ns, struct linearizable_result *result)
+                                size_t failed, const struct search_budget *used,
+                                struct linearizable_result *result)
 {
     struct minimizer minimizer = {
         .operations = group->operations,
         .count = group->count,
-        .memory_bytes = memory_bytes,
-        .step_ns = SHRINK_STEP_NS + 4 * search_ns,
-        .deadline_ns = MIN_OF(deadline_ns, cpu_now_ns() + SHRINK_NS + 2 * search_ns),
+        .budget = { used->memory_bytes, used->deadline_ns, SHRINK_STEPS + 2 * used->steps, 0 },
         .optional = calloc(group->count, sizeof(bool)),
         .required = calloc(group->count, sizeof(size_t)),
     };
@@ -249,20 +257,21 @@ static bool find_impossible(const struct key_group *group, uint64_t deadline_ns,
 /* Check the operations on one key. Start with a short search for an order, which is enough for most
  * keys. If it is inconclusive, try the shortcuts for both verdicts, and only then run the full
  * search. */
-static enum linearizable_verdict check_group(const struct key_group *group, uint64_t memory_bytes,
-                                             uint64_t deadline_ns, size_t *failed)
+static enum linearizable_verdict check_group(const struct key_group *group,
+                                             struct search_budget *budget, size_t *failed)
 {
-    uint64_t scan_ns = REASON_NS * (uint64_t)group->count * group->count;
-    uint64_t quick_deadline_ns = MIN_OF(deadline_ns, cpu_now_ns() + MAX_OF(scan_ns, QUICK_NS));
+    uint64_t scan_steps = (uint64_t)group->count * group->count / PAIRS_PER_STEP;
+    budget->steps_max = MAX_OF(scan_steps, QUICK_STEPS);
     enum linearizable_verdict verdict =
-        find_order(group->operations, group->count, NULL, memory_bytes, quick_deadline_ns, failed);
+        find_order(group->operations, group->count, NULL, budget, failed);
     if (verdict != LINEARIZABLE_UNDECIDED) return verdict;
 
-    bool has_time = cpu_now_ns() < deadline_ns;
-    if (has_time && unique_writes_have_order(group->operations, group->count, memory_bytes))
+    budget->steps_max = UINT64_MAX;
+    bool has_time = !search_budget_is_spent(budget);
+    if (has_time && unique_writes_have_order(group->operations, group->count, budget->memory_bytes))
         return LINEARIZABLE_YES;
-    if (find_impossible(group, deadline_ns, failed)) return LINEARIZABLE_NO;
-    return find_order(group->operations, group->count, NULL, memory_bytes, deadline_ns, failed);
+    if (find_impossible(group, budget->deadline_ns, failed)) return LINEARIZABLE_NO;
+    return find_order(group->operations, group->count, NULL, budget, failed);
 }
 
 /* Fill the counterexample with the operations that prove the reason, sorted by call time. */
@@ -291,9 +300,8 @@ static void check_groups(const struct history *history, const struct key_group *
     for (size_t i = 0; i < count; i++) {
         const struct key_group *group = &groups[i];
         size_t failed = 0;
-        uint64_t from_ns = cpu_now_ns();
-        enum linearizable_verdict verdict =
-            check_group(group, limits->memory_bytes, deadline_ns, &failed);
+        struct search_budget budget = { limits->memory_bytes, deadline_ns, UINT64_MAX, 0 };
+        enum linearizable_verdict verdict = check_group(group, &budget, &failed);
         if (verdict == LINEARIZABLE_YES) continue;
         /* report the first undecided key */
         if (result->verdict == LINEARIZABLE_YES) result->key = group->operations[0]->key;
@@ -304,8 +312,7 @@ static void check_groups(const struct history *history, const struct key_group *
         result->reason = reason_find(group->operations, group->count, group->operations[failed]);
         bool shown = result->reason.kind != REASON_NONE
                          ? write_reason(history, result)
-                         : find_counterexample(history, group, failed, limits->memory_bytes,
-                                               cpu_now_ns() - from_ns, deadline_ns, result);
+                         : find_counterexample(history, group, failed, &budget, result);
         if (!shown) result->verdict = LINEARIZABLE_UNDECIDED;
         return;
     }

@@ -6,7 +6,8 @@
  * Always (Z1) NO means that no order explains the history, and YES means that some order does
  *        (Z2) there is no recursion; if the check needs more than `memory_bytes` or `timeout_ns`,
  *             the verdict is UNDECIDED
- *        (Z3) the operations in the counterexample alone are not linearizable either.
+ *        (Z3) the operations in the counterexample alone are not linearizable either
+ *        (Z4) unless `timeout_ns` runs out, the result does not depend on the machine's speed.
  *
  * Each key is checked separately, because a history is linearizable if the operations on each key
  * are (Herlihy and Wing 1990, locality). Keys with few operations come first, so that a difficult
@@ -19,8 +20,8 @@
  * long as the rest still cannot be explained. An optional read is ignored, and an optional write
  * can take effect at any later time or never. This never turns YES into NO, so the operations that
  * cannot be made optional form the contradiction. The counterexample also contains the optional
- * writes of values that these operations saw, to show where the values came from. If time runs out,
- * the counterexample can be longer than necessary, but Z3 still holds. */
+ * writes of values that these operations saw, to show where the values came from. This work is
+ * limited, so the counterexample can be longer than necessary, but Z3 still holds. */
 #ifndef CHECK_HISTORY_LINEARIZABLE_H
 #define CHECK_HISTORY_LINEARIZABLE_H
 

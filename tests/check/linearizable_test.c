@@ -9,8 +9,21 @@
 #include <inttypes.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/syscall.h>
+#include <time.h>
+#include <unistd.h>
 
 static const struct linearizable_limits plenty = { LINEARIZABLE_MEMORY_BYTES, TIME_NEVER };
+
+/* A stall of a virtual machine can count as CPU time, and must not change a report (Z4). So in this
+ * program, a CPU second passes between any two readings of the clock. */
+int clock_gettime(clockid_t clock, struct timespec *now)
+{
+    static time_t stalled_s;
+    int result = (int)syscall(SYS_clock_gettime, clock, now);
+    if (clock == CLOCK_PROCESS_CPUTIME_ID) now->tv_sec += ++stalled_s;
+    return result;
+}
 
 /* --- histories in one line -------------------------------------------------------------------- */
 

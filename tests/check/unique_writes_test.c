@@ -46,8 +46,8 @@ static void shortcut_agrees_with_the_search(void **state)
         draw_history(&rng, may_repeat, operations);
 
         bool is_found = unique_writes_have_order(sorted, OPERATIONS, 1 << 30);
-        bool exists =
-            find_order(sorted, OPERATIONS, NULL, 1 << 30, TIME_NEVER, &failed) == LINEARIZABLE_YES;
+        struct search_budget plenty = { 1 << 30, TIME_NEVER, UINT64_MAX, 0 };
+        bool exists = find_order(sorted, OPERATIONS, NULL, &plenty, &failed) == LINEARIZABLE_YES;
         if (is_found || !may_repeat) assert_int_equal(is_found, exists);
         orders += is_found;
     }

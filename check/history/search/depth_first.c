@@ -212,7 +212,7 @@ static void update_furthest(struct depth_first *search)
 enum depth_first_result depth_first_run(struct depth_first *search, uint64_t steps,
                                         uint64_t memory_bytes)
 {
-    for (; search->required_left > 0; steps--) {
+    for (; search->required_left > 0; steps--, search->steps++) {
         if (steps == 0) return DEPTH_FIRST_UNDECIDED;
         if (!reserve(search, memory_bytes)) return DEPTH_FIRST_OUT_OF_MEMORY;
         if (apply_next_move(search) && add_situation(search)) continue;

@@ -38,6 +38,7 @@ struct depth_first {
     uint64_t (*seen)[2];  /* hash table of situations; an empty entry is {0, 0} */
     size_t seen_count, seen_capacity;
     size_t furthest; /* the furthest return that the search has reached */
+    uint64_t steps;  /* number of steps taken so far */
 };
 
 /* The result of depth_first_run(). FOUND means that there is an order. NONE means that there is

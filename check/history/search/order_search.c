@@ -11,6 +11,8 @@
 #define INITIAL_STEPS 100
 /* Number of depth-first steps per breadth-first step. Depth-first steps are cheaper. */
 #define DEPTH_FIRST_SHARE 30
+/* Preparing a search costs about as much as this many steps per operation. */
+#define SETUP_STEPS 4
 
 struct order_search {
     struct schedule schedule;
@@ -22,9 +24,15 @@ struct order_search {
     struct situations before_return, at_return, after_return;
     size_t furthest;                   /* the furthest return that the search has reached */
     struct depth_first depth_first[2]; /* the second search tries optional moves last */
-    uint64_t steps, steps_max;
-    uint64_t memory_bytes, deadline_ns;
+    uint64_t steps, steps_max;         /* of the current breadth-first search */
+    uint64_t memory_bytes;             /* for each of the three searches */
+    struct search_budget *budget;
 };
+
+bool search_budget_is_spent(const struct search_budget *budget)
+{
+    return budget->steps >= budget->steps_max || cpu_now_ns() > budget->deadline_ns;
+}
 
 static bool bit_get(const uint64_t *bits, uint32_t at)
 {
@@ -232,6 +240,7 @@ static bool expand_situation(struct order_search *search, size_t at)
 /* Return true if a limit on steps, memory or time has been reached. */
 static bool has_reached_limit(struct order_search *search)
 {
+    search->budget->steps += DEPTH_FIRST_SHARE;
     if (++search->steps > search->steps_max) return true;
     if (search->steps % STEPS_PER_CLOCK != 1) return false;
     const struct situations *sets[] = { &search->at_return, &search->before_return,
@@ -239,7 +248,7 @@ static bool has_reached_limit(struct order_search *search)
     size_t bytes = 0;
     for (size_t i = 0; i < COUNT(sets); i++)
         bytes += situations_bytes(sets[i], 64 * STEPS_PER_CLOCK);
-    return bytes > search->memory_bytes || cpu_now_ns() > search->deadline_ns;
+    return bytes > search->memory_bytes || search_budget_is_spent(search->budget);
 }
 
 /* Fill search->after_return with the situations after return `at`. Return false if out of memory,
@@ -299,9 +308,11 @@ static enum depth_first_result continue_depth_first(const struct order_search *s
                                                     struct depth_first *depth_first, uint64_t steps)
 {
     enum depth_first_result result = DEPTH_FIRST_UNDECIDED;
-    while (result == DEPTH_FIRST_UNDECIDED && steps > 0 && cpu_now_ns() <= search->deadline_ns) {
-        uint64_t batch = MIN_OF(steps, 16u * STEPS_PER_CLOCK);
+    while (result == DEPTH_FIRST_UNDECIDED && steps > 0 &&
+           !search_budget_is_spent(search->budget)) {
+        uint64_t batch = MIN_OF(steps, 16u * STEPS_PER_CLOCK), before = depth_first->steps;
         result = depth_first_run(depth_first, batch, search->memory_bytes);
+        search->budget->steps += depth_first->steps - before;
         steps -= batch;
     }
     return result;
@@ -324,7 +335,7 @@ static enum linearizable_verdict run_searches(struct order_search *search)
             if (results[i] == DEPTH_FIRST_FOUND) return LINEARIZABLE_YES;
             if (results[i] == DEPTH_FIRST_NONE) return LINEARIZABLE_NO;
         }
-        if (cpu_now_ns() > search->deadline_ns) return LINEARIZABLE_UNDECIDED;
+        if (search_budget_is_spent(search->budget)) return LINEARIZABLE_UNDECIDED;
         if (!needs_more_steps) continue;
         search->steps = 0;
         enum linearizable_verdict verdict = search_breadth_first(search);
@@ -336,15 +347,15 @@ static enum linearizable_verdict run_searches(struct order_search *search)
 }
 
 enum linearizable_verdict find_order(const struct operation **operations, size_t count,
-                                     const bool *optional, uint64_t memory_bytes,
-                                     uint64_t deadline_ns, size_t *failed)
+                                     const bool *optional, struct search_budget *budget,
+                                     size_t *failed)
 {
-    struct order_search search = { .deadline_ns = deadline_ns };
+    struct order_search search = { .budget = budget };
     enum linearizable_verdict verdict = LINEARIZABLE_UNDECIDED;
     size_t bytes = count * (sizeof(struct move) + sizeof(struct move_kind) + 16 * sizeof(size_t));
-    if (count >= UINT32_MAX / 2 || bytes > memory_bytes) return LINEARIZABLE_UNDECIDED;
-    /* each of the three searches gets the same amount of memory */
-    search.memory_bytes = (memory_bytes - bytes) / 3;
+    if (count >= UINT32_MAX / 2 || bytes > budget->memory_bytes) return LINEARIZABLE_UNDECIDED;
+    search.memory_bytes = (budget->memory_bytes - bytes) / 3;
+    budget->steps += SETUP_STEPS * count;
     if (schedule_build(&search.schedule, operations, count, optional)) {
         const struct situation_layout *layout = &search.schedule.layout;
         search.length = situation_length(layout);

@@ -53,14 +53,24 @@ enum linearizable_verdict {
     LINEARIZABLE_UNDECIDED
 };
 
+/* What a search may use. A step is the work of trying one move, roughly 0.1 us. Unlike time, the
+ * number of steps is the same in every run. */
+struct search_budget {
+    uint64_t memory_bytes;
+    uint64_t deadline_ns; /* on the clock of cpu_now_ns(), or TIME_NEVER */
+    uint64_t steps_max;   /* UINT64_MAX for no limit; a search can exceed it by a few thousand */
+    uint64_t steps;       /* each search adds the steps that it took */
+};
+/* Return true if no steps or no time are left. */
+bool search_budget_is_spent(const struct search_budget *budget);
+
 /* Search for an order that explains `operations`, which must be on the same key and sorted by call
  * time. If optional[i] is true, operation i is treated as unknown; `optional` can be NULL. If the
  * verdict is NO, no order remains when operations[*failed] returns, so the operations called before
  * that return form the shortest prefix that cannot be explained. The verdict is UNDECIDED if the
- * search needs more than `memory_bytes`, or cpu_now_ns() has passed `deadline_ns`; the search has
- * then reached the return of operations[*failed]. */
+ * search needs more than `budget` allows; it has then reached the return of operations[*failed]. */
 enum linearizable_verdict find_order(const struct operation **operations, size_t count,
-                                     const bool *optional, uint64_t memory_bytes,
-                                     uint64_t deadline_ns, size_t *failed);
+                                     const bool *optional, struct search_budget *budget,
+                                     size_t *failed);
 
 #endif
