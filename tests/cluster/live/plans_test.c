@@ -1,16 +1,23 @@
 /* tests/cluster/live/plans_test.c - runs each plan in plans/ on real processes, and checks that the
- * plan passes and that its faults really happened. */
+ * plan passes and that its faults really happened. Plans run two at a time, because they spend most
+ * of their time waiting. */
 #include "tests/harness/group.h"
 #include "tests/harness/long.h"
-#include "tests/harness/plan_queue.h"
+#include "tests/harness/sandbox.h"
+#include "tests/harness/tap.h"
 
 #include <glob.h>
 #include <stdio.h>
 #include <string.h>
+#include <time.h>
 
 enum { AT_ONCE = 2, RUNS_MAX = 64 };
 
-static struct queued_plan runs[RUNS_MAX];
+static struct run {
+    const char *path;
+    struct program program;
+    bool started;
+} runs[RUNS_MAX];
 static size_t run_count;
 
 /* A counter in a plan's summary, and its required minimum. */
@@ -53,6 +60,19 @@ static const struct minimum {
     { "tour", "delayed", 1 },
 };
 
+static void start_next_runs(void)
+{
+    size_t running = 0;
+    for (size_t i = 0; i < run_count; i++) {
+        if (runs[i].started && !program_ended(&runs[i].program)) running++;
+        if (runs[i].started || running >= AT_ONCE || !is_in_this_run(runs[i].path)) continue;
+        const char *words[] = { "run", runs[i].path, NULL };
+        program_start(&runs[i].program, words);
+        runs[i].started = true;
+        running++;
+    }
+}
+
 static bool is_minimum_of(const struct minimum *minimum, const char *path)
 {
     char name[128];
@@ -62,8 +82,19 @@ static bool is_minimum_of(const struct minimum *minimum, const char *path)
 
 static void plan_passes(void **state)
 {
-    struct queued_plan *run = *state;
-    const char *out = plan_queue_finish(run, AT_ONCE).out;
+    struct run *run = *state;
+    uint64_t end_ns = real_now_ns() + PATIENCE_NS;
+    while (start_next_runs(), !run->started || !program_ended(&run->program)) {
+        struct timespec moment = { 0, 20 * (long)NS_PER_MS };
+        if (real_now_ns() >= end_ns) fail_msg("%s does not finish", run->path);
+        nanosleep(&moment, NULL);
+    }
+    struct output output = program_finish(&run->program);
+    const char *out = output.out;
+    if (output.code != 0) /* print the output here, because it is too long for a cmocka message */
+        fprintf(stderr, "%s%s", out, output.err);
+    assert_int_equal(output.code, 0);
+    assert_tap(out);
     assert_true(summary_number(out, "elections") > 0);
     assert_true(summary_number(out, "commits") > 0);
     assert_int_equal(summary_number(out, "events_missed"), 0);
@@ -94,11 +125,8 @@ int main(void)
         return 1;
     }
     for (; run_count < found.gl_pathc; run_count++) {
-        struct queued_plan *run = &runs[run_count];
-        snprintf(run->title, sizeof(run->title), "%s", found.gl_pathv[run_count]);
-        snprintf(run->path, sizeof(run->path), "%s", found.gl_pathv[run_count]);
-        plan_queue_add(run);
-        group_add(run->title, plan_passes, run);
+        runs[run_count].path = found.gl_pathv[run_count];
+        group_add(runs[run_count].path, plan_passes, &runs[run_count]);
     }
     GROUP_TEST(every_documented_behavior_has_a_plan);
 

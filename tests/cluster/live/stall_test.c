@@ -1,16 +1,14 @@
 /* tests/cluster/live/stall_test.c - a run's summary reports that the machine stalled. */
 #include "tests/harness/cmocka.h"
 #include "tests/harness/control.h"
-#include "tests/harness/plan_queue.h"
 
 #include <signal.h>
-#include <stdio.h>
 #include <string.h>
 #include <sys/ptrace.h>
 #include <sys/wait.h>
 #include <time.h>
 
-enum { STALL_MS = 500, ELECTION_MS = 150, SIGNAL_MS = 2000 };
+enum { STALL_MS = 200, ELECTION_MS = 150, SIGNAL_MS = 2000 };
 
 /* Stop the process to simulate a stalled machine. */
 static void stall(pid_t pid)
@@ -54,28 +52,6 @@ static void stall_is_reported(void **state)
     assert_contains(output.out, "# the machine stalled: ");
 }
 
-/* The first run stalls and then fails. The second one reads a plan that passes. */
-static void tests_repeat_a_plan_that_a_stall_has_spoiled(void **state)
-{
-    UNUSED(state);
-    static const char line[] = "put go on\n";
-    static struct queued_plan plan = { .title = "spoiled", .is_started = true };
-    struct control control;
-    snprintf(plan.path, sizeof(plan.path), "%s", sandbox_file("good.plan", "cluster 1\nput a 1\n"));
-    plan_queue_add(&plan);
-
-    const char *bad = sandbox_file("bad.plan", "cluster 1 preset fast\nwait value go within 60s\n"
-                                               "expect commit 99 within 10ms\n");
-    program_start(&plan.program, (const char *const[]){ "run", "--name", "stalled", bad, NULL });
-    WAIT_UNTIL(control_open(&control, "stalled"));
-    control_do(&control, "status");
-    stall(plan.program.pid);
-    assert_true(control_send(&control, line, strlen(line)));
-
-    assert_contains(plan_queue_finish(&plan, 1).out, "good.plan");
-    control_close(&control);
-}
-
 /* After SIGKILL, a process that is being traced by a debugger remains until the debugger calls
  * waitpid(). The supervisor waits up to SIGNAL_MS for the process to exit. */
 static void waiting_for_a_peer_is_not_a_stall(void **state)
@@ -100,7 +76,6 @@ int main(void)
 {
     const struct CMUnitTest tests[] = {
         IN_SANDBOX(stall_is_reported),
-        IN_SANDBOX(tests_repeat_a_plan_that_a_stall_has_spoiled),
         IN_SANDBOX(waiting_for_a_peer_is_not_a_stall),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);

@@ -4,7 +4,8 @@
 #include "node/bugs/bug_story.h"
 #include "tests/harness/group.h"
 #include "tests/harness/long.h"
-#include "tests/harness/plan_queue.h"
+#include "tests/harness/sandbox.h"
+#include "tests/harness/tap.h"
 
 #include <jansson.h>
 #include <stdio.h>
@@ -219,7 +220,9 @@ static struct run {
     bool with;        /* true if the bug is enabled on the peers */
     int code;         /* expected exit code */
     const char *says;
-    struct queued_plan plan;
+    char title[64];
+    bool started;
+    struct program program;
 } runs[128] = {
     { .name = "vote-forgotten", .with = true, .code = 3, .says = "safe: \"no\"" },
     { .name = "vote-not-stored", .with = true, .code = 3, .says = "safe: \"no\"" },
@@ -228,11 +231,37 @@ static struct run {
 };
 static size_t run_count = 4;
 
+static void start_some(void)
+{
+    size_t running = 0;
+    for (size_t i = 0; i < run_count; i++) {
+        struct run *run = &runs[i];
+        if (run->started && !program_ended(&run->program)) running++;
+        if (run->started || running >= AT_ONCE || !is_in_this_run(run->title)) continue;
+        char path[96];
+        snprintf(path, sizeof(path), "plans/bugs/%s.plan", run->name);
+        const char *plain[] = { "run", path, NULL };
+        const char *bugged[] = { "run", "--bug", run->name, path, NULL };
+        program_start(&run->program, run->with ? bugged : plain);
+        run->started = true;
+        running++;
+    }
+}
+
 static void run_ends_as_expected(void **state)
 {
     char bug[96];
     struct run *run = *state;
-    struct output output = plan_queue_finish(&run->plan, AT_ONCE);
+    uint64_t end_ns = real_now_ns() + PATIENCE_NS;
+    while (start_some(), !run->started || !program_ended(&run->program)) {
+        struct timespec moment = { 0, 20 * (long)NS_PER_MS };
+        if (real_now_ns() >= end_ns) fail_msg("%s timed out", run->title);
+        nanosleep(&moment, NULL);
+    }
+    struct output output = program_finish(&run->program);
+    if (output.code != run->code) fprintf(stderr, "%s%s", output.out, output.err);
+    assert_int_equal(output.code, run->code);
+    assert_tap(output.out);
     assert_contains(output.out, run->says);
     snprintf(bug, sizeof(bug), "\n  bug: \"%s\"\n", run->name);
     if (run->with) assert_contains(output.out, bug);
@@ -286,13 +315,9 @@ int main(void)
     for (size_t i = 0; i < bug_count; i++)
         runs[run_count++] = (struct run){ .name = bugs[i].name, .says = "  safe: \"yes\"" };
     for (struct run *run = runs; run < runs + run_count; run++) {
-        struct queued_plan *plan = &run->plan;
-        *plan = (struct queued_plan){ .bug = run->with ? run->name : NULL, .code = run->code };
-        snprintf(plan->title, sizeof(plan->title), "%s %s", run->name,
+        snprintf(run->title, sizeof(run->title), "%s %s", run->name,
                  run->with ? "with bug" : "without bug");
-        snprintf(plan->path, sizeof(plan->path), "plans/bugs/%s.plan", run->name);
-        plan_queue_add(plan);
-        group_add(plan->title, run_ends_as_expected, run);
+        group_add(run->title, run_ends_as_expected, run);
     }
 
     TESTS_IN(BOTH_RUNS, "vote-forgotten *");
