@@ -141,6 +141,33 @@ processes() {
     says 'expected main/raft1d.go'
 }
 
+# A folder in which a student has worked, and has run the course's Makefile.
+used_folder() {
+    lab_of_2026
+    rm -rf 'my labs'
+    mv lab 'my labs'
+    (
+        cd 'my labs/src'
+        mkdir ../.git raft1/logs old
+        for file in main/raft1d raft1/raft1.test raft1/logs/1.log ../.git/HEAD; do cp /bin/true $file; done
+        for suffix in '~' .bak .orig; do
+            cp raft1/raft.go raft1/raft.go$suffix
+            cp main/raft1d.go main/raft1d.go$suffix
+        done
+        cp raft1/raft.go 'raft1/#raft.go#'
+        ln -s nowhere 'raft1/.#raft.go'
+        ln -s /nowhere raft1/latest.log
+        ln -s .. raft1/parent
+        for file in raft1/raft.go raft1/raft_test.go main/raft1d.go; do
+            mv $file old
+            ln -s "../old/${file#*/}" $file
+        done
+    )
+    exits 0 ringside sim --course 'my labs' --tests Persist --seeds 1
+    never_says warning
+    exits 0 ringside sim --course 'my labs' --part A --seeds 1
+}
+
 plant() { sed -i -f "$root/tests/course/$1.sed" lab/raft/raft.go; }
 
 # fail_late STATEMENT: TestCommitAfterCuts ends with it.
@@ -225,5 +252,5 @@ errors() {
     refuses 'there are no tests' tests . --seeds 1
 }
 
-[ $# -gt 0 ] || set -- correct failures replay layout selection processes rules recording late_links numbers errors
+[ $# -gt 0 ] || set -- correct failures replay layout selection processes used_folder rules recording late_links numbers errors
 run_tests new_lab "$@"

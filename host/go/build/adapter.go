@@ -32,7 +32,7 @@ func adapterMain(p *program) string {
 
 func readAdapter(directory string) (*copier, error) {
 	f := newFinder(directory)
-	c := newCopier(func(_ origin, name string) bool { return !isTest(name) }, f.resolveForAdapter)
+	c := newCopier(f.folder, func(_ origin, name string) bool { return !isTest(name) }, f.resolveForAdapter)
 	top := origin{labPrefix + importable(f.importPath(directory)), directory, f.version, false}
 	if err := c.readPackage(top); err != nil {
 		return nil, err

@@ -24,7 +24,7 @@ type origin struct {
 	path      string // the new import path
 	folder    string // "" if the package is not copied
 	version   int    // the minor Go version in its go.mod, or 0
-	isTrusted bool   // symbolic links are followed; those of a submission could lead to another submission
+	isTrusted bool   // symbolic links may lead anywhere; those of a submission could lead to another submission
 }
 
 // relative returns the package that a relative import names.
@@ -43,17 +43,18 @@ func (o origin) display(name string) string { return copyPrefix.ReplaceAllString
 
 type copier struct {
 	job
-	wants   func(from origin, name string) bool                // selects Go files, besides the build constraints
-	resolve func(importer origin, path string) (origin, error) // finds a package outside the standard library
-	standIn func(importer origin, path string) string          // a package of this module that replaces a standard one, or ""
+	directory string                                             // symbolic links that stay inside it are followed
+	wants     func(from origin, name string) bool                // selects Go files, besides the build constraints
+	resolve   func(importer origin, path string) (origin, error) // finds a package outside the standard library
+	standIn   func(importer origin, path string) string          // a package of this module that replaces a standard one, or ""
 
 	files  map[string]string // by their names in this module
 	isRead map[string]bool   // by the new import path
 	bytes  int
 }
 
-func newCopier(wants func(origin, string) bool, resolve func(origin, string) (origin, error)) *copier {
-	return &copier{job: job{Imports: map[string]bool{}}, wants: wants, resolve: resolve,
+func newCopier(directory string, wants func(origin, string) bool, resolve func(origin, string) (origin, error)) *copier {
+	return &copier{job: job{Imports: map[string]bool{}}, directory: directory, wants: wants, resolve: resolve,
 		standIn: func(origin, string) string { return "" }, files: map[string]string{}, isRead: map[string]bool{}}
 }
 
@@ -68,6 +69,12 @@ func isTest(name string) bool { return strings.HasSuffix(name, "_test.go") }
 func exists(name string) bool {
 	resolved, err := filepath.EvalSymlinks(name)
 	return err == nil && resolved == name
+}
+
+// isFile follows symbolic links.
+func isFile(name string) bool {
+	info, err := os.Stat(name)
+	return err == nil && info.Mode().IsRegular()
 }
 
 func isPackage(folder string) bool {
@@ -100,8 +107,9 @@ func readFile(name string) (string, error) {
 func (c *copier) read(from origin, name string) (string, error) {
 	name = filepath.Join(from.folder, name)
 	resolved, err := filepath.EvalSymlinks(name)
-	if err != nil || resolved != name && !from.isTrusted {
-		return "", fmt.Errorf("%s leads through a symbolic link (expected a regular file)", name)
+	_, isInside := below(resolved, c.directory)
+	if isAllowed := resolved == name || isInside || from.isTrusted; err != nil || !isAllowed {
+		return "", fmt.Errorf("%s leads through a symbolic link (expected a file inside %s)", name, c.directory)
 	}
 
 	text, err := readFile(resolved)

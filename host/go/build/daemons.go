@@ -25,14 +25,16 @@ func (l *lab) readDaemons(c *copier) error {
 	entries, _ := os.ReadDir(from.folder + "/")
 	for _, entry := range entries {
 		name := strings.TrimSuffix(entry.Name(), ".go")
-		if !c.Imports[execPackage] || !c.mentions(strconv.Quote(name)) || !from.mentions(name+".go", "InitDaemon(") {
+		isSource := name != entry.Name() // the course's Makefile puts each program beside its source
+		isStarted := isSource && c.Imports[execPackage] && c.mentions(strconv.Quote(name))
+		if !isStarted || !from.mentions(entry.Name(), "InitDaemon(") {
 			continue
 		}
 
 		program := from
 		program.path += "/" + importable(name)
 		copied := &copiedPackage{Path: program.path, Version: from.version, IsDaemon: true}
-		if err := c.readSource(program, name+".go", copied); err != nil {
+		if err := c.readSource(program, entry.Name(), copied); err != nil {
 			return err
 		}
 		c.files[copied.Sources[0]] += "\nfunc RingsideMain() { main() }\n"

@@ -55,7 +55,7 @@ type lab struct {
 
 func findLab(directory string) (*lab, error) {
 	for _, candidate := range []string{"src/raft1", "src/raft", "raft1", "raft", "."} {
-		if folder := filepath.Join(directory, candidate); exists(filepath.Join(folder, "raft.go")) {
+		if folder := filepath.Join(directory, candidate); exists(folder) && isFile(filepath.Join(folder, "raft.go")) {
 			return &lab{newFinder(folder), directory, filepath.Dir(folder), filepath.Base(folder)}, nil
 		}
 	}
@@ -68,7 +68,7 @@ func readLab(directory string) (*copier, error) {
 		return nil, err
 	}
 
-	c := newCopier(isSolution, func(importer origin, name string) (origin, error) {
+	c := newCopier(directory, isSolution, func(importer origin, name string) (origin, error) {
 		if replacement, found := replacedPackages[path.Base(name)]; found {
 			return replacement, nil
 		}
@@ -80,7 +80,8 @@ func readLab(directory string) (*copier, error) {
 }
 
 func (o origin) mentions(name, word string) bool {
-	text, _ := readFile(filepath.Join(o.folder, name))
+	resolved, _ := filepath.EvalSymlinks(filepath.Join(o.folder, name))
+	text, _ := readFile(resolved)
 	return strings.Contains(text, word)
 }
 

@@ -54,7 +54,7 @@ func findLabs(directory string) (*lab, []string, error) {
 func parseFolder(folder string, wants func(name string) bool) (files []*ast.File) {
 	entries, _ := os.ReadDir(folder + "/")
 	for _, entry := range entries {
-		if name := entry.Name(); path.Ext(name) == ".go" && wants(name) && entry.Type().IsRegular() {
+		if name := entry.Name(); path.Ext(name) == ".go" && wants(name) && isFile(filepath.Join(folder, name)) {
 			isBuilt, err := build.Default.MatchFile(folder, name)
 			file, _ := parser.ParseFile(token.NewFileSet(), filepath.Join(folder, name), nil, 0)
 			if file != nil && (isBuilt || err != nil) {
@@ -142,7 +142,7 @@ func readTests(directory string) (*copier, error) {
 		l.directory = l.folder
 	}
 
-	c := newCopier(func(from origin, name string) bool {
+	c := newCopier(l.directory, func(from origin, name string) bool {
 		if !isTest(name) || from.folder != directory {
 			return !isTest(name)
 		}
