@@ -54,63 +54,103 @@ void failure_list_set_command(struct failure_list *list, const char *command, bo
     }
 }
 
-static int compare_runs(const struct failed_seed *a, const struct failed_seed *b)
+static int compare_runs(const void *left, const void *right)
 {
-    if (a->seed == b->seed) return strcmp(a->test, b->test);
-    return a->seed < b->seed ? -1 : 1;
+    const struct failed_seed *a = left, *b = right;
+    if (a->seed != b->seed) return a->seed < b->seed ? -1 : 1;
+
+    int order = strcmp(a->test, b->test);
+    return order != 0 ? order : strcmp(a->id.text, b->id.text);
 }
 
-static int compare_first_seeds(const void *left, const void *right)
+static int compare_first_runs(const void *left, const void *right)
 {
     const struct distinct_failure *a = left, *b = right;
-    return compare_runs(&a->first, &b->first);
+    int order = compare_runs(&a->first, &b->first);
+    if (order != 0 || a->command == NULL || b->command == NULL) return order;
+
+    return strcmp(a->command, b->command); /* two plans have failed alike (DF1) */
 }
 
-static struct distinct_failure *find_or_add(struct failure_list *list,
-                                            const struct failed_seed *failed)
+static int compare_ids(const void *left, const void *right)
 {
-    for (size_t i = 0; i < list->distinct_count; i++)
-        if (failure_id_equals(list->distinct[i].first.id, failed->id.text))
-            return &list->distinct[i];
-
-    list->distinct =
-        xreallocarray(list->distinct, list->distinct_count + 1, sizeof(*list->distinct));
-    list->distinct[list->distinct_count] = (struct distinct_failure){ .first = *failed };
-    return &list->distinct[list->distinct_count++];
+    const struct distinct_failure *a = left, *b = right;
+    int order = strcmp(a->first.id.text, b->first.id.text);
+    return order != 0 ? order : compare_first_runs(a, b);
 }
 
 static void add_seed(struct failure_list *list, const struct failed_seed *failed)
 {
-    size_t at = list->seed_count++;
-    list->seeds = xreallocarray(list->seeds, list->seed_count, sizeof(*list->seeds));
-    for (; at > 0 && compare_runs(&list->seeds[at - 1], failed) > 0; at--)
-        list->seeds[at] = list->seeds[at - 1];
-    list->seeds[at] = *failed;
-}
-
-static void add_distinct(struct failure_list *list, const struct distinct_failure *added)
-{
-    struct distinct_failure *known = find_or_add(list, &added->first);
-    if (known->count == 0 || compare_runs(&added->first, &known->first) < 0) { /* (DF1) */
-        known->first = added->first;
-        replace_text(&known->command, added->command);
+    if (list->seed_count == list->seed_capacity) {
+        list->seed_capacity = 2 * list->seed_capacity + 1;
+        list->seeds = xreallocarray(list->seeds, list->seed_capacity, sizeof(*list->seeds));
     }
 
-    known->count += added->count;
-    qsort(list->distinct, list->distinct_count, sizeof(*list->distinct), compare_first_seeds);
+    struct failed_seed *added = &list->seeds[list->seed_count++];
+    *added = *failed;
+    if (compare_runs(failed, list->seeds) < 0) {
+        *added = list->seeds[0];
+        list->seeds[0] = *failed;
+    }
+}
+
+/* Return room for `count` more groups. Fill it, and then call join_groups(). */
+static struct distinct_failure *add_groups(struct failure_list *list, size_t count)
+{
+    list->distinct_count += count;
+    list->distinct = xreallocarray(list->distinct, list->distinct_count, sizeof(*list->distinct));
+    return &list->distinct[list->distinct_count - count];
+}
+
+/* Leave one group for each ID, with its lowest seed (DF1). */
+static void join_groups(struct failure_list *list)
+{
+    struct distinct_failure *groups = list->distinct;
+    qsort(groups, list->distinct_count, sizeof(*groups), compare_ids);
+
+    size_t last = 0;
+    for (size_t i = 1; i < list->distinct_count; i++) {
+        if (failure_id_equals(groups[last].first.id, groups[i].first.id.text)) {
+            groups[last].count += groups[i].count;
+            free(groups[i].command);
+        } else {
+            groups[++last] = groups[i];
+        }
+    }
+
+    list->distinct_count = last + 1;
+    qsort(groups, list->distinct_count, sizeof(*groups), compare_first_runs);
+}
+
+static void group_seeds(struct failure_list *list, const struct failed_seed *seeds, size_t count)
+{
+    if (count == 0) return;
+
+    struct distinct_failure *groups = add_groups(list, count);
+    for (size_t i = 0; i < count; i++)
+        groups[i] = (struct distinct_failure){ seeds[i], .count = 1 };
+    join_groups(list);
 }
 
 void failure_list_add(struct failure_list *list, const struct failed_seed *failed)
 {
     add_seed(list, failed);
-    add_distinct(list, &(struct distinct_failure){ *failed, .count = 1 });
+    group_seeds(list, failed, 1);
 }
 
 void failure_list_merge(struct failure_list *sum, const struct failure_list *other)
 {
     if (sum->command == NULL) replace_text(&sum->command, other->command);
+    if (other->seed_count == 0) return;
+
     for (size_t i = 0; i < other->seed_count; i++) add_seed(sum, &other->seeds[i]);
-    for (size_t i = 0; i < other->distinct_count; i++) add_distinct(sum, &other->distinct[i]);
+
+    struct distinct_failure *groups = add_groups(sum, other->distinct_count);
+    for (size_t i = 0; i < other->distinct_count; i++) {
+        groups[i] = other->distinct[i];
+        if (groups[i].command != NULL) groups[i].command = xstrdup(groups[i].command);
+    }
+    join_groups(sum);
 }
 
 void failure_list_free(struct failure_list *list)
@@ -168,9 +208,13 @@ json_t *json_any_text(const char *text)
 
 void failure_list_to_json(const struct failure_list *list, json_t *object)
 {
+    struct failed_seed *sorted = xcalloc(list->seed_count + 1, sizeof(*sorted));
+    for (size_t i = 0; i < list->seed_count; i++) sorted[i] = list->seeds[i];
+    qsort(sorted, list->seed_count, sizeof(*sorted), compare_runs);
+
     json_t *seeds = json_array(), *distinct = json_array();
     for (size_t i = 0; i < list->seed_count; i++) {
-        const struct failed_seed *failed = &list->seeds[i];
+        const struct failed_seed *failed = &sorted[i];
         json_t *files = failed->files[0] != '\0' ? json_any_text(failed->files) : NULL;
         json_t *test = failed->test[0] != '\0' ? json_any_text(failed->test) : NULL;
         json_array_append_new(
@@ -179,6 +223,7 @@ void failure_list_to_json(const struct failure_list *list, json_t *object)
                              "id", failed->id.text, "failure", json_any_text(failed->failure),
                              "files", files, "test", test));
     }
+    free(sorted);
 
     for (size_t i = 0; i < list->distinct_count; i++) {
         const struct failed_seed *first = &list->distinct[i].first;
@@ -217,9 +262,10 @@ bool failure_list_from_json(struct failure_list *list, const json_t *object, boo
         snprintf(failed.failure, sizeof(failed.failure), "%s", text);
         snprintf(failed.files, sizeof(failed.files), "%s", files);
         snprintf(failed.test, sizeof(failed.test), "%s", test);
-        failure_list_add(list, &failed);
+        add_seed(list, &failed);
     }
 
+    group_seeds(list, list->seeds, list->seed_count);
     if (command != NULL) failure_list_set_command(list, command, has_seeds);
     return json_is_array(array);
 }

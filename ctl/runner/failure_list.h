@@ -26,11 +26,11 @@ struct distinct_failure {
     uint64_t count;
     char *command; /* repeats `first`; NULL before failure_list_set_command() */
 };
-/* A zeroed struct is an empty list. Both arrays are sorted by seed. */
+/* A zeroed struct is an empty list. */
 struct failure_list {
-    struct failed_seed *seeds;
-    size_t seed_count;
-    struct distinct_failure *distinct;
+    struct failed_seed *seeds; /* the lowest is the first; the others have no order */
+    size_t seed_count, seed_capacity;
+    struct distinct_failure *distinct; /* sorted by seed */
     size_t distinct_count;
     char *command; /* the same without --tests and --seeds, or NULL */
 };
