@@ -134,7 +134,7 @@ char *junit_document(const char *name, const struct summary *summary)
     CHECK_ALLOCATED(file);
     fputs(JUNIT_BEGIN, file);
     junit_write_suite(file, name, summary, cases);
-    if (summary->stop >= STOP_ERROR) fputs(JUNIT_INCOMPLETE, file);
+    if (stop_rows[summary->stop].is_abrupt) fputs(JUNIT_INCOMPLETE, file);
     fputs(JUNIT_END, file);
     CHECK(fclose(file) == 0);
 

@@ -125,9 +125,7 @@ static void print_early_stop(const struct test_point *point, struct tap *tap)
     const char *rest =
         totals->runs < totals->planned ? "; --all also runs the remaining seeds" : "";
     bool has_failed = totals->failures.seed_count > 0 && !point->options->continues_after_failure;
-    const char *cause = "the --for limit was reached";
-    if (point->summary->stop == STOP_SIGNAL) cause = "a signal has arrived";
-    if (point->summary->stop == STOP_ERROR) cause = "an error has occurred";
+    const char *cause = stop_rows[point->summary->stop].text;
     if (has_failed) cause = "a seed failed (--all continues)";
 
     if (has_failed && tap->is_brief)

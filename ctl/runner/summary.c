@@ -5,6 +5,9 @@
 #include <stdlib.h>
 #include <string.h>
 
+#define STOP_ROW(name, word, is_abrupt, text) { word, is_abrupt, text },
+const struct stop_row stop_rows[STOP_REASON_COUNT] = { STOP_LIST(STOP_ROW) };
+
 void summary_add_tests(struct summary *summary, const struct test *tests, size_t count,
                        const struct ignore_list *ignored)
 {
@@ -191,7 +194,8 @@ const char *test_verdict_name(enum test_verdict verdict)
 static enum test_verdict judge(const struct summary *summary, const struct totals *totals)
 {
     bool is_total = totals->name == NULL;
-    bool is_cut_short = summary->stop >= STOP_ERROR && (is_total || totals->runs < totals->planned);
+    bool is_cut_short =
+        stop_rows[summary->stop].is_abrupt && (is_total || totals->runs < totals->planned);
     /* Among the course's tests, one may skip itself or have a known failure. */
     bool must_test = !summary->is_foreign || is_total;
 
@@ -242,15 +246,13 @@ void summary_add_reason(struct out *out, const struct summary *summary, const st
     switch (judge(summary, totals)) {
     case TEST_FAILED: failed_seed_describe(out, totals->failures.seeds, summary->has_seeds); break;
     case TEST_INCOMPLETE:
-        out_add(out, "incomplete: %s ended it after %llu of %llu runs",
-                summary->stop == STOP_SIGNAL ? "a signal" : "an error", U(totals->runs),
-                U(totals->planned));
+        out_add(out, "incomplete: %s after %llu of %llu runs", stop_rows[summary->stop].text,
+                U(totals->runs), U(totals->planned));
         break;
     case TEST_NOT_RUN:
         if (totals->planned == 0) out_add(out, "it belongs to another shard");
         else if (totals->runs > 0) out_add(out, "%s", untested_reason(totals));
-        else if (summary->stop == STOP_FAILURE) out_add(out, "another test has failed first");
-        else out_add(out, "the --for limit was reached before its turn");
+        else out_add(out, "%s before its turn", stop_rows[summary->stop].text);
         break;
     case TEST_INCONCLUSIVE:
         out_add(out, "no verdict: in each run, a step failed while the machine was too busy");

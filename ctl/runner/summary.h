@@ -15,8 +15,23 @@
 #define WARNING_MISSED_EVENTS "incomplete"
 #define WARNING_INCONCLUSIVE "inconclusive"
 
-/* Why no more jobs were started. A later reason replaces an earlier one. */
-enum stop_reason { STOP_NONE, STOP_FAILURE, STOP_TIME_LIMIT, STOP_ERROR, STOP_SIGNAL };
+/* X(NAME, its name in JSON, whether it makes the result incomplete, text): why no more jobs were
+ * started. If there are several reasons, the last of these rows counts. */
+#define STOP_LIST(X)                                                                               \
+    X(NONE, "", false, "")                                                                         \
+    X(FAILURE, "failure", false, "another test has failed")                                        \
+    X(TIME_LIMIT, "time-limit", false, "the --for limit was reached")                              \
+    X(ERROR, "error", true, "an error has occurred")                                               \
+    X(SIGNAL, "signal", true, "a signal has arrived")
+#define STOP_ENUM(name, word, is_abrupt, text) STOP_##name,
+enum stop_reason { STOP_LIST(STOP_ENUM) STOP_REASON_COUNT };
+#undef STOP_ENUM
+struct stop_row {
+    const char *name;
+    bool is_abrupt;
+    const char *text;
+};
+extern const struct stop_row stop_rows[STOP_REASON_COUNT];
 
 /* The sums of some jobs. A zeroed struct has none. */
 struct totals {

@@ -4,10 +4,6 @@
 #include <stdlib.h>
 #include <string.h>
 
-static const char *const stop_names[] = { [STOP_FAILURE] = "failure",
-                                          [STOP_TIME_LIMIT] = "time-limit",
-                                          [STOP_ERROR] = "error",
-                                          [STOP_SIGNAL] = "signal" };
 /* These warnings are also members, and in version 1.0 only members. */
 static const struct warning tallies[] = {
     { WARNING_UNRECOVERED, false, .text = "no operation has succeeded since all peers came back" },
@@ -121,7 +117,7 @@ static json_t *pack_head(const struct summary *summary, uint64_t runs)
     if (summary->is_real_time) json_object_set_new(object, "real_time", json_true());
     if (summary->is_strict) json_object_set_new(object, "strict", json_true());
     if (summary->stop != STOP_NONE)
-        json_object_set_new(object, "stopped_by", json_string(stop_names[summary->stop]));
+        json_object_set_new(object, "stopped_by", json_string(stop_rows[summary->stop].name));
     return object;
 }
 
@@ -246,8 +242,8 @@ static bool unpack_head(struct summary *summary, json_t *object)
     summary->is_real_time = json_is_true(json_object_get(object, "real_time"));
     summary->is_strict = json_is_true(json_object_get(object, "strict"));
     summary->is_foreign = get_number(object, "tests", 0) > 0;
-    for (enum stop_reason reason = STOP_FAILURE; reason < COUNT(stop_names); reason++)
-        if (strcmp(stop, stop_names[reason]) == 0) summary->stop = reason;
+    for (enum stop_reason reason = 0; reason < STOP_REASON_COUNT; reason++)
+        if (strcmp(stop, stop_rows[reason].name) == 0) summary->stop = reason;
     return shard >= 1 && shards >= shard && from >= 0 && to >= from && seeds >= 0;
 }
 
