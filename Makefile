@@ -33,7 +33,7 @@ endif
 LIBRARIES     := lmdb ncursesw jansson libseccomp libmnl libxxhash zlib
 PACKAGES      := gcc libc6-dev pkgconf liblmdb-dev libncurses-dev libjansson-dev libseccomp-dev libxxhash-dev \
                  libmnl-dev zlib1g-dev uthash-dev
-TEST_PACKAGES := libcmocka-dev parallel python3 bubblewrap
+TEST_PACKAGES := libcmocka-dev parallel python3 bubblewrap g++
 
 # Only recipes expand these variables, so pkg-config runs after the packages are installed. Fused floating-point
 # operations would give a seed different results on different CPUs.
@@ -226,7 +226,7 @@ tidy:
 # The static analyzer follows LINT_STEPS steps from each function. `make campaign` uses its default, which is slow.
 LINT_STEPS ?= 20000
 LINT_FLAGS  = $(LANGUAGE_FLAGS) -Xclang -analyzer-config -Xclang max-nodes=$(LINT_STEPS)
-CODE = $(sort $(shell find $(FOLDERS) tests -name '*.[ch]'))
+CODE = $(sort $(shell find $(FOLDERS) tests examples -name '*.[ch]'))
 # Each file gets its own clang-tidy. With several, version 14 can report a leaked va_list in a file that has none.
 lint: tidy
 	@clang-tidy --version >/dev/null

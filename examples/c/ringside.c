@@ -1,0 +1,894 @@
+/* ringside.c - speaks Ringside's node protocol for ringside.h. It compiles as C11 and as C++. */
+#ifndef _POSIX_C_SOURCE
+#define _POSIX_C_SOURCE 200809L
+#endif
+#include "ringside.h"
+
+#include <errno.h>
+#include <fcntl.h>
+#include <inttypes.h>
+#include <poll.h>
+#include <stdarg.h>
+#include <stdlib.h>
+#include <string.h>
+#include <threads.h>
+#include <time.h>
+#include <unistd.h>
+
+#define INIT_VARIABLE "RINGSIDE_KIT_INIT" /* carries `init` across a reset */
+#define SLEEP_MAX_MS 30000                /* Ringside refuses to wait for more than a minute */
+#define REPORT_MAX_BYTES 250000           /* of entries in one line */
+#define SESSION_SHIFT 20                  /* the higher bits of msg_id identify a session */
+#define NEVER INT64_MAX
+
+struct task { /* a timer, or deferred work, which is due when Ringside says so */
+    struct task *next;
+    int64_t id, due_ms;
+    void (*function)(void *);
+    void *argument;
+};
+
+static thread_local bool is_kit_thread;
+static struct {
+    struct rs_adapter adapter;
+    struct rs_config config;
+    char **argv;
+    json_t *features;
+    bool is_virtual;
+    int64_t now_ms, last_task;
+    uint64_t random;
+    struct task *tasks;             /* the earliest first */
+    struct rs_buffer input, output; /* of lines */
+    struct rs_buffer outbox;        /* lines that wait for the next report */
+    struct rs_state state;          /* as it was last reported */
+    struct rs_buffer hashes;        /* a uint64_t for each reported entry after the snapshot */
+    struct rs_buffer skipped;       /* an int64_t for each index that rs_apply has just missed */
+    json_t *values, *sessions;      /* the store */
+    json_int_t applied;
+    json_t *records, *unsynced; /* the journal: bytes by key, and hexadecimal text or null by key */
+    int journal_fd, output_fd;
+} kit;
+
+/* ---- Errors, bytes and JSON ---- */
+
+__attribute__((format(printf, 2, 3))) static void require(bool is_true, const char *format, ...)
+{
+    if (is_true) return;
+
+    va_list arguments;
+    va_start(arguments, format);
+    fputs("fatal error: ", stderr);
+    vfprintf(stderr, format, arguments);
+    fputs("\n", stderr);
+    va_end(arguments);
+    _exit(1);
+}
+
+#define REQUIRE_KIT_THREAD()                                                                       \
+    require(is_kit_thread, "%s is called before rs_main, or from another thread", __func__)
+
+static void *allocate(size_t size)
+{
+    void *memory = malloc(size + 1);
+    require(memory != NULL, "out of memory");
+    return memory;
+}
+
+void rs_append(struct rs_buffer *buffer, const void *data, size_t size)
+{
+    if (size == 0) return;
+
+    if (buffer->size + size > buffer->capacity) {
+        buffer->capacity = 2 * (buffer->size + size);
+        buffer->data = (char *)realloc(buffer->data, buffer->capacity);
+        require(buffer->data != NULL, "out of memory");
+    }
+    memcpy(buffer->data + buffer->size, data, size);
+    buffer->size += size;
+}
+
+static int append_text(const char *text, size_t size, void *buffer)
+{
+    rs_append((struct rs_buffer *)buffer, text, size);
+    return 0;
+}
+
+/* Continue an FNV-1a hash. */
+static uint64_t hash_of(uint64_t hash, const char *data, size_t size)
+{
+    for (size_t i = 0; i < size; i++) hash = (hash ^ (unsigned char)data[i]) * 0x100000001b3;
+    return hash;
+}
+
+static json_t *to_hex(const void *data, size_t size)
+{
+    char *text = (char *)allocate(2 * size);
+    for (size_t i = 0; i < size; i++) {
+        text[2 * i] = "0123456789abcdef"[((const unsigned char *)data)[i] >> 4];
+        text[2 * i + 1] = "0123456789abcdef"[((const unsigned char *)data)[i] & 15];
+    }
+
+    json_t *hex = json_stringn_nocheck(text, 2 * size);
+    free(text);
+    return hex;
+}
+
+/* Return a string of raw bytes, which must not be written as JSON. */
+static json_t *from_hex(const json_t *hex)
+{
+    const char *text = json_string_value(hex);
+    size_t size = json_string_length(hex) / 2;
+    char *data = (char *)allocate(size);
+    for (size_t i = 0; i < 2 * size; i++) {
+        int digit = text[i] <= '9' ? text[i] - '0' : text[i] - 'a' + 10;
+        data[i / 2] = (char)(i % 2 == 0 ? digit * 16 : data[i / 2] | digit);
+    }
+
+    json_t *bytes = json_stringn_nocheck(data, size);
+    free(data);
+    return bytes;
+}
+
+static int64_t number_in(const json_t *object, const char *key)
+{
+    return json_integer_value(json_object_get(object, key));
+}
+
+static bool is_text(const json_t *value, const char *text)
+{
+    return json_is_string(value) && strcmp(json_string_value(value), text) == 0;
+}
+
+static json_t *name_of(int64_t id)
+{
+    require(id >= 0 && id <= kit.config.node_count, "unknown node %" PRId64 " (expected 1-%d)", id,
+            kit.config.node_count);
+    return id == 0 ? json_null() : json_sprintf("n%d", (int)id);
+}
+
+static int id_of(const json_t *name)
+{
+    return atoi(json_string_value(name) + 1);
+}
+
+static json_t *names_of(int64_t set)
+{
+    json_t *names = json_array();
+    for (int id = 1; id <= RS_NODES_MAX; id++)
+        if (set & RS_NODE(id)) json_array_append_new(names, name_of(id));
+    return names;
+}
+
+static int64_t set_of(const json_t *names)
+{
+    int64_t set = 0;
+    for (size_t i = 0; i < json_array_size(names); i++)
+        set |= RS_NODE(id_of(json_array_get(names, i)));
+    return set;
+}
+
+/* ---- Messages ---- */
+
+/* Add a line to a buffer. This takes over the references to `dest` and `body`. */
+static void post(struct rs_buffer *lines, json_t *dest, json_t *body)
+{
+    json_t *line =
+        json_pack("{so so so}", "src", name_of(kit.config.id), "dest", dest, "body", body);
+    require(line != NULL, "a message has a text that is NULL or not UTF-8");
+
+    json_dump_callback(line, append_text, lines, JSON_COMPACT);
+    rs_append(lines, "\n", 1);
+    json_decref(line);
+}
+
+static void write_all(int fd, struct rs_buffer *buffer, const char *name)
+{
+    for (size_t done = 0; done < buffer->size;) {
+        ssize_t size = write(fd, buffer->data + done, buffer->size - done);
+        require(size >= 0 || errno == EINTR, "cannot write to %s: %s", name, strerror(errno));
+        if (size > 0) done += (size_t)size;
+    }
+    buffer->size = 0;
+}
+
+/* Return the next message, or NULL if none arrives in time. A timeout of -1 never ends. */
+static json_t *read_message(int timeout_ms)
+{
+    struct rs_buffer *input = &kit.input;
+    char *end;
+    while (input->size == 0 || (end = (char *)memchr(input->data, '\n', input->size)) == NULL) {
+        struct pollfd readable = { STDIN_FILENO, POLLIN, 0 };
+        if (timeout_ms >= 0 && poll(&readable, 1, timeout_ms) <= 0) return NULL;
+
+        char chunk[16384];
+        ssize_t size = read(STDIN_FILENO, chunk, sizeof(chunk));
+        if (size > 0) rs_append(input, chunk, (size_t)size);
+        else if (size == 0 || errno != EINTR) _exit(0);
+    }
+
+    size_t size = (size_t)(end + 1 - input->data);
+    json_t *message = json_loadb(input->data, size, 0, NULL);
+    require(message != NULL, "the input is not JSON; run this program with ringside --node");
+    input->size -= size;
+    memmove(input->data, end + 1, input->size);
+    return message;
+}
+
+void rs_send(int to, const char *type, int64_t term, const void *data, size_t size)
+{
+    REQUIRE_KIT_THREAD();
+    require(to != 0, "rs_send got node 0, but IDs start at 1");
+    require(size <= 500000, "rs_send got %zu bytes (expected at most 500000)", size);
+
+    json_t *body = json_pack("{ss so}", "type", type, "data", to_hex(data, size));
+    if (term != RS_UNKNOWN) json_object_set_new(body, "term", json_integer(term));
+    post(&kit.outbox, name_of(to), body);
+}
+
+static json_t *parse_command(const char *command)
+{
+    json_t *parts = json_loads(command, 0, NULL);
+    require(json_array_size(parts) >= 4, "a command is damaged, or lacks its final zero byte");
+    return parts;
+}
+
+void rs_reply(const char *command, json_t *reply)
+{
+    REQUIRE_KIT_THREAD();
+    if (reply == NULL) return;
+
+    json_t *parts = parse_command(command);
+    json_object_set(reply, "in_reply_to", json_array_get(parts, 1));
+    post(&kit.outbox, json_incref(json_array_get(parts, 0)), reply);
+    json_decref(parts);
+}
+
+json_t *rs_error(enum rs_code code, const char *text)
+{
+    return json_pack("{ss si ss*}", "type", "error", "code", (int)code, "text", text);
+}
+
+void rs_reply_change(const struct rs_change *change, const char *reason)
+{
+    REQUIRE_KIT_THREAD();
+    post(&kit.outbox, json_sprintf("c%" PRId64, change->client),
+         json_pack("{ss ss* sI}", "type", reason ? "error" : "change_ok", "reason", reason,
+                   "in_reply_to", (json_int_t)change->msg_id));
+}
+
+/* ---- Time, random numbers and deferred work ---- */
+
+int64_t rs_now_ms(void)
+{
+    REQUIRE_KIT_THREAD();
+    return kit.now_ms;
+}
+
+int64_t rs_random(int64_t min, int64_t max)
+{
+    REQUIRE_KIT_THREAD();
+    require(min <= max, "rs_random got the empty range %" PRId64 " to %" PRId64, min, max);
+
+    uint64_t bits = kit.random += 0x9e3779b97f4a7c15; /* SplitMix64 */
+    bits = (bits ^ bits >> 30) * 0xbf58476d1ce4e5b9;
+    bits = (bits ^ bits >> 27) * 0x94d049bb133111eb;
+    bits ^= bits >> 31;
+
+    uint64_t count = (uint64_t)max - (uint64_t)min + 1;
+    return (int64_t)((uint64_t)min + (count == 0 ? bits : bits % count));
+}
+
+static int64_t add_task(int64_t due_ms, void (*function)(void *), void *argument)
+{
+    require(function != NULL, "a timer or deferred work has no function");
+    struct task **link = &kit.tasks;
+    while (*link != NULL && (*link)->due_ms <= due_ms) link = &(*link)->next;
+
+    struct task task = { *link, ++kit.last_task, due_ms, function, argument };
+    *link = (struct task *)memcpy(allocate(sizeof(task)), &task, sizeof(task));
+    return task.id;
+}
+
+/* Remove a task if it exists, and optionally run it. */
+static void end_task(int64_t id, bool runs)
+{
+    struct task **link = &kit.tasks;
+    while (*link != NULL && (*link)->id != id) link = &(*link)->next;
+    if (*link == NULL) return;
+
+    struct task *task = *link;
+    *link = task->next;
+    if (runs) task->function(task->argument);
+    free(task);
+}
+
+int64_t rs_after(int64_t delay_ms, void (*function)(void *), void *argument)
+{
+    REQUIRE_KIT_THREAD();
+    require(delay_ms >= 0, "rs_after got a negative delay");
+    return add_task(delay_ms < NEVER - kit.now_ms ? kit.now_ms + delay_ms : NEVER, function,
+                    argument);
+}
+
+void rs_cancel(int64_t timer)
+{
+    REQUIRE_KIT_THREAD();
+    end_task(timer, false);
+}
+
+void rs_defer(enum rs_work kind, void (*function)(void *), void *argument)
+{
+    static const char *const names[] = { "write", "apply", "snapshot" };
+    static const char *const features[] = { "defers_writes", "defers_applies", "defers_snapshots" };
+    REQUIRE_KIT_THREAD();
+    require(json_is_true(json_object_get(kit.features, features[kind])),
+            "rs_defer needs the feature \"%s\"", features[kind]);
+
+    json_int_t id = add_task(NEVER, function, argument);
+    post(&kit.outbox, json_string("ringside"),
+         json_pack("{ss ss sI}", "type", "begin", "work", names[kind], "id", id));
+}
+
+static void end_event(void)
+{
+    if (kit.adapter.end_event != NULL) kit.adapter.end_event();
+    rs_report();
+}
+
+/* Timers that these timers start have to wait, so that a loop of them cannot block the input. */
+static void run_timers(void)
+{
+    int64_t last = kit.last_task;
+    while (kit.tasks != NULL && kit.tasks->due_ms <= kit.now_ms && kit.tasks->id <= last) {
+        end_task(kit.tasks->id, true);
+        end_event();
+    }
+}
+
+/* ---- The key-value store ---- */
+
+/* Return 0, or the protocol's code for a missing key or for another value. */
+static int execute(const json_t *parts, const char *key)
+{
+    const json_t *type = json_array_get(parts, 2), *value = json_object_get(kit.values, key);
+    if (!is_text(type, "write") && value == NULL) return 20;
+    if (is_text(type, "cas") && !json_equal(value, json_array_get(parts, 4))) return 22;
+
+    if (!is_text(type, "read"))
+        json_object_set(kit.values, key, json_array_get(parts, json_array_size(parts) - 1));
+    return 0;
+}
+
+/* Execute a command unless its session has seen it, and return the reply. */
+static json_t *execute_once(const json_t *parts)
+{
+    json_int_t id = json_integer_value(json_array_get(parts, 1)), last_id = -1;
+    const char *type = json_string_value(json_array_get(parts, 2));
+    bool is_read = strcmp(type, "read") == 0;
+
+    char session[64];
+    int code = 0;
+    snprintf(session, sizeof(session), "%s/%lld", json_string_value(json_array_get(parts, 0)),
+             id >> SESSION_SHIFT);
+    json_unpack(json_object_get(kit.sessions, session), "[Ii]", &last_id, &code);
+    if (id < last_id) return NULL;
+
+    char *key = json_dumps(json_array_get(parts, 3), JSON_ENCODE_ANY);
+    if (id > last_id) code = execute(parts, key);
+    if (!is_read) json_object_set_new(kit.sessions, session, json_pack("[Ii]", id, code));
+    json_t *value = is_read ? json_object_get(kit.values, key) : NULL;
+    free(key);
+
+    if (code != 0) return json_pack("{ss si}", "type", "error", "code", code);
+    return json_pack("{ss+ sO*}", "type", type, "_ok", "value", value);
+}
+
+json_t *rs_apply(int64_t index, const char *command)
+{
+    REQUIRE_KIT_THREAD();
+    if (index <= kit.applied)
+        rs_fail("state-machine-safety: the library applies entry %" PRId64
+                ", but the store has already applied entry %lld",
+                index, kit.applied);
+    for (int64_t skipped = kit.applied + 1; skipped < index; skipped++)
+        rs_append(&kit.skipped, &skipped, sizeof(skipped));
+    kit.applied = index;
+    if (command == NULL) return NULL;
+
+    json_t *parts = parse_command(command), *reply = execute_once(parts);
+    json_decref(parts);
+    return reply;
+}
+
+json_t *rs_read(const char *command)
+{
+    REQUIRE_KIT_THREAD();
+    json_t *parts = parse_command(command);
+    require(is_text(json_array_get(parts, 2), "read"), "rs_read got a write, which needs rs_apply");
+
+    json_t *reply = execute_once(parts);
+    json_decref(parts);
+    return reply;
+}
+
+char *rs_snapshot(void)
+{
+    REQUIRE_KIT_THREAD();
+    json_t *contents = json_pack("[IOO]", kit.applied, kit.values, kit.sessions);
+    char *text = json_dumps(contents, JSON_COMPACT);
+    json_decref(contents);
+    return text;
+}
+
+void rs_restore(const void *data, size_t size)
+{
+    REQUIRE_KIT_THREAD();
+    json_decref(kit.values);
+    json_decref(kit.sessions);
+
+    json_t *contents = json_loadb((const char *)data, size, JSON_DISABLE_EOF_CHECK, NULL);
+    require(json_unpack(contents, "[IOO]", &kit.applied, &kit.values, &kit.sessions) == 0,
+            "rs_restore got %zu bytes that are not from rs_snapshot", size);
+    json_decref(contents);
+}
+
+/* ---- The journal. Each rs_sync adds a line: a hash, and a JSON object with the changes. ---- */
+
+static void replay(const char *line, size_t size)
+{
+    char *text;
+    uint64_t hash = strtoull(line, &text, 16);
+    require(hash == hash_of(1, text, size - (size_t)(text - line)), "the journal is damaged");
+
+    const char *key;
+    json_t *changes = json_loads(text, 0, NULL), *hex;
+    json_object_foreach (changes, key, hex) {
+        if (json_is_null(hex)) json_object_del(kit.records, key);
+        else json_object_set_new(kit.records, key, from_hex(hex));
+    }
+    json_decref(changes);
+}
+
+static void open_journal(void)
+{
+    kit.records = json_object();
+    kit.unsynced = json_object();
+    int dir = open(kit.config.dir, O_RDONLY);
+    kit.journal_fd = openat(dir, "journal", O_RDWR | O_CREAT | O_APPEND, 0600);
+    FILE *file = fdopen(dup(kit.journal_fd), "r");
+    require(file != NULL, "cannot open the journal: %s", strerror(errno));
+
+    char *line = NULL;
+    size_t capacity = 0;
+    off_t end = 0;
+    for (ssize_t size; (size = getline(&line, &capacity, file)) > 0; end += size) {
+        if (line[size - 1] != '\n') break; /* a crash has interrupted the write */
+        replay(line, (size_t)size);
+    }
+
+    /* The last process may have been killed before its sync. */
+    bool is_synced = !ferror(file) && ftruncate(kit.journal_fd, end) == 0 &&
+                     fsync(kit.journal_fd) == 0 && fsync(dir) == 0;
+    require(is_synced, "cannot recover the journal: %s", strerror(errno));
+    free(line);
+    fclose(file);
+    close(dir);
+}
+
+/* Return a record's key, which is valid until the next call. The first call opens the journal. */
+static const char *key_of(const char *name, int64_t number)
+{
+    static char key[64];
+    require(strlen(name) <= 40, "the name of a record has more than 40 characters");
+    if (kit.records == NULL) open_journal();
+
+    snprintf(key, sizeof(key), "%s/%" PRId64, name, number);
+    return key;
+}
+
+void rs_put(const char *name, int64_t number, const void *data, size_t size)
+{
+    REQUIRE_KIT_THREAD();
+    const char *key = key_of(name, number);
+    json_object_set_new(kit.unsynced, key, data ? to_hex(data, size) : json_null());
+
+    if (data == NULL) json_object_del(kit.records, key);
+    else json_object_set_new(kit.records, key, json_stringn_nocheck((const char *)data, size));
+}
+
+const void *rs_get(const char *name, int64_t number, size_t *size)
+{
+    REQUIRE_KIT_THREAD();
+    const char *key = key_of(name, number);
+    const json_t *record = json_object_get(kit.records, key);
+    if (size != NULL) *size = json_string_length(record);
+    return json_string_value(record);
+}
+
+void rs_sync(void)
+{
+    REQUIRE_KIT_THREAD();
+    if (json_object_size(kit.unsynced) == 0) return;
+
+    char hash[17] = "";
+    struct rs_buffer line = { NULL, 0, 0 };
+    rs_append(&line, hash, 16);
+    json_dump_callback(kit.unsynced, append_text, &line, JSON_COMPACT);
+    rs_append(&line, "\n", 1);
+    snprintf(hash, sizeof(hash), "%016" PRIx64, hash_of(1, line.data + 16, line.size - 16));
+    memcpy(line.data, hash, 16);
+
+    write_all(kit.journal_fd, &line, "the journal");
+    int status = fsync(kit.journal_fd);
+    require(status == 0, "cannot sync the journal: %s", strerror(errno));
+    json_object_clear(kit.unsynced);
+    free(line.data);
+}
+
+/* ---- Reports ---- */
+
+static struct rs_entry entry_at(int64_t index)
+{
+    struct rs_entry entry = { 0, NULL, NULL };
+    kit.adapter.entry(index, &entry);
+    if (entry.text == NULL) entry.text = "no-op";
+    return entry;
+}
+
+static uint64_t hash_at(int64_t index)
+{
+    struct rs_entry entry = entry_at(index);
+    const char *text = entry.command ? entry.command : entry.text;
+    return hash_of((uint64_t)entry.term << 32, text, strlen(text));
+}
+
+/* Return [index, term, text], with a text such as "put x 3". */
+static json_t *describe_entry(int64_t index)
+{
+    struct rs_entry entry = entry_at(index);
+    if (entry.command == NULL)
+        return json_pack("[IIs]", (json_int_t)index, (json_int_t)entry.term, entry.text);
+
+    json_t *parts = parse_command(entry.command), *type = json_array_get(parts, 2);
+    struct rs_buffer text = { NULL, 0, 0 };
+    rs_append(&text, is_text(type, "read") ? "get" : is_text(type, "write") ? "put" : "cas", 3);
+    for (size_t i = 3; i < json_array_size(parts); i++) {
+        json_t *word = json_array_get(parts, i);
+        rs_append(&text, " ", 1);
+        if (json_is_string(word))
+            rs_append(&text, json_string_value(word), json_string_length(word));
+        else json_dump_callback(word, append_text, &text, JSON_ENCODE_ANY);
+    }
+
+    json_t *row =
+        json_pack("[IIs%]", (json_int_t)index, (json_int_t)entry.term, text.data, text.size);
+    json_decref(parts);
+    free(text.data);
+    return row;
+}
+
+/* Forget the reported entries that have changed, and return the first index to report. */
+static int64_t find_new_entries(const struct rs_state *state, bool has_new_snapshot)
+{
+    const uint64_t *hashes = (const uint64_t *)(void *)kit.hashes.data;
+    int64_t first = state->snapshot_index + 1;
+    int64_t end = has_new_snapshot ? first : first + (int64_t)(kit.hashes.size / sizeof(*hashes));
+    if (end > state->last + 1) end = state->last + 1;
+
+    for (int64_t index = end - 1; index >= first; index--) {
+        if (hashes[index - first] != hash_at(index)) end = index;
+        else if (index <= kit.state.commit || kit.state.commit == RS_UNKNOWN) break;
+    }
+    kit.hashes.size = (size_t)(end - first) * sizeof(*hashes);
+    return end;
+}
+
+static void set_known(json_t *object, const char *key, int64_t number)
+{
+    if (number != RS_UNKNOWN) json_object_set_new(object, key, json_integer(number));
+}
+
+static void set_name(json_t *object, const char *key, int64_t id)
+{
+    if (id != RS_UNKNOWN) json_object_set_new(object, key, name_of(id));
+}
+
+static void set_names(json_t *object, const char *key, int64_t set)
+{
+    if (set != RS_UNKNOWN) json_object_set_new(object, key, names_of(set));
+}
+
+static void set_indexes(json_t *object, const char *key, const int64_t *indexes)
+{
+    json_t *by_name = json_object();
+    for (int id = 1; id <= kit.config.node_count; id++) {
+        char name[16];
+        snprintf(name, sizeof(name), "n%d", id);
+        set_known(by_name, name, indexes[id]);
+    }
+
+    if (json_object_size(by_name) > 0) json_object_set(object, key, by_name);
+    json_decref(by_name);
+}
+
+/* Set [index, term] of an entry, or of the snapshot that has replaced it. */
+static void set_position(json_t *object, const char *key, const struct rs_state *state,
+                         int64_t index)
+{
+    if (index <= 0 || index > state->last) return;
+
+    bool is_replaced = index <= state->snapshot_index;
+    json_int_t term = is_replaced ? state->snapshot_term : entry_at(index).term;
+    json_int_t position = is_replaced ? state->snapshot_index : index;
+    json_object_set_new(object, key, json_pack("[II]", position, term));
+}
+
+static json_t *describe_state(const struct rs_state *state)
+{
+    static const char *const roles[] = { "follower", "pre-candidate", "candidate", "leader" };
+    require(state->role >= RS_UNKNOWN && state->role <= RS_LEADER, "role is not an enum rs_role");
+    const char *role = state->role == RS_UNKNOWN ? NULL : roles[state->role];
+
+    json_t *report = json_pack("{ss ss*}", "type", "state", "role", role);
+    set_known(report, "term", state->term);
+    set_name(report, "voted_for", state->voted_for);
+    set_name(report, "leader", state->leader);
+    set_known(report, "commit", state->commit);
+    set_known(report, "applied", state->applied);
+    set_known(report, "last", state->last);
+    set_known(report, "durable", state->durable);
+    if (state->storing_snapshot != RS_UNKNOWN)
+        json_object_set_new(report, "storing_snapshot", json_boolean(state->storing_snapshot));
+
+    set_names(report, "voters", state->voters);
+    set_names(report, "old_voters", state->old_voters);
+    set_names(report, "learners", state->learners);
+    set_position(report, "configuration", state, state->configuration_index);
+    set_names(report, "pre_votes", state->pre_votes);
+    set_name(report, "timeout_now", state->timeout_now);
+    set_indexes(report, "match_index", state->match_index);
+    set_indexes(report, "next_index", state->next_index);
+    return report;
+}
+
+static void report_changes(const struct rs_state *state)
+{
+    bool has_new_snapshot = state->snapshot_index != kit.state.snapshot_index ||
+                            state->snapshot_term != kit.state.snapshot_term;
+    int64_t next = state->last == RS_UNKNOWN ? 0 : find_new_entries(state, has_new_snapshot);
+    bool is_changed = memcmp(state, &kit.state, sizeof(*state)) != 0;
+
+    for (bool is_first = true; (is_first && is_changed) || next <= state->last; is_first = false) {
+        json_t *report = describe_state(state), *rows = json_array();
+        if (is_first && has_new_snapshot)
+            set_position(report, "snapshot", state, state->snapshot_index);
+
+        for (size_t size = 0; next <= state->last && size < REPORT_MAX_BYTES; next++) {
+            uint64_t hash = hash_at(next);
+            json_t *row = describe_entry(next);
+            size += json_string_length(json_array_get(row, 2)) + 32;
+            rs_append(&kit.hashes, &hash, sizeof(hash));
+            json_array_append_new(rows, row);
+        }
+        json_object_set_new(report, "entries", rows);
+        post(&kit.output, json_string("ringside"), report);
+    }
+    kit.state = *state;
+}
+
+/* Only the log can tell whether a skipped entry was a command or one of the library's own. */
+static void check_skipped_entries(void)
+{
+    const int64_t *skipped = (const int64_t *)(void *)kit.skipped.data;
+    for (size_t i = 0; i < kit.skipped.size / sizeof(*skipped); i++) {
+        bool is_in_log = skipped[i] > kit.state.snapshot_index && skipped[i] <= kit.state.last;
+        if (kit.adapter.entry == NULL || (is_in_log && entry_at(skipped[i]).command != NULL))
+            rs_fail("state-machine-safety: the library has skipped entry %" PRId64, skipped[i]);
+    }
+    kit.skipped.size = 0;
+}
+
+void rs_report(void)
+{
+    REQUIRE_KIT_THREAD();
+    if (kit.adapter.state != NULL) {
+        struct rs_state state;
+        memset(&state, RS_UNKNOWN, sizeof(state));
+        kit.adapter.state(&state);
+        require((state.last == RS_UNKNOWN) == (kit.adapter.entry == NULL),
+                "the state needs `last` if the adapter has `entry`, and only then");
+        require(state.snapshot_index <= 0 || state.snapshot_term >= 0, "snapshot_term is not set");
+
+        if (state.snapshot_index == RS_UNKNOWN) state.snapshot_index = 0;
+        if (state.last != RS_UNKNOWN && state.last < state.snapshot_index)
+            state.last = state.snapshot_index;
+        report_changes(&state);
+    }
+    check_skipped_entries();
+
+    rs_append(&kit.output, kit.outbox.data, kit.outbox.size);
+    kit.outbox.size = 0;
+}
+
+/* ---- The event loop ---- */
+
+/* Return why a leader with the reported configuration refuses a change, or NULL. */
+static const char *refusal_of(const struct rs_change *change)
+{
+    int64_t nodes = change->nodes, voters = kit.state.voters;
+    int64_t learners = kit.state.learners == RS_UNKNOWN ? 0 : kit.state.learners;
+    if (voters == RS_UNKNOWN) return NULL;
+
+    switch (change->op) {
+    case RS_ADD:
+    case RS_ADD_LEARNERS: return nodes & (voters | learners) ? "is-member" : NULL;
+    case RS_PROMOTE: return nodes & ~learners ? "not-learner" : NULL;
+    case RS_DEMOTE: return nodes & ~voters ? "not-voter" : voters & ~nodes ? NULL : "last-voter";
+    case RS_REMOVE:
+        return nodes & ~(voters | learners) ? "not-member" : voters & ~nodes ? NULL : "last-voter";
+    case RS_TRANSFER: return nodes & ~voters ? "bad-target" : NULL;
+    case RS_VOTERS: break;
+    }
+    return NULL;
+}
+
+static void handle_change(const json_t *src, const json_t *body)
+{
+    static const char *const ops[] = { "add",    "add_learners", "promote", "demote",
+                                       "remove", "voters",       "transfer" };
+    require(kit.adapter.change != NULL, "the features declare changes, but `change` is NULL");
+    int op = RS_ADD;
+    while (op < RS_TRANSFER && !is_text(json_object_get(body, "op"), ops[op])) op++;
+
+    int64_t nodes = set_of(json_object_get(body, "nodes"));
+    struct rs_change change = { (enum rs_op)op, __builtin_ffsll(nodes), nodes, id_of(src),
+                                number_in(body, "msg_id") };
+    const char *refusal = refusal_of(&change);
+    bool is_committed = kit.state.configuration_index <= kit.state.commit;
+
+    if (kit.state.role != RS_UNKNOWN && kit.state.role != RS_LEADER)
+        rs_reply_change(&change, "not-leader");
+    else if (op == RS_TRANSFER && change.node == kit.state.leader) rs_reply_change(&change, NULL);
+    else if (refusal != NULL) rs_reply_change(&change, is_committed ? refusal : "busy");
+    else kit.adapter.change(&change);
+}
+
+static void handle_request(json_t *src, const json_t *body)
+{
+    json_t *type = json_object_get(body, "type");
+    json_t *parts = json_pack("[OOOO O*O*O*]", src, json_object_get(body, "msg_id"), type,
+                              json_object_get(body, "key"), json_object_get(body, "value"),
+                              json_object_get(body, "from"), json_object_get(body, "to"));
+    char *command = json_dumps(parts, JSON_COMPACT);
+    kit.adapter.request(command, is_text(type, "read"));
+
+    free(command);
+    json_decref(parts);
+}
+
+static void handle(const json_t *message)
+{
+    json_t *src = json_object_get(message, "src"), *body = json_object_get(message, "body");
+    json_t *type = json_object_get(body, "type"), *data = json_object_get(body, "data");
+
+    if (data != NULL) {
+        json_t *bytes = from_hex(data);
+        kit.adapter.receive(id_of(src), json_string_value(bytes), json_string_length(bytes));
+        json_decref(bytes);
+    } else if (json_object_get(body, "key") != NULL) handle_request(src, body);
+    else if (is_text(type, "change")) handle_change(src, body);
+    else if (is_text(type, "finish")) end_task(number_in(body, "id"), true);
+    else if (is_text(type, "snapshot") && kit.adapter.snapshot != NULL) kit.adapter.snapshot();
+    else return;
+
+    end_event();
+}
+
+/* A reset stands for a kill. Executing the program again forgets the library's globals and threads,
+ * and gives it no chance to flush its files. */
+static void reset_on_init(const json_t *message)
+{
+    const json_t *body = json_object_get(message, "body");
+    if (json_object_get(body, "node_id") == NULL) return;
+
+    setenv(INIT_VARIABLE, json_dumps(message, JSON_COMPACT), 1);
+    dup2(kit.output_fd, STDOUT_FILENO);
+    for (int fd = STDERR_FILENO + 1; fd < 256; fd++) close(fd);
+    execvp(kit.argv[0], kit.argv);
+    require(false, "cannot execute %s: %s", kit.argv[0], strerror(errno));
+}
+
+void rs_fail(const char *format, ...)
+{
+    char text[512];
+    va_list arguments;
+    va_start(arguments, format);
+    vsnprintf(text, sizeof(text), format, arguments);
+    va_end(arguments);
+    require(is_kit_thread && kit.is_virtual, "%s", text);
+
+    for (;;) {
+        post(&kit.output, json_string("ringside"),
+             json_pack("{ss ss}", "type", "idle", "failure", text));
+        write_all(kit.output_fd, &kit.output, "stdout");
+        reset_on_init(read_message(-1));
+    }
+}
+
+static void read_clock(const json_t *message)
+{
+    struct timespec now;
+    clock_gettime(CLOCK_MONOTONIC, &now);
+    const json_t *ringside = json_object_get(json_object_get(message, "body"), "ringside");
+    kit.now_ms = kit.is_virtual ? number_in(ringside, "now_ms")
+                                : (int64_t)now.tv_sec * 1000 + now.tv_nsec / 1000000;
+}
+
+/* `init` is never freed, because it owns config.dir. */
+static void start(json_t *init)
+{
+    json_t *body = json_object_get(init, "body"), *ringside = json_object_get(body, "ringside");
+    json_t *nodes = json_object_get(body, "node_ids"),
+           *voters = json_object_get(ringside, "voters");
+    kit.config.dir = json_string_value(json_object_get(ringside, "dir"));
+    require(kit.config.dir != NULL, "the first message is not Ringside's init");
+    kit.config.id = id_of(json_object_get(body, "node_id"));
+    kit.config.node_count = (int)json_array_size(nodes);
+    kit.config.voters = set_of(voters != NULL ? voters : nodes);
+
+    kit.is_virtual = is_text(json_object_get(ringside, "clock"), "virtual");
+    read_clock(init);
+    kit.random = (uint64_t)(kit.is_virtual ? number_in(ringside, "seed") : kit.now_ms * getpid());
+    kit.values = json_object();
+    kit.sessions = json_object();
+    memset(&kit.state, RS_UNKNOWN, sizeof(kit.state));
+
+    json_object_update_new(kit.features, json_pack("{ss sb sb}", "clock", "virtual", "reset", true,
+                                                   "snapshots", kit.adapter.snapshot != NULL));
+    post(&kit.output, json_incref(json_object_get(init, "src")),
+         json_pack("{ss sO sO}", "type", "init_ok", "in_reply_to", json_object_get(body, "msg_id"),
+                   "ringside", kit.features));
+    kit.adapter.start(&kit.config);
+    end_event();
+}
+
+/* Write the output, and return the next message, or NULL if a timer is due in real time. */
+static json_t *end_turn(void)
+{
+    json_int_t wake_ms = kit.now_ms + SLEEP_MAX_MS;
+    if (kit.tasks != NULL && kit.tasks->due_ms < wake_ms) wake_ms = kit.tasks->due_ms;
+    if (kit.is_virtual)
+        post(&kit.output, json_string("ringside"),
+             json_pack("{ss sI}", "type", "idle", "wake_ms", wake_ms));
+    write_all(kit.output_fd, &kit.output, "stdout");
+
+    return read_message(kit.is_virtual ? -1 : (int)(wake_ms - kit.now_ms));
+}
+
+void rs_main(char **argv, const struct rs_adapter *adapter)
+{
+    is_kit_thread = true;
+    kit.argv = argv;
+    kit.adapter = *adapter;
+    kit.features = json_loads(adapter->features ? adapter->features : "{}", 0, NULL);
+    require(json_is_object(kit.features), "the adapter's features are not a JSON object");
+    require(adapter->start && adapter->receive && adapter->request,
+            "the adapter needs start, receive and request");
+
+    kit.output_fd = dup(STDOUT_FILENO);
+    dup2(STDERR_FILENO, STDOUT_FILENO);
+    setvbuf(stdout, NULL, _IONBF, 0);
+
+    const char *init = getenv(INIT_VARIABLE);
+    start(init != NULL ? json_loads(init, 0, NULL) : read_message(-1));
+    for (;;) {
+        json_t *message = end_turn();
+        reset_on_init(message);
+        read_clock(message);
+
+        run_timers();
+        handle(message);
+        run_timers();
+        json_decref(message);
+    }
+}

@@ -1,0 +1,166 @@
+/* tests/host/kit/single.c - a Raft with a single voter, which uses every part of examples/c.
+ * It compiles as C and as C++. Its argument names a mistake; see tests/host/kit_test.c. */
+#include "ringside.h"
+
+#include <pthread.h>
+#include <stdlib.h>
+#include <string.h>
+
+static const char *mode = "";
+static struct {
+    int64_t term, last, snapshot_index, snapshot_term;
+} disk;
+static int64_t durable, applied;
+
+static bool is(const char *name)
+{
+    return strcmp(mode, name) == 0;
+}
+
+static void describe_entry(int64_t index, struct rs_entry *entry)
+{
+    entry->term = *(const int64_t *)rs_get("term", index, NULL);
+    entry->command = (const char *)rs_get("command", index, NULL);
+}
+
+static void describe_state(struct rs_state *state)
+{
+    state->term = disk.term;
+    state->role = RS_LEADER;
+    state->voted_for = state->leader = 1;
+    state->commit = state->durable = durable;
+    state->applied = applied;
+    state->last = is("no-last") ? RS_UNKNOWN : disk.last;
+    state->snapshot_index = disk.snapshot_index;
+    state->snapshot_term = disk.snapshot_term;
+    state->voters = RS_NODE(1);
+}
+
+static void save(void)
+{
+    rs_put("disk", 0, &disk, sizeof(disk));
+    if (!is("no-sync") || applied == 0) rs_sync();
+    durable = disk.last;
+}
+
+static void apply(void *unused)
+{
+    (void)unused;
+    while (applied < durable) {
+        const char *command = (const char *)rs_get("command", ++applied, NULL);
+        bool is_skipped = command == NULL || (is("skips") && applied == 2);
+        if (is_skipped) continue;
+
+        json_t *reply = rs_apply(applied, command);
+        if (is("applies-twice")) rs_apply(applied, command);
+        rs_reply(command, reply);
+    }
+}
+
+static void end_write(void *unused)
+{
+    save();
+    rs_defer(RS_APPLY, apply, unused);
+}
+
+/* An empty message is the entry of a new term. */
+static void receive(int from, const void *data, size_t size)
+{
+    if (from != 1) rs_fail("a message from %d", from);
+    rs_put("term", ++disk.last, &disk.term, sizeof(disk.term));
+    rs_put("command", disk.last, size > 0 ? data : NULL, size);
+    rs_defer(RS_WRITE, end_write, NULL);
+}
+
+static void request(const char *command, bool is_read)
+{
+    bool is_current = durable > 0 && applied == disk.last;
+    if (is_read && is_current) rs_reply(command, rs_read(command));
+    else rs_send(1, "propose", disk.term, command, strlen(command) + 1);
+}
+
+static void snapshot(void)
+{
+    if (applied == disk.snapshot_index) return;
+
+    char *text = rs_snapshot();
+    rs_put("snapshot", 0, text, strlen(text));
+    free(text);
+    disk.snapshot_term = *(const int64_t *)rs_get("term", applied, NULL);
+    disk.snapshot_index = applied;
+    save();
+}
+
+static void change(const struct rs_change *request)
+{
+    rs_reply_change(request, request->node == 2 ? "learner-silent" : "invalid");
+}
+
+static void *use_clock(void *unused)
+{
+    rs_now_ms();
+    return unused;
+}
+
+static void fail(void *text)
+{
+    rs_fail("%s", (const char *)text);
+}
+
+/* Timers at random times must fire in order, and not early. */
+static void tick(void *argument)
+{
+    int64_t *due_ms = (int64_t *)argument, delay_ms = rs_random(20, 40);
+    if (rs_now_ms() < *due_ms) rs_fail("a timer is early");
+    if (delay_ms < 20 || delay_ms > 40) rs_fail("a random number is out of range");
+
+    *due_ms = rs_now_ms() + delay_ms;
+    rs_after(delay_ms, tick, due_ms);
+}
+
+static void start(const struct rs_config *config)
+{
+    static char text[] = "the timer has fired";
+    static int64_t due_ms[2];
+    pthread_t thread;
+    if (disk.term != 0) rs_fail("a global has survived a restart");
+    if (is("thread") && pthread_create(&thread, NULL, use_clock, NULL) == 0)
+        pthread_join(thread, NULL);
+    if (is("bad-node")) rs_send(config->node_count + 1, "hello", RS_UNKNOWN, "", 0);
+    if (is("undeclared")) rs_defer(RS_SNAPSHOT, apply, NULL);
+    if (is("bad-snapshot")) rs_restore("[1]", 3);
+    if (is("prints")) puts("this is not JSON");
+
+    int64_t timer = rs_after(100, fail, text);
+    if (!is("no-cancel")) rs_cancel(timer);
+    tick(&due_ms[0]);
+    tick(&due_ms[1]);
+
+    size_t size;
+    const void *stored = rs_get("disk", 0, &size);
+    if (stored != NULL) memcpy(&disk, stored, size);
+    if ((stored = rs_get("snapshot", 0, &size)) != NULL) rs_restore(stored, size);
+
+    applied = disk.snapshot_index;
+    disk.term++;
+    receive(1, NULL, 0);
+    save();
+}
+
+int main(int argc, char **argv)
+{
+    static struct rs_adapter adapter;
+    if (argc > 1) mode = argv[1];
+
+    adapter.features =
+        "{\"syncs\": true, \"retries\": true, \"checks_applies\": true,"
+        " \"defers_writes\": true, \"defers_applies\": true, \"single_changes\": true}";
+    adapter.start = start;
+    adapter.receive = receive;
+    adapter.request = is("no-request") ? NULL : request;
+    adapter.state = describe_state;
+    adapter.entry = describe_entry;
+    adapter.snapshot = snapshot;
+    adapter.change = change;
+    rs_main(argv, &adapter);
+}

@@ -1,0 +1,164 @@
+/* tests/host/kit_test.c - builds the kit in examples/c as C and as C++, and runs it with
+ * tests/host/kit/single.c. tests/host/libraries.sh runs it with a real library. */
+#include "ctl/subcommands.h"
+#include "tests/harness/group.h"
+#include "tests/harness/sandbox.h"
+#include "tests/harness/skip.h"
+
+#include <limits.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+#define FLAGS " -Wall -Wextra -Wpedantic -Wshadow -Werror -Iexamples/c "
+#define KIT " examples/c/ringside.c "
+#define ADAPTER " tests/host/kit/single.c "
+
+static const char plan[] = "cluster 1\n"
+                           "put x 1\n"
+                           "put y text\n"
+                           "load put+get+cas 100/s keys 2\n"
+                           "wait 300ms\n"
+                           "snapshot 1\n"
+                           "put x 2\n"
+                           "power-cut 1\n"
+                           "restart 1\n"
+                           "expect value x 2 within 20s\n"
+                           "expect value y text within 20s\n"
+                           "expect linearizable\n";
+
+/* Run commands in the sandbox's folder, which they know as $D. */
+static void shell(const char *commands)
+{
+    assert_int_equal(setenv("D", sandbox_path(""), 1), 0);
+    assert_int_equal(system(commands), 0);
+}
+
+static void build_as_c(void)
+{
+    shell("cc -std=c11" FLAGS KIT ADAPTER "-ljansson -o $D/node");
+}
+
+static struct output run_node(const char *subcommand, const char *mode, const char *text)
+{
+    char node[PATH_MAX];
+    snprintf(node, sizeof(node), "%s %s", sandbox_path("node"), mode);
+    const char *path = sandbox_file("test.plan", text);
+
+    if (strcmp(subcommand, "run") == 0) return RUN("run", "--node", node, path);
+    return RUN("sim", "--node", node, "--seeds", "1..2", "--twice", "--no-shrink", path);
+}
+
+static void assert_passes(struct output output)
+{
+    assert_contains(output.out, "\nok 1");
+    assert_int_equal(output.code, EXIT_OK);
+    assert_null(strstr(output.out, "warning"));
+    assert_null(strstr(output.out, "state-machine-safety")); /* among the unchecked rules */
+}
+
+static void c_node_passes_in_virtual_and_real_time(void **state)
+{
+    UNUSED(state);
+    build_as_c();
+
+    assert_passes(run_node("sim", "prints", plan));
+    assert_passes(run_node("run", "", plan));
+    assert_passes(run_node("sim", "",
+                           "cluster 1\n"
+                           "slow-disk 20ms\n"
+                           "dup 50% on clients\n"
+                           "delay 1ms..80ms on clients\n"
+                           "load put+get+cas 200/s keys 1\n"
+                           "wait 1s\n"
+                           "snapshot 1\n"
+                           "kill 1\n"
+                           "restart 1\n"
+                           "wait 1s\n"
+                           "expect linearizable\n"));
+}
+
+static void cpp_node_passes_with_the_kit_in_either_language(void **state)
+{
+    UNUSED(state);
+    if (system("command -v g++ >/dev/null") != 0) skip_for_package("g++");
+
+    shell("g++ -std=c++11" FLAGS "-x c++" KIT ADAPTER "-ljansson -o $D/node");
+    assert_passes(run_node("sim", "", plan));
+
+    shell("cc -std=c11" FLAGS "-c" KIT "-o $D/kit.o &&"
+          "g++" FLAGS "$D/kit.o -x c++" ADAPTER "-ljansson -o $D/node");
+    assert_passes(run_node("sim", "", plan));
+}
+
+static void mistakes_are_named(void **state)
+{
+    UNUSED(state);
+    static const struct {
+        const char *mode, *text;
+    } rows[] = {
+        { "applies-twice", "applies entry 2, but the store has already applied entry 2" },
+        { "skips", "the library has skipped entry 2" },
+        { "no-sync", "store-first" },
+        { "no-cancel", "the timer has fired" },
+        { "no-last", "the state needs `last`" },
+        { "no-request", "the adapter needs start, receive and request" },
+        { "thread", "rs_now_ms is called before rs_main, or from another thread" },
+        { "bad-node", "unknown node 2 (expected 1-1)" },
+        { "undeclared", "rs_defer needs the feature \"defers_snapshots\"" },
+        { "bad-snapshot", "rs_restore got 3 bytes that are not from rs_snapshot" },
+    };
+    build_as_c();
+
+    for (size_t i = 0; i < COUNT(rows); i++) {
+        struct output output = run_node("sim", rows[i].mode, plan);
+        assert_int_not_equal(output.code, EXIT_OK);
+        assert_contains(output.code == 1 ? output.err : output.out, rows[i].text);
+    }
+    shell("rm -f $TMPDIR/ringside-*");
+}
+
+/* `talk BODY...` starts node 1 of 3, and sends it these messages of a client. */
+#define TALK                                                                                       \
+    "talk() { for body in "                                                                        \
+    "'\"type\":\"init\",\"node_id\":\"n1\",\"node_ids\":[\"n1\",\"n2\",\"n3\"],"                   \
+    "\"ringside\":{\"dir\":\"'$D'\",\"clock\":\"virtual\"}' \"$@\"; do"                            \
+    " echo '{\"src\":\"c1\",\"body\":{\"msg_id\":1,'$body'}}'; done | $D/node 2>&1; };"
+
+static void journal_drops_a_torn_line_and_refuses_a_damaged_one(void **state)
+{
+    UNUSED(state);
+    build_as_c();
+
+    shell(TALK "talk | grep -q '\"term\":1,' && printf 12ab >>$D/journal &&"
+               "talk | grep -q '\"term\":2,' && talk | grep -q '\"term\":3,'");
+    shell(TALK "sed -i 1s/disk/risk/ $D/journal &&"
+               "test \"$(talk)\" = 'fatal error: the journal is damaged'");
+}
+
+static void only_sensible_changes_reach_the_adapter(void **state)
+{
+    UNUSED(state);
+    build_as_c();
+
+    shell(TALK
+          "gets() { talk '\"type\":\"change\",\"op\":\"'$1'\",\"nodes\":[\"'$2'\"]' |"
+          " grep -q '\"dest\":\"c1\".*'$3; };"
+          "gets add n2 learner-silent && gets add n1 is-member && gets remove n2 not-member &&"
+          "gets remove n1 last-voter && gets demote n1 last-voter && gets demote n2 not-voter &&"
+          "gets promote n2 not-learner && gets transfer n2 bad-target &&"
+          "gets transfer n1 change_ok");
+}
+
+int main(void)
+{
+    const struct CMUnitTest tests[] = {
+        IN_SANDBOX(c_node_passes_in_virtual_and_real_time),
+        IN_SANDBOX(cpp_node_passes_with_the_kit_in_either_language),
+        IN_SANDBOX(mistakes_are_named),
+        IN_SANDBOX(journal_drops_a_torn_line_and_refuses_a_damaged_one),
+        IN_SANDBOX(only_sensible_changes_reach_the_adapter),
+    };
+    GROUP_TESTS(tests);
+    return group_run("kit");
+}
