@@ -63,6 +63,13 @@ hashicorp_raft() {
     shows 3 monotonic-term/term-behind-log old-term monotonic-term/term-decreased
 }
 
+libraft() {
+    needs_package libraft-dev
+    dir=examples/libraft
+    node=$($dir/build.sh)
+    passes sim --seeds 1..2 --twice --node "$node --barrier" $dir/features.plan
+}
+
 pysyncobj() {
     needs_version python3-pysyncobj 0.3.11
     dir=examples/pysyncobj
@@ -94,5 +101,5 @@ nats_server() {
     expect 3 'linearizable: "no"' run --server $dir/server.py $dir/power-cut.plan
 }
 
-[ $# -gt 0 ] || set -- etcd_raft hashicorp_raft pysyncobj etcd_server nats_server
+[ $# -gt 0 ] || set -- etcd_raft hashicorp_raft libraft pysyncobj etcd_server nats_server
 run_tests true "$@"

@@ -1,0 +1,12 @@
+#!/bin/sh
+# Build the node against Debian's libraft-dev, and print the program's path:
+#     ringside sim --node "$(examples/libraft/build.sh)" --seeds 1..100
+set -eu
+cd "$(dirname "$0")"
+# An installed example is read-only, so each copy of it gets a program in the cache.
+program=${XDG_CACHE_HOME:-$HOME/.cache}/ringside/libraft-$(pwd | cksum | cut -d ' ' -f 1)
+mkdir -p "${program%/*}"
+# The static library has LegacyFireCompletedRequests, which version 0.22 needs but does not export.
+${CC:-cc} -O2 -g ${CFLAGS:-} -I../c node.c ../c/ringside.c -Wl,--wrap=malloc -l:libraft.a -ljansson -o "$program.$$"
+mv "$program.$$" "$program"
+echo "$program"
