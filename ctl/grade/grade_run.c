@@ -148,6 +148,24 @@ static err_t begin_test(struct grade_runner *runner, const struct grade_test *te
     return err;
 }
 
+/* A busy machine is no fault of the student's. */
+static void run_in_real_time(const struct grade_runner *runner, struct job_outcome *outcome)
+{
+    enum { ATTEMPTS = 3 };
+    const struct grade_test *test = runner->test;
+    struct run_config config = { .shared = *options_of(runner),
+                                 .jail = runner->jail,
+                                 .keeps = KEEPS_EVIDENCE,
+                                 .checks_machine = true };
+
+    for (uint32_t attempt = 1; attempt <= ATTEMPTS; attempt++) {
+        err_t err = run_plan(&config, test->name, &test->plan, &(struct tap){ 0 }, outcome);
+        if (err != ERR_OK) fail(outcome, err_context());
+        if (!outcome->is_inconclusive) return;
+    }
+    skip(outcome, "the machine is too busy for a test in real time");
+}
+
 static void run_plan_job(struct grade_runner *runner, struct job_outcome *outcome)
 {
     const struct grade_test *test = runner->test;
@@ -155,13 +173,9 @@ static void run_plan_job(struct grade_runner *runner, struct job_outcome *outcom
     bool is_virtual = simulate(runner, &test->plan, &steps, outcome);
     grade_runner_close(runner);
 
-    struct run_config config = { .shared = *options_of(runner),
-                                 .jail = runner->jail,
-                                 .keeps = KEEPS_EVIDENCE };
     if (!is_virtual && limits_files(runner))
         fail(outcome, "the node does not start in virtual time");
-    else if (!is_virtual && run_plan(&config, test->name, &test->plan, &steps, outcome) != ERR_OK)
-        fail(outcome, err_context());
+    else if (!is_virtual) run_in_real_time(runner, outcome);
 
     if (runner->suite->is_built_in) outcome->result.idle_count = 0; /* no student can change it */
 }

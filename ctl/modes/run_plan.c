@@ -181,21 +181,33 @@ static bool may_be_lateness(const struct run_result *result)
     const struct violation *violation = &result->violation;
     bool is_silent = violation_kind(violation) == FAILURE_PROTOCOL_ERROR &&
                      violation->signature == PROBLEM_SILENT;
-    return is_silent || violation->reason == VIOLATION_STEP_FAILED;
+    return is_silent || (violation->reason == VIOLATION_STEP_FAILED && result->unreported == 0);
 }
 
-/* Run to the end of the plan and its last check. With `stops_if_late`, return at such a failure. */
+/* Keep only the stalls that occur while the current step counts elections. */
+static void watch_stalls(struct stall_watch *stalls, const struct step *step,
+                         const struct cluster *cluster)
+{
+    bool counts_elections = step != NULL && step->expect == EXPECT_ELECTIONS;
+    if (counts_elections) stall_watch_poll(stalls, cluster);
+    else *stalls = (struct stall_watch){ 0 };
+}
+
+/* Run to the end of the plan and its last check. If `stalls` is not NULL, return at such a
+ * failure. */
 static void run_steps(struct live_backend *live, struct interpreter *interpreter,
-                      bool stops_if_late)
+                      struct stall_watch *stalls)
 {
     struct supervisor *supervisor = live->supervisor;
     interpreter_watch_leader(interpreter); /* before the first step changes the cluster */
     while (!supervisor->stop && interpreter_poll(interpreter) == PLAN_RUNNING) {
-        if (stops_if_late && may_be_lateness(interpreter_result(interpreter))) return;
+        if (stalls != NULL && may_be_lateness(interpreter_result(interpreter))) return;
 
         uint64_t wake_ns =
             MIN_OF(interpreter_wake_ns(interpreter), interpreter_watch_leader(interpreter));
         supervisor_poll(supervisor, live_backend_real_ns(live, wake_ns));
+        if (stalls != NULL)
+            watch_stalls(stalls, interpreter_current_step(interpreter), supervisor->cluster);
     }
 }
 
@@ -209,10 +221,11 @@ int run_plan_exit_code(const struct run_config *config, const struct run_result 
     return code == EXIT_OK ? EXIT_UNMET : code;
 }
 
-static bool keeps_files(const struct run_config *config, const struct run_result *result)
+static bool keeps_files(const struct run_config *config, const struct job_outcome *run)
 {
-    bool is_inconclusive = result->end == PLAN_UNMET && result->unreported != 0;
-    if (is_inconclusive && config->keeps == KEEPS_EVIDENCE) return false;
+    const struct run_result *result = &run->result;
+    bool is_unreported = result->end == PLAN_UNMET && result->unreported != 0;
+    if ((is_unreported || run->is_inconclusive) && config->keeps == KEEPS_EVIDENCE) return false;
     return config->keeps != KEEPS_NOTHING && run_plan_exit_code(config, result) != EXIT_OK;
 }
 
@@ -224,10 +237,13 @@ static err_t run_cluster(const struct run_config *config, const struct plan *pla
     struct live_backend live;
     live_backend_open(&live, supervisor);
     struct interpreter *interpreter = interpreter_open(&live.backend, plan, tap);
-    run_steps(&live, interpreter, config->checks_machine);
+    struct stall_watch stalls = { 0 };
+    run_steps(&live, interpreter, config->checks_machine ? &stalls : NULL);
     if (config->checks_machine && may_be_lateness(interpreter_result(interpreter))) {
-        run->is_inconclusive = starvation_measure(supervisor);
-        run_steps(&live, interpreter, false);
+        uint32_t election_ms = live_backend_coverage(&live).election_ms;
+        run->is_inconclusive =
+            stall_watch_explains_election(&stalls, election_ms) || starvation_measure(supervisor);
+        run_steps(&live, interpreter, NULL);
     }
 
     run->result = *interpreter_result(interpreter);
@@ -241,7 +257,7 @@ static err_t run_cluster(const struct run_config *config, const struct plan *pla
     if (err != ERR_OK) snprintf(run->file_error, sizeof(run->file_error), "%s", err_context());
 
     err = supervisor->stop ? err_set(ERR_INPUT, "stopped by `down`") : ERR_OK;
-    bool keeps = err == ERR_OK && keeps_files(config, &run->result);
+    bool keeps = err == ERR_OK && keeps_files(config, run);
     if (keeps && config->keeps != KEEPS_FOLDER)
         node_files_keep(&supervisor->cluster->node_files, run->artifacts.logs, ARTIFACT_PATH_MAX);
     else if (keeps) err = make_folder(&live, plan->seed, run);
@@ -314,7 +330,7 @@ err_t run_plan(const struct run_config *config, const char *path, const struct p
     supervisor_release_signals();
     if (err != ERR_OK && interrupt_has_arrived()) err = interrupt_check();
     if (err != ERR_OK) outcome->result.end = PLAN_RUNNING;
-    else if (keeps_files(config, &outcome->result))
+    else if (keeps_files(config, outcome))
         save_events(config, trace, plan->peers, &recorder, outcome);
     fclose(trace);
 

@@ -9,12 +9,13 @@
 #include <stdlib.h>
 #include <string.h>
 
-/* A plan may wait for the polled status of servers, but not judge it. */
+/* A plan may wait for the polled status of servers, but not judge it. Elections are an exception,
+ * because polls can only count too few. */
 static bool suits_servers(const struct step *step)
 {
     if (step->kind != STEP_EXPECT) return true;
     return step->expect == EXPECT_VALUE || step->expect == EXPECT_LINEARIZABLE ||
-           step->expect == EXPECT_DEAD;
+           step->expect == EXPECT_DEAD || step->expect == EXPECT_ELECTIONS;
 }
 
 err_t plan_check_support(const char *path, const struct plan *plan, struct coverage coverage,
@@ -35,8 +36,8 @@ err_t plan_check_support(const char *path, const struct plan *plan, struct cover
         if (!subject_has(coverage.subject, REPORTS_EACH_CHANGE) && !suits_servers(step))
             return err_set(
                 ERR_INPUT,
-                "%s:%u: with --server, `expect` accepts only value, linearizable and dead, "
-                "because the status is polled; `wait leader` works",
+                "%s:%u: with --server, `expect` accepts only value, linearizable, dead and "
+                "elections, because the status is polled; `wait leader` works",
                 path, step->line);
         if (step->command != NULL &&
             node_restrictions_check(step->command, coverage, is_virtual) != ERR_OK)

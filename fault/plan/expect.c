@@ -68,6 +68,7 @@ static uint32_t leader_of_term(const struct expect_view *view, uint64_t term)
 
 void expect_view_infer(struct expect_view *view)
 {
+    bool has_role = coverage_has(view->coverage, STATE_BIT(ROLE));
     bool has_leader = coverage_has(view->coverage, STATE_BIT(LEADER));
     bool has_applied = coverage_has(view->coverage, STATE_BIT(APPLIED));
     for (uint32_t id = 1; id <= view->slots; id++) {
@@ -79,6 +80,7 @@ void expect_view_infer(struct expect_view *view)
             peer->last_applied = peer->commit_index;
             peer->state_hash = 0;
         }
+        if (!has_role) view->counts.elections = MAX_OF(view->counts.elections, peer->term);
     }
 }
 
@@ -405,6 +407,22 @@ static bool is_below_limit(uint64_t count, uint64_t limit, const char *singular,
     return count < limit;
 }
 
+/* If events were missed or roles are unknown, count terms. Each has at most one leader. */
+static bool has_few_elections(const struct expect_view *view, const struct expect_counts *since,
+                              uint64_t limit, char *observed, size_t size)
+{
+    const struct expect_counts *now = &view->counts;
+    uint64_t count = now->elections - MIN_OF(since->elections, now->elections);
+    if (!coverage_has(view->coverage, STATE_BIT(ROLE)))
+        return is_below_limit(count, limit, "term has begun", "terms have begun", observed, size);
+    if (now->missed != since->missed)
+        return is_below_limit(now->term - since->term, limit, "leader may have been elected",
+                              "leaders may have been elected", observed, size);
+
+    return is_below_limit(count, limit, "leader was elected", "leaders were elected", observed,
+                          size);
+}
+
 /* Check an expectation with `on` against one peer, and append what the peer really does. */
 static bool holds_on_peer(const struct peer_facts *peer, const struct step *step, struct out *out)
 {
@@ -483,6 +501,8 @@ static state_set needed_members(const struct expect_view *view, const struct ste
     switch (step->expect) {
     case EXPECT_DEAD:
     case EXPECT_RPCS: return 0;
+    case EXPECT_ELECTIONS:
+        return coverage_has(view->coverage, STATE_BIT(TERM)) ? STATE_BIT(TERM) : role;
     case EXPECT_LOG: return log;
     case EXPECT_TERM: return role | STATE_BIT(TERM);
     case EXPECT_VOTERS: return role | STATE_BIT(VOTERS) | (is_polled ? 0 : STATE_BIT(COMMIT));
@@ -555,13 +575,7 @@ bool expect_holds(const struct expect_view *view, const struct step *step,
     case EXPECT_COMMITS:
         return is_below_limit(now->commits - since->commits, number, "entry was committed",
                               "entries were committed", observed, size);
-    case EXPECT_ELECTIONS:
-        /* some events were missed, so count terms instead; each term has at most one leader */
-        if (now->missed != since->missed)
-            return is_below_limit(now->term - since->term, number, "leader may have been elected",
-                                  "leaders may have been elected", observed, size);
-        return is_below_limit(now->elections - since->elections, number, "leader was elected",
-                              "leaders were elected", observed, size);
+    case EXPECT_ELECTIONS: return has_few_elections(view, since, number, observed, size);
     case EXPECT_RPCS:
         return is_below_limit(now->rpcs - since->rpcs, number, "RPC", "RPCs", observed, size);
     default: check_failed(__FILE__, __LINE__, "the interpreter checks `value` and `linearizable`");

@@ -52,7 +52,8 @@ void expect_view_add(struct expect_view *view, uint32_t id, const struct peer_fa
 /* Fill view->reaches from view->live and the link rules. */
 void expect_view_connect(struct expect_view *view, const struct link_table *links);
 /* Fill in members that a user's nodes do not report. Without `leader`, a follower follows the
- * leader of its term. Without `applied`, a peer has applied what it has committed. */
+ * leader of its term. Without `applied`, a peer has applied what it has committed. Without
+ * `role`, each term counts as an election. */
 void expect_view_infer(struct expect_view *view);
 /* Return true if the expectation is met. `since` contains the totals at the start of the period
  * covered by the step. If the expectation is not met, `observed` receives what was found instead,

@@ -84,9 +84,13 @@ void emit_busy_wait(struct plan_generator *plan, uint32_t low_ms, uint32_t high_
 
     /* usually a few entries, and sometimes more than one message holds */
     uint32_t writes = random_between(plan, 1, chance(plan, 80) ? 4 : 80);
-    uint32_t period_ms = MAX_OF(ms / writes, 1u), key = generator_new_key(plan);
+    emit_writes(plan, "leader", MAX_OF(ms / writes, 1u), ms);
+}
+
+void emit_writes(struct plan_generator *plan, const char *peer, uint32_t period_ms, uint32_t ms)
+{
     CHECK(!plan->is_timed);
-    emit(plan, "repeat 1\nevery %ums put %u 1 on leader", period_ms, key);
+    emit(plan, "repeat 1\nevery %ums put %u 1 on %s", period_ms, generator_new_key(plan), peer);
     emit_wait(plan, ms, ms);
     emit(plan, "end");
 }

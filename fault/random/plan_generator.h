@@ -38,7 +38,8 @@ struct plan_generator {
     uint64_t action_swarm, strike_swarm;
     struct link_faults network, client_network; /* an action can override them on some links */
     bool uses_ranks;
-    bool is_idle; /* the safety phase has no load, so moves must make their own writes */
+    bool has_opening; /* then all peers start as voters */
+    bool is_idle;     /* the safety phase has no load, so moves must make their own writes */
     peer_set removable;
 
     /* the state after the lines so far */
@@ -101,6 +102,8 @@ void emit_peers(struct plan_generator *plan, const char *before, peer_set peers,
 void emit_wait(struct plan_generator *plan, uint32_t low_ms, uint32_t high_ms);
 /* The same, and make the leader append entries in the meantime, even without a load. */
 void emit_busy_wait(struct plan_generator *plan, uint32_t low_ms, uint32_t high_ms);
+/* Send a write to `peer` every `period_ms` for `ms`, without waiting for the answers. */
+void emit_writes(struct plan_generator *plan, const char *peer, uint32_t period_ms, uint32_t ms);
 
 /* Print a random one of the moves whose needs are met, if there is any. Two bits of `swarm` for
  * each move make it absent, ordinary or frequent. */
@@ -118,6 +121,9 @@ static inline uint32_t generator_new_key(struct plan_generator *plan)
 {
     return FIRST_KEY + plan->keys_used++;
 }
+
+/* ---- fault/random/random_opening.c: scenes for a cluster that has had no fault yet ---- */
+void generator_print_opening(struct plan_generator *plan, const struct node_traits *node);
 
 /* ---- fault/random/random_action.c: faults at random times ---- */
 void generator_choose_network(struct plan_generator *plan);

@@ -59,7 +59,7 @@ static void print_cluster(struct plan_generator *plan, uint64_t seed)
     if (subject_has(plan->kind, OBEYS_SETTINGS)) choose_features(plan, seed, &settings);
 
     if (chance(plan, 30)) set_traits(plan, ALL_CHANGES, false);
-    if (has(plan, CHANGES | TWO_VOTERS) && chance(plan, 30))
+    if (has(plan, CHANGES | TWO_VOTERS) && !plan->has_opening && chance(plan, 30))
         out_add(&settings, " voters {1..%u}", plan->peers - 1);
     emit(plan, "cluster %u seed %llu %s", plan->peers, U(seed), text);
 }
@@ -287,6 +287,18 @@ static const struct move safety_phases[] = {
     { 4, REAL_TIME | CLIENTS | THREE_VOTERS, .print = print_depositions },
 };
 
+/* The phase is a round of its own, so that its times count from the end of the opening. */
+static void print_opening_and_safety_phase(struct plan_generator *plan,
+                                           const struct node_traits *node)
+{
+    generator_print_opening(plan, node);
+
+    plan->at_ms = 0;
+    emit(plan, "repeat 1");
+    emit_move(plan, safety_phases, COUNT(safety_phases), ALL_MOVES);
+    emit(plan, "end");
+}
+
 /* ---- the plan ---- */
 
 static char *generate(uint64_t seed, enum subject_kind kind, uint32_t traits,
@@ -301,6 +313,7 @@ static char *generate(uint64_t seed, enum subject_kind kind, uint32_t traits,
     rng_seed(&plan.rng, seed, 7, 0);
 
     plan.load_keys = 4;
+    plan.has_opening = seed % 10 == 5;
     plan.peers = choose_size(&plan, seed);
     plan.peers = MAX_OF(plan.peers, node->peers_min);
     struct server_phase phase = generator_choose_server_phase(&plan, seed, node);
@@ -315,6 +328,7 @@ static char *generate(uint64_t seed, enum subject_kind kind, uint32_t traits,
 
     print_cluster(&plan, seed);
     if (phase.print != NULL) phase.print(&plan, node);
+    else if (plan.has_opening) print_opening_and_safety_phase(&plan, node);
     else emit_move(&plan, safety_phases, COUNT(safety_phases), ALL_MOVES);
     generator_print_liveness_phase(&plan);
 

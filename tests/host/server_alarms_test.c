@@ -131,6 +131,21 @@ static void newest_claim_selects_the_leader(void **state)
     assert_null(strstr(finish(&program, 0, EXIT_OK).out, "kill leader: kill 1"));
 }
 
+static void needless_elections_are_counted(void **state)
+{
+    UNUSED(state);
+    enum { WITH_TERMS = 2 };
+    struct program correct, resigning;
+    start_variant(&correct, WITH_TERMS, "",
+                  "cluster 1\nput k 1\nget k\nwait leader\nexpect elections < 2 for 1s\n");
+    start_variant(&resigning, WITH_TERMS, "resigns",
+                  "cluster 1\nwait leader\nexpect elections < 2 for 60s\n");
+
+    finish(&correct, WITH_TERMS, EXIT_OK);
+    assert_contains(finish(&resigning, WITH_TERMS, EXIT_UNMET).out, "leaders were elected");
+    sandbox_delete_node_logs();
+}
+
 int main(void)
 {
     static const struct {
@@ -143,10 +158,11 @@ int main(void)
     _Static_assert(COUNT(batches) * BATCH == VARIANTS, "each variant is in a batch");
 
     const struct CMUnitTest tests[] = { IN_SANDBOX(abandoned_attempt_may_take_effect_later),
-                                        IN_SANDBOX(newest_claim_selects_the_leader) };
+                                        IN_SANDBOX(newest_claim_selects_the_leader),
+                                        IN_SANDBOX(needless_elections_are_counted) };
     GROUP_TESTS(tests);
     GROUP_ROWS_WITH(batches, name, correct_server_passes_and_broken_one_fails, sandbox_setup,
                     sandbox_teardown_failed);
-    TESTS_IN(LONG_RUN, "slow boot*", "requests hang");
+    TESTS_IN(LONG_RUN, "slow boot*", "requests hang", "needless_*");
     return group_run("server_alarms");
 }

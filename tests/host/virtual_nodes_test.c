@@ -134,6 +134,37 @@ static void stale_vote_explains_two_winners(void **state)
                  value_after(found.out, "# recording: ringside play "));
 }
 
+/* ---- the opening of a plan ---- */
+
+#define FLAWED "tests/host/programs/variant.py flawed "
+
+static const struct opening_row {
+    const char *name, *node, *sed, *seed, *failure;
+} openings[] = {
+    { "needless elections fail", FLAWED "ignores-heartbeats", NULL, "5", "expect elections < 2" },
+    { "needless elections fail without roles", FLAWED "ignores-heartbeats role", NULL, "5",
+      "terms have begun" },
+    { "a leader that keeps resigning fails", FLAWED "resigns", NULL, "5", "expect elections < 2" },
+    { "a leader may resign once", FLAWED "resigns-once", NULL, "5", NULL },
+    { "a leader may resign once without roles", FLAWED "resigns-once role", NULL, "5", NULL },
+    { "a failed cas is executed again", NULL,
+      "'s/if request not in self.answers: /if \"code\" in self.answers.get(request, \"code\"): /'",
+      "5", "<<WRONG_ANSWER>>" },
+    { "a leader counts replies from its earlier term", NULL,
+      "'s/if self.role != LEADER or term < self.current_term:/if self.role != LEADER:/'", "45",
+      "IndexError" },
+};
+
+static void opening_gives_verdict(void **state)
+{
+    const struct opening_row *row = *state;
+    const char *node = row->sed != NULL ? changed_template(row->sed) : row->node;
+    struct output output = RUN("sim", "--node", node, "--seeds", row->seed, "--no-shrink");
+
+    if (row->failure != NULL) assert_contains(output.out, row->failure);
+    assert_int_equal(output.code == EXIT_OK, row->failure == NULL);
+}
+
 /* ---- the template ---- */
 
 /* This node needs longer for an election than a client or `wait leader` usually waits. */
@@ -448,6 +479,7 @@ int main(void)
         add_replay(bugs.gl_pathv[i]);
         add_search(bugs.gl_pathv[i]);
     }
+    GROUP_ROWS_WITH(openings, name, opening_gives_verdict, sandbox_setup, sandbox_teardown_failed);
     GROUP_ROWS_WITH(mistakes, name, mistake_is_explained, sandbox_setup, sandbox_teardown_failed);
     GROUP_ROWS_WITH(false_reports, name, false_report_is_found, sandbox_setup,
                     sandbox_teardown_failed);
@@ -455,7 +487,8 @@ int main(void)
     TESTS_IN(BOTH_RUNS, "*/no-sync.sed");
     TESTS_IN(LONG_RUN, "*.sed", "course_plans_*", "deadlines_follow_the_election_timeout",
              "example_node_is_deterministic", "example_plans_pass", "nodes_can_use_snapshots",
-             "exception_is_reported", "a node omits the newline", "a node never stops writing");
+             "*without roles", "*resign*", "exception_is_reported", "a node omits the newline",
+             "a node never stops writing");
     int failed = group_run("virtual_nodes");
     globfree(&bugs);
     return failed;

@@ -20,6 +20,10 @@ static const struct verdict_row {
       "<<WRONG_ANSWER>>" },
     { "a deadlock under load fails", FLAWED "deadlocks", "b1-agreement", "failed", "value 99" },
     { "state in memory fails", FLAWED "persists-in-memory", "c1-restart", "failed", "restart" },
+    { "needless elections fail", FLAWED "ignores-heartbeats", "a1-first-election", "failed",
+      "expect elections" },
+    { "one change of the leader passes", FLAWED "resigns-once", "a1-first-election", "passed",
+      NULL },
     { "snapshots pass", "tests/host/programs/snapshots.py", "d4-short-logs", "passed", NULL },
     { "a log that only grows fails", "examples/raft.py", "d4-short-logs", "failed", "log < 100" },
     { "hidden roles are not checked", FLAWED "hides-state", "a1-first-election", "not checked",
@@ -66,6 +70,17 @@ static void node_without_virtual_time_runs_in_real_time(void **state)
     sandbox_delete_node_logs();
 }
 
+static void stalls_in_real_time_are_not_graded(void **state)
+{
+    UNUSED(state);
+    const char *node = "tests/host/programs/variant.py flawed is-stopped clock";
+    const char *plan = sandbox_file("plan", "cluster 3\nwait leader\nexpect elections < 1 for 60s");
+    struct output output = RUN("grade", "--no-sandbox", "--json", "--node", node, plan);
+
+    assert_contains(output.out, "\"verdict\":\"not checked\"");
+    assert_contains(output.out, "too busy");
+}
+
 static void part_a_needs_only_elections(void **state)
 {
     UNUSED(state);
@@ -89,6 +104,7 @@ int main(void)
 {
     const struct CMUnitTest tests[] = {
         IN_SANDBOX(part_a_needs_only_elections),
+        IN_SANDBOX(stalls_in_real_time_are_not_graded),
         IN_SANDBOX_FAILED(node_without_virtual_time_runs_in_real_time),
     };
     const struct CMUnitTest long_tests[] = { IN_SANDBOX(correct_node_passes_everything) };

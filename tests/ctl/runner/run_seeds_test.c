@@ -192,6 +192,20 @@ static void only_starved_peers_may_miss_a_deadline(void **state)
     assert_contains(output.err, "too busy");
 }
 
+static void only_stalled_peers_may_lose_their_leader(void **state)
+{
+    UNUSED(state);
+    const char *plan = sandbox_file("plan", "cluster 3\nwait leader\nexpect elections < 1 for 60s");
+    /* with such a timeout, the stalls of the machine that runs this test are too short to count */
+    const char *node = "tests/host/programs/variant.py flawed resigns election_timeout_ms=30000";
+    assert_int_equal(RUN("run", "--node", node, "--seeds", "1", plan).code, EXIT_UNMET);
+
+    node = "tests/host/programs/flawed.py is-stopped";
+    struct output output = RUN("run", "--node", node, "--seeds", "1", plan);
+    assert_int_equal(output.code, EXIT_INPUT);
+    assert_contains(output.err, "too busy");
+}
+
 static void correct_raft_passes_random_plans(void **state)
 {
     UNUSED(state);
@@ -212,7 +226,10 @@ int main(void)
         IN_SANDBOX(node_that_cannot_start_ends_the_range),
         KEEPING_FILES(only_starved_peers_may_miss_a_deadline),
     };
-    const struct CMUnitTest long_tests[] = { KEEPING_FILES(correct_raft_passes_random_plans) };
+    const struct CMUnitTest long_tests[] = {
+        KEEPING_FILES(only_stalled_peers_may_lose_their_leader),
+        KEEPING_FILES(correct_raft_passes_random_plans),
+    };
 
     GROUP_TESTS(tests);
     if (is_long_run()) GROUP_TESTS(long_tests);

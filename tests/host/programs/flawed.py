@@ -2,6 +2,7 @@
 """The template with the flaws that the arguments name."""
 import functools
 import os
+import subprocess
 import sys
 import threading
 
@@ -13,8 +14,24 @@ class Raft(raft.Raft):
     def turn(self, now, src, type, **arguments):
         if "deadlocks" in sys.argv and self.last_applied > 20:
             self.timeout = now + 1000
+        elif self.role == raft.LEADER and now - self.elected > 1000 and self.must_interrupt():
+            self.elected = float("inf")
+            if "is-stopped" in sys.argv:
+                subprocess.run("kill -STOP $PPID; sleep 0.8; kill -CONT $PPID", shell=True)
+            else:
+                self.start_election()
         else:
             super().turn(now, src, type, **arguments)
+
+    def become_leader(self):
+        super().become_leader()
+        self.elected = self.now
+
+    def must_interrupt(self):
+        """Return true if a leader ends its reign after a second."""
+        if "is-stopped" in sys.argv or "resigns" in sys.argv:
+            return True
+        return "resigns-once" in sys.argv and self.current_term == 1
 
     def on_request(self, client, operation, msg_id, **arguments):
         if "thread-panics" in sys.argv:
@@ -25,6 +42,12 @@ class Raft(raft.Raft):
             self.send(client, in_reply_to=msg_id, **self.execute(operation, **arguments))
         elif "only-elects" not in sys.argv:
             super().on_request(client, operation, msg_id, **arguments)
+
+    def on_append_entries(self, *arguments, **more):
+        timeout = self.timeout
+        super().on_append_entries(*arguments, **more)
+        if "ignores-heartbeats" in sys.argv:
+            self.timeout = timeout
 
 
 if "is-slow" in sys.argv:

@@ -69,7 +69,9 @@ def elect():
         if not has_quorum():
             continue
         known = newest("leader")
-        if known[1] == me.name:
+        if known[1] == me.name and "resigns" in OPTIONS:
+            replace("leader", known[0], me.name)
+        elif known[1] == me.name:
             os.utime(f"{SHARED}/leader.{known[0]}", follow_symlinks=False)
         elif not has_leader() and (known[1] or me.id == 1):
             replace("leader", known[0], me.name)

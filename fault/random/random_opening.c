@@ -1,0 +1,62 @@
+/* fault/random/random_opening.c - generates the opening of a plan: scenes that any earlier fault or
+ * a load would spoil. */
+#include "fault/random/plan_generator.h"
+
+#include "base/events/state_member.h"
+
+/* Without faults, a leader stays. One change is legal, because a program may prefer another leader.
+ * After a fault, even a correct program can lose several leaders while it waits to reconnect. */
+static void print_quiet_stretch(struct plan_generator *plan, const struct node_traits *node)
+{
+    bool has_terms =
+        subject_has(plan->kind, SHOWS_ALL_STATE) || (node->members & STATE_BIT(TERM)) != 0;
+    bool shows_progress = has(plan, CLIENTS) || has(plan, ROLES | TURNS);
+    if (!has_terms || !shows_progress) return;
+
+    uint32_t limit = has(plan, ROLES) ? 2 : 4;          /* without roles, split votes also count */
+    uint32_t length_s = node->election_ms != 0 ? 2 : 5; /* an undeclared timeout can be 1 s */
+    generator_expect_progress(plan);
+    emit(plan, "wait 500ms\nexpect elections < %u for %us", limit, length_s);
+}
+
+/* A cas fails, the value that it expects is written, and then a late copy of the cas arrives. The
+ * values of a load are unique, so there a failed cas can never succeed later. */
+static void print_late_cas(struct plan_generator *plan)
+{
+    uint32_t key = generator_new_key(plan);
+    emit(plan, "put %u 1 expect any result", key);
+    emit(plan, "dup 100%% reorder delay 0ms..300ms on clients > all");
+    emit(plan, "cas %u 2 3 expect any result\nheal", key);
+
+    emit(plan, "put %u 2 expect any result\nwait 300ms\nget %u expect any result", key, key);
+}
+
+/* A follower acknowledges entries that another leader then replaces. Its replies arrive after the
+ * first leader has won again, and seem to complete a majority for a new entry. */
+static void print_late_acknowledgments(struct plan_generator *plan)
+{
+    /* This election gives the first leader the name `actor`. The follower cannot win it. */
+    uint32_t id = random_between(plan, 1, plan->peers);
+    emit(plan, "cut %u > rest\npause leader\nawait election within 2s", id);
+    emit(plan, "resume all\nheal\nwait 150ms");
+
+    emit(plan, "repeat 1\ndelay 2500ms on %u > actor\npartition actor %u | rest", id, id);
+    emit_writes(plan, "actor", 30, 200);
+    emit(plan, "pause actor %u\nexpect leader within 15s", id);
+    emit_writes(plan, "leader", 1000, 150);
+
+    emit(plan, "heal cuts\nresume actor\nwait 250ms");
+    emit(plan, "skew +100%% on actor\nisolate leader\nexpect leader within 15s\nskew +0%%");
+
+    emit(plan, "at 2750ms pause follower");
+    emit_writes(plan, "actor", 1000, 150);
+    emit(plan, "end\nheal\nresume all");
+}
+
+void generator_print_opening(struct plan_generator *plan, const struct node_traits *node)
+{
+    print_quiet_stretch(plan, node);
+    if (has(plan, CLIENTS | RETRIES | DISORDER)) print_late_cas(plan);
+    if (has(plan, FIVE_VOTERS | LOGS | VIRTUAL_CLOCK | ANY_TIMING))
+        print_late_acknowledgments(plan);
+}
