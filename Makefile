@@ -3,6 +3,7 @@
 #   make test  installs missing packages, builds Ringside and runs the tests
 #   make test-long  runs the searches and long runs that `make test` leaves out
 #   make bench  builds and runs ringside-bench; ARGS="--json commit-1" are its arguments
+#   make explore  tries every order of events on the Raft core; ARGS="--peers 2" sets the bounds
 #   make fuzz  runs libFuzzer for FUZZ_TIME seconds on each fuzz target; needs clang
 #   make install, make deb  install Ringside under PREFIX, or build a Debian package
 # CC, CFLAGS, CPPFLAGS, LDFLAGS, LDLIBS, AR and PKG_CONFIG have their usual meanings (docs/install.md).
@@ -50,6 +51,9 @@ ENVIRONMENT := $(OUT)/tests/harness/environment.o
 HARNESS := $(filter-out $(ENVIRONMENT),$(patsubst %.c,$(OUT)/%.o,$(wildcard tests/harness/*.c tests/harness/*/*.c)))
 PROGRAM := $(OUT)/ringside
 BENCH   := $(OUT)/ringside-bench
+EXPLORE := $(OUT)/ringside-explore
+BENCH_SOURCES   := $(filter-out %_test.c,$(wildcard tests/bench/*.c))
+EXPLORE_SOURCES := $(filter-out %/main.c %_test.c,$(wildcard tests/explore/*.c))
 
 # The fuzz targets (tests/fuzz/fuzz.h). FUZZ can be a subset of this list. tests/fuzz/fuzz_test.c runs a short version.
 FUZZ      ?= plan history control wire ring trace reports region
@@ -61,7 +65,7 @@ FUZZ_FLAGS  = $(LANGUAGE_FLAGS) $(WARNINGS) -O1 -g -fno-omit-frame-pointer \
 FUZZ_TARGETS := $(filter-out tests/fuzz/libfuzzer.c %_test.c,$(wildcard tests/fuzz/*.c))
 
 .PHONY: all run test test-long test-threads test-arm64 test-slurm museum campaign kills rewrite pictures \
-        bench benchmarks fuzz fuzz-cc packages deps tidy lint format install deb clean
+        bench benchmarks explore fuzz fuzz-cc packages deps tidy lint format install deb clean
 all: deps $(PROGRAM)
 
 # If Ringside is killed, the shell can take over the terminal before the dashboard has restored it. A shell repairs the
@@ -105,12 +109,12 @@ test-arm64 test-slurm: test-%: all
 	+@scripts/$*.sh $(PROGRAM)
 
 # Run every kind of test against every bug in the museum, and print a table. NAMES="sync-rpc ..." selects bugs.
-museum: all
+museum: all $(EXPLORE)
 	@scripts/museum.sh $(PROGRAM) $(NAMES)
 
 # Test for CAMPAIGN_TIME seconds: new seeds, exploration, plans and fuzzing.
 CAMPAIGN_TIME ?= 3600
-campaign: all
+campaign: all $(EXPLORE)
 	+@scripts/campaign.sh $(PROGRAM) $(CAMPAIGN_TIME)
 
 # Run plans/kills.plan with a thousand kills, and then in virtual time with 200 power failures.
@@ -134,6 +138,9 @@ bench: $(BENCH)
 benchmarks: $(BENCH)
 	@scripts/benchmarks.sh $(BENCH) docs/benchmarks.md
 
+explore: $(EXPLORE)
+	@$(EXPLORE) $(ARGS)
+
 fuzz: $(FUZZ_OUT)/ringside-fuzz
 	@scripts/fuzz.sh $(FUZZ_OUT) $(JOBS) $(FUZZ_TIME) $(FUZZ)
 
@@ -153,14 +160,18 @@ $(PROGRAM): $(OUT)/ctl/main.o $(OUT)/ringside.a
 	@$(LINK) $^ -o $@ $(LIBS)
 
 # The benchmarks of `ringside check` run the program next to ringside-bench.
-$(BENCH): $(patsubst %.c,$(OUT)/%.o,$(filter-out %_test.c,$(wildcard tests/bench/*.c))) \
-          $(OUT)/tests/harness/history_gen.o $(OUT)/ringside.a | $(PROGRAM)
+$(BENCH): $(BENCH_SOURCES:%.c=$(OUT)/%.o) $(OUT)/tests/harness/history_gen.o $(OUT)/ringside.a | $(PROGRAM)
 	@$(LINK) $^ -o $@ $(LIBS)
 $(OUT)/tests/bench_test: | $(BENCH)
+
+$(EXPLORE): $(OUT)/tests/explore/main.o $(OUT)/explore.a $(OUT)/ringside.a
+	@$(LINK) $^ -o $@ $(LIBS)
+$(OUT)/tests/explore_test $(OUT)/tests/scripts_test: | $(EXPLORE)
 
 # The linker takes only the objects that a test uses from these libraries.
 $(OUT)/ringside.a: $(OBJECTS)
 $(OUT)/harness.a: $(HARNESS)
+$(OUT)/explore.a: $(EXPLORE_SOURCES:%.c=$(OUT)/%.o)
 %.a:
 	@rm -f $@ && $(AR) rcs $@ $^
 
@@ -194,7 +205,8 @@ $(HARNESS) $(ENVIRONMENT) $(FUZZ_TARGETS:%.c=$(OUT)/%.o) $(TEST_SOURCES:%.c=$(OU
 TEST_LDFLAGS := $(if $(filter release,$(VARIANT)),-s)
 object_of = $(patsubst %.c,$(OUT)/%.o,$(filter %/$(1)_test.c,$(TEST_SOURCES)))
 .SECONDEXPANSION:
-$(OUT)/tests/%_test: $$(call object_of,$$*) $(ENVIRONMENT) $(OUT)/harness.a $(OUT)/ringside.a
+$(OUT)/tests/%_test: $$(call object_of,$$*) $(ENVIRONMENT) $(OUT)/harness.a \
+                     $$(if $$(findstring explore,$$*),$(OUT)/explore.a) $(OUT)/ringside.a
 	@$(LINK) $(TEST_LDFLAGS) $^ -o $@ $(TEST_LIBS)
 
 # tests/fuzz/fake_cluster.c is linked before the library, because it replaces some of the library's functions.
@@ -232,7 +244,7 @@ lint: tidy
 	@clang-tidy --version >/dev/null
 	@clang-format --dry-run -Werror $(CODE) viz/export/web/*.js
 	@unformatted=$$(gofmt -l host examples tests) && [ -z "$$unformatted" ] || { echo "gofmt: $$unformatted"; exit 1; }
-	@printf '%s\n' $(SOURCES) ctl/main.c $(filter-out %_test.c,$(wildcard tests/bench/*.c)) | xargs -P $$(nproc) -n 1 \
+	@printf '%s\n' $(SOURCES) ctl/main.c $(BENCH_SOURCES) $(EXPLORE_SOURCES) tests/explore/main.c | xargs -P $$(nproc) -n 1 \
 	    sh -c 'clang-tidy --quiet "$$@" -- $(LINT_FLAGS) 2>&1' clang-tidy | \
 	    { ! grep -E 'warning:|error:'; }
 

@@ -179,7 +179,7 @@ int bugs_main(int argc, char **argv)
         "[NAME]",
         "List published bugs in Raft implementations, or explain one. "
         "To run all peers with a bug, use the "
-        "--bug option of up, run, sim or explore.",
+        "--bug option of up, run or sim.",
         0, 1,
         .examples = { "ringside bugs", "ringside bugs stale-vote-reply --code",
                       "ringside bugs stale-vote-reply --play" }

@@ -31,7 +31,6 @@ const struct subcommand subcommands[] = {
     { "sim", "PLAN... | --seeds A..B", "run plans or random faults in virtual time", sim_main,
       NULL },
     { "grade", "[OPTIONS] [PLAN...]", "grade your own Raft in a sandbox", grade_main, NULL },
-    { "explore", "[OPTIONS]", "try every order of events in a small cluster", explore_main, NULL },
     { "check", "HISTORY.jsonl", "check whether a history is linearizable", check_main, NULL },
 
     { "completion", "bash|zsh|fish", "print a completion script for a shell", completion_main,

@@ -41,7 +41,6 @@ int grade_main(int argc, char **argv);      /* ctl/grade.c */
 int sim_main(int argc, char **argv);        /* ctl/sim.c */
 int check_main(int argc, char **argv);      /* ctl/check.c */
 int bugs_main(int argc, char **argv);       /* ctl/bugs.c */
-int explore_main(int argc, char **argv);    /* ctl/explore.c */
 int completion_main(int argc, char **argv); /* ctl/completion.c */
 int help_main(int argc, char **argv);       /* ctl/help.c */
 

@@ -21,9 +21,10 @@ step "exploration" "$(share 20)"
 for bounds in "-n 2 --timeouts 4 --proposals 3 --crashes 2" "-n 3 --crash-before-save" "-n 3 --noop --proposals 2" "-n 4 --drops 0 --crashes 0" \
     "-n 3 --pre-vote --drops 0" "-n 3 --changes 1 --timeouts 2 --proposals 0 --drops 0 --pre-vote" \
     "-n 3 --voters 2 --changes 2 --timeouts 2 --snapshots 1 --proposals 0 --drops 0 --duplicates 0"; do
-    timeout "$(($(share 20) / 7 + 1))" "$ringside" explore $bounds
-    code=$?
-    [ $code -eq 0 ] || [ $code -eq 124 ] || verdict=1
+    out=$(timeout "$(($(share 20) / 7 + 1))" "$ringside-explore" $bounds)
+    # These searches go as deep as time and memory allow.
+    case $?:$out in 0:* | *:*incomplete:*) ;; *) verdict=1 ;; esac
+    echo "$out"
 done
 
 step "plans on real processes" "$(share 20)"

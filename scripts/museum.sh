@@ -2,7 +2,7 @@
 # scripts/museum.sh RINGSIDE [NAME...] - print a table that shows which kinds of tests find each bug: exploration of the
 # core, random seeds, and the bug's own plan in the simulator and on real processes. The last column shows the plan
 # without the bug. Run by `make museum`. Exits with 1 if a bug is found by none of the random seeds, or by no run of its
-# own plan, or if a plan fails without the bug.
+# own plan, or if a plan fails without the bug. ringside-explore must be next to RINGSIDE.
 ringside=$1
 shift
 SEEDS=${SEEDS:-10000}
@@ -13,6 +13,7 @@ trap 'exit 130' INT TERM
 names=${*:-$("$ringside" bugs --json | sed 's/^{"name":"\([^"]*\)".*/\1/')}
 [ -n "$names" ] || exit 1
 for name in $names; do "$ringside" bugs "$name" >/dev/null || exit 1; done
+[ -x "$ringside-explore" ] || { echo "museum: $ringside-explore is missing; use make museum" >&2; exit 1; }
 verdict=0
 
 # A bug was found if an expectation was not met or safety was violated. Exit code 1 means that the run itself failed.
@@ -35,7 +36,7 @@ explore() { # exploration runs only the core, so it cannot find bugs in the even
         bounds="--changes 2 --timeouts 2 --noop --snapshots 1 --proposals 0 --duplicates 0 --crashes 0 --messages 1" ;;
     *) bounds="--depth 14" ;;
     esac
-    out=$(timeout "$EXPLORE_S" "$ringside" explore --bug "$1" --drops 0 $bounds 2>/dev/null)
+    out=$(timeout "$EXPLORE_S" "$ringside-explore" --bug "$1" --drops 0 $bounds 2>/dev/null)
     code=$?
     violation=$(printf '%s\n' "$out" | sed -n 's/^Shortest violation of \([a-z-]*\) (\([0-9]* events\)).*/\1, \2/p')
     if [ $code -eq 3 ]; then echo "$violation"; else echo "-"; fi

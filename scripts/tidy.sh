@@ -36,7 +36,6 @@ may_include node/core       'base/|node/core/'
 may_include node/storage    'base/|node/core/log\.h|node/storage/'
 may_include check           'base/|check/'
 may_include fault           'base/|check/|fault/'
-may_include cluster/explore 'base/|node/core/|check/safety/quorum\.h|cluster/explore/'
 may_include cluster/sim     'base/|node/|host/|check/|fault/|cluster/sim/'
 may_include viz             'base/|shm/|check/|fault/|viz/'
 may_include viz/record      'base/|shm/|check/|fault/|viz/record/'
@@ -71,13 +70,13 @@ grep -nE '\b(x?(malloc|calloc|realloc|reallocarray|strn?dup)|array_reserve|free|
 # Mark other arithmetic of the same shape with the comment "not a quorum".
 size='(slots|peers|voters|peers\.length)\b'
 grep -nE "$size\)? / 2 \+ 1|[<>]=? \(?[a-z_>.-]*$size( - 1\))? / 2|(\b2 \* [a-z_>.()-]+|\* 2) [<>]=? [a-z_>.(-]*$size" \
-    $(echo "$files" | grep -E '^(viz|cluster|fault|check)/' | grep -vE '^(cluster/explore|check/history/search|check/safety/quorum)') \
+    $(echo "$files" | grep -E '^(viz|cluster|fault|check)/' | grep -vE '^(check/history/search|check/safety/quorum)') \
     viz/export/web/*.js | grep -v 'not a quorum' |
     sed 's|^|use base/raft/configuration.h for majorities: |' >>"$found"
 # Only the core assigns to the members of struct raft.
 grep -nE '(\braft->|(peer|exec)->raft\.|machine->peer\.raft\.)[][a-z_.]+ ?([-+|&]?= |\+\+|--)' \
     $(echo "$files" | grep -vE '^(tests|node/core)/') | sed 's|^|only node/core changes struct raft: |' >>"$found"
-grep -nE 'peer(\.|->)raft\b|struct raft\b' $(echo "$files" | grep -E '^(check/|cluster/sim/|cluster/explore/.*invariants)') |
+grep -nE 'peer(\.|->)raft\b|struct raft\b' $(echo "$files" | grep -E '^(check/|cluster/sim/|tests/explore/.*invariants)') |
     sed 's|^|read peer_status instead of struct raft: |' >>"$found"
 # Values inside, text at the edge: only the files that read the user's input, and the line breaker, look for words or
 # numbers in a text. Not even they look into a reply or a message.

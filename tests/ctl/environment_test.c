@@ -67,8 +67,6 @@ static const struct row {
       "--record none/r: No such file" },
     { "JSON output in a missing directory", "$R sim --seeds 1..9 --json none/j",
       "--json none/j: No such file" },
-    { "`explore` writes a plan to a missing directory", "$R explore --plan none/p",
-      "--plan none/p: No such file" },
 };
 
 static void command_succeeds_or_prints_one_error(void **state)

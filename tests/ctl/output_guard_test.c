@@ -13,7 +13,6 @@ static const struct row {
     { "a plan after --json", "$R sim --seeds 1..2 --json my.plan", "a plan" },
     { "a plan with a mistake", "$R sim --seeds 1..2 --json wrong.plan", "a plan" },
     { "a plan without the suffix", "$R sim my.plan --history plan.txt", "a plan" },
-    { "a plan after explore --plan", "$R explore --plan my.plan", "a plan" },
     { "the plan that runs", "$R run plan.txt --log ./plan.txt", "an input" },
     { "standard input", "$R sim - --lanes notes <notes", "an input" },
     { "a recording", "$R play notes --html notes", "an input" },

@@ -132,7 +132,7 @@ static void expand_alias(char *line, size_t size)
  * true. */
 static bool explain_shell_command(struct view *view, const char *line)
 {
-    static const char *const words[] = { "learn", "play", "run", "sim", "explore", "bugs" };
+    static const char *const words[] = { "learn", "play", "run", "sim", "bugs" };
     char text[128];
     for (size_t i = 0; i < COUNT(words); i++) {
         if (!text_begins_with_word(line, words[i])) continue;

@@ -1,6 +1,6 @@
-/* cluster/explore/explore_describe.c - describes the result of a search. It replays the events, and
+/* tests/explore/explore_describe.c - describes the result of a search. It replays the events, and
  * prints the trace events that the core emits. */
-#include "cluster/explore/explore_describe.h"
+#include "tests/explore/explore_describe.h"
 #include "base/events/message_event.h"
 #include "base/events/message_text.h"
 #include "base/events/trace_text.h"

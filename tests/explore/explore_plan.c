@@ -1,10 +1,10 @@
-/* cluster/explore/explore_plan.c - turns the result of a search into a plan. It executes the events
+/* tests/explore/explore_plan.c - turns the result of a search into a plan. It executes the events
  * once to find out which event delivers each message, and then writes the events with their
  * times. */
-#include "cluster/explore/explore_plan.h"
+#include "tests/explore/explore_plan.h"
 
 #include "base/text.h"
-#include "cluster/explore/explore_describe.h"
+#include "tests/explore/explore_describe.h"
 
 #include <stdlib.h>
 #include <string.h>

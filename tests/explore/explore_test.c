@@ -1,4 +1,4 @@
-/* tests/cluster/explore/explore_test.c - `ringside explore` finds the shortest runs in which a
+/* tests/explore/explore_test.c - ringside-explore finds the shortest runs in which a
  * wrong rule violates an invariant. The correct rules pass within the same bounds.
  *
  * Events needed to find four bugs, compared with published numbers [SandTable, EuroSys '24]:
@@ -12,20 +12,20 @@
  * The numbers differ because one event here is a whole turn of a peer. For example, a candidate's
  * requests are sent in the same event as its timeout. Bug 24 needs more events here, because a new
  * leader first waits for the reply to an empty append. */
-#include "cluster/explore/explore_describe.h"
-#include "cluster/explore/explore_plan.h"
-#include "ctl/subcommands.h"
+#include "base/exit_code.h"
 #include "fault/plan/plan.h"
 #include "node/bugs/bug.h"
-#include "tests/harness/capture.h"
+#include "tests/explore/explore_describe.h"
+#include "tests/explore/explore_plan.h"
 #include "tests/harness/group.h"
 #include "tests/harness/long.h"
+#include "tests/harness/sandbox.h"
 #include "tests/harness/wording.h"
 
+#include <limits.h>
+#include <signal.h>
 #include <stdlib.h>
 #include <string.h>
-#include <sys/mman.h>
-#include <unistd.h>
 
 static struct explore_result result; /* this struct is too large for the stack */
 
@@ -287,7 +287,7 @@ static const struct command_row {
       "all states within the bounds were checked" },
     { "the search stops at the depth limit", "--depth 6", EXIT_OK,
       "no violation found in any sequence of up to 6 events" },
-    { "memory is full", "--memory 1M", EXIT_OK, "incomplete: memory is full (1 MiB" },
+    { "memory is full", "--memory 1M", EXIT_INPUT, "incomplete: memory is full (1 MiB" },
     { "no elections", "--timeouts 0", EXIT_INPUT, "nothing was tested: no leader can be elected" },
     { "the depth limit is too low for an election", "--depth 2", EXIT_INPUT, "nothing was tested" },
     { "the search finds a bug", "--bug 6 --drops 0", EXIT_UNSAFE,
@@ -305,7 +305,7 @@ static const struct command_row {
     { "a bug that needs time", "--bug restart-forgets-lease", EXIT_INPUT, "use ringside sim" },
     { "too many voters", "--voters 4", EXIT_INPUT, "too many voters: 4" },
     { "a log outgrows the state",
-      "-n 2 --voters 1 --timeouts 1 --proposals 9 --changes 1 --messages 1 --crashes 0", EXIT_OK,
+      "-n 2 --voters 1 --timeouts 1 --proposals 9 --changes 1 --messages 1 --crashes 0", EXIT_INPUT,
       "incomplete: a state holds at most 9 entries" },
     { "too many peers", "-n 6", EXIT_INPUT,
       "invalid --peers '6' (expected a whole number from 1 to 5)" },
@@ -319,35 +319,62 @@ static const struct command_row {
       "/nowhere/plan: No such file" },
 };
 
-static int run_command(const char *arguments, char *output, size_t size)
+static struct output run_command(const char *arguments)
 {
-    char line[160], name[] = "explore", *argv[16] = { name };
-    int argc = 1;
+    char line[160];
+    const char *words[16] = { 0 }, **next = words;
     snprintf(line, sizeof(line), "%s", arguments);
-    for (char *word = strtok(line, " "); word != NULL; word = strtok(NULL, " "))
-        argv[argc++] = word;
-    return run_captured(explore_main, argc, argv, output, size);
+    for (char *word = strtok(line, " "); word != NULL; word = strtok(NULL, " ")) *next++ = word;
+    return program_run(words);
 }
 
 static void command_gives_the_expected_result(void **state)
 {
     const struct command_row *row = *state;
-    static char output[65536];
-    assert_int_equal(run_command(row->arguments, output, sizeof(output)), row->code);
-    if (find_worded(output, row->says) == NULL) assert_string_equal(output, row->says);
-    /* an error message is a single line, unless the search has already printed its result */
-    if (row->code == EXIT_INPUT && strstr(output, "limits: ") == NULL)
-        assert_ptr_equal(strchr(output, '\n'), output + strlen(output) - 1);
+    struct output output = run_command(row->arguments);
+
+    assert_int_equal(output.code, row->code);
+    if (find_worded(output.out, row->says) != NULL) return;
+
+    assert_contains(output.err, row->says);
+    assert_int_equal(count_matches(output.err, "\n"), 1);
+}
+
+static bool catches_sigint(pid_t pid)
+{
+    char command[96];
+    snprintf(command, sizeof(command), "grep -q '^SigCgt:.*[2367abef]$' /proc/%d/status", pid);
+    return system(command) == 0;
+}
+
+static void interrupted_search_prints_its_depth(void **state)
+{
+    UNUSED(state);
+    struct program program;
+    signal(SIGINT, SIG_DFL); /* a shell's background jobs ignore it */
+    program_start(&program, (const char *const[]){ "--peers", "5", NULL });
+    WAIT_UNTIL(catches_sigint(program.pid));
+    kill(program.pid, SIGINT);
+
+    struct output output = program_finish(&program);
+    assert_int_equal(output.code, EXIT_INPUT);
+    assert_contains(output.out, "incomplete: a signal has arrived; no violation found in any");
 }
 
 int main(void)
 {
+    char path[PATH_MAX];
+    snprintf(path, sizeof(path), "%s-explore", program_path());
+    setenv("RINGSIDE", path, 1);
+
     GROUP_TEST(memory_is_bounded);
     GROUP_ROWS(depth_rows, bug, bug_is_found_at_the_expected_depth);
     GROUP_ROWS(wrong_rows, name, wrong_rule_is_detected);
     GROUP_ROWS(right_rows, name, correct_rules_pass);
     if (is_long_run()) GROUP_ROWS(long_rows, name, correct_rules_pass);
-    GROUP_ROWS(command_rows, name, command_gives_the_expected_result);
+    GROUP_ROWS_WITH(command_rows, name, command_gives_the_expected_result, sandbox_setup,
+                    sandbox_teardown);
+    group_add_test(&(struct CMUnitTest)IN_SANDBOX(interrupted_search_prints_its_depth));
 
     TESTS_IN(LONG_RUN, "three peers*", "a bug is found with no-op *", "unverified entries *",
              "commit-goes-back", "snapshot-deletes-tail");

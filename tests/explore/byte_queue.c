@@ -1,6 +1,6 @@
-/* cluster/explore/byte_queue.c - builds queues from chunks, and returns each chunk to the pool
+/* tests/explore/byte_queue.c - builds queues from chunks, and returns each chunk to the pool
  * after it has been read. */
-#include "cluster/explore/byte_queue.h"
+#include "tests/explore/byte_queue.h"
 
 #include <stdlib.h>
 

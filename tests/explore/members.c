@@ -1,7 +1,7 @@
-/* cluster/explore/members.c - converts configurations and changes to words, and back. */
-#include "cluster/explore/members.h"
+/* tests/explore/members.c - converts configurations and changes to words, and back. */
+#include "tests/explore/members.h"
 
-#include "node/core/restore.h"
+#include "tests/explore/restore.h"
 
 static uint64_t encode_sets(const struct configuration *configuration)
 {

@@ -1,10 +1,10 @@
-/* tests/cluster/explore/explore_state_test.c - tests the parts of `ringside explore`: compact
+/* tests/explore/explore_state_test.c - tests the parts of ringside-explore: compact
  * states, fingerprints that don't depend on peer numbers, invariants, and the set of visited
  * states. */
 #include "base/rng.h"
-#include "cluster/explore/explore.h"
-#include "cluster/explore/fingerprint.h"
-#include "cluster/explore/visited.h"
+#include "tests/explore/explore.h"
+#include "tests/explore/fingerprint.h"
+#include "tests/explore/visited.h"
 #include "tests/harness/group.h"
 
 /* ---- invariants that no single wrong rule violates: states written by hand ---- */

@@ -1,5 +1,5 @@
-/* node/core/restore.c - overwrites a peer's state with an image. */
-#include "node/core/restore.h"
+/* tests/explore/restore.c - overwrites a peer's state with an image. */
+#include "tests/explore/restore.h"
 
 void raft_restore(struct raft *raft, const struct raft_image *image)
 {

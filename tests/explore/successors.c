@@ -1,9 +1,9 @@
-/* cluster/explore/successors.c - applies one event to a copy of the state. take_turn() implements
+/* tests/explore/successors.c - applies one event to a copy of the state. take_turn() implements
  * (A1), and crash_peer() implements (A2). */
-#include "cluster/explore/successors.h"
+#include "tests/explore/successors.h"
 
-#include "cluster/explore/members.h"
-#include "cluster/explore/quorum_invariants.h"
+#include "tests/explore/members.h"
+#include "tests/explore/quorum_invariants.h"
 
 #include <stdio.h>
 #include <string.h>

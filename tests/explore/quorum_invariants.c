@@ -1,8 +1,8 @@
-/* cluster/explore/quorum_invariants.c - checks quorums, pre-votes and configurations. */
-#include "cluster/explore/quorum_invariants.h"
+/* tests/explore/quorum_invariants.c - checks quorums, pre-votes and configurations. */
+#include "tests/explore/quorum_invariants.h"
 
 #include "check/safety/quorum.h"
-#include "cluster/explore/members.h"
+#include "tests/explore/members.h"
 
 /* (QI1) */
 static struct configuration configuration_of(const struct state *state, uint32_t peers, uint32_t id)

@@ -1,4 +1,4 @@
-/* cluster/explore/quorum_invariants.h - checks who may decide: quorums, pre-votes and
+/* tests/explore/quorum_invariants.h - checks who may decide: quorums, pre-votes and
  * configurations.
  * Owns   commit-quorum: a quorum has each entry that a leader commits on disk
  *        pre-vote: a request changes neither the term nor the vote of its receiver, and an election
@@ -6,15 +6,15 @@
  *        configuration: a peer uses the latest configuration in its log. A leader changes at most
  *          one voter, after it has committed the previous change and an entry of its own term
  *        election-safety: only voters campaign, and a winner has the votes of a quorum.
- * Leaves the other invariants to cluster/explore/invariants.h, and quorums to
+ * Leaves the other invariants to tests/explore/invariants.h, and quorums to
  *        check/safety/quorum.h.
  * Always (QI1) a quorum is judged by the configuration in the peer's log, not by the one it uses.
  * Each function returns false and fills in `finding` if an invariant is violated. */
-#ifndef CLUSTER_EXPLORE_QUORUM_INVARIANTS_H
-#define CLUSTER_EXPLORE_QUORUM_INVARIANTS_H
+#ifndef TESTS_EXPLORE_QUORUM_INVARIANTS_H
+#define TESTS_EXPLORE_QUORUM_INVARIANTS_H
 
 #include "base/events/violation.h"
-#include "cluster/explore/state.h"
+#include "tests/explore/state.h"
 
 /* Store a violation. The result is false, which the check returns. */
 #define FOUND(finding, ...) (*(finding) = VIOLATION(__VA_ARGS__), false)

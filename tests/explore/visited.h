@@ -1,13 +1,13 @@
-/* cluster/explore/visited.h - the set of fingerprints of all visited states.
+/* tests/explore/visited.h - the set of fingerprints of all visited states.
  * Owns   many small hash tables with open addressing. Each table grows separately,
  *        so resizing needs little extra memory. Each slot takes up 8 bytes. In a large
  *        set, at least half of the slots are in use.
- * Leaves the meaning of fingerprints to cluster/explore/fingerprint.h, and the memory limit to its
+ * Leaves the meaning of fingerprints to tests/explore/fingerprint.h, and the memory limit to its
  *        caller.
  * Always (VS1) no table is more than 3/4 full
  *        (VS2) fingerprints are never removed. */
-#ifndef CLUSTER_EXPLORE_VISITED_H
-#define CLUSTER_EXPLORE_VISITED_H
+#ifndef TESTS_EXPLORE_VISITED_H
+#define TESTS_EXPLORE_VISITED_H
 
 #include "base/err.h"
 #include <stdbool.h>

@@ -1,17 +1,17 @@
-/* cluster/explore/fingerprint.h - computes fingerprints that are equal for all states that differ
+/* tests/explore/fingerprint.h - computes fingerprints that are equal for all states that differ
  * only in peer ids.
- * Owns   the permutations of peers, and their effect on the words of cluster/explore/state.h.
- * Leaves storing the fingerprints to cluster/explore/visited.h.
+ * Owns   the permutations of peers, and their effect on the words of tests/explore/state.h.
+ * Leaves storing the fingerprints to tests/explore/visited.h.
  * Always (FN1) a state has the same fingerprint after its peers are renamed. Peers are first sorted
  *              by properties that do not depend on ids. Of all permutations that keep this order,
  *              the one with the lowest hash gives the fingerprint
  *        (FN2) two different states have the same fingerprint with a probability of 2^-64. The
  *              probability that this happens anywhere among n states is n * n / 2^65, or 0.03% for
  *              10^8 states. */
-#ifndef CLUSTER_EXPLORE_FINGERPRINT_H
-#define CLUSTER_EXPLORE_FINGERPRINT_H
+#ifndef TESTS_EXPLORE_FINGERPRINT_H
+#define TESTS_EXPLORE_FINGERPRINT_H
 
-#include "cluster/explore/state.h"
+#include "tests/explore/state.h"
 
 enum { PERMUTATIONS_MAX = 120 }; /* the number of permutations of STATE_PEERS peers */
 struct symmetry {

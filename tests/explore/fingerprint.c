@@ -1,10 +1,10 @@
-/* cluster/explore/fingerprint.c - computes state fingerprints that do not depend on peer ids. It
+/* tests/explore/fingerprint.c - computes state fingerprints that do not depend on peer ids. It
  * sorts the peers by their properties, and then tries all permutations that keep this order.
  * Usually there is only one such permutation. */
 #define XXH_INLINE_ALL
-#include "cluster/explore/fingerprint.h"
+#include "tests/explore/fingerprint.h"
 
-#include "cluster/explore/members.h"
+#include "tests/explore/members.h"
 
 #include <string.h>
 #include <xxhash.h>

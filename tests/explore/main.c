@@ -1,13 +1,13 @@
-/* ctl/explore.c - `ringside explore`: try every order of events in a small cluster. */
+/* tests/explore/main.c - ringside-explore: try every order of events in a small cluster. */
 #include "base/process/interrupt.h"
 #include "base/text.h"
-#include "cluster/explore/explore_describe.h"
-#include "cluster/explore/explore_plan.h"
 #include "ctl/options/options.h"
 #include "ctl/subcommands.h"
 #include "node/bugs/bug.h"
+#include "tests/explore/explore_describe.h"
+#include "tests/explore/explore_plan.h"
 
-#include <errno.h>
+#include <locale.h>
 #include <math.h>
 #include <stdlib.h>
 #include <string.h>
@@ -41,7 +41,8 @@ static const char description[] =
     "below n*n/2^65, which is 0.03% for 10^8 states.\n\n"
     "If an invariant is violated, the shortest sequence of events that causes this is printed. If "
     "memory runs out, the search stops and prints the last depth that it completed.\n\n"
-    "Exit codes: 0 no violation was found, 1 bad input, 3 an invariant was violated.";
+    "Exit codes: 0 no violation within the bounds, 1 bad input or an incomplete search, 3 an "
+    "invariant was violated.";
 
 /* Find the bug. Reject bugs outside the Raft core, because explore runs only the core. */
 static err_t parse_bug(const char *name, void *context)
@@ -50,7 +51,6 @@ static err_t parse_bug(const char *name, void *context)
     line->bug = bug_find(name);
     if (line->bug == NULL) return ERR_INPUT;
     bug_rules(line->bug, &line->options.rules);
-    interrupt_catch();
     if (memcmp(&line->options.rules, &rules_raft, sizeof(rules_raft)) != 0) return ERR_OK;
     return err_set(ERR_INPUT,
                    "--bug %s: this bug is outside the Raft core, so explore cannot find it; "
@@ -185,31 +185,35 @@ static int run(struct command_line *line, bool is_terminal)
     static struct explore_result result;
     const struct explore_options *options = &line->options;
     bug_rules(line->bug, &line->options.rules);
+    interrupt_catch();
     if (check_bug(line->bug, &options->bounds) != ERR_OK || explore(options, &result) != ERR_OK)
-        return subcommand_fail("explore");
+        return subcommand_fail(NULL);
+
     if (is_terminal) fprintf(stderr, "\r\033[K");
     print_bounds(line);
     if (result.end == EXPLORED_VIOLATION) explore_describe(stdout, options, &result);
     print_end(&result, options);
     print_statistics(&result);
-    if (result.end == EXPLORED_INTERRUPTED && interrupt_check() != ERR_OK)
-        return subcommand_fail("explore");
-    if (result.end != EXPLORED_VIOLATION && result.elections == 0) {
-        err_set(ERR_INPUT, "nothing was tested: no leader can be elected within these limits");
-        return subcommand_fail("explore");
+
+    if (result.end == EXPLORED_VIOLATION) {
+        bool is_written = line->plan == NULL || write_plan(line, &result) == ERR_OK;
+        return is_written ? EXIT_UNSAFE : subcommand_fail(NULL);
     }
-    if (result.end != EXPLORED_VIOLATION) return EXIT_OK;
-    if (line->plan != NULL && write_plan(line, &result) != ERR_OK)
-        return subcommand_fail("explore");
-    return EXIT_UNSAFE;
+
+    bool is_complete = result.end == EXPLORED_ALL || result.end == EXPLORED_DEPTH;
+    if (!is_complete) return EXIT_INPUT;
+    if (result.elections > 0) return EXIT_OK;
+
+    err_set(ERR_INPUT, "nothing was tested: no leader can be elected within these limits");
+    return subcommand_fail(NULL);
 }
 
-int explore_main(int argc, char **argv)
+static int parse_and_run(int argc, char **argv)
 {
     static const struct syntax syntax = {
         NULL, description, 0, 0,
-        .examples = { "ringside explore --peers 2",
-                      "ringside explore --bug stale-vote-reply --plan found.plan" }
+        .examples = { "ringside-explore --peers 2",
+                      "ringside-explore --bug stale-vote-reply --plan found.plan" }
     };
     bool is_terminal = isatty(STDERR_FILENO);
     struct command_line line = { .options = { .bounds = { .peers = 3,
@@ -266,7 +270,14 @@ int explore_main(int argc, char **argv)
           .output = &line.plan },
         { 0 },
     };
+    argv[0] = NULL; /* this program has no subcommands */
     if (options_parse(&syntax, rows, argc, argv) < 0) return EXIT_INPUT;
     options->symmetry = !is_asymmetric;
     return run(&line, is_terminal);
+}
+
+int main(int argc, char **argv)
+{
+    setlocale(LC_CTYPE, "");
+    return output_finish(parse_and_run(argc, argv));
 }

@@ -1,4 +1,4 @@
-/* cluster/explore/explore_plan.h - converts the result of a search to a plan for the simulator.
+/* tests/explore/explore_plan.h - converts the result of a search to a plan for the simulator.
  * Owns   the conversion of events to verbs and times.
  * Leaves the plan language to fault/plan/plan.h, and running the plan to cluster/sim/runner.h.
  *
@@ -10,10 +10,10 @@
  * message that arrive at different times, and proposals to a leader that does not have the highest
  * term. If a leader steps down, its client asks the next leader. This can create an entry that did
  * not exist in the search. */
-#ifndef CLUSTER_EXPLORE_EXPLORE_PLAN_H
-#define CLUSTER_EXPLORE_EXPLORE_PLAN_H
+#ifndef TESTS_EXPLORE_EXPLORE_PLAN_H
+#define TESTS_EXPLORE_EXPLORE_PLAN_H
 
-#include "cluster/explore/explore.h"
+#include "tests/explore/explore.h"
 
 /* Return the plan as text, or NULL if out of memory. The caller frees it. `bug` is the name of the
  * bug or NULL. result->end must be EXPLORED_VIOLATION. */

@@ -1,10 +1,10 @@
-/* cluster/explore/explore_describe.h - describes the result of a search in plain text.
+/* tests/explore/explore_describe.h - describes the result of a search in plain text.
  * Owns   the descriptions of events, messages and findings.
- * Leaves the search to cluster/explore/explore.h. */
-#ifndef CLUSTER_EXPLORE_EXPLORE_DESCRIBE_H
-#define CLUSTER_EXPLORE_EXPLORE_DESCRIBE_H
+ * Leaves the search to tests/explore/explore.h. */
+#ifndef TESTS_EXPLORE_EXPLORE_DESCRIBE_H
+#define TESTS_EXPLORE_EXPLORE_DESCRIBE_H
 
-#include "cluster/explore/explore.h"
+#include "tests/explore/explore.h"
 #include <stdio.h>
 
 /* Describe `action`, which `exec` has just executed in the state `before`. The description contains

@@ -1,12 +1,12 @@
-/* cluster/explore/explore.h - tries every ordering of events within given bounds, breadth first, on
+/* tests/explore/explore.h - tries every ordering of events within given bounds, breadth first, on
  * the real Raft core.
  * Owns   the frontier, the set of visited states, and the path from the first state to each of
  *        them.
- * Leaves events to cluster/explore/successors.h, invariants to cluster/explore/invariants.h, and
- *        the description of results to cluster/explore/explore_describe.h.
+ * Leaves events to tests/explore/successors.h, invariants to tests/explore/invariants.h, and
+ *        the description of results to tests/explore/explore_describe.h.
  * Always (E1) each depth is finished before the next one begins, so a counterexample has the fewest
  *             possible events, unless two fingerprints collide (FN2 in
- *             cluster/explore/fingerprint.h)
+ *             tests/explore/fingerprint.h)
  *        (E2) the same options give exactly the same search
  *        (E3) the search uses at most memory_bytes, and stops if that is not enough.
  *
@@ -15,10 +15,10 @@
  * States are numbered in the order in which they are found. For each state, in that order, the
  * trace records the number of new children and the events that led to them. That is enough to find
  * the parent of each state. */
-#ifndef CLUSTER_EXPLORE_EXPLORE_H
-#define CLUSTER_EXPLORE_EXPLORE_H
+#ifndef TESTS_EXPLORE_EXPLORE_H
+#define TESTS_EXPLORE_EXPLORE_H
 
-#include "cluster/explore/successors.h"
+#include "tests/explore/successors.h"
 
 enum { EXPLORE_DEPTH_MAX = 255 };
 

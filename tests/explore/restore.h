@@ -1,7 +1,7 @@
-/* node/core/restore.h - puts a peer into a state that it has been in before, volatile parts
+/* tests/explore/restore.h - puts a peer into a state that it has been in before, volatile parts
  * included. The exhaustive search uses this to continue from any of its states. */
-#ifndef NODE_CORE_RESTORE_H
-#define NODE_CORE_RESTORE_H
+#ifndef TESTS_EXPLORE_RESTORE_H
+#define TESTS_EXPLORE_RESTORE_H
 
 #include "node/core/raft.h"
 

@@ -1,9 +1,9 @@
-/* cluster/explore/successors.h - the events of an exploration: which events are possible in a
+/* tests/explore/successors.h - the events of an exploration: which events are possible in a
  * state, and which state follows each of them.
  * Owns   crashes, the network as an unordered collection of messages, and a peer's turn, which
  *        calls raft_step().
- * Leaves invariants to cluster/explore/invariants.h, and the choice of states to
- *        cluster/explore/explore.h.
+ * Leaves invariants to tests/explore/invariants.h, and the choice of states to
+ *        tests/explore/explore.h.
  * Always (A1) an event at a peer is one whole turn (node/peer.c): the event, INPUT_FLUSH, early
  *             sends, the save, INPUT_STORED, late sends, and INPUT_APPLIED for all committed
  *             entries
@@ -25,12 +25,12 @@
  *        (A9) if a removed leader has several equally good successors, the core sends TimeoutNow to
  *             the lowest id. The exploration tries each, because otherwise renamed states would
  *             have different futures. */
-#ifndef CLUSTER_EXPLORE_SUCCESSORS_H
-#define CLUSTER_EXPLORE_SUCCESSORS_H
+#ifndef TESTS_EXPLORE_SUCCESSORS_H
+#define TESTS_EXPLORE_SUCCESSORS_H
 
 #include "base/err.h"
-#include "cluster/explore/invariants.h"
 #include "node/core/rules.h"
+#include "tests/explore/invariants.h"
 
 /* X(name, label in the summary) */
 #define ACTION_LIST(X)                                                                             \

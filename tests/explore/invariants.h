@@ -1,4 +1,4 @@
-/* cluster/explore/invariants.h - checks Raft's invariants after each event of an exploration.
+/* tests/explore/invariants.h - checks Raft's invariants after each event of an exploration.
  * Owns   election-safety: each term has at most one leader
  *        one-vote: a peer votes at most once per term
  *        monotonic-term: a peer's term never decreases, not even after a crash
@@ -14,17 +14,17 @@
  *        commit-quorum: a leader commits only entries of its own term
  *        match-index: while a peer leads, its match_index for a follower never decreases, and a
  *          follower in the same term has the leader's log up to that index.
- * Leaves quorums to cluster/explore/quorum_invariants.h, and the events to
- *        cluster/explore/successors.h. The necessary history is part of the state: `leaders`,
+ * Leaves quorums to tests/explore/quorum_invariants.h, and the events to
+ *        tests/explore/successors.h. The necessary history is part of the state: `leaders`,
  *        `committed`, `commit_terms`, PROMISED and KNOWN. */
-#ifndef CLUSTER_EXPLORE_INVARIANTS_H
-#define CLUSTER_EXPLORE_INVARIANTS_H
+#ifndef TESTS_EXPLORE_INVARIANTS_H
+#define TESTS_EXPLORE_INVARIANTS_H
 
 #include "base/events/violation.h"
-#include "cluster/explore/state.h"
+#include "tests/explore/state.h"
 
 /* Check one-vote for a message that a peer sends. The message is encoded as a word
- * (cluster/explore/state.h). Return false if the invariant is violated. */
+ * (tests/explore/state.h). Return false if the invariant is violated. */
 bool check_send(struct state *after, uint64_t message, struct violation *finding);
 /* Check election-safety after peer `id` has become leader of `term`. Return false if the invariant
  * is violated. */

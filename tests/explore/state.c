@@ -1,8 +1,8 @@
-/* cluster/explore/state.c - converts peers and messages to words, and back. For the fields, see
- * cluster/explore/state.h. */
-#include "cluster/explore/state.h"
+/* tests/explore/state.c - converts peers and messages to words, and back. For the fields, see
+ * tests/explore/state.h. */
+#include "tests/explore/state.h"
 
-#include "node/core/restore.h"
+#include "tests/explore/restore.h"
 
 #include <stddef.h>
 #include <string.h>

@@ -1,6 +1,6 @@
-/* cluster/explore/visited.c - the set of visited states, stored in hash tables with linear probing.
+/* tests/explore/visited.c - the set of visited states, stored in hash tables with linear probing.
  * The low bits of a fingerprint select the table, and the high half selects the first slot. */
-#include "cluster/explore/visited.h"
+#include "tests/explore/visited.h"
 
 #include "base/base.h"
 #include <stdlib.h>

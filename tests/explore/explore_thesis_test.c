@@ -1,11 +1,11 @@
-/* tests/cluster/explore/explore_thesis_test.c - tests `ringside explore` with pre-vote and
+/* tests/explore/explore_thesis_test.c - tests ringside-explore with pre-vote and
  * changes. */
-#include "cluster/explore/explore_plan.h"
-#include "cluster/explore/fingerprint.h"
-#include "cluster/explore/quorum_invariants.h"
-#include "cluster/explore/visited.h"
 #include "ctl/subcommands.h"
 #include "node/bugs/bug.h"
+#include "tests/explore/explore_plan.h"
+#include "tests/explore/fingerprint.h"
+#include "tests/explore/quorum_invariants.h"
+#include "tests/explore/visited.h"
 #include "tests/harness/capture.h"
 #include "tests/harness/group.h"
 

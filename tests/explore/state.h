@@ -1,9 +1,9 @@
-/* cluster/explore/state.h - the complete state of an exploration at one moment, in a few 64-bit
+/* tests/explore/state.h - the complete state of an exploration at one moment, in a few 64-bit
  * words.
  * Owns   the encoding of peers (struct raft), messages in flight and history as bits, and the
  *        packed byte encoding that the frontier stores.
- * Leaves events to cluster/explore/successors.h, and the comparison of states to
- *        cluster/explore/fingerprint.h.
+ * Leaves events to tests/explore/successors.h, and the comparison of states to
+ *        tests/explore/fingerprint.h.
  * Always (SA1) equal sequences of events give equal bits: messages are sorted, and unused bits are
  *              0
  *        (SA2) a state does not contain time. Timers, clocks and random bits are set by the next
@@ -12,8 +12,8 @@
  *        (SA4) the log of a peer in a state also contains the entries that its snapshot has
  *              replaced, so that invariants can compare whole logs. The core sees only the later
  *              entries. */
-#ifndef CLUSTER_EXPLORE_STATE_H
-#define CLUSTER_EXPLORE_STATE_H
+#ifndef TESTS_EXPLORE_STATE_H
+#define TESTS_EXPLORE_STATE_H
 
 #include "node/core/raft.h"
 
@@ -92,7 +92,7 @@ enum {
 #define FIELD_PUT(name, value) ((uint64_t)(value) << name##_AT)
 #define FIELD_CLEAR(word, name) ((word) & ~(FIELD_MASK(name) << name##_AT))
 
-struct members { /* see cluster/explore/members.h; all 0 if all peers always vote */
+struct members { /* see tests/explore/members.h; all 0 if all peers always vote */
     uint64_t peer[STATE_PEERS];
     uint32_t entries[STATE_CONFIGURATIONS]; /* sorted by term and index, then 0 */
 };

@@ -1,9 +1,9 @@
-/* cluster/explore/byte_queue.h - queues of bytes, in chunks from a common pool of limited size.
+/* tests/explore/byte_queue.h - queues of bytes, in chunks from a common pool of limited size.
  * Owns   the memory for frontiers and traces. Chunks are reused after they have been read.
- * Leaves the meaning of the bytes to cluster/explore/explore.c.
+ * Leaves the meaning of the bytes to tests/explore/explore.c.
  * Always (BQ1) an item never spans two chunks. */
-#ifndef CLUSTER_EXPLORE_BYTE_QUEUE_H
-#define CLUSTER_EXPLORE_BYTE_QUEUE_H
+#ifndef TESTS_EXPLORE_BYTE_QUEUE_H
+#define TESTS_EXPLORE_BYTE_QUEUE_H
 
 #include "base/base.h"
 

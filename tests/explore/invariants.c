@@ -1,9 +1,9 @@
-/* cluster/explore/invariants.c - checks the invariants on states that are packed into 64-bit
+/* tests/explore/invariants.c - checks the invariants on states that are packed into 64-bit
  * words. */
-#include "cluster/explore/invariants.h"
+#include "tests/explore/invariants.h"
 
-#include "cluster/explore/members.h"
-#include "cluster/explore/quorum_invariants.h"
+#include "tests/explore/members.h"
+#include "tests/explore/quorum_invariants.h"
 
 struct turn_view { /* peer `id` before and after its turn */
     const struct state *before;

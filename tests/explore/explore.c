@@ -1,11 +1,11 @@
-/* cluster/explore/explore.c - the breadth-first search. run_search() completes each depth before it
+/* tests/explore/explore.c - the breadth-first search. run_search() completes each depth before it
  * begins the next one (E1). */
-#include "cluster/explore/explore.h"
+#include "tests/explore/explore.h"
 
 #include "base/process/interrupt.h"
-#include "cluster/explore/byte_queue.h"
-#include "cluster/explore/fingerprint.h"
-#include "cluster/explore/visited.h"
+#include "tests/explore/byte_queue.h"
+#include "tests/explore/fingerprint.h"
+#include "tests/explore/visited.h"
 
 #include <setjmp.h>
 #include <stdlib.h>
