@@ -6,7 +6,6 @@
 #include "base/raft/peer_error.h"
 #include "base/raft/time_scale.h"
 #include "base/text.h"
-#include "host/node/idle_line.h"
 #include "host/node/plain_json.h"
 #include "host/node/rpc_fields.h"
 
@@ -609,13 +608,6 @@ static enum node_problem decode_to_ringside(uint32_t peers, json_t *body,
 enum node_problem protocol_decode(uint32_t self, uint32_t peers, const char *line, size_t length,
                                   struct protocol_message *message)
 {
-    uint64_t number;
-    if (idle_line_parse(line, length, &number)) {
-        *message =
-            (struct protocol_message){ .kind = PROTOCOL_IDLE, .type = "idle", .wake_ms = number };
-        return PROBLEM_NONE;
-    }
-
     *message = (struct protocol_message){ .line = plain_json_parse(line, length) };
     if (message->line == NULL) message->line = json_loadb(line, length, JSON_ALLOW_NUL, NULL);
     if (length == 0) return protocol_problem(PROBLEM_NOT_JSON, "the line is empty");
@@ -631,6 +623,8 @@ enum node_problem protocol_decode(uint32_t self, uint32_t peers, const char *lin
         return protocol_problem(PROBLEM_NOT_A_MESSAGE, "'body.type' is missing");
     if (strcmp(message->type, "init_ok") == 0) return decode_init_ok(body, message);
     if (strcmp(dest, "ringside") == 0) return decode_to_ringside(peers, body, message);
+
+    uint64_t number;
     if (parse_name(dest, 'c', &number)) return decode_reply(number, body, message);
     if (!parse_name(dest, 'n', &number) || number < 1 || number > peers)
         return protocol_problem(PROBLEM_NO_SUCH_DEST, "%s", dest);
