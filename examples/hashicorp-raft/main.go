@@ -20,6 +20,7 @@ type adapter struct {
 	storage *storage
 	names   map[string]string // of the nodes, by their addresses
 	commit  uint64            // the highest index that the node has known to be committed
+	leader  string            // the last one that the node has known
 }
 
 func main() {
@@ -56,7 +57,9 @@ func start(node *ringside.Node) ringside.Adapter {
 	}
 
 	r := must(raft.NewRaft(config, &machine{node: node}, storage, storage, snapshots, transport))
-	return &adapter{node: node, raft: r, storage: storage, names: names}
+	a := &adapter{node: node, raft: r, storage: storage, names: names}
+	r.RegisterObserver(raft.NewObserver(nil, false, a.rememberLeader))
+	return a
 }
 
 func (a *adapter) Handle(message ringside.Message) {

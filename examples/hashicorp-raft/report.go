@@ -34,6 +34,9 @@ func (a *adapter) State() ringside.Body {
 	state := ringside.Body{"term": term, "voted_for": votedFor, "role": role, "commit": a.commit, "applied": a.peek("lastApplied"),
 		"voters": members[raft.Voter], "learners": members[raft.Nonvoter],
 		"configuration": a.node.Log.Position(a.peek("configurations.latestIndex"))}
+	if role == "candidate" && a.leader != "" && ringside.Peek[any](a.raft, "candidateFromLeadershipTransfer") == true {
+		state["timeout_now"] = a.leader // the request does not name its sender
+	}
 	if role == "leader" {
 		// There is no next_index, because the library lowers it after any refusal, even below the match index.
 		match := ringside.Body{}
@@ -46,6 +49,14 @@ func (a *adapter) State() ringside.Body {
 		state["match_index"] = match
 	}
 	return state
+}
+
+// rememberLeader is needed because the library forgets its leader before it starts an election.
+func (a *adapter) rememberLeader(observation *raft.Observation) (isWanted bool) {
+	if change, isChange := observation.Data.(raft.LeaderObservation); isChange && change.Leader != "" {
+		a.leader = a.names[string(change.Leader)]
+	}
+	return false
 }
 
 func (a *adapter) peek(field string) uint64 { return ringside.Peek[uint64](a.raft, field) }

@@ -1,6 +1,7 @@
 /* fault/random/situation.c - counts the runs that reach each situation, and reports the counts. */
 #include "fault/random/situation.h"
 
+#include "base/events/state_member.h"
 #include "base/tap_output.h"
 #include "base/text.h"
 #include "fault/random/plan_traits.h"
@@ -35,7 +36,13 @@ static situation_set situations_with(const struct node_traits *traits, uint64_t 
 
 situation_set situations_of(const struct node_traits *traits)
 {
-    return situations_with(traits, 0);
+    /* only a node that declares `pre_vote` has to report `timeout_now` */
+    const state_set shows_cause = STATE_BIT(PRE_VOTE) | STATE_BIT(TIMEOUT_NOW);
+    situation_set applicable = situations_with(traits, 0);
+    if (traits == NULL || (traits->members & shows_cause) != 0) return applicable;
+
+    return applicable &
+           ~(situation_bit(REACHED_TIMEOUT_NOW) | situation_bit(REACHED_OVERTAKEN_TIMEOUT_NOW));
 }
 
 /* A written plan may do what the other traits keep random plans from doing. */

@@ -38,8 +38,8 @@
     X(JOINT_ELECTION, "joint-election", JOINT_CHANGES)                                             \
     X(CHANGE_UNDONE, "change-undone", CHANGES | THESIS_MEMBERSHIP)                                 \
     X(CHANGE_FROM_SNAPSHOT, "change-from-snapshot", CHANGES | INSTALLS)                            \
-    X(TIMEOUT_NOW, "timeout-now", TRANSFERS | PRE_VOTE)                                            \
-    X(OVERTAKEN_TIMEOUT_NOW, "overtaken-timeout-now", TRANSFERS | PRE_VOTE | LOGS)
+    X(TIMEOUT_NOW, "timeout-now", TRANSFERS)                                                       \
+    X(OVERTAKEN_TIMEOUT_NOW, "overtaken-timeout-now", TRANSFERS | LOGS)
 #define SITUATION_ENUM(name, word, needs) REACHED_##name,
 enum situation { REACHED_NOTHING, SITUATION_LIST(SITUATION_ENUM) SITUATION_END };
 #undef SITUATION_ENUM

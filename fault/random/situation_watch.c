@@ -218,26 +218,23 @@ static void see_timeout_now(struct situation_watch *watch, struct watched_peer *
 {
     const struct watched_peer *sender = &watch->peers[event->other];
     note(watch, REACHED_TIMEOUT_NOW, true);
-    note(watch, REACHED_OVERTAKEN_TIMEOUT_NOW,
-         sender->term > event->term || sender->log.last > peer->log.last ||
-             sender->configuration.index > peer->configuration.index);
+
+    bool is_outdated = sender->term > event->term || sender->log.last > peer->log.last ||
+                       sender->configuration.index > peer->configuration.index;
+    note(watch, REACHED_OVERTAKEN_TIMEOUT_NOW, is_outdated || peer->was_overtaken[event->other]);
 }
 
-static bool is_timeout_now(const struct message_event *message)
-{
-    const uint64_t type[] = { message->prev_index, message->prev_term,
-                              0 }; /* message_type_pack() */
-    if (message->kind != MESSAGE_NODE) return message->kind == MESSAGE_TIMEOUT_NOW;
-    return !message->granted && strcasestr((const char *)type, "timeout") != NULL;
-}
-
-/* A correct peer may ignore an overtaken TimeoutNow, and then has no event for it. */
+/* A correct peer may ignore an overtaken TimeoutNow, and then has no event for it. A node's message
+ * is known to be a TimeoutNow only if the node then reports `timeout_now`. */
 void situation_watch_see_arrival(struct situation_watch *watch, const struct message_event *message)
 {
-    uint64_t *newest_ns = &watch->peers[message->to].newest_sent_ns[message->from];
+    struct watched_peer *peer = &watch->peers[message->to];
+    bool is_overtaken = message->detail < peer->newest_sent_ns[message->from];
     note(watch, REACHED_OVERTAKEN_TIMEOUT_NOW,
-         message->detail < *newest_ns && is_timeout_now(message));
-    *newest_ns = MAX_OF(*newest_ns, message->detail);
+         is_overtaken && message->kind == MESSAGE_TIMEOUT_NOW);
+
+    peer->was_overtaken[message->from] = is_overtaken;
+    if (!is_overtaken) peer->newest_sent_ns[message->from] = message->detail;
 }
 
 /* ---- configurations ---- */

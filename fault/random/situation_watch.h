@@ -27,6 +27,7 @@ struct watched_peer {
     struct entry_id deleted;
     uint64_t deleted_to;
     uint64_t newest_sent_ns[PEER_MAX + 1]; /* of the messages that it has received from each peer */
+    bool was_overtaken[PEER_MAX + 1];      /* the last of those messages was not the newest */
     bool is_leader, is_writing;
     bool has_only_snapshot; /* it has installed one, and appended nothing since */
 };

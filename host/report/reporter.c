@@ -263,6 +263,7 @@ static void emit_permission(struct reporter *reporter, const struct state_report
         config->emit(config->context, &event);
         return;
     }
+    if (!knows_any(reporter, STATE_BIT(PRE_VOTE))) return;
 
     event.kind = TRACE_PRE_VOTE_COUNTED;
     event.votes_needed = configuration_majority(reporter->now.configuration.voters);
@@ -305,8 +306,7 @@ static void emit_roles(struct reporter *reporter, const struct state_report *rep
                             (is_new_term || before->voted_for != reporter->config.self ||
                              (!has_campaigned(before) && has_campaigned(now)));
 
-    if (is_new_candidate && knows_any(reporter, STATE_BIT(PRE_VOTE)))
-        emit_permission(reporter, report, before);
+    if (is_new_candidate) emit_permission(reporter, report, before);
     if (before->role == LEADER && now->role != LEADER)
         emit(reporter, (struct trace_event){ .kind = TRACE_STEPPED_DOWN,
                                              .other = (uint8_t)(is_new_term ? cause : PEER_NONE),

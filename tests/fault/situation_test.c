@@ -180,30 +180,48 @@ static void near_misses_are_not_counted(void **state)
         if (tell(story, true) != 0) fail_msg("%s is imagined", situation_name(story->situation));
 }
 
-static bool is_overtaken(const char *type, uint8_t from, uint64_t sent_ns)
+/* Peer 2 gets a message that peer 1 has sent at time 50, and then this one. */
+static bool is_overtaken(struct message_event message, bool is_obeyed)
 {
-    uint64_t words[2];
-    message_type_pack(type, words);
     struct situation_watch watch = { 0 };
     situation_watch_see_arrival(&watch,
                                 &(struct message_event){ .from = 1, .to = 2, .detail = 50 });
-    situation_watch_see_arrival(&watch, &(struct message_event){ .from = from,
-                                                                 .to = 2,
-                                                                 .kind = MESSAGE_NODE,
-                                                                 .prev_index = words[0],
-                                                                 .prev_term = words[1],
-                                                                 .detail = sent_ns });
-    return watch.reached != 0;
+    message.to = 2;
+    situation_watch_see_arrival(&watch, &message);
+
+    struct trace_event report = { .kind = TRACE_TIMEOUT_NOW_OBEYED,
+                                  .self = 2,
+                                  .other = message.from };
+    if (is_obeyed) situation_watch_see(&watch, &report);
+    return (watch.reached & situation_bit(REACHED_OVERTAKEN_TIMEOUT_NOW)) != 0;
 }
+
+#define SENT(name, sender, time_ns)                                                                \
+    (struct message_event)                                                                         \
+    {                                                                                              \
+        .kind = MESSAGE_##name, .from = (sender), .detail = (time_ns)                              \
+    }
 
 static void only_a_later_message_overtakes_timeout_now(void **state)
 {
     UNUSED(state);
-    assert_true(is_overtaken("MsgTimeoutNow", 1, 40));
-    assert_true(is_overtaken("timeout_now_request", 1, 40));
-    assert_false(is_overtaken("MsgTimeoutNow", 1, 50));
-    assert_false(is_overtaken("MsgTimeoutNow", 3, 40));
-    assert_false(is_overtaken("MsgApp", 1, 40));
+    assert_true(is_overtaken(SENT(TIMEOUT_NOW, 1, 40), false));
+    assert_false(is_overtaken(SENT(TIMEOUT_NOW, 1, 50), true));
+    assert_false(is_overtaken(SENT(TIMEOUT_NOW, 3, 40), true));
+}
+
+static void only_a_report_identifies_the_timeout_now_of_a_node(void **state)
+{
+    UNUSED(state);
+    assert_true(is_overtaken(SENT(NODE, 1, 40), true));
+    assert_false(is_overtaken(SENT(NODE, 1, 50), true));
+
+    uint64_t words[2];
+    message_type_pack("timeout_now", words);
+    struct message_event named = SENT(NODE, 1, 40);
+    named.prev_index = words[0];
+    named.prev_term = words[1];
+    assert_false(is_overtaken(named, false));
 }
 
 static void any_bytes_are_accepted(void **state)
@@ -282,6 +300,11 @@ static void unreported_situations_do_not_apply(void **state)
     assert_true(situations_of(&node) & situation_bit(REACHED_TWO_LEADERS));
     assert_false(situations_of(&node) & situation_bit(REACHED_TRUNCATION));
 
+    node.members |= STATE_BIT(TRANSFERS);
+    assert_false(situations_of(&node) & situation_bit(REACHED_TIMEOUT_NOW));
+    node.members |= STATE_BIT(TIMEOUT_NOW);
+    assert_true(situations_of(&node) & situation_bit(REACHED_TIMEOUT_NOW));
+
     node.is_polled = true;
     assert_int_equal(situations_of(&node), 0);
 }
@@ -292,6 +315,7 @@ int main(void)
         cmocka_unit_test(each_situation_needs_its_decisive_event),
         cmocka_unit_test(near_misses_are_not_counted),
         cmocka_unit_test(only_a_later_message_overtakes_timeout_now),
+        cmocka_unit_test(only_a_report_identifies_the_timeout_now_of_a_node),
         cmocka_unit_test(any_bytes_are_accepted),
         cmocka_unit_test(events_agree_with_the_disks),
         cmocka_unit_test(unreported_situations_do_not_apply),

@@ -17,6 +17,13 @@ passes() { expect 0 '^ok 1' "$@"; }
 # finds PATTERN NODE PLAN: any seed may find the failure, and the run ends there.
 finds() { expect 3 "$1" sim --seeds 1..100 --no-shrink --node "$2" "$3"; }
 
+# reports_timeout_now OPTION PROGRAM: the verdict does not matter, because a transfer can show known bugs.
+reports_timeout_now() {
+    printf 'cluster 3\nput x 1\ntransfer follower\n' >"$work/transfer.plan"
+    build/release/ringside sim --seeds 1..5 --all --no-shrink "$@" "$work/transfer.plan" >"$work/out" 2>&1 || true
+    says '^ *timeout-now: '
+}
+
 # Other versions have other interfaces and other bugs.
 needs_version() {
     needs_package "$1"
@@ -32,6 +39,7 @@ etcd_raft() {
     passes sim --seeds 1..1 --twice --node "$node" $dir/snapshots.plan
     passes sim --seeds 1..1 --twice --node "$node" $dir/members.plan
     passes sim --seeds 1..20 --node "$node"
+    reports_timeout_now --node "$node"
     passes sim --node "$node" $dir/lease.plan
     finds '<<WRONG_ANSWER>>' "$node -lease" $dir/lease.plan
 
@@ -53,6 +61,7 @@ hashicorp_raft() {
     needs_version golang-github-hashicorp-raft-dev 1.1.2
     dir=examples/hashicorp-raft
     passes sim --seeds 1..1 --twice --go $dir $dir/features.plan
+    reports_timeout_now --go $dir
 
     # shows CODE PATTERN PLAN [IGNORED]
     shows() { expect "$1" "$2" sim --seeds 1..100 --no-shrink ${4:+--ignore "$4"} --go $dir "$dir/$3.plan"; }

@@ -188,6 +188,17 @@ static void evidence_has_no_invented_numbers(void **state)
 
 /* ---- optional parts of the protocol ---- */
 
+static void timeout_now_counts_without_pre_vote(void **state)
+{
+    UNUSED(state);
+    const char *plan = sandbox_file("plan", "cluster 3\nwait 90ms\n");
+    const char *node = SCRIPTED "takes-over transfers";
+    struct output output = RUN("sim", "--node", node, "--seeds", "1", "--json", "-", plan);
+
+    assert_int_equal(output.code, EXIT_OK);
+    assert_contains(output.out, "\"timeout-now\":");
+}
+
 static const struct variant {
     const char *node;
 } variants[] = {
@@ -313,6 +324,7 @@ int main(void)
         IN_SANDBOX(probe_uses_the_smallest_cluster_of_the_node),
         IN_SANDBOX_FAILED(leader_of_half_meets_expectations_if_declared),
         IN_SANDBOX_FAILED(evidence_has_no_invented_numbers),
+        IN_SANDBOX_FAILED(timeout_now_counts_without_pre_vote),
         IN_SANDBOX_FAILED(shrunk_plan_keeps_its_last_write),
         IN_SANDBOX_FAILED(random_plans_respect_the_needs_of_a_node),
         IN_SANDBOX_FAILED(changes_reach_only_nodes_that_declare_them),
