@@ -45,11 +45,11 @@ follower_indexes() {
     passes sim --seeds 1
     is_fully_checked
 
-    # late replies are a warning
+    # a late reply may lower a match index
     plan=$root/examples/etcd-raft/late-rejection.plan
     variant 's/if reply.Index > rf.matchIndex\[i\] {/{/'
     passes sim "$plan"
-    says 'warning: match-index: .* decreases'
+    never_says warning
 
     # a match index that counts from -1 is not mistaken for anything
     variant -e 's/rf.matchIndex\[i\] = reply.Index/& - 1/; s/\(>=* rf.matchIndex\[i\]\)/\1+1/' \

@@ -1,13 +1,12 @@
 package course
 
-// This file finds, checks and reports a leader's matchIndex and nextIndex.
+// This file finds and reports a leader's matchIndex and nextIndex.
 
 import (
 	"reflect"
 	"time"
 
 	"ringside"
-	"ringside/sched"
 )
 
 // indexes are a leader's view of one follower.
@@ -81,8 +80,8 @@ type followerReporter struct {
 	known []indexes // by peer
 }
 
-// report turns a violation of the rule match-index into a warning, and leaves that follower's matchIndex out. Figure 2
-// itself leads to both kinds if replies are late, and the other rules find any harm.
+// report leaves out a matchIndex that would violate the rule match-index. Figure 2 itself leads to both kinds of
+// violation if replies are late, and the other rules find any harm.
 func (f *followerReporter) report(conn *ringside.Conn, p *peer, term int) {
 	guess, hasChanged := p.guesses.followers, false
 	if guess == nil || p.isQuerying || p.leader != (fact{term, p.me}) { // its first append shows that it is ready
@@ -97,8 +96,7 @@ func (f *followerReporter) report(conn *ringside.Conn, p *peer, term int) {
 		if peer == p.me {
 			continue
 		}
-		if flaw := now.flawAfter(old); flaw != "" {
-			sched.Warn("match-index: " + flaw + ". This alone does no harm; check how the leader handles late replies")
+		if now.match < old.match || (now.match > 0 && now.next <= now.match) {
 			now.match = -1
 		}
 		f.known[peer], hasChanged = now, hasChanged || now != old
@@ -106,16 +104,6 @@ func (f *followerReporter) report(conn *ringside.Conn, p *peer, term int) {
 	if hasChanged {
 		f.write(conn, p.me)
 	}
-}
-
-func (now indexes) flawAfter(old indexes) string {
-	switch {
-	case now.match < old.match:
-		return "a leader's matchIndex for a follower decreases"
-	case now.match > 0 && now.next <= now.match:
-		return "a leader's nextIndex for a follower is not above its matchIndex"
-	}
-	return ""
 }
 
 func (f *followerReporter) write(conn *ringside.Conn, me int) {
