@@ -41,8 +41,9 @@ static peer_set narrow_down(const struct diagnosis *diagnosis, obstacle_finder *
     for (uint32_t id = 1; id <= diagnosis->facts.slots; id++)
         if (peer_in(missing, id)) victims[find(diagnosis, asker, id).kind] |= peer_bit(id);
 
-    for (enum finding_kind kind = 0; finding_blocks(kind); kind++)
-        if (!support_suffices(diagnosis, asker, ~victims[kind])) return victims[kind];
+    for (enum finding_kind kind = 0; kind < FINDING_NONE; kind++)
+        if (finding_blocks(kind) && !support_suffices(diagnosis, asker, ~victims[kind]))
+            return victims[kind];
     return missing;
 }
 
@@ -216,7 +217,7 @@ void cause_needed_peer_blocked(struct diagnosis *diagnosis)
 
         struct finding obstacle = follower_obstacle(diagnosis, diagnosis->leader, id);
         struct handicap handicap = support_handicap(diagnosis, diagnosis->leader, id);
-        bool is_in_transit = obstacle.kind >= FINDING_NO_SNAPSHOT && finding_blocks(obstacle.kind);
+        bool is_in_transit = finding_is_in_transit(obstacle.kind);
         diagnosis_add(diagnosis, obstacle);
         if (is_in_transit && handicap.severity >= SEVERE) diagnosis_add(diagnosis, handicap.fault);
     }

@@ -148,8 +148,7 @@ static peer_set peers_to_describe(const struct diagnosis *diagnosis)
 {
     peer_set peers = peers_up_to(diagnosis->facts.slots);
     for (uint32_t i = 0; i < diagnosis->count; i++)
-        if (diagnosis->findings[i].kind <= FINDING_HANGING_DISK)
-            peers &= ~diagnosis->findings[i].peers;
+        if (finding_stops_peer(diagnosis->findings[i].kind)) peers &= ~diagnosis->findings[i].peers;
     return peers;
 }
 

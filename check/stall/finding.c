@@ -3,10 +3,20 @@
 
 #include <string.h>
 
-#define FINDING_ROW(kind, name, predicate, details) { name, predicate, details },
+enum finding_trait {
+    BLOCKS = 1 << 0,
+    STOPS_PEER = 1 << 1,
+    IS_CUT = 1 << 2,
+    IS_IN_TRANSIT = 1 << 3,
+    NO_SUBJECT = 1 << 4,
+};
+
+#define FINDING_ROW(kind, name, traits, predicate, details) { name, traits, predicate, details },
 static const struct {
-    const char *name, *predicate, *details;
-} rows[] = { FINDING_LIST(FINDING_ROW) };
+    const char *name;
+    unsigned traits;
+    const char *predicate, *details;
+} rows[FINDING_NONE + 1] = { FINDING_LIST(FINDING_ROW) };
 
 static const char *const limit_texts[] = {
     [LIMIT_ELECTION_MAX] = "the election timeout of at most",
@@ -18,6 +28,26 @@ static const char *const limit_texts[] = {
 const char *finding_name(enum finding_kind kind)
 {
     return rows[kind].name;
+}
+
+bool finding_blocks(enum finding_kind kind)
+{
+    return (rows[kind].traits & BLOCKS) != 0;
+}
+
+bool finding_stops_peer(enum finding_kind kind)
+{
+    return (rows[kind].traits & STOPS_PEER) != 0;
+}
+
+bool finding_is_cut(enum finding_kind kind)
+{
+    return (rows[kind].traits & IS_CUT) != 0;
+}
+
+bool finding_is_in_transit(enum finding_kind kind)
+{
+    return (rows[kind].traits & IS_IN_TRANSIT) != 0;
 }
 
 bool finding_equals(const struct finding *a, const struct finding *b)
@@ -90,7 +120,7 @@ void finding_add_predicate(struct out *out, const struct finding *finding, bool 
 
 void finding_add_clause(struct out *out, const struct finding *finding, bool has_details)
 {
-    if (finding->kind < FINDING_NO_LASTING_LEADER) {
+    if ((rows[finding->kind].traits & NO_SUBJECT) == 0) {
         finding_add_subject(out, finding->peers);
         out_add(out, " ");
     }

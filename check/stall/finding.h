@@ -6,113 +6,119 @@
 
 #include "base/raft/configuration.h"
 
-/* X(KIND, name, predicate, details): the texts follow a subject such as "peers 2 3". [a|b] is for
- * one peer and for several, and {name} stands for a member of struct finding. The kinds before
- * LOSSY keep a peer from counting, and those up to SLOW_DISK only slow it down. Those from
- * NO_LASTING_LEADER on have no subject. */
+/* X(KIND, name, traits, predicate, details): the texts follow a subject such as "peers 2 3", unless
+ * the row has the trait NO_SUBJECT. [a|b] is for one peer and for several, and {name} stands for a
+ * member of struct finding. The functions below explain the other traits. */
 #define FINDING_LIST(X)                                                                            \
-    X(DEAD, "dead", "[is|are] dead", "")                                                           \
-    X(PAUSED, "paused", "[is|are] paused", "")                                                     \
-    X(STARTING, "starting", "[is|are] starting", "")                                               \
-    X(FAILED_DISK, "failed-disk", "cannot write to [its disk|their disks]", "")                    \
-    X(HANGING_DISK, "hanging-disk",                                                                \
-      "[is waiting for its slow disk|are waiting for their slow disks]", "")                       \
-    X(CUT_OFF, "cut-off", "[is|are] cut off from peer {other}", "")                                \
-    X(UNREACHED, "cut-off", "[gets|get] no messages from peer {other}", "")                        \
-    X(GARBLED, "cut-off", "[gets|get] only corrupt messages from peer {other}", "")                \
-    X(UNHEARD, "unheard", "cannot reply to peer {other}", "")                                      \
-    X(LATE_DISK, "late-disk", "[waits|wait] {duration} for [its disk|their disks]",                \
-      ", longer than {limit}")                                                                     \
-    X(LATE_REPLY, "late-reply", "[needs|need] {duration} to answer peer {other}",                  \
-      ", longer than {limit}")                                                                     \
-    X(LATE_VOTE, "late-vote", "[needs|need] {duration} to vote for peer {other}",                  \
-      " (including the candidate's own slow write), longer than {limit}")                          \
-    X(NEWER_LOG, "newer-log", "[has a newer log|have newer logs] than peer {other}",               \
-      " and must refuse to vote for it")                                                           \
-    X(FAILED_SNAPSHOT, "failed-snapshot", "cannot store the snapshot that [it needs|they need]",   \
+    X(DEAD, "dead", BLOCKS | STOPS_PEER, "[is|are] dead", "")                                      \
+    X(PAUSED, "paused", BLOCKS | STOPS_PEER, "[is|are] paused", "")                                \
+    X(STARTING, "starting", BLOCKS | STOPS_PEER, "[is|are] starting", "")                          \
+    X(FAILED_DISK, "failed-disk", BLOCKS | STOPS_PEER, "cannot write to [its disk|their disks]",   \
       "")                                                                                          \
-    X(NO_SNAPSHOT, "no-snapshot", "still [needs|need] a snapshot from peer {other}", "")           \
-    X(SNAPSHOT, "snapshot", "[is|are] still receiving a snapshot from peer {other}",               \
-      " ({count}% so far)")                                                                        \
-    X(SNAPSHOT_RESTARTS, "snapshot-restarts", "still [needs|need] a snapshot from peer {other}",   \
-      ", and the transfer has started over {count} times")                                         \
-    X(LOSSY, "lossy-link", "[has a lossy link|have lossy links] to peer {other}",                  \
-      " ({count}% loss)")                                                                          \
-    X(NARROW, "narrow-link", "[has a narrow link|have narrow links] to peer {other}",              \
-      " ({count} bytes per second)")                                                               \
-    X(DELAYED, "slow-link", "[has a slow link|have slow links] to peer {other}",                   \
-      " (up to {duration} per round trip)")                                                        \
-    X(REORDERED, "reordering-link", "[gets|get] reordered messages from peer {other}", "")         \
-    X(CLIENTS_LOSSY, "clients-lossy", "[has a lossy link|have lossy links] to the clients", "")    \
-    X(CLIENTS_NARROW, "clients-narrow", "[has a narrow link|have narrow links] to the clients",    \
-      " ({count} bytes per second)")                                                               \
-    X(CLIENTS_DELAYED, "clients-slow", "[has a slow link|have slow links] to the clients",         \
-      " (up to {duration} per round trip)")                                                        \
-    X(SLOW_WORK, "slow-work", "[is|are] slow to apply entries or to store snapshots",              \
-      " ({duration} each)")                                                                        \
-    X(SLOW_DISK, "slow-disk", "[has a slow disk|have slow disks]", " ({duration} per write)")      \
-    X(NO_QUORUM, "no-quorum", "[has|have] no majority", ": {quorum}")                              \
-    X(LEARNER, "learner", "[is a learner|are learners]", ", and cannot lead or fill a majority")   \
-    X(STALE_LEARNER, "stale-learner", "[does|do] not know that [it is a voter|they are voters]",   \
-      ", and cannot start an election")                                                            \
-    X(SLOW_ROUNDS, "slow-rounds", "[needs|need] {duration} for each round of catching up",         \
-      ", but a round must take less than {limit}")                                                 \
-    X(TRANSFER, "transfer", "is handing over to peer {other}", " and accepts no writes")           \
-    X(SILENT_LEADER, "silent-leader", "[gets|get] nothing from leader {other}",                    \
-      ", which has sent [it|them] no request for over {duration}")                                 \
-    X(CLIENTS_CUT_OFF, "clients-cut-off", "cannot exchange messages with the clients", "")         \
-    X(CLIENTS_LATE, "clients-late", "[needs|need] up to {duration} to answer a client",            \
+    X(HANGING_DISK, "hanging-disk", BLOCKS | STOPS_PEER,                                           \
+      "[is waiting for its slow disk|are waiting for their slow disks]", "")                       \
+    X(CUT_OFF, "cut-off", BLOCKS | IS_CUT, "[is|are] cut off from peer {other}", "")               \
+    X(UNREACHED, "cut-off", BLOCKS | IS_CUT, "[gets|get] no messages from peer {other}", "")       \
+    X(GARBLED, "cut-off", BLOCKS | IS_CUT, "[gets|get] only corrupt messages from peer {other}",   \
+      "")                                                                                          \
+    X(UNHEARD, "unheard", BLOCKS | IS_CUT, "cannot reply to peer {other}", "")                     \
+    X(LATE_DISK, "late-disk", BLOCKS, "[waits|wait] {duration} for [its disk|their disks]",        \
       ", longer than {limit}")                                                                     \
-    X(DISRUPTS, "disrupts", "[has|have each] timed out and deposed {count} running leaders", "")   \
-    X(REMOVED_DISRUPTS, "removed-disrupts", "[was|were] removed, but [starts|start] elections",    \
+    X(LATE_REPLY, "late-reply", BLOCKS, "[needs|need] {duration} to answer peer {other}",          \
+      ", longer than {limit}")                                                                     \
+    X(LATE_VOTE, "late-vote", BLOCKS, "[needs|need] {duration} to vote for peer {other}",          \
+      " (including the candidate's own slow write), longer than {limit}")                          \
+    X(NEWER_LOG, "newer-log", BLOCKS, "[has a newer log|have newer logs] than peer {other}",       \
+      " and must refuse to vote for it")                                                           \
+    X(FAILED_SNAPSHOT, "failed-snapshot", BLOCKS,                                                  \
+      "cannot store the snapshot that [it needs|they need]", "")                                   \
+    X(NO_SNAPSHOT, "no-snapshot", BLOCKS | IS_IN_TRANSIT,                                          \
+      "still [needs|need] a snapshot from peer {other}", "")                                       \
+    X(SNAPSHOT, "snapshot", BLOCKS | IS_IN_TRANSIT,                                                \
+      "[is|are] still receiving a snapshot from peer {other}", " ({count}% so far)")               \
+    X(SNAPSHOT_RESTARTS, "snapshot-restarts", BLOCKS | IS_IN_TRANSIT,                              \
+      "still [needs|need] a snapshot from peer {other}",                                           \
+      ", and the transfer has started over {count} times")                                         \
+    X(LOSSY, "lossy-link", 0, "[has a lossy link|have lossy links] to peer {other}",               \
+      " ({count}% loss)")                                                                          \
+    X(NARROW, "narrow-link", 0, "[has a narrow link|have narrow links] to peer {other}",           \
+      " ({count} bytes per second)")                                                               \
+    X(DELAYED, "slow-link", 0, "[has a slow link|have slow links] to peer {other}",                \
+      " (up to {duration} per round trip)")                                                        \
+    X(REORDERED, "reordering-link", 0, "[gets|get] reordered messages from peer {other}", "")      \
+    X(CLIENTS_LOSSY, "clients-lossy", 0, "[has a lossy link|have lossy links] to the clients", "") \
+    X(CLIENTS_NARROW, "clients-narrow", 0, "[has a narrow link|have narrow links] to the clients", \
+      " ({count} bytes per second)")                                                               \
+    X(CLIENTS_DELAYED, "clients-slow", 0, "[has a slow link|have slow links] to the clients",      \
+      " (up to {duration} per round trip)")                                                        \
+    X(SLOW_WORK, "slow-work", 0, "[is|are] slow to apply entries or to store snapshots",           \
+      " ({duration} each)")                                                                        \
+    X(SLOW_DISK, "slow-disk", 0, "[has a slow disk|have slow disks]", " ({duration} per write)")   \
+    X(NO_QUORUM, "no-quorum", 0, "[has|have] no majority", ": {quorum}")                           \
+    X(LEARNER, "learner", 0, "[is a learner|are learners]",                                        \
+      ", and cannot lead or fill a majority")                                                      \
+    X(STALE_LEARNER, "stale-learner", 0,                                                           \
+      "[does|do] not know that [it is a voter|they are voters]", ", and cannot start an election") \
+    X(SLOW_ROUNDS, "slow-rounds", 0, "[needs|need] {duration} for each round of catching up",      \
+      ", but a round must take less than {limit}")                                                 \
+    X(TRANSFER, "transfer", 0, "is handing over to peer {other}", " and accepts no writes")        \
+    X(SILENT_LEADER, "silent-leader", 0, "[gets|get] nothing from leader {other}",                 \
+      ", which has sent [it|them] no request for over {duration}")                                 \
+    X(CLIENTS_CUT_OFF, "clients-cut-off", 0, "cannot exchange messages with the clients", "")      \
+    X(CLIENTS_LATE, "clients-late", 0, "[needs|need] up to {duration} to answer a client",         \
+      ", longer than {limit}")                                                                     \
+    X(DISRUPTS, "disrupts", 0, "[has|have each] timed out and deposed {count} running leaders",    \
+      "")                                                                                          \
+    X(REMOVED_DISRUPTS, "removed-disrupts", 0, "[was|were] removed, but [starts|start] elections", \
       " that have deposed {count} leaders (kill [it|them], or turn on check-quorum)")              \
-    X(NO_TIMERS, "no-timers", "could win an election, but no timers run", " (use `timeout`)")      \
-    X(NO_CANDIDATE, "no-candidate", "could win an election, but [starts|start] none",              \
+    X(NO_TIMERS, "no-timers", 0, "could win an election, but no timers run", " (use `timeout`)")   \
+    X(NO_CANDIDATE, "no-candidate", 0, "could win an election, but [starts|start] none",           \
       " for over {duration}")                                                                      \
-    X(HELD_BACK, "held-back", "could win an election, but [starts|start] none",                    \
+    X(HELD_BACK, "held-back", 0, "could win an election, but [starts|start] none",                 \
       " while peer {other} keeps sending [it|them] requests")                                      \
-    X(SLOW_CLOCK, "slow-clock", "[has a slow clock|have slow clocks]",                             \
+    X(SLOW_CLOCK, "slow-clock", 0, "[has a slow clock|have slow clocks]",                          \
       " ({count}% of the normal speed)")                                                           \
-    X(FAST_CLOCK, "fast-clock", "[has a fast clock|have fast clocks]",                             \
+    X(FAST_CLOCK, "fast-clock", 0, "[has a fast clock|have fast clocks]",                          \
       " ({count}% of the normal speed)")                                                           \
-    X(TIMERS_RUNNING, "timers-running",                                                            \
+    X(TIMERS_RUNNING, "timers-running", 0,                                                         \
       "could win an election, but [its timer has|their timers have] not run out yet",              \
       " (a timeout takes up to {duration})")                                                       \
-    X(SAME_TIMERS, "same-timers",                                                                  \
+    X(SAME_TIMERS, "same-timers", 0,                                                               \
       "[has|have] an election timeout of {duration} that is hardly random", "")                    \
-    X(NO_HEARTBEATS, "no-heartbeats", "sends no heartbeats, because no timers run",                \
+    X(NO_HEARTBEATS, "no-heartbeats", 0, "sends no heartbeats, because no timers run",             \
       " (use `heartbeat`)")                                                                        \
-    X(FEW_PRE_VOTES, "few-pre-votes", "could win an election, but [gets|get] too few pre-votes",   \
-      " for over {duration}")                                                                      \
-    X(OLD_ENTRY, "old-entry",                                                                      \
+    X(FEW_PRE_VOTES, "few-pre-votes", 0,                                                           \
+      "could win an election, but [gets|get] too few pre-votes", " for over {duration}")           \
+    X(OLD_ENTRY, "old-entry", 0,                                                                   \
       "commits entry {count}, which is from an earlier term, only with an entry of its own term",  \
       " (section 5.4.2 of the Raft paper)")                                                        \
-    X(OVERLOADED, "overloaded",                                                                    \
+    X(OVERLOADED, "overloaded", 0,                                                                 \
       "cannot catch up, because the load exceeds [its link|their links] to peer {other}",          \
       " ({count} bytes per second)")                                                               \
-    X(WAS_KILLED, "was-killed", "died while [it|they] led", "")                                    \
-    X(WAS_PAUSED, "was-paused", "[was|were] paused for about {duration} while [it|they] led",      \
+    X(WAS_KILLED, "was-killed", 0, "died while [it|they] led", "")                                 \
+    X(WAS_PAUSED, "was-paused", 0, "[was|were] paused for about {duration} while [it|they] led",   \
       ", longer than the followers wait")                                                          \
-    X(LOST_LINKS, "lost-links", "lost the leadership right after links were changed", "")          \
-    X(REJOINED, "rejoined",                                                                        \
+    X(LOST_LINKS, "lost-links", 0, "lost the leadership right after links were changed", "")       \
+    X(REJOINED, "rejoined", 0,                                                                     \
       "[was|were] out of contact, and came back with a higher term that deposed peer {other}", "") \
-    X(HANDED_OVER, "handed-over", "[has|have] handed over to peer {other}", "")                    \
-    X(FORCED_TIMEOUT, "forced-timeout", "[was|were] forced to time out by a command", "")          \
-    X(REFUSES_LOG, "refuses-log", TEXT_REFUSES, " {count} times: {other}'s log is behind")         \
-    X(REFUSES_GOOD_LOG, "refuses-good-log", TEXT_REFUSES,                                          \
+    X(HANDED_OVER, "handed-over", 0, "[has|have] handed over to peer {other}", "")                 \
+    X(FORCED_TIMEOUT, "forced-timeout", 0, "[was|were] forced to time out by a command", "")       \
+    X(REFUSES_LOG, "refuses-log", 0, TEXT_REFUSES, " {count} times: {other}'s log is behind")      \
+    X(REFUSES_GOOD_LOG, "refuses-good-log", 0, TEXT_REFUSES,                                       \
       " {count} times because of {other}'s log, although that log is up to date")                  \
-    X(REFUSES_TERM, "refuses-term", TEXT_REFUSES, " {count} times: {other}'s term is too low")     \
-    X(REFUSES_VOTED, "refuses-voted", TEXT_REFUSES,                                                \
+    X(REFUSES_TERM, "refuses-term", 0, TEXT_REFUSES, " {count} times: {other}'s term is too low")  \
+    X(REFUSES_VOTED, "refuses-voted", 0, TEXT_REFUSES,                                             \
       " {count} times: [it|they] had already voted in each term")                                  \
-    X(REFUSES_LEADER, "refuses-leader", TEXT_REFUSES,                                              \
+    X(REFUSES_LEADER, "refuses-leader", 0, TEXT_REFUSES,                                           \
       " {count} times: [it believes|they believe] that a leader is alive")                         \
-    X(SLOW_COMMITS, "slow-commits", "is slow to commit", "")                                       \
-    X(NO_LASTING_LEADER, "no-lasting-leader", "no leader lasts", "")                               \
-    X(FALLS_BEHIND, "falls-behind", "replication lags", "")                                        \
-    X(NO_WINNER, "no-winner", "no election succeeds", "")                                          \
-    X(ALL_LOSSY, "all-lossy", "{count}% of all messages between peers are lost", "")               \
-    X(HELD, "held", "all messages are held until you deliver them", " (use `hold off`)")           \
-    X(UNKNOWN_VOTERS, "unknown-voters", "Ringside does not know which peers vote",                 \
+    X(SLOW_COMMITS, "slow-commits", 0, "is slow to commit", "")                                    \
+    X(NO_LASTING_LEADER, "no-lasting-leader", NO_SUBJECT, "no leader lasts", "")                   \
+    X(FALLS_BEHIND, "falls-behind", NO_SUBJECT, "replication lags", "")                            \
+    X(NO_WINNER, "no-winner", NO_SUBJECT, "no election succeeds", "")                              \
+    X(ALL_LOSSY, "all-lossy", NO_SUBJECT, "{count}% of all messages between peers are lost", "")   \
+    X(HELD, "held", NO_SUBJECT, "all messages are held until you deliver them",                    \
+      " (use `hold off`)")                                                                         \
+    X(UNKNOWN_VOTERS, "unknown-voters", NO_SUBJECT, "Ringside does not know which peers vote",     \
       ", and assumes that all do")
 #define TEXT_REFUSES "[has|have] refused to vote for peer {other}"
 #define FINDING_ENUM(kind, ...) FINDING_##kind,
@@ -144,17 +150,14 @@ struct finding {
 
 #define CLUSTER_FINDING(name) ((struct finding){ .kind = FINDING_##name })
 
-/* Return true if a peer with this finding cannot be part of a quorum. */
-static inline bool finding_blocks(enum finding_kind kind)
-{
-    return kind < FINDING_LOSSY;
-}
-
-/* Return true if a link lets no message through, in one direction or in both. */
-static inline bool finding_is_cut(enum finding_kind kind)
-{
-    return kind >= FINDING_CUT_OFF && kind <= FINDING_UNHEARD;
-}
+/* BLOCKS: return true if a peer with this finding cannot be part of a quorum. */
+bool finding_blocks(enum finding_kind kind);
+/* STOPS_PEER: return true if the peer's process or disk does not work. */
+bool finding_stops_peer(enum finding_kind kind);
+/* IS_CUT: return true if a link lets no message through, in one direction or in both. */
+bool finding_is_cut(enum finding_kind kind);
+/* IS_IN_TRANSIT: return true if the peer waits for data, so that a bad link can be the reason. */
+bool finding_is_in_transit(enum finding_kind kind);
 
 /* Return true if two findings say the same, possibly about different peers. */
 bool finding_equals(const struct finding *a, const struct finding *b);

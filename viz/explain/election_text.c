@@ -54,7 +54,9 @@ static peer_set stalled_peers(const struct cluster_state *state)
 /* Write a sentence such as " Peer 3 is paused." for each obstacle that some of `peers` have. */
 static void put_obstacles(struct out *out, const struct cluster_state *state, peer_set peers)
 {
-    for (enum finding_kind kind = 0; kind <= FINDING_HANGING_DISK; kind++) {
+    for (enum finding_kind kind = 0; kind < FINDING_NONE; kind++) {
+        if (!finding_stops_peer(kind)) continue;
+
         struct finding finding = { kind, .peers = peers & peers_with(state, kind) };
         if (finding.peers == 0) continue;
 
