@@ -434,24 +434,6 @@ static state_set member_bit(const char *name)
     return 0;
 }
 
-static const char *find_ignored_declaration(json_t *ringside)
-{
-    static const char *const flags[] = { "syncs",          "reset",
-                                         "ordered_links",  "volatile",
-                                         "elections_only", "permanent_removal",
-                                         "trials",         NULL };
-    static const char *const values[] = {
-        "clock", "min_nodes", "election_timeout_ms", "compaction_writes", "max_value_bytes", NULL
-    };
-    const char *name;
-    json_t *value;
-    json_object_foreach (ringside, name, value) {
-        bool is_flag = is_listed(name, flags) || (member_bit(name) & STATE_DECLARATIONS);
-        if (is_flag ? !json_is_boolean(value) : !is_listed(name, values)) return name;
-    }
-    return NULL;
-}
-
 static const char *find_ignored_member(json_t *body, const struct state_report *report)
 {
     static const char *const envelope[] = { "type", "msg_id", "in_reply_to", NULL };
@@ -464,55 +446,98 @@ static const char *find_ignored_member(json_t *body, const struct state_report *
     return NULL;
 }
 
+/* A member of `init_ok.ringside`, and where it is stored. */
+struct declaration {
+    const char *name;
+    bool *flag;       /* receives a boolean, unless there is a `word` */
+    const char *word; /* the string that sets the flag */
+    uint32_t member;  /* the STATE_BIT that `true` adds to the traits */
+    uint16_t *number; /* receives a whole number, or the largest one that it can hold */
+    uint32_t *ms;     /* receives any number */
+    int low, high;    /* the range of either; `high` is 0 if there is no limit */
+};
+
+static enum node_problem decode_amount(const struct declaration *row, const json_t *value)
+{
+    double amount = row->ms != NULL ? json_number_value(value) : (double)json_integer_value(value);
+    if (row->high == 0 && amount < row->low)
+        return protocol_problem(PROBLEM_NOT_A_MESSAGE, "'%s' must be at least %d", row->name,
+                                row->low);
+    if (row->high != 0 && (amount < row->low || amount > row->high))
+        return protocol_problem(PROBLEM_NOT_A_MESSAGE, "'%s' must be %d..%d", row->name, row->low,
+                                row->high);
+
+    if (row->ms != NULL) *row->ms = (uint32_t)amount;
+    else *row->number = (uint16_t)MIN_OF(amount, UINT16_MAX);
+    return PROBLEM_NONE;
+}
+
+static enum node_problem decode_declaration(const struct declaration *rows, const char *name,
+                                            const json_t *value, struct protocol_message *message)
+{
+    const struct declaration *row = rows;
+    while (row->name != NULL && strcmp(row->name, name) != 0) row++;
+    if (row->number != NULL || row->ms != NULL) return decode_amount(row, value);
+
+    bool is_understood = row->name != NULL && (row->word != NULL || json_is_boolean(value));
+    if (!is_understood && message->ignored == NULL) message->ignored = name;
+
+    const char *word = json_string_value(value);
+    bool is_set =
+        row->word == NULL ? json_is_true(value) : word != NULL && strcmp(word, row->word) == 0;
+    if (is_set && row->flag != NULL) *row->flag = true;
+    if (is_set) message->traits.members |= row->member;
+    return PROBLEM_NONE;
+}
+
+#define STATE_MEMBER(name) state_member_names[STATE_##name], .member = STATE_BIT(name)
+
 static enum node_problem decode_init_ok(json_t *body, struct protocol_message *message)
 {
-    json_t *ringside = json_object_get(body, "ringside");
-    const char *clock = json_string_value(json_object_get(ringside, "clock"));
-    message->kind = PROTOCOL_INIT_OK;
-    message->ignored = find_ignored_declaration(ringside);
-    message->declares_sync = json_is_true(json_object_get(ringside, "syncs"));
-    message->traits.is_virtual = clock != NULL && strcmp(clock, "virtual") == 0;
-    message->traits.can_reset = json_is_true(json_object_get(ringside, "reset")) ||
-                                json_is_true(json_object_get(body, "reset"));
-    message->traits.can_retry = json_is_true(json_object_get(ringside, "retries"));
-    message->traits.has_trials = json_is_true(json_object_get(ringside, "trials"));
-    message->traits.needs_order = json_is_true(json_object_get(ringside, "ordered_links"));
-    message->traits.is_volatile = json_is_true(json_object_get(ringside, "volatile"));
-    message->traits.only_elects = json_is_true(json_object_get(ringside, "elections_only"));
-    message->traits.removes_for_good = json_is_true(json_object_get(ringside, "permanent_removal"));
+    struct node_traits *traits = &message->traits;
+    const struct declaration rows[] = {
+        { "clock", .flag = &traits->is_virtual, .word = "virtual" },
+        { "reset", .flag = &traits->can_reset },
+        { "trials", .flag = &traits->has_trials },
+        { "ordered_links", .flag = &traits->needs_order },
+        { "volatile", .flag = &traits->is_volatile },
+        { "elections_only", .flag = &traits->only_elects },
+        { "permanent_removal", .flag = &traits->removes_for_good },
+        { "syncs", .flag = &message->declares_sync },
+        { "half_elects", .flag = &message->has_unsafe_quorums },
+        { "min_nodes", .number = &traits->peers_min, .low = 1, .high = PEER_MAX },
+        { "compaction_writes", .number = &traits->compaction_writes, .low = 1,
+          .high = COMPACTION_WRITES_MAX },
+        { "max_value_bytes", .number = &traits->value_bytes_max, .low = 16 },
+        { "election_timeout_ms", .ms = &traits->election_ms, .low = ELECTION_MS_MIN,
+          .high = ELECTION_MS_MAX },
+        { STATE_MEMBER(RETRIES), .flag = &traits->can_retry },
+        { STATE_MEMBER(SINGLE_CHANGES) },
+        { STATE_MEMBER(LEARNER_CHANGES) },
+        { STATE_MEMBER(JOINT_CHANGES) },
+        { STATE_MEMBER(TRANSFERS) },
+        { STATE_MEMBER(THESIS_MEMBERSHIP) },
+        { STATE_MEMBER(PRE_VOTE) },
+        { STATE_MEMBER(HALF_COMMITS) },
+        { STATE_MEMBER(SNAPSHOTS) },
+        { STATE_MEMBER(DEFERS_WRITES) },
+        { STATE_MEMBER(DEFERS_APPLIES) },
+        { STATE_MEMBER(DEFERS_SNAPSHOTS) },
+        { STATE_MEMBER(CHECKS_APPLIES) },
+        { 0 },
+    };
 
-    for (uint32_t member = 0; member < STATE_MEMBER_COUNT; member++)
-        if (json_is_true(json_object_get(ringside, state_member_names[member])))
-            message->traits.members |= (uint32_t)(1ull << member & STATE_DECLARATIONS);
-
+    json_t *ringside = json_object_get(body, "ringside"), *value;
     json_t *half = json_object_get(ringside, state_member_names[STATE_HALF_COMMITS]);
-    message->has_unsafe_quorums = json_is_true(json_object_get(ringside, "half_elects")) ||
-                                  (half != NULL && !json_is_boolean(half));
+    message->kind = PROTOCOL_INIT_OK;
+    message->has_unsafe_quorums = half != NULL && !json_is_boolean(half);
+    traits->can_reset = json_is_true(json_object_get(body, "reset")); /* also accepted there */
 
-    json_t *minimum = json_object_get(ringside, "min_nodes");
-    json_int_t peers = json_integer_value(minimum);
-    if (minimum != NULL && (peers < 1 || peers > PEER_MAX))
-        return protocol_problem(PROBLEM_NOT_A_MESSAGE, "'min_nodes' must be 1..%u", PEER_MAX);
-    message->traits.peers_min = (uint16_t)peers;
-
-    json_t *compaction = json_object_get(ringside, "compaction_writes");
-    json_int_t writes = json_integer_value(compaction);
-    if (compaction != NULL && (writes < 1 || writes > COMPACTION_WRITES_MAX))
-        return protocol_problem(PROBLEM_NOT_A_MESSAGE, "'compaction_writes' must be 1..%d",
-                                COMPACTION_WRITES_MAX);
-    message->traits.compaction_writes = (uint16_t)writes;
-
-    json_t *limit = json_object_get(ringside, "max_value_bytes");
-    if (limit != NULL && json_integer_value(limit) < 16)
-        return protocol_problem(PROBLEM_NOT_A_MESSAGE, "'max_value_bytes' must be at least 16");
-    message->traits.value_bytes_max = (uint16_t)MIN_OF(json_integer_value(limit), UINT16_MAX);
-
-    json_t *timeout = json_object_get(ringside, "election_timeout_ms");
-    double ms = json_number_value(timeout);
-    if (timeout != NULL && (ms < ELECTION_MS_MIN || ms > ELECTION_MS_MAX))
-        return protocol_problem(PROBLEM_NOT_A_MESSAGE, "'election_timeout_ms' must be %d..%d",
-                                ELECTION_MS_MIN, ELECTION_MS_MAX);
-    message->traits.election_ms = (uint32_t)ms;
+    const char *name;
+    json_object_foreach (ringside, name, value) {
+        enum node_problem problem = decode_declaration(rows, name, value, message);
+        if (problem != PROBLEM_NONE) return problem;
+    }
     return PROBLEM_NONE;
 }
 

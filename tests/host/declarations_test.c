@@ -1,0 +1,91 @@
+/* tests/host/declarations_test.c - each declaration in `init_ok` reaches its place, and a wrong one
+ * is named. */
+#include "host/node/protocol.h"
+#include "tests/harness/group.h"
+
+#include <stdio.h>
+#include <string.h>
+
+static enum node_problem decode(const char *members, struct protocol_message *message)
+{
+    char line[256];
+    snprintf(line, sizeof(line),
+             "{\"src\":\"n1\",\"dest\":\"c0\",\"body\":{\"type\":\"init_ok\",\"ringside\":{%s}}}",
+             members);
+    return protocol_decode(1, 3, line, strlen(line), message);
+}
+
+static const struct row {
+    const char *members;
+    struct node_traits traits;
+    const char *ignored;
+} rows[] = {
+    { "\"clock\":\"virtual\"", { .is_virtual = true }, NULL },
+    { "\"clock\":true", { 0 }, NULL },
+    { "\"reset\":true", { .can_reset = true }, NULL },
+    { "\"reset\":false", { 0 }, NULL },
+    { "\"trials\":true", { .has_trials = true }, NULL },
+    { "\"ordered_links\":true", { .needs_order = true }, NULL },
+    { "\"volatile\":true", { .is_volatile = true }, NULL },
+    { "\"elections_only\":true", { .only_elects = true }, NULL },
+    { "\"permanent_removal\":true", { .removes_for_good = true }, NULL },
+    { "\"retries\":true", { .can_retry = true, .members = STATE_BIT(RETRIES) }, NULL },
+    { "\"min_nodes\":3", { .peers_min = 3 }, NULL },
+    { "\"compaction_writes\":60000", { .compaction_writes = 60000 }, NULL },
+    { "\"max_value_bytes\":1000000", { .value_bytes_max = UINT16_MAX }, NULL },
+    { "\"election_timeout_ms\":300.5", { .election_ms = 300 }, NULL },
+    { "\"volatile\":1", { 0 }, "volatile" },
+    { "\"term\":true,\"pre_vote\":\"yes\"", { 0 }, "term" },
+};
+
+static void declaration_is_stored(void **state)
+{
+    const struct row *row = *state;
+    struct protocol_message message;
+    assert_int_equal(decode(row->members, &message), PROBLEM_NONE);
+
+    assert_memory_equal(&message.traits, &row->traits, sizeof(row->traits));
+    if (row->ignored == NULL) assert_null(message.ignored);
+    else assert_string_equal(message.ignored, row->ignored);
+    protocol_free(&message);
+}
+
+static void exactly_the_declared_members_are_accepted(void **state)
+{
+    UNUSED(state);
+    for (uint32_t member = 0; member < STATE_MEMBER_COUNT; member++) {
+        char members[64];
+        struct protocol_message message;
+        snprintf(members, sizeof(members), "\"%s\":true", state_member_names[member]);
+
+        assert_int_equal(decode(members, &message), PROBLEM_NONE);
+        assert_int_equal(message.traits.members, 1ull << member & STATE_DECLARATIONS);
+        protocol_free(&message);
+    }
+}
+
+static const struct wrong_row {
+    const char *members, *error;
+} wrong_rows[] = {
+    { "\"min_nodes\":2.5", "'min_nodes' must be 1.." },
+    { "\"compaction_writes\":60001", "'compaction_writes' must be 1..60000" },
+    { "\"max_value_bytes\":15", "'max_value_bytes' must be at least 16" },
+    { "\"election_timeout_ms\":null", "'election_timeout_ms' must be 10..30000" },
+};
+
+static void wrong_number_is_refused(void **state)
+{
+    const struct wrong_row *row = *state;
+    struct protocol_message message;
+    assert_int_equal(decode(row->members, &message), PROBLEM_NOT_A_MESSAGE);
+    assert_non_null(strstr(err_context(), row->error));
+    protocol_free(&message);
+}
+
+int main(void)
+{
+    GROUP_ROWS(rows, members, declaration_is_stored);
+    GROUP_TEST(exactly_the_declared_members_are_accepted);
+    GROUP_ROWS(wrong_rows, members, wrong_number_is_refused);
+    return group_run("declarations");
+}
