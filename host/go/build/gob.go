@@ -5,6 +5,7 @@ package main
 
 import (
 	"encoding/json"
+	"fmt"
 	"go/build"
 	"os"
 	"path/filepath"
@@ -12,6 +13,9 @@ import (
 )
 
 const overlayFlag = "-overlay=overlay/files.json"
+
+// The encoder iterates over a map with this call.
+const mapCall = "mv.MapRange()"
 
 const sortedMapSource = `package gob
 
@@ -53,6 +57,10 @@ func writeGobOverlay() error {
 	if err != nil {
 		return err
 	}
+	if count := strings.Count(string(encoder), mapCall); count != 1 {
+		return fmt.Errorf("cannot make runs repeatable with this version of Go: %s/encode.go has %d calls of %s (expected 1)",
+			folder, count, mapCall)
+	}
 
 	list, _ := json.Marshal(map[string]any{"Replace": map[string]string{
 		folder + "/encode.go": "overlay/encode",
@@ -60,7 +68,7 @@ func writeGobOverlay() error {
 	}})
 	return writeFiles(map[string]string{
 		"overlay/files.json": string(list),
-		"overlay/encode":     strings.Replace(string(encoder), "mv.MapRange()", "sortMap(mv)", 1),
+		"overlay/encode":     strings.Replace(string(encoder), mapCall, "sortMap(mv)", 1),
 		"overlay/sorted":     sortedMapSource,
 	})
 }
