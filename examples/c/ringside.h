@@ -54,8 +54,8 @@ struct rs_state {
      * snapshot has replaced that entry, the kit names the snapshot. */
     int64_t voters, old_voters, learners, configuration_index;
 
-    /* Only with the feature "pre_vote", and only after the event in which the node votes for
-     * itself: the set that has granted pre-votes, or the ID of the leader that has handed over. */
+    /* Only after the event in which the node votes for itself: the set that has granted pre-votes
+     * (with the feature "pre_vote"), or the ID of the leader that has handed over. */
     int64_t pre_votes, timeout_now;
 
     int64_t match_index[RS_NODES_MAX + 1], next_index[RS_NODES_MAX + 1]; /* a leader's, by ID */

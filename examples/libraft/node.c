@@ -20,6 +20,7 @@ static struct raft raft;
 static struct raft_io io;
 static raft_io_tick_cb on_tick;
 static raft_io_recv_cb on_message;
+static int prompter; /* the sender of the last TimeoutNow */
 static unsigned snapshot_threshold;
 static bool adds_barriers; /* --barrier: a new leader appends an empty entry */
 
@@ -212,6 +213,7 @@ static void receive(int from, const void *data, size_t size)
     message.server_id = from;
     message.server_address = address_of(from);
     code_message(&(struct codec){ .in = data }, &message);
+    if ((int)message.type == TIMEOUT_NOW) prompter = from;
     on_message(&io, &message);
 }
 
@@ -461,6 +463,8 @@ static void describe_state(struct rs_state *state)
     state->role = raft.state == RAFT_LEADER ? RS_LEADER : RS_FOLLOWER;
     if (raft.state == RAFT_CANDIDATE)
         state->role = raft.candidate_state.in_pre_vote ? RS_PRE_CANDIDATE : RS_CANDIDATE;
+    if (raft.state == RAFT_CANDIDATE && raft.candidate_state.disrupt_leader)
+        state->timeout_now = prompter;
     state->leader = raft.state == RAFT_LEADER ? raft.id : leader;
     state->commit = raft.commit_index;
     state->applied = raft.last_applied;

@@ -77,6 +77,7 @@ libraft() {
     dir=examples/libraft
     node=$($dir/build.sh)
     passes sim --seeds 1..2 --twice --node "$node --barrier" $dir/features.plan
+    reports_timeout_now --node "$node --barrier"
 }
 
 pysyncobj() {
