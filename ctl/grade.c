@@ -297,7 +297,10 @@ static int grade_all(struct grade *grade)
 
 static int run(struct grade *grade, char **arguments, size_t count)
 {
-    err_t err = suite_begin(&grade->options);
+    const char *junit = grade->options.junit_path;
+    bool has_two_documents = grade->report.is_json && junit != NULL && strcmp(junit, "-") == 0;
+    err_t err =
+        has_two_documents ? err_set(ERR_INPUT, SUITE_TWO_DOCUMENTS) : suite_begin(&grade->options);
     if (err == ERR_OK) err = take_arguments(grade, arguments, count);
     if (err == ERR_OK) err = choose_tests(grade);
     int code = err == ERR_OK ? grade_all(grade) : subcommand_fail("grade");

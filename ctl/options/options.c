@@ -134,10 +134,23 @@ int output_finish(int code)
     return code == EXIT_OK ? EXIT_INPUT : code;
 }
 
+/* The original standard output, after output_reserve_stdout(). */
+static FILE *reserved_stdout;
+
+err_t output_reserve_stdout(void)
+{
+    if (reserved_stdout != NULL) return ERR_OK;
+
+    reserved_stdout = fdopen(fcntl(STDOUT_FILENO, F_DUPFD_CLOEXEC, 0), "w");
+    if (reserved_stdout != NULL && dup2(STDERR_FILENO, STDOUT_FILENO) >= 0) return ERR_OK;
+    return err_set(ERR_SYSTEM, "standard output: %s", strerror(errno));
+}
+
 err_t output_write(const char *option, const char *path, const char *text)
 {
     bool is_stdout = strcmp(path, "-") == 0;
-    FILE *file = is_stdout ? stdout : fopen(path, "we");
+    FILE *standard = reserved_stdout != NULL ? reserved_stdout : stdout;
+    FILE *file = is_stdout ? standard : fopen(path, "we");
     bool ok = file != NULL && fputs(text, file) != EOF;
     if (file != NULL && (is_stdout ? fflush(file) : fclose(file)) != 0) ok = false;
     return ok ? ERR_OK : err_set(ERR_SYSTEM, "%s %s: %s", option, path, strerror(errno));

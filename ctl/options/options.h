@@ -59,6 +59,8 @@ int options_parse(const struct syntax *syntax, const struct option_row *rows, in
 /* Return the options of a subcommand, without running it. The next call overwrites them. */
 const struct argp_option *options_list(int (*run)(int argc, char **argv), const char *name);
 
+/* Keep standard output for output_write(). All other output then goes to standard error. */
+err_t output_reserve_stdout(void);
 /* Write `text` to `path`, or to standard output if `path` is "-". Return ERR_SYSTEM on failure,
  * with a message that names `option`. */
 err_t output_write(const char *option, const char *path, const char *text);

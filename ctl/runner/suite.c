@@ -43,9 +43,18 @@ static err_t write_file(const char *option, const char *path, char *text, bool i
     return err;
 }
 
+static bool is_stdout(const char *path)
+{
+    return path != NULL && strcmp(path, "-") == 0;
+}
+
 err_t suite_begin(const struct test_options *options)
 {
     if (options->shows_plans) return ERR_OK;
+
+    int documents = is_stdout(options->json_path) + is_stdout(options->junit_path);
+    if (documents > 1) return err_set(ERR_INPUT, SUITE_TWO_DOCUMENTS);
+    if (documents == 1 && output_reserve_stdout() != ERR_OK) return ERR_SYSTEM;
 
     err_t err = write_file("--json", options->json_path, xstrdup(SUMMARY_JSON_PENDING), false);
     if (err != ERR_OK) return err;

@@ -47,7 +47,10 @@ struct suite {
     uint64_t until_ns;           /* the real time of the --for limit; suite_run() sets it */
 };
 
-/* Mark the files of --json and --junit as pending (TV3). Call this right after parsing. */
+#define SUITE_TWO_DOCUMENTS "--json and --junit cannot both write to standard output"
+
+/* Mark the files of --json and --junit as pending (TV3). Call this right after parsing. If a file
+ * is "-", all other output goes to standard error. */
 err_t suite_begin(const struct test_options *options);
 /* Do the same after options_parse() has refused these arguments. Nothing in them has been checked,
  * so only files that contain Ringside's results are replaced. Return EXIT_INPUT. */

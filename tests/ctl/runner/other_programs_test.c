@@ -1,0 +1,49 @@
+/* tests/ctl/runner/other_programs_test.c - other programs can read the results. */
+#include "tests/harness/group.h"
+#include "tests/harness/sandbox.h"
+
+#include <stdio.h>
+#include <stdlib.h>
+
+#define PASSES "cluster 3 preset fast\nwait leader\nput a 1\n"
+
+/* Run a shell command in the sandbox, which has the plans `good` and `bad`. $R is ringside, and $S
+ * is the folder of the sources. */
+static void assert_succeeds(const char *command)
+{
+    char line[1024], *program = realpath(program_path(), NULL);
+    sandbox_file("good", PASSES);
+    sandbox_file("bad", PASSES "expect value a 2\n");
+    snprintf(line, sizeof(line),
+             "R='%s' S=$PWD; cd '%s' && { %s; } >out 2>&1 || { cat out; false; }", program,
+             sandbox_path(""), command);
+    free(program);
+    assert_int_equal(system(line), 0);
+}
+
+#define IS_JSON " | python3 -c 'import json, sys; json.load(sys.stdin)'"
+#define IS_XML " | python3 -c 'import sys, xml.dom.minidom as x; x.parse(sys.stdin.buffer)'"
+
+static const struct row {
+    const char *name, *command;
+} rows[] = {
+    { "JSON is alone on standard output", "$R sim bad --log - --json -" IS_JSON },
+    { "the report goes to standard error", "$R run good --json - 2>&1 >/dev/null | grep '^ok 1'" },
+    { "a merge prints only XML", "$R sim good --json j && $R sim --merge j --junit -" IS_XML },
+    { "a grade prints only XML",
+      "$R grade --no-sandbox --node $S/examples/raft.py good --junit -" IS_XML },
+    { "two documents are refused", "$R sim good --json - --junit - 2>&1 | grep 'cannot both'" },
+    { "grade refuses two documents",
+      "$R grade --node x --json --junit - 2>&1 | grep 'cannot both'" },
+};
+
+static void command_succeeds(void **state)
+{
+    assert_succeeds(((const struct row *)*state)->command);
+}
+
+int main(void)
+{
+    GROUP_ROWS_WITH(rows, name, command_succeeds, sandbox_setup, sandbox_teardown_failed);
+    return group_run("other_programs");
+}
