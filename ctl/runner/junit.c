@@ -1,6 +1,9 @@
 /* ctl/runner/junit.c - writes the elements that GitHub, GitLab and Jenkins have in common. */
 #include "ctl/runner/junit.h"
 
+#include "base/control_character.h"
+
+#include <jansson.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -8,13 +11,30 @@ static const char *const elements[] = {
     [JUNIT_FAILED] = "failure", [JUNIT_ERROR] = "error", [JUNIT_SKIPPED] = "skipped"
 };
 
-/* Write text for an attribute or an element. It need not be UTF-8, so only ASCII is kept (JU1). */
+/* Return the length of the character that begins `text`, or 0 if XML cannot contain it (JU1). */
+static size_t character_length(const char *text)
+{
+    unsigned char first = (unsigned char)text[0];
+    size_t length = first < 0x80 ? 1 : first < 0xe0 ? 2 : first < 0xf0 ? 3 : 4;
+    if (strnlen(text, length) < length || control_character_length(text, length) > 0) return 0;
+    if (strncmp(text, "\xef\xbf\xbe", 3) == 0 || strncmp(text, "\xef\xbf\xbf", 3) == 0) return 0;
+
+    json_t *string = json_stringn(text, length); /* returns NULL for invalid UTF-8 */
+    if (string == NULL) return 0;
+
+    json_decref(string);
+    return length;
+}
+
+/* Write text for an attribute or an element. */
 static void write_escaped(FILE *file, const char *text)
 {
-    for (const unsigned char *c = (const unsigned char *)text; *c != '\0'; c++) {
-        bool is_special = *c == '&' || *c == '<' || *c == '>' || *c == '"' || *c == '\n';
-        if (is_special) fprintf(file, "&#%u;", *c);
-        else fputc(*c >= ' ' && *c <= '~' ? *c : '?', file);
+    while (*text != '\0') {
+        size_t length = character_length(text);
+        if (strchr("&<>\"\n", *text) != NULL) fprintf(file, "&#%d;", *text);
+        else if (length == 0) fputc('?', file);
+        else fwrite(text, 1, length, file);
+        text += MAX_OF(length, 1u);
     }
 }
 

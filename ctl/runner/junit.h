@@ -8,7 +8,8 @@
 #define JUNIT_BEGIN "<?xml version=\"1.0\" encoding=\"UTF-8\"?>\n<testsuites name=\"Ringside\">\n"
 #define JUNIT_END "</testsuites>\n"
 #define JUNIT_INCOMPLETE                                                                           \
-    "<testsuite name=\"ringside\" tests=\"1\" errors=\"1\"><testcase name=\"all tests\">"          \
+    "<testsuite name=\"ringside\" tests=\"1\" failures=\"0\" errors=\"1\" skipped=\"0\">"          \
+    "<testcase classname=\"ringside\" name=\"all tests\">"                                         \
     "<error message=\"incomplete: the command has not finished\"/></testcase></testsuite>\n"
 /* What a file contains until its command has a result. */
 #define JUNIT_PENDING JUNIT_BEGIN JUNIT_INCOMPLETE JUNIT_END

@@ -35,6 +35,12 @@ static const struct row {
     { "two documents are refused", "$R sim good --json - --junit - 2>&1 | grep 'cannot both'" },
     { "grade refuses two documents",
       "$R grade --node x --json --junit - 2>&1 | grep 'cannot both'" },
+    { "JUnit keeps UTF-8", "cp good é选😀 && $R sim é选😀 --junit - | grep 'name=\"é选😀\"'" },
+    { "JUnit replaces what XML cannot contain",
+      "name=$(printf '\\1 \\377 \\355\\240\\200 \\357\\277\\276 \\300\\200 \\351\\200'); cp good "
+      "\"$name\" && $R sim \"$name\" --junit -" IS_XML },
+    { "an incomplete JUnit file counts its failures",
+      "$R sim missing --junit x; grep '<testsuite .* failures=\"0\" errors=\"1\"' x" },
 };
 
 static void command_succeeds(void **state)
