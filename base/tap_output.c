@@ -66,7 +66,7 @@ static struct tap indented(const struct tap *tap, int spaces)
 void tap_begin(struct tap *tap, size_t points)
 {
     if (tap->is_terminal) return;
-    put(tap, "TAP version 14\n1..%zu", points);
+    put(tap, "TAP version 13\n1..%zu", points);
     end_line(tap);
 }
 

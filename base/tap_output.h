@@ -1,4 +1,4 @@
-/* base/tap_output.h - writes test results: as TAP version 14, or for a person at a terminal.
+/* base/tap_output.h - writes test results: as TAP version 13, or for a person at a terminal.
  * Owns   the format of test points, comments, YAML blocks and subtests, colors, and escaping.
  * Leaves the content to its callers. */
 #ifndef BASE_TAP_OUTPUT_H

@@ -295,7 +295,7 @@ int learn_main(int argc, char **argv)
         { "list", 0, NULL, "list the lessons", .flag = &list_only },
         { "headless", 0, NULL,
           "skip the dashboard: record lesson N or all lessons with --html or --cast, or else run "
-          "them as tests (TAP 14)",
+          "them as tests (TAP 13)",
           .flag = &learn.is_headless },
         name_option_row("name of the cluster (default: learn, or learn-N if that is running)",
                         &learn.dashboard.name),

@@ -45,7 +45,7 @@ int run_main(int argc, char **argv)
 {
     static const struct syntax syntax = {
         "PLAN...\n--seeds A..B [PLAN...]",
-        "Run plans on real processes and print a verdict for each. A pipe gets TAP 14.\v"
+        "Run plans on real processes and print a verdict for each. A pipe gets TAP 13.\v"
         "All plans are read before the first one runs; - is standard input, and a folder stands "
         "for its plans. If a plan fails, a "
         "trace and a recording are kept in $TMPDIR or /tmp, and their names are "

@@ -179,7 +179,7 @@ static int run_plans(struct command_line *line)
 
 static const struct syntax syntax = {
     "PLAN...\n--seeds A..B [PLAN...]\n--merge FILE...",
-    "Run plans in virtual time and print a verdict for each. A pipe gets TAP 14. The peers run the "
+    "Run plans in virtual time and print a verdict for each. A pipe gets TAP 13. The peers run the "
     "same "
     "code as on real processes, but the network and the disks are simulated. That is usually "
     "hundreds of times faster than real time, and the same seed always gives the same run.\v"

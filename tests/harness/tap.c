@@ -55,7 +55,7 @@ static void read_line(struct tap_reader *reader, const char *line)
 
 bool tap_check(const char *text, char *problem, size_t size)
 {
-    static const char version[] = "TAP version 14\n";
+    static const char version[] = "TAP version 13\n";
     struct tap_reader reader = { 0 };
     const struct level *level = &reader.level[0];
     char line[16384];

@@ -1,4 +1,4 @@
-/* tests/harness/tap.h - a strict parser for TAP 14. */
+/* tests/harness/tap.h - a strict parser for TAP 13. */
 #ifndef TESTS_HARNESS_TAP_H
 #define TESTS_HARNESS_TAP_H
 

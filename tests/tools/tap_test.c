@@ -11,20 +11,20 @@ static const struct tap_row {
     const char *name, *text, *problem; /* `problem` is NULL if the output is valid */
 } tap_rows[] = {
     { "a run",
-      "TAP version 14\n1..1\n# Subtest: x\n    # a\n    ok 1 - y\n    1..1\nok 1 - x\n  ---\n"
+      "TAP version 13\n1..1\n# Subtest: x\n    # a\n    ok 1 - y\n    1..1\nok 1 - x\n  ---\n"
       "  a: 1\n  ...\n",
       NULL },
     { "no version", "1..1\nok 1 - x\n", "version" },
-    { "no plan", "TAP version 14\nok 1 - x\n", "plan" },
-    { "a missing test point", "TAP version 14\n1..2\nok 1 - x\n", "planned" },
-    { "a number is skipped", "TAP version 14\n1..2\nok 1 - x\nok 3 - x\n", "number" },
+    { "no plan", "TAP version 13\nok 1 - x\n", "plan" },
+    { "a missing test point", "TAP version 13\n1..2\nok 1 - x\n", "planned" },
+    { "a number is skipped", "TAP version 13\n1..2\nok 1 - x\nok 3 - x\n", "number" },
     { "a test point is ok, but its subtest failed",
-      "TAP version 14\n1..1\n    not ok 1 - y\n    1..1\nok 1 - x\n", "subtest" },
-    { "a subtest without a plan", "TAP version 14\n1..1\n    ok 1 - y\nok 1 - x\n", "subtest" },
-    { "a subtest without a test point", "TAP version 14\n1..0\n    ok 1 - y\n    1..1\n",
+      "TAP version 13\n1..1\n    not ok 1 - y\n    1..1\nok 1 - x\n", "subtest" },
+    { "a subtest without a plan", "TAP version 13\n1..1\n    ok 1 - y\nok 1 - x\n", "subtest" },
+    { "a subtest without a test point", "TAP version 13\n1..0\n    ok 1 - y\n    1..1\n",
       "subtest" },
-    { "an unterminated block", "TAP version 14\n1..1\nok 1 - x\n  ---\n", "block" },
-    { "a line that is not TAP", "TAP version 14\n1..1\nhello\nok 1 - x\n", "line" },
+    { "an unterminated block", "TAP version 13\n1..1\nok 1 - x\n  ---\n", "block" },
+    { "a line that is not TAP", "TAP version 13\n1..1\nhello\nok 1 - x\n", "line" },
 };
 
 static void tap_output_is_validated(void **state)

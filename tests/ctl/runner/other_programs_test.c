@@ -1,6 +1,7 @@
 /* tests/ctl/runner/other_programs_test.c - other programs can read the results. */
 #include "tests/harness/group.h"
 #include "tests/harness/sandbox.h"
+#include "tests/harness/skip.h"
 
 #include <stdio.h>
 #include <stdlib.h>
@@ -48,8 +49,21 @@ static void command_succeeds(void **state)
     assert_succeeds(((const struct row *)*state)->command);
 }
 
+/* A failure has subtests, nested YAML, empty lists and comments. */
+static void prove_reads_the_verdicts(void **state)
+{
+    UNUSED(state);
+    if (system("command -v prove >/dev/null") != 0) skip_for_package("perl");
+
+    assert_succeeds("prove -e \"$R sim\" good && prove -e \"$R sim --seeds 1..2\" good");
+    assert_succeeds(
+        "prove -e \"$R sim\" bad >seen; prove -e \"$R sim --seeds 1..2 --all\" bad >>seen; cat "
+        "seen; [ $(grep -c 'Failed test:  1$' seen) = 2 ] && ! grep 'Parse errors' seen");
+}
+
 int main(void)
 {
     GROUP_ROWS_WITH(rows, name, command_succeeds, sandbox_setup, sandbox_teardown_failed);
+    group_add_test(&(struct CMUnitTest)IN_SANDBOX_FAILED(prove_reads_the_verdicts));
     return group_run("other_programs");
 }

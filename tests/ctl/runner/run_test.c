@@ -191,7 +191,7 @@ static void log_can_go_to_standard_output(void **state)
     const char *plan = sandbox_file("a.plan", "cluster 3\nwait leader\n");
     const char *words[] = { "run", "--log", "-", plan, NULL };
     assert_int_equal(run(words), 0);
-    assert_contains(out, "TAP version 14\n1..1\n");
+    assert_contains(out, "TAP version 13\n1..1\n");
     assert_contains(out, "<<BECAME_CANDIDATE>>");
     assert_contains(out, "\nok 1 - ");
 }
