@@ -245,8 +245,16 @@ static err_t load_line(struct history *history, struct numerals *numerals, char 
     return err;
 }
 
-/* If the input starts like a format that cannot be read, replace `err` with its name. */
-static err_t name_format(err_t err, const char *start)
+static err_t refuse_format(const char *name)
+{
+    return err_set(ERR_INPUT,
+                   "this looks like %s (expected a line such as {\"op\":\"put\",...} for each "
+                   "operation, or Jepsen's history.edn)",
+                   name);
+}
+
+/* Return the name of a format that cannot be read, or NULL if `start` begins none of them. */
+static const char *foreign_format(const char *start)
 {
     static const struct {
         const char *pattern, *name;
@@ -254,17 +262,25 @@ static err_t name_format(err_t err, const char *start)
         { "JEPSEN*", "Jepsen's binary test.jepsen" },
         { "*\"[Cc]lient[Ii]d\"*\"[Ii]nput\"*", "a list of Porcupine's operations" },
         { "\\[*\"op\"*", "a JSON array" },
-        { "[!{[(;#]*[ \t]:invoke[ \t]*", "Jepsen's text log" },
-        { "[0-9]*[ \t]invoke[ \t]*", "Jepsen's text log" },
         { "[a-zA-Z]*[a-z],[a-zA-Z]*[a-z],[a-zA-Z]*", "CSV" },
     };
     for (size_t i = 0; i < COUNT(formats); i++)
-        if (fnmatch(formats[i].pattern, start, 0) == 0)
-            return err_set(ERR_INPUT,
-                           "this looks like %s (expected a line such as {\"op\":\"put\",...} for "
-                           "each operation, or Jepsen's history.edn)",
-                           formats[i].name);
-    return err;
+        if (fnmatch(formats[i].pattern, start, 0) == 0) return formats[i].name;
+    return NULL;
+}
+
+/* Look at this line and the following ones, because a log begins with the test's set-up. */
+static bool is_text_log(struct line_reader *reader, char *line, size_t length)
+{
+    enum { LINES_MAX = 100000 };
+    for (uint32_t i = 0; i < LINES_MAX; i++) {
+        char start[512];
+        snprintf(start, sizeof(start), "%.*s", (int)MIN_OF(length, sizeof(start)), line);
+        if (fnmatch("[!{]*[ \t]:invoke[ \t]*", start, 0) == 0) return true;
+        if (fnmatch("[0-9]*[ \t]invoke[ \t]*", start, 0) == 0) return true;
+        if (read_line(reader, &line, &length) != ERR_OK) break;
+    }
+    return false;
 }
 
 /* Add the operations in any format. *number counts the lines. */
@@ -285,9 +301,15 @@ static err_t load_lines(struct history *history, struct line_reader *reader, uin
         memcpy(start, input.start, MIN_OF(input.start_bytes, sizeof(start) - 1));
 
     struct numerals numerals = { 0 };
+    size_t before = history->count;
     while (err == ERR_OK) {
         err = load_line(history, &numerals, line, length, *number);
-        if (err != ERR_OK) return err == ERR_INPUT && *number == 1 ? name_format(err, start) : err;
+        if (err == ERR_INPUT && history->count == before) {
+            bool is_log = *line != '{' && is_text_log(reader, line, length);
+            const char *format = is_log ? "Jepsen's text log" : foreign_format(start);
+            if (format != NULL) return refuse_format(format);
+        }
+        if (err != ERR_OK) return err;
 
         ++*number;
         err = read_line(reader, &line, &length);
