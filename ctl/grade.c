@@ -336,7 +336,7 @@ int grade_main(int argc, char **argv)
     const struct option_rows node = submission_option_rows(&grade),
                              tests = test_option_rows(
                                  &grade.options,
-                                 "number of tests that run at once (default: one for each CPU)");
+                                 "number of tests that run at once (default: one per allowed CPU)");
     const struct option_row rows[] = {
         { .heading = "What to test" },
         { .table = node.row },

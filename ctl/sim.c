@@ -199,12 +199,12 @@ int sim_main(int argc, char **argv)
 {
     struct command_line line = { .options = test_options_default() };
     struct test_options *options = &line.options;
-    const struct option_rows seeds = seed_option_rows(options),
-                             tests = test_option_rows(
-                                 options,
-                                 "number of processes that run seeds (default: one for each CPU)"),
-                             shared = shared_option_rows(&options->shared),
-                             exports = export_option_rows(&options->shared.exports);
+    const struct option_rows
+        seeds = seed_option_rows(options),
+        tests = test_option_rows(
+            options, "number of processes that run seeds (default: one per allowed CPU)"),
+        shared = shared_option_rows(&options->shared),
+        exports = export_option_rows(&options->shared.exports);
     const struct option_row rows[] = {
         { .table = seeds.row },
         { .table = tests.row },

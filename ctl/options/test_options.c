@@ -1,6 +1,8 @@
 /* ctl/options/test_options.c - parses a range of seeds, and divides the jobs among shards. */
 #include "ctl/options/test_options.h"
 
+#include "base/process/cpu_count.h"
+
 #include <errno.h>
 #include <stdlib.h>
 #include <string.h>
@@ -85,11 +87,11 @@ static err_t find_shard(struct test_options *options, size_t tests)
 
 struct test_options test_options_default(void)
 {
-    long cpus = sysconf(_SC_NPROCESSORS_ONLN);
     return (struct test_options){ .shared.topics = TOPICS_DEFAULT,
                                   .shard = 1,
                                   .shards = 1,
-                                  .workers = (uint32_t)MIN_OF(MAX_OF(cpus, 1), WORKERS_MAX),
+                                  .workers =
+                                      MIN_OF(cpu_count(CPU_QUOTA_PATH), (uint32_t)WORKERS_MAX),
                                   .time_limit_ns = TIME_NEVER };
 }
 

@@ -31,7 +31,7 @@ struct test_options {
     struct debugger debugger; /* --debug */
 };
 
-/* Return the defaults, with one worker for each CPU. */
+/* Return the defaults, with one worker for each allowed CPU. */
 struct test_options test_options_default(void);
 /* Return the options of all three subcommands. `jobs_help` describes --jobs. */
 struct option_rows test_option_rows(struct test_options *options, const char *jobs_help);
