@@ -173,6 +173,22 @@ plant() { sed -i -f "$root/tests/course/$1.sed" lab/raft/raft.go; }
 # fail_late STATEMENT: TestCommitAfterCuts ends with it.
 fail_late() { sed -i "\$s/}/$1 }/" lab/raft/test_test.go; }
 
+# The leader polls, and waits for a helper in each round.
+busy_loop() {
+    sed -i 's/^func (rf \*Raft) lead() {/& go rf.poll();/' lab/raft/raft.go
+    cat >>lab/raft/raft.go <<END
+func (rf *Raft) poll() {
+    for isLeader := true; isLeader; _, isLeader = rf.GetState() {
+        done := make(chan int)
+        go close(done)
+        <-done
+    }
+}
+END
+    exits 0 tests 'raft/TestCommit$' --seeds 1
+    says 'warning: .*spins at raft.go'
+}
+
 rules() {
     exits 0 tests AfterCuts --seeds 1..8 --strict
     never_says 'must report\|note:'
@@ -252,5 +268,5 @@ errors() {
     refuses 'there are no tests' tests . --seeds 1
 }
 
-[ $# -gt 0 ] || set -- correct failures replay layout selection processes used_folder rules recording late_links numbers errors
+[ $# -gt 0 ] || set -- correct failures replay layout selection processes used_folder busy_loop rules recording late_links numbers errors
 run_tests new_lab "$@"

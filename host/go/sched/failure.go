@@ -16,11 +16,16 @@ const (
 	// results of RPCs, so they must fail sooner.
 	DeadlockTime = 4 * time.Second
 
-	switchesMax       = 200_000    // between goroutines, while the clock stands still
 	iterationsMax     = 50_000_000 // without blocking, while a goroutine holds a lock
 	pauseIterations   = 20_000     // after so many, other goroutines and the clock get their turn
 	spinnerIterations = 50         // the same, for a goroutine that is known to spin
 	spinnerPauses     = 5          // so many pauses in a row show that a goroutine spins
+
+	pollingRounds = 100_000 // so many in one instant show that a goroutine polls, although it blocks
+	spinnerRounds = 25      // from then on, any goroutine pauses after so many
+	reluctance    = 40      // a goroutine that may be in the middle of a change pauses so much later
+
+	pauseTime = 2 * time.Millisecond
 )
 
 var (
@@ -31,6 +36,7 @@ var (
 
 	switches    int // in this call of Run
 	lockWaiters int
+	hasPoller   bool // since Reset, a goroutine has reached pollingRounds
 )
 
 // Stdout is the real standard output. This package is initialized before the student's packages, and
@@ -134,9 +140,24 @@ func FindDeadlock() string {
 	return ""
 }
 
-func checkSwitches() {
-	if switches >= switchesMax {
-		Fail("goroutines spin at %v: they wake each other forever", currentLines())
+func warnAboutSpinning() {
+	Warn(fmt.Sprintf("a goroutine spins at %v: its loop polls without sleeping", currentLines()))
+}
+
+// mayPause returns false if a pause could expose half of a change.
+func (g *goroutine) mayPause() bool { return len(g.locks) == 0 && g.isPreemptible() }
+
+// countRound lets time pass if goroutines keep waking or starting each other.
+func countRound() {
+	g := current
+	if g == root || g.group.isKilled {
+		return
+	}
+
+	g.rounds++
+	pauseIfBusy()
+	if hasPoller && g.rounds >= reluctance*spinnerRounds {
+		Sleep(pauseTime)
 	}
 }
 
@@ -153,26 +174,38 @@ func Loop() {
 	if current.iterations%spinnerIterations == 0 && current.isPreemptible() {
 		yieldToPreempted()
 	}
+	if len(current.locks) == 0 && current.iterations >= reluctance*pauseIterations { // it is not preemptible
+		warnAboutSpinning()
+		Sleep(pauseTime)
+	}
 	pauseIfBusy()
 }
 
 // pauseIfBusy lets time pass in a loop that polls without sleeping. Such a loop passes the course's tests.
 func pauseIfBusy() {
 	g := current
+	if g.rounds >= pollingRounds && !hasPoller {
+		hasPoller = true
+		warnAboutSpinning()
+	}
+	if hasPoller && g.rounds >= spinnerRounds && g.mayPause() {
+		Sleep(pauseTime)
+	}
+
 	isBusy := g.iterations >= pauseIterations || g.isSpinner && g.iterations >= spinnerIterations
-	if !isBusy || len(g.locks) > 0 || !g.isPreemptible() {
+	if !isBusy || !g.mayPause() {
 		return
 	}
 
 	pauses := g.pauses + 1
-	length := 2 * time.Millisecond
+	length := pauseTime
 	switch {
 	case pauses < spinnerPauses || g.isSpinner:
 	case !here().isInUserCode(): // the harness is computing, and may have a time limit
 		length = pauseIterations * time.Microsecond
 	default:
 		g.isSpinner = true
-		Warn(fmt.Sprintf("a goroutine spins at %v: its loop neither sleeps nor waits", currentLines()))
+		warnAboutSpinning()
 	}
 	Sleep(length)
 	g.pauses = pauses

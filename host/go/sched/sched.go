@@ -33,6 +33,8 @@ type goroutine struct {
 	iterations int        // of all loops, since it last blocked
 	pauses     int        // how often in a row it was paused because it did not block
 	isSpinner  bool
+	rounds     int // how often it has blocked or started a goroutine, since time last passed while it was blocked
+	ancestors  int // the length of the chain of goroutines that have started it in that time
 
 	atomic   int    // the depth of calls of Atomically
 	isAtRest bool   // it has just started, or released a lock, and has at most taken locks since
@@ -51,12 +53,14 @@ var (
 )
 
 // Go starts a goroutine in the group.
-func (group *Group) Go(f func()) {
+func (group *Group) Go(f func()) { group.start(f, 0) }
+
+func (group *Group) start(f func(), ancestors int) {
 	if group.isKilled {
 		return
 	}
 	lastID++
-	g := &goroutine{id: lastID, group: group, body: f, isAtRest: true}
+	g := &goroutine{id: lastID, group: group, body: f, isAtRest: true, rounds: ancestors, ancestors: ancestors}
 	goroutines[g.id] = g
 	g.wake()
 }
@@ -156,7 +160,6 @@ func (g *goroutine) wake() { runnable = append(runnable, g) }
 
 // block suspends the current goroutine until it is woken.
 func block(why reason) {
-	checkSwitches()
 	g := current
 	if len(g.locks) > 0 || why == forLock { // reading the stack is slow
 		g.site = here()
@@ -165,6 +168,15 @@ func block(why reason) {
 	g.iterations, g.pauses = 0, 0
 	switches++
 	suspend()
+
+	switch {
+	case now != g.since:
+		g.rounds, g.ancestors = 0, 0
+	case why == forLock: // it pauses after Unlock
+		g.rounds++
+	default:
+		countRound()
+	}
 }
 
 // A queue contains blocked goroutines.
@@ -192,8 +204,8 @@ func (q *queue) wakeAll() {
 }
 
 func spawn(f func()) {
-	checkSwitches()
-	current.group.Go(f)
+	countRound()
+	current.group.start(f, current.ancestors+1)
 }
 
 // Go replaces a go statement: `go f(x)` becomes `Go(f)(x)`.

@@ -166,6 +166,78 @@ func TestSpinLockWaitsForPreemptedHolder(t *testing.T) {
 	}).expect(t, "1,2")
 }
 
+// Each loop polls without sleeping, and blocks in each round.
+func TestTimePassesInLoopsThatBlock(t *testing.T) {
+	awaitHelper := func() {
+		done := make(chan struct{})
+		spawn(func() { Close(done) })
+		<-Receive(done)
+	}
+	repeat := func(round func()) func(*bool) {
+		return func(isDue *bool) {
+			for !*isDue {
+				round()
+			}
+		}
+	}
+	var lock Mutex
+	var relay func(isDue *bool)
+	relay = func(isDue *bool) {
+		if !*isDue {
+			spawn(func() { relay(isDue) })
+		}
+	}
+
+	for name, poll := range map[string]func(isDue *bool){
+		"channel":    repeat(awaitHelper),
+		"group":      repeat(func() { var w WaitGroup; w.Go(func() {}); w.Wait() }),
+		"no wait":    repeat(func() { spawn(func() {}) }),
+		"under lock": repeat(func() { lock.Lock(); awaitHelper(); lock.Unlock() }),
+		"keeps lock": func(isDue *bool) { new(Mutex).Lock(); repeat(awaitHelper)(isDue) },
+		"atomic":     func(isDue *bool) { Atomically(func() { repeat(Loop)(isDue) }) },
+		"rivals": func(isDue *bool) {
+			contend := repeat(func() { lock.Lock(); preempted.standAside(); lock.Unlock(); preempted.standAside() })
+			spawn(func() { contend(isDue) })
+			contend(isDue)
+		},
+		"relay": relay,
+	} {
+		warnings := ""
+		lock = Mutex{}
+		Warn = func(text string) { warnings += text }
+		output := program(func(output *string) {
+			isDue := false
+			AfterFunc(20*time.Millisecond, func() { isDue, *output = true, "due" })
+			poll(&isDue)
+		}).play(1)
+
+		if output != "due" || !strings.Contains(warnings, "spins at sched_test.go") {
+			t.Errorf("%s: got %q and the warning %q", name, output, warnings)
+		}
+	}
+}
+
+func TestBurstOfMessagesTakesNoTime(t *testing.T) {
+	Warn = func(text string) { t.Error(text) }
+	defer func() { Warn = func(string) {} }()
+
+	output := program(func(output *string) {
+		channel := make(chan int)
+		spawn(func() {
+			for {
+				Send(channel)(1)
+			}
+		})
+		for i := 0; i < 10_000; i++ {
+			<-Receive(channel)
+		}
+		*output = fmt.Sprint(now)
+	}).play(1)
+	if output != "0s" {
+		t.Errorf("got %q (expected 0s)", output)
+	}
+}
+
 func TestStalledSenderIsOvertakenOnlyByPreemption(t *testing.T) {
 	var senders program = func(output *string) {
 		StallsSender = func(any) time.Duration { return time.Second }
