@@ -28,7 +28,6 @@ var (
 		"math/rand":    "NewSource Seed",
 		"math/rand/v2": "N NewPCG",
 		"net":          "Dial DialTCP DialTimeout Listen ListenTCP LookupHost LookupIP Resolve[IT]*Addr ResolveUDPAddr TCPConn TCPListener",
-		"net/http":     "ListenAndServe",
 		"os":           "CreateTemp Exit Getpid Getppid MkdirTemp",
 		"reflect":      "MapIter",
 		"runtime":      "GOMAXPROCS Gosched NumCPU NumGoroutine SetFinalizer",
@@ -53,12 +52,16 @@ var (
 	// The methods of sched.NetProxy.
 	dialing = nameTable{"net": "Dialer.Dial Dialer.DialContext ListenConfig.Listen"}
 
+	// The methods of sched.ResolverProxy.
+	resolving = nameTable{"net": "Resolver.LookupHost Resolver.Lookup*IP* Resolver.LookupSRV Resolver.LookupTXT"}
+
 	// These functions need the goroutines of net/http. So do the methods of a client with the usual transport.
 	refused = nameTable{
 		"net/http":                   "Get Head ListenAndServeTLS Post* Serve ServeTLS Server.*Serve* Transport.RoundTrip",
 		"net/http/httptest":          "New*Server",
 		modulePrefix + "std/net/rpc": "DialHTTP*",
 	}
+	unserved   = nameTable{"net/http": "ListenAndServe"}
 	requesting = nameTable{"net/http": "Client.Do Client.Get Client.Head Client.Post*"}
 
 	// These functions block, start goroutines or differ between runs, and have no replacement.
@@ -85,7 +88,7 @@ const (
 
 // A declaration that keeps the import of each package in replaced in use.
 var anchors = map[string]string{"context": "%sContext", "io": "%sWriter", "log": "%sLogger",
-	"maps": "= %sClone[map[int]int]", "math/rand": "%sRand", "math/rand/v2": "%sRand", "net": "%sConn", "net/http": "%sHandler",
+	"maps": "= %sClone[map[int]int]", "math/rand": "%sRand", "math/rand/v2": "%sRand", "net": "%sConn",
 	"os": "%sFile", "reflect": "%sValue", "runtime": "%sError", "sync": "%sLocker", "time": "%sTime",
 	"io/ioutil": "= %sDiscard", "syscall": "%sErrno", unixPackage: "%sErrno"}
 
@@ -156,6 +159,8 @@ func (r *rewriter) wrapper(name *ast.Ident) (before, after string) {
 		return "_sched.Writing(", ")"
 	case refused.has(function):
 		return fmt.Sprintf("_sched.Refused(%q, ", r.describeUse(name, fullName(function))), ")"
+	case unserved.has(function):
+		return fmt.Sprintf("_sched.Unserved(%q, ", r.describeUse(name, fullName(function))), ")"
 	case r.isTester:
 	case uncontrolled.has(function):
 		return r.warning("Uncontrolled", name, fullName(function)), ")"
@@ -224,6 +229,10 @@ func (r *rewriter) rewriteSelector(n *ast.SelectorExpr) {
 		r.wrap("_sched.File(", n.X, ")")
 	case dialing.has(member):
 		r.wrap("_sched.Net(", n.X, ")")
+	case resolving.has(member):
+		r.wrap("_sched.Resolver(", n.X, ")")
+	case mayBeResolverMethod(member):
+		r.wrap("_sched.MaybeResolver(", n.X, ")")
 	case requesting.has(member):
 		r.wrap(fmt.Sprintf("_sched.HTTPClient(%q, %s", r.describeUse(n, fullName(member)), addressOperator(receiver)), n.X, ")")
 	case reflectedMethods.has(member) && receiver.Type.String() == "reflect.Value":
@@ -243,6 +252,11 @@ func addressOperator(receiver types.TypeAndValue) string {
 		return ""
 	}
 	return "&"
+}
+
+func mayBeResolverMethod(member types.Object) bool {
+	method, isMethod := member.(*types.Func)
+	return isMethod && strings.HasPrefix(method.Name(), "Lookup") && types.IsInterface(method.Type().(*types.Signature).Recv().Type())
 }
 
 func mayBeFileMethod(member types.Object) bool {

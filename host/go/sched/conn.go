@@ -154,7 +154,7 @@ func (c *TCPConn) WriteTo(w io.Writer) (int64, error)  { return io.Copy(w, struc
 // socketOptions have no effect, because there is no file descriptor.
 type socketOptions struct{}
 
-func (socketOptions) File() (*os.File, error)                { return nil, syscall.ENOTSUP }
+func (socketOptions) File() (*os.File, error)                { return nil, noDescriptor() }
 func (socketOptions) MultipathTCP() (bool, error)            { return false, nil }
 func (socketOptions) SetKeepAlive(bool) error                { return nil }
 func (socketOptions) SetKeepAliveConfig(any) error           { return nil }
@@ -168,5 +168,7 @@ func (socketOptions) SyscallConn() (syscall.RawConn, error)  { return rawConn{},
 type rawConn struct{}
 
 func (rawConn) Control(func(uintptr)) error    { return nil }
-func (rawConn) Read(func(uintptr) bool) error  { return syscall.ENOTSUP }
-func (rawConn) Write(func(uintptr) bool) error { return syscall.ENOTSUP }
+func (rawConn) Read(func(uintptr) bool) error  { return noDescriptor() }
+func (rawConn) Write(func(uintptr) bool) error { return noDescriptor() }
+
+func noDescriptor() error { return unavailable("the file descriptor of a socket", syscall.ENOTSUP) }

@@ -25,8 +25,9 @@ var Network struct {
 const firstFreePort = 32768
 
 var (
-	listeners []*TCPListener
-	lastPort  = firstFreePort
+	listeners   []*TCPListener
+	lastPort    = firstFreePort
+	httpServers = map[int]string{} // the calls of http.ListenAndServe, by their ports
 )
 
 // ---- Addresses ----
@@ -71,7 +72,7 @@ func ResolveTCPAddr(network, address string) (*net.TCPAddr, error) {
 	port, err := strconv.ParseUint("0"+service, 10, 16)
 	switch ip := hostIP(host); {
 	case err != nil:
-		return nil, &net.AddrError{Err: "invalid port", Addr: address}
+		return nil, unavailable("the port "+service, &net.AddrError{Err: "invalid port", Addr: address})
 	case ip == nil:
 		return nil, noSuchHost(host)
 	case host == "":
@@ -94,31 +95,6 @@ func ResolveIPAddr(network, host string) (*net.IPAddr, error) {
 	return &net.IPAddr{IP: tcp.IP}, nil
 }
 
-func LookupIP(host string) ([]net.IP, error) {
-	if ip := hostIP(host); ip != nil && host != "" {
-		return []net.IP{ip}, nil
-	}
-	return nil, noSuchHost(host)
-}
-
-func LookupHost(host string) ([]string, error) {
-	ips, err := LookupIP(host)
-	if err != nil {
-		return nil, err
-	}
-	return []string{ips[0].String()}, nil
-}
-
-func noSuchHost(host string) error {
-	return unavailable("the host "+host, &net.DNSError{Err: "no such host", Name: host, IsNotFound: true})
-}
-
-// The lookups that have no replacement must not reach a real name server.
-func init() {
-	net.DefaultResolver.PreferGo = true
-	net.DefaultResolver.Dial = func(context.Context, string, string) (net.Conn, error) { return nil, syscall.ENETUNREACH }
-}
-
 func resolveAddress(network, address string) (net.Addr, error) {
 	switch {
 	case network == "unix":
@@ -131,7 +107,8 @@ func resolveAddress(network, address string) (net.Addr, error) {
 
 // unavailable warns about an error that the code would not get on a real machine, and may ignore.
 func unavailable(what string, err error) error {
-	Warn(fmt.Sprintf("%s uses %s, which is not simulated (expected tcp to a node, or unix)", currentLines(), what))
+	const format = "%s uses %s, which is not simulated (expected unix, or tcp to an address such as n2:7000)"
+	warnEvenEarly(fmt.Sprintf(format, currentLines(), what))
 	return err
 }
 
@@ -178,7 +155,9 @@ func Listen(network, address string) (net.Listener, error) {
 	}
 
 	if tcp, isTCP := local.(*net.TCPAddr); isTCP {
-		if host, isKnown := hostAt(tcp.IP); !isKnown || host != Network.Self {
+		if host, isKnown := hostAt(tcp.IP); !isKnown {
+			return nil, unavailable("the address "+address, refusal(syscall.EADDRNOTAVAIL))
+		} else if host != Network.Self {
 			return nil, refusal(syscall.EADDRNOTAVAIL)
 		}
 		if tcp.Port == 0 {
@@ -215,6 +194,7 @@ func Admit(host string, hostPort, port int, out Wire) *TCPConn {
 func admit(remote, local net.Addr, out Wire) *TCPConn {
 	l := listenerAt(local)
 	if l == nil {
+		explainRefusal(local)
 		return nil
 	}
 
@@ -223,6 +203,18 @@ func admit(remote, local net.Addr, out Wire) *TCPConn {
 	l.pending = append(l.pending, conn)
 	l.waiting.wakeAll()
 	return conn
+}
+
+// explainRefusal warns if a real machine might have had a listener at this address of the node.
+func explainRefusal(address net.Addr) {
+	switch tcp, isTCP := address.(*net.TCPAddr); {
+	case !isTCP:
+	case httpServers[tcp.Port] != "":
+		Warn(fmt.Sprintf("a connection to port %d is refused: "+httpRefusal, tcp.Port, httpServers[tcp.Port]))
+	case !tcp.IP.Equal(hostIP(Network.Self)):
+		Warn(fmt.Sprintf("a connection to %v is refused: each node has its own localhost (expected an address such as n2:%d)",
+			tcp, tcp.Port))
+	}
 }
 
 func (l *TCPListener) failure(operation string, err error) error {
@@ -295,6 +287,7 @@ func dial(ctx context.Context, network, address string, timeout time.Duration) (
 		conn.out = Network.Connect(host, remote.(*net.TCPAddr).Port, conn)
 		err = conn.awaitOpen(ctx, timeout)
 	case listenerAt(remote) == nil:
+		explainRefusal(remote)
 		err = syscall.ECONNREFUSED
 	default:
 		conn.out = admit(conn.local, remote, conn)
@@ -381,6 +374,23 @@ func fieldOf(owner any, name string) any {
 
 // ---- Package net/http ----
 
+const httpRefusal = "%s, but the scheduler cannot control the goroutines of net/http (expected net or net/rpc over TCP)"
+
+// Unserved replaces http.ListenAndServe. It only blocks, because most programs use it for a profiler.
+func Unserved[H any](use string, _ func(string, H) error) func(string, H) error {
+	return func(address string, _ H) error {
+		_, service, _ := net.SplitHostPort(address)
+		port, err := strconv.Atoi(service)
+		if err != nil {
+			port = 80
+		}
+
+		httpServers[port] = use
+		block(forTime)
+		return nil
+	}
+}
+
 // Refused replaces a function that would start goroutines in the standard library. A call ends the run.
 func Refused[F any](use string, f F) F {
 	return reflect.MakeFunc(reflect.TypeOf(f), func([]reflect.Value) []reflect.Value {
@@ -398,10 +408,9 @@ func HTTPClient[T any](use string, client T) T {
 }
 
 func refuse(use string) {
-	const format = "%s, but the scheduler cannot control the goroutines of net/http (expected net or net/rpc over TCP)"
 	if current == root {
-		panic(fmt.Sprintf(format, use))
+		panic(fmt.Sprintf(httpRefusal, use))
 	}
-	Fail(format, use)
+	Fail(httpRefusal, use)
 	block(forNetwork)
 }

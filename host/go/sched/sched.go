@@ -123,6 +123,7 @@ func allGoroutines() []*goroutine {
 func Run() {
 	switches = 0
 	choose().run()
+	warnAboutNameServer()
 }
 
 // activate passes control to a goroutine. The caller must not touch any shared data afterwards.
@@ -227,10 +228,4 @@ func Go[F any](f F) F {
 		}
 		return results
 	}).Interface().(F)
-}
-
-// ListenAndServe replaces the server that students start for pprof, which would block all goroutines.
-func ListenAndServe(address string, handler any) error {
-	block(forTime)
-	return nil
 }

@@ -47,7 +47,10 @@ func currentPackage() string {
 var functionName = regexp.MustCompile(`^ringside/l[ai]b/((?:[^(\[]*/)?[^.]*).*`)
 
 func warnUncontrolled(use string) {
-	text := "runs may not be exactly reproducible, because " + use
+	warnEvenEarly("runs may not be exactly reproducible, because " + use)
+}
+
+func warnEvenEarly(text string) {
 	if Warn(text); current == root {
 		EarlyWarnings = append(EarlyWarnings, text)
 	}

@@ -35,6 +35,8 @@ func start(node *ringside.Node) ringside.Adapter {
 	must(net.Listen("tcp", "localhost:4"))
 	must(net.Listen("tcp", "127.0.0.2:4"))
 
+	go http.ListenAndServe(":6", nil)
+
 	a := &adapter{node: node}
 	for _, peer := range node.Nodes {
 		if node.Name == "n1" {
@@ -71,6 +73,8 @@ func (a *adapter) Handle(message ringside.Message) {
 	switch string(message.Key) {
 	case `"errors"`:
 		checkErrors()
+	case `"lookups"`:
+		checkLookups()
 	case `"get"`:
 		http.Get("http://n2:1/")
 	case `"client"`:
@@ -193,9 +197,41 @@ func checkErrors() {
 	_, err = net.Dial("tcp", "example.org:80")
 	expect(err != nil)
 
+	_, err = net.Dial("tcp", "n2:6")
+	expect(errors.Is(err, syscall.ECONNREFUSED))
+
 	client := &http.Client{Transport: ownTransport{}}
 	expect(must(client.Get("http://n2/")).StatusCode == http.StatusTeapot)
 	panic("all errors are as expected")
+}
+
+type hostResolver interface {
+	LookupHost(context.Context, string) ([]string, error)
+}
+
+type ownResolver struct{}
+
+func (ownResolver) LookupHost(context.Context, string) ([]string, error) { return []string{"own"}, nil }
+
+// checkLookups reaches a resolver in each way. Only the last three calls get warnings.
+func checkLookups() {
+	ctx, address := context.Background(), must(net.LookupHost("n2"))[0]
+	for _, r := range []hostResolver{net.DefaultResolver, &net.Resolver{}, struct{ *net.Resolver }{}} {
+		lookUp := r.LookupHost
+		expect(must(lookUp(ctx, "n2"))[0] == address)
+	}
+	expect(must(hostResolver(ownResolver{}).LookupHost(ctx, "n2"))[0] == "own")
+
+	var plain net.Resolver
+	expect(must(plain.LookupIP(ctx, "ip", "n2"))[0].String() == address)
+	expect(must(plain.LookupIPAddr(ctx, "n2"))[0].String() == address)
+	expect(must(net.DefaultResolver.LookupNetIP(ctx, "ip4", "n2"))[0].String() == address)
+	_, err := plain.LookupTXT(ctx, "_config.n2")
+	expect(err.(*net.DNSError).IsNotFound)
+
+	(*net.Resolver).LookupMX(net.DefaultResolver, ctx, "n2")
+	net.Listen("tcp", "192.0.2.1:7")
+	must(net.ListenTCP("tcp", nil)).File()
 }
 
 type ownTransport struct{}
