@@ -14,6 +14,7 @@ from pysyncobj.node import Node
 from pysyncobj.transport import Transport
 
 TICK_MS = 50                                    # the library's default autoTickPeriod
+QUICK_MESSAGES = 100                            # so many messages of a turn take no time
 ROLES = "follower", "candidate", "leader"
 VERBS = {"read": "get", "write": "put", "cas": "cas"}
 DECLARATIONS = {"clock": "virtual", "reset": True, "ordered_links": True, "snapshots": True,
@@ -88,6 +89,10 @@ class Adapter(Transport):
         body = {name: message[name] for name in ("type", "term") if name in message}
         body["data"] = base64.b64encode(pickle.dumps(message)).decode()
         self.messages.append((name_of(node.id), body))
+
+        # While its snapshot is not ready, a leader sends empty chunks until the clock has advanced.
+        if len(self.messages) > QUICK_MESSAGES:
+            self.now_ms += 1
         return True
 
     def serve(self, client, request):
@@ -127,7 +132,7 @@ class Adapter(Transport):
         self.reported_state, self.reported_log = state, log
 
     def turn(self, src, body):
-        self.now_ms = body["ringside"]["now_ms"]
+        self.now_ms = max(self.now_ms, body["ringside"]["now_ms"])
         if body["type"] in VERBS:
             self.serve(src, body)
         elif body["type"] == "snapshot":

@@ -84,6 +84,7 @@ pysyncobj() {
     needs_version python3-pysyncobj 0.3.11
     dir=examples/pysyncobj
     passes sim --seeds 1..1 --twice --node "$dir/node.py" $dir/replication.plan
+    passes sim --ignore commit-quorum --ignore match-index --node "ulimit -t 10; exec $dir/node.py" tests/host/late-snapshot.plan
     finds '<<TERM_FORGOTTEN>>' $dir/node.py $dir/term.plan
     finds '<<COMMITS_OLD_TERM>>' $dir/node.py $dir/new-leader.plan
     finds 'read old' "$dir/node.py --no-reports" $dir/lost-write.plan
