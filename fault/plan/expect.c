@@ -338,6 +338,29 @@ static bool has_equal_logs(const struct expect_view *view, char *observed, size_
     return equal;
 }
 
+static bool has_other_state(const struct peer_facts *a, const struct peer_facts *b)
+{
+    bool are_known = a->state_hash != 0 && b->state_hash != 0;
+    return are_known && a->last_applied == b->last_applied && a->state_hash != b->state_hash;
+}
+
+bool expect_keeps_up(const struct expect_view *view, uint64_t commits)
+{
+    peer_set members = cluster_members(view), live = view->live & members;
+    bool can_compare = peer_count(live) >= MIN_OF(peer_count(members), 2u); /* (EX3) */
+    if (!can_compare || (view->starting & members) != 0) return false;
+
+    for (uint32_t id = 1; id <= view->slots; id++) {
+        if (!peer_in(live, id)) continue;
+        if (view->peer[id].last_applied <= commits) return false;
+
+        for (uint32_t other = 1; other < id; other++)
+            if (peer_in(live, other) && has_other_state(&view->peer[id], &view->peer[other]))
+                return false;
+    }
+    return true;
+}
+
 static bool has_caught_up(const struct expect_view *view, uint64_t index, char *observed,
                           size_t size)
 {

@@ -60,6 +60,9 @@ void expect_view_infer(struct expect_view *view);
  * unless `size` is 0. Handles all of EXPECT_LIST except value and linearizable. */
 bool expect_holds(const struct expect_view *view, const struct step *step,
                   const struct expect_counts *since, char *observed, size_t size);
+/* Return true if `logs equal` is met under a load, which may never leave the logs equal: all members
+ * have applied more than `commits` entries, and none contradicts another. */
+bool expect_keeps_up(const struct expect_view *view, uint64_t commits);
 /* If the newest leader has not committed its last entry, append how many peers have stored it. */
 void expect_add_uncommitted(const struct expect_view *view, struct out *out);
 /* Return true if the step expects something not to happen. A plan with such a step can pass even if

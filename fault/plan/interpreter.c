@@ -12,6 +12,8 @@ static const uint64_t WAIT_WITHIN_NS = 30 * NS_PER_S;
 /* interval between gets while polling for a value */
 static const uint64_t GET_INTERVAL_NS = 20 * NS_PER_MS;
 static const uint64_t ATTEMPT_INTERVAL_NS = 300 * NS_PER_MS; /* see may_try_again() */
+/* how far members may be behind a load, if `logs equal` has no `within` */
+static const uint64_t LAG_NS = NS_PER_S;
 /* interval between checks of an expectation */
 static const uint64_t OBSERVE_INTERVAL_NS = 10 * NS_PER_MS;
 
@@ -115,6 +117,8 @@ static err_t execute(struct interpreter *run, const struct step *step, char outc
     struct command_effect effect;
     if (command->verb == VERB_LOAD && command->load.ops != 0) run->unchecked = true;
     err_t err = run->backend->execute(run->backend->state, command, &effect);
+    if (err == ERR_OK && command->verb == VERB_LOAD)
+        run->has_load = command->load.ops != 0 && command->load.burst == 0;
     if (err == ERR_OK) note_comeback(run, step, &effect);
     if (err == ERR_OK && run->backend->history_now != NULL)
         fault_log_add(&run->faults, step, &effect, run->backend->history_now(run->backend->state));
@@ -526,7 +530,7 @@ static void report_verdict(struct interpreter *run, const struct step *step,
 static bool run_check(struct interpreter *run, const struct step *step)
 {
     struct verdict verdict = { .err = ERR_OK };
-    if (!run->checking) run->unchecked = false;
+    if (!run->checking) run->unchecked = run->has_load = false;
     run->checking = !run->backend->check_history(run->backend->state, run->excused_reads, &verdict);
     if (run->checking) {
         poll_again_soon(run);
@@ -566,6 +570,29 @@ static bool is_value_met(struct interpreter *run, const struct step *step)
     return answer.found && strcmp(answer.output, step->value) == 0;
 }
 
+/* Return true if a step compares logs to which `load` or `every` keeps adding entries. */
+static bool compares_growing_logs(const struct interpreter *run, const struct step *step)
+{
+    bool is_growing = run->has_load;
+    for (size_t i = 0; i < run->background_count; i++) {
+        enum verb verb = run->backgrounds[i].step->command->verb;
+        is_growing |= verb_is_operation(verb) || verb == VERB_LOAD;
+    }
+    return is_growing && step->expect == EXPECT_LOGS_EQUAL;
+}
+
+/* With `for`, the members must catch up with the load again and again. */
+static bool keeps_up(struct interpreter *run, const struct step *step,
+                     const struct expect_view *view, bool are_equal)
+{
+    if (!are_equal && !expect_keeps_up(view, run->step_start_counts.commits))
+        return run->now_ns < run->kept_up_ns + MIN_OF(step->for_ns, patience_ns(run, LAG_NS));
+
+    run->step_start_counts = view->counts;
+    run->kept_up_ns = run->now_ns;
+    return true;
+}
+
 static bool is_met(struct interpreter *run, const struct step *step, bool last)
 {
     struct expect_view view;
@@ -579,19 +606,12 @@ static bool is_met(struct interpreter *run, const struct step *step, bool last)
     if (step->for_ns > 0 || step->expect == EXPECT_CAUGHT_UP) since = &run->step_start_counts;
     if (step->kind == STEP_WAIT && step->expect == EXPECT_CANDIDATE) since = &run->latest_counts;
     bool met = expect_holds(&view, step, since, run->observed, last ? sizeof(run->observed) : 0);
+    if (compares_growing_logs(run, step) && expect_unreported(&view, step) == 0)
+        met = keeps_up(run, step, &view, met);
+
     if (met) run->latest_counts = view.counts;
     else if (last) run->result.unreported = expect_unreported(&view, step);
     return met;
-}
-
-/* Return true if the last `load` before a step has turned the load on. */
-static bool follows_load(const struct plan *plan, const struct step *step)
-{
-    bool is_on = false;
-    for (const struct step *earlier = plan->steps; earlier < step; earlier++)
-        if (earlier->command != NULL && earlier->command->verb == VERB_LOAD)
-            is_on = earlier->command->load.ops != 0 && earlier->command->load.burst == 0;
-    return is_on;
 }
 
 static void fail_expectation(struct interpreter *run, const struct step *step, uint64_t within_ns)
@@ -615,7 +635,7 @@ static void fail_expectation(struct interpreter *run, const struct step *step, u
         .keeps_leader = step->expect == EXPECT_ELECTIONS || (is_about_leader && step->for_ns > 0),
         .needs_no_commit =
             is_about_leader || step->expect == EXPECT_ELECTIONS || step->expect == EXPECT_CANDIDATE,
-        .needs_load = needs_entries && follows_load(run->plan, step),
+        .needs_load = needs_entries && run->has_load,
         .since_ns = run->cluster_start_ns + since_ns,
         .leader = step->expect == EXPECT_LEADER ? (uint32_t)step->number : PEER_NONE,
         .has_failed = true,
@@ -708,6 +728,8 @@ static bool run_expect(struct interpreter *run, const struct step *step)
 
     uint64_t within_ns =
         step->within_ns == WITHIN_DEFAULT ? patience_ns(run, WAIT_WITHIN_NS) : step->within_ns;
+    if (within_ns == 0 && compares_growing_logs(run, step)) within_ns = patience_ns(run, LAG_NS);
+
     uint64_t until_ns = run->step_start_ns + within_ns;
     if (is_met(run, step, run->now_ns >= until_ns) || has_held(run, step)) {
         interpreter_pass_step(run, step);
@@ -791,13 +813,14 @@ static bool run_step(struct interpreter *run, const struct step *step)
         /* read the clock again, because the previous command may have advanced it */
         run->now_ns = run->backend->now(run->backend->state);
         run->has_step_begun = true;
-        run->step_start_ns = run->now_ns;
+        run->step_start_ns = run->kept_up_ns = run->now_ns;
         run->pending = NULL;
         run->next_call_ns = 0;
         run->failed_attempts = 0;
         run->has_read_value = false;
         run->observed[0] = '\0';
-        if (step->for_ns > 0 || step->expect == EXPECT_CAUGHT_UP)
+        if (step->for_ns > 0 || step->expect == EXPECT_CAUGHT_UP ||
+            step->expect == EXPECT_LOGS_EQUAL)
             run->step_start_counts = counts_now(run);
     }
     switch (step->kind) {

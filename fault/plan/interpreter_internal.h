@@ -47,7 +47,9 @@ struct interpreter {
     /* state of the current step */
     bool has_step_begun;
     uint64_t step_start_ns;
-    struct expect_counts step_start_counts; /* totals at the start of `for` or `caught up` */
+    /* totals at the start of `for` or of an expectation about all logs; see keeps_up() */
+    struct expect_counts step_start_counts;
+    uint64_t kept_up_ns;                /* when the members last met `logs equal` under a load */
     struct expect_counts latest_counts; /* totals at the last fault, or when the last expectation
                                           * was met */
     /* true if, since the last poll, the expectation has held, or with `for` has failed */
@@ -70,6 +72,7 @@ struct interpreter {
     /* True if the plan has met an expectation that can hold without a leader. A run without an
      * election is then not an error. */
     bool may_lack_election;
+    bool has_load;      /* true from `load` until `load off` or a check of the history */
     bool has_cut_links; /* true if links were cut since all peers last came back */
     struct fault_log faults;
     /* for each step, a summary of its executions; NULL if there is no TAP output */
