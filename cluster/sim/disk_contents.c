@@ -75,11 +75,13 @@ void disk_contents_append(struct disk_contents *disk, struct entry_pool *pool,
 {
     const struct entry_data *data = find_or_add_data(pool, entry->data, entry->bytes);
     uint64_t before = disk->count > 0 ? disk->log[disk->count - 1].prefix_hash : 0;
-    uint64_t parts[] = { before, entry->term, entry->kind, data->key.hash, entry->bytes };
+    bool is_text = entry->kind == ENTRY_TEXT;
+    uint64_t parts[] = { before, entry->term, entry->kind, is_text ? 0 : data->key.hash };
+
     disk->log = array_reserve(disk->log, &disk->capacity, disk->count, sizeof(*disk->log));
     struct stored_entry *stored = &disk->log[disk->count++];
     stored->entry = *entry;
-    stored->entry.data = data->data;
+    if (!has_unknown_text(entry)) stored->entry.data = data->data;
     stored->prefix_hash = XXH3_64bits(parts, sizeof(parts));
     stored->configuration_index = entry->kind == ENTRY_CONFIGURATION
                                       ? disk->count

@@ -11,8 +11,9 @@
 #include "node/storage/disk.h"
 
 struct stored_entry {
-    struct entry entry;           /* a log entry, whose data is owned by a struct entry_pool */
-    uint64_t prefix_hash;         /* hash of this entry and all entries before it */
+    struct entry entry; /* a log entry, whose data is owned by a struct entry_pool */
+    /* hash of this entry and all entries before it, without a node's texts, which may be unknown */
+    uint64_t prefix_hash;
     uint64_t configuration_index; /* the latest configuration entry up to this one, or 0 */
 };
 struct disk_contents {
@@ -30,6 +31,11 @@ struct disk_contents {
 struct entry_pool {
     struct entry_data *table;
 };
+
+static inline bool has_unknown_text(const struct entry *entry)
+{
+    return entry->kind == ENTRY_TEXT && entry->data == NULL;
+}
 
 void disk_contents_init(struct disk_contents *disk);
 void disk_contents_free(struct disk_contents *disk);

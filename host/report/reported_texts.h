@@ -13,7 +13,7 @@ struct reported_texts { /* a zero-initialized set is empty */
 
 /* Copy the texts of a report's entries. */
 void reported_texts_add(struct reported_texts *texts, const struct state_report *report);
-/* Return an entry, whose data belongs to `texts`. It is empty if the text is unknown. */
+/* Return an entry, whose data belongs to `texts`. The data is NULL if the text is unknown. */
 struct entry reported_texts_get(const struct reported_texts *texts, struct entry_id id);
 /* Free all texts, which leaves the set empty. */
 void reported_texts_clear(struct reported_texts *texts);

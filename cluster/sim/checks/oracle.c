@@ -12,7 +12,7 @@
 struct known_entry {
     struct entry_id id;
     uint64_t prefix_hash;
-    uint32_t peer; /* the first peer that stored the entry */
+    uint32_t peer; /* the first peer that stored the entry, or that reported its text */
     struct entry entry;
     UT_hash_handle hh;
 };
@@ -132,6 +132,7 @@ static void report_different_logs(struct oracle *oracle, uint32_t id,
 static void check_log_matching(struct oracle *oracle, uint32_t id, struct entry_id at,
                                uint64_t prefix_hash)
 {
+    const struct entry *entry = &oracle->disks[id].log[at.index - 1].entry;
     struct known_entry *known = NULL;
     HASH_FIND(hh, oracle->known_entries, &at, sizeof(at), known);
     if (known == NULL) {
@@ -139,10 +140,19 @@ static void check_log_matching(struct oracle *oracle, uint32_t id, struct entry_
         known->id = at;
         known->prefix_hash = prefix_hash;
         known->peer = id;
-        known->entry = oracle->disks[id].log[at.index - 1].entry;
+        known->entry = *entry;
         HASH_ADD(hh, oracle->known_entries, id, sizeof(known->id), known);
     }
-    if (known->prefix_hash != prefix_hash) report_different_logs(oracle, id, known);
+
+    if (has_unknown_text(&known->entry) && known->prefix_hash == prefix_hash) {
+        known->peer = id;
+        known->entry = *entry;
+    }
+
+    /* the pool stores equal data only once */
+    bool has_other_data = !has_unknown_text(entry) && entry->data != known->entry.data;
+    if (known->prefix_hash != prefix_hash || has_other_data)
+        report_different_logs(oracle, id, known);
 }
 
 static void write_vote(struct oracle *oracle, uint32_t id, const struct disk_save *save)

@@ -16,6 +16,7 @@ RESTORED = VOTE | COMMIT | COMPACT | dict(last=1, entries=[])
 ELECTED = [(0, 1, EMPTY), (0, 2, EMPTY), (0, 3, EMPTY), (1, 2, VOTE), (1, 3, VOTE), (2, 1, LEAD)]
 COMMITTED = ELECTED + [(3, 1, log(X)), (3, 2, log(X)), (4, 1, COMMIT)]
 INSTALLED = COMMITTED + [(5, 3, RESTORED), (6, 1, log(Y))]
+TERMS_ONLY = ELECTED + [(3, 1, dict(log=[[1, 1]], last=1))]
 UNSYNCED = ELECTED + [(3, 1, log(X) | dict(durable=0)), (3, 2, log(X))]
 NEXT_TERM = [(1, 2, VOTE | dict(term=2)), (2, 1, LEAD | dict(term=2))]
 SCRIPTS = {
@@ -26,6 +27,9 @@ SCRIPTS = {
     "pre-candidate": COMMITTED + [(5, 2, dict(role="pre-candidate"))],
     "equal-after-snapshot": INSTALLED + [(7, 3, log(Y))],
     "differs-after-snapshot": INSTALLED + [(7, 3, log((2, 1, "put y 3")))],
+    "text-comes-later": TERMS_ONLY + [(4, 2, log(X)), (5, 1, COMMIT), (6, 3, log(X) | COMMIT)],
+    "text-is-left-out": COMMITTED + [(5, 3, dict(log=[[1, 1]], last=1)), (6, 3, COMMIT)],
+    "later-texts-differ": TERMS_ONLY + [(4, 2, log(X)), (5, 3, log((1, 1, "")))],
     "uncommitted-snapshot": ELECTED + [(3, 1, log(X)), (4, 3, dict(snapshot=[9, 1]))],
     "slow-leader-disk": UNSYNCED + [(3, 3, log(X)), (4, 1, COMMIT), (9, 1, VOTE | log())],
     "counts-unsynced": UNSYNCED + [(4, 1, COMMIT)],
