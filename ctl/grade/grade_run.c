@@ -34,6 +34,13 @@ static void skip(struct job_outcome *outcome, const char *reason)
     snprintf(outcome->result.failure, sizeof(outcome->result.failure), "%s", reason);
 }
 
+/* The machine's storage is not the submission's fault. */
+static void end_with_error(struct job_outcome *outcome, err_t err)
+{
+    if (err == ERR_STORAGE) skip(outcome, err_context());
+    else fail(outcome, err_context());
+}
+
 /* An expectation that cannot be evaluated says nothing about the node. */
 static bool has_failed(const struct run_result *result)
 {
@@ -87,6 +94,10 @@ static bool simulate(const struct grade_runner *runner, const struct plan *plan,
     config.stopped = interrupt_has_arrived;
     runner_run(&config, plan, steps, result);
     if (interrupt_has_arrived()) return true;
+    if (result->end != PLAN_DONE && virtual_nodes_check_machine(runner->nodes) != ERR_OK) {
+        skip(outcome, err_context());
+        return true;
+    }
     if (result->end_ns == 0 && !virtual_nodes_traits(runner->nodes)->is_virtual) return false;
 
     if (result->end == PLAN_UNSAFE) add_blame(&config, plan, result);
@@ -160,7 +171,7 @@ static void run_in_real_time(const struct grade_runner *runner, struct job_outco
 
     for (uint32_t attempt = 1; attempt <= ATTEMPTS; attempt++) {
         err_t err = run_plan(&config, test->name, &test->plan, &(struct tap){ 0 }, outcome);
-        if (err != ERR_OK) fail(outcome, err_context());
+        if (err != ERR_OK) end_with_error(outcome, err);
         if (!outcome->is_inconclusive) return;
     }
     skip(outcome, "the machine is too busy for a test in real time");
@@ -183,12 +194,14 @@ static void run_plan_job(struct grade_runner *runner, struct job_outcome *outcom
 err_t grade_run_job(struct grade_runner *runner, const struct job *job, struct job_outcome *outcome)
 {
     const struct grade_test *test = &runner->suite->tests[job->index];
-    if (test != runner->test && begin_test(runner, test) != ERR_OK) fail(outcome, err_context());
+    err_t err = test != runner->test ? begin_test(runner, test) : ERR_OK;
+    if (err != ERR_OK) end_with_error(outcome, err);
     else if (test->first_seed == 0) run_plan_job(runner, outcome);
     else if (!simulate_seed(runner, job->seed, outcome))
         skip(outcome, "seeds need virtual time (docs/node-protocol.md, level 3)");
 
-    if (outcome->result.end == PLAN_UNMET && !has_failed(&outcome->result)) skip(outcome, "");
+    bool lacks_reports = outcome->result.end == PLAN_UNMET && !has_failed(&outcome->result);
+    if (lacks_reports && !outcome->is_skipped) skip(outcome, "");
     unlink(outcome->artifacts.trace); /* the recording has the same events */
     return interrupt_check();
 }

@@ -257,6 +257,9 @@ static err_t run_cluster(const struct run_config *config, const struct plan *pla
     if (err != ERR_OK) snprintf(run->file_error, sizeof(run->file_error), "%s", err_context());
 
     err = supervisor->stop ? err_set(ERR_INPUT, "stopped by `down`") : ERR_OK;
+    if (err == ERR_OK && run->result.end != PLAN_DONE)
+        err = node_files_check_room(&supervisor->cluster->node_files);
+
     bool keeps = err == ERR_OK && keeps_files(config, run);
     if (keeps && config->keeps != KEEPS_FOLDER)
         node_files_keep(&supervisor->cluster->node_files, run->artifacts.logs, ARTIFACT_PATH_MAX);

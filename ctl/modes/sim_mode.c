@@ -230,9 +230,12 @@ static err_t run_once(const struct suite *suite, const struct job *job, struct t
     if (err != ERR_OK)
         snprintf(outcome->file_error, sizeof(outcome->file_error), "%s", err_context());
 
+    bool has_failed = outcome->result.end != PLAN_DONE;
+    if (has_failed && virtual_nodes_check_machine(suite->nodes) != ERR_OK) return ERR_SYSTEM;
+
     struct run_result rerun;
     recording.harm_path = harm->files.recording;
-    if (outcome->result.end != PLAN_DONE)
+    if (has_failed)
         sim_record_failure(&recording, test->plan, test->name, NULL, &outcome->artifacts, &rerun);
     return ERR_OK;
 }
@@ -317,7 +320,9 @@ static err_t run_seed(const struct suite *suite, const struct job *job, struct t
     if (suite->options->runs_twice) sim_twice(&config, &plan, steps, &outcome->result);
     else runner_run(&config, &plan, steps, &outcome->result);
     trial_free(&random);
-    return interrupt_check();
+
+    if (outcome->result.end == PLAN_DONE || interrupt_has_arrived()) return interrupt_check();
+    return virtual_nodes_check_machine(suite->nodes);
 }
 
 /* Report the plan of a failed seed as it is, and write its files. */

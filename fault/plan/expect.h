@@ -60,7 +60,7 @@ void expect_view_infer(struct expect_view *view);
  * unless `size` is 0. Handles all of EXPECT_LIST except value and linearizable. */
 bool expect_holds(const struct expect_view *view, const struct step *step,
                   const struct expect_counts *since, char *observed, size_t size);
-/* Return true if `logs equal` is met under a load, which may never leave the logs equal: all members
+/* Return true if `logs equal` is met under a load, which keeps followers behind: all members
  * have applied more than `commits` entries, and none contradicts another. */
 bool expect_keeps_up(const struct expect_view *view, uint64_t commits);
 /* If the newest leader has not committed its last entry, append how many peers have stored it. */

@@ -195,6 +195,22 @@ err_t node_files_open_in_memory(struct node_files *files)
     return open_root(NULL, has_room ? "/dev/shm" : "/tmp", files);
 }
 
+err_t node_files_check_room(const struct node_files *files)
+{
+    /* a failed write may leave some room, and other runs delete their files */
+    enum { BYTES_MIN = 1 << 20, FILES_MIN = 64 };
+    struct statvfs room;
+    if (files->root == NULL || statvfs(files->root, &room) != 0) return ERR_OK;
+
+    bool lacks_bytes = room.f_blocks > 0 && room.f_bavail * room.f_frsize < BYTES_MIN;
+    bool lacks_files = room.f_files > 0 && room.f_favail < FILES_MIN;
+    if (!lacks_bytes && !lacks_files) return ERR_OK;
+
+    int parent_length = (int)(strrchr(files->root, '/') - files->root);
+    return err_set(ERR_STORAGE, "%.*s is full (expected room for the nodes' files; set TMPDIR)",
+                   MAX_OF(parent_length, 1), files->root);
+}
+
 void node_files_paths(const struct node_files *files, uint32_t peer, struct node_paths *paths)
 {
     snprintf(paths->directory, PATH_MAX, "%.*s/peer-%u", ROOT_BYTES_MAX, files->root, peer);

@@ -54,6 +54,7 @@ struct virtual_nodes {
     struct debugger *debugger; /* or NULL */
     uint64_t cluster_ns;
     struct violation problem; /* its reason is VIOLATION_NONE if there is none */
+    bool has_failed_start;    /* the problem is that Ringside could not start a node */
     struct node node[PEER_MAX + 1];
 };
 
@@ -126,6 +127,7 @@ void virtual_nodes_begin(struct virtual_nodes *nodes, bool is_fresh)
     bool is_broken = violation_kind(&nodes->problem) == FAILURE_PROTOCOL_ERROR;
     if (is_fresh || is_broken) stop_all(nodes);
     nodes->problem.reason = VIOLATION_NONE;
+    nodes->has_failed_start = false;
     nodes->members = nodes->traits.members = 0;
     log_hashes_free(nodes->files.hashes);
     nodes->files.hashes = log_hashes_new();
@@ -223,6 +225,13 @@ static void log_errors(void *context, const char *text, size_t length)
 const struct violation *virtual_nodes_problem(const struct virtual_nodes *nodes)
 {
     return nodes->problem.reason != VIOLATION_NONE ? &nodes->problem : NULL;
+}
+
+err_t virtual_nodes_check_machine(const struct virtual_nodes *nodes)
+{
+    if (nodes == NULL) return ERR_OK;
+    if (!nodes->has_failed_start) return node_files_check_room(&nodes->files);
+    return err_set(ERR_SYSTEM, "node n%u %s", nodes->problem.peer, nodes->problem.detail);
 }
 
 void virtual_nodes_add_panic(struct virtual_nodes *nodes, struct out *out)
@@ -504,8 +513,10 @@ err_t virtual_nodes_start(struct virtual_nodes *nodes, const struct session_peer
         .on_problem = on_problem,
         .context = node,
     };
-    if (session_start(session, &config) != ERR_OK)
+    if (session_start(session, &config) != ERR_OK) {
+        nodes->has_failed_start |= virtual_nodes_problem(nodes) == NULL;
         fail(node, "cannot be started by Ringside: %s", err_context());
+    }
 
     virtual_nodes_turn(nodes, id, now_ns, &(struct session_faults){ 0 });
     if (session->end == SESSION_DAMAGED) return ERR_CORRUPT;

@@ -7,6 +7,7 @@
 #include "tests/harness/long.h"
 #include "tests/harness/sandbox.h"
 #include "tests/harness/seccomp.h"
+#include "tests/harness/skip.h"
 #include "tests/harness/viz/stories.h"
 #include "viz/explain/proof/proof_steps.h"
 
@@ -345,6 +346,38 @@ static void exception_is_reported(void **state)
 }
 
 /* If the node's program does not exist, every plan fails, so the plan is not shrunk. */
+static void full_folder_is_no_failure_of_the_node(void **state)
+{
+    UNUSED(state);
+    if (system("unshare -r -m true 2>/dev/null") != 0) skip_for_feature("user namespaces");
+
+    const char *plan =
+        sandbox_file("plan", "cluster 3\nload put 50/s bytes 8000\nwait commit 40\n");
+    const char *folder = sandbox_path("small"), *out = sandbox_path("out");
+    assert_int_equal(mkdir(folder, 0700), 0);
+
+    static const struct {
+        const char *words;
+        int code;
+    } modes[] = { { "sim", EXIT_INPUT },
+                  { "sim --seeds 1..2", EXIT_INPUT },
+                  { "run", EXIT_INPUT },
+                  { "grade --no-sandbox", EXIT_UNMET } };
+    for (size_t i = 0; i < COUNT(modes); i++) {
+        char command[4 * PATH_MAX];
+        snprintf(command, sizeof(command),
+                 "TMPDIR=%s unshare -r -m sh -c 'mount -t tmpfs -o size=256k none $TMPDIR && "
+                 "%s %s --node " TEMPLATE " %s' >%s 2>&1",
+                 folder, program_path(), modes[i].words, plan, out);
+        int status = system(command);
+
+        char *text = file_read_text(out);
+        assert_contains(text, "small is full");
+        assert_int_equal(WEXITSTATUS(status), modes[i].code);
+        free(text);
+    }
+}
+
 static void missing_program_is_reported(void **state)
 {
     UNUSED(state);
@@ -456,6 +489,7 @@ int main(void)
         IN_SANDBOX_FAILED(stale_vote_explains_two_winners),
         IN_SANDBOX_FAILED(example_node_passes),
         IN_SANDBOX_FAILED(example_plans_pass),
+        IN_SANDBOX_FAILED(full_folder_is_no_failure_of_the_node),
         IN_SANDBOX_FAILED(course_plans_pass),
         IN_SANDBOX_FAILED(course_plans_detect_slow_log_backtracking),
         IN_SANDBOX_FAILED(long_log_is_reported_in_parts),
