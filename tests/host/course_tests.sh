@@ -98,6 +98,8 @@ selection() {
     done
     exits 0 tests kvsrv1/ --seeds 1
     says '- 2 tests'
+    exits 0 tests kvsrv/TestOne --seeds 1
+    says '- kvsrv1/TestOne,'
     exits 0 tests rsm/TestOne --seeds 1
     says '- kvraft1/rsm/TestOne,'
     refuses 'no test matches' tests sm/ --seeds 1

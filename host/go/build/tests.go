@@ -78,8 +78,13 @@ func testNames(file *ast.File) (names []string) {
 
 func isExternalTest(file *ast.File) bool { return strings.HasSuffix(file.Name.Name, "_test") }
 
-// matchTests takes a pattern of the form [FOLDER/]REGEXP. FOLDER may lack its parents. The whole name of a test
-// selects only that test.
+// isFolderNamed takes a name that ends with a slash. It may lack the parents, and the 1 that labs have since 2025.
+func isFolderNamed(folder, name string) bool {
+	whole := "/" + folder + "/"
+	return strings.HasSuffix(whole, "/"+name) || strings.HasSuffix(strings.ReplaceAll(whole, "1/", "/"), "/"+name)
+}
+
+// matchTests takes a pattern of the form [FOLDER/]REGEXP. The whole name of a test selects only that test.
 func (l *lab) matchTests(folders []string, pattern string) (tests []test, _ error) {
 	wanted, expression := path.Split(pattern)
 	matcher, err := regexp.Compile(expression)
@@ -94,7 +99,7 @@ func (l *lab) matchTests(folders []string, pattern string) (tests []test, _ erro
 				found := test{folder + "/" + name, filepath.Join(l.root, folder)}
 				switch {
 				case name == "TestMain":
-				case !matcher.MatchString(name) || !strings.HasSuffix("/"+folder+"/", "/"+wanted):
+				case !matcher.MatchString(name) || !isFolderNamed(folder, wanted):
 					if example == "" {
 						example = found.Name
 					}
