@@ -64,6 +64,18 @@ static void enter_line(struct scorer *scorer, uint32_t line, uint64_t now_ns)
     scorer->until_ns[next.aim] = TIME_NEVER;
 }
 
+/* etcd rightly ignores most overtaken TimeoutNows, and so reports none. Unlike Ringside, this test
+ * knows what etcd calls them. */
+static void see_arrival(struct scorer *scorer, struct message_event message)
+{
+    uint64_t type[2];
+    message_type_pack("MsgTimeoutNow", type);
+    bool has_type = message.prev_index == type[0] && message.prev_term == type[1];
+    if (message.kind == MESSAGE_NODE && has_type) message.kind = MESSAGE_TIMEOUT_NOW;
+
+    situation_watch_see_arrival(&scorer->watch, &message);
+}
+
 static void see_event(void *context, const struct trace_event *event)
 {
     struct scorer *scorer = context;
@@ -74,7 +86,7 @@ static void see_event(void *context, const struct trace_event *event)
     scorer->watch.reached = 0;
     situation_watch_see(&scorer->watch, event);
     if (event->kind == TRACE_RECEIVED && message_event_decode(event, &message))
-        situation_watch_see_arrival(&scorer->watch, &message);
+        see_arrival(scorer, message);
 
     for (situation_set set = scorer->watch.reached; set != 0; set &= set - 1) {
         enum situation situation = __builtin_ctzll(set);
