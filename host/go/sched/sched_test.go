@@ -196,7 +196,7 @@ func TestTimePassesInLoopsThatBlock(t *testing.T) {
 		"keeps lock": func(isDue *bool) { new(Mutex).Lock(); repeat(awaitHelper)(isDue) },
 		"atomic":     func(isDue *bool) { Atomically(func() { repeat(Loop)(isDue) }) },
 		"rivals": func(isDue *bool) {
-			contend := repeat(func() { lock.Lock(); preempted.standAside(); lock.Unlock(); preempted.standAside() })
+			contend := repeat(func() { Loop(); lock.Lock(); preempted.standAside(); lock.Unlock(); preempted.standAside() })
 			spawn(func() { contend(isDue) })
 			contend(isDue)
 		},
