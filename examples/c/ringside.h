@@ -1,5 +1,5 @@
 /* ringside.h - connects a Raft library in C or C++ to Ringside (docs/testing-a-library.md).
- * Copy this file and ringside.c into your project, and link with -ljansson.
+ * Copy this file and ringside.c into your project, and link with -ljansson (2.13 or later).
  *
  * You fill in a struct rs_adapter and call rs_main. The kit then runs one event at a time: a
  * message, a timer or deferred work. After each event, it asks for the library's state, reports

@@ -123,7 +123,7 @@ static void mistakes_are_named(void **state)
     "talk() { for body in "                                                                        \
     "'\"type\":\"init\",\"node_id\":\"n1\",\"node_ids\":[\"n1\",\"n2\",\"n3\"],"                   \
     "\"ringside\":{\"dir\":\"'$D'\",\"clock\":\"virtual\"}' \"$@\"; do"                            \
-    " echo '{\"src\":\"c1\",\"body\":{\"msg_id\":1,'$body'}}'; done | $D/node 2>&1; };"
+    " echo '{\"src\":\"c1\",\"body\":{\"msg_id\":1,'$body'}}'; done | $D/node $MODE 2>&1; };"
 
 static void journal_drops_a_torn_line_and_refuses_a_damaged_one(void **state)
 {
@@ -134,6 +134,24 @@ static void journal_drops_a_torn_line_and_refuses_a_damaged_one(void **state)
                "talk | grep -q '\"term\":2,' && talk | grep -q '\"term\":3,'");
     shell(TALK "sed -i 1s/disk/risk/ $D/journal &&"
                "test \"$(talk)\" = 'fatal error: the journal is damaged'");
+}
+
+static void reports_have_every_member_and_fit_in_lines(void **state)
+{
+    UNUSED(state);
+    build_as_c();
+
+    shell(TALK "MODE=all-members talk | tr -d '\"' | grep -qF 'storing_snapshot:true,voters:[n1],"
+               "old_voters:[n1,n2],learners:[n3],configuration:[1,1],pre_votes:[n1,n2],"
+               "timeout_now:n2,match_index:{n3:0},next_index:{n3:2},entries:[[1,1,no-op]]'");
+    assert_passes(run_node("sim", "",
+                           "cluster 1\n"
+                           "load put 100/s bytes 30000\n"
+                           "wait commit 40\n"
+                           "load off\n"
+                           "kill 1\n"
+                           "restart 1\n"
+                           "put x 1\n"));
 }
 
 static void only_sensible_changes_reach_the_adapter(void **state)
@@ -157,6 +175,7 @@ int main(void)
         IN_SANDBOX(cpp_node_passes_with_the_kit_in_either_language),
         IN_SANDBOX(mistakes_are_named),
         IN_SANDBOX(journal_drops_a_torn_line_and_refuses_a_damaged_one),
+        IN_SANDBOX(reports_have_every_member_and_fit_in_lines),
         IN_SANDBOX(only_sensible_changes_reach_the_adapter),
     };
     GROUP_TESTS(tests);

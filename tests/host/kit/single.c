@@ -34,6 +34,14 @@ static void describe_state(struct rs_state *state)
     state->snapshot_index = disk.snapshot_index;
     state->snapshot_term = disk.snapshot_term;
     state->voters = RS_NODE(1);
+    if (!is("all-members")) return;
+
+    state->old_voters = state->pre_votes = RS_NODE(1) + RS_NODE(2);
+    state->learners = RS_NODE(3);
+    state->configuration_index = state->storing_snapshot = 1;
+    state->timeout_now = 2;
+    state->match_index[3] = 0;
+    state->next_index[3] = 2;
 }
 
 static void save(void)
