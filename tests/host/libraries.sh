@@ -78,6 +78,42 @@ libraft() {
     node=$($dir/build.sh)
     passes sim --seeds 1..2 --twice --node "$node --barrier" $dir/features.plan
     reports_timeout_now --node "$node --barrier"
+
+    # shows CODE PATTERN PLAN [OPTION]
+    shows() { expect "$1" "$2" sim --seeds 1..100 --no-shrink --node "$node ${4:-}" "$dir/$3.plan"; }
+    shows 3 election-safety/two-winners single-voter
+    shows 2 unmet-expectation/leader non-voter --barrier
+    shows 2 unmet-expectation/leader removed-leader --barrier
+    case $(dpkg-query -W -f '${Version}' libraft-dev) in
+    0.15.*)
+        shows 3 commit-quorum/commits-old-term old-term
+        shows 3 commit-quorum/too-few-holders stale-suffix
+        shows 3 one-vote/voted-twice second-vote --barrier
+        shows 3 'signal 11' rollback --barrier
+        shows 3 'signal 11' log-from-start --barrier
+        shows 3 match-index/next-not-above-match late-rejection --barrier
+        ;;
+    0.22.*)
+        shows 3 commit-quorum/commits-past-end two-snapshots
+        shows 2 unmet-expectation/promote late-change
+        ;;
+    esac
+}
+
+# The plan that passes in libraft() fails with each of these bugs in the adapter.
+libraft_adapter_bugs() {
+    needs_package libraft-dev
+    cp -R examples/c examples/libraft "$work"
+
+    # planted SED PATTERN
+    planted() {
+        sed "$1" examples/libraft/node.c >"$work/libraft/node.c"
+        node=$(XDG_CACHE_HOME=$work CFLAGS=-O0 "$work/libraft/build.sh")
+        finds "$2" "$node --barrier" examples/libraft/features.plan
+    }
+    planted 's/rs_sync();/if (disk.last < 3) &/' store-first
+    planted '/rs_restore(/d' '<<WRONG_ANSWER>>'
+    planted 's/struct raft_apply \*apply =/if (is_read) { rs_reply(command, rs_read(command)); return; } &/' '<<WRONG_ANSWER>>'
 }
 
 pysyncobj() {
@@ -112,5 +148,5 @@ nats_server() {
     expect 3 'linearizable: "no"' run --server $dir/server.py $dir/power-cut.plan
 }
 
-[ $# -gt 0 ] || set -- etcd_raft hashicorp_raft libraft pysyncobj etcd_server nats_server
+[ $# -gt 0 ] || set -- etcd_raft hashicorp_raft libraft libraft_adapter_bugs pysyncobj etcd_server nats_server
 run_tests true "$@"
