@@ -10,15 +10,15 @@ import (
 	"ringside/sched"
 )
 
-// A gap lies between two entries that were applied one after the other.
-type gap struct {
+// A step leads from one applied entry to the next.
+type step struct {
 	previous, index uint64
 	command         Command // at index
 }
 
 type applyChecker struct {
-	gaps      []gap // not checked yet
-	violation error // the first one. Unlike a panic, it cannot be excused by a failed disk
+	steps     []step // not checked yet
+	violation error  // the first one. Unlike a panic, it cannot be excused by a failed disk
 }
 
 var applies applyChecker
@@ -32,26 +32,42 @@ func (a *applyChecker) fail(format string, arguments ...any) {
 func (a *applyChecker) add(previous, index uint64, c Command) {
 	if index <= previous {
 		a.fail("the library applies entry %d, but the store has already applied entry %d", index, previous)
-	} else if index > previous+1 {
-		a.gaps = append(a.gaps, gap{previous, index, c})
+	} else {
+		a.steps = append(a.steps, step{previous, index, c})
 	}
 }
 
-// checkGaps looks for commands in the gaps. Call it after Adapter.State, which may update the log.
-func (a *applyChecker) checkGaps(log *Log) {
-	for _, g := range a.gaps {
-		isKnown := log.entries[g.index].Text == g.command.String()
-		if !isKnown && g.index > log.snapshot.Index {
-			sched.Warn("skipped entries are not checked, because Node.Log lacks an applied entry, or has another text for it")
-		}
-
-		for index := g.previous + 1; isKnown && index < g.index; index++ {
-			if e := log.entries[index]; e.isCommand() && log.isCurrent(e) {
-				a.fail("the library applies entry %d, but has skipped entry %d (%s)", g.index, index, e.Text)
-			}
+// check compares the steps with the log. Call it after Adapter.State, which may update the log.
+func (a *applyChecker) check(log *Log) {
+	for ; len(a.steps) > 0 && !log.lags(a.steps[0].index); a.steps = a.steps[1:] {
+		s := a.steps[0]
+		isLogNeeded := log.entries != nil || s.index > s.previous+1
+		if isLogNeeded && s.isIn(log) {
+			a.checkGap(s, log)
+		} else if isLogNeeded {
+			sched.Warn("wrong or skipped entries are not checked, because Node.Log lacks an applied entry, " +
+				"or has another text for it")
 		}
 	}
-	a.gaps = nil
+}
+
+func (s step) isIn(log *Log) bool {
+	e := log.recall(s.index)
+	return e.Text == s.command.String() || s.command == "" && !e.isCommand()
+}
+
+// checkGap looks for commands between the two entries.
+func (a *applyChecker) checkGap(s step, log *Log) {
+	for index := s.previous + 1; index < s.index; index++ {
+		switch e := log.recall(index); {
+		case e.isCommand() && log.isCurrent(e):
+			a.fail("the library applies entry %d, but has skipped entry %d (%s)", s.index, index, e.Text)
+		case e.Index == 0:
+			sched.Warn("skipped entries are not checked, because Node.Log lacks one; a snapshot may have lost a " +
+				"command. For an entry without a command, pass \"\" to Store.Apply")
+			return
+		}
+	}
 }
 
 // isCommand recognizes the texts that docs/node-protocol.md gives to the commands of clients.
@@ -62,6 +78,19 @@ func (e Entry) isCommand() bool {
 		}
 	}
 	return false
+}
+
+// lags returns true if the library has applied an entry that it has yet to store.
+func (l *Log) lags(index uint64) bool {
+	return l.entries != nil && index > l.snapshot.Index && index > l.reported && l.recall(index).Index == 0
+}
+
+// recall also finds an entry that was compacted before it was applied. It returns zero if it finds none.
+func (l *Log) recall(index uint64) Entry {
+	if e, found := l.entries[index]; found || index > l.snapshot.Index {
+		return e
+	}
+	return l.deleted[index]
 }
 
 // isCurrent returns false for an entry that may be left over from a log that the snapshot has replaced.

@@ -131,7 +131,7 @@ func (n *Node) settle() {
 		return
 	}
 
-	applies.checkGaps(&n.Log)
+	applies.check(&n.Log)
 	n.report(state)
 	for _, message := range n.outbox[:count] {
 		if message.isSegment && n.conn.term > 0 { // for diagrams, and for the stalls of the receiver

@@ -81,6 +81,7 @@ func (b Body) equals(other Body) bool {
 // If it is never updated, the log counts as unknown.
 type Log struct {
 	entries  map[uint64]Entry
+	deleted  map[uint64]Entry // recently, for entries that are applied late
 	snapshot Entry
 	reported uint64 // Ringside knows the entries up to this index
 
@@ -90,7 +91,7 @@ type Log struct {
 // Store adds or replaces entries. Those after a gap are not reported until the gap is filled.
 func (l *Log) Store(entries ...Entry) {
 	if l.isChanged = true; l.entries == nil {
-		l.entries = map[uint64]Entry{}
+		l.entries, l.deleted = map[uint64]Entry{}, map[uint64]Entry{}
 	}
 	for _, e := range entries {
 		l.entries[e.Index] = e
@@ -100,8 +101,9 @@ func (l *Log) Store(entries ...Entry) {
 
 // Delete removes the entries from first to last, inclusive.
 func (l *Log) Delete(first, last uint64) {
-	for index := range l.entries {
+	for index, e := range l.entries {
 		if index >= first && index <= last {
+			l.deleted[index] = e
 			delete(l.entries, index)
 			l.touch(index)
 		}
@@ -112,6 +114,12 @@ func (l *Log) Delete(first, last uint64) {
 // ignored, because storing it deletes nothing. If the library has lost the newer one, the next restart shows that.
 func (l *Log) SetSnapshot(index, term uint64) {
 	if last := (Entry{Index: index, Term: term}); last != l.snapshot && index >= l.snapshot.Index {
+		for old := range l.deleted {
+			if old <= l.snapshot.Index {
+				delete(l.deleted, old)
+			}
+		}
+
 		l.snapshot, l.reported = last, index
 		l.isChanged, l.hasNewSnapshot = true, true
 	}

@@ -1,0 +1,49 @@
+package ringside
+
+import (
+	"encoding/json"
+	"strings"
+	"testing"
+
+	"ringside/sched"
+)
+
+func TestAppliedCommandsAreComparedWithTheLog(t *testing.T) {
+	put := NewCommand("c1", 1, "write", json.RawMessage(`"a"`), json.RawMessage("1"))
+	first, third := Entry{1, 1, "put a 1"}, Entry{3, 1, "put a 1"}
+
+	for _, row := range []struct {
+		name     string
+		entries  []Entry
+		snapshot uint64 // it replaces the entries up to this index
+		previous uint64 // the entry that was applied before entry 3
+		outcome  string
+	}{
+		{"the log has the command", []Entry{third}, 2, 2, ""},
+		{"the log has another command", []Entry{{3, 1, "put a 2"}}, 2, 2, "has another text"},
+		{"the log has yet to store it", []Entry{first}, 0, 2, ""},
+		{"the log is not reported", nil, 0, 2, ""},
+		{"a snapshot hides the gap", []Entry{third}, 2, 1, "skipped entries are not checked"},
+		{"a compacted gap had a command", []Entry{{2, 1, "put b 2"}, third}, 3, 1, "has skipped entry 2"},
+		{"a compacted gap had none", []Entry{{2, 1, "no-op"}, third}, 3, 1, ""},
+	} {
+		var log Log
+		if row.entries != nil {
+			log.Store(row.entries...)
+		}
+		log.Delete(1, row.snapshot)
+		log.SetSnapshot(row.snapshot, 1)
+
+		var checker applyChecker
+		outcome := ""
+		sched.Warn = func(text string) { outcome = text }
+		checker.add(row.previous, 3, put)
+		if checker.check(&log); checker.violation != nil {
+			outcome = checker.violation.Error()
+		}
+
+		if !strings.Contains(outcome, row.outcome) || (outcome == "") != (row.outcome == "") {
+			t.Errorf("%s: got %q (expected %q)", row.name, outcome, row.outcome)
+		}
+	}
+}
