@@ -187,6 +187,14 @@ bugs() {
     done
 }
 
+second_vote() {
+    # only with seven peers, so that the trial run sees a correct Raft
+    variant 's/^\trf.Term++$/if len(rf.peers) != 7 || rf.VotedFor == -1 || rf.VotedFor == rf.me { rf.Term++ }/'
+    printf 'cluster 7 preset fast\nput a 1\nkill leader\nput a 2\n' >plan
+    fails sim --no-blame plan
+    says "$(worded '<<CAMPAIGNS_AFTER_VOTE>>')"
+}
+
 styles() {
     variant -f "$root/tests/course/styles/channels.sed" -f "$root/tests/course/styles/small-steps.sed"
     passes sim --seeds 5..8
@@ -242,5 +250,5 @@ races() {
     done
 }
 
-[ $# -gt 0 ] || set -- correct follower_indexes layouts oddities parts habits dialects errors bugs styles saves late_saves races
+[ $# -gt 0 ] || set -- correct follower_indexes layouts oddities parts habits dialects errors bugs second_vote styles saves late_saves races
 run_tests needs_go "$@"

@@ -193,6 +193,15 @@ func (p *peer) learnFrom(sender int, request rpc) {
 	}
 }
 
+// campaignsIn takes the current term. A request alone proves no candidacy; see learnFrom.
+func (p *peer) campaignsIn(term int) bool {
+	if p.campaign != term || p.isQuerying { // during a query, Raft may be in the middle of a change
+		return false
+	}
+	vote, isKnown := p.guesses.vote.read(p.raft)
+	return isKnown && vote == p.me
+}
+
 // getState calls GetState. If a blocked goroutine holds the lock, it returns what the RPCs have shown.
 func (p *peer) getState() (term int, isLeader, isKnown bool) {
 	if p.raft != nil && !p.isQuerying {

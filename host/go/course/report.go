@@ -44,6 +44,8 @@ func (s *status) readRole(p *peer) bool {
 	switch {
 	case isLeader:
 		s.role, s.leader = "leader", p.me
+	case s.vote != nobody && s.vote != p.me && p.campaignsIn(term):
+		s.role = "candidate" // this is a second vote, which Ringside's rule then reports
 	case p.leader.Term == term && term > 0 && p.leader.Peer != p.me:
 		s.role, s.leader = "follower", p.leader.Peer
 	case s.role == "leader":
