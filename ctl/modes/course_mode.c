@@ -348,7 +348,7 @@ static err_t run_job(const struct suite *suite, const struct job *job, struct ta
     apply_strictness(suite, &run);
     if (run.violation.reason == VIOLATION_NONE && has_broken_rule(&run)) warn_of_broken_rule(&run);
     outcome->result = result_of(&run);
-    outcome->is_skipped = run.is_skipped;
+    outcome->is_skipped = run.is_skipped && run.violation.reason == VIOLATION_NONE;
     return ERR_OK;
 }
 

@@ -41,12 +41,14 @@ correct() {
 
 failures() {
     exits 2 tests Bad --seeds 1..3 --all --no-blame
-    says 'failure 6 of 6'
-    says 'Race: test_test.go:46: [0-9]* additions are lost'
+    says 'failure 8 of 8'
+    says 'Race: test_test.go:47: [0-9]* additions are lost'
     says 'Lock: the test did not finish.*locked at server.go:26'
     says 'Fatal: panic at test_test.go:.*gives up'
     says 'Goroutine: .*from [[:print:]]*afar'
     says 'Exit: the process ended early: last words'
+    says 'Skip: .*wrong value'
+    says 'TestBadGoexit has called runtime.Goexit'
     says 'Cleanup: the test failed without a message'
     exits 2 tests BadRace --seeds 1..3
     says 'needs a preemption to fail: a goroutine was preempted at server.go:'

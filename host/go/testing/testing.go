@@ -61,11 +61,17 @@ func (t *T) Run(name string, f func(*T)) bool {
 // run gives f its own goroutine, because Fatal and Skip end it.
 func (t *T) run(f func(*T)) {
 	var done sched.WaitGroup
+	hasReturned := false
 	done.Go(func() {
 		defer t.cleanUp()
 		f(t)
+		hasReturned = true
 	})
 	done.Wait()
+
+	if !hasReturned && !t.isSkipped && sched.Failure == nil {
+		fail("", t.name+" has called runtime.Goexit") // an earlier failure takes precedence
+	}
 }
 
 func (t *T) cleanUp() {

@@ -5,6 +5,7 @@ import (
 	"log"
 	"math/rand"
 	"os"
+	"runtime"
 	"sync"
 	"syscall"
 	"testing"
@@ -95,6 +96,9 @@ func TestBadExit(t *testing.T)      { fmt.Println("last words"); syscall.Exit(0)
 func TestBadCleanup(t *testing.T) {
 	t.Run("inner", func(t *testing.T) { t.Cleanup(t.Fail) })
 }
+
+func TestBadSkip(t *testing.T)   { t.Error("wrong value"); t.Skip() }
+func TestBadGoexit(t *testing.T) { runtime.Goexit() }
 
 func TestFlaky(t *testing.T) {
 	os.CreateTemp("", "picture-")
