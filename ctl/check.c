@@ -21,7 +21,7 @@ static const char description[] =
     "workload, or one of Porcupine's key-value histories. Any file can be compressed with gzip.\n\n"
     "If the history is not linearizable, the contradicting operations are printed with their line "
     "numbers. Times are relative to the first call.\n\nExit codes: 0 linearizable, 1 bad input, 2 "
-    "undecided (a limit was reached, or no operation or no read succeeded), 3 not linearizable.";
+    "undecided (a limit was reached, or no read or no write succeeded), 3 not linearizable.";
 
 int check_main(int argc, char **argv)
 {

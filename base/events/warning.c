@@ -42,6 +42,15 @@ void warning_list_merge(struct warning_list *sum, const struct warning_list *oth
     for (size_t i = 0; i < other->count; i++) warning_list_add(sum, &other->items[i]);
 }
 
+void warning_list_remove(struct warning_list *list, const char *id)
+{
+    size_t at = index_of(list, id);
+    if (at == list->count) return;
+
+    list->count--;
+    memmove(&list->items[at], &list->items[at + 1], (list->count - at) * sizeof(list->items[0]));
+}
+
 void warning_list_quote(struct warning_list *list, bool is_note, const char *text)
 {
     struct warning warning = { .is_note = is_note };

@@ -24,6 +24,7 @@ struct warning_list {
 /* Add a copy, or count it if its ID is known. A full list prefers warnings to notes. */
 void warning_list_add(struct warning_list *list, const struct warning *warning);
 void warning_list_merge(struct warning_list *sum, const struct warning_list *other);
+void warning_list_remove(struct warning_list *list, const char *id);
 /* Add a text about the program under test. Its ID is a hash of the text. */
 void warning_list_quote(struct warning_list *list, bool is_note, const char *text);
 /* Return the item with this ID, or NULL. */

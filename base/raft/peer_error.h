@@ -13,8 +13,22 @@ struct peer_error {
     enum change_outcome outcome;  /* CHANGE_PENDING unless it answers a change */
     struct change_request change; /* has no peers if the client has forgotten the request */
     bool has_code;                /* true if a user's node has answered an operation */
+    bool is_redirection;          /* true if the peer has only said that it does not lead */
     int64_t code;
     char text[PEER_ERROR_TEXT]; /* printable ASCII; can be empty */
 };
+
+/* The last error that a get has received, and the last one of the other operations. */
+struct operation_errors {
+    struct peer_error read, write;
+};
+
+/* Replace the errors in `last` with those that exist in `newer`. */
+static inline void operation_errors_update(struct operation_errors *last,
+                                           const struct operation_errors *newer)
+{
+    if (newer->read.count > 0) last->read = newer->read;
+    if (newer->write.count > 0) last->write = newer->write;
+}
 
 #endif

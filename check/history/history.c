@@ -148,11 +148,11 @@ err_t history_add(struct history *history, const struct operation *operation)
     return ERR_OK;
 }
 
-void history_set_read_error(struct history *history, const char *text)
+void history_set_error(struct history *history, enum operation_kind op, const char *text)
 {
     if (text == NULL) return;
 
-    struct peer_error *error = &history->read_error;
+    struct peer_error *error = op == OPERATION_GET ? &history->errors.read : &history->errors.write;
     *error = (struct peer_error){ .count = 1 };
     snprintf(error->text, sizeof(error->text), "%s", text);
     text_sanitize(error->text, sizeof(error->text));

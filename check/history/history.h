@@ -25,7 +25,7 @@
  *           succeeded
  *   status  ok, fail or unknown
  *
- *   error   optional: why a get did not succeed
+ *   error   optional: why the operation did not succeed
  *
  * Other fields are ignored, unless their name suggests a part of the key, such as "table". */
 #ifndef CHECK_HISTORY_HISTORY_H
@@ -59,6 +59,10 @@ struct operation {
     bool gave_up;    /* true if the client got no definite answer in time. Not saved in files */
     uint32_t line;   /* line number in the file; 0 if the operation was recorded in memory */
 };
+/* The number of operations of each kind that have failed, as their plan expects or allows. */
+struct expected_failures {
+    size_t of[OPERATION_COUNT];
+};
 struct history {
     struct operation *operations;
     size_t count, capacity;
@@ -72,9 +76,9 @@ struct history {
      * known, times are relative to the first call. */
     bool has_origin;
     uint64_t origin_ns;
-    bool has_literals;            /* true if strings keep their quotes, so that 4 is not "4" */
-    size_t excused_reads;         /* the number of gets that a plan has expected to fail */
-    struct peer_error read_error; /* the last error that a get has received, if any */
+    bool has_literals; /* true if strings keep their quotes, so that 4 is not "4" */
+    struct expected_failures expected;
+    struct operation_errors errors;
 };
 
 /* Return ERR_INPUT if the name of a member, other than `key`, suggests that it is a part of the
@@ -94,8 +98,8 @@ const char *history_intern(struct history *history, const char *string);
 /* Add a copy of an operation. Return ERR_SYSTEM if out of memory, and ERR_TOO_LARGE if the history
  * would need more than bytes_max. */
 err_t history_add(struct history *history, const struct operation *operation);
-/* Set `read_error` to an untrusted text from a file, unless `text` is NULL. */
-void history_set_read_error(struct history *history, const char *text);
+/* Keep an untrusted text from a file as the last error of `op`, unless `text` is NULL. */
+void history_set_error(struct history *history, enum operation_kind op, const char *text);
 /* Add the operations from a file, or from standard input if `path` is -. Return ERR_INPUT if a
  * line is invalid, ERR_SYSTEM if the file cannot be read or there is not enough memory, and
  * ERR_TOO_LARGE if the history would need more than bytes_max. After an error, the history is

@@ -215,7 +215,7 @@ static err_t read_result(struct converter *converter, const json_t *event,
 }
 
 /* An error is a scalar, or a vector such as [:unavailable "no leader"]. */
-static void note_read_error(struct history *history, const json_t *event)
+static void note_error(struct history *history, enum operation_kind op, const json_t *event)
 {
     const json_t *error = json_object_get(event, ":error");
     char text[PEER_ERROR_TEXT] = "";
@@ -226,7 +226,7 @@ static void note_read_error(struct history *history, const json_t *event)
         const char *part = json_string_value(json_array_get(error, i));
         out_add(&out, "%s%s", i > 0 ? " " : "", part != NULL ? part : "...");
     }
-    if (text[0] != '\0') history_set_read_error(history, text);
+    if (text[0] != '\0') history_set_error(history, op, text);
 }
 
 static err_t complete(struct converter *converter, const json_t *event, enum history_status status)
@@ -237,8 +237,8 @@ static err_t complete(struct converter *converter, const json_t *event, enum his
         return err_set(ERR_INPUT, "process %s has not invoked an operation", process);
 
     size_t index = (size_t)json_integer_value(open);
-    bool is_read = open != NULL && converter->history->operations[index].op == OPERATION_GET;
-    if (is_read && status != HISTORY_OK) note_read_error(converter->history, event);
+    if (open != NULL && status != HISTORY_OK)
+        note_error(converter->history, converter->history->operations[index].op, event);
 
     json_object_del(converter->open, process);
     if (status == HISTORY_UNKNOWN) return ERR_OK;

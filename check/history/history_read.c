@@ -239,8 +239,9 @@ static err_t load_line(struct history *history, struct numerals *numerals, char 
     if (err == ERR_OK) err = check_other_fields(fields.json);
     if (err == ERR_OK) err = history_add(history, &operation);
 
-    if (operation.op == OPERATION_GET && operation.status != HISTORY_OK)
-        history_set_read_error(history, json_string_value(json_object_get(fields.json, "error")));
+    if (operation.status != HISTORY_OK)
+        history_set_error(history, operation.op,
+                          json_string_value(json_object_get(fields.json, "error")));
     fields_free(&fields);
     return err;
 }

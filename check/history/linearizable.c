@@ -2,6 +2,7 @@
  * finds the few operations that prove a contradiction. */
 #include "check/history/linearizable.h"
 
+#include "check/history/history_attempts.h"
 #include "check/history/search/unique_writes.h"
 
 #include <stdlib.h>
@@ -325,17 +326,12 @@ static bool has_answer(const struct history *history)
     return false;
 }
 
-/* Writes alone fit almost any order, so they say nothing about a store whose reads all fail. */
-static bool has_only_failed_reads(const struct history *history)
+/* Writes alone fit almost any order, and so do reads that find nothing. */
+static bool is_one_sided(const struct history *history)
 {
-    size_t reads = 0;
-    for (size_t i = 0; i < history->count; i++) {
-        const struct operation *operation = &history->operations[i];
-        if (operation->op != OPERATION_GET) continue;
-        if (operation->status == HISTORY_OK) return false;
-        reads++;
-    }
-    return reads > history->excused_reads;
+    struct history_attempts attempts = history_count_attempts(history, history->expected);
+    if (attempts_are_in_vain(&attempts.reads)) return true;
+    return attempts_are_in_vain(&attempts.writes) && !attempts.shows_value;
 }
 
 const char *linearizable_verdict_name(enum linearizable_verdict verdict)
@@ -367,6 +363,6 @@ void linearizable_check(const struct history *history, const struct linearizable
     free(groups);
     free(operations);
 
-    if (result->verdict == LINEARIZABLE_YES && has_only_failed_reads(history))
+    if (result->verdict == LINEARIZABLE_YES && is_one_sided(history))
         result->verdict = LINEARIZABLE_EMPTY;
 }

@@ -4,6 +4,7 @@
 
 #include "base/raft/raft_types.h"
 #include "base/text.h"
+#include "check/history/history_attempts.h"
 #include "check/history/missing_write.h"
 
 #include <stdlib.h>
@@ -284,35 +285,27 @@ static void write_undecided(const struct report *report, const struct linearizab
     fprintf(file, "\n");
 }
 
-static void write_read_error(FILE *file, const struct peer_error *error)
-{
-    if (error->count == 0) return;
-
-    fprintf(file, "; the last error of a read was");
-    if (error->has_code) fprintf(file, " code %lld", (long long)error->code);
-    if (error->text[0] != '\0') fprintf(file, "%s %s", error->has_code ? ":" : "", error->text);
-}
-
 /* Write why there is nothing to check: "0 of 5 operations succeeded (3 unknown, 2 failed)". */
 static void write_empty(FILE *file, const struct history *history)
 {
-    size_t all[HISTORY_STATUS_COUNT] = { 0 }, reads[HISTORY_STATUS_COUNT] = { 0 };
-    for (size_t i = 0; i < history->count; i++) {
-        const struct operation *operation = &history->operations[i];
-        all[operation->status]++;
-        reads[operation->status] += operation->op == OPERATION_GET;
-    }
+    size_t counts[HISTORY_STATUS_COUNT] = { 0 };
+    for (size_t i = 0; i < history->count; i++) counts[history->operations[i].status]++;
 
-    bool has_success = all[HISTORY_OK] > 0;
-    const size_t *counts = has_success ? reads : all;
-    size_t unknown = counts[HISTORY_UNKNOWN], failed = counts[HISTORY_FAIL];
+    struct history_attempts attempts = history_count_attempts(history, history->expected);
+    bool lacks_reads = attempts_are_in_vain(&attempts.reads);
+    const struct attempts *lacking = lacks_reads ? &attempts.reads : &attempts.writes;
 
     fprintf(file, "nothing to check: ");
     if (history->count == 0) fprintf(file, "the history contains no operations");
+    else if (counts[HISTORY_OK] > 0)
+        fprintf(file, "0 of %llu %s succeeded", U(lacking->tried), lacking->name);
     else
-        fprintf(file, "0 of %zu %s succeeded (%zu unknown, %zu failed)", unknown + failed,
-                has_success ? "reads" : "operations", unknown, failed);
-    write_read_error(file, &history->read_error);
+        fprintf(file, "0 of %zu operations succeeded (%zu unknown, %zu failed)", history->count,
+                counts[HISTORY_UNKNOWN], counts[HISTORY_FAIL]);
+
+    if (lacking->error[0] != '\0')
+        fprintf(file, "; the last error of a %s was %s", lacks_reads ? "read" : "write",
+                lacking->error);
     fprintf(file, "\n");
 }
 

@@ -216,6 +216,7 @@ err_t live_backend_history(const struct live_backend *live, struct history *hist
     history->has_origin = trace_monitor_count(supervisor->monitor, TRACE_CLOCK_RATE) == 0;
     history->origin_ns = supervisor->cluster->clock_started_ns;
     err_t err = supervisor->load != NULL ? load_read_history(supervisor->load, history) : ERR_OK;
+    operation_errors_update(&history->errors, live_client_errors(supervisor->client));
     return err == ERR_OK ? history_file_read_others(&supervisor->history, history) : err;
 }
 
@@ -225,25 +226,21 @@ static uint64_t history_now(void *state)
     return real_now_ns();
 }
 
-static err_t start_check(struct live_backend *live, size_t excused_reads)
+static err_t start_check(struct live_backend *live, struct expected_failures expected)
 {
     static const struct linearizable_limits limits = { LINEARIZABLE_MEMORY_BYTES,
                                                        LINEARIZABLE_TIMEOUT_NS };
     struct history history;
     history_init(&history);
     history.shorten = load_mix_shorten;
-    history.excused_reads = excused_reads;
+    history.expected = expected;
     err_t err = live_backend_history(live, &history);
-
-    const struct peer_error *plans_error = live_client_read_error(live->supervisor->client);
-    if (plans_error->count > 0) history.read_error = *plans_error;
-
     if (err == ERR_OK) err = checker_process_start(&live->checker, &history, &limits);
     history_free(&history);
     return err;
 }
 
-static bool check_history(void *state, size_t excused_reads, struct verdict *verdict)
+static bool check_history(void *state, struct expected_failures expected, struct verdict *verdict)
 {
     struct live_backend *live = state;
     struct load *load = live->supervisor->load;
@@ -254,7 +251,7 @@ static bool check_history(void *state, size_t excused_reads, struct verdict *ver
     }
     if (live->check_state == CHECK_DRAINING) {
         if (load != NULL && load_is_running(load)) return false;
-        verdict->err = start_check(live, excused_reads);
+        verdict->err = start_check(live, expected);
         live->check_state = verdict->err == ERR_OK ? CHECK_WORKING : CHECK_IDLE;
         return verdict->err != ERR_OK;
     }

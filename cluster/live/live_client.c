@@ -236,9 +236,9 @@ uint32_t live_client_outstanding(const struct live_client *live)
     return client_outstanding(live->client);
 }
 
-const struct peer_error *live_client_read_error(const struct live_client *live)
+const struct operation_errors *live_client_errors(const struct live_client *live)
 {
-    return client_read_error(live->client);
+    return client_operation_errors(live->client);
 }
 
 struct peer_error live_client_last_error(struct live_client *live)

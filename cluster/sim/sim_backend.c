@@ -306,14 +306,14 @@ static void check_operations(struct sim_backend *backend, struct verdict *verdic
     history->count = completed;
 }
 
-static bool check_history(void *state, size_t excused_reads, struct verdict *verdict)
+static bool check_history(void *state, struct expected_failures expected, struct verdict *verdict)
 {
     struct sim_backend *backend = state;
     *verdict = (struct verdict){ .err = ERR_OK };
     if (!backend->workload.is_stopping) workload_stop(&backend->workload);
     if (!workload_is_done(&backend->workload) && backend->rate_ppm != 0) return false;
 
-    backend->workload.history.excused_reads = excused_reads;
+    backend->workload.history.expected = expected;
     check_operations(backend, verdict);
     return true;
 }

@@ -380,8 +380,8 @@ static void receive_packet(void *clients, const struct packet *packet)
         endpoint->arrived = packet;
         poll_endpoint(workload, endpoint);
 
-        const struct peer_error *read_error = client_read_error(endpoint->client);
-        if (is_error && read_error->count > 0) workload->history.read_error = *read_error;
+        const struct operation_errors *errors = client_operation_errors(endpoint->client);
+        if (is_error) operation_errors_update(&workload->history.errors, errors);
     }
     schedule_wake(workload);
 }

@@ -224,6 +224,7 @@ struct grade_result grade_judge(const struct grade_suite *suite, const struct su
     const struct grade_test *test = &suite->tests[index];
     const struct totals *totals = &summary->tests[index];
     enum test_verdict verdict = summary_verdict(summary, totals);
+    bool lacks_success = attempt_list_find_lack(&totals->attempts) != NULL;
     struct grade_result result = { GRADE_NOT_CHECKED, EXIT_UNMET, .totals = totals };
     struct out out = { result.reason, sizeof(result.reason), 0 };
 
@@ -241,7 +242,7 @@ struct grade_result grade_judge(const struct grade_suite *suite, const struct su
                 U(totals->planned));
     } else if (worst->is_skipped && worst->result.unreported == 0) {
         out_add(&out, "%s", worst->result.failure);
-    } else if (missing_members(test->part, totals, worst) != 0) {
+    } else if (missing_members(test->part, totals, worst) != 0 && !lacks_success) {
         out_add(&out, "no failure found, but ");
         expect_add_unreported(&out, totals->coverage.subject,
                               missing_members(test->part, totals, worst));

@@ -97,6 +97,7 @@ static err_t read_history(const struct run_config *config, struct supervisor *su
         err = history_save(&history, config->shared.history_path);
         if (err != ERR_OK) err_prefix(err, "--history");
     }
+    run_result_count_operations(result, &history);
     run_result_check_comeback(result, &history);
     run_result_latency(result, &history);
     if (subject_has(result->coverage.subject, SENDS_PACKETS) &&
@@ -253,6 +254,7 @@ static err_t run_cluster(const struct run_config *config, const struct plan *pla
         *config->traits = status_traits(supervisor->cluster, run->result.coverage);
     node_warnings_read(supervisor->cluster->node_files.root, &run->warnings);
     node_warnings_read_counted(supervisor->cluster->node_files.root, plan->seed, &run->warnings);
+    node_warnings_read_calls(supervisor->cluster->node_files.root, &run->result.attempts);
     err_t err = read_history(config, supervisor, &live, &run->result);
     if (err != ERR_OK) snprintf(run->file_error, sizeof(run->file_error), "%s", err_context());
 

@@ -100,7 +100,7 @@ struct option_rows test_option_rows(struct test_options *options, const char *jo
     return (struct option_rows){ {
         { .heading = "Which runs" },
         { "jobs", 0, "N", jobs_help, .number32 = &options->workers, .low = 1, .high = WORKERS_MAX },
-        { "for", 0, "TIME", "after TIME, start no new runs and stop shrinking plans",
+        { "for", 0, "TIME", "after TIME, start no further seeds and stop shrinking plans",
           .time_ns = &options->time_limit_ns },
         { "shard", 0, "I/N",
           "run only shard I of N of the seeds, or else of the tests; with /N, I is "

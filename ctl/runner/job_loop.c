@@ -268,8 +268,8 @@ static void start_job(struct state *state, struct worker *worker)
     if (index == NO_TEST) return;
 
     stop_at_error(state, interrupt_check());
-    bool is_first_plan = state->loop->workers == 0 && state->progress.done == 0;
-    if (real_now_ns() >= state->loop->until_ns && !is_first_plan) stop(state, STOP_TIME_LIMIT);
+    bool has_had_turn = state->tests[index].started > 0; /* (TV1) */
+    if (has_had_turn && real_now_ns() >= state->loop->until_ns) stop(state, STOP_TIME_LIMIT);
     bool needs_process = state->loop->workers > 0 && worker->pid == 0;
     if (state->summary->stop == STOP_NONE && needs_process)
         stop_at_error(state, start_worker(worker));

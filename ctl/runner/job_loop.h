@@ -24,7 +24,7 @@ struct job_loop {
     enum job_order order;
     enum after_failure after_failure;
     uint32_t workers;  /* number of processes, or 0 to run the jobs in this one */
-    uint64_t until_ns; /* or TIME_NEVER; later, only the first job in this process starts */
+    uint64_t until_ns; /* or TIME_NEVER; later, only the first job of each test starts */
     uint64_t hang_ns;  /* a job that takes longer in a worker has hung */
     bool counts_cpu;   /* hang_ns is the worker's CPU time, which a busy machine does not inflate */
     const char *name;  /* begins the progress line on stderr; NULL for no progress */

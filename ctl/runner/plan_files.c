@@ -4,10 +4,12 @@
 #include "fault/node_restrictions.h"
 #include "node/bugs/bug.h"
 
-#include <dirent.h>
+#include <errno.h>
 #include <fnmatch.h>
+#include <fts.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/stat.h>
 
 /* A plan may wait for the polled status of servers, but not judge it. Elections are an exception,
  * because polls can only count too few. */
@@ -47,35 +49,51 @@ err_t plan_check_support(const char *path, const struct plan *plan, struct cover
     return ERR_OK;
 }
 
-static void add_path(struct plan_files *files, const char *folder, const char *name)
+static void add_path(struct plan_files *files, const char *path)
 {
-    bool needs_slash = folder[0] != '\0' && folder[strlen(folder) - 1] != '/';
     files->paths = xreallocarray(files->paths, files->count + 1, sizeof(*files->paths));
-    CHECK(asprintf(&files->paths[files->count++], "%s%s%s", folder, needs_slash ? "/" : "", name) >=
-          0);
+    files->paths[files->count++] = xstrdup(path);
 }
 
-static int is_plan_name(const struct dirent *entry)
+static int compare_names(const FTSENT **a, const FTSENT **b)
 {
-    return fnmatch("*.plan", entry->d_name, FNM_PERIOD) == 0;
+    return strcmp((*a)->fts_name, (*b)->fts_name);
+}
+
+/* fts follows symbolic links, but does not enter a folder below itself. */
+static err_t add_folder(struct plan_files *files, char *folder)
+{
+    FTS *tree = fts_open((char *[]){ folder, NULL }, FTS_LOGICAL, compare_names);
+    if (tree == NULL) return err_set(ERR_INPUT, "%s: %s", folder, strerror(errno));
+
+    err_t err = ERR_OK;
+    size_t count_before = files->count;
+    for (FTSENT *entry; err == ERR_OK && (entry = fts_read(tree)) != NULL;) {
+        bool is_hidden = entry->fts_level > 0 && entry->fts_name[0] == '.';
+        bool is_folder =
+            entry->fts_info == FTS_D || entry->fts_info == FTS_DP || entry->fts_info == FTS_DC;
+
+        if (is_hidden) fts_set(tree, entry, FTS_SKIP);
+        else if (entry->fts_info == FTS_DNR || entry->fts_info == FTS_ERR)
+            err = err_set(ERR_INPUT, "%s: %s", entry->fts_path, strerror(entry->fts_errno));
+        else if (!is_folder && fnmatch("*.plan", entry->fts_name, 0) == 0)
+            add_path(files, entry->fts_path);
+    }
+    fts_close(tree);
+
+    if (err != ERR_OK || files->count > count_before) return err;
+    return err_set(ERR_INPUT, "%s: the folder has no plans (expected files named *.plan)", folder);
 }
 
 err_t plan_files_add(struct plan_files *files, char *const *arguments, size_t count)
 {
     for (size_t i = 0; i < count; i++) {
-        struct dirent **entries = NULL;
+        struct stat file;
         bool is_stdin = strcmp(arguments[i], "-") == 0;
-        int found = is_stdin ? -1 : scandir(arguments[i], &entries, is_plan_name, alphasort);
-        if (found < 0) add_path(files, "", arguments[i]);
+        bool is_folder = !is_stdin && stat(arguments[i], &file) == 0 && S_ISDIR(file.st_mode);
 
-        for (int j = 0; j < found; j++) {
-            add_path(files, arguments[i], entries[j]->d_name);
-            free(entries[j]);
-        }
-        free(entries);
-        if (found == 0)
-            return err_set(ERR_INPUT, "%s: the folder has no plans (expected files named *.plan)",
-                           arguments[i]);
+        if (!is_folder) add_path(files, arguments[i]);
+        else if (add_folder(files, arguments[i]) != ERR_OK) return ERR_INPUT;
     }
     return ERR_OK;
 }

@@ -20,8 +20,8 @@ struct plan_files {
 err_t plan_check_support(const char *path, const struct plan *plan, struct coverage coverage,
                          bool is_virtual);
 
-/* Add the paths of `count` arguments. A folder stands for its files named *.plan, in alphabetical
- * order. Return ERR_INPUT if it has none. */
+/* Add the paths of `count` arguments. A folder stands for all files named *.plan below it, in
+ * alphabetical order, except hidden ones. Return ERR_INPUT if it has none or cannot be read. */
 err_t plan_files_add(struct plan_files *files, char *const *arguments, size_t count);
 /* Load all plans, and refuse those that cannot work whatever the nodes declare.
  * If `seed` is not NULL, it replaces the plans' own seeds. On failure, return

@@ -159,7 +159,7 @@ void report_test(const struct test_point *point, struct tap *tap)
         summary_add_reason(&(struct out){ reason, sizeof(reason), 0 }, point->summary, totals);
 
     if (verdict == TEST_NOT_RUN) tap_skip(tap, point->title, reason);
-    if (totals->runs == 0) return; /* the end says why */
+    if (totals->runs == 0 && verdict != TEST_UNTESTED) return; /* the end says why */
 
     print_verdict(point, verdict, tap);
     if (!tap->is_brief) print_fields(point, reason, tap);

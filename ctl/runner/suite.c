@@ -244,12 +244,9 @@ static int finish(const char *subcommand, const struct test_options *options,
                   struct summary *summary, err_t err, struct tap *tap)
 {
     struct totals *total = summary_total(summary);
-    enum test_verdict verdict = summary_verdict(summary, total);
     char error[1024];
     struct out out = { error, sizeof(error), 0 };
     if (err != ERR_OK) out_add(&out, "%s", err_context());
-    else if (total->runs == 0 && verdict == TEST_NOT_RUN)
-        out_add(&out, "no seed was run, because the --for limit is too short");
     else if (summary_exit_code(summary, total) == EXIT_INPUT)
         summary_add_reason(&out, summary, total);
 

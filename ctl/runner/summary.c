@@ -92,17 +92,44 @@ static void add_warnings(struct totals *totals, const struct job *job,
              U(result->events_missed));
 }
 
-/* A run with an ignored failure must also have done some of Raft's work (TV1). */
+/* Return true if the run has done some of Raft's work, or has failed (TV1). */
 static bool has_tested(const struct job_outcome *outcome)
 {
     const struct run_result *result = &outcome->result;
-    if (outcome->is_skipped || outcome->is_inconclusive) return false;
-    if (result->end != PLAN_DONE || ignore_list_total(&result->ignored).runs == 0) return true;
-
     const uint64_t *counts = result->counts;
+    if (outcome->is_skipped || outcome->is_inconclusive) return false;
+    if (result->end != PLAN_DONE || counts[COUNT_OPERATIONS_OK] > 0) return true;
+    if (ignore_list_total(&result->ignored).runs == 0) return !result->needs_answer;
+
     bool is_judged = subject_has(result->coverage.subject, REPORTS_EACH_CHANGE);
-    if (counts[COUNT_OPERATIONS_OK] > 0) return true;
-    return is_judged && counts[COUNT_ELECTIONS] + counts[COUNT_COMMITS] > 0;
+    bool has_worked = is_judged && counts[COUNT_ELECTIONS] + counts[COUNT_COMMITS] > 0;
+    return has_worked && !result->expects_answers;
+}
+
+/* These warnings concern the sum of a test's runs, so a later run or shard can take them back. */
+static void update_warnings(struct totals *totals)
+{
+    const struct attempt_list *list = &totals->attempts;
+    bool has_worse_news = totals->failures.seed_count > 0 || attempt_list_find_lack(list) != NULL;
+
+    for (const struct attempts *item = list->items; item < list->items + list->count; item++) {
+        struct warning warning = { 0 };
+        out_add(&(struct out){ warning.id, sizeof(warning.id), 0 }, "in-vain/%s", item->name);
+        warning_list_remove(&totals->warnings, warning.id);
+        if (has_worse_news || !attempts_are_in_vain(item)) continue;
+
+        attempts_describe(&(struct out){ warning.text, sizeof(warning.text), 0 }, item);
+        warning_list_add(&totals->warnings, &warning);
+    }
+}
+
+static void add_failure(const struct summary *summary, struct totals *totals, const struct job *job,
+                        const struct job_outcome *outcome)
+{
+    struct failed_seed failed = failed_seed_of(job->seed, &outcome->result);
+    out_add(&(struct out){ failed.files, sizeof(failed.files), 0 }, "%s", outcome->folder);
+    if (summary->is_foreign) snprintf(failed.test, sizeof(failed.test), "%s", totals->name);
+    failure_list_add(&totals->failures, &failed);
 }
 
 void summary_add_job(struct summary *summary, const struct job *job,
@@ -122,12 +149,10 @@ void summary_add_job(struct summary *summary, const struct job *job,
     ignore_list_merge(&totals->ignored, &result->ignored);
     run_times_merge(&totals->times, job->times);
     add_warnings(totals, job, outcome);
-    if (!job_has_failed(outcome)) return;
 
-    struct failed_seed failed = failed_seed_of(job->seed, result);
-    out_add(&(struct out){ failed.files, sizeof(failed.files), 0 }, "%s", outcome->folder);
-    if (summary->is_foreign) snprintf(failed.test, sizeof(failed.test), "%s", totals->name);
-    failure_list_add(&totals->failures, &failed);
+    if (job_has_failed(outcome)) add_failure(summary, totals, job, outcome);
+    if (result->end == PLAN_DONE) attempt_list_merge(&totals->attempts, &result->attempts);
+    update_warnings(totals);
 }
 
 /* ---- sums ---- */
@@ -154,6 +179,10 @@ void totals_add(struct totals *sum, const struct totals *part)
     run_times_merge(&sum->times, &part->times);
     warning_list_merge(&sum->warnings, &part->warnings);
     failure_list_merge(&sum->failures, &part->failures);
+    attempt_list_merge(&sum->attempts, &part->attempts);
+
+    bool is_one_test = sum->name != NULL;
+    if (is_one_test) update_warnings(sum);
 }
 
 uint64_t summary_planned(const struct summary *summary)
@@ -198,12 +227,14 @@ static enum test_verdict judge(const struct summary *summary, const struct total
         stop_rows[summary->stop].is_abrupt && (is_total || totals->runs < totals->planned);
     /* Among the course's tests, one may skip itself or have a known failure. */
     bool must_test = !summary->is_foreign || is_total;
+    bool is_due = totals->planned > 0 && summary->stop != STOP_FAILURE;
 
     if (totals->failures.seed_count > 0) return TEST_FAILED;
     if (is_cut_short) return TEST_INCOMPLETE; /* (TV2) */
-    if (totals->runs == 0) return TEST_NOT_RUN;
-    if (totals_inconclusive(totals) == totals->runs) return TEST_INCONCLUSIVE;
     if (totals->has_untested_shard) return TEST_UNTESTED;
+    if (totals->runs == 0) return is_due ? TEST_UNTESTED : TEST_NOT_RUN;
+    if (totals_inconclusive(totals) == totals->runs) return TEST_INCONCLUSIVE;
+    if (attempt_list_find_lack(&totals->attempts) != NULL) return TEST_UNTESTED; /* (TV1) */
     if (totals->tested == 0) return must_test ? TEST_UNTESTED : TEST_NOT_RUN;
     if (summary->is_strict && warning_list_first(&totals->warnings) != NULL) return TEST_WARNED;
     return TEST_PASSED;
@@ -233,11 +264,22 @@ int summary_exit_code(const struct summary *summary, const struct totals *totals
     return MAX_OF(code, failure_list_exit_code(&totals->failures));
 }
 
-static const char *untested_reason(const struct totals *totals)
+static void add_untested_reason(struct out *out, const struct totals *totals)
 {
-    if (totals->tested > 0) return "nothing was tested in one of the shards";
-    if (totals->skipped == totals->runs) return "nothing was tested: every run was skipped";
-    return "nothing was tested: no run got past an ignored failure";
+    const struct attempts *lack = attempt_list_find_lack(&totals->attempts);
+    bool is_cut_short = totals->tested == 0 && ignore_list_total(&totals->ignored).runs > 0;
+    bool has_operations =
+        totals->counts[COUNT_OPERATIONS_FAIL] + totals->counts[COUNT_OPERATIONS_UNKNOWN] > 0;
+
+    out_add(out, "nothing was tested: ");
+    if (totals->runs == 0) out_add(out, "the test never ran");
+    else if (totals->skipped == totals->runs) out_add(out, "every run was skipped");
+    else if (is_cut_short) out_add(out, "no run got past an ignored failure");
+    else if (lack != NULL) attempts_describe(out, lack);
+    else if (totals->tested > 0) out_add(out, "one of the shards has no run that counts");
+    else
+        out_add(out, "no operation succeeded, and the peers do not report each election%s",
+                has_operations ? "" : "; add a `load`");
 }
 
 void summary_add_reason(struct out *out, const struct summary *summary, const struct totals *totals)
@@ -251,13 +293,13 @@ void summary_add_reason(struct out *out, const struct summary *summary, const st
         break;
     case TEST_NOT_RUN:
         if (totals->planned == 0) out_add(out, "it belongs to another shard");
-        else if (totals->runs > 0) out_add(out, "%s", untested_reason(totals));
+        else if (totals->runs > 0) add_untested_reason(out, totals);
         else out_add(out, "%s before its turn", stop_rows[summary->stop].text);
         break;
     case TEST_INCONCLUSIVE:
         out_add(out, "no verdict: in each run, a step failed while the machine was too busy");
         break;
-    case TEST_UNTESTED: out_add(out, "%s", untested_reason(totals)); break;
+    case TEST_UNTESTED: add_untested_reason(out, totals); break;
     case TEST_WARNED:
         out_add(out, "--strict allows no warning: %s", warning_list_first(&totals->warnings)->text);
         break;

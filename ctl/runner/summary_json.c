@@ -36,6 +36,20 @@ static json_t *pack_ignored(const struct ignore_list *list)
     return array;
 }
 
+static json_t *pack_attempts(const struct attempt_list *list)
+{
+    json_t *object = json_object();
+    for (const struct attempts *item = list->items; item < list->items + list->count; item++) {
+        json_t *error = item->error[0] != '\0' ? json_any_text(item->error) : NULL;
+        json_t *packed = json_pack("{sb,so*}", "required", item->is_required, "error", error);
+        set_number(packed, "tried", item->tried);
+        set_number(packed, "worked", item->worked);
+        set_number(packed, "excused", item->excused);
+        json_object_set_new(object, item->name, packed);
+    }
+    return object;
+}
+
 static bool knows_count(const struct summary *summary, struct coverage coverage, uint32_t count)
 {
     bool is_only_simulated = count >= RUN_COUNT_COUNT;
@@ -92,6 +106,7 @@ static void pack_totals(const struct summary *summary, const struct totals *tota
     set_number(object, "runs", totals->runs);
     set_number(object, "skipped", totals->skipped);
     set_number(object, "tested", totals->tested);
+    json_object_set_new(object, "attempts", pack_attempts(&totals->attempts));
 
     pack_warnings(&totals->warnings, object);
     failure_list_to_json(&totals->failures, object);
@@ -164,6 +179,25 @@ static bool unpack_ignored(struct ignore_list *list, const json_t *array)
     return true;
 }
 
+/* Files before version 1.2 have no such object, so their own verdict stands. */
+static void unpack_attempts(struct attempt_list *list, json_t *object)
+{
+    const char *name;
+    json_t *packed;
+    json_object_foreach (object, name, packed) {
+        const char *error = json_string_value(json_object_get(packed, "error"));
+        struct attempts item = { .is_required = json_is_true(json_object_get(packed, "required")),
+                                 .tried = get_number(packed, "tried", 0),
+                                 .worked = get_number(packed, "worked", 0),
+                                 .excused = get_number(packed, "excused", 0) };
+
+        snprintf(item.name, sizeof(item.name), "%s", name);
+        snprintf(item.error, sizeof(item.error), "%s", error != NULL ? error : "");
+        text_sanitize(item.name, sizeof(item.name));
+        attempt_list_add(list, &item);
+    }
+}
+
 static void add_with_tally(struct warning_list *list, struct warning warning, const json_t *tally)
 {
     warning.runs = get_number(tally, "count", 0);
@@ -201,7 +235,12 @@ static bool unpack_totals(const struct summary *summary, struct totals *totals, 
     totals->runs = get_number(object, "runs", totals->runs);
     totals->skipped = get_number(object, "skipped", 0);
     totals->tested = get_number(object, "tested", totals->runs - totals->skipped);
-    totals->has_untested_shard = strcmp(verdict, test_verdict_name(TEST_UNTESTED)) == 0;
+    unpack_attempts(&totals->attempts, json_object_get(object, "attempts"));
+
+    bool never_ran = totals->runs == 0 && totals->planned > 0 && summary->stop != STOP_FAILURE;
+    bool is_untested = strcmp(verdict, test_verdict_name(TEST_UNTESTED)) == 0;
+    totals->has_untested_shard = never_ran || is_untested;
+
     totals->hash = strtoull(hash, NULL, 16);
     totals->coverage = coverage_from_json(object);
     totals->reach = reach_tally_from_json(object);

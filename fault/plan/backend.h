@@ -64,9 +64,8 @@ struct backend {
     /* Read the state of all peers. */
     void (*observe)(void *state, struct expect_view *view);
     /* Stop the load, wait for its outstanding operations, and check the history of all operations
-     * so far. Return false until the check is done. The next call then starts another check. For
-     * `excused_reads`, see struct history. */
-    bool (*check_history)(void *state, size_t excused_reads, struct verdict *verdict);
+     * so far. Return false until the check is done. The next call then starts another check. */
+    bool (*check_history)(void *state, struct expected_failures expected, struct verdict *verdict);
     /* Return the first violation of a safety rule, or NULL.  The interpreter calls this on every
      * poll. */
     const struct violation *(*get_violation)(void *state);

@@ -109,6 +109,26 @@ static void note_comeback(struct interpreter *run, const struct step *step,
         (struct comeback){ .line = step->line, .time_ns = backend->history_now(backend->state) };
 }
 
+/* Count a command that has been executed. */
+static void count_attempt(struct interpreter *run, const struct command *command,
+                          const struct command_effect *effect)
+{
+    enum verb verb = command->verb;
+    bool is_fault = command_is_fault(command);
+    bool shifts_time = verb == VERB_SKEW || verb == VERB_RATE || verb == VERB_HOLD;
+    run->result.excuses.is_disturbed |= is_fault || shifts_time;
+    run->may_lack_election |= verb == VERB_ELECTABLE;
+    if (!is_fault || run->plan->peers == 1) return; /* a single peer has no links or followers */
+
+    bool is_needless = verb == VERB_TIMEOUT_NOW && effect->leaders != 0;
+    bool has_worked = is_needless || command_had_effect(command, effect);
+    struct attempts attempt = { .tried = 1, .worked = has_worked };
+    snprintf(attempt.name, sizeof(attempt.name), "%s", verb_rows[verb].word);
+
+    if (!has_worked) command_describe(command, effect, attempt.error, sizeof(attempt.error));
+    attempt_list_add(&run->result.attempts, &attempt);
+}
+
 /* Execute a command that completes immediately. If TAP output is enabled, describe the effect
  * or the error in `outcome`. */
 static err_t execute(struct interpreter *run, const struct step *step, char outcome[MESSAGE_SIZE])
@@ -119,6 +139,7 @@ static err_t execute(struct interpreter *run, const struct step *step, char outc
     err_t err = run->backend->execute(run->backend->state, command, &effect);
     if (err == ERR_OK && command->verb == VERB_LOAD)
         run->has_load = command->load.ops != 0 && command->load.burst == 0;
+    if (err == ERR_OK) count_attempt(run, command, &effect);
     if (err == ERR_OK) note_comeback(run, step, &effect);
     if (err == ERR_OK && run->backend->history_now != NULL)
         fault_log_add(&run->faults, step, &effect, run->backend->history_now(run->backend->state));
@@ -226,8 +247,9 @@ static bool run_operation(struct interpreter *run, const struct step *step)
                                   .unanswered = true,
                                   .reason = "no answer in time" };
     }
+    if (answer.status != HISTORY_OK && (step->no_answer || step->any_result))
+        run->result.excuses.operations.of[verb_operation(step->command->verb)]++;
     if (step->no_answer) {
-        run->excused_reads += step->command->verb == VERB_GET;
         check_no_answer(run, step, &answer);
         return true;
     }
@@ -316,6 +338,7 @@ static bool run_change(struct interpreter *run, const struct step *step)
     }
 
     if (!is_answered && !is_over) return run->pending == NULL && submit_change(run, step);
+    run->result.excuses.is_disturbed |= answer.outcome != CHANGE_DONE;
     check_outcome(run, step, answer.outcome);
     return true;
 }
@@ -520,7 +543,7 @@ static void report_verdict(struct interpreter *run, const struct step *step,
     }
     if (verdict->linearizable == LINEARIZABLE_NO) fail_history(run, name, &verdict->violation);
     else if (step != NULL) interpreter_fail_step(run, step, first_line);
-    else if (expects_answers(run->plan))
+    else if (run->result.expects_answers)
         memcpy(run->result.unchecked_history, first_line, sizeof(first_line));
     if (run->tap != NULL) tap_comment(run->tap, "%s", report);
 }
@@ -531,7 +554,8 @@ static bool run_check(struct interpreter *run, const struct step *step)
 {
     struct verdict verdict = { .err = ERR_OK };
     if (!run->checking) run->unchecked = run->has_load = false;
-    run->checking = !run->backend->check_history(run->backend->state, run->excused_reads, &verdict);
+    struct expected_failures expected = run->result.excuses.operations;
+    run->checking = !run->backend->check_history(run->backend->state, expected, &verdict);
     if (run->checking) {
         poll_again_soon(run);
         return false;
@@ -724,6 +748,13 @@ static bool run_expect_for(struct interpreter *run, const struct step *step)
 static bool run_expect(struct interpreter *run, const struct step *step)
 {
     if (step->expect == EXPECT_LINEARIZABLE) return run_check(run, step);
+
+    bool expects_no_commit = step->expect == EXPECT_COMMITS && step->number <= 1;
+    bool expects_stall =
+        step->kind == STEP_EXPECT && (step->expect == EXPECT_NO_LEADER || expects_no_commit);
+    bool has_clients = run->has_load || run->background_count > 0;
+    run->result.excuses.blocks_load |= expects_stall && has_clients;
+
     if (step->for_ns > 0) return run_expect_for(run, step);
 
     uint64_t within_ns =
@@ -859,6 +890,7 @@ struct interpreter *interpreter_open(const struct backend *backend, const struct
     run->backend = backend;
     run->plan = plan;
     run->tap = tap;
+    run->result.expects_answers = expects_answers(plan);
     if (tap != NULL) run->effects = calloc(plan->count + 1, sizeof(*run->effects));
     run->now_ns = run->wake_ns = run->next_watch_ns = backend->now(backend->state);
     run->cluster_start_ns = backend->cluster_now(backend->state);
@@ -924,40 +956,24 @@ static void run_last_check(struct interpreter *run)
     wake_at(run, run->now_ns);
 }
 
-/* Decide the result of a plan in which no step has failed. A run without an election proves
- * nothing, unless the plan expects no election. If the nodes do not report elections, a
- * linearizable history is enough. */
+/* Decide the result of a plan in which no step has failed (IN4). */
 static void decide_result(struct interpreter *run)
 {
-    struct expect_view view;
     if (run->result.end != PLAN_RUNNING) return;
     run->result.end = PLAN_DONE;
-    if (plan_is_empty(run->plan)) {
-        interpreter_fail(run, "nothing was tested", "the plan has no commands and no expectations");
-        return;
-    }
-    run->backend->observe(run->backend->state, &view);
-    bool has_answers = run->result.checked && run->result.linearizable == LINEARIZABLE_YES;
-    if (!subject_has(view.coverage.subject,
-                     REPORTS_EACH_CHANGE)) { /* their polled status proves nothing */
-        if (!has_answers && !run->may_lack_election)
-            interpreter_fail(run, "nothing was tested",
-                             run->result.checked ? "no operation succeeded, or no read did"
-                                                 : "no operation succeeded; add a `load`");
-        return;
-    }
-    if (run->may_lack_election || view.counts.term > 0) return;
 
-    state_set missing = coverage_missing(view.coverage, STATE_BIT(TERM) | STATE_BIT(ROLE));
-    if (missing == 0) interpreter_fail(run, "nothing was tested", "no leader was ever elected");
-    else if (!has_answers) {
-        char reason[MESSAGE_SIZE];
-        struct out out = { reason, sizeof(reason), 0 };
-        out_add(&out, "no operation succeeded, %sand ",
-                run->result.checked ? "or no read did, " : "");
-        expect_add_unreported(&out, view.coverage.subject, missing);
-        interpreter_fail(run, "nothing was tested", reason);
-    }
+    struct expect_view view;
+    run->backend->observe(run->backend->state, &view);
+    bool is_judged = subject_has(view.coverage.subject, REPORTS_EACH_CHANGE);
+    bool shows_elections =
+        is_judged && coverage_has(view.coverage, STATE_BIT(TERM) | STATE_BIT(ROLE));
+    bool has_result = run->may_lack_election || (is_judged && view.counts.term > 0);
+
+    if (plan_is_empty(run->plan))
+        interpreter_fail(run, "nothing was tested", "the plan has no commands and no expectations");
+    else if (!has_result && shows_elections)
+        interpreter_fail(run, "nothing was tested", "no leader was ever elected");
+    else run->result.needs_answer = !has_result;
 }
 
 enum interpreter_end interpreter_poll(struct interpreter *run)

@@ -67,10 +67,9 @@ struct interpreter {
     struct leader_gaps leader_gaps;
     /* true while the history is being checked */
     bool checking;
-    size_t excused_reads; /* gets with `expect no answer` */
-    bool unchecked;       /* true if operations were started since the last check */
-    /* True if the plan has met an expectation that can hold without a leader. A run without an
-     * election is then not an error. */
+    bool unchecked; /* true if operations were started since the last check */
+    /* True if the plan has a result that needs no leader: an expectation of something absent, or
+     * the answer to a question. A run without an election is then not an error. */
     bool may_lack_election;
     bool has_load;      /* true from `load` until `load off` or a check of the history */
     bool has_cut_links; /* true if links were cut since all peers last came back */

@@ -2,6 +2,7 @@
 #include "fault/plan/run_result.h"
 
 #include "base/suggestion.h"
+#include "check/history/history_attempts.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -55,6 +56,38 @@ void run_result_infer_leaderless(struct run_result *result, const struct history
     }
     free(calls_ns);
     free(successes_ns);
+}
+
+/* Faults can make so many attempts of one kind fail in a correct program, with no success. */
+enum { UNLUCKY_ATTEMPTS = 8 };
+
+/* A plan waits for its load at the end, but not for the operations of `every`. */
+static bool is_cut_off(const struct operation *operation)
+{
+    return !operation->is_load && operation->status == HISTORY_UNKNOWN && !operation->gave_up;
+}
+
+void run_result_count_operations(struct run_result *result, const struct history *history)
+{
+    bool has_ignored = ignore_list_total(&result->ignored).runs > 0; /* it may be the true cause */
+    struct expected_failures expected = result->excuses.operations;
+    for (size_t i = 0; i < history->count; i++) {
+        const struct operation *operation = &history->operations[i];
+        bool is_blocked = result->excuses.blocks_load && operation->status != HISTORY_OK;
+        expected.of[operation->op] += is_blocked || (is_cut_off(operation) && !has_ignored);
+    }
+
+    struct attempt_list *list = &result->attempts;
+    struct history_attempts operations = history_count_attempts(history, expected);
+    attempt_list_add(list, &operations.reads);
+    attempt_list_add(list, &operations.writes);
+    for (size_t op = 0; op < OPERATION_COUNT; op++) attempt_list_add(list, &operations.kinds[op]);
+
+    for (struct attempts *item = list->items; item < list->items + list->count; item++) {
+        bool may_be_unlucky = result->excuses.is_disturbed && !(has_ignored && item->is_required);
+        uint64_t excused = item->excused + (may_be_unlucky ? UNLUCKY_ATTEMPTS : 0);
+        item->excused = MIN_OF(excused, item->tried - item->worked);
+    }
 }
 
 void run_result_check_comeback(struct run_result *result, const struct history *history)

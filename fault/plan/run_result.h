@@ -5,6 +5,7 @@
 #ifndef FAULT_PLAN_RUN_RESULT_H
 #define FAULT_PLAN_RUN_RESULT_H
 
+#include "base/events/attempts.h"
 #include "base/exit_code.h"
 #include "check/history/linearizable.h"
 #include "check/ignore_list.h"
@@ -34,6 +35,13 @@ struct idle_line {
     char text[320]; /* such as "line 4: kill leader: no peer matches" */
 };
 
+/* What a plan says about the attempts that may fail in it. */
+struct excuses {
+    struct expected_failures operations;
+    bool is_disturbed; /* the plan has faults, so any few attempts may fail */
+    bool blocks_load;  /* it has expected no leader or no commit during `load` or `every` */
+};
+
 struct run_result {
     enum interpreter_end end;
     bool checked; /* true if a history was checked; `linearizable` is then valid */
@@ -43,6 +51,11 @@ struct run_result {
     struct ignore_list ignored;
     struct comeback comeback;
     struct reach reach;
+
+    struct attempt_list attempts; /* complete after run_result_count_operations() */
+    struct excuses excuses;
+    bool expects_answers; /* the plan has a load, or an operation that may succeed */
+    bool needs_answer;    /* the peers report no elections, so only an answer shows any work */
 
     /* The first failure of the most serious kind. These members are empty if the run has passed. */
     struct violation violation;
@@ -86,6 +99,9 @@ void run_result_infer_leaderless(struct run_result *result, const struct history
 
 /* Compute the latencies from the history. */
 void run_result_latency(struct run_result *result, const struct history *history);
+/* Add the history of a finished run to `attempts`, and apply the excuses. Call this once, after all
+ * other attempts have been added. */
+void run_result_count_operations(struct run_result *result, const struct history *history);
 /* Complete `comeback` from the history of a finished run. */
 void run_result_check_comeback(struct run_result *result, const struct history *history);
 /* End the run at `violation`, which replaces any earlier failure unless it is ignored. */

@@ -17,16 +17,29 @@
 enum { WARNING_MARK = 'w', NOTE_MARK = 'n' };
 enum { FIRST_COUNTED = NODE_WARNINGS_MAX, END_COUNTED = FIRST_COUNTED + NODE_COUNTED_MAX };
 
-static const char *path_of(const char *root, int number, char path[PATH_MAX])
+/* The history already shows whether read(), write() and cas() work. */
+static const char *const functions[] = { "status", "snapshot", "add_member", "remove_member",
+                                         "transfer" };
+
+static const char *path_of(const char *root, const char *kind, int number, char path[PATH_MAX])
 {
-    snprintf(path, PATH_MAX, "%s/" NODE_DISK_FOLDER "/warning-%d", root, number);
+    snprintf(path, PATH_MAX, "%s/" NODE_DISK_FOLDER "/%s-%d", root, kind, number);
     return path;
 }
 
-static const char *tally_path(const char *root, int number, char path[PATH_MAX])
+static void add_to_tally(const char *path)
 {
-    snprintf(path, PATH_MAX, "%s/" NODE_DISK_FOLDER "/tally-%d", root, number);
-    return path;
+    FILE *tally = fopen(path, "ae");
+    if (tally == NULL) return;
+
+    fputc('.', tally);
+    fclose(tally);
+}
+
+static uint64_t read_tally(const char *path)
+{
+    struct stat tally;
+    return stat(path, &tally) == 0 ? (uint64_t)tally.st_size : 0;
 }
 
 static bool read_warning(const char *path, char text[NODE_WARNING_SIZE])
@@ -52,7 +65,7 @@ static int store_warning(const char *root, int first, char *warning)
 
     int end = first < FIRST_COUNTED ? FIRST_COUNTED : END_COUNTED;
     for (int number = first; number < end; number++) {
-        if (symlink(warning, path_of(root, number, path)) == 0) return number;
+        if (symlink(warning, path_of(root, "warning", number, path)) == 0) return number;
         if (!read_warning(path, known)) break;
         if (key_length(number, known) == length && memcmp(known, warning, length) == 0)
             return number;
@@ -95,7 +108,7 @@ void node_warnings_read(const char *root, struct warning_list *list)
 {
     char path[PATH_MAX], warning[NODE_WARNING_SIZE];
     for (int number = 0; root != NULL && number < NODE_WARNINGS_MAX; number++)
-        if (read_warning(path_of(root, number, path), warning))
+        if (read_warning(path_of(root, "warning", number, path), warning))
             warning_list_quote(list, warning[0] == NOTE_MARK, warning + 1);
 }
 
@@ -104,26 +117,50 @@ void node_warnings_count(const char *root, bool is_note, const char *text)
     char path[PATH_MAX], warning[NODE_WARNING_SIZE];
     snprintf(warning, sizeof(warning), "%c%s", is_note ? NOTE_MARK : WARNING_MARK, text);
     int number = store_warning(root, FIRST_COUNTED, warning);
-    FILE *tally = number >= 0 ? fopen(tally_path(root, number, path), "ae") : NULL;
-    if (tally == NULL) return;
-
-    fputc('.', tally);
-    fclose(tally);
+    if (number >= 0) add_to_tally(path_of(root, "tally", number, path));
 }
 
 void node_warnings_read_counted(const char *root, uint64_t seed, struct warning_list *list)
 {
     char path[PATH_MAX], text[NODE_WARNING_SIZE];
-    struct stat tally;
     for (int number = FIRST_COUNTED; root != NULL && number < END_COUNTED; number++) {
-        if (!read_warning(path_of(root, number, path), text)) return;
-        if (stat(tally_path(root, number, path), &tally) != 0 || tally.st_size == 0) continue;
+        if (!read_warning(path_of(root, "warning", number, path), text)) return;
+        uint64_t times = read_tally(path_of(root, "tally", number, path));
+        if (times == 0) continue;
 
         struct warning warning = { .is_note = text[0] == NOTE_MARK, .runs = 1, .first_seed = seed };
         snprintf(warning.id, sizeof(warning.id), "counted/%08x",
                  XXH32(text, key_length(number, text), 0));
-        snprintf(warning.text, sizeof(warning.text), "%s (%llu time%s)", text + 1, U(tally.st_size),
-                 tally.st_size == 1 ? "" : "s");
+        snprintf(warning.text, sizeof(warning.text), "%s (%llu time%s)", text + 1, U(times),
+                 times == 1 ? "" : "s");
         warning_list_add(list, &warning);
+    }
+}
+
+void node_warnings_count_call(const char *root, const char *function, const char *error)
+{
+    int number = 0;
+    while (number < (int)COUNT(functions) && strcmp(functions[number], function) != 0) number++;
+    if (number == (int)COUNT(functions)) return;
+
+    char path[PATH_MAX], text[NODE_WARNING_SIZE];
+    add_to_tally(path_of(root, error[0] == '\0' ? "worked" : "failed", number, path));
+
+    snprintf(text, sizeof(text), "%s", error);
+    unlink(path_of(root, "error", number, path));
+    if (symlink(text, path) != 0) return; /* another peer was faster, or the text is empty */
+}
+
+void node_warnings_read_calls(const char *root, struct attempt_list *list)
+{
+    char path[PATH_MAX], error[NODE_WARNING_SIZE];
+    for (int number = 0; root != NULL && number < (int)COUNT(functions); number++) {
+        struct attempts calls = { .worked = read_tally(path_of(root, "worked", number, path)) };
+        calls.tried = calls.worked + read_tally(path_of(root, "failed", number, path));
+        snprintf(calls.name, sizeof(calls.name), "%s()", functions[number]);
+
+        read_warning(path_of(root, "error", number, path), error);
+        out_add(&(struct out){ calls.error, sizeof(calls.error), 0 }, "%s", error);
+        attempt_list_add(list, &calls);
     }
 }

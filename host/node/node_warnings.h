@@ -3,6 +3,7 @@
 #ifndef HOST_NODE_NODE_WARNINGS_H
 #define HOST_NODE_NODE_WARNINGS_H
 
+#include "base/events/attempts.h"
 #include "base/events/warning.h"
 
 /* Half of the warnings are reserved for Ringside, so that the nodes' own cannot displace them. */
@@ -24,5 +25,10 @@ void node_warnings_read(const char *root, struct warning_list *list);
 void node_warnings_count(const char *root, bool is_note, const char *text);
 /* Add these texts and their counts to `list`, as those of the run with `seed`. */
 void node_warnings_read_counted(const char *root, uint64_t seed, struct warning_list *list);
+
+/* Count a call of an optional function in a server's script. `error` is "" if it has worked. */
+void node_warnings_count_call(const char *root, const char *function, const char *error);
+/* Add these calls to `list`. `root` may be NULL. */
+void node_warnings_read_calls(const char *root, struct attempt_list *list);
 
 #endif

@@ -560,6 +560,7 @@ static enum node_problem decode_warning(json_t *body, struct protocol_message *m
 {
     message->kind = PROTOCOL_WARNING;
     message->warning = json_string_value(json_object_get(body, "text"));
+    message->function = json_string_value(json_object_get(body, "function"));
     message->is_counted = json_is_true(json_object_get(body, "counted"));
     message->is_note = json_is_true(json_object_get(body, "note"));
     if (message->warning != NULL) return PROBLEM_NONE;

@@ -81,6 +81,7 @@ struct protocol_message {
     bool declares_sync;        /* for INIT_OK: whether the node claims to survive a power cut */
     const char *failure;       /* for IDLE: a bug that the node has found in itself, or NULL */
     const char *warning;       /* for WARNING */
+    const char *function;      /* for WARNING: it has failed, or worked if the text is "" */
     bool is_counted, is_note;  /* for WARNING */
     const char *ignored;       /* for INIT_OK and STATE: a member that means nothing, or NULL */
     struct node_work work;     /* for BEGIN */

@@ -282,6 +282,10 @@ static void process_note(const struct session *session, struct node_note note)
 static void process_warning(const struct session *session, const struct protocol_message *message)
 {
     const char *root = session->config.files->root;
+    if (message->function != NULL)
+        node_warnings_count_call(root, message->function, message->warning);
+    if (message->function != NULL && message->warning[0] == '\0') return;
+
     child_log(session->child, "warning: %.*s", NODE_WARNING_SIZE, message->warning);
     if (message->is_counted && !session->config.is_virtual)
         node_warnings_count(root, message->is_note, message->warning);

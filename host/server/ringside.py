@@ -169,7 +169,7 @@ class _Node:
         self.read, self.write, self.cas = read, write, cas
         self.name = self.obstacle = None
         self.members = None
-        self.warnings = set()
+        self.warnings, self.working = set(), set()
         self.lock, self.slots = threading.Lock(), threading.Semaphore(_REQUESTS_MAX)
 
         # Keep print() and child processes away from the protocol.
@@ -188,14 +188,20 @@ class _Node:
             self.warnings.add(text)
             self.send("ringside", "warning", text=text)
 
-    def count(self, text, is_note):
-        self.send("ringside", "warning", text=text, counted=True, note=is_note)
+    def count(self, text, is_note, **members):
+        self.send("ringside", "warning", text=text, counted=True, note=is_note, **members)
+
+    def count_success(self, function):
+        """Ringside warns about a function that never works, so it needs only the first success."""
+        if function not in self.working:
+            self.working.add(function)
+            self.send("ringside", "warning", text="", function=function)
 
     def count_exception(self, function, error):
         """Faults cause exceptions, so only those that look like bugs in the script are warnings."""
         is_bug = isinstance(error, (NameError, TypeError, AttributeError, ImportError, SystemExit))
         if not isinstance(error, Refused):
-            self.count(f"{function} raises {_describe(error)}", is_note=not is_bug)
+            self.count(f"{function} raises {_describe(error)}", is_note=not is_bug, function=function)
 
     @contextlib.contextmanager
     def deadline(self, timeout_s, obstacle):
@@ -375,7 +381,12 @@ class _Admin:
 
     def status(self):
         """A server outside the cluster does not lead it, whatever it claims."""
-        return self.functions["status"]() if not self.members or self.members.is_member else {}
+        if self.members and not self.members.is_member:
+            return {}
+
+        state = self.functions["status"]()
+        self.node.count_success("status")
+        return state
 
     def may_lead(self):
         with contextlib.suppress(Exception):
@@ -396,6 +407,7 @@ class _Admin:
             self.node.count_exception(name, error)
             reason = "declined" if _is_refusal(error) else "unconfirmed"
             raise Failure(reason, f"{name} raises {_describe(error)}") from None
+        self.node.count_success(name)
 
     def take_snapshot(self):
         if self.snapshot_lock.acquire(blocking=False):

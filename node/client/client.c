@@ -60,7 +60,7 @@ struct client {
     uint32_t slot_count, slot_capacity, first_free, outstanding;
     /* the earliest deadline, and when the last scan of all deadlines began */
     uint64_t next_deadline_ns, checked_ns;
-    struct peer_error read_error;
+    struct operation_errors operation_errors;
     uint32_t next_to_check; /* next slot in the deadline scan */
     bool is_checking;       /* true while a deadline scan is in progress */
     struct packet packet;
@@ -530,9 +530,9 @@ static void finish_operation(struct client *client, struct slot *slot, struct cl
     free_slot(client, slot);
 }
 
-const struct peer_error *client_read_error(const struct client *client)
+const struct operation_errors *client_operation_errors(const struct client *client)
 {
-    return &client->read_error;
+    return &client->operation_errors;
 }
 
 bool client_gave_up(const struct client_result *result)
@@ -600,9 +600,13 @@ static void track_errors(struct client *client, const struct slot *slot, uint64_
     struct peer_error last = client_last_error(client, now_ns);
     bool is_routine =
         frame->client.status == REPLY_NOT_LEADER && frame->client.leader != frame->from;
-    bool is_read = !is_change && slot->generation == frame->client.request >> 32 && !slot->is_write;
-    if (is_read && (!is_routine || client->read_error.count == 0))
-        client->read_error = decode_error(client, slot);
+    bool is_operation = !is_change && slot->generation == frame->client.request >> 32;
+    struct operation_errors *errors = &client->operation_errors;
+    struct peer_error *kept = slot->is_write ? &errors->write : &errors->read;
+    if (is_operation && (!is_routine || kept->count == 0)) {
+        *kept = decode_error(client, slot);
+        kept->is_redirection = is_routine;
+    }
 
     bool knows_more = last.count > 0 && !client->is_error_routine;
     if (is_routine && (knows_more || subject_has(client->config.subject, SERVES_SESSIONS))) return;

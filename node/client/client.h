@@ -157,9 +157,9 @@ uint32_t client_outstanding(const struct client *client);
 const char *client_result_reason(const struct client_result *result);
 /* Return the last error, unless it is old or a request of its kind has succeeded since. */
 struct peer_error client_last_error(const struct client *client, uint64_t now_ns);
-/* Return the last error that a get has received, however long ago. Its `count` is 0 if there was
- * none. A redirection to the leader does not replace another error. */
-const struct peer_error *client_read_error(const struct client *client);
+/* Return the last errors of operations, however old they are. A redirection to the leader does not
+ * replace another error. */
+const struct operation_errors *client_operation_errors(const struct client *client);
 /* Return true if the operation has timed out, or has ended with an unknown outcome. */
 bool client_gave_up(const struct client_result *result);
 

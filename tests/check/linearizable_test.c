@@ -100,6 +100,7 @@ static const struct verdict_row {
 } verdict_rows[] = {
     { "no operations", "", LINEARIZABLE_EMPTY, NULL },
     { "only unknown operations", "put 1 @1-?; get 1 @2-?", LINEARIZABLE_EMPTY, NULL },
+    { "no write has succeeded", "put 1 @1-?; put 2 @1-2!; get - @3-4", LINEARIZABLE_EMPTY, NULL },
     { "only failed operations", "put 1 @1-2!; get 1 @3-4!", LINEARIZABLE_EMPTY, NULL },
     { "a read of an absent key", "get - @1-2", LINEARIZABLE_YES, NULL },
     { "a read of a value that was never written", "get 1 @1-2", LINEARIZABLE_NO, NULL },
@@ -135,8 +136,8 @@ static const struct verdict_row {
       "put 1 @1-20; put 2 @2-3; get 1 @4-5; get 2 @6-7; get 1 @8-9", LINEARIZABLE_NO, "1 2 3 4" },
     { "a write with unknown outcome took effect", "put 1 @1-?; get 1 @5-6", LINEARIZABLE_YES,
       NULL },
-    { "a write with unknown outcome had no effect", "put 1 @1-?; get - @5-6", LINEARIZABLE_YES,
-      NULL },
+    { "a write with unknown outcome had no effect", "put 1 @1-?; get - @5-6; put 2 @7-8",
+      LINEARIZABLE_YES, NULL },
     { "a write with unknown outcome takes effect late",
       "put 1 @1-?; put 2 @3-4; get 2 @5-6; get 1 @7-8", LINEARIZABLE_YES, NULL },
     { "a write with unknown outcome takes effect only once",
@@ -465,6 +466,23 @@ static void print_history(const struct history *history)
     for (size_t i = 0; i < history->count; i++) history_write(stderr, &history->operations[i]);
 }
 
+/* A cas stands for the writes only if there are no others. */
+static bool lacks_writes(const struct history *history)
+{
+    size_t tried[2] = { 0 }, worked[2] = { 0 };
+    for (size_t i = 0; i < history->count; i++) {
+        const struct operation *operation = &history->operations[i];
+        bool is_ok = operation->status == HISTORY_OK, is_cas = operation->op == OPERATION_CAS;
+        if (is_ok && operation->op == OPERATION_GET && operation->output != NULL) return false;
+        if (is_ok && is_cas && operation->done) return false;
+        if (operation->op == OPERATION_GET) continue;
+
+        tried[is_cas]++;
+        worked[is_cas] += is_ok;
+    }
+    return tried[false] > 0 ? worked[false] == 0 : tried[true] > 0 && worked[true] == 0;
+}
+
 static enum linearizable_verdict brute_force_verdict(const struct history *history)
 {
     bool answered = false;
@@ -479,7 +497,8 @@ static enum linearizable_verdict brute_force_verdict(const struct history *histo
         results += history->operations[i].op == OPERATION_GET &&
                    history->operations[i].status == HISTORY_OK;
     }
-    return reads > 0 && results == 0 ? LINEARIZABLE_EMPTY : LINEARIZABLE_YES;
+    bool lacks_reads = reads > 0 && results == 0;
+    return lacks_reads || lacks_writes(history) ? LINEARIZABLE_EMPTY : LINEARIZABLE_YES;
 }
 
 static void tiny_histories_agree_with_brute_force(void **state)

@@ -99,7 +99,7 @@ static const struct check_row {
           OP("get", "\"output\":null,\"call\":5,\"return\":6"),
       NULL, EXIT_UNSAFE, "line 3 found no value, but line 2 had already read v\n" },
     { "writes do not make up for reads that all fail", PUT FAILED_GET, NULL, EXIT_UNMET,
-      "0 of 1 reads succeeded (0 unknown, 1 failed); the last error of a read was no table" },
+      "0 of 1 reads succeeded; the last error of a read was no table" },
     { "one successful read is enough",
       PUT FAILED_GET OP("get", "\"output\":\"v\",\"call\":3,\"return\":4"), NULL, EXIT_OK,
       "3 operations" },

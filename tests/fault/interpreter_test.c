@@ -106,9 +106,10 @@ static void fake_observe(void *state, struct expect_view *view)
     view->counts.elections = 1;
 }
 
-static bool fake_check_history(void *state, size_t excused_reads, struct verdict *verdict)
+static bool fake_check_history(void *state, struct expected_failures expected,
+                               struct verdict *verdict)
 {
-    UNUSED(excused_reads);
+    UNUSED(expected);
     UNUSED(state);
     if (fake.check_end_ns == 0) fake.check_end_ns = fake.now_ns + fake.check_ns;
     if (fake.now_ns < fake.check_end_ns) return false;

@@ -26,7 +26,8 @@ static const struct row {
     { "duplicates need retries", NO_RETRIES, LOSSY "dup 5% on 2 > clients\n",
       .failure = "declare `retries`" },
     { "a refused copy is not a definite failure", "tests/host/programs/copies.py refuses",
-      COPIES LOAD, .counts = { "operations_unknown" } },
+      COPIES LOAD, .failure = "nothing was tested: writes never worked",
+      .counts = { "operations_unknown" } },
     { "executing a copy again is caught", "tests/host/programs/copies.py repeats",
       COPIES "load put+get 400/s keys 1 clients 8\nwait 1s\n" LOAD, .failure = "not linearizable" },
     { "only operations on the named links are affected", NULL,
@@ -77,7 +78,9 @@ static void plan_gets_its_verdict(void **state)
 
         for (size_t j = 0; j < COUNT(row->counts) && row->counts[j] != NULL; j++)
             assert_true(summary_number(output.out, row->counts[j]) > 0);
-        if (strcmp(modes[i], "run") == 0 && output.code >= EXIT_UNMET) sandbox_delete_node_logs();
+
+        bool has_failed_run = output.code >= EXIT_UNMET && strstr(output.out, "failure_id") != NULL;
+        if (strcmp(modes[i], "run") == 0 && has_failed_run) sandbox_delete_node_logs();
     }
 }
 

@@ -5,6 +5,7 @@
 #include "tests/harness/sandbox.h"
 
 #include <stdio.h>
+#include <string.h>
 
 #define LOAD "cluster 3\nload put 100/s keys 1 clients 1\nwait 3s\nget x\n"
 #define PINNED "cluster 3\nget x on 2\n"
@@ -29,7 +30,9 @@ static void node_gets_its_requests(void **state)
     const char *path = sandbox_path("requests");
     snprintf(node, sizeof(node), "tests/host/programs/rejects.py %s %s", path, row->argument);
     struct output output = RUN("sim", "--node", node, sandbox_file("plan", row->plan));
-    if (output.code != EXIT_OK) fail_msg("%s%s", output.out, output.err);
+    bool has_writes = strcmp(row->plan, LOAD) == 0; /* the nodes reject them all */
+    if (has_writes) assert_contains(output.out, "nothing was tested: writes never worked");
+    else if (output.code != EXIT_OK) fail_msg("%s%s", output.out, output.err);
 
     FILE *requests = fopen(path, "re");
     assert_non_null(requests);

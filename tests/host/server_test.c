@@ -169,7 +169,8 @@ static void data_outside_the_directory_causes_a_warning(void **state)
 static void wrong_types_cause_warnings(void **state)
 {
     UNUSED(state);
-    const char *plan = "cluster 1\nevery 100ms put bad 1\nevery 100ms get bad\nwait 500ms\nget k\n";
+    const char *plan =
+        "cluster 1\nevery 100ms put bad 1\nevery 100ms get bad\nwait 500ms\nput k 1\nget k\n";
     struct output output = run(SLOPPY " types", plan, EXIT_OK);
     assert_contains(output.out, "read raises TypeError");
     assert_contains(output.out, "write raises TypeError");
@@ -184,6 +185,18 @@ static void exceptions_are_counted_and_quoted(void **state)
     struct output output = run(SLOPPY " raises", plan, EXIT_OK);
     assert_contains(output.out, "note: write raises KeyError: 'no room for 1' (4 times)");
     assert_contains(output.out, "warning: status raises SystemExit");
+}
+
+static void function_that_never_works_is_a_warning(void **state)
+{
+    UNUSED(state);
+    const char *plan = "cluster 1\nsnapshot 1\nwait 300ms\nput k 1\nsnapshot 1\nwait 300ms\n";
+    struct output output = run(SLOPPY " not-found", plan, EXIT_OK);
+    assert_contains(output.out, "warning: status() never worked");
+    assert_contains(output.out, "warning: snapshot() never worked");
+    assert_contains(output.out, "the last error was snapshot raises OSError: 405");
+
+    assert_null(strstr(run(SLOPPY " works-later", plan, EXIT_OK).out, "never worked"));
 }
 
 static const struct crash {
@@ -387,6 +400,7 @@ int main(void)
         IN_SANDBOX(data_outside_the_directory_causes_a_warning),
         IN_SANDBOX(wrong_types_cause_warnings),
         IN_SANDBOX(exceptions_are_counted_and_quoted),
+        IN_SANDBOX(function_that_never_works_is_a_warning),
         IN_SANDBOX(start_waits_until_a_request_is_served),
         IN_SANDBOX(start_waits_for_the_status_of_a_peer_that_refuses),
         IN_SANDBOX(web_page_does_not_call_servers_safe),

@@ -44,8 +44,8 @@
 
 #include "check/history/history.h"
 
-/* LINEARIZABLE_EMPTY means that there is nothing to check: no operation has the status ok, or there
- * are reads and none of them has. */
+/* LINEARIZABLE_EMPTY means that there is nothing to check: no operation has the status ok, or all
+ * reads or all writes were in vain (check/history/history_attempts.h). */
 enum linearizable_verdict {
     LINEARIZABLE_YES,
     LINEARIZABLE_NO,

@@ -211,9 +211,10 @@ err_t load_read_history(struct load *load, struct history *history)
         err_t err = load_records_read(&load->records[index], history);
         if (err != ERR_OK) return err;
 
-        struct peer_error *read_error = &load->counts[index].read_error;
-        text_sanitize(read_error->text, sizeof(read_error->text));
-        if (read_error->count > 0) history->read_error = *read_error;
+        struct operation_errors *errors = &load->counts[index].errors;
+        text_sanitize(errors->read.text, sizeof(errors->read.text));
+        text_sanitize(errors->write.text, sizeof(errors->write.text));
+        operation_errors_update(&history->errors, errors);
     }
     return ERR_OK;
 }

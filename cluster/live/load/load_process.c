@@ -222,10 +222,10 @@ static void publish_oldest_call(const struct load_process *process)
                           memory_order_relaxed);
 }
 
-static void publish_read_error(const struct load_process *process)
+static void publish_errors(const struct load_process *process)
 {
-    const struct peer_error *error = live_client_read_error(process->connection);
-    if (error->count > 0) process->config->counts->read_error = *error;
+    operation_errors_update(&process->config->counts->errors,
+                            live_client_errors(process->connection));
 }
 
 /* Record that no client waits for an earlier call any longer. */
@@ -251,7 +251,7 @@ static int run_until_stopped(struct load_process *process)
         if (stopping && live_client_outstanding(process->connection) == 0) return 0;
         if (!stopping && !start_due_operations(process, now_ns, &wake_ns)) return 1;
         publish_oldest_call(process);
-        publish_read_error(process);
+        publish_errors(process);
         live_client_sleep(process->connection, MIN_OF(wake_ns, drain_ns));
     }
 }
@@ -281,7 +281,7 @@ int load_process_run(void *context)
     process.connection =
         live_client_open(config->region, config->endpoint, config->session, &timeouts);
     int code = abandon_calls(&process) ? run_until_stopped(&process) : 1;
-    publish_read_error(&process);
+    publish_errors(&process);
     live_client_close(process.connection);
     load_mix_close(&process.mix);
     for (uint32_t i = 0; i < config->client_count; i++) free(process.clients[i].value);

@@ -21,7 +21,7 @@ struct load_counts {
     _Atomic uint64_t failures, oldest_call_ns, samples;
     uint64_t unused[3];
     _Atomic uint32_t latency_us[LOAD_SAMPLES];
-    struct peer_error read_error; /* read this only after the process has ended */
+    struct operation_errors errors; /* read these only after the process has ended */
 };
 
 struct load_process_config {

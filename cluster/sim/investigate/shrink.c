@@ -86,11 +86,15 @@ static bool correct_raft_passes(const struct shrink *shrink, const struct plan *
     const struct virtual_nodes *nodes = shrink->config.nodes;
     if (nodes != NULL) adapt_plan(&copy, virtual_nodes_traits(nodes));
 
-    struct run_result outcome = { .end = PLAN_DONE };
-    for (int i = 0; i < seeds && outcome.end == PLAN_DONE; i++, copy.seed++)
+    bool has_passed = true;
+    for (int i = 0; i < seeds && has_passed; i++, copy.seed++) {
+        struct run_result outcome;
         runner_run(shrink->correct, &copy, NULL, &outcome);
+        has_passed = outcome.end == PLAN_DONE && attempt_list_find_lack(&outcome.attempts) == NULL;
+    }
+
     plan_free(&copy);
-    return outcome.end == PLAN_DONE;
+    return has_passed;
 }
 
 /* Return all steps before line `end` that are not faults, as text. The caller frees it. */

@@ -427,8 +427,8 @@ static void shards_cover_the_whole_range(void **state)
                                       "\"plan\":\"\","
                                       "\"seeds\":0,\"hash\":\"0\",\"seconds\":0.1,\"failures\":[],"
                                       "\"counts\":{}}"));
-    assert_int_equal(nothing.code, EXIT_INPUT);
-    assert_contains(nothing.err, "no seed was run");
+    assert_int_equal(nothing.code, EXIT_UNMET);
+    assert_contains(nothing.out, "the test never ran");
 }
 
 static void array_job_finds_its_shard(void **state)
@@ -498,7 +498,6 @@ static const struct bad_row {
     { { "sim", "--seeds", "1..9", "--shard", "1" }, "expected I/N" },
     { { "sim", "plans/election.plan", "--shard", "2/4" }, "there are only 1 tests" },
     { { "sim", "--seeds", "5..6", "--shard", "3/3" }, "--shard 3/3: there are only 2 seeds" },
-    { { "sim", "--seeds", "1..9", "--for", "1us" }, "no seed was run" },
     { { "sim", "--seeds", "1..9", "--bug", "none-such" }, "unknown bug" },
     { { "sim", "--history", "x", "a", "b" }, "single plan" },
     { { "sim", "--merge" }, "expects files" },

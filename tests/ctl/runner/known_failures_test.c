@@ -11,6 +11,7 @@
 
 #define NODE "tests/host/programs/troubled.py "
 #define ONE_PUT "cluster 2\nwait leader\nput a 1 on 1\n"
+#define SECOND_PUT "cluster 2\nwait leader\nput a harmless on 1\nput a 1 on 1\n"
 #define RESTART "cluster 1\nput a 1\nkill all\nrestart all\nevery 50ms put a 2\n"
 #define NO_SUCCESS "no operation has succeeded since all peers came back"
 
@@ -32,13 +33,13 @@ static const struct row {
       "<<WITHIN_NODE peer=1>>", "sim" },
     { "chunks are not a storm", NODE "chunks", "one-vote", ONE_PUT "wait 5s", EXIT_OK,
       "ignored: one-vote, in 0 of 1 run\n", "sim" },
-    { "an ignored crash ends the run", NODE "asserts", "crash", ONE_PUT "wait 1h", EXIT_OK,
+    { "an ignored crash ends the run", NODE "asserts", "crash", SECOND_PUT "wait 1h", EXIT_OK,
       "ignored: crash, in 1 of 1 run; 1 ended early", NULL },
     { "a run continues past a rule", NODE "forgets-term", "monotonic-term",
       ONE_PUT "expect dead 1 within 200ms", EXIT_UNMET,
       "add --ignore monotonic-term/term-decreased\n", NULL },
     { "a run ends at an ID", NODE "forgets-term", "monotonic-term/term-decreased",
-      ONE_PUT "wait dead 1", EXIT_OK, "safe: \"unknown, because", NULL },
+      SECOND_PUT "wait dead 1", EXIT_OK, "safe: \"unknown, because", NULL },
     { "an expectation can be ignored", NODE "fine", "unmet-expectation/dead",
       ONE_PUT "expect dead 1", EXIT_OK, "unmet-expectation/dead, in 1 of 1 run\n", NULL },
     { "other expectations still count", NODE "fine", "unmet-expectation/leader",
@@ -80,7 +81,7 @@ static void crashes_differ_by_their_words_only(void **state)
     const char *node = NODE "asserts";
     char id[64];
     struct output common = RUN("sim", "--node", node, "--seeds", "1..3", "--all", "--no-shrink",
-                               sandbox_file("plan", "cluster 1\nput a 1\n"));
+                               sandbox_file("plan", SECOND_PUT));
     assert_int_equal(sscanf(value_after(common.out, "failure 1 of 1: "), "%63[^,]", id), 1);
 
     assert_int_equal(RUN("sim", "--node", node, "--ignore", id, sandbox_path("plan")).code,

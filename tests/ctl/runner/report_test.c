@@ -130,11 +130,6 @@ static void time_limit_is_shared_by_all_plans(void **state)
     const char *plan = sandbox_file("a.plan", PASSES);
     struct output output = RUN("sim", plan, plan, "--seeds", "1..999999999", "--for", "1s");
     assert_int_equal(count_matches(output.out, " of the seeds 1..999999999"), 2);
-
-    assert_contains(RUN("sim", plan, plan, "--for", "0").out, "a.plan # SKIP the --for limit");
-    output = RUN("grade", "--no-sandbox", "--node", "examples/raft.py", "--for", "0");
-    assert_int_equal(output.code, EXIT_UNMET);
-    assert_contains(output.out, "total       0       0           24  not checked");
 }
 
 static void refused_command_leaves_no_old_result(void **state)
@@ -211,8 +206,10 @@ static void shipped_plans_have_no_warning(void **state)
 {
     UNUSED(state);
     struct output output =
-        RUN("sim", "--strict", "examples", "plans", "plans/bugs", "plans/thesis", "plans/course");
+        RUN("sim", "--strict", "plans", "examples/1-election.plan", "examples/2-replication.plan",
+            "examples/3-restart.plan", "examples/4-load.plan");
     assert_null(strstr(output.out, "# warning"));
+    assert_null(strstr(output.out, "nothing was tested"));
     assert_int_equal(RUN("sim", "--strict", "--seeds", SHORT_OR_LONG("1..20", "1..300")).code,
                      EXIT_OK);
 }

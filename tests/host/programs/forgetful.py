@@ -1,6 +1,7 @@
 #!/usr/bin/python3 -BS
 """Each node has its own keys, and only in memory. Arguments such as min_nodes=4 are declared in init_ok.
-With `starves`, the node competes with its children for one CPU. With `cannot-read`, each read fails.
+With `starves`, the node competes with its children for one CPU. With `cannot-read`, `cannot-write` or `cannot-cas`,
+each such request fails.
 With `reports`, a single node claims that it has committed one entry."""
 import json
 import os
@@ -26,7 +27,7 @@ for line in sys.stdin:
         register.send(src, type="init_ok", in_reply_to=body["msg_id"], ringside={"clock": "virtual", **declared})
         if "reports" in sys.argv:
             register.send("ringside", type="state", term=1, commit=1, last=1, entries=[[1, 1, "put a 1"]])
-    elif body["type"] == "read" and "cannot-read" in sys.argv:
+    elif "cannot-" + body["type"] in sys.argv:
         register.send(src, type="error", in_reply_to=body["msg_id"], code=13, text="no table")
     elif "key" in body:
         register.send(src, **register.execute(body))

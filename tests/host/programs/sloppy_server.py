@@ -59,6 +59,8 @@ MISTAKES = {
     "long-timeout": {"election_timeout_ms": 60000},
     "raises": {"status": sys.exit, "write": lambda key, value:
                throw(KeyError("no room for " + value)) if key == "bad" else store.update({key: value})},
+    "not-found": {"status": lambda: throw(OSError("404")), "snapshot": lambda: throw(OSError("405"))},
+    "works-later": {"snapshot": lambda: store.pop("k")},
     "no-command": {"start": lambda me, peers: []},
     "absent-raises": {"read": store.__getitem__, "start_timeout_s": 0.5},
     "absent-is-empty": {"read": lambda key: store.get(key, ""), "start_timeout_s": 0.5},

@@ -28,6 +28,8 @@ for line in sys.stdin:
             send(sender, type="again", offset=body["offset"] + 1)
         for _ in range({"storm": 1, "loop": 1, "multiplies": 500}.get(mode, 0)):
             send(sender, type="again")
+    elif body["type"] == "write" and body["value"] == "harmless":
+        send(sender, type="write_ok", in_reply_to=body["msg_id"])
     elif body["type"] == "write":
         if mode == "asserts":
             assert body["value"] != "rare", "the rare bug"

@@ -1,0 +1,49 @@
+/* base/events/attempts.c - adds up attempts by their names, and judges the sums. */
+#include "base/events/attempts.h"
+
+#include <string.h>
+
+void attempt_list_add(struct attempt_list *list, const struct attempts *added)
+{
+    size_t at = 0;
+    while (at < list->count && strcmp(list->items[at].name, added->name) != 0) at++;
+    if (added->tried == 0 || at == ATTEMPT_KINDS_MAX) return;
+
+    struct attempts *sum = &list->items[at];
+    if (at == list->count) {
+        list->count++;
+        *sum = *added;
+    } else {
+        sum->tried += added->tried;
+        sum->worked += added->worked;
+        sum->excused += added->excused;
+    }
+
+    bool is_preferred = strcmp(added->error, sum->error) > 0; /* any order will do (AT1) */
+    if (is_preferred) memcpy(sum->error, added->error, sizeof(sum->error));
+    if (sum->worked > 0) sum->error[0] = '\0';
+}
+
+void attempt_list_merge(struct attempt_list *sum, const struct attempt_list *other)
+{
+    for (size_t i = 0; i < other->count; i++) attempt_list_add(sum, &other->items[i]);
+}
+
+const struct attempts *attempt_list_find_lack(const struct attempt_list *list)
+{
+    for (const struct attempts *item = list->items; item < list->items + list->count; item++)
+        if (item->is_required && attempts_are_in_vain(item)) return item;
+    return NULL;
+}
+
+bool attempts_are_in_vain(const struct attempts *attempts)
+{
+    return attempts->worked == 0 && attempts->tried > attempts->excused;
+}
+
+void attempts_describe(struct out *out, const struct attempts *attempts)
+{
+    out_add(out, "%s never worked (tried %llu time%s)", attempts->name, U(attempts->tried),
+            attempts->tried == 1 ? "" : "s");
+    if (attempts->error[0] != '\0') out_add(out, "; the last error was %s", attempts->error);
+}

@@ -1,0 +1,37 @@
+/* base/events/attempts.h - what a run or a range of runs has tried, and what has worked.
+ * Owns   one count for each name, such as "writes", "cas", "kill" or "status()", and the one rule
+ *        that says whether all attempts were in vain.
+ * Leaves counting to the code that sees the attempts, and the verdict to ctl/runner/summary.h.
+ * Always (AT1) a sum does not depend on the order of its parts. */
+#ifndef BASE_EVENTS_ATTEMPTS_H
+#define BASE_EVENTS_ATTEMPTS_H
+
+#include "base/text.h"
+
+enum { ATTEMPT_KINDS_MAX = 48, ATTEMPT_NAME_SIZE = 20, ATTEMPT_ERROR_SIZE = 200 };
+
+struct attempts {
+    char name[ATTEMPT_NAME_SIZE];
+    bool is_required; /* without a success, nothing was tested; otherwise, that is a warning */
+    uint64_t tried, worked;
+    uint64_t excused;               /* failures that the plan expects, or that its faults explain */
+    char error[ATTEMPT_ERROR_SIZE]; /* the last one of a run; "" if unknown, or after a success */
+};
+/* A zeroed struct is an empty list. Each name occurs once. */
+struct attempt_list {
+    size_t count;
+    struct attempts items[ATTEMPT_KINDS_MAX];
+};
+
+/* Add to the count with this name. A full list drops new names. */
+void attempt_list_add(struct attempt_list *list, const struct attempts *added);
+void attempt_list_merge(struct attempt_list *sum, const struct attempt_list *other);
+/* Return the first required item that was tried in vain, or NULL. */
+const struct attempts *attempt_list_find_lack(const struct attempt_list *list);
+
+/* Return true if nothing has worked, and some failure has no excuse. */
+bool attempts_are_in_vain(const struct attempts *attempts);
+/* Append "writes never worked (tried 16 times); the last error was ...". */
+void attempts_describe(struct out *out, const struct attempts *attempts);
+
+#endif

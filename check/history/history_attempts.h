@@ -1,0 +1,20 @@
+/* check/history/history_attempts.h - which operations of a history were tried, and have worked.
+ * Owns   what counts as a read and as a write, and the wording of their errors.
+ * Leaves the rule to base/events/attempts.h. */
+#ifndef CHECK_HISTORY_HISTORY_ATTEMPTS_H
+#define CHECK_HISTORY_HISTORY_ATTEMPTS_H
+
+#include "base/events/attempts.h"
+#include "check/history/history.h"
+
+struct history_attempts {
+    struct attempts reads, writes;          /* these are required */
+    struct attempts kinds[OPERATION_COUNT]; /* these are not */
+    bool shows_value;                       /* an answer proves that some write has taken effect */
+};
+
+/* `expected` has the failures that are excused. */
+struct history_attempts history_count_attempts(const struct history *history,
+                                               struct expected_failures expected);
+
+#endif

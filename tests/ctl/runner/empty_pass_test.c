@@ -1,0 +1,232 @@
+/* tests/ctl/runner/empty_pass_test.c - a pass needs attempts that have worked, and a correct
+ * program is not blamed for those that its plan dooms. */
+#include "base/exit_code.h"
+#include "tests/harness/files.h"
+#include "tests/harness/group.h"
+#include "tests/harness/sandbox.h"
+
+#include <jansson.h>
+#include <stdio.h>
+#include <string.h>
+#include <sys/stat.h>
+#include <unistd.h>
+
+#define NODE "--node=tests/host/programs/forgetful.py "
+#define LOAD "cluster 1\nload put+get+cas 200/s keys 2\nwait 300ms\n"
+#define NO_MAJORITY "cluster 3\nwait leader\nkill followers\n"
+#define NO_WRITES "nothing was tested: writes never worked (tried "
+#define NO_TABLE " times); the last error was code 13: no table"
+
+static const struct row {
+    const char *name, *plan, *options[3];
+    int code;
+    const char *text;
+} rows[] = {
+    { "all attempts work", LOAD, { NODE, "--strict" }, EXIT_OK, "" },
+    { "every write fails", LOAD, { NODE "cannot-write" }, EXIT_UNMET, NO_WRITES },
+    { "every write of a range fails",
+      LOAD,
+      { NODE "cannot-write", "--seeds=1..2" },
+      EXIT_UNMET,
+      NO_TABLE },
+    { "every read fails", LOAD, { NODE "cannot-read" }, EXIT_UNMET, "reads never worked" },
+    { "a fault does not excuse many writes",
+      LOAD "pause 1\nresume 1\n",
+      { NODE "cannot-write" },
+      EXIT_UNMET,
+      NO_WRITES },
+    { "a history needs a write",
+      LOAD "expect linearizable\n",
+      { NODE "cannot-write" },
+      EXIT_UNMET,
+      " writes succeeded; the last error of a write was code 13: no table" },
+    { "an ignored step excuses no write",
+      "cluster 1\nget a\npause 1\nresume 1\nput a 1\n",
+      { NODE "cannot-write", "--ignore=unmet-expectation" },
+      EXIT_UNMET,
+      NO_WRITES },
+    { "an election does not make up for a missing answer",
+      NO_MAJORITY "expect term 9\nput a 1\n",
+      { "--ignore=unmet-expectation" },
+      EXIT_UNMET,
+      "no run got past an ignored failure" },
+    { "an election is enough without operations",
+      NO_MAJORITY "expect term 9\n",
+      { "--ignore=unmet-expectation" },
+      EXIT_OK,
+      "" },
+    { "every cas fails", LOAD, { NODE "cannot-cas" }, EXIT_OK, "# warning: cas never worked" },
+    { "the warning quotes the error",
+      LOAD,
+      { NODE "cannot-cas", "--strict" },
+      EXIT_UNMET,
+      NO_TABLE },
+    { "a fault never hits",
+      "cluster 3\nput a 1\nevery 10ms kill candidate\nwait 1s\n",
+      { NULL },
+      EXIT_OK,
+      "# warning: kill never worked" },
+    { "the end of the plan cuts off a read",
+      "cluster 3\nput a 1\nevery 1s get a\n",
+      { NULL },
+      EXIT_OK,
+      "" },
+    { "a cas need not replace anything",
+      "cluster 1\ncas a 1 2\nget a\nexpect linearizable\n",
+      { "--strict" },
+      EXIT_OK,
+      "" },
+    { "a write may be expected to fail",
+      "cluster 1\nput a 1 expect any result\nget a\nexpect linearizable\n",
+      { NODE "cannot-write", "--strict" },
+      EXIT_OK,
+      "" },
+    { "a load may be expected to fail",
+      NO_MAJORITY "load put 50/s\nexpect commits < 1 for 2s\n",
+      { NULL },
+      EXIT_OK,
+      "" },
+    { "a load is not expected to fail",
+      NO_MAJORITY "load put 50/s\nwait 2s\n",
+      { NULL },
+      EXIT_UNMET,
+      NO_WRITES },
+    { "faults can doom a few writes in each run",
+      NO_MAJORITY "load put 5/s clients 1\nwait 1s\n",
+      { "--seeds=1..20" },
+      EXIT_OK,
+      "warning: nothing to check" },
+    { "an answered question is a result",
+      "cluster 3 preset hand\nlog 1 terms 1\nelectable\n",
+      { "--strict" },
+      EXIT_OK,
+      "" },
+};
+
+static void verdict_follows_the_attempts(void **state)
+{
+    const struct row *row = *state;
+    struct output output = RUN("sim", sandbox_file("a.plan", row->plan), row->options[0],
+                               row->options[1], row->options[2]);
+
+    if (output.code != row->code) fail_msg("code %d: %s%s", output.code, output.out, output.err);
+    assert_contains(output.out, row->text);
+}
+
+static void run_and_grade_need_a_write(void **state)
+{
+    UNUSED(state);
+    const char *plan = sandbox_file("a.plan", LOAD), *node = NODE "cannot-write reports";
+    struct output output = RUN("run", node, plan);
+    assert_int_equal(output.code, EXIT_UNMET);
+    assert_contains(output.out, NO_TABLE);
+
+    assert_contains(RUN("grade", "--no-sandbox", node, plan).out, NO_WRITES);
+}
+
+/* Some of these plans have a single peer, whose links no fault can cut. */
+static void short_ranges_of_correct_raft_have_no_warning(void **state)
+{
+    UNUSED(state);
+    for (int seed = 1; seed <= 30; seed++) {
+        char seeds[32];
+        snprintf(seeds, sizeof(seeds), "--seeds=%d", seed);
+        assert_int_equal(RUN("sim", "--strict", "--jobs=1", seeds).code, EXIT_OK);
+    }
+}
+
+/* ---- shards and folders ---- */
+
+static void run_shard(const char *shard, const char *node, const char *json)
+{
+    RUN("sim", sandbox_file("a.plan", LOAD), "--seeds=1..2", shard, node, "--json",
+        sandbox_path(json));
+}
+
+static struct output merge(void)
+{
+    return RUN("sim", "--merge", sandbox_path("1"), sandbox_path("2"));
+}
+
+static void shards_add_up_their_attempts(void **state)
+{
+    UNUSED(state);
+    run_shard("--shard=1/2", NODE "cannot-cas", "1");
+    run_shard("--shard=2/2", NODE "cannot-cas", "2");
+    assert_int_equal(count_matches(merge().out, "cas never worked"), 1);
+
+    run_shard("--shard=2/2", NODE, "2");
+    assert_int_equal(count_matches(merge().out, "cas never worked"), 0);
+
+    run_shard("--shard=1/2", NODE "cannot-write", "1");
+    assert_int_equal(merge().code, EXIT_UNMET);
+}
+
+/* Make the second shard look like one of version 1.1, which has no attempts. */
+static void age_shard(int runs)
+{
+    json_t *shard = json_load_file(sandbox_path("2"), 0, NULL);
+    json_t *test = json_array_get(json_object_get(shard, "results"), 0);
+    json_object_del(test, "attempts");
+    json_object_update_new(test, json_pack("{si,si}", "runs", runs, "tested", runs));
+    json_object_set_new(shard, "stopped_by", json_string("time-limit"));
+
+    assert_int_equal(json_dump_file(shard, sandbox_path("2"), 0), 0);
+    json_decref(shard);
+}
+
+static void older_shard_counts_if_it_has_run(void **state)
+{
+    UNUSED(state);
+    run_shard("--shard=1/2", NODE, "1");
+    run_shard("--shard=2/2", NODE, "2");
+
+    age_shard(1);
+    assert_int_equal(merge().code, EXIT_OK);
+    age_shard(0);
+    assert_int_equal(merge().code, EXIT_UNMET);
+}
+
+static void time_limit_gives_each_plan_a_run(void **state)
+{
+    UNUSED(state);
+    const char *plan = sandbox_file("a.plan", LOAD);
+    assert_contains(RUN("sim", plan, plan, "--for=0").out, "\nok 2 - ");
+
+    const char *out = RUN("sim", plan, plan, plan, "--seeds=1..99", "--jobs=2", "--for=0").out;
+    assert_int_equal(count_matches(out, ", 1 of the seeds 1..99"), 3);
+}
+
+static void folder_stands_for_all_plans_below_it(void **state)
+{
+    UNUSED(state);
+    static const char *const folders[] = { "p", "p/.git", "p/deep.plan", "p/deep.plan/er" };
+    for (size_t i = 0; i < COUNT(folders); i++)
+        assert_int_equal(mkdir(sandbox_path(folders[i]), 0700), 0);
+
+    sandbox_file("p/z.plan", LOAD);
+    sandbox_file("p/deep.plan/er/a.plan", LOAD);
+    sandbox_file("p/.git/hidden.plan", "no plan");
+    assert_int_equal(symlink("..", sandbox_path("p/deep.plan/loop")), 0);
+
+    struct output output = RUN("sim", sandbox_path("p/"));
+    assert_int_equal(output.code, EXIT_OK);
+    assert_contains(output.out, "\n1..2\n");
+    assert_contains(output.out, "/p/deep.plan/er/a.plan\n");
+}
+
+int main(void)
+{
+    const struct CMUnitTest tests[] = {
+        IN_SANDBOX(run_and_grade_need_a_write),
+        IN_SANDBOX(short_ranges_of_correct_raft_have_no_warning),
+        IN_SANDBOX(shards_add_up_their_attempts),
+        IN_SANDBOX(older_shard_counts_if_it_has_run),
+        IN_SANDBOX(time_limit_gives_each_plan_a_run),
+        IN_SANDBOX(folder_stands_for_all_plans_below_it),
+    };
+    GROUP_ROWS_WITH(rows, name, verdict_follows_the_attempts, sandbox_setup,
+                    sandbox_teardown_failed);
+    GROUP_TESTS(tests);
+    return group_run("empty_pass");
+}
