@@ -1,7 +1,6 @@
 /* ctl/grade.c - `ringside grade`: parse the command line, and run the tests of each submission. */
 #include "base/process/interrupt.h"
 #include "ctl/grade/grade_report.h"
-#include "ctl/runner/job_loop.h"
 #include "ctl/runner/junit.h"
 #include "ctl/runner/suite.h"
 #include "ctl/subcommands.h"
@@ -26,7 +25,6 @@ struct grade {
     struct plan_files plans;
     bool no_sandbox;
     struct jail jail; /* what all submissions may read */
-    uint64_t until_ns;
 
     struct grade_suite suite;
     struct test *tests; /* the same, for the loop */
@@ -64,8 +62,6 @@ static err_t end_test(void *context, size_t index, const struct job_outcome *wor
 {
     struct grading *grading = context;
     struct grade *grade = grading->grade;
-    if (grade->tests[index].job_count == 0) return ERR_OK;
-
     struct grade_result result = grade_judge(&grade->suite, &grading->summary, index, worst);
     grade_report_add(&grade->report, &grade->suite.tests[index], &result);
 
@@ -79,17 +75,14 @@ static err_t end_test(void *context, size_t index, const struct job_outcome *wor
 static err_t run_jobs(struct grading *grading)
 {
     struct grade *grade = grading->grade;
-    const struct job_loop loop = { .tests = grade->tests,
-                                   .order = ORDER_SIDE_BY_SIDE,
-                                   .after_failure = FAILURE_ENDS_TEST,
-                                   .workers = grade->options.workers,
-                                   .until_ns = grade->until_ns,
-                                   .hang_ns = JOB_SECONDS_MAX * NS_PER_S,
-                                   .name = "grade",
-                                   .run = run_job,
-                                   .leave = leave,
-                                   .end_test = end_test,
-                                   .context = grading };
+    struct job_loop loop = test_options_loop(&grade->options, grade->tests);
+    loop.order = ORDER_SIDE_BY_SIDE;
+    loop.hang_ns = JOB_SECONDS_MAX * NS_PER_S;
+    loop.name = "grade";
+    loop.run = run_job;
+    loop.leave = leave;
+    loop.end_test = end_test;
+    loop.context = grading;
 
     grade_report_begin(&grade->report);
     err_t err = job_loop_run(&loop, &grading->summary);
@@ -259,7 +252,6 @@ static err_t choose_tests(struct grade *grade)
     err_t err = ERR_OK;
     if (plans->count > 0) err = grade_suite_load(plans->paths, plans->count, part, suite);
     else *suite = grade_suite_built_in(part);
-    if (err == ERR_OK) err = test_options_check(&grade->options, suite->count);
     if (err != ERR_OK) return err;
 
     grade->tests = xcalloc(suite->count, sizeof(*grade->tests));
@@ -280,7 +272,6 @@ static int grade_all(struct grade *grade)
     size_t bytes;
     grade->junit = open_memstream(&xml, &bytes);
     CHECK_ALLOCATED(grade->junit);
-    grade->until_ns = test_options_deadline(&grade->options);
 
     interrupt_catch();
     fputs(JUNIT_BEGIN, grade->junit);

@@ -16,7 +16,7 @@ struct node_traits {
     bool only_elects;           /* it elects leaders, but does not serve clients */
     bool removes_for_good;      /* a removed ID must never be added again */
     bool has_trials;            /* it follows `trial` in `init` */
-    bool is_graded;             /* it needs only the course's odd cluster sizes and speed */
+    bool is_graded;             /* it needs only the course's sizes, clocks and speed */
     bool is_polled;             /* its state is only polled, as that of an unmodified server */
     uint16_t compaction_writes; /* after so many writes, a peer needs a snapshot; 0 if unknown */
     uint16_t peers_min;         /* its smallest cluster: 1..PEER_MAX, or 0 if any size will do */

@@ -73,8 +73,8 @@ void grade_report_begin(const struct grade_report *report)
 
 /* ---- rows ---- */
 
-/* Join the warnings and the ignored failures of a test into one clean line. Omit the warnings in
- * `shown`, unless it is NULL, and add the others to it. */
+/* Join the warnings of a test into one clean line. Omit those in `shown`, unless it is NULL, and
+ * add the others to it. */
 static void join_remarks(const struct totals *totals, struct warning_list *shown,
                          char text[REMARKS_SIZE])
 {
@@ -89,11 +89,6 @@ static void join_remarks(const struct totals *totals, struct warning_list *shown
         if (shown != NULL) warning_list_add(shown, warning);
         out_add(&out, "%s%s: %s", out.length > 0 ? " " : "", warning_label(warning), warning->text);
     }
-
-    for (size_t i = 0; i < totals->ignored.count; i++)
-        if (totals->ignored.items[i].runs > 0)
-            out_add(&out, "%signored: %s", out.length > 0 ? " " : "",
-                    totals->ignored.items[i].name.text);
     clean_text(text);
 }
 
@@ -214,8 +209,6 @@ static void print_totals(const struct grade_report *report, const struct summary
     for (int part = 0; part < GRADE_PARTS; part++)
         print_counts((char[]){ (char)('A' + part), '\0' }, report->submission.counts[part]);
     print_counts("total", total);
-    if (summary->shards > 1)
-        printf("these are only the tests of shard %u of %u\n", summary->shard, summary->shards);
 }
 
 static const char *overall_verdict(const struct grade_submission *submission, const int *total)
@@ -268,9 +261,6 @@ static json_t *totals_json(const struct grade_report *report, const struct summa
     json_object_set_new(totals, "total", counts_json(total));
     json_object_set_new(totals, "sandbox", json_boolean(report->has_sandbox));
     json_object_set_new(totals, "complete", json_boolean(summary->stop == STOP_NONE));
-    if (summary->shards > 1)
-        json_object_update_new(totals, json_pack("{si,si}", "shard", (int)summary->shard, "shards",
-                                                 (int)summary->shards));
     if (submission->rows != NULL) json_object_set(totals, "tests", submission->rows);
     return totals;
 }
@@ -301,8 +291,7 @@ void grade_report_not_built(struct grade_report *report, const struct grade_suit
     clean_text(submission->reason);
 
     for (size_t i = 0; i < suite->count; i++)
-        submission->counts[suite->tests[i].part - 'A'][GRADE_FAILED] +=
-            summary->tests[i].planned > 0;
+        submission->counts[suite->tests[i].part - 'A'][GRADE_FAILED]++;
     report->code = MAX_OF(report->code, EXIT_UNMET);
     grade_report_end(report, summary);
 }

@@ -237,9 +237,6 @@ struct grade_result grade_judge(const struct grade_suite *suite, const struct su
     } else if (verdict == TEST_INCOMPLETE || totals->runs == 0) {
         summary_add_reason(&out, summary, totals);
         if (verdict == TEST_INCOMPLETE) result.code = EXIT_INPUT;
-    } else if (totals->runs < totals->planned) {
-        out_add(&out, "the --for limit was reached after %llu of %llu seeds", U(totals->runs),
-                U(totals->planned));
     } else if (worst->is_skipped && worst->result.unreported == 0) {
         out_add(&out, "%s", worst->result.failure);
     } else if (missing_members(test->part, totals, worst) != 0 && !lacks_success) {

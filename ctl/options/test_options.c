@@ -100,16 +100,9 @@ struct option_rows test_option_rows(struct test_options *options, const char *jo
     return (struct option_rows){ {
         { .heading = "Which runs" },
         { "jobs", 0, "N", jobs_help, .number32 = &options->workers, .low = 1, .high = WORKERS_MAX },
-        { "for", 0, "TIME", "after TIME, start no further seeds and stop shrinking plans",
-          .time_ns = &options->time_limit_ns },
-        { "shard", 0, "I/N",
-          "run only shard I of N of the seeds, or else of the tests; with /N, I is "
-          "SLURM_ARRAY_TASK_ID or JOB_COMPLETION_INDEX",
-          .text = &options->shard_text },
         { .heading = "Failures" },
         { "strict", 0, NULL, "fail at any warning, such as a fault that hits no peer",
           .flag = &options->is_strict },
-        ignore_option_row(&options->shared.ignored),
         { .heading = "Output" },
         { "junit", 0, "FILE", "write the results to FILE as JUnit XML, for CI systems",
           .output = &options->junit_path },
@@ -130,6 +123,14 @@ struct option_rows seed_option_rows(struct test_options *options)
           .flag = &options->continues_after_failure },
         { "show", 0, NULL, "print the plans of the seeds without running them",
           .flag = &options->shows_plans },
+        { "for", 0, "TIME", "after TIME, start no further seeds and stop shrinking plans",
+          .time_ns = &options->time_limit_ns },
+        { "shard", 0, "I/N",
+          "run only shard I of N of the seeds, or else of the tests; with /N, I is "
+          "SLURM_ARRAY_TASK_ID or JOB_COMPLETION_INDEX",
+          .text = &options->shard_text },
+        { .heading = "Failures" },
+        ignore_option_row(&options->shared.ignored),
         { .heading = "Output" },
         { "verbose", 'v', NULL, "in a terminal, also show the steps and the counters",
           .flag = &options->is_verbose },
@@ -155,10 +156,16 @@ err_t test_options_check(struct test_options *options, size_t tests)
 
 /* ---- jobs ---- */
 
-uint64_t test_options_deadline(const struct test_options *options)
+struct job_loop test_options_loop(const struct test_options *options, const struct test *tests)
 {
     uint64_t now_ns = real_now_ns();
-    return now_ns + MIN_OF(options->time_limit_ns, TIME_NEVER - now_ns);
+    return (struct job_loop){
+        .tests = tests,
+        .after_failure =
+            options->continues_after_failure ? FAILURE_ENDS_NOTHING : FAILURE_ENDS_TEST,
+        .workers = options->workers,
+        .until_ns = now_ns + MIN_OF(options->time_limit_ns, TIME_NEVER - now_ns),
+    };
 }
 
 void test_options_select_jobs(const struct test_options *options, struct test *tests, size_t count)

@@ -4,21 +4,21 @@
 #define CTL_OPTIONS_TEST_OPTIONS_H
 
 #include "ctl/options/shared_options.h"
-#include "ctl/runner/summary.h"
+#include "ctl/runner/job_loop.h"
 #include "host/process/debugger.h"
 
 struct test_options {
     struct shared_options shared;
 
     /* ---- all three subcommands ---- */
-    const char *shard_text; /* the value of --shard, or NULL */
-    uint32_t shard, shards; /* from 1; valid after test_options_check() */
-    uint32_t workers;       /* number of processes */
-    uint64_t time_limit_ns; /* TIME_NEVER for none */
+    uint32_t workers; /* number of processes */
     bool is_strict;
     const char *junit_path; /* or NULL */
 
     /* ---- `run` and `sim` ---- */
+    const char *shard_text; /* the value of --shard, or NULL */
+    uint32_t shard, shards; /* from 1; valid after test_options_check() */
+    uint64_t time_limit_ns; /* TIME_NEVER for none */
     bool has_seeds, is_one_number; /* --seeds, and whether its value lacks ".." */
     uint64_t from, to;
     bool has_seed; /* --seed */
@@ -40,8 +40,9 @@ struct option_rows seed_option_rows(struct test_options *options);
 /* Set the shard. Return ERR_INPUT if the options do not suit each other, or so many tests. */
 err_t test_options_check(struct test_options *options, size_t tests);
 
-/* Return the real time at which jobs that start now reach the --for limit, or TIME_NEVER. */
-uint64_t test_options_deadline(const struct test_options *options);
+/* Return a loop that starts now, with every member that an option decides. The caller adds the
+ * rest. An option that acts here, or through the two functions below, acts in all subcommands. */
+struct job_loop test_options_loop(const struct test_options *options, const struct test *tests);
 /* Give each test the seeds of this shard. Without --seeds, the shards divide the tests, and a test
  * without jobs gets one, with its plan's seed. */
 void test_options_select_jobs(const struct test_options *options, struct test *tests, size_t count);

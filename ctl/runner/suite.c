@@ -314,34 +314,34 @@ static struct job_loop make_loop(struct suite_run *run)
     bool is_foreign = suite->mode->is_foreign;
     bool has_processes =
         suite->mode->is_real_time || subject_has(options->shared.subject.kind, RUNS_PROGRAM);
-    bool shares_time = options->has_seeds && suite->until_ns != TIME_NEVER;
     bool prints_meanwhile = shows_steps(run) || options->shared.log != NULL;
 
-    enum after_failure after_failure = is_foreign ? FAILURE_ENDS_LOOP : FAILURE_ENDS_TEST;
-    if (options->continues_after_failure) after_failure = FAILURE_ENDS_NOTHING;
-    return (struct job_loop){ .tests = run->tests,
-                              .order = is_foreign || shares_time ? ORDER_BY_SEED : ORDER_BY_TEST,
-                              .after_failure = after_failure,
-                              .workers = options->has_seeds ? options->workers : 0,
-                              .until_ns = suite->until_ns,
-                              .hang_ns = has_processes ? HANG_WITH_PROCESSES_NS : HANG_NS,
-                              .counts_cpu = !has_processes,
-                              .name = prints_meanwhile ? NULL : suite->subcommand,
-                              .run = run_job,
-                              .end_test = end_test,
-                              .context = run };
+    struct job_loop loop = test_options_loop(options, run->tests);
+    bool shares_time = options->has_seeds && loop.until_ns != TIME_NEVER;
+    loop.order = is_foreign || shares_time ? ORDER_BY_SEED : ORDER_BY_TEST;
+    if (is_foreign && loop.after_failure == FAILURE_ENDS_TEST)
+        loop.after_failure = FAILURE_ENDS_LOOP;
+    if (!options->has_seeds) loop.workers = 0;
+
+    loop.hang_ns = has_processes ? HANG_WITH_PROCESSES_NS : HANG_NS;
+    loop.counts_cpu = !has_processes;
+    loop.name = prints_meanwhile ? NULL : suite->subcommand;
+    loop.run = run_job;
+    loop.end_test = end_test;
+    loop.context = run;
+    return loop;
 }
 
 int suite_run(struct suite *suite, struct test *tests, size_t count)
 {
     const struct test_options *options = suite->options;
     struct suite_run run = { suite, tests, .tap = tap_open(stdout, options->is_verbose) };
-    suite->until_ns = test_options_deadline(options);
     test_options_select_jobs(options, tests, count);
     open_summary(&run, count);
     tap_begin(&run.tap, suite->mode->is_foreign ? 1 : count);
 
     struct job_loop loop = make_loop(&run);
+    suite->until_ns = loop.until_ns;
     err_t err = job_loop_run(&loop, &run.summary);
     if (suite->mode->is_foreign) {
         char error[1024];

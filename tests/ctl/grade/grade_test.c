@@ -1,12 +1,14 @@
 /* tests/ctl/grade/grade_test.c - `grade` passes correct nodes, fails flawed ones, and says what it
  * did not check. tests/host/jail_test.c tests the sandbox. */
 #include "base/exit_code.h"
+#include "fault/random/random_plan.h"
 #include "tests/harness/bubblewrap.h"
 #include "tests/harness/control.h"
 #include "tests/harness/group.h"
 #include "tests/harness/long.h"
 
 #include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
 #include <unistd.h>
 
@@ -90,6 +92,34 @@ static void part_a_needs_only_elections(void **state)
     assert_int_equal(output.code, EXIT_OK);
 }
 
+static void no_option_leaves_out_a_test_or_a_failure(void **state)
+{
+    UNUSED(state);
+    static const char *const options[] = { "--ignore=crash", "--for=0", "--shard=1/2" };
+    for (size_t i = 0; i < COUNT(options); i++) {
+        struct output output = RUN("grade", "--no-sandbox", "--node", "false", options[i]);
+        assert_int_equal(output.code, EXIT_INPUT);
+        assert_contains(output.err, "unrecognized option");
+    }
+}
+
+static void graded_plans_skew_no_clock(void **state)
+{
+    UNUSED(state);
+    for (int is_graded = 0; is_graded < 2; is_graded++) {
+        struct node_traits traits = { .members = ~(state_set)0,
+                                      .is_virtual = true,
+                                      .is_graded = is_graded };
+        int skews = 0;
+        for (uint64_t seed = 1; seed <= 300; seed++) {
+            char *plan = random_plan_for_nodes(seed, &traits);
+            skews += count_matches(plan, "skew ");
+            free(plan);
+        }
+        assert_int_equal(skews == 0, is_graded);
+    }
+}
+
 static void correct_node_passes_everything(void **state)
 {
     UNUSED(state);
@@ -105,6 +135,8 @@ int main(void)
     const struct CMUnitTest tests[] = {
         IN_SANDBOX(part_a_needs_only_elections),
         IN_SANDBOX(stalls_in_real_time_are_not_graded),
+        IN_SANDBOX(no_option_leaves_out_a_test_or_a_failure),
+        cmocka_unit_test(graded_plans_skew_no_clock),
         IN_SANDBOX_FAILED(node_without_virtual_time_runs_in_real_time),
     };
     const struct CMUnitTest long_tests[] = { IN_SANDBOX(correct_node_passes_everything) };
@@ -113,7 +145,8 @@ int main(void)
     if (is_long_run()) GROUP_TESTS(long_tests);
 
     TESTS_IN(SHORT_RUN, "reads through the log pass", "a false empty log fails",
-             "hidden roles are not checked", "node_without_virtual_time_*");
+             "hidden roles are not checked", "node_without_virtual_time_*", "no_option_*",
+             "graded_plans_*");
     TESTS_IN(LONG_RUN, "*");
     return group_run("grade");
 }

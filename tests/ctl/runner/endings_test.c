@@ -259,6 +259,11 @@ static int close_sandbox(void **state)
     return sandbox_teardown(state);
 }
 
+static bool ignores_failures(const struct ending *ending)
+{
+    return ending->options[0] != NULL && strncmp(ending->options[0], "--ignore", 8) == 0;
+}
+
 int main(void)
 {
     static struct cell cells[COUNT(modes) * COUNT(subjects) * COUNT(endings)];
@@ -266,6 +271,8 @@ int main(void)
     for (const struct mode *mode = modes; mode < modes + COUNT(modes); mode++)
         for (size_t s = 0; s < COUNT(subjects); s++)
             for (size_t e = 0; e < COUNT(endings) && (mode->subjects & subjects[s].bit); e++) {
+                if (mode->style == GRADED && ignores_failures(&endings[e])) continue;
+
                 *cell = (struct cell){ "", mode, &subjects[s], &endings[e] };
                 snprintf(cell->name, sizeof(cell->name), "%s %s %s", mode->name, subjects[s].name,
                          endings[e].name);
