@@ -20,6 +20,7 @@
 struct event_log {
     const char *path;
     FILE *file;
+    off_t mark; /* see event_log_mark() */
     /* if true, lines go through `buffer` to `fd` without blocking (EL2); if false, they go to
      * `file` */
     bool live;
@@ -131,6 +132,18 @@ void event_log_flush(struct event_log *log)
     } else if (log->write_errno == 0) {
         if (!output_buffer_flush(&log->buffer, log->fd, write_lines)) set_error(log);
     }
+}
+
+void event_log_mark(struct event_log *log)
+{
+    log->mark = ftello(log->file);
+}
+
+void event_log_rewind(struct event_log *log)
+{
+    event_log_flush(log);
+    bool is_truncated = log->file != stdout && ftruncate(fileno(log->file), log->mark) == 0;
+    if (is_truncated && fseeko(log->file, log->mark, SEEK_SET) != 0) set_error(log);
 }
 
 int event_log_fd(const struct event_log *log)

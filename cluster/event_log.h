@@ -22,6 +22,10 @@ err_t event_log_open(const char *path, bool live, struct event_log **log);
 void event_log_write(struct event_log *log, const char *line, size_t length);
 /* Write buffered lines to the file. */
 void event_log_flush(struct event_log *log);
+/* Remember the end of the log. Initially, the mark is at its start. */
+void event_log_mark(struct event_log *log);
+/* Delete the lines after the mark. Standard output, pipes and terminals keep them. */
+void event_log_rewind(struct event_log *log);
 /* Return the descriptor to poll for POLLOUT, or -1 if no line is waiting. */
 int event_log_fd(const struct event_log *log);
 /* Close the log, which may be NULL. A slow reader gets one second to read the remaining lines. If

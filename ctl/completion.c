@@ -131,44 +131,45 @@ static void offer_verb_arguments(const struct prefix *prefix, const char *verb)
 
 /* ---- the command line so far ---- */
 
-static void offer_options(const struct prefix *prefix, const struct argp_option *options)
+static void offer_options(const struct prefix *prefix, const struct option_row *options)
 {
     char name[64];
-    for (const struct argp_option *option = options; option != NULL && option->name; option++) {
+    for (const struct option_row *option = options; option != NULL && option->name; option++) {
         snprintf(name, sizeof(name), "--%s", option->name);
-        offer(prefix, name, option->doc);
+        offer(prefix, name, option->help);
     }
     offer(prefix, "--help", "list the options");
 }
 
 /* Return the option that `word` names, or NULL. */
-static const struct argp_option *find_option(const struct argp_option *options, const char *word)
+static const struct option_row *find_option(const struct option_row *options, const char *word)
 {
-    for (const struct argp_option *option = options; option != NULL && option->name; option++) {
-        bool is_short = word[0] == '-' && word[1] == option->key && word[2] == '\0';
+    for (const struct option_row *option = options; option != NULL && option->name; option++) {
+        bool is_short =
+            option->letter != 0 && word[0] == '-' && word[1] == option->letter && word[2] == '\0';
         if (is_short || (strncmp(word, "--", 2) == 0 && strcmp(word + 2, option->name) == 0))
             return option;
     }
     return NULL;
 }
 
-static void offer_option_value(const struct prefix *prefix, const struct argp_option *option)
+static void offer_option_value(const struct prefix *prefix, const struct option_row *option)
 {
     char name[64];
     snprintf(name, sizeof(name), "--%s", option->name);
-    offer_values(prefix, name, option->arg);
+    offer_values(prefix, name, option->value);
 }
 
 /* Complete the last word. `words` are the arguments after the name of `command`. */
 static void complete_command(const struct subcommand *command, int count, char **words)
 {
-    const struct argp_option *options = options_list(command->run, command->name), *option = NULL;
+    const struct option_row *options = options_list(command->run, command->name), *option = NULL;
     struct prefix prefix = { .text = words[count - 1] };
     const char *verb = NULL, *equals = strchr(prefix.text, '=');
     for (int i = 0; i + 1 < count; i++) {
         bool is_value = option != NULL;
         option = is_value ? NULL : find_option(options, words[i]);
-        if (option != NULL && option->arg == NULL) option = NULL;
+        if (option != NULL && option->value == NULL) option = NULL;
         if (!is_value && words[i][0] != '-' && verb == NULL) verb = words[i];
     }
     if (option == NULL && prefix.text[0] == '-' && equals != NULL) {
@@ -177,7 +178,7 @@ static void complete_command(const struct subcommand *command, int count, char *
         option = find_option(options, name);
         snprintf(prefix.option, sizeof(prefix.option), "%s=", name);
         prefix.text = equals + 1;
-        if (option == NULL || option->arg == NULL) return;
+        if (option == NULL || option->value == NULL) return;
     }
     if (option != NULL) offer_option_value(&prefix, option);
     else if (prefix.text[0] == '-') offer_options(&prefix, options);

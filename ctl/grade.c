@@ -347,8 +347,8 @@ int grade_main(int argc, char **argv)
     };
 
     int first = options_parse(&syntax, rows, argc, argv);
-    int code =
-        first < 0 ? suite_refuse(argc, argv) : run(&grade, argv + first, (size_t)(argc - first));
+    int code = first < 0 ? suite_refuse(&grade.options)
+                         : run(&grade, argv + first, (size_t)(argc - first));
     for (size_t i = 0; i < COUNT(lists); i++) free(lists[i]->paths);
     jail_free(&grade.jail);
     return code;

@@ -11,8 +11,7 @@ static err_t check_options(struct test_options *options, const char *name, size_
         return err_set(ERR_INPUT,
                        "expected a plan or --seeds, for example: ringside run --seeds 1..10");
 
-    const struct shared_options *shared = &options->shared;
-    const char *file = shared->log_path != NULL ? "--log" : single_plan_option(shared);
+    const char *file = output_option(&options->shared);
     if (options->has_seeds && file != NULL)
         return err_set(ERR_INPUT, "%s does not work with --seeds; each failure keeps its own files",
                        file);
@@ -75,6 +74,6 @@ int run_main(int argc, char **argv)
     };
 
     int first = options_parse(&syntax, rows, argc, argv);
-    return first < 0 ? suite_refuse(argc, argv)
+    return first < 0 ? suite_refuse(&options)
                      : run(&options, name, argv + first, (size_t)(argc - first));
 }

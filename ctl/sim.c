@@ -32,8 +32,7 @@ static err_t check_debugger(struct command_line *line)
     if (options->has_seeds && options->from != options->to)
         return err_set(ERR_INPUT, "--debug requires a single seed");
 
-    const char *file = single_plan_option(&options->shared);
-    if (options->shared.log_path != NULL) file = "--log";
+    const char *file = output_option(&options->shared);
     if (options->json_path != NULL) file = "--json";
     if (options->junit_path != NULL) file = "--junit";
     if (file != NULL) return err_set(ERR_INPUT, "--debug cannot be combined with %s", file);
@@ -51,7 +50,6 @@ static const char *plan_argument(const struct command_line *line)
     if (line->should_merge) return "--merge";
     if (line->argument_count > 0) return "a plan";
     if (options->shows_plans) return "--show";
-    if (options->shrink) return "--shrink";
     if (options->shared.subject.part != 0) return "--part";
     if (options->shared.log_path != NULL) return "--log";
     return options->shared.history_path != NULL ? "--history" : NULL;
@@ -87,8 +85,7 @@ static const char *shard_option(const struct test_options *options)
     if (options->has_seed) return "--seed";
     if (options->shard_text != NULL) return "--shard";
     if (options->shared.bug != NULL) return "--bug";
-    if (options->shared.log_path != NULL) return "--log";
-    return single_plan_option(&options->shared);
+    return output_option(&options->shared);
 }
 
 static err_t check_merge(const struct command_line *line)
@@ -184,12 +181,9 @@ static const struct syntax syntax = {
     "code as on real processes, but the network and the disks are simulated. That is usually "
     "hundreds of times faster than real time, and the same seed always gives the same run.\v"
     "If PLAN is -, the plan is read from standard input. A folder stands for its plans. If a plan "
-    "fails, a trace and a "
-    "recording are kept in "
-    "$TMPDIR or /tmp, or next to the file of --record. With --seeds, the smallest plan that "
-    "fails for the same reason is also "
-    "kept, and --record, --history, --html, --cast and --lanes save the run of that "
-    "plan." EXIT_CODES_HELP,
+    "fails, the smallest plan that fails for the same reason is kept with its trace and its "
+    "recording, in $TMPDIR or /tmp, or next to the file of --record. Options such as --record and "
+    "--log then save the run of that plan." EXIT_CODES_HELP,
     0, INT_MAX,
     .examples = { "ringside sim my.plan", "ringside sim --seeds 1..1000",
                   "ringside sim --node ./my-raft.py --seeds 1..100 --all" }
@@ -214,11 +208,7 @@ int sim_main(int argc, char **argv)
         { "merge", 0, NULL, "combine the JSON results of all shards: ringside sim --merge FILE...",
           .flag = &line.should_merge },
         { .heading = "Failures" },
-        { "shrink", 0, NULL,
-          "if a plan fails, record a smaller plan that fails for the same reason (--seeds always "
-          "does)",
-          .flag = &options->shrink },
-        { "no-shrink", 0, NULL, "print a failing seed's plan without shrinking it",
+        { "no-shrink", 0, NULL, "report and record a failed plan as it is",
           .flag = &options->no_shrink },
         { "no-blame", 0, NULL, "do not search a lab for the lines that lead to a failure",
           .flag = &options->skips_blame },
@@ -237,7 +227,8 @@ int sim_main(int argc, char **argv)
     };
 
     int first = options_parse(&syntax, rows, argc, argv);
-    if (first < 0) return suite_refuse(argc, argv);
+    if (first < 0 && line.should_merge) options->json_path = NULL; /* it may be a shard */
+    if (first < 0) return suite_refuse(options);
     line.arguments = argv + first;
     line.argument_count = (size_t)(argc - first);
 

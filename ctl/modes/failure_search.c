@@ -41,7 +41,9 @@ bool search_harm(const struct suite *suite, const struct test *test, struct runn
     config.stopped = begin_search(
         suite->until_ns, "this plan does no harm; searching for a small plan that does", tap);
     bool is_found = false;
-    uint64_t first = *seed, last = MIN_OF(suite->options->to - first, HARM_SEEDS_MAX - 1);
+    uint64_t first = *seed,
+             later_seeds = suite->options->has_seeds ? suite->options->to - first : 0;
+    uint64_t last = MIN_OF(later_seeds, HARM_SEEDS_MAX - 1);
     for (uint64_t i = 0; !is_found && i <= last && !should_stop(); i++) {
         *seed = first + i;
         is_found =

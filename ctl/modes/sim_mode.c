@@ -1,5 +1,5 @@
-/* ctl/modes/sim_mode.c - the two modes of the simulator. A single run writes its files at once. In
- * a range of seeds, a failed run is repeated and shrunk first. */
+/* ctl/modes/sim_mode.c - runs one plan or a range of seeds in the simulator. Every failure takes
+ * the same path: it is repeated, shrunk, recorded and printed. */
 #include "ctl/modes/sim_mode.h"
 
 #include "base/process/interrupt.h"
@@ -13,13 +13,98 @@
 #include <stdlib.h>
 #include <string.h>
 
-/* A terminal gets the smallest plan without --shrink, but should not wait for it. */
-static const uint64_t QUICK_SHRINK_NS = 3 * NS_PER_S;
+/* The run that explains a failure. The output and all files describe it. */
+struct printed_run {
+    struct trial trial;
+    const struct plan *shrunk_from; /* the original plan, or NULL if the trial has that one */
+    char path[ARTIFACT_PATH_MAX];   /* of a shrunk plan */
+    struct artifacts files;
+    struct recorded_harm harm;
+};
 
 static struct runner_config config_of(const struct suite *suite)
 {
     return sim_config(&suite->options->shared, suite->nodes);
 }
+
+/* Return the options without the files that the user has named. */
+static struct shared_options without_files(const struct shared_options *options)
+{
+    return (struct shared_options){ .bug = options->bug,
+                                    .subject = options->subject,
+                                    .ignored = options->ignored };
+}
+
+/* ---- the first run ---- */
+
+static bool can_rewrite_files(const struct shared_options *options)
+{
+    const struct export_options *exports = &options->exports;
+    const char *const paths[] = { options->log_path, options->history_path, options->record_path,
+                                  exports->lanes,    exports->html,         exports->cast,
+                                  exports->phases };
+    for (size_t i = 0; i < COUNT(paths); i++)
+        if (paths[i] != NULL && !output_can_be_rewritten(paths[i])) return false;
+    return true;
+}
+
+static bool will_pass(const struct suite *suite, const struct plan *plan)
+{
+    struct run_result result;
+    struct runner_config config = config_of(suite);
+    config.stopped = interrupt_has_arrived;
+    runner_run(&config, plan, NULL, &result);
+    return result.end == PLAN_DONE;
+}
+
+/* Without --seeds, the first run writes the named files, and a failure replaces them. A pipe cannot
+ * take a run back, so it gets this one only if it passes. */
+static err_t run_once(const struct suite *suite, const struct job *job, struct tap *steps,
+                      struct job_outcome *outcome)
+{
+    const struct test *test = job->test;
+    struct shared_options files = suite->options->shared;
+    if (files.log != NULL) event_log_mark(files.log);
+    if (!can_rewrite_files(&files) && !will_pass(suite, test->plan)) files = without_files(&files);
+
+    struct sim_recording recording = { &files, .nodes = suite->nodes };
+    err_t err =
+        sim_record_run(&recording, test->plan, test->name, job->times, steps, &outcome->result);
+    if (outcome->result.end == PLAN_RUNNING) return err != ERR_OK ? err : interrupt_check();
+
+    if (err != ERR_OK)
+        snprintf(outcome->file_error, sizeof(outcome->file_error), "%s", err_context());
+    return outcome->result.end == PLAN_DONE ? ERR_OK : virtual_nodes_check_machine(suite->nodes);
+}
+
+static err_t run_seed(const struct suite *suite, const struct job *job, struct tap *steps,
+                      struct job_outcome *outcome)
+{
+    struct runner_config config = config_of(suite);
+    struct trial random = { 0 };
+    struct plan plan;
+    config.stopped = interrupt_has_arrived;
+
+    /* Random plans are not measured, because their times are not comparable. */
+    if (job->test->plan == NULL) {
+        trial_parse(suite_plan_text(suite, job->test, job->seed), &random);
+        plan = random.plan;
+        steps = NULL;
+    } else {
+        plan = *job->test->plan;
+        plan.seed = job->seed;
+        config.times = job->times;
+    }
+
+    if (suite->options->runs_twice) sim_twice(&config, &plan, steps, &outcome->result);
+    else runner_run(&config, &plan, steps, &outcome->result);
+    trial_free(&random);
+
+    if (outcome->result.end == PLAN_DONE || interrupt_has_arrived()) return interrupt_check();
+    return virtual_nodes_check_machine(suite->nodes);
+}
+
+/* ---- shrinking a failure ---- */
 
 /* Return true if the user's nodes failed before the plan began, in which case any smaller plan
  * would fail the same way. */
@@ -30,19 +115,110 @@ static bool failed_at_start(const struct run_result *result)
     return is_fault_of_node && result->counts[COUNT_VIRTUAL_MS] == 0;
 }
 
-/* ---- the parts of an explanation ---- */
+/* Save the plan next to the recording, with the failure that it had before shrinking. */
+static void save_smallest(const struct shared_options *options, const char *before,
+                          struct printed_run *run)
+{
+    /* put the comment last, so that line numbers in the file match those in the recording */
+    char *text;
+    CHECK(asprintf(&text, "%s# before shrinking: %.*s\n", run->trial.text,
+                   (int)strcspn(before, "\n"), before) >= 0);
+    artifact_save_beside(options->record_path, "smallest", ".plan", text, run->path);
+    free(text);
+}
 
-/* Print the names of a failed seed's files, except for the recording. */
-static void print_files(const struct sim_recording *recording, const struct artifacts *artifacts,
+/* Return false if the user's own plan is already the smallest. Otherwise, fill run->trial. */
+static bool shrink(const struct suite *suite, const struct failure_case *failure,
+                   const struct trial *original, struct printed_run *run, struct tap *tap)
+{
+    search_smallest(config_of(suite), original, suite->until_ns, &run->trial, tap);
+
+    bool is_unchanged = strcmp(run->trial.text, original->text) == 0;
+    if (is_unchanged && failure->test->plan != NULL) {
+        trial_free(&run->trial);
+        return false;
+    }
+
+    run->shrunk_from = &original->plan;
+    return true;
+}
+
+/* ---- recording a failure ---- */
+
+/* The smallest plan breaks a rule, but does no harm. Find a run that does, among its original seed
+ * and the next ones of the range, then shrink and record it. */
+static void record_other_harm(const struct suite *suite, const struct test *test,
+                              struct sim_recording recording, struct recorded_harm *harm,
+                              struct tap *tap)
+{
+    struct trial other;
+    struct plan origin = { .seed = recording.shrunk_from->seed };
+    if (!search_harm(suite, test, config_of(suite), &origin.seed, &other, tap)) return;
+
+    harm->state = HARM_FOUND;
+    recording.shrunk_from = &origin;
+    artifact_save_beside(recording.options->record_path, "harm", ".plan", other.text, harm->plan);
+    sim_record_failure(&recording, &other.plan, "harm.plan", &other.result, &harm->files,
+                       &harm->result);
+    trial_free(&other);
+}
+
+static err_t record(const struct suite *suite, const struct test *test,
+                    struct sim_recording recording, struct printed_run *run, struct tap *tap)
+{
+    const struct shared_options *options = recording.options;
+    struct trial *trial = &run->trial;
+    const char *path = test->plan != NULL ? test->name : NULL;
+    if (run->shrunk_from != NULL) path = "smallest.plan";
+
+    recording.shrunk_from = run->shrunk_from;
+    if (!interrupt_has_arrived())
+        sim_record_harm(&recording, &trial->plan, path, &trial->result, &run->harm);
+
+    bool may_have_lost_harm = run->harm.state == HARM_ABSENT && run->shrunk_from != NULL;
+    bool wants_harm = options->bug != NULL && (options->record_path != NULL || test->plan != NULL);
+    if (may_have_lost_harm && wants_harm)
+        record_other_harm(suite, test, recording, &run->harm, tap);
+
+    recording.harm_path = run->harm.files.recording;
+    return sim_record_failure(&recording, &trial->plan, path, NULL, &run->files, &trial->result);
+}
+
+/* ---- printing a failure ---- */
+
+/* Print the names of the files, except for the recording. */
+static void print_files(const struct shared_options *files, const struct artifacts *artifacts,
                         struct tap *tap)
 {
-    const struct shared_options *files = recording->options;
     if (files->history_path != NULL) tap_comment(tap, "history: %s", files->history_path);
     if (files->exports.lanes != NULL) tap_comment(tap, "lanes: %s", files->exports.lanes);
     if (files->exports.html != NULL) tap_comment(tap, "web page: %s", files->exports.html);
     if (files->exports.phases != NULL) tap_comment(tap, "phases: %s", files->exports.phases);
     if (files->exports.cast != NULL) tap_comment(tap, "asciicast: %s", files->exports.cast);
     result_print_logs(artifacts, tap);
+}
+
+static void print_plan(const struct suite *suite, const struct failure_case *failure,
+                       const struct printed_run *run, struct tap *tap)
+{
+    const struct trial *trial = &run->trial;
+    bool is_random = failure->test->plan == NULL;
+    if (run->shrunk_from == NULL) {
+        if (is_random) tap_comment(tap, "%s", trial->text);
+        return;
+    }
+
+    /* the smallest plan has other line numbers than the user's file */
+    const char *before = failure->failed->failure;
+    if (!is_random && strcmp(before, trial->result.failure) != 0)
+        tap_comment(tap, "before shrinking: %.*s", (int)strcspn(before, "\n"), before);
+
+    search_print_smallest(&suite->options->shared, trial->text, run->path, tap);
+    if (!tap->is_brief && trial->plan.seed != run->shrunk_from->seed)
+        tap_comment(tap,
+                    "shrunk from seed %llu; the plan has its own seed, %llu, which repeats the "
+                    "failure only with this plan",
+                    U(run->shrunk_from->seed), U(trial->plan.seed));
 }
 
 static void print_harm(const struct bug *bug, const struct recorded_harm *harm, struct tap *tap)
@@ -79,282 +255,68 @@ static void print_blame(const struct suite *suite, const struct plan *plan,
     search_end_blame(&blame, tap);
 }
 
-/* The complete output is long, so the failure comes last. */
-static void print_failure(const struct suite *suite, const struct plan *plan,
-                          const struct run_result *result, const struct recorded_harm *harm,
-                          struct tap *tap)
+static void print_cause(const struct suite *suite, const struct failure_case *failure,
+                        const struct printed_run *run, struct tap *tap)
 {
-    if (!tap->is_brief) print_harm(suite->options->shared.bug, harm, tap);
-    if (result->end != PLAN_DONE) result_print_failure("failed", result, tap);
-    result_print_size(suite->options->shared.subject.kind, plan, tap);
-    print_blame(suite, plan, result, tap);
-}
-
-/* Stop the peer that has broken a rule before its last turn. Other failures have no such moment. */
-static void print_debug_command(const struct suite *suite, const char *command,
-                                const struct run_result *result, struct tap *tap)
-{
-    const struct violation *violation = &result->violation;
-    uint32_t peer = violation->second.self != PEER_NONE ? violation->second.self : violation->peer;
-    if (suite->nodes == NULL || result->end == PLAN_DONE) return;
-
-    if (peer != PEER_NONE && result->end == PLAN_UNSAFE)
-        debug_print_command(command, peer, result->end_ns, tap);
-    else debug_print_command(command, 1, 0, tap);
-}
-
-static void print_recordings(const struct artifacts *artifacts, const struct recorded_harm *harm,
-                             struct tap *tap)
-{
-    if (tap->is_brief && harm->state == HARM_FOUND)
-        tap_comment(tap, "a second recording, %s, continues to the harm: %s", harm->files.recording,
-                    failure_title(violation_kind(&harm->result.violation)));
-    result_print_recording(artifacts, tap);
-}
-
-/* ---- the smallest plan ---- */
-
-struct smallest {
-    struct trial trial;
-    char path[ARTIFACT_PATH_MAX];
-    struct artifacts files;
-    struct recorded_harm harm;
-};
-
-/* Save the plan next to the recording, with the failure that it had before shrinking. */
-static void save_smallest(const struct shared_options *options, const struct trial *failed,
-                          struct smallest *smallest)
-{
-    /* put the comment last, so that line numbers in the file match those in the recording */
-    const char *before = failed->result.failure;
-    char *text;
-    CHECK(asprintf(&text, "%s# before shrinking: %.*s\n", smallest->trial.text,
-                   (int)strcspn(before, "\n"), before) >= 0);
-    artifact_save_beside(options->record_path, "smallest", ".plan", text, smallest->path);
-    free(text);
-}
-
-/* The smallest plan breaks a rule, but does no harm. Find a run that does, among its original seed
- * and the next ones of the range, then shrink and record it. */
-static void record_other_harm(const struct suite *suite, const struct test *test,
-                              struct sim_recording recording, struct recorded_harm *harm,
-                              struct tap *tap)
-{
-    struct trial other;
-    struct plan origin = { .seed = recording.shrunk_from->seed };
-    if (!search_harm(suite, test, config_of(suite), &origin.seed, &other, tap)) return;
-
-    harm->state = HARM_FOUND;
-    recording.shrunk_from = &origin;
-    artifact_save_beside(recording.options->record_path, "harm", ".plan", other.text, harm->plan);
-    sim_record_failure(&recording, &other.plan, "harm.plan", &other.result, &harm->files,
-                       &harm->result);
-    trial_free(&other);
-}
-
-static void print_smallest(const struct suite *suite, const struct sim_recording *recording,
-                           const struct smallest *smallest, struct tap *tap)
-{
-    const struct trial *trial = &smallest->trial;
-    if (!tap->is_brief) {
-        search_print_smallest(recording->options, trial->text, smallest->path, tap);
-        if (trial->plan.seed != recording->shrunk_from->seed)
-            tap_comment(tap,
-                        "shrunk from seed %llu; the plan has its own seed, %llu, which repeats the "
-                        "failure only with this plan",
-                        U(recording->shrunk_from->seed), U(trial->plan.seed));
+    const struct trial *trial = &run->trial;
+    if (failure_id_equals(trial->result.id, failure->failed->id.text)) {
+        result_print_failure("failed", &trial->result, tap);
+        result_print_size(suite->options->shared.subject.kind, &trial->plan, tap);
+        print_blame(suite, &trial->plan, &trial->result, tap);
+        return;
     }
 
-    print_files(recording, &smallest->files, tap);
-    if (trial->result.end == PLAN_DONE)
-        tap_comment(tap, "this plan passes with new processes; to find out why, add --twice");
-    print_failure(suite, &trial->plan, &trial->result, &smallest->harm, tap);
-
-    if (tap->is_brief) search_print_smallest(recording->options, trial->text, smallest->path, tap);
-    char command[4 * PATH_MAX];
-    struct out out = { command, sizeof(command), 0 };
-    out_add(&out, "ringside sim%s ", rerun_options_text(recording->options));
-    out_shell_word(&out, smallest->path);
-    print_debug_command(suite, command, &trial->result, tap);
-    print_recordings(&smallest->files, &smallest->harm, tap);
-}
-
-/* Shrink a failed plan, write the files of the smallest plan, and print it. */
-static err_t shrink_and_record(const struct suite *suite, const struct test *test,
-                               struct sim_recording recording, const struct trial *failed,
-                               struct tap *tap)
-{
-    const struct shared_options *options = recording.options;
-    struct smallest smallest = { 0 };
-    struct trial *trial = &smallest.trial;
-    search_smallest(config_of(suite), failed, suite->until_ns, trial, tap);
-    save_smallest(options, failed, &smallest);
-
-    recording.shrunk_from = &failed->plan;
-    if (!interrupt_has_arrived())
-        sim_record_harm(&recording, &trial->plan, "smallest.plan", &trial->result, &smallest.harm);
-    if (smallest.harm.state == HARM_ABSENT && options->bug != NULL && options->record_path != NULL)
-        record_other_harm(suite, test, recording, &smallest.harm, tap);
-
-    recording.harm_path = smallest.harm.files.recording;
-    err_t err = sim_record_failure(&recording, &trial->plan, "smallest.plan", NULL, &smallest.files,
-                                   &trial->result);
-    if (err == ERR_OK) print_smallest(suite, &recording, &smallest, tap);
-    else search_print_smallest(options, trial->text, smallest.path, tap);
-    trial_free(trial);
-    return err;
-}
-
-/* Return the options without the files that the user has named. */
-static struct shared_options without_files(const struct shared_options *options)
-{
-    return (struct shared_options){ .bug = options->bug,
-                                    .subject = options->subject,
-                                    .ignored = options->ignored };
-}
-
-/* ---- a single run ---- */
-
-/* The suite's context is the harm of the last run. Both functions run in the main process. */
-static err_t run_once(const struct suite *suite, const struct job *job, struct tap *steps,
-                      struct job_outcome *outcome)
-{
-    struct recorded_harm *harm = suite->context;
-    struct sim_recording recording = { &suite->options->shared, .nodes = suite->nodes };
-    const struct test *test = job->test;
-
-    *harm = (struct recorded_harm){ 0 };
-    err_t err = sim_record_run(recording, test->plan, test->name, job->times, steps,
-                               &outcome->result, suite->options->shrink ? NULL : harm);
-    if (outcome->result.end == PLAN_RUNNING) return err != ERR_OK ? err : interrupt_check();
-    if (err != ERR_OK)
-        snprintf(outcome->file_error, sizeof(outcome->file_error), "%s", err_context());
-
-    bool has_failed = outcome->result.end != PLAN_DONE;
-    if (has_failed && virtual_nodes_check_machine(suite->nodes) != ERR_OK) return ERR_SYSTEM;
-
-    struct run_result rerun;
-    recording.harm_path = harm->files.recording;
-    if (has_failed)
-        sim_record_failure(&recording, test->plan, test->name, NULL, &outcome->artifacts, &rerun);
-    return ERR_OK;
-}
-
-/* Print the smallest plan that a short search finds, if it has fewer lines. */
-static void print_smaller_plan(const struct suite *suite, const struct trial *failed,
-                               struct tap *tap)
-{
-    struct smallest smallest = { 0 };
-    uint64_t until_ns = MIN_OF(suite->until_ns, real_now_ns() + QUICK_SHRINK_NS);
-    search_smallest(config_of(suite), failed, until_ns, &smallest.trial, tap);
-
-    if (smallest.trial.plan.count < failed->plan.count) {
-        save_smallest(&suite->options->shared, failed, &smallest);
-        search_print_smallest(&suite->options->shared, smallest.trial.text, smallest.path, tap);
-    }
-    trial_free(&smallest.trial);
-}
-
-/* Return false if the plan has no smaller form. Otherwise, the caller frees `trial`, whose result
- * has the line numbers of the printed plan. */
-static bool begin_shrinking(const struct suite *suite, const struct failure_case *failure,
-                            struct trial *trial)
-{
-    if (failed_at_start(&failure->outcome->result) || interrupt_has_arrived()) return false;
-
-    struct runner_config config = config_of(suite);
-    config.stopped = interrupt_has_arrived;
-    trial_run(&config, plan_print(failure->test->plan), trial);
-
-    bool has_failed = trial->result.end == PLAN_UNMET || trial->result.end == PLAN_UNSAFE;
-    if (!has_failed) trial_free(trial);
-    return has_failed;
-}
-
-static err_t explain_run(const struct suite *suite, const struct failure_case *failure,
-                         struct tap *tap)
-{
-    const struct test_options *options = suite->options;
-    const struct recorded_harm *harm = suite->context;
-    struct trial trial;
-    print_failure(suite, failure->test->plan, &failure->outcome->result, harm, tap);
-
-    bool shrinks_quickly = tap->is_brief && !options->shrink && !options->no_shrink;
-    if (shrinks_quickly && begin_shrinking(suite, failure, &trial)) {
-        print_smaller_plan(suite, &trial, tap);
-        trial_free(&trial);
-    }
-    print_debug_command(suite, failure->command, &failure->outcome->result, tap);
-    print_recordings(&failure->outcome->artifacts, harm, tap);
-
-    if (options->shrink && begin_shrinking(suite, failure, &trial)) {
-        struct shared_options unnamed = without_files(&options->shared);
-        struct sim_recording recording = { &unnamed, .nodes = suite->nodes };
-        shrink_and_record(suite, failure->test, recording, &trial, tap);
-        trial_free(&trial);
-    }
-    return ERR_OK;
-}
-
-/* ---- a range of seeds ---- */
-
-static err_t run_seed(const struct suite *suite, const struct job *job, struct tap *steps,
-                      struct job_outcome *outcome)
-{
-    struct runner_config config = config_of(suite);
-    struct trial random = { 0 };
-    struct plan plan;
-    config.stopped = interrupt_has_arrived;
-
-    /* Random plans are not measured, because their times are not comparable. */
-    if (job->test->plan == NULL) {
-        trial_parse(suite_plan_text(suite, job->test, job->seed), &random);
-        plan = random.plan;
-        steps = NULL;
-    } else {
-        plan = *job->test->plan;
-        plan.seed = job->seed;
-        config.times = job->times;
-    }
-
-    if (suite->options->runs_twice) sim_twice(&config, &plan, steps, &outcome->result);
-    else runner_run(&config, &plan, steps, &outcome->result);
-    trial_free(&random);
-
-    if (outcome->result.end == PLAN_DONE || interrupt_has_arrived()) return interrupt_check();
-    return virtual_nodes_check_machine(suite->nodes);
-}
-
-/* Report the plan of a failed seed as it is, and write its files. */
-static err_t record_seed(const struct suite *suite, const struct failure_case *failure,
-                         const struct sim_recording *recording, struct trial *trial,
-                         struct tap *tap)
-{
-    struct artifacts artifacts = { 0 };
-    const char *path = failure->test->plan != NULL ? failure->test->name : NULL;
-    err_t err = sim_record_failure(recording, &trial->plan, path, NULL, &artifacts, &trial->result);
-    if (err != ERR_OK) return err;
-
-    bool repeats = failure_id_equals(trial->result.id, failure->failed->id.text);
-    if (!repeats && suite->nodes != NULL && !interrupt_has_arrived())
+    failed_seed_print(failure->failed, tap);
+    if (suite->nodes != NULL && !interrupt_has_arrived())
         tap_comment(tap,
                     "the seed %s with new processes. Either the node keeps state when it "
                     "gets a new init message, or it is not deterministic; to find out more, "
                     "add --twice",
                     trial->result.end == PLAN_DONE ? "passes" : "fails differently");
-    if (suite->options->no_shrink || !repeats) tap_comment(tap, "%s", trial->text);
-    print_files(recording, &artifacts, tap);
-
-    char label[32];
-    snprintf(label, sizeof(label), "seed %llu", U(failure->failed->seed));
-    if (repeats) result_print_failure(label, &trial->result, tap);
-    else failed_seed_print(failure->failed, tap);
-    result_print_size(suite->options->shared.subject.kind, &trial->plan, tap);
-    if (repeats) print_blame(suite, &trial->plan, &trial->result, tap);
-    print_debug_command(suite, failure->command, &trial->result, tap);
-    result_print_recording(&artifacts, tap);
-    return ERR_OK;
 }
+
+/* Stop the peer that has broken a rule before its last turn. Other failures have no such moment. */
+static void print_debug_command(const struct suite *suite, const struct failure_case *failure,
+                                const struct printed_run *run, struct tap *tap)
+{
+    const struct run_result *result = &run->trial.result;
+    if (suite->nodes == NULL || result->end == PLAN_DONE) return;
+
+    char smallest[4 * PATH_MAX];
+    struct out out = { smallest, sizeof(smallest), 0 };
+    out_add(&out, "ringside sim%s ", rerun_options_text(&suite->options->shared));
+    out_shell_word(&out, run->path);
+    const char *command = run->shrunk_from != NULL ? smallest : failure->command;
+
+    const struct violation *violation = &result->violation;
+    uint32_t peer = violation->second.self != PEER_NONE ? violation->second.self : violation->peer;
+    if (peer != PEER_NONE && result->end == PLAN_UNSAFE)
+        debug_print_command(command, peer, result->end_ns, tap);
+    else debug_print_command(command, 1, 0, tap);
+}
+
+/* The complete output is long, so there the cause comes after the plan and the harm. */
+static void print_run(const struct suite *suite, const struct failure_case *failure,
+                      const struct shared_options *files, const struct printed_run *run,
+                      struct tap *tap)
+{
+    const struct recorded_harm *harm = &run->harm;
+    if (tap->is_brief) print_cause(suite, failure, run, tap);
+    print_plan(suite, failure, run, tap);
+    print_files(files, &run->files, tap);
+    if (!tap->is_brief) {
+        print_harm(files->bug, harm, tap);
+        print_cause(suite, failure, run, tap);
+    }
+
+    print_debug_command(suite, failure, run, tap);
+    if (tap->is_brief && harm->state == HARM_FOUND)
+        tap_comment(tap, "a second recording, %s, continues to the harm: %s", harm->files.recording,
+                    failure_title(violation_kind(&harm->result.violation)));
+    result_print_recording(&run->files, tap);
+}
+
+/* ---- the path of a failure ---- */
 
 /* Return why a failed seed is not run again, or NULL. */
 static const char *obstacle(enum failure_kind kind)
@@ -365,37 +327,60 @@ static const char *obstacle(enum failure_kind kind)
     return interrupt_has_arrived() ? "a signal has arrived" : NULL;
 }
 
-/* Run a failed seed again. If its plan can be shrunk, report only the smallest plan. */
-static err_t explain_seed(const struct suite *suite, const struct failure_case *failure,
-                          struct tap *tap)
+/* Return the original as the run to print. It borrows from both arguments. A plan that the user has
+ * written keeps its line numbers. */
+static struct trial as_written(const struct trial *original, const struct plan *written)
+{
+    struct trial trial = *original;
+    if (written != NULL) trial.plan = *written;
+    trial.plan.seed = original->plan.seed;
+    return trial;
+}
+
+static err_t explain(const struct suite *suite, const struct failure_case *failure, struct tap *tap)
 {
     const struct test_options *options = suite->options;
     const struct failed_seed *failed = failure->failed;
-    struct shared_options files =
-        failure->is_first ? options->shared : without_files(&options->shared);
+    bool has_files = failure->is_first || !options->has_seeds;
+    struct shared_options files = has_files ? options->shared : without_files(&options->shared);
 
     if (obstacle(failed->kind) != NULL) {
         failed_seed_print(failed, tap);
-        if (single_plan_option(&files) != NULL)
-            tap_comment(tap, "%s: nothing was recorded, because %s", single_plan_option(&files),
+        if (options->has_seeds && output_option(&files) != NULL)
+            tap_comment(tap, "%s: nothing was recorded, because %s", output_option(&files),
                         obstacle(failed->kind));
         return ERR_OK;
     }
 
-    struct trial trial;
+    struct trial original;
     struct runner_config config = config_of(suite);
     config.is_fresh = true;
-    trial_parse(suite_plan_text(suite, failure->test, failed->seed), &trial);
-    if (!options->no_shrink) runner_run(&config, &trial.plan, NULL, &trial.result);
+    trial_run(&config, suite_plan_text(suite, failure->test, failed->seed), &original);
+    bool repeats = failure_id_equals(original.result.id, failed->id.text);
 
-    struct sim_recording recording = { &files, suite->nodes, .writes_named_files = true };
-    bool shrinks =
-        failure_id_equals(trial.result.id, failed->id.text) && !failed_at_start(&trial.result);
-    err_t err = shrinks ? shrink_and_record(suite, failure->test, recording, &trial, tap)
-                        : record_seed(suite, failure, &recording, &trial, tap);
-    trial_free(&trial);
+    struct printed_run run = { 0 };
+    bool can_shrink = repeats && !options->no_shrink && !failed_at_start(&original.result);
+    bool is_shrunk = can_shrink && shrink(suite, failure, &original, &run, tap);
+    if (is_shrunk) save_smallest(&files, failed->failure, &run);
+    else run.trial = as_written(&original, failure->test->plan);
+
+    /* if a single run cannot be repeated, its own files are the only evidence */
+    struct sim_recording recording = { &files, suite->nodes,
+                                       .writes_named_files = repeats || options->has_seeds };
+    err_t err = record(suite, failure->test, recording, &run, tap);
+    if (err == ERR_OK) {
+        print_run(suite, failure, &files, &run, tap);
+    } else {
+        failed_seed_print(failed, tap);
+        print_plan(suite, failure, &run, tap);
+    }
+
+    if (is_shrunk) trial_free(&run.trial);
+    trial_free(&original);
     return err;
 }
+
+/* ---- the mode ---- */
 
 /* Run the only plan, or the only seed, and end the nodes. */
 static int debug(const struct suite *suite, const struct plan_files *files)
@@ -421,11 +406,9 @@ static int debug(const struct suite *suite, const struct plan_files *files)
 int sim_mode_run(const struct test_options *options, struct virtual_nodes *nodes,
                  const struct plan_files *files)
 {
-    static const struct test_mode single = { .run = run_once, .explain = explain_run };
-    static const struct test_mode range = { .run = run_seed, .explain = explain_seed };
-    struct recorded_harm last_harm;
-    struct suite suite = { "sim", options, options->has_seeds ? &range : &single, &last_harm,
-                           .nodes = nodes };
+    static const struct test_mode single = { .run = run_once, .explain = explain };
+    static const struct test_mode range = { .run = run_seed, .explain = explain };
+    struct suite suite = { "sim", options, options->has_seeds ? &range : &single, .nodes = nodes };
 
     if (nodes != NULL && files->count == 0) suite.traits = runner_probe(nodes);
     return options->debugger.is_wanted ? debug(&suite, files) : suite_run_plans(&suite, files);

@@ -16,7 +16,7 @@ struct output {
     struct trace_columns lines;
     struct event_log *log; /* file for the --log option, or NULL */
     FILE *trace;           /* file for the trace of a failed run, or NULL */
-    uint32_t topics;
+    uint32_t topics;       /* of the log */
     const char *history_path;
     struct recorder recorder;
     bool is_recording;
@@ -62,14 +62,19 @@ static void record_entry(void *context, uint32_t peer, uint64_t index, const str
 static void write_event(void *context, const struct trace_event *event)
 {
     struct output *output = context;
-    char line[TRACE_LINE_MAX];
+    bool is_message = trace_is_message(event->kind);
     record_event(context, event);
-    if (output->log == NULL && output->trace == NULL) return;
-    if (!trace_is_message(event->kind)) trace_columns_update(&output->lines, event);
-    if (((output->topics >> trace_topic(event->kind)) & 1) == 0) return;
+    if (!is_message) trace_columns_update(&output->lines, event);
+
+    uint32_t topic = 1u << trace_topic(event->kind);
+    bool is_logged = output->log != NULL && (output->topics & topic) != 0;
+    bool is_traced = output->trace != NULL && (TOPICS_DEFAULT & topic) != 0 && !is_message;
+    if (!is_logged && !is_traced) return;
+
+    char line[TRACE_LINE_MAX];
     size_t length = trace_line_format(&output->lines, event, line);
-    if (output->log != NULL) event_log_write(output->log, line, length);
-    else fwrite(line, 1, length, output->trace);
+    if (is_logged) event_log_write(output->log, line, length);
+    if (is_traced) fwrite(line, 1, length, output->trace);
 }
 
 static void write_operations(void *context, const struct history *history)
@@ -99,12 +104,6 @@ static void save_harm(const struct recording *recording, const char *record_path
     if (file == NULL) return;
     recording_write(recording, file);
     artifact_close(file, path);
-}
-
-/* Let a recording that ends at a broken rule name the one that continues to the harm. */
-static void add_harm_file(struct recording *recording, const char *path)
-{
-    if (path != NULL) recording_set_harm_file(recording, basename(path));
 }
 
 /* ---- runs ---- */
@@ -141,13 +140,16 @@ err_t sim_record_failure(const struct sim_recording *recording, const struct pla
         recording->writes_named_files && broken == NULL ? recording->options : &no_files;
     const char *record_path = recording->options->record_path;
     struct output output = { .lines = { .peers = plan->peers },
-                             .topics = TOPICS_DEFAULT,
+                             .log = files->log,
+                             .topics = files->topics,
                              .history_path = files->history_path,
                              .broken = broken };
     err_t err = open_recorder(&output, recording, plan, path, &files->exports);
     if (err != ERR_OK) return err;
 
-    add_harm_file(output.recorder.recording, recording->harm_path);
+    if (recording->harm_path != NULL)
+        recording_set_harm_file(output.recorder.recording, basename(recording->harm_path));
+    if (output.log != NULL) event_log_rewind(output.log);
     if (broken == NULL)
         output.trace = artifact_open_beside(record_path, "trace", ".log", artifacts->trace);
     FILE *messages = open_messages(recording->nodes, record_path, artifacts);
@@ -157,7 +159,7 @@ err_t sim_record_failure(const struct sim_recording *recording, const struct pla
     config.reports_only_harm = broken != NULL;
     if (broken != NULL) config.ignored = NULL;
     config.observer = (struct world_observer){ .each_event = write_event,
-                                               .each_message = record_event,
+                                               .each_message = write_event,
                                                .each_entry = record_entry,
                                                .context = &output };
     config.each_history = write_operations;
@@ -167,6 +169,7 @@ err_t sim_record_failure(const struct sim_recording *recording, const struct pla
     runner_run(&config, plan, NULL, &rerun);
     if (rerun.end != PLAN_RUNNING) *result = rerun;
 
+    if (output.log != NULL) event_log_flush(output.log); /* workers must not inherit its buffer */
     if (output.trace != NULL) artifact_close(output.trace, artifacts->trace);
     if (messages != NULL) {
         virtual_nodes_log(config.nodes, NULL, false);
@@ -187,21 +190,20 @@ void sim_record_harm(const struct sim_recording *recording, const struct plan *p
         sim_record_failure(recording, plan, path, failed, &harm->files, &harm->result);
 }
 
-err_t sim_record_run(struct sim_recording recording, const struct plan *plan, const char *path,
-                     struct run_times *times, struct tap *steps, struct run_result *result,
-                     struct recorded_harm *harm)
+err_t sim_record_run(const struct sim_recording *recording, const struct plan *plan,
+                     const char *path, struct run_times *times, struct tap *steps,
+                     struct run_result *result)
 {
-    const struct shared_options *options = recording.options;
+    const struct shared_options *options = recording->options;
     struct output output = { .lines = { .peers = plan->peers },
                              .log = options->log,
                              .topics = options->topics,
                              .history_path = options->history_path };
     bool records = options->record_path != NULL || export_option_name(&options->exports) != NULL;
-    err_t err =
-        records ? open_recorder(&output, &recording, plan, path, &options->exports) : ERR_OK;
+    err_t err = records ? open_recorder(&output, recording, plan, path, &options->exports) : ERR_OK;
     if (err != ERR_OK) return err;
 
-    struct runner_config config = sim_config(options, recording.nodes);
+    struct runner_config config = sim_config(options, recording->nodes);
     config.observer.context = &output;
     if (records || options->log != NULL)
         config.observer.each_event = config.observer.each_message = write_event;
@@ -213,10 +215,8 @@ err_t sim_record_run(struct sim_recording recording, const struct plan *plan, co
 
     runner_run(&config, plan, steps, result);
     if (interrupt_has_arrived()) result->end = PLAN_RUNNING; /* a node may not have had its time */
-    if (harm != NULL && output.err == ERR_OK) sim_record_harm(&recording, plan, path, result, harm);
     if (!records) return output.err;
 
-    if (harm != NULL) add_harm_file(output.recorder.recording, harm->files.recording);
     recorder_end(&output.recorder, &result->violation);
     err = recorder_close(&output.recorder, options->record_path);
     return err != ERR_OK ? err : output.err;

@@ -29,11 +29,11 @@ struct runner_config sim_config(const struct shared_options *options, struct vir
 /* In the functions below, `path` names the plan's file, and an error means that a file that the
  * user has named cannot be written. */
 
-/* Run a plan for the first time, with its log and the other named files. If it fails, also fill
- * `harm`, unless that is NULL. A signal leaves result->end at PLAN_RUNNING. */
-err_t sim_record_run(struct sim_recording recording, const struct plan *plan, const char *path,
-                     struct run_times *times, struct tap *steps, struct run_result *result,
-                     struct recorded_harm *harm);
+/* Run a plan for the first time, with its log and the other named files. A signal leaves
+ * result->end at PLAN_RUNNING. */
+err_t sim_record_run(const struct sim_recording *recording, const struct plan *plan,
+                     const char *path, struct run_times *times, struct tap *steps,
+                     struct run_result *result);
 /* Repeat a failed run in fresh processes, and keep its trace and its recording. If `broken` is not
  * NULL, continue past that violation, and keep the recording of the harm instead. `result` stays
  * as it is if a signal ends the run. */

@@ -1,16 +1,16 @@
-/* ctl/options/options.c - parses a subcommand's options. It converts the table of options to argp's
- * format, and reports each error in one line. */
+/* ctl/options/options.c - parses a subcommand's options. It converts the table of options for
+ * getopt_long, and reports each error in one line. */
 #include "ctl/options/options.h"
 
 #include "base/base.h"
 #include "base/size.h"
-#include "ctl/options/output_guard.h"
 #include "ctl/subcommands.h"
 #include "fault/command.h"
 
 #include <ctype.h>
 #include <errno.h>
 #include <fcntl.h>
+#include <getopt.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -19,10 +19,8 @@
 
 enum { OPTIONS_MAX = 64, HEADINGS_MAX = 12, KEY_FIRST = 1000 };
 
-/* The options of the current subcommand, both as table rows and in argp's format. An option with no
- * short form has the key KEY_FIRST plus its index. */
-static const struct option_row *options[OPTIONS_MAX];
-static struct argp_option argp_options[OPTIONS_MAX + 2];
+/* The options of the current subcommand, followed by an empty row. */
+static struct option_row options[OPTIONS_MAX + 1];
 static size_t option_count;
 /* The headings of the help. Group N, starting at 1, has headings[N - 1]. */
 static const char *headings[HEADINGS_MAX];
@@ -58,32 +56,26 @@ static void list_options(const struct option_row *row)
 
         if (heading_count == 0) start_group("Options");
         CHECK(option_count < OPTIONS_MAX);
-        int key = row->letter != 0 ? row->letter : KEY_FIRST + (int)option_count;
-        int flags = row->is_value_optional ? OPTION_ARG_OPTIONAL : 0;
-        options[option_count] = row;
         values[option_count] = NULL;
         groups[option_count] = current_group;
-        argp_options[option_count++] =
-            (struct argp_option){ row->name, key, row->value, flags, row->help, 0 };
+        options[option_count++] = *row;
     }
-
-    argp_options[option_count] = (struct argp_option){ .key = 'h' };
-    argp_options[option_count + 1] = (struct argp_option){ 0 };
+    options[option_count] = (struct option_row){ 0 };
 }
 
-const struct argp_option *options_list(int (*run)(int argc, char **argv), const char *name)
+const struct option_row *options_list(int (*run)(int argc, char **argv), const char *name)
 {
     char copy[32], *argv[] = { copy, NULL };
     snprintf(copy, sizeof(copy), "%s", name);
     is_listing_only = true;
     run(1, argv);
     is_listing_only = false;
-    return argp_options;
+    return options;
 }
 
 /* ---- values that look like options: "skew -5%", "put balance -5" ---- */
 
-/* replaces a value's leading minus sign, so that argp does not take it for an option */
+/* replaces a value's leading minus sign, so that getopt does not take it for an option */
 enum { MASK = '\001' };
 /* The arguments whose minus sign was replaced with MASK. They are tracked here because an argument
  * may already contain MASK. */
@@ -144,6 +136,12 @@ err_t output_reserve_stdout(void)
     reserved_stdout = fdopen(fcntl(STDOUT_FILENO, F_DUPFD_CLOEXEC, 0), "w");
     if (reserved_stdout != NULL && dup2(STDERR_FILENO, STDOUT_FILENO) >= 0) return ERR_OK;
     return err_set(ERR_SYSTEM, "standard output: %s", strerror(errno));
+}
+
+bool output_can_be_rewritten(const char *path)
+{
+    struct stat file;
+    return strcmp(path, "-") != 0 && (stat(path, &file) != 0 || S_ISREG(file.st_mode));
 }
 
 err_t output_write(const char *option, const char *path, const char *text)
@@ -237,7 +235,7 @@ static _Noreturn void print_help(const char *title)
     for (int group = 1; group <= heading_count; group++) {
         printf("\n%s:\n", headings[group - 1]);
         for (size_t i = 0; i < option_count; i++)
-            if (groups[i] == group) print_option(options[i]);
+            if (groups[i] == group) print_option(&options[i]);
         if (group == current_group)
             print_option(&(struct option_row){ "help", 'h', .help = "print this help" });
     }
@@ -256,21 +254,54 @@ static _Noreturn void print_help(const char *title)
 
 /* ---- parsing ---- */
 
-static error_t parse(int key, char *argument, struct argp_state *state)
+/* An option without a letter has the key KEY_FIRST plus its index. */
+static int key_of(size_t index)
 {
-    int *first = state->input;
-    if (key == ARGP_KEY_INIT) state->err_stream = NULL; /* suppress argp's second error line */
-    if (key == 'h') print_help(state->argv[0]);
-    if (argument != NULL) unmask(argument);
+    return options[index].letter != 0 ? options[index].letter : KEY_FIRST + (int)index;
+}
+
+static int next_key(int argc, char **argv)
+{
+    struct option names[OPTIONS_MAX + 1] = { 0 };
+    char letters[3 * OPTIONS_MAX + 2];
+    struct out out = { letters, sizeof(letters), 0 };
+    out_add(&out, "h");
+
     for (size_t i = 0; i < option_count; i++) {
-        if (argp_options[i].key != key) continue;
-        values[i] = argument;
-        return set_option(options[i], argument) == ERR_OK ? 0 : EINVAL;
+        const struct option_row *row = &options[i];
+        int has_value = row->value != NULL ? required_argument : no_argument;
+        if (row->is_value_optional) has_value = optional_argument;
+
+        names[i] = (struct option){ row->name, has_value, NULL, key_of(i) };
+        if (row->letter != 0) out_add(&out, "%c%.*s", row->letter, has_value, "::");
     }
-    if (key != ARGP_KEY_ARGS) return ARGP_ERR_UNKNOWN;
-    *first = state->next;
-    for (int i = state->next; i < state->argc; i++) unmask(state->argv[i]);
-    return 0;
+    return getopt_long(argc, argv, letters, names, NULL);
+}
+
+/* Report only the first mistake, but read on, so that all outputs and inputs are known. */
+static bool parse_options(const char *name, int argc, char **argv)
+{
+    bool is_valid = true;
+    optind = 0; /* start over */
+    opterr = true;
+
+    for (int key; (key = next_key(argc, argv)) != -1; opterr = is_valid) {
+        if (key == 'h' && is_valid) print_help(argv[0]);
+        if (key == '?') is_valid = false; /* getopt has reported it */
+        if (optarg != NULL) unmask(optarg);
+
+        for (size_t i = 0; i < option_count; i++) {
+            if (key_of(i) != key) continue;
+
+            values[i] = optarg;
+            if (set_option(&options[i], optarg) == ERR_OK) continue;
+            if (is_valid) subcommand_fail(name);
+            is_valid = false;
+        }
+    }
+
+    for (int i = optind; i < argc; i++) unmask(argv[i]);
+    return is_valid;
 }
 
 static bool check_count(const struct syntax *syntax, const char *name, int count, char **arguments)
@@ -285,7 +316,8 @@ static bool check_count(const struct syntax *syntax, const char *name, int count
     return false;
 }
 
-/* Return true if no output replaces a file that is needed. Any argument may name an input. */
+/* Return true if no output replaces a file that is needed. Otherwise, unset all outputs. Any
+ * argument may name an input. */
 static bool check_outputs(int count, char **arguments)
 {
     struct named_file outputs[OPTIONS_MAX];
@@ -294,29 +326,28 @@ static bool check_outputs(int count, char **arguments)
     for (int i = 0; i < count; i++) inputs[input_count++].path = arguments[i];
 
     for (size_t i = 0; i < option_count; i++) {
-        const struct named_file file = { options[i]->name, values[i] };
-        if (file.path != NULL && options[i]->output != NULL) outputs[output_count++] = file;
-        if (file.path != NULL && options[i]->is_input) inputs[input_count++] = file;
+        const struct named_file file = { options[i].name, values[i], options[i].signature };
+        if (file.path != NULL && options[i].output != NULL) outputs[output_count++] = file;
+        if (file.path != NULL && options[i].is_input) inputs[input_count++] = file;
     }
 
     err_t err = output_guard_check(outputs, output_count, inputs, input_count);
     free(inputs);
+
+    for (size_t i = 0; i < option_count && err != ERR_OK; i++)
+        if (options[i].output != NULL) *options[i].output = NULL;
     return err == ERR_OK;
 }
 
 int options_parse(const struct syntax *syntax, const struct option_row *rows, int argc, char **argv)
 {
-    const struct argp argp = { argp_options, parse, syntax->arguments, syntax->description, NULL,
-                               NULL,         NULL };
     current_syntax = syntax;
     option_count = 0;
     heading_count = 0;
     list_options(rows);
     if (is_listing_only) return -1;
 
-    err_set(ERR_OK, "%s", "");
     char *name = argv[0], full[64];
-    int first = argc;
     snprintf(full, sizeof(full), "%s", subcommand_title(name));
     masked = xcalloc((size_t)argc, sizeof(*masked));
     masked_count = 0;
@@ -329,14 +360,16 @@ int options_parse(const struct syntax *syntax, const struct option_row *rows, in
         mask(argv[i]);
     }
     argv[0] = full;
-    error_t error = argp_parse(&argp, argc, argv, ARGP_NO_EXIT | ARGP_NO_HELP, NULL, &first);
+    bool has_valid_options = parse_options(name, argc, argv);
     argv[0] = name;
     free(masked);
 
-    bool is_valid = error == 0 && check_count(syntax, name, argc - first, argv + first) &&
-                    check_outputs(argc - first, argv + first);
-    if (is_valid) return first;
-    if (err_context()[0] != '\0') subcommand_fail(name); /* getopt itself reports unknown options */
+    int first = optind;
+    bool has_safe_outputs = check_outputs(argc - first, argv + first);
+    if (!has_valid_options) return -1;
+    if (has_safe_outputs && check_count(syntax, name, argc - first, argv + first)) return first;
+
+    subcommand_fail(name);
     return -1;
 }
 

@@ -5,7 +5,8 @@
 #define CTL_OPTIONS_OPTIONS_H
 
 #include "base/err.h"
-#include <argp.h>
+#include "ctl/options/output_guard.h"
+
 #include <stdbool.h>
 #include <stdint.h>
 
@@ -18,9 +19,10 @@ struct option_row {
     /* Pointers to the variables that the option sets, or NULL. */
     bool *flag;        /* set to true if the option is given */
     const char **text; /* set to the option's value */
-    /* Set to the value, which must be a writable path, or - for standard output. It must not
-     * replace an input or a plan (ctl/options/output_guard.h). */
+    /* Set to the value, which must be a writable path, or - for standard output. It replaces only
+     * a file that begins with `signature` (ctl/options/output_guard.h). */
     const char **output;
+    const char *signature;
     uint64_t *time_ns; /* a time such as 300ms */
     uint64_t *bytes;   /* a size such as 512M */
     uint64_t *number;  /* a whole number from `low` to `high` */
@@ -53,14 +55,18 @@ struct syntax {
 /* Parse argv[1..]; argv[0] is the subcommand's name. `rows` is NULL if there are no options. Set
  * the options' variables, move the positional arguments to the end, and return the index of the
  * first one. `-h`, `--help` and `--version` print their text and exit. If the input is bad, print
- * one line to stderr and return -1. */
+ * one line to stderr and return -1. The variables of outputs are then set only if it is safe to
+ * replace their files. */
 int options_parse(const struct syntax *syntax, const struct option_row *rows, int argc,
                   char **argv);
-/* Return the options of a subcommand, without running it. The next call overwrites them. */
-const struct argp_option *options_list(int (*run)(int argc, char **argv), const char *name);
+/* Return the options of a subcommand as one flat table, without running it. Only their names,
+ * letters, values and help are valid. The next call overwrites them. */
+const struct option_row *options_list(int (*run)(int argc, char **argv), const char *name);
 
 /* Keep standard output for output_write(). All other output then goes to standard error. */
 err_t output_reserve_stdout(void);
+/* Return false for standard output, a pipe or a terminal, which must get only the final result. */
+bool output_can_be_rewritten(const char *path);
 /* Write `text` to `path`, or to standard output if `path` is "-". Return ERR_SYSTEM on failure,
  * with a message that names `option`. */
 err_t output_write(const char *option, const char *path, const char *text);

@@ -4,12 +4,12 @@
 #include "base/base.h"
 #include "cluster/live/data_marks.h"
 #include "cluster/temporary_files.h"
-#include "fault/plan/plan.h"
 #include "host/node/node_files.h"
 
 #include <fnmatch.h>
 #include <libgen.h>
 #include <limits.h>
+#include <regex.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -96,30 +96,20 @@ static bool is_input(const struct place *place, const struct named_file *input)
     return place->exists && input->option != NULL && is_in_command(place, input->path);
 }
 
-static bool is_plan(const struct place *place, const char *path)
+static bool begins_with(const char *path, const char *signature)
 {
-    if (fnmatch("*.plan", path, 0) == 0 || fnmatch("*.plan", place->path, 0) == 0) return true;
-
-    struct plan plan;
-    struct parse_error error;
-    if (place->status.st_size > PLAN_BYTES_MAX || plan_load(path, &plan, &error) != ERR_OK)
-        return false;
-    plan_free(&plan);
-    return true;
-}
-
-static bool is_program(const struct place *place)
-{
-    static const char sources[] = "@(*.@(py|go|c|h|cc|cpp|hpp|rs|java|kt|scala|clj|js|ts|rb|sh|ex|"
-                                  "erl|hs|ml|zig|cs|jar)|*/go.@(mod|sum))";
-    if (fnmatch(sources, place->path, FNM_EXTMATCH) == 0) return true;
-
-    char start[4] = "";
-    FILE *file = fopen(place->path, "re");
+    char start[SIGNATURE_BYTES + 1] = "";
+    FILE *file = signature != NULL ? fopen(path, "re") : NULL;
     if (file == NULL) return false;
-    bool is_read = fread(start, sizeof(start), 1, file) == 1;
+    start[fread(start, 1, SIGNATURE_BYTES, file)] = '\0';
     fclose(file);
-    return is_read && (memcmp(start, "#!", 2) == 0 || memcmp(start, "\177ELF", 4) == 0);
+
+    regex_t pattern;
+    regmatch_t match;
+    CHECK(regcomp(&pattern, signature, REG_EXTENDED) == 0);
+    bool is_match = regexec(&pattern, start, 1, &match, 0) == 0 && match.rm_so == 0;
+    regfree(&pattern);
+    return is_match;
 }
 
 static err_t refuse(const struct named_file *output, const char *victim, const char *option)
@@ -149,28 +139,35 @@ static err_t check_file(const struct named_file *output, const struct named_file
             return refuse(output, "also the file of --", other->option);
     }
 
-    if (!place.exists || place.status.st_size == 0) return ERR_OK;
-    if (is_program(&place)) return refuse(output, "a program or its source", "");
-    return is_plan(&place, output->path) ? refuse(output, "a plan", "") : ERR_OK;
+    bool has_contents = place.exists && place.status.st_size > 0;
+    if (has_contents && !begins_with(output->path, output->signature))
+        return refuse(output, "not an earlier output of --", output->option);
+    return ERR_OK;
 }
 
 err_t output_guard_check(const struct named_file *outputs, size_t output_count,
                          const struct named_file *inputs, size_t input_count)
 {
     /* plans are not listed, because artifact_open_beside never replaces one */
-    static const char *const companions[][2] = { { "trace", ".log" },
-                                                 { "messages", ".log" },
-                                                 { "harm", ".rec" } };
+    static const struct {
+        const char *kind, *suffix, *signature;
+    } companions[] = { { "trace", ".log", LOG_SIGNATURE },
+                       { "messages", ".log", MESSAGES_SIGNATURE },
+                       { "test", ".log", TIMELINE_SIGNATURE },
+                       { "harm", ".rec", RECORDING_SIGNATURE } };
+
     err_t err = ERR_OK;
     for (size_t i = 0; err == ERR_OK && i < output_count; i++) {
         err = check_file(&outputs[i], outputs, output_count, inputs, input_count);
         if (strcmp(outputs[i].option, "record") != 0) continue;
 
-        char path[ARTIFACT_PATH_MAX];
-        const struct named_file companion = { outputs[i].option, path };
-        for (size_t k = 0; err == ERR_OK && k < COUNT(companions); k++)
-            if (artifact_name_beside(outputs[i].path, companions[k][0], companions[k][1], path))
+        for (size_t k = 0; err == ERR_OK && k < COUNT(companions); k++) {
+            char path[ARTIFACT_PATH_MAX];
+            const struct named_file companion = { "record", path, companions[k].signature };
+            if (artifact_name_beside(outputs[i].path, companions[k].kind, companions[k].suffix,
+                                     path))
                 err = check_file(&companion, outputs, output_count, inputs, input_count);
+        }
     }
     return err;
 }

@@ -234,10 +234,10 @@ struct option_rows shared_option_rows(struct shared_options *options)
     return (struct option_rows){ {
         { .heading = "Output" },
         { "log", 0, "FILE", "write a line for each event to FILE; - is standard output",
-          .output = &options->log_path },
+          .output = &options->log_path, .signature = LOG_SIGNATURE },
         { "topics", 0, "LIST", TOPICS_HELP, .parse = parse_topics, .context = &options->topics },
         { "record", 0, "FILE", "save a recording to FILE at the end, for ringside play",
-          .output = &options->record_path },
+          .output = &options->record_path, .signature = RECORDING_SIGNATURE },
         { .heading = "What to test" },
         { "bug", 0, "NAME", "run all peers with a published bug; for a list: ringside bugs",
           .parse = parse_bug, .context = &options->bug },
@@ -255,17 +255,29 @@ const char *single_plan_option(const struct shared_options *options)
     return options->record_path != NULL ? "--record" : export_option_name(&options->exports);
 }
 
+const char *output_option(const struct shared_options *options)
+{
+    return options->log_path != NULL ? "--log" : single_plan_option(options);
+}
+
 struct option_row html_option_row(struct export_options *exports)
 {
-    return (struct option_row){ "html", 0, "FILE",
+    return (struct option_row){ "html",
+                                0,
+                                "FILE",
                                 "write a web page to FILE that plays the run in any browser",
-                                .output = &exports->html };
+                                .output = &exports->html,
+                                .signature = HTML_SIGNATURE };
 }
 
 struct option_row cast_option_row(struct export_options *exports)
 {
-    return (struct option_row){ "cast", 0, "FILE", "write an asciicast to FILE, for asciinema play",
-                                .output = &exports->cast };
+    return (struct option_row){ "cast",
+                                0,
+                                "FILE",
+                                "write an asciicast to FILE, for asciinema play",
+                                .output = &exports->cast,
+                                .signature = CAST_SIGNATURE };
 }
 
 struct option_row from_option_row(struct export_options *exports)
@@ -287,14 +299,14 @@ struct option_rows export_option_rows(struct export_options *exports)
         cast_option_row(exports),
         { "lanes", 0, "FILE",
           "write a space-time diagram of all messages to FILE; - is standard output",
-          .output = &exports->lanes },
+          .output = &exports->lanes, .signature = LANES_SIGNATURE },
         { "format", 0, "NAME",
           "format of --lanes: " CHART_FORMATS
           " (default: depends on FILE's suffix: .svg, .shiviz or .json; otherwise text)",
           .text = &exports->format },
         { "phases", 0, "FILE",
           "write the commit rate and latency after each fault to FILE; - is standard output",
-          .output = &exports->phases },
+          .output = &exports->phases, .signature = PHASES_SIGNATURE },
         from_option_row(exports),
         to_option_row(exports),
     } };

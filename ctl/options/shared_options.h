@@ -32,6 +32,8 @@ struct option_row server_option_row(struct shared_options *options);
 struct option_row ignore_option_row(struct ignore_list *ignored);
 /* If an option that requires a single plan was given, return its name. Otherwise, return NULL. */
 const char *single_plan_option(const struct shared_options *options);
+/* The same for every option that writes a run to a file, which also includes --log. */
+const char *output_option(const struct shared_options *options);
 
 /* Return the options that select a user's node. Call shared_options_build_node after parsing. */
 struct option_rows node_option_rows(struct shared_options *options);

@@ -105,7 +105,7 @@ struct option_rows test_option_rows(struct test_options *options, const char *jo
           .flag = &options->is_strict },
         { .heading = "Output" },
         { "junit", 0, "FILE", "write the results to FILE as JUnit XML, for CI systems",
-          .output = &options->junit_path },
+          .output = &options->junit_path, .signature = JUNIT_SIGNATURE },
     } };
 }
 
@@ -135,9 +135,9 @@ struct option_rows seed_option_rows(struct test_options *options)
         { "verbose", 'v', NULL, "in a terminal, also show the steps and the counters",
           .flag = &options->is_verbose },
         { "json", 0, "FILE", "write the results to FILE as JSON; - is standard output",
-          .output = &options->json_path },
+          .output = &options->json_path, .signature = JSON_SIGNATURE },
         { "history", 0, "FILE", "save the clients' operations to FILE, for ringside check",
-          .output = &options->shared.history_path },
+          .output = &options->shared.history_path, .signature = HISTORY_SIGNATURE },
     } };
 }
 

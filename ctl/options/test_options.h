@@ -16,9 +16,9 @@ struct test_options {
     const char *junit_path; /* or NULL */
 
     /* ---- `run` and `sim` ---- */
-    const char *shard_text; /* the value of --shard, or NULL */
-    uint32_t shard, shards; /* from 1; valid after test_options_check() */
-    uint64_t time_limit_ns; /* TIME_NEVER for none */
+    const char *shard_text;        /* the value of --shard, or NULL */
+    uint32_t shard, shards;        /* from 1; valid after test_options_check() */
+    uint64_t time_limit_ns;        /* TIME_NEVER for none */
     bool has_seeds, is_one_number; /* --seeds, and whether its value lacks ".." */
     uint64_t from, to;
     bool has_seed; /* --seed */
@@ -27,7 +27,7 @@ struct test_options {
     const char *json_path; /* or NULL */
 
     /* ---- only `sim` ---- */
-    bool runs_twice, shrink, no_shrink, skips_blame;
+    bool runs_twice, no_shrink, skips_blame;
     struct debugger debugger; /* --debug */
 };
 

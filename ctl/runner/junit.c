@@ -126,17 +126,6 @@ void junit_write_suite(FILE *file, const char *name, const struct summary *summa
     fputs("</testsuite>\n", file);
 }
 
-bool junit_is_own_file(const char *path)
-{
-    char start[sizeof(JUNIT_BEGIN) - 1];
-    FILE *file = fopen(path, "re");
-    if (file == NULL) return false;
-
-    bool is_read = fread(start, sizeof(start), 1, file) == 1;
-    fclose(file);
-    return is_read && memcmp(start, JUNIT_BEGIN, sizeof(start)) == 0;
-}
-
 char *junit_document(const char *name, const struct summary *summary)
 {
     struct junit_case *cases = xcalloc(summary->test_count, sizeof(*cases));

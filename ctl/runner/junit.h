@@ -24,8 +24,6 @@ struct junit_case junit_case(enum junit_status status, const char *message);
 /* Write one <testsuite>. `cases` has an element for each test. */
 void junit_write_suite(FILE *file, const char *name, const struct summary *summary,
                        const struct junit_case *cases);
-/* Return true if the file begins like those that Ringside writes. */
-bool junit_is_own_file(const char *path);
 /* Return a whole document with one suite. The caller frees it. */
 char *junit_document(const char *name, const struct summary *summary);
 

@@ -138,7 +138,7 @@ static void print_early_stop(const struct test_point *point, struct tap *tap)
 
 static void print_range_remarks(const struct test_point *point, struct tap *tap)
 {
-    const char *file_option = single_plan_option(&point->options->shared);
+    const char *file_option = output_option(&point->options->shared);
     bool has_failed = point->totals->failures.seed_count > 0;
     bool is_incomplete = summary_verdict(point->summary, point->totals) == TEST_INCOMPLETE;
     if (!is_incomplete) print_early_stop(point, tap);

@@ -12,7 +12,6 @@
 
 #include <stdlib.h>
 #include <string.h>
-#include <sys/stat.h>
 #include <xxhash.h>
 
 /* A seed of Ringside's Raft takes milliseconds. A worker itself notices a program that hangs. */
@@ -28,16 +27,9 @@ struct suite_run {
 
 /* ---- files ---- */
 
-/* Return false for a pipe or a terminal, which must get only the final result. */
-static bool can_be_rewritten(const char *path)
-{
-    struct stat file;
-    return strcmp(path, "-") != 0 && (stat(path, &file) != 0 || S_ISREG(file.st_mode));
-}
-
 static err_t write_file(const char *option, const char *path, char *text, bool is_final)
 {
-    bool is_due = path != NULL && (is_final || can_be_rewritten(path));
+    bool is_due = path != NULL && (is_final || output_can_be_rewritten(path));
     err_t err = is_due ? output_write(option, path, text) : ERR_OK;
     free(text);
     return err;
@@ -61,29 +53,9 @@ err_t suite_begin(const struct test_options *options)
     return write_file("--junit", options->junit_path, xstrdup(JUNIT_PENDING), false);
 }
 
-/* Return the value of the option `name`, which includes its dashes, or NULL. */
-static const char *find_value(int argc, char *const *argv, const char *name)
+int suite_refuse(const struct test_options *options)
 {
-    size_t length = strlen(name);
-    for (int i = argc - 1; i > 0; i--) {
-        if (strcmp(argv[i], name) == 0) return i + 1 < argc ? argv[i + 1] : "";
-        if (strncmp(argv[i], name, length) == 0 && argv[i][length] == '=')
-            return argv[i] + length + 1;
-    }
-    return NULL;
-}
-
-int suite_refuse(int argc, char *const *argv)
-{
-    const char *json = find_value(argc, argv, "--json"), *junit = find_value(argc, argv, "--junit");
-    bool may_be_input = find_value(argc, argv, "--merge") != NULL || strcmp(argv[0], "grade") == 0;
-
-    struct test_options stale = { 0 };
-    if (json != NULL && !may_be_input && can_be_rewritten(json) && summary_file_shards(json) > 0)
-        stale.json_path = json;
-    if (junit != NULL && can_be_rewritten(junit) && junit_is_own_file(junit))
-        stale.junit_path = junit;
-    suite_begin(&stale);
+    suite_begin(options);
     return EXIT_INPUT;
 }
 
@@ -122,7 +94,7 @@ static void add_plan_path(struct out *out, const struct suite *suite, const stru
 {
     char copy[ARTIFACT_PATH_MAX];
     const char *path = test->name;
-    if (!can_be_rewritten(path)) {
+    if (!output_can_be_rewritten(path)) {
         char *text = suite_plan_text(suite, test, test->first_seed);
         artifact_save_beside(suite->options->shared.record_path, "input", ".plan", text, copy);
         free(text);

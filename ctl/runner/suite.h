@@ -52,9 +52,8 @@ struct suite {
 /* Mark the files of --json and --junit as pending (TV3). Call this right after parsing. If a file
  * is "-", all other output goes to standard error. */
 err_t suite_begin(const struct test_options *options);
-/* Do the same after options_parse() has refused these arguments. Nothing in them has been checked,
- * so only files that contain Ringside's results are replaced. Return EXIT_INPUT. */
-int suite_refuse(int argc, char *const *argv);
+/* Do the same after options_parse() has refused the command line. Return EXIT_INPUT. */
+int suite_refuse(const struct test_options *options);
 /* Return the plan of a job as text. The caller frees it. */
 char *suite_plan_text(const struct suite *suite, const struct test *test, uint64_t seed);
 

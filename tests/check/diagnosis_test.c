@@ -211,7 +211,7 @@ static void electable_names_paused_peers(void **state)
 {
     UNUSED(state);
     const char *plan = sandbox_file("a.plan", OLD_LOG_ON_3("preset hand") "pause 2 3\nelectable\n");
-    assert_contains(RUN("sim", plan).out, "; peers 2 3 are paused, but are counted");
+    assert_contains(RUN("sim", "--no-shrink", plan).out, "; peers 2 3 are paused, but are counted");
 }
 
 /* ---- the dashboard ---- */
@@ -230,7 +230,7 @@ static void headline_names_the_cause(void **state)
     const struct headline_row *row = *state;
     char path[256];
     snprintf(path, sizeof(path), "%s", sandbox_path("a.rec"));
-    RUN("sim", "--record", path, sandbox_file("a.plan", row->plan));
+    RUN("sim", "--no-shrink", "--record", path, sandbox_file("a.plan", row->plan));
 
     char *frame = RUN("play", path, "--dump", "--size", row->size, "--keys", row->keys).out;
     frame[strcspn(frame, "\n")] = '\0';
@@ -266,7 +266,8 @@ static void liveness_bug_is_diagnosed(void **state)
 
     char path[256];
     snprintf(path, sizeof(path), "plans/bugs/%s", bug->plan);
-    struct output output = RUN("sim", "--bug", bug->name, "--ignore", "leader-stability", path);
+    struct output output =
+        RUN("sim", "--no-shrink", "--bug", bug->name, "--ignore", "leader-stability", path);
     assert_contains(output.out, symptoms[row].said);
 }
 
@@ -304,8 +305,8 @@ static const struct node_row {
 static void node_is_diagnosed(void **state)
 {
     const struct node_row *row = *state;
-    struct output output =
-        RUN(row->command, "--node", row->node, sandbox_file("a.plan", row->plan));
+    struct output output = RUN(row->command, "--node", row->node, sandbox_file("a.plan", row->plan),
+                               unshrunk(row->command));
     assert_contains(output.out, row->said);
     assert_int_equal(output.code, EXIT_UNMET);
     if (strcmp(row->command, "run") == 0) sandbox_delete_node_logs();
@@ -316,7 +317,7 @@ static void storm_names_its_exchange(void **state)
     UNUSED(state);
     const char *node = PUPPET " storm", *plan = sandbox_file("a.plan", "cluster 3\nwait 10s\n");
     assert_contains(
-        RUN("sim", "--node", node, plan).out,
+        RUN("sim", "--no-shrink", "--node", node, plan).out,
         "without progress; peer 2 is stuck: it has rejected the same append from peer 1");
 }
 
@@ -371,12 +372,14 @@ static void broken_lease_names_the_clock_or_the_transfer(void **state)
     char recording[256];
     snprintf(recording, sizeof(recording), "%s.rec", plan);
 
-    assert_contains(RUN("sim", "--record", recording, plan).out, "harm, if the run continues: ");
+    assert_contains(RUN("sim", "--no-shrink", "--record", recording, plan).out,
+                    "harm, if the run continues: ");
     assert_contains(RUN("play", recording, "--dump", "--size", "200x30", "--keys", "v").out,
                     "clock is too slow");
-    assert_contains(
-        RUN("sim", "--bug", "lease-during-transfer", "plans/bugs/lease-during-transfer.plan").out,
-        "kept its lease after it began a transfer");
+    assert_contains(RUN("sim", "--no-shrink", "--bug", "lease-during-transfer",
+                        "plans/bugs/lease-during-transfer.plan")
+                        .out,
+                    "kept its lease after it began a transfer");
 }
 
 int main(void)

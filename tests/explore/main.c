@@ -267,7 +267,7 @@ static int parse_and_run(int argc, char **argv)
         { .heading = "Output" },
         { "plan", 0, "FILE",
           "write a violation as a plan to FILE, for ringside sim; - is standard output",
-          .output = &line.plan },
+          .output = &line.plan, .signature = "# Shortest violation of " },
         { 0 },
     };
     argv[0] = NULL; /* this program has no subcommands */

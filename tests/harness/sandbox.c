@@ -367,6 +367,11 @@ struct output program_run(const char *const *words)
     return program_finish(&program);
 }
 
+const char *unshrunk(const char *subcommand)
+{
+    return strcmp(subcommand, "sim") == 0 ? "--no-shrink" : NULL;
+}
+
 size_t count_matches(const char *text, const char *part)
 {
     size_t count = 0;

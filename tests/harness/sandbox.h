@@ -80,6 +80,8 @@ struct output program_finish(struct program *program);
 /* Run `ringside WORDS...`, wait until it exits, and return its output. */
 struct output program_run(const char *const *words);
 #define RUN(...) program_run((const char *const[]){ __VA_ARGS__, NULL })
+/* Return the last argument of RUN for a plan that fails: --no-shrink for `sim`, or else NULL. */
+const char *unshrunk(const char *subcommand);
 /* Count the non-overlapping occurrences of `part` in `text`. */
 size_t count_matches(const char *text, const char *part);
 /* Fail the test if `text` does not contain `part`. */

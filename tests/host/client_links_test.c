@@ -42,8 +42,7 @@ static void shrunk_plan_keeps_the_fault(void **state)
 {
     UNUSED(state);
     const char *plan = sandbox_file("plan", COPIES "delay 1ms on 1 > clients\n" LOAD);
-    struct output found =
-        RUN("sim", "--shrink", "--node", "tests/host/programs/copies.py repeats", plan);
+    struct output found = RUN("sim", "--node", "tests/host/programs/copies.py repeats", plan);
 
     const char *shrunk = strstr(found.out, "\n# cluster 1");
     assert_non_null(shrunk);

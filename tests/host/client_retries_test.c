@@ -55,7 +55,7 @@ static void retries_do_not_overload_slow_nodes(void **state)
                      sync_ms, clients);
 
             struct output output =
-                RUN("sim", "--node", "examples/raft.py", sandbox_file("plan", plan));
+                RUN("sim", "--no-shrink", "--node", "examples/raft.py", sandbox_file("plan", plan));
             if (output.code != EXIT_OK) fail_msg("%s%s%s", plan, output.out, output.err);
         }
     }

@@ -180,7 +180,7 @@ bugs() {
         else
             fails sim --seeds 1..100 --record found.rec --no-blame
             says 'ringside sim --course lab found-smallest.plan'
-            fails sim found-smallest.plan
+            fails sim --no-shrink found-smallest.plan
             [ -n "${ALL_BUGS:-}" ] || says 'last changed its vote at raft.go:'
         fi
         says "^  failure: .*$(worded "$expected")"
@@ -204,13 +204,13 @@ styles() {
 saves() {
     variant -f "$root/tests/course/races/two-saves.sed"
     printf 'cluster 3\nrepeat 25\nput 0 0\nkill follower after-write\nwait 200ms\nkill all off\nrestart all\nend\n' >plan
-    fails sim --no-blame plan
+    fails sim --no-shrink --no-blame plan
     says 'has failed: .*gap between its snapshot and its log'
 
     # A commit index in the reply does not limit what it acknowledges.
     variant -e '/args.Entries\[i:\]/ { n; s/rf.persist()// }' -e 's/Term, Index int/&; Commit int/' \
         -e 's/^\treply.Index, reply.Success = args.Prev/reply.Commit = rf.commitIndex; &/'
-    fails sim "$root/examples/2-replication.plan"
+    fails sim --no-shrink "$root/examples/2-replication.plan"
     says 'acknowledged entry 1 in AppendEntries without a call of Save'
     says 'caused this at raft.go:295, in AppendEntries'
     never_says 'part B\|needs a preemption'
@@ -218,7 +218,7 @@ saves() {
     # Neither does a field that looks like a saved index, if the leader ignores it.
     variant -e '/args.Entries\[i:\]/ { n; s/rf.persist()// }' -e 's/Term, Index int/&; OldLast int/' \
         -e 's/^\tif args.PrevLogIndex > rf.last() {/reply.OldLast = rf.last(); &/'
-    fails sim --no-blame "$root/examples/2-replication.plan"
+    fails sim --no-shrink --no-blame "$root/examples/2-replication.plan"
     says 'acknowledged entry 1 in AppendEntries without a call of Save'
 }
 

@@ -252,7 +252,7 @@ late_links() {
 numbers() {
     sed -i 's|^\trf.Term++|&; if len(rf.peers) == 4 { panic("four") }|' lab/raft/raft.go
     printf 'cluster 4\nwait 2s\n' >four.plan
-    exits 3 ringside sim --course lab --no-blame four.plan
+    exits 3 ringside sim --course lab --no-shrink --no-blame four.plan
     for text in 'its peer 1, or n1, is `me` 0' 'never use four'; do says "$text"; done
     for command in run 'grade --no-sandbox'; do
         ! ringside $command --course lab four.plan >out 2>&1 || fail "$command passes"
@@ -265,7 +265,7 @@ errors() {
     refuses 'invalid --tests' tests '(' --seeds 1
     refuses 'requires --course and --seeds' tests Commit
     refuses 'requires --course and --seeds' ringside sim --tests Commit --seeds 1
-    for argument in a.plan --show --shrink --part=A --log=- --history=a --node=true; do
+    for argument in a.plan --show --part=A --log=- --history=a --node=true; do
         refuses 'combined' tests Commit --seeds 1 $argument
     done
     rm lab/*/*_test.go

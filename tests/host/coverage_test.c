@@ -59,7 +59,7 @@ static void verdict_matches_the_reports(void **state)
     snprintf(plan, sizeof(plan), "cluster 3\nwait 3s\nput a 1\nwait 1s\nexpect %s\n",
              row->expectation);
 
-    struct output output = RUN("sim", "--node", node, sandbox_file("plan", plan));
+    struct output output = RUN("sim", "--no-shrink", "--node", node, sandbox_file("plan", plan));
     assert_contains(output.out, row->text);
     assert_int_equal(output.code, row->code);
 }

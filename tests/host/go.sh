@@ -31,7 +31,7 @@ plain_sync() {
 standard_library() {
     plan 'put x 1'
     hashes() {
-        fails standard sim --seed "$1"
+        fails standard sim --no-shrink --seed "$1"
         never_says 'reproducible'
         grep -m1 -o 'orders [0-9]* names [0-9]*' "$out" || fail 'a check fails' >&2
     }
@@ -56,7 +56,7 @@ applies() {
         fails applies-twice $command
         says 'applies entry 2, but the store has already applied entry 2'
     done
-    fails applies-too-few sim
+    fails applies-too-few sim --no-shrink
     says 'applies entry 3, but has skipped entry 2 (put x 1)'
 }
 
@@ -68,7 +68,7 @@ uncontrolled() {
     never_says 'os.Pipe\|fastrand'
     passes linked sim
     says 'main.go:[0-9]* uses runtime.fastrand'
-    fails blocked sim
+    fails blocked sim --no-shrink
     says 'main.go:[0-9]*.* blocks in os.(\*File).Read, which the scheduler cannot control'
 }
 
@@ -90,7 +90,7 @@ func main() { ringside.Main(nil, func(*ringside.Node) ringside.Adapter { go work
 END
     plan 'wait 1s'
     for ending in ': first' ', and then in a deferred call at main.go:8 (from main.go:4): second'; do
-        ! build/release/ringside sim --go "$work/my node" ${again:-} --no-blame "$TMPDIR/plan" >"$out" 2>&1 || fail 'it passes'
+        ! build/release/ringside sim --go "$work/my node" ${again:-} --no-shrink --no-blame "$TMPDIR/plan" >"$out" 2>&1 || fail 'it passes'
         says "panic at main.go:4 (from main.go:4)$ending"
         cp "$(sed -n 's/^# stderr of the nodes: //p' "$out")" "$out"
         [ "$(grep -c "$work/my node/main.go:5$" "$out")" = 200 ] || fail 'frames are missing'
@@ -116,10 +116,10 @@ connections() {
     # a restart breaks a connection, even an idle one, and nothing is delivered to both incarnations
     network_plan 'dup 50%' 'delay 1ms..300ms' reorder 'wait 2s' 'repeat 3' 'kill 2' 'restart 2' 'wait 2500ms' end heal 'put x 1'
     passes restarts sim --seeds 1..10
-    fails streams sim --no-blame
+    fails streams sim --no-shrink --no-blame
     says 'connection re'
     network_plan 'put x 1' 'isolate 2' 'wait 20s'
-    fails calls sim --no-blame
+    fails calls sim --no-shrink --no-blame
     says 'connection timed out'
 
     # a call is two messages: in 3 virtual seconds, n1 makes about 60 calls to each of its two peers
@@ -130,7 +130,7 @@ connections() {
 
 network_errors() {
     network_plan 'isolate 3' 'put errors 1'
-    fails restarts sim --no-blame
+    fails restarts sim --no-shrink --no-blame
     says 'all errors are as expected'
     says 'main.go:[0-9]*.* uses the host example.org, which is not simulated'
     says 'port 6 is refused: main.go:[0-9]* uses http.ListenAndServe'
@@ -143,7 +143,7 @@ network_errors() {
 
     for call in get:Get client:Client.Get serve:Serve; do
         network_plan "put ${call%:*} 1"
-        fails calls sim --no-blame
+        fails calls sim --no-shrink --no-blame
         says "main.go:[0-9]* uses http.${call#*:}, but the scheduler cannot control"
     done
 }

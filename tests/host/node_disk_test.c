@@ -46,7 +46,8 @@ static void assert_verdicts(const char *prefix, const struct row *row)
         prefix);
 
     for (size_t i = 0; i < COUNT(subcommands); i++) {
-        struct output output = RUN(subcommands[i], "--node", node, sandbox_file("plan", plan));
+        struct output output = RUN(subcommands[i], "--node", node, sandbox_file("plan", plan),
+                                   unshrunk(subcommands[i]));
         if (output.code != row->code) fail_msg("%s: %s%s", subcommands[i], output.out, output.err);
         if (row->gap != NULL) assert_contains(output.out, row->gap);
         else assert_null(strstr(output.out, "unsynced data"));

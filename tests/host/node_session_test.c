@@ -118,7 +118,8 @@ static void plan_gives_its_result(void **state)
         if (!(row->worlds & world)) continue;
 
         const char *subcommand = world == SIM ? "sim" : "run";
-        struct output output = RUN(subcommand, "--node", node, sandbox_file("plan", plan));
+        struct output output =
+            RUN(subcommand, "--node", node, sandbox_file("plan", plan), unshrunk(subcommand));
         if (output.code != row->code) fail_msg("%s: %s%s", subcommand, output.out, output.err);
         assert_contains(output.out, row->output);
         if (world == REAL && row->code != EXIT_OK) sandbox_delete_node_logs();

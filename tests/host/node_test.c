@@ -179,9 +179,10 @@ static void failure_quotes_the_panic_of_a_thread(void **state)
     UNUSED(state);
     const char *plan = sandbox_file("plan", "cluster 1\nput 0 1\n");
     for (size_t i = 0; i < COUNT(subcommands); i++)
-        assert_contains(
-            RUN(subcommands[i], "--node", "tests/host/programs/flawed.py thread-panics", plan).out,
-            "; node n1 wrote to stderr: ZeroDivisionError");
+        assert_contains(RUN(subcommands[i], "--node", "tests/host/programs/flawed.py thread-panics",
+                            plan, unshrunk(subcommands[i]))
+                            .out,
+                        "; node n1 wrote to stderr: ZeroDivisionError");
     assert_int_equal(system("rm -r $TMPDIR/ringside-*"), 0);
 }
 

@@ -117,7 +117,7 @@ static void script_gets_its_verdict(void **state)
 {
     const struct script *script = *state;
     const char *plan = sandbox_file("plan", "cluster 3\nwait 90ms\nkill 1\nrestart 1\nwait 50ms\n");
-    assert_verdict(RUN("sim", "--node", script->node, plan), script->failure);
+    assert_verdict(RUN("sim", "--no-shrink", "--node", script->node, plan), script->failure);
 }
 
 /* Version 1.0 ignored these members, so its nodes may have them in any form. */
@@ -184,8 +184,9 @@ static void evidence_has_no_invented_numbers(void **state)
     UNUSED(state);
     const char *plan = sandbox_file("plan", "cluster 3\nwait 90ms\nkill 1\nrestart 1\nwait 50ms\n");
     const char *leaders = SCRIPTED "claims-to-lead", *forgetful = SCRIPTED "loses-synced";
-    assert_verdict(RUN("sim", "--node", leaders, plan), "peer 2 becomes leader of term 1\n");
-    assert_verdict(RUN("sim", "--node", forgetful, plan),
+    assert_verdict(RUN("sim", "--no-shrink", "--node", leaders, plan),
+                   "peer 2 becomes leader of term 1\n");
+    assert_verdict(RUN("sim", "--no-shrink", "--node", forgetful, plan),
                    "at 0.090000 peer 1 starts: incarnation 2");
 }
 
@@ -258,7 +259,7 @@ static void shrunk_plan_keeps_its_last_write(void **state)
     const char *node = "examples/raft.py | sed -u 's/\"applied\": 2/\"applied\": 1/'";
     const char *plan = sandbox_file(
         "plan", "cluster 1\nput 0 1\nkill 1\nrestart 1\nput 0 2\nexpect logs equal within 200ms\n");
-    struct output found = RUN("sim", "--node", node, "--shrink", plan);
+    struct output found = RUN("sim", "--node", node, plan);
 
     assert_int_equal(found.code, EXIT_UNMET);
     assert_contains(found.out, "\n# put 0 1\n# put 0 2\n# expect logs equal");
@@ -315,8 +316,9 @@ static void own_messages_arrive_and_types_matter(void **state)
     const char *plan = sandbox_file("plan", "cluster 1\nput x 4\nget x\n");
     for (size_t i = 0; i < COUNT(modes); i++) {
         assert_verdict(RUN(modes[i], "--node", "tests/host/programs/relay.py", plan), NULL);
-        assert_verdict(RUN(modes[i], "--node", "tests/host/programs/relay.py text", plan),
-                       "<<WRONG_ANSWER>>");
+        assert_verdict(
+            RUN(modes[i], "--node", "tests/host/programs/relay.py text", plan, unshrunk(modes[i])),
+            "<<WRONG_ANSWER>>");
     }
     sandbox_delete_node_logs();
 }

@@ -92,7 +92,7 @@ static void seeds_find_the_bug(void **state)
     const char *shrunk = strstr(found.out, "# the smallest plan");
     assert_non_null(shrunk);
     assert_int_equal(sscanf(value_after(shrunk, "raft.py "), "%511[^`]", smallest), 1);
-    struct output repeated = RUN("sim", "--node", node, smallest);
+    struct output repeated = RUN("sim", "--no-shrink", "--node", node, smallest);
     snprintf(again, sizeof(again), "\n  invariant: \"%s\"", invariant);
     assert_contains(repeated.out, again);
     if (strcmp(invariant, "unmet-expectation") == 0)
@@ -115,7 +115,7 @@ static void known_plan_finds_the_bug(void **state)
     snprintf(sed, sizeof(sed), "-f %s", path);
     snprintf(plan, sizeof(plan), "%.*s.plan", (int)(strlen(path) - strlen(".sed")), path);
 
-    struct output found = RUN("sim", "--node", changed_template(sed), plan);
+    struct output found = RUN("sim", "--no-shrink", "--node", changed_template(sed), plan);
     assert_in_range(found.code, EXIT_UNMET, EXIT_UNSAFE);
     assert_string_not_equal(value_after(found.out, "\n  invariant: "), "\"protocol-error\"");
     assert_string_not_equal(value_after(found.out, "\n  invariant: "), "\"crash\"");
@@ -129,7 +129,7 @@ static void stale_vote_explains_two_winners(void **state)
     const char *plan = "cluster 3 seed 10\nawait vote within 1s\npause candidate\nput a 1\n"
                        "resume all\nput b 1\n";
 
-    struct output found = RUN("sim", "--node", node, sandbox_file("plan", plan));
+    struct output found = RUN("sim", "--no-shrink", "--node", node, sandbox_file("plan", plan));
     assert_contains(found.out, "election-safety/two-winners");
     assert_cause("tests/host/bugs/stale-vote.sed",
                  value_after(found.out, "# recording: ringside play "));
@@ -225,7 +225,7 @@ static void course_plans_detect_slow_log_backtracking(void **state)
     UNUSED(state);
     const char *node =
         changed_template("'s/next_index\\[src\\] = index + 1$/next_index[src] -= 1; return/'");
-    struct output output = RUN("sim", "--node", node, "plans/course/b6-backup.plan");
+    struct output output = RUN("sim", "--no-shrink", "--node", node, "plans/course/b6-backup.plan");
     assert_int_equal(output.code, EXIT_UNMET);
 }
 
@@ -235,7 +235,7 @@ static void long_log_is_reported_in_parts(void **state)
 {
     UNUSED(state);
     const char *node = changed_template("'s/^ENTRIES_MAX = 1000/ENTRIES_MAX = 3/'");
-    struct output output = RUN("sim", "--node", node, "examples/4-load.plan");
+    struct output output = RUN("sim", "--no-shrink", "--node", node, "examples/4-load.plan");
     if (output.code != EXIT_OK) fail_msg("%s", output.out);
 }
 
@@ -322,8 +322,9 @@ static void mistake_is_explained(void **state)
 {
     const struct mistake *mistake = *state;
     const char *node = changed_template(mistake->sed);
-    struct output output = mistake->plan != NULL ? RUN("sim", "--node", node, mistake->plan)
-                                                 : RUN("sim", "--node", node, "--seeds", "1..1");
+    struct output output = mistake->plan != NULL
+                               ? RUN("sim", "--no-shrink", "--node", node, mistake->plan)
+                               : RUN("sim", "--node", node, "--seeds", "1..1");
     assert_int_equal(output.code, EXIT_UNSAFE);
     assert_contains(output.out, mistake->message);
 }
@@ -458,7 +459,7 @@ static void false_report_is_found(void **state)
     const struct false_report *report = *state;
     const char *plan = sandbox_file("plan", "cluster 3 seed 3\nwait leader\n"
                                             "load put+get 20/s keys 3\nwait 3s\n");
-    struct output output = RUN("sim", "--node", report->node, plan);
+    struct output output = RUN("sim", "--no-shrink", "--node", report->node, plan);
     if (output.code != EXIT_UNSAFE) fail_msg("%d:\n%s%s", output.code, output.out, output.err);
     assert_contains(output.out, report->failure);
 }

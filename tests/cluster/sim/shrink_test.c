@@ -13,6 +13,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <unistd.h>
 
 enum { SEEDS_MAX = 1000, LINES_MAX = 30, RUNS_MAX = 300 };
 
@@ -226,7 +227,7 @@ static void stopped_search_returns_the_best_so_far(void **state)
     free(text);
 }
 
-/* ---- `ringside sim --shrink`, stopped early ---- */
+/* ---- `ringside sim`, stopped early ---- */
 
 /* Return a plan that takes minutes to shrink, because it fails even with a correct Raft and needs
  * all its lines. */
@@ -237,29 +238,20 @@ static const char *long_search(void)
     return sandbox_file("long.plan", strcat(text, "expect no leader\n"));
 }
 
-/* Check that `program` exits, and that it has saved a plan that fails for the same reason as the
- * original. */
+/* Check that `program` exits, and that it has recorded the original failure. */
 static void check_end(struct program *program, const char *reason)
 {
     struct output output = program_finish(program);
-    char path[512], name[64];
     assert_int_equal(output.code, EXIT_UNMET);
     assert_contains(output.out, reason);
-    assert_int_equal(sscanf(value_after(output.out, "/ringside-smallest-"), "%63[^`]", name), 1);
-    snprintf(path, sizeof(path), "%s/ringside-smallest-%s", getenv("TMPDIR"), name);
-    struct parse_error error;
-    struct run_result outcome;
-    struct plan plan;
-    assert_int_equal(plan_load(path, &plan, &error), ERR_OK);
-    runner_run(&correct, &plan, NULL, &outcome);
-    assert_string_equal(outcome.subject, "expect no leader");
-    plan_free(&plan);
+    assert_contains(value_after(output.out, "\n# failed: line "), ": expect no leader: ");
+    assert_int_equal(access(value_after(output.out, "# recording: ringside play "), R_OK), 0);
 }
 
 static void shrinking_stops_at_the_time_limit(void **state)
 {
     struct program program;
-    const char *const words[] = { "sim", "--shrink", "--for", "1us", long_search(), NULL };
+    const char *const words[] = { "sim", "--for", "1us", long_search(), NULL };
     UNUSED(state);
     program_start(&program, words);
     check_end(&program, "stopped at its time limit");
@@ -268,7 +260,7 @@ static void shrinking_stops_at_the_time_limit(void **state)
 static void interrupted_search_prints_the_best_plan(void **state)
 {
     struct program program;
-    const char *path = long_search(), *const words[] = { "sim", "--shrink", path, path, NULL };
+    const char *path = long_search(), *const words[] = { "sim", path, path, NULL };
     UNUSED(state);
     program_start(&program, words);
     WAIT_UNTIL(program_has_printed(program.out, "# shrinking the plan"));

@@ -382,7 +382,7 @@ static void failing_plan_is_shrunk(void **state)
                                                  "wait leader\nkill follower\nwait 300ms\n"
                                                  "restart all\nheal\n"
                                                  "expect commit 100000 within 1s\n");
-    struct output output = RUN("sim", "--shrink", path);
+    struct output output = RUN("sim", path);
     assert_int_equal(output.code, EXIT_UNMET);
     char *smallest = smallest_plan_path(output.out);
     struct output again = RUN("sim", smallest);

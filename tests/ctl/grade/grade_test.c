@@ -107,10 +107,10 @@ static void graded_plans_skew_no_clock(void **state)
 {
     UNUSED(state);
     for (int is_graded = 0; is_graded < 2; is_graded++) {
-        struct node_traits traits = { .members = ~(state_set)0,
+        struct node_traits traits = { .members = UINT32_MAX,
                                       .is_virtual = true,
                                       .is_graded = is_graded };
-        int skews = 0;
+        size_t skews = 0;
         for (uint64_t seed = 1; seed <= 300; seed++) {
             char *plan = random_plan_for_nodes(seed, &traits);
             skews += count_matches(plan, "skew ");

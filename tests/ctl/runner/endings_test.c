@@ -2,6 +2,7 @@
  * and every way to end. The exit code, the output, the JSON and the XML must tell the same
  * story. */
 #include "base/exit_code.h"
+#include "ctl/runner/junit.h"
 #include "host/node/node_files.h"
 #include "tests/harness/files.h"
 #include "tests/harness/go_toolchain.h"
@@ -165,9 +166,10 @@ static bool has_begun(const struct program *program)
 static struct output run_cell(const struct cell *cell)
 {
     /* yesterday's results must not survive */
-    snprintf(json_path, sizeof(json_path), "%s",
-             sandbox_file("a.json", "{\"verdict\":\"passed\"}"));
-    snprintf(xml_path, sizeof(xml_path), "%s", sandbox_file("a.xml", "<testsuites/>"));
+    snprintf(
+        json_path, sizeof(json_path), "%s",
+        sandbox_file("a.json", "{\"shard\":1,\"shards\":1,\"bug\":\"\",\"verdict\":\"passed\"}"));
+    snprintf(xml_path, sizeof(xml_path), "%s", sandbox_file("a.xml", JUNIT_BEGIN JUNIT_END));
 
     struct command_line line = { 0 };
     for (size_t i = 0; i < COUNT(cell->mode->words); i++) add(&line, cell->mode->words[i]);

@@ -13,7 +13,7 @@ static void summary_is_not_counted_as_a_step(void **state)
 {
     UNUSED(state);
     const char *path = sandbox_path("a.rec");
-    RUN("sim", "--bug", "commit-by-counting", "--record", path,
+    RUN("sim", "--no-shrink", "--bug", "commit-by-counting", "--record", path,
         "plans/bugs/commit-by-counting.plan");
     assert_contains(RUN("play", path, "--dump", "--keys", "v").out, " Summary ");
     assert_contains(RUN("play", path, "--dump", "--keys", "vy").out, " Step 7 of 9 ");
@@ -24,7 +24,7 @@ static void steps_have_a_title_and_plain_words(void **state)
     UNUSED(state);
     static const char *const sizes[] = { "80x24", "120x40", "160x50" };
     const char *path = sandbox_path("a.rec");
-    RUN("sim", "--record", path,
+    RUN("sim", "--no-shrink", "--record", path,
         sandbox_file("a.plan", "cluster 5 seed 3\nat 0s timeout 1\nat 1s isolate 1\nwait 1s\n"
                                "propose red on 1\nwait 100ms\nheal\nwait 1s\n"));
     for (size_t i = 0; i < COUNT(sizes); i++) {
@@ -36,7 +36,7 @@ static void steps_have_a_title_and_plain_words(void **state)
     assert_contains(page, " <<BECAME_LEADER story term=2>>. Peer 1 has not heard");
     assert_contains(page, "sends entry 2 (a noop) from term 2. Same index, different term: ");
     assert_contains(page, ". A noop is the empty entry");
-    RUN("sim", "--bug", "commit-by-counting", "--record", path,
+    RUN("sim", "--no-shrink", "--bug", "commit-by-counting", "--record", path,
         "plans/bugs/commit-by-counting.plan");
     page = RUN("play", path, "--html", "-").out;
     assert_contains(page, "<h2>Why the run failed</h2>");
@@ -50,7 +50,7 @@ static void many_peers_are_named_inside_a_sentence(void **state)
 {
     UNUSED(state);
     const char *path = sandbox_path("a.rec");
-    RUN("sim", "--bug", "longer-log-wins", "--record", path,
+    RUN("sim", "--no-shrink", "--bug", "longer-log-wins", "--record", path,
         sandbox_file("a.plan", "cluster 7 preset hand\ntimeout 1\nwait leader 1\nput a 1\n"
                                "isolate 1\nrepeat 3\npropose x on 1\nend\ntimeout 2\n"
                                "wait leader 2\nput b 2\nheal\nheartbeat 1\nwait 100ms\n"
@@ -74,7 +74,7 @@ static void n_opens_the_harm_and_goes_back(void **state)
     static struct terminal terminal;
     const char *path = sandbox_path("a.rec");
     const char *const play[] = { "play", path, NULL };
-    RUN("sim", "--bug", "commit-by-counting", "--record", path,
+    RUN("sim", "--no-shrink", "--bug", "commit-by-counting", "--record", path,
         "plans/bugs/commit-by-counting.plan");
     terminal_open(&terminal, 80, 24, play);
     press_until(&terminal, "", "Summary");

@@ -13,7 +13,7 @@ static void failed_seed_reports_its_harm(void **state)
     UNUSED(state);
     struct output output = RUN("sim", "--seeds", "1..1", "--bug", "commit-by-counting",
                                "plans/bugs/commit-by-counting.plan");
-    assert_contains(output.out, "\n# harm, if the run continues: ");
+    assert_contains(output.out, "\n# harm, with another plan: state-machine-safety: ");
 }
 
 static void pipe_ends_with_the_verdict_and_its_recording(void **state)
@@ -25,7 +25,7 @@ static void pipe_ends_with_the_verdict_and_its_recording(void **state)
                 has_seeds ? "--seeds" : NULL, "1..1")
                 .out;
         int length = 0;
-        if (!has_seeds) assert_contains(out, "\n# state-machine-safety requires that ");
+        assert_contains(out, "\n# state-machine-safety requires that ");
         assert_contains(out, "\n# commit-quorum requires that a leader directly commits ");
         assert_contains(out, "\n# failed: commit-quorum: ");
         out = strstr(out, "\n# failed: commit-quorum: ");
@@ -42,7 +42,7 @@ static void deletion_after_a_commit_is_not_an_early_commit(void **state)
     const char *plan =
         sandbox_file("a.plan", "cluster 2 seed 9 preset lab\nload put 10/s keys 1 clients 4\n"
                                "at 0s reorder 47% on all\nat 228ms\n");
-    assert_contains(RUN("sim", "--bug", "truncate-on-overlap", plan).out,
+    assert_contains(RUN("sim", "--no-shrink", "--bug", "truncate-on-overlap", plan).out,
                     "\n# failed: commit-durability: commit undone: <<DELETES_COMMITTED peer=2 "
                     "entry='index 3 *'>>");
 }
@@ -85,8 +85,10 @@ static void shrunk_plan_names_the_seed_that_found_it(void **state)
     struct output output =
         RUN("sim", "--seeds", "41..41", "--bug", "read-without-quorum", "--record", path);
     assert_contains(output.out, "seed 41: linearizability: <<WRONG_ANSWER detail='key '>>");
-    assert_contains(RUN("sim", "--bug", "read-without-quorum", sandbox_path("a-smallest.plan")).out,
-                    "a read sees every write completed before it");
+    assert_contains(
+        RUN("sim", "--no-shrink", "--bug", "read-without-quorum", sandbox_path("a-smallest.plan"))
+            .out,
+        "a read sees every write completed before it");
     assert_contains(output.out, "\n# shrunk from seed 41; the plan has its own seed, ");
     assert_contains(RUN("play", path, "--html", "-").out,
                     "<title>Bug read-without-quorum, shrunk from seed 41 ");

@@ -66,7 +66,8 @@ static void failure_is_a_block_with_the_next_command(void **state)
 
     assert_null(strchr(text, '\033'));
     assert_memory_equal(text, "FAIL /", 6);
-    assert_contains(text, "\n     failed: line 6: expect value a 2");
+    assert_contains(text, "\n     failed: line 5: expect value a 2");
+    assert_contains(text, "\n     before shrinking: line 6: expect value a 2");
     assert_contains(text, "\n     the smallest plan, for `ringside sim ");
     assert_null(strstr(text, "delay 1ms"));
     assert_contains(text, "\n     to see why: ringside play ");
@@ -206,8 +207,8 @@ static void shipped_plans_have_no_warning(void **state)
 {
     UNUSED(state);
     struct output output =
-        RUN("sim", "--strict", "plans", "examples/1-election.plan", "examples/2-replication.plan",
-            "examples/3-restart.plan", "examples/4-load.plan");
+        RUN("sim", "--no-shrink", "--strict", "plans", "examples/1-election.plan",
+            "examples/2-replication.plan", "examples/3-restart.plan", "examples/4-load.plan");
     assert_null(strstr(output.out, "# warning"));
     assert_null(strstr(output.out, "nothing was tested"));
     assert_int_equal(RUN("sim", "--strict", "--seeds", SHORT_OR_LONG("1..20", "1..300")).code,

@@ -61,7 +61,8 @@ static const struct row {
 static void wrong_answer_is_named(void **state)
 {
     const struct row *row = *state;
-    struct output output = RUN("sim", "--node", NODE, sandbox_file("plan", row->plan));
+    struct output output =
+        RUN("sim", "--no-shrink", "--node", NODE, sandbox_file("plan", row->plan));
     assert_contains(output.out, row->id);
     assert_contains(output.out, row->text);
     assert_int_equal(output.code, EXIT_UNSAFE);
@@ -71,7 +72,7 @@ static void write_in_a_reported_log_is_not_lost(void **state)
 {
     UNUSED(state);
     const char *plan = sandbox_file("plan", OUTAGE);
-    assert_contains(RUN("sim", "--node", NODE " reports", plan).out, WRONG);
+    assert_contains(RUN("sim", "--no-shrink", "--node", NODE " reports", plan).out, WRONG);
 }
 
 static void reads_that_all_fail_prove_nothing(void **state)
@@ -82,7 +83,8 @@ static void reads_that_all_fail_prove_nothing(void **state)
     const char *plan =
         sandbox_file("plan", "cluster 1\nload put+get 200/s\nwait 500ms\nexpect linearizable");
     for (size_t i = 0; i < COUNT(commands); i++) {
-        struct output output = RUN(commands[i], "--node", NODE " cannot-read", plan);
+        struct output output =
+            RUN(commands[i], "--node", NODE " cannot-read", plan, unshrunk(commands[i]));
         assert_int_equal(output.code, EXIT_UNMET);
         assert_contains(output.out, "the last error of a read was code 13: no table");
     }

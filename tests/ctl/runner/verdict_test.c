@@ -111,8 +111,8 @@ static const struct failure_row {
 static void recording_opens_at_the_failure(void **state)
 {
     const struct failure_row *row = *state;
-    const char *words[] = { row->command, sandbox_file("a.plan", row->plan),
-                            row->bug != NULL ? "--bug" : NULL, row->bug, NULL };
+    const char *words[6] = { row->command, sandbox_file("a.plan", row->plan), "--bug", row->bug };
+    words[row->bug != NULL ? 4 : 2] = unshrunk(row->command);
     char time[32] = "";
     assert_int_equal(run(words), row->bug != NULL ? 3 : 2);
     const char *at = strstr(out, "\n      at: ");
@@ -144,7 +144,7 @@ static void play_says_that_no_check_has_failed(void **state)
     UNUSED(state);
     const char *path = sandbox_path("a.rec");
     const char *plan = sandbox_file("a.plan", "cluster 3 seed 1\nexpect leader within 10s\n");
-    run((const char *const[]){ "sim", "--record", path, plan, NULL });
+    run((const char *const[]){ "sim", "--no-shrink", "--record", path, plan, NULL });
     run((const char *const[]){ "play", path, "--dump", NULL });
     assert_contains(out, "no check has failed");
     run((const char *const[]){ "play", path, "--dump", "--at", "0", NULL });
@@ -178,7 +178,7 @@ static void play_says_how_to_return_to_an_event(void **state)
     UNUSED(state);
     char line[512];
     const char *plan = sandbox_file("a.plan", UNMET), *path = sandbox_path("a.rec");
-    run((const char *const[]){ "sim", "--record", path, plan, NULL });
+    run((const char *const[]){ "sim", "--no-shrink", "--record", path, plan, NULL });
     snprintf(line, sizeof(line), "to return to this event: ringside play %s --at ", path);
     assert_contains(play(path, ",q"), line);
     /* the recording opens at this event, so no command is printed */
@@ -195,7 +195,7 @@ static void operations_are_shown_on_the_clusters_clock(void **state)
                                "load append+get 200/s keys 2 clients 8\nrepeat 5\nwait 100ms\n"
                                "kill leader after-write\nwait 1s\nrestart all\nwait leader\nend\n"
                                "load off\nexpect linearizable\n");
-    run((const char *const[]){ "sim", "--bug", "retry-executed-twice", plan, NULL });
+    run((const char *const[]){ "sim", "--no-shrink", "--bug", "retry-executed-twice", plan, NULL });
     assert_contains(out, load);
     assert_contains(out, client);
     const char *line = strstr(out, load);
@@ -209,8 +209,8 @@ static void recording_opens_at_the_wrong_answer(void **state)
     static const char *const commands[] = { "sim", "run" };
     char time[64];
     for (size_t i = 0; i < COUNT(commands); i++) {
-        struct output failed =
-            RUN(commands[i], "--bug", "read-without-quorum", "plans/bugs/read-without-quorum.plan");
+        struct output failed = RUN(commands[i], "--bug", "read-without-quorum",
+                                   "plans/bugs/read-without-quorum.plan", unshrunk(commands[i]));
         if (i > 0 && failed.code != 3)
             skip_for_feature("an idle machine"); /* on real processes, the bug depends on timing */
         const char *peer = value_after(failed.out, " on peer ");
@@ -240,7 +240,7 @@ static void recording_shows_a_stale_read(void **state)
                   "put other 0\nput x 1 on 1\nisolate 1\nwait 1s\nput x 2 on leader\nget x on 1\n");
     for (size_t i = 0; i < COUNT(commands); i++) {
         int code = RUN(commands[i], "--bug", "read-without-quorum", "--record", path, "--lanes",
-                       lanes, plan)
+                       lanes, plan, unshrunk(commands[i]))
                        .code;
         if (i > 0 && code != 3)
             skip_for_feature(
@@ -269,7 +269,7 @@ static void recording_shows_the_bug_and_the_entry(void **state)
     UNUSED(state);
     char entry[64];
     struct output failed =
-        RUN("sim", "--bug", "longer-log-wins", "plans/bugs/longer-log-wins.plan");
+        RUN("sim", "--no-shrink", "--bug", "longer-log-wins", "plans/bugs/longer-log-wins.plan");
     snprintf(entry, sizeof(entry), "▸%7d ",
              atoi(value_after(value_after(failed.out, "failure: "), " index ")));
     const char *frame = RUN("play", value_after(failed.out, "# recording: ringside play "),
@@ -299,7 +299,7 @@ static void peer_pane_shows_that_a_vote_is_not_on_disk(void **state)
 /* Return the first screen of a plan's recording, or that of its harm, at 80x24. */
 static const char *small_screen(const char *bug, const char *plan)
 {
-    const char *first = RUN("sim", plan, bug != NULL ? "--bug" : NULL, bug).out;
+    const char *first = RUN("sim", "--no-shrink", plan, bug != NULL ? "--bug" : NULL, bug).out;
     return RUN("play", value_after(first, "ringside play "), "--dump", "--size", "80x24").out;
 }
 
@@ -317,7 +317,7 @@ static void small_screen_shows_the_cause(void **state)
     assert_contains(small_screen(NULL, sandbox_file("a.plan", plan)),
                     "<<PLAN_STEP line=4 command='drop 30% on all'>>");
     const char *path = sandbox_path("a.rec");
-    RUN("sim", "--record", path, sandbox_file("a.plan", plan));
+    RUN("sim", "--no-shrink", "--record", path, sandbox_file("a.plan", plan));
     assert_contains(RUN("play", path, "--dump", "lanes", "--size", "80x200").out,
                     "press f to show them");
 }
@@ -329,7 +329,8 @@ static void failure_is_described_once(void **state)
                                                                                    "200x50" };
     static const char details[] = "<<TWO_LEADERS peer=1 other=2 term=4>>";
     const char *path = sandbox_path("a.rec");
-    RUN("sim", "--bug", "stale-vote-reply", "--record", path, "plans/bugs/stale-vote-reply.plan");
+    RUN("sim", "--no-shrink", "--bug", "stale-vote-reply", "--record", path,
+        "plans/bugs/stale-vote-reply.plan");
     for (size_t i = 0; i < 4; i++) {
         const char *frame = RUN("play", path, "--dump", panes[i % 2], "--size", sizes[i / 2]).out;
         assert_contains(frame, details);
@@ -385,8 +386,10 @@ static void range_of_seeds_ends_with_its_verdict(void **state)
 static void terminal_gets_no_counters_or_abbreviations_after_a_failure(void **state)
 {
     UNUSED(state);
-    const char *words[] = { "sim", "--bug", "commit-by-counting",
-                            "plans/bugs/commit-by-counting.plan", NULL };
+    const char *words[] = {
+        "sim", "--no-shrink", "--bug", "commit-by-counting", "plans/bugs/commit-by-counting.plan",
+        NULL
+    };
     const char *text = terminal_output(words, " to see why: ringside play ", 3);
     assert_contains(text, ".rec, continues to the harm: peers diverge\r\n     to see why: ");
     assert_null(strstr(strstr(text, "ringside play") + 1, "ringside play"));
@@ -428,21 +431,20 @@ static void plan_of_a_bug_names_the_option(void **state)
     UNUSED(state);
     for (size_t i = 0; i < bug_count; i++) {
         char command[256];
-        snprintf(command, sizeof(command), "ringside sim --bug %s plans/bugs/%s\n", bugs[i].name,
-                 bugs[i].plan);
+        snprintf(command, sizeof(command), "ringside sim --no-shrink --bug %s plans/bugs/%s\n",
+                 bugs[i].name, bugs[i].plan);
         assert_contains(RUN("bugs", bugs[i].name, "--plan").out, command);
     }
     const char *plan = "plans/bugs/two-terms.plan";
     assert_contains(RUN("sim", plan).out, "to see this plan fail, add --bug two-terms\n");
-    assert_null(strstr(RUN("sim", "--bug", "two-terms", plan).out, "add --bug"));
+    assert_null(strstr(RUN("sim", "--no-shrink", "--bug", "two-terms", plan).out, "add --bug"));
 }
 
 static void last_line_names_the_recording_of_the_shrunk_plan(void **state)
 {
     UNUSED(state);
     const char *plan = sandbox_file("a.plan", "cluster 3 seed 1\nskew 1% on 2\nwait leader\n");
-    const char *rest =
-        strstr(RUN("sim", "--shrink", "--bug", "vote-not-stored", plan).out, "the same way");
+    const char *rest = strstr(RUN("sim", "--bug", "vote-not-stored", plan).out, "the same way");
     assert_non_null(rest);
     assert_contains(rest, "\n# failed: store-first: sent before stored: ");
     const char *recording = value_after(rest, "\n# recording: ringside play ");
@@ -455,11 +457,12 @@ static void last_line_names_the_recording_of_the_shrunk_plan(void **state)
 static void long_shrunk_plan_is_saved_but_not_printed(void **state)
 {
     UNUSED(state);
-    char text[1024] = UNMET;
+    char text[2048] = "cluster 1 seed 1\npause 1\nresume 1\nwait leader\n";
     struct out plan = { text, sizeof(text), strlen(text) };
-    for (int i = 0; i < 95; i++) out_add(&plan, "heal\n");
-    assert_contains(RUN("sim", "--shrink", "--for", "1us", sandbox_file("a.plan", text)).out,
-                    "\n# (100 lines; see the file)\n# trace: ");
+    for (int i = 0; i < 42; i++) out_add(&plan, "put a %d\n", i);
+    out_add(&plan, "expect value a c\n");
+    assert_contains(RUN("sim", sandbox_file("a.plan", text)).out,
+                    " lines; see the file)\n# trace: ");
 }
 
 /* ---- the text of a violation ---- */
@@ -493,7 +496,9 @@ static void message_shows_both_sides(void **state)
     char plan[128];
     snprintf(plan, sizeof(plan), "plans/bugs/%s.plan", row->bug);
     const char *path = row->plan != NULL ? sandbox_file("a.plan", row->plan) : plan;
-    assert_int_equal(run((const char *const[]){ row->command, "--bug", row->bug, path, NULL }), 3);
+    assert_int_equal(run((const char *const[]){ row->command, "--bug", row->bug, path,
+                                                unshrunk(row->command), NULL }),
+                     3);
     for (size_t i = 0; i < COUNT(row->says) && row->says[i] != NULL; i++)
         assert_contains(out, row->says[i]);
 }

@@ -67,7 +67,8 @@ static void printed_plans_reproduce_their_bugs(void **state)
     for (const struct bug *bug = bugs; bug < bugs + bug_count; bug++) {
         struct output plan = RUN("bugs", bug->name, "--plan");
         assert_int_equal(plan.code, 0);
-        if (RUN("sim", "--bug", bug->name, sandbox_file("a.plan", plan.out)).code < 2)
+        if (RUN("sim", "--no-shrink", "--bug", bug->name, sandbox_file("a.plan", plan.out)).code <
+            2)
             fail_msg("the plan does not reproduce %s", bug->name);
     }
 }
@@ -75,8 +76,8 @@ static void printed_plans_reproduce_their_bugs(void **state)
 static void files_go_next_to_the_recording(void **state)
 {
     UNUSED(state);
-    const char *out = RUN("sim", "--bug", "vote-not-stored", "--record", sandbox_path("f.rec"),
-                          "plans/bugs/vote-not-stored.plan")
+    const char *out = RUN("sim", "--no-shrink", "--bug", "vote-not-stored", "--record",
+                          sandbox_path("f.rec"), "plans/bugs/vote-not-stored.plan")
                           .out;
     assert_string_equal(value_after(out, " of the harm: ringside play "),
                         sandbox_path("f-harm.rec"));
@@ -139,7 +140,7 @@ static void plans_show_the_harm_of_their_bugs(void **state)
     };
     for (size_t i = 0; i < COUNT(rows); i++) {
         const char *plan = sandbox_file("a.plan", RUN("bugs", rows[i][0], "--plan").out);
-        struct output output = RUN("sim", "--bug", rows[i][0], plan);
+        struct output output = RUN("sim", "--no-shrink", "--bug", rows[i][0], plan);
         assert_int_equal(output.code, 3);
         assert_memory_equal(value_after(output.out, "\n  invariant: \""), rows[i][1], 2);
         assert_contains(value_after(output.out, "\n# harm, if the run continues: "), rows[i][2]);
@@ -148,7 +149,9 @@ static void plans_show_the_harm_of_their_bugs(void **state)
     }
     /* the harm is not reported separately if the first violation already demonstrates it */
     assert_null(strstr(
-        RUN("sim", "--bug", "stale-vote-reply", "plans/bugs/stale-vote-reply.plan").out, "# harm"));
+        RUN("sim", "--no-shrink", "--bug", "stale-vote-reply", "plans/bugs/stale-vote-reply.plan")
+            .out,
+        "# harm"));
 }
 
 static void run_says_why_a_bug_cannot_act(void **state)
@@ -164,7 +167,7 @@ static void run_says_why_a_bug_cannot_act(void **state)
     const char *plan = sandbox_file("a.plan", "cluster 3 reads index\nput x 1\n");
 
     for (size_t i = 0; i < COUNT(rows); i++)
-        assert_contains(RUN("sim", "--bug", rows[i][0], plan).out, rows[i][1]);
+        assert_contains(RUN("sim", "--no-shrink", "--bug", rows[i][0], plan).out, rows[i][1]);
 }
 
 static void json_contains_every_bug(void **state)

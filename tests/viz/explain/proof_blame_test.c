@@ -16,7 +16,7 @@ static void assert_no_peer_is_blamed(const char *plan)
     struct mistake mistake;
     struct proof proof = { .count = 1 };
     struct space_time_row *row = proof.row;
-    RUN("sim", "--record", path, sandbox_file("a.plan", plan));
+    RUN("sim", "--no-shrink", "--record", path, sandbox_file("a.plan", plan));
     struct recording *recording = load_recording(path);
     struct model *model = recording_model(recording);
     for (; recording_event(recording, row->position, &row->event); row->position++) {

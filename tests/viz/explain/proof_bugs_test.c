@@ -175,7 +175,7 @@ static void bugs_of_the_thesis_are_explained_without_their_harm(void **state)
         if (bug_find(row->bug)->group < BUG_PRE_VOTE) continue;
 
         snprintf(plan, sizeof(plan), "plans/bugs/%s.plan", row->bug);
-        RUN("sim", "--bug", row->bug, "--record", sandbox_path("a.rec"), plan);
+        RUN("sim", "--no-shrink", "--bug", row->bug, "--record", sandbox_path("a.rec"), plan);
         if (cause_in_file(sandbox_path("a.rec")) != &raft_rules[row->rule])
             fail_msg("%s has the wrong cause", row->bug);
     }
@@ -184,7 +184,8 @@ static void bugs_of_the_thesis_are_explained_without_their_harm(void **state)
 static void slow_clock_is_blamed_instead_of_a_peer(void **state)
 {
     UNUSED(state);
-    RUN("sim", "--record", sandbox_path("a.rec"), "plans/thesis/35-lease-and-slow-clock.plan");
+    RUN("sim", "--no-shrink", "--record", sandbox_path("a.rec"),
+        "plans/thesis/35-lease-and-slow-clock.plan");
     assert_ptr_equal(cause_in_file(sandbox_path("a.rec")), &raft_rules[MUST_BOUND_DRIFT]);
 }
 
@@ -198,8 +199,9 @@ static void no_peer_is_blamed_in_a_scenario(void **state)
     for (char **path = plans.gl_pathv; *path != NULL; path++) {
         char *text = file_read_text(*path), *failing;
         assert_true(asprintf(&failing, "%sexpect term 99\n", text) > 0);
-        int code =
-            RUN("sim", "--record", sandbox_path("a.rec"), sandbox_file("a.plan", failing)).code;
+        int code = RUN("sim", "--no-shrink", "--record", sandbox_path("a.rec"),
+                       sandbox_file("a.plan", failing))
+                       .code;
         free(failing);
         free(text);
 

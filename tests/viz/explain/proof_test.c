@@ -56,7 +56,7 @@ static void lanes_keep_the_proof(void **state)
     const char *path = sandbox_path("a.rec");
     char plan[128];
     snprintf(plan, sizeof(plan), "plans/bugs/%s.plan", row->bug);
-    RUN("sim", "--bug", row->bug, "--record", path, plan);
+    RUN("sim", "--no-shrink", "--bug", row->bug, "--record", path, plan);
     const char *frame = RUN("play", path, "--dump", "lanes", "--size", "80x24").out;
     for (size_t i = 0; i < COUNT(row->rows) && row->rows[i] != NULL; i++) {
         const char *line = find_worded(frame, row->rows[i]);
@@ -70,7 +70,7 @@ static void lanes_keep_the_proof(void **state)
 static const char *lanes_of(const char *bug, const char *plan)
 {
     const char *path = sandbox_path("a.rec");
-    RUN("sim", "--bug", bug, "--record", path, plan);
+    RUN("sim", "--no-shrink", "--bug", bug, "--record", path, plan);
     return RUN("play", path, "--lanes", "-").out;
 }
 
@@ -190,8 +190,8 @@ static void header_is_unsafe_from_the_ignored_rule_on(void **state)
     UNUSED(state);
     struct proof proof;
     char at[24];
-    struct output output =
-        RUN("sim", "--bug", "commit-by-counting", "plans/bugs/commit-by-counting.plan");
+    struct output output = RUN("sim", "--no-shrink", "--bug", "commit-by-counting",
+                               "plans/bugs/commit-by-counting.plan");
     const char *harm = value_after(output.out, " of the harm: ringside play ");
     struct recording *recording = load_recording(harm);
     proof_of_recording(recording, &proof);
@@ -232,14 +232,14 @@ static void failed_write_states_its_cause(void **state)
     char plan[128];
     snprintf(plan, sizeof(plan), "cluster 5 seed 3\nwait leader\nput x 1\n%s\nput x 2\n",
              row->fault);
-    assert_contains(RUN("sim", sandbox_file("a.plan", plan)).out, row->cause);
+    assert_contains(RUN("sim", "--no-shrink", sandbox_file("a.plan", plan)).out, row->cause);
 }
 
 static void lanes_show_the_current_row_in_full(void **state)
 {
     UNUSED(state);
     const char *path = sandbox_path("a.rec");
-    RUN("sim", "--record", path,
+    RUN("sim", "--no-shrink", "--record", path,
         sandbox_file("a.plan", "cluster 1 seed 1\nwait leader\nwait 1s\n"));
     char at[16];
     bool is_wrapped = false;
@@ -257,7 +257,8 @@ static void exports_mark_the_proof(void **state)
 {
     UNUSED(state);
     const char *path = sandbox_path("a.rec");
-    RUN("sim", "--bug", "stale-vote-reply", "--record", path, "plans/bugs/stale-vote-reply.plan");
+    RUN("sim", "--no-shrink", "--bug", "stale-vote-reply", "--record", path,
+        "plans/bugs/stale-vote-reply.plan");
     const char *text = RUN("play", path, "--lanes", "-", "--from", "2.9s").out;
     assert_contains(text, "▌2 <<VOTE_GRANTED other=1 term=3>>");
     assert_contains(text, "▌ marks the proof of election-safety: ");
@@ -271,7 +272,7 @@ static void small_screen_explains_logs_that_differ(void **state)
 {
     UNUSED(state);
     const char *path = sandbox_path("a.rec");
-    RUN("sim", "--record", path,
+    RUN("sim", "--no-shrink", "--record", path,
         sandbox_file("a.plan", "cluster 5 seed 3\nwait leader\npartition 1 2 | rest\nwait 3s\n"
                                "put a b\nexpect logs equal within 2s\n"));
     const char *frame = RUN("play", path, "--dump", "--size", "80x24").out;
@@ -286,18 +287,19 @@ static void unequal_logs_name_the_cut_links(void **state)
     const char *plan = sandbox_file("a.plan", "cluster 5 seed 3\nwait leader\nput x 1\n"
                                               "cut leader > rest\nwait 1s\nput x 2\n"
                                               "expect logs equal within 2s\n");
-    assert_contains(RUN("sim", plan).out, " cannot reply to peer ");
+    assert_contains(RUN("sim", "--no-shrink", plan).out, " cannot reply to peer ");
     plan = sandbox_file("a.plan", "cluster 3 seed 1\nat 0s timeout 1\nwait leader\ncut 1 > 3\n"
                                   "put x 1\nexpect logs equal within 10ms\n");
-    assert_contains(RUN("sim", plan).out, "peer 3 gets no messages from peer 1; the ");
+    assert_contains(RUN("sim", "--no-shrink", plan).out,
+                    "peer 3 gets no messages from peer 1; the ");
 }
 
 static void steps_explain_a_violation_and_its_harm(void **state)
 {
     UNUSED(state);
     const char *path = sandbox_path("a.rec");
-    struct output output = RUN("sim", "--bug", "commit-by-counting", "--record", path,
-                               "plans/bugs/commit-by-counting.plan");
+    struct output output = RUN("sim", "--no-shrink", "--bug", "commit-by-counting", "--record",
+                               path, "plans/bugs/commit-by-counting.plan");
     const char *harm = value_after(output.out, " of the harm: ringside play ");
     assert_steps(
         path,
@@ -383,7 +385,7 @@ static void steps_say_why_each_event_matters(void **state)
     char plan[128];
     for (size_t i = 0; i < COUNT(rows); i++) {
         snprintf(plan, sizeof(plan), "plans/bugs/%s.plan", rows[i].bug);
-        RUN("sim", "--bug", rows[i].bug, "--record", path, plan);
+        RUN("sim", "--no-shrink", "--bug", rows[i].bug, "--record", path, plan);
         assert_steps(path, rows[i].phrases);
     }
 }
@@ -392,7 +394,7 @@ static void harm_shows_the_restart_that_loses_a_vote(void **state)
 {
     UNUSED(state);
     struct output output =
-        RUN("sim", "--bug", "vote-not-stored", "plans/bugs/vote-not-stored.plan");
+        RUN("sim", "--no-shrink", "--bug", "vote-not-stored", "plans/bugs/vote-not-stored.plan");
     assert_steps(
         value_after(output.out, " of the harm: ringside play "),
         (const char *[]){
@@ -401,7 +403,8 @@ static void harm_shows_the_restart_that_loses_a_vote(void **state)
             "Peer 3 <<VOTE_GRANTED story other=1 term=2>>",
             "Cause: peer 3 crashes, and then <<STARTED knows_term term=2 why=0>>, with no vote",
             "has already voted for peer 1", "Election Safety is broken", NULL });
-    output = RUN("sim", "--bug", "failed-write-unsaid", "plans/bugs/failed-write-unsaid.plan");
+    output = RUN("sim", "--no-shrink", "--bug", "failed-write-unsaid",
+                 "plans/bugs/failed-write-unsaid.plan");
     assert_steps(
         value_after(output.out, " of the harm: ringside play "),
         (const char *[]){
@@ -414,7 +417,8 @@ static const char *harm_of(const char *bug)
 {
     char plan[128];
     snprintf(plan, sizeof(plan), "plans/bugs/%s.plan", bug);
-    return value_after(RUN("sim", "--bug", bug, plan).out, " of the harm: ringside play ");
+    return value_after(RUN("sim", "--no-shrink", "--bug", bug, plan).out,
+                       " of the harm: ringside play ");
 }
 
 static void long_story_opens_with_its_summary_and_merges_steps(void **state)
@@ -471,7 +475,7 @@ static void reply_to_a_stale_term_does_not_blame_the_log(void **state)
 {
     UNUSED(state);
     const char *path = sandbox_path("a.rec");
-    RUN("sim", "--record", path,
+    RUN("sim", "--no-shrink", "--record", path,
         sandbox_file("a.plan", "cluster 3 seed 1\nat 0s timeout 1\nwait leader\ncut 2 3 > 1\n"
                                "timeout 2\nwait 1s\n"));
     const char *text = RUN("play", path, "--lanes", "-").out;
@@ -483,7 +487,7 @@ static void broken_rule_without_harm_says_so(void **state)
 {
     UNUSED(state);
     const char *path = sandbox_path("a.rec");
-    RUN("sim", "--bug", "commit-by-counting", "--record", path,
+    RUN("sim", "--no-shrink", "--bug", "commit-by-counting", "--record", path,
         sandbox_file("a.plan", "cluster 3 seed 1 preset lab\nload put 20/s keys 1 clients 8\n"
                                "at 9ms partition 2 | rest\nat 1.056s partition 1 | rest\n"
                                "at 1.16s heal\nwait 2s\n"));
@@ -500,7 +504,7 @@ static void cause_names_the_vote_that_has_arrived(void **state)
 {
     UNUSED(state);
     const char *path = sandbox_path("a.rec");
-    RUN("sim", "--bug", "stale-vote-reply", "--record", path,
+    RUN("sim", "--no-shrink", "--bug", "stale-vote-reply", "--record", path,
         sandbox_file("a.plan", "cluster 3 seed 4 preset fast\n"
                                "at 4.1s delay 899ms..1.627s on all > 1\nat 5.879s\n"));
     assert_steps(path,
@@ -516,7 +520,7 @@ static void late_reply_that_moves_match_index_back_is_a_step(void **state)
 {
     UNUSED(state);
     const char *path = sandbox_path("a.rec");
-    RUN("sim", "--bug", "match-goes-back", "--record", path,
+    RUN("sim", "--no-shrink", "--bug", "match-goes-back", "--record", path,
         sandbox_file("a.plan", "cluster 2 seed 11 preset lab\nload put 10/s keys 1 clients 4\nat "
                                "0s reorder 47% on all\nat 275ms  # run until this time\n"));
     assert_steps(path,
@@ -529,7 +533,7 @@ static void shrunk_run_starts_with_its_story_and_names_its_page(void **state)
     UNUSED(state);
     const char *path = sandbox_path("a.rec");
     struct explanation steps;
-    RUN("sim", "--bug", "read-without-quorum", "--record", path,
+    RUN("sim", "--no-shrink", "--bug", "read-without-quorum", "--record", path,
         sandbox_file("smallest.plan", "cluster 3 seed 1\ndrop 5% on all\nwait leader\n"
                                       "load put+get 200/s keys 2 clients 32\nrepeat 4\nwait 300ms\n"
                                       "isolate leader\nwait 1s\nheal leader\nend\n"));
@@ -548,12 +552,12 @@ static void steps_explain_a_failed_plan_or_check(void **state)
     const char *path = sandbox_path("a.rec");
     const char *plan = sandbox_file("a.plan", "cluster 3 seed 1\nwait leader\nput a b\nkill 1 2\n"
                                               "expect leader within 1s\n");
-    RUN("sim", "--record", path, plan);
+    RUN("sim", "--no-shrink", "--record", path, plan);
     assert_steps(path, (const char *[]){ "Fault: kill 1.", "Peers 1 and 2 are now stopped",
                                          "The plan fails at \"expect leader within 1s\": peers 1 2 "
                                          "are dead, so peer 3 has no majority",
                                          NULL });
-    RUN("sim", "--bug", "apply-all", "--record", path, plan);
+    RUN("sim", "--no-shrink", "--bug", "apply-all", "--record", path, plan);
     assert_steps(path, (const char *[]){ "<<BECAME_CANDIDATE>>", "to RequestVote from", "\nCause: ",
                                          " has applied an entry beyond its commit index", NULL });
 }
@@ -562,7 +566,7 @@ static void failed_plan_shows_why_the_leader_stepped_down(void **state)
 {
     UNUSED(state);
     const char *path = sandbox_path("a.rec");
-    RUN("sim", "--record", path,
+    RUN("sim", "--no-shrink", "--record", path,
         sandbox_file("a.plan", "cluster 5 seed 11\nwait leader\nput a 1\ncut rest > 2\n"
                                "expect elections < 1 for 3s\n"));
     assert_steps(path, (const char *[]){ "cut rest > 2", "Peer 2 <<BECAME_CANDIDATE term=2>>",
@@ -574,7 +578,7 @@ static void failed_plan_shows_why_the_leader_stepped_down(void **state)
     assert_null(strstr(frame, "\n\n\n")); /* minor events fill the free rows */
 
     /* a web page has the same frames as a cast, but compresses them; it has room for more events */
-    RUN("sim", "--bug", "commit-by-counting", "--record", path,
+    RUN("sim", "--no-shrink", "--bug", "commit-by-counting", "--record", path,
         "plans/bugs/commit-by-counting.plan");
     const char *cast = RUN("play", path, "--cast", "-").out;
     assert_contains(cast, "hidden: minor");
@@ -585,7 +589,7 @@ static void steps_of_a_stale_read_name_the_fault_and_the_stale_leader(void **sta
 {
     UNUSED(state);
     const char *path = sandbox_path("a.rec");
-    RUN("sim", "--bug", "read-without-quorum", "--record", path,
+    RUN("sim", "--no-shrink", "--bug", "read-without-quorum", "--record", path,
         "plans/bugs/read-without-quorum.plan");
     assert_steps(path, (const char *[]){ "Peer 3 <<ANSWERED operation=put>>",
                                          "<<LINKS_CHANGED command='isolate leader' other=3 why>>",

@@ -210,7 +210,7 @@ static void probe_has_the_same_name_as_in_the_lanes(void **state)
 {
     UNUSED(state);
     const char *path = sandbox_path("a.rec");
-    RUN("sim", "--bug", "truncate-on-overlap", "--record", path,
+    RUN("sim", "--no-shrink", "--bug", "truncate-on-overlap", "--record", path,
         sandbox_file("a.plan", "cluster 2 seed 9 preset lab\nload put 10/s keys 1 clients 4\n"
                                "at 0s reorder 47% on all\nat 228ms\n"));
     assert_contains(check_steps(path), "receives AppendEntries from peer 1: probe, term 1.");
@@ -220,13 +220,13 @@ static void lost_elections_are_one_step_and_no_leader_is_skipped(void **state)
 {
     UNUSED(state);
     const char *path = sandbox_path("a.rec");
-    RUN("sim", "--record", path,
+    RUN("sim", "--no-shrink", "--record", path,
         sandbox_file("a.plan",
                      "cluster 5 seed 11\nwait leader\nkill 1 2 5\nexpect leader within 3s\n"));
     const char *steps = check_steps(path);
     assert_contains(steps, "\nPeers 3 and 4 lose 15 elections in terms 2-16.");
     assert_null(find_worded(steps, "<<BECAME_CANDIDATE>>"));
-    RUN("sim", "--record", path,
+    RUN("sim", "--no-shrink", "--record", path,
         sandbox_file(
             "a.plan",
             "cluster 5 seed 11\nwait leader\ncut rest > 2\nexpect elections < 4 for 5s\n"));
@@ -243,7 +243,7 @@ static void steps_of_every_bug_plan_are_true(void **state)
     assert_int_equal(glob("plans/bugs/*.plan", 0, NULL, &plans), 0);
     for (size_t i = 0; i < plans.gl_pathc; i++) {
         assert_int_equal(sscanf(plans.gl_pathv[i], "plans/bugs/%63[^.]", bug), 1);
-        RUN("sim", "--bug", bug, "--record", path, plans.gl_pathv[i]);
+        RUN("sim", "--no-shrink", "--bug", bug, "--record", path, plans.gl_pathv[i]);
         check_steps(path);
         if (access(harm, F_OK) == 0) check_steps(harm);
     }
@@ -279,7 +279,8 @@ static void steps_of_bug_plans_are_true_with_other_seeds(void **state)
     for (size_t i = 0; i < plans.gl_pathc * COUNT(seeds); i++) {
         const char *plan = plans.gl_pathv[i / COUNT(seeds)];
         assert_int_equal(sscanf(plan, "plans/bugs/%63[^.]", bug), 1);
-        if (RUN("sim", "--bug", bug, "--seed", seeds[i % COUNT(seeds)], "--record", path, plan)
+        if (RUN("sim", "--no-shrink", "--bug", bug, "--seed", seeds[i % COUNT(seeds)], "--record",
+                path, plan)
                 .code == 0)
             continue;
         failures++;
@@ -293,14 +294,14 @@ static void steps_of_bug_plans_are_true_with_other_seeds(void **state)
 static const char *record(const char *bug, const char *plan)
 {
     const char *path = sandbox_path("a.rec");
-    RUN("sim", "--bug", bug, "--record", path, sandbox_file("a.plan", plan));
+    RUN("sim", "--no-shrink", "--bug", bug, "--record", path, sandbox_file("a.plan", plan));
     return path;
 }
 
 static void commit_of_a_stale_leader_names_the_conflict(void **state)
 {
     UNUSED(state);
-    RUN("sim", "--bug", "two-terms", "--record", sandbox_path("a.rec"),
+    RUN("sim", "--no-shrink", "--bug", "two-terms", "--record", sandbox_path("a.rec"),
         "plans/bugs/two-terms.plan");
     assert_contains(check_steps(sandbox_path("a-harm.rec")),
                     "But leader 2 already has a different entry 3, of term 4.");
@@ -395,7 +396,7 @@ static bool has_step_about(const struct recording *recording, const struct expla
 static void late_votes_are_not_explained_as_split_votes(void **state)
 {
     UNUSED(state);
-    RUN("sim", "--record", sandbox_path("a.rec"),
+    RUN("sim", "--no-shrink", "--record", sandbox_path("a.rec"),
         sandbox_file("a.plan", "cluster 3 seed 1\ndelay 200ms\nexpect leader within 3s\n"));
     struct recording *recording = load_recording(sandbox_path("a.rec"));
     struct explanation steps;

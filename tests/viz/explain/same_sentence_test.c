@@ -93,7 +93,7 @@ static void recording_quotes_the_verdict(void **state)
     char path[256], at[32];
     snprintf(path, sizeof(path), "%s", sandbox_path("a.rec"));
     struct output run =
-        RUN("sim", "--record", path, sandbox_file("a.plan", row->plan), row->option);
+        RUN("sim", "--no-shrink", "--record", path, sandbox_file("a.plan", row->plan), row->option);
     assert_int_equal(run.code, EXIT_UNMET);
     assert_contains(run.out, "details:\n");
 
@@ -118,7 +118,7 @@ static void progress_is_not_called_a_stall(void **state)
     UNUSED(state);
     char path[256];
     snprintf(path, sizeof(path), "%s", sandbox_path("a.rec"));
-    RUN("sim", "--record", path,
+    RUN("sim", "--no-shrink", "--record", path,
         sandbox_file("a.plan", "cluster 3 seed 1\nat 1s put a 1\n"
                                "at 3s kill leader\nat 6s put a 2\n"));
 

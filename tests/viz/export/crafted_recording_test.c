@@ -31,7 +31,7 @@ static void exports_end_if_times_jump(void **state)
     UNUSED(state);
     struct recording *good;
     bool is_truncated;
-    RUN("sim", "--record", sandbox_path("good.rec"),
+    RUN("sim", "--no-shrink", "--record", sandbox_path("good.rec"),
         sandbox_file("a.plan", "cluster 3\nput a 1\n"));
     assert_int_equal(recording_load(sandbox_path("good.rec"), &good, &is_truncated), ERR_OK);
     setenv("R", program_path(), 1);

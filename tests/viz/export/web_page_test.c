@@ -41,7 +41,8 @@ static int open_page(void **state)
     }
     char url[512];
     const char *recording = sandbox_path("run.rec");
-    struct output simulated = RUN("sim", "--record", recording, sandbox_file("page.plan", plan));
+    struct output simulated =
+        RUN("sim", "--no-shrink", "--record", recording, sandbox_file("page.plan", plan));
     if (simulated.code != 0) fail_msg("%s", simulated.err);
     assert_int_equal(RUN("play", recording, "--html", sandbox_path("run.html")).code, 0);
     browser = browser_open();
@@ -330,7 +331,8 @@ static void visit_failure(const char *name, const char *text, const char *bug, i
 {
     char url[512], ready[128];
     const char *recording = sandbox_path("failed.rec"), *path = sandbox_file(name, text);
-    assert_int_equal(RUN("sim", path, "--seed", "1", "--record", recording, bug).code, code);
+    assert_int_equal(
+        RUN("sim", "--no-shrink", path, "--seed", "1", "--record", recording, bug).code, code);
     snprintf(url, sizeof(url), "file://%s.html", path);
     assert_int_equal(RUN("play", recording, "--html", url + strlen("file://")).code, 0);
     snprintf(ready, sizeof(ready),
@@ -357,7 +359,8 @@ static void unmet_expectation_can_be_repeated_from_the_page(void **state)
     assert_value("byId('download').download", "unmet.plan");
     char *text =
         browser_evaluate(browser, "decodeURIComponent(byId('download').href.split(',')[1])");
-    struct output again = RUN("sim", "--seed", "1", sandbox_file("again.plan", text));
+    struct output again =
+        RUN("sim", "--no-shrink", "--seed", "1", sandbox_file("again.plan", text));
     assert_contains(again.out, "failed: line 6: expect value a c: a is <b>&amp;");
     free(text);
 }

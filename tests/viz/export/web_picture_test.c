@@ -18,8 +18,8 @@ static void explanation_draws_the_message_of_its_step(void **state)
     UNUSED(state);
     if (browser == NULL) skip_for_package("chromium");
     struct output output =
-        RUN("sim", "--seed", "1", "--bug", "stale-vote-reply", "plans/bugs/stale-vote-reply.plan",
-            "--html", sandbox_path("bug.html"));
+        RUN("sim", "--no-shrink", "--seed", "1", "--bug", "stale-vote-reply",
+            "plans/bugs/stale-vote-reply.plan", "--html", sandbox_path("bug.html"));
     assert_int_equal(output.code, 3);
     assert_page_has("bug.html", "/^In short: .* counts .* vote/.test(byId('cause').innerText)",
                     "true");
@@ -228,8 +228,10 @@ static void quiet_run_keeps_its_heartbeats_within_a_megabyte(void **state)
 static void export_plan(const char *text)
 {
     file_write_text(sandbox_path("run.plan"), text);
-    assert_int_equal(RUN("sim", sandbox_path("run.plan"), "--html", sandbox_path("run.html")).code,
-                     0);
+    assert_int_equal(
+        RUN("sim", "--no-shrink", sandbox_path("run.plan"), "--html", sandbox_path("run.html"))
+            .code,
+        0);
 }
 
 static void late_candidate_has_its_own_row(void **state)
