@@ -95,6 +95,12 @@ void emit_writes(struct plan_generator *plan, const char *peer, uint32_t period_
     emit(plan, "end");
 }
 
+void emit_await_writing(struct plan_generator *plan, const char *event)
+{
+    emit(plan, "repeat 1\nevery 100ms put %u 1 on leader\nawait %s within 1s\nend",
+         generator_new_key(plan), event);
+}
+
 /* ---- moves ---- */
 
 static uint32_t weigh(const struct plan_generator *plan, const struct move *move, uint64_t bits)

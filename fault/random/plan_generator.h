@@ -104,6 +104,8 @@ void emit_wait(struct plan_generator *plan, uint32_t low_ms, uint32_t high_ms);
 void emit_busy_wait(struct plan_generator *plan, uint32_t low_ms, uint32_t high_ms);
 /* Send a write to `peer` every `period_ms` for `ms`, without waiting for the answers. */
 void emit_writes(struct plan_generator *plan, const char *peer, uint32_t period_ms, uint32_t ms);
+/* Keep sending writes to the leader until this event, for at most a second. */
+void emit_await_writing(struct plan_generator *plan, const char *event);
 
 /* Print a random one of the moves whose needs are met, if there is any. Two bits of `swarm` for
  * each move make it absent, ordinary or frequent. */
@@ -137,6 +139,7 @@ void generator_print_repair(struct plan_generator *plan);
 /* Ask the subject for changes or transfers, which it may refuse. */
 void generator_print_requests(struct plan_generator *plan);
 void generator_print_episode(struct plan_generator *plan);
+void generator_print_needless_snapshot(struct plan_generator *plan);
 
 /* ---- fault/random/random_ending.c: situations in which Raft must make progress ---- */
 /* Require a leader, and a write that succeeds. */

@@ -251,6 +251,17 @@ static void print_narrow_miss(struct plan_generator *plan)
     expect_logs(plan, "caught up");
 }
 
+/* A follower that has acknowledged more than it has stored stays behind, until the next snapshot or
+ * leader repairs that by chance. */
+static void print_unstored_snapshot(struct plan_generator *plan)
+{
+    emit(plan, "load off");
+    expect_logs(plan, "caught up");
+
+    generator_print_needless_snapshot(plan);
+    expect_logs(plan, "caught up");
+}
+
 static void print_transfer(struct plan_generator *plan)
 {
     uint32_t id = generator_choose_peer(plan, plan->voters);
@@ -319,6 +330,8 @@ static const struct move endings[] = {
     { 3, TWO_VOTERS | TRANSFERS | TURNS, .print = print_transfer },
     { 14, FREE_CHANGES | THESIS_MEMBERSHIP | RESTARTS, .print = print_interrupted_change },
     { 4, FREE_CHANGES | THREE_VOTERS | SNAPSHOTS | LOGS, .print = print_joint_snapshot },
+    { 3, THREE_VOTERS | LOGS | RESTARTS | SNAPSHOTS | SLOW_WRITES,
+      .print = print_unstored_snapshot },
 };
 
 /* ---- the phase ---- */

@@ -287,8 +287,13 @@ static void print_several_changes(struct plan_generator *plan)
 /* Peers must elect a leader although they have not applied several changes. */
 static void print_unapplied_changes(struct plan_generator *plan)
 {
-    emit(plan, "slow-disk {800..3000}ms for applies on {followers,followers,follower,majority}");
+    /* some programs acknowledge nothing while they apply, so a backlog must grow in small steps */
+    bool has_backlog = chance(plan, 60);
+    emit(plan, "slow-disk {%s}ms for applies on {followers,followers,follower,majority}",
+         has_backlog ? "30..90" : "800..3000");
+    if (has_backlog) emit_writes(plan, "leader", 10, 300);
     print_several_changes(plan);
+    if (has_backlog) emit_wait(plan, 100, 300);
 
     if (has(plan, TRANSFERS) && chance(plan, 40))
         emit(plan, "transfer follower nowait\nawait candidacy within 100ms");
@@ -335,10 +340,34 @@ static void print_overtaken_writes(struct plan_generator *plan)
     print_strike(plan, "follower");
 }
 
+/* A follower is still writing the entries of a snapshot when it misses a later one. So it gets that
+ * snapshot, has nothing to install, and crashes after its reply. */
+void generator_print_needless_snapshot(struct plan_generator *plan)
+{
+    emit_await_writing(plan, "append");
+    emit(plan, "slow-disk 1s for writes on actor");
+    emit_writes(plan, "leader", random_between(plan, 3, 20), 100);
+
+    /* some programs take the snapshot when they apply the next entry */
+    emit(plan, "snapshot leader");
+    emit_writes(plan, "leader", 1000, 50);
+    emit(plan, "isolate actor");
+    emit_writes(plan, "leader", 1000, 50);
+
+    emit(plan, "heal cuts");
+    emit_wait(plan, 150, 400);
+    emit(plan, "power-cut actor\nslow-disk 0ms\nrestart all");
+}
+
 /* A follower falls behind while it writes slowly, gets a snapshot, and crashes. It may then have
  * stored only some of its entries, its term and the snapshot. */
 static void print_slow_install(struct plan_generator *plan)
 {
+    if (has(plan, SLOW_WRITES) && chance(plan, 40)) {
+        generator_print_needless_snapshot(plan);
+        return;
+    }
+
     emit(plan, "await append within 200ms\nslow-disk {100..600}ms%s on actor",
          has(plan, SLOW_WRITES) ? "{, for writes}" : "");
     emit_busy_wait(plan, 20, 100);
@@ -386,22 +415,64 @@ static void print_double_replacement(struct plan_generator *plan)
     print_last_truncation(plan);
 }
 
-/* The first leader returns, and brings its entries to a majority. Then the second returns
- * [R Fig.8]. */
-static void print_figure_8(struct plan_generator *plan)
+static void print_first_leader_again(struct plan_generator *plan)
 {
     print_two_lone_leaders(plan);
     emit(plan, "heal cuts\nisolate leader\nresume all\nawait election within 2s");
+}
+
+static void await_copies(struct plan_generator *plan)
+{
     for (uint32_t followers = plan->peers / 2; followers > 0; followers--)
         emit(plan, "await append within 300ms");
+}
 
+static void print_second_leader_again(struct plan_generator *plan)
+{
     emit(plan, "heal cuts\ncut leader > rest\nawait commit within 50ms\npause leader");
     print_last_truncation(plan);
 }
 
-/* The first leader has compacted the start of its entries, and a follower may need these too. */
+/* The first leader returns, and brings its entries to a majority. Then the second returns
+ * [R Fig.8]. */
+static void print_figure_8(struct plan_generator *plan)
+{
+    print_first_leader_again(plan);
+    await_copies(plan);
+    print_second_leader_again(plan);
+}
+
+/* A follower takes a snapshot while it catches up through the first leader's old entries, so the
+ * snapshot's term is not the current one. That follower then gets the first chance to lead. */
+static void print_snapshot_of_old_entries(struct plan_generator *plan)
+{
+    uint32_t id = random_between(plan, 1, plan->peers);
+    emit(plan, "isolate %u\nskew -90%% on %u", id, id); /* it should not time out */
+    emit_await_writing(plan, "commit");
+    emit_writes(plan, "leader", random_between(plan, 3, 30), 100);
+
+    emit(plan, "heal cuts\nskew +0%%");
+    print_first_leader_again(plan);
+    emit(plan, "delay 10ms on %u\nrepeat 1\nevery 5ms snapshot %u", id, id);
+    await_copies(plan);
+    emit_wait(plan, 10, 200);
+    emit(plan, "end\ndelay 0ms on %u", id);
+
+    emit(plan, "kill leader\nrestart all\nskew +0%%\nskew +200%% on %u", id);
+    emit(plan, "await election within 1s\nskew +0%%");
+    if (chance(plan, 60)) emit(plan, "heal cuts"); /* the second leader may need that snapshot */
+    emit_wait(plan, 1, 400);
+    print_second_leader_again(plan);
+}
+
+/* A follower or the first leader compacts the start of the old entries. */
 static void print_figure_8_with_snapshot(struct plan_generator *plan)
 {
+    if (has(plan, RESTARTS | VIRTUAL_CLOCK | ANY_TIMING) && chance(plan, 50)) {
+        print_snapshot_of_old_entries(plan);
+        return;
+    }
+
     if (chance(plan, 50)) emit(plan, "cut leader > follower");
     emit_busy_wait(plan, 20, 80);
     emit(plan, "snapshot {leader,all}\nwait 30ms");

@@ -35,17 +35,16 @@ static void print_late_cas(struct plan_generator *plan)
  * first leader has won again, and seem to complete a majority for a new entry. */
 static void print_late_acknowledgments(struct plan_generator *plan)
 {
-    /* This election gives the first leader the name `actor`. The follower cannot win it. */
     uint32_t id = random_between(plan, 1, plan->peers);
-    emit(plan, "cut %u > rest\npause leader\nawait election within 2s", id);
-    emit(plan, "resume all\nheal\nwait 150ms");
+    emit_await_writing(plan, "commit"); /* from now on, the first leader is `actor` */
 
     emit(plan, "repeat 1\ndelay 2500ms on %u > actor\npartition actor %u | rest", id, id);
     emit_writes(plan, "actor", 30, 200);
     emit(plan, "pause actor %u\nexpect leader within 15s", id);
     emit_writes(plan, "leader", 1000, 150);
 
-    emit(plan, "heal cuts\nresume actor\nwait 250ms");
+    /* its timer has expired, so it may depose the second leader before it takes its entries */
+    emit(plan, "heal cuts\nresume actor\nwait 100ms\nexpect leader within 15s\nwait 200ms");
     emit(plan, "skew +100%% on actor\nisolate leader\nexpect leader within 15s\nskew +0%%");
 
     emit(plan, "at 2750ms pause follower");

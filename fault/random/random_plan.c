@@ -135,10 +135,12 @@ static void print_recovery(struct plan_generator *plan)
 {
     generator_print_repair(plan);
     generator_print_network(plan);
-    if (plan->is_idle)
-        emit(plan, "repeat 1\nevery 100ms put %u 1 on leader", generator_new_key(plan));
-    emit(plan, has(plan, LOGS) ? "await commit within 1s" : "wait 300ms");
-    if (plan->is_idle) emit(plan, "end\nwait 50ms");
+    if (plan->is_idle) {
+        emit_await_writing(plan, "commit");
+        emit(plan, "wait 50ms");
+    } else {
+        emit(plan, has(plan, LOGS) ? "await commit within 1s" : "wait 300ms");
+    }
     plan->at_ms += 200;
 
     if (!has(plan, ANY_TIMING) && chance(plan, 50)) /* the worst clocks that leases allow */
