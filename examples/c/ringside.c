@@ -45,6 +45,7 @@ static struct {
     struct rs_buffer skipped;       /* an int64_t for each index that rs_apply has just missed */
     json_t *values, *sessions;      /* the store */
     json_int_t applied;
+    bool is_in_snapshot;        /* the store has not changed since rs_snapshot or rs_restore */
     json_t *records, *unsynced; /* the journal: bytes by key, and hexadecimal text or null by key */
     int journal_fd, output_fd;
 } kit;
@@ -137,6 +138,11 @@ static int64_t number_in(const json_t *object, const char *key)
 static bool is_text(const json_t *value, const char *text)
 {
     return json_is_string(value) && strcmp(json_string_value(value), text) == 0;
+}
+
+static bool declares(const char *feature)
+{
+    return json_is_true(json_object_get(kit.features, feature));
 }
 
 static json_t *name_of(int64_t id)
@@ -321,8 +327,7 @@ void rs_defer(enum rs_work kind, void (*function)(void *), void *argument)
     static const char *const names[] = { "write", "apply", "snapshot" };
     static const char *const features[] = { "defers_writes", "defers_applies", "defers_snapshots" };
     REQUIRE_KIT_THREAD();
-    require(json_is_true(json_object_get(kit.features, features[kind])),
-            "rs_defer needs the feature \"%s\"", features[kind]);
+    require(declares(features[kind]), "rs_defer needs the feature \"%s\"", features[kind]);
 
     json_int_t id = add_task(NEVER, function, argument);
     post(&kit.outbox, json_string("ringside"),
@@ -390,6 +395,15 @@ json_t *rs_apply(int64_t index, const char *command)
         rs_fail("state-machine-safety: the library applies entry %" PRId64
                 ", but the store has already applied entry %lld",
                 index, kit.applied);
+
+    /* a snapshot may end with entries of the library's own, which the store has never seen */
+    int64_t snapshot_index = kit.state.snapshot_index;
+    if (kit.applied < snapshot_index && index > snapshot_index && !kit.is_in_snapshot)
+        rs_fail("state-machine-safety: the library applies entry %" PRId64 " after its snapshot at "
+                "%" PRId64 ", but rs_restore has not loaded that snapshot",
+                index, snapshot_index);
+    kit.is_in_snapshot = false;
+
     for (int64_t skipped = kit.applied + 1; skipped < index; skipped++)
         rs_append(&kit.skipped, &skipped, sizeof(skipped));
     kit.applied = index;
@@ -414,6 +428,8 @@ json_t *rs_read(const char *command)
 char *rs_snapshot(void)
 {
     REQUIRE_KIT_THREAD();
+    kit.is_in_snapshot = true;
+
     json_t *contents = json_pack("[IOO]", kit.applied, kit.values, kit.sessions);
     char *text = json_dumps(contents, JSON_COMPACT);
     json_decref(contents);
@@ -423,6 +439,7 @@ char *rs_snapshot(void)
 void rs_restore(const void *data, size_t size)
 {
     REQUIRE_KIT_THREAD();
+    kit.is_in_snapshot = true;
     json_decref(kit.values);
     json_decref(kit.sessions);
 
@@ -736,7 +753,6 @@ static void handle_change(const json_t *src, const json_t *body)
 {
     static const char *const ops[] = { "add",    "add_learners", "promote", "demote",
                                        "remove", "voters",       "transfer" };
-    require(kit.adapter.change != NULL, "the features declare changes, but `change` is NULL");
     int op = RS_ADD;
     while (op < RS_TRANSFER && !is_text(json_object_get(body, "op"), ops[op])) op++;
 
@@ -874,6 +890,9 @@ void rs_main(char **argv, const struct rs_adapter *adapter)
     require(json_is_object(kit.features), "the adapter's features are not a JSON object");
     require(adapter->start && adapter->receive && adapter->request,
             "the adapter needs start, receive and request");
+    bool has_changes = declares("single_changes") || declares("learner_changes") ||
+                       declares("joint_changes") || declares("transfers");
+    require(adapter->change || !has_changes, "the features declare changes, but `change` is NULL");
 
     kit.output_fd = dup(STDOUT_FILENO);
     dup2(STDERR_FILENO, STDOUT_FILENO);

@@ -37,10 +37,11 @@ struct rs_config {
 enum rs_role { RS_FOLLOWER, RS_PRE_CANDIDATE, RS_CANDIDATE, RS_LEADER };
 
 /* The library's present state. Each member starts as RS_UNKNOWN, which turns off the rules that
- * need it. docs/node-protocol.md defines the members. The log starts at index 1. */
+ * need it. But a log that is compacted needs both members of the snapshot. docs/node-protocol.md
+ * defines the members. The log starts at index 1. */
 #define RS_UNKNOWN (-1)
 struct rs_state {
-    int64_t term, voted_for; /* as they are stored */
+    int64_t term, voted_for; /* as they are stored; no vote is 0, not -1 */
     int64_t role, leader;    /* an enum rs_role, and an ID or 0 */
     int64_t commit, applied;
     int64_t last;                          /* the index of the last entry; needs `entry` below */
@@ -188,7 +189,8 @@ json_t *rs_read(const char *command);
 /* Return the store's contents as a string, which the caller frees. */
 char *rs_snapshot(void);
 
-/* Replace the store's contents with such a string. `size` may include the final zero byte. */
+/* Replace the store's contents with such a string, when the library loads or installs a snapshot.
+ * `size` may include the final zero byte. The run fails if a snapshot bypasses both functions. */
 void rs_restore(const void *data, size_t size);
 
 /* ---- The journal ----

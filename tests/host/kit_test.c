@@ -99,7 +99,9 @@ static void mistakes_are_named(void **state)
     } rows[] = {
         { "applies-twice", "applies entry 2, but the store has already applied entry 2" },
         { "skips", "the library has skipped entry 2" },
+        { "no-restore", "but rs_restore has not loaded that snapshot" },
         { "no-sync", "store-first" },
+        { "no-change", "the features declare changes, but `change` is NULL" },
         { "no-cancel", "the timer has fired" },
         { "no-last", "the state needs `last`" },
         { "no-request", "the adapter needs start, receive and request" },

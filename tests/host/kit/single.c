@@ -147,7 +147,8 @@ static void start(const struct rs_config *config)
     size_t size;
     const void *stored = rs_get("disk", 0, &size);
     if (stored != NULL) memcpy(&disk, stored, size);
-    if ((stored = rs_get("snapshot", 0, &size)) != NULL) rs_restore(stored, size);
+    stored = rs_get("snapshot", 0, &size);
+    if (stored != NULL && !is("no-restore")) rs_restore(stored, size);
 
     applied = disk.snapshot_index;
     disk.term++;
@@ -169,6 +170,6 @@ int main(int argc, char **argv)
     adapter.state = describe_state;
     adapter.entry = describe_entry;
     adapter.snapshot = snapshot;
-    adapter.change = change;
+    adapter.change = is("no-change") ? NULL : change;
     rs_main(argv, &adapter);
 }
