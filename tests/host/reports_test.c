@@ -190,6 +190,13 @@ static void evidence_has_no_invented_numbers(void **state)
                    "at 0.090000 peer 1 starts: incarnation 2");
 }
 
+static void election_in_term_0_is_an_election(void **state)
+{
+    UNUSED(state);
+    const char *plan = sandbox_file("plan", "cluster 1\nwait 50ms\nkill 1\n");
+    assert_verdict(RUN("sim", "--node", SCRIPTED "leads-term-0", plan), NULL);
+}
+
 /* ---- optional parts of the protocol ---- */
 
 static void timeout_now_counts_without_pre_vote(void **state)
@@ -330,6 +337,7 @@ int main(void)
         IN_SANDBOX_FAILED(leader_of_half_meets_expectations_if_declared),
         IN_SANDBOX_FAILED(evidence_has_no_invented_numbers),
         IN_SANDBOX_FAILED(timeout_now_counts_without_pre_vote),
+        IN_SANDBOX(election_in_term_0_is_an_election),
         IN_SANDBOX_FAILED(shrunk_plan_keeps_its_last_write),
         IN_SANDBOX_FAILED(random_plans_respect_the_needs_of_a_node),
         IN_SANDBOX_FAILED(changes_reach_only_nodes_that_declare_them),

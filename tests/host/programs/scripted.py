@@ -123,6 +123,7 @@ SCRIPTS |= {
     "keeps-old-term": ELECTED + [(3, 2, log(Z))],
     "leads-and-follows": ELECTED + [(3, 1, dict(leader="n2"))],
     "only-learners": ELECTED + [(3, 1, dict(learners=["n3"]))],
+    "leads-term-0": [(0, 1, EMPTY), (1, 1, dict(role="leader"))],
     "claims-to-lead": [(0, n, dict(term=1, role="leader")) for n in (1, 2)],
     "half-has-entry": elected(PAIR) + ONLY_OWN,
     "third-has-entry": elected(ALL) + ONLY_OWN,
