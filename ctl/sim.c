@@ -161,12 +161,13 @@ static int run_plans(struct command_line *line)
     err_t err = plan_files_add(&files, line->arguments, line->argument_count);
     if (err == ERR_OK) err = check_options(options, files.count);
     if (err == ERR_OK) err = plan_files_load(&files, options->has_seed ? &options->seed : NULL);
-    if (err == ERR_OK) err = event_log_open(shared->log_path, false, &shared->log);
 
     struct virtual_nodes *nodes = NULL;
     interrupt_catch();
     if (err == ERR_OK) err = shared_options_build_node(shared);
     if (err == ERR_OK) err = open_nodes(&shared->subject, &files, &nodes);
+    if (err == ERR_OK && !options->has_seeds) /* a range opens it only for a failure */
+        err = event_log_open(shared->log_path, false, &shared->log);
     int code = err == ERR_OK ? sim_mode_run(options, nodes, &files) : subcommand_fail("sim");
 
     if (nodes != NULL) virtual_nodes_close(nodes);

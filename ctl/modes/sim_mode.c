@@ -367,7 +367,10 @@ static err_t explain(const struct suite *suite, const struct failure_case *failu
     /* if a single run cannot be repeated, its own files are the only evidence */
     struct sim_recording recording = { &files, suite->nodes,
                                        .writes_named_files = repeats || options->has_seeds };
-    err_t err = record(suite, failure->test, recording, &run, tap);
+    err_t err = options->has_seeds ? event_log_open(files.log_path, false, &files.log) : ERR_OK;
+    if (err == ERR_OK) err = record(suite, failure->test, recording, &run, tap);
+    if (options->has_seeds) event_log_close(files.log, "sim", EXIT_UNMET);
+
     if (err == ERR_OK) {
         print_run(suite, failure, &files, &run, tap);
     } else {

@@ -169,7 +169,6 @@ err_t sim_record_failure(const struct sim_recording *recording, const struct pla
     runner_run(&config, plan, NULL, &rerun);
     if (rerun.end != PLAN_RUNNING) *result = rerun;
 
-    if (output.log != NULL) event_log_flush(output.log); /* workers must not inherit its buffer */
     if (output.trace != NULL) artifact_close(output.trace, artifacts->trace);
     if (messages != NULL) {
         virtual_nodes_log(config.nodes, NULL, false);

@@ -27,9 +27,9 @@ enum { SIGNATURE_BYTES = 4096 };
 #define PHASES_SIGNATURE "from {7}phase |Nothing was measured\\. "
 #define LANES_SIGNATURE                                                                            \
     " {5}seconds +1 " /* text */                                                                   \
-    "|<svg [^>]*>\n<title>[^<]*</title>\n<style>"                                                  \
+    "|<svg [^>]*>\n<title>[^<]*</title>\n<style>svg\\{background:#fff;font:12px ui-monospace"      \
     "|[0-9]+\\.[0-9]{6} [^\n]*\n[a-z0-9-]+ \\{\"" /* ShiViz */                                     \
-    "|\\{\"displayTimeUnit\":\"ms\",\"traceEvents\":"
+    "|\\{\"displayTimeUnit\":\"ms\",\"traceEvents\":[^\n]*\n[^\n]*\"name\":\"ringside\""
 
 struct named_file {
     const char *option; /* the option's name without "--", or NULL for an argument */

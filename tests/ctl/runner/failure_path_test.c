@@ -72,6 +72,17 @@ static void log_keeps_the_plans_before_a_failure(void **state)
     free(log);
 }
 
+static void seeds_that_pass_keep_an_earlier_log(void **state)
+{
+    UNUSED(state);
+    RUN("sim", sandbox_file("a.plan", PASSES), "--log", sandbox_path("a.log"));
+    RUN("sim", sandbox_path("a.plan"), "--log", sandbox_path("b.log"));
+
+    const char *out = RUN("sim", "--seeds=1", "--log", sandbox_path("a.log")).out;
+    assert_contains(out, "--log: nothing was recorded");
+    assert_file_equals(sandbox_path("a.log"), sandbox_path("b.log"));
+}
+
 static void later_failure_does_not_replace_the_recording(void **state)
 {
     UNUSED(state);
@@ -104,6 +115,7 @@ int main(void)
     const struct CMUnitTest tests[] = {
         IN_SANDBOX_FAILED(pipe_gets_only_one_run),
         IN_SANDBOX_FAILED(log_keeps_the_plans_before_a_failure),
+        IN_SANDBOX(seeds_that_pass_keep_an_earlier_log),
         IN_SANDBOX_FAILED(later_failure_does_not_replace_the_recording),
         IN_SANDBOX_FAILED(junit_escapes_markup),
     };
