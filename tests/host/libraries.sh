@@ -91,6 +91,7 @@ libraft() {
         shows 3 one-vote/voted-twice second-vote --barrier
         shows 3 'signal 11' rollback --barrier
         shows 3 'signal 11' log-from-start --barrier
+        shows 3 'rs_send got node 0' late-write --barrier
         shows 3 match-index/next-not-above-match late-rejection --barrier
         ;;
     0.22.*)
