@@ -113,7 +113,7 @@ libraft_adapter_bugs() {
         finds "$2" "$node --barrier" examples/libraft/features.plan
     }
     planted 's/rs_sync();/if (disk.last < 3) &/' store-first
-    planted '/rs_restore(/d' '<<WRONG_ANSWER>>'
+    planted '/rs_restore(/d' 'rs_restore has not loaded'
     planted 's/struct raft_apply \*apply =/if (is_read) { rs_reply(command, rs_read(command)); return; } &/' '<<WRONG_ANSWER>>'
 }
 
