@@ -3,11 +3,13 @@
 
 #include <string.h>
 
-/* A redirection does not explain why a write has got no answer from the leader. */
-static void quote_error(struct attempts *attempts, const struct peer_error *error, bool is_refused)
+/* `outcomes` counts the operations by status. A redirection does not explain a missing answer. */
+static void quote_error(struct attempts *attempts, const struct peer_error *error,
+                        const uint64_t *outcomes)
 {
     struct out out = { attempts->error, sizeof(attempts->error), 0 };
-    if (error->count == 0 || (error->is_redirection && !is_refused)) return;
+    bool lack_answers = outcomes[HISTORY_UNKNOWN] >= outcomes[HISTORY_FAIL];
+    if (error->count == 0 || (error->is_redirection && lack_answers)) return;
 
     if (error->has_code) out_add(&out, "code %lld", (long long)error->code);
     if (error->text[0] != '\0') out_add(&out, "%s%s", error->has_code ? ": " : "", error->text);
@@ -25,11 +27,13 @@ struct history_attempts history_count_attempts(const struct history *history,
 {
     struct history_attempts all = { .reads = { "reads", .is_required = true },
                                     .writes = { "writes", .is_required = true } };
-    uint64_t replaced = 0, write_outcomes[HISTORY_STATUS_COUNT] = { 0 };
+    uint64_t reads[HISTORY_STATUS_COUNT] = { 0 }, writes[HISTORY_STATUS_COUNT] = { 0 };
+    uint64_t replaced = 0;
     for (size_t i = 0; i < history->count; i++) {
         const struct operation *operation = &history->operations[i];
         all.kinds[operation->op].tried++;
-        write_outcomes[operation->status] += operation->op != OPERATION_GET;
+        reads[operation->status] += operation->op == OPERATION_GET;
+        writes[operation->status] += operation->op != OPERATION_GET;
         if (operation->status != HISTORY_OK) continue;
 
         all.kinds[operation->op].worked++;
@@ -37,9 +41,8 @@ struct history_attempts history_count_attempts(const struct history *history,
         all.shows_value |= operation->op == OPERATION_GET && operation->output != NULL;
     }
 
-    bool are_refused = write_outcomes[HISTORY_FAIL] > write_outcomes[HISTORY_UNKNOWN];
-    quote_error(&all.reads, &history->errors.read, true);
-    quote_error(&all.writes, &history->errors.write, are_refused);
+    quote_error(&all.reads, &history->errors.read, reads);
+    quote_error(&all.writes, &history->errors.write, writes);
 
     for (enum operation_kind op = 0; op < (enum operation_kind)OPERATION_COUNT; op++) {
         struct attempts *kind = &all.kinds[op],
