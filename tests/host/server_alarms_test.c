@@ -159,7 +159,7 @@ int main(void)
 
     const struct CMUnitTest tests[] = { IN_SANDBOX(abandoned_attempt_may_take_effect_later),
                                         IN_SANDBOX(newest_claim_selects_the_leader),
-                                        IN_SANDBOX(needless_elections_are_counted) };
+                                        IN_SANDBOX_FAILED(needless_elections_are_counted) };
     GROUP_TESTS(tests);
     GROUP_ROWS_WITH(batches, name, correct_server_passes_and_broken_one_fails, sandbox_setup,
                     sandbox_teardown_failed);
