@@ -82,6 +82,7 @@ libraft() {
     # shows CODE PATTERN PLAN [OPTION]
     shows() { expect "$1" "$2" sim --seeds 1..100 --no-shrink --node "$node ${4:-}" "$dir/$3.plan"; }
     shows 3 election-safety/two-winners single-voter
+    shows 2 unmet-expectation/leader pre-vote
     shows 2 unmet-expectation/leader non-voter --barrier
     shows 2 unmet-expectation/leader removed-leader --barrier
     case $(dpkg-query -W -f '${Version}' libraft-dev) in
