@@ -2,19 +2,25 @@
  * It replaces the library's I/O layer, struct raft_io. docs/testing-a-library.md explains it. */
 #include "ringside.h"
 
+#include <endian.h>
 #include <raft.h>
 #include <stdlib.h>
 #include <string.h>
 
+/* The library does not export these functions, so build.sh links it statically. */
 #ifdef RAFT_VERSION_NUMBER /* 0.15 lacks it */
 #define IS_0_22 1
 #define configuration_index_of(raft) (raft).configuration_committed_index
 void LegacyFireCompletedRequests(struct raft *raft);
+int uvDecodeMessage(uint8_t, uint8_t, const struct raft_buffer *, struct raft_message *, size_t *);
 #else
 #define IS_0_22 0
 #define configuration_index_of(raft) (raft).configuration_index
 #define LegacyFireCompletedRequests(raft)
+int uvDecodeMessage(unsigned long, const struct raft_buffer *, struct raft_message *, size_t *);
+#define uvDecodeMessage(type, version, ...) uvDecodeMessage(type, __VA_ARGS__)
 #endif
+int uvEncodeMessage(const struct raft_message *, struct raft_buffer **, unsigned *);
 
 static struct raft raft;
 static struct raft_io io;
@@ -42,115 +48,52 @@ static const char *address_of(raft_id id)
     return addresses[id];
 }
 
-/* ---- 1. Encoding. The same functions write to `out`, or read from `in` if that is set. ---- */
+/* ---- 1. Encoding. The library's own format has a preamble, a header and a payload. ---- */
 
 /* The versions have different names for the same types of messages. */
-enum {
-    APPEND_ENTRIES = 1,
-    APPEND_RESULT,
-    REQUEST_VOTE,
-    VOTE_RESULT,
-    INSTALL_SNAPSHOT,
-    TIMEOUT_NOW
+enum { INSTALL_SNAPSHOT = 5, TIMEOUT_NOW = 6 };
+
+struct preamble {
+    uint8_t type, unused, version, padding[5];
+    uint64_t header_size; /* little-endian */
 };
 
-struct codec {
-    struct rs_buffer out;
-    const char *in;
-};
-#define CODE(field) code(codec, &(field), sizeof(field))
-
-static void code(struct codec *codec, void *field, size_t size)
+static struct rs_buffer encode(const struct raft_message *message)
 {
-    if (codec->in == NULL) {
-        rs_append(&codec->out, field, size);
-    } else {
-        memcpy(field, codec->in, size);
-        codec->in += size;
+    struct raft_buffer *parts; /* laid out like libuv's uv_buf_t */
+    unsigned count;
+    if (uvEncodeMessage(message, &parts, &count) != 0) rs_fail("cannot encode a message");
+
+    struct rs_buffer bytes = { 0 };
+    for (unsigned i = 0; i < count; i++) rs_append(&bytes, parts[i].base, parts[i].len);
+    free(parts[0].base);
+    free(parts);
+    return bytes;
+}
+
+static struct raft_message decode(const struct preamble *preamble)
+{
+    struct raft_buffer header = { (void *)(preamble + 1), le64toh(preamble->header_size) };
+    struct raft_message message = { 0 };
+    size_t size;
+    if (uvDecodeMessage(preamble->type, preamble->version, &header, &message, &size) != 0)
+        rs_fail("cannot decode a message");
+    if (size == 0) return message;
+
+    char *payload = copy_of((char *)header.base + header.len, size);
+    if (preamble->type == INSTALL_SNAPSHOT) {
+        message.install_snapshot.data.base = payload;
+        return message;
     }
-}
 
-static void code_buffer(struct codec *codec, struct raft_buffer *buffer)
-{
-    CODE(buffer->len);
-    if (codec->in) buffer->base = malloc(buffer->len);
-    code(codec, buffer->base, buffer->len);
-}
-
-static void code_configuration(struct codec *codec, struct raft_configuration *configuration)
-{
-    unsigned count = configuration->n;
-    CODE(count);
-    for (unsigned i = 0; i < count; i++) {
-        struct raft_server server =
-            codec->in ? (struct raft_server){ 0 } : configuration->servers[i];
-        CODE(server.id), CODE(server.role);
-        if (codec->in)
-            raft_configuration_add(configuration, server.id, address_of(server.id), server.role);
+    /* The library frees the entries of a message as one batch. */
+    for (size_t i = 0, offset = 0; i < message.append_entries.n_entries; i++) {
+        struct raft_entry *entry = &message.append_entries.entries[i];
+        entry->batch = payload;
+        entry->buf.base = payload + offset;
+        offset += entry->buf.len;
     }
-}
-
-/* The library frees the entries of a message as one batch. */
-static void code_entries(struct codec *codec, struct raft_append_entries *append)
-{
-    size_t size = 0;
-    for (unsigned i = 0; i < append->n_entries; i++) size += append->entries[i].buf.len;
-    CODE(size), CODE(append->n_entries);
-
-    char *batch = codec->in && size > 0 ? malloc(size) : NULL, *next = batch;
-    if (batch) append->entries = calloc(append->n_entries, sizeof(*append->entries));
-    for (unsigned i = 0; i < append->n_entries; i++) {
-        struct raft_entry *entry = &append->entries[i];
-        CODE(entry->term), CODE(entry->type), CODE(entry->buf.len);
-        if (batch) entry->batch = batch, entry->buf.base = next, next += entry->buf.len;
-        code(codec, entry->buf.base, entry->buf.len);
-    }
-}
-
-/* Return the message's term. */
-static raft_term code_message(struct codec *codec, struct raft_message *message)
-{
-    struct raft_append_entries *append = &message->append_entries;
-    struct raft_append_entries_result *result = &message->append_entries_result;
-    struct raft_request_vote *request = &message->request_vote;
-    struct raft_request_vote_result *vote = &message->request_vote_result;
-    struct raft_install_snapshot *install = &message->install_snapshot;
-
-    CODE(message->type), CODE(append->term); /* all messages begin alike */
-    int type = message->type;
-#if IS_0_22
-    CODE(append->version);
-    if (type == APPEND_RESULT) CODE(result->features), CODE(result->capacity);
-    if (type == VOTE_RESULT) CODE(vote->features), CODE(vote->capacity);
-#endif
-    switch (type) {
-    case APPEND_ENTRIES:
-        CODE(append->prev_log_index), CODE(append->prev_log_term), CODE(append->leader_commit);
-        code_entries(codec, append);
-        break;
-    case APPEND_RESULT: CODE(result->rejected), CODE(result->last_log_index); break;
-    case REQUEST_VOTE:
-        CODE(request->candidate_id), CODE(request->last_log_index), CODE(request->last_log_term);
-        CODE(request->disrupt_leader), CODE(request->pre_vote);
-        break;
-    case VOTE_RESULT: CODE(vote->vote_granted), CODE(vote->pre_vote); break;
-    case INSTALL_SNAPSHOT:
-        CODE(install->last_index), CODE(install->last_term), CODE(install->conf_index);
-        code_configuration(codec, &install->conf);
-        code_buffer(codec, &install->data);
-        break;
-    case TIMEOUT_NOW:
-        CODE(message->timeout_now.last_log_index), CODE(message->timeout_now.last_log_term);
-    }
-    return append->term;
-}
-
-static void code_snapshot(struct codec *codec, struct raft_snapshot *snapshot)
-{
-    CODE(snapshot->index), CODE(snapshot->term), CODE(snapshot->configuration_index);
-    code_configuration(codec, &snapshot->configuration);
-    if (codec->in) snapshot->bufs = calloc(snapshot->n_bufs = 1, sizeof(*snapshot->bufs));
-    code_buffer(codec, snapshot->bufs);
+    return message;
 }
 
 /* ---- 2. Time and messages ---- */
@@ -195,11 +138,10 @@ static int io_send(struct raft_io *self, struct raft_io_send *request,
 {
     static const char *const types[] = { "append_entries", "append_result",    "request_vote",
                                          "vote_result",    "install_snapshot", "timeout_now" };
-    struct codec codec = { 0 };
-    struct raft_message copy = *message;
-    raft_term term = code_message(&codec, &copy);
-    rs_send((int)copy.server_id, types[copy.type - 1], term, codec.out.data, codec.out.size);
-    free(codec.out.data);
+    raft_term term = message->append_entries.term; /* all messages begin alike */
+    struct rs_buffer bytes = encode(message);
+    rs_send((int)message->server_id, types[message->type - 1], term, bytes.data, bytes.size);
+    free(bytes.data);
 
     request->cb = done;
     if (done != NULL) rs_after(0, end_send, request);
@@ -208,11 +150,9 @@ static int io_send(struct raft_io *self, struct raft_io_send *request,
 
 static void receive(int from, const void *data, size_t size)
 {
-    struct raft_message message;
-    memset(&message, 0, sizeof(message));
+    struct raft_message message = decode(data);
     message.server_id = from;
     message.server_address = address_of(from);
-    code_message(&(struct codec){ .in = data }, &message);
     if ((int)message.type == TIMEOUT_NOW) prompter = from;
     on_message(&io, &message);
 }
@@ -286,12 +226,18 @@ static int io_truncate(struct raft_io *self, raft_index index)
     return 0;
 }
 
+/* A snapshot is stored as the message that would install it. */
 static void put_snapshot(struct raft_snapshot snapshot, unsigned trailing)
 {
-    struct codec codec = { 0 };
-    code_snapshot(&codec, &snapshot);
-    rs_put("snapshot", 0, codec.out.data, codec.out.size);
-    free(codec.out.data);
+    struct raft_install_snapshot install = { .last_index = snapshot.index,
+                                             .last_term = snapshot.term,
+                                             .conf = snapshot.configuration,
+                                             .conf_index = snapshot.configuration_index,
+                                             .data = snapshot.bufs[0] };
+    struct raft_message message = { .type = (int)INSTALL_SNAPSHOT, .install_snapshot = install };
+    struct rs_buffer bytes = encode(&message);
+    rs_put("snapshot", 0, bytes.data, bytes.size);
+    free(bytes.data);
 
     disk.snapshot_index = snapshot.index;
     disk.snapshot_term = snapshot.term;
@@ -335,12 +281,17 @@ static int io_snapshot_put(struct raft_io *self, unsigned trailing,
 
 static struct raft_snapshot *load_snapshot(void)
 {
-    struct codec codec = { .in = rs_get("snapshot", 0, NULL) };
-    if (codec.in == NULL) return NULL;
+    const void *stored = rs_get("snapshot", 0, NULL);
+    if (stored == NULL) return NULL;
 
-    struct raft_snapshot *snapshot = calloc(1, sizeof(*snapshot));
-    code_snapshot(&codec, snapshot);
-    return snapshot;
+    struct raft_install_snapshot install = decode(stored).install_snapshot;
+    struct raft_snapshot snapshot = { .index = install.last_index,
+                                      .term = install.last_term,
+                                      .configuration = install.conf,
+                                      .configuration_index = install.conf_index,
+                                      .bufs = copy_of(&install.data, sizeof(install.data)),
+                                      .n_bufs = 1 };
+    return copy_of(&snapshot, sizeof(snapshot));
 }
 
 static void end_snapshot_get(void *argument)
