@@ -4,6 +4,7 @@
 #include "fault/change_order.h"
 #include "fault/plan/interpreter_internal.h"
 
+#include <errno.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -605,16 +606,23 @@ static bool compares_growing_logs(const struct interpreter *run, const struct st
     return is_growing && step->expect == EXPECT_LOGS_EQUAL;
 }
 
-/* With `for`, the members must catch up with the load again and again. */
+/* With `for`, the members must catch up with the load in one round after another. The last round
+ * begins when the time is over, so that it covers everything that was committed until then. */
 static bool keeps_up(struct interpreter *run, const struct step *step,
                      const struct expect_view *view, bool are_equal)
 {
-    if (!are_equal && !expect_keeps_up(view, run->step_start_counts.commits))
-        return run->now_ns < run->kept_up_ns + MIN_OF(step->for_ns, patience_ns(run, LAG_NS));
+    bool has_caught_up = are_equal || expect_keeps_up(view, run->step_start_counts.commits);
+    if (step->for_ns == 0) return has_caught_up;
 
-    run->step_start_counts = view->counts;
-    run->kept_up_ns = run->now_ns;
-    return true;
+    uint64_t end_ns = run->step_start_ns + step->for_ns;
+    bool is_last_round = run->lag_start_ns >= end_ns;
+    if (!is_last_round && (has_caught_up || run->now_ns >= end_ns)) {
+        run->step_start_counts = view->counts;
+        run->lag_start_ns = run->now_ns;
+    }
+
+    run->must_catch_up = is_last_round ? !has_caught_up : !are_equal;
+    return has_caught_up || run->now_ns < run->lag_start_ns + patience_ns(run, LAG_NS);
 }
 
 static bool is_met(struct interpreter *run, const struct step *step, bool last)
@@ -622,6 +630,8 @@ static bool is_met(struct interpreter *run, const struct step *step, bool last)
     struct expect_view view;
     if (step->expect == EXPECT_VALUE) return is_value_met(run, step);
     run->backend->observe(run->backend->state, &view);
+    run->must_catch_up = false;
+
     /* the verdict says that the log was not checked */
     state_set withdrawn = coverage_withdrawn(view.coverage);
     if (withdrawn != 0 && (expect_unreported(&view, step) & withdrawn) != 0) return true;
@@ -630,7 +640,7 @@ static bool is_met(struct interpreter *run, const struct step *step, bool last)
     if (step->for_ns > 0 || step->expect == EXPECT_CAUGHT_UP) since = &run->step_start_counts;
     if (step->kind == STEP_WAIT && step->expect == EXPECT_CANDIDATE) since = &run->latest_counts;
     bool met = expect_holds(&view, step, since, run->observed, last ? sizeof(run->observed) : 0);
-    if (compares_growing_logs(run, step) && expect_unreported(&view, step) == 0)
+    if (run->allows_lag && expect_unreported(&view, step) == 0)
         met = keeps_up(run, step, &view, met);
 
     if (met) run->latest_counts = view.counts;
@@ -736,7 +746,7 @@ static bool run_expect_for(struct interpreter *run, const struct step *step)
         fail_expectation(run, step, 0);
         return true;
     }
-    if (!has_reached(run, run->step_start_ns + step->for_ns)) {
+    if (!has_reached(run, run->step_start_ns + step->for_ns) || run->must_catch_up) {
         keep_watching(run);
         return false;
     }
@@ -759,7 +769,7 @@ static bool run_expect(struct interpreter *run, const struct step *step)
 
     uint64_t within_ns =
         step->within_ns == WITHIN_DEFAULT ? patience_ns(run, WAIT_WITHIN_NS) : step->within_ns;
-    if (within_ns == 0 && compares_growing_logs(run, step)) within_ns = patience_ns(run, LAG_NS);
+    if (within_ns == 0 && run->allows_lag) within_ns = patience_ns(run, LAG_NS);
 
     uint64_t until_ns = run->step_start_ns + within_ns;
     if (is_met(run, step, run->now_ns >= until_ns) || has_held(run, step)) {
@@ -844,7 +854,8 @@ static bool run_step(struct interpreter *run, const struct step *step)
         /* read the clock again, because the previous command may have advanced it */
         run->now_ns = run->backend->now(run->backend->state);
         run->has_step_begun = true;
-        run->step_start_ns = run->kept_up_ns = run->now_ns;
+        run->step_start_ns = run->lag_start_ns = run->now_ns;
+        run->allows_lag = compares_growing_logs(run, step);
         run->pending = NULL;
         run->next_call_ns = 0;
         run->failed_attempts = 0;

@@ -49,7 +49,9 @@ struct interpreter {
     uint64_t step_start_ns;
     /* totals at the start of `for` or of an expectation about all logs; see keeps_up() */
     struct expect_counts step_start_counts;
-    uint64_t kept_up_ns;                /* when the members last met `logs equal` under a load */
+    bool allows_lag;       /* the step is `logs equal`, and logs were growing when it began */
+    bool must_catch_up;    /* its `for` cannot end yet */
+    uint64_t lag_start_ns; /* when the members began to catch up with step_start_counts */
     struct expect_counts latest_counts; /* totals at the last fault, or when the last expectation
                                           * was met */
     /* true if, since the last poll, the expectation has held, or with `for` has failed */
