@@ -136,10 +136,14 @@ network_errors() {
     says 'port 6 is refused: main.go:[0-9]* uses http.ListenAndServe'
     says '127.0.0.1:3 is refused: each node has its own localhost'
 
-    network_plan 'put lookups 1'
+    network_plan 'put lookups 1 on 1'
     passes calls sim
     for text in 'name servers are not simulated' 'the address 192.0.2.1:7' 'the file descriptor of a socket'; do says "$text"; done
     never_says 'reproducible\|the host\|refused'
+
+    network_plan 'put transport 1'
+    passes calls sim
+    says 'a connection to n2:1 has failed, because the standard library dials it'
 
     for call in get:Get client:Client.Get serve:Serve; do
         network_plan "put ${call%:*} 1"

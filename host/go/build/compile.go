@@ -42,7 +42,7 @@ func compile(isForDebugger bool) error {
 	if err := json.Unmarshal(text, &p.job); err != nil {
 		return err
 	}
-	if err := writeGobOverlay(); err != nil {
+	if err := writeOverlay(append(gobPatches, netPatches...)); err != nil {
 		return err
 	}
 	if err := p.compileImports(); err != nil {

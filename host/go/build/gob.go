@@ -1,18 +1,7 @@
 package main
 
 // This file makes encoding/gob write maps in sorted order. Otherwise, equal values would get different bytes, and files,
-// checksums and messages would differ between runs. Go's overlay changes one call, and leaves Go's own files alone.
-
-import (
-	"encoding/json"
-	"fmt"
-	"go/build"
-	"os"
-	"path/filepath"
-	"strings"
-)
-
-const overlayFlag = "-overlay=overlay/files.json"
+// checksums and messages would differ between runs.
 
 // The encoder iterates over a map with this call.
 const mapCall = "mv.MapRange()"
@@ -51,24 +40,7 @@ func (m *sortedMap) Key() reflect.Value   { return (*m)[0].key }
 func (m *sortedMap) Value() reflect.Value { return (*m)[0].value }
 `
 
-func writeGobOverlay() error {
-	folder := filepath.Join(build.Default.GOROOT, "src/encoding/gob")
-	encoder, err := os.ReadFile(folder + "/encode.go")
-	if err != nil {
-		return err
-	}
-	if count := strings.Count(string(encoder), mapCall); count != 1 {
-		return fmt.Errorf("cannot make runs repeatable with this version of Go: %s/encode.go has %d calls of %s (expected 1)",
-			folder, count, mapCall)
-	}
-
-	list, _ := json.Marshal(map[string]any{"Replace": map[string]string{
-		folder + "/encode.go": "overlay/encode",
-		folder + "/sorted.go": "overlay/sorted",
-	}})
-	return writeFiles(map[string]string{
-		"overlay/files.json": string(list),
-		"overlay/encode":     strings.Replace(string(encoder), mapCall, "sortMap(mv)", 1),
-		"overlay/sorted":     sortedMapSource,
-	})
+var gobPatches = []patch{
+	{"encoding/gob/encode.go", mapCall, "sortMap(mv)"},
+	{"encoding/gob/sorted.go", "", sortedMapSource},
 }

@@ -27,8 +27,8 @@ var (
 		"maps":         "All DeleteFunc Keys Values",
 		"math/rand":    "NewSource Seed",
 		"math/rand/v2": "N NewPCG",
-		"net":          "Dial DialTCP DialTimeout Listen ListenTCP LookupHost LookupIP Resolve[IT]*Addr ResolveUDPAddr TCPConn TCPListener",
-		"os":           "CreateTemp Exit Getpid Getppid MkdirTemp",
+		"net":          "Dial DialTCP DialTimeout Listen ListenTCP Resolve[IT]*Addr ResolveUDPAddr TCPConn TCPListener",
+		"os":           "CreateTemp Exit Getpid Getppid Hostname MkdirTemp",
 		"reflect":      "MapIter",
 		"runtime":      "GOMAXPROCS Gosched NumCPU NumGoroutine SetFinalizer",
 		"sync":         "Cond Map Mutex NewCond Once* Pool RWMutex WaitGroup",
@@ -49,12 +49,6 @@ var (
 
 	seeding = nameTable{"math/rand": "NewSource", "math/rand/v2": "NewPCG"}
 
-	// The methods of sched.NetProxy.
-	dialing = nameTable{"net": "Dialer.Dial Dialer.DialContext ListenConfig.Listen"}
-
-	// The methods of sched.ResolverProxy.
-	resolving = nameTable{"net": "Resolver.LookupHost Resolver.Lookup*IP* Resolver.LookupSRV Resolver.LookupTXT"}
-
 	// These functions need the goroutines of net/http. So do the methods of a client with the usual transport.
 	refused = nameTable{
 		"net/http":                   "Get Head ListenAndServeTLS Post* Serve ServeTLS Server.*Serve* Transport.RoundTrip",
@@ -69,7 +63,7 @@ var (
 		"crypto/tls":   "Client Dial* Listen Server",
 		"database/sql": "Open*",
 		"hash/maphash": "Hash.Sum* MakeSeed",
-		"net":          "Dial[IU]* Dialer.Dial[ITU]* File* ListenConfig.ListenPacket Listen[IMPU]* Lookup* Resolver.*",
+		"net":          "Dial[IU]* Dialer.Dial[ITU]* File* ListenConfig.ListenPacket Listen[IMPU]* *Lookup[ACMP]* *LookupNS",
 		"os":           "FindProcess Pipe StartProcess",
 		"os/exec":      "Command*",
 		"os/signal":    "Notify*",
@@ -227,12 +221,6 @@ func (r *rewriter) rewriteSelector(n *ast.SelectorExpr) {
 		r.replace(n.Sel.Pos(), n.Sel.End(), "DoForAllPeers")
 	case mayBeFileMethod(member):
 		r.wrap("_sched.File(", n.X, ")")
-	case dialing.has(member):
-		r.wrap("_sched.Net(", n.X, ")")
-	case resolving.has(member):
-		r.wrap("_sched.Resolver(", n.X, ")")
-	case mayBeResolverMethod(member):
-		r.wrap("_sched.MaybeResolver(", n.X, ")")
 	case requesting.has(member):
 		r.wrap(fmt.Sprintf("_sched.HTTPClient(%q, %s", r.describeUse(n, fullName(member)), addressOperator(receiver)), n.X, ")")
 	case reflectedMethods.has(member) && receiver.Type.String() == "reflect.Value":
@@ -252,11 +240,6 @@ func addressOperator(receiver types.TypeAndValue) string {
 		return ""
 	}
 	return "&"
-}
-
-func mayBeResolverMethod(member types.Object) bool {
-	method, isMethod := member.(*types.Func)
-	return isMethod && strings.HasPrefix(method.Name(), "Lookup") && types.IsInterface(method.Type().(*types.Signature).Recv().Type())
 }
 
 func mayBeFileMethod(member types.Object) bool {

@@ -35,7 +35,7 @@ var (
 // hostIP returns nil for an unknown name. The addresses are on loopback, in case they reach a real socket.
 func hostIP(name string) net.IP {
 	for i, host := range Network.Hosts {
-		if host == name {
+		if host == name || host+"." == name {
 			return net.IPv4(127, 0, 1, byte(i+1))
 		}
 	}
@@ -43,6 +43,14 @@ func hostIP(name string) net.IP {
 		return net.IPv4(127, 0, 0, 1)
 	}
 	return net.ParseIP(name)
+}
+
+// Hostname does not know the node's name yet while packages are initialized.
+func Hostname() (string, error) {
+	if Network.Self == "" {
+		return "localhost", nil
+	}
+	return Network.Self, nil
 }
 
 // hostAt returns the name of the host that has an address.
@@ -339,39 +347,6 @@ func DialTCP(network string, _, remote *net.TCPAddr) (*TCPConn, error) {
 	return dial(context.Background(), network, remote.String(), 0)
 }
 
-// A NetProxy stands for a net.Dialer or a net.ListenConfig: `d.Dial(...)` becomes `Net(d).Dial(...)`. These types are
-// not replaced, because other standard packages take them.
-type NetProxy struct{ receiver any }
-
-// Net also takes a pointer, or a struct that embeds one of the types.
-func Net(receiver any) NetProxy { return NetProxy{receiver} }
-
-func (NetProxy) Listen(_ context.Context, network, address string) (net.Listener, error) {
-	return Listen(network, address)
-}
-
-func (p NetProxy) Dial(network, address string) (net.Conn, error) {
-	return p.DialContext(context.Background(), network, address)
-}
-
-func (p NetProxy) DialContext(ctx context.Context, network, address string) (net.Conn, error) {
-	timeout, _ := fieldOf(p.receiver, "Timeout").(time.Duration)
-	if deadline, _ := fieldOf(p.receiver, "Deadline").(time.Time); !deadline.IsZero() {
-		var cancel func()
-		ctx, cancel = WithDeadline(ctx, deadline)
-		defer cancel()
-	}
-	return asConn(dial(ctx, network, address, timeout))
-}
-
-// fieldOf takes a struct or a pointer to one. It returns nil if there is no such field.
-func fieldOf(owner any, name string) any {
-	if field := reflect.Indirect(reflect.ValueOf(owner)).FieldByName(name); field.IsValid() {
-		return field.Interface()
-	}
-	return nil
-}
-
 // ---- Package net/http ----
 
 const httpRefusal = "%s, but the scheduler cannot control the goroutines of net/http (expected net or net/rpc over TCP)"
@@ -405,6 +380,14 @@ func HTTPClient[T any](use string, client T) T {
 		refuse(use)
 	}
 	return client
+}
+
+// fieldOf takes a struct or a pointer to one. It returns nil if there is no such field.
+func fieldOf(owner any, name string) any {
+	if field := reflect.Indirect(reflect.ValueOf(owner)).FieldByName(name); field.IsValid() {
+		return field.Interface()
+	}
+	return nil
 }
 
 func refuse(use string) {

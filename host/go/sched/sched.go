@@ -123,7 +123,7 @@ func allGoroutines() []*goroutine {
 func Run() {
 	switches = 0
 	choose().run()
-	warnAboutNameServer()
+	giveLateWarning()
 }
 
 // activate passes control to a goroutine. The caller must not touch any shared data afterwards.

@@ -74,7 +74,10 @@ func (a *adapter) Handle(message ringside.Message) {
 	case `"errors"`:
 		checkErrors()
 	case `"lookups"`:
+		checkDialers()
 		checkLookups()
+	case `"transport"`:
+		http.DefaultTransport.RoundTrip(must(http.NewRequest("GET", "http://n2:1/", nil)))
 	case `"get"`:
 		http.Get("http://n2:1/")
 	case `"client"`:
@@ -213,6 +216,31 @@ type ownResolver struct{}
 
 func (ownResolver) LookupHost(context.Context, string) ([]string, error) { return []string{"own"}, nil }
 
+// An aliasResolver overrides a method of the resolver that it embeds.
+type aliasResolver struct{ *net.Resolver }
+
+func (r aliasResolver) LookupHost(ctx context.Context, _ string) ([]string, error) {
+	return r.Resolver.LookupHost(ctx, "n2")
+}
+
+func lookUpWith[R hostResolver](r R) string { return must(r.LookupHost(context.Background(), "n2"))[0] }
+
+// checkDialers reaches a dialer and a ListenConfig through interfaces.
+func checkDialers() {
+	type dialer interface {
+		Dial(string, string) (net.Conn, error)
+	}
+	var config interface {
+		Listen(context.Context, string, string) (net.Listener, error)
+	} = &net.ListenConfig{}
+
+	must(config.Listen(context.Background(), "tcp", "n1:8"))
+	for _, d := range []dialer{&net.Dialer{}, &struct{ net.Dialer }{}} {
+		must(d.Dial("tcp", "n1:8"))
+		must(d.Dial("tcp", "n2:2"))
+	}
+}
+
 // checkLookups reaches a resolver in each way. Only the last three calls get warnings.
 func checkLookups() {
 	ctx, address := context.Background(), must(net.LookupHost("n2"))[0]
@@ -221,6 +249,11 @@ func checkLookups() {
 		expect(must(lookUp(ctx, "n2"))[0] == address)
 	}
 	expect(must(hostResolver(ownResolver{}).LookupHost(ctx, "n2"))[0] == "own")
+	expect(must(hostResolver(aliasResolver{}).LookupHost(ctx, "alias"))[0] == address)
+	expect(must((*net.Resolver).LookupHost(nil, ctx, "n2."))[0] == address)
+	expect(lookUpWith(&net.Resolver{}) == address)
+	expect(lookUpWith(struct{ hostResolver }{&net.Resolver{}}) == address)
+	expect(must(os.Hostname()) == "n1")
 
 	var plain net.Resolver
 	expect(must(plain.LookupIP(ctx, "ip", "n2"))[0].String() == address)
@@ -229,7 +262,7 @@ func checkLookups() {
 	_, err := plain.LookupTXT(ctx, "_config.n2")
 	expect(err.(*net.DNSError).IsNotFound)
 
-	(*net.Resolver).LookupMX(net.DefaultResolver, ctx, "n2")
+	(*net.Resolver).LookupMX(&plain, ctx, "n2")
 	net.Listen("tcp", "192.0.2.1:7")
 	must(net.ListenTCP("tcp", nil)).File()
 }

@@ -21,7 +21,7 @@ func TestOverlayNeedsExactlyOneCall(t *testing.T) {
 		if err := writeFiles(map[string]string{"src/encoding/gob/encode.go": strings.Repeat(mapCall, calls)}); err != nil {
 			t.Fatal(err)
 		}
-		if err := writeGobOverlay(); (err == nil) != (calls == 1) {
+		if err := writeOverlay(gobPatches); (err == nil) != (calls == 1) {
 			t.Errorf("with %d calls, the error is %v", calls, err)
 		}
 	}
