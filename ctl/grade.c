@@ -29,7 +29,8 @@ struct grade {
     struct grade_suite suite;
     struct test *tests; /* the same, for the loop */
     struct grade_report report;
-    FILE *junit; /* in memory */
+    FILE *junit;            /* in memory */
+    bool has_machine_error; /* the grades are incomplete, which decides the exit code */
 };
 /* The tests of one submission. */
 struct grading {
@@ -64,6 +65,7 @@ static err_t end_test(void *context, size_t index, const struct job_outcome *wor
     struct grade *grade = grading->grade;
     struct grade_result result = grade_judge(&grade->suite, &grading->summary, index, worst);
     grade_report_add(&grade->report, &grade->suite.tests[index], &result);
+    grade->has_machine_error |= worst != NULL && worst->is_machine_error;
 
     /* a test that was not checked earns no pass, so it must not look skipped */
     enum junit_status problem = result.verdict == GRADE_FAILED ? JUNIT_FAILED : JUNIT_ERROR;
@@ -283,7 +285,7 @@ static int grade_all(struct grade *grade)
     if (path != NULL && output_write("--junit", path, xml) != ERR_OK)
         code = subcommand_fail("grade");
     free(xml);
-    return MAX_OF(code, grade->report.code);
+    return grade->has_machine_error ? EXIT_INPUT : MAX_OF(code, grade->report.code);
 }
 
 static int run(struct grade *grade, char **arguments, size_t count)

@@ -34,10 +34,16 @@ static void skip(struct job_outcome *outcome, const char *reason)
     snprintf(outcome->result.failure, sizeof(outcome->result.failure), "%s", reason);
 }
 
-/* The machine's storage is not the submission's fault. */
+/* The machine's storage is not the submission's fault. The other submissions are still graded. */
+static void blame_machine(struct job_outcome *outcome)
+{
+    skip(outcome, err_context());
+    outcome->is_machine_error = true;
+}
+
 static void end_with_error(struct job_outcome *outcome, err_t err)
 {
-    if (err == ERR_STORAGE) skip(outcome, err_context());
+    if (err == ERR_STORAGE) blame_machine(outcome);
     else fail(outcome, err_context());
 }
 
@@ -94,8 +100,11 @@ static bool simulate(const struct grade_runner *runner, const struct plan *plan,
     config.stopped = interrupt_has_arrived;
     runner_run(&config, plan, steps, result);
     if (interrupt_has_arrived()) return true;
-    if (result->end != PLAN_DONE && virtual_nodes_check_machine(runner->nodes) != ERR_OK) {
-        skip(outcome, err_context());
+
+    bool has_enospc = run_result_has_real_enospc(result);
+    if (result->end != PLAN_DONE &&
+        virtual_nodes_check_machine(runner->nodes, has_enospc) != ERR_OK) {
+        blame_machine(outcome);
         return true;
     }
     if (result->end_ns == 0 && !virtual_nodes_traits(runner->nodes)->is_virtual) return false;

@@ -260,7 +260,8 @@ static err_t run_cluster(const struct run_config *config, const struct plan *pla
 
     err = supervisor->stop ? err_set(ERR_INPUT, "stopped by `down`") : ERR_OK;
     if (err == ERR_OK && run->result.end != PLAN_DONE)
-        err = node_files_check_room(&supervisor->cluster->node_files);
+        err = node_files_check_room(&supervisor->cluster->node_files,
+                                    run_result_has_real_enospc(&run->result));
 
     bool keeps = err == ERR_OK && keeps_files(config, run);
     if (keeps && config->keeps != KEEPS_FOLDER)

@@ -74,7 +74,8 @@ static err_t run_once(const struct suite *suite, const struct job *job, struct t
 
     if (err != ERR_OK)
         snprintf(outcome->file_error, sizeof(outcome->file_error), "%s", err_context());
-    return outcome->result.end == PLAN_DONE ? ERR_OK : virtual_nodes_check_machine(suite->nodes);
+    if (outcome->result.end == PLAN_DONE) return ERR_OK;
+    return virtual_nodes_check_machine(suite->nodes, run_result_has_real_enospc(&outcome->result));
 }
 
 static err_t run_seed(const struct suite *suite, const struct job *job, struct tap *steps,
@@ -101,7 +102,7 @@ static err_t run_seed(const struct suite *suite, const struct job *job, struct t
     trial_free(&random);
 
     if (outcome->result.end == PLAN_DONE || interrupt_has_arrived()) return interrupt_check();
-    return virtual_nodes_check_machine(suite->nodes);
+    return virtual_nodes_check_machine(suite->nodes, run_result_has_real_enospc(&outcome->result));
 }
 
 /* ---- shrinking a failure ---- */

@@ -25,8 +25,9 @@ struct job {
 /* It has no pointers, because it is copied between processes. */
 struct job_outcome {
     struct run_result result;
-    bool is_skipped;      /* the job has not been judged; result.failure may say why */
-    bool is_inconclusive; /* it has failed, but the machine was too busy to blame the peers */
+    bool is_skipped;       /* the job has not been judged; result.failure may say why */
+    bool is_machine_error; /* it is skipped because of the machine, such as a full folder */
+    bool is_inconclusive;  /* it has failed, but the machine was too busy to blame the peers */
     struct warning_list warnings; /* about the program; those in `result` are added for it */
     struct artifacts artifacts;
     char folder[ARTIFACT_PATH_MAX]; /* with the evidence of a run in real time, or "" */

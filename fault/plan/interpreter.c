@@ -141,6 +141,8 @@ static err_t execute(struct interpreter *run, const struct step *step, char outc
     if (err == ERR_OK && command->verb == VERB_LOAD)
         run->has_load = command->load.ops != 0 && command->load.burst == 0;
     if (err == ERR_OK) count_attempt(run, command, &effect);
+    if (command->verb == VERB_FAIL_DISK && command->disk_errno == ENOSPC)
+        run->result.has_planned_enospc = true;
     if (err == ERR_OK) note_comeback(run, step, &effect);
     if (err == ERR_OK && run->backend->history_now != NULL)
         fault_log_add(&run->faults, step, &effect, run->backend->history_now(run->backend->state));

@@ -4,6 +4,7 @@
 #include "base/suggestion.h"
 #include "check/history/history_attempts.h"
 
+#include <errno.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -169,4 +170,10 @@ err_t failure_id_check(const char *name)
                    "unknown failure '%.64s' (expected a rule such as commit-quorum, or an ID from "
                    "`sim --all` such as commit-quorum/commits-old-term)%s",
                    name, suggestion.text);
+}
+
+/* The kernel does not tell Ringside how a node's call has ended, so only the node's words do. */
+bool run_result_has_real_enospc(const struct run_result *result)
+{
+    return !result->has_planned_enospc && strcasestr(result->failure, strerror(ENOSPC)) != NULL;
 }

@@ -54,8 +54,9 @@ struct run_result {
 
     struct attempt_list attempts; /* complete after run_result_count_operations() */
     struct excuses excuses;
-    bool expects_answers; /* the plan has a load, or an operation that may succeed */
-    bool needs_answer;    /* the peers report no elections, so only an answer shows any work */
+    bool has_planned_enospc; /* `fail-disk enospc` has run */
+    bool expects_answers;    /* the plan has a load, or an operation that may succeed */
+    bool needs_answer;       /* the peers report no elections, so only an answer shows any work */
 
     /* The first failure of the most serious kind. These members are empty if the run has passed. */
     struct violation violation;
@@ -111,5 +112,7 @@ void run_result_set_unsafe(struct run_result *result, const struct violation *vi
 struct failure_id failure_id_of_step(const struct step *step);
 /* Return ERR_INPUT unless `name` is a kind of failure or an ID that a run can end with. */
 err_t failure_id_check(const char *name);
+/* Return true if the failure quotes a node's ENOSPC, and the plan has not asked for one. */
+bool run_result_has_real_enospc(const struct run_result *result);
 
 #endif

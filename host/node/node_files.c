@@ -186,23 +186,26 @@ err_t node_files_open(const char *data, uint32_t peers, struct node_files *files
     return err == ERR_OK ? make_directories(files, peers) : err;
 }
 
+/* enough for any run; in containers, /dev/shm often has only 64 MiB */
+enum { ROOM_BYTES = 1 << 30 };
+
 err_t node_files_open_in_memory(struct node_files *files)
 {
-    enum { ROOM_BYTES = 1 << 30 }; /* containers often have only 64 MiB */
     struct statvfs memory;
     bool has_room = access("/dev/shm", W_OK) == 0 && statvfs("/dev/shm", &memory) == 0 &&
                     memory.f_bavail * memory.f_frsize >= ROOM_BYTES;
     return open_root(NULL, has_room ? "/dev/shm" : "/tmp", files);
 }
 
-err_t node_files_check_room(const struct node_files *files)
+err_t node_files_check_room(const struct node_files *files, bool has_enospc)
 {
     /* a failed write may leave some room, and other runs delete their files */
     enum { BYTES_MIN = 1 << 20, FILES_MIN = 64 };
     struct statvfs room;
     if (files->root == NULL || statvfs(files->root, &room) != 0) return ERR_OK;
 
-    bool lacks_bytes = room.f_blocks > 0 && room.f_bavail * room.f_frsize < BYTES_MIN;
+    uint64_t needed_bytes = has_enospc ? ROOM_BYTES : BYTES_MIN;
+    bool lacks_bytes = room.f_blocks > 0 && room.f_bavail * room.f_frsize < needed_bytes;
     bool lacks_files = room.f_files > 0 && room.f_favail < FILES_MIN;
     if (!lacks_bytes && !lacks_files) return ERR_OK;
 

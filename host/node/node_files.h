@@ -37,9 +37,9 @@ struct node_paths {
 err_t node_files_open(const char *data, uint32_t peers, struct node_files *files);
 /* Create an empty temporary directory. Unless TMPDIR is set, it is in memory if there is room. */
 err_t node_files_open_in_memory(struct node_files *files);
-/* Return ERR_STORAGE if the nodes' file system is nearly full. That explains any failure, so
- * call this after a run has failed, while its files exist. */
-err_t node_files_check_room(const struct node_files *files);
+/* Return ERR_STORAGE if the nodes' file system is nearly full, or is small and a node has got a
+ * real ENOSPC. That explains any failure, so call this after one, while the run's files exist. */
+err_t node_files_check_room(const struct node_files *files, bool has_enospc);
 void node_files_paths(const struct node_files *files, uint32_t peer, struct node_paths *paths);
 /* Return true if a peer's log contains more than one line. */
 bool node_files_has_long_log(const struct node_files *files, uint32_t peer);

@@ -227,10 +227,10 @@ const struct violation *virtual_nodes_problem(const struct virtual_nodes *nodes)
     return nodes->problem.reason != VIOLATION_NONE ? &nodes->problem : NULL;
 }
 
-err_t virtual_nodes_check_machine(const struct virtual_nodes *nodes)
+err_t virtual_nodes_check_machine(const struct virtual_nodes *nodes, bool has_enospc)
 {
     if (nodes == NULL) return ERR_OK;
-    if (!nodes->has_failed_start) return node_files_check_room(&nodes->files);
+    if (!nodes->has_failed_start) return node_files_check_room(&nodes->files, has_enospc);
     return err_set(ERR_SYSTEM, "node n%u %s", nodes->problem.peer, nodes->problem.detail);
 }
 

@@ -73,7 +73,7 @@ void virtual_nodes_add_panic(struct virtual_nodes *nodes, struct out *out);
 /* Return what a node did wrong in this run (VN2), or NULL. */
 const struct violation *virtual_nodes_problem(const struct virtual_nodes *nodes);
 /* Call this after a run has failed. Return an error if the cause is the machine: it has no room for
- * the nodes' files, or could not start a node. `nodes` may be NULL. */
-err_t virtual_nodes_check_machine(const struct virtual_nodes *nodes);
+ * the nodes' files (see node_files_check_room), or could not start a node. `nodes` may be NULL. */
+err_t virtual_nodes_check_machine(const struct virtual_nodes *nodes, bool has_enospc);
 
 #endif

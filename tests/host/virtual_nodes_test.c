@@ -346,39 +346,47 @@ static void exception_is_reported(void **state)
     assert_int_equal(system(command), 0);
 }
 
-/* If the node's program does not exist, every plan fails, so the plan is not shrunk. */
 static void full_folder_is_no_failure_of_the_node(void **state)
 {
     UNUSED(state);
     if (system("unshare -r -m true 2>/dev/null") != 0) skip_for_feature("user namespaces");
 
-    const char *plan =
-        sandbox_file("plan", "cluster 3\nload put 50/s bytes 8000\nwait commit 40\n");
-    const char *folder = sandbox_path("small"), *out = sandbox_path("out");
-    assert_int_equal(mkdir(folder, 0700), 0);
+    sandbox_file("plan", "cluster 3\nload put 50/s bytes 8000\nwait commit 40\n");
+    sandbox_file("broken.py", "raise OSError('no luck')\n");
+    /* a refused reservation leaves all the room free */
+    sandbox_file("greedy.py",
+                 "import os, tempfile\n"
+                 "with tempfile.TemporaryFile(dir=os.environ['DIR'] + '/small') as f:\n"
+                 "    os.posix_fallocate(f.fileno(), 0, 64 << 20)\n");
+    assert_int_equal(mkdir(sandbox_path("small"), 0700), 0);
 
     static const struct {
-        const char *words;
+        const char *size, *words, *node;
         int code;
-    } modes[] = { { "sim", EXIT_INPUT },
-                  { "sim --seeds 1..2", EXIT_INPUT },
-                  { "run", EXIT_INPUT },
-                  { "grade --no-sandbox", EXIT_UNMET } };
-    for (size_t i = 0; i < COUNT(modes); i++) {
+    } rows[] = {
+        { "256k", "sim", TEMPLATE, EXIT_INPUT },
+        { "256k", "sim --seeds 1..2", TEMPLATE, EXIT_INPUT },
+        { "256k", "run", TEMPLATE, EXIT_INPUT },
+        { "256k", "grade --no-sandbox", TEMPLATE, EXIT_INPUT },
+        { "3m", "sim", "python3 $DIR/greedy.py", EXIT_INPUT },
+        { "3m", "sim", "python3 $DIR/broken.py", EXIT_UNSAFE },
+    };
+    for (size_t i = 0; i < COUNT(rows); i++) {
         char command[4 * PATH_MAX];
         snprintf(command, sizeof(command),
-                 "TMPDIR=%s unshare -r -m sh -c 'mount -t tmpfs -o size=256k none $TMPDIR && "
-                 "%s %s --node " TEMPLATE " %s' >%s 2>&1",
-                 folder, program_path(), modes[i].words, plan, out);
+                 "export DIR=%s; TMPDIR=$DIR/small unshare -r -m sh -c 'mount -t tmpfs -o size=%s "
+                 "none $TMPDIR && %s %s --node \"%s\" $DIR/plan' >$DIR/out 2>&1",
+                 sandbox_path("."), rows[i].size, program_path(), rows[i].words, rows[i].node);
         int status = system(command);
 
-        char *text = file_read_text(out);
-        assert_contains(text, "small is full");
-        assert_int_equal(WEXITSTATUS(status), modes[i].code);
+        char *text = file_read_text(sandbox_path("out"));
+        assert_contains(text, rows[i].code == EXIT_INPUT ? "small is full" : "no luck");
+        assert_int_equal(WEXITSTATUS(status), rows[i].code);
         free(text);
     }
 }
 
+/* If the node's program does not exist, every plan fails, so the plan is not shrunk. */
 static void missing_program_is_reported(void **state)
 {
     UNUSED(state);
