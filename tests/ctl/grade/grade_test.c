@@ -24,6 +24,8 @@ static const struct verdict_row {
     { "state in memory fails", FLAWED "persists-in-memory", "c1-restart", "failed", "restart" },
     { "needless elections fail", FLAWED "ignores-heartbeats", "a1-first-election", "failed",
       "expect elections" },
+    { "rare needless elections fail", FLAWED "resigns rarely", "a1-first-election", "failed",
+      "expect elections" },
     { "one change of the leader passes", FLAWED "resigns-once", "a1-first-election", "passed",
       NULL },
     { "snapshots pass", "tests/host/programs/snapshots.py", "d4-short-logs", "passed", NULL },

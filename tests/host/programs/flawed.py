@@ -9,12 +9,14 @@ import threading
 sys.path.insert(0, os.path.join(os.path.dirname(__file__), "../../../examples"))
 import raft
 
+REIGN_MS = 4000 if "rarely" in sys.argv else 1000
+
 
 class Raft(raft.Raft):
     def turn(self, now, src, type, **arguments):
         if "deadlocks" in sys.argv and self.last_applied > 20:
             self.timeout = now + 1000
-        elif self.role == raft.LEADER and now - self.elected > 1000 and self.must_interrupt():
+        elif self.role == raft.LEADER and now - self.elected > REIGN_MS and self.must_interrupt():
             self.elected = float("inf")
             if "is-stopped" in sys.argv:
                 subprocess.run("kill -STOP $PPID; sleep 0.8; kill -CONT $PPID", shell=True)
@@ -28,7 +30,7 @@ class Raft(raft.Raft):
         self.elected = self.now
 
     def must_interrupt(self):
-        """Return true if a leader ends its reign after a second."""
+        """Return true if a leader ends its reign after REIGN_MS."""
         if "is-stopped" in sys.argv or "resigns" in sys.argv:
             return True
         return "resigns-once" in sys.argv and self.current_term == 1
