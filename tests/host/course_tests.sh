@@ -48,7 +48,7 @@ failures() {
     says 'Goroutine: .*from [[:print:]]*afar'
     says 'Exit: the process ended early: last words'
     says 'Skip: .*wrong value'
-    says 'TestBadGoexit has called runtime.Goexit'
+    says 'TestBadGoexit has called panic.nil. or runtime.Goexit'
     says 'Cleanup: the test failed without a message'
     exits 2 tests BadRace --seeds 1..3
     says 'needs a preemption to fail: a goroutine was preempted at server.go:'

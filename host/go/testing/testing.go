@@ -70,7 +70,7 @@ func (t *T) run(f func(*T)) {
 	done.Wait()
 
 	if !hasReturned && !t.isSkipped && sched.Failure == nil {
-		fail("", t.name+" has called runtime.Goexit") // an earlier failure takes precedence
+		fail("", t.name+" has called panic(nil) or runtime.Goexit") // an earlier failure takes precedence
 	}
 }
 
