@@ -284,7 +284,7 @@ static void process_warning(const struct session *session, const struct protocol
     const char *root = session->config.files->root;
     if (message->function != NULL)
         node_warnings_count_call(root, message->function, message->warning);
-    if (message->function != NULL && message->warning[0] == '\0') return;
+    if (message->function != NULL && !message->is_counted) return;
 
     child_log(session->child, "warning: %.*s", NODE_WARNING_SIZE, message->warning);
     if (message->is_counted && !session->config.is_virtual)

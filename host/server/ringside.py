@@ -195,13 +195,20 @@ class _Node:
         """Ringside warns about a function that never works, so it needs only the first success."""
         if function not in self.working:
             self.working.add(function)
-            self.send("ringside", "warning", text="", function=function)
+            self.count_call(function, error="")
+
+    def count_call(self, function, error):
+        """The error is shown only if the function never works."""
+        self.send("ringside", "warning", text=error, function=function)
 
     def count_exception(self, function, error):
         """Faults cause exceptions, so only those that look like bugs in the script are warnings."""
         is_bug = isinstance(error, (NameError, TypeError, AttributeError, ImportError, SystemExit))
+        text = f"{function} raises {_describe(error)}"
         if not isinstance(error, Refused):
-            self.count(f"{function} raises {_describe(error)}", is_note=not is_bug, function=function)
+            self.count(text, is_note=not is_bug, function=function)
+        elif function not in ("read", "write", "cas"):  # the history counts these
+            self.count_call(function, text)
 
     @contextlib.contextmanager
     def deadline(self, timeout_s, obstacle):
@@ -385,7 +392,10 @@ class _Admin:
             return {}
 
         state = self.functions["status"]()
-        self.node.count_success("status")
+        if state:
+            self.node.count_success("status")
+        else:
+            self.node.count_call("status", f"status returns {state!r}")
         return state
 
     def may_lead(self):

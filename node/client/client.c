@@ -605,7 +605,8 @@ static void track_errors(struct client *client, const struct slot *slot, uint64_
     struct peer_error *kept = slot->is_write ? &errors->write : &errors->read;
     if (is_operation && (!is_routine || kept->count == 0)) {
         *kept = decode_error(client, slot);
-        kept->is_redirection = is_routine;
+        /* a server has only one kind of refusal, whatever its reason is */
+        kept->is_redirection = is_routine && !subject_has(client->config.subject, SENDS_PACKETS);
     }
 
     bool knows_more = last.count > 0 && !client->is_error_routine;

@@ -199,6 +199,18 @@ static void function_that_never_works_is_a_warning(void **state)
     assert_null(strstr(run(SLOPPY " works-later", plan, EXIT_OK).out, "never worked"));
 }
 
+static void refusals_and_empty_answers_do_not_count_as_work(void **state)
+{
+    UNUSED(state);
+    const char *out =
+        run(SLOPPY " refuses", "cluster 1\nsnapshot 1\nwait 300ms\nget k\n", EXIT_OK).out;
+    assert_contains(out, "the last error was snapshot raises Refused: busy");
+    assert_contains(out, "the last error was status returns None");
+
+    out = run(SLOPPY " refuses", "cluster 1\nload put 50/s\nwait 300ms\n", EXIT_UNMET).out;
+    assert_contains(out, "; the last error was code 11: Refused: read-only");
+}
+
 static const struct crash {
     const char *name, *script, *text;
 } crashes[] = {
@@ -401,6 +413,7 @@ int main(void)
         IN_SANDBOX(wrong_types_cause_warnings),
         IN_SANDBOX(exceptions_are_counted_and_quoted),
         IN_SANDBOX(function_that_never_works_is_a_warning),
+        IN_SANDBOX(refusals_and_empty_answers_do_not_count_as_work),
         IN_SANDBOX(start_waits_until_a_request_is_served),
         IN_SANDBOX(start_waits_for_the_status_of_a_peer_that_refuses),
         IN_SANDBOX(web_page_does_not_call_servers_safe),

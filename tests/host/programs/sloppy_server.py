@@ -60,6 +60,9 @@ MISTAKES = {
     "raises": {"status": sys.exit, "write": lambda key, value:
                throw(KeyError("no room for " + value)) if key == "bad" else store.update({key: value})},
     "not-found": {"status": lambda: throw(OSError("404")), "snapshot": lambda: throw(OSError("405"))},
+    "refuses": {"status": lambda: None, "snapshot": lambda: throw(ringside.Refused("busy")),
+                "write": lambda key, value: store.update({key: value}) if key.startswith("ringside")
+                else throw(ringside.Refused("read-only"))},
     "works-later": {"snapshot": lambda: store.pop("k")},
     "no-command": {"start": lambda me, peers: []},
     "absent-raises": {"read": store.__getitem__, "start_timeout_s": 0.5},
