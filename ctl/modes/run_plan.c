@@ -78,7 +78,8 @@ static void summarize(struct live_backend *live, struct run_result *result)
 }
 
 static err_t read_history(const struct run_config *config, struct supervisor *supervisor,
-                          const struct live_backend *live, struct run_result *result)
+                          const struct live_backend *live, const struct conditions *conditions,
+                          struct run_result *result)
 {
     struct history history;
     history_init(&history);
@@ -97,7 +98,7 @@ static err_t read_history(const struct run_config *config, struct supervisor *su
         err = history_save(&history, config->shared.history_path);
         if (err != ERR_OK) err_prefix(err, "--history");
     }
-    run_result_count_operations(result, &history);
+    run_result_count_operations(result, &history, conditions);
     run_result_check_comeback(result, &history);
     run_result_latency(result, &history);
     if (subject_has(result->coverage.subject, SENDS_PACKETS) &&
@@ -255,7 +256,8 @@ static err_t run_cluster(const struct run_config *config, const struct plan *pla
     node_warnings_read(supervisor->cluster->node_files.root, &run->warnings);
     node_warnings_read_counted(supervisor->cluster->node_files.root, plan->seed, &run->warnings);
     node_warnings_read_calls(supervisor->cluster->node_files.root, &run->result.attempts);
-    err_t err = read_history(config, supervisor, &live, &run->result);
+    err_t err =
+        read_history(config, supervisor, &live, interpreter_conditions(interpreter), &run->result);
     if (err != ERR_OK) snprintf(run->file_error, sizeof(run->file_error), "%s", err_context());
 
     err = supervisor->stop ? err_set(ERR_INPUT, "stopped by `down`") : ERR_OK;

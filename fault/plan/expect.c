@@ -84,8 +84,7 @@ void expect_view_infer(struct expect_view *view)
     }
 }
 
-/* Return the newest leader's configuration, or else the newest one of a live peer. */
-static struct configuration cluster_configuration(const struct expect_view *view)
+struct configuration expect_view_configuration(const struct expect_view *view)
 {
     uint32_t leader = newest_leader(view, view->live);
     if (leader != PEER_NONE) return view->peer[leader].configuration;
@@ -99,7 +98,7 @@ static struct configuration cluster_configuration(const struct expect_view *view
 
 static peer_set cluster_members(const struct expect_view *view)
 {
-    struct configuration configuration = cluster_configuration(view);
+    struct configuration configuration = expect_view_configuration(view);
     return configuration_members(&configuration);
 }
 
@@ -250,7 +249,7 @@ static bool has_voters(const struct expect_view *view, peer_set voters, char *ob
         return false;
     }
 
-    struct configuration configuration = cluster_configuration(view);
+    struct configuration configuration = expect_view_configuration(view);
     bool committed = is_committed(view, &configuration);
     struct out out = { observed, size, 0 };
     configuration_print(&out, &configuration);

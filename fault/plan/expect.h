@@ -55,6 +55,8 @@ void expect_view_connect(struct expect_view *view, const struct link_table *link
  * leader of its term. Without `applied`, a peer has applied what it has committed. Without
  * `role`, each term counts as an election. */
 void expect_view_infer(struct expect_view *view);
+/* Return the newest leader's configuration, or else the newest one of a live peer. */
+struct configuration expect_view_configuration(const struct expect_view *view);
 /* Return true if the expectation is met. `since` contains the totals at the start of the period
  * covered by the step. If the expectation is not met, `observed` receives what was found instead,
  * unless `size` is 0. Handles all of EXPECT_LIST except value and linearizable. */

@@ -110,6 +110,30 @@ static void note_comeback(struct interpreter *run, const struct step *step,
         (struct comeback){ .line = step->line, .time_ns = backend->history_now(backend->state) };
 }
 
+static uint64_t history_now(const struct interpreter *run)
+{
+    const struct backend *backend = run->backend;
+    return backend->history_now != NULL ? backend->history_now(backend->state) : run->now_ns;
+}
+
+/* Call this before a command. Return true if the command can change the conditions. */
+static bool end_stretch(struct interpreter *run, const struct command *command)
+{
+    struct expect_view view;
+    run->backend->observe(run->backend->state, &view);
+    if (!conditions_depend_on(command, view.coverage.election_ms)) return false;
+
+    conditions_update(&run->conditions, &view, history_now(run));
+    return true;
+}
+
+static void begin_stretch(struct interpreter *run, const struct command *command)
+{
+    struct expect_view view;
+    run->backend->observe(run->backend->state, &view);
+    conditions_add_command(&run->conditions, command, &view, history_now(run));
+}
+
 /* Count a command that has been executed. */
 static void count_attempt(struct interpreter *run, const struct command *command,
                           const struct command_effect *effect)
@@ -137,15 +161,17 @@ static err_t execute(struct interpreter *run, const struct step *step, char outc
     const struct command *command = step->command;
     struct command_effect effect;
     if (command->verb == VERB_LOAD && command->load.ops != 0) run->unchecked = true;
+    bool changes_conditions = end_stretch(run, command);
     err_t err = run->backend->execute(run->backend->state, command, &effect);
+    if (err == ERR_OK && changes_conditions && command_had_effect(command, &effect))
+        begin_stretch(run, command);
     if (err == ERR_OK && command->verb == VERB_LOAD)
         run->has_load = command->load.ops != 0 && command->load.burst == 0;
     if (err == ERR_OK) count_attempt(run, command, &effect);
     if (command->verb == VERB_FAIL_DISK && command->disk_errno == ENOSPC)
         run->result.has_planned_enospc = true;
     if (err == ERR_OK) note_comeback(run, step, &effect);
-    if (err == ERR_OK && run->backend->history_now != NULL)
-        fault_log_add(&run->faults, step, &effect, run->backend->history_now(run->backend->state));
+    if (err == ERR_OK) fault_log_add(&run->faults, step, &effect, history_now(run));
 
     if (run->tap == NULL) return err;
     if (err == ERR_OK) command_describe(command, &effect, outcome, MESSAGE_SIZE);
@@ -291,6 +317,8 @@ static bool may_wait_for_leader(const struct interpreter *run)
 static bool submit_change(struct interpreter *run, const struct step *step)
 {
     err_t err = run->backend->submit(run->backend->state, step->command, &run->pending);
+    if (err == ERR_OK) begin_stretch(run, step->command);
+
     bool may_wait = may_wait_for_leader(run);
     if (err == ERR_OK || (err == ERR_FULL && may_wait)) {
         poll_again_soon(run);
@@ -756,17 +784,33 @@ static bool run_expect_for(struct interpreter *run, const struct step *step)
     return true;
 }
 
+static bool expects_stall(const struct step *step)
+{
+    bool expects_no_commit = step->expect == EXPECT_COMMITS && step->number <= 1;
+    return step->kind == STEP_EXPECT && (step->expect == EXPECT_NO_LEADER || expects_no_commit);
+}
+
+/* Note what a finished expectation says about the cluster's ability to serve. */
+static void end_expectation(struct interpreter *run, const struct step *step)
+{
+    bool has_leader = step->expect == EXPECT_LEADER || step->expect == EXPECT_ONE_LEADER;
+    if (!has_leader && !expects_stall(step)) return;
+
+    bool has_waited = step->for_ns == 0 && run->now_ns > run->step_start_ns;
+    if (has_leader && has_waited) run->conditions.leader_ns = history_now(run);
+
+    struct expect_view view;
+    run->backend->observe(run->backend->state, &view);
+    conditions_end_stall(&run->conditions, has_leader ? CONDITION_HARSH : CONDITION_DEGRADED, &view,
+                         history_now(run));
+}
+
 /* Check an expectation. Return true when the step is done, whether it passed or failed. */
 static bool run_expect(struct interpreter *run, const struct step *step)
 {
     if (step->expect == EXPECT_LINEARIZABLE) return run_check(run, step);
 
-    bool expects_no_commit = step->expect == EXPECT_COMMITS && step->number <= 1;
-    bool expects_stall =
-        step->kind == STEP_EXPECT && (step->expect == EXPECT_NO_LEADER || expects_no_commit);
-    bool has_clients = run->has_load || run->background_count > 0;
-    run->result.excuses.blocks_load |= expects_stall && has_clients;
-
+    if (expects_stall(step)) conditions_begin_stall(&run->conditions, history_now(run));
     if (step->for_ns > 0) return run_expect_for(run, step);
 
     uint64_t within_ns =
@@ -888,6 +932,10 @@ static bool run_step(struct interpreter *run, const struct step *step)
     }
     if (!is_done) return false;
 
+    bool is_expectation =
+        step->kind == STEP_EXPECT || (step->kind == STEP_WAIT && step->time_ns == 0);
+    if (is_expectation) end_expectation(run, step);
+
     run->backend->watch->after_turn = NULL;
     run->has_step_begun = run->is_decided = false;
     run->pc = next;
@@ -977,6 +1025,8 @@ static void decide_result(struct interpreter *run)
 
     struct expect_view view;
     run->backend->observe(run->backend->state, &view);
+    conditions_update(&run->conditions, &view, history_now(run));
+
     bool is_judged = subject_has(view.coverage.subject, REPORTS_EACH_CHANGE);
     bool shows_elections =
         is_judged && coverage_has(view.coverage, STATE_BIT(TERM) | STATE_BIT(ROLE));
@@ -1025,6 +1075,11 @@ const struct run_result *interpreter_result(const struct interpreter *run)
     return &run->result;
 }
 
+const struct conditions *interpreter_conditions(const struct interpreter *run)
+{
+    return &run->conditions;
+}
+
 void interpreter_close(struct interpreter *run)
 {
     for (size_t i = 0; run->effects != NULL && i < run->plan->count; i++)
@@ -1032,5 +1087,6 @@ void interpreter_close(struct interpreter *run)
     free(run->effects);
     free(run->backgrounds);
     fault_log_free(&run->faults);
+    conditions_free(&run->conditions);
     free(run);
 }

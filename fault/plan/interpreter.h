@@ -42,6 +42,7 @@ uint64_t interpreter_watch_leader(struct interpreter *run);
 /* Return the current step, or NULL after the last one. */
 const struct step *interpreter_current_step(const struct interpreter *run);
 const struct run_result *interpreter_result(const struct interpreter *run);
+const struct conditions *interpreter_conditions(const struct interpreter *run);
 void interpreter_close(struct interpreter *run);
 
 #endif

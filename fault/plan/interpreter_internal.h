@@ -76,6 +76,7 @@ struct interpreter {
     bool has_load;      /* true from `load` until `load off` or a check of the history */
     bool has_cut_links; /* true if links were cut since all peers last came back */
     struct fault_log faults;
+    struct conditions conditions;
     /* for each step, a summary of its executions; NULL if there is no TAP output */
     struct step_effect *effects;
 };

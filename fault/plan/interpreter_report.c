@@ -248,6 +248,7 @@ static bool could_elect(const struct interpreter *run)
 void interpreter_pass_step(struct interpreter *run, const struct step *step)
 {
     char name[640];
+    run->result.excuses.expects_absence |= expects_absence(step);
     if (expects_absence(step) && could_elect(run)) run->may_lack_election = true;
     interpreter_trace_step(run, step, "ok");
     if (run->tap == NULL) return;

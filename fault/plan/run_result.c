@@ -62,33 +62,51 @@ void run_result_infer_leaderless(struct run_result *result, const struct history
 /* Faults can make so many attempts of one kind fail in a correct program, with no success. */
 enum { UNLUCKY_ATTEMPTS = 8 };
 
-/* A plan waits for its load at the end, but not for the operations of `every`. */
-static bool is_cut_off(const struct operation *operation)
+/* A history may be empty if the plan has blocked its operations on purpose. */
+static bool is_empty_on_purpose(const struct run_result *result, const struct history *history,
+                                struct expected_failures blocked)
 {
-    return !operation->is_load && operation->status == HISTORY_UNKNOWN && !operation->gave_up;
+    struct history_attempts operations = history_count_attempts(history, blocked);
+    return result->linearizable == LINEARIZABLE_EMPTY && result->excuses.expects_absence &&
+           history->count > 0 && !attempts_are_in_vain(&operations.reads) &&
+           !attempts_are_in_vain(&operations.writes);
 }
 
-void run_result_count_operations(struct run_result *result, const struct history *history)
+static void add_excused(struct attempt_list *list, struct attempts attempts)
 {
-    bool has_ignored = ignore_list_total(&result->ignored).runs > 0; /* it may be the true cause */
-    struct expected_failures expected = result->excuses.operations;
+    attempts.excused = MIN_OF(attempts.excused, attempts.tried - attempts.worked);
+    attempt_list_add(list, &attempts);
+}
+
+void run_result_count_operations(struct run_result *result, const struct history *history,
+                                 const struct conditions *conditions)
+{
+    struct attempt_list *list = &result->attempts;
+    for (struct attempts *item = list->items; item < list->items + list->count; item++)
+        if (result->excuses.is_disturbed)
+            item->excused = MIN_OF((uint64_t)UNLUCKY_ATTEMPTS, item->tried - item->worked);
+
+    size_t failures[OPERATION_COUNT][EXCUSE_COUNT] = { 0 };
     for (size_t i = 0; i < history->count; i++) {
         const struct operation *operation = &history->operations[i];
-        bool is_blocked = result->excuses.blocks_load && operation->status != HISTORY_OK;
-        expected.of[operation->op] += is_blocked || (is_cut_off(operation) && !has_ignored);
+        if (operation->status == HISTORY_OK) continue;
+
+        failures[operation->op][conditions_excuse(conditions, operation, history->has_retries)]++;
     }
 
-    struct attempt_list *list = &result->attempts;
+    struct expected_failures expected = result->excuses.operations;
+    for (size_t op = 0; op < OPERATION_COUNT; op++) expected.of[op] += failures[op][EXCUSE_BLOCKED];
+    if (is_empty_on_purpose(result, history, expected)) result->unchecked_history[0] = '\0';
+
+    bool has_ignored = ignore_list_total(&result->ignored).runs > 0; /* it may be the true cause */
+    for (size_t op = 0; op < OPERATION_COUNT && !has_ignored; op++)
+        expected.of[op] += failures[op][EXCUSE_CUT_OFF] +
+                           MIN_OF(failures[op][EXCUSE_BAD_LUCK], (size_t)UNLUCKY_ATTEMPTS);
+
     struct history_attempts operations = history_count_attempts(history, expected);
-    attempt_list_add(list, &operations.reads);
-    attempt_list_add(list, &operations.writes);
-    for (size_t op = 0; op < OPERATION_COUNT; op++) attempt_list_add(list, &operations.kinds[op]);
-
-    for (struct attempts *item = list->items; item < list->items + list->count; item++) {
-        bool may_be_unlucky = result->excuses.is_disturbed && !(has_ignored && item->is_required);
-        uint64_t excused = item->excused + (may_be_unlucky ? UNLUCKY_ATTEMPTS : 0);
-        item->excused = MIN_OF(excused, item->tried - item->worked);
-    }
+    add_excused(list, operations.reads);
+    add_excused(list, operations.writes);
+    for (size_t op = 0; op < OPERATION_COUNT; op++) add_excused(list, operations.kinds[op]);
 }
 
 void run_result_check_comeback(struct run_result *result, const struct history *history)

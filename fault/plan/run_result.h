@@ -9,6 +9,7 @@
 #include "base/exit_code.h"
 #include "check/history/linearizable.h"
 #include "check/ignore_list.h"
+#include "fault/plan/conditions.h"
 #include "fault/plan/run_summary.h"
 #include "fault/random/situation.h"
 
@@ -38,8 +39,8 @@ struct idle_line {
 /* What a plan says about the attempts that may fail in it. */
 struct excuses {
     struct expected_failures operations;
-    bool is_disturbed; /* the plan has faults, so any few attempts may fail */
-    bool blocks_load;  /* it has expected no leader or no commit during `load` or `every` */
+    bool is_disturbed;    /* the plan has faults, so any few attempts may fail */
+    bool expects_absence; /* it has said that something must not happen */
 };
 
 struct run_result {
@@ -102,7 +103,8 @@ void run_result_infer_leaderless(struct run_result *result, const struct history
 void run_result_latency(struct run_result *result, const struct history *history);
 /* Add the history of a finished run to `attempts`, and apply the excuses. Call this once, after all
  * other attempts have been added. */
-void run_result_count_operations(struct run_result *result, const struct history *history);
+void run_result_count_operations(struct run_result *result, const struct history *history,
+                                 const struct conditions *conditions);
 /* Complete `comeback` from the history of a finished run. */
 void run_result_check_comeback(struct run_result *result, const struct history *history);
 /* End the run at `violation`, which replaces any earlier failure unless it is ignored. */
