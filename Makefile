@@ -64,7 +64,7 @@ FUZZ_FLAGS  = $(LANGUAGE_FLAGS) $(WARNINGS) -O1 -g -fno-omit-frame-pointer \
               -fsanitize=fuzzer-no-link,address,undefined -fno-sanitize-recover=all
 FUZZ_TARGETS := $(filter-out tests/fuzz/libfuzzer.c %_test.c,$(wildcard tests/fuzz/*.c))
 
-.PHONY: all run test test-long test-threads test-arm64 test-slurm museum campaign kills rewrite pictures \
+.PHONY: all run test test-long test-threads test-arm64 test-slurm museum mutants campaign kills rewrite pictures \
         bench benchmarks explore fuzz fuzz-cc packages deps tidy lint format install deb clean
 all: deps $(PROGRAM)
 
@@ -112,6 +112,10 @@ test-arm64 test-slurm: test-%: all
 museum: all $(EXPLORE)
 	@scripts/museum.sh $(PROGRAM) $(NAMES)
 
+# Change one thing at a time in examples/raft.py and tests/course, and run seeds on each mutant. See ARGS=--help.
+mutants: all
+	@tests/mutants/mutants.py --ringside $(PROGRAM) --output $(BUILD)/mutants $(ARGS)
+
 # Test for CAMPAIGN_TIME seconds: new seeds, exploration, plans and fuzzing.
 CAMPAIGN_TIME ?= 3600
 campaign: all $(EXPLORE)
@@ -126,6 +130,7 @@ kills: all
 REWRITES := museum docs transcript safety viz viz_sliders viz_in_flight viz_play
 rewrite: pictures $(REWRITES:%=$(OUT)/tests/%_test)
 	@for t in $(REWRITES); do REWRITE=1 $(OUT)/tests/$${t}_test; done
+	@REWRITE=1 tests/host/mutants.sh hardest_are_found
 
 # Regenerate the README's pictures by running Ringside.
 pictures: all
