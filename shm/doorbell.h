@@ -7,7 +7,10 @@
  *             killed at any point does not prevent the next caller from waking the owner
  *        (B2) the owner reads `calls` before it looks for work, and sleeps only while `calls` is
  *             unchanged. So it never sleeps if something was published after doorbell_listen
- *        (B3) every sleep has a deadline. */
+ *        (B3) every sleep has a deadline
+ *        (B4) an owner yields its CPU instead of sleeping only while it is busy, and only reads the
+ *             doorbell meanwhile. Over time, yields that last too long cost it at most 0.2% of its
+ *             time, plus a few microseconds for each yield that has saved a wake-up. */
 #ifndef SHM_DOORBELL_H
 #define SHM_DOORBELL_H
 
@@ -36,12 +39,32 @@ void doorbell_ring(struct doorbell *doorbell, int eventfd);
  * does not sleep through anything that is published later (B2). */
 void doorbell_listen(struct doorbell *doorbell);
 /* Sleep until the doorbell is rung after doorbell_listen, or until `deadline_ns` (CLOCK_MONOTONIC),
- * but for at most one second. Spurious wake-ups are possible. */
+ * but for at most one second. Spurious wake-ups are possible. A busy owner first yields for up to
+ * DOORBELL_YIELD_NS, because waking an idle CPU takes longer than most of its waits (B4). */
 void doorbell_wait(struct doorbell *doorbell, uint64_t deadline_ns);
 
 /* Call this before sleeping without doorbell_wait, and call doorbell_end_sleep afterwards. If this
  * returns false, do not sleep, because the doorbell has been rung since doorbell_listen. */
 bool doorbell_begin_sleep(struct doorbell *doorbell, enum doorbell_state state);
 void doorbell_end_sleep(struct doorbell *doorbell);
+
+/* ---- the decision to yield (B4); declared here for its tests ---- */
+
+#define DOORBELL_YIELD_NS (300 * NS_PER_US)
+
+/* What an owner remembers about its waits. It is private memory, and initially zero. */
+struct wait_history {
+    uint64_t ended_ns; /* when the latest wait has ended */
+    uint64_t busy_ns;  /* time since the latest long wait */
+    int64_t credit_ns; /* time that yields may still waste; negative if they have wasted more */
+};
+struct measured_wait {
+    uint64_t began_ns, ended_ns; /* not before the end of the previous wait */
+    uint64_t yielded_ns;         /* the part before the sleep; 0 if the owner has not yielded */
+};
+
+void wait_history_add(struct wait_history *history, struct measured_wait wait);
+/* Return true if the next wait should begin by yielding. */
+bool wait_history_favors_yield(const struct wait_history *history);
 
 #endif
