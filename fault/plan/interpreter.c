@@ -1030,7 +1030,8 @@ static void decide_result(struct interpreter *run)
     bool is_judged = subject_has(view.coverage.subject, REPORTS_EACH_CHANGE);
     bool shows_elections =
         is_judged && coverage_has(view.coverage, STATE_BIT(TERM) | STATE_BIT(ROLE));
-    bool has_elected = view.counts.term > 0 || view.counts.elections > 0; /* perhaps in term 0 */
+    /* a leader may have term 0; without roles, `elections` only counts terms */
+    bool has_elected = view.counts.term > 0 || (shows_elections && view.counts.elections > 0);
     bool has_result = run->may_lack_election || (is_judged && has_elected);
 
     if (plan_is_empty(run->plan))

@@ -35,7 +35,7 @@ static const struct script {
     { SCRIPTED "batched-votes", NULL },
     { SCRIPTED "text-comes-later", NULL },
     { SCRIPTED "text-is-left-out", NULL },
-    { SCRIPTED "later-texts-differ", "<<ENTRIES_DIFFER peer=3 other=2>>" },
+    { SCRIPTED "later-texts-differ", "<<LOG_HASHES_DIFFER>>" },
     { SCRIPTED "early-snapshot", "commit-quorum" },
     { SCRIPTED "wrong-snapshot", "snapshot-matching" },
     { SCRIPTED "differs-after-snapshot", "log-matching" },
