@@ -202,7 +202,7 @@ static void election_in_term_0_is_an_election(void **state)
 static void timeout_now_counts_without_pre_vote(void **state)
 {
     UNUSED(state);
-    const char *plan = sandbox_file("plan", "cluster 3\nwait 90ms\n");
+    const char *plan = sandbox_file("plan", "cluster 3\nwait leader\n");
     const char *node = SCRIPTED "takes-over transfers";
     struct output output = RUN("sim", "--node", node, "--seeds", "1", "--json", "-", plan);
 

@@ -16,6 +16,7 @@
 #include <sys/mman.h>
 #include <sys/syscall.h>
 #include <sys/wait.h>
+#include <time.h>
 #include <unistd.h>
 
 enum { CAPACITY = 256, BYTES = 24, WORDS = 24 };
@@ -412,6 +413,13 @@ static bool doorbell_holds(void *context)
     pid_t got = waitpid(sleeper, &status, 0);
     CHECK(got == sleeper);
     return WIFEXITED(status) && WEXITSTATUS(status) == 0;
+}
+
+/* The usual function retries if the kernel's clock ticks meanwhile. Under single-stepping, that is
+ * so frequent that most kills would hit its loop. */
+int clock_gettime(clockid_t clock, struct timespec *time)
+{
+    return (int)syscall(SYS_clock_gettime, clock, time);
 }
 
 static void go_to_sleep(void *context)
