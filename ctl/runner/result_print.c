@@ -110,6 +110,8 @@ void result_print_warnings(const struct warning_list *list, uint64_t runs, struc
 
 void result_print_limits(const struct run_result *result, const struct plan *plan, struct tap *tap)
 {
+    if (tap->is_brief && result->answers[0] != '\0') tap_comment(tap, "%s", result->answers);
+
     /* in a run that has passed, a fault without an effect is a warning */
     for (size_t i = 0; i < result->idle_count; i++) {
         const struct idle_line *idle = &result->idle_lines[i];

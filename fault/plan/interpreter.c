@@ -154,6 +154,15 @@ static void count_attempt(struct interpreter *run, const struct command *command
     attempt_list_add(&run->result.attempts, &attempt);
 }
 
+/* A terminal shows no steps, so the result keeps the answers to the plan's questions. */
+static void keep_answer(struct run_result *result, const struct step *step,
+                        const struct command_effect *effect)
+{
+    struct out out = { result->answers, sizeof(result->answers), strlen(result->answers) };
+    out_add(&out, "%sline %u: ", out.length > 0 ? "\n" : "", step->line);
+    electable_describe(&out, &effect->prospects);
+}
+
 /* Execute a command that completes immediately. If TAP output is enabled, describe the effect
  * or the error in `outcome`. */
 static err_t execute(struct interpreter *run, const struct step *step, char outcome[MESSAGE_SIZE])
@@ -168,6 +177,7 @@ static err_t execute(struct interpreter *run, const struct step *step, char outc
     if (err == ERR_OK && command->verb == VERB_LOAD)
         run->has_load = command->load.ops != 0 && command->load.burst == 0;
     if (err == ERR_OK) count_attempt(run, command, &effect);
+    if (err == ERR_OK && command->verb == VERB_ELECTABLE) keep_answer(&run->result, step, &effect);
     if (command->verb == VERB_FAIL_DISK && command->disk_errno == ENOSPC)
         run->result.has_planned_enospc = true;
     if (err == ERR_OK) note_comeback(run, step, &effect);

@@ -81,6 +81,7 @@ struct run_result {
     /* If there are too many, the last one has the line 0, and says how many more. */
     struct idle_line idle_lines[IDLE_LINES_MAX];
     size_t idle_count;
+    char answers[2048]; /* a line for each `electable`, as far as they fit */
     /* The number of operations with a latency (operation_wait), and its percentiles. */
     uint64_t answered, p50_ns, p99_ns, max_ns;
     uint64_t gave_up; /* how many of these got no definite answer in time */

@@ -74,6 +74,18 @@ static void failure_is_a_block_with_the_next_command(void **state)
     assert_contains(text, ".rec\r\n1 failed in ");
 }
 
+static void answers_are_shown_once(void **state)
+{
+    UNUSED(state);
+    const char *plan =
+        sandbox_file("a.plan", "cluster 3 preset hand\nlog 1 terms 1\nlog 2 terms 1\n"
+                               "electable\nkill 1\nelectable\n");
+    const char *text = SHOWN(EXIT_OK, "sim", plan);
+    assert_contains(text, "\n     line 4: peers 1 2 could win");
+    assert_contains(text, "\n     line 6: ");
+    assert_int_equal(count_matches(SHOWN(EXIT_OK, "sim", "-v", plan), "peers 1 2 could win"), 1);
+}
+
 static void one_number_is_one_seed(void **state)
 {
     UNUSED(state);
@@ -259,6 +271,7 @@ int main(void)
     const struct CMUnitTest tests[] = {
         IN_SANDBOX(pass_is_one_line_and_a_tally),
         IN_SANDBOX_FAILED(failure_is_a_block_with_the_next_command),
+        IN_SANDBOX(answers_are_shown_once),
         IN_SANDBOX(one_number_is_one_seed),
         IN_SANDBOX_FAILED(pipe_ends_with_the_distinct_failures),
         IN_SANDBOX_FAILED(shards_divide_plans_without_seeds),
