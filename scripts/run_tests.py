@@ -114,10 +114,10 @@ def uptime_prefix(uptime):
         def prefix():
             offset = str(uptime - int(time.monotonic()))
             return ["unshare", "--kill-child", *user, "--time", "--monotonic", offset, "--boottime", offset]
-        trial = subprocess.run([*prefix(), "true"], capture_output=True, text=True, check=False)
-        if trial.returncode == 0:
+        attempt = subprocess.run([*prefix(), "true"], capture_output=True, text=True, check=False)
+        if attempt.returncode == 0:
             return prefix
-    print(f"time namespaces are not available ({trial.stderr.strip()}): the tests run with the real uptime")
+    print(f"time namespaces are not available ({attempt.stderr.strip()}): the tests run with the real uptime")
     return list
 
 

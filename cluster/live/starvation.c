@@ -68,7 +68,7 @@ static struct sample take_sample(const struct cluster *cluster)
 
 bool starvation_measure(struct supervisor *supervisor)
 {
-    if (supervisor->longest_stall_ns >= STANDSTILL_NS) return true;
+    if (supervisor->longest_starvation_ns >= STANDSTILL_NS) return true;
 
     uint64_t start_ns = real_now_ns();
     struct sample previous = take_sample(supervisor->cluster);
@@ -91,7 +91,7 @@ bool starvation_measure(struct supervisor *supervisor)
     return lacks_cpu || blocked > SAMPLES / 2;
 }
 
-void stall_watch_poll(struct stall_watch *watch, const struct cluster *cluster)
+void starvation_watch_poll(struct starvation_watch *watch, const struct cluster *cluster)
 {
     uint64_t now_ns = real_now_ns();
     int64_t elapsed_ns = (int64_t)(now_ns - watch->sampled_ns);
@@ -110,7 +110,7 @@ void stall_watch_poll(struct stall_watch *watch, const struct cluster *cluster)
 }
 
 /* With heartbeats every 100 ms and timeouts of 150 to 300 ms, a sixth of the longest is enough. */
-bool stall_watch_explains_election(const struct stall_watch *watch, uint32_t election_ms)
+bool starvation_watch_explains_election(const struct starvation_watch *watch, uint32_t election_ms)
 {
     int64_t timeout_ms = election_ms != 0 ? election_ms : USUAL_ELECTION_MS;
     return 6 * watch->longest_ns >= timeout_ms * (int64_t)NS_PER_MS;

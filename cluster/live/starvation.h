@@ -11,17 +11,17 @@
  * the whole machine has stood still for seconds. */
 bool starvation_measure(struct supervisor *supervisor);
 
-/* Looks for short stalls, which suffice to depose a leader. A zeroed watch has seen none. */
-struct stall_watch {
+/* Looks for brief starvation, which suffices to depose a leader. A zeroed watch has seen none. */
+struct starvation_watch {
     uint64_t sampled_ns; /* real time */
     int64_t waiting_ns;  /* the peers' total time of waiting for a CPU, at that sample */
     int64_t blocked_ns;  /* how long a peer has been stopped or has waited for the disk */
     int64_t longest_ns;
 };
 /* Call this often. It does not block. */
-void stall_watch_poll(struct stall_watch *watch, const struct cluster *cluster);
-/* Return true if a stall was long enough to make a follower time out. `election_ms` is the declared
- * timeout, or 0. */
-bool stall_watch_explains_election(const struct stall_watch *watch, uint32_t election_ms);
+void starvation_watch_poll(struct starvation_watch *watch, const struct cluster *cluster);
+/* Return true if the starvation was long enough to make a follower time out. `election_ms` is the
+ * declared timeout, or 0. */
+bool starvation_watch_explains_election(const struct starvation_watch *watch, uint32_t election_ms);
 
 #endif

@@ -142,7 +142,7 @@ static void pause_all_peers(struct supervisor *supervisor)
 /* Measure how long this process was runnable but starved of CPU since the last wake-up. `sleep_ns`
  * is how long it intended to sleep. Time spent waiting for signals to take effect (SU1) does not
  * count. */
-static void measure_stall(struct supervisor *supervisor, uint64_t sleep_ns)
+static void measure_starvation(struct supervisor *supervisor, uint64_t sleep_ns)
 {
     uint64_t real_ns = real_now_ns(), cpu_ns = cpu_now_ns();
     uint64_t elapsed_ns = real_ns - supervisor->awake_real_ns;
@@ -150,8 +150,8 @@ static void measure_stall(struct supervisor *supervisor, uint64_t sleep_ns)
     uint64_t expected_ns =
         sleep_ns + cpu_ns - supervisor->awake_cpu_ns + waited_ns - supervisor->awake_waited_ns;
     if (supervisor->awake_real_ns != 0 && elapsed_ns > expected_ns)
-        supervisor->longest_stall_ns =
-            MAX_OF(supervisor->longest_stall_ns, elapsed_ns - expected_ns);
+        supervisor->longest_starvation_ns =
+            MAX_OF(supervisor->longest_starvation_ns, elapsed_ns - expected_ns);
     supervisor->awake_real_ns = real_ns;
     supervisor->awake_cpu_ns = cpu_ns;
     supervisor->awake_waited_ns = waited_ns;
@@ -171,7 +171,7 @@ void supervisor_poll(struct supervisor *supervisor, uint64_t until_ns)
     uint64_t wait_ns = can_sleep && until_ns > now_ns ? until_ns - now_ns : 0;
     struct timespec timeout = { (time_t)(wait_ns / NS_PER_S), (long)(wait_ns % NS_PER_S) };
     int ready = ppoll(fds, count, &timeout, NULL);
-    measure_stall(supervisor, wait_ns);
+    measure_starvation(supervisor, wait_ns);
     doorbell_end_sleep(doorbell);
     if (ready > 0) {
         uint64_t wakeups;

@@ -56,7 +56,7 @@ struct supervisor {
     /* Real time, CPU time and cluster->waited_ns when supervisor_poll last woke up, or 0 before the
      * first wake-up. */
     uint64_t awake_real_ns, awake_cpu_ns, awake_waited_ns;
-    uint64_t longest_stall_ns; /* longest time that the supervisor had to wait for a CPU */
+    uint64_t longest_starvation_ns; /* longest time that the supervisor had to wait for a CPU */
     /* This process's recorder, if any (ctl/runner/recorder.h). The supervisor polls it, and
      * stops it before the region is unmapped. Both functions may be NULL. */
     struct {

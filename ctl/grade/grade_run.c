@@ -125,10 +125,10 @@ static bool simulate_seed(const struct grade_runner *runner, uint64_t seed,
 {
     if (!runner->traits.is_virtual) return false;
 
-    struct trial trial;
-    trial_parse(random_plan_for_nodes(seed, &runner->traits), &trial);
-    bool is_virtual = simulate(runner, &trial.plan, NULL, outcome);
-    trial_free(&trial);
+    struct plan_run plan_run;
+    plan_run_parse(random_plan_for_nodes(seed, &runner->traits), &plan_run);
+    bool is_virtual = simulate(runner, &plan_run.plan, NULL, outcome);
+    plan_run_free(&plan_run);
     return is_virtual;
 }
 

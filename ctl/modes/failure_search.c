@@ -22,8 +22,8 @@ static search_stopped_fn *begin_search(uint64_t until_ns, const char *progress, 
     return should_stop;
 }
 
-void search_smallest(struct runner_config config, const struct trial *failed, uint64_t until_ns,
-                     struct trial *smallest, struct tap *tap)
+void search_smallest(struct runner_config config, const struct plan_run *failed, uint64_t until_ns,
+                     struct plan_run *smallest, struct tap *tap)
 {
     config.stopped = begin_search(
         until_ns, "shrinking the plan; Ctrl-C prints the smallest plan found so far", tap);
@@ -36,7 +36,7 @@ void search_smallest(struct runner_config config, const struct trial *failed, ui
 }
 
 bool search_harm(const struct suite *suite, const struct test *test, struct runner_config config,
-                 uint64_t *seed, struct trial *smallest, struct tap *tap)
+                 uint64_t *seed, struct plan_run *smallest, struct tap *tap)
 {
     config.stopped = begin_search(
         suite->until_ns, "this plan does no harm; searching for a small plan that does", tap);

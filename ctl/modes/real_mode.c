@@ -47,7 +47,7 @@ static void save_text(const char *folder, const char *name, const char *text)
 }
 
 /* Run a plan without output. If the run keeps a folder, add the plan and the output to it. */
-static err_t run_quietly(const struct run_config *config, const struct trial *trial,
+static err_t run_quietly(const struct run_config *config, const struct plan_run *plan_run,
                          struct job_outcome *outcome)
 {
     char *output = NULL;
@@ -56,11 +56,11 @@ static err_t run_quietly(const struct run_config *config, const struct trial *tr
     CHECK_ALLOCATED(tap.file);
 
     tap_begin(&tap, 1);
-    err_t err = run_plan_and_print(config, PLAN_FILE, &trial->plan, &tap, outcome);
+    err_t err = run_plan_and_print(config, PLAN_FILE, &plan_run->plan, &tap, outcome);
     fclose(tap.file);
 
     if (outcome->folder[0] != '\0') {
-        save_text(outcome->folder, PLAN_FILE, trial->text);
+        save_text(outcome->folder, PLAN_FILE, plan_run->text);
         save_text(outcome->folder, OUTPUT_FILE, output);
     }
     free(output);
@@ -79,10 +79,11 @@ static err_t run_seed(const struct suite *suite, const struct job *job, struct t
                                  .times = is_random ? NULL : job->times };
 
     /* A plan of the user's keeps its own line numbers, which the warnings name. */
-    struct trial trial;
-    trial_parse(suite_plan_text(suite, job->test, job->seed), &trial);
-    struct trial seeded = { trial.text, .plan = is_random ? trial.plan : *job->test->plan };
-    seeded.plan.seed = is_random ? trial.plan.seed : job->seed;
+    struct plan_run plan_run;
+    plan_run_parse(suite_plan_text(suite, job->test, job->seed), &plan_run);
+    struct plan_run seeded = { plan_run.text,
+                               .plan = is_random ? plan_run.plan : *job->test->plan };
+    seeded.plan.seed = is_random ? plan_run.plan.seed : job->seed;
     err_t err = run_quietly(&config, &seeded, outcome);
 
     /* The probe has shown that the nodes can start. One slow start must not end a long search. */
@@ -92,7 +93,7 @@ static err_t run_seed(const struct suite *suite, const struct job *job, struct t
         err = run_quietly(&config, &seeded, outcome);
     }
 
-    trial_free(&trial);
+    plan_run_free(&plan_run);
     return err == ERR_OK ? ERR_OK : err_prefix(err, "seed %llu", U(job->seed));
 }
 
@@ -121,12 +122,12 @@ static err_t probe_with(const struct shared_options *options, const char *steps,
     snprintf(text, sizeof(text), "cluster %u preset fast\n%s\n", MAX_OF(traits->peers_min, 3u),
              steps);
 
-    struct trial trial;
+    struct plan_run plan_run;
     struct job_outcome outcome;
     struct run_config config = { .shared = *options, .keeps = KEEPS_NOTHING, .traits = traits };
-    trial_parse(xstrdup(text), &trial);
-    err_t err = run_plan(&config, PLAN_FILE, &trial.plan, &(struct tap){ 0 }, &outcome);
-    trial_free(&trial);
+    plan_run_parse(xstrdup(text), &plan_run);
+    err_t err = run_plan(&config, PLAN_FILE, &plan_run.plan, &(struct tap){ 0 }, &outcome);
+    plan_run_free(&plan_run);
     return err;
 }
 

@@ -48,7 +48,7 @@ static void summarize(struct live_backend *live, struct run_result *result)
     const struct cluster *cluster = supervisor->cluster;
     result->end_ns = real_now_ns() - cluster->started_ns;
     result->events_missed = cluster->page.missed;
-    result->longest_stall_ns = supervisor->longest_stall_ns;
+    result->longest_starvation_ns = supervisor->longest_starvation_ns;
     result->coverage = live_backend_coverage(live);
     result->coverage.disk_gaps = node_disk_gaps(cluster->node_files.root);
     result->ignored = *supervisor->config.ignored;
@@ -186,30 +186,31 @@ static bool may_be_lateness(const struct run_result *result)
     return is_silent || (violation->reason == VIOLATION_STEP_FAILED && result->unreported == 0);
 }
 
-/* Keep only the stalls that occur while the current step counts elections. */
-static void watch_stalls(struct stall_watch *stalls, const struct step *step,
-                         const struct cluster *cluster)
+/* Keep only the starvation that occurs while the current step counts elections. */
+static void watch_starvation(struct starvation_watch *starvation, const struct step *step,
+                             const struct cluster *cluster)
 {
     bool counts_elections = step != NULL && step->expect == EXPECT_ELECTIONS;
-    if (counts_elections) stall_watch_poll(stalls, cluster);
-    else *stalls = (struct stall_watch){ 0 };
+    if (counts_elections) starvation_watch_poll(starvation, cluster);
+    else *starvation = (struct starvation_watch){ 0 };
 }
 
-/* Run to the end of the plan and its last check. If `stalls` is not NULL, return at such a
+/* Run to the end of the plan and its last check. If `starvation` is not NULL, return at such a
  * failure. */
 static void run_steps(struct live_backend *live, struct interpreter *interpreter,
-                      struct stall_watch *stalls)
+                      struct starvation_watch *starvation)
 {
     struct supervisor *supervisor = live->supervisor;
     interpreter_watch_leader(interpreter); /* before the first step changes the cluster */
     while (!supervisor->stop && interpreter_poll(interpreter) == PLAN_RUNNING) {
-        if (stalls != NULL && may_be_lateness(interpreter_result(interpreter))) return;
+        if (starvation != NULL && may_be_lateness(interpreter_result(interpreter))) return;
 
         uint64_t wake_ns =
             MIN_OF(interpreter_wake_ns(interpreter), interpreter_watch_leader(interpreter));
         supervisor_poll(supervisor, live_backend_real_ns(live, wake_ns));
-        if (stalls != NULL)
-            watch_stalls(stalls, interpreter_current_step(interpreter), supervisor->cluster);
+        if (starvation != NULL)
+            watch_starvation(starvation, interpreter_current_step(interpreter),
+                             supervisor->cluster);
     }
 }
 
@@ -239,12 +240,12 @@ static err_t run_cluster(const struct run_config *config, const struct plan *pla
     struct live_backend live;
     live_backend_open(&live, supervisor);
     struct interpreter *interpreter = interpreter_open(&live.backend, plan, tap);
-    struct stall_watch stalls = { 0 };
-    run_steps(&live, interpreter, config->checks_machine ? &stalls : NULL);
+    struct starvation_watch starvation = { 0 };
+    run_steps(&live, interpreter, config->checks_machine ? &starvation : NULL);
     if (config->checks_machine && may_be_lateness(interpreter_result(interpreter))) {
         uint32_t election_ms = live_backend_coverage(&live).election_ms;
-        run->is_inconclusive =
-            stall_watch_explains_election(&stalls, election_ms) || starvation_measure(supervisor);
+        run->is_inconclusive = starvation_watch_explains_election(&starvation, election_ms) ||
+                               starvation_measure(supervisor);
         run_steps(&live, interpreter, NULL);
     }
 

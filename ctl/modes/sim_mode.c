@@ -15,8 +15,8 @@
 
 /* The run that explains a failure. The output and all files describe it. */
 struct printed_run {
-    struct trial trial;
-    const struct plan *shrunk_from; /* the original plan, or NULL if the trial has that one */
+    struct plan_run plan_run;
+    const struct plan *shrunk_from; /* the original plan, or NULL if the run has that one */
     char path[ARTIFACT_PATH_MAX];   /* of a shrunk plan */
     struct artifacts files;
     struct recorded_harm harm;
@@ -82,13 +82,13 @@ static err_t run_seed(const struct suite *suite, const struct job *job, struct t
                       struct job_outcome *outcome)
 {
     struct runner_config config = config_of(suite);
-    struct trial random = { 0 };
+    struct plan_run random = { 0 };
     struct plan plan;
     config.stopped = interrupt_has_arrived;
 
     /* Random plans are not measured, because their times are not comparable. */
     if (job->test->plan == NULL) {
-        trial_parse(suite_plan_text(suite, job->test, job->seed), &random);
+        plan_run_parse(suite_plan_text(suite, job->test, job->seed), &random);
         plan = random.plan;
         steps = NULL;
     } else {
@@ -99,7 +99,7 @@ static err_t run_seed(const struct suite *suite, const struct job *job, struct t
 
     if (suite->options->runs_twice) sim_twice(&config, &plan, steps, &outcome->result);
     else runner_run(&config, &plan, steps, &outcome->result);
-    trial_free(&random);
+    plan_run_free(&random);
 
     if (outcome->result.end == PLAN_DONE || interrupt_has_arrived()) return interrupt_check();
     return virtual_nodes_check_machine(suite->nodes, run_result_has_real_enospc(&outcome->result));
@@ -122,21 +122,21 @@ static void save_smallest(const struct shared_options *options, const char *befo
 {
     /* put the comment last, so that line numbers in the file match those in the recording */
     char *text;
-    CHECK(asprintf(&text, "%s# before shrinking: %.*s\n", run->trial.text,
+    CHECK(asprintf(&text, "%s# before shrinking: %.*s\n", run->plan_run.text,
                    (int)strcspn(before, "\n"), before) >= 0);
     artifact_save_beside(options->record_path, "smallest", ".plan", text, run->path);
     free(text);
 }
 
-/* Return false if the user's own plan is already the smallest. Otherwise, fill run->trial. */
+/* Return false if the user's own plan is already the smallest. Otherwise, fill run->plan_run. */
 static bool shrink(const struct suite *suite, const struct failure_case *failure,
-                   const struct trial *original, struct printed_run *run, struct tap *tap)
+                   const struct plan_run *original, struct printed_run *run, struct tap *tap)
 {
-    search_smallest(config_of(suite), original, suite->until_ns, &run->trial, tap);
+    search_smallest(config_of(suite), original, suite->until_ns, &run->plan_run, tap);
 
-    bool is_unchanged = strcmp(run->trial.text, original->text) == 0;
+    bool is_unchanged = strcmp(run->plan_run.text, original->text) == 0;
     if (is_unchanged && failure->test->plan != NULL) {
-        trial_free(&run->trial);
+        plan_run_free(&run->plan_run);
         return false;
     }
 
@@ -152,7 +152,7 @@ static void record_other_harm(const struct suite *suite, const struct test *test
                               struct sim_recording recording, struct recorded_harm *harm,
                               struct tap *tap)
 {
-    struct trial other;
+    struct plan_run other;
     struct plan origin = { .seed = recording.shrunk_from->seed };
     if (!search_harm(suite, test, config_of(suite), &origin.seed, &other, tap)) return;
 
@@ -161,20 +161,20 @@ static void record_other_harm(const struct suite *suite, const struct test *test
     artifact_save_beside(recording.options->record_path, "harm", ".plan", other.text, harm->plan);
     sim_record_failure(&recording, &other.plan, "harm.plan", &other.result, &harm->files,
                        &harm->result);
-    trial_free(&other);
+    plan_run_free(&other);
 }
 
 static err_t record(const struct suite *suite, const struct test *test,
                     struct sim_recording recording, struct printed_run *run, struct tap *tap)
 {
     const struct shared_options *options = recording.options;
-    struct trial *trial = &run->trial;
+    struct plan_run *plan_run = &run->plan_run;
     const char *path = test->plan != NULL ? test->name : NULL;
     if (run->shrunk_from != NULL) path = "smallest.plan";
 
     recording.shrunk_from = run->shrunk_from;
     if (!interrupt_has_arrived())
-        sim_record_harm(&recording, &trial->plan, path, &trial->result, &run->harm);
+        sim_record_harm(&recording, &plan_run->plan, path, &plan_run->result, &run->harm);
 
     bool may_have_lost_harm = run->harm.state == HARM_ABSENT && run->shrunk_from != NULL;
     bool wants_harm = options->bug != NULL && (options->record_path != NULL || test->plan != NULL);
@@ -182,7 +182,8 @@ static err_t record(const struct suite *suite, const struct test *test,
         record_other_harm(suite, test, recording, &run->harm, tap);
 
     recording.harm_path = run->harm.files.recording;
-    return sim_record_failure(&recording, &trial->plan, path, NULL, &run->files, &trial->result);
+    return sim_record_failure(&recording, &plan_run->plan, path, NULL, &run->files,
+                              &plan_run->result);
 }
 
 /* ---- printing a failure ---- */
@@ -202,35 +203,35 @@ static void print_files(const struct shared_options *files, const struct artifac
 static void print_plan(const struct suite *suite, const struct failure_case *failure,
                        const struct printed_run *run, struct tap *tap)
 {
-    const struct trial *trial = &run->trial;
+    const struct plan_run *plan_run = &run->plan_run;
     bool is_random = failure->test->plan == NULL;
     if (run->shrunk_from == NULL) {
-        if (is_random) tap_comment(tap, "%s", trial->text);
+        if (is_random) tap_comment(tap, "%s", plan_run->text);
         return;
     }
 
     /* the smallest plan has other line numbers than the user's file */
     const char *before = failure->failed->failure;
-    if (!is_random && strcmp(before, trial->result.failure) != 0)
+    if (!is_random && strcmp(before, plan_run->result.failure) != 0)
         tap_comment(tap, "before shrinking: %.*s", (int)strcspn(before, "\n"), before);
 
-    search_print_smallest(&suite->options->shared, trial->text, run->path, tap);
-    if (!tap->is_brief && trial->plan.seed != run->shrunk_from->seed)
+    search_print_smallest(&suite->options->shared, plan_run->text, run->path, tap);
+    if (!tap->is_brief && plan_run->plan.seed != run->shrunk_from->seed)
         tap_comment(tap,
                     "shrunk from seed %llu; the plan has its own seed, %llu, which repeats the "
                     "failure only with this plan",
-                    U(run->shrunk_from->seed), U(trial->plan.seed));
+                    U(run->shrunk_from->seed), U(plan_run->plan.seed));
 }
 
 static void print_harm(const struct bug *bug, const struct recorded_harm *harm, struct tap *tap)
 {
     if (harm->state == HARM_ABSENT && bug != NULL) {
-        struct trial own;
+        struct plan_run own;
         tap_comment(tap, "harm, if the run continues: none before this plan ends");
         if (sim_run_bug_plan(bug, &own))
             tap_comment(tap, "a run in which this bug causes harm: ringside bugs %s --play",
                         bug->name);
-        trial_free(&own);
+        plan_run_free(&own);
     }
     if (harm->state != HARM_FOUND) return;
 
@@ -259,11 +260,11 @@ static void print_blame(const struct suite *suite, const struct plan *plan,
 static void print_cause(const struct suite *suite, const struct failure_case *failure,
                         const struct printed_run *run, struct tap *tap)
 {
-    const struct trial *trial = &run->trial;
-    if (failure_id_equals(trial->result.id, failure->failed->id.text)) {
-        result_print_failure("failed", &trial->result, tap);
-        result_print_size(suite->options->shared.subject.kind, &trial->plan, tap);
-        print_blame(suite, &trial->plan, &trial->result, tap);
+    const struct plan_run *plan_run = &run->plan_run;
+    if (failure_id_equals(plan_run->result.id, failure->failed->id.text)) {
+        result_print_failure("failed", &plan_run->result, tap);
+        result_print_size(suite->options->shared.subject.kind, &plan_run->plan, tap);
+        print_blame(suite, &plan_run->plan, &plan_run->result, tap);
         return;
     }
 
@@ -273,14 +274,14 @@ static void print_cause(const struct suite *suite, const struct failure_case *fa
                     "the seed %s with new processes. Either the node keeps state when it "
                     "gets a new init message, or it is not deterministic; to find out more, "
                     "add --twice",
-                    trial->result.end == PLAN_DONE ? "passes" : "fails differently");
+                    plan_run->result.end == PLAN_DONE ? "passes" : "fails differently");
 }
 
 /* Stop the peer that has broken a rule before its last turn. Other failures have no such moment. */
 static void print_debug_command(const struct suite *suite, const struct failure_case *failure,
                                 const struct printed_run *run, struct tap *tap)
 {
-    const struct run_result *result = &run->trial.result;
+    const struct run_result *result = &run->plan_run.result;
     if (suite->nodes == NULL || result->end == PLAN_DONE) return;
 
     char smallest[4 * PATH_MAX];
@@ -330,12 +331,12 @@ static const char *obstacle(enum failure_kind kind)
 
 /* Return the original as the run to print. It borrows from both arguments. A plan that the user has
  * written keeps its line numbers. */
-static struct trial as_written(const struct trial *original, const struct plan *written)
+static struct plan_run as_written(const struct plan_run *original, const struct plan *written)
 {
-    struct trial trial = *original;
-    if (written != NULL) trial.plan = *written;
-    trial.plan.seed = original->plan.seed;
-    return trial;
+    struct plan_run plan_run = *original;
+    if (written != NULL) plan_run.plan = *written;
+    plan_run.plan.seed = original->plan.seed;
+    return plan_run;
 }
 
 static err_t explain(const struct suite *suite, const struct failure_case *failure, struct tap *tap)
@@ -353,17 +354,17 @@ static err_t explain(const struct suite *suite, const struct failure_case *failu
         return ERR_OK;
     }
 
-    struct trial original;
+    struct plan_run original;
     struct runner_config config = config_of(suite);
     config.is_fresh = true;
-    trial_run(&config, suite_plan_text(suite, failure->test, failed->seed), &original);
+    plan_run_simulate(&config, suite_plan_text(suite, failure->test, failed->seed), &original);
     bool repeats = failure_id_equals(original.result.id, failed->id.text);
 
     struct printed_run run = { 0 };
     bool can_shrink = repeats && !options->no_shrink && !failed_at_start(&original.result);
     bool is_shrunk = can_shrink && shrink(suite, failure, &original, &run, tap);
     if (is_shrunk) save_smallest(&files, failed->failure, &run);
-    else run.trial = as_written(&original, failure->test->plan);
+    else run.plan_run = as_written(&original, failure->test->plan);
 
     /* if a single run cannot be repeated, its own files are the only evidence */
     struct sim_recording recording = { &files, suite->nodes,
@@ -379,8 +380,8 @@ static err_t explain(const struct suite *suite, const struct failure_case *failu
         print_plan(suite, failure, &run, tap);
     }
 
-    if (is_shrunk) trial_free(&run.trial);
-    trial_free(&original);
+    if (is_shrunk) plan_run_free(&run.plan_run);
+    plan_run_free(&original);
     return err;
 }
 
@@ -393,17 +394,17 @@ static int debug(const struct suite *suite, const struct plan_files *files)
     const struct test test = { .plan = files->count > 0 ? files->plans : NULL };
     struct debugger debugger = options->debugger;
     struct runner_config config = config_of(suite);
-    struct trial trial;
+    struct plan_run plan_run;
 
     config.is_fresh = true;
     virtual_nodes_set_debugger(suite->nodes, &debugger);
     uint64_t seed = options->has_seeds || test.plan == NULL ? options->from : test.plan->seed;
-    trial_run(&config, suite_plan_text(suite, &test, seed), &trial);
+    plan_run_simulate(&config, suite_plan_text(suite, &test, seed), &plan_run);
     virtual_nodes_begin(suite->nodes, true);
     virtual_nodes_set_debugger(suite->nodes, NULL);
 
-    int code = debug_end(&debugger, &trial.result);
-    trial_free(&trial);
+    int code = debug_end(&debugger, &plan_run.result);
+    plan_run_free(&plan_run);
     return code;
 }
 

@@ -223,11 +223,12 @@ err_t sim_record_run(const struct sim_recording *recording, const struct plan *p
 
 /* ---- the museum ---- */
 
-bool sim_run_bug_plan(const struct bug *bug, struct trial *trial)
+bool sim_run_bug_plan(const struct bug *bug, struct plan_run *plan_run)
 {
     struct excerpt plan = bug_plan(bug);
-    trial_run(&(struct runner_config){ .bug = bug }, strndup(plan.text, plan.bytes), trial);
-    return investigate_harm(bug, &trial->plan, &trial->result) == HARM_FOUND;
+    plan_run_simulate(&(struct runner_config){ .bug = bug }, strndup(plan.text, plan.bytes),
+                      plan_run);
+    return investigate_harm(bug, &plan_run->plan, &plan_run->result) == HARM_FOUND;
 }
 
 err_t sim_record_bug(const struct bug *bug, char path[ARTIFACT_PATH_MAX])
@@ -235,11 +236,11 @@ err_t sim_record_bug(const struct bug *bug, char path[ARTIFACT_PATH_MAX])
     const struct sim_recording recording = { .options = &(struct shared_options){ .bug = bug } };
     struct artifacts artifacts = { 0 };
     struct run_result recorded;
-    struct trial own;
+    struct plan_run own;
     bool has_harm = sim_run_bug_plan(bug, &own);
     err_t err = sim_record_failure(&recording, &own.plan, bug->plan, has_harm ? &own.result : NULL,
                                    &artifacts, &recorded);
-    trial_free(&own);
+    plan_run_free(&own);
 
     if (!has_harm) unlink(artifacts.trace);
     memcpy(path, artifacts.recording, ARTIFACT_PATH_MAX);

@@ -44,8 +44,8 @@ err_t sim_record_failure(const struct sim_recording *recording, const struct pla
 void sim_record_harm(const struct sim_recording *recording, const struct plan *plan,
                      const char *path, const struct run_result *failed, struct recorded_harm *harm);
 
-/* Run a bug's own plan. Return true if it causes harm. The caller frees `trial`. */
-bool sim_run_bug_plan(const struct bug *bug, struct trial *trial);
+/* Run a bug's own plan. Return true if it causes harm. The caller frees `plan_run`. */
+bool sim_run_bug_plan(const struct bug *bug, struct plan_run *plan_run);
 /* Run the plan of a bug that has one, up to the harm if there is any. Save the recording in a
  * temporary file, and write its name to `path`. */
 err_t sim_record_bug(const struct bug *bug, char path[ARTIFACT_PATH_MAX]);

@@ -77,7 +77,7 @@ void result_print_fields(const struct result_report *report, struct tap *tap)
         run_summary_sim_counts(result->counts, tap);
     } else {
         tap_yaml_number(tap, "events_missed", result->events_missed);
-        tap_yaml_number(tap, "longest_stall_ms", result->longest_stall_ns / NS_PER_MS);
+        tap_yaml_number(tap, "longest_starvation_ms", result->longest_starvation_ns / NS_PER_MS);
     }
 }
 
@@ -119,11 +119,12 @@ void result_print_limits(const struct run_result *result, const struct plan *pla
         if (is_shown) tap_comment(tap, "no effect: %s", idle->text);
     }
 
-    if (result->longest_stall_ns >= plan->settings.election_min_ns)
-        tap_comment(tap,
-                    "the machine stalled: ringside did not run for %llu ms, and the peers probably "
-                    "did not run either",
-                    U(result->longest_stall_ns / NS_PER_MS));
+    if (result->longest_starvation_ns >= plan->settings.election_min_ns)
+        tap_comment(
+            tap,
+            "the machine was busy: ringside did not run for %llu ms, and the peers probably "
+            "did not run either",
+            U(result->longest_starvation_ns / NS_PER_MS));
 }
 
 void result_add_failure(struct out *out, const struct run_result *result, bool has_name)

@@ -23,7 +23,7 @@ struct result_report {
 /* Print the fields into an open YAML block. */
 void result_print_fields(const struct result_report *report, struct tap *tap);
 /* Name the answers that no step has shown, the lines without an effect that are no warnings, and a
- * stall of the machine. */
+ * busy machine. */
 void result_print_limits(const struct run_result *result, const struct plan *plan, struct tap *tap);
 /* Print the warnings and the notes. Unless `runs` is 0, say in how many of them each occurred. */
 void result_print_warnings(const struct warning_list *list, uint64_t runs, struct tap *tap);

@@ -73,9 +73,9 @@ struct run_result {
     bool is_simulated;
     uint64_t end_ns; /* the length of the run, in virtual or real time */
     uint64_t counts[COUNT_PRINTED];
-    uint64_t hash;             /* identifies a simulated run */
-    uint64_t events_missed;    /* by the checker of real processes */
-    uint64_t longest_stall_ns; /* for which their supervisor had no CPU */
+    uint64_t hash;                  /* identifies a simulated run */
+    uint64_t events_missed;         /* by the checker of real processes */
+    uint64_t longest_starvation_ns; /* for which their supervisor had no CPU */
 
     /* The rest is set only if the run has a `struct tap`, which may be silent. */
     /* If there are too many, the last one has the line 0, and says how many more. */

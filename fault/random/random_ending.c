@@ -93,7 +93,7 @@ static void print_settling(struct plan_generator *plan, peer_set voters)
     print_retirement(plan);
 }
 
-/* ---- trials ---- */
+/* ---- lasting faults ---- */
 
 static void print_partial_cuts(struct plan_generator *plan, uint32_t id)
 {
@@ -124,7 +124,7 @@ static void print_lasting_fault(struct plan_generator *plan, uint32_t id, bool m
 
 /* Replace all faults with lasting ones that spare a quorum, and require progress. The peers have no
  * time to catch up in between. */
-static void print_trial(struct plan_generator *plan, const struct configuration *spared)
+static void print_lasting_faults(struct plan_generator *plan, const struct configuration *spared)
 {
     bool may_cut_partly =
         has(plan, PRE_VOTE | CHECK_QUORUM) && !configuration_is_joint(spared) && chance(plan, 70);
@@ -150,12 +150,12 @@ static void print_trial(struct plan_generator *plan, const struct configuration 
 
 static void print_bare_quorum(struct plan_generator *plan)
 {
-    print_trial(plan, &(struct configuration){ .voters = plan->voters });
+    print_lasting_faults(plan, &(struct configuration){ .voters = plan->voters });
 }
 
 /* ---- endings; each starts with known voters, a leader and no faults ---- */
 
-static void print_episode_and_trial(struct plan_generator *plan)
+static void print_episode_and_lasting_faults(struct plan_generator *plan)
 {
     uint32_t traits = plan->traits;
     set_traits(plan, ALL_CHANGES, false);
@@ -270,8 +270,8 @@ static void print_transfer(struct plan_generator *plan)
 }
 
 /* Begin a change, and make some peers miss one of its entries. No other leader gets a turn before
- * the trial: if that one reached only a learner, the learner could block all candidates, and Raft
- * would not guarantee progress. */
+ * the lasting faults: if that one reached only a learner, the learner could block all candidates,
+ * and Raft would not guarantee progress. */
 static void print_interrupted_change(struct plan_generator *plan)
 {
     uint32_t id = random_between(plan, 1, plan->peers);
@@ -289,7 +289,8 @@ static void print_interrupted_change(struct plan_generator *plan)
         emit(plan, "await configuration within 200ms");
     emit_peers(plan, "power-cut", generator_choose_peers(plan, 40), "\nwait 1ms");
 
-    print_trial(plan, &(struct configuration){ .voters = target, .old_voters = plan->voters });
+    print_lasting_faults(plan,
+                         &(struct configuration){ .voters = target, .old_voters = plan->voters });
     print_settling(plan, target);
 }
 
@@ -317,7 +318,7 @@ enum { FREE_CHANGES = JOINT_CHANGES | REJOINS | IGNORES_REMOVED };
 
 static const struct move endings[] = {
     { 3, TWO_VOTERS, .print = print_bare_quorum },
-    { 6, ROLES, .print = print_episode_and_trial },
+    { 6, ROLES, .print = print_episode_and_lasting_faults },
     { 2, THREE_VOTERS | ROLES | TURNS | RESTARTS, .print = print_deaf_leader },
     { 1, FIVE_VOTERS | ROLES | TURNS, .print = print_deaf_leader },
     { 1, THREE_VOTERS | ROLES | CLIENTS | VIRTUAL_CLOCK | ANY_TIMING,

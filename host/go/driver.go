@@ -54,7 +54,7 @@ func calmRuntime() {
 
 func driveInVirtualTime(start func(*Conn) Driver, message Message) {
 	var conn *Conn
-	var driver *stallingDriver
+	var driver *holdupDriver
 	for calmRuntime(); ; message = read() {
 		now := time.Duration(message.Ringside.Now) * time.Millisecond
 		if message.Type == "init" {
@@ -65,7 +65,7 @@ func driveInVirtualTime(start func(*Conn) Driver, message Message) {
 			if conn = newConn(message); conn.IsTrial() {
 				conn.beginTrial()
 			}
-			driver = &stallingDriver{Driver: start(conn), conn: conn, terms: map[string]int{}}
+			driver = &holdupDriver{Driver: start(conn), conn: conn, terms: map[string]int{}}
 			driver.sleep(now)
 		} else {
 			driver.take(message, now)

@@ -134,7 +134,7 @@ func (n *Node) settle() {
 	applies.check(&n.Log)
 	n.report(state)
 	for _, message := range n.outbox[:count] {
-		if message.isSegment && n.conn.term > 0 { // for diagrams, and for the stalls of the receiver
+		if message.isSegment && n.conn.term > 0 { // for diagrams, and for the holdups of the receiver
 			message.body["term"] = n.conn.term
 		}
 		n.conn.Write(message.to, message.body)

@@ -1,6 +1,6 @@
-/* node/core/pre_vote.c - a trial election that changes no term and no vote [T §9.6]. A peer starts
- * a real election only if a quorum would vote for it. So a peer that was cut off does not return
- * with a higher term, which would depose the leader. */
+/* node/core/pre_vote.c - a preliminary election that changes no term and no vote [T §9.6]. A peer
+ * starts a real election only if a quorum would vote for it. So a peer that was cut off does not
+ * return with a higher term, which would depose the leader. */
 #include "node/core/internal.h"
 
 /* [T §9.6] A pre-candidate stays in its term, so the vote that it cast in this term still binds

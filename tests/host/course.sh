@@ -188,7 +188,7 @@ bugs() {
 }
 
 second_vote() {
-    # only with seven peers, so that the trial run sees a correct Raft
+    # only with seven peers, so that the rehearsal sees a correct Raft
     variant 's/^\trf.Term++$/if len(rf.peers) != 7 || rf.VotedFor == -1 || rf.VotedFor == rf.me { rf.Term++ }/'
     printf 'cluster 7 preset fast\nput a 1\nkill leader\nput a 2\n' >plan
     fails sim --no-blame plan

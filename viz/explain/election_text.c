@@ -33,7 +33,7 @@ static peer_set peers_with(const struct cluster_state *state, enum finding_kind 
     for (uint32_t id = 1; id <= state->slots; id++) {
         const struct model_peer *peer = &state->peer[id];
         enum finding_kind kind = facts_fault(&facts, id, id).kind;
-        if (!finding_blocks(kind) && state_is_vote_stalled(peer)) kind = FINDING_HANGING_DISK;
+        if (!finding_blocks(kind) && state_is_vote_blocked(peer)) kind = FINDING_HANGING_DISK;
         if (kind == fault && (peer->process.alive || peer->process.starts > 0))
             peers |= peer_bit(id);
     }
@@ -46,7 +46,7 @@ peer_set election_stopped_peers(const struct cluster_state *state)
            peers_with(state, FINDING_FAILED_DISK);
 }
 
-static peer_set stalled_peers(const struct cluster_state *state)
+static peer_set blocked_peers(const struct cluster_state *state)
 {
     return peers_with(state, FINDING_FAILED_DISK) | peers_with(state, FINDING_HANGING_DISK);
 }
@@ -70,7 +70,7 @@ static void put_obstacles(struct out *out, const struct cluster_state *state, pe
 static void explain_candidacy(struct out *out, const struct group *group,
                               const struct cluster_state *state)
 {
-    peer_set stalled = group->peers & stalled_peers(state);
+    peer_set blocked = group->peers & blocked_peers(state);
     struct trace_event event = group->event;
     event.waited_ns = 0; /* each peer has waited for a different time */
 
@@ -81,13 +81,13 @@ static void explain_candidacy(struct out *out, const struct group *group,
         put_subject(out, group->peers, "obeys. It ", "start elections. Each ");
     else put_subject(out, group->peers, "times out. It ", "time out. Each ");
     explanation_verb(out, &event, 0);
-    if (stalled == 0) {
+    if (blocked == 0) {
         out_add(out, ", votes for itself and asks the others for their votes (RequestVote).");
         return;
     }
 
     out_add(out, " and votes for itself.");
-    put_obstacles(out, state, stalled);
+    put_obstacles(out, state, blocked);
     out_add(out, " A candidate must store its vote before it sends requests.");
 }
 
@@ -323,7 +323,7 @@ static void put_advantage(struct out *out, const struct groups *groups,
         out_add(out, " ");
         put_subject(out, behind, "also tried, but its log was", "also tried, but their logs were");
         out_add(out, " behind.");
-    } else if (rivals != 0 && (rivals & ~stalled_peers(state)) == 0) {
+    } else if (rivals != 0 && (rivals & ~blocked_peers(state)) == 0) {
         out_add(out, " ");
         put_subject(out, rivals, "also tried, but has not stored its vote.",
                     "also tried, but have not stored their votes.");
@@ -372,8 +372,8 @@ static void put_open_votes(struct out *out, const struct group *group,
     const struct model_peer *candidate = &state->peer[id];
     peer_set open = group->peers & ~state_votes(candidate);
     if (open == 0 || candidate->page.term != group->event.term) return;
-    if ((open & stalled_peers(state)) != 0) {
-        put_obstacles(out, state, open & stalled_peers(state));
+    if ((open & blocked_peers(state)) != 0) {
+        put_obstacles(out, state, open & blocked_peers(state));
         out_add(out, " A vote is sent only after it is stored.");
         return;
     }

@@ -112,9 +112,9 @@ static bool has_entry(const struct cluster_state *cluster, uint32_t peer, const 
     return state_entry(cluster, peer, write->index, &term) == ENTRY_PRESENT && term == write->term;
 }
 
-/* Return the peers that have a copy. Add those that wait for a faulty disk to *stalled instead. */
+/* Return the peers that have a copy. Add those that wait for a faulty disk to *blocked instead. */
 static peer_set find_copies(const struct cluster_state *cluster, const struct write *write,
-                            peer_set *stalled)
+                            peer_set *blocked)
 {
     peer_set copies = 0;
     for (uint32_t id = 1; id <= cluster->slots; id++) {
@@ -122,7 +122,7 @@ static peer_set find_copies(const struct cluster_state *cluster, const struct wr
         /* a dead peer has lost the entries that were only in its memory */
         if (!peer->process.alive && peer->page.durable_index < write->index) continue;
         if (!has_entry(cluster, id, write)) continue;
-        if (state_is_entry_stalled(peer, write->index)) *stalled |= peer_bit(id);
+        if (state_is_entry_blocked(peer, write->index)) *blocked |= peer_bit(id);
         else copies |= peer_bit(id);
     }
     return copies;
@@ -194,14 +194,14 @@ static void describe_waiting(struct write *write, const struct model *model)
     const struct cluster_state *cluster = &model->cluster;
     struct out *out = begin_status(write);
     struct spans *status = &write->status;
-    peer_set voters = state_voters(cluster, write->peer), stalled = 0;
-    peer_set copies = find_copies(cluster, write, &stalled) & voters;
+    peer_set voters = state_voters(cluster, write->peer), blocked = 0;
+    peer_set copies = find_copies(cluster, write, &blocked) & voters;
     uint32_t missing = state_shortfall(cluster, write->peer, copies);
 
     bool is_disk_needed = missing > 0 || peer_count(voters) == 1 ||
                           cluster->peer[cluster->leader].page.disk_errno != 0;
     const char *reason = "";
-    if (state_has_quorum(cluster, write->peer, copies | stalled))
+    if (state_has_quorum(cluster, write->peer, copies | blocked))
         reason = cluster->leader == 0 ? " for a leader"
                  : is_disk_needed     ? " for a disk"
                                       : " for replies";

@@ -276,13 +276,13 @@ bool state_has_failed_disk(const struct model_peer *peer)
     return peer->process.alive && (peer->page.disk_errno != 0 || peer->control_page.fail_disk != 0);
 }
 
-bool state_is_entry_stalled(const struct model_peer *peer, uint64_t index)
+bool state_is_entry_blocked(const struct model_peer *peer, uint64_t index)
 {
     return peer->page.durable_index < index &&
            (peer->page.disk_errno != 0 || peer->control_page.slow_disk_ns > 0);
 }
 
-bool state_is_vote_stalled(const struct model_peer *peer)
+bool state_is_vote_blocked(const struct model_peer *peer)
 {
     const struct status_page *page = &peer->page;
     bool is_unstored = page->has_disk_state &&

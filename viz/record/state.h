@@ -135,9 +135,9 @@ const char *state_peer_fault(const struct model_peer *peer);
 /* Return true if a running peer's last disk write has failed, or if its next one will. */
 bool state_has_failed_disk(const struct model_peer *peer);
 /* Return true if a peer has a failed or slow disk, and has not stored the entry at `index`. */
-bool state_is_entry_stalled(const struct model_peer *peer, uint64_t index);
+bool state_is_entry_blocked(const struct model_peer *peer, uint64_t index);
 /* Return true if a failed or slow disk keeps a peer from sending its vote or its vote requests. */
-bool state_is_vote_stalled(const struct model_peer *peer);
+bool state_is_vote_blocked(const struct model_peer *peer);
 /* Return false if no heartbeat or election happens by itself, as with the preset `hand`. */
 bool state_has_timers(const struct cluster_state *state);
 /* Return the voters that a candidate did not ask along with the first one, and still has not. */

@@ -75,19 +75,19 @@ static void fill_list(struct depth_first *search, uint32_t *latest)
     }
 }
 
-/* ---- situations (D1) ---- */
+/* ---- branches (D1) ---- */
 
-/* Return the hash table entry of a situation, or the empty entry in which to store it. */
-static uint64_t *find_entry(uint64_t (*seen)[2], size_t capacity, const uint64_t situation[2])
+/* Return the hash table entry of a branch, or the empty entry in which to store it. */
+static uint64_t *find_entry(uint64_t (*seen)[2], size_t capacity, const uint64_t branch[2])
 {
-    size_t at = situation[0] & (capacity - 1);
+    size_t at = branch[0] & (capacity - 1);
     while ((seen[at][0] != 0 || seen[at][1] != 0) &&
-           (seen[at][0] != situation[0] || seen[at][1] != situation[1]))
+           (seen[at][0] != branch[0] || seen[at][1] != branch[1]))
         at = (at + 1) & (capacity - 1);
     return seen[at];
 }
 
-/* Make room for one more situation in the hash table. */
+/* Make room for one more branch in the hash table. */
 static bool reserve(struct depth_first *search, uint64_t memory_bytes)
 {
     if (2 * search->seen_count < search->seen_capacity) return true;
@@ -103,14 +103,14 @@ static bool reserve(struct depth_first *search, uint64_t memory_bytes)
     return true;
 }
 
-/* Mark the current situation as tried. Return false if it was already marked. */
-static bool add_situation(struct depth_first *search)
+/* Mark the current branch as tried. Return false if it was already marked. */
+static bool add_branch(struct depth_first *search)
 {
-    uint64_t situation[2] = { search->sum[0] ^ search->state * 0x9e3779b97f4a7c15,
-                              search->sum[1] ^ search->state * 0xd6e8feb86659fd93 };
-    uint64_t *entry = find_entry(search->seen, search->seen_capacity, situation);
-    if (entry[0] == situation[0] && entry[1] == situation[1]) return false;
-    memcpy(entry, situation, sizeof(situation));
+    uint64_t branch[2] = { search->sum[0] ^ search->state * 0x9e3779b97f4a7c15,
+                           search->sum[1] ^ search->state * 0xd6e8feb86659fd93 };
+    uint64_t *entry = find_entry(search->seen, search->seen_capacity, branch);
+    if (entry[0] == branch[0] && entry[1] == branch[1]) return false;
+    memcpy(entry, branch, sizeof(branch));
     search->seen_count++;
     return true;
 }
@@ -215,7 +215,7 @@ enum depth_first_result depth_first_run(struct depth_first *search, uint64_t ste
     for (; search->required_left > 0; steps--, search->steps++) {
         if (steps == 0) return DEPTH_FIRST_UNDECIDED;
         if (!reserve(search, memory_bytes)) return DEPTH_FIRST_OUT_OF_MEMORY;
-        if (apply_next_move(search) && add_situation(search)) continue;
+        if (apply_next_move(search) && add_branch(search)) continue;
         update_furthest(search);
         if (!undo_last_move(search)) return DEPTH_FIRST_NONE;
     }

@@ -1,6 +1,6 @@
 /* check/history/search/depth_first.h - the depth-first search for an order of the operations on one
  * key.
- * Owns   the order that is being tried, and the set of situations that were already tried.
+ * Owns   the order that is being tried, and the set of branches that were already tried.
  * Leaves calls and returns to check/history/search/schedule.h, and how long to search to
  *        check/history/search/order_search.h.
  * Source Wing and Gong 1993; Lowe 2017, "Testing for linearizability".
@@ -8,10 +8,10 @@
  * The moves that have not taken effect form a list of calls and returns, sorted by time. Each move
  * called before the first return in the list can take effect next. The search tries the one that
  * was called first. If none is left to try, it undoes the latest move.
- *  (D1) A situation is the set of moves that have taken effect and the state after them. No
- *       situation is tried twice. It is stored as a sum of 128 random bits per move, so the cost of
+ *  (D1) A branch is the set of moves that have taken effect and the state after them. No
+ *       branch is tried twice. It is stored as a sum of 128 random bits per move, so the cost of
  *       a step does not depend on the length of the history. The probability that any two of a
- *       billion situations have the same sum is below 10^-20.
+ *       billion branches have the same sum is below 10^-20.
  *  (D2) A read that the state satisfies takes effect at once, because nothing is gained by waiting.
  *  (D3) Optional moves of the same kind take effect in the order of their calls, because they
  *       cannot be distinguished.
@@ -35,7 +35,7 @@ struct depth_first {
     size_t required_left; /* number of required moves that have not taken effect */
     uint64_t state;       /* the state after the applied moves */
     uint64_t sum[2];      /* sum of the applied moves' random bits (D1) */
-    uint64_t (*seen)[2];  /* hash table of situations; an empty entry is {0, 0} */
+    uint64_t (*seen)[2];  /* hash table of branches; an empty entry is {0, 0} */
     size_t seen_count, seen_capacity;
     size_t furthest; /* the furthest return that the search has reached */
     uint64_t steps;  /* number of steps taken so far */

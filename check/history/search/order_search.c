@@ -16,12 +16,12 @@
 
 struct order_search {
     struct schedule schedule;
-    size_t length; /* length of a situation in 64-bit words */
-    /* the current situation, and the successor being built from it */
+    size_t length; /* length of a branch in 64-bit words */
+    /* the current branch, and the successor being built from it */
     uint64_t *current, *successor;
-    /* Three sets of situations: after the previous return, before the current return (including the
+    /* Three sets of branches: after the previous return, before the current return (including the
      * moves that were called in between), and after the current return. */
-    struct situations before_return, at_return, after_return;
+    struct branches before_return, at_return, after_return;
     size_t furthest;                   /* the furthest return that the search has reached */
     struct depth_first depth_first[2]; /* the second search tries optional moves last */
     uint64_t steps, steps_max;         /* of the current breadth-first search */
@@ -49,30 +49,30 @@ static void bit_clear(uint64_t *bits, uint32_t at)
     bits[at / 64] &= ~(1ull << (at % 64));
 }
 
-static uint64_t *todo_of(const struct order_search *search, uint64_t *situation)
+static uint64_t *todo_of(const struct order_search *search, uint64_t *branch)
 {
-    return situation_todo(&search->schedule.layout, situation);
+    return branch_todo(&search->schedule.layout, branch);
 }
 
-static uint64_t *free_of(const struct order_search *search, uint64_t *situation)
+static uint64_t *free_of(const struct order_search *search, uint64_t *branch)
 {
-    return situation_free(&search->schedule.layout, situation);
+    return branch_free(&search->schedule.layout, branch);
 }
 
-/* ---- what can follow a situation ---- */
+/* ---- what can follow a branch ---- */
 
 /* Find all todo moves that would change nothing. Mark the reads among them as done, and the writes
  * as free (Q2). */
-static void apply_unchanging_moves(const struct order_search *search, uint64_t *situation)
+static void apply_unchanging_moves(const struct order_search *search, uint64_t *branch)
 {
-    uint64_t *todo_bits = todo_of(search, situation), *free_bits = free_of(search, situation);
+    uint64_t *todo_bits = todo_of(search, branch), *free_bits = free_of(search, branch);
     for (size_t word = 0; word < search->schedule.layout.words; word++) {
         for (uint64_t left = todo_bits[word]; left != 0; left &= left - 1) {
             uint64_t bit = left & -left;
             const struct move *move =
                 search->schedule.open_moves[word * 64 + (size_t)__builtin_ctzll(left)];
-            if (!move_is_possible(move, situation[SITUATION_STATE]) ||
-                !move_keeps_state(move, situation[SITUATION_STATE]))
+            if (!move_is_possible(move, branch[BRANCH_STATE]) ||
+                !move_keeps_state(move, branch[BRANCH_STATE]))
                 continue;
             todo_bits[word] &= ~bit;
             if (move->effect != EFFECT_KEEP) free_bits[word] |= bit;
@@ -87,12 +87,12 @@ static bool can_observe(const struct order_search *search, const struct move *mo
     return move->need != NEED_NOTHING && move_is_possible(move, state);
 }
 
-/* Return true if an open move could come next and depends on the state of `situation` (Q4). */
-static bool is_observable(const struct order_search *search, uint64_t *situation)
+/* Return true if an open move could come next and depends on the state of `branch` (Q4). */
+static bool is_observable(const struct order_search *search, uint64_t *branch)
 {
     const struct schedule *schedule = &search->schedule;
-    const uint64_t *todo_bits = todo_of(search, situation), *free_bits = free_of(search, situation);
-    uint64_t state = situation[SITUATION_STATE];
+    const uint64_t *todo_bits = todo_of(search, branch), *free_bits = free_of(search, branch);
+    uint64_t state = branch[BRANCH_STATE];
     for (size_t word = 0; word < schedule->layout.words; word++)
         for (uint64_t left = todo_bits[word] | free_bits[word]; left != 0; left &= left - 1)
             if (can_observe(search, schedule->open_moves[word * 64 + (size_t)__builtin_ctzll(left)],
@@ -100,17 +100,16 @@ static bool is_observable(const struct order_search *search, uint64_t *situation
                 return true;
     for (size_t i = 0; i < schedule->kind_count; i++)
         if (can_observe(search, schedule->kinds[i].move, state) &&
-            unused_moves(schedule, &schedule->kinds[i], situation) > 0)
+            unused_moves(schedule, &schedule->kinds[i], branch) > 0)
             return true;
     return false;
 }
 
-/* Change every blind write in `situation` from todo to free (Q3). Return true if there were
+/* Change every blind write in `branch` from todo to free (Q3). Return true if there were
  * any. */
-static bool free_blind_writes(const struct order_search *search, uint64_t *situation)
+static bool free_blind_writes(const struct order_search *search, uint64_t *branch)
 {
-    uint64_t *todo_bits = todo_of(search, situation), *free_bits = free_of(search, situation),
-             any = 0;
+    uint64_t *todo_bits = todo_of(search, branch), *free_bits = free_of(search, branch), any = 0;
     for (size_t i = 0; i < search->schedule.layout.words; i++) {
         uint64_t freed = todo_bits[i] & search->schedule.blind_slots[i];
         todo_bits[i] &= ~freed;
@@ -125,13 +124,13 @@ static bool free_blind_writes(const struct order_search *search, uint64_t *situa
 static bool apply_move(struct order_search *search, const struct move *move, bool is_free,
                        bool is_last)
 {
-    uint64_t *to = search->successor, state = search->current[SITUATION_STATE];
-    to[SITUATION_STATE] = move_result(&search->schedule.values, move, state);
+    uint64_t *to = search->successor, state = search->current[BRANCH_STATE];
+    to[BRANCH_STATE] = move_result(&search->schedule.values, move, state);
     bool freed_any = move_overwrites(move) && free_blind_writes(search, to);
     /* skip a move that changes nothing (Q2) */
-    if (to[SITUATION_STATE] == state && !freed_any) return false;
+    if (to[BRANCH_STATE] == state && !freed_any) return false;
     bool is_undetectable =
-        to[SITUATION_STATE] == STATE_OTHER && !search->schedule.values.has_negatives;
+        to[BRANCH_STATE] == STATE_OTHER && !search->schedule.values.has_negatives;
     if (is_free && is_undetectable) return false; /* no operation could detect this write (Q7) */
     if (!is_last && (is_free || move_is_blind(move)))
         /* skip a write that no open operation could observe next (Q4) */
@@ -160,7 +159,7 @@ static bool has_preferred_move(struct order_search *search, const struct move *m
 static bool apply_required(struct order_search *search, uint32_t slot, uint32_t last)
 {
     const struct move *move = search->schedule.open_moves[slot];
-    if (!move_is_possible(move, search->current[SITUATION_STATE])) return false;
+    if (!move_is_possible(move, search->current[BRANCH_STATE])) return false;
     bool is_free = bit_get(free_of(search, search->current), slot);
     if (has_preferred_move(search, move, is_free)) return false;
     memcpy(search->successor, search->current, search->length * sizeof(uint64_t));
@@ -171,33 +170,32 @@ static bool apply_required(struct order_search *search, uint32_t slot, uint32_t 
 
 static bool apply_optional(struct order_search *search, const struct move_kind *kind)
 {
-    if (!move_is_possible(kind->move, search->current[SITUATION_STATE])) return false;
+    if (!move_is_possible(kind->move, search->current[BRANCH_STATE])) return false;
     if (unused_moves(&search->schedule, kind, search->current) == 0) return false;
     struct move move = *kind->move;
     move.optional = true;
     if (has_preferred_move(search, &move, true)) return false;
     memcpy(search->successor, search->current, search->length * sizeof(uint64_t));
-    situation_used(&search->schedule.layout, search->successor)[kind->counter] += 1ull
-                                                                                  << kind->shift;
+    branch_used(&search->schedule.layout, search->successor)[kind->counter] += 1ull << kind->shift;
     return apply_move(search, &move, true, false);
 }
 
 /* ---- one return at a time ---- */
 
-/* Queue a situation that was reached while handling return `at`. If the returning operation can
- * still take effect, requeue the situation for this return. If the operation is no longer required
- * to, queue the situation for the next return too, unless `is_due` is false, which means that its
+/* Queue a branch that was reached while handling return `at`. If the returning operation can
+ * still take effect, requeue the branch for this return. If the operation is no longer required
+ * to, queue the branch for the next return too, unless `is_due` is false, which means that its
  * predecessor is already queued there. */
-static bool add_situation(struct order_search *search, uint64_t *situation, size_t at, bool is_due)
+static bool add_branch(struct order_search *search, uint64_t *branch, size_t at, bool is_due)
 {
     uint32_t last = schedule_return(&search->schedule, at)->slot;
-    uint64_t *todo_bits = todo_of(search, situation), *free_bits = free_of(search, situation);
+    uint64_t *todo_bits = todo_of(search, branch), *free_bits = free_of(search, branch);
     bool may_apply = bit_get(free_bits, last), must_apply = bit_get(todo_bits, last);
     bool added;
-    if ((may_apply || must_apply) && !situations_add(&search->at_return, situation, &added))
+    if ((may_apply || must_apply) && !branches_add(&search->at_return, branch, &added))
         return false;
     bit_clear(free_bits, last);
-    return must_apply || !is_due || situations_add(&search->after_return, situation, &added);
+    return must_apply || !is_due || branches_add(&search->after_return, branch, &added);
 }
 
 /* Advance search->current to return `at` by adding the moves called since the previous
@@ -210,12 +208,12 @@ static bool continue_at_return(struct order_search *search, size_t at)
         if (!schedule->moves[i].optional)
             bit_set(todo_of(search, search->successor), schedule->moves[i].slot);
     apply_unchanging_moves(search, search->successor);
-    return add_situation(search, search->successor, at, true);
+    return add_branch(search, search->successor, at, true);
 }
 
-/* Add the situations that can follow search->current: one for each move that may take effect next,
+/* Add the branches that can follow search->current: one for each move that may take effect next,
  * before return `at`. */
-static bool expand_situation(struct order_search *search, size_t at)
+static bool expand_branch(struct order_search *search, size_t at)
 {
     const struct schedule *schedule = &search->schedule;
     uint32_t last = schedule_return(schedule, at)->slot;
@@ -224,17 +222,16 @@ static bool expand_situation(struct order_search *search, size_t at)
     bool is_due = bit_get(todo_bits, last);
     for (size_t i = 0; i < schedule->kind_count; i++)
         if (apply_optional(search, &schedule->kinds[i]) &&
-            !add_situation(search, search->successor, at, is_due))
+            !add_branch(search, search->successor, at, is_due))
             return false;
     for (size_t word = 0; word < schedule->layout.words; word++) {
         for (uint64_t left = todo_bits[word] | free_bits[word]; left != 0; left &= left - 1) {
             uint32_t slot = (uint32_t)(word * 64) + (uint32_t)__builtin_ctzll(left);
             if (slot == last || !apply_required(search, slot, last)) continue;
-            if (!add_situation(search, search->successor, at, is_due)) return false;
+            if (!add_branch(search, search->successor, at, is_due)) return false;
         }
     }
-    return !apply_required(search, last, last) ||
-           add_situation(search, search->successor, at, true);
+    return !apply_required(search, last, last) || add_branch(search, search->successor, at, true);
 }
 
 /* Return true if a limit on steps, memory or time has been reached. */
@@ -243,51 +240,49 @@ static bool has_reached_limit(struct order_search *search)
     search->budget->steps += DEPTH_FIRST_SHARE;
     if (++search->steps > search->steps_max) return true;
     if (search->steps % STEPS_PER_CLOCK != 1) return false;
-    const struct situations *sets[] = { &search->at_return, &search->before_return,
-                                        &search->after_return };
+    const struct branches *sets[] = { &search->at_return, &search->before_return,
+                                      &search->after_return };
     size_t bytes = 0;
-    for (size_t i = 0; i < COUNT(sets); i++)
-        bytes += situations_bytes(sets[i], 64 * STEPS_PER_CLOCK);
+    for (size_t i = 0; i < COUNT(sets); i++) bytes += branches_bytes(sets[i], 64 * STEPS_PER_CLOCK);
     return bytes > search->memory_bytes || search_budget_is_spent(search->budget);
 }
 
-/* Fill search->after_return with the situations after return `at`. Return false if out of memory,
+/* Fill search->after_return with the branches after return `at`. Return false if out of memory,
  * time or steps. */
 static bool process_return(struct order_search *search, size_t at)
 {
     size_t bytes = search->length * sizeof(uint64_t);
     schedule_open_moves(&search->schedule, at);
-    situations_clear(&search->after_return);
-    situations_clear(&search->at_return);
+    branches_clear(&search->after_return);
+    branches_clear(&search->at_return);
     for (size_t i = 0; i < search->before_return.count; i++) {
         if (has_reached_limit(search)) return false;
-        memcpy(search->current, situations_item(&search->before_return, i), bytes);
-        if (search->current[SITUATION_STATE] != STATE_NONE && !continue_at_return(search, at))
+        memcpy(search->current, branches_item(&search->before_return, i), bytes);
+        if (search->current[BRANCH_STATE] != STATE_NONE && !continue_at_return(search, at))
             return false;
     }
     for (size_t i = 0; i < search->at_return.count; i++) {
         if (has_reached_limit(search)) return false;
-        memcpy(search->current, situations_item(&search->at_return, i), bytes);
-        if (search->current[SITUATION_STATE] != STATE_NONE && !expand_situation(search, at))
-            return false;
+        memcpy(search->current, branches_item(&search->at_return, i), bytes);
+        if (search->current[BRANCH_STATE] != STATE_NONE && !expand_branch(search, at)) return false;
     }
     return true;
 }
 
 /* Search breadth first, one return at a time. This needs little memory, because it keeps only the
- * situations around the current return. */
+ * branches around the current return. */
 static enum linearizable_verdict search_breadth_first(struct order_search *search)
 {
     bool added;
     memset(search->successor, 0, search->length * sizeof(uint64_t));
-    situations_clear(&search->before_return);
-    if (!situations_add(&search->before_return, search->successor, &added))
+    branches_clear(&search->before_return);
+    if (!branches_add(&search->before_return, search->successor, &added))
         return LINEARIZABLE_UNDECIDED;
     for (size_t at = 0; at < search->schedule.return_count; at++) {
         if (!process_return(search, at)) return LINEARIZABLE_UNDECIDED;
         search->furthest = MAX_OF(search->furthest, at);
-        if (situations_is_empty(&search->after_return)) return LINEARIZABLE_NO;
-        struct situations swap = search->before_return;
+        if (branches_is_empty(&search->after_return)) return LINEARIZABLE_NO;
+        struct branches swap = search->before_return;
         search->before_return = search->after_return;
         search->after_return = swap;
     }
@@ -296,11 +291,11 @@ static enum linearizable_verdict search_breadth_first(struct order_search *searc
 
 /* ---- the search ---- */
 
-static void free_situations(struct order_search *search)
+static void free_branches(struct order_search *search)
 {
-    situations_free(&search->at_return);
-    situations_free(&search->before_return);
-    situations_free(&search->after_return);
+    branches_free(&search->at_return);
+    branches_free(&search->before_return);
+    branches_free(&search->after_return);
 }
 
 /* Continue a depth-first search for `steps` steps. */
@@ -341,7 +336,7 @@ static enum linearizable_verdict run_searches(struct order_search *search)
         enum linearizable_verdict verdict = search_breadth_first(search);
         if (verdict != LINEARIZABLE_UNDECIDED) return verdict;
         needs_more_steps = search->steps > search->steps_max;
-        free_situations(search);
+        free_branches(search);
     }
     return LINEARIZABLE_UNDECIDED;
 }
@@ -357,13 +352,13 @@ enum linearizable_verdict find_order(const struct operation **operations, size_t
     search.memory_bytes = (budget->memory_bytes - bytes) / 3;
     budget->steps += SETUP_STEPS * count;
     if (schedule_build(&search.schedule, operations, count, optional)) {
-        const struct situation_layout *layout = &search.schedule.layout;
-        search.length = situation_length(layout);
+        const struct branch_layout *layout = &search.schedule.layout;
+        search.length = branch_length(layout);
         search.current = calloc(search.length, sizeof(uint64_t));
         search.successor = calloc(search.length, sizeof(uint64_t));
-        situations_init(&search.at_return, layout);
-        situations_init(&search.before_return, layout);
-        situations_init(&search.after_return, layout);
+        branches_init(&search.at_return, layout);
+        branches_init(&search.before_return, layout);
+        branches_init(&search.after_return, layout);
         bool is_allocated = search.current != NULL && search.successor != NULL;
         is_allocated &= depth_first_init(&search.depth_first[0], &search.schedule, false);
         is_allocated &= depth_first_init(&search.depth_first[1], &search.schedule, true);
@@ -373,7 +368,7 @@ enum linearizable_verdict find_order(const struct operation **operations, size_t
     reached = MAX_OF(reached, search.furthest);
     if (reached < search.schedule.return_count)
         *failed = schedule_return(&search.schedule, reached)->operation_index;
-    free_situations(&search);
+    free_branches(&search);
     for (size_t i = 0; i < COUNT(search.depth_first); i++) depth_first_free(&search.depth_first[i]);
     free(search.current);
     free(search.successor);

@@ -1,15 +1,15 @@
 /* check/history/search/order_search.h - the search for one order that explains the operations on
  * one key.
- * Owns   the rules by which one situation leads to the next, and the order in which they are tried.
+ * Owns   the rules by which one branch leads to the next, and the order in which they are tried.
  * Leaves the register's states to check/history/search/register.h, calls and returns to
- *        check/history/search/schedule.h, sets of situations to check/history/search/situations.h,
+ *        check/history/search/schedule.h, sets of branches to check/history/search/branches.h,
  *        and shortening a contradiction to check/history/linearizable.h.
  * Source Wing and Gong 1993; Lowe 2017, "Testing for linearizability", just-in-time linearization.
  *
- * The search walks through calls and returns in time order. A *situation* is a state of the
+ * The search walks through calls and returns in time order. A *branch* is a state of the
  * register and, for each open operation, whether it still has to take effect. If the operation that
- * returns next has not taken effect in a situation, the situation is extended by every sequence of
- * open operations that ends with this operation. If no situation remains, no order explains the
+ * returns next has not taken effect in a branch, the branch is extended by every sequence of
+ * open operations that ends with this operation. If no branch remains, no order explains the
  * history.
  *
  * An open operation is todo (it must take effect), done (it did), or free (it may take effect).
@@ -24,9 +24,9 @@
  *       left out, or it is covered by Q3.
  *  (Q5) If several open operations do the same thing, the one that must return first is used first.
  *       Unknown operations are only counted, and are used last.
- *  (Q6) One situation covers another one with the same state if everything that can follow the
- *       other can also follow it: free covers todo and done, and a situation that has used fewer
- *       unknown operations covers one that has used more. Covered situations are dropped.
+ *  (Q6) One branch covers another one with the same state if everything that can follow the
+ *       other can also follow it: free covers todo and done, and a branch that has used fewer
+ *       unknown operations covers one that has used more. Covered branches are dropped.
  *
  * A state is a prefix of a value that some client has seen. It is stored as two numbers: the
  * first value in the sorted list that begins with it, and its length. All other values are one

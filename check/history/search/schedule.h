@@ -10,15 +10,15 @@
 #ifndef CHECK_HISTORY_SEARCH_SCHEDULE_H
 #define CHECK_HISTORY_SEARCH_SCHEDULE_H
 
+#include "check/history/search/branches.h"
 #include "check/history/search/register.h"
-#include "check/history/search/situations.h"
 
 /* A kind consists of all moves with the same need and effect. */
 struct move_kind {
     const struct move *move; /* a representative move of this kind */
     uint32_t optional;       /* number of optional moves of this kind */
     uint32_t called;         /* number of optional moves of this kind that are open now */
-    /* position of this kind's counter of used optional moves within a situation */
+    /* position of this kind's counter of used optional moves within a branch */
     uint32_t counter, shift;
     uint64_t mask;
 };
@@ -36,7 +36,7 @@ struct schedule {
     const struct move **open_moves; /* for each slot, the open move that uses it */
     uint64_t *blind_slots;          /* slots of the open moves that can take effect in any state */
     uint64_t *guard;
-    struct situation_layout layout;
+    struct branch_layout layout;
 };
 
 /* Turn operations into moves and sort them. For `optional`, see moves_build(). Return false if out
@@ -51,11 +51,11 @@ static inline const struct move *schedule_return(const struct schedule *schedule
 {
     return &schedule->moves[schedule->returns[at]];
 }
-/* Return the number of optional moves of a kind that are open and still unused in `situation`. */
+/* Return the number of optional moves of a kind that are open and still unused in `branch`. */
 static inline uint64_t unused_moves(const struct schedule *schedule, const struct move_kind *kind,
-                                    uint64_t *situation)
+                                    uint64_t *branch)
 {
-    const uint64_t *used = situation_used(&schedule->layout, situation);
+    const uint64_t *used = branch_used(&schedule->layout, branch);
     return kind->called - (used[kind->counter] >> kind->shift & kind->mask);
 }
 

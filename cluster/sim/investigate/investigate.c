@@ -8,24 +8,24 @@
 
 enum { RUNS_MAX = 10000 };
 
-void trial_parse(char *text, struct trial *trial)
+void plan_run_parse(char *text, struct plan_run *run)
 {
     struct parse_error error;
     CHECK_ALLOCATED(text);
-    *trial = (struct trial){ .text = text };
-    CHECK(plan_parse(text, strlen(text), &trial->plan, &error) == ERR_OK);
+    *run = (struct plan_run){ .text = text };
+    CHECK(plan_parse(text, strlen(text), &run->plan, &error) == ERR_OK);
 }
 
-void trial_run(const struct runner_config *config, char *text, struct trial *trial)
+void plan_run_simulate(const struct runner_config *config, char *text, struct plan_run *run)
 {
-    trial_parse(text, trial);
-    runner_run(config, &trial->plan, NULL, &trial->result);
+    plan_run_parse(text, run);
+    runner_run(config, &run->plan, NULL, &run->result);
 }
 
-void trial_free(struct trial *trial)
+void plan_run_free(struct plan_run *run)
 {
-    plan_free(&trial->plan);
-    free(trial->text);
+    plan_free(&run->plan);
+    free(run->text);
 }
 
 /* A last line such as "at 3s" looks cut off, so add a comment to it. Takes ownership of `plan`. */
@@ -42,8 +42,8 @@ static char *explain_last_line(char *plan)
     return explained;
 }
 
-void investigate_smallest(const struct runner_config *config, const struct trial *failed,
-                          struct trial *smallest)
+void investigate_smallest(const struct runner_config *config, const struct plan_run *failed,
+                          struct plan_run *smallest)
 {
     const struct runner_config correct = { .stopped = config->stopped };
     bool is_own_bug = config->bug == NULL && config->nodes == NULL;
@@ -53,7 +53,7 @@ void investigate_smallest(const struct runner_config *config, const struct trial
     struct runner_config ordinary = *config;
     ordinary.stopped = NULL;
     ordinary.reports_only_harm = false;
-    trial_run(&ordinary, explain_last_line(text), smallest);
+    plan_run_simulate(&ordinary, explain_last_line(text), smallest);
 }
 
 enum harm investigate_harm(const struct bug *bug, const struct plan *plan,
@@ -75,19 +75,19 @@ enum harm investigate_harm(const struct bug *bug, const struct plan *plan,
 }
 
 bool investigate_smallest_harm(const struct runner_config *config, char *text,
-                               struct trial *smallest)
+                               struct plan_run *smallest)
 {
     const struct runner_config past_rules = { .bug = config->bug,
                                               .reports_only_harm = true,
                                               .stopped = config->stopped };
-    struct trial whole;
-    trial_run(&past_rules, text, &whole);
+    struct plan_run whole;
+    plan_run_simulate(&past_rules, text, &whole);
 
     /* a run also stops at a broken rule or check if it cannot continue */
     enum failure_kind kind = violation_kind(&whole.result.violation);
     bool has_harm = whole.result.end == PLAN_UNSAFE && kind != FAILURE_INTERNAL_ERROR &&
                     kind != FAILURE_COMMIT_QUORUM;
     if (has_harm) investigate_smallest(&past_rules, &whole, smallest);
-    trial_free(&whole);
+    plan_run_free(&whole);
     return has_harm;
 }

@@ -9,22 +9,22 @@
 #include "cluster/sim/runner.h"
 
 /* A plan, and the result of running it. */
-struct trial {
+struct plan_run {
     char *text;
     struct plan plan;
     struct run_result result;
 };
 
-/* Parse `text`, which must be a valid plan. The trial owns it until trial_free. */
-void trial_parse(char *text, struct trial *trial);
+/* Parse `text`, which must be a valid plan. The run owns it until plan_run_free. */
+void plan_run_parse(char *text, struct plan_run *run);
 /* Parse `text`, and run it. */
-void trial_run(const struct runner_config *config, char *text, struct trial *trial);
-void trial_free(struct trial *trial);
+void plan_run_simulate(const struct runner_config *config, char *text, struct plan_run *run);
+void plan_run_free(struct plan_run *run);
 
 /* Find and run the smallest plan that fails like `failed` did under `config`. config->stopped ends
  * only the search, so there is always a result. */
-void investigate_smallest(const struct runner_config *config, const struct trial *failed,
-                          struct trial *smallest);
+void investigate_smallest(const struct runner_config *config, const struct plan_run *failed,
+                          struct plan_run *smallest);
 
 enum harm {
     HARM_UNKNOWN, /* there is no museum bug or no broken rule, or the run cannot continue */
@@ -37,6 +37,6 @@ enum harm investigate_harm(const struct bug *bug, const struct plan *plan,
 /* If the plan `text` does harm, fill `smallest` with the smallest plan that does the same harm and
  * with the first rule that it breaks, and return true. Takes ownership of `text`. */
 bool investigate_smallest_harm(const struct runner_config *config, char *text,
-                               struct trial *smallest);
+                               struct plan_run *smallest);
 
 #endif

@@ -387,7 +387,7 @@ func bit(isSet bool) int {
 
 // dialectWarnings names the checks that lack an RPC.
 func dialectWarnings(p part) (warnings []string) {
-	const prefix = "not checked, because a trial run could not interpret the RPCs: "
+	const prefix = "not checked, because a rehearsal could not interpret the RPCs: "
 	hasAcks := false
 	for _, u := range dialect.methods {
 		hasAcks = hasAcks || u.kind == appendRPC && u.granted.isKnown()

@@ -103,7 +103,7 @@ func (p program) start(conn *ringside.Conn) ringside.Driver {
 	n.recallWithdrawal()
 	sched.Run()
 
-	sched.Watch.Save, sched.StallsSender = n.onSave, n.peer.stallBeforeApply
+	sched.Watch.Save, sched.SenderHoldup = n.onSave, n.peer.holdupBeforeApply
 	if n.IsTrial() && n.peer.raft != nil {
 		n.peer.witness.watch()
 	}

@@ -241,10 +241,10 @@ func (o *Onlooker) Begin(now time.Duration) {
 	}
 }
 
-// Look is called when all goroutines are blocked. It waits for the end of a stall, which may interrupt a change.
+// Look is called when all goroutines are blocked. It waits for the end of a holdup, which may interrupt a change.
 func (o *Onlooker) Look() {
 	defer o.contain()
-	if !o.isActive || sched.IsStalled() {
+	if !o.isActive || sched.IsHeldUp() {
 		return
 	}
 

@@ -212,8 +212,8 @@ func (p *peer) getState() (term int, isLeader, isKnown bool) {
 		})
 		sched.Run()
 	}
-	if p.isQuerying { // the stalled goroutine may be an event loop that owns the state
-		sched.EndSenderStall()
+	if p.isQuerying { // the held-up goroutine may be an event loop that owns the state
+		sched.EndSenderHoldup()
 		sched.Run()
 	}
 	if p.raft == nil || p.isQuerying {

@@ -1,7 +1,7 @@
 package course
 
 // A rehearsal shows which fields agree with a value, but some do so by chance. The experiments in this file
-// provoke the situations in which they differ.
+// provoke the cases in which they differ.
 
 import (
 	"sort"

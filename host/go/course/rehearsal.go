@@ -383,7 +383,7 @@ func (g guesses) advice(p part) string {
 	if unknown == nil {
 		return ""
 	}
-	return "a trial run could not confirm where Raft keeps its " + strings.Join(unknown, ", ") +
+	return "a rehearsal could not confirm where Raft keeps its " + strings.Join(unknown, ", ") +
 		". If Raft works, add this method (docs/course.md): " +
 		"RingsideState() (votedFor, commitIndex, firstIndex int, terms []int, commands []interface{})"
 }

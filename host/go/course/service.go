@@ -94,15 +94,15 @@ func (p *peer) apply(message applyMsg) {
 	}
 }
 
-// stallBeforeApply gives another goroutine the time to overtake one that is about to apply something.
-func (p *peer) stallBeforeApply(value any) time.Duration {
+// holdupBeforeApply gives another goroutine the time to overtake one that is about to apply something.
+func (p *peer) holdupBeforeApply(value any) time.Duration {
 	switch {
 	case !p.isApplyMsg(value):
 		return 0
 	case convertApplyMsg(value).SnapshotValid:
-		return sched.Stall(sched.AtSnapshot, 2, 50*time.Millisecond)
+		return sched.Holdup(sched.AtSnapshot, 2, 50*time.Millisecond)
 	}
-	return sched.Stall(sched.AtCommand, 16, 10*time.Millisecond)
+	return sched.Holdup(sched.AtCommand, 16, 10*time.Millisecond)
 }
 
 // An installer decides whether to install a snapshot, as the course asked in 2021 and 2022.

@@ -2,7 +2,7 @@ package sched
 
 // This file decides which goroutine runs next, and where one is preempted.
 //
-// A preempted goroutine continues when all others are blocked, so a preemption takes no time. Only a stall
+// A preempted goroutine continues when all others are blocked, so a preemption takes no time. Only a holdup
 // lasts beyond the end of Run.
 
 import "time"
@@ -15,16 +15,16 @@ type Trial struct {
 }
 
 var (
-	// StallMax is how long a preempted goroutine may sleep. Leave it 0 if state is read after Run.
-	StallMax time.Duration
-	// StallsSender returns how long a goroutine is stalled before it sends a value, or 0. It is only
+	// HoldupMax is how long a preempted goroutine may sleep. Leave it 0 if state is read after Run.
+	HoldupMax time.Duration
+	// SenderHoldup returns how long a goroutine is held up before it sends a value, or 0. It is only
 	// asked about goroutines that are at rest, and hold no lock that is wanted. Reset removes it.
-	StallsSender func(value any) time.Duration
+	SenderHoldup func(value any) time.Duration
 
 	choices   schedule
 	preempted queue
 	deferring queue    // they wait until no goroutine is preempted
-	stalls    []*Timer // if StallMax allows them
+	holdups   []*Timer // if HoldupMax allows them
 )
 
 type schedule struct {
@@ -34,8 +34,8 @@ type schedule struct {
 	keepsOrder   bool
 	trial        Trial
 	onPreemption func(line string, now time.Duration)
-	paidUntil    [stallKinds]time.Duration // when the stalls so far are within their share of the time
-	sender       stalledSender
+	paidUntil    [holdupKinds]time.Duration // when the holdups so far are within their share of the time
+	sender       heldUpSender
 }
 
 // A generator is SplitMix64, which is cheap to seed.
@@ -54,7 +54,7 @@ func (g *generator) below(limit int) int { return int(g.next() % uint64(limit)) 
 func resetChoices(seed int64) {
 	mixer := generator(seed)
 	choices = schedule{seed: mixer.next(), trial: Trial{Preemptions: -1}}
-	StallsSender, Watch = nil, Watchers{}
+	SenderHoldup, Watch = nil, Watchers{}
 	choices.beginInstant()
 }
 
@@ -124,21 +124,21 @@ func (q *queue) standAside() {
 
 // Preempt marks a point at which other goroutines may run.
 func Preempt() {
-	const stallOdds = 16 // among preemptions
+	const holdupOdds = 16 // among preemptions
 	g := current
 	g.isAtRest = false
 	if choices.odds == 0 || !g.isPreemptible() || choices.dice.below(choices.odds) != 0 {
 		return
 	}
 
-	wantsStall := StallMax > 0 && !g.holdsWantedLock() && choices.dice.below(stallOdds) == 0 && mayStall(Anywhere)
+	wantsHoldup := HoldupMax > 0 && !g.holdsWantedLock() && choices.dice.below(holdupOdds) == 0 && mayHoldUp(Anywhere)
 	hasRival := len(runnable)+len(preempted) > 0
-	if !wantsStall && !hasRival || !grantPreemption(here()) {
+	if !wantsHoldup && !hasRival || !grantPreemption(here()) {
 		return
 	}
 
-	if wantsStall {
-		stall(Stall(Anywhere, 1, StallMax))
+	if wantsHoldup {
+		holdUp(Holdup(Anywhere, 1, HoldupMax))
 	} else {
 		preempted.standAside()
 	}
@@ -168,70 +168,70 @@ func grantPreemption(at site) bool {
 	return true
 }
 
-// ---- Stalls ----
+// ---- Holdups ----
 
-// A StallKind is an occasion for stalls. Each has its own budget, so that frequent ones leave time for rare ones.
-type StallKind int
+// A HoldupKind is an occasion for holdups. Each has its own budget, so that frequent ones leave time for rare ones.
+type HoldupKind int
 
 const (
-	Anywhere StallKind = iota
+	Anywhere HoldupKind = iota
 	AtBacklog
 	AtNewTerm
 	AtStepDown
 	AtCommand
 	AtSnapshot
-	stallKinds
+	holdupKinds
 )
 
-// The stalls of a kind take at most 4% of the time, so that they cannot prevent progress. Unused time is
+// The holdups of a kind take at most 4% of the time, so that they cannot prevent progress. Unused time is
 // saved for two seconds.
-const stallShare, stallMemory = 25, 2 * time.Second
+const holdupShare, holdupMemory = 25, 2 * time.Second
 
-func mayStall(kind StallKind) bool { return choices.paidUntil[kind] <= now }
+func mayHoldUp(kind HoldupKind) bool { return choices.paidUntil[kind] <= now }
 
-// Stall returns a time up to limit in one of so many instants, and otherwise 0.
-func Stall(kind StallKind, odds int, limit time.Duration) time.Duration {
+// Holdup returns a time up to limit in one of so many instants, and otherwise 0.
+func Holdup(kind HoldupKind, odds int, limit time.Duration) time.Duration {
 	dice := generator(choices.seed + uint64(now) + uint64(kind+1)<<48)
-	if !mayStall(kind) || dice.below(odds) != 0 {
+	if !mayHoldUp(kind) || dice.below(odds) != 0 {
 		return 0
 	}
 
 	paidUntil := &choices.paidUntil[kind]
-	if oldest := now - stallMemory; *paidUntil < oldest {
+	if oldest := now - holdupMemory; *paidUntil < oldest {
 		*paidUntil = oldest
 	}
 	length := 1 + time.Duration(dice.next()%uint64(limit))
-	*paidUntil += stallShare * length
+	*paidUntil += holdupShare * length
 	return length
 }
 
-// IsStalled returns true if a goroutine may have stopped in the middle of a change.
-func IsStalled() bool {
-	for len(stalls) > 0 && !stalls[0].isActive {
-		stalls = stalls[1:]
+// IsHeldUp returns true if a goroutine may have stopped in the middle of a change.
+func IsHeldUp() bool {
+	for len(holdups) > 0 && !holdups[0].isActive {
+		holdups = holdups[1:]
 	}
-	return len(stalls) > 0
+	return len(holdups) > 0
 }
 
-func stall(length time.Duration) {
+func holdUp(length time.Duration) {
 	g := current
-	g.stall, g.waitsFor = Schedule(length, g.wake), forTime
-	if StallMax > 0 {
-		stalls = append(stalls, g.stall)
+	g.holdup, g.waitsFor = Schedule(length, g.wake), forTime
+	if HoldupMax > 0 {
+		holdups = append(holdups, g.holdup)
 	}
 	suspend()
 }
 
-// endStall returns false if the goroutine was not stalled.
-func (g *goroutine) endStall() bool {
-	wasStalled := g.stall != nil && g.stall.Stop()
-	if wasStalled {
+// endHoldup returns false if the goroutine was not held up.
+func (g *goroutine) endHoldup() bool {
+	wasHeldUp := g.holdup != nil && g.holdup.Stop()
+	if wasHeldUp {
 		g.wake()
 	}
-	return wasStalled
+	return wasHeldUp
 }
 
-// A stall with such a lock would only stop the whole peer, or expose half of a change.
+// A holdup with such a lock would only stop the whole peer, or expose half of a change.
 func (g *goroutine) holdsWantedLock() bool {
 	for _, lock := range g.locks {
 		if wantedLocks[lock] {
@@ -241,17 +241,17 @@ func (g *goroutine) holdsWantedLock() bool {
 	return false
 }
 
-// Settle ends all stalls, and returns when the other goroutines are blocked.
+// Settle ends all holdups, and returns when the other goroutines are blocked.
 func Settle() {
-	defer func(old time.Duration) { StallMax = old }(StallMax)
-	StallMax = 0
+	defer func(old time.Duration) { HoldupMax = old }(HoldupMax)
+	HoldupMax = 0
 	for _, g := range allGoroutines() {
-		g.endStall()
+		g.endHoldup()
 	}
 	deferring.standAside()
 }
 
-// yieldToPreempted is for a loop that may be polling for the work of a preempted or stalled goroutine.
+// yieldToPreempted is for a loop that may be polling for the work of a preempted or held-up goroutine.
 func yieldToPreempted() {
 	if len(current.locks) > 0 && current.iterations == pauseIterations { // it will not let time pass
 		Settle()
@@ -260,34 +260,34 @@ func yieldToPreempted() {
 	}
 }
 
-type stalledSender struct {
+type heldUpSender struct {
 	*goroutine
 	channel uintptr
 	at      site
 }
 
-// EndSenderStall lets a stalled sender continue in the next Run.
-func EndSenderStall() {
+// EndSenderHoldup lets a held-up sender continue in the next Run.
+func EndSenderHoldup() {
 	if choices.sender.goroutine != nil {
-		choices.sender.endStall()
+		choices.sender.endHoldup()
 	}
 }
 
-// preemptSender may stall a goroutine before it sends. That only counts as a preemption if another sender
+// preemptSender may hold up a goroutine before it sends. That only counts as a preemption if another sender
 // overtakes it, because otherwise the receiver could just as well be slow.
 func preemptSender(channel, value any) {
 	first := &choices.sender
 	switch {
-	case StallsSender == nil || !current.isPreemptible():
+	case SenderHoldup == nil || !current.isPreemptible():
 	case first.goroutine != nil:
 		if first.channel == address(channel) && !grantPreemption(first.at) {
-			first.endStall()
+			first.endHoldup()
 			deferring.standAside()
 		}
 	case current.isAtRest && !current.holdsWantedLock():
-		if length := StallsSender(value); length > 0 {
-			*first = stalledSender{current, address(channel), here()}
-			stall(length)
+		if length := SenderHoldup(value); length > 0 {
+			*first = heldUpSender{current, address(channel), here()}
+			holdUp(length)
 			first.goroutine = nil
 		}
 	}

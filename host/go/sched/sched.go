@@ -38,7 +38,7 @@ type goroutine struct {
 
 	atomic   int    // the depth of calls of Atomically
 	isAtRest bool   // it has just started, or released a lock, and has at most taken locks since
-	stall    *Timer // ends its latest stall
+	holdup   *Timer // ends its latest holdup
 
 	libraryCalls int // the depth of calls of EnterLibrary
 }

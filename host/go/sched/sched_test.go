@@ -238,9 +238,9 @@ func TestBurstOfMessagesTakesNoTime(t *testing.T) {
 	}
 }
 
-func TestStalledSenderIsOvertakenOnlyByPreemption(t *testing.T) {
+func TestHeldUpSenderIsOvertakenOnlyByPreemption(t *testing.T) {
 	var senders program = func(output *string) {
-		StallsSender = func(any) time.Duration { return time.Second }
+		SenderHoldup = func(any) time.Duration { return time.Second }
 		channel := make(chan string)
 		for _, letter := range []string{"a", "b"} {
 			Go(func(letter string) { Send(channel)(letter) })(letter)
@@ -252,12 +252,12 @@ func TestStalledSenderIsOvertakenOnlyByPreemption(t *testing.T) {
 	senders.after(func() { Replay(Trial{}, nil) }).expect(t, "a")
 }
 
-func TestHolderStallsUntilItsLockIsWanted(t *testing.T) {
+func TestHolderIsHeldUpUntilItsLockIsWanted(t *testing.T) {
 	senders := func(prepare, meanwhile func(*Mutex)) program {
 		return func(output *string) {
 			var lock Mutex
 			prepare(&lock)
-			StallsSender = func(any) time.Duration { return time.Second }
+			SenderHoldup = func(any) time.Duration { return time.Second }
 			channel := make(chan string, 2)
 			spawn(func() {
 				lock.Lock()
@@ -280,27 +280,27 @@ func TestHolderStallsUntilItsLockIsWanted(t *testing.T) {
 	senders(func(lock *Mutex) { Atomically(func() { take(lock) }) }, ignore).expect(t, "a")
 	senders(ignore, func(lock *Mutex) {
 		if take(lock); now >= time.Second {
-			Fail("the stall has continued")
+			Fail("the holdup has continued")
 		}
 	}).expect(t, "a")
 }
 
-func TestStallsKeepTheirShare(t *testing.T) {
-	defer func() { StallMax = 0 }()
-	StallMax = 10 * time.Millisecond
+func TestHoldupsKeepTheirShare(t *testing.T) {
+	defer func() { HoldupMax = 0 }()
+	HoldupMax = 10 * time.Millisecond
 
-	var stalled time.Duration
+	var heldUp time.Duration
 	program(func(*string) {
 		for ; ; Sleep(time.Millisecond) {
 			start := now
 			for i := 0; i < 20; i++ {
 				Preempt()
 			}
-			stalled += now - start
+			heldUp += now - start
 		}
 	}).play(1)
-	if stalled < now/50 || stalled > now/20 {
-		t.Errorf("stalled for %v of %v", stalled, now)
+	if heldUp < now/50 || heldUp > now/20 {
+		t.Errorf("held up for %v of %v", heldUp, now)
 	}
 }
 

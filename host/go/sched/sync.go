@@ -30,7 +30,7 @@ func (r *roster) wakeAll() {
 	r.list = nil
 }
 
-// Others need these locks, or they guard the state that others read. Their holders don't stall.
+// Others need these locks, or they guard the state that others read. Their holders are not held up.
 var wantedLocks = map[*RWMutex]bool{}
 
 // As in Go, a waiting writer keeps new readers out, and they enter together when a writer unlocks.
@@ -116,13 +116,13 @@ func (m *RWMutex) admitReaders() {
 	admitted.wakeAll()
 }
 
-// want ends the stalls of the holders. If a stall is not the cause of the wait, the lock counts as wanted for good.
+// want ends the holdups of the holders. If a holdup is not the cause of the wait, the lock counts as wanted for good.
 func (m *RWMutex) want() {
-	wasStalled := m.holder.endStall()
+	wasHeldUp := m.holder.endHoldup()
 	for _, g := range m.readers.all() {
-		wasStalled = g.endStall() || wasStalled
+		wasHeldUp = g.endHoldup() || wasHeldUp
 	}
-	if !wasStalled {
+	if !wasHeldUp {
 		wantedLocks[m] = true
 	}
 }

@@ -131,7 +131,7 @@ func Main(m *M) {
 	}
 	sched.Warn = warn
 	sched.Reset(0, hash(request.Test, request.Seed))
-	sched.StallMax = chooseStallMax()
+	sched.HoldupMax = chooseHoldupMax()
 	if request.Trial != nil {
 		sched.Replay(*request.Trial, notePreemption)
 	}
@@ -168,9 +168,9 @@ func (m *M) rehearse() {
 
 func measuresSpeed() bool { return strings.Contains(request.Test, "Speed") }
 
-// chooseStallMax leaves some seeds without stalls, so that a frequent race does not hide other failures.
-// Tests of speed have none: after a stall, a correct server may have to wait for a timeout.
-func chooseStallMax() time.Duration {
+// chooseHoldupMax leaves some seeds without holdups, so that a frequent race does not hide other failures.
+// Tests of speed have none: after a holdup, a correct server may have to wait for a timeout.
+func chooseHoldupMax() time.Duration {
 	if request.Seed%2 == 0 || measuresSpeed() {
 		return 0
 	}

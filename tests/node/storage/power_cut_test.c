@@ -112,7 +112,7 @@ static struct store {
     size_t allowed_count;
 } store;
 static struct test_snapshots leader;
-static char situation[64];
+static char circumstances[64];
 
 static struct contents *begin_change(void)
 {
@@ -180,8 +180,8 @@ static bool recover(void)
         ERR_OK)
         return false;
     if (!is_allowed(&found))
-        fail_msg("%s: found term %llu, snapshot %llu, last index %llu", situation, U(found.term),
-                 U(found.snapshot), U(found.last));
+        fail_msg("%s: found term %llu, snapshot %llu, last index %llu", circumstances,
+                 U(found.term), U(found.snapshot), U(found.last));
     require(&found);
     return test_snapshots_check(&store.snapshots);
 }
@@ -266,13 +266,13 @@ static void restart(bool loses_power)
     close_store();
     if (loses_power) cut_power();
     machine.operations_left = INT_MAX;
-    if (!recover()) fail_msg("%s: %s", situation, err_context());
+    if (!recover()) fail_msg("%s: %s", circumstances, err_context());
 }
 
 /* Return false if the workload has fewer operations. */
 static bool interrupt_at(int operation, uint32_t seed, bool is_killed_first)
 {
-    snprintf(situation, sizeof(situation), "operation %d, seed %u", operation, seed);
+    snprintf(circumstances, sizeof(circumstances), "operation %d, seed %u", operation, seed);
     machine = (struct machine){ .disk = volatile_files_layer(&machine.files),
                                 .operations_left = operation };
     rng_seed(&machine.rng, seed, (uint64_t)operation, 0);
@@ -280,7 +280,8 @@ static bool interrupt_at(int operation, uint32_t seed, bool is_killed_first)
 
     const char *step = workload;
     while (*step != '\0' && run_step(*step)) step++;
-    if (*step != '\0' && machine.operations_left > 0) fail_msg("%s: %s", situation, err_context());
+    if (*step != '\0' && machine.operations_left > 0)
+        fail_msg("%s: %s", circumstances, err_context());
     if (is_killed_first) restart(false);
     restart(true);
 

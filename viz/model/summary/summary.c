@@ -459,7 +459,7 @@ static void describe_election(struct summary *summary, const struct cluster_stat
     snprintf(one, sizeof(one), "asks for votes in term %llu", U(term));
     snprintf(several, sizeof(several), "ask for votes in term %llu", U(term));
     for (uint32_t id = 1; id <= state->slots; id++)
-        if (state_is_vote_stalled(&state->peer[id])) candidates &= ~peer_bit(id);
+        if (state_is_vote_blocked(&state->peer[id])) candidates &= ~peer_bit(id);
     describe(summary, candidates & working, one, several);
 }
 

@@ -233,7 +233,7 @@ static bool paint_replicas(const struct card *card, const struct area *body, int
     if (!peer->process.alive || peer->page.role != LEADER || term == 0 || card->is_busy)
         return false;
     for (uint32_t id = 1; id <= cluster->slots; id++)
-        if (state_is_entry_stalled(&cluster->peer[id], index)) copies &= ~peer_bit(id);
+        if (state_is_entry_blocked(&cluster->peer[id], index)) copies &= ~peer_bit(id);
     uint32_t count = peer_count(copies);
     if (count == 0) return false; /* the entry is on no disk */
     if (!state_peer_knows(peer, STATE_COMMIT)) return false;

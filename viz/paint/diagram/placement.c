@@ -80,15 +80,15 @@ static double place_evenly(struct placement *placement, const uint32_t *order, u
                            struct rectangle room, const struct card_size *size)
 {
     static const double skews[] = { 0, 0.04, 0.08, 0.12, 0.16, 0.2, 0.25, 0.3, -0.05, -0.1 };
-    struct placement trial = *placement;
+    struct placement attempt = *placement;
     double best = 0;
     if (room.rows < size->rows || room.columns < size->columns) return 0;
     for (size_t i = 0; i < COUNT(skews); i++) {
-        place_circle(&trial, order, peers, room, size, skews[i]);
-        double gap = smallest_gap(&trial, peers);
+        place_circle(&attempt, order, peers, room, size, skews[i]);
+        double gap = smallest_gap(&attempt, peers);
         if (gap <= best) continue;
         best = gap;
-        *placement = trial;
+        *placement = attempt;
     }
     return best;
 }

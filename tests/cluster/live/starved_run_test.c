@@ -1,4 +1,4 @@
-/* tests/cluster/live/stall_test.c - a run's summary reports that the machine stalled. */
+/* tests/cluster/live/starved_run_test.c - a summary reports that the machine was busy. */
 #include "tests/harness/cmocka.h"
 #include "tests/harness/control.h"
 
@@ -8,12 +8,12 @@
 #include <sys/wait.h>
 #include <time.h>
 
-enum { STALL_MS = 200, ELECTION_MS = 150, SIGNAL_MS = 2000 };
+enum { STARVATION_MS = 200, ELECTION_MS = 150, SIGNAL_MS = 2000 };
 
-/* Stop the process to simulate a stalled machine. */
-static void stall(pid_t pid)
+/* Stop the process to simulate a busy machine. */
+static void starve(pid_t pid)
 {
-    static const struct timespec duration = { 0, STALL_MS * (long)NS_PER_MS };
+    static const struct timespec duration = { 0, STARVATION_MS * (long)NS_PER_MS };
     assert_int_equal(kill(pid, SIGSTOP), 0);
     nanosleep(&duration, NULL);
     assert_int_equal(kill(pid, SIGCONT), 0);
@@ -23,9 +23,9 @@ static void stall(pid_t pid)
 static void start_run(struct program *program, struct control *control)
 {
     const char *plan =
-        sandbox_file("stall.plan", "cluster 3 preset fast\nwait commit 2 within 60s\n");
-    program_start(program, (const char *const[]){ "run", "--name", "stalled", plan, NULL });
-    WAIT_UNTIL(control_open(control, "stalled"));
+        sandbox_file("starvation.plan", "cluster 3 preset fast\nwait commit 2 within 60s\n");
+    program_start(program, (const char *const[]){ "run", "--name", "starved", plan, NULL });
+    WAIT_UNTIL(control_open(control, "starved"));
     control_do(control, "status");
 }
 
@@ -40,21 +40,21 @@ static struct output end_run(struct program *program, struct control *control)
     return output;
 }
 
-static void stall_is_reported(void **state)
+static void starvation_is_reported(void **state)
 {
     UNUSED(state);
     struct program program;
     struct control control;
     start_run(&program, &control);
-    stall(program.pid);
+    starve(program.pid);
     struct output output = end_run(&program, &control);
-    assert_true(summary_number(output.out, "longest_stall_ms") >= ELECTION_MS);
-    assert_contains(output.out, "# the machine stalled: ");
+    assert_true(summary_number(output.out, "longest_starvation_ms") >= ELECTION_MS);
+    assert_contains(output.out, "# the machine was busy: ");
 }
 
 /* After SIGKILL, a process that is being traced by a debugger remains until the debugger calls
  * waitpid(). The supervisor waits up to SIGNAL_MS for the process to exit. */
-static void waiting_for_a_peer_is_not_a_stall(void **state)
+static void waiting_for_a_peer_is_not_starvation(void **state)
 {
     UNUSED(state);
     struct program program;
@@ -69,14 +69,14 @@ static void waiting_for_a_peer_is_not_a_stall(void **state)
     json_decref(answer);
     assert_int_equal(waitpid(pid, NULL, 0), pid);
     struct output output = end_run(&program, &control);
-    assert_in_range(summary_number(output.out, "longest_stall_ms"), 0, SIGNAL_MS / 2);
+    assert_in_range(summary_number(output.out, "longest_starvation_ms"), 0, SIGNAL_MS / 2);
 }
 
 int main(void)
 {
     const struct CMUnitTest tests[] = {
-        IN_SANDBOX(stall_is_reported),
-        IN_SANDBOX(waiting_for_a_peer_is_not_a_stall),
+        IN_SANDBOX(starvation_is_reported),
+        IN_SANDBOX(waiting_for_a_peer_is_not_starvation),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

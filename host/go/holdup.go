@@ -1,7 +1,7 @@
 package ringside
 
 // A node gets one message in each turn, so goroutines for different messages would never meet. Therefore it
-// sometimes stalls, and then handles all messages and timers of that time concurrently. To its peers, this
+// is sometimes held up, and then handles all messages and timers of that time concurrently. To its peers, this
 // is only a short delay, and no report is made while a goroutine is in the middle of a change.
 
 import (
@@ -11,16 +11,16 @@ import (
 	"ringside/sched"
 )
 
-// A stallingDriver runs a Driver in virtual time.
-type stallingDriver struct {
+// A holdupDriver runs a Driver in virtual time.
+type holdupDriver struct {
 	Driver
 	conn  *Conn
 	wake  time.Duration  // when it needs its next turn
-	held  []Message      // not empty during a stall
+	held  []Message      // not empty during a holdup
 	terms map[string]int // the latest term of each type of message
 }
 
-func (d *stallingDriver) take(message Message, now time.Duration) {
+func (d *holdupDriver) take(message Message, now time.Duration) {
 	isTick := message.Type == "tick"
 	if len(d.held) > 0 && (isTick || now > d.wake || d.mustFollowHeld(message)) {
 		for sched.Advance(now) {
@@ -32,7 +32,7 @@ func (d *stallingDriver) take(message Message, now time.Duration) {
 	switch {
 	case isTick:
 		d.Advance(now)
-	case len(d.held) > 0 || d.beginsStall(message, now):
+	case len(d.held) > 0 || d.beginsHoldup(message, now):
 		d.held = append(d.held, message)
 		return
 	default:
@@ -42,11 +42,11 @@ func (d *stallingDriver) take(message Message, now time.Duration) {
 	d.sleep(now)
 }
 
-func (d *stallingDriver) sleep(now time.Duration) {
+func (d *holdupDriver) sleep(now time.Duration) {
 	d.wake = (sched.NextTimer(now+sleepMax) + time.Millisecond - 1).Truncate(time.Millisecond)
 }
 
-func (d *stallingDriver) mustFollowHeld(message Message) bool {
+func (d *holdupDriver) mustFollowHeld(message Message) bool {
 	isOrdered := d.conn.features["ordered_links"] == true || message.Src == "ringside"
 	for i := 0; isOrdered && i < len(d.held); i++ {
 		if d.held[i].Src == message.Src {
@@ -56,8 +56,8 @@ func (d *stallingDriver) mustFollowHeld(message Message) bool {
 	return false
 }
 
-// beginsStall prefers the rare messages that change a node's role.
-func (d *stallingDriver) beginsStall(message Message, now time.Duration) bool {
+// beginsHoldup prefers the rare messages that change a node's role.
+func (d *holdupDriver) beginsHoldup(message Message, now time.Duration) bool {
 	isNews := message.Term > d.terms[message.Type]
 	if isNews {
 		d.terms[message.Type] = message.Term
@@ -66,13 +66,13 @@ func (d *stallingDriver) beginsStall(message Message, now time.Duration) bool {
 	var length time.Duration
 	switch timeout := d.conn.electionTimeout(); {
 	case d.conn.isLeader && message.Term > d.conn.term:
-		length = sched.Stall(sched.AtStepDown, 1, timeout/3)
+		length = sched.Holdup(sched.AtStepDown, 1, timeout/3)
 	case isNews:
-		length = sched.Stall(sched.AtNewTerm, 2, timeout/30)
+		length = sched.Holdup(sched.AtNewTerm, 2, timeout/30)
 	case now > d.wake: // after a pause, more messages are waiting
-		length = sched.Stall(sched.AtBacklog, 2, time.Nanosecond)
+		length = sched.Holdup(sched.AtBacklog, 2, time.Nanosecond)
 	default:
-		length = sched.Stall(sched.Anywhere, 16, timeout/50)
+		length = sched.Holdup(sched.Anywhere, 16, timeout/50)
 	}
 
 	if length > 0 {
