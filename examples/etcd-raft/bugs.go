@@ -10,7 +10,7 @@ import (
 )
 
 // exposes tells which bugs of version 3.4.23 the adapter does not avoid. The findings in
-// docs/testing-a-library.md explain them.
+// docs/bugs.md explain them.
 var exposes struct{ autoLeave, jointSnapshot, unappliedChange, repeatedRead, pendingSnapshot, lateRejection bool }
 
 const bugNames = "auto-leave, joint-snapshot, unapplied-change, repeated-read, pending-snapshot, late-rejection or all"

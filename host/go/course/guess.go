@@ -8,7 +8,7 @@ import (
 	"strings"
 )
 
-// A student can define this method if no guess fits (docs/course.md).
+// A student can define this method if no guess fits (docs/course-reference.md).
 type describer interface {
 	RingsideState() (votedFor, commitIndex, firstIndex int, terms []int, commands []any)
 }

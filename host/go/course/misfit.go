@@ -40,7 +40,7 @@ func (n *node) withdrawLog() {
 	n.peer.guesses.log, n.peer.guesses.commit = nil, nil
 	n.Write("ringside", body{"type": "withdraw_log"})
 	sched.Warn("the log is not checked, because the field that seemed to hold it has stopped fitting. Either Raft " +
-		"miscounts its entries, or it needs the method RingsideState (docs/course.md)")
+		"miscounts its entries, or it needs the method RingsideState (docs/course-reference.md)")
 }
 
 func (r *reporter) misreads(p *peer, log raftLog) bool {

@@ -1,4 +1,4 @@
-// Package course runs the course's Raft as a node for Ringside (docs/node-protocol.md, docs/course.md).
+// Package course runs the course's Raft as a node for Ringside (docs/node-protocol.md, docs/course-reference.md).
 //
 // After each message or timer, the student's goroutines run until all are blocked. Then the node saves the
 // Persister, reports the state, and sends the messages, in this order.

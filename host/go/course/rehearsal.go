@@ -384,6 +384,6 @@ func (g guesses) advice(p part) string {
 		return ""
 	}
 	return "a rehearsal could not confirm where Raft keeps its " + strings.Join(unknown, ", ") +
-		". If Raft works, add this method (docs/course.md): " +
+		". If Raft works, add this method (docs/course-reference.md): " +
 		"RingsideState() (votedFor, commitIndex, firstIndex int, terms []int, commands []interface{})"
 }

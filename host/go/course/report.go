@@ -85,7 +85,7 @@ func (r *reporter) report(conn *ringside.Conn, p *peer, next status) {
 	for index := larger(r.applied+1, log.first); hasLog && index <= p.applied; index++ {
 		if c, isKnown := p.commands[index]; isKnown && c != log.at(index).command {
 			sched.Warn("Raft applies a command that is not at this index of its log; " +
-				"if Ringside misreads the log, add the method RingsideState (docs/course.md)")
+				"if Ringside misreads the log, add the method RingsideState (docs/course-reference.md)")
 		}
 	}
 
