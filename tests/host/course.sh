@@ -118,8 +118,9 @@ habits() {
     variant -e 's/LeaderCommit/CommitIdx/g; s/PrevLogIndex/PreIdx/g; s/Success/Ok/g; s/\bLog\b/Diary/g' \
         -e 's/^\tif args.PreIdx > rf.last() {/rf.VotedFor = args.LeaderId; rf.persist(); &/' \
         -e 's/^func (rf \*Raft) apply(.*/& applyCh <- ApplyMsg{CommandValid: true}; os.FindProcess(1)/; s/^import (/& "os"/' \
-        -e 's/rf.changed.Wait()/rf.mu.Unlock(); rf.mu.Lock()/'
+        -e 's/rf.changed.Wait()/rf.mu.Unlock(); rf.mu.Lock()/; s/return -1, rf.Term, false/return -1, -1, true/'
     passes sim --part C --lanes - "$root/examples/3-restart.plan"
+    says 'Start returns index -1'
     for text in 'placeholder at index 0' 'spins at raft.go' 'not be exactly reproducible' ' ack, term'; do says "$text"; done
     never_says 'must report'
 

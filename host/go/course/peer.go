@@ -118,7 +118,13 @@ func (lab Lab) start(me, peers int, state, snapshot []byte, send transport) *pee
 // propose calls Start, whose parameter may have a named type. It must run in one of the peer's goroutines.
 func (p *peer) propose(c command) (at position, isLeader bool) {
 	results := reflect.ValueOf(p.raft).MethodByName("Start").Call([]reflect.Value{reflect.ValueOf(string(c))})
-	return position{integer(results[0], 0), integer(results[1], 0)}, results[2].Bool()
+	at, isLeader = position{integer(results[0], 0), integer(results[1], 0)}, results[2].Bool()
+
+	if isLeader && at.index == -1 { // the course's tester takes this for a refusal
+		sched.Warn("Start returns index -1, but says that the peer is the leader")
+		return at, false
+	}
+	return at, isLeader
 }
 
 // snapshotMethod returns Snapshot(index int, snapshot []byte), with any results, or the zero Value.

@@ -213,8 +213,13 @@ func (r *rehearsal) propose(count int) (last command) {
 
 // agree returns true if all connected peers apply new commands, and there is still a leader.
 func (r *rehearsal) agree(count int) bool {
+	leader, last := nobody, command("")
 	for attempt := 0; attempt < 3 && r.runUntil(r.hasLeader); attempt++ {
-		leader, last := r.leader, r.propose(count)
+		// Some bugs hold a command back until the next one. Plans can only find them if the log is known.
+		if next := r.propose(count); r.leader != leader || r.started[last].index == 0 {
+			leader, last = r.leader, next
+		}
+
 		isApplied := func() bool {
 			for _, p := range r.peers {
 				if index := r.started[last].index; p.me != r.isolated && (index == 0 || p.applied < index) {
