@@ -125,7 +125,8 @@ static inline uint32_t generator_new_key(struct plan_generator *plan)
 }
 
 /* ---- fault/random/random_opening.c: scenes for a cluster that has had no fault yet ---- */
-void generator_print_opening(struct plan_generator *plan, const struct node_traits *node);
+void generator_print_opening(struct plan_generator *plan, uint64_t seed,
+                             const struct node_traits *node);
 
 /* ---- fault/random/random_action.c: faults at random times ---- */
 void generator_choose_network(struct plan_generator *plan);

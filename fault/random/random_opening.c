@@ -4,8 +4,16 @@
 
 #include "base/events/state_member.h"
 
-/* Without faults, a leader stays. One change is legal, because a program may prefer another leader.
- * After a fault, even a correct program can lose several leaders while it waits to reconnect. */
+/* One change is legal, because a program may prefer another leader. */
+static void expect_lasting_leader(struct plan_generator *plan, const struct node_traits *node)
+{
+    uint32_t limit = has(plan, ROLES) ? 2 : 4;          /* without roles, split votes also count */
+    uint32_t length_s = node->election_ms != 0 ? 2 : 5; /* an undeclared timeout can be 1 s */
+    emit(plan, "expect elections < %u for %us", limit, length_s);
+}
+
+/* Without faults, a leader stays. After a fault, even a correct program can lose several leaders
+ * while it waits to reconnect. */
 static void print_quiet_stretch(struct plan_generator *plan, const struct node_traits *node)
 {
     bool has_terms =
@@ -13,10 +21,39 @@ static void print_quiet_stretch(struct plan_generator *plan, const struct node_t
     bool shows_progress = has(plan, CLIENTS) || has(plan, ROLES | TURNS);
     if (!has_terms || !shows_progress) return;
 
-    uint32_t limit = has(plan, ROLES) ? 2 : 4;          /* without roles, split votes also count */
-    uint32_t length_s = node->election_ms != 0 ? 2 : 5; /* an undeclared timeout can be 1 s */
     generator_expect_progress(plan);
-    emit(plan, "wait 500ms\nexpect elections < %u for %us", limit, length_s);
+    emit(plan, "wait 500ms");
+    expect_lasting_leader(plan, node);
+}
+
+/* A leader also stays with a bare majority, which applies an entry that no other entry follows.
+ * Later scenes cannot require that, because a new leader may need a new entry [R §5.4.2]. */
+static void print_lone_write(struct plan_generator *plan, const struct node_traits *node)
+{
+    generator_expect_progress(plan);
+    emit(plan, "wait 500ms");
+    for (uint32_t spare = (plan->peers - 1) / 2; spare > 0; spare--)
+        emit(plan, has(plan, RESTARTS) ? "kill follower" : "pause follower");
+    expect_lasting_leader(plan, node);
+
+    emit(plan, "put %u 1 on leader expect any result", generator_new_key(plan));
+    emit(plan, "expect logs equal within 10s");
+
+    /* Each peer that can win now knows of the commit. But the course's tester would write again. */
+    emit(plan, has(plan, RESTARTS) ? "restart all" : "resume all");
+    if (has(plan, RESTARTS) && !plan->is_graded) emit(plan, "expect caught up within 20s");
+}
+
+/* The third leader must back up to the start of the log, where no snapshot can help it. */
+static void print_first_entry_conflict(struct plan_generator *plan)
+{
+    emit(plan, "expect leader within 15s\nisolate leader");
+    emit_writes(plan, "leader", 1000, 50);
+    generator_expect_progress(plan);
+
+    emit(plan, "pause leader\nheal");
+    generator_expect_progress(plan);
+    emit(plan, "resume all");
 }
 
 /* A cas fails, the value that it expects is written, and then a late copy of the cas arrives. The
@@ -52,9 +89,16 @@ static void print_late_acknowledgments(struct plan_generator *plan)
     emit(plan, "end\nheal\nresume all");
 }
 
-void generator_print_opening(struct plan_generator *plan, const struct node_traits *node)
+void generator_print_opening(struct plan_generator *plan, uint64_t seed,
+                             const struct node_traits *node)
 {
-    print_quiet_stretch(plan, node);
+    /* Each of these scenes needs a new cluster, so they take turns. */
+    uint64_t turn = seed / 10 % 5;
+    bool suits_all = has(plan, THREE_VOTERS | LOGS) && !has(plan, REAL_TIME);
+    if (suits_all && turn % 2 == 1) print_lone_write(plan, node);
+    else if (suits_all && turn == 2) print_first_entry_conflict(plan);
+    else print_quiet_stretch(plan, node);
+
     if (has(plan, CLIENTS | RETRIES | DISORDER)) print_late_cas(plan);
     if (has(plan, FIVE_VOTERS | LOGS | VIRTUAL_CLOCK | ANY_TIMING))
         print_late_acknowledgments(plan);

@@ -290,10 +290,10 @@ static const struct move safety_phases[] = {
 };
 
 /* The phase is a round of its own, so that its times count from the end of the opening. */
-static void print_opening_and_safety_phase(struct plan_generator *plan,
+static void print_opening_and_safety_phase(struct plan_generator *plan, uint64_t seed,
                                            const struct node_traits *node)
 {
-    generator_print_opening(plan, node);
+    generator_print_opening(plan, seed, node);
 
     plan->at_ms = 0;
     emit(plan, "repeat 1");
@@ -330,7 +330,7 @@ static char *generate(uint64_t seed, enum subject_kind kind, uint32_t traits,
 
     print_cluster(&plan, seed);
     if (phase.print != NULL) phase.print(&plan, node);
-    else if (plan.has_opening) print_opening_and_safety_phase(&plan, node);
+    else if (plan.has_opening) print_opening_and_safety_phase(&plan, seed, node);
     else emit_move(&plan, safety_phases, COUNT(safety_phases), ALL_MOVES);
     generator_print_liveness_phase(&plan);
 
