@@ -187,6 +187,20 @@ static void links_between_documents_work(void **state)
                      0);
 }
 
+/* Every link to a section names one of its page's headings, in the form that GitHub gives them. */
+static void links_to_sections_work(void **state)
+{
+    UNUSED(state);
+    assert_int_equal(
+        system("for file in *.md docs/*.md; do"
+               " for link in $(grep -o '](\\([^):]*#[^)]*\\))' $file | tr -d ']()'); do"
+               "  page=$(dirname $file)/${link%#*}; [ -f $page ] || page=$file;"
+               "  sed -n 's/^##* //p' $page | tr 'A-Z ' 'a-z-' | tr -cd 'a-z0-9_\\n-' |"
+               "  grep -qxe ${link#*#} || { echo $file: $link; exit 1; };"
+               " done; done"),
+        0);
+}
+
 /* Every word that names a file or a folder of the code exists. The changelog and the files of older
  * versions are history, and a word with capitals, such as NAME, is a placeholder. */
 static void named_paths_exist(void **state)
@@ -230,6 +244,7 @@ int main(void)
         cmocka_unit_test(documents_name_every_preset_and_topic),
         cmocka_unit_test(documents_list_every_invariant_and_failure),
         cmocka_unit_test(links_between_documents_work),
+        cmocka_unit_test(links_to_sections_work),
         cmocka_unit_test(named_paths_exist),
         cmocka_unit_test(debian_package_has_every_library),
         cmocka_unit_test(index_lists_every_document),
